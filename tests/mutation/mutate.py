@@ -8,7 +8,10 @@ import argparse
 import random
 import re
 import sys
+import tempfile
+import threading
 import time
+from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -19,6 +22,7 @@ from trials import NO_GUARD, Switchboard, Test, list_tests, passes
 ROOT = Path(__file__).resolve().parents[2]
 GUARDS_PER_FILE = 1024  # so that an edit does not change the numbers in other files
 PLAIN_TIMEOUT_S = 240
+SWITCHBOARD = "mutation/switchboard"  # in the build; each test finds a file of its own there
 NOT_INSTRUMENTED = {"answer_code.cpp"}  # it runs inside other programs, and can call nothing
 
 
@@ -58,6 +62,7 @@ def read_arguments() -> argparse.Namespace:
     parser.add_argument("--turn", action="store_true", help="negate conditions, do not delete")
     parser.add_argument("--tests", action="append", metavar="REGEX",
                         help="these tests ('PROGRAM TEST') instead of the area's; repeatable")
+    parser.add_argument("--jobs", type=int, default=2, help="tests at a time (default: 2)")
     return parser.parse_args()
 
 
@@ -82,33 +87,49 @@ def select(tests: list[Test], patterns: list[str]) -> list[Test]:
     return list(selected.values())
 
 
-def try_mutations(places: dict[int, str], tests: list[Test], builder: Builder,
-                  board: Switchboard) -> set[int]:
-    """Prints what became of each guard in `places`, and returns those that were not noticed."""
-    programs = {builder.build / "bin/faultline": builder.link("faultline")}
-    left = set(places)
-    reached: set[int] = set()
-    for test in tests:
-        if not left:
-            break
-        program = Path(test.command[0])
-        if program.parent == builder.build / "bin" and program not in programs:
-            programs[program] = builder.link(test.program)
-        board.mutate(NO_GUARD)
-        begin = time.monotonic()
-        if not passes(test, programs, board.path, PLAIN_TIMEOUT_S):
-            print(f"left out, because it fails without a mutation: {test.name}", flush=True)
-            continue
-        timeout_s = 10 + 5 * (time.monotonic() - begin)
-        for guard in sorted(left & board.guards_that_mattered()):
-            reached.add(guard)
-            board.mutate(guard)
-            if not passes(test, programs, board.path, timeout_s):
-                left.remove(guard)
-                print(f"noticed      {places[guard]}\n             by {test.name}", flush=True)
-    for guard in sorted(left):
-        print(f"{'NOT NOTICED' if guard in reached else 'NOT REACHED'}  {places[guard]}")
-    return left
+class Search:
+    """Looks for a test that notices each mutation. Several threads may try tests at once."""
+
+    def __init__(self, places: dict[int, str], builder: Builder, turns: bool) -> None:
+        self.places = places
+        self.builder = builder
+        self.turns = turns
+        self.left = set(places)         # the guards that no test has missed so far
+        self.reached: set[int] = set()  # the guards that decided something in a test
+        self.programs: dict[Path, Path] = {}
+        self.linking = threading.Lock()
+
+    def instrumented_programs(self, test: Test) -> dict[Path, Path]:
+        folder = self.builder.build / "bin"
+        wanted = {folder / "faultline", Path(test.command[0])}
+        with self.linking:
+            for program in wanted - self.programs.keys():
+                if program.parent == folder:
+                    self.programs[program] = self.builder.link(program.name)
+            return {program: self.programs[program] for program in wanted & self.programs.keys()}
+
+    def try_test(self, test: Test) -> None:
+        if not self.left:
+            return
+        files = self.instrumented_programs(test)
+        with tempfile.NamedTemporaryFile(dir=self.builder.folder) as file:
+            board = Switchboard(Path(file.name), self.turns)
+            files[self.builder.build / SWITCHBOARD] = board.path
+            board.mutate(NO_GUARD)
+            begin = time.monotonic()
+            if not passes(test, files, PLAIN_TIMEOUT_S):
+                print(f"left out, because it fails without a mutation: {test.name}", flush=True)
+                return
+            timeout_s = 10 + 5 * (time.monotonic() - begin)
+            for guard in sorted(board.guards_that_mattered()):
+                if guard not in self.left:
+                    continue
+                self.reached.add(guard)
+                board.mutate(guard)
+                if not passes(test, files, timeout_s) and guard in self.left:
+                    self.left.discard(guard)
+                    print(f"noticed      {self.places[guard]}\n             by {test.name}",
+                          flush=True)
 
 
 def main() -> int:
@@ -128,8 +149,13 @@ def main() -> int:
     tests = select(list_tests(build), arguments.tests or area.tests)
     builder = Builder(build, build / "mutation" / arguments.area)
     builder.compile(instrumented)
-    board = Switchboard(build / "mutation/switchboard", arguments.turn)
-    left = try_mutations(chosen, tests, builder, board)
+    (build / SWITCHBOARD).touch()
+    search = Search(chosen, builder, arguments.turn)
+    with ThreadPoolExecutor(arguments.jobs) as threads:
+        list(threads.map(search.try_test, tests))
+    left = search.left
+    for guard in sorted(left):
+        print(f"{'NOT NOTICED' if guard in search.reached else 'NOT REACHED'}  {places[guard]}")
     print(f"{arguments.area}: {len(left)} of {len(chosen)} mutations were not noticed; "
           f"it has {len(places)} guards")
     return 1 if left else 0

@@ -1,5 +1,4 @@
 """Runs tests with instrumented programs, with or without a mutation."""
-import fcntl
 import json
 import os
 import re
@@ -14,15 +13,13 @@ NO_GUARD = -1
 
 
 class Switchboard:
-    """The file that switchboard.cpp maps into every instrumented program."""
+    """The file that switchboard.cpp maps into every instrumented program of one test."""
     HEADER = struct.Struct("ii")
     GUARDS = 1 << 20
 
     def __init__(self, path: Path, turns: bool) -> None:
         self.path = path
         self.turns = turns
-        self.lock = path.open("ab")  # there is one for all areas, so they take turns
-        fcntl.flock(self.lock, fcntl.LOCK_EX)
 
     def mutate(self, guard: int) -> None:
         with self.path.open("wb") as file:
@@ -57,8 +54,8 @@ def list_tests(build: Path) -> list[Test]:
     return tests
 
 
-def passes(test: Test, programs: dict[Path, Path], writable: Path, timeout_s: float) -> bool:
-    """Runs a test that finds the values of `programs` in the place of its keys.
+def passes(test: Test, files: dict[Path, Path], timeout_s: float) -> bool:
+    """Runs a test that finds the values of `files` in the place of its keys.
 
     A program without one of its guards may signal any process or remove any file. So the test gets
     namespaces of its own, in which the root, the home and the project are read-only.
@@ -67,8 +64,8 @@ def passes(test: Test, programs: dict[Path, Path], writable: Path, timeout_s: fl
         return shlex.quote(str(path))
 
     project = Path(__file__).resolve().parents[2]
-    steps = [f"mount --bind {quote(copy)} {quote(place)}" for place, copy in programs.items()]
-    steps += [f"mount --rbind {quote(path)} {quote(path)}" for path in (Path("/tmp"), writable)]
+    steps = [f"mount --bind {quote(copy)} {quote(place)}" for place, copy in files.items()]
+    steps.append("mount --rbind /tmp /tmp")
     for path in (project, Path.home()):
         steps += [f"mount --rbind {quote(path)} {quote(path)}",
                   f"mount -o remount,bind,ro {quote(path)}"]
