@@ -3,238 +3,118 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cstdint>
-#include <iterator>
 #include <optional>
 #include <string>
 #include <utility>
 
-#include "harness/store/conventions.hpp"
-#include "harness/store/files_together.hpp"
-#include "harness/store/foreign_notation.hpp"
+#include "harness/store/conventions/conventions.hpp"
 #include "harness/store/formats/formats.hpp"
 #include "harness/store/formats/jsonl.hpp"
-#include "harness/store/headless_table.hpp"
-#include "harness/store/history_files.hpp"
-#include "harness/store/log_payload.hpp"
-#include "harness/store/name_value_lines.hpp"
-#include "harness/store/nested_call.hpp"
-#include "harness/store/printed_objects.hpp"
-#include "harness/store/python_notation.hpp"
-#include "harness/store/schema/two_clocks.hpp"
-#include "harness/store/spans.hpp"
-#include "harness/store/steady_clocks.hpp"
-#include "harness/store/transaction_reader.hpp"
-#include "harness/store/unknown_format.hpp"
-#include "harness/store/wrapping.hpp"
-#include "harness/store/yaml_list.hpp"
+#include "harness/store/formats/transaction_reader.hpp"
+#include "harness/store/input/files_together.hpp"
+#include "harness/store/input/foreign_notation.hpp"
+#include "harness/store/input/history_files.hpp"
+#include "harness/store/input/unknown_format.hpp"
+#include "harness/store/operations/record_history.hpp"
+#include "harness/store/records/envelope.hpp"
+#include "harness/store/records/headless_table.hpp"
+#include "harness/store/records/log_payload.hpp"
+#include "harness/store/records/records.hpp"
 
 namespace faultline {
 namespace {
 
-struct Format {
-  bool (*looks_like)(std::string_view text, const Schema& given);
-  Result<RecordedHistory> (*read)(const Source& source, const Schema& given);
+using formats::Records;
+using formats::RecordsAre;
+
+// A format that has a reader of its own.
+struct FixedFormat {
+  bool (*looks_like)(std::string_view text);
+  Result<RecordedHistory> (*read)(const Source& source);
   Recorder recorder;
 };
 
-// Adapts a function of a format that has no use for a schema.
-template <auto kFunction, class Input>
-auto without_schema(Input input, const Schema&) {
-  return kFunction(input);
+// All that is left of a history of ours whose recorder ended at once is a part of the header.
+bool looks_like_ours(std::string_view text) {
+  return (text.size() > 1 && formats::kJsonlHeader.starts_with(text)) ||
+         formats::looks_like_jsonl(text);
 }
 
-// All that is left of a history of ours whose recorder ended at once.
-bool is_cut_header(std::string_view text) {
-  return text.size() > 1 && formats::kJsonlHeader.starts_with(text);
-}
+constexpr FixedFormat kOurs{looks_like_ours, formats::read_jsonl, Recorder::faultline};
+constexpr FixedFormat kEtcds{formats::looks_like_operations_json, formats::read_operations_json,
+                             Recorder::others};
+constexpr FixedFormat kJepsensLogs[] = {
+    {formats::looks_like_console_log, formats::read_console_log, Recorder::jepsen},
+    {formats::looks_like_history_txt, formats::read_history_txt, Recorder::jepsen}};
 
-// The order matters: Porcupine's operations begin like etcd's, the JSON of others like Faultline's
-// own, a console log may begin with anything, and a key-value log is also EDN.
-constexpr Format kFormats[] = {
-    {without_schema<is_cut_header>, without_schema<formats::read_jsonl, const Source&>,
-     Recorder::faultline},
-    {formats::looks_like_operation_lines, formats::read_operation_lines, Recorder::others},
-    {without_schema<formats::looks_like_operations_json>,
-     without_schema<formats::read_operations_json, const Source&>, Recorder::others},
-    {formats::looks_like_json_history, formats::read_json_history, Recorder::unclear},
-    {without_schema<formats::looks_like_jsonl>, without_schema<formats::read_jsonl, const Source&>,
-     Recorder::faultline},
-    {formats::looks_like_table, formats::read_table, Recorder::unclear},
-    {without_schema<formats::looks_like_console_log>,
-     without_schema<formats::read_console_log, const Source&>, Recorder::jepsen},
-    {without_schema<formats::looks_like_history_txt>,
-     without_schema<formats::read_history_txt, const Source&>, Recorder::jepsen},
-    {without_schema<formats::looks_like_porcupine_kv>, formats::read_porcupine_kv,
-     Recorder::others},
-    {without_schema<formats::looks_like_edn>, formats::read_edn_history, Recorder::jepsen},
+// Says how a text without an envelope is read: by a fixed format, as records, or not at all.
+struct Reading {
+  const FixedFormat* format = nullptr;
+  std::optional<Records> records = {};
+
+  explicit operator bool() const { return format != nullptr || records; }
+  bool is_like(const Reading& other) const {
+    return format == other.format && (!records || records->is_edn == other.records->is_edn);
+  }
 };
 
-const Format* format_of(std::string_view text, const Schema& given) {
-  const auto format =
-      std::find_if(std::begin(kFormats), std::end(kFormats),
-                   [&](const Format& known) { return known.looks_like(text, given); });
-  return format == std::end(kFormats) ? nullptr : format;
+// The order matters: Porcupine's operations begin like etcd's, the JSON of others may begin like
+// Faultline's own, and a console log may begin with anything.
+Reading reading_of(const Source& source, const Schema& given) {
+  const std::string_view text = source.text();
+  std::optional<Records> json = formats::json_records(source, given);
+  const RecordsAre kind = json ? formats::what_they_are(*json, given) : RecordsAre::others;
+  if (kind != RecordsAre::operations && kEtcds.looks_like(text)) return {&kEtcds};
+  if (kind != RecordsAre::others) return {.records = std::move(json)};
+  if (kOurs.looks_like(text)) return {&kOurs};
+  if (auto table = formats::table_records(source, given)) return {.records = std::move(table)};
+  for (const FixedFormat& format : kJepsensLogs) {
+    if (format.looks_like(text)) return {&format};
+  }
+  return {.records = formats::edn_records(source, given)};
 }
 
-// What a log, a file or a line had around the ops; the times are those of lines.
-Result<void> take_times(const LogPayload& log, const Source& source, RecordedHistory& history) {
-  const auto has_time = [](const Op& op) { return op.time != 0; };
-  if (std::any_of(history.ops.begin(), history.ops.end(), has_time)) return {};
-  for (std::size_t i = 0; i < history.ops.size(); ++i) {
-    history.ops[i].time = log.times[history.lines[i] - 1];
-  }
-  return log.clock.finish(source, history);
-}
-
-std::string note_on_skipped(std::size_t lines, std::uint32_t first) {
-  return fmt::format("lines that are no ops, skipped: {}, the first is line {}", lines, first);
-}
-
-void note_skipped(const LogPayload& log, RecordedHistory& history) {
-  if (log.skipped == 0) return;
-  history.notes.push_back(note_on_skipped(log.skipped, log.first_skipped));
-}
-
-// A text that may hold the records of a history and nothing else, whatever stood around them. All
-// notations and envelopes end here, so that they are read alike.
-class Records {
- public:
-  // `source` and `options` must outlive it.
-  Records(const Source& source, const ReadOptions& options) : source_(&source), options_(options) {
-    is_python_ = is_python_notation(source.text());
-    if (is_python_) replace_text(json_of_python(source.text()));
-    while (auto unfolded = with_calls_unfolded(source_->text(), options.given)) {
-      replace_text(std::move(*unfolded));
-    }
-    steady_ = with_one_clock(source_->text(), options.given, ClockWanted::steady);
-    format_ = format_of(source_->text(), steady_ ? steady_->schema : options.given);
-  }
-
-  const Source& source() const { return *source_; }
-  const Format* format() const { return format_; }  // null if it has no known one
-
-  // `log` is the log that the text was in, or null. If the records have two clocks, the steady one
-  // counts, unless clients had several.
-  Result<RecordedHistory> read(const LogPayload* log) const {
-    // Nobody sets the time of day by so much while clients are at work.
-    constexpr Duration kOfMachines = 60 * kSecond;
-    if (!steady_) return read_by(options_.given, log);
-    Result<RecordedHistory> of_day = read_by_clock(
-        with_one_clock(source_->text(), options_.given, ClockWanted::of_day).value(), log);
-    if (options_.by_time_of_day) return of_day;
-    Result<RecordedHistory> history = read_by_clock(*steady_, log);
-    if (!of_day) return history;
-    if (!history) return of_day;
-    const std::optional<Duration> apart = steady_clocks_apart(*history, *of_day);
-    history->has_one_steady_clock = apart == 0;
-    if (apart.value_or(0) < kOfMachines) return history;
-    of_day->has_two_clocks = false;
-    return of_day;
-  }
-
- private:
-  void replace_text(std::string text) {
-    std::string name = source_->name();
-    source_ = &replaced_.emplace(Source::of_text(std::move(name), std::move(text)));
-  }
-
-  Result<RecordedHistory> read_by_clock(const OneClock& clock, const LogPayload* log) const {
-    if (!format_->looks_like(source_->text(), clock.schema)) {
-      return unknown_format(*source_, clock.schema);
-    }
-    Result<RecordedHistory> history = read_by(clock.schema, log);
-    if (!history) return history;
-    history->has_two_clocks = true;
-    history->notes.push_back(clock.note);
-    return history;
-  }
-
-  Result<RecordedHistory> read_by(const Schema& given, const LogPayload* log) const {
-    Result<RecordedHistory> history = format_->read(*source_, given);
-    if (!history) return history;
-    if (log != nullptr && !history->order_is_told) {
-      if (const auto taken = take_times(*log, *source_, *history); !taken) return taken.error();
-    }
-    if (is_python_) {
-      history->notes.emplace_back("it was read as what Python prints of dictionaries");
-      history->nil_read_unconstrained = false;
-    }
-    const auto applied = apply_conventions(*source_, format_->recorder, options_, *history);
-    if (!applied) return applied.error();
-    return history;
-  }
-
-  const Source* source_;
-  const ReadOptions& options_;
-  std::optional<Source> replaced_;
-  bool is_python_ = false;
-  std::optional<OneClock> steady_;
-  const Format* format_ = nullptr;
-};
-
-// Reads the records of a text, whatever a log has before and between them. `outer` is the log that
-// the text was in, or null.
-Result<RecordedHistory> read_lines(const Source& source, const ReadOptions& options,
-                                   const LogPayload* outer) {
-  const Records whole(source, options);
-  std::optional<Error> error;
-  if (whole.format() != nullptr) {
-    Result<RecordedHistory> history = whole.read(outer);
-    if (history || whole.format()->recorder == Recorder::faultline) return history;
-    error = history.error();
-  }
-  LogPayload payload = payload_of_log(source.text());
-  const Source text = Source::of_text(source.name(), std::move(payload.text));
-  const Records bare(text, options);
-  const bool has_ops = payload.ops > 0 && bare.format() != nullptr;
-  if (!error && !has_ops) return unknown_format(whole.source(), options.given);
-  if (payload.fault) return source.error(payload.fault->offset, payload.fault->what);
-  // Another program may have written between the ops. Logs, which are of another format without
-  // what stands around their ops, know that by themselves.
-  if (error && (!has_ops || !payload.is_noise || bare.format() != whole.format())) return *error;
-  Result<RecordedHistory> history =
-      bare.read(payload.clock.has_times() || outer == nullptr ? &payload : outer);
-  if (!history && error) return *error;
-  if (history) note_skipped(payload, *history);
+// `log` is the log that the text was in, or null; so it is in all that follows.
+Result<RecordedHistory> read_as(const Reading& reading, const Source& source,
+                                const ReadOptions& options, const LogPayload* log) {
+  if (reading.records) return formats::history_of(*reading.records, options, log);
+  Result<RecordedHistory> history = reading.format->read(source);
+  if (!history) return history;
+  const auto applied = apply_conventions(source, reading.format->recorder, options, log, *history);
+  if (!applied) return applied.error();
   return history;
 }
 
-Result<RecordedHistory> read_plain(const Source& source, const ReadOptions& options,
-                                   const LogPayload* outer);
-
-// Notations in which names and texts have no quotes; nothing if it is none of these.
-std::optional<Result<RecordedHistory>> read_bare_words(const Source& source,
-                                                       const ReadOptions& options,
-                                                       const LogPayload* outer) {
-  std::string json;
-  std::string note;
-  auto lines = json_of_name_value_lines(source.text(), options.given);
-  auto list = lines ? std::nullopt : json_of_yaml(source.text());
-  if (!lines && !list) lines = json_of_printed_objects(source.text(), options.given);
-  if (lines) {
-    if (lines->fault) return source.error(lines->fault->offset, lines->fault->what);
-    json = std::move(lines->json);
-    if (lines->skipped > 0) note = note_on_skipped(lines->skipped, lines->first_skipped);
-  } else if (list) {
-    if (list->fault) return source.error(list->fault->offset, list->fault->what);
-    json = std::move(list->json);
-    note = "it was read as a list in YAML";
-  } else {
-    return std::nullopt;
+// Reads a text as it is, or else the ops in its lines, whatever stands before and between them.
+Result<RecordedHistory> read_lines(const Source& source, const ReadOptions& options,
+                                   const LogPayload* log) {
+  const Reading whole = reading_of(source, options.given);
+  std::optional<Error> error;
+  if (whole) {
+    Result<RecordedHistory> history = read_as(whole, source, options, log);
+    if (history || whole.format == &kOurs) return history;
+    error = history.error();
   }
+  LogPayload payload = payload_of_log(source.text());
+  const Source text = source.rewritten(std::move(payload.text));
+  const Reading bare = payload.ops > 0 ? reading_of(text, options.given) : Reading();
+  if (!error && !bare) return unknown_format(source, options.given);
+  if (payload.fault) return source.error(payload.fault->offset, payload.fault->what);
+  // Another program may have written between the ops. Logs, which are of another format without
+  // what stands around their ops, know that by themselves.
+  if (error && (!bare || !payload.is_noise || !bare.is_like(whole))) return *error;
   Result<RecordedHistory> history =
-      read_plain(Source::of_text(source.name(), std::move(json)), options, outer);
-  if (history && !note.empty()) history->notes.push_back(std::move(note));
-  if (history && !source.text().ends_with('\n')) history->may_be_cut = true;
+      read_as(bare, text, options, payload.clock.has_times() || log == nullptr ? &payload : log);
+  if (!history && error) return *error;
+  if (history) payload.skipped.note_in(*history);
   return history;
 }
 
 Result<RecordedHistory> read_headless(const Source& source, const HeadlessTable& table,
-                                      ReadOptions options, const LogPayload* outer) {
+                                      ReadOptions options, const LogPayload* log) {
   options.given.columns = table.columns;
   if (!table.columns.empty()) {
-    if (Result<RecordedHistory> history = read_lines(source, options, outer)) {
+    if (Result<RecordedHistory> history = read_lines(source, options, log)) {
       history->has_guessed_keys = history->schema.has(Role::key);
       return history;
     }
@@ -244,41 +124,68 @@ Result<RecordedHistory> read_headless(const Source& source, const HeadlessTable&
                       "it, or name them, as in --columns process,f,value,call,return");
 }
 
-Result<RecordedHistory> read_plain(const Source& source, const ReadOptions& options,
-                                   const LogPayload* outer) {
-  if (auto plain = without_wrapping(source)) {
-    if (!*plain) return plain->error();
-    return read_plain(Source::of_text(source.name(), std::move(**plain)), options, outer);
-  }
-  Result<RecordedHistory> history = read_lines(source, options, outer);
-  if (history || !options.given.columns.empty()) return history;
-  if (const auto table = headless_table(source.text())) {
-    return read_headless(source, *table, options, outer);
-  }
-  // Not before: a log may have name=value in front of ops that are JSON.
-  if (auto bare = read_bare_words(source, options, outer)) return std::move(*bare);
+// Returns whether the lines of a text can only be understood together, so that the prefixes of a
+// log must be taken off all of them alike. Other ops are found in each line by itself.
+bool needs_all_lines(const Source& source, const Schema& given) {
+  const std::string_view text = source.text();
+  const std::size_t first = std::min(text.find_first_not_of(" \t\r\n"), text.size());
+  const std::string_view line = text.substr(first, text.find_first_of("\r\n", first) - first);
+  return line == "[" || line == "{" || formats::table_records(source, given) ||
+         formats::yaml_records(source, given) || headless_table(text);
+}
+
+Result<RecordedHistory> read_text(const Source& source, const ReadOptions& options,
+                                  const LogPayload* log);
+
+Result<RecordedHistory> read_payload(const Source& source, LogPayload payload,
+                                     const ReadOptions& options) {
+  const Source text = source.rewritten(std::move(payload.text));
+  Result<RecordedHistory> history = read_text(text, options, &payload);
+  if (history) payload.skipped.note_in(*history);
   return history;
 }
 
-Result<RecordedHistory> read_log(const Source& source, const ReadOptions& options) {
-  // First: an archive may have whole lines of a history between what is none.
+// Takes off the envelopes of a text, and reads what is left.
+Result<RecordedHistory> read_text(const Source& source, const ReadOptions& options,
+                                  const LogPayload* log) {
+  constexpr std::size_t kBeginning = 1 << 16;
+  if (auto beginning = without_prefixes(source.text().substr(0, kBeginning))) {
+    if (needs_all_lines(source.rewritten(std::move(beginning->text)), options.given)) {
+      return read_payload(source, without_prefixes(source.text()).value(), options);
+    }
+  }
+  if (auto plain = without_wrapping(source)) {
+    if (!*plain) return plain->error();
+    return read_text(source.rewritten(std::move(**plain)), options, log);
+  }
+  Result<RecordedHistory> history = read_lines(source, options, log);
+  if (history || !options.given.columns.empty()) return history;
+  if (const auto table = headless_table(source.text())) {
+    return read_headless(source, *table, options, log);
+  }
+  // These come last, since a log may have name=value in front of ops that are JSON.
+  for (const auto records_of :
+       {formats::name_value_records, formats::yaml_records, formats::printed_records}) {
+    const std::optional<Records> records = records_of(source, options.given);
+    if (records) return formats::history_of(*records, options, log);
+  }
+  const auto foreign = foreign_notation(source.text());
+  return foreign ? source.error(foreign->offset, foreign->what) : history.error();
+}
+
+Result<RecordedHistory> read_file(const Source& source, const ReadOptions& options) {
+  // This comes first, since an archive may have whole lines of a history.
   if (const std::string_view advice = advice_on_file(source.text()); !advice.empty()) {
     return Error{fmt::format("{}: {}", source.name(), advice)};
   }
-  if (auto spans = json_of_spans(source.text())) {
-    const Source text = Source::of_text(source.name(), std::move(*spans));
-    Result<RecordedHistory> history = read_plain(text, options, nullptr);
-    if (history) history->notes.emplace_back("its spans were taken for operations");
-    return history;
+  if (const auto spans = formats::span_records(source, options.given)) {
+    return formats::history_of(*spans, options, nullptr);
   }
   if (auto log = payload_of_json_log(source)) {
     if (!*log) return log->error();
-    const Source text = Source::of_text(source.name(), std::move((*log)->text));
-    Result<RecordedHistory> history = read_plain(text, options, &**log);
-    if (history) note_skipped(**log, *history);
-    return history;
+    return read_payload(source, std::move(**log), options);
   }
-  return read_plain(source, options, nullptr);
+  return read_text(source, options, nullptr);
 }
 
 }  // namespace
@@ -293,13 +200,8 @@ Result<RecordedHistory> read_history(const Source& source, const ReadOptions& op
       return history;
     }
   }
-  Result<RecordedHistory> history = read_log(source, options);
-  if (!history) {
-    if (json_of_printed_objects(source.text(), options.given)) return history;
-    const auto foreign = foreign_notation(source.text());
-    if (foreign) return source.error(foreign->offset, foreign->what);
-    return history;
-  }
+  Result<RecordedHistory> history = read_file(source, options);
+  if (!history) return history;
   if (const std::string misfit = misfit_of(options.given, history->schema);
       !misfit.empty() && !options.is_part) {
     return Error{fmt::format("{}: {}", source.name(), misfit)};

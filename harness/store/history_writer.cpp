@@ -26,8 +26,9 @@ Result<void> write_ops(const RecordedHistory& history, const std::string& source
                        std::string_view header, const TextSink& sink) {
   constexpr std::size_t kPiece = 1 << 16;
   std::string text(header);
-  const std::size_t whole = history.ops.size() - (history.may_be_cut ? 1 : 0);
-  for (std::size_t i = 0; i < whole; ++i) {
+  const std::size_t cut = history.may_be_cut ? history.last_event_in_file() : history.ops.size();
+  for (std::size_t i = 0; i < history.ops.size(); ++i) {
+    if (i == cut) continue;
     const Op& op = history.ops[i];
     if (!is_within(op.key, kMaxDepth) || !is_within(op.value, kMaxDepth)) {
       return Error{fmt::format("{}:{}: expected no more than {} lists inside each other", source,
@@ -84,7 +85,7 @@ Result<Notes> write_history(const RecordedHistory& history, const std::string& s
     notes->push_back(
         fmt::format("line {}, the last one, has no line feed and may have lost its end; its op is "
                     "left out",
-                    history.lines.back()));
+                    history.lines[history.last_event_in_file()]));
   }
   return notes;
 }

@@ -20,6 +20,10 @@ namespace faultline {
 // been refused.
 inline const Symbol kReturnedFalse = Symbol::of("returned-false");
 
+// The error of an operation that is ok or has failed, though a word in its record may mean that
+// nobody knows.
+inline const Symbol kUnclearEnd = Symbol::of("unclear-end");
+
 struct RecordedHistory {
   History ops;
   std::vector<std::uint32_t> lines;  // of each op: where it is in the file, from 1
@@ -34,8 +38,10 @@ struct RecordedHistory {
   // The file has the names of Jepsen's fields but not its notation, so that its conventions are a
   // guess.
   bool may_be_jepsens = false;
-  // The last line has no line feed, so that its op, the last one, may have lost its end (12 became
-  // 1): no violation may rest on it.
+  // The user said that the object held a value at first, so that even the first read can miss it.
+  bool begins_with_value = false;
+  // The last line has no line feed, so that its op may have lost its end (12 became 1): no
+  // violation may rest on it. See last_event_in_file().
   bool may_be_cut = false;
   // The last line breaks off, and was dropped or says little: what it did is not known.
   bool is_torn = false;
@@ -63,7 +69,7 @@ struct RecordedHistory {
   // rule of Jepsen's histories; it may also be what the write returned.
   std::vector<std::pair<std::size_t, Value>> restated;
   // By what the file says of how operations ended, where that may mean that nobody knows: their
-  // lines, in ascending order. They are ok, or failed.
+  // lines, in ascending order. Their completions have an error, kUnclearEnd if no other.
   std::map<std::string, std::vector<std::uint32_t>> unclear_ends;
   // What reads returned that was taken for an error, with which they failed.
   std::set<std::string> words_for_errors;
@@ -76,6 +82,9 @@ struct RecordedHistory {
   std::shared_ptr<const Transactions> transactions;
 
   std::size_t events() const { return transactions ? transactions->events : ops.size(); }
+
+  // Returns the position of the op that ends the file. Times may have put others behind it.
+  std::size_t last_event_in_file() const;
 
   // What formats keep of these two: "unknown", a list of [process client], or nothing if there is
   // nothing to say. False: it is something else.

@@ -129,13 +129,32 @@ Source Source::of_text(std::string name, std::string text) {
 Source Source::joined(std::string name, const std::vector<Source>& parts) {
   Source source(std::move(name));
   std::string text;
+  std::size_t line = 1;
   for (const Source& part : parts) {
-    source.parts_.push_back({part.name(), text.size()});
+    source.parts_.push_back({part.name(), line});
+    const std::size_t begin = text.size();
     text += part.text();
     if (!text.empty() && text.back() != '\n') text += '\n';
+    line += static_cast<std::size_t>(std::ranges::count(std::string_view(text).substr(begin), '\n'));
   }
   source.own(std::move(text));
   return source;
+}
+
+Source Source::rewritten(std::string text) const {
+  Source source = of_text(name_, std::move(text));
+  source.parts_ = parts_;
+  return source;
+}
+
+const Source::Part* Source::part_with(std::size_t line) const {
+  const auto next = std::ranges::upper_bound(parts_, line, {}, &Part::first_line);
+  return next == parts_.begin() ? nullptr : &*std::prev(next);
+}
+
+std::string_view Source::file_of_line(std::size_t line) const {
+  const Part* const part = part_with(line);
+  return part == nullptr ? std::string_view() : part->name;
 }
 
 Source::Source(Source&& other) noexcept
@@ -190,15 +209,12 @@ std::string_view typographic_sign(std::string_view line) {
 }  // namespace
 
 Error Source::error(std::size_t offset, std::string_view what) const {
-  const auto next = std::find_if(parts_.begin(), parts_.end(),
-                                 [&](const Part& part) { return part.begin > offset; });
-  const bool is_part = next != parts_.begin();
-  const std::size_t begin = is_part ? std::prev(next)->begin : 0;
-  const std::string_view before = text().substr(begin, offset - begin);
-  const auto line = 1 + std::count(before.begin(), before.end(), '\n');
+  const std::size_t line = line_at(offset);
+  const Part* const part = part_with(line);
+  const std::string_view before = text().substr(0, offset);
   const std::size_t column = before.size() - (before.rfind('\n') + 1) + 1;  // npos + 1 is 0
-  std::string message =
-      fmt::format("{}:{}:{}: {}", is_part ? std::prev(next)->name : name_, line, column, what);
+  std::string message = fmt::format("{}:{}:{}: {}", part == nullptr ? name_ : part->name,
+                                    part == nullptr ? line : line + 1 - part->first_line, column, what);
   const std::string_view from_line = text().substr(offset - (column - 1));
   const std::string_view sign = typographic_sign(from_line.substr(0, from_line.find('\n')));
   if (!sign.empty()) {

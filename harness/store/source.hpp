@@ -30,6 +30,10 @@ class Source {
   // One text after the other, each with a line feed at its end.
   static Source joined(std::string name, const std::vector<Source>& parts);
 
+  // Returns another text with the same name and lines, such as what is left of a log without its
+  // prefixes. Errors name the places of this one.
+  Source rewritten(std::string text) const;
+
   Source(Source&& other) noexcept;
   Source& operator=(Source&&) = delete;
   ~Source();
@@ -48,13 +52,16 @@ class Source {
   // place in the file that the part was.
   Error error(std::size_t offset, std::string_view what) const;
   std::size_t line_at(std::size_t offset) const;
+  // Returns the name of the file that a line of a joined text is from; empty if it is not joined.
+  std::string_view file_of_line(std::size_t line) const;
 
  private:
   struct Part {
     std::string name;
-    std::size_t begin;
+    std::size_t first_line;
   };
   explicit Source(std::string name) : name_(std::move(name)) {}
+  const Part* part_with(std::size_t line) const;
   Result<void> load(int fd);
   Result<void> map(int fd, std::size_t size);
   Result<void> decode();

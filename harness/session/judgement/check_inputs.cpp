@@ -15,8 +15,8 @@
 #include <utility>
 
 #include "harness/core/errors.hpp"
-#include "harness/store/history_files.hpp"
-#include "harness/store/only_client.hpp"
+#include "harness/store/input/history_files.hpp"
+#include "harness/store/input/only_client.hpp"
 
 namespace faultline {
 namespace {
@@ -94,11 +94,7 @@ RecordedJudgement judge_but_cut_end(const std::string& file, RecordedHistory& hi
   if (history.may_be_cut) whole = history;
   RecordedJudgement judgement = judge_recorded(file, history, how);
   if (judgement.report.verdict != Verdict::invalid || !whole) return judgement;
-  // Where the times have put the ops into another order, the last line is not the last op.
-  std::size_t last = 0;
-  for (std::size_t i = 0; i < whole->lines.size(); ++i) {
-    if (whole->lines[i] >= whole->lines[last]) last = i;
-  }
+  const std::size_t last = whole->last_event_in_file();
   const std::uint32_t line = whole->lines[last];
   whole->ops.erase(whole->ops.begin() + static_cast<std::ptrdiff_t>(last));
   whole->lines.erase(whole->lines.begin() + static_cast<std::ptrdiff_t>(last));

@@ -63,7 +63,9 @@ std::optional<OtherReading> nil_as_absence(const RecordedHistory& history, std::
   boost::unordered_flat_set<Value, boost::hash<Value>> with_value;  // keys
   boost::unordered_flat_map<Process, bool> is_late;                 // its open operation
   const auto is_late_nil = [&](const Op& op) {
-    if (op.type == OpType::invoke) is_late[op.process] = with_value.contains(op.key);
+    if (op.type == OpType::invoke) {
+      is_late[op.process] = history.begins_with_value || with_value.contains(op.key);
+    }
     if (op.type == OpType::ok && !op.value.is_nothing()) with_value.insert(op.key);
     if (op.type == OpType::ok && op.f != f::kRead) with_value.insert(op.key);
     return returned_nil(op) && is_late[op.process];

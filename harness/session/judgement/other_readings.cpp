@@ -16,7 +16,7 @@
 #include "harness/session/judgement/told_errors.hpp"
 #include "harness/session/judgement/unclear_ends.hpp"
 #include "harness/store/formats/op_words.hpp"
-#include "harness/store/number_texts.hpp"
+#include "harness/store/conventions/number_texts.hpp"
 
 namespace faultline {
 namespace {

@@ -25,8 +25,8 @@
 #include "harness/session/judgement/other_readings.hpp"
 #include "harness/session/judgement/transaction_judgement.hpp"
 #include "harness/session/progress.hpp"
-#include "harness/store/formats/process_names.hpp"
-#include "harness/store/independent_keys.hpp"
+#include "harness/store/operations/process_names.hpp"
+#include "harness/store/conventions/independent_keys.hpp"
 
 namespace faultline {
 namespace {
@@ -181,6 +181,8 @@ RecordedJudgement judge_by_level(const std::string& file, RecordedHistory& histo
         file, level.name));
   }
   const std::string nil_reads = note_on_nil_reads(history, false, level.sees_ended_writes);
+  const bool nil_may_decide =
+      history.may_be_jepsens && check(history, level).verdict == Verdict::invalid;
   if (history.nil_read_unconstrained) forget_nil_reads(history.ops);
   Report report = check(history, level);
   // With its old process, an op of unknown outcome comes after what its client did before; with one
@@ -190,6 +192,12 @@ RecordedJudgement judge_by_level(const std::string& file, RecordedHistory& histo
     join_clients(joined);
     Report of_clients = check(std::move(joined), level);
     if (of_clients.verdict == Verdict::invalid) report = std::move(of_clients);
+  }
+  if (report.verdict == Verdict::valid && nil_may_decide) {
+    report.verdict = Verdict::unknown;
+    report.reason =
+        "if a read of nil found that nothing was there, something is wrong: say --nil-reads "
+        "absent; if it says nothing, as in Jepsen, --nil-reads ignored";
   }
   RecordedJudgement judgement{level.name, std::move(report)};
   if (judgement.report.verdict != Verdict::invalid && !nil_reads.empty()) {
@@ -229,6 +237,7 @@ RecordedJudgement judge_clients(const std::string& file, RecordedHistory& histor
       !how.model && !how.given.keys && may_have_independent_keys(history.ops);
   const Value initial = initial_state(how.initial, model);  // what is wrong with it is told first
   take_for_values(initial, history);
+  history.begins_with_value = !initial.is_nothing();
   std::optional<RecordedHistory> recorded;
   if (!others.empty() || may_be_several) recorded = history;
   restate_for(file, model, initial, history);

@@ -5,7 +5,7 @@
 #include <boost/unordered/unordered_flat_set.hpp>
 #include <cstddef>
 
-#include "harness/store/formats/outcomes.hpp"
+#include "harness/store/operations/outcomes.hpp"
 
 namespace faultline {
 namespace {

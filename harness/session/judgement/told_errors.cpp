@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/store/formats/outcomes.hpp"
+#include "harness/store/operations/outcomes.hpp"
 
 namespace faultline {
 namespace {

@@ -69,6 +69,9 @@ bool judges_transactions(const std::string& file, const RecordedHistory& history
         "serializable, snapshot-isolation or read-committed; see: list consistency",
         file, how.level->name));
   }
+  if (how.given.nil_reads == NilReads::ignored) {
+    throw UsageError(file + ": --nil-reads ignored: in a transaction, a read of nil found nothing");
+  }
   if (how.initial) {
     throw UsageError(file + ": --initial: every key of transactions is empty at the beginning");
   }

@@ -40,7 +40,8 @@ std::optional<OtherReading> unclear_ends(const RecordedHistory& history, std::st
     const Op& op = history.ops[i];
     const auto invoked = open.find(op.process);
     const bool is_seen = invoked != open.end() && seen.contains(made_by(*invoked->second));
-    if (op.type == OpType::fail && !is_seen) return false;
+    // A line may have many operations.
+    if (op.error.empty() || (op.type == OpType::fail && !is_seen)) return false;
     for (const auto& [said, lines] : history.unclear_ends) {
       if (!std::ranges::binary_search(lines, history.lines[i])) continue;
       if (first.empty()) first = fmt::format("{} on line {}", printable(said), history.lines[i]);

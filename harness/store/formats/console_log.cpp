@@ -14,7 +14,7 @@
 #include "harness/store/formats/formats.hpp"
 #include "harness/store/formats/log_line.hpp"
 #include "harness/store/formats/op_words.hpp"
-#include "harness/store/log_payload.hpp"
+#include "harness/store/records/log_payload.hpp"
 
 namespace faultline::formats {
 namespace {
@@ -113,10 +113,7 @@ class ConsoleReader {
       if (line.is_blank()) continue;
       if (const auto done = read_line(line); !done) return done.error();
     }
-    if (skipped_ > 0) {
-      history_.notes.push_back(fmt::format(
-          "lines that are no ops, skipped: {}, the first is line {}", skipped_, first_skipped_));
-    }
+    skipped_.note_in(history_);
     if (const auto ordered = times_.finish(source_, history_); !ordered) return ordered.error();
     if (history_.format.empty()) history_.format = "etcd-log";
     return std::move(history_);
@@ -144,7 +141,7 @@ class ConsoleReader {
       entry = next;
     }
     if (found) return {};
-    if (skipped_++ == 0) first_skipped_ = line.number;
+    skipped_.see(line.number);
     if (!history_.ops.empty() && boundary_ == 0 && is_between_tests(text)) boundary_ = line.number;
     return {};
   }
@@ -179,8 +176,7 @@ class ConsoleReader {
   SymbolCache symbols_;
   LogLine parsed_;
   std::string scratch_;
-  std::size_t skipped_ = 0;
-  std::uint32_t first_skipped_ = 0;  // its line
+  SkippedLines skipped_;
   std::uint32_t boundary_ = 0;       // the line between two tests, behind the first op
 };
 

@@ -1,6 +1,6 @@
 // Edn: a reader of EDN, the notation of Clojure's data (github.com/edn-format/edn), into a tree of
 // views. Reads one form after the other, so that a file of millions of ops needs the memory of one.
-// JSON is read as EDN with colons between keys and values, and with its null.
+// The readers of other notations (harness/store/records) give the same tree.
 //
 // A tree refers to the text it was read from, which must outlive it. One thread at a time.
 #pragma once
@@ -28,7 +28,10 @@ struct Edn {
     vector,
     set,
     map,
-    tagged
+    tagged,
+    // Only other notations than EDN have these two.
+    decimal,  // a number with a fraction or an exponent, of which 1.50 is 1.5, and 12.0 is 12
+    text      // `source` is the text itself, without quotes and escapes
   };
   Kind kind = Kind::nil;
   std::string_view source;  // as written; from the first to the last byte
@@ -37,10 +40,21 @@ struct Edn {
 
   const Edn& untagged() const { return kind == Kind::tagged ? items.front().untagged() : *this; }
   bool is_sequence() const { return kind == Kind::list || kind == Kind::vector; }
+  bool is_nil() const { return kind == Kind::nil; }
+  bool is_map() const { return kind == Kind::map; }
+  bool is_text() const { return kind == Kind::string || kind == Kind::text; }
+  bool is_number() const { return kind == Kind::number || kind == Kind::decimal; }
   // A keyword's name, without its colon; nothing of anything else.
   std::string_view keyword() const;
   // The same, or a string as it is written between its quotes: what a key of a map is called.
-  std::string_view name() const;
+  std::string_view name() const {
+    if (kind == Kind::string) return source.substr(1, source.size() - 2);
+    return kind == Kind::text ? source : keyword();
+  }
+  // Returns the name if it has one, and otherwise the source.
+  std::string_view spelling() const { return is_text() || kind == Kind::keyword ? name() : source; }
+  // Returns the beginning of the form as a message quotes it.
+  std::string quoted() const;
   // A string's text, its escapes resolved; nothing of anything else.
   std::string text() const;
   std::optional<std::int64_t> integer() const;  // if it is one, and fits

@@ -1,26 +1,54 @@
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <charconv>
+#include <cmath>
 #include <utility>
 
 #include "harness/store/formats/edn.hpp"
 #include "harness/store/formats/edn_token.hpp"
 
-namespace faultline::formats {
+namespace faultline::formats {namespace {
+
+// Returns whether a double holds all digits: 1797748591.123456001 and its neighbours become one.
+bool is_exact(std::string_view number, double as_double) {
+  constexpr std::size_t kExact = 16;  // characters, with the point, that a double always holds
+  const std::size_t point = number.find('.');
+  if (number.size() <= kExact || number.find_first_of("eE") != std::string_view::npos) return true;
+  return fmt::format("{:.{}f}", as_double, number.size() - point - 1) == number;
+}
+
+Value value_of_decimal(std::string_view source) {
+  constexpr double kExact = 0x1p53;  // from there on a double leaves some integers out
+  double number = 0;
+  const auto read = std::from_chars(source.data(), source.data() + source.size(), number);
+  if (read.ec != std::errc{} || !is_exact(source, number)) return Value(source);
+  const bool is_whole = std::abs(number) < kExact && std::trunc(number) == number;
+  return is_whole ? Value(static_cast<std::int64_t>(number)) : Value(fmt::to_string(number));
+}
+
+}  // namespace
+
 std::string_view Edn::keyword() const {
   if (kind != Kind::keyword) return {};
   return source.substr(1);
 }
 
-std::string_view Edn::name() const {
-  return kind == Kind::string ? source.substr(1, source.size() - 2) : keyword();
+std::string Edn::quoted() const {
+  return excerpt(kind == Kind::text ? '"' + std::string(source) + '"' : std::string(source));
 }
 
 std::string Edn::text() const {
+  if (kind == Kind::text) return std::string(source);
   if (kind != Kind::string) return {};
   return unescape(source.substr(1, source.size() - 2));
 }
 
 std::optional<std::int64_t> Edn::integer() const {
+  if (kind == Kind::decimal) {
+    const Value number = value_of_decimal(source);
+    return number.is_integer() ? std::optional(number.integer()) : std::nullopt;
+  }
   if (kind != Kind::number) return std::nullopt;
   std::string_view digits = source;
   if (digits.ends_with('N')) digits.remove_suffix(1);
@@ -46,10 +74,13 @@ std::optional<std::int64_t> Edn::integer() const {
 Value Edn::value() const {
   switch (kind) {
     case Kind::nil: return {};
-    case Kind::string: return Value(std::string_view(text()));
+    case Kind::string:
+      return source.find('\\') == std::string_view::npos ? Value(name()) : Value(text());
+    case Kind::decimal: return value_of_decimal(source);
     case Kind::keyword: return Value(keyword());
     case Kind::character: return Value(std::string_view(character_text(source.substr(1))));
     case Kind::boolean:
+    case Kind::text:
     case Kind::symbol: return Value(source);
     case Kind::tagged: return untagged().value();
     case Kind::number: {

@@ -4,12 +4,14 @@
 
 #include "harness/core/tools/utf8.hpp"
 #include "harness/store/formats/edn_ops.hpp"
+#include "harness/store/formats/op_words.hpp"
 
 namespace faultline::formats {
 
 std::string word_of(const Edn& edn) {
   switch (edn.kind) {
     case Edn::Kind::keyword: return std::string(edn.keyword());
+    case Edn::Kind::text:
     case Edn::Kind::string: {
       std::string text = edn.text();
       if (text.size() > 1 && text.starts_with(':')) text.erase(0, 1);
@@ -18,6 +20,11 @@ std::string word_of(const Edn& edn) {
     case Edn::Kind::symbol: return std::string(edn.source);
     default: return {};
   }
+}
+
+std::optional<OpType> type_in(const Edn& word) {
+  const std::optional<OpType> type = op_type(word.name());
+  return type ? type : op_type(word_of(word));
 }
 
 const Edn* find_keyword(const Edn& map, std::string_view name) {

@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "harness/store/formats/interval_history.hpp"
+#include "harness/store/order/interval_history.hpp"
 #include "harness/store/source.hpp"
 
 namespace faultline::formats {

@@ -6,7 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include "harness/core/tools/utf8.hpp"
-#include "harness/store/brackets.hpp"
+#include "harness/store/records/brackets.hpp"
 
 namespace faultline::formats {
 namespace {

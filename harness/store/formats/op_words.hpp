@@ -71,9 +71,11 @@ struct Marks {
   void see(std::uint32_t line) {
     if (count++ == 0) first_line = line;
   }
-  std::string note() const {
-    return "lines without a process and a function are marks, and no ops: " +
-           std::to_string(count) + ", the first is line " + std::to_string(first_line);
+  void note_in(RecordedHistory& history) const {
+    if (count == 0) return;
+    history.notes.push_back("lines without a process and a function are marks, and no ops: " +
+                            std::to_string(count) + ", the first is line " +
+                            std::to_string(first_line));
   }
 };
 

@@ -9,7 +9,7 @@
 #include "harness/store/formats/etcd_calls.hpp"
 #include "harness/store/formats/etcd_json.hpp"
 #include "harness/store/formats/formats.hpp"
-#include "harness/store/formats/interval_history.hpp"
+#include "harness/store/order/interval_history.hpp"
 #include "harness/store/formats/json_objects.hpp"
 
 namespace faultline::formats {

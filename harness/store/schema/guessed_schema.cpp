@@ -9,11 +9,12 @@
 #include <utility>
 
 #include "harness/store/formats/op_words.hpp"
-#include "harness/store/formats/outcomes.hpp"
+#include "harness/store/operations/outcomes.hpp"
+#include "harness/store/records/json_parser.hpp"
 #include "harness/store/schema/other_names.hpp"
 #include "harness/store/schema/time_names.hpp"
 #include "harness/store/source.hpp"
-#include "harness/store/time_stamp.hpp"
+#include "harness/store/times/time_stamp.hpp"
 
 namespace faultline {
 namespace {
@@ -28,10 +29,6 @@ constexpr std::pair<std::string_view, std::string_view> kUsualTimes[] = {
     {"start_ns", "end_ns"},     {"call_ns", "return_ns"}, {"call_us", "return_us"},
     {"call_ms", "return_ms"},   {"call_s", "return_s"}};
 
-std::string_view without_quotes(std::string_view value) {
-  return value.size() > 1 && value.front() == '"' ? value.substr(1, value.size() - 2) : value;
-}
-
 std::optional<OpType> type_of_word(std::string_view word) {
   const std::string letters = formats::letters_of(word);
   switch (formats::event_word(letters)) {
@@ -42,8 +39,8 @@ std::optional<OpType> type_of_word(std::string_view word) {
   return std::nullopt;
 }
 
-std::optional<OpType> type_in(const Member& member) {
-  return type_of_word(without_quotes(member.value));
+std::optional<OpType> type_of_member(const Member& member) {
+  return type_of_word(member.value);
 }
 
 bool tells_invocation(const Member& member) {
@@ -55,10 +52,10 @@ bool tells_invocation(const Member& member) {
 
 // A text may name a function, and so may a cell that is not known.
 bool may_name_function(const Member& member) {
-  const std::string_view word = without_quotes(member.value);
+  const std::string_view word = member.value;
   const bool is_word =
       word.empty() || std::string_view("-0123456789{[").find(word[0]) == std::string_view::npos;
-  return is_word && word != "true" && word != "false" && !type_in(member);
+  return is_word && word != "true" && word != "false" && !type_of_member(member);
 }
 
 bool may_be_number(std::string_view text) {
@@ -67,7 +64,7 @@ bool may_be_number(std::string_view text) {
 }
 
 std::optional<double> number_in(const Member& member) {
-  const std::string_view text = without_quotes(member.value);
+  const std::string_view text = member.value;
   double number = 0;
   const char* const end = text.data() + text.size();
   const auto [at, error] = std::from_chars(text.data(), end, number);
@@ -75,13 +72,13 @@ std::optional<double> number_in(const Member& member) {
 }
 
 bool may_be_duration(const Member& member) {
-  const std::string_view text = without_quotes(member.value);
+  const std::string_view text = member.value;
   return may_be_number(text) || text.starts_with("PT") || text == "{";
 }
 
 // Some write the parts of a time into an object: {"secs": 2, "nanos": 5}.
 bool may_be_time(const Member& member) {
-  const std::string_view text = without_quotes(member.value);
+  const std::string_view text = member.value;
   return may_be_number(text) || time_of_text(text) || text == "{";
 }
 
@@ -179,7 +176,7 @@ class Naming {
   bool is_called(const OtherName& name, std::size_t member) const {
     if (formats::letters_of(members_[member].name) != name.letters) return false;
     if (name.beside == Beside::all) return true;
-    const std::string value = formats::letters_of(without_quotes(members_[member].value));
+    const std::string value = formats::letters_of(members_[member].value);
     const bool is_flag = value == "true" || value == "false";
     if (is_flag || (name.is_number && !may_be_number(value)) || member >= 64) return false;
     const bool is_way = name.beside == Beside::locks && !name.is_number;
@@ -208,8 +205,8 @@ class Naming {
   // {"result": "ok", "output": 4}
   void name_outcome() {
     const auto result = free_member("result");
-    if (!result || has(Role::outcome) || !members_[*result].value.starts_with('"')) return;
-    const Value word(without_quotes(members_[*result].value));
+    if (!result || has(Role::outcome) || !members_[*result].is_text) return;
+    const Value word(members_[*result].value);
     if (formats::outcome_in(word) == formats::Outcome::other) return;
     const auto& others = other_names().back().others;
     const bool has_other = std::ranges::any_of(members_, [&](const Member& member) {
@@ -224,7 +221,7 @@ class Naming {
     constexpr std::string_view kNames[] = {"event", "kind", "action", "phase", "stage"};
     for (std::size_t i = 0; i < members_.size() && !has(Role::type); ++i) {
       const std::string letters = formats::letters_of(members_[i].name);
-      const bool has_type = type_in(members_[i]) || tells_invocation(members_[i]);
+      const bool has_type = type_of_member(members_[i]) || tells_invocation(members_[i]);
       if (std::ranges::count(kNames, letters) > 0 && has_type) take(i, Role::type);
     }
   }
@@ -272,7 +269,7 @@ class Naming {
     const bool has_duration = given_.has(Role::duration);
     const bool has_end = given_.has(Role::end);
     const bool is_given = given_.has(Role::call) || has_end || has_duration;
-    if (!is_given && given_.has(Role::time) && has_events()) return false;
+    if (!is_given && given_.has(Role::time) && has_invocations(members_)) return false;
     if (!is_given && name_usual_times()) return true;
     auto calls = candidates(Role::call, TimeRole::call);
     auto ends = candidates(Role::end, TimeRole::end);
@@ -291,7 +288,7 @@ class Naming {
         is_time_of_response(ends[0].member)) {
       durations.swap(ends);
     }
-    if (!is_given && has_events()) return false;
+    if (!is_given && has_invocations(members_)) return false;
     if (calls.empty() && !durations.empty()) return name_end(ends, durations[0].member);
     if (!calls.empty() && ends.empty() && !durations.empty()) {
       return take(calls[0].member, Role::call) && take(durations[0].member, Role::duration);
@@ -303,8 +300,6 @@ class Naming {
     }
     return false;
   }
-
-  bool has_events() const { return std::ranges::any_of(members_, tells_invocation); }
 
   // So servers call how long they took: "responseTime": 3.25.
   bool is_time_of_response(std::size_t member) const {
@@ -325,7 +320,7 @@ class Naming {
     const std::vector<Moment> moments = candidates(Role::time, TimeRole::moment);
     if (!ends.empty() || moments.empty()) return false;
     const std::size_t moment = moments[0].member;
-    return take(moment, members_[moment].ascends ? Role::time : Role::call) &&
+    return take(moment, members_[moment].steps_back == 0 ? Role::time : Role::call) &&
            take(duration, Role::duration);
   }
 
@@ -356,23 +351,27 @@ Schema guessed_schema(const std::vector<Member>& members, const Schema& given) {
   return Naming(members, given).schema();
 }
 
-Schema schema_of_objects(std::string_view text, const Schema& given) {
-  constexpr std::string_view kSpaces = " \t\r\n";
-  std::size_t first = text.find_first_not_of(kSpaces);
-  if (first < text.size() && text[first] == '[') first = text.find_first_not_of(kSpaces, first + 1);
-  if (first >= text.size() || text[first] != '{') return {};
-  const std::size_t name = text.find_first_not_of(kSpaces, first + 1);
-  if (name >= text.size() || text[name] != '"') return {};
-  return guessed_schema(members_of(text, first), given);
+bool has_invocations(const std::vector<Member>& members) {
+  return std::ranges::any_of(members, tells_invocation);
 }
 
 std::string missing_members(std::string_view object, const Schema& given) {
+  formats::Record record;
+  std::size_t at = 0;
+  formats::JsonParser(object).parse(at, record.tree, record);  // as far as it is JSON
   std::vector<Member> members;
-  add_members_at(object, 0, members);
+  add_members(record.tree, members);
+  return missing_members(members, given);
+}
+
+std::string missing_members(const std::vector<Member>& members, const Schema& given) {
   std::string names;
   for (const Member& member : members) names += ' ' + excerpt(member.name);
   const Schema schema = guessed_schema(members, given);
   const bool lacks_f = std::ranges::count(members, schema.first(Role::f), &Member::name) == 0;
+  if (lacks_f && std::ranges::count(members, "[{", &Member::value) > 0) {
+    return "found lists of objects; make a line of each operation: jq -c '.[][]' FILE";
+  }
   return fmt::format("it lacks {}, and has{}; --field {}",
                      lacks_f ? "an \"f\", what was done"
                              : "\"call\" and \"return\", when, or as in Jepsen a \"type\"",

@@ -6,20 +6,20 @@
 #include <string_view>
 #include <vector>
 
-#include "harness/store/schema/members.hpp"
+#include "harness/store/records/members.hpp"
 #include "harness/store/schema/schema.hpp"
 
 namespace faultline {
 
-// Returns `given` and the roles that it leaves open, as far as they can be guessed. `members` are
-// the fields of JSON objects, or the columns of a table.
+// Returns `given` and the roles that it leaves open, as far as they can be guessed.
 Schema guessed_schema(const std::vector<Member>& members, const Schema& given);
 
-// Does the same for the JSON objects that `text` begins with. Returns an empty schema if it begins
-// with something else.
-Schema schema_of_objects(std::string_view text, const Schema& given);
+// Returns whether any field has a word such as "invoke", so that the records are events.
+bool has_invocations(const std::vector<Member>& members);
 
-// Says what a JSON object lacks to be an operation, what it has instead, and which option helps.
+// Says what records lack to be operations, what they have instead, and which option helps.
+std::string missing_members(const std::vector<Member>& members, const Schema& given);
+// Does the same for one JSON object.
 std::string missing_members(std::string_view object, const Schema& given = {});
 
 }  // namespace faultline

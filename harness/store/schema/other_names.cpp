@@ -4,7 +4,7 @@
 #include <string>
 
 #include "harness/store/formats/op_words.hpp"
-#include "harness/store/formats/outcomes.hpp"
+#include "harness/store/operations/outcomes.hpp"
 
 namespace faultline {
 
@@ -104,10 +104,11 @@ bool is_name_of_function(std::string_view name, const Schema& given) {
 }
 
 bool is_name_beside_function(std::string_view name, const Schema& given) {
+  if (given.first(Role::process) == kClientFile) return !is_name_of_function(name, given);
   const auto field = std::ranges::find(given.fields, name, &Field::name);
   if (field != given.fields.end()) return field->role != Role::f && field->role != Role::ignored;
   constexpr std::string_view kNames[] = {"process", "client", "clientid", "thread",    "worker",
-                                         "value",   "start",  "call",     "clientfile"};
+                                         "value",   "start",  "call"};
   return std::ranges::count(kNames, formats::letters_of(name)) > 0;
 }
 

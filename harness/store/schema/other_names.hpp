@@ -33,7 +33,7 @@ inline constexpr std::string_view kTimesOfEvents[] = {"time_ns", "time-ns",    "
 inline constexpr std::string_view kResultsOfEvents[] = {
     "ret", "returned", "output", "out", "response", "returns", "got", "reply", "answer"};
 
-// The name of the field that says from which file of a folder a record is (file_clients.hpp).
+// The name of the field that says from which file of a folder a record is.
 inline constexpr std::string_view kClientFile = "client-file";
 
 // Is this function one of those?

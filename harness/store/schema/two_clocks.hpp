@@ -1,12 +1,13 @@
-// two_clocks: JSON objects of ops that have their times by two clocks: that of the day, which is
+// two_clocks: records that have their times by two clocks: that of the day, which is
 // set, and may be another on each machine, and a steady one, such as Go's and Python's monotonic
 // one. Pure function; any thread.
 #pragma once
 
 #include <optional>
 #include <string>
-#include <string_view>
+#include <vector>
 
+#include "harness/store/records/members.hpp"
 #include "harness/store/schema/schema.hpp"
 
 namespace faultline {
@@ -19,7 +20,7 @@ struct OneClock {
 };
 
 // Returns nullopt if there are not two such clocks, or if `given` says which times count.
-std::optional<OneClock> with_one_clock(std::string_view text, const Schema& given,
+std::optional<OneClock> with_one_clock(const std::vector<Member>& members, const Schema& given,
                                        ClockWanted wanted);
 
 }  // namespace faultline

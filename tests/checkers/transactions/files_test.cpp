@@ -14,7 +14,7 @@
 #include "harness/core/rng.hpp"
 #include "harness/store/history_reader.hpp"
 #include "harness/store/history_writer.hpp"
-#include "harness/store/transaction_reader.hpp"
+#include "harness/store/formats/transaction_reader.hpp"
 #include "tests/checkers/settings.hpp"
 #include "tests/checkers/transactions/random_transactions.hpp"
 

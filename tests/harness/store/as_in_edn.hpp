@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "harness/store/formats/edn_ops.hpp"
-#include "harness/store/jepsen_values.hpp"
+#include "harness/store/conventions/jepsen_values.hpp"
 
 namespace faultline {
 

@@ -1,5 +1,5 @@
 // Lines in another order than that of time, in each format that has times.
-#include "harness/store/event_order.hpp"
+#include "harness/store/order/event_order.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-#include "harness/store/history_files.hpp"
+#include "harness/store/input/history_files.hpp"
 
 #include <fmt/format.h>
 #include <gmock/gmock.h>

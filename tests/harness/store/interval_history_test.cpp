@@ -1,4 +1,4 @@
-#include "harness/store/formats/interval_history.hpp"
+#include "harness/store/order/interval_history.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "harness/store/jepsen_values.hpp"
+#include "harness/store/conventions/jepsen_values.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -211,7 +211,7 @@ TEST(JsonHistory, EventsMayBeCallsAndReturns) {
       const char* const write = R"(","op":"write","value":8)";
       EXPECT_THAT(
           bad(fmt::format("{0}{1}{3}}}\n{0}{2}{3},{4}}}\n", name, call, end, write, trouble)),
-          HasSubstr("returned with an error"));
+          HasSubstr("\"info\" if nobody knows"));
     }
   }
 }

@@ -3,7 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "harness/store/function_names.hpp"
+#include "harness/store/conventions/function_names.hpp"
+#include "harness/store/records/records.hpp"
 #include "harness/store/schema/guessed_schema.hpp"
 #include "tests/harness/store/scratch.hpp"
 
@@ -144,10 +145,12 @@ TEST(MemberNames, OfLaterOpsCountToo) {
 }
 
 TEST(MemberNames, OfWhatIsKnownStay) {
-  const auto schema = [](const char* text) { return schema_of_objects(text, {}); };
+  const auto schema = [](const char* text) { 
+    const Source source = Source::of_text("h", text);
+    return guessed_schema(formats::json_records(source, {}).value().members(), {});
+  };
   EXPECT_TRUE(schema(R"({"f":"write","process":5,"op":"x","node":"n1","Debug":1})").is_plain());
   EXPECT_EQ(schema(R"({"ClientId":1,"Input":{},"Call":1,"Output":{},"Return":2})"), Schema());
-  EXPECT_EQ(schema("{:op :write}"), Schema());
 }
 
 TEST(MemberNames, PythonPrintsThemInItsOwnQuotes) {

@@ -242,14 +242,16 @@ TEST(OperationLines, WhatIsNoJsonIsNamedWithItsPlace) {
   const std::string good = R"({"f":"read","value":1,"call":1,"return":2})"
                            "\n";
   for (const auto& [line, expected] : std::vector<std::pair<std::string, std::string>>{
-           {"{\"f\":\"read\",\"error\":\"caf\xe9\",\"call\":1}",
-            "2:25: expected an operation, a JSON "
-            "object, found byte 0xe9, which is no "
-            "UTF-8; save the file as UTF-8"},
-           {R"({"f":"read","value":NaN,"call":1})",
-            "2:21: expected an operation, a JSON object, "
-            "found NaN"},
-           {R"({"f":"read","call":1,})", "2:22: expected an operation, a JSON object, found }"}}) {
+           {R"({"f":read,"call":1})", "2:6: expected an operation, a JSON object, found read"},
+           {R"({"f":"read" "call":1})",
+            "2:13: expected an operation, a JSON object, found \"call\""},
+           {R"({"f":"read","call":007})", "2:20: expected an operation, a JSON object, found 007"},
+           {R"({"f":"re\ad","call":1})",
+            "2:9: expected an operation, a JSON object, found \\ad\""},
+           {R"({"f":"read","call":1,)",
+            "2:1: expected an operation, a JSON object, but this one lacks its end"},
+           {R"({"f":"rea)",
+            "2:1: expected an operation, a JSON object, but this one lacks its end"}}) {
     const auto history = read(good + line + "\n" + good);
     ASSERT_FALSE(history) << line;
     EXPECT_EQ(history.error().message, "ops:" + expected);

@@ -1,4 +1,4 @@
-#include "harness/store/test_sections.hpp"
+#include "harness/store/records/test_sections.hpp"
 
 #include <fmt/format.h>
 #include <gmock/gmock.h>

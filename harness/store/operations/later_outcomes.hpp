@@ -1,0 +1,81 @@
+// LaterOutcomes: how operations ended of which that can only be told beside the others: an acquire
+// that returned nothing where others returned "OK", a status 0 among codes of HTTP. One thread.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "harness/store/recorded_history.hpp"
+#include "harness/store/recorded_history.hpp"
+
+namespace faultline::formats {
+
+class LaterOutcomes {
+ public:
+  struct Operation {
+    std::uint32_t completion;  // its position among the ops as they were read
+    std::uint32_t line;
+  };
+  struct Fault {
+    std::uint32_t line;
+    std::string what;
+  };
+
+  // What came back from one that asked for a lock, or from a cas.
+  void see_answer(Operation operation, const Value& answer);
+  // Its code was 0.
+  void see_zero_code(Operation operation) { zero_codes_.push_back(operation); }
+
+  // It changed something, and returned false: that nothing was replaced, or that it was refused.
+  void see_false(Operation operation) { false_.push_back(operation.line); }
+
+  // It returned what may be an error, and nothing else says that it was ok.
+  void see_read(Operation operation, unsigned traits, const Op& completed);
+  // It changed something, and what came back is not judged.
+  void see_ignored(Operation operation, const Value& result);
+  // A word in it may mean that it ended as it seems, or that nobody knows.
+  void doubt(Operation operation, std::string_view word) {
+    unclear_[std::string(word)].push_back(operation);
+  }
+
+  // Ends the `ops` as they ended, and gives `history` the notes and the doubts. Returns a fault if
+  // it cannot be told how one ended.
+  std::optional<Fault> decide(bool has_http_codes, History& ops, RecordedHistory& history);
+
+ private:
+  using OperationsByWord = std::map<std::string, std::vector<Operation>>;
+
+  void note_doubts(History& ops, RecordedHistory& history);
+  void fail_reads(History& ops, RecordedHistory& history);
+  std::optional<Fault> take_refusals(History& ops, RecordedHistory& history) const;
+
+  std::vector<Operation> zero_codes_;
+  std::vector<Operation> nothing_;
+  std::vector<Operation> zero_;
+  std::vector<Operation> locked_;
+  std::vector<Operation> empty_;
+  std::vector<std::uint32_t> false_;
+  struct ReadError {
+    Operation operation;
+    bool may_have_changed = false;
+    std::string said;
+  };
+  std::vector<ReadError> errors_;
+  OperationsByWord unclear_;
+  OperationsByWord words_;  // results that are not judged
+  OperationsByWord statuses_;
+  bool returns_numbers_ = false;
+  bool has_one_ = false;
+  bool has_number_ = false;  // a token
+  bool has_done_ = false;
+  bool has_any_ = false;
+  bool first_is_zero_ = false;
+};
+
+}  // namespace faultline::formats
