@@ -112,7 +112,8 @@ void RecordedHistory::expect_op_a_line(std::string_view text) {
 }
 
 std::size_t RecordedHistory::last_event_in_file() const {
-  return static_cast<std::size_t>(lines.rend() - std::max_element(lines.rbegin(), lines.rend())) - 1;
+  return static_cast<std::size_t>(lines.rend() - std::max_element(lines.rbegin(), lines.rend())) -
+         1;
 }
 
 Value RecordedHistory::told_of_clients() const {

@@ -135,7 +135,8 @@ Source Source::joined(std::string name, const std::vector<Source>& parts) {
     const std::size_t begin = text.size();
     text += part.text();
     if (!text.empty() && text.back() != '\n') text += '\n';
-    line += static_cast<std::size_t>(std::ranges::count(std::string_view(text).substr(begin), '\n'));
+    line +=
+        static_cast<std::size_t>(std::ranges::count(std::string_view(text).substr(begin), '\n'));
   }
   source.own(std::move(text));
   return source;
@@ -213,8 +214,9 @@ Error Source::error(std::size_t offset, std::string_view what) const {
   const Part* const part = part_with(line);
   const std::string_view before = text().substr(0, offset);
   const std::size_t column = before.size() - (before.rfind('\n') + 1) + 1;  // npos + 1 is 0
-  std::string message = fmt::format("{}:{}:{}: {}", part == nullptr ? name_ : part->name,
-                                    part == nullptr ? line : line + 1 - part->first_line, column, what);
+  std::string message =
+      fmt::format("{}:{}:{}: {}", part == nullptr ? name_ : part->name,
+                  part == nullptr ? line : line + 1 - part->first_line, column, what);
   const std::string_view from_line = text().substr(offset - (column - 1));
   const std::string_view sign = typographic_sign(from_line.substr(0, from_line.find('\n')));
   if (!sign.empty()) {

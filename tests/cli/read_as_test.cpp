@@ -198,6 +198,28 @@ TEST_F(ReadAs, EvidenceAndConvertReadTheSameWay) {
               HasSubstr(":type :ok, :process 1, :f :read, :value 1"));
 }
 
+TEST_F(ReadAs, AFunctionThatNoOperationHasIsNamed) {
+  const std::string ops = operations({R"("f":"write","value":1)", R"("f":"look","value":1)"});
+  expect(ops, "--function read=look,cas=swpa", 0, "--function cas=swpa: no operation has");
+  EXPECT_THAT(check(ops, "--function read=look").out, Not(HasSubstr("no operation has")));
+}
+
+TEST_F(ReadAs, ANilThatMayBeJepsensDecidesNothing) {
+  const auto event = [](const char* type, const char* f, const char* value) {
+    return fmt::format(R"({{"process":0,"type":"{}","f":"{}","value":{}}})", type, f, value) + '\n';
+  };
+  const std::string read = event("invoke", "read", "null") + event("ok", "read", "null");
+  const std::string write = event("invoke", "write", "1") + event("ok", "write", "1");
+  EXPECT_EQ(check(read + write).code, 0);
+  expect(read + write, "--initial 5", 2, "--nil-reads absent");
+  EXPECT_EQ(check(read + write, "--consistency regular").code, 0);
+  expect(write + read, "--consistency regular", 2, "--nil-reads absent");
+  EXPECT_EQ(check(write + read, "--consistency regular --nil-reads absent").code, 1);
+  EXPECT_EQ(check(write + read, "--consistency regular --nil-reads ignored").code, 0);
+  expect(operations({R"("f":"txn","value":[["w","x",1],["r","y",null]])"}), "--nil-reads ignored",
+         254, "in a transaction");
+}
+
 TEST_F(ReadAs, ACounterStartsAtZero) {
   const std::string ops =
       operations({R"("f":"add","value":4,"type":"fail")", R"("f":"read","value":4)"});

@@ -7,8 +7,7 @@ function(faultline_fuzz name)
   add_dependencies(fuzz ${name})
 endfunction()
 
-foreach(format jsonl edn json_history history_txt console_log porcupine_kv operation_lines
-    operations_json)
+foreach(format jsonl edn history_txt console_log operations_json)
   faultline_fuzz(${format}_fuzz read_fuzz.cpp)
   # Most of what a fuzzer thinks up lacks the header of jsonl, and gets it.
   if(format STREQUAL jsonl)
@@ -18,6 +17,10 @@ foreach(format jsonl edn json_history history_txt console_log porcupine_kv opera
   endif()
   target_compile_definitions(${format}_fuzz PRIVATE FAULTLINE_LOOKS_LIKE=looks_like_${format}
     "FAULTLINE_BEGINNING=${beginning}")
+endforeach()
+foreach(notation json table)
+  faultline_fuzz(${notation}_fuzz read_fuzz.cpp)
+  target_compile_definitions(${notation}_fuzz PRIVATE FAULTLINE_RECORDS=${notation}_records)
 endforeach()
 faultline_fuzz(log_fuzz read_fuzz.cpp)
 faultline_fuzz(evidence_fuzz evidence_fuzz.cpp)

@@ -6,6 +6,7 @@
 #include "harness/store/formats/formats.hpp"
 #include "harness/store/formats/jsonl.hpp"
 #include "harness/store/history_reader.hpp"
+#include "harness/store/records/records.hpp"
 #include "tests/fuzz/require.hpp"
 
 namespace faultline {
@@ -34,6 +35,11 @@ void read(const std::string& bytes, ReadOptions options) {
   }
 }
 
+template <class RecordsOf>
+bool has_records(const std::string& text, RecordsOf records_of) {
+  return records_of(Source::of_text("h", text), Schema()).has_value();
+}
+
 }  // namespace
 }  // namespace faultline
 
@@ -43,6 +49,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
 #ifdef FAULTLINE_LOOKS_LIKE
   if (!formats::FAULTLINE_LOOKS_LIKE(text)) text.insert(0, FAULTLINE_BEGINNING);
   if (!formats::FAULTLINE_LOOKS_LIKE(text)) return 0;
+#elif defined(FAULTLINE_RECORDS)
+  if (!has_records(text, formats::FAULTLINE_RECORDS)) return 0;
 #endif
   read(text, {});
   read(text, {.independent = true});

@@ -19,8 +19,8 @@
 #include "harness/session/judgement/rereader.hpp"
 #include "harness/session/judgement/transaction_judgement.hpp"
 #include "harness/store/formats/op_words.hpp"
-#include "harness/store/operations/outcomes.hpp"
 #include "harness/store/history_reader.hpp"
+#include "harness/store/operations/outcomes.hpp"
 #include "harness/store/source.hpp"
 
 namespace faultline {

@@ -15,8 +15,8 @@
 #include "harness/session/judgement/refused_writes.hpp"
 #include "harness/session/judgement/told_errors.hpp"
 #include "harness/session/judgement/unclear_ends.hpp"
-#include "harness/store/formats/op_words.hpp"
 #include "harness/store/conventions/number_texts.hpp"
+#include "harness/store/formats/op_words.hpp"
 
 namespace faultline {
 namespace {

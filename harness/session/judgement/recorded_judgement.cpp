@@ -25,8 +25,8 @@
 #include "harness/session/judgement/other_readings.hpp"
 #include "harness/session/judgement/transaction_judgement.hpp"
 #include "harness/session/progress.hpp"
-#include "harness/store/operations/process_names.hpp"
 #include "harness/store/conventions/independent_keys.hpp"
+#include "harness/store/operations/process_names.hpp"
 
 namespace faultline {
 namespace {

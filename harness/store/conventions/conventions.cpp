@@ -6,11 +6,11 @@
 #include <string_view>
 #include <vector>
 
-#include "harness/store/order/event_order.hpp"
 #include "harness/store/conventions/function_names.hpp"
 #include "harness/store/conventions/independent_keys.hpp"
 #include "harness/store/conventions/jepsen_values.hpp"
 #include "harness/store/conventions/number_texts.hpp"
+#include "harness/store/order/event_order.hpp"
 
 namespace faultline {
 namespace {

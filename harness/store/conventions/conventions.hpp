@@ -21,9 +21,9 @@ enum class Recorder : std::uint8_t {
 };
 
 // Ops without times get those of their lines in `log`, if that is not null, and the order that
-// these give. Otherwise the ops of `history` must be in their final order. Its schema learns the conventions that made a
-// difference. The error names an op that has no key where others have one, or says that nothing
-// tells the order of the ops.
+// these give. Otherwise the ops of `history` must be in their final order. Its schema learns the
+// conventions that made a difference. The error names an op that has no key where others have one,
+// or says that nothing tells the order of the ops.
 Result<void> apply_conventions(const Source& source, Recorder recorder, const ReadOptions& options,
                                const LogPayload* log, RecordedHistory& history);
 

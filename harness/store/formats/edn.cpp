@@ -52,7 +52,7 @@ bool EdnReader::skip_blanks() {
 
 bool EdnReader::skip_blanks(int depth) {
   while (!done()) {
-    if (is_separator(peek()) || (json_ && peek() == ':')) {
+    if (is_separator(peek())) {
       ++at_;
     } else if (peek() == ';') {
       at_ = std::min(text_.find('\n', at_), text_.size());
@@ -141,10 +141,6 @@ bool EdnReader::form(Edn& out, int depth) {
     default: read = token(out);
   }
   out.source = text_.substr(start, at_ - start);
-  // JSON knows one kind of number, and some write 12 as 12.0.
-  if (json_ && out.kind == Edn::Kind::number && out.source.ends_with(".0")) {
-    out.source.remove_suffix(2);
-  }
   return read;
 }
 

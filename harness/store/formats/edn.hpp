@@ -65,14 +65,11 @@ struct Edn {
   Value value() const;
 };
 
-enum class Notation { edn, json };
-
 class EdnReader {
  public:
   static constexpr int kMaxDepth = 260;  // 256 lists, in a value, of an op, of a list
 
-  explicit EdnReader(std::string_view text, std::size_t at = 0, Notation notation = Notation::edn)
-      : text_(text), at_(at), json_(notation == Notation::json) {}
+  explicit EdnReader(std::string_view text, std::size_t at = 0) : text_(text), at_(at) {}
 
   enum class Outcome { form, end, fault };
   // The next form; `end` at the end of the text, or before the bracket that closes an entered one.
@@ -106,7 +103,6 @@ class EdnReader {
 
   std::string_view text_;
   std::size_t at_;
-  bool json_;
   char close_ = '\0';  // of what was entered
   Fault fault_;
 };

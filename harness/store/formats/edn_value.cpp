@@ -8,7 +8,8 @@
 #include "harness/store/formats/edn.hpp"
 #include "harness/store/formats/edn_token.hpp"
 
-namespace faultline::formats {namespace {
+namespace faultline::formats {
+namespace {
 
 // Returns whether a double holds all digits: 1797748591.123456001 and its neighbours become one.
 bool is_exact(std::string_view number, double as_double) {

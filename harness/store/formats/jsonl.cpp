@@ -7,11 +7,11 @@
 #include <optional>
 
 #include "harness/json/json_value.hpp"
-#include "harness/store/order/event_order.hpp"
 #include "harness/store/formats/formats.hpp"
 #include "harness/store/formats/json_line.hpp"
 #include "harness/store/formats/op_words.hpp"
 #include "harness/store/formats/symbol_cache.hpp"
+#include "harness/store/order/event_order.hpp"
 
 namespace faultline::formats {
 namespace {

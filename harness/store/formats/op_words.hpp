@@ -73,9 +73,9 @@ struct Marks {
   }
   void note_in(RecordedHistory& history) const {
     if (count == 0) return;
-    history.notes.push_back("lines without a process and a function are marks, and no ops: " +
-                            std::to_string(count) + ", the first is line " +
-                            std::to_string(first_line));
+    history.notes.push_back(
+        "lines without a process and a function are marks, and no ops: " + std::to_string(count) +
+        ", the first is line " + std::to_string(first_line));
   }
 };
 

@@ -9,8 +9,8 @@
 #include "harness/store/formats/etcd_calls.hpp"
 #include "harness/store/formats/etcd_json.hpp"
 #include "harness/store/formats/formats.hpp"
-#include "harness/store/order/interval_history.hpp"
 #include "harness/store/formats/json_objects.hpp"
+#include "harness/store/order/interval_history.hpp"
 
 namespace faultline::formats {
 namespace {

@@ -5,8 +5,8 @@
 #include <string>
 #include <utility>
 
-#include "harness/store/order/event_order.hpp"
 #include "harness/store/input/only_client.hpp"
+#include "harness/store/order/event_order.hpp"
 #include "harness/store/schema/other_names.hpp"
 
 namespace faultline {

@@ -8,8 +8,8 @@
 #include <string_view>
 #include <tuple>
 
-#include "harness/store/records/log_payload.hpp"
 #include "harness/store/input/only_client.hpp"
+#include "harness/store/records/log_payload.hpp"
 #include "harness/store/source.hpp"
 
 namespace faultline {

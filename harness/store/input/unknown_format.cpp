@@ -80,7 +80,8 @@ std::vector<Member> columns_of_other_table(std::string_view text) {
   for (const char separator : {',', ';', '\t', '|'}) {
     formats::Rows rows(text, separator);
     formats::Cells cells;
-    if (!rows.next(cells) || cells.size() < kFewest || !std::ranges::all_of(cells, is_name)) continue;
+    if (!rows.next(cells) || cells.size() < kFewest || !std::ranges::all_of(cells, is_name))
+      continue;
     std::vector<Member> columns;
     for (const std::string_view name : cells) columns.push_back({.name = std::string(name)});
     if (!rows.next(cells) || cells.size() != columns.size()) continue;

@@ -95,7 +95,8 @@ bool Endings::take_type(const Parts& parts, unsigned traits, Operation operation
       return true;
     }
     outcome = outcome_in(Value(word_of(*word)));
-    if (outcome == Outcome::other) return fail(R"(the "type" "ok", "fail" or "info")" + found(word));
+    if (outcome == Outcome::other)
+      return fail(R"(the "type" "ok", "fail" or "info")" + found(word));
   } else if (parts.outcome_field == nullptr) {
     return true;
   }
@@ -140,7 +141,8 @@ bool Endings::take_result(const Parts& parts, unsigned traits, Operation operati
     const bool is_as_owner = is_token && result.is_integer() && result == completed.value;
     completed.value = is_as_owner ? Value(Value::List{Value::List{"token", result}}) : result;
   } else if (outcome == Outcome::other && !says_nothing(result)) {
-    if ((traits & kSwaps) != 0) return fail(R"(true or false as the "result" of a cas)" + found(&form));
+    if ((traits & kSwaps) != 0)
+      return fail(R"(true or false as the "result" of a cas)" + found(&form));
     if (parts[Role::type] == nullptr) later_.see_ignored(operation, result);
     if (!note_on_ignored_.empty()) return true;
     note_on_ignored_ = fmt::format("what came back from {} is not judged, such as {}",

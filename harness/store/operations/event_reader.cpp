@@ -66,9 +66,9 @@ class EventReader {
         schema_(schema),
         is_by_jepsen_(is_by_jepsen),
         pass_(records),
-        finder_(schema, {Role::f, Role::process, Role::key, Role::value, Role::expected,
-                         Role::replacement, Role::result, Role::type, Role::outcome, Role::error,
-                         Role::time, Role::index}),
+        finder_(schema,
+                {Role::f, Role::process, Role::key, Role::value, Role::expected, Role::replacement,
+                 Role::result, Role::type, Role::outcome, Role::error, Role::time, Role::index}),
         times_(units) {
     history_.expect_op_a_line(records.source().text());
   }
@@ -128,8 +128,8 @@ class EventReader {
     }
     Parts parts = finder_.parts_of(map);
     if (parts.repeated != nullptr) {
-      return fail(*parts.repeated,
-                  fmt::format("expected one {} in an op, found a second", parts.repeated->quoted()));
+      return fail(*parts.repeated, fmt::format("expected one {} in an op, found a second",
+                                               parts.repeated->quoted()));
     }
     if (parts.has_statements && !take_statements(map)) return false;
     Op op;
@@ -166,7 +166,8 @@ class EventReader {
     if (parts[Role::process] != nullptr && !take_process(*parts[Role::process], op)) return false;
     op.f = symbols_.of(finder_.function_of(parts));
     if (op.f.empty() && parts[Role::f] != nullptr) {
-      return fail(*parts[Role::f], "expected an :f, a keyword such as :read" + found(parts[Role::f]));
+      return fail(*parts[Role::f],
+                  "expected an :f, a keyword such as :read" + found(parts[Role::f]));
     }
     if (parts.names(Role::index)) {
       const Edn* const index = parts[Role::index];
@@ -190,8 +191,9 @@ class EventReader {
     }
     const std::string name = value.kind == Edn::Kind::symbol ? std::string() : word_of(value);
     if (name.empty()) {
-      return fail(value, "expected a :process, an integer from 0 to 2147483647, a name or :nemesis" +
-                             found(&value));
+      return fail(value,
+                  "expected a :process, an integer from 0 to 2147483647, a name or :nemesis" +
+                      found(&value));
     }
     op.process = name == "nemesis" ? kNemesis : processes_.of(name);
     return true;
@@ -210,7 +212,7 @@ class EventReader {
                    : fail(*word, "expected the :type :invoke, :ok, :fail or :info" + found(word));
       }
       type = event == EventWord::call ? OpType::invoke : OpType::ok;
-      nil_is_absent_ |= event != EventWord::none;              // Jepsen has no such words
+      nil_is_absent_ |= event != EventWord::none;                   // Jepsen has no such words
       if (event == EventWord::end) parts.set(Role::type, nullptr);  // it only says that it returned
     }
     op.type = *type;
@@ -228,8 +230,8 @@ class EventReader {
     if ((traits & kOnlyReturns) != 0) take_result_of_read(parts, map, op);
     if (!record_->unclear.empty()) endings_.doubt(operation, record_->unclear);
     // The tests of Jepsen give their ops all kinds of other fields, so its :ok stands.
-    const bool is_certain = is_by_jepsen_ && parts[Role::type] != nullptr &&
-                            type_in(*parts[Role::type]) == OpType::ok;
+    const bool is_certain =
+        is_by_jepsen_ && parts[Role::type] != nullptr && type_in(*parts[Role::type]) == OpType::ok;
     if (is_certain && parts[Role::result] == nullptr) return true;
     finder_.take_outcome_of_function(map, traits, parts);
     return endings_.decide(parts, traits, operation, op) || is_certain ||

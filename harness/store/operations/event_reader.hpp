@@ -14,6 +14,7 @@ namespace faultline::formats {
 // process 0, and an absent :f is empty, as in Elle's bare histories.
 //
 // `is_by_jepsen` says that the records are known to be Jepsen's, whatever other fields they have.
-Result<RecordedHistory> read_events(const Records& records, const Schema& schema, bool is_by_jepsen);
+Result<RecordedHistory> read_events(const Records& records, const Schema& schema,
+                                    bool is_by_jepsen);
 
 }  // namespace faultline::formats

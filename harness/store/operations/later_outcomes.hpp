@@ -12,7 +12,6 @@
 #include <vector>
 
 #include "harness/store/recorded_history.hpp"
-#include "harness/store/recorded_history.hpp"
 
 namespace faultline::formats {
 

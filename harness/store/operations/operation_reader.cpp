@@ -145,7 +145,9 @@ class OperationReader {
     history_.is_torn = true;
     Parts parts = finder_.parts_of(record_->tree);
     finder_.take_arguments(parts);
-    const auto is_lost = [&](Role role) { return first_[role] != nullptr && parts[role] == nullptr; };
+    const auto is_lost = [&](Role role) {
+      return first_[role] != nullptr && parts[role] == nullptr;
+    };
     const bool is_known = std::ranges::none_of(
         std::array{Role::f, Role::process, Role::key, Role::value, Role::args}, is_lost);
     for (const Role role : {Role::type, Role::error, Role::result, times_.roles().other}) {
@@ -164,7 +166,8 @@ class OperationReader {
     const std::string_view f = finder_.function_of(parts);
     if (f.empty()) return fail(R"(a function "f", such as "write")" + found_instead(map));
     const Edn* const client = parts[Role::process];
-    if (client != nullptr && client->name().size() >= 7 && letters_of(client->name()) == "nemesis") {
+    if (client != nullptr && client->name().size() >= 7 &&
+        letters_of(client->name()) == "nemesis") {
       ++of_nemesis_;
       finder_.fields().end_record(false);
       return true;

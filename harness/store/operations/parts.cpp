@@ -193,9 +193,8 @@ std::string PartFinder::unclear_word() const {
 }
 
 Value argument_in(const Edn& value, const Schema& schema) {
-  if (value.is_sequence() && std::ranges::any_of(value.items, [](const Edn& item) {
-        return !item.items.empty();
-      })) {
+  if (value.is_sequence() &&
+      std::ranges::any_of(value.items, [](const Edn& item) { return !item.items.empty(); })) {
     Value::List items;
     for (const Edn& item : value.items) items.push_back(argument_in(item, schema));
     return Value(std::move(items));

@@ -58,10 +58,12 @@ Result<RecordedHistory> read_whole(const Records& records, const Schema& given,
   Recorder recorder = are_operations ? Recorder::others : Recorder::unclear;
   if (is_jepsens) {
     recorder = begins_like_porcupines(history->ops) ? Recorder::others : Recorder::jepsen;
-    const bool is_kv = recorder == Recorder::others && std::ranges::all_of(history->ops, is_porcupines);
+    const bool is_kv =
+        recorder == Recorder::others && std::ranges::all_of(history->ops, is_porcupines);
     if (is_kv) history->format = "porcupine-kv";
   }
-  const Result<void> applied = apply_conventions(records.source(), recorder, options, log, *history);
+  const Result<void> applied =
+      apply_conventions(records.source(), recorder, options, log, *history);
   if (!applied) return applied.error();
   return history;
 }
@@ -107,7 +109,8 @@ Result<RecordedHistory> history_of(const Records& records, const ReadOptions& op
   if (!steady || is_by_jepsen(records, options.given)) {
     return read_by(records, options.given, options, log);
   }
-  Result<RecordedHistory> of_day = read_by(records, clock(ClockWanted::of_day).value(), options, log);
+  Result<RecordedHistory> of_day =
+      read_by(records, clock(ClockWanted::of_day).value(), options, log);
   if (options.by_time_of_day) return of_day;
   Result<RecordedHistory> history = read_by(records, *steady, options, log);
   if (!of_day) return history;

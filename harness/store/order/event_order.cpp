@@ -10,8 +10,8 @@
 #include <utility>
 #include <vector>
 
-#include "harness/store/order/interval_history.hpp"
 #include "harness/store/order/impossible_order.hpp"
+#include "harness/store/order/interval_history.hpp"
 
 namespace faultline {
 namespace {

@@ -46,7 +46,8 @@ Edn bare_value(std::string_view value, Record& record) {
       value.find_first_of("[{(\"", 1) == std::string_view::npos) {
     return bare_list(value, record);
   }
-  if (is({"", "null", "nil", "None", "<nil>", "~", "undefined"})) return {Edn::Kind::nil, "null", {}};
+  if (is({"", "null", "nil", "None", "<nil>", "~", "undefined"}))
+    return {Edn::Kind::nil, "null", {}};
   if (is({"true", "True", "TRUE"})) return {Edn::Kind::boolean, "true", {}};
   if (is({"false", "False", "FALSE"})) return {Edn::Kind::boolean, "false", {}};
   return {kind_of_number(value).value_or(Edn::Kind::text), value, {}};

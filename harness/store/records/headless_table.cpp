@@ -6,9 +6,9 @@
 
 #include "harness/store/formats/op_words.hpp"
 #include "harness/store/operations/outcomes.hpp"
-#include "harness/store/times/time_literal.hpp"
 #include "harness/store/records/table_cells.hpp"
 #include "harness/store/source.hpp"
+#include "harness/store/times/time_literal.hpp"
 
 namespace faultline {
 namespace {

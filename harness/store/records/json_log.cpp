@@ -7,8 +7,8 @@
 
 #include "harness/store/records/brackets.hpp"
 #include "harness/store/records/log_payload.hpp"
-#include "harness/store/schema/time_names.hpp"
 #include "harness/store/records/test_sections.hpp"
+#include "harness/store/schema/time_names.hpp"
 
 namespace faultline {
 namespace {

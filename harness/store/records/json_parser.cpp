@@ -61,8 +61,10 @@ bool JsonParser::value(Edn& out, int depth) {
   if (first != '{' && first != '[' && first != '(') return word(out);
   const std::size_t begin = at_;
   out.kind = first == '{' ? Edn::Kind::map : Edn::Kind::vector;
-  const bool is_whole = depth <= EdnReader::kMaxDepth &&
-                        items(out, depth, first == '{' ? '}' : first == '[' ? ']' : ')');
+  const bool is_whole = depth <= EdnReader::kMaxDepth && items(out, depth,
+                                                               first == '{'   ? '}'
+                                                               : first == '[' ? ']'
+                                                                              : ')');
   out.source = text_.substr(begin, at_ - begin);
   return is_whole;
 }

@@ -89,8 +89,8 @@ class JsonRecordReader : public RecordReader {
 
   Fault fault_in(const Record& record) const {
     constexpr std::string_view kExpected = "expected an operation, a JSON object";
-    const bool is_on_next_line = at_ > record.offset && at_ < text_.size() && text_[at_] == '{' &&
-                                 text_[at_ - 1] == '\n';
+    const bool is_on_next_line =
+        at_ > record.offset && at_ < text_.size() && text_[at_] == '{' && text_[at_ - 1] == '\n';
     if (at_ == text_.size() || text_[at_] == '\n' || is_on_next_line) {
       return {record.offset,
               fmt::format("{}{}", kExpected,
@@ -125,7 +125,8 @@ class JsonRecordReader : public RecordReader {
 std::optional<Records> json_records(const Source& source, const Schema& given) {
   const std::string_view text = source.text();
   std::size_t first = text.find_first_not_of(kJsonGaps);
-  if (first < text.size() && text[first] == '[') first = text.find_first_not_of(kJsonGaps, first + 1);
+  if (first < text.size() && text[first] == '[')
+    first = text.find_first_not_of(kJsonGaps, first + 1);
   if (first >= text.size() || text[first] != '{') return std::nullopt;
   const std::size_t name = text.find_first_not_of(kJsonGaps, first + 1);
   if (name >= text.size() || (text[name] != '"' && text[name] != '\'')) return std::nullopt;

@@ -14,7 +14,8 @@ std::size_t length_of_service(std::string_view line) {
   const auto is_in_name = [](unsigned char c) {
     return std::isalnum(c) != 0 || c == '-' || c == '_' || c == '.';
   };
-  const auto name = static_cast<std::size_t>(std::ranges::find_if_not(line, is_in_name) - line.begin());
+  const auto name =
+      static_cast<std::size_t>(std::ranges::find_if_not(line, is_in_name) - line.begin());
   const std::size_t bar = line.find_first_not_of(' ', name);
   if (name == 0 || bar == name || bar >= line.size() || line[bar] != '|') return 0;
   return std::min(bar + 2, line.size());

@@ -15,7 +15,7 @@ struct Member {
   // The first value that is not null, without quotes. A map is "{", and a list "[", or "[{" if it
   // has maps.
   std::string value = {};
-  bool is_text = false;    // that value
+  bool is_text = false;      // that value
   bool is_in_first = false;  // the first record has the field
   bool varies = false;
   std::string last = {};

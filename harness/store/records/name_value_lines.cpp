@@ -107,8 +107,7 @@ std::string_view unclear_in(const std::vector<Pair>& pairs, const Schema& given)
     const auto is_judged = [&](const OtherNames& part) {
       return (part.role == Role::key || part.role == Role::value || part.role == Role::result) &&
              (given.is_name_of(part.role, pair.name) ||
-              std::ranges::count(part.others, letters_of(pair.name), &OtherName::letters) >
-                  0);
+              std::ranges::count(part.others, letters_of(pair.name), &OtherName::letters) > 0);
     };
     return pair.may_go_on && std::ranges::any_of(other_names(), is_judged);
   };

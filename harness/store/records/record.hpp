@@ -22,10 +22,10 @@ struct Record {
   Edn tree;  // a map of fields, unless the file has something else there
   std::size_t offset = 0;
   std::uint32_t line = 0;
-  bool is_torn = false;      // the text ends within it; the tree has the fields that are whole
-  bool may_be_cut = false;   // the text ends with its last value, so that 12 may have become 1
+  bool is_torn = false;       // the text ends within it; the tree has the fields that are whole
+  bool may_be_cut = false;    // the text ends with its last value, so that 12 may have become 1
   bool follows_list = false;  // a list of records has ended before it
-  std::string_view unclear;  // a word in it that may mean that nobody knows how it ended
+  std::string_view unclear;   // a word in it that may mean that nobody knows how it ended
 
   // Makes it an empty map.
   void begin(std::size_t at, std::uint32_t on_line) {

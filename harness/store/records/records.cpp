@@ -106,7 +106,8 @@ Error Records::error(const Record& record, const Edn& form, std::string_view wha
   const bool is_in_text = std::greater_equal<>()(form.source.data(), text.data()) &&
                           std::less<>()(form.source.data(), text.data() + text.size());
   return source_->error(
-      is_in_text ? static_cast<std::size_t>(form.source.data() - text.data()) : record.offset, what);
+      is_in_text ? static_cast<std::size_t>(form.source.data() - text.data()) : record.offset,
+      what);
 }
 
 bool Records::may_be_cut() const {

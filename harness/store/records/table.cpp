@@ -128,7 +128,8 @@ class TableReader : public RecordReader {
     record.may_be_cut = rows_.end() == text_.size() && !text_.ends_with('\n');
     const bool is_torn = record.may_be_cut && cells_.size() < names.size();
     if (is_torn && !has_rows_) {
-      return fail_in_row("this row, the only one, has no line feed and fewer cells than the header");
+      return fail_in_row(
+          "this row, the only one, has no line feed and fewer cells than the header");
     }
     bool lacks_result = false;
     for (std::size_t i = 0; i < cells_.size(); ++i) {
@@ -138,9 +139,10 @@ class TableReader : public RecordReader {
         continue;
       }
       if (i >= names.size()) {
-        return fail_in_row(fmt::format(
-            "this row has more cells than the header: {}; write a value with a '{}' in it in quotes",
-            excerpt(cells_[i]), table_->separator));
+        return fail_in_row(
+            fmt::format("this row has more cells than the header: {}; write a value with a '{}' in "
+                        "it in quotes",
+                        excerpt(cells_[i]), table_->separator));
       }
       std::optional<Edn> value = table_->cells.value(i, cells_[i], record);
       if (!value) {

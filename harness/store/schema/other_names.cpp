@@ -107,8 +107,8 @@ bool is_name_beside_function(std::string_view name, const Schema& given) {
   if (given.first(Role::process) == kClientFile) return !is_name_of_function(name, given);
   const auto field = std::ranges::find(given.fields, name, &Field::name);
   if (field != given.fields.end()) return field->role != Role::f && field->role != Role::ignored;
-  constexpr std::string_view kNames[] = {"process", "client", "clientid", "thread",    "worker",
-                                         "value",   "start",  "call"};
+  constexpr std::string_view kNames[] = {"process", "client", "clientid", "thread",
+                                         "worker",  "value",  "start",    "call"};
   return std::ranges::count(kNames, formats::letters_of(name)) > 0;
 }
 

@@ -31,8 +31,7 @@ bool tells_time_of_day(const Member& member, const TimeName& time) {
   constexpr double kLeastWhole = 1.4e12;
   if (member.is_text) {
     const bool has_fraction = value.find_first_of(".,") != std::string_view::npos;
-    return has_fraction && value.find('-') != std::string_view::npos &&
-           time_of_text(value);
+    return has_fraction && value.find('-') != std::string_view::npos && time_of_text(value);
   }
   double number = 0;
   const auto [end, error] = std::from_chars(value.data(), value.data() + value.size(), number);

@@ -59,7 +59,8 @@ void end_late(std::vector<NanosecondTimes>& all, std::vector<std::size_t>& own, 
   const auto overlap = [&](std::size_t one, std::size_t next) {
     return all[one].ended > all[next].called;
   };
-  const bool does_one_at_a_time = is_client && std::ranges::adjacent_find(own, overlap) == own.end();
+  const bool does_one_at_a_time =
+      is_client && std::ranges::adjacent_find(own, overlap) == own.end();
   for (std::size_t i = 0; i < own.size(); ++i) {
     std::optional<Time>& ended = all[own[i]].ended;
     if (!ended) continue;
@@ -93,7 +94,8 @@ bool TimesOfRecords::next() {
     if (role == Role::f) f_ = value.spelling();
     if (role == Role::value || role == Role::result) answer_ = &value;
     if (name == names_.call) call = told_time(value, stamps_);
-    if (name == names_.end) end = names_.is_duration ? told_duration(value) : told_time(value, stamps_);
+    if (name == names_.end)
+      end = names_.is_duration ? told_duration(value) : told_time(value, stamps_);
   }
   return true;
 }

@@ -6,9 +6,9 @@
 #include <string_view>
 #include <vector>
 
-#include "harness/store/times/time_layout.hpp"
 #include "harness/store/records/records.hpp"
 #include "harness/store/schema/schema.hpp"
+#include "harness/store/times/time_layout.hpp"
 
 namespace faultline::formats {
 

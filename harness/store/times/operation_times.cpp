@@ -60,7 +60,8 @@ void OperationTimes::see_other_fields(const SeenFields& fields, const Edn& map, 
   }
   const Edn* const other =
       divided_.other_part().empty() ? nullptr : find_keyword(map, divided_.other_part());
-  if (other == nullptr || other->kind != Edn::Kind::number || call.kind != Edn::Kind::number) return;
+  if (other == nullptr || other->kind != Edn::Kind::number || call.kind != Edn::Kind::number)
+    return;
   divided_.see(call.integer().value_or(0), other->integer().value_or(0));
 }
 

@@ -9,12 +9,12 @@
 #include <utility>
 #include <vector>
 
-#include "harness/store/times/nanosecond_times.hpp"
 #include "harness/store/operations/outcomes.hpp"
-#include "harness/store/times/time_layout.hpp"
-#include "harness/store/times/time_literal.hpp"
 #include "harness/store/schema/time_names.hpp"
 #include "harness/store/source.hpp"
+#include "harness/store/times/nanosecond_times.hpp"
+#include "harness/store/times/time_layout.hpp"
+#include "harness/store/times/time_literal.hpp"
 
 namespace faultline::formats {
 namespace {
@@ -242,7 +242,8 @@ RolesOfTimes roles_of_times(const Schema& schema) {
   return {has_call ? Role::call : has_end ? Role::end : Role::time, Role::duration};
 }
 
-Result<std::optional<ConvertedTimes>> converted_times(const Records& records, const Schema& schema) {
+Result<std::optional<ConvertedTimes>> converted_times(const Records& records,
+                                                      const Schema& schema) {
   auto sample = sample_of(records, schema);
   if (!sample) return std::optional<ConvertedTimes>();
   // The time of a log line may be that of the call, if only so clients do one thing at a time.

@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "harness/core/result.hpp"
-#include "harness/store/times/nanosecond_times.hpp"
 #include "harness/store/schema/schema.hpp"
+#include "harness/store/times/nanosecond_times.hpp"
 
 namespace faultline::formats {
 
@@ -24,8 +24,8 @@ RolesOfTimes roles_of_times(const Schema& schema);
 
 struct ConvertedTimes {
   std::vector<NanosecondTimes> records;  // one for each
-  std::vector<Duration> units;              // as in Schema
-  bool is_from_end = false;                 // the moment is the end of an operation
+  std::vector<Duration> units;           // as in Schema
+  bool is_from_end = false;              // the moment is the end of an operation
   std::string note;
 };
 

@@ -145,7 +145,7 @@ TEST(MemberNames, OfLaterOpsCountToo) {
 }
 
 TEST(MemberNames, OfWhatIsKnownStay) {
-  const auto schema = [](const char* text) { 
+  const auto schema = [](const char* text) {
     const Source source = Source::of_text("h", text);
     return guessed_schema(formats::json_records(source, {}).value().members(), {});
   };

@@ -1,0 +1,4 @@
+// This path stays for programs that include it.
+#pragma once
+
+#include "harness/store/order/log_times.hpp"
