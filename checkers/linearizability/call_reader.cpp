@@ -15,6 +15,13 @@ CallReader::CallReader(const History& history, const Model& model)
 }
 
 OpResult<std::optional<Call>> CallReader::read(const Operation& operation) const {
+  // Operations are read in the order of the history, which may be far larger than the caches.
+  constexpr std::size_t kAhead = 96;
+  const std::size_t ahead =
+      std::min<std::size_t>(operation.invocation + kAhead, history_.size() - 1);
+  __builtin_prefetch(&history_[ahead]);
+  __builtin_prefetch(&history_[ahead].value);
+  __builtin_prefetch(&history_[ahead - std::min<std::size_t>(ahead, 1)]);
   const Op& invoked = history_[operation.invocation];
   if (std::find(functions_.begin(), functions_.end(), invoked.f) == functions_.end()) {
     return OpError{

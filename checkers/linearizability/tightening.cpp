@@ -169,11 +169,16 @@ class Tightening {
     for (std::size_t i = 1; i < all.size(); ++i) {
       if (all[i].begin < all[i - 1].end) return later(all[i].last, all[i - 1].last);
     }
-    // The zone that `position` lies in, if any.
-    const auto zone_at = [&all](std::uint32_t position) -> const Zone* {
-      const auto after =
-          std::upper_bound(all.begin(), all.end(), position,
-                           [](std::uint32_t p, const Zone& zone) { return p < zone.begin; });
+    // Returns the zone that `position` lies in, if any. Ops come nearly in the order of time, so
+    // the search begins where the last one ended.
+    auto after = all.begin();
+    const auto zone_at = [&](std::uint32_t position) -> const Zone* {
+      constexpr std::ptrdiff_t kNear = 8;
+      auto first = after - std::min(kNear, after - all.begin());
+      auto last = after + std::min(kNear, all.end() - after);
+      if (first != all.begin() && position < first->begin) first = all.begin();
+      if (last != all.end() && last->begin <= position) last = all.end();
+      after = std::ranges::upper_bound(first, last, position, {}, &Zone::begin);
       if (after == all.begin() || std::prev(after)->end <= position) return nullptr;
       return &*std::prev(after);
     };

@@ -8,6 +8,7 @@
 // mapped is the reader's end.
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <filesystem>
@@ -104,6 +105,10 @@ class Lines {
  public:
   explicit Lines(std::string_view text) : text_(text) {}
   bool next(Line& line);
+  // Goes on with the first line that begins behind `offset`. The lines between are not counted.
+  void skip_to(std::size_t offset) {
+    if (offset > at_) at_ = std::min(text_.find('\n', offset), text_.size()) + 1;
+  }
 
  private:
   std::string_view text_;

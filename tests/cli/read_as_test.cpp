@@ -209,7 +209,8 @@ TEST_F(ReadAs, ANilThatMayBeJepsensDecidesNothing) {
     return fmt::format(R"({{"process":0,"type":"{}","f":"{}","value":{}}})", type, f, value) + '\n';
   };
   const std::string read = event("invoke", "read", "null") + event("ok", "read", "null");
-  const std::string write = event("invoke", "write", "1") + event("ok", "write", "1");
+  const std::string write = event("invoke", "write", "1") + event("ok", "write", "1") +
+                            event("invoke", "read", "null") + event("ok", "read", "1");
   EXPECT_EQ(check(read + write).code, 0);
   expect(read + write, "--initial 5", 2, "--nil-reads absent");
   EXPECT_EQ(check(read + write, "--consistency regular").code, 0);

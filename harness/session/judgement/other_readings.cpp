@@ -245,7 +245,7 @@ std::optional<OtherReading> returned_by_writes(const RecordedHistory& history, s
 // A read that failed since nothing was there has seen that.
 std::optional<OtherReading> absence_as_failure(const RecordedHistory& history, std::string_view) {
   const auto found_nothing = [](const Op& op) {
-    return !op.is_nemesis() && returns_values(op.f) && op.type == OpType::fail &&
+    return op.type == OpType::fail && !op.is_nemesis() && returns_values(op.f) &&
            tells_of_absence(op.error.name());
   };
   const auto first = std::ranges::find_if(history.ops, found_nothing);

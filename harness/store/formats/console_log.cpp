@@ -120,10 +120,25 @@ class ConsoleReader {
   }
 
  private:
+  // In a log without times, all lines with an op begin alike.
+  std::optional<Entry> first_entry(std::string_view text) const {
+    const bool is_alike = !prefix_.empty() && text.starts_with(prefix_) &&
+                          skip_blanks(text, prefix_.size()) == prefix_.size();
+    return is_alike && is_first_on_line_ ? entry_ : find_entry(text, 0);
+  }
+
+  Time time_in(std::string_view prefix) {
+    if (prefix == prefix_) return time_;
+    prefix_ = prefix;
+    time_ = times_.next(prefix);
+    return time_;
+  }
+
   Result<void> read_line(const Line& line) {
     const std::string_view text = without_colours(line.text, scratch_);
     bool found = false;
-    for (auto entry = find_entry(text, 0); entry;) {
+    bool is_first = true;
+    for (auto entry = first_entry(text); entry;) {
       const auto next = find_entry(text, entry->text);
       const std::string_view all = text.substr(0, next ? next->begin : std::string_view::npos);
       Fault fault;
@@ -134,11 +149,14 @@ class ConsoleReader {
       }
       if (match == LogMatch::fault) return source_.error(line.offset + fault.offset, fault.what);
       if (match == LogMatch::op) {
-        parsed_.op.time = times_.next(text.substr(0, entry->text));
+        parsed_.op.time = time_in(text.substr(0, entry->text));
+        entry_ = *entry;
+        is_first_on_line_ = is_first;
         if (const auto added = add(line, *entry); !added) return added;
         found = true;
       }
       entry = next;
+      is_first = false;
     }
     if (found) return {};
     skipped_.see(line.number);
@@ -173,6 +191,10 @@ class ConsoleReader {
   RecordedHistory history_;
   Completer completer_;
   LogTimes times_;
+  std::string prefix_;  // of the last op, with its entry and its time
+  Entry entry_;
+  Time time_ = 0;
+  bool is_first_on_line_ = false;
   SymbolCache symbols_;
   LogLine parsed_;
   std::string scratch_;

@@ -19,6 +19,15 @@ bool is_exact(std::string_view number, double as_double) {
   return fmt::format("{:.{}f}", as_double, number.size() - point - 1) == number;
 }
 
+// Makes 1.50 the same as 1.5. In EDN, 1.0 is not the integer 1.
+std::string_view without_last_zeros(std::string_view number) {
+  const std::size_t point = number.find('.');
+  if (point == std::string_view::npos || number.find_first_of("eE") != std::string_view::npos) {
+    return number;
+  }
+  return number.substr(0, std::max(number.find_last_not_of('0'), point + 1) + 1);
+}
+
 Value value_of_decimal(std::string_view source) {
   constexpr double kExact = 0x1p53;  // from there on a double leaves some integers out
   double number = 0;
@@ -86,7 +95,7 @@ Value Edn::value() const {
     case Kind::tagged: return untagged().value();
     case Kind::number: {
       const std::optional<std::int64_t> number = integer();
-      return number ? Value(*number) : Value(source);
+      return number ? Value(*number) : Value(without_last_zeros(source));
     }
     case Kind::list:
     case Kind::vector:

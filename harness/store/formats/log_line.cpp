@@ -51,14 +51,38 @@ LogMatch match_nemesis_value(std::string_view line, std::size_t at, LogLine& out
   return LogMatch::op;
 }
 
+// Takes nil, 3 or [3 4] at the end of a line. A long log has millions of these, and the reader of
+// EDN would take twice as long for them.
+bool take_plain_value(std::string_view text, LogLine& out) {
+  const char* const end = text.data() + text.size();
+  // Returns where the number at `begin` ends, if `behind` follows it, and otherwise null.
+  const auto number = [end](const char* begin, char behind, std::int64_t& value) {
+    const auto [rest, error] = std::from_chars(begin, end, value);
+    return error == std::errc{} && (rest == end ? '\n' : *rest) == behind ? rest : nullptr;
+  };
+  std::int64_t first = 0;
+  std::int64_t second = 0;
+  if (text.front() == '[') {
+    const char* const blank = number(text.data() + 1, ' ', first);
+    if (blank == nullptr || number(blank + 1, ']', second) != end - 1) return false;
+    out.op.value = Value(first, second);
+  } else if (text != "nil") {
+    if (number(text.data(), '\n', first) == nullptr) return false;
+    out.op.value = Value(first);
+  }
+  out.value = text;
+  return true;
+}
+
 LogMatch match_value(std::string_view line, std::size_t at, LogLine& out, Fault& fault) {
-  at = std::min(line.find_first_not_of(kBlanks, at), line.size());
+  while (at < line.size() && is_blank(line[at])) ++at;
   if (at == line.size()) {
     if (out.op.is_nemesis()) return LogMatch::op;
     fault = {at, "expected the value of the op, found the end of the line"};
     return LogMatch::fault;
   }
   if (out.op.is_nemesis()) return match_nemesis_value(line, at, out);
+  if (take_plain_value(line.substr(at), out)) return LogMatch::op;
   EdnReader reader(line, at);
   Edn form;
   if (reader.next(form) != EdnReader::Outcome::form) {
@@ -73,7 +97,8 @@ LogMatch match_value(std::string_view line, std::size_t at, LogLine& out, Fault&
 
 // Behind a time in brackets, [ 1100000 ], if there is one at `at`.
 std::size_t behind_time(std::string_view line, std::size_t at) {
-  const std::size_t begin = std::min(line.find_first_not_of(kBlanks, at), line.size());
+  std::size_t begin = at;
+  while (begin < line.size() && is_blank(line[begin])) ++begin;
   if (begin == line.size() || line[begin] != '[') return at;
   const std::size_t end = line.find_first_not_of("0123456789. \t", begin + 1);
   return end != std::string_view::npos && line[end] == ']' ? end + 1 : at;

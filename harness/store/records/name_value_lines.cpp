@@ -159,6 +159,11 @@ class NameValueReader : public RecordReader {
     return tests_.second() && fail(*tests_.second());
   }
 
+  bool skip_to(std::size_t offset, Record& record) override {
+    lines_.skip_to(offset);
+    return next(record);
+  }
+
   Result<void> finish(RecordedHistory& history) const override {
     skipped_.note_in(history);
     return {};

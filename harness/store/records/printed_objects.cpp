@@ -213,6 +213,11 @@ class PrintedObjectReader : public RecordReader {
     return unclear_.empty() || fail({line_.offset, std::string(unclear_)});
   }
 
+  bool skip_to(std::size_t offset, Record& record) override {
+    lines_.skip_to(offset);
+    return lines_.next(line_) && next(record);
+  }
+
   Result<void> finish(RecordedHistory& history) const override {
     skipped_.note_in(history);
     return {};

@@ -95,6 +95,15 @@ class YamlReader : public RecordReader {
     return is_open_;
   }
 
+  bool skip_to(std::size_t offset, Record& record) override {
+    lines_.skip_to(offset);
+    is_line_pending_ = false;
+    while (!is_line_pending_ && lines_.next(line_)) {
+      is_line_pending_ = without_blanks(line_.text).starts_with('-');
+    }
+    return next(record);
+  }
+
   Result<void> finish(RecordedHistory& history) const override {
     history.notes.emplace_back("it was read as a list in YAML");
     return {};
