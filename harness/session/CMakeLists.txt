@@ -10,6 +10,7 @@ faultline_library(faultline_session COLD SOURCES
   facts/run_diagram.cpp
   facts/run_facts.cpp
   facts/run_report.cpp
+  full_paths.cpp
   interruption.cpp
   judge.cpp
   judgement/client_faults.cpp

@@ -2,15 +2,33 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <filesystem>
 #include <nlohmann/json.hpp>
 #include <utility>
 
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/registry/registry.hpp"
+#include "harness/session/full_paths.hpp"
 #include "harness/store/history_reader.hpp"
+#include "harness/store/source.hpp"
 
 namespace faultline {
+namespace {
+
+// The first line of the file has the plan, too, with its paths as they were written.
+Result<ScheduledTest> read_schedule_with(const std::filesystem::path& file, const TestPlan& plan) {
+  const Result<Source> source = Source::open(file);
+  if (!source) return source.error();
+  const std::string_view text = source->text();
+  const std::string first = schedule_text({plan, Schedule()});
+  std::string changed = first.substr(0, first.find('\n'));
+  changed += text.substr(std::min(text.find('\n'), text.size()));
+  return read_schedule(Source::of_text(source->name(), std::move(changed)));
+}
+
+}  // namespace
 
 RecordedRun open_recorded(const std::string& command, const std::string& results,
                           const std::optional<std::string>& which) {
@@ -24,13 +42,17 @@ RecordedRun open_recorded(const std::string& command, const std::string& results
   if (!plan) {
     throw UsageError(fmt::format("{}: {}", run.file(kTestFile).string(), plan.error().message));
   }
-  // From another directory than that of the run its path leads nowhere.
+  // From another directory than that of the run its paths lead nowhere.
+  const TestPlan as_written = *plan;
+  use_full_paths(stored, *plan);
   if (!find_target(plan->target)) plan->target = stored.value(kTargetFolder, plan->target);
   RecordedRun recorded{std::move(run), std::move(*plan), {}};
   const std::filesystem::path schedule = recorded.run.file(kScheduleFile);
   std::error_code error;
   if (std::filesystem::exists(schedule, error)) {
-    recorded.schedule = require<UsageError>(read_schedule(schedule)).schedule;
+    auto test = recorded.plan == as_written ? read_schedule(schedule)
+                                            : read_schedule_with(schedule, recorded.plan);
+    recorded.schedule = require<UsageError>(std::move(test)).schedule;
   }
   return recorded;
 }

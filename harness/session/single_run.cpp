@@ -17,6 +17,7 @@
 #include "harness/core/errors.hpp"
 #include "harness/registry/registry.hpp"
 #include "harness/registry/upgrade_plans.hpp"
+#include "harness/session/full_paths.hpp"
 #include "harness/session/interruption.hpp"
 #include "harness/session/judgement/run_check.hpp"
 #include "harness/session/kept_data.hpp"
@@ -237,6 +238,7 @@ RunDirectory begin_run(const TestPlan& plan, const std::string& results, const S
   if (!versions.empty()) stored[kTargetVersion] = versions;
   if (earlier) copy_earlier_data(*earlier, run);
   keep_target(plan, run, stored);
+  if (Json paths = full_paths_of(plan); !paths.empty()) stored[kFullPaths] = std::move(paths);
   stored.update(to_json(plan));
   require(run.write_json(kTestFile, stored));
   if (schedule != nullptr) {
