@@ -75,6 +75,9 @@ Result<RunCheck> check_run(const TestPlan& plan, const History& history, const R
     const bool is_cause = upgrades->verdict == Verdict::invalid;
     add(std::move(*upgrades), is_cause, all.report);
   }
+  if (std::string note = note_on_mixed_cluster(plan, history); !note.empty()) {
+    all.notes.push_back(std::move(note));
+  }
   check_injected_faults(plan, history, scheduled ? FaultSource::schedule : FaultSource::random,
                         all.report);
   return all;

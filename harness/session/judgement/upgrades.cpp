@@ -1,10 +1,13 @@
 #include "harness/session/judgement/upgrades.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
+#include <map>
 #include <set>
 #include <string_view>
+#include <vector>
 
 #include "checkers/starvation.hpp"
 #include "harness/core/nemesis_op.hpp"
@@ -85,6 +88,30 @@ std::optional<Report> check_upgrades(const TestPlan& plan, const History& histor
     report.verdict = Verdict::invalid;
   }
   return report;
+}
+
+std::string note_on_mixed_cluster(const TestPlan& plan, const History& history) {
+  std::map<std::string, int> steps;  // by node: how many versions it is past the first
+  std::map<int, std::string> names;  // of those versions
+  for (const NemesisOp& of : nemesis_ops(history)) {
+    if (!of.completion) continue;
+    const Op& op = history[*of.completion];
+    if ((op.f != kUpgrade && op.f != kDowngrade) || !op.error.empty()) continue;
+    const Value::List parts = op.value.items();
+    if (parts.size() < 2 || !parts[0].is_text() || !parts[1].is_text()) continue;
+    int& step = steps[std::string(parts[0].text())];
+    step += op.f == kUpgrade ? 1 : -1;
+    names[step] = parts[1].text();
+  }
+  int newest = 0;
+  for (const auto& [node, step] : steps) newest = std::max(newest, step);
+  std::vector<std::string> ahead;
+  for (const auto& [node, step] : steps) {
+    if (step == newest) ahead.push_back(printable(node));
+  }
+  if (newest == 0 || std::ssize(ahead) >= plan.nodes) return "";
+  return fmt::format("the run ended with a mixed cluster: of {} nodes, only {} had version {}",
+                     plan.nodes, fmt::join(ahead, ", "), printable(names[newest]));
 }
 
 }  // namespace faultline
