@@ -28,8 +28,7 @@ class FreshKeys final : public Client {
 
   Task<Op> invoke(Op op) override {
     const Value key = op.key;
-    if (key.is_integer()) op.key = Value(key.integer() + first_);
-    if (op.f == kTransaction) op.value = shifted(op.value, first_);
+    op = with_shifted_keys(std::move(op), first_);
     Op done = co_await client_->invoke(std::move(op));
     done.key = key;
     if (done.f == kTransaction) done.value = shifted(done.value, -first_);
@@ -47,6 +46,21 @@ std::int64_t first_fresh_key() {
   using std::chrono::milliseconds;
   const auto now = std::chrono::system_clock::now().time_since_epoch();
   return std::chrono::duration_cast<milliseconds>(now).count();
+}
+
+std::vector<Value> keys_named_by(const Op& op) {
+  if (op.f != kTransaction) return {op.key};
+  std::vector<Value> keys;
+  for (const Value& step : op.value.items()) {
+    if (step.is_list() && step.list().size() >= 2) keys.push_back(step.list()[1]);
+  }
+  return keys;
+}
+
+Op with_shifted_keys(Op op, std::int64_t by) {
+  if (op.key.is_integer()) op.key = Value(op.key.integer() + by);
+  if (op.f == kTransaction) op.value = shifted(op.value, by);
+  return op;
 }
 
 std::unique_ptr<Client> with_fresh_keys(std::unique_ptr<Client> client, std::int64_t first) {

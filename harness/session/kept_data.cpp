@@ -17,6 +17,7 @@
 #include "harness/core/tools/run_command.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/registry/registry.hpp"
+#include "harness/run/fresh_keys.hpp"
 #include "harness/run/key_reader.hpp"
 #include "harness/store/formats/formats.hpp"
 #include "harness/store/journal.hpp"
@@ -60,14 +61,16 @@ void write_ops_to(const fs::path& file, const History& history) {
 
 std::set<Value> keys_used_in(const History& history) {
   std::set<Value> keys;
-  for (const Op& op : history) keys.insert(op.key);
+  for (const Op& op : history) {
+    for (const Value& key : keys_named_by(op)) keys.insert(key);
+  }
   return keys;
 }
 
 std::int64_t first_unused_key(const History& history) {
   std::int64_t first = 0;
-  for (const Op& op : history) {
-    if (op.key.is_integer()) first = std::max(first, op.key.integer() + 1);
+  for (const Value& key : keys_used_in(history)) {
+    if (key.is_integer()) first = std::max(first, key.integer() + 1);
   }
   return first;
 }
@@ -178,6 +181,9 @@ std::string why_data_do_not_fit(const RunDirectory& earlier, const TestPlan& pla
   }
   if (then->workload != plan.workload)
     return "that run had --workload " + printable(then->workload);
+  if (then->consistency != plan.consistency) {
+    return "that run had --consistency " + printable(then->consistency);
+  }
   if (then->nodes != plan.nodes) return fmt::format("that run had --nodes {}", then->nodes);
   for (NodeId node = 0; node < plan.nodes; ++node) {
     std::error_code ignored;
@@ -207,9 +213,7 @@ void copy_earlier_data(const RunDirectory& earlier, const RunDirectory& run) {
   History history = client_ops_in(earlier.file(kContinuedHistory));
   const std::int64_t first_key = first_unused_key(history);
   History own = client_ops_in(earlier.file(kHistoryFile));
-  for (Op& op : own) {
-    if (op.key.is_integer()) op.key = Value(op.key.integer() + first_key);
-  }
+  for (Op& op : own) op = with_shifted_keys(std::move(op), first_key);
   continue_with(history, std::move(own));
   write_ops_to(run.file(kEarlierHistory), history);
 }
@@ -231,7 +235,8 @@ std::optional<Report> check_earlier_data(const TestPlan& plan, const RunDirector
   const History history = ops_in(run.file(kContinuedHistory));
   std::set<Value> unread = keys_used_in(before);
   for (std::size_t i = before.size(); i < history.size(); ++i) {
-    if (history[i].type == OpType::ok) unread.erase(history[i].key);
+    if (history[i].type != OpType::ok) continue;
+    for (const Value& key : keys_named_by(history[i])) unread.erase(key);
   }
   Report report;
   const auto entry = std::ranges::find(workloads(), plan.workload, &WorkloadEntry::name);
