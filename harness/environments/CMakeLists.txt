@@ -15,6 +15,8 @@ faultline_library(faultline_environments COLD SOURCES
   containers/container.cpp
   containers/containers_environment.cpp
   containers/containers_faults.cpp
+  containers/containers_upgrades.cpp
+  containers/copy.cpp
   containers/disconnection.cpp
   containers/entrance.cpp
   containers/readiness.cpp
@@ -66,6 +68,9 @@ faultline_library(faultline_environments COLD SOURCES
   remote/packet_delay.cpp
   remote/packet_rules.cpp
   LINK faultline_sim)
+# g++ 12 takes the new and the delete of a coroutine's frame for two that do not fit.
+target_compile_options(faultline_environments PRIVATE
+  $<$<CXX_COMPILER_ID:GNU>:-Wno-mismatched-new-delete>)
 
 # It knows the registers and instructions of x86-64.
 if(CMAKE_SYSTEM_PROCESSOR MATCHES "x86_64|AMD64")

@@ -1,6 +1,7 @@
 #include "harness/environments/containers/container.hpp"
 
 #include <algorithm>
+#include <array>
 #include <cctype>
 #include <charconv>
 #include <filesystem>
@@ -113,6 +114,16 @@ Container container(const json& value) {
       made.attachments.push_back(attachment(name, network));
     }
   }
+  made.image_id = text_at(value, {"Image"});
+  for (const json& mount : at(value, {"Mounts"})) {
+    made.mounts.push_back({text_at(mount, {"Type"}), text_at(mount, {"Name"}),
+                           text_at(mount, {"Source"}), text_at(mount, {"Destination"}),
+                           flag_at(mount, {"RW"})});
+  }
+  made.is_read_only = flag_at(value, {"HostConfig", "ReadonlyRootfs"});
+  made.is_restarting = flag_at(value, {"State", "Restarting"});
+  made.copy_of = text_at(labels, {kCopyLabel});
+  made.inspected = value.dump();
   return made;
 }
 
@@ -159,6 +170,21 @@ void sort_by_name(std::vector<Container>& containers) {
     if (a.number != b.number) return a.number < b.number;
     return comes_before(a.name, b.name);
   });
+}
+
+bool has_lower_address(const Container& a, const Container& b) {
+  const auto address = [](const Container& container) {
+    return container.attachments.empty() ? std::string() : container.attachments.front().address;
+  };
+  const std::string first = address(a);
+  const std::string second = address(b);
+  return first.size() != second.size() ? first.size() < second.size() : first < second;
+}
+
+bool says_no_such_file(const std::string& said) {
+  return std::ranges::any_of(
+      std::array{"No such container:path", "Could not find the file", "could not be found"},
+      [&](const char* words) { return said.find(words) != std::string::npos; });
 }
 
 std::string shared_network(const std::vector<Container>& containers) {

@@ -21,6 +21,17 @@ struct Attachment {
   std::vector<std::string> aliases;
 };
 
+struct Mount {
+  std::string type;         // "volume", "bind" or "tmpfs"
+  std::string name;         // of a volume
+  std::string source;       // the path on the host
+  std::string destination;  // the path in the container
+  bool is_writable = false;
+};
+
+// The label of a container that we made (copy.hpp). Its value is the id of the original.
+inline constexpr const char* kCopyLabel = "faultline.copy-of";
+
 struct Container {
   std::string id;
   std::string name;     // "kv_etcd1_1"
@@ -39,6 +50,12 @@ struct Container {
   std::string borrowed_network;  // "host", "container:..."; empty: it has one of its own
   std::vector<Attachment> attachments;
   std::string assertion_file;  // that its ANTITHESIS_SDK_LOCAL_OUTPUT names; empty: none
+  std::string image_id;
+  std::vector<Mount> mounts;
+  bool is_read_only = false;   // its own file system
+  bool is_restarting = false;  // its program has ended, and a restart policy waits to start it
+  std::string copy_of;         // the value of kCopyLabel
+  std::string inspected;       // all that `inspect` said, as JSON
 
   const Attachment* in(const std::string& network) const;
 };
@@ -48,6 +65,13 @@ Result<std::vector<Container>> parse_containers(const std::string& text);
 
 // n2 comes before n10: by service, name and number.
 void sort_by_name(std::vector<Container>& containers);
+
+// A network gives out the lowest free address. Containers that are started in this order therefore
+// get their addresses again.
+bool has_lower_address(const Container& a, const Container& b);
+
+// Returns whether `cp` failed since the file is not there, in the words of Docker or Podman.
+bool says_no_such_file(const std::string& said);
 
 // The name of the network that all of them are in; empty if there is none.
 std::string shared_network(const std::vector<Container>& containers);

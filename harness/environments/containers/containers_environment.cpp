@@ -75,7 +75,7 @@ Result<void> ContainersEnvironment::find_nodes() {
           each.name, each.borrowed_network)};
     }
     Node node;
-    node.before = each;
+    node.before = node.current = each;
     all_.push_back(std::move(node));
   }
   if (network_.empty()) {
@@ -90,11 +90,18 @@ Result<void> ContainersEnvironment::start_guardian(const std::string& directory)
   for (const Node& node : all_) before.push_back(node.before);
   const auto claims = claim(ids_of(before), kPatienceWithOthers);
   if (!claims) return claims.error();
+  const Result<bool> had_copies = tool_ == "docker" ? remove_copies(tool_, before) : false;
+  if (!had_copies) return had_copies.error();
+  if (*had_copies) {
+    fmt::print(stderr,
+               "note: an earlier run left copies of the containers, which are removed now; the "
+               "containers that it stopped are stopped again after this run\n");
+  }
   const auto now = inspect(tool_, ids_of(before));
   if (!now) return now.error();
   if (now->size() != all_.size()) return Error{"a container has just been removed"};
   for (std::size_t i = 0; i < all_.size(); ++i) {
-    all_[i].before = before[i] = (*now)[i];
+    all_[i].before = all_[i].current = before[i] = (*now)[i];
     if (!before[i].paused) continue;
     return Error{
         fmt::format("the container {0} is paused; first: {1} unpause {0}", before[i].name, tool_)};
@@ -102,7 +109,8 @@ Result<void> ContainersEnvironment::start_guardian(const std::string& directory)
   std::string name = (std::filesystem::temp_directory_path() / "faultline-XXXXXX").string();
   if (::mkdtemp(name.data()) == nullptr) return local::system_failure(name);
   scratch_ = name;
-  restoration_ = {tool_, std::move(before), {}, ""};
+  restoration_.tool = tool_;
+  restoration_.before = std::move(before);
   auto written = restoration_.write(scratch_);
   if (!written) return written;
   auto guardian = local::Guardian::launch_on_host(kThisProgram, scratch_, *claims);
@@ -177,6 +185,7 @@ Task<Result<void>> ContainersEnvironment::settled() {
                     "them right, when Faultline is stopped or hangs for {} s",
                     local::kSilence.count()));
   }
+  if (!copy_failure_.empty()) throw EnvironmentLost(copy_failure_);
   co_return done;
 }
 
@@ -193,13 +202,19 @@ void ContainersEnvironment::note(NodeId node, const std::string& what) {
 
 std::vector<std::string> ContainersEnvironment::node_log(NodeId node) {
   if (node >= std::ssize(all_)) return {};
-  if (guardian_) tell_guardian_that_we_live();
-  // Of what it printed long ago nobody wants to know.
-  const auto printed = local::run_program(
-      {"env", "TZ=UTC", tool_, "logs", "--timestamps", "--tail", "20000", at(node).before.id},
-      std::chrono::seconds(30));
+  const auto log_of = [this](const std::string& id) {
+    if (guardian_) tell_guardian_that_we_live();
+    // Of what it printed long ago nobody wants to know.
+    const auto printed =
+        local::run_program({"env", "TZ=UTC", tool_, "logs", "--timestamps", "--tail", "20000", id},
+                           std::chrono::seconds(30));
+    return printed ? printed->output : printed.error().message + "\n";
+  };
+  for (const std::string& id : std::exchange(at(node).replaced, {})) {
+    at(node).earlier_log += log_of(id);
+  }
   std::vector<std::string> lines =
-      merge_log(printed ? printed->output : printed.error().message, at(node).notes);
+      merge_log(at(node).earlier_log + log_of(at(node).current.id), at(node).notes);
   const Container& container = at(node).before;
   lines.insert(lines.begin(), fmt::format("-- faultline: the container {}, image {}",
                                           container.name, container.image));

@@ -1,7 +1,7 @@
 // ContainersEnvironment: the nodes are containers that run already, of Docker or Podman, with their
 // own programs; image, host and Compose file stay as they are. Clients run on this machine. When
 // the program ends, kill -9 included, the containers are put back into the state in which they were
-// found: see restoration.hpp.
+// found: see restoration.hpp. For an upgrade, copies stand in for them: see copy.hpp.
 //
 // On one event loop and thread, the one that prepare() was called on, which must outlive it.
 #pragma once
@@ -15,7 +15,9 @@
 #include "harness/core/assertion_powers.hpp"
 #include "harness/core/environment.hpp"
 #include "harness/core/tools/real_clock.hpp"
+#include "harness/environments/containers/copy.hpp"
 #include "harness/environments/containers/entrance.hpp"
+#include "harness/environments/containers/image_power.hpp"
 #include "harness/environments/containers/restoration.hpp"
 #include "harness/environments/containers/selection.hpp"
 #include "harness/environments/containers/timed_log.hpp"
@@ -29,7 +31,7 @@ namespace faultline::containers {
 class ContainersEnvironment final : public Environment,
                                     private NetworkPower,
                                     private ProcessPower,
-                                    private AssertionCopyingPower,
+                                    private ImagePower,
                                     private ProgramPower,
                                     private remote::NodeShell {
  public:
@@ -64,6 +66,8 @@ class ContainersEnvironment final : public Environment,
   std::string directory(NodeId) const override { return scratch_; }
   Result<int> open_socket() override;
   Task<Copies> copy_assertions(NodeId node) override;
+  Task<Result<void>> begin_with(std::vector<std::string> images) override;
+  void replace(NodeId node, std::string image) override;
 
   Result<std::unique_ptr<RunningProgram>> start(const ProgramStart& start) override;
 
@@ -73,6 +77,7 @@ class ContainersEnvironment final : public Environment,
 
   struct Node {
     Container before;          // as it was found
+    Container current;         // the one that faults are aimed at: `before`, or its last copy
     Container now;             // as it was last looked at
     std::string address;       // in the network that it shares with the others
     bool is_up = false;        // as far as is known; paused counts
@@ -83,6 +88,12 @@ class ContainersEnvironment final : public Environment,
     Time looked_at = 0;
     std::vector<LogLine> notes;
     Copies assertions;  // since they were last asked for
+
+    std::string original_image;         // as `image inspect` describes it
+    std::string image;                  // of the last copy, as ImagePower names it
+    int created = 0;                    // the number of containers that were made for the node
+    std::vector<std::string> replaced;  // the ids of earlier copies whose logs are not read yet
+    std::string earlier_log;            // of the other earlier copies
 
     bool is_alive() const { return is_wanted_up && death.empty(); }
   };
@@ -103,6 +114,17 @@ class ContainersEnvironment final : public Environment,
   Task<Result<void>> keep_assertions(NodeId node);
   Task<> watch();
 
+  Task<std::string> output_of(std::vector<std::string> argv, std::string input);
+  Task<std::string> answer_of_tool(std::vector<std::string> arguments);
+  Task<Result<Container>> create(NodeId node, std::string request);
+  CopyOrder order_for(NodeId node, const std::string& image) const;
+  Task<> check_image(std::string image);
+  Task<> stop_originals();
+  Task<> make_copy(NodeId node, std::string image);
+  Task<Result<void>> try_to_copy(NodeId node, std::string image);
+  Task<Result<void>> start_copy(NodeId node);
+  Task<Result<void>> start_with(NodeId node, std::string image);
+
   void learn(NodeId node, const Container& now);
   bool may_have_changed(NodeId node) const;
   void disconnect(const Grudge& links);
@@ -121,6 +143,7 @@ class ContainersEnvironment final : public Environment,
   std::optional<Entrance> entrance_;  // none: no root
   std::unique_ptr<local::Guardian> guardian_;
   bool is_lost_ = false;  // the guardian took us for gone
+  std::string copy_failure_;  // why a container could not be copied; it ends the run
   std::optional<local::ProgramStarter> programs_;
   std::optional<remote::Changes> changes_;
   std::optional<remote::RemoteLinks> links_;

@@ -1,8 +1,6 @@
 // ContainersEnvironment: what is done to the containers, and what they do by themselves.
 #include <fmt/format.h>
 
-#include <algorithm>
-#include <array>
 #include <cerrno>
 #include <csignal>
 #include <utility>
@@ -20,13 +18,6 @@ constexpr Duration kCommandTimeout = 30 * kSecond;
 // What the tool said, if it could say something.
 Error failure(const Finished& run) {
   return Error{run.errors.empty() ? fmt::format("status {}", run.status) : run.errors};
-}
-
-// Returns whether `cp` failed since the file is not there, in the words of Docker or Podman.
-bool says_no_such_file(const std::string& said) {
-  return std::ranges::any_of(
-      std::array{"No such container:path", "Could not find the file", "could not be found"},
-      [&](const char* words) { return said.find(words) != std::string::npos; });
 }
 
 }  // namespace
@@ -47,7 +38,7 @@ Task<Result<void>> ContainersEnvironment::tell(std::vector<std::string> argument
 
 void ContainersEnvironment::change(NodeId node, const char* command, const char* done) {
   note(node, done);
-  changes_->add(node, [this, node, command] { return tell({command, at(node).before.id}); });
+  changes_->add(node, [this, node, command] { return tell({command, at(node).current.id}); });
 }
 
 bool ContainersEnvironment::kill(NodeId node) {
@@ -70,7 +61,7 @@ bool ContainersEnvironment::start(NodeId node) {
   if (started.is_alive() && started.is_up) return false;  // else the last start failed
   started.is_wanted_up = true;
   started.death.clear();
-  if (!started.before.assertion_file.empty()) {  // an SDK empties the file when it starts
+  if (!started.current.assertion_file.empty()) {  // an SDK empties the file when it starts
     changes_->add(node, [this, node] { return keep_assertions(node); });
   }
   change(node, "start", "starting");
@@ -93,7 +84,7 @@ bool ContainersEnvironment::resume(NodeId node) {
 
 // It counts as paused until that is done, so that it can be asked for again.
 Task<Result<void>> ContainersEnvironment::unpause(NodeId node) {
-  std::vector<std::string> arguments = {"unpause", at(node).before.id};
+  std::vector<std::string> arguments = {"unpause", at(node).current.id};
   Result<void> done = co_await tell(std::move(arguments));
   if (!done) {
     const Result<void> looked = co_await look(node);
@@ -106,7 +97,7 @@ Task<Result<void>> ContainersEnvironment::unpause(NodeId node) {
 // Never fails: the copies say what is missing.
 Task<Result<void>> ContainersEnvironment::keep_assertions(NodeId node) {
   Result<void> done;  // named: g++ 12 takes the temporary for uninitialized
-  const Container& container = at(node).before;
+  const Container& container = at(node).current;
   if (container.assertion_file.empty()) co_return done;
   const std::string copy = fmt::format("{}/.copied-assertions.{}", scratch_, ++copies_);
   std::vector<std::string> arguments = {"cp", container.id + ":" + container.assertion_file, copy};
@@ -157,13 +148,13 @@ Task<Result<void>> ContainersEnvironment::disconnect(NodeId node, bool away) {
   Result<void> done;  // named: as above
   if (at(node).is_away == away) co_return done;
   note(node, away ? "taken out of its networks" : "put back into its networks");
-  const Container& before = at(node).before;
+  const Container& container = at(node).current;
   if (!away) done = co_await look(node);  // it may be back in some
   if (!done) co_return done;
-  for (const Attachment& each : before.attachments) {
+  for (const Attachment& each : container.attachments) {
     if (!away && at(node).now.in(each.network) != nullptr) continue;
-    std::vector<std::string> arguments = {"network", "disconnect", each.network, before.id};
-    if (!away) arguments = connecting(each, before.id);
+    std::vector<std::string> arguments = {"network", "disconnect", each.network, container.id};
+    if (!away) arguments = connecting(each, container.id);
     Result<void> told = co_await tell(std::move(arguments));
     if (!told) done = told;
   }
@@ -178,7 +169,7 @@ Task<Result<void>> ContainersEnvironment::disconnect(NodeId node, bool away) {
 Task<Result<void>> ContainersEnvironment::look(NodeId node) {
   Result<void> done;  // named: as above
   ProgramStart start;
-  start.argv = {tool_, "inspect", "--type", "container", at(node).before.id};
+  start.argv = {tool_, "inspect", "--type", "container", at(node).current.id};
   const Result<Finished> run = co_await run_command(*this, clock_, start, kCommandTimeout);
   at(node).looked_at = clock_.now();
   if (!run) {
@@ -200,9 +191,10 @@ Task<Result<void>> ContainersEnvironment::look(NodeId node) {
 
 void ContainersEnvironment::learn(NodeId node, const Container& now) {
   Node& known = at(node);
-  const bool is_new_life = now.running && now.pid != known.now.pid;
+  const bool runs = now.running && !now.is_restarting;
+  const bool is_new_life = runs && now.pid != known.now.pid;
   known.now = now;
-  known.is_up = now.running;
+  known.is_up = runs;
   const Attachment* const end = now.in(network_);
   if (end != nullptr && !end->address.empty()) known.address = end->address;
   if (is_new_life) {
@@ -211,7 +203,7 @@ void ContainersEnvironment::learn(NodeId node, const Container& now) {
     known.is_paused = now.paused;
     note(node, "a new life, at " + known.address);
     if (links_) links_->refresh(node);
-  } else if (!now.running && known.is_alive()) {
+  } else if (!runs && known.is_alive()) {
     known.death = describe_exit_status(now.exit_code) + (now.lacked_memory ? kNoMemory : "");
     known.is_paused = false;
     note(node, "it " + known.death);

@@ -4,10 +4,13 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <cstdio>
 #include <fstream>
 #include <nlohmann/json.hpp>
+#include <sstream>
 #include <thread>
 
+#include "harness/environments/containers/copy.hpp"
 #include "harness/environments/containers/selection.hpp"
 #include "harness/environments/local/run_program.hpp"
 
@@ -55,6 +58,7 @@ class Round {
 
   // False: all is as it was.
   bool run() {
+    if (restoration_.has_copies && !remove_all_copies()) return true;
     std::vector<std::string> ids;
     for (const Container& before : restoration_.before) ids.push_back(before.id);
     const auto now = inspect(restoration_.tool, ids);
@@ -72,6 +76,18 @@ class Round {
   std::vector<std::string> take_failures() { return std::move(failures_); }
 
  private:
+  // Returns false if a copy is left. No original may run beside it, since their data differ.
+  bool remove_all_copies() {
+    const Result<bool> removed = remove_copies(restoration_.tool, restoration_.before);
+    changed_ = !removed || *removed;
+    if (removed) return true;
+    failures_ = {fmt::format(
+        "{0}; do it by hand: remove what `{1} ps -a -f label={2}` and `{1} volume ls -f "
+        "name=faultline-` list, and then start your containers",
+        removed.error().message, restoration_.tool, kCopyLabel)};
+    return false;
+  }
+
   void restore(const Container& before, const Container& now) {
     for (const Attachment& each : before.attachments) {
       if (now.in(each.network) == nullptr) change(connecting(each, now.name));
@@ -113,7 +129,51 @@ class Round {
   bool changed_ = false;
 };
 
+void await_requests(const Restoration& restoration) {
+  constexpr std::chrono::seconds kPatienceWithCreation(10);
+  if (restoration.is_stopping) (void)ask(restoration.tool, stopping(restoration.before));
+  const auto deadline = std::chrono::steady_clock::now() + kPatienceWithCreation;
+  while (!restoration.being_created.empty() && std::chrono::steady_clock::now() < deadline) {
+    const auto created = inspect(restoration.tool, restoration.being_created);
+    if (!created || created->size() == restoration.being_created.size()) return;
+    std::this_thread::sleep_for(std::chrono::milliseconds(200));
+  }
+}
+
 }  // namespace
+
+std::vector<std::string> stopping(const std::vector<Container>& containers) {
+  std::vector<std::string> arguments = {"stop", "-t", "10"};
+  for (const Container& each : containers) arguments.push_back(each.id);
+  return arguments;
+}
+
+Result<bool> remove_copies(const std::string& tool, const std::vector<Container>& originals) {
+  const auto copies = labelled(tool, kCopyLabel);
+  if (!copies) return copies.error();
+  bool found = false;
+  std::vector<std::string> ids;
+  for (const Container& copy : *copies) {
+    if (std::ranges::count(originals, copy.copy_of, &Container::id) > 0) ids.push_back(copy.id);
+  }
+  if (!ids.empty()) {
+    found = true;
+    ids.insert(ids.begin(), {"rm", "--force", "--volumes"});
+    if (const auto removed = ask(tool, ids); !removed) return removed.error();
+  }
+  const auto volumes = ask(tool, {"volume", "ls", "--quiet", "--filter", "name=faultline-"});
+  if (!volumes) return volumes.error();
+  std::vector<std::string> names;
+  std::istringstream lines(*volumes);
+  for (std::string name; std::getline(lines, name);) {
+    const auto owns = [&](const Container& each) { return name.starts_with(volume_prefix(each)); };
+    if (std::ranges::any_of(originals, owns)) names.push_back(name);
+  }
+  if (names.empty()) return found;
+  names.insert(names.begin(), {"volume", "rm"});
+  if (const auto removed = ask(tool, names); !removed) return removed.error();
+  return true;
+}
 
 std::vector<std::string> connecting(const Attachment& attachment, const std::string& container) {
   std::vector<std::string> arguments = {"network", "connect"};
@@ -132,12 +192,24 @@ std::vector<std::string> connecting(const Attachment& attachment, const std::str
 
 Result<void> Restoration::write(const std::string& directory) const {
   json containers = json::array();
-  for (const Container& each : before) containers.push_back(to_json(each));
-  const json all{
-      {"tool", tool}, {"entrance", entrance}, {"healing", healing}, {"containers", containers}};
-  std::ofstream file(directory + kFile);
+  std::vector<Container> in_order = before;
+  std::ranges::stable_sort(in_order, has_lower_address);
+  for (const Container& each : in_order) containers.push_back(to_json(each));
+  const json all{{"tool", tool},
+                 {"entrance", entrance},
+                 {"healing", healing},
+                 {"containers", containers},
+                 {"copies", has_copies},
+                 {"stopping", is_stopping},
+                 {"creating", being_created}};
+  // The run may be killed at any moment, so the file is replaced as a whole.
+  const std::string path = directory + kFile;
+  const std::string unfinished = path + ".part";
+  std::ofstream file(unfinished);
   file << all.dump() << std::flush;
-  if (!file.good()) return Error{directory + kFile + " cannot be written"};
+  if (!file.good() || std::rename(unfinished.c_str(), path.c_str()) != 0) {
+    return Error{path + " cannot be written"};
+  }
   return {};
 }
 
@@ -149,6 +221,9 @@ Result<Restoration> Restoration::read(const std::string& directory) {
     made.tool = all.at("tool");
     made.entrance = all.at("entrance").get<std::vector<std::string>>();
     made.healing = all.at("healing");
+    made.has_copies = all.at("copies");
+    made.is_stopping = all.at("stopping");
+    made.being_created = all.at("creating").get<std::vector<std::string>>();
     for (const json& each : all.at("containers")) made.before.push_back(from_json(each));
     return made;
   } catch (const json::exception& e) {
@@ -160,6 +235,7 @@ std::vector<std::string> restore(const Restoration& restoration) {
   constexpr int kMostRounds = 8;
   // What the daemon was told last may take this long.
   constexpr std::chrono::milliseconds kPause(400);
+  await_requests(restoration);
   std::vector<std::string> failures;
   for (int i = 0; i < kMostRounds; ++i) {
     if (i > 0) std::this_thread::sleep_for(kPause);

@@ -17,6 +17,10 @@ struct Restoration {
   std::vector<Container> before;
   std::vector<std::string> entrance;  // its prefix; empty: there were no packet rules
   std::string healing;                // the script that removes them
+  bool has_copies = false;            // there may be copies of the containers (copy.hpp)
+  // The daemon goes on with these requests when the run is killed, so they must be waited for.
+  bool is_stopping = false;                // all containers
+  std::vector<std::string> being_created;  // the names of copies
 
   // In a directory, which belongs to it; the file names no more than is needed.
   Result<void> write(const std::string& directory) const;
@@ -25,6 +29,12 @@ struct Restoration {
 
 // The arguments by which a container gets an end in a network as it had one.
 std::vector<std::string> connecting(const Attachment& attachment, const std::string& container);
+
+// Returns the arguments that stop the containers at the same time, and in good order if they can.
+std::vector<std::string> stopping(const std::vector<Container>& containers);
+
+// Removes the copies of these containers, and their volumes. Returns whether there were any.
+Result<bool> remove_copies(const std::string& tool, const std::vector<Container>& originals);
 
 // Also undoes what was still under way when it was called. What could not be undone, each with what
 // to do about it; empty if all is as it was.

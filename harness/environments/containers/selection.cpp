@@ -25,22 +25,11 @@ std::string trimmed(std::string text) {
   return text;
 }
 
-// All containers with the label, running or not.
-Result<std::vector<Container>> labelled(const std::string& tool, const std::string& label) {
-  const auto said =
-      ask(tool, {"ps", "--all", "--quiet", "--no-trunc", "--filter", "label=" + label});
-  if (!said) return said.error();
-  std::vector<std::string> ids;
-  std::istringstream lines(*said);
-  for (std::string line; std::getline(lines, line);) ids.push_back(line);
-  if (ids.empty()) return std::vector<Container>();
-  return inspect(tool, ids);
-}
-
 // One that does not run beside others that do may be a node that failed, or no node but a job that
 // has done its work: only the user knows.
 Result<std::vector<Container>> all_nodes(std::vector<Container> containers) {
-  std::erase_if(containers, &Container::is_one_off);
+  std::erase_if(containers,
+                [](const Container& each) { return each.is_one_off || !each.copy_of.empty(); });
   const auto down = std::ranges::find(containers, false, &Container::running);
   if (down == containers.end() || std::ranges::none_of(containers, &Container::running)) {
     return containers;
@@ -171,6 +160,30 @@ Result<std::string> ask(const std::string& tool, std::vector<std::string> argume
   if (!run) return run.error();
   if (run->code != 0) return Error{trimmed(run->output)};
   return {boost::system::in_place_value, run->output};
+}
+
+Result<std::string> image_id(const std::string& tool, const std::string& image) {
+  const auto said = ask(tool, {"image", "inspect", "--format", "{{.Id}}", "--", image});
+  if (said) {
+    const std::string id = trimmed(*said);
+    return {boost::system::in_place_value, id.substr(id.find_last_of(":\n") + 1)};
+  }
+  const std::string& why = said.error().message;
+  if (why.find("o such image") == std::string::npos) {
+    return Error{fmt::format("the image {}: {}", image, why.substr(why.rfind('\n') + 1))};
+  }
+  return Error{fmt::format("{0} has no image {1}; build it, or: {0} pull {1}", tool, image)};
+}
+
+Result<std::vector<Container>> labelled(const std::string& tool, const std::string& label) {
+  const auto said =
+      ask(tool, {"ps", "--all", "--quiet", "--no-trunc", "--filter", "label=" + label});
+  if (!said) return said.error();
+  std::vector<std::string> ids;
+  std::istringstream lines(*said);
+  for (std::string line; std::getline(lines, line);) ids.push_back(line);
+  if (ids.empty()) return std::vector<Container>();
+  return inspect(tool, ids);
 }
 
 Result<std::vector<Container>> inspect(const std::string& tool,

@@ -35,6 +35,10 @@ Result<std::vector<Container>> of_one_project(std::vector<Container> all,
 
 // What `tool` says to these arguments. Error: why it does not, in its own words.
 Result<std::string> ask(const std::string& tool, std::vector<std::string> arguments);
+// Returns the id of an image, without "sha256:". Returns an error if `tool` lacks it.
+Result<std::string> image_id(const std::string& tool, const std::string& image);
+// Returns all containers with the label, running or not.
+Result<std::vector<Container>> labelled(const std::string& tool, const std::string& label);
 // As they are now; those that are gone are missing.
 Result<std::vector<Container>> inspect(const std::string& tool,
                                        const std::vector<std::string>& ids);

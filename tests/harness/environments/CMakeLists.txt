@@ -1,6 +1,7 @@
 faultline_test(environments_test LABEL unit SOURCES
   containers/claim_test.cpp
   containers/container_test.cpp
+  containers/copy_test.cpp
   containers/entrance_test.cpp
   local/capture_test.cpp
   local/channel_test.cpp

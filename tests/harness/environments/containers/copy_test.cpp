@@ -1,0 +1,72 @@
+#include "harness/environments/containers/copy.hpp"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <nlohmann/json.hpp>
+
+namespace faultline::containers::copy_tests {
+namespace {
+
+using nlohmann::json;
+using testing::ElementsAre;
+using testing::HasSubstr;
+
+constexpr const char* kOriginal = R"([{"Id": "deb183", "Name": "/kv-1",
+ "Config": {"Entrypoint": ["kv"], "Cmd": ["--id=1"], "User": "kv", "Env": ["VERSION=1", "ID=1"],
+  "Labels": {"com.docker.compose.service": "n1"}},
+ "HostConfig": {"Binds": ["data:/var/lib/kv", "/srv/tls:/tls:ro"], "CapAdd": ["SYS_NICE"]},
+ "Mounts": [{"Type": "volume", "Name": "data", "Destination": "/var/lib/kv", "RW": true},
+  {"Type": "bind", "Source": "/srv/tls", "Destination": "/tls", "RW": false}],
+ "NetworkSettings": {"Networks": {"kv": {"IPAMConfig": {"IPv4Address": "172.18.0.2"},
+  "Aliases": ["n1"]}}}}])";
+
+struct ContainerCopy : testing::Test {
+  Container original = parse_containers(kOriginal)->front();
+  std::string image =
+      R"({"Config": {"Entrypoint": ["kv"], "Cmd": ["-h"], "User": "kv", "Env": ["VERSION=1"]}})";
+
+  CopyOrder order() const { return {original, image, original, "kv:2", "kv"}; }
+};
+
+TEST_F(ContainerCopy, HasTheSettingsOfTheContainerButNotThoseOfItsImage) {
+  json request = json::parse(copy_request(order()));
+  EXPECT_EQ(request["Cmd"], json::array({"--id=1"}));
+  EXPECT_EQ(request["Env"], json::array({"ID=1"}));
+  EXPECT_FALSE(request.contains("Entrypoint") || request.contains("User"));
+  EXPECT_EQ(request["Labels"], json::object({{kCopyLabel, "deb183"}}));
+  EXPECT_EQ(request["HostConfig"]["CapAdd"], json::array({"SYS_NICE"}));
+  json& end = request["NetworkingConfig"]["EndpointsConfig"]["kv"];
+  EXPECT_EQ(end["Aliases"], json::array({"n1", "kv-1"}));
+  EXPECT_EQ(end["IPAMConfig"]["IPv4Address"], "172.18.0.2");
+}
+
+TEST_F(ContainerCopy, SharesOnlyReadOnlyMountsWithTheOriginal) {
+  json host = json::parse(copy_request(order()))["HostConfig"];
+  EXPECT_EQ(host["Binds"], json::array({"/srv/tls:/tls:ro"}));
+  ASSERT_EQ(host["Mounts"].size(), 1U);
+  EXPECT_THAT(host["Mounts"][0]["Source"].get<std::string>(),
+              testing::StartsWith(volume_prefix(original)));
+}
+
+TEST_F(ContainerCopy, GetsWhatTheNodeWroteAndNoDirectoryOfTheOldImage) {
+  const std::string diff =
+      "A /data\nA /data/wal\nA /data/wal/1\nA /data.old\nC /etc\nC /etc/kv.conf\nD /etc/motd\n"
+      "A /tls\nC /var\nA /var/lib\nA /var/lib/kv\nA /var/lib/pid\n";
+  EXPECT_THAT(paths_to_carry(order(), diff), ElementsAre("A /var/lib/kv", "A /data", "A /data.old",
+                                                         "C /etc/kv.conf", "A /var/lib/pid"));
+}
+
+TEST_F(ContainerCopy, IsRefusedIfItCouldNotStandInForTheOriginal) {
+  EXPECT_TRUE(check_copyable({original}));
+  Container other = original;
+  other.name = "kv-2";
+  EXPECT_THAT(check_copyable({original, other}).error().message, HasSubstr("both write to data"));
+  other.mounts.back().destination = "/var/lib/kv/tls";
+  EXPECT_THAT(check_copyable({other}).error().message, HasSubstr("mounted read-only within"));
+  original.removes_itself = true;
+  EXPECT_THAT(check_copyable({original}).error().message, HasSubstr("--rm"));
+}
+
+}  // namespace
+}  // namespace faultline::containers::copy_tests
