@@ -17,6 +17,7 @@
 #include "harness/core/tools/stable_hash.hpp"
 #include "harness/core/tools/trimmed.hpp"
 #include "harness/core/tools/utf8.hpp"
+#include "harness/environments/containers/selection.hpp"
 #include "harness/environments/local/file_descriptor.hpp"
 #include "harness/environments/local/find_program.hpp"
 #include "harness/environments/local/run_program.hpp"
@@ -32,27 +33,52 @@ constexpr std::chrono::minutes kPrepareTimeout(30);
 constexpr std::array kProgramFolders{"/usr/local/bin", "/usr/bin", "/usr/sbin",
                                      "/bin",           "/sbin",    ""};
 
-Result<VersionSource> find_version(const std::string& word, std::span<const VersionSource> known) {
-  const std::size_t split = word.find('=');
-  const std::string what = split == std::string::npos ? word : word.substr(split + 1);
+// Exports the file system of the image $2 into the folder $3. The container is never started.
+constexpr const char* kExportScript = R"sh(id=$("$1" create "$2" none) || exit
+trap '"$1" rm --volumes "$id" >/dev/null; rm -f "$3.tar"' EXIT
+trap 'exit 1' HUP INT TERM
+"$1" export --output "$3.tar" "$id" && mkdir -p "$3" &&
+  tar -xf "$3.tar" -C "$3" --anchored --exclude='dev/*' --no-same-owner --no-same-permissions &&
+  chmod -R u+rwX "$3")sh";
+
+// The name is the tag, "2" of "example.org/kv:2", or else the last part of the image's name.
+Result<VersionSource> version_named_by_image(const std::string& image) {
+  if (image.empty() || std::isalnum(static_cast<unsigned char>(image.front())) == 0) {
+    return Error{"expected the name of an image, such as kv:2"};
+  }
+  return version_in_image(image.substr(image.find_last_of(":/") + 1), image);
+}
+
+Result<VersionSource> find_version(const std::string& word, std::span<const VersionSource> known,
+                                   bool in_containers) {
+  constexpr std::string_view kImage = "image:";
+  const std::string what = without_version_name(word);
   VersionSource version{kInstalledVersion};
   std::error_code ignored;
   if (const auto found = std::ranges::find(known, what, &VersionSource::name);
       found != known.end()) {
     version = *found;
+    if (in_containers && version.image.empty() && !version.folder.empty()) {
+      return Error{"containers need an image, and the target.json names none for this version"};
+    }
+  } else if (what.starts_with(kImage) || (in_containers && what != kInstalledVersion)) {
+    auto named = version_named_by_image(what.substr(what.starts_with(kImage) ? kImage.size() : 0));
+    if (!named) return named;
+    version = std::move(*named);
   } else if (what != kInstalledVersion) {
     const bool is_package = what.ends_with(".deb") && fs::is_regular_file(what, ignored);
     if (!is_package && !fs::is_directory(what, ignored)) {
       std::vector<std::string> names{kInstalledVersion};
       for (const VersionSource& each : known) names.push_back(each.name);
-      return Error{fmt::format("expected a folder, a .deb file, or one of the names: {}",
-                               fmt::join(names, ", "))};
+      return Error{
+          fmt::format("expected a folder, a .deb file, image:NAME, or one of the names: {}",
+                      fmt::join(names, ", "))};
     }
     const fs::path path = fs::absolute(what).lexically_normal();
     const fs::path last = path.has_filename() ? path.filename() : path.parent_path().filename();
     version = version_at(is_package ? path.stem().string() : last.string(), path);
   }
-  if (split != std::string::npos) version.name = word.substr(0, split);
+  if (what != word) version.name = word.substr(0, word.find('='));
   const Result<void> named = check_version_name(version.name);
   if (!named) return Error{named.error().message + "; give it another one: NAME=" + what};
   return version;
@@ -86,6 +112,46 @@ Result<void> unpack(const VersionSource& version) {
   return unpacked;
 }
 
+// A link such as usr/bin/kv -> /opt/kv/server would lead to a program of this machine.
+void make_links_relative(const fs::path& root) {
+  std::vector<fs::path> links;
+  std::error_code ignored;
+  for (const auto& entry : fs::recursive_directory_iterator(root, ignored)) {
+    if (entry.is_symlink(ignored)) links.push_back(entry.path());
+  }
+  for (const fs::path& link : links) {
+    const fs::path target = fs::read_symlink(link, ignored);
+    if (!target.is_absolute()) continue;
+    fs::remove(link, ignored);
+    fs::create_symlink((root / target.relative_path()).lexically_relative(link.parent_path()), link,
+                       ignored);
+  }
+}
+
+// Other runs may use the folder, so it is left alone if it has this very image.
+Result<void> export_image(const VersionSource& version) {
+  const bool has_docker = !local::find_program("docker").empty();
+  if (!has_docker && local::find_program("podman").empty()) {
+    return Error{"an image needs docker or podman, and neither is here (in PATH)"};
+  }
+  const std::string tool = has_docker ? "docker" : "podman";
+  const auto id = containers::image_id(tool, version.image);
+  if (!id) return id.error();
+  const std::string stamp_file = version.folder + "/.unpacked";
+  std::string before;
+  std::getline(std::ifstream(stamp_file), before);
+  if (before == *id) return {};
+  std::error_code ignored;
+  fs::remove_all(version.folder, ignored);
+  Result<void> exported =
+      run_to_success({"sh", "-c", kExportScript, "sh", tool, *id, version.folder});
+  if (!exported) return exported;
+  make_links_relative(version.folder);
+  fs::remove(stamp_file, ignored);  // the image may have a link of that name
+  std::ofstream(stamp_file) << *id << '\n';
+  return exported;
+}
+
 Result<void> fill(const VersionSource& version) {
   std::error_code error;
   fs::create_directories(version.folder, error);
@@ -94,6 +160,7 @@ Result<void> fill(const VersionSource& version) {
   const std::string lock_file = version.folder + ".lock";
   const local::FileDescriptor lock(::open(lock_file.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0644));
   ::flock(lock.get(), LOCK_EX);
+  if (!version.image.empty()) return export_image(version);
   return version.package.empty() ? run_to_success(version.prepare) : unpack(version);
 }
 
@@ -132,11 +199,22 @@ VersionSource version_at(std::string name, const fs::path& path) {
   return {std::move(name), folder.string(), full};
 }
 
+VersionSource version_in_image(std::string name, std::string image) {
+  const fs::path folder = user_cache() / "images" / fmt::format("{:016x}", stable_hash(image));
+  return {std::move(name), folder.string(), "", {}, std::move(image)};
+}
+
+std::string without_version_name(const std::string& word) {
+  const std::size_t split = word.find_first_of("=/");  // a path may have a = in it, too
+  return split != std::string::npos && word[split] == '=' ? word.substr(split + 1) : word;
+}
+
 Result<std::vector<VersionSource>> find_versions(std::span<const std::string> words,
-                                                 std::span<const VersionSource> known) {
+                                                 std::span<const VersionSource> known,
+                                                 bool in_containers) {
   std::vector<VersionSource> versions;
   for (const std::string& word : words) {
-    Result<VersionSource> version = find_version(word, known);
+    Result<VersionSource> version = find_version(word, known, in_containers);
     if (version && std::ranges::count(versions, version->name, &VersionSource::name) > 0) {
       version = Error{"two versions have this name; give one of them another: NAME=" + word};
     }
@@ -151,7 +229,7 @@ Result<std::vector<VersionSource>> find_versions(std::span<const std::string> wo
 Result<void> prepare_version(const VersionSource& version) {
   Result<void> done;
   std::error_code ignored;
-  if (!version.package.empty() || !version.prepare.empty()) {
+  if (!version.package.empty() || !version.prepare.empty() || !version.image.empty()) {
     done = fill(version);
   } else if (!version.folder.empty() && !fs::is_directory(version.folder, ignored)) {
     done = Error{"there is no folder " + printable(version.folder)};

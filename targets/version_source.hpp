@@ -1,5 +1,6 @@
 // VersionSource: where the programs of one version of a real system come from. Each version ends up
-// as a folder that is laid out like the root of a machine. Plain values; the functions block.
+// as a folder that is laid out like the root of a machine, unless the nodes are containers. Plain
+// values; the functions block.
 #pragma once
 
 #include <filesystem>
@@ -16,6 +17,7 @@ struct VersionSource {
   std::string folder = {};   // a full path; empty: the version that is installed on the machine
   std::string package = {};  // a Debian package that is unpacked into the folder; or empty
   std::vector<std::string> prepare = {};  // a command that fills the folder; or empty
+  std::string image = {};  // a container image that is exported into the folder; or empty
 };
 
 // Returns the directory in which Faultline keeps files for the user from run to run.
@@ -28,13 +30,21 @@ Result<void> check_version_name(const std::string& name);
 // exist yet.
 VersionSource version_at(std::string name, const std::filesystem::path& path);
 
-// Reads the words of --versions. Each is the name of a `known` version, "installed", a path, or
-// NAME=ONE-OF-THESE. Returns an error that names the word which is none of them.
-Result<std::vector<VersionSource>> find_versions(std::span<const std::string> words,
-                                                 std::span<const VersionSource> known);
+// Returns the version whose programs are in a container image.
+VersionSource version_in_image(std::string name, std::string image);
 
-// Unpacks the package or runs the command, if the version has one. Returns an error if that fails,
-// or if there is no folder afterwards.
+// Returns the part of a word of --versions behind "NAME=", or all of it.
+std::string without_version_name(const std::string& word);
+
+// Reads the words of --versions. Each is the name of a `known` version, "installed", a path,
+// image:IMAGE, or NAME=ONE-OF-THESE. `in_containers`: an image takes the place of a path, and no
+// other kind of version will do. Returns an error that names the word which is none of them.
+Result<std::vector<VersionSource>> find_versions(std::span<const std::string> words,
+                                                 std::span<const VersionSource> known,
+                                                 bool in_containers);
+
+// Unpacks the package or the image, or runs the command, if the version has one. Returns an error
+// if that fails, or if there is no folder afterwards.
 Result<void> prepare_version(const VersionSource& version);
 
 // Returns the path of a program in the folder of a version, or an empty text.

@@ -197,7 +197,7 @@ void PlanOptions::Adder::add_upgrades() {
   group_ = "Upgrades";
   list("--versions", "OLD,NEW",
        "start with the first version and upgrade to the others: names from target.json, "
-       "installed, folders or .deb files",
+       "installed, folders, .deb files, or images such as image:kv:2",
        &TestPlan::versions);
   flag("--keep-data", "store the nodes' data with the run, for a later one", &TestPlan::keep_data);
   text("--data", "DIR", "start on the data that this run kept, and check that they are all there",

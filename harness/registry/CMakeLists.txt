@@ -16,6 +16,7 @@ faultline_library(faultline_registry COLD SOURCES
 faultline_library(faultline_full_registry COLD SOURCES
   built_in_targets.cpp
   folder_versions.cpp
+  image_versions.cpp
   maelstrom_nodes.cpp
   real_environments.cpp
   stated_workloads.cpp

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "harness/registry/image_versions.hpp"
 #include "harness/registry/simulated_raft.hpp"
 #include "targets/dynamo/bugs.hpp"
 #include "targets/dynamo/dynamo_target.hpp"
@@ -74,13 +75,23 @@ Result<std::unique_ptr<Target>> make_etcd(const TestPlan& plan) {
   if (rng_for(plan, "etcd-history").chance(3, 4)) options.history = 0;
   const auto known = etcd::apply_settings(plan.settings, options);
   if (!known) return known.error();
-  auto versions = etcd::find_etcd_versions(plan.versions, false);
+  auto versions = has_own_nodes(plan.environment) ? etcd::find_etcd_images(plan.versions)
+                                                  : etcd::find_etcd_versions(plan.versions, false);
   if (!versions) return versions.error();
   options.versions = std::move(*versions);
   return make_etcd_target(options);
 }
 
+Result<std::string> prepare_etcd_images(const TestPlan& plan) {
+  const auto versions = etcd::find_etcd_images(plan.versions);
+  if (!versions) return versions.error();
+  std::vector<std::string> images;
+  for (const etcd::EtcdVersion& version : *versions) images.push_back(version.image);
+  return prepare_images(plan, images);
+}
+
 Result<std::string> prepare_etcd_versions(const TestPlan& plan) {
+  if (has_own_nodes(plan.environment)) return prepare_etcd_images(plan);
   const auto versions = etcd::find_etcd_versions(plan.versions, true);
   if (!versions) return versions.error();
   std::string numbers;

@@ -18,6 +18,8 @@
 #include "harness/core/tools/utf8.hpp"
 #include "harness/environments/local/run_program.hpp"
 #include "harness/environments/local/try_apart.hpp"
+#include "harness/registry/image_versions.hpp"
+#include "harness/registry/registry.hpp"
 
 namespace faultline {
 namespace {
@@ -75,6 +77,10 @@ std::vector<pid_t> children() {
 std::vector<VersionSource> described_versions(const DescribedFolder& target) {
   std::vector<VersionSource> all;
   for (const folder::VersionDescription& version : target.description.versions) {
+    if (!version.image.empty()) {
+      all.push_back(version_in_image(version.name, version.image));
+      continue;
+    }
     if (version.prepare.empty()) {
       all.push_back(version_at(version.name, target.path / version.path));
       continue;
@@ -162,8 +168,9 @@ Result<std::string> ask_version(const DescribedFolder& target, const std::string
 }
 
 Result<std::vector<VersionSource>> versions_of(const DescribedFolder& target,
-                                               std::span<const std::string> words) {
-  auto versions = find_versions(words, described_versions(target));
+                                               const TestPlan& plan) {
+  auto versions =
+      find_versions(plan.versions, described_versions(target), has_own_nodes(plan.environment));
   for (std::size_t i = 1; versions && i < versions->size(); ++i) {
     const auto allowed = check_version_order(target, (*versions)[i - 1].name, (*versions)[i].name);
     if (!allowed) return allowed.error();
@@ -171,10 +178,14 @@ Result<std::vector<VersionSource>> versions_of(const DescribedFolder& target,
   return versions;
 }
 
-Result<std::string> prepare_versions_of(const DescribedFolder& target,
-                                        std::span<const std::string> words) {
-  const auto versions = versions_of(target, words);
+Result<std::string> prepare_versions_of(const DescribedFolder& target, const TestPlan& plan) {
+  const auto versions = versions_of(target, plan);
   if (!versions) return versions.error();
+  if (has_own_nodes(plan.environment)) {
+    std::vector<std::string> images;
+    for (const VersionSource& version : *versions) images.push_back(version.image);
+    return prepare_images(plan, images);
+  }
   std::vector<std::string> numbers;
   for (const VersionSource& version : *versions) {
     Result<void> ready = prepare_version(version);

@@ -3,11 +3,11 @@
 #pragma once
 
 #include <filesystem>
-#include <span>
 #include <string>
 #include <vector>
 
 #include "harness/core/result.hpp"
+#include "harness/run/plan.hpp"
 #include "targets/folder/description.hpp"
 #include "targets/version_source.hpp"
 
@@ -28,14 +28,12 @@ std::filesystem::path cache_of(const std::filesystem::path& folder);
 Result<std::string> ask_version(const DescribedFolder& target,
                                 const std::string& version_folder = "");
 
-// Returns the versions that the words of --versions name. Returns an error if there is no such
+// Returns the versions that the plan's --versions names. Returns an error if there is no such
 // version, or if the target's rules forbid their order.
-Result<std::vector<VersionSource>> versions_of(const DescribedFolder& target,
-                                               std::span<const std::string> words);
+Result<std::vector<VersionSource>> versions_of(const DescribedFolder& target, const TestPlan& plan);
 
 // Prepares those versions, and checks that nodes would run their programs. Returns what they say of
 // themselves, "7.0.15, 8.0.2", or an empty text if the target has no command 'version'.
-Result<std::string> prepare_versions_of(const DescribedFolder& target,
-                                        std::span<const std::string> words);
+Result<std::string> prepare_versions_of(const DescribedFolder& target, const TestPlan& plan);
 
 }  // namespace faultline

@@ -94,7 +94,7 @@ using ReadFolder = std::shared_ptr<const Read>;
 Result<std::unique_ptr<Target>> make_target(const ReadFolder& read, const TestPlan& plan) {
   const auto settings = Settings::parse(read->name, read->settings, plan.settings);
   if (!settings) return settings.error();
-  auto versions = versions_of(read->described(), plan.versions);
+  auto versions = versions_of(read->described(), plan);
   if (!versions) return versions.error();
   folder::FolderOptions options;
   options.versions = std::move(*versions);
@@ -201,7 +201,7 @@ TargetEntry entry_of(const ReadFolder& read) {
   }
   for (const auto& version : description.versions) entry.versions.push_back(version.name);
   entry.prepare_versions = [read](const TestPlan& plan) {
-    return prepare_versions_of(read->described(), plan.versions);
+    return prepare_versions_of(read->described(), plan);
   };
   entry.packages = description.packages;
   entry.check = [read] {

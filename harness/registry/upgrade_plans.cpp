@@ -7,16 +7,26 @@
 #include <array>
 #include <map>
 #include <string_view>
-#include <utility>
 
+#include "checkers/transactions/levels.hpp"
 #include "harness/core/upgrade_op.hpp"
+#include "harness/registry/workloads/transaction_workloads.hpp"
 
 namespace faultline {
 namespace {
 
-// In these workloads every operation has a key of its own object, and the final reads change
-// nothing. So a later run can use other keys, and read the old ones again.
-constexpr std::array<std::string_view, 3> kWorkloadsWithData{"register", "set", "counter"};
+// In these workloads every operation names its keys, and a read changes nothing. So a later run can
+// use other keys, and read the old ones again.
+constexpr std::array<std::string_view, 7> kWorkloadsWithData{
+    "register", "rw-register", "regular", "set", "counter", "append", "wr"};
+
+// Where reads may be stale for any time, a node that has lost everything would pass.
+bool forbids_stale_reads(const TestPlan& plan) {
+  if (is_of_transactions(plan.workload)) {
+    return transactions::find_level(plan.consistency) == transactions::find_level("linearizable");
+  }
+  return plan.consistency == "linearizable" || plan.consistency == "regular";
+}
 
 // A real system that has finished an upgrade among its members may refuse a node that was removed
 // meanwhile.
@@ -29,11 +39,6 @@ bool excludes_membership(const TestPlan& plan) {
 Result<void> check_plan_versions(const TestPlan& plan, const TargetEntry& target) {
   if (target.prepare_versions == nullptr) {
     return Error{fmt::format("--versions: {} has only one", target.name)};
-  }
-  if (has_own_nodes(plan.environment)) {
-    return Error{
-        "--versions: running containers keep their image, so they cannot be upgraded; use --env "
-        "local, virtual or ssh"};
   }
   if (excludes_membership(plan) && std::ranges::count(plan.nemeses, "membership") > 0) {
     return Error{
@@ -55,6 +60,11 @@ Result<void> check_plan_data(const TestPlan& plan, const TargetEntry& target) {
   if (std::ranges::count(kWorkloadsWithData, plan.workload) == 0) {
     return Error{fmt::format("{}: a later run cannot check the data of the workload {}; use: {}",
                              flag, plan.workload, fmt::join(kWorkloadsWithData, ", "))};
+  }
+  if (!forbids_stale_reads(plan)) {
+    return Error{fmt::format(
+        "{}: --consistency {} allows stale reads, so a later run could not tell that data are lost",
+        flag, plan.consistency)};
   }
   if (plan.keep_data && std::ranges::count(plan.nemeses, "membership") > 0) {
     return Error{
@@ -87,8 +97,9 @@ Result<std::string> prepare_versions(const TestPlan& plan) {
   if (!target) return target.error();
   const Result<void> fits = check_upgrade_plan(plan, *target);
   if (!fits) return fits.error();
-  static std::map<std::pair<std::string, std::vector<std::string>>, std::string> prepared;
-  const std::pair key(plan.target, plan.versions);
+  static std::map<std::string, std::string> prepared;
+  const std::string key =
+      arguments(plan, {"--target", "--env", "--compose", "--containers", "--versions"});
   if (!prepared.contains(key)) {
     Result<std::string> said = target->prepare_versions(plan);
     if (!said) return said;

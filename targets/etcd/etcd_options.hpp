@@ -18,6 +18,7 @@ struct EtcdVersion {
   std::string folder;   // empty: it is installed
   std::string program;  // the path of its etcd
   std::string number;   // "3.4.23"
+  std::string image = {};  // for containers, which need only this and the name; empty: their own
 };
 
 struct EtcdOptions {

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "harness/core/tools/utf8.hpp"
+#include "harness/environments/containers/image_power.hpp"
 #include "targets/etcd/etcd_program.hpp"
 #include "targets/etcd/etcd_status.hpp"
 #include "targets/version_source.hpp"
@@ -52,15 +53,20 @@ class EtcdVersions final : public VersionPower {
   }
 
   // The cluster takes on a new minor version when its last member has it, and then refuses members
-  // of the old one.
+  // of the old one. The number of an image is not known.
   UpgradeRules rules() const override {
     const bool are_patches =
+        !options_.versions.front().number.empty() &&
         minor_of(options_.versions.front().number) == minor_of(options_.versions.back().number);
     return {.back = are_patches ? UpgradeRules::Back::always : UpgradeRules::Back::while_mixed,
             .start_timeout = options_.start_timeout};
   }
 
   Result<void> launch(NodeId node, std::size_t version) override {
+    if (containers::ImagePower* const images = containers::image_power(environment_)) {
+      images->replace(node, options_.versions[version].image);
+      return {};
+    }
     LaunchingPower& launching = *environment_.powers().launching;
     MemberStart start;
     start.members.resize(static_cast<std::size_t>(environment_.size()));
@@ -99,7 +105,7 @@ Result<std::vector<EtcdVersion>> find_etcd_versions(std::span<const std::string>
       return std::filesystem::is_directory(number.name, ignored);
     });
   }
-  const auto sources = find_versions(words, known);
+  const auto sources = find_versions(words, known, false);
   if (!sources) return sources.error();
   for (const VersionSource& source : *sources) {
     std::error_code ignored;
@@ -116,6 +122,16 @@ Result<std::vector<EtcdVersion>> find_etcd_versions(std::span<const std::string>
           printable(versions.back().number), printable(version->number))};
     }
     versions.push_back(std::move(*version));
+  }
+  return versions;
+}
+
+Result<std::vector<EtcdVersion>> find_etcd_images(std::span<const std::string> words) {
+  const auto sources = find_versions(words, {}, true);
+  if (!sources) return sources.error();
+  std::vector<EtcdVersion> versions;
+  for (const VersionSource& source : *sources) {
+    versions.push_back({source.name, "", "", "", source.image});
   }
   return versions;
 }

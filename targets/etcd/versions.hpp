@@ -18,6 +18,9 @@ namespace faultline::etcd {
 Result<std::vector<EtcdVersion>> find_etcd_versions(std::span<const std::string> words,
                                                     bool prepares);
 
+// Returns the images that the words of --versions name for nodes that are containers.
+Result<std::vector<EtcdVersion>> find_etcd_images(std::span<const std::string> words);
+
 // Replaces nodes with `options.versions`. The environment must
 // launch programs; it and the options must outlive the result.
 std::unique_ptr<VersionPower> make_versions(Environment& environment, const EtcdOptions& options);

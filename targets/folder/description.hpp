@@ -109,11 +109,13 @@ struct StatedDescription {
   std::string commands;
 };
 
-// A version of the system, whose programs are in a folder or a package, or are made by a command.
+// A version of the system, whose programs are in a folder, a package or a container image, or are
+// made by a command.
 struct VersionDescription {
   std::string name;
   std::string path;  // of the folder or the package; a relative one begins at the target's folder
   Command prepare;   // fills the folder {version}
+  std::string image;
 };
 
 struct TargetDescription {

@@ -15,6 +15,7 @@
 #include "harness/core/tools/all_of.hpp"
 #include "harness/core/tools/assertion_files.hpp"
 #include "harness/core/tools/run_command.hpp"
+#include "harness/environments/containers/image_power.hpp"
 #include "targets/folder/asking.hpp"
 #include "targets/folder/command_client.hpp"
 #include "targets/folder/contents.hpp"
@@ -141,14 +142,20 @@ class FolderTarget final : public Target, private VersionPower {
   UpgradeRules rules() const override { return description_.upgrade; }
 
   Result<void> launch(NodeId node, std::size_t version) override {
-    places_->set_version(node, options_.versions[version].folder);
     replaced_at_ = environment_->clock().now();
+    if (containers::ImagePower* const images = containers::image_power(*environment_)) {
+      images->replace(node, options_.versions[version].image);
+      replaced_at_ = kNever;  // the container is yet to be made
+      return {};
+    }
+    places_->set_version(node, options_.versions[version].folder);
     return environment_->powers().launching->launch(node, command_line(node));
   }
 
   Task<std::string> why_not_up(NodeId node) override {
     // A text in the log says nothing here, since the version before has printed it.
     const bool can_ask = !description_.ready.asked.empty() || description_.ready.port != 0;
+    replaced_at_ = std::min(replaced_at_, environment_->clock().now());
     if (!can_ask) co_await sleep_until(environment_->clock(), replaced_at_ + kTrialTime);
     std::string why = co_await readiness_->why_down(node);
     co_return why;
@@ -162,7 +169,12 @@ class FolderTarget final : public Target, private VersionPower {
     }
     look_at(environment);
     if (powers.launching->has_own_programs()) {
-      Result<void> there = co_await readiness_->wait_until_up();
+      containers::ImagePower* const images = containers::image_power(environment);
+      std::vector<std::string> names;
+      for (const VersionSource& version : options_.versions) names.push_back(version.image);
+      Result<void> there;
+      if (images != nullptr && !names.empty()) there = co_await images->begin_with(names);
+      if (there) there = co_await readiness_->wait_until_up();
       co_return there;
     }
     if (!powers.launching->is_installed()) {
@@ -193,7 +205,9 @@ class FolderTarget final : public Target, private VersionPower {
                     options_.cache, options_.settings);
     readiness_.emplace(options_, environment, *places_);
     environment_ = &environment;
-    for (NodeId node = 0; node < environment.size() && !options_.versions.empty(); ++node) {
+    const bool has_folders =
+        !options_.versions.empty() && !environment.powers().launching->has_own_programs();
+    for (NodeId node = 0; node < environment.size() && has_folders; ++node) {
       places_->set_version(node, options_.versions.front().folder);
     }
     for (const StatedDescription& stated : description_.stated) {

@@ -12,10 +12,13 @@ VersionDescription read_version(const std::string& name, const Place& place,
   }
   VersionDescription version;
   version.name = name;
-  Fields fields(place, R"({"folder": PATH}, {"package": FILE} or {"prepare": [...]})");
+  Fields fields(place,
+                R"({"folder": PATH}, {"package": FILE}, {"image": NAME} or {"prepare": [...]})");
   const auto folder = fields.find("folder");
   const auto package = fields.find("package");
   const auto prepare = fields.find("prepare");
+  const auto image = fields.find("image");
+  if (image) version.image = image->text("the name of an image, such as kv:2").value_or("");
   if (folder) version.path = folder->text("a path").value_or("");
   if (package) {
     version.path = package->text("the path of a .deb file").value_or(".deb");
@@ -26,9 +29,9 @@ VersionDescription read_version(const std::string& name, const Place& place,
   }
   if (prepare) version.prepare = parts.command(*prepare, {"target", "version"});
   fields.refuse_unknown();
-  const int sources = (folder ? 1 : 0) + (package ? 1 : 0) + (prepare ? 1 : 0);
+  const int sources = (folder ? 1 : 0) + (package ? 1 : 0) + (prepare ? 1 : 0) + (image ? 1 : 0);
   if (place.value().is_object() && sources != 1) {
-    place.refuse("expected one of 'folder', 'package' and 'prepare'");
+    place.refuse("expected one of 'folder', 'package', 'image' and 'prepare'");
   }
   return version;
 }

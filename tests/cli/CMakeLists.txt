@@ -110,6 +110,9 @@ add_test(NAME tutorial COMMAND ${manual} Tutorial $<TARGET_FILE:faultline>)
 # --env containers, on a Docker daemon of its own.
 add_test(NAME containers COMMAND ${python} -B ${CMAKE_CURRENT_SOURCE_DIR}/containers_test.py
          $<TARGET_FILE:faultline>)
-set_tests_properties(containers PROPERTIES LABELS integration TIMEOUT 300 COST 100)
+add_test(NAME container_upgrades COMMAND ${python} -B
+         ${CMAKE_CURRENT_SOURCE_DIR}/container_upgrades_test.py $<TARGET_FILE:faultline>)
+set_tests_properties(containers container_upgrades PROPERTIES LABELS integration TIMEOUT 300
+                     COST 100)
 set_tests_properties(manual PROPERTIES LABELS integration TIMEOUT 300 COST 300)
 set_tests_properties(tutorial PROPERTIES LABELS integration TIMEOUT 900 COST 900)

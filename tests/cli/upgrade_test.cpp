@@ -67,6 +67,43 @@ TEST(RaftUpgrade, OptionsThatDoNotFitAreRefused) {
   }
 }
 
+TEST(RaftUpgrade, ARunThatEndsWithAMixedClusterSaysSo) {
+  const Program program;
+  std::string schedule = R"({"faultline":"schedule","nodes":3,"versions":["1","2"],)"
+                         R"("nemeses":["upgrade"]})"
+                         "\n[0,0,\"invoke\",\"read\",0]\n";
+  const auto after = [&](const char* function, const char* node, int version) {
+    schedule += fmt::format(R"([1000000000,"nemesis","invoke","{}",null,["{}","{}"]])"
+                            "\n",
+                            function, node, version);
+    program.write("steps.jsonl", schedule);
+    return program.run("test --schedule steps.jsonl").out;
+  };
+  EXPECT_THAT(after("upgrade", "n3", 2), HasSubstr("mixed cluster: of 3 nodes, only n3 had"));
+  EXPECT_THAT(after("downgrade", "n3", 1), Not(HasSubstr("mixed")));
+  EXPECT_THAT(after("upgrade", "n2", 2), HasSubstr("only n2 had version 2"));
+  EXPECT_THAT(after("upgrade", "n1", 2), HasSubstr("only n1, n2 had version 2"));
+  EXPECT_THAT(after("upgrade", "n3", 2), Not(HasSubstr("mixed")));
+}
+
+// The programs only say their numbers. The second is too new, so the refusal names both.
+TEST(EtcdUpgrade, AFolderComesBeforeTheNumberOfTheInstalledEtcd) {
+  const Program program;
+  const auto add_etcd = [&](const std::string& folder, const std::string& number) {
+    std::filesystem::create_directory(program.path(folder));
+    program.write(folder + "/etcd", "#!/bin/sh\necho etcd Version: " + number + "\n");
+    std::filesystem::permissions(program.path(folder + "/etcd"), std::filesystem::perms::owner_all);
+  };
+  const auto refusal = [&] {
+    return program.shell(R"(PATH=$PWD/bin:$PATH "$P" test --target etcd --versions 3.4,next)").err;
+  };
+  add_etcd("bin", "3.4.23");
+  add_etcd("next", "3.9.0");
+  EXPECT_THAT(refusal(), HasSubstr("from 3.4.23 to 3.9.0"));
+  add_etcd("3.4", "3.4.37");
+  EXPECT_THAT(refusal(), HasSubstr("from 3.4.37 to 3.9.0"));
+}
+
 // A store on one node with a file for each key. It never syncs, so an upgrade that came with a
 // power failure would lose data. {} stands for the prefix of the files.
 constexpr const char* kStore = R"(#!/bin/sh
@@ -241,6 +278,35 @@ TEST_F(VirtualUpgrade, KeptDataAreCheckedThroughSeveralRuns) {
   EXPECT_THAT(lost.out, HasSubstr("\nINVALID: the data of the earlier run: key "));
   std::filesystem::remove_all(kept);
   EXPECT_EQ(program.run("analyze").code, 1);
+}
+
+TEST_F(VirtualUpgrade, ARunReplaysFromAnotherDirectory) {
+  ASSERT_EQ(upgrade("kv/1.1/../1.0,new=kv/1.1").code, 0);
+  // The second replay is that of a run with a schedule, whose file has the paths, too.
+  for (const char* before : {"true", R"("$P" replay --from-schedule)"}) {
+    const Ended ended = program.shell(fmt::format(
+        R"({} >/dev/null && mkdir -p other && cd other && "$P" replay ../results/latest)", before));
+    EXPECT_THAT(ended.out, HasSubstr("the same history byte for byte")) << ended.err;
+  }
+}
+
+TEST_F(VirtualUpgrade, KeptListsOfTransactionsAreCheckedThroughSeveralRuns) {
+  if (program.shell("command -v etcd").code != 0) GTEST_SKIP() << "etcd is not installed";
+  const auto run = [&](const std::string& options) {
+    return program.run(
+        "test --target etcd --env virtual --workload append --nemesis none --nodes 1 --rate 30 "
+        "--time-limit 1 " +
+        options);
+  };
+  EXPECT_THAT(run("--keep-data --consistency serializable").err, HasSubstr("allows stale reads"));
+  ASSERT_EQ(run("--keep-data").code, 0);
+  const Ended second = run("--data results/latest --keep-data --seed 2");
+  ASSERT_EQ(second.code, 0) << second.out << second.err;
+  const std::string kept = std::filesystem::canonical(program.latest("")).string();
+  const Ended third = run("--seed 3 --data " + kept);
+  EXPECT_EQ(third.code, 0) << third.out << third.err;
+  ASSERT_EQ(program.shell("tar -czf " + kept + "/data/n1.tar.gz -T /dev/null").code, 0);
+  EXPECT_THAT(run("--data " + kept).out, HasSubstr("INVALID: the data of the earlier run"));
 }
 
 TEST_F(FolderUpgrade, ItWorksInRealTime) {

@@ -1,0 +1,16 @@
+// The versions of a run whose nodes are running containers. The function blocks.
+#pragma once
+
+#include <span>
+#include <string>
+
+#include "harness/core/result.hpp"
+#include "harness/run/plan.hpp"
+
+namespace faultline {
+
+// Checks that the plan's containers can be copied, and that the images are there; an empty name
+// stands for the containers' own. Returns the names with their ids: "kv:1 (5d0da3dc9764), ...".
+Result<std::string> prepare_images(const TestPlan& plan, std::span<const std::string> images);
+
+}  // namespace faultline
