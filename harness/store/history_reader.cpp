@@ -130,8 +130,10 @@ bool needs_all_lines(const Source& source, const Schema& given) {
   const std::string_view text = source.text();
   const std::size_t first = std::min(text.find_first_not_of(" \t\r\n"), text.size());
   const std::string_view line = text.substr(first, text.find_first_of("\r\n", first) - first);
-  return line == "[" || line == "{" || formats::table_records(source, given) ||
-         formats::yaml_records(source, given) || headless_table(text);
+  const bool are_unknown_objects = line.starts_with('{') && payload_of_log(text).ops == 0;
+  return are_unknown_objects || line == "[" || line == "{" ||
+         formats::table_records(source, given) || formats::yaml_records(source, given) ||
+         headless_table(text);
 }
 
 Result<RecordedHistory> read_text(const Source& source, const ReadOptions& options,

@@ -72,21 +72,24 @@ std::map<std::string, std::string> layouts_of(const Sample& sample) {
       fmt::format("{}\n{}", fmt::join(sample.fields, ","), written(sample, "{1}", ",", "{}\n"));
   const std::string yaml = written(sample, "{}: {}", "\n  ", "- {}\n");
   const std::string spread = written(sample, "  \"{}\": {}", ",\n", "{{\n{}\n}}\n");
-  return {{"lines", json("{{{}}}\n")},
-          {"container", json("2026-05-02T10:00:01.0Z stdout F {{{}}}\n")},
-          {"logger", json("{{\"level\":\"info\",\"message\":{{{}}}}}\n")},
-          {"list", "[" + list + "]\n"},
-          {"python", python},
-          {"spread", spread},
-          {"spread in a pod", behind("[pod/test-0/client] ", spread)},
-          {"edn", written(sample, ":{} {}", ", ", "{{{}}}\n")},
-          {"csv", csv},
-          {"csv in Compose", "Attaching to client-1\n" + behind("client-1  | ", csv)},
-          {"csv in a container", behind("2026-05-02T10:00:01.0Z stdout F ", csv)},
-          {"logfmt", written(sample, "{}={}", " ", "{}\n")},
-          {"printed", written(sample, "{}: {}", ", ", "Op {{ {} }}\n")},
-          {"yaml", yaml},
-          {"yaml in CI", behind("2026-05-02T10:00:01.0000000Z ", yaml)}};
+  return {
+      {"lines", json("{{{}}}\n")},
+      {"container", json("2026-05-02T10:00:01.0Z stdout F {{{}}}\n")},
+      {"logger", json("{{\"level\":\"info\",\"message\":{{{}}}}}\n")},
+      {"list", "[" + list + "]\n"},
+      {"python", python},
+      {"spread", spread},
+      {"spread in a pod", behind("[pod/test-0/client] ", spread)},
+      {"edn", written(sample, ":{} {}", ", ", "{{{}}}\n")},
+      {"csv", csv},
+      {"csv in Compose", "Attaching to client-1\n" + behind("client-1  | ", csv)},
+      {"csv in a container", behind("2026-05-02T10:00:01.0Z stdout F ", csv)},
+      {"logfmt", written(sample, "{}={}", " ", "{}\n")},
+      {"logfmt in a pod", behind("[pod/test-0/client] ", written(sample, "{}={}", " ", "{}\n"))},
+      {"python in Compose", behind("client-1  | ", python)},
+      {"printed", written(sample, "{}: {}", ", ", "Op {{ {} }}\n")},
+      {"yaml", yaml},
+      {"yaml in CI", behind("2026-05-02T10:00:01.0000000Z ", yaml)}};
 }
 
 std::vector<Sample> samples() {
@@ -143,6 +146,12 @@ std::vector<Sample> samples() {
        {"process", "f", "value", "result", "call", "return"},
        {{"0", "\"acquire\"", "null", "\"OK\"", "1", "2"},
         {"1", "\"acquire\"", "null", "null", "3", "4"}}},
+      {"an answer with the name of a time",
+       1,
+       {"process", "f", "value", "response", "start_ms", "duration_ms"},
+       {{"0", write, "1000", "null", "0", "5"},
+        {"0", write, "2000", "null", "20", "5"},
+        {"1", read, "null", "1000", "40", "5"}}},
       {"zeros behind a fraction",
        0,
        {"process", "f", "value", "call", "return"},
@@ -166,6 +175,29 @@ TEST_F(Layouts, DoNotChangeTheVerdict) {
                                          << text << ended.out << ended.err;
     }
   }
+}
+
+TEST_F(Layouts, ThatAreTornInTheLastWriteRaiseNoAlarm) {
+  const Sample sample{"torn",
+                      0,
+                      {"process", "f", "value", "call", "return"},
+                      {{"0", "\"write\"", "1", "10", "20"},
+                       {"1", "\"read\"", "22", "55", "58"},
+                       {"0", "\"write\"", "22", "50", "60"}}};
+  for (const char* layout : {"lines", "edn", "csv", "logfmt", "printed", "yaml"}) {
+    const std::string text = layouts_of(sample).at(layout);
+    for (std::size_t end = text.rfind("write"); end < text.size(); end += 2) {
+      if (text[end - 1] == '\n') continue;  // nothing shows that more was to follow
+      const Ended ended = check(text.substr(0, end));
+      EXPECT_NE(ended.code, 1) << text.substr(0, end) << '\n' << ended.out;
+    }
+  }
+}
+
+TEST_F(Layouts, ThatAreTornKeepAViolationThatNoWriteExplains) {
+  const std::string stale = operations(
+      {R"("f":"write","value":1)", R"("f":"read","value":null)", R"("f":"read","value":22)"});
+  EXPECT_EQ(check(stale + R"({"process":0,"f":"write","val)").code, 1);
 }
 
 TEST_F(Layouts, OfEventsGiveTheVerdictOfTheirOperations) {

@@ -313,8 +313,8 @@ const std::vector<MakeReading>& excuses() {
 }
 
 const std::vector<MakeReading>& excuses_of_any_model() {
-  static const std::vector<MakeReading> kAll{refused_writes, unclear_ends, clocks_apart, one_object,
-                                             returned_by_writes};
+  static const std::vector<MakeReading> kAll{refused_writes, unclear_ends, torn_write,
+                                             clocks_apart,   one_object,   returned_by_writes};
   return kAll;
 }
 

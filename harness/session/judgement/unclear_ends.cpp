@@ -64,4 +64,31 @@ std::optional<OtherReading> unclear_ends(const RecordedHistory& history, std::st
   return other;
 }
 
+std::optional<OtherReading> torn_write(const RecordedHistory& history, std::string_view model) {
+  // The last of all events cannot explain an earlier one, but operations stand in any order.
+  if (!history.has_lost_operation) return std::nullopt;
+  const ValuesSeen written = written_values(history.ops);
+  std::optional<Op> write;
+  Process next = 0;
+  for (const Op& op : history.ops) {
+    next = std::max(next, op.process + 1);
+    if (write || op.is_nemesis() || op.type != OpType::ok || !returns_values(op.f)) continue;
+    const Symbol f = op.f == f::kDequeue           ? f::kEnqueue
+                     : op.f != f::kRead            ? Symbol::of("put")
+                     : model.ends_with("register") ? f::kWrite
+                                                   : f::kAdd;
+    for (const Value& part : f == f::kAdd ? op.value.items() : Value::List{op.value}) {
+      if (!part.is_nothing() && !written.contains(part)) write = invocation(f, part, op.key);
+    }
+  }
+  if (!write) return std::nullopt;
+  write->process = next;
+  OtherReading other{
+      history, fmt::format("if the last line, which is torn, wrote {}", write->value.to_string()),
+      "complete that line"};
+  other.history.ops.insert(other.history.ops.begin(), std::move(*write));
+  other.history.lines.insert(other.history.lines.begin(), 1);
+  return other;
+}
+
 }  // namespace faultline

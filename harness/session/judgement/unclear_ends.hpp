@@ -13,4 +13,8 @@ namespace faultline {
 // what was seen all the same. Nothing if there are none.
 std::optional<OtherReading> unclear_ends(const RecordedHistory& history, std::string_view model);
 
+// Returns the reading in which a last line that was torn wrote the first value that was read and
+// that nobody else wrote.
+std::optional<OtherReading> torn_write(const RecordedHistory& history, std::string_view model);
+
 }  // namespace faultline

@@ -68,8 +68,8 @@ std::vector<fs::path> client_files(const fs::path& report) {
 
 // Those that are named like a history by their kind alone, the likeliest kind there is.
 std::vector<fs::path> likely_files(const fs::path& folder) {
-  constexpr const char* kKinds[] = {".jsonl", ".ndjson", ".edn", ".json",
-                                    ".csv",   ".tsv",    ".txt", ".log"};
+  constexpr const char* kKinds[] = {".jsonl", ".ndjson", ".edn", ".json", ".csv",
+                                    ".tsv",   ".yaml",   ".yml", ".txt",  ".log"};
   constexpr std::string_view kNone[] = {"results", "test", "README"};  // what lies beside one
   std::vector<fs::path> files;
   std::error_code error;

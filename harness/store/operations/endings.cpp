@@ -162,7 +162,13 @@ bool Endings::take_error(const Parts& parts, unsigned traits, Op& completed) {
   if (parts[Role::error] == nullptr || is_told(parts)) return true;
   const Value error = parts[Role::error]->value();
   if (says_nothing(error) || error == Value(0)) return true;
-  const std::optional<OpType> type = type_of_error(error, traits);
+  const bool has_parts = parts[Role::error]->is_map();  // {"code":"ETIMEDOUT"}
+  const auto type = type_of_error(has_parts ? Value(parts[Role::error]->source) : error, traits);
+  if (!type && (traits & kOnlyReturns) != 0) {
+    return fail(R"(a "type" beside the "error": "ok" with the value null if it says that nothing )"
+                R"(was there, "fail" if the operation certainly did not happen, "info" if nobody )"
+                "knows");
+  }
   if (!type) {
     return fail(R"(a "type" beside the "error": "fail" if the operation certainly did not happen, )"
                 R"("info" if nobody knows, "ok" if it did)");

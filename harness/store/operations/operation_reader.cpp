@@ -154,9 +154,11 @@ class OperationReader {
       parts.set(role, nullptr);
     }
     parts.outcome_field = nullptr;
-    const bool changes = (traits_of(finder_.function_of(parts)) & kChanges) != 0;
+    const bool may_change = (traits_of(finder_.function_of(parts)) & kChanges) != 0;
+    const bool is_added = is_known && may_change && add(parts, record_->tree);
+    history_.has_lost_operation = may_change && !is_added;
     history_.notes.push_back(
-        is_known && changes && add(parts, record_->tree)
+        is_added
             ? fmt::format("line {}, the last one, was torn; how its operation ended is not known",
                           record_->line)
             : torn_line(record_->line));

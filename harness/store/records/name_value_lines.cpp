@@ -153,6 +153,7 @@ class NameValueReader : public RecordReader {
       if (tell_op(pairs, given_)) return take(line, plain, pairs, record);
       if (!has_ops_ && line.number >= kMostBefore) return false;
       if (line.is_blank()) continue;
+      if (has_ops_ && !line.terminated && !pairs.empty()) return torn(line, record);
       skipped_.see(line.number);
       tests_.see_text(plain, line);
     }
@@ -170,13 +171,20 @@ class NameValueReader : public RecordReader {
   }
 
  private:
+  static bool torn(const Line& line, Record& record) {
+    record.begin(line.offset, line.number);
+    record.tear();
+    return true;
+  }
+
   bool take(const Line& line, std::string_view plain, const std::vector<Pair>& pairs,
             Record& record) {
     const std::string_view before(plain.data(), pairs[0].name.data());
-    has_ops_ = true;
+    const bool had_ops = std::exchange(has_ops_, true);
     tests_.see_op(before, line);
     if (tests_.second()) return fail(*tests_.second());
     const std::string_view unclear = unclear_in(pairs, given_);
+    if (!unclear.empty() && !line.terminated && had_ops) return torn(line, record);
     if (!unclear.empty()) return fail({line.offset, std::string(unclear)});
     record.begin(line.offset, line.number);
     record.may_be_cut = !line.terminated;
@@ -200,7 +208,9 @@ std::optional<Records> name_value_records(const Source& source, const Schema& gi
   constexpr std::string_view kOthers = "{[(\"";  // that JSON and EDN begin with
   const std::string_view text = source.text();
   const std::size_t first = text.find_first_not_of(" \t\r\n");
-  if (first == kNoSign || kOthers.find(text[first]) != kNoSign) return std::nullopt;
+  // A log may begin with [pod/kv-0] or [10:00:01].
+  const std::size_t name = first < text.size() && text[first] == '[' ? first + 1 : first;
+  if (name >= text.size() || kOthers.find(text[name]) != kNoSign) return std::nullopt;
   return records_if_any(source, given,
                         [text, given] { return std::make_unique<NameValueReader>(text, given); });
 }

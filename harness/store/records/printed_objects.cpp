@@ -7,6 +7,7 @@
 
 #include "harness/store/formats/op_words.hpp"
 #include "harness/store/records/bare_words.hpp"
+#include "harness/store/records/brackets.hpp"
 #include "harness/store/records/records.hpp"
 #include "harness/store/records/skipped_lines.hpp"
 #include "harness/store/records/test_sections.hpp"
@@ -202,6 +203,12 @@ class PrintedObjectReader : public RecordReader {
   bool next(Record& record) override {
     constexpr std::uint32_t kMostBefore = 30;
     while (!find_in_line(record)) {
+      if (is_torn()) {
+        record.begin(line_.offset, line_.number);
+        record.tear();
+        read_ = text_.size();
+        return true;
+      }
       if (!line_.is_blank() && read_ <= line_.offset) {
         skipped_.see(line_.number);
         tests_.see_text(line_.text, line_);
@@ -224,6 +231,17 @@ class PrintedObjectReader : public RecordReader {
   }
 
  private:
+  // Returns whether the text ends, without a line feed, within what may be one more object.
+  bool is_torn() const {
+    if (read_ == 0 || line_.terminated) return false;
+    std::size_t at = read_;
+    while ((at = text_.find_first_of("{[", at)) != kNoSuchPlace) {
+      at = form_end(text_, at);
+      if (at == kNoSuchPlace) return true;
+    }
+    return false;
+  }
+
   // Looks for the next operation that begins on the current line.
   bool find_in_line(Record& record) {
     constexpr std::size_t kLongest = 1 << 16;

@@ -68,6 +68,14 @@ bool is_nothing(std::string_view cell) {
   return !is_number && std::ranges::find(kWords, cell) != std::end(kWords);
 }
 
+// Returns the kind of a number. 12e45 is rather a hash.
+std::optional<Edn::Kind> kind_of_cell(std::string_view cell) {
+  const std::optional<Edn::Kind> kind = kind_of_number(cell);
+  const bool has_exponent =
+      kind == Edn::Kind::decimal && cell.find_first_of("eE") != std::string_view::npos;
+  return has_exponent ? std::nullopt : kind;
+}
+
 // A list is JSON or EDN: [1, 2] or [1 2].
 std::optional<Edn> list_in(std::string_view cell, Record& record) {
   Edn list;
@@ -84,7 +92,7 @@ std::optional<Edn> value_of_cell(std::string_view cell, Record& record) {
     if (!full) return std::nullopt;
     cell = record.keep(std::move(*full)).source;
   }
-  if (const auto kind = kind_of_number(cell)) return Edn{*kind, cell, {}};
+  if (const auto kind = kind_of_cell(cell)) return Edn{*kind, cell, {}};
   if (cell.starts_with('[')) {
     if (auto list = list_in(cell, record)) return list;
   }
@@ -164,7 +172,7 @@ void TableCells::learn(const Cells& row) {
 }
 
 void TableCells::learn(Column& column, std::string_view cell, bool is_read) {
-  if (kind_of_number(cell)) {
+  if (kind_of_cell(cell)) {
     column.has_whole = column.has_whole || cell.ends_with(".0");
     if (column.is_key || !is_read) (column.is_key ? keys_ : values_).see(cell);
     return;

@@ -73,6 +73,11 @@ bool is_plain(std::string_view value) {
          value.find(": ") == std::string_view::npos && !is_taken_in_many_ways(value);
 }
 
+// Returns whether the text may be all that is left of a last line: a part of a name, or a dash.
+bool is_beginning_of_field(std::string_view text) {
+  return text.find(':') == std::string_view::npos && !text.starts_with("- ");
+}
+
 class YamlReader : public RecordReader {
  public:
   // `are_documents` says that each op is a document, and not the item of a list.
@@ -85,13 +90,16 @@ class YamlReader : public RecordReader {
       const std::string_view text = without_comment(line_.text);
       const std::string_view plain = without_blanks(text);
       const bool is_end = plain == "---" || plain == "...";
-      if (is_open_ && (is_end || plain.starts_with("- "))) {
+      const std::size_t indent = text.find_first_not_of(' ');
+      if (is_open_ && (is_end || (plain.starts_with("- ") && indent == list_indent_))) {
         is_line_pending_ = true;
         return true;
       }
-      if (is_end || plain.empty() || take(plain, text.find_first_not_of(' '), record)) continue;
+      if (is_end || plain.empty() || take(plain, indent, record)) continue;
+      if (is_open_ && has_fields_ && !line_.terminated && is_beginning_of_field(plain)) break;
       return has_fields_ && fail({line_.offset, std::string(kBeyond)});
     }
+    record.may_be_cut = !line_.terminated;
     return is_open_;
   }
 
@@ -118,7 +126,7 @@ class YamlReader : public RecordReader {
 
   bool take(std::string_view text, std::size_t indent, Record& record) {
     if (text.starts_with("- ")) {
-      if (list_indent_.value_or(indent) != indent) return false;
+      if (is_open_ || list_indent_.value_or(indent) != indent) return false;
       list_indent_ = indent;
       const std::size_t begin = std::min(text.find_first_not_of(' ', 1), text.size());
       text.remove_prefix(begin);
@@ -132,7 +140,6 @@ class YamlReader : public RecordReader {
       std::string_view value;
       return !has_fields_ && split_member(text, name, value);  // ops: and the list below
     }
-    record.may_be_cut = !line_.terminated;
     return indent == indent_ && add(text, record);
   }
 

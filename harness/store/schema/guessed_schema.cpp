@@ -82,6 +82,13 @@ bool may_be_time(const Member& member) {
   return may_be_number(text) || time_of_text(text) || text == "{";
 }
 
+// Returns whether a field such as "response" goes with the time of the call, as that of the return
+// does: most records have it, and it is not earlier.
+bool follows(const Member& end, const Member& call) {
+  const auto first = number_in(end);
+  return 4 * (end.steps + 1) >= 3 * (call.steps + 1) && (!first || first >= number_in(call));
+}
+
 // Gives each member at most one role.
 class Naming {
  public:
@@ -275,6 +282,11 @@ class Naming {
     auto ends = candidates(Role::end, TimeRole::end);
     auto durations = candidates(Role::duration, TimeRole::duration);
     if (has_duration && !has_end) ends.clear();
+    if (!has_end && !durations.empty() && !calls.empty()) {
+      std::erase_if(ends, [&](const Moment& end) {
+        return end.name.may_be_answer && !follows(members_[end.member], members_[calls[0].member]);
+      });
+    }
     if (has_duration && (has_end || given_.has(Role::time)) && !given_.has(Role::call))
       calls.clear();
     for (const Moment& end : ends) {
