@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cerrno>
 #include <cstdlib>
 #include <filesystem>
 #include <iterator>
@@ -37,7 +38,9 @@ Disk::Opened Disk::look_at(const Thread& thread, int descriptor) {
   const local::FileDescriptor file(
       ::open(path_of(thread, "fdinfo", descriptor).c_str(), O_RDONLY | O_CLOEXEC));
   std::array<char, 64> text{};  // "pos:\t4096\nflags:\t0100002\n..."
-  if (::read(file.get(), text.data(), text.size() - 1) <= 0) return {};
+  if (!file.is_open() || ::read(file.get(), text.data(), text.size() - 1) <= 0) {
+    throw std::system_error(errno, std::system_category(), "the disk cannot look at an open file");
+  }
   const auto number_after = [&](std::string_view name, int base) {
     const std::size_t at = std::string_view(text.data()).find(name);
     return at == std::string_view::npos ? 0
@@ -63,16 +66,18 @@ ino_t Disk::number_of(const std::string& path) const {
   return S_ISREG(about.st_mode) && about.st_dev == device_ ? about.st_ino : 0;
 }
 
-Disk::Stored* Disk::open(const Thread& thread, int descriptor, ino_t number) {
+Disk::Stored& Disk::open(const Thread& thread, int descriptor, ino_t number) {
   const auto found = files_.find(number);
-  if (found != files_.end()) return &found->second;
+  if (found != files_.end()) return found->second;
   forget_removed();
   Stored stored;
   stored.host = thread.process->host->node;
   stored.file =
       local::FileDescriptor(::open(path_of(thread, "fd", descriptor).c_str(), O_RDWR | O_CLOEXEC));
-  if (!stored.file.is_open()) return nullptr;
-  return &files_.emplace(number, std::move(stored)).first->second;
+  if (!stored.file.is_open()) {  // its writes would silently survive every power failure
+    throw std::system_error(errno, std::system_category(), "the disk cannot keep track of a file");
+  }
+  return files_.emplace(number, std::move(stored)).first->second;
 }
 
 // Each is open here as long as it has changes that are not safe.
@@ -133,23 +138,23 @@ void Disk::note_write(const Thread& thread, int descriptor, std::size_t size,
   const ino_t number = failure_ == PowerFailure::none ? 0 : number_of(thread, descriptor);
   if (number == 0) return;
   const Opened opened = look_at(thread, descriptor);
+  if ((opened.flags & O_ACCMODE) == O_RDONLY) return;  // the kernel refuses the write
   if (at_once || (opened.flags & O_DSYNC) != 0) {
     files_.erase(number);  // older changes must not be undone over it
     return;
   }
-  Stored* const stored = open(thread, descriptor, number);
-  if (stored == nullptr) return;
-  const off_t before = size_of(stored->file);
+  Stored& stored = open(thread, descriptor, number);
+  const off_t before = size_of(stored.file);
   const off_t offset = place.value_or((opened.flags & O_APPEND) != 0 ? before : opened.position);
   const off_t end = offset + static_cast<off_t>(size);
   Change change{next_++, world_.now(), offset, before, std::max(before, end), {}};
   if (offset < before) {
     change.bytes.resize(static_cast<std::size_t>(std::min(before, end) - offset));
     const ssize_t read =
-        ::pread(stored->file.get(), change.bytes.data(), change.bytes.size(), offset);
+        ::pread(stored.file.get(), change.bytes.data(), change.bytes.size(), offset);
     change.bytes.resize(static_cast<std::size_t>(std::max<ssize_t>(0, read)));
   }
-  stored->changes.push_back(std::move(change));
+  stored.changes.push_back(std::move(change));
 }
 
 void Disk::begin_sync(const Thread& thread, int descriptor) {

@@ -27,7 +27,8 @@ class Disk {
   // Of the files in the folder, which has a device of its own. The world must outlive it.
   Disk(const std::string& folder, PowerFailure failure, const World& world);
 
-  // The thread is about to write `size` bytes, at an offset or where its file stands.
+  // The thread is about to write `size` bytes, at an offset or where its file stands. Throws
+  // std::system_error if the write cannot be recorded, as when no descriptor is left.
   void before_write(const Thread& thread, int descriptor, std::size_t size);
   // `at_once`: it is safe when the call ends.
   void before_write(const Thread& thread, int descriptor, std::size_t size, off_t offset,
@@ -62,7 +63,7 @@ class Disk {
     off_t position = 0;
     int flags = 0;
   };
-  static Opened look_at(const Thread& thread, int descriptor);
+  static Opened look_at(const Thread& thread, int descriptor);     // throws std::system_error
   static off_t position_of(const Thread& thread, int descriptor);  // where it writes next
 
   void store(NodeId host);  // all that was written there is safe
@@ -91,7 +92,7 @@ class Disk {
     std::vector<Change> changes;
   };
   ino_t number_of(const std::string& path) const;
-  Stored* open(const Thread& thread, int descriptor, ino_t number);
+  Stored& open(const Thread& thread, int descriptor, ino_t number);
   void note_write(const Thread& thread, int descriptor, std::size_t size,
                   std::optional<off_t> place, bool at_once);
   void resize(ino_t number, off_t size);
