@@ -74,4 +74,19 @@ GoFunction find_go_function(std::span<const char> program, std::string_view name
   return {};
 }
 
+std::vector<FileRange> find_data_sections(std::span<const char> program) {
+  const ProgramFile file(program);
+  const auto header = file.value<Elf64_Ehdr>(0);
+  std::vector<FileRange> found;
+  if (std::memcmp(header.e_ident, ELFMAG, SELFMAG) != 0) return found;
+  for (std::uint64_t i = 0; i < header.e_shnum; ++i) {
+    const auto section = file.value<Elf64_Shdr>(header.e_shoff + i * sizeof(Elf64_Shdr));
+    const bool is_data = (section.sh_flags & (SHF_ALLOC | SHF_EXECINSTR)) == SHF_ALLOC &&
+                         section.sh_type != SHT_NOBITS;
+    const std::uint64_t end = section.sh_offset + section.sh_size;
+    if (is_data && end > section.sh_offset) found.push_back({section.sh_offset, end});
+  }
+  return found;
+}
+
 }  // namespace faultline::virtual_time

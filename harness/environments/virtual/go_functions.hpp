@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <span>
 #include <string_view>
+#include <vector>
 
 namespace faultline::virtual_time {
 
@@ -15,5 +16,13 @@ struct GoFunction {  // the addresses for which it was linked
 
 // Returns zeros if `program`, the bytes of an ELF file, has no such function or is not of Go.
 GoFunction find_go_function(std::span<const char> program, std::string_view name);
+
+struct FileRange {
+  std::uint64_t begin = 0;
+  std::uint64_t end = 0;
+};
+
+// Returns where an ELF file of any language has sections that are loaded but are not code.
+std::vector<FileRange> find_data_sections(std::span<const char> program);
 
 }  // namespace faultline::virtual_time

@@ -163,11 +163,50 @@ std::string place_of(const Mapping& mapping) {
   return fmt::format("{} {} {}", mapping.file, mapping.offset, mapping.end - mapping.begin);
 }
 
+// The bytes of a file, which stay there as long as this does.
+class MappedFile {
+ public:
+  explicit MappedFile(const std::string& path) {
+    const int file = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
+    struct stat about {};
+    if (file >= 0 && ::fstat(file, &about) == 0 && about.st_size > 0) {
+      const auto size = static_cast<std::size_t>(about.st_size);
+      void* const mapped = ::mmap(nullptr, size, PROT_READ, MAP_PRIVATE, file, 0);
+      if (mapped != MAP_FAILED) bytes_ = {static_cast<const char*>(mapped), size};
+    }
+    if (file >= 0) ::close(file);
+  }
+  MappedFile(const MappedFile&) = delete;
+  MappedFile& operator=(const MappedFile&) = delete;
+  ~MappedFile() {
+    if (!bytes_.empty()) ::munmap(const_cast<char*>(bytes_.data()), bytes_.size());
+  }
+  std::span<const char> bytes() const { return bytes_; }
+
+ private:
+  std::span<const char> bytes_;
+};
+
+// Some linkers put constants into the segment of the code, and a table may contain any bytes. Fills
+// the sections that are not code with zeros in this copy, so that nothing is found in them.
+void blank_data(const Tracee& thread, const Mapping& mapping, std::span<std::uint8_t> copy) {
+  const MappedFile file(fmt::format("/proc/{}/root{}", thread.tid(), mapping.file));
+  const std::uint64_t begin = std::stoull(mapping.offset, nullptr, 16);
+  const auto within = [&](std::uint64_t offset) {
+    return copy.begin() +
+           static_cast<std::ptrdiff_t>(std::clamp(offset, begin, begin + copy.size()) - begin);
+  };
+  for (const FileRange& data : find_data_sections(file.bytes())) {
+    std::fill(within(data.begin), within(data.end), 0);
+  }
+}
+
 void trap(const Tracee& thread, const Mapping& mapping, Image& image, KnownCode& known) {
   const std::string place = place_of(mapping);
   const std::size_t size = known.has(place) ? 0 : mapping.end - mapping.begin;
   const auto code = std::make_unique_for_overwrite<std::uint8_t[]>(size);
   if (!thread.read(mapping.begin, code.get(), size)) return;
+  if (size > 0) blank_data(thread, mapping, {code.get(), size});
   for (const Unrepeatable& found : known.find(place, {code.get(), size})) {
     thread.patch(mapping.begin + found.at, &kNoInstruction, sizeof kNoInstruction);
     image.trapped[mapping.begin + found.at] = found;
@@ -195,30 +234,6 @@ void redirect_calls(Tracee& thread, const Mapping& mapping, KnownCode& known) {
   }
   thread.write(memory, moved.data(), moved.size());
 }
-
-// The bytes of a file, which stay there as long as this does.
-class MappedFile {
- public:
-  explicit MappedFile(const std::string& path) {
-    const int file = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
-    struct stat about {};
-    if (file >= 0 && ::fstat(file, &about) == 0 && about.st_size > 0) {
-      const auto size = static_cast<std::size_t>(about.st_size);
-      void* const mapped = ::mmap(nullptr, size, PROT_READ, MAP_PRIVATE, file, 0);
-      if (mapped != MAP_FAILED) bytes_ = {static_cast<const char*>(mapped), size};
-    }
-    if (file >= 0) ::close(file);
-  }
-  MappedFile(const MappedFile&) = delete;
-  MappedFile& operator=(const MappedFile&) = delete;
-  ~MappedFile() {
-    if (!bytes_.empty()) ::munmap(const_cast<char*>(bytes_.data()), bytes_.size());
-  }
-  std::span<const char> bytes() const { return bytes_; }
-
- private:
-  std::span<const char> bytes_;
-};
 
 void find_go_runtime(const Tracee& thread, const Mapping& program, Image& image, KnownCode& known) {
   constexpr std::uint32_t kFirstInstruction = 0x10663b49;  // cmp 16(%r14), %rsp
@@ -258,7 +273,7 @@ const std::vector<Unrepeatable>& KnownCode::find(const std::string& place, Code 
 Image prepare_image(Tracee& thread, const ClockPages& clocks, std::size_t host, Rng& chance,
                     KnownCode& known) {
   map_clocks(thread, clocks, host);
-  const auto values = auxiliary_values(thread);
+  auto values = auxiliary_values(thread);
   if (const auto random = values.find(AT_RANDOM); random != values.end()) {
     const std::array<std::uint64_t, 2> ours = {chance.next(), chance.next()};
     thread.patch(random->second, ours.data(), sizeof ours);
@@ -273,7 +288,12 @@ Image prepare_image(Tracee& thread, const ClockPages& clocks, std::size_t host, 
     trap(thread, mapping, image, known);
     redirect_calls(thread, mapping, known);
   }
-  if (!mappings.empty()) find_go_runtime(thread, mappings.front(), image, known);
+  // The program's headers are in its first mapping, which may lie above or below our clocks.
+  const std::uint64_t headers = values[AT_PHDR];
+  const auto program = std::ranges::find_if(mappings, [headers](const Mapping& one) {
+    return one.begin <= headers && headers < one.end;
+  });
+  if (program != mappings.end()) find_go_runtime(thread, *program, image, known);
   return image;
 }
 
