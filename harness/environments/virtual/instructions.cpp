@@ -68,7 +68,6 @@ class Decoder {
     for (; is_prefix(opcode); opcode = next()) {
       if (opcode == 0x66) short_operand_ = true;
       if (opcode == 0x67) short_address_ = true;
-      if (at_ > code_.size()) return false;
     }
     if ((opcode & 0xf0) == 0x40) {
       wide_ = (opcode & 8) != 0;

@@ -22,6 +22,7 @@ class LocalDatagrams final : public Socket {
   std::uint32_t ready() const override;
   std::size_t unread() const override { return queue_.empty() ? 0 : queue_.front().bytes.size(); }
   long connect(const Address& address) override;
+  bool has_peer() const override { return is_connected_; }
   long send(const Message& message) override;
   long receive(Received& to, std::size_t most, bool only_look) override;
   void close() override;

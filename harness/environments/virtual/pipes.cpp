@@ -84,7 +84,7 @@ std::uint32_t Pipe::ready() const {
 long Pipe::read(std::string& to, std::size_t most) {
   if (!reads_) return -EBADF;
   std::string& buffer = channel_->buffer;
-  if (buffer.empty()) return has_writer() ? -EAGAIN : 0;
+  if (buffer.empty()) return has_writer() && most > 0 ? -EAGAIN : 0;
   const bool was_full = buffer.size() >= kRoom;
   to = buffer.substr(0, most);
   buffer.erase(0, to.size());

@@ -151,6 +151,7 @@ long Socket::bind(Address address) {
 }
 
 long Socket::read(std::string& to, std::size_t most) {
+  if (most == 0) return 0;  // unlike recv(), it neither waits nor takes a packet
   Received received;
   const long result = receive(received, most, false);
   to = std::move(received.bytes);
@@ -221,7 +222,10 @@ void Datagrams::be_refused(const Address& by) {
 
 void Datagrams::arrive(Datagram datagram) {
   constexpr std::size_t kMostWaiting = 4096;
-  if (queue_.size() >= kMostWaiting) return;
+  const Address& from = datagram.from;
+  const bool is_stranger =
+      has_peer() && (from.port != peer_.port || (peer_.ip != 0 && from.ip != peer_.ip));
+  if (is_stranger || queue_.size() >= kMostWaiting) return;
   queue_.push_back(std::move(datagram));
   changed();
 }

@@ -118,6 +118,7 @@ class Socket : public File {
   virtual long send(const Message& message) = 0;
   virtual long receive(Received& to, std::size_t most, bool only_look) = 0;  // of packets one
   virtual long shutdown(int how);
+  virtual bool has_peer() const { return peer_ != Address{}; }  // the peer may have no address
   virtual bool is_open() const { return true; }  // for what others send to its address
   int take_error() {
     forget();

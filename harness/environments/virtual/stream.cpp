@@ -80,10 +80,7 @@ long Stream::connect(const Address& address) {
     be_answered(accepted);
     return 0;
   }
-  if (local_.port == 0) {
-    const long bound = bind({});
-    if (bound != 0) return bound;
-  }
+  if (local_.port == 0) bind({});
   local_.ip = Exchange::ip_for(host_, address);
   local_.is_ipv6 = address.is_ipv6;
   if (peer_.ip == 0) peer_.ip = local_.ip;

@@ -31,6 +31,7 @@ class Stream final : public Socket {
   const File* echo() const override;
   long connect(const Address& address) override;  // -EINPROGRESS as a rule: then wait until ready()
   bool is_connecting() const { return state_ == State::connecting; }
+  bool has_peer() const override { return state_ == State::connected; }
   long listen();
   bool is_open() const override { return state_ == State::listening; }
   long accept(std::shared_ptr<Stream>& accepted);

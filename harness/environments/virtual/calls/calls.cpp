@@ -316,25 +316,26 @@ std::size_t size_of(const Pieces& pieces) {
   return size;
 }
 
-std::string gather(const Thread& thread, const Pieces& pieces) {
+std::optional<std::string> gather(const Thread& thread, const Pieces& pieces) {
   constexpr std::size_t kMost = 1 << 30;
   std::string bytes(std::min(size_of(pieces), kMost), '\0');
   std::size_t at = 0;
   for (const Piece& piece : pieces) {
     const std::size_t size = std::min<std::size_t>(piece.size, bytes.size() - at);
-    thread.tracee.read(piece.address, bytes.data() + at, size);
+    if (!thread.tracee.read(piece.address, bytes.data() + at, size)) return {};
     at += size;
   }
   return bytes;
 }
 
-void scatter(const Thread& thread, const Pieces& pieces, const std::string& bytes) {
+bool scatter(const Thread& thread, const Pieces& pieces, const std::string& bytes) {
   std::size_t at = 0;
   for (const Piece& piece : pieces) {
     const std::size_t size = std::min<std::size_t>(piece.size, bytes.size() - at);
-    thread.tracee.write(piece.address, bytes.data() + at, size);
+    if (!thread.tracee.write(piece.address, bytes.data() + at, size)) return false;
     at += size;
   }
+  return true;
 }
 
 }  // namespace faultline::virtual_time

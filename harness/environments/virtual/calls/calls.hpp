@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstddef>
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
@@ -89,7 +90,9 @@ struct Piece {
 using Pieces = std::vector<Piece>;
 Pieces pieces_at(const Thread& thread, std::uint64_t address, std::uint64_t count);
 std::size_t size_of(const Pieces& pieces);
-std::string gather(const Thread& thread, const Pieces& pieces);
-void scatter(const Thread& thread, const Pieces& pieces, const std::string& bytes);
+// Returns nullopt if the program has no such memory.
+std::optional<std::string> gather(const Thread& thread, const Pieces& pieces);
+// Returns false in that case.
+bool scatter(const Thread& thread, const Pieces& pieces, const std::string& bytes);
 
 }  // namespace faultline::virtual_time

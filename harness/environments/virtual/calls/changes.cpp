@@ -67,7 +67,7 @@ long read_corrupted(Supervisor& supervisor, Thread& thread, int descriptor, cons
     piece.size = std::min(piece.size, left);
     left -= piece.size;
   }
-  std::string bytes = gather(thread, filled);
+  std::string bytes = gather(thread, filled).value_or("");
   const Corruption::DiskFile file{supervisor.disk.number_of(thread, descriptor),
                                   our_descriptor(thread, descriptor)};
   if (supervisor.corruption.damage(thread.process->host->node, file, begin, bytes)) {

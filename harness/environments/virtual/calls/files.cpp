@@ -34,15 +34,17 @@ int descriptor_of(const Thread& thread) {
 Reply read_into(Supervisor& supervisor, Thread& thread, const Pieces& pieces) {
   const auto file = thread.process->file(descriptor_of(thread));
   std::string bytes;
-  const long result = file->read(bytes, size_of(pieces));
-  if (result > 0) scatter(thread, pieces, bytes);
+  long result = file->read(bytes, size_of(pieces));
+  if (result > 0 && !scatter(thread, pieces, bytes)) result = -EFAULT;
   supervisor.pages.answers().note(descriptor_of(thread), *file);
   return or_wait(supervisor, thread, *file, result, file->longest_read);
 }
 
 Reply write_from(Supervisor& supervisor, Thread& thread, const Pieces& pieces) {
   const auto file = thread.process->file(descriptor_of(thread));
-  const long result = file->write(gather(thread, pieces));
+  const auto bytes = gather(thread, pieces);
+  if (!bytes) return -EFAULT;
+  const long result = file->write(*bytes);
   supervisor.pages.answers().note(descriptor_of(thread), *file);
   return or_wait_to_write(supervisor, thread, *file, result);
 }

@@ -169,7 +169,7 @@ long Futexes::wake_and_move(Supervisor& supervisor, Thread& thread, bool compare
     Thread* const waiting = take(from, *thread.process, kAllBits);
     if (waiting == nullptr) break;
     add(*waiting, to);
-    count += compares ? 1 : 0;
+    ++count;
   }
   return count;
 }

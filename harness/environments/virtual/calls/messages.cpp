@@ -59,8 +59,9 @@ void note(Supervisor& supervisor, const Thread& thread, Socket& socket) {
 
 Reply send(Supervisor& supervisor, Thread& thread, Socket& socket, const Transfer& transfer,
            PassedFiles files) {
-  const std::string bytes = gather(thread, transfer.pieces);
-  Message message{bytes, address_at(thread, transfer.address, transfer.length), std::move(files)};
+  const auto bytes = gather(thread, transfer.pieces);
+  if (!bytes) return -EFAULT;
+  Message message{*bytes, address_at(thread, transfer.address, transfer.length), std::move(files)};
   if (socket.transport() == Transport::local_datagrams) message.sender = credentials_of(thread);
   const long sent = socket.send(message);
   note(supervisor, thread, socket);
@@ -76,7 +77,7 @@ Reply receive(Supervisor& supervisor, Thread& thread, Socket& socket, const Tran
                             : socket.receive(message, size_of(transfer.pieces), only_looks);
   note(supervisor, thread, socket);
   if (received >= 0) {
-    scatter(thread, transfer.pieces, message.bytes);
+    if (!scatter(thread, transfer.pieces, message.bytes)) return -EFAULT;
     put_address(thread, socket, message.from, transfer.address, transfer.length_at);
     const bool tells_all = (transfer.flags & MSG_TRUNC) != 0 && message.size > message.bytes.size();
     return tells_all ? static_cast<long>(message.size) : received;

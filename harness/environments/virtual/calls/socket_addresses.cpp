@@ -90,7 +90,10 @@ void put_address(const Thread& thread, const Socket& socket, const Address& addr
     auto& local = reinterpret_cast<sockaddr_un&>(raw);
     local.sun_family = AF_UNIX;
     address.path.copy(local.sun_path, sizeof local.sun_path);
-    length = static_cast<socklen_t>(offsetof(sockaddr_un, sun_path) + address.path.size());
+    const bool has_file = !address.path.empty() && address.path[0] != '\0';  // then its NUL counts
+    const std::size_t size =
+        std::min(address.path.size() + (has_file ? 1 : 0), sizeof local.sun_path);
+    length = static_cast<socklen_t>(offsetof(sockaddr_un, sun_path) + size);
   } else if (socket.speaks_ipv6) {
     reinterpret_cast<sockaddr_in6&>(raw) = to_ipv6(address);
     length = sizeof(sockaddr_in6);

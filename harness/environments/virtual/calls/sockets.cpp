@@ -6,6 +6,7 @@
 #include <sys/socket.h>
 #include <sys/syscall.h>
 #include <sys/time.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <array>
@@ -122,6 +123,12 @@ Reply listen(Supervisor& /*supervisor*/, Thread& thread, Stream& stream) {
   return stream.listen();
 }
 
+// Returns whether the address is the path of a Unix socket, and nothing is there.
+bool lacks_file(const Thread& thread, const Address& address) {
+  return address.path.starts_with('/') &&
+         ::access(our_path(thread, AT_FDCWD, address.path).c_str(), F_OK) != 0;
+}
+
 Reply connect(Supervisor& supervisor, Thread& thread, Socket& socket) {
   const auto address = address_at(thread, thread.tracee.argument(1), thread.tracee.argument(2));
   if (!address || (address->is_ipv6 && !socket.speaks_ipv6)) return -EAFNOSUPPORT;
@@ -132,6 +139,7 @@ Reply connect(Supervisor& supervisor, Thread& thread, Socket& socket) {
       stream->credentials = credentials_of(thread);
     }
     const long result = socket.connect(*address);
+    if (result == -ECONNREFUSED && lacks_file(thread, *address)) return -ENOENT;
     if (result != -EINPROGRESS || socket.nonblocking) return result;
     const Duration longest = socket.longest_write;
     thread.deadline = longest > 0 ? own_now(supervisor, thread) + longest : kNever;
@@ -160,7 +168,9 @@ Reply accept(Supervisor& supervisor, Thread& thread, Stream& listener) {
 }
 
 Reply shutdown(Supervisor& /*supervisor*/, Thread& thread, Socket& socket) {
-  return socket.shutdown(static_cast<int>(thread.tracee.argument(1)));
+  const auto how = static_cast<int>(thread.tracee.argument(1));
+  if (how < SHUT_RD || how > SHUT_RDWR) return -EINVAL;
+  return socket.shutdown(how);
 }
 
 Reply local_name(Supervisor& /*supervisor*/, Thread& thread, Socket& socket) {
@@ -169,7 +179,7 @@ Reply local_name(Supervisor& /*supervisor*/, Thread& thread, Socket& socket) {
 }
 
 Reply peer_name(Supervisor& /*supervisor*/, Thread& thread, Socket& socket) {
-  if (socket.peer() == Address{}) return -ENOTCONN;
+  if (!socket.has_peer()) return -ENOTCONN;
   put_address(thread, socket, socket.peer(), thread.tracee.argument(1), thread.tracee.argument(2));
   return 0;
 }

@@ -76,6 +76,7 @@ bool tell_alarm(const Thread& thread, const ProgramAlarm& alarm, std::uint64_t a
 }
 
 Reply get_alarm(Supervisor& supervisor, Thread& thread) {
+  if (thread.tracee.argument(0) != ITIMER_REAL) return Reply::kernel();  // where it is never set
   const ProgramAlarm& alarm = supervisor.alarm_of(*thread.process);
   return tell_alarm(thread, alarm, thread.tracee.argument(1)) ? 0L : -EFAULT;
 }

@@ -2,6 +2,7 @@
 #include <poll.h>
 #include <sys/epoll.h>
 #include <sys/select.h>
+#include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/time.h>
 
@@ -12,6 +13,7 @@
 #include <utility>
 
 #include "harness/environments/virtual/calls/calls.hpp"
+#include "harness/environments/virtual/calls/changes.hpp"
 #include "harness/environments/virtual/calls/times.hpp"
 #include "harness/environments/virtual/pipes.hpp"
 
@@ -45,7 +47,9 @@ Reply control_epoll(Supervisor& /*supervisor*/, Thread& thread) {
   const auto descriptor = static_cast<int>(tracee.argument(2));
   const auto file = thread.process->file(descriptor);
   if (!epoll || !file) return Reply::kernel();  // it knows which error this is
-  return epoll->control(static_cast<int>(tracee.argument(1)), descriptor, *file,
+  const auto operation = static_cast<int>(tracee.argument(1));
+  if (file == epoll || operation < EPOLL_CTL_ADD || operation > EPOLL_CTL_MOD) return -EINVAL;
+  return epoll->control(operation, descriptor, *file,
                         tracee.value<epoll_event>(tracee.argument(3)));
 }
 
@@ -53,6 +57,7 @@ Reply wait_epoll(Supervisor& supervisor, Thread& thread) {
   const Tracee& tracee = thread.tracee;
   const auto epoll = epoll_of(thread);
   if (!epoll) return Reply::kernel();
+  if (static_cast<int>(tracee.argument(2)) <= 0) return -EINVAL;
   const std::vector<epoll_event> events =
       take_events(supervisor, *thread.process, static_cast<int>(tracee.argument(0)),
                   static_cast<int>(tracee.argument(2)));
@@ -76,7 +81,11 @@ Reply wait_epoll(Supervisor& supervisor, Thread& thread) {
 // What poll() and select() ask for. A file of the kernel's is always ready.
 short ready_for(const Thread& thread, int descriptor, short events) {
   const auto file = thread.process->file(descriptor);
-  if (!file) return static_cast<short>(events & (POLLIN | POLLOUT));
+  if (!file) {
+    struct stat link {};
+    const bool is_open = ::lstat(our_descriptor(thread, descriptor).c_str(), &link) == 0;
+    return static_cast<short>(is_open ? events & (POLLIN | POLLOUT) : POLLNVAL);
+  }
   const auto wanted = static_cast<std::uint32_t>(events) | kAlways;
   return static_cast<short>(file->ready() & wanted);
 }
@@ -141,7 +150,7 @@ Duration patience_of_select(const Tracee& tracee) {
 }
 
 Reply select_files(Supervisor& supervisor, Thread& thread) {
-  constexpr std::array<short, 3> kEvents = {POLLIN, POLLOUT, POLLPRI};
+  constexpr std::array<short, 3> kEvents = {POLLIN | POLLHUP | POLLERR, POLLOUT | POLLERR, POLLPRI};
   const Tracee& tracee = thread.tracee;
   const auto count = std::min<int>(static_cast<int>(tracee.argument(0)), FD_SETSIZE);
   std::array<fd_set, 3> sets{};
@@ -154,7 +163,9 @@ Reply select_files(Supervisor& supervisor, Thread& thread) {
     for (int descriptor = 0; descriptor < count; ++descriptor) {
       if (!FD_ISSET(descriptor, &asked)) continue;
       descriptors.push_back(descriptor);
-      if (ready_for(thread, descriptor, kEvents[i]) == 0) continue;
+      const short found = ready_for(thread, descriptor, kEvents[i]);
+      if (found == POLLNVAL) return -EBADF;
+      if ((found & kEvents[i]) == 0) continue;
       FD_SET(descriptor, &sets[i]);
       ++ready;
     }
@@ -214,7 +225,9 @@ Reply sleep(Supervisor& supervisor, Thread& thread) {
     }
     return -EINTR;
   }
-  const Duration asked = duration_of(tracee.value<timespec>(tracee.argument(is_plain ? 0 : 2)));
+  const auto time = tracee.value<timespec>(tracee.argument(is_plain ? 0 : 2));
+  if (time.tv_sec < 0 || time.tv_nsec < 0 || time.tv_nsec >= kSecond) return -EINVAL;
+  const Duration asked = duration_of(time);
   if (!is_plain && (tracee.argument(1) & TIMER_ABSTIME) != 0) {
     supervisor.scheduler.sleep(thread, asked, dial_of(tracee.argument(0)));
   } else {
