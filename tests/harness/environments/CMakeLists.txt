@@ -75,10 +75,16 @@ faultline_test(ssh_connection_test LABEL integration SOURCES
 if(TARGET faultline_virtual)
 faultline_test(virtual_unit_test LABEL unit SOURCES
   virtual/call_sites_test.cpp
+  virtual/corruption_test.cpp
+  virtual/delivery_test.cpp
   virtual/disk_test.cpp
   virtual/instructions_test.cpp
+  virtual/known_answers_test.cpp
   virtual/message_text_test.cpp
+  virtual/netlink_test.cpp
+  virtual/scheduler_test.cpp
   virtual/sockets_test.cpp
+  virtual/tracee_test.cpp
   LINK faultline_virtual)
 
 # Whole worlds; skipped where the kernel lacks what they need.
@@ -89,6 +95,18 @@ faultline_test(virtual_test LABEL integration SOURCES
   virtual/inside_disk.cpp
   virtual/inside_host.cpp
   virtual/inside_messages.cpp
+  virtual/probes/control.cpp
+  virtual/probes/descriptors.cpp
+  virtual/probes/files.cpp
+  virtual/probes/futexes.cpp
+  virtual/probes/hosts.cpp
+  virtual/probes/messages.cpp
+  virtual/probes/probe.cpp
+  virtual/probes/processes.cpp
+  virtual/probes/sockets.cpp
+  virtual/probes/time.cpp
+  virtual/probes/waiting.cpp
+  virtual/probes/worlds.cpp
   virtual/virtual_run_test.cpp
   LINK faultline_virtual)
 

@@ -25,6 +25,10 @@ TEST(CallSites, AreFoundWhereTheCallIsKnownAndHasRoomForAJump) {
   EXPECT_EQ(found[1].instructions, (Bytes{0x48, 0x89, 0xce, 0x48, 0x89, 0xdf}));
 }
 
+TEST(CallSites, ANumberThatIsLoadedIntoAnotherRegisterNamesNoCall) {
+  EXPECT_TRUE(find_call_sites(Bytes{0xbb, 0xca, 0, 0, 0, 0x0f, 0x05}).empty());  // mov $202, %ebx
+}
+
 TEST(CallSites, ADetourLeadsThereAndKnowsTheWayBack) {
   constexpr std::uint64_t kSite = 0x40'0100;
   constexpr std::uint64_t kTo = 0x20'0020;

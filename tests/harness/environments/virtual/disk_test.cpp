@@ -4,6 +4,8 @@
 #include <fcntl.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+#include <sys/fsuid.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -12,6 +14,7 @@
 #include <fstream>
 #include <set>
 #include <sstream>
+#include <system_error>
 
 #include "harness/environments/virtual/scheduler.hpp"
 
@@ -285,6 +288,77 @@ TEST_F(DiskTest, WhatIsCutToNothingAndWrittenAnewIsSafeOnceItWasClosed) {
     file.close();
     disk.fail(0, chance);
     ASSERT_EQ(content(), "new");
+  }
+}
+
+TEST_F(DiskTest, AWriteThatCannotBeRecordedIsAnError) {
+  EXPECT_THROW(Disk::look_at(thread, -1), std::system_error);
+  // The file cannot be opened a second time, which root could do in spite of its mode.
+  ASSERT_EQ(::fchmod(log.get(), 0), 0);
+  ::setfsuid(65534);
+  EXPECT_THROW(disk.before_write(thread, log.get(), 1), std::system_error);
+  ::setfsuid(::geteuid());
+}
+
+TEST_F(DiskTest, RemovedFilesAreNotKeptOpenWithoutEnd) {
+  const auto descriptors = [] {
+    return std::distance(std::filesystem::directory_iterator("/proc/self/fd"), {});
+  };
+  const auto before = descriptors();
+  for (int i = 0; i < 200; ++i) {
+    const local::FileDescriptor file(::open((folder + "/other").c_str(), O_RDWR | O_CREAT, 0600));
+    write(file.get(), "x");
+    std::filesystem::remove(folder + "/other");
+  }
+  EXPECT_LE(descriptors(), before + 64);
+}
+
+TEST_F(DiskTest, AWriteThatTheKernelRefusesIsNotLost) {
+  const local::FileDescriptor reader(::open((folder + "/log").c_str(), O_RDONLY));
+  std::ofstream(folder + "/log") << "text";
+  Rng chance(1);
+  for (int i = 0; i < 20; ++i) {
+    disk.before_write(thread, reader.get(), 4);
+    disk.before_write(thread, -1, 4);
+    EXPECT_EQ(disk.fail(0, chance), 0U);
+  }
+}
+
+TEST_F(DiskTest, ASyncThatFailedOrASizeThatIsRefusedSavesNothing) {
+  std::size_t lost = 0;
+  Rng chance(1);
+  for (int i = 0; i < 20; ++i) {
+    write(log.get(), "a");
+    disk.begin_sync(thread, log.get());
+    disk.fail_sync(thread);
+    disk.end_sync(thread);
+    disk.before_resize(thread, log.get(), -1);
+    lost += disk.fail(0, chance);
+  }
+  EXPECT_GT(lost, 0U);
+}
+
+TEST_F(DiskTest, AFileThatWasWrittenAnewStaysSafeWhenItIsOpenedAgain) {
+  log.close();
+  Rng chance(1);
+  for (int i = 0; i < 10; ++i) {
+    disk.before_open(folder + "/log", true);
+    write(local::FileDescriptor(::open((folder + "/log").c_str(), O_WRONLY | O_TRUNC)).get(),
+          "new");
+    disk.before_open(folder + "/log", false);
+    const local::FileDescriptor again(::open((folder + "/log").c_str(), O_WRONLY));
+    disk.fail(0, chance);
+    ASSERT_EQ(content(), "new");
+  }
+}
+
+TEST_F(DiskTest, ALengthThatWasSetByOtherMeansStays) {
+  Rng chance(1);
+  for (off_t size = 100; size < 2000; size += 100) {
+    write_at(log.get(), "a", size - 100);
+    ASSERT_EQ(::ftruncate(log.get(), size), 0);
+    disk.fail(0, chance);
+    ASSERT_EQ(std::ssize(content()), size);
   }
 }
 

@@ -1,6 +1,7 @@
 #include "tests/harness/environments/virtual/inside.hpp"
 
 #include <fmt/format.h>
+#include <sys/auxv.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -24,6 +25,7 @@
 #include <vector>
 
 #include "harness/environments/virtual/virtual_environment.hpp"
+#include "tests/harness/environments/virtual/probes/probe.hpp"
 
 namespace faultline::virtual_time {
 namespace {
@@ -39,6 +41,8 @@ int show_chance() {
   fmt::print("pid {}, a variable at {}, ", ::getpid(),
              static_cast<void*>(std::make_unique<int>().get()));
   fmt::print("chance {}, ", std::random_device()());
+  // NOLINTNEXTLINE(performance-no-int-to-ptr): it is where the kernel says
+  fmt::print("{}, ", *reinterpret_cast<const std::uint64_t*>(::getauxval(AT_RANDOM)));
   std::uint64_t ours = 0;
   std::ifstream("/dev/urandom").read(reinterpret_cast<char*>(&ours), sizeof ours);
   fmt::print("{}, time {} {}, ", ours, std::chrono::system_clock::now().time_since_epoch().count(),
@@ -70,15 +74,6 @@ int show_chance() {
   return std::ranges::is_sorted(order) ? 1 : 0;  // they must have run side by side
 }
 
-// A day, asleep.
-int sleep_long() {
-  const auto begin = std::chrono::steady_clock::now();
-  std::this_thread::sleep_for(std::chrono::hours(24));
-  const auto taken = std::chrono::steady_clock::now() - begin;
-  fmt::print("{} hours", std::chrono::duration_cast<std::chrono::hours>(taken).count());
-  return 0;
-}
-
 // Two threads, one of which waits for the other without any system call.
 int spin(bool says_so) {
   std::atomic<bool> done = false;
@@ -91,14 +86,6 @@ int spin(bool says_so) {
   }
   other.join();
   fmt::print("done");
-  return 0;
-}
-
-// For a second or two, without any system call.
-int compute() {
-  std::uint64_t x = 1;
-  for (int i = 0; i < 1'000'000'000; ++i) x = x * 6364136223846793005 + 1442695040888963407;
-  fmt::print("{}", x);
   return 0;
 }
 
@@ -266,12 +253,17 @@ Task<> talk(Environment& environment) {
 
 }  // namespace
 
+int compute(int millions) {
+  volatile std::uint64_t x = 1;
+  for (std::int64_t i = 0; i < millions * std::int64_t{1'000'000}; ++i) x = x * 3 + 1;
+  return 0;
+}
+
 int run_inside(std::string_view name) {
   if (name == "chance") return show_chance();
-  if (name == "sleep") return sleep_long();
   if (name == "spin") return spin(true);
   if (name == "spin on") return spin(false);
-  if (name == "compute") return compute();
+  if (name.starts_with("compute ")) return compute(std::stoi(std::string(name.substr(8))));
   if (name == "wait") return wait_for_ever();
   if (name == "exec") return become_another();
   if (name.starts_with("sh ")) {
@@ -289,7 +281,7 @@ int run_inside(std::string_view name) {
   if (name == "tmp") return with_environment(share_temporary);
   if (name == "interrupt") return with_environment(interrupt);
   if (name == "talk") return with_environment(talk);
-  for (const auto run : {run_calls, run_disk, run_messages, run_host}) {
+  for (const auto run : {run_calls, run_disk, run_messages, run_host, probes::run_probe}) {
     if (const int status = run(name); status >= 0) return status;
   }
   return -1;

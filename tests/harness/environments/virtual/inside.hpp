@@ -12,5 +12,7 @@ int run_disk(std::string_view name);   // inside_disk.cpp
 int run_host(std::string_view name);   // inside_host.cpp
 int run_messages(std::string_view name);  // inside_messages.cpp
 int use_answers(bool by_stops);        // inside_answers.cpp
+// Works without any system call, for so many million steps. Returns 0.
+int compute(int millions);
 
 }  // namespace faultline::virtual_time

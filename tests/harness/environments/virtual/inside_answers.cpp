@@ -26,26 +26,13 @@
 #include <vector>
 
 #include "tests/harness/environments/virtual/inside.hpp"
+#include "tests/harness/environments/virtual/probes/probe.hpp"
 
 namespace faultline::virtual_time {
 namespace {
 
-using Call = long (*)(long, long, long, long);
-
-// As compilers write it, which is where a program asks for known answers first.
-template <int kNumber>
-long ask(long first, long second, long third, long fourth) {
-  long result = 0;
-  register long in_r10 asm("r10") = fourth;  // NOLINT(hicpp-no-assembler)
-  register long in_r8 asm("r8") = 0;         // NOLINT(hicpp-no-assembler)
-  register long in_r9 asm("r9") = 0;         // NOLINT(hicpp-no-assembler)
-  asm volatile("mov %1, %%eax\n syscall"     // NOLINT(hicpp-no-assembler)
-               : "=a"(result)
-               : "i"(kNumber), "D"(first), "S"(second), "d"(third), "r"(in_r10), "r"(in_r8),
-                 "r"(in_r9)
-               : "rcx", "r11", "memory");
-  return result;
-}
+using probes::ask;
+using SystemCall = long (*)(long, long, long, long);
 
 // Always with a stop: the number is not known where the call is made.
 template <int kNumber>
@@ -55,14 +42,14 @@ long stop(long first, long second, long third, long fourth) {
 }
 
 struct Calls {
-  Call read;
-  Call write;
-  Call futex;
-  Call epoll_wait;
-  Call sendmsg;
-  Call recvmsg;
-  Call recvfrom;
-  Call nanosleep;
+  SystemCall read;
+  SystemCall write;
+  SystemCall futex;
+  SystemCall epoll_wait;
+  SystemCall sendmsg;
+  SystemCall recvmsg;
+  SystemCall recvfrom;
+  SystemCall nanosleep;
 };
 constexpr Calls kAsking{ask<SYS_read>,    ask<SYS_write>,   ask<SYS_futex>,    ask<SYS_epoll_wait>,
                         ask<SYS_sendmsg>, ask<SYS_recvmsg>, ask<SYS_recvfrom>, ask<SYS_nanosleep>};

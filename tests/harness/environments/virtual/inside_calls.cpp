@@ -10,7 +10,6 @@
 #include <sys/syscall.h>
 #include <sys/time.h>
 #include <sys/timerfd.h>
-#include <sys/un.h>
 #include <unistd.h>
 
 #include <array>
@@ -21,7 +20,6 @@
 #include <csignal>
 #include <cstdint>
 #include <ctime>
-#include <filesystem>
 #include <fstream>
 #include <functional>
 #include <mutex>
@@ -111,26 +109,6 @@ int send_with_limit() {
   const bool is_over = errno == EAGAIN;
   const auto taken = std::chrono::steady_clock::now() - begin;
   fmt::print("{} {}", is_over, std::chrono::round<std::chrono::seconds>(taken).count());
-  return 0;
-}
-
-// Listens at a path, and connects to it by a shorter one.
-int use_unix_socket() {
-  std::filesystem::current_path("/dev/shm");  // which this world shares with no other
-  sockaddr_un address{AF_UNIX, {}};
-  const std::string path = std::filesystem::current_path().string() + "/socket";
-  path.copy(address.sun_path, sizeof address.sun_path);
-  const int listener = ::socket(AF_UNIX, SOCK_STREAM, 0);
-  const auto* const raw = reinterpret_cast<const sockaddr*>(&address);
-  if (::bind(listener, raw, sizeof address) != 0 || ::listen(listener, 1) != 0) return 1;
-  address = {AF_UNIX, "./socket"};
-  const int client = ::socket(AF_UNIX, SOCK_STREAM, 0);
-  if (::connect(client, raw, sizeof address) != 0) return errno;
-  const int server = ::accept(listener, nullptr, nullptr);
-  std::array<char, 16> bytes{};
-  if (::write(client, "hello", 5) != 5 || ::read(server, bytes.data(), bytes.size()) != 5) return 2;
-  fmt::print("{}", bytes.data());
-  std::filesystem::remove("socket");
   return 0;
 }
 
@@ -325,7 +303,6 @@ int run_calls(std::string_view name) {
   if (name == "timers") return use_timers();
   if (name == "send") return send_with_limit();
   if (name == "ipv6") return use_ipv6();
-  if (name == "unix") return use_unix_socket();
   if (name == "share") return share_addresses();
   if (name == "accept") return accept_all();
   if (name == "notice silence") return notice_silence();

@@ -1,15 +1,11 @@
 // Programs that look at the host on which they run, and say what they saw.
 #include <arpa/inet.h>
-#include <fcntl.h>
 #include <fmt/format.h>
 #include <ifaddrs.h>
 #include <net/if.h>
 #include <netdb.h>
 #include <netinet/in.h>
-#include <poll.h>
-#include <sys/inotify.h>
 #include <sys/ioctl.h>
-#include <sys/sendfile.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
@@ -107,36 +103,6 @@ int tell_times() {
   return 0;
 }
 
-// Is told by inotify what a child does to a file, and by a pidfd when it ends.
-int observe() {
-  const int changes = ::inotify_init1(0);
-  if (::inotify_add_watch(changes, "/dev/shm", IN_MOVED_TO | IN_CLOSE_WRITE) < 0) return errno;
-  const pid_t child = ::fork();
-  if (child == 0) {
-    wait(1);
-    std::ofstream("/dev/shm/one") << "x";
-    std::filesystem::rename("/dev/shm/one", "/dev/shm/two");
-    std::filesystem::remove("/dev/shm/two");
-    wait(2);
-    ::_exit(0);
-  }
-  alignas(inotify_event) std::array<char, 4096> bytes{};
-  const std::time_t begin = std::time(nullptr);
-  for (int told = 0; told < 2;) {
-    const ssize_t size = ::read(changes, bytes.data(), bytes.size());
-    for (ssize_t at = 0; at < size; ++told) {
-      const auto* const event = reinterpret_cast<const inotify_event*>(bytes.data() + at);
-      fmt::print("{} {}, ", event->name, event->mask == IN_MOVED_TO ? "moved" : "written");
-      at += static_cast<ssize_t>(sizeof *event + event->len);
-    }
-  }
-  pollfd end{static_cast<int>(::syscall(SYS_pidfd_open, child, 0)), POLLIN, 0};
-  const int soon = ::poll(&end, 1, 100);
-  const int later = ::poll(&end, 1, 10'000);
-  fmt::print("ended {} {} after {} s", soon, later, std::time(nullptr) - begin);
-  return 0;
-}
-
 // Listens by IPv4 and IPv6, and prints what ss and lsof read of that.
 int show_tables() {
   sockaddr_in old{};
@@ -177,25 +143,6 @@ int count_up() {
   other.join();
   fmt::print("{} lost\n", 2 * kTimes - count);
   return 0;
-}
-
-// Copies a file to a socket and to another file.
-int copy_files() {
-  std::ofstream("/dev/shm/from") << "0123456789";
-  const int from = ::open("/dev/shm/from", O_RDONLY);
-  const int to = ::open("/dev/shm/to", O_RDWR | O_CREAT, 0600);
-  std::array<int, 2> ends{};
-  if (::socketpair(AF_UNIX, SOCK_STREAM, 0, ends.data()) != 0) return errno;
-  off_t offset = 6;
-  const ssize_t sent =
-      ::sendfile(ends[0], from, &offset, 3) + ::sendfile(ends[0], from, nullptr, 4);
-  const ssize_t copied = ::copy_file_range(from, nullptr, to, nullptr, 100, 0);
-  wait(1);
-  std::array<char, 16> there{};
-  std::array<char, 16> here{};
-  if (::read(ends[1], there.data(), 16) < 0 || ::pread(to, here.data(), 16, 0) < 0) return errno;
-  fmt::print("{} {} {}, {} {}", sent, there.data(), offset, copied, here.data());
-  return std::filesystem::remove("/dev/shm/from") && std::filesystem::remove("/dev/shm/to") ? 0 : 1;
 }
 
 // Queues a signal with a value for a child that waits for it.
@@ -242,11 +189,9 @@ int run_host(std::string_view name) {
   if (name == "tables") return show_tables();
   if (name == "count up") return count_up();
   if (name == "times") return tell_times();
-  if (name == "observe") return observe();
   if (name == "queue") return queue_signal();
   if (name == "attributes") return use_attributes();
   if (name == "io_uring") return ask_for_io_uring();
-  if (name == "copy") return copy_files();
   if (name == "addresses") return tell_addresses();
   return -1;
 }

@@ -17,6 +17,7 @@
 
 #include "harness/core/rng.hpp"
 #include "harness/environments/virtual/go_functions.hpp"
+#include "harness/environments/virtual/image.hpp"
 
 namespace faultline::virtual_time {
 namespace {
@@ -40,6 +41,8 @@ TEST(Instructions, HaveTheLengthThatTheProcessorTakesThemFor) {
       {0xc8, 1, 2, 3},                                               // enter
       {0x0f, 0x84, 1, 2, 3, 4},                                      // je
       {0x66, 0x0f, 0x3a, 0x0f, 0xc1, 0x08},                          // palignr $8,%xmm1,%xmm0
+      {0x66, 0x0f, 0x38, 0x00, 0xc1},                                // pshufb %xmm1,%xmm0
+      {0x67, 0xa1, 1, 2, 3, 4},                                      // addr32 mov 0x4030201,%eax
       {0xc5, 0xf8, 0x77},                                            // vzeroupper
       {0xc4, 0xe3, 0x7d, 0x39, 0xc1, 0x01},                          // vextracti128 $1,%ymm0,%xmm1
       {0x62, 0xf1, 0xfe, 0x48, 0x6f, 0x06},                          // vmovdqu64 (%rsi),%zmm0
@@ -80,6 +83,22 @@ TEST(Instructions, ThoseThatDoNotRepeatAreFound) {
 TEST(Instructions, BytesWithinAnotherAreLeftAlone) {
   EXPECT_TRUE(find_unrepeatable(after_code({0xb8, 0x0f, 0x31, 0xf3, 0x90})).empty());  // mov $...
   EXPECT_TRUE(find_unrepeatable(after_code({0xe8, 0xf3, 0x90, 0x00, 0x00})).empty());  // call ...
+}
+
+TEST(Instructions, AreFoundAtTheBeginningOfTheCode) {
+  EXPECT_EQ(find_unrepeatable(Bytes{0x0f, 0x31, 0x90}).size(), 1U);
+}
+
+TEST(Instructions, RandomNumbersOf16BitsAndGosShortWaitAreLeftAlone) {
+  EXPECT_TRUE(find_unrepeatable(Bytes{0x66, 0x0f, 0xc7, 0xf0}).empty());
+  const Bytes wait = after_code({0xf3, 0x90, 0x83, 0xe8, 0x01, 0x75, 0xf9});
+  EXPECT_TRUE(KnownCode().find("go", wait).empty());
+}
+
+TEST(Instructions, AreLookedForOnceInEachFile) {
+  KnownCode known;
+  known.find("library", after_code({0x0f, 0x31}));
+  EXPECT_EQ(known.find("library", {}).size(), 1U);
 }
 
 // What binutils says of the C library's code: each line's address, bytes and name.
@@ -167,6 +186,12 @@ TEST(GoFunctions, AreFoundByTheirNames) {
   EXPECT_EQ(found.begin, 0x401030U);
   EXPECT_EQ(found.end, 0x401090U);
   EXPECT_EQ(find_go_function(go_program(), "runtime.sys").begin, 0U);
+}
+
+TEST(GoFunctions, AreFoundInProgramsThatCanBeAnywhere) {
+  std::vector<char> program = go_program();
+  std::ranges::copy(std::string_view(".data.rel.ro.gopclntab"), program.begin() + 64);
+  EXPECT_EQ(find_go_function(program, "runtime.sysmon").begin, 0x401030U);
 }
 
 // Looks for a function in a copy of `program` that ends where memory does, so that reading beyond

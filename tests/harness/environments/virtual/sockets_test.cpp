@@ -10,53 +10,10 @@
 #include "harness/environments/virtual/local_datagrams.hpp"
 #include "harness/environments/virtual/pipes.hpp"
 #include "harness/environments/virtual/stream.hpp"
+#include "tests/harness/environments/virtual/sockets_fixture.hpp"
 
 namespace faultline::virtual_time {
 namespace {
-
-constexpr std::uint32_t kFirst = 0x0a630001;  // 10.99.0.1
-constexpr std::uint32_t kLoopback = 0x7f000001;
-
-class SocketsTest : public ::testing::Test {
- protected:
-  std::shared_ptr<Stream> stream(NodeId host) {
-    return std::make_shared<Stream>(exchange, host, Transport::tcp);
-  }
-  std::shared_ptr<Stream> listener(NodeId host, Address address) {
-    auto made = stream(host);
-    EXPECT_EQ(made->bind(std::move(address)), 0);
-    EXPECT_EQ(made->listen(), 0);
-    return made;
-  }
-  void pass(Duration duration) {
-    const Time end = world.now() + duration;
-    world.at(end, [] {});
-    while (world.now() < end && world.skip_to_next()) {
-      while (world.run_next_due()) continue;
-    }
-  }
-  // The two ends of a connection from host 1 to host 0.
-  std::pair<std::shared_ptr<Stream>, std::shared_ptr<Stream>> connected() {
-    const auto door = listener(0, {0, 2000});
-    auto client = stream(1);
-    EXPECT_EQ(client->connect({kFirst, 2000}), -EINPROGRESS);
-    pass(5 * kSecond);
-    std::shared_ptr<Stream> server;
-    EXPECT_EQ(door->accept(server), 0);
-    door->end();
-    return {client, server};
-  }
-  static std::string read(Socket& from) {
-    std::string bytes;
-    const long size = from.read(bytes, 1 << 20);
-    return size >= 0 ? bytes : "error " + std::to_string(-size);
-  }
-
-  WorldClock clock{};
-  World world{clock, Rng(1)};
-  sim::Network links{3, sim::LinkBehaviour::of_latency(kMillisecond), Rng(2)};
-  Exchange exchange{world, links, 3};
-};
 
 TEST_F(SocketsTest, BytesArriveInOrderThoughPacketsAreLost) {
   const auto [client, server] = connected();
@@ -87,13 +44,6 @@ TEST_F(SocketsTest, ACutHoldsBackAndHealingDelivers) {
   links.heal();
   pass(5 * kSecond);
   EXPECT_EQ(read(*server), "x");
-}
-
-int set(Stream& stream, int level, int name, int value) {
-  const long result =
-      stream.options.set(level, name, {reinterpret_cast<const char*>(&value), sizeof value});
-  stream.watch_silence();
-  return static_cast<int>(result);
 }
 
 TEST_F(SocketsTest, WhatIsNotAcknowledgedInTimeEndsTheConnection) {
@@ -335,20 +285,6 @@ TEST(EpollTest, TellsAsItWasAskedTo) {
   EXPECT_TRUE(epoll->take(8).empty()) << "once";
   pipe.reader->end();
   EXPECT_EQ(epoll->control(EPOLL_CTL_DEL, 3, *pipe.reader, {}), -ENOENT) << "closed, forgotten";
-}
-
-TEST(PipeTest, HasAnEnd) {
-  const Pipe::Ends pipe = Pipe::make();
-  std::string bytes;
-  EXPECT_EQ(pipe.reader->read(bytes, 10), -EAGAIN);
-  pipe.writer->write("abc");
-  EXPECT_EQ(pipe.reader->read(bytes, 2), 2);
-  pipe.writer->end();
-  EXPECT_EQ(pipe.reader->read(bytes, 10), 1);
-  EXPECT_EQ(pipe.reader->read(bytes, 10), 0);
-  const Pipe::Ends other = Pipe::make();
-  other.reader->end();
-  EXPECT_EQ(other.writer->write("x"), -EPIPE);
 }
 
 }  // namespace

@@ -5,6 +5,7 @@
 
 #include <chrono>
 #include <cstdlib>
+#include <ctime>
 #include <filesystem>
 #include <set>
 
@@ -23,7 +24,7 @@ class VirtualRunTest : public ::testing::Test {
     directory_ = ::mkdtemp(name.data());
   }
   void SetUp() override {
-    const auto tried = run("chance");
+    const auto tried = run("DoNothing");
     const std::string why = tried ? "" : tried.error().message;
     if (why.find("cannot be made here") != std::string::npos) GTEST_SKIP() << why;
   }
@@ -59,10 +60,6 @@ TEST_F(VirtualRunTest, TheSameSeedIsTheSameRun) {
   EXPECT_EQ(first->forced, 0U);
 }
 
-TEST_F(VirtualRunTest, TimePassesAsFastAsItCan) {
-  EXPECT_EQ(said("sleep"), "24 hours");
-}
-
 TEST_F(VirtualRunTest, WhoSpinsLetsOthersRun) {
   const auto end = run("spin");
   ASSERT_TRUE(end) << end.error().message;
@@ -78,7 +75,13 @@ TEST_F(VirtualRunTest, WhoSpinsWithoutAWordIsInterruptedAndThatIsNoted) {
 }
 
 TEST_F(VirtualRunTest, WhoHasMuchToDoIsNotInterrupted) {
-  const auto end = run("compute");
+  // A second of work on this machine, however fast it is; the limit is five.
+  int millions = 0;
+  for (const std::clock_t begin = std::clock(); std::clock() - begin < CLOCKS_PER_SEC / 10;) {
+    compute(1);
+    millions += 10;
+  }
+  const auto end = run("compute " + std::to_string(millions));
   ASSERT_TRUE(end) << end.error().message;
   EXPECT_EQ(end->forced, 0U);
   EXPECT_THAT(end->busy, ElementsAre(testing::Key("faultline on the clients' host")));
@@ -171,10 +174,6 @@ TEST_F(VirtualRunTest, SocketsShareAnAddressIfTheySaySoAndKnowWhoTheirPeerIs) {
   EXPECT_EQ(said("share"), "true 1 -1 true 20 1 -1");
 }
 
-TEST_F(VirtualRunTest, AUnixSocketIsFoundByAnyOfItsPaths) {
-  EXPECT_EQ(said("unix"), "hello");
-}
-
 TEST_F(VirtualRunTest, ProgramsHandFilesToOneAnother) {
   EXPECT_EQ(said("hand over"),
             "pipe: written by another; file: at 3 of abcdef; 2 of 2 fit; bad: 9");
@@ -196,10 +195,6 @@ TEST_F(VirtualRunTest, FilesAndProcessorsKeepVirtualTime) {
   EXPECT_EQ(said("times"), "7 2 2, 60 0, 0 s asleep");
 }
 
-TEST_F(VirtualRunTest, ProgramsAreToldOfFilesAndOfTheEndOfOthers) {
-  EXPECT_EQ(said("observe"), "one written, two moved, ended 0 1 after 3 s");
-}
-
 TEST_F(VirtualRunTest, AQueuedSignalWakesItsReceiverAndBringsItsValue) {
   EXPECT_EQ(said("queue"), "42");
 }
@@ -213,10 +208,6 @@ TEST_F(VirtualRunTest, ARefusedCallIsReported) {
   ASSERT_TRUE(end) << end.error().message;
   EXPECT_EQ(end->said, "true");
   EXPECT_THAT(end->refusals, ElementsAre(testing::EndsWith(": io_uring")));
-}
-
-TEST_F(VirtualRunTest, FilesAreCopiedByTheKernelOrByUs) {
-  EXPECT_EQ(said("copy"), "7 6780123 9, 6 456789");
 }
 
 TEST_F(VirtualRunTest, ARaceThatNeedsAnInterruptionShowsAndComesBack) {
