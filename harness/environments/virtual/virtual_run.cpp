@@ -215,9 +215,10 @@ json make_world(const VirtualRun& run, const Channels& channels) {
   }
 }
 
+// Closes the file.
 void write_result(int file, const json& result) {
   const std::string text = result.dump(-1, ' ', false, json::error_handler_t::replace);
-  [[maybe_unused]] const ssize_t written = ::write(file, text.data(), text.size());
+  local::FileDescriptor(file).write(text);
 }
 
 // The process between us and the world's, which is there because a new namespace of processes
