@@ -19,10 +19,22 @@ Result<std::string> prepare_images(const TestPlan& plan, std::span<const std::st
   if (!copyable) return Error{"--versions: " + copyable.error().message};
   const containers::Container& first = found->containers.front();
   std::vector<std::string> described;
+  std::vector<std::string> ids;  // empty for the containers' own image
   for (const std::string& image : images) {
     const auto id = containers::image_id(found->tool, image.empty() ? first.image_id : image);
     if (!id) return Error{"--versions: " + id.error().message};
     described.push_back(fmt::format("{} ({:.12})", image.empty() ? first.image : image, *id));
+    ids.push_back(image.empty() ? "" : *id);
+  }
+  for (const containers::Container& container : found->containers) {
+    const std::string own = container.image_id.substr(container.image_id.find(':') + 1);
+    const auto id_at = [&](std::size_t i) { return ids[i].empty() ? own : ids[i]; };
+    for (std::size_t i = 1; i < ids.size(); ++i) {
+      if (id_at(i - 1) != id_at(i)) continue;
+      return Error{fmt::format(
+          "--versions: {} and {} are the same image ({:.12}), so {} would not be upgraded",
+          plan.versions[i - 1], plan.versions[i], id_at(i), container.name)};
+    }
   }
   return {boost::system::in_place_value, fmt::format("{}", fmt::join(described, ", "))};
 }

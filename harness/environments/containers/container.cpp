@@ -122,7 +122,9 @@ Container container(const json& value) {
   }
   made.is_read_only = flag_at(value, {"HostConfig", "ReadonlyRootfs"});
   made.is_restarting = flag_at(value, {"State", "Restarting"});
-  made.copy_of = text_at(labels, {kCopyLabel});
+  const json& stop_timeout = at(value, {"Config", "StopTimeout"});
+  if (stop_timeout.is_number_integer()) made.stop_timeout_s = stop_timeout;
+  if (made.name.find(kCopyInfix) != std::string::npos) made.copy_of = text_at(labels, {kCopyLabel});
   made.inspected = value.dump();
   return made;
 }

@@ -31,6 +31,9 @@ struct Mount {
 
 // The label of a container that we made (copy.hpp). Its value is the id of the original.
 inline constexpr const char* kCopyLabel = "faultline.copy-of";
+// Its name is that of the original, this text, and a number. The label alone proves nothing, since
+// `docker commit` hands it on to an image, and so to containers of the user.
+inline constexpr const char* kCopyInfix = "-faultline-";
 
 struct Container {
   std::string id;
@@ -54,7 +57,8 @@ struct Container {
   std::vector<Mount> mounts;
   bool is_read_only = false;   // its own file system
   bool is_restarting = false;  // its program has ended, and a restart policy waits to start it
-  std::string copy_of;         // the value of kCopyLabel
+  int stop_timeout_s = 10;     // `stop` kills it after this time; negative: never
+  std::string copy_of;         // the value of kCopyLabel, if the name has kCopyInfix
   std::string inspected;       // all that `inspect` said, as JSON
 
   const Attachment* in(const std::string& network) const;

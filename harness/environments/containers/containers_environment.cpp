@@ -32,6 +32,24 @@ std::vector<std::string> ids_of(const std::vector<Container>& containers) {
   return ids;
 }
 
+// A run whose guardian was lost, as in a reboot, has left its copies, and the originals stopped.
+Result<void> undo_earlier_copies(const std::string& tool, const std::vector<Container>& originals) {
+  if (tool != "docker") return {};
+  const Result<bool> had_copies = remove_copies(tool, originals);
+  if (!had_copies) return had_copies.error();
+  if (*had_copies) {
+    fmt::print(stderr,
+               "note: an earlier run left copies of the containers; they are removed, and your "
+               "containers are started again\n");
+    for (const Container& each : originals) {
+      if (const auto started = ask(tool, {"start", each.id}); !started) return started.error();
+    }
+  }
+  const Result<void> removed = remove_volumes_of_copies(tool, originals);
+  if (!removed) fmt::print(stderr, "note: {}\n", removed.error().message);
+  return {};
+}
+
 }  // namespace
 
 ContainersEnvironment::ContainersEnvironment(Selection selection, int nodes)
@@ -90,13 +108,7 @@ Result<void> ContainersEnvironment::start_guardian(const std::string& directory)
   for (const Node& node : all_) before.push_back(node.before);
   const auto claims = claim(ids_of(before), kPatienceWithOthers);
   if (!claims) return claims.error();
-  const Result<bool> had_copies = tool_ == "docker" ? remove_copies(tool_, before) : false;
-  if (!had_copies) return had_copies.error();
-  if (*had_copies) {
-    fmt::print(stderr,
-               "note: an earlier run left copies of the containers, which are removed now; the "
-               "containers that it stopped are stopped again after this run\n");
-  }
+  if (Result<void> undone = undo_earlier_copies(tool_, before); !undone) return undone;
   const auto now = inspect(tool_, ids_of(before));
   if (!now) return now.error();
   if (now->size() != all_.size()) return Error{"a container has just been removed"};

@@ -114,12 +114,14 @@ class ContainersEnvironment final : public Environment,
   Task<Result<void>> keep_assertions(NodeId node);
   Task<> watch();
 
-  Task<std::string> output_of(std::vector<std::string> argv, std::string input);
+  Task<std::string> output_of(std::vector<std::string> argv, std::string input, Duration timeout);
   Task<std::string> answer_of_tool(std::vector<std::string> arguments);
   Task<Result<Container>> create(NodeId node, std::string request);
   CopyOrder order_for(NodeId node, const std::string& image) const;
-  Task<> check_image(std::string image);
+  Task<> check_image(NodeId node, std::string image);
+  Task<bool> has_file(std::string container, std::string path);
   Task<> stop_originals();
+  Task<> carry(NodeId node, std::vector<std::string> paths, std::string receiver);
   Task<> make_copy(NodeId node, std::string image);
   Task<Result<void>> try_to_copy(NodeId node, std::string image);
   Task<Result<void>> start_copy(NodeId node);

@@ -21,9 +21,19 @@ constexpr Duration kCopyTimeout = 600 * kSecond;
 constexpr const char* kRequestScript =
     R"sh({ cat; sleep 600 2>/dev/null & } | "$1" system dial-stdio)sh";
 
-// Reads the lines of paths_to_carry(), and copies them from the container $2 to $3. A changed
-// directory or program of the old image is left out, since it would hide that of the new one.
-constexpr const char* kCarryScript = R"sh(tool=$1 from=$2 to=$3 work=.carry.$$
+// Reads the lines of paths_to_carry(), and copies them from the container $2 to $3. The container
+// $4 has the untouched image of $2. A file or link that is the same there is left out, as after
+// `chown -R /app`, since it would hide that of the new image. So is a directory of the image.
+constexpr const char* kCarryScript = R"sh(tool=$1 from=$2 to=$3 untouched=$4 work=.carry.$$
+content_in() {
+  "$tool" cp "$1:$path" - >"$work/tar" || return
+  entry=$(tar -tvf "$work/tar" | head -n 1)
+  case $entry in
+  -*) tar -xOf "$work/tar" | sha256sum ;;
+  l*) printf 'link to %s' "${entry#* -> }" ;;
+  '') return 1 ;;
+  esac && rm "$work/tar"
+}
 carry() {
   rm -f "$work/failed"
   { "$tool" cp "$from:$path" - || : >"$work/failed"; } | "$tool" cp - "$to:$parent" &&
@@ -34,11 +44,8 @@ while IFS= read -r line; do
   path=${line#? }
   parent=${path%/*}/
   case $line in C*)
-    case $("$tool" cp "$from:$path" - | tar -tvf - | head -n 1) in
-    -??-* | l*) ;;
-    '') exit 1 ;;
-    *) continue ;;
-    esac ;;
+    now=$(content_in "$from") && before=$(content_in "$untouched") || exit 1
+    [ -n "$now" ] && [ "$now" != "$before" ] || continue ;;
   esac
   carry && continue
   # The new image may lack the directory.
@@ -51,8 +58,8 @@ done)sh";
 
 // Returns all that the command prints. Throws EnvironmentLost if it fails: that is no fault of the
 // system under test, and the node cannot be brought back.
-Task<std::string> ContainersEnvironment::output_of(std::vector<std::string> argv,
-                                                   std::string input) {
+Task<std::string> ContainersEnvironment::output_of(std::vector<std::string> argv, std::string input,
+                                                   Duration timeout) {
   ProgramStart start;
   start.argv = std::move(argv);
   std::string output;
@@ -60,7 +67,7 @@ Task<std::string> ContainersEnvironment::output_of(std::vector<std::string> argv
   streams.input = std::move(input);
   streams.output = [&output](std::string_view bytes) { output += bytes; };
   const Result<Finished> run =
-      co_await run_command(*this, clock_, start, kCopyTimeout, std::move(streams));
+      co_await run_command(*this, clock_, start, timeout, std::move(streams));
   if (!run) throw EnvironmentLost(run.error().message);
   if (run->status == 0) co_return output;
   throw EnvironmentLost(run->errors.empty() ? fmt::format("status {}", run->status) : run->errors);
@@ -68,12 +75,13 @@ Task<std::string> ContainersEnvironment::output_of(std::vector<std::string> argv
 
 Task<std::string> ContainersEnvironment::answer_of_tool(std::vector<std::string> arguments) {
   arguments.insert(arguments.begin(), tool_);
-  return output_of(std::move(arguments), "");
+  return output_of(std::move(arguments), "", kCopyTimeout);
 }
 
 // Returns an error if the daemon refuses the request.
 Task<Result<Container>> ContainersEnvironment::create(NodeId node, std::string request) {
-  const std::string name = fmt::format("{}-faultline-{}", at(node).before.name, ++at(node).created);
+  const std::string name =
+      fmt::format("{}{}{}", at(node).before.name, kCopyInfix, ++at(node).created);
   restoration_.being_created.push_back(name);
   require<EnvironmentLost>(restoration_.write(scratch_));
   std::vector<std::string> argv = {"sh", "-c", kRequestScript, "sh", tool_};
@@ -81,7 +89,7 @@ Task<Result<Container>> ContainersEnvironment::create(NodeId node, std::string r
       "POST /containers/create?name={} HTTP/1.0\r\nContent-Type: application/json\r\n"
       "Content-Length: {}\r\n\r\n{}",
       name, request.size(), request);
-  const std::string answer = co_await output_of(std::move(argv), std::move(input));
+  const std::string answer = co_await output_of(std::move(argv), std::move(input), kCopyTimeout);
   std::erase(restoration_.being_created, name);
   require<EnvironmentLost>(restoration_.write(scratch_));
   const std::size_t begin = std::min(answer.find("\r\n\r\n"), answer.size());
@@ -97,26 +105,53 @@ Task<Result<Container>> ContainersEnvironment::create(NodeId node, std::string r
 
 CopyOrder ContainersEnvironment::order_for(NodeId node, const std::string& image) const {
   const Node& known = at(node);
-  return {known.before, known.original_image, known.current,
-          image.empty() ? known.before.image_id : image, network_};
+  return {known.before,  known.original_image,
+          known.current, image.empty() ? known.before.image_id : image,
+          network_,      scratch_};
 }
 
-Task<> ContainersEnvironment::check_image(std::string image) {
-  const Result<Container> probe = co_await create(0, probe_request(order_for(0, image)));
-  const std::string what = fmt::format("--versions: the image {} cannot take the place of {}",
-                                       image, at(0).before.image);
+Task<bool> ContainersEnvironment::has_file(std::string container, std::string path) {
+  std::vector<std::string> arguments = {"cp", container + ":" + path, "-"};
+  const Result<void> read = co_await tell(std::move(arguments));
+  co_return read || !says_no_such_file(read.error().message);
+}
+
+Task<> ContainersEnvironment::check_image(NodeId node, std::string image) {
+  const Container& original = at(node).before;
+  const Result<Container> probe = co_await create(node, probe_request(order_for(node, image)));
+  const std::string what =
+      fmt::format("--versions: the image {} cannot take the place of {}", image, original.image);
   if (!probe) throw UsageError(what + ": " + probe.error().message);
-  const std::vector<std::string> places = places_of_program(*probe, at(0).before);
-  bool has_program = places.empty();
-  for (std::size_t i = 0; i < places.size() && !has_program; ++i) {
-    std::vector<std::string> arguments = {"cp", probe->id + ":" + places[i], "-"};
-    const Result<void> read = co_await tell(std::move(arguments));
-    has_program = read || !says_no_such_file(read.error().message);
+  const std::vector<std::string> places = places_of_program(*probe);
+  for (const std::string& place : places) {
+    const bool is_in_mount = is_mounted(place, original);
+    const std::string holder = is_in_mount ? original.id : probe->id;
+    const bool is_there = co_await has_file(holder, place);
+    if (!is_there) continue;
+    if (!is_in_mount) co_return;
+    throw UsageError(fmt::format(
+        "{}: {} takes its program {} from a mount, so it would stay the same; put it in the images",
+        what, original.name, place));
   }
-  if (has_program) co_return;
   const std::string program = nlohmann::json::parse(probe->inspected).value("Path", "");
-  throw UsageError(fmt::format("{}: it has no program {}, which {} would start", what, program,
-                               at(0).before.name));
+  throw UsageError(
+      fmt::format("{}: it has no program {}, which {} would start", what, program, original.name));
+}
+
+// Copies the lines of paths_to_carry() from the node's current container to the receiver.
+Task<> ContainersEnvironment::carry(NodeId node, std::vector<std::string> paths,
+                                    std::string receiver) {
+  const Container& from = at(node).current;
+  std::string untouched;
+  if (std::ranges::any_of(paths, [](const std::string& line) { return line.starts_with('C'); })) {
+    const Result<Container> probe =
+        co_await create(node, probe_request(order_for(node, from.image_id)));
+    untouched = require<EnvironmentLost>(probe).id;
+  }
+  std::vector<std::string> argv = {"sh",  "-c",    kCarryScript, "sh",
+                                   tool_, from.id, receiver,     untouched};
+  std::string lines = fmt::format("{}\n", fmt::join(paths, "\n"));
+  (void)co_await output_of(std::move(argv), std::move(lines), kCopyTimeout);
 }
 
 // The node's container must be stopped. It stays until the run ends, with its log.
@@ -131,9 +166,7 @@ Task<> ContainersEnvironment::make_copy(NodeId node, std::string image) {
   if (!paths.empty()) {
     if (copy.is_read_only) created = co_await create(node, filler_request(order));
     const std::string receiver = require<EnvironmentLost>(created).id;
-    argv = {"sh", "-c", kCarryScript, "sh", tool_, known.current.id, receiver};
-    std::string lines = fmt::format("{}\n", fmt::join(paths, "\n"));
-    (void)co_await output_of(std::move(argv), std::move(lines));
+    co_await carry(node, paths, receiver);
   }
   copy.attachments = attachments_of_copy(known.before);
   for (const Attachment& each : copy.attachments) {
@@ -192,7 +225,8 @@ Task<> ContainersEnvironment::stop_originals() {
   }
   restoration_.is_stopping = true;
   require<EnvironmentLost>(restoration_.write(scratch_));
-  (void)co_await answer_of_tool(stopping(originals));
+  const Duration timeout = stop_patience(originals).count() * kSecond;
+  (void)co_await output_of(stop_command(tool_, originals), "", timeout);
   restoration_.is_stopping = false;
   require<EnvironmentLost>(restoration_.write(scratch_));
 }
@@ -207,7 +241,9 @@ Task<Result<void>> ContainersEnvironment::begin_with(std::vector<std::string> im
     node.original_image = co_await answer_of_tool(std::move(arguments));
   }
   for (const std::string& image : images) {
-    if (!image.empty()) co_await check_image(image);
+    for (NodeId node = 0; node < nodes_ && !image.empty(); ++node) {
+      co_await check_image(node, image);
+    }
   }
   std::vector<NodeId> order(all_.size());
   std::iota(order.begin(), order.end(), 0);

@@ -28,7 +28,7 @@ enum class Substitute : std::uint8_t {
 };
 
 bool is_within(const std::string& path, const std::string& folder) {
-  return path == folder || path.starts_with(folder + "/");
+  return path == folder || path.starts_with(folder.ends_with('/') ? folder : folder + "/");
 }
 
 Substitute substitute_for(const Mount& mount) {
@@ -46,8 +46,13 @@ Substitute substitute_for(const Mount& mount) {
   return std::filesystem::is_regular_file(status) ? Substitute::file : Substitute::volume;
 }
 
-std::string volume_for(const Container& original, const Mount& mount) {
-  return fmt::format("{}{:016x}", volume_prefix(original), stable_hash(mount.destination));
+std::string volume_for(const CopyOrder& order, const Mount& mount) {
+  return fmt::format("{}{:016x}", volume_prefix(order.original),
+                     stable_hash(order.run + mount.destination));
+}
+
+const std::string& source_of(const Mount& mount) {
+  return mount.type == "volume" ? mount.name : mount.source;
 }
 
 // An image may have given the previous copy a volume that the original lacks.
@@ -95,21 +100,20 @@ void set_mounts(const CopyOrder& order, json& host) {
   const json given = host["Mounts"];
   for (const Mount& mount : mounts_of(order)) {
     const Substitute substitute = substitute_for(mount);
+    if (substitute == Substitute::file) continue;
     const auto same = std::find_if(given.begin(), given.end(), [&](const json& each) {
       return each.value("Target", "") == mount.destination;
     });
-    const std::string& source = mount.type == "volume" ? mount.name : mount.source;
     if (substitute == Substitute::volume) {
       mounts.push_back({{"Type", "volume"},
-                        {"Source", volume_for(order.original, mount)},
+                        {"Source", volume_for(order, mount)},
                         {"Target", mount.destination},
                         {"VolumeOptions", {{"NoCopy", true}}}});
-    } else if (substitute == Substitute::file) {
-      if (order.original.is_read_only) binds.push_back(source + ":" + mount.destination + ":ro");
     } else if (same != given.end()) {
       mounts.push_back(*same);
     } else if (mount.type != "tmpfs") {
-      binds.push_back(source + ":" + mount.destination + (mount.is_writable ? "" : ":ro"));
+      binds.push_back(source_of(mount) + ":" + mount.destination +
+                      (mount.is_writable ? "" : ":ro"));
     }
   }
   host["Mounts"] = std::move(mounts);
@@ -147,7 +151,14 @@ std::vector<std::string> mount_points(const CopyOrder& order) {
 
 Result<void> check_mounts(const Container& container) {
   for (const Mount& outer : container.mounts) {
-    if (substitute_for(outer) != Substitute::volume) continue;
+    const Substitute substitute = substitute_for(outer);
+    if (substitute == Substitute::file && container.is_read_only) {
+      return Error{fmt::format(
+          "{} has a read-only file system, which cannot take a copy of the writable file {}; mount "
+          "the file read-only (:ro), or mount its folder",
+          container.name, outer.destination)};
+    }
+    if (substitute != Substitute::volume) continue;
     for (const Mount& inner : container.mounts) {
       if (inner.is_writable || !is_within(inner.destination, outer.destination)) continue;
       return Error{fmt::format(
@@ -159,28 +170,75 @@ Result<void> check_mounts(const Container& container) {
   return {};
 }
 
+Result<void> check_devices(const Container& container) {
+  std::vector<std::string> writable;
+  json inspected = json::parse(container.inspected);
+  for (const json& device : inspected["HostConfig"]["Devices"]) {
+    if (device.value("CgroupPermissions", "w").find('w') == std::string::npos) continue;
+    writable.push_back(device.value("PathOnHost", ""));
+  }
+  for (const Mount& mount : container.mounts) {
+    if (mount.is_writable) writable.push_back(mount.source);
+  }
+  for (const std::string& path : writable) {
+    std::error_code ignored;
+    if (!std::filesystem::is_block_file(path, ignored)) continue;
+    return Error{fmt::format(
+        "{} can write to the block device {}, which cannot be copied; keep its data in a volume",
+        container.name, path)};
+  }
+  return {};
+}
+
+// Returns whether one of the mounts shows files of the other.
+bool overlap(const Mount& a, const Mount& b) {
+  if (a.type == "volume" && b.type == "volume") return a.name == b.name;
+  if (a.source.empty() || b.source.empty()) return false;
+  const auto resolved = [](const std::string& path) {
+    std::error_code error;
+    const std::string real = std::filesystem::canonical(path, error).string();
+    return error ? path : real;
+  };
+  const std::string first = resolved(a.source);
+  const std::string second = resolved(b.source);
+  return is_within(first, second) || is_within(second, first);
+}
+
+// Each writable mount gets a copy of its own, so no other mount would see what is written to it.
+Result<void> check_unshared(const Container& writer, const Mount& written,
+                            const std::vector<Container>& containers) {
+  for (const Container& container : containers) {
+    for (const Mount& mount : container.mounts) {
+      if (&mount == &written || !overlap(mount, written)) continue;
+      return Error{fmt::format(
+          "{} can write to {}, and {} has {} mounted at {}, but their copies would not share these "
+          "files; give each mount a source of its own, or make all of them read-only (:ro)",
+          writer.name, source_of(written), container.name, source_of(mount), mount.destination)};
+    }
+  }
+  return {};
+}
+
 }  // namespace
 
 Result<void> check_copyable(const std::vector<Container>& containers) {
-  std::map<std::string, std::string> writers;  // of each directory
   for (const Container& container : containers) {
     if (container.removes_itself) {
       return Error{fmt::format("{} was started with --rm, and would be gone if it were stopped",
                                container.name)};
     }
     if (Result<void> fits = check_mounts(container); !fits) return fits;
+    if (Result<void> fits = check_devices(container); !fits) return fits;
     for (const Mount& mount : container.mounts) {
-      if (substitute_for(mount) != Substitute::volume) continue;
-      const std::string& source = mount.type == "volume" ? mount.name : mount.source;
-      const std::string& writer = writers.emplace(source, container.name).first->second;
-      if (writer == container.name) continue;
-      return Error{fmt::format(
-          "{} and {} can both write to {}, but each would get a copy of its own; mount it "
-          "read-only (:ro), or give each node its own",
-          writer, container.name, source)};
+      if (substitute_for(mount) == Substitute::none) continue;
+      if (Result<void> fits = check_unshared(container, mount, containers); !fits) return fits;
     }
   }
   return {};
+}
+
+bool is_copy_of(const Container& container, const Container& original) {
+  return container.copy_of == original.id && container.name.starts_with(original.name + kCopyInfix);
 }
 
 std::string volume_prefix(const Container& original) {
@@ -209,7 +267,7 @@ std::string probe_request(const CopyOrder& order) {
   return config_of(order).dump();
 }
 
-std::vector<std::string> places_of_program(const Container& probe, const Container& original) {
+std::vector<std::string> places_of_program(const Container& probe) {
   json inspected = json::parse(probe.inspected);
   const std::string program = inspected.value("Path", "");
   std::string folders = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
@@ -223,11 +281,13 @@ std::vector<std::string> places_of_program(const Container& probe, const Contain
   std::istringstream list(folders);
   for (std::string folder; std::getline(list, folder, ':');) {
     places.push_back((start / folder / program).lexically_normal().string());
-    for (const Mount& mount : original.mounts) {
-      if (is_within(places.back(), mount.destination)) return {};
-    }
   }
   return places;
+}
+
+bool is_mounted(const std::string& path, const Container& container) {
+  return std::ranges::any_of(
+      container.mounts, [&](const Mount& mount) { return is_within(path, mount.destination); });
 }
 
 std::vector<std::string> paths_to_carry(const CopyOrder& order, const std::string& diff) {
@@ -235,10 +295,9 @@ std::vector<std::string> paths_to_carry(const CopyOrder& order, const std::strin
   for (const Mount& mount : mounts_of(order)) {
     const Substitute substitute = substitute_for(mount);
     const bool is_copied_already =
-        std::ranges::count(order.previous.mounts, volume_for(order.original, mount), &Mount::name) >
-        0;
+        std::ranges::count(order.previous.mounts, volume_for(order, mount), &Mount::name) > 0;
     if ((substitute == Substitute::volume && !is_copied_already) ||
-        (substitute == Substitute::file && !order.original.is_read_only)) {
+        substitute == Substitute::file) {
       carried.push_back("A " + mount.destination);
     }
   }

@@ -32,6 +32,7 @@ json to_json(const Container& container) {
   return {{"id", container.id},
           {"name", container.name},
           {"running", container.running},
+          {"stop_timeout", container.stop_timeout_s},
           {"networks", networks}};
 }
 
@@ -40,6 +41,7 @@ Container from_json(const json& value) {
   container.id = value.at("id");
   container.name = value.at("name");
   container.running = value.at("running");
+  container.stop_timeout_s = value.at("stop_timeout");
   for (const json& network : value.at("networks")) {
     Attachment attachment;
     attachment.network = network.at("name");
@@ -70,6 +72,10 @@ class Round {
       const auto found = std::ranges::find(*now, before.id, &Container::id);
       if (found != now->end()) restore(before, *found);  // else somebody has removed it
     }
+    if (restoration_.has_copies) {
+      const auto removed = remove_volumes_of_copies(restoration_.tool, restoration_.before);
+      if (!removed) failures_.push_back(removed.error().message);
+    }
     return changed_;
   }
 
@@ -82,9 +88,9 @@ class Round {
     changed_ = !removed || *removed;
     if (removed) return true;
     failures_ = {fmt::format(
-        "{0}; do it by hand: remove what `{1} ps -a -f label={2}` and `{1} volume ls -f "
-        "name=faultline-` list, and then start your containers",
-        removed.error().message, restoration_.tool, kCopyLabel)};
+        "{0}; do it by hand: remove what `{1} ps -a -f label={2} -f name={3}` and `{1} volume ls "
+        "-f name=faultline-` list, and then start your containers",
+        removed.error().message, restoration_.tool, kCopyLabel, kCopyInfix)};
     return false;
   }
 
@@ -131,7 +137,10 @@ class Round {
 
 void await_requests(const Restoration& restoration) {
   constexpr std::chrono::seconds kPatienceWithCreation(10);
-  if (restoration.is_stopping) (void)ask(restoration.tool, stopping(restoration.before));
+  if (restoration.is_stopping) {
+    (void)local::run_program(stop_command(restoration.tool, restoration.before),
+                             stop_patience(restoration.before));
+  }
   const auto deadline = std::chrono::steady_clock::now() + kPatienceWithCreation;
   while (!restoration.being_created.empty() && std::chrono::steady_clock::now() < deadline) {
     const auto created = inspect(restoration.tool, restoration.being_created);
@@ -142,37 +151,58 @@ void await_requests(const Restoration& restoration) {
 
 }  // namespace
 
-std::vector<std::string> stopping(const std::vector<Container>& containers) {
-  std::vector<std::string> arguments = {"stop", "-t", "10"};
-  for (const Container& each : containers) arguments.push_back(each.id);
-  return arguments;
+std::vector<std::string> stop_command(const std::string& tool,
+                                      const std::vector<Container>& containers) {
+  std::vector<std::string> command = {tool, "stop"};
+  for (const Container& each : containers) command.push_back(each.id);
+  return command;
+}
+
+std::chrono::seconds stop_patience(const std::vector<Container>& containers) {
+  constexpr std::chrono::seconds kUnlimited = std::chrono::hours(24);
+  constexpr std::chrono::seconds kForDaemon(60);
+  std::chrono::seconds longest(0);
+  for (const Container& each : containers) {
+    const std::chrono::seconds grace(each.stop_timeout_s);
+    longest = std::max(longest, each.stop_timeout_s < 0 ? kUnlimited : grace);
+  }
+  return longest + kForDaemon;
 }
 
 Result<bool> remove_copies(const std::string& tool, const std::vector<Container>& originals) {
   const auto copies = labelled(tool, kCopyLabel);
   if (!copies) return copies.error();
-  bool found = false;
   std::vector<std::string> ids;
   for (const Container& copy : *copies) {
-    if (std::ranges::count(originals, copy.copy_of, &Container::id) > 0) ids.push_back(copy.id);
+    const auto is_original = [&](const Container& each) { return is_copy_of(copy, each); };
+    if (std::ranges::any_of(originals, is_original)) ids.push_back(copy.id);
   }
-  if (!ids.empty()) {
-    found = true;
-    ids.insert(ids.begin(), {"rm", "--force", "--volumes"});
-    if (const auto removed = ask(tool, ids); !removed) return removed.error();
-  }
+  if (ids.empty()) return false;
+  ids.insert(ids.begin(), {"rm", "--force", "--volumes"});
+  if (const auto removed = ask(tool, ids); !removed) return removed.error();
+  return true;
+}
+
+Result<void> remove_volumes_of_copies(const std::string& tool,
+                                      const std::vector<Container>& originals) {
+  const auto left = [&](const Error& error) {
+    return Error{
+        fmt::format("a volume of a copy may be left: {}; `{} volume ls -f name=faultline-` lists "
+                    "those to remove",
+                    error.message, tool)};
+  };
   const auto volumes = ask(tool, {"volume", "ls", "--quiet", "--filter", "name=faultline-"});
-  if (!volumes) return volumes.error();
+  if (!volumes) return left(volumes.error());
   std::vector<std::string> names;
   std::istringstream lines(*volumes);
   for (std::string name; std::getline(lines, name);) {
     const auto owns = [&](const Container& each) { return name.starts_with(volume_prefix(each)); };
     if (std::ranges::any_of(originals, owns)) names.push_back(name);
   }
-  if (names.empty()) return found;
+  if (names.empty()) return {};
   names.insert(names.begin(), {"volume", "rm"});
-  if (const auto removed = ask(tool, names); !removed) return removed.error();
-  return true;
+  if (const auto removed = ask(tool, names); !removed) return left(removed.error());
+  return {};
 }
 
 std::vector<std::string> connecting(const Attachment& attachment, const std::string& container) {

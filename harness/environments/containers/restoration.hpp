@@ -3,6 +3,7 @@
 // process of its own can do it when the run has been killed. Blocks.
 #pragma once
 
+#include <chrono>
 #include <string>
 #include <vector>
 
@@ -30,11 +31,17 @@ struct Restoration {
 // The arguments by which a container gets an end in a network as it had one.
 std::vector<std::string> connecting(const Attachment& attachment, const std::string& container);
 
-// Returns the arguments that stop the containers at the same time, and in good order if they can.
-std::vector<std::string> stopping(const std::vector<Container>& containers);
+// Returns the command that stops the containers at the same time, each with its own grace period.
+std::vector<std::string> stop_command(const std::string& tool,
+                                      const std::vector<Container>& containers);
+// Returns how long that command may take.
+std::chrono::seconds stop_patience(const std::vector<Container>& containers);
 
-// Removes the copies of these containers, and their volumes. Returns whether there were any.
+// Removes the copies of these containers. Returns whether there were any.
 Result<bool> remove_copies(const std::string& tool, const std::vector<Container>& originals);
+// Removes the volumes that such copies had. Returns an error, with the remedy, if one may be left.
+Result<void> remove_volumes_of_copies(const std::string& tool,
+                                      const std::vector<Container>& originals);
 
 // Also undoes what was still under way when it was called. What could not be undone, each with what
 // to do about it; empty if all is as it was.

@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <filesystem>
 #include <nlohmann/json.hpp>
 
 namespace faultline::containers::copy_tests {
@@ -26,7 +27,7 @@ struct ContainerCopy : testing::Test {
   std::string image =
       R"({"Config": {"Entrypoint": ["kv"], "Cmd": ["-h"], "User": "kv", "Env": ["VERSION=1"]}})";
 
-  CopyOrder order() const { return {original, image, original, "kv:2", "kv"}; }
+  CopyOrder order() const { return {original, image, original, "kv:2", "kv", "run"}; }
 };
 
 TEST_F(ContainerCopy, HasTheSettingsOfTheContainerButNotThoseOfItsImage) {
@@ -61,11 +62,57 @@ TEST_F(ContainerCopy, IsRefusedIfItCouldNotStandInForTheOriginal) {
   EXPECT_TRUE(check_copyable({original}));
   Container other = original;
   other.name = "kv-2";
-  EXPECT_THAT(check_copyable({original, other}).error().message, HasSubstr("both write to data"));
+  EXPECT_THAT(check_copyable({original, other}).error().message, HasSubstr("write to data"));
   other.mounts.back().destination = "/var/lib/kv/tls";
   EXPECT_THAT(check_copyable({other}).error().message, HasSubstr("mounted read-only within"));
   original.removes_itself = true;
   EXPECT_THAT(check_copyable({original}).error().message, HasSubstr("--rm"));
+}
+
+TEST_F(ContainerCopy, IsRefusedIfAnotherMountShowsWhatItWrites) {
+  original.mounts.push_back({"bind", "", "/srv/kv", "/kv", true});
+  const auto fits_beside = [&](const Mount& mount) {
+    Container other = original;
+    other.mounts = {mount};
+    return check_copyable({other, original}).has_value();
+  };
+  EXPECT_FALSE(fits_beside({"volume", "data", "", "/peer", false}));
+  for (const char* source : {"/srv/kv", "/srv/kv/wal", "/srv", "/"}) {
+    EXPECT_FALSE(fits_beside({"bind", "", source, "/peer", false})) << source;
+  }
+  EXPECT_TRUE(fits_beside({"bind", "", "/srv/kv2", "/kv", true}));
+  EXPECT_TRUE(fits_beside({"bind", "", "/srv/tls", "/tls", false}));
+  original.mounts.push_back({"volume", "data", "", "/again", true});
+  EXPECT_FALSE(check_copyable({original}));
+}
+
+TEST_F(ContainerCopy, IsRefusedIfItsFileSystemCannotTakeAWritableFile) {
+  const std::string file = std::filesystem::canonical("/proc/self/exe").string();
+  original.mounts.push_back({"bind", "", file, "/state", true});
+  EXPECT_TRUE(check_copyable({original}));
+  original.is_read_only = true;
+  const Result<void> refused = check_copyable({original});
+  ASSERT_FALSE(refused);
+  EXPECT_THAT(refused.error().message, HasSubstr("writable file /state"));
+}
+
+TEST_F(ContainerCopy, UsesNoVolumeOfAnEarlierRun) {
+  CopyOrder later = order();
+  later.run = "later";
+  EXPECT_NE(json::parse(copy_request(later))["HostConfig"]["Mounts"],
+            json::parse(copy_request(order()))["HostConfig"]["Mounts"]);
+}
+
+TEST_F(ContainerCopy, IsKnownByBothItsLabelAndItsName) {
+  const auto is_copy = [&](const char* name, const char* label) {
+    json inspected = json::parse(kOriginal);
+    inspected[0]["Name"] = name;
+    inspected[0]["Config"]["Labels"][kCopyLabel] = label;
+    return is_copy_of(parse_containers(inspected.dump())->front(), original);
+  };
+  EXPECT_TRUE(is_copy("/kv-1-faultline-2", "deb183"));
+  EXPECT_FALSE(is_copy("/kv-1-faultline-2", "other"));
+  EXPECT_FALSE(is_copy("/my-faultline-2", "deb183"));
 }
 
 }  // namespace
