@@ -11,6 +11,7 @@
 #include <chrono>
 #include <cstdlib>
 #include <fstream>
+#include <map>
 #include <system_error>
 #include <utility>
 
@@ -33,13 +34,39 @@ constexpr std::chrono::minutes kPrepareTimeout(30);
 constexpr std::array kProgramFolders{"/usr/local/bin", "/usr/bin", "/usr/sbin",
                                      "/bin",           "/sbin",    ""};
 
-// Exports the file system of the image $2 into the folder $3. The container is never started.
+// Exports the file system of the image $2 as the folder $3. The container is never started. Root's
+// tar creates device nodes, so the files stay in a private folder until those are deleted.
 constexpr const char* kExportScript = R"sh(id=$("$1" create "$2" none) || exit
-trap '"$1" rm --volumes "$id" >/dev/null; rm -f "$3.tar"' EXIT
+part=$3.part
+trap '"$1" rm --volumes "$id" >/dev/null; rm -rf "$part"' EXIT
 trap 'exit 1' HUP INT TERM
-"$1" export --output "$3.tar" "$id" && mkdir -p "$3" &&
-  tar -xf "$3.tar" -C "$3" --anchored --exclude='dev/*' --no-same-owner --no-same-permissions &&
-  chmod -R u+rwX "$3")sh";
+rm -rf "$part" && mkdir -m 700 "$part" && mkdir "$part/root" &&
+  "$1" export --output "$part/tar" "$id" &&
+  tar -xf "$part/tar" -C "$part/root" --anchored --exclude='dev/*' --no-same-owner \
+    --no-same-permissions &&
+  chmod -R u+rwX "$part/root" && find "$part/root" \( -type b -o -type c \) -delete &&
+  mv -T "$part/root" "$3")sh";
+
+std::string image_tool() {
+  return local::find_program("docker").empty() ? "podman" : "docker";
+}
+
+// The folder is named by the id, since a tag may move to another image while a run uses the files.
+// For the same reason a process looks each name up only once.
+Result<void> pin_image(VersionSource& version) {
+  static std::map<std::string, std::string> ids;
+  if (!ids.contains(version.image)) {
+    if (local::find_program(image_tool()).empty()) {
+      return Error{"an image needs docker or podman, and neither is here (in PATH)"};
+    }
+    const auto id = containers::image_id(image_tool(), version.image);
+    if (!id) return id.error();
+    ids[version.image] = *id;
+  }
+  version.image = ids[version.image];
+  version.folder = (user_cache() / "images" / version.image).string();
+  return {};
+}
 
 // The name is the tag, "2" of "example.org/kv:2", or else the last part of the image's name.
 Result<VersionSource> version_named_by_image(const std::string& image) {
@@ -81,6 +108,9 @@ Result<VersionSource> find_version(const std::string& word, std::span<const Vers
   if (what != word) version.name = word.substr(0, word.find('='));
   const Result<void> named = check_version_name(version.name);
   if (!named) return Error{named.error().message + "; give it another one: NAME=" + what};
+  if (!in_containers && !version.image.empty()) {
+    if (const Result<void> pinned = pin_image(version); !pinned) return pinned.error();
+  }
   return version;
 }
 
@@ -112,7 +142,8 @@ Result<void> unpack(const VersionSource& version) {
   return unpacked;
 }
 
-// A link such as usr/bin/kv -> /opt/kv/server would lead to a program of this machine.
+// A link such as usr/bin/kv -> /opt/kv/server would lead to a program of this machine. So would one
+// with more ".." than it has parents, which in a container ends at the root.
 void make_links_relative(const fs::path& root) {
   std::vector<fs::path> links;
   std::error_code ignored;
@@ -120,8 +151,8 @@ void make_links_relative(const fs::path& root) {
     if (entry.is_symlink(ignored)) links.push_back(entry.path());
   }
   for (const fs::path& link : links) {
-    const fs::path target = fs::read_symlink(link, ignored);
-    if (!target.is_absolute()) continue;
+    const fs::path parent = "/" / link.parent_path().lexically_relative(root);
+    const fs::path target = (parent / fs::read_symlink(link, ignored)).lexically_normal();
     fs::remove(link, ignored);
     fs::create_symlink((root / target.relative_path()).lexically_relative(link.parent_path()), link,
                        ignored);
@@ -130,25 +161,18 @@ void make_links_relative(const fs::path& root) {
 
 // Other runs may use the folder, so it is left alone if it has this very image.
 Result<void> export_image(const VersionSource& version) {
-  const bool has_docker = !local::find_program("docker").empty();
-  if (!has_docker && local::find_program("podman").empty()) {
-    return Error{"an image needs docker or podman, and neither is here (in PATH)"};
-  }
-  const std::string tool = has_docker ? "docker" : "podman";
-  const auto id = containers::image_id(tool, version.image);
-  if (!id) return id.error();
   const std::string stamp_file = version.folder + "/.unpacked";
   std::string before;
   std::getline(std::ifstream(stamp_file), before);
-  if (before == *id) return {};
+  if (before == version.image) return {};
   std::error_code ignored;
   fs::remove_all(version.folder, ignored);
-  Result<void> exported =
-      run_to_success({"sh", "-c", kExportScript, "sh", tool, *id, version.folder});
+  Result<void> exported = run_to_success(
+      {"sh", "-c", kExportScript, "sh", image_tool(), version.image, version.folder});
   if (!exported) return exported;
   make_links_relative(version.folder);
   fs::remove(stamp_file, ignored);  // the image may have a link of that name
-  std::ofstream(stamp_file) << *id << '\n';
+  std::ofstream(stamp_file) << version.image << '\n';
   return exported;
 }
 
@@ -200,13 +224,7 @@ VersionSource version_at(std::string name, const fs::path& path) {
 }
 
 VersionSource version_in_image(std::string name, std::string image) {
-  const fs::path folder = user_cache() / "images" / fmt::format("{:016x}", stable_hash(image));
-  return {std::move(name), folder.string(), "", {}, std::move(image)};
-}
-
-std::string without_version_name(const std::string& word) {
-  const std::size_t split = word.find_first_of("=/");  // a path may have a = in it, too
-  return split != std::string::npos && word[split] == '=' ? word.substr(split + 1) : word;
+  return {std::move(name), "", "", {}, std::move(image)};
 }
 
 Result<std::vector<VersionSource>> find_versions(std::span<const std::string> words,

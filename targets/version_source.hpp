@@ -30,11 +30,15 @@ Result<void> check_version_name(const std::string& name);
 // exist yet.
 VersionSource version_at(std::string name, const std::filesystem::path& path);
 
-// Returns the version whose programs are in a container image.
+// Returns the version whose programs are in a container image. It has no folder yet: outside of
+// containers, find_versions() gives it one, and replaces the image's name by its id.
 VersionSource version_in_image(std::string name, std::string image);
 
 // Returns the part of a word of --versions behind "NAME=", or all of it.
-std::string without_version_name(const std::string& word);
+inline std::string without_version_name(const std::string& word) {
+  const std::size_t split = word.find_first_of("=/");  // a path may have a = in it, too
+  return split != std::string::npos && word[split] == '=' ? word.substr(split + 1) : word;
+}
 
 // Reads the words of --versions. Each is the name of a `known` version, "installed", a path,
 // image:IMAGE, or NAME=ONE-OF-THESE. `in_containers`: an image takes the place of a path, and no

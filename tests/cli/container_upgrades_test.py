@@ -7,6 +7,7 @@ import json
 import os
 import shutil
 import signal
+import stat
 import subprocess
 import tempfile
 import time
@@ -19,8 +20,12 @@ SECOND = 1_000_000_000
 NAMES = ("kv-1", "kv-2")
 # Each life appends its version to a file in a volume, in a folder of the host, and in its own file
 # system. The image says which version it is, and the container which node.
+# It also touches the files of its image, as `chown -R` would, and appends to one with an x bit.
 NODE = """#!/bin/sh
-for file in /volume/lives /host/lives /lives; do
+chown -h 1 /app/code /app/link
+read -r code </app/code; read -r linked </app/link
+echo "$NODE code $code$linked"
+for file in /volume/lives /host/lives /lives /app/seeded; do
   read -r lives 2>/dev/null <$file || lives=
   echo "$lives$VERSION" >$file
   echo "$NODE $file $lives$VERSION"
@@ -36,9 +41,16 @@ found=$(docker inspect --format "$format" $(docker ps --quiet) | grep "^$1 ") &&
 
 
 def import_version(daemon, version):
+    app = daemon.directory / f"files-{version}/app"
+    app.mkdir(parents=True)
+    for name in ("code", f"code-{version}"):
+        (app / name).write_text(version)
+    (app / "link").symlink_to(f"code-{version}")
+    (app / "seeded").touch(0o755)
+    archive = shutil.copy(daemon.directory / "image.tar", app.parent)
+    daemon.run("tar", "--append", "--file", archive, "--directory", app.parent, "app")
     daemon.docker("import", "--change", f"ENV VERSION={version}", "--change",
-                  'ENTRYPOINT ["/node"]', "--change", "VOLUME /volume", "image.tar",
-                  f"kv:{version}")
+                  'ENTRYPOINT ["/node"]', "--change", "VOLUME /volume", archive, f"kv:{version}")
 
 
 def setUpModule():
@@ -49,7 +61,7 @@ def setUpModule():
     unittest.addModuleCleanup(daemon.end)
     if not daemon.is_up():
         raise unittest.SkipTest("dockerd does not run here")
-    import_program(daemon, "sh", "sleep")
+    import_program(daemon, "sh", "sleep", "chown")
     (daemon.directory / "node").write_text(NODE.replace("/bin/sh", shutil.which("sh")))
     (daemon.directory / "node").chmod(0o755)
     daemon.run("tar", "--append", "--file", "image.tar", "node")
@@ -113,8 +125,23 @@ class Upgrades(unittest.TestCase):
         run = self.daemon.run(*self.command(["installed", "new"], ("upgrade", ["n1", "new"])))
         self.assertIn("mixed cluster: of 2 nodes, only n1 had version new", run.stdout)
         self.assertIn('"info","upgrade",null,["n1","new"]]', self.stored("history.jsonl"))
-        for file in ("/volume/lives", "/host/lives", "/lives"):
+        for file in ("/volume/lives", "/host/lives", "/lives", "/app/seeded"):
             self.assertRegex(self.stored("n1.log"), rf"(?s)kv-1 {file} 11+\n.*kv-1 {file} 11+2\n")
+        self.assertIn("kv-1 code 22\n", self.stored("n1.log"))
+        self.assert_nothing_is_left()
+
+    def test_a_run_clears_up_after_a_lost_one_and_spares_what_is_not_a_copy(self):
+        """A container of the user has the label of a copy, and holds on to the volume of one."""
+        original = self.daemon.docker("inspect", "--format", "{{.Id}}", "kv-1")
+        label, volume = f"--label=faultline.copy-of={original}", f"faultline-{original[:12]}-0"
+        self.daemon.docker("create", "--name=mine", label, f"--volume={volume}:/volume", "kv:1")
+        self.addCleanup(self.daemon.docker, "volume", "rm", volume)
+        self.addCleanup(self.daemon.docker, "rm", "mine")
+        self.before = self.state()
+        self.daemon.docker("stop", *NAMES)
+        self.daemon.docker("run", "--detach", "--name=kv-1-faultline-2", label, "kv:1")
+        run = self.daemon.run(*self.command(["installed", "new"], ("upgrade", ["n1", "new"])))
+        self.assertRegex(run.stderr, f"faultline: a volume .*{volume}")
         self.assert_nothing_is_left()
 
     def test_a_partition_outlasts_an_upgrade_and_a_killed_controller_leaves_no_trace(self):
@@ -149,9 +176,11 @@ class Upgrades(unittest.TestCase):
 
     def test_a_wrong_image_is_refused_before_a_container_is_stopped(self):
         self.daemon.docker("import", "--change", 'CMD ["/gone"]', "image.tar", "kv:empty")
+        self.daemon.docker("import", "--change", 'CMD ["/host/lives"]', "image.tar", "kv:mounted")
         started = self.daemon.docker("inspect", "--format", "{{.State.StartedAt}}", *NAMES)
         for image, reason in (("kv:9", "no image kv:9"), ("kv:empty", "no program /gone"),
-                              ("image:", "the name of an image")):
+                              ("image:", "the name of an image"), ("kv:1", "the same image"),
+                              ("kv:mounted", "/host/lives from a mount")):
             run = self.daemon.run(PROGRAM, "test", "--target", "kv", "--containers", "kv-1,kv-2",
                                   "--versions", f"installed,{image}", check=False)
             self.assertEqual(run.returncode, 254, run.stdout + run.stderr)
@@ -161,12 +190,14 @@ class Upgrades(unittest.TestCase):
         self.assert_nothing_is_left()
 
     def test_other_nodes_run_the_files_of_an_image(self):
-        """The program is behind a link with a full path, which must not lead out of the image."""
+        """The program is behind two links, neither of which may lead out of the image."""
         root = self.daemon.directory / "root"
         (root / "bin").mkdir(parents=True)
         (root / "server").write_text("#!/bin/sh\necho from the image; exec sleep 1000\n")
         (root / "server").chmod(0o755)
-        (root / "bin/node").symlink_to("/server")
+        (root / "bin/node").symlink_to("/link")
+        (root / "link").symlink_to("../../server")
+        os.mknod(root / "null", stat.S_IFCHR, os.makedev(1, 3))
         self.daemon.run("tar", "--create", "--file", "files.tar", "--directory", root, ".")
         self.daemon.docker("import", "files.tar", "files:3")
         write_target(self.daemon, "local", {"log": "from the image"})
@@ -174,6 +205,10 @@ class Upgrades(unittest.TestCase):
                         "--target", "local", "--versions", "image:files:3", "--nodes", "1",
                         "--nemesis", "none", "--time-limit", "0.5", "--results", self.results)
         self.assertIn("from the image", self.stored("n1.log"))
+        image = self.daemon.docker("inspect", "--format", "{{.Id}}", "files:3").split(":")[1]
+        files = os.listdir(self.daemon.directory / "cache/faultline/images" / image)
+        self.assertIn("server", files)
+        self.assertNotIn("null", files)
         self.assert_nothing_is_left()
 
 
