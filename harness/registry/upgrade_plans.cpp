@@ -10,6 +10,7 @@
 
 #include "checkers/transactions/levels.hpp"
 #include "harness/core/upgrade_op.hpp"
+#include "harness/registry/workloads/read_write_workloads.hpp"
 #include "harness/registry/workloads/transaction_workloads.hpp"
 
 namespace faultline {
@@ -23,9 +24,14 @@ constexpr std::array<std::string_view, 7> kWorkloadsWithData{
 // Where reads may be stale for any time, a node that has lost everything would pass.
 bool forbids_stale_reads(const TestPlan& plan) {
   if (is_of_transactions(plan.workload)) {
-    return transactions::find_level(plan.consistency) == transactions::find_level("linearizable");
+    // A stale read makes a cycle of one anti-dependency and the order in real time.
+    const transactions::Level* const level = transactions::find_level(plan.consistency);
+    return level != nullptr &&
+           level->forbids_anomaly(transactions::Fault::g_single, transactions::Extent::realtime);
   }
-  return plan.consistency == "linearizable" || plan.consistency == "regular";
+  const auto& levels = consistency_levels();
+  const auto level = std::ranges::find(levels, plan.consistency, &ConsistencyLevel::name);
+  return level != levels.end() && level->sees_ended_writes;
 }
 
 // A real system that has finished an upgrade among its members may refuse a node that was removed

@@ -8,24 +8,16 @@
 #include <vector>
 
 #include "harness/registry/registry.hpp"
+#include "targets/version_source.hpp"
 
 namespace faultline {
-namespace {
-
-// Returns where the path begins in a word of --versions: behind "NAME=", if it has that.
-std::size_t begin_of_path(const std::string& word) {
-  const std::size_t split = word.find_first_of("=/");
-  return split != std::string::npos && word[split] == '=' ? split + 1 : 0;
-}
-
-}  // namespace
 
 Json full_paths_of(const TestPlan& plan) {
   std::vector<std::string> paths = {plan.compose};
   const auto target = find_target(plan.target);
   std::error_code ignored;
   for (const std::string& word : plan.versions) {
-    const std::string path = word.substr(begin_of_path(word));
+    const std::string path = without_version_name(word);
     const bool is_name = path == "installed" || has_own_nodes(plan.environment) ||
                          (target && std::ranges::count(target->versions, path) > 0);
     const bool is_path = path.ends_with(".deb") || std::filesystem::is_directory(path, ignored);
@@ -50,8 +42,8 @@ void use_full_paths(const Json& stored, TestPlan& plan) {
     return is_needed ? then : path;
   };
   for (std::string& word : plan.versions) {
-    const std::size_t begin = begin_of_path(word);
-    word = word.substr(0, begin) + full(word.substr(begin));
+    const std::string path = without_version_name(word);
+    word = word.substr(0, word.size() - path.size()) + full(path);
   }
   plan.compose = full(plan.compose);
 }
