@@ -28,6 +28,10 @@ namespace {
 constexpr Duration kLongestChange = 50 * kMillisecond;
 // Something that has been broken for so many mean intervals is healed next.
 constexpr int kLong = 4;
+// In real time a request to stop is noticed so soon, even if the next op is far away.
+constexpr Duration kLongestWait = 200 * kMillisecond;
+// An interrupted run in real time waits so long for a cluster that does not serve after the heal.
+constexpr Duration kInterruptedPatience = 3 * kSecond;
 
 std::string text_of(const std::exception_ptr& failure) {
   try {
@@ -72,16 +76,17 @@ class RunningTest {
     try {
       co_await interpreter_.run(main_phase());
       if (watch_failure_) std::rethrow_exception(watch_failure_);
-      const Symbol stopped = hooks_.should_stop();
-      stopping_ = true;  // from here on a request to stop changes nothing: healing must happen
+      stopped_ = hooks_.should_stop();
+      stopping_ = true;  // from here on a request to stop does not keep faults from being healed
       co_await interpreter_.run(gen::nemesis(healing()));
       mark(f::kHealed, not_healed_);
       healed_ = true;
-      Task<> last = schedule_ != nullptr && schedule_->last
+      unserved_since_ = parts_.environment->clock().now();
+      Task<> last = schedule_ != nullptr && schedule_->last && !is_in_a_hurry()
                         ? follow_final_phase(plan_, *schedule_->last, parts_, interpreter_)
                         : interpreter_.run(final_phase());
       co_await std::move(last);
-      if (stopped.empty()) {
+      if (stopped_.empty()) {
         co_await compare_nodes();
         if (plan_.all_lead && co_await let_all_lead()) co_await compare_nodes();
       }
@@ -97,7 +102,7 @@ class RunningTest {
       for (const AssertionMark& asserted : all) {
         mark_at(end, kAsserted, Symbol::of(asserted.missing), asserted.value());
       }
-      mark_at(end, f::kFinished, stopped);
+      mark_at(end, f::kFinished, stopped_);
       if (hooks_.finished) co_await hooks_.finished();
     } catch (const EnvironmentLost&) {
       throw;  // there is nothing left to heal
@@ -137,15 +142,29 @@ class RunningTest {
       if (!op.key.is_nothing()) keys_.insert(op.key);
       hooks_.record(op);
       if (op.is_nemesis()) see_nemesis(op);
+      if (op.type == OpType::ok) unserved_since_ = kNever;
       look_inside();
     };
     setup.asked_late = [this](Process process, Time since) {
       if (healed_) mark(kAsked, {}, AskedMark{process, since}.value());
     };
     setup.should_stop = [this] {
-      return watch_failure_ || (!stopping_ && !hooks_.should_stop().empty());
+      return watch_failure_ || (stopping_ ? gives_up() : !hooks_.should_stop().empty());
     };
+    if (!plan_.is_in_virtual_time()) setup.longest_wait = kLongestWait;
     return setup;
+  }
+
+  bool is_in_a_hurry() const {
+    return !plan_.is_in_virtual_time() && hooks_.should_stop() == kInterrupted;
+  }
+
+  // Returns whether the final phase is to end early, and makes the run an interrupted one then.
+  bool gives_up() {
+    const Duration waited = parts_.environment->clock().now() - unserved_since_;
+    if (waited < kInterruptedPatience || !is_in_a_hurry()) return false;
+    stopped_ = kInterrupted;
+    return true;
   }
 
   ClusterWatch::Listener listener() {
@@ -364,7 +383,9 @@ class RunningTest {
   std::set<Value> keys_;            // that were used
   std::int64_t first_key_ = 0;      // of this run, if nodes keep what others have written
   bool stopping_ = false;
+  Symbol stopped_;  // why the run ends early
   bool healed_ = false;
+  Time unserved_since_ = kNever;  // the heal, until an op succeeds after it
   Symbol not_healed_;  // what went wrong when everything was to be mended
   bool nemesis_is_busy_ = false;
   Time well_until_ = 0;                       // nothing was broken before

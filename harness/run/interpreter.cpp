@@ -81,6 +81,9 @@ Task<> Interpreter::run(Gen gen) {
     if (deadline == kNever && outstanding_ == 0) {
       throw std::logic_error("the generator waits, but nothing is under way that could wake it");
     }
+    if (deadline != kNever && deadline - context_.time > setup_.longest_wait) {
+      deadline = context_.time + setup_.longest_wait;
+    }
     co_await wait_until(deadline);
   }
 }

@@ -31,6 +31,8 @@ struct InterpreterSetup {
   std::function<void(Process, Time since)> asked_late = [](Process, Time) {};
   // Asked before every op; true ends the run early (nothing new is invoked).
   std::function<bool()> should_stop = [] { return false; };
+  // It is also asked at least this often while the next op is not due yet.
+  Duration longest_wait = kNever;
 };
 
 class Interpreter {

@@ -12,6 +12,7 @@ faultline_test(run_test LABEL unit SOURCES
   guide_test.cpp
   handover_test.cpp
   interpreter_test.cpp
+  interrupted_run_test.cpp
   known_failures_test.cpp
   machine_watch_test.cpp
   plan_test.cpp
