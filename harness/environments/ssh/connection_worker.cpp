@@ -19,7 +19,7 @@ using local::FileDescriptor;
 constexpr int kIdleMs = 1'000;            // at most, until it looks around again
 constexpr int kRetryMs = 300;             // after an attempt to connect that failed
 constexpr int kRefusedMs = 50;            // until a command that was refused is asked for again,
-constexpr int kMostRefusals = 40;         // so often in a row
+constexpr int kMostRefusals = 40;         // so often in a row, unless others take its room
 constexpr std::size_t kMostChannels = 8;  // sshd allows 10 by default
 constexpr const char* kLost = "the connection was lost";
 
@@ -184,6 +184,7 @@ bool ConnectionWorker::step_upload() {
 // Goes on with each command. True: one has ended, so another may begin.
 bool ConnectionWorker::step_channels() {
   const std::size_t before = channels_.size();
+  if (!std::ranges::all_of(channels_, &Channel::was_refused)) refusals_ = 0;
   for (auto& channel : channels_) {
     std::optional<Result<int>> ended = channel->step();
     std::shared_ptr<Order> order = channel->order();
@@ -195,8 +196,8 @@ bool ConnectionWorker::step_channels() {
                refusals_++ < kMostRefusals) {
       channel.reset();
       waiting_.push_back(std::move(order));
+      ask_again_ = SteadyClock::now() + std::chrono::milliseconds(kRefusedMs);
     } else if (ended) {
-      if (*ended) refusals_ = 0;
       channel.reset();
       end(std::move(order), is_connected || *ended ? std::move(*ended) : Error{kLost});
     }
@@ -206,16 +207,15 @@ bool ConnectionWorker::step_channels() {
 }
 
 void ConnectionWorker::step() {
-  if (refusals_ == 0 || channels_.empty()) begin_orders();
+  if (SteadyClock::now() >= ask_again_) begin_orders();
   const auto news = [this] { return traffic_.in_packets + wakes_; };
   const std::uint64_t before = news();
   const bool uploads = step_upload();
   const bool has_room = step_channels();
   if (::ssh_is_connected(session_.get()) == 0) return lose(kLost);
-  int wait_ms = kIdleMs;
-  if (!waiting_.empty() && has_room) wait_ms = refusals_ > 0 ? kRefusedMs : 0;
+  int wait_ms = waiting_.empty() ? kIdleMs : kRefusedMs;
   // While one command was looked at, something may have come for those before it.
-  if (uploads || news() != before) wait_ms = 0;
+  if (uploads || has_room || news() != before) wait_ms = 0;
   if (::ssh_event_dopoll(event_.get(), wait_ms) == SSH_ERROR) lose(kLost);
 }
 

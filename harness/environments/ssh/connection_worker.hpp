@@ -8,6 +8,7 @@
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/post.hpp>
+#include <chrono>
 #include <cstdint>
 #include <deque>
 #include <memory>
@@ -63,6 +64,7 @@ class ConnectionWorker {
     void operator()(ssh_event event) const { ::ssh_event_free(event); }
   };
   using Orders = std::deque<std::shared_ptr<Order>>;
+  using SteadyClock = std::chrono::steady_clock;
 
   bool is_over() const {
     const std::lock_guard lock(mutex_);
@@ -115,8 +117,9 @@ class ConnectionWorker {
   std::unique_ptr<ssh_event_struct, FreeEvent> event_;
   std::vector<std::unique_ptr<Channel>> channels_;
   std::unique_ptr<Upload> upload_;
-  int refusals_ = 0;    // of commands, since one was carried out
-  std::thread thread_;  // last: it uses all of the above
+  int refusals_ = 0;                   // in a row, while no command ran
+  SteadyClock::time_point ask_again_;  // after a refusal no command begins before this
+  std::thread thread_;                 // last: it uses all of the above
 };
 
 }  // namespace faultline::ssh

@@ -201,31 +201,31 @@ std::string set_options(ssh_session session, const Login& login) {
 }
 
 // By the program ssh, as libssh does it for a ProxyJump of ~/.ssh/config.
-std::string proxy_command(ssh_session session, const Login& login) {
-  const auto jump = parse_login(login.jump);
-  if (!jump) return "";
+std::string proxy_command(ssh_session session, const Login& login, const Login& jump) {
   std::string command = "exec ssh -o BatchMode=yes -o ConnectTimeout=5";
   if (!login.key.empty()) command += " -i " + shell_word(login.key);
   if (!login.known_hosts.empty()) {
     command += " -o " + shell_word("UserKnownHostsFile=" + login.known_hosts);
   }
   if (login.any_host_key) command += " -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null";
-  if (jump->port != 0) command += fmt::format(" -p {}", jump->port);
-  if (!jump->user.empty()) command += " -l " + shell_word(jump->user);
+  if (jump.port != 0) command += fmt::format(" -p {}", jump.port);
+  if (!jump.user.empty()) command += " -l " + shell_word(jump.user);
   const std::string host = option(session, SSH_OPTIONS_HOST);
   return fmt::format("{} -W {} {}", command,
                      shell_word(fmt::format("[{}]:{}", host, used_port(session))),
-                     shell_word(jump->host));
+                     shell_word(jump.host));
 }
 
 // Empty: it will go that way.
 std::string choose_way(ssh_session session, const Login& login, const OnSocket& on_socket) {
   if (!login.jump.empty()) {
+    const auto jump = parse_login(login.jump);
+    if (!jump) return "--ssh-jump " + jump.error().message;
     if (local::find_program("ssh").empty()) {
       return "to go through another machine needs the program ssh; on Debian: apt-get install "
              "openssh-client";
     }
-    const std::string command = proxy_command(session, login);
+    const std::string command = proxy_command(session, login, *jump);
     ::ssh_options_set(session, SSH_OPTIONS_PROXYCOMMAND, command.c_str());
     return "";
   }
@@ -241,6 +241,8 @@ std::string choose_way(ssh_session session, const Login& login, const OnSocket& 
 }  // namespace
 
 void FreeSession::operator()(ssh_session session) const {
+  // Since version 0.10 ssh_disconnect() forgets a socket that it was given, without closing it.
+  ::ssh_options_set(session, SSH_OPTIONS_FD, nullptr);
   if (::ssh_is_connected(session) != 0) ::ssh_disconnect(session);
   ::ssh_free(session);
 }

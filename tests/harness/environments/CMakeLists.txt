@@ -62,15 +62,28 @@ faultline_test(programs_test LABEL integration SOURCES
 faultline_test(ssh_unit_test LABEL unit SOURCES
   ssh/login_test.cpp
   ssh/node_script_test.cpp
+  ssh/own_program_test.cpp
   ssh/remote_words_test.cpp
   LINK faultline_ssh)
+
+faultline_library(faultline_ssh_tests COLD SOURCES ssh/ssh_server.cpp LINK faultline_ssh)
 
 # Against sshd on the loopback interface; skipped where there is none.
 faultline_test(ssh_connection_test LABEL integration SOURCES
   ssh/connection_test.cpp
   ssh/hand_test.cpp
-  ssh/ssh_server.cpp
-  LINK faultline_ssh)
+  ssh/remote_program_test.cpp
+  ssh/upload_test.cpp
+  LINK faultline_ssh_tests)
+
+# Against servers in namespaces of their own; skipped without root.
+faultline_test(ssh_machine_test LABEL integration SOURCES
+  local/guarded_main.cpp
+  ssh/machine_test.cpp
+  ssh/session_test.cpp
+  ssh/ssh_environment_test.cpp
+  ssh/ssh_faults_test.cpp
+  LINK faultline_ssh_tests faultline_local_tests)
 
 if(TARGET faultline_virtual)
 faultline_test(virtual_unit_test LABEL unit SOURCES

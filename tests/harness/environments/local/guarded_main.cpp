@@ -12,6 +12,9 @@ int main(int argc, char** argv) {
   if (argc == 4 && std::string_view(argv[1]) == "guardian") {
     return guard(FileDescriptor(std::stoi(argv[3])));
   }
+  if (argc == 6 && std::string_view(argv[1]) == "guardian") {  // --on-host DIRECTORY
+    return guard(FileDescriptor(std::stoi(argv[3])), argv[5]);
+  }
   if (argc == 3 && std::string_view(argv[1]) == kHold) hold(argv[2]);
   testing::InitGoogleMock(&argc, argv);
   return RUN_ALL_TESTS();

@@ -9,6 +9,7 @@
 #include <sys/mount.h>
 #include <unistd.h>
 
+#include <boost/asio/ip/tcp.hpp>
 #include <chrono>
 #include <csignal>
 #include <fstream>
@@ -89,29 +90,6 @@ TEST_F(ConnectionTest, MuchOutputAndInputArriveWhole) {
   EXPECT_TRUE(ended->output == input);
 }
 
-TEST_F(ConnectionTest, PutsFiles) {
-  Connection connection(loop_, clock_, server_->login());
-  std::string bytes;
-  while (bytes.size() < 1'000'000) bytes += std::to_string(bytes.size()) + '\0';
-  std::ofstream(server_->path("from")) << bytes;
-  std::vector<std::string> faults;
-  const auto put = [&]() -> Task<> {
-    const std::string from = server_->path("from").string();
-    for (const char* to : {"to 'it", "no/folder"}) {
-      const auto done =
-          co_await connection.put(from, server_->path(to).string(), 0750, 10 * kSecond);
-      faults.push_back(done ? "" : done.error().message);
-    }
-  };
-  run_loop(loop_, put());
-  EXPECT_EQ(faults[0], "");
-  EXPECT_THAT(faults[1], HasSubstr("no/folder cannot be written there: there is no such folder"));
-  std::ifstream file(server_->path("to 'it"));
-  EXPECT_TRUE(std::string(std::istreambuf_iterator<char>(file), {}) == bytes);
-  EXPECT_EQ(std::filesystem::status(server_->path("to 'it")).permissions(),
-            std::filesystem::perms(0750));
-}
-
 TEST_F(ConnectionTest, WhatTakesTooLongIsGivenUp) {
   Connection connection(loop_, clock_, server_->login());
   const auto ended = run(connection, {"sleep", "1"}, kSecond / 2);
@@ -134,15 +112,18 @@ TEST_F(ConnectionTest, ConnectsAnewWhenTheConnectionIsLost) {
 }
 
 // The connection lies in a page of its own, and whoever touches it after its end crashes the test.
-TEST_F(ConnectionTest, AProgramMayOutliveIt) {
+TEST_F(ConnectionTest, AProgramAndATimeoutMayOutliveIt) {
+  ManualClock clock;
   void* const page = ::mmap(nullptr, sizeof(Connection), PROT_READ | PROT_WRITE,
                             MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
-  auto* const connection = new (page) Connection(loop_, clock_, server_->login());
+  auto* const connection = new (page) Connection(loop_, clock, server_->login());
+  EXPECT_TRUE(run(*connection, {"true"}));
   auto program = RemoteProgram::start(*connection, {"sleep", "9"}, [](std::string_view) {});
   std::destroy_at(connection);
   ASSERT_EQ(::mprotect(page, sizeof(Connection), PROT_NONE), 0);
   ASSERT_TRUE(program);
   program->reset();
+  clock.advance(60 * kSecond);
   ::munmap(page, sizeof(Connection));
 }
 
@@ -200,12 +181,7 @@ TEST_F(ConnectionTest, JumpsAsTheConfigurationOfSshSays) {
   });
   if (found.detail == "no namespaces") GTEST_SKIP() << "the kernel allows no namespaces";
   EXPECT_TRUE(found.works) << found.detail;
-  const std::string log = slurp(server_->path("log"));
-  int logins = 0;
-  for (std::size_t at = 0; (at = log.find("Accepted publickey", at)) != std::string::npos; ++at) {
-    ++logins;
-  }
-  EXPECT_EQ(logins, 2) << log;
+  EXPECT_EQ(server_->count_in_log("Accepted publickey"), 2) << slurp(server_->path("log"));
 }
 
 TEST_F(ConnectionTest, SaysWhyItIsNotLetIn) {
@@ -219,6 +195,68 @@ TEST_F(ConnectionTest, SaysWhyItIsNotLetIn) {
   Connection connection(loop_, clock_, login);
   EXPECT_THAT(run(connection, {"true"}, kSecond).error().message, HasSubstr("Connection refused"));
   server_->start();
+}
+
+TEST_F(ConnectionTest, AFailedLoginLeavesNoSocketOpen) {
+  const auto sockets = [] {
+    int count = 0;
+    for (const auto& file : std::filesystem::directory_iterator("/proc/self/fd")) {
+      count += file.is_socket() ? 1 : 0;
+    }
+    return count;
+  };
+  Login login = server_->login();
+  login.known_hosts = "/dev/null";
+  Connection connection(loop_, clock_, login);
+  const int before = sockets();
+  EXPECT_FALSE(run(connection, {"true"}));
+  EXPECT_EQ(sockets(), before);
+}
+
+TEST_F(ConnectionTest, PausesBetweenAttemptsToConnect) {
+  asio::ip::tcp::acceptor door(loop_, {asio::ip::address_v4::loopback(), 0});
+  Login login = server_->login();
+  login.port = door.local_endpoint().port();
+  Connection connection(loop_, clock_, login);
+  const Time begin = clock_.now();
+  connection.carry_out(std::make_shared<Order>("true", OrderEvents()));
+  for (int attempt = 0; attempt < 3; ++attempt) door.accept().close();
+  EXPECT_GE(clock_.now() - begin, 250 * kMillisecond);
+}
+
+TEST_F(ConnectionTest, ARefusedCommandWaitsForRoomAsLongAsOthersRun) {
+  server_.emplace(ServerOptions{"MaxSessions 2"});
+  Connection connection(loop_, clock_, server_->login());
+  const auto stays = std::make_shared<Order>("cat", OrderEvents());
+  const auto goes = std::make_shared<Order>("cat", OrderEvents());
+  std::optional<Result<int>> status;
+  OrderEvents events;
+  events.ended = [&](const Result<int>& how) { status = how; };
+  for (const auto& order : {stays, goes, std::make_shared<Order>("true", events)}) {
+    connection.carry_out(order);
+  }
+  // This is more often than it is asked for where nothing runs.
+  EXPECT_TRUE(eventually([&] { return server_->count_in_log("no more sessions") > 42; }));
+  connection.drop(*goes);
+  ASSERT_TRUE(eventually([&] { return status.has_value(); }));
+  EXPECT_EQ(error_of(*status), "");
+}
+
+TEST_F(ConnectionTest, AMachineThatTakesNoCommandsIsNamedAsSuch) {
+  server_.emplace(ServerOptions{"MaxSessions 0"});
+  Connection connection(loop_, clock_, server_->login());
+  EXPECT_THAT(error_of(run(connection, {"true"}, 30 * kSecond)), HasSubstr("takes no command"));
+}
+
+// Its sshd has no descriptors for the pipes of another command.
+TEST_F(ConnectionTest, ACommandThatSshdCannotStartIsAnError) {
+  if (::geteuid() != 0) GTEST_SKIP() << "only root may change the limits of sshd";
+  Connection connection(loop_, clock_, server_->login());
+  const auto parent = run(connection, {"eval", "echo $PPID"});
+  ASSERT_TRUE(parent);
+  const std::string sshd = std::to_string(std::stoi(parent->output));
+  ASSERT_EQ(local::run_program({"prlimit", "--nofile=7", "--pid", sshd})->code, 0);
+  EXPECT_THAT(error_of(run(connection, {"true"})), HasSubstr("does not run"));
 }
 
 }  // namespace

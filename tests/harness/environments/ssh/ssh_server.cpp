@@ -13,8 +13,10 @@
 #include <csignal>
 #include <cstdlib>
 #include <fstream>
+#include <sstream>
 #include <stdexcept>
 #include <thread>
+#include <vector>
 
 #include "harness/environments/local/find_program.hpp"
 #include "harness/environments/local/run_program.hpp"
@@ -44,9 +46,10 @@ int free_port() {
   return ntohs(address.sin_port);
 }
 
-bool listens(int port) {
+bool listens(const std::string& host, int port) {
   const int socket = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-  const sockaddr_in address = loopback(port);
+  sockaddr_in address = loopback(port);
+  ::inet_pton(AF_INET, host.c_str(), &address.sin_addr);
   const bool connected =
       ::connect(socket, reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0;
   ::close(socket);
@@ -67,26 +70,74 @@ std::string public_key(const fs::path& path) {
   return line;
 }
 
+// Whoever runs the file meanwhile finds it whole.
+void write_script(const fs::path& path, const std::string& text) {
+  const fs::path part = path.string() + ".part";
+  spill(part, text + "\n");
+  fs::permissions(part, fs::perms(0755));
+  fs::rename(part, path);
+}
+
+constexpr const char* kOnMachine = R"(cd "$0" && mount --bind var_tmp /var/tmp &&
+mount --bind passwd /etc/passwd && mount --bind pam /etc/pam.d && exec "$@")";
+
 }  // namespace
 
 bool SshServer::is_installed() {
   return !local::find_program("sshd").empty() && !local::find_program("ssh-keygen").empty();
 }
 
-SshServer::SshServer() : port_(free_port()) {
+SshServer::SshServer(const ServerOptions& options)
+    : machine_(options.machine),
+      host_(fmt::format("127.0.0.{}", machine_ == 0 ? 1 : machine_)),
+      port_(machine_ == 0 ? free_port() : 22) {
+  fs::create_directory(path("bin"));
+  if (machine_ != 0) set_up_machine();
   make_key(path("host"));
   make_key(path("id"));
   std::ofstream(path("authorized")) << public_key(path("id")) << "\n";
-  std::ofstream(path("known")) << fmt::format("[127.0.0.1]:{} {}\n", port_,
+  std::ofstream(path("known")) << fmt::format("{0},[{0}]:{1} {2}\n", host_, port_,
                                               public_key(path("host")));
   std::ofstream(path("config")) << fmt::format(
-      "ListenAddress 127.0.0.1:{}\nHostKey {}\nAuthorizedKeysFile {}\nPidFile none\n"
-      "SetEnv SHLVL=1\n"  // else bash begins each command with ~/.bashrc
+      "{}\nListenAddress {}:{}\nHostKey {}\nAuthorizedKeysFile {}\nPidFile none\n"
+      // Without SHLVL bash begins each command with ~/.bashrc.
+      "SetEnv SHLVL=1 HERE={} PATH={}:/usr/bin:/bin\n"
       "StrictModes no\nUsePAM no\nPermitRootLogin yes\nPasswordAuthentication no\n"
       "Subsystem sftp internal-sftp\n",
-      port_, path("host").string(), path("authorized").string());
+      options.config, host_, port_, path("host").string(), path("authorized").string(),
+      directory_.path().string(), path("bin").string());
   if (::geteuid() == 0) ::mkdir("/run/sshd", 0755);  // it wants it to be there
   start();
+}
+
+void SshServer::set_up_machine() const {
+  fs::permissions(directory_.path(), fs::perms(0777));
+  fs::create_directory(path("var_tmp"));
+  fs::create_directory(path("pam"));
+  spill(path("pam/sshd"),
+        "auth required pam_unix.so nodelay\naccount required pam_permit.so\n"
+        "session required pam_permit.so\n");
+  spill(path("passwd"),
+        "root:*:0:0::/:/bin/sh\nsshd:*:4241:4241::/:/bin/false\nguest::4242:4242::/:/bin/sh\n"
+        "deploy:$5$faultline$iAAANzn9sflzshhSuporzCv13fEN/.5QkHii8aVuux8:4243:4243::/:/bin/sh\n");
+  fake("sh", R"(case $1 in */node.sh) [ ! -e "$HERE/before-$2" ] || . "$HERE/before-$2" ;; esac
+exec /bin/sh "$@")");
+  fake("nft", R"(cat >>"$HERE/rules")");
+}
+
+void SshServer::fake(const std::string& program, const std::string& script) const {
+  write_script(path("bin") / program, "#!/bin/sh\n" + script);
+}
+
+void SshServer::before(const std::string& verb, const std::string& script) const {
+  write_script(path("before-" + verb), script);
+}
+
+int SshServer::count_in_log(const std::string& words) const {
+  const std::string log = slurp(path("log"));
+  int count = 0;
+  for (std::size_t at = 0; (at = log.find(words, at)) != std::string::npos; ++at) ++count;
+  return count;
 }
 
 SshServer::~SshServer() {
@@ -94,18 +145,22 @@ SshServer::~SshServer() {
 }
 
 void SshServer::start() {
-  const std::string program = local::find_program("sshd");
-  const std::string config = path("config").string();
-  const std::string log = path("log").string();
+  std::vector<std::string> words = {
+      local::find_program("sshd"), "-D", "-f", path("config"), "-E", path("log")};
+  if (machine_ != 0) {
+    words.insert(words.begin(), {"unshare", "--mount", "--pid", "--fork", "--kill-child",
+                                 "--mount-proc", "sh", "-c", kOnMachine, path("")});
+  }
+  std::vector<char*> argv(words.size() + 1);
+  for (std::size_t i = 0; i < words.size(); ++i) argv[i] = words[i].data();
   pid_ = ::fork();
   if (pid_ == 0) {
     ::setpgid(0, 0);
     ::prctl(PR_SET_PDEATHSIG, SIGKILL);
-    ::execl(program.c_str(), program.c_str(), "-D", "-f", config.c_str(), "-E", log.c_str(),
-            nullptr);
+    ::execvp(argv[0], argv.data());
     ::_exit(EXIT_FAILURE);
   }
-  for (int i = 0; i < 500 && !listens(port_); ++i) {
+  for (int i = 0; i < 3000 && !listens(host_, port_); ++i) {
     std::this_thread::sleep_for(std::chrono::milliseconds(10));
   }
 }
@@ -133,7 +188,7 @@ void SshServer::change_host_key() const {
 
 Login SshServer::login() const {
   Login login;
-  login.host = "127.0.0.1";
+  login.host = host_;
   login.port = port_;
   login.key = path("id").string();
   login.known_hosts = path("known").string();
