@@ -42,7 +42,7 @@ std::size_t key_of(const ScheduledTest& test) {
 
 class ExactOracle : public ShrinkOracle {
  public:
-  ExactOracle(std::string checker, int seeds) : checker_(std::move(checker)), seeds_(seeds) {}
+  ExactOracle(ShrinkTrial trial, int seeds) : trial_(std::move(trial)), seeds_(seeds) {}
 
   std::optional<std::uint64_t> fails(const ScheduledTest& candidate, Effort effort) override {
     ScheduledTest test = candidate;
@@ -65,16 +65,7 @@ class ExactOracle : public ShrinkOracle {
   }
 
  protected:
-  // False if it cannot be run at all: on fewer nodes than the target needs.
-  bool run_fails(const ScheduledTest& test, const std::string& scratch = {}) const {
-    try {
-      const RunInMemory run = run_in_memory(test.plan, &test.schedule, scratch);
-      return !interrupted() && says_invalid(run.report, checker_);
-    } catch (const UsageError&) {
-      return false;
-    }
-  }
-
+  const ShrinkTrial trial_;
   std::unordered_map<std::size_t, bool> known_;  // by key: did it fail?
 
  private:
@@ -83,7 +74,7 @@ class ExactOracle : public ShrinkOracle {
     if (is_new) {
       on_run();
       ++runs_;
-      found->second = run_fails(test);
+      found->second = trial_(test, {});
     }
     return found->second;
   }
@@ -94,7 +85,6 @@ class ExactOracle : public ShrinkOracle {
     return std::max(1, static_cast<int>(seeds_ * kShort / length));
   }
 
-  const std::string checker_;
   const int seeds_;
 };
 
@@ -103,8 +93,8 @@ class ExactOracle : public ShrinkOracle {
 // tests run at once, and then the caller asks from the beginning.
 class ParallelOracle final : public ExactOracle {
  public:
-  ParallelOracle(std::string checker, int seeds, std::size_t jobs)
-      : ExactOracle(std::move(checker), seeds), jobs_(jobs) {}
+  ParallelOracle(ShrinkTrial trial, int seeds, std::size_t jobs)
+      : ExactOracle(std::move(trial), seeds), jobs_(jobs) {}
 
   void answer(const std::function<bool()>& search) override {
     WorkerPool pool(jobs_);
@@ -159,7 +149,7 @@ class ParallelOracle final : public ExactOracle {
         if (one_failed(pool) || interrupted() || (may_stop && time_is_up())) return;
       }
       pool.start(wanted.key, [this, &wanted] {
-        return std::string(run_fails(wanted.test, scratch_.path()) ? kFails : "");
+        return std::string(trial_(wanted.test, scratch_.path()) ? kFails : "");
       });
       running_.insert(wanted.key);
       ++runs_;
@@ -187,8 +177,8 @@ class ParallelOracle final : public ExactOracle {
 
 class SamplingOracle final : public ShrinkOracle {
  public:
-  SamplingOracle(std::string checker, const ScheduledTest& recorded, int most, Duration patience)
-      : checker_(std::move(checker)) {
+  SamplingOracle(ShrinkTrial trial, const ScheduledTest& recorded, int most, Duration patience)
+      : trial_(std::move(trial)) {
     constexpr int kSamples = 10;
     int violations = 0;
     int samples = 0;
@@ -249,14 +239,12 @@ class SamplingOracle final : public ShrinkOracle {
   bool fails_once(const ScheduledTest& test) {
     on_run();
     ++runs_;
-    const ScratchFolder folder("shrink");
-    const StoredRun run = run_stored(test.plan, folder.path(), &test.schedule);
-    return !interrupted() && says_invalid(run.judgement.report, checker_);
+    return trial_(test, {});
   }
 
   using SteadyClock = std::chrono::steady_clock;
 
-  const std::string checker_;
+  const ShrinkTrial trial_;
   SteadyClock::time_point end_;  // of the replays, then of the candidates
   double rate_ = 1;
   int misses_ = 1;  // until a candidate is rejected
@@ -266,14 +254,38 @@ class SamplingOracle final : public ShrinkOracle {
 }  // namespace
 
 std::unique_ptr<ShrinkOracle> make_exact_oracle(std::string checker, int seeds, std::size_t jobs) {
-  if (jobs == 0) return std::make_unique<ExactOracle>(std::move(checker), seeds);
-  return std::make_unique<ParallelOracle>(std::move(checker), seeds, jobs);
+  auto trial = [checker = std::move(checker)](const ScheduledTest& test,
+                                              const std::string& scratch) {
+    try {
+      const RunInMemory run = run_in_memory(test.plan, &test.schedule, scratch);
+      return !interrupted() && says_invalid(run.report, checker);
+    } catch (const UsageError&) {
+      return false;  // it cannot be run at all: on fewer nodes than the target needs
+    }
+  };
+  return make_exact_oracle(std::move(trial), seeds, jobs);
+}
+
+std::unique_ptr<ShrinkOracle> make_exact_oracle(ShrinkTrial trial, int seeds, std::size_t jobs) {
+  if (jobs == 0) return std::make_unique<ExactOracle>(std::move(trial), seeds);
+  return std::make_unique<ParallelOracle>(std::move(trial), seeds, jobs);
 }
 
 std::unique_ptr<ShrinkOracle> make_sampling_oracle(std::string checker,
                                                    const ScheduledTest& recorded, int most,
                                                    Duration patience) {
-  return std::make_unique<SamplingOracle>(std::move(checker), recorded, most, patience);
+  auto trial = [checker = std::move(checker)](const ScheduledTest& test,
+                                              const std::string& scratch) {
+    const ScratchFolder folder("shrink", scratch);
+    const StoredRun run = run_stored(test.plan, folder.path(), &test.schedule);
+    return !interrupted() && says_invalid(run.judgement.report, checker);
+  };
+  return make_sampling_oracle(std::move(trial), recorded, most, patience);
+}
+
+std::unique_ptr<ShrinkOracle> make_sampling_oracle(ShrinkTrial trial, const ScheduledTest& recorded,
+                                                   int most, Duration patience) {
+  return std::make_unique<SamplingOracle>(std::move(trial), recorded, most, patience);
 }
 
 bool says_invalid(const Report& report, std::string_view checker) {

@@ -39,12 +39,16 @@ class ShrinkOracle {
   int runs_ = 0;
 };
 
+// Runs a test and returns whether it fails. It may keep files below `scratch`, if that is given.
+using ShrinkTrial = std::function<bool(const ScheduledTest& test, const std::string& scratch)>;
+
 // Tries up to `seeds` seeds: the candidate's own, then 1, 2, 3, ...; fewer of a candidate that runs
 // for more than a few seconds, which is slow. Whoever asks twice is told the same, and nothing is
 // run twice. With `jobs`, so many processes run candidates at the same time, for where a run takes
 // seconds; how many there are, and which ends first, changes nothing. 0: this one does.
 std::unique_ptr<ShrinkOracle> make_exact_oracle(std::string checker, int seeds,
                                                 std::size_t jobs = 0);
+std::unique_ptr<ShrinkOracle> make_exact_oracle(ShrinkTrial trial, int seeds, std::size_t jobs = 0);
 
 // Runs `recorded` a few times first. A candidate is accepted once it has failed three times, so
 // that a lucky hit does not lead to one that hardly ever fails, and rejected after so many misses
@@ -54,6 +58,8 @@ std::unique_ptr<ShrinkOracle> make_exact_oracle(std::string checker, int seeds,
 std::unique_ptr<ShrinkOracle> make_sampling_oracle(std::string checker,
                                                    const ScheduledTest& recorded, int most,
                                                    Duration patience);
+std::unique_ptr<ShrinkOracle> make_sampling_oracle(ShrinkTrial trial, const ScheduledTest& recorded,
+                                                   int most, Duration patience);
 
 // Did that checker say invalid?
 bool says_invalid(const Report& report, std::string_view checker);

@@ -50,6 +50,7 @@ program_test(machine_test TIMEOUT 120 SOURCES
 program_test(schedule_test TIMEOUT 240 SOURCES
   replay_test.cpp
   schedule_folder_test.cpp
+  shrink_report_test.cpp
   shrink_test.cpp)
 
 # Campaigns: hundreds of runs, and a Slurm if it is installed.

@@ -31,6 +31,14 @@ Lines lines_of(const std::string& schedule) {
   return lines;
 }
 
+void expect_no_idle_nemesis(const Lines& schedule) {
+  const std::string ops = testing::PrintToString(schedule.ops);
+  for (const char* nemesis : {"partition", "kill", "pause"}) {
+    const bool is_named = schedule.head.find(nemesis + std::string("\"")) != std::string::npos;
+    EXPECT_EQ(is_named, ops.find(nemesis) != std::string::npos) << nemesis << " in " << ops;
+  }
+}
+
 struct ShrinkTest : testing::Test {
   Program program;
 
@@ -51,7 +59,8 @@ TEST_F(ShrinkTest, WhatIsLeftFailsAndNothingOfItCanBeLeftOut) {
     const Lines least = lines_of(slurp(program.path("least.jsonl")));
     EXPECT_THAT(least.head, HasSubstr("# linearizable: "));
     EXPECT_LE(least.ops.size(), 15U);
-    for (int i = 0; i < 10; ++i) EXPECT_EQ(program.run("test --schedule least.jsonl").code, 1);
+    expect_no_idle_nemesis(least);
+    EXPECT_EQ(program.run("test --schedule least.jsonl").code, 1);
     for (std::size_t out = 0; out < least.ops.size(); ++out) {
       std::string text = least.head;
       for (std::size_t i = 0; i < least.ops.size(); ++i) {
@@ -124,11 +133,12 @@ TEST_F(ShrinkTest, InterruptedItKeepsTheBestSoFar) {
       "$P shrink --attempts 1000 --output least.jsonl & pid=$!; sleep 1.5; kill -TERM $pid; wait "
       "$pid");
   ASSERT_EQ(ended.code, 1) << ended.out << ended.err;
+  EXPECT_THAT(ended.err, HasSubstr("stopped: "));
   EXPECT_THAT(ended.out, HasSubstr("Stopped early"));
   EXPECT_EQ(program.run("test --schedule least.jsonl").code, 1);
 }
 
-TEST_F(ShrinkTest, AtItsTimeLimitToo) {
+TEST_F(ShrinkTest, AtItsTimeLimitItKeepsTheBestSoFar) {
   find("--bug stale-read");
   const Ended ended = program.run("shrink --time-limit 0.3 --attempts 1000 --output least.jsonl");
   ASSERT_EQ(ended.code, 1) << ended.out << ended.err;

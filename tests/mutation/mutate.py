@@ -43,9 +43,11 @@ AREAS = {
                     ["virtual_unit_test ", "virtual_(differential_)?test ",
                      ".* failing_calls_virtual", "virtual_time_test "]),
     "ssh": Area(["harness/environments/ssh/*.cpp"],
-                ["ssh_unit_test ", "ssh_connection_test ", "ssh_test ", ".* failing_calls_ssh"]),
+                ["ssh_unit_test ", "ssh_(connection|machine)_test ", "ssh_test ",
+                 ".* failing_calls_ssh"]),
     "shrink": Area(["harness/*/shrink*.cpp", "harness/cli/commands/shrink_command.cpp"],
-                   ["(run|session)_test .*(Shrink|Ddmin)", "schedule_test .*Shrink",
+                   ["(run|session)_test .*(Shrink|Ddmin)", "schedule_test ShrinkReport",
+                    "schedule_test .*Shrink",
                     "(local|virtual_time)_test .*(Shr[iu]nk|Replay|NoSchedule)"]),
 }
 

@@ -138,6 +138,30 @@ TEST(ShrinkSteps, ThreadsAreMergedAndUnusedOnesGo) {
   EXPECT_EQ(shrinking.tried["fewer processes"], 3) << "all unused ones at once, then two merges";
 }
 
+TEST(ShrinkSteps, AThreadThatMustStayAloneIsTriedWithEachOtherOnceARound) {
+  ScheduledTest test = writes_at({0, 0, 0, 0});
+  test.plan.concurrency = 4;
+  for (Op& op : test.schedule.main.ops) op.process = static_cast<Process>(op.value.integer());
+  Shrinking shrinking(test, [](const ScheduledTest& some) {
+    const std::vector<Op> ops = ops_of(some);
+    return ops.size() == 4 && std::ranges::count(ops, ops[3].process, &Op::process) == 1;
+  });
+  EXPECT_EQ(shrinking.result.plan.concurrency, 2);
+  EXPECT_EQ(shrinking.tried["fewer processes"], (3 + 2) + 1 + 1) << "in three rounds";
+}
+
+TEST(ShrinkSteps, UnusedThreadsGoAtOnceEvenIfNodesMustKeepTheirNames) {
+  ScheduledTest test = writes_at({});
+  test.plan.nodes = 3;
+  test.plan.concurrency = 40;
+  test = with_ops(test, {op_at(0, 2, "write", 0, 0), op_at(0, kNemesis, "kill", "n3")});
+  Shrinking shrinking(test, [](const ScheduledTest& some) {
+    return ops_of(some).size() == 2 && ops_of(some)[1].value == Value("n3");
+  });
+  EXPECT_EQ(shrinking.result.plan.concurrency, 1);
+  EXPECT_EQ(shrinking.tried["fewer processes"], 2);
+}
+
 TEST(ShrinkSteps, NodesThatFaultsNameMostAreKept) {
   ScheduledTest test = writes_at({});
   test.plan.nodes = 5;
@@ -157,6 +181,13 @@ TEST(ShrinkCandidates, LeaveFaultsWithoutKeyOrThreadAndClientsWithoutNodes) {
   EXPECT_THAT(nodes_by_use(test), ElementsAre(1, 0, 2));
   EXPECT_THAT(ops_of(with_nodes(test, {0})), ElementsAre(test.schedule.main.ops[0]));
   EXPECT_EQ(test.schedule.main.end, 1);
+}
+
+TEST(ShrinkCandidates, NumberingByHomeNamesNoNodeThatIsNotThere) {
+  ScheduledTest test = writes_at({});
+  test.plan.nodes = test.plan.concurrency = 3;
+  test = with_ops(test, {op_at(0, 1, "read"), op_at(1, kNemesis, "kill", "n1 n3")});
+  EXPECT_THAT(nodes_named(ops_of(numbered_by_home(test)).at(1)), ElementsAre(1, 2));
 }
 
 TEST(DdminSteps, TryNothingThenHalvesThenQuartersAndTheLaterOnesFirst) {

@@ -151,5 +151,33 @@ TEST(ShrinkBeginnings, OfAClusterThatDoesNotRecoverEndSoonAfterItsLastSuccess) {
   EXPECT_THAT(values_of(tests[5]), ElementsAre(1, 2, "n1", 3, "n1", "n2", 4));
 }
 
+TEST(ShrinkBeginnings, FaultsBeforeTheLastSuccessAreNoPlaceToEnd) {
+  const History history{event(1, kNemesis, OpType::invoke, "kill", "n1"),
+                        event(1, kNemesis, OpType::info, "kill", "n1"),
+                        event(2, 0, OpType::invoke, "write", 1),
+                        event(2, 0, OpType::ok, "write", 1),
+                        event(3, kNemesis, OpType::invoke, "kill", "n2"),
+                        event(3, kNemesis, OpType::info, "kill", "n2")};
+  const auto tests = beginnings(TestPlan(), history, {.checker = "recovery"});
+  ASSERT_EQ(tests.size(), 2U);
+  EXPECT_THAT(values_of(tests[0]), ElementsAre("n1", 1, "n2"));
+}
+
+TEST(ShrinkBeginnings, AnAnomalyNamesItsTransactionsAndTheirWitnesses) {
+  History history;
+  for (Process process = 0; process < 4; ++process) {
+    history.push_back(event(1, process, OpType::invoke, "txn"));
+  }
+  Evidence::Part part;
+  part.verdict = Verdict::invalid;
+  TransactionAnomaly& anomaly = part.anomaly.emplace();
+  anomaly.transactions = {{.invoked = 1}, {.invoked = 3}};
+  anomaly.steps = {{.witnesses = {0}}};
+  Report report;
+  EXPECT_TRUE(beginnings(TestPlan(), history, report).empty()) << "it names nothing";
+  report.evidence.emplace().parts = {{.verdict = Verdict::valid}, part};
+  EXPECT_THAT(ops_named(report, history), ElementsAre(0, 1, 3));
+}
+
 }  // namespace
 }  // namespace faultline
