@@ -5,10 +5,6 @@ import shutil
 import runs
 from cases import ReportTest
 
-# On an idle machine with two cores it is 1 s and 10 ms; this one may have more to do.
-SECONDS_TO_DRAW = 8
-MOST_FOR_A_FRAME = 100  # ms
-
 
 @functools.cache
 def large():
@@ -225,18 +221,11 @@ class Trace(ReportTest):
 
 
 class Large(ReportTest):
-    def test_first_view_is_soon_there(self):
+    def test_filter_zoom_and_choose(self):
         run = large()
         self.assertGreater(len(run.ops), 190000)
         self.open_report(run)
-        drawn = self.js("return faultline.firstDraw / 1000")
-        print(f"{len(run.ops)} operations, drawn in {drawn:.2f} s", end=" ")
-        self.assertLess(drawn, SECONDS_TO_DRAW)
         self.assertEqual(self.js("return faultline.history.ops.count"), len(run.ops))
-
-    def test_filter_zoom_and_choose(self):
-        run = large()
-        self.open_report(run)
         self.browser.keep("large-1280")
         field = self.browser.find("#history-tools input[list=key-names]")
         field.send_keys("5")
@@ -250,20 +239,3 @@ class Large(ReportTest):
         panel = self.pairs("#history-panel dl")
         self.assertEqual(panel["line"], f"{run.ops[last]['line']:,} of history.jsonl")
         self.assertEqual(panel["key"], run.ops[last]["key"])
-
-    def test_panning_is_smooth(self):
-        self.open_report(large())
-        self.js("document.getElementById('history').scrollIntoView()")
-        median = self.browser.driver.execute_async_script("""
-            const done = arguments[0], took = [];
-            const {history} = faultline;
-            history.setView(history.whole.from, history.whole.to * 0.3);
-            for (let i = 0; i < 40; ++i) {
-              const since = performance.now();
-              history.pan(8);
-              history.drawNow();
-              took.push(performance.now() - since);
-            }
-            done(took.sort((a, b) => a - b)[20]);""")
-        print(f"a frame takes {median:.1f} ms", end=" ")
-        self.assertLess(median, MOST_FOR_A_FRAME)

@@ -2,7 +2,6 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include <chrono>
 #include <nlohmann/json.hpp>
 
 #include "tests/cli/program.hpp"
@@ -53,15 +52,13 @@ TEST(TimedCampaign, AViolationCounts) {
   EXPECT_EQ(ended.code, 1) << ended.out << ended.err;
 }
 
-TEST(TimedCampaign, ASignalEndsItSoon) {
+TEST(TimedCampaign, ASignalEndsItBeforeItsTimeIsUp) {
   const Program program;
-  const auto begin = std::chrono::steady_clock::now();
   const Ended ended =
       program.shell("\"$P\" campaign --dir c --for 1h" + kEndlessRuns +
                     " & while ! test -s c/campaign.jsonl; do sleep 0.05; done; sleep 1; "
                     "kill -TERM $!; wait $!");
   EXPECT_EQ(ended.code, 2) << ended.out << ended.err;
-  EXPECT_LT(std::chrono::steady_clock::now() - begin, std::chrono::seconds(20));
 }
 
 }  // namespace

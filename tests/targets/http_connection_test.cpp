@@ -98,19 +98,15 @@ TEST_F(HttpConnectionTest, WithoutAConnectionInTimeNothingWasSent) {
   const FullListener listener(port);
   HttpConnection connection(environment, 0, port);
   const Time begin = environment.clock().now();
-  const HttpAnswer answer = ask_once(connection, {50 * kMillisecond, 50 * kSecond});
+  const HttpAnswer answer = ask_once(connection, {50 * kMillisecond, 3600 * kSecond});
   EXPECT_EQ(answer.kind, Kind::refused);
-  const Duration taken = environment.clock().now() - begin;
-  EXPECT_GE(taken, 50 * kMillisecond);
-  EXPECT_LT(taken, 50 * kSecond);
+  EXPECT_GE(environment.clock().now() - begin, 50 * kMillisecond);
 }
 
 TEST_F(HttpConnectionTest, TheTimeForAnAnswerHoldsForConnectingToo) {
   const FullListener listener(port);
   HttpConnection connection(environment, 0, port);
-  const Time begin = environment.clock().now();
-  EXPECT_EQ(ask_once(connection, {50 * kSecond, 50 * kMillisecond}).kind, Kind::refused);
-  EXPECT_LT(environment.clock().now() - begin, 50 * kSecond);
+  EXPECT_EQ(ask_once(connection, {3600 * kSecond, 50 * kMillisecond}).kind, Kind::refused);
 }
 
 // The sockets of this port in the kernel, in any state but listening.

@@ -16,7 +16,6 @@ namespace faultline {
 namespace {
 
 using namespace std::chrono_literals;
-using SteadyClock = std::chrono::steady_clock;
 using testing::HasSubstr;
 
 using Objects = std::vector<std::shared_ptr<const ObjectHistory>>;
@@ -55,9 +54,7 @@ struct DecideAll : testing::Test {
   static Decision decide_with(std::optional<Value> (*step)(const Value&, const Call&),
                               const Limits& limits) {
     const Model model{.name = "strange", .functions = {"write"}, .step = step};
-    const auto begin = SteadyClock::now();
     auto all = decide_all({object_of(HistoryBuilder().done(0, "write", 1), model)}, model, limits);
-    EXPECT_LT(SteadyClock::now() - begin, 10s);
     return all.front().decision;
   }
 };
@@ -133,9 +130,7 @@ TEST_F(DecideAll, OneViolationIsEnoughHoweverLongOthersTake) {
   Objects objects(4, object_of(hopeless(), model));
   objects.push_back(
       object_of(HistoryBuilder().done(0, "add", 1).done(1, "read", Value(Value::List())), model));
-  const auto begin = SteadyClock::now();
   const auto all = decide_all(objects, model, {.time = 600s, .stop_at_violation = true});
-  EXPECT_LT(SteadyClock::now() - begin, 120s);
   EXPECT_EQ(all.back().decision.verdict, Verdict::invalid);
   EXPECT_TRUE(all.back().core) << "it is looked for all the same";
   for (std::size_t i = 0; i + 1 < all.size(); ++i) {

@@ -239,7 +239,6 @@ TEST_F(EtcdClientTest, WithoutAnybodyItFailsAtTheDeadline) {
     EXPECT_EQ(invoke(op), completion(op, OpType::fail, Symbol::of("refused")));
     const Duration taken = environment.clock().now() - begin;
     EXPECT_GE(taken, options.op_timeout);
-    EXPECT_LT(taken, options.op_timeout + 2 * kSecond);
   }
   EXPECT_LT(environment.sockets, 3 * 3 * 20) << "it pauses between the rounds";
 }

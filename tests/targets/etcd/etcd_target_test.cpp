@@ -59,6 +59,7 @@ class EtcdTargetTest : public ::testing::Test {
       servers[node] = std::make_unique<ScriptedServer>(
           environment.loop(), environment.address(node), options.client.port,
           [this, node](const auto&) {
+            if (sockets_at_first_request == 0) sockets_at_first_request = environment.sockets;
             return answers[node].empty() ? Reply{} : respond(200, answers[node]);
           });
     }
@@ -74,6 +75,7 @@ class EtcdTargetTest : public ::testing::Test {
   EtcdOptions options;
   std::unique_ptr<Target> target;
   std::string answers[3];
+  int sockets_at_first_request = 0;
   std::unique_ptr<ScriptedServer> servers[3];
 };
 
@@ -103,9 +105,8 @@ TEST_F(EtcdTargetTest, ALeaderThatDoesNotAnswerIsKnownByThoseWhoFollow) {
 TEST_F(EtcdTargetTest, SilentNodesCostOneTimeoutAltogether) {
   const Time begin = environment.clock().now();
   EXPECT_EQ(leader(), std::nullopt);
-  const Duration taken = environment.clock().now() - begin;
-  EXPECT_GE(taken, options.status_timeout);
-  EXPECT_LT(taken, 3 * options.status_timeout) << "they are asked at the same time";
+  EXPECT_GE(environment.clock().now() - begin, options.status_timeout);
+  EXPECT_EQ(sockets_at_first_request, 3) << "they are asked at the same time";
 }
 
 TEST_F(EtcdTargetTest, WithoutSocketsNobodyLeads) {

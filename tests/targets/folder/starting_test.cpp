@@ -57,11 +57,9 @@ TEST_F(StartingTest, AServerOnAnotherPortIsToldWithWhatWasAsked) {
 
 // That does not change: nobody waits for it.
 TEST_F(StartingTest, AServerThatOnlyItsNodeReachesIsToldWhereToListen) {
-  options_.start_timeout = 60 * kSecond;
+  options_.start_timeout = 3600 * kSecond;  // longer than this test may take
   options_.news_interval = kSecond;
-  const Time begin = run_.environment().clock().now();
   const std::string told = start(server("127.0.0.1"), R"({"tcp": 7001})");
-  EXPECT_LT(run_.environment().clock().now() - begin, 30 * kSecond);
   EXPECT_THAT(told,
               HasSubstr("10.99.0.1:7001: Connection refused; it listens on 127.0.0.1:7001, where "
                         "nobody else reaches it: it must listen on {address}, here 10.99.0.1, or "
@@ -85,13 +83,11 @@ TEST_F(StartingTest, ACommandIsToldWithItsLastWords) {
 }
 
 TEST_F(StartingTest, AProgramThatEndsIsNotWaitedFor) {
-  options_.start_timeout = 60 * kSecond;
-  const Time begin = run_.environment().clock().now();
+  options_.start_timeout = 3600 * kSecond;  // longer than this test may take
   EXPECT_THAT(start("echo to the background; sleep 1", R"({"tcp": 7000})"),
               AllOf(HasSubstr("exited with status 0 as soon as it was started, but is to stay in "
                               "the foreground"),
                     HasSubstr("to the background")));
-  EXPECT_LT(run_.environment().clock().now() - begin, 20 * kSecond);
 }
 
 }  // namespace

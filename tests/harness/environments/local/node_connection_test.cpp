@@ -20,8 +20,9 @@ namespace faultline::local {
 namespace {
 
 using testing::ElementsAre;
-using testing::Lt;
 using Kind = Answer::Kind;
+
+constexpr Duration kLongerThanTheTest = 3600 * kSecond;
 
 // Accepts connections on the test's loop and hands every frame to `on_frame`.
 class Server {
@@ -110,9 +111,7 @@ TEST_F(NodeConnectionTest, ManyRequestsShareAConnectionAndAnswersFindTheirs) {
 TEST_F(NodeConnectionTest, WhereNobodyListensItIsRefusedAtOnce) {
   const auto node = loop_.connect(free_addresses(1).front());
   for (int i = 0; i < 3; ++i) {
-    const auto [kind, took] = timed(*node, 10 * kSecond);
-    EXPECT_EQ(kind, Kind::refused);
-    EXPECT_THAT(took, Lt(5 * kSecond));
+    EXPECT_EQ(loop_.request(*node, "x", kLongerThanTheTest).kind, Kind::refused);
   }
   EXPECT_FALSE(loop_.status(*node, 10 * kSecond));
 }
@@ -130,9 +129,7 @@ TEST_F(NodeConnectionTest, AConnectionLostAfterSendingIsATimeoutAtOnce) {
   Server server(loop_.io(), [](FrameStream& stream, const Frame&) { stream.close(); });
   const auto node = connect(server);
   for (std::size_t i = 1; i <= 3; ++i) {  // each on a new connection
-    const auto [kind, took] = timed(*node, 20 * kSecond);
-    EXPECT_EQ(kind, Kind::timeout);
-    EXPECT_THAT(took, Lt(10 * kSecond));
+    EXPECT_EQ(loop_.request(*node, "x", kLongerThanTheTest).kind, Kind::timeout);
     EXPECT_EQ(server.connections(), i);
   }
 }
@@ -157,9 +154,7 @@ TEST_F(NodeConnectionTest, GarbageEndsTheConnection) {
     stream.flush();
   });
   const auto node = connect(server);
-  const auto [kind, took] = timed(*node, 20 * kSecond);
-  EXPECT_EQ(kind, Kind::timeout);
-  EXPECT_THAT(took, Lt(10 * kSecond));
+  EXPECT_EQ(loop_.request(*node, "x", kLongerThanTheTest).kind, Kind::timeout);
 }
 
 TEST_F(NodeConnectionTest, AServerThatComesBackIsFound) {

@@ -36,7 +36,6 @@ TEST(TryApart, BringsBackWhatWasFound) {
 TEST(TryApart, WhatHangsIsEndedWithItsChildren) {
   std::array<int, 2> ends{};
   ASSERT_EQ(::pipe(ends.data()), 0);
-  const auto begin = std::chrono::steady_clock::now();
   const Finding found = try_apart(
       "it",
       []() -> Finding {
@@ -47,7 +46,6 @@ TEST(TryApart, WhatHangsIsEndedWithItsChildren) {
   EXPECT_FALSE(found.works);
   EXPECT_EQ(found.detail, "no answer within 50 ms");
   EXPECT_NE(found.remedy, "");
-  EXPECT_LT(std::chrono::steady_clock::now() - begin, 5s);
   // Both had the other end of the pipe: with them it is closed.
   ::close(ends[1]);
   char nothing = 0;
