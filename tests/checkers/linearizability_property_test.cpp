@@ -153,10 +153,10 @@ TEST_P(LinearizabilityProperty, AgreesWithTheSlowTruth) {
                                  ? Verdict::valid
                                  : Verdict::invalid;
     (expected == Verdict::valid ? valid : invalid) += 1;
+    SCOPED_TRACE(testing::Message() << "FAULTLINE_SEED=" << seed() << ", history " << i << "\n"
+                                    << print(history));
     for (const Variant& variant : variants()) {
-      SCOPED_TRACE(testing::Message() << "FAULTLINE_SEED=" << seed() << ", history " << i << ", "
-                                      << variant.name << "\n"
-                                      << print(history));
+      SCOPED_TRACE(variant.name);
       const Decision decision = decide_whole(model, history, variant.options);
       ASSERT_EQ(decision.verdict, expected);
       ASSERT_NO_FATAL_FAILURE(check_evidence(GetParam(), history, decision));

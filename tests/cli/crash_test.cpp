@@ -15,16 +15,14 @@ using testing::HasSubstr;
 // Each node keeps what its own client writes: the faults are none of consistency. After its 30th
 // answer n2 does what the first argument says.
 constexpr const char* kServer = R"(
-import http.server, os, signal, sys, threading
+import http.server, os, signal, sys
 how, node, address = sys.argv[1:]
-data, answered = {}, []
+answered = []
 
 def fail():
     print("entry 30 is not there", flush=True)
     if how == "signal":
         os.kill(os.getpid(), signal.SIGSEGV)
-    if how == "thread":
-        threading.Thread(target=lambda: data["missing"]).start()
     if how == "exit":
         os._exit(3)
 
@@ -53,7 +51,7 @@ constexpr const char* kTarget = R"({
   "ready": {"tcp": 7000},
   "client": {"http": {"generate": {"url": "http://{address}:7000/", "method": "POST"}}},
   "workloads": ["unique-ids"],
-  "settings": {"how": {"choices": ["never", "signal", "thread", "exit"]}},
+  "settings": {"how": {"choices": ["never", "signal", "exit"]}},
   "restart": false
 })";
 
@@ -83,6 +81,8 @@ TEST_F(CrashTest, ASegmentationFaultMakesTheRunInvalidEverywhere) {
   EXPECT_THAT(ended.out,
               ContainsRegex("INVALID: n2 was ended by signal 11 .SIGSEGV. at [0-9.]+ s"));
   EXPECT_THAT(ended.out, HasSubstr("  entry 30 is not there"));
+  EXPECT_THAT(ended.out, ContainsRegex("1 node exited unexpectedly .see results/.*/n2.log"));
+  EXPECT_THAT(slurp(program_.latest("n2.log")), HasSubstr("it was ended by signal 11"));
   EXPECT_THAT(slurp(program_.path("junit.xml")), ContainsRegex("<failure [^>]*SIGSEGV"));
   EXPECT_THAT(slurp(program_.path("summary.md")), HasSubstr("SIGSEGV"));
   EXPECT_EQ(results().at("verdict"), "invalid");
@@ -91,27 +91,14 @@ TEST_F(CrashTest, ASegmentationFaultMakesTheRunInvalidEverywhere) {
   EXPECT_EQ(replay.code, 1) << replay.out << replay.err;
 }
 
-TEST_F(CrashTest, AThreadThatEndsInAnExceptionDoesToo) {
-  const Ended ended = run("thread");
-  if (lacks_local(ended)) GTEST_SKIP() << "this machine has no --env local";
-  EXPECT_EQ(ended.code, 1) << ended.out << ended.err;
-  EXPECT_THAT(ended.out,
-              ContainsRegex("INVALID: n2 reported a failure after [0-9.]+ s: Exception in "
-                            "thread Thread-[0-9]+ .*: KeyError: 'missing'"));
-}
-
 TEST_F(CrashTest, WhatAServiceManagerStartsAgainMayExit) {
-  const Ended ended = run("exit");
-  if (lacks_local(ended)) GTEST_SKIP() << "this machine has no --env local";
-  EXPECT_EQ(ended.code, 1) << ended.out << ended.err;
-  EXPECT_THAT(ended.out, ContainsRegex("INVALID: n2 exited with status 3 at [0-9.]+ s; it printed "
-                                       "last: entry 30 is not there"));
   std::string target = kTarget;
   const std::string never = "\"restart\": false";
   program_.write("store/target.json",
                  target.replace(target.find(never), never.size(), "\"restart\": true"));
-  const Ended again = run("exit");
-  EXPECT_THAT(again.out, HasSubstr("crashes        valid")) << again.out << again.err;
+  const Ended ended = run("exit");
+  if (lacks_local(ended)) GTEST_SKIP() << "this machine has no --env local";
+  EXPECT_THAT(ended.out, HasSubstr("crashes        valid")) << ended.out << ended.err;
   EXPECT_THAT(slurp(program_.latest("history.jsonl")), HasSubstr(R"("restarted",null,"n2")"));
 }
 

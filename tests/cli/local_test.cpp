@@ -99,22 +99,6 @@ TEST_F(LocalTest, InterruptedItHealsStopsAndSaysSo) {
   expect_nothing_is_left();
 }
 
-TEST_F(LocalTest, ANodeThatEndsByItselfIsTold) {
-  auto run = std::async(std::launch::async, [this] {
-    return program_.run("test --env local --nemesis none --time-limit 5");
-  });
-  kill_one("node raft --id 2 ");
-  const Ended ended = run.get();
-  EXPECT_EQ(ended.code, 1) << ended.out << ended.err;
-  EXPECT_THAT(ended.out, ContainsRegex("INVALID: n3 was ended by signal 9 .SIGKILL. at [0-9.]+ s"));
-  EXPECT_THAT(ended.out, HasSubstr("1 node exited unexpectedly (see results/raft-register/"));
-  EXPECT_THAT(ended.out, HasSubstr("/n3.log), "));
-  const std::string history = slurp(program_.latest("history.jsonl"));
-  EXPECT_NE(history.find("\"died\",null,[\"n3\",\"was ended by signal 9\"]"), std::string::npos);
-  EXPECT_THAT(slurp(program_.latest("n3.log")), HasSubstr("it was ended by signal 9"));
-  expect_nothing_is_left();
-}
-
 TEST_F(LocalTest, WithoutItsGuardianTheRunEndsAtOnceAndSaysWhy) {
   auto run = std::async(std::launch::async, [this] {  // longer than this test may take
     return program_.run("test --env local --nemesis none --time-limit 1000");

@@ -120,9 +120,9 @@ TEST_F(ShrinkTest, TheTargetKeepsTheNodesThatItNeeds) {
 }
 
 TEST_F(ShrinkTest, TheResultCanBeShrunkAgainToItself) {
-  find("--bug stale-read");
-  ASSERT_EQ(program.run("shrink --output first.jsonl").code, 1);
-  ASSERT_EQ(program.run("shrink --output second.jsonl").code, 1);
+  find("--time-limit 10 --bug stale-read");
+  ASSERT_EQ(program.run("shrink --attempts 5 --output first.jsonl").code, 1);
+  ASSERT_EQ(program.run("shrink --attempts 5 --output second.jsonl").code, 1);
   EXPECT_EQ(lines_of(slurp(program.path("first.jsonl"))).ops,
             lines_of(slurp(program.path("second.jsonl"))).ops);
 }

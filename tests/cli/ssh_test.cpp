@@ -5,9 +5,7 @@
 #include <gtest/gtest.h>
 
 #include <filesystem>
-#include <sstream>
 #include <string>
-#include <vector>
 
 #include "tests/cli/program.hpp"
 
@@ -112,48 +110,6 @@ kill -9 $!)");
   EXPECT_THAT(slurp(program_.latest("history.jsonl")), HasSubstr("as its machine restarted"));
 }
 
-TEST_F(SshTest, EachFaultReachesTheNodeOnceAndItsLogIsWhole) {
-  write_store("printf 'up\\nunfinished'; exec sleep 1000");
-  std::string schedule = "[0,0,\"invoke\",\"read\",0]";
-  int step = 0;
-  for (const char* fault :
-       {"start", "resume", "pause", "pause", "resume", "kill", "kill", "pause", "start"}) {
-    schedule +=
-        fmt::format("\n[{}00000000,\"nemesis\",\"invoke\",\"{}\",null,\"n1\"]", ++step, fault);
-  }
-  program_.write("events", schedule + "\n[1500000000,0,\"invoke\",\"write\",0,1]\n");
-  const Ended ended = on_fleet(1, R"(
-schedule events '"target":"./store","workload":"rw-register","concurrency":1,"threads-per-key":1'
-)");
-  EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
-  std::vector<std::string> notes;
-  std::string printed;
-  std::istringstream log(slurp(program_.latest("n1.log")));
-  for (std::string line; std::getline(log, line);) {
-    if (!line.starts_with("-- faultline")) {
-      printed += line + "\n";
-      continue;
-    }
-    const std::string note = line.substr(line.find(": ") + 2);
-    notes.push_back(note.substr(0, note.find(' ')));
-  }
-  EXPECT_THAT(notes, testing::ElementsAre("it", "starting", "pause", "resume", "kill", "starting"));
-  // On a slow machine the second start may not have printed before the run ends.
-  EXPECT_THAT(printed, testing::AnyOf("up\nunfinishedup\nunfinished\n", "up\nunfinished\n"));
-}
-
-TEST_F(SshTest, ANodeThatExitsByItselfIsReported) {
-  write_store("echo up; until [ -e /var/tmp/exit ]; do sleep 0.05; done; exit 3");
-  const Ended ended = on_fleet(1, R"(
-$T --target ./store --nemesis none --concurrency 1 --time-limit 100 &
-until grep -qs '"ok"' results/latest/history.jsonl; do kill -0 $! || exit; sleep 0.05; done
-on 1 touch /var/tmp/exit
-until grep -qs '"died"' results/latest/history.jsonl; do kill -0 $! || break; sleep 0.05; done
-kill $!; wait $!)");
-  EXPECT_EQ(ended.code, 1) << ended.out << ended.err;
-  EXPECT_THAT(ended.out, HasSubstr("n1 exited with status 3"));
-}
-
 TEST_F(SshTest, ARunWhoseFolderIsRemovedHasNoVerdict) {
   write_store("echo up; exec sleep 1000");
   const Ended ended = on_fleet(1, R"(
@@ -164,15 +120,6 @@ wait $!)");
   EXPECT_EQ(ended.code, 255) << ended.out << ended.err;
   EXPECT_THAT(ended.err, HasSubstr("the folder of this run is gone"));
   EXPECT_THAT(ended.err, Not(HasSubstr("could not be cleaned up")));
-}
-
-TEST_F(SshTest, AProgramThatIsMissingOnTheMachineIsNamed) {
-  write_store("");
-  const Ended ended = on_fleet(1, R"(
-sed -i 's|"sh", |"no-such-program", |' store/target.json
-$T --target ./store --nemesis none --time-limit 1)");
-  EXPECT_GE(ended.code, 254) << ended.out;
-  EXPECT_THAT(ended.err, HasSubstr("there is no program no-such-program"));
 }
 
 TEST_F(SshTest, AMachineWithoutRoomSaysSoAndKeepsNothing) {

@@ -56,6 +56,8 @@ class StubbornTarget final : public Target {
 };
 
 struct Stopping : testing::Test {
+  Stopping() { environment.skips_waits = true; }
+
   RecordingEnvironment environment{3};
   StubbornTarget target{environment};
   std::unique_ptr<Nemesis> nemesis = with_handovers(compose_nemeses({}), environment, target);

@@ -51,11 +51,6 @@ TEST_F(RealEtcd, CarriesOutEveryOp) {
   EXPECT_EQ(invoke(0, invocation(f::kRead, {}, 8)).value, Value()) << "another key";
 }
 
-TEST_F(RealEtcd, AClusterOfFiveNodesStarts) {
-  const Result<void> started = start_cluster(5);
-  EXPECT_TRUE(started) << started.error().message;
-}
-
 TEST_F(RealEtcd, OutlivesItsLeader) {
   const Result<void> started = start_cluster(5);
   ASSERT_TRUE(started) << started.error().message;

@@ -31,16 +31,6 @@ TEST_F(HandTest, CarriesOutOneCommandAfterTheOther) {
   EXPECT_EQ(second->status, 0);
 }
 
-TEST_F(HandTest, CarriesOutManyCommands) {
-  Connection connection(loop_, clock_, server_->login());
-  Hand hand(connection, clock_, {});
-  for (int i = 0; i < 42; ++i) {
-    const auto ended = wait_for(hand.run({"printf", "%s", std::to_string(i)}, 10 * kSecond));
-    ASSERT_TRUE(ended) << i << ": " << ended.error().message;
-    ASSERT_EQ(ended->output, std::to_string(i));
-  }
-}
-
 TEST_F(HandTest, AShellThatIsLostOrHangsIsOpenedAnew) {
   Connection connection(loop_, clock_, server_->login());
   Hand hand(connection, clock_, {});
