@@ -70,16 +70,15 @@ TEST_F(ShrinkReport, OnATerminalTheLineOfProgressIsErasedInTheEnd) {
   EXPECT_THAT(ended.out, ContainsRegex("\\[Kshrinking: [^\r]*\r\x1b\\[K[0-9]+ runs? in "));
 }
 
-// The cure has no effect, so the history alone would not have it.
+// Without its schedule the final phase would be the workload's, whose reads do not count.
 TEST_F(ShrinkReport, ARunOfAScheduleIsComparedWithThatSchedule) {
-  find_follower_read();
-  ASSERT_EQ(program.run("shrink --attempts 1 --output least.jsonl").code, 1);
+  if (const Ended found = run_wrong_store("virtual"); found.code == 255) GTEST_SKIP() << found.err;
   const Ended ended = program.shell(R"(
-sed -i 's/"nemeses":\["none"\]/"nemeses":["pause"]/' least.jsonl
-echo '[0,"nemesis","invoke","resume",null,"n1"]' >>least.jsonl
-"$P" test --schedule least.jsonl >&2; "$P" shrink --time-limit 1e-8 --json)");
+echo '[0,"nemesis","invoke","healed"]
+[0,0,"invoke","read",0]' >>wrong.jsonl
+"$P" test --schedule wrong.jsonl >&2; "$P" shrink --time-limit 1e-8 --json)");
   ASSERT_EQ(ended.code, 1) << ended.out << ended.err;
-  EXPECT_EQ(nlohmann::json::parse(ended.out).at("before").at("faults"), 1);
+  EXPECT_EQ(nlohmann::json::parse(ended.out).at("before").at("ops"), 2);
 }
 
 TEST_F(ShrinkReport, AViolationThatDoesNotComeBackLeavesNoSchedule) {
@@ -105,6 +104,7 @@ TEST_F(ShrinkReport, CandidatesThatNeverRanDoNotMakeAResultMinimal) {
   const Ended ended = program.run("shrink --time-limit 1e-8 --attempts 1");
   EXPECT_EQ(ended.code, 1) << ended.out << ended.err;
   EXPECT_THAT(ended.out, HasSubstr("Stopped early"));
+  EXPECT_THAT(ended.out, HasSubstr("no test: "));
 }
 
 // The store is wrong in the recorded run and in one replay. In the next run it asks for SIGTERM.

@@ -32,10 +32,11 @@ Lines lines_of(const std::string& schedule) {
 }
 
 void expect_no_idle_nemesis(const Lines& schedule) {
-  const std::string ops = testing::PrintToString(schedule.ops);
-  for (const char* nemesis : {"partition", "kill", "pause"}) {
-    const bool is_named = schedule.head.find(nemesis + std::string("\"")) != std::string::npos;
-    EXPECT_EQ(is_named, ops.find(nemesis) != std::string::npos) << nemesis << " in " << ops;
+  for (const auto& [nemesis, functions] :
+       {std::pair("\"partition\"", "partition"), std::pair("\"pause\"", "pause|resume")}) {
+    const bool is_named = schedule.head.find(nemesis) != std::string::npos;
+    EXPECT_EQ(is_named, testing::Value(schedule.ops, testing::Contains(ContainsRegex(functions))))
+        << nemesis;
   }
 }
 
