@@ -14,6 +14,7 @@
 #include "harness/run/branching.hpp"
 #include "harness/run/cluster_watch.hpp"
 #include "harness/run/comparison.hpp"
+#include "harness/run/early_end.hpp"
 #include "harness/run/event_wait.hpp"
 #include "harness/run/fault_timing.hpp"
 #include "harness/run/fresh_keys.hpp"
@@ -28,10 +29,6 @@ namespace {
 constexpr Duration kLongestChange = 50 * kMillisecond;
 // Something that has been broken for so many mean intervals is healed next.
 constexpr int kLong = 4;
-// In real time a request to stop is noticed so soon, even if the next op is far away.
-constexpr Duration kLongestWait = 200 * kMillisecond;
-// An interrupted run in real time waits so long for a cluster that does not serve after the heal.
-constexpr Duration kInterruptedPatience = 3 * kSecond;
 
 std::string text_of(const std::exception_ptr& failure) {
   try {
@@ -54,6 +51,7 @@ class RunningTest {
         parts_(parts),
         hooks_(hooks),
         schedule_(schedule),
+        early_end_(plan, hooks, parts.environment->clock()),
         watch_(*parts.target, *parts.environment, listener()),
         machine_watch_(*parts.environment,
                        [this](const StarvedMark& mark) { tell(kStarved, mark.value()); }),
@@ -76,17 +74,16 @@ class RunningTest {
     try {
       co_await interpreter_.run(main_phase());
       if (watch_failure_) std::rethrow_exception(watch_failure_);
-      stopped_ = hooks_.should_stop();
-      stopping_ = true;  // from here on a request to stop does not keep faults from being healed
+      early_end_.end_main_phase();
       co_await interpreter_.run(gen::nemesis(healing()));
       mark(f::kHealed, not_healed_);
       healed_ = true;
-      unserved_since_ = parts_.environment->clock().now();
-      Task<> last = schedule_ != nullptr && schedule_->last && !is_in_a_hurry()
+      early_end_.begin_final_phase();
+      Task<> last = schedule_ != nullptr && schedule_->last && !early_end_.is_in_a_hurry()
                         ? follow_final_phase(plan_, *schedule_->last, parts_, interpreter_)
                         : interpreter_.run(final_phase());
       co_await std::move(last);
-      if (stopped_.empty()) {
+      if (early_end_.reason().empty()) {
         co_await compare_nodes();
         if (plan_.all_lead && co_await let_all_lead()) co_await compare_nodes();
       }
@@ -102,7 +99,7 @@ class RunningTest {
       for (const AssertionMark& asserted : all) {
         mark_at(end, kAsserted, Symbol::of(asserted.missing), asserted.value());
       }
-      mark_at(end, f::kFinished, stopped_);
+      mark_at(end, f::kFinished, early_end_.reason());
       if (hooks_.finished) co_await hooks_.finished();
     } catch (const EnvironmentLost&) {
       throw;  // there is nothing left to heal
@@ -141,30 +138,16 @@ class RunningTest {
     setup.record = [this](const Op& op) {
       if (!op.key.is_nothing()) keys_.insert(op.key);
       hooks_.record(op);
+      early_end_.see(op);
       if (op.is_nemesis()) see_nemesis(op);
-      if (op.type == OpType::ok) unserved_since_ = kNever;
       look_inside();
     };
     setup.asked_late = [this](Process process, Time since) {
       if (healed_) mark(kAsked, {}, AskedMark{process, since}.value());
     };
-    setup.should_stop = [this] {
-      return watch_failure_ || (stopping_ ? gives_up() : !hooks_.should_stop().empty());
-    };
-    if (!plan_.is_in_virtual_time()) setup.longest_wait = kLongestWait;
+    setup.should_stop = [this] { return watch_failure_ || early_end_.should_stop(); };
+    setup.longest_wait = early_end_.longest_wait();
     return setup;
-  }
-
-  bool is_in_a_hurry() const {
-    return !plan_.is_in_virtual_time() && hooks_.should_stop() == kInterrupted;
-  }
-
-  // Returns whether the final phase is to end early, and makes the run an interrupted one then.
-  bool gives_up() {
-    const Duration waited = parts_.environment->clock().now() - unserved_since_;
-    if (waited < kInterruptedPatience || !is_in_a_hurry()) return false;
-    stopped_ = kInterrupted;
-    return true;
   }
 
   ClusterWatch::Listener listener() {
@@ -178,7 +161,8 @@ class RunningTest {
   }
 
   void see_nemesis(const Op& op) {
-    if (stopping_ && op.type == OpType::info && !op.error.empty()) not_healed_ = op.error;
+    const bool has_failed = op.type == OpType::info && !op.error.empty();
+    if (has_failed && early_end_.is_past_main_phase()) not_healed_ = op.error;
     nemesis_is_busy_ = op.type == OpType::invoke;
     change_is_under_way_ = op.f == kBeginChange && op.error.empty();
     if (nemesis_is_busy_ && parts_.nemesis->healing().empty()) well_until_ = op.time;
@@ -382,10 +366,8 @@ class RunningTest {
   const Schedule* const schedule_;  // null: none
   std::set<Value> keys_;            // that were used
   std::int64_t first_key_ = 0;      // of this run, if nodes keep what others have written
-  bool stopping_ = false;
-  Symbol stopped_;  // why the run ends early
+  EarlyEnd early_end_;
   bool healed_ = false;
-  Time unserved_since_ = kNever;  // the heal, until an op succeeds after it
   Symbol not_healed_;  // what went wrong when everything was to be mended
   bool nemesis_is_busy_ = false;
   Time well_until_ = 0;                       // nothing was broken before
