@@ -96,6 +96,22 @@ TEST(Log, IsUnknownIfNobodyReadItToTheEnd) {
   EXPECT_EQ(log.check().verdict, Verdict::unknown);
 }
 
+TEST(Log, OpsOfAnotherShapeAreRefused) {
+  using List = Value::List;
+  const auto poll = [](const List& of_log) {
+    return History(HistoryBuilder().invoke(0, "poll").ok(0, "poll", List{Value(of_log)}));
+  };
+  const Value entries(List{Value(0, 7)});
+  ASSERT_TRUE(read_log_steps(poll({0, entries})));
+  for (const History& history :
+       {poll({0, entries, 1}), poll({"name", entries}), poll({0, Value(List{"entry"})}),
+        History(HistoryBuilder().done(0, "assign", List{"name"})),
+        History(HistoryBuilder().key(0).invoke(0, "send", "text")),
+        History(HistoryBuilder().key(0).invoke(0, "send", 7).ok(0, "send", Value(0, 8)))}) {
+    EXPECT_FALSE(read_log_steps(history)) << to_string(history.back());
+  }
+}
+
 TEST(Log, FindsEachKindOfViolation) {
   const auto reason = [](const LogHistory& log) { return log.check().reason; };
   EXPECT_THAT(reason(LogHistory().send(0, 7, 0).send(1, 8, 0)), HasSubstr("offset 0 has the"));

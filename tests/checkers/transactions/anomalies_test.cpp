@@ -7,6 +7,7 @@
 
 #include "checkers/transactions/judge.hpp"
 #include "checkers/transactions/levels.hpp"
+#include "checkers/transactions/verify.hpp"
 #include "tests/checkers/transactions/short_notation.hpp"
 
 namespace faultline {
@@ -163,6 +164,14 @@ TEST_P(TransactionAnomalies, AreShownOrNearly) {
   const Report nearly = judged(GetParam().nearly);
   EXPECT_EQ(nearly.verdict, Verdict::valid) << nearly.reason;
   EXPECT_THAT(fact(nearly, "anomalies"), IsEmpty()) << nearly.text;
+}
+
+TEST_P(TransactionAnomalies, HaveEvidenceThatFitsNoValidHistory) {
+  const Evidence evidence = judged(GetParam().shows).evidence.value();
+  const auto holds = testing::Field(&Verification::proof, Proof::holds);
+  EXPECT_THAT(transactions::verify_transactions(GetParam().shows, evidence), Contains(holds));
+  EXPECT_THAT(transactions::verify_transactions(GetParam().nearly, evidence),
+              testing::Not(Contains(holds)));
 }
 
 INSTANTIATE_TEST_SUITE_P(Cycles, TransactionAnomalies, ::testing::ValuesIn(cycles()));
