@@ -150,6 +150,7 @@ std::vector<Shown> of_registers() {
       {"lost-update", registers().together({{"rx_ wx1"}, {"rx_ wx2"}}),
        registers().together({{"rx_ wx1"}, {"rx1 wx2"}})},
       {"internal", registers().then("wx1 rx_"), registers().then("wx1 rx1")},
+      {"internal", registers().then("wx1 wx2 rx1"), registers().then("wx1 wx2 rx2")},
       {"future-read", registers().then("rx1 wx1"), registers().then("rx_ wx1")},
       {"unwritten-read", registers().then("wx2").then("rx1"), registers().then("wx2").then("rx2")},
   };
