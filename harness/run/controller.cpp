@@ -14,6 +14,7 @@
 #include "harness/run/branching.hpp"
 #include "harness/run/cluster_watch.hpp"
 #include "harness/run/comparison.hpp"
+#include "harness/run/early_end.hpp"
 #include "harness/run/event_wait.hpp"
 #include "harness/run/fault_timing.hpp"
 #include "harness/run/fresh_keys.hpp"
@@ -50,6 +51,7 @@ class RunningTest {
         parts_(parts),
         hooks_(hooks),
         schedule_(schedule),
+        early_end_(plan, hooks, parts.environment->clock()),
         watch_(*parts.target, *parts.environment, listener()),
         machine_watch_(*parts.environment,
                        [this](const StarvedMark& mark) { tell(kStarved, mark.value()); }),
@@ -72,16 +74,16 @@ class RunningTest {
     try {
       co_await interpreter_.run(main_phase());
       if (watch_failure_) std::rethrow_exception(watch_failure_);
-      const Symbol stopped = hooks_.should_stop();
-      stopping_ = true;  // from here on a request to stop changes nothing: healing must happen
+      early_end_.end_main_phase();
       co_await interpreter_.run(gen::nemesis(healing()));
       mark(f::kHealed, not_healed_);
       healed_ = true;
-      Task<> last = schedule_ != nullptr && schedule_->last
+      early_end_.begin_final_phase();
+      Task<> last = schedule_ != nullptr && schedule_->last && !early_end_.is_in_a_hurry()
                         ? follow_final_phase(plan_, *schedule_->last, parts_, interpreter_)
                         : interpreter_.run(final_phase());
       co_await std::move(last);
-      if (stopped.empty()) {
+      if (early_end_.reason().empty()) {
         co_await compare_nodes();
         if (plan_.all_lead && co_await let_all_lead()) co_await compare_nodes();
       }
@@ -97,7 +99,7 @@ class RunningTest {
       for (const AssertionMark& asserted : all) {
         mark_at(end, kAsserted, Symbol::of(asserted.missing), asserted.value());
       }
-      mark_at(end, f::kFinished, stopped);
+      mark_at(end, f::kFinished, early_end_.reason());
       if (hooks_.finished) co_await hooks_.finished();
     } catch (const EnvironmentLost&) {
       throw;  // there is nothing left to heal
@@ -136,15 +138,15 @@ class RunningTest {
     setup.record = [this](const Op& op) {
       if (!op.key.is_nothing()) keys_.insert(op.key);
       hooks_.record(op);
+      early_end_.see(op);
       if (op.is_nemesis()) see_nemesis(op);
       look_inside();
     };
     setup.asked_late = [this](Process process, Time since) {
       if (healed_) mark(kAsked, {}, AskedMark{process, since}.value());
     };
-    setup.should_stop = [this] {
-      return watch_failure_ || (!stopping_ && !hooks_.should_stop().empty());
-    };
+    setup.should_stop = [this] { return watch_failure_ || early_end_.should_stop(); };
+    setup.longest_wait = early_end_.longest_wait();
     return setup;
   }
 
@@ -159,7 +161,8 @@ class RunningTest {
   }
 
   void see_nemesis(const Op& op) {
-    if (stopping_ && op.type == OpType::info && !op.error.empty()) not_healed_ = op.error;
+    const bool has_failed = op.type == OpType::info && !op.error.empty();
+    if (has_failed && early_end_.is_past_main_phase()) not_healed_ = op.error;
     nemesis_is_busy_ = op.type == OpType::invoke;
     change_is_under_way_ = op.f == kBeginChange && op.error.empty();
     if (nemesis_is_busy_ && parts_.nemesis->healing().empty()) well_until_ = op.time;
@@ -363,7 +366,7 @@ class RunningTest {
   const Schedule* const schedule_;  // null: none
   std::set<Value> keys_;            // that were used
   std::int64_t first_key_ = 0;      // of this run, if nodes keep what others have written
-  bool stopping_ = false;
+  EarlyEnd early_end_;
   bool healed_ = false;
   Symbol not_healed_;  // what went wrong when everything was to be mended
   bool nemesis_is_busy_ = false;
