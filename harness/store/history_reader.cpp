@@ -151,7 +151,10 @@ Result<RecordedHistory> read_text(const Source& source, const ReadOptions& optio
   constexpr std::size_t kBeginning = 1 << 16;
   if (auto beginning = without_prefixes(source.text().substr(0, kBeginning))) {
     if (needs_all_lines(source.rewritten(std::move(beginning->text)), options.given)) {
-      return read_payload(source, without_prefixes(source.text()).value(), options);
+      // The end of a line that is longer than the beginning may show that it has no prefix.
+      if (auto all = without_prefixes(source.text())) {
+        return read_payload(source, std::move(*all), options);
+      }
     }
   }
   if (auto plain = without_wrapping(source)) {

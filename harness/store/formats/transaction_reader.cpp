@@ -225,7 +225,7 @@ class PlainReader {
   bool keeps_order(const Op& op) {
     (op.index ? has_index_ : has_no_index_) = true;
     const std::optional<std::int64_t>& place = op.index ? op.index : op.time;
-    const bool keeps = !place || *place >= last_place_;
+    const bool keeps = !place || *place > last_place_ || (*place == last_place_ && !op.index);
     if (place) last_place_ = *place;
     return keeps;
   }

@@ -11,6 +11,7 @@ namespace {
 // Its items are separated by commas, or by blanks, as Go prints them.
 Edn bare_list(std::string_view list, Record& record) {
   std::string_view items = list.substr(1, list.size() - 2);
+  if (items.starts_with(' ') && items.ends_with(' ')) items = without_blanks(items);  // [ 1 ]
   const char between = items.find(',') == std::string_view::npos ? ' ' : ',';
   Edn form{Edn::Kind::vector, list, {}};
   while (!items.empty()) {

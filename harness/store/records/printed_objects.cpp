@@ -197,7 +197,7 @@ class PrintedObject {
 class PrintedObjectReader : public RecordReader {
  public:
   PrintedObjectReader(std::string_view text, Schema given)
-      : text_(text), lines_(text), given_(std::move(given)) {}
+      : text_(text), last_line_(text.rfind('\n') + 1), lines_(text), given_(std::move(given)) {}
 
   bool next(Record& record) override {
     constexpr std::uint32_t kMostBefore = 30;
@@ -207,7 +207,7 @@ class PrintedObjectReader : public RecordReader {
         tests_.see_text(line_.text, line_);
         if (read_ == 0 && line_.number >= kMostBefore) return false;
       }
-      if (!lines_.next(line_)) return tests_.second() && fail(*tests_.second());
+      if (!lines_.next(line_)) return end();
     }
     if (tests_.second()) return fail(*tests_.second());
     return unclear_.empty() || fail({line_.offset, std::string(unclear_)});
@@ -219,6 +219,13 @@ class PrintedObjectReader : public RecordReader {
   }
 
  private:
+  // A text in which no operation can be read is of another notation, and not at fault.
+  bool end() {
+    if (tests_.second()) return fail(*tests_.second());
+    return read_ > 0 && unreadable_ &&
+           fail({*unreadable_, "a value in this operation cannot be read; write it as JSON"});
+  }
+
   // Looks for the next operation that begins on the current line.
   bool find_in_line(Record& record) {
     constexpr std::size_t kLongest = 1 << 16;
@@ -227,7 +234,12 @@ class PrintedObjectReader : public RecordReader {
     for (; (at = to_its_end.find_first_of("{[", at)) != kNoSuchPlace; ++at) {
       record.begin(at, line_.number);
       PrintedObject object(text_.substr(0, at + kLongest), at, record);
-      if (!object.read() || !is_printed_op(record.tree, given_)) continue;
+      const bool is_whole = object.read();
+      if (!is_printed_op(record.tree, given_)) continue;
+      if (!is_whole) {
+        if (!unreadable_ && object.end() < last_line_) unreadable_ = at;  // else it is torn
+        continue;
+      }
       if (read_ <= line_.offset) tests_.see_op(line_.text.substr(0, at - line_.offset), line_);
       read_ = object.end();
       unclear_ = object.unclear();
@@ -237,12 +249,14 @@ class PrintedObjectReader : public RecordReader {
   }
 
   std::string_view text_;
+  std::size_t last_line_;  // where the line without a line feed begins, or the end of the text
   Lines lines_;
   Line line_;
   Schema given_;
   TestSections tests_;
   SkippedLines skipped_;
   std::size_t read_ = 0;  // the end of the last operation
+  std::optional<std::size_t> unreadable_;  // the first operation with a value of an unknown form
   std::string_view unclear_;
 };
 

@@ -78,7 +78,8 @@ void add_fields_of_span(const Edn& span, Record& record) {
       if (name == in_span) record.add(in_record, value);
     }
     if (name == "attributes" || name == "tags") add_attributes(value, record);
-    if (name == "status" && field_of(value, "code").integer() == kError) {
+    const Edn& code = field_of(value, "code");
+    if (name == "status" && (code.integer() == kError || code.name().ends_with("ERROR"))) {
       record.add("error", {Edn::Kind::text, "the status of the span", {}});
     }
   }

@@ -11,6 +11,8 @@ faultline_test(store_test LABEL unit
     event_members_test.cpp
     event_order_test.cpp
     evidence_file_test.cpp
+    examples_test.cpp
+    file_failures_test.cpp
     fuzz_findings_test.cpp
     headless_table_test.cpp
     history_files_test.cpp
@@ -33,8 +35,10 @@ faultline_test(store_test LABEL unit
     operations_property_test.cpp
     printed_objects_test.cpp
     recorded_data_test.cpp
+    recorded_history_test.cpp
     run_directory_test.cpp
     test_sections_test.cpp
+    time_literal_test.cpp
     two_clocks_test.cpp
     unlike_times_test.cpp
     unpack_test.cpp

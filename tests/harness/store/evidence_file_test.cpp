@@ -57,6 +57,31 @@ TEST(EvidenceFile, IsReadAsItWasWritten) {
   }
 }
 
+TEST(EvidenceFile, KeepsAnAnomalyAndSaysNoMoreThanItWasTold) {
+  const std::string header =
+      R"({"faultline-evidence":1,"history":"h","events":4,"model":"m","initial":null)";
+  const std::string part =
+      R"({"verdict":"invalid","anomaly":"G1c","transactions":[{"invoked":2,"text":"t"}],)"
+      R"("steps":[{"kind":"wr","from":0,"to":0,"key":"x","earlier":null,"later":1,)"
+      R"("witnesses":[3],"why":"w"}]})";
+  const auto read = [](const std::string& text) {
+    return read_evidence(Source::of_text("e", text));
+  };
+  const std::string text = header + "}\n" + part + "\n";
+  const auto file = read(text);
+  ASSERT_TRUE(file) << file.error().message;
+  std::string written;
+  ASSERT_TRUE(write_evidence(*file, [&](std::string_view piece) {
+    written += piece;
+    return Result<void>();
+  }));
+  EXPECT_EQ(written, text);
+  std::string beyond = text;
+  beyond.replace(beyond.find(R"("to":0)"), 6, R"("to":1)");
+  EXPECT_FALSE(read(beyond));
+  EXPECT_FALSE(read(header + R"(,"options":{"--keys":"nowhere"}})"));
+}
+
 std::string error_of(const std::string& text) {
   const ScratchDirectory scratch;
   std::ofstream(scratch / "e") << text;
