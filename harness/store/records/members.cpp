@@ -12,7 +12,8 @@ bool is_less(std::string_view a, std::string_view b) {
     return !text.empty() && text.find_first_not_of("0123456789.") == std::string_view::npos;
   };
   // Go leaves out the zeros at the end of a date's fraction.
-  if (a.ends_with('Z') && b.ends_with('Z')) return a.substr(0, a.size() - 1) < b.substr(0, b.size() - 1);
+  if (a.ends_with('Z') && b.ends_with('Z'))
+    return a.substr(0, a.size() - 1) < b.substr(0, b.size() - 1);
   if (!is_number(a) || !is_number(b)) return a.size() == b.size() && a < b;
   const auto whole = [](std::string_view number) {
     return std::min(number.find('.'), number.size());

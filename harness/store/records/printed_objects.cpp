@@ -278,7 +278,7 @@ class PrintedObjectReader : public RecordReader {
   Schema given_;
   TestSections tests_;
   SkippedLines skipped_;
-  std::size_t read_ = 0;  // the end of the last operation
+  std::size_t read_ = 0;                   // the end of the last operation
   std::optional<std::size_t> unreadable_;  // the first operation with a value of an unknown form
   std::string_view unclear_;
 };
