@@ -1,6 +1,8 @@
 // What can be read, of any format, is written in each format that we write, read again, and is the
 // same but for what the format has no place for.
+#include <algorithm>
 #include <cstdint>
+#include <map>
 
 #include "harness/store/history_reader.hpp"
 #include "harness/store/history_writer.hpp"
@@ -9,6 +11,16 @@
 
 namespace faultline {
 namespace {
+
+// Returns whether each completion has the key of its invocation. The checkers refuse a history in
+// which one has another, and in EDN that [key value] would be taken for a value.
+bool keeps_keys(const History& ops) {
+  std::map<Process, Value> keys;
+  return std::ranges::all_of(ops, [&](const Op& op) {
+    if (op.type == OpType::invoke) keys[op.process] = op.key;
+    return op.is_nemesis() || !keys.contains(op.process) || keys[op.process] == op.key;
+  });
+}
 
 void round_trip(const RecordedHistory& history, OutputFormat format) {
   std::string text;
@@ -43,6 +55,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const Result<RecordedHistory> history = read_history(Source::of_text("h", text));
   if (!history) return 0;
   round_trip(*history, OutputFormat::jsonl);
-  round_trip(*history, OutputFormat::edn);
+  if (keeps_keys(history->ops)) round_trip(*history, OutputFormat::edn);
   return 0;
 }
