@@ -6,8 +6,10 @@ faultline_test(checkers_test LABEL unit SOURCES
   eventual_test.cpp
   linearizability/decide_all_test.cpp
   linearizability/decide_test.cpp
+  linearizability/effort_test.cpp
   linearizability/tightening_test.cpp
   linearizability/visited_set_test.cpp
+  linearizability/wording_test.cpp
   linearizable_test.cpp
   models_test.cpp
   naive_promises.cpp
@@ -15,11 +17,15 @@ faultline_test(checkers_test LABEL unit SOURCES
   purity_test.cpp
   recovery_test.cpp
   regular_test.cpp
+  reports_test.cpp
   restate_test.cpp
+  scenario.cpp
   starvation_test.cpp
   stats_test.cpp
+  store_answers_test.cpp
   unique/decide_unique_test.cpp
   unique/structures_test.cpp
+  verify_test.cpp
   LINK faultline_checkers)
 faultline_test(collections_test LABEL unit SOURCES
   bank_test.cpp
@@ -82,7 +88,9 @@ faultline_test(sessions_test LABEL unit SOURCES
   watch_test.cpp
   LINK faultline_checkers)
 faultline_test(transactions_test LABEL unit SOURCES
+  scenario.cpp
   transactions/anomalies_test.cpp
+  transactions/evidence_test.cpp
   transactions/files_test.cpp
   transactions/random_transactions.cpp
   transactions/revisions_test.cpp
