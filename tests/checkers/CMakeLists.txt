@@ -7,9 +7,9 @@ faultline_test(checkers_test LABEL unit SOURCES
   linearizability/decide_all_test.cpp
   linearizability/decide_test.cpp
   linearizability/effort_test.cpp
+  linearizability/model_reports_test.cpp
   linearizability/tightening_test.cpp
   linearizability/visited_set_test.cpp
-  linearizability/wording_test.cpp
   linearizable_test.cpp
   models_test.cpp
   naive_promises.cpp

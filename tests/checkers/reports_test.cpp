@@ -30,6 +30,7 @@
 #include "checkers/store/store.hpp"
 #include "checkers/unique_ids.hpp"
 #include "checkers/watch.hpp"
+#include "checkers/witnesses.hpp"
 #include "tests/checkers/scenario.hpp"
 #include "tests/noop.hpp"
 
@@ -136,7 +137,7 @@ TEST(Reports, ALogIsJudgedByWhatEachClientWasGiven) {
   expect_reports(*make_log(),
                  {{"1 poll -> [[0 [[2 9]]]]; key 0; 0 send 9 -> [2 9]", invalid, "only sent later"},
                   {numbered(2, "# poll -> [[0 [[2 9]]]];"), invalid, "nobody sent|thin_air=1;"},
-                  {"1 poll -> [[0 [[1 8] [0 7]]]]", invalid, "offset 0 after 1"},
+                  {"1 poll -> [[0 [[1 8] [0 7]]]]", invalid, "offset 0 after 1|line 7"},
                   {first + "1 assign [0];" + first, invalid, "offset 0 after 0"},
                   {first + "1 assign []; 1 assign [0];" + first, unknown, "nonmonotonic=0;"},
                   {end + "2 poll -> [[0 [[0 7]]]]", unknown, "to its end|unknown_keys=[0];"},
@@ -227,6 +228,12 @@ TEST(Reports, AWatcherMissesOnlyWhatCertainlyHappened) {
                   {"0 put [1 11] info; 2 watch -> [[3 1 11]]; 1 watch -> []", invalid,
                    "process 1 was not told|line 11"}},
                  "1 watch -> []; 0 put [1 10]; 1 watch -> [[2 1 10]];");
+}
+
+TEST(Reports, OnlyOperationsOfClientsAreDrawn) {
+  const History history = parse_scenario("nemesis kill n1; 0 read -> nil");
+  EXPECT_FALSE(view_witnesses(history, "", {0, 1}, {}, 72));
+  EXPECT_EQ(view_witnesses(history, "", {1, 3}, {}, 72).value().failing.label, "read nil");
 }
 
 }  // namespace

@@ -133,5 +133,9 @@ TEST(StoreAnswers, LeasesCanBeJudgedApart) {
                  kTwoKeys);
 }
 
+TEST(StoreAnswers, AMemberMayBeBehindWhileNothingIsHealed) {
+  expect_store({{"at 100; 1 dump -> [2 1 [[1 10 2]]]", valid}});
+}
+
 }  // namespace
 }  // namespace faultline::store_answers_test

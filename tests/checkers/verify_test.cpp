@@ -117,6 +117,7 @@ TEST(Verify, ACounterexampleIsShownOnlyForEvidenceOfTheSameHistory) {
   EXPECT_TRUE(is_shown(history, core({2})));
   EXPECT_TRUE(is_shown(history, {{}, Verdict::invalid}));
   EXPECT_FALSE(is_shown(history, core({0})));
+  EXPECT_FALSE(view_counterexample(parse_scenario(history), Evidence{"register"}, {}));
   EXPECT_FALSE(is_shown(history, order({2})));
   EXPECT_FALSE(is_shown("key 2; 0 write 1; 0 read -> 1", core({2})));
   EXPECT_FALSE(is_shown("key 2; 0 write 1; 0 pop", core({2})));
@@ -180,6 +181,31 @@ TEST(Verify, ADrainHandsOutTheSmallestOrOldestFirstUnlessItsEnqueueMayBeLate) {
   expect_drained("priority-queue", "2 enqueue 1; 3 enqueue 2;" + meanwhile, Verdict::invalid);
   expect_drained("priority-queue", "2 enqueue 1 info; 3 enqueue 2;" + meanwhile, Verdict::valid);
   expect_drained("fifo-queue", "2 enqueue 1 info; 3 enqueue 2;" + meanwhile, Verdict::valid);
+}
+
+TEST(Verify, AnOrderThatSwapsTheStepsOfADrainIsRefused) {
+  for (const char* name : {"fifo-queue", "priority-queue", "bag", "at-least-once-queue"}) {
+    SCOPED_TRACE(name);
+    const Model& model = *find_model(name);
+    History history = parse_scenario(
+        "0 enqueue 1; 0 enqueue 1; 1 drain ...; 0 enqueue 1; 0 dequeue -> 1; 1 -> [1 1]");
+    std::vector<std::uint32_t> lines;
+    restate(history, lines, model);
+    Evidence evidence =
+        make_drained_queue(model, *model.parse_initial("empty"))->check(history).evidence.value();
+    EXPECT_EQ(outcome(verify_drained_queue(history, model, evidence)), "holds");
+    std::vector<std::size_t*> steps;
+    for (std::size_t& op : evidence.parts.at(0).linearization) {
+      if (turn_of(history[op].value)) steps.push_back(&op);
+    }
+    std::swap(*steps.at(0), *steps.at(1));
+    EXPECT_EQ(outcome(verify(history, model, evidence)), "holds");
+    expect_phrases(outcome(verify_drained_queue(history, model, evidence)), "fails");
+  }
+}
+
+TEST(Verify, AnItemMayBeAList) {
+  expect_drained("fifo-queue", "0 enqueue [a b c d]; 0 dequeue -> [a b c d]", Verdict::valid);
 }
 
 }  // namespace

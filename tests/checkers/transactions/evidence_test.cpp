@@ -188,7 +188,7 @@ TEST(TransactionReports, LongListsAndTransactionsAreCutShort) {
   const std::string appends = numbered(40, "[append x #]");
   expect_judged(
       parse_scenario("0 txn [" + appends + "]; 1 txn [[r x [" + numbered(39, "# ") + "]]]"),
-      invalid, "[... 35 more ... 36 37 38 39]|, and |!append 40 to");
+      invalid, "[... 35 more ... 36 37 38 39]| more\n|!append 40 to");
 }
 
 TEST(TransactionReports, TransactionsAreNamedByTheirLines) {
@@ -251,6 +251,22 @@ TEST(TransactionHubs, LeadFromEachTransactionToAllOthersWithFewEdges) {
     others.erase(start);
     EXPECT_EQ(reached, others) << start;
   }
+}
+
+TEST(TransactionEvidence, OfSnapshotsKeepsTheRevisionsThatAreKnown) {
+  const History history =
+      registers().then("wx1@3").then("wx2").then("wx3@1").together({{"ry_ wz1"}, {"rz_ wy1"}});
+  const Report report =
+      transactions::make_transactions(*transactions::find_level("snapshot-isolation"))
+          ->check(history);
+  ASSERT_TRUE(report.evidence);
+  expect_proof(history, report.evidence->parts.at(0), "proved");
+}
+
+TEST(TransactionEvidence, ARegisterMayHoldAList) {
+  const History history = parse_scenario("0 txn [[w x [1 2]]] fail; 1 txn [[r x [1 2]]]");
+  expect_proof(history, anomaly("G1a", {2, 0}, {{"G1a", 0, 1, "x", parse_scenario_value("[1 2]")}}),
+               "proved");
 }
 
 }  // namespace

@@ -1,16 +1,18 @@
-// The words in which states, operations and violations of linearizability are told.
+// The verdicts of linearizability on unusual histories, and the words in which they are told.
 #include <gtest/gtest.h>
 
 #include <initializer_list>
 #include <string>
 #include <tuple>
 
+#include "checkers/linearizability/counterexample.hpp"
 #include "checkers/linearizability/story.hpp"
 #include "checkers/linearizable.hpp"
 #include "checkers/models/models.hpp"
+#include "checkers/online.hpp"
 #include "tests/checkers/scenario.hpp"
 
-namespace faultline::wording_test {
+namespace faultline::model_reports_test {
 namespace {
 
 using enum Verdict;
@@ -21,7 +23,7 @@ void expect_model(const char* name, std::initializer_list<Scenario> scenarios) {
                  model.per_key ? "key 1;" : "");
 }
 
-TEST(Wording, InitialStatesAreShownOrRefused) {
+TEST(ModelReports, InitialStatesAreShownOrRefused) {
   for (const auto& [name, text, phrases] : {
            std::tuple{"mutex", "held", "is held"},
            {"reentrant-mutex", "free", "is free"},
@@ -45,7 +47,7 @@ TEST(Wording, InitialStatesAreShownOrRefused) {
   }
 }
 
-TEST(Wording, EachModelNamesItsOperations) {
+TEST(ModelReports, EachModelNamesItsOperations) {
   expect_model("kv", {{"0 cas [1 2]", invalid, "cas 1->2"},
                       {"0 cas [nil nil] fail mismatch", invalid, "list of keys"},
                       {"0 put 1; 0 delete 1; 0 get -> nil", valid}});
@@ -63,7 +65,7 @@ TEST(Wording, EachModelNamesItsOperations) {
                 {"1 try-acquire -> false", invalid, "returned false"}});
 }
 
-TEST(Wording, KeysThatAreNotValidAreListed) {
+TEST(ModelReports, KeysThatAreNotValidAreListed) {
   expect_model("register", {
                                {numbered(13, "key #; 0 read -> 7;"), invalid, "11 and 2 more"},
                                {numbered(22, "key #; 0 read -> 7;"), invalid, "key 21:|!key 22:"},
@@ -73,7 +75,7 @@ TEST(Wording, KeysThatAreNotValidAreListed) {
                            });
 }
 
-TEST(Wording, AStaleReadIsToldByTheLastWritesThatMatter) {
+TEST(ModelReports, AStaleReadIsToldByTheLastWritesThatMatter) {
   expect_model(
       "register",
       {{"0 write 1; 0 write 1; 0 write 1; 0 write 2; 1 read -> 1; 0 write 1", invalid,
@@ -82,7 +84,7 @@ TEST(Wording, AStaleReadIsToldByTheLastWritesThatMatter) {
        {"1 read -> 1; 0 write 1", invalid, "nothing had written by then|invoked only after"}});
 }
 
-TEST(Wording, OnlyAFailedWriteOfTheSameValueAndKeyIsBlamed) {
+TEST(ModelReports, OnlyAFailedWriteOfTheSameValueAndKeyIsBlamed) {
   const char* nobody = "Nothing in the history|!recorded as failed";
   expect_model("cas-register",
                {{"0 write 1 fail; 1 read -> 1", invalid, "recorded as failed"},
@@ -93,12 +95,12 @@ TEST(Wording, OnlyAFailedWriteOfTheSameValueAndKeyIsBlamed) {
                 {"key 1; 0 write 1 fail; key 2; 1 read -> 1", invalid, nobody}});
 }
 
-TEST(Wording, OperationsAfterTheViolationAreNotShown) {
+TEST(ModelReports, OperationsAfterTheViolationAreNotShown) {
   expect_model("register", {{"0 write 1; 2 write 5 info; 1 read -> 2; 3 write 8; 4 write 9 info",
                              invalid, "write 5 (process 2)|!write 8|!write 9"}});
 }
 
-TEST(Wording, TheFaultsThatWereInForceAreListed) {
+TEST(ModelReports, TheFaultsThatWereInForceAreListed) {
   const std::string read = "; 1 read -> 2";
   expect_model(
       "register",
@@ -113,12 +115,12 @@ TEST(Wording, TheFaultsThatWereInForceAreListed) {
         "kill n4|... 4 more|!kill n5|kill n9"}});
 }
 
-TEST(Wording, ALargeCoreIsCutShort) {
+TEST(ModelReports, ALargeCoreIsCutShort) {
   expect_model("counter", {{numbered(40, "0 add 1;") + "0 read -> 41", invalid, "... 11 more"}});
 }
 
 // So many keys are first tried in the order of their invocations.
-TEST(Wording, OneOddKeyAmongManyIsJudgedLikeAnyOther) {
+TEST(ModelReports, OneOddKeyAmongManyIsJudgedLikeAnyOther) {
   const std::string keys = numbered(10'000, "key #; 0 write 1;");
   expect_model("cas-register",
                {{keys + "0 write 2 fail; 1 write 3 info; 0 read -> 1; key 1; 2 write 3 info;"
@@ -127,7 +129,7 @@ TEST(Wording, OneOddKeyAmongManyIsJudgedLikeAnyOther) {
   expect_model("counter", {{numbered(10'000, "key #; 0 add 1;"), valid}});
 }
 
-TEST(Wording, OperationsThatHadNotEndedAreToldApart) {
+TEST(ModelReports, OperationsThatHadNotEndedAreToldApart) {
   const Deed read{.subject = "read", .claim = "returned 1", .begin = 3, .end = 4};
   const Deed running{.subject = "write 2", .claim = "finished", .ended = Deed::End::later};
   const Deed crashed{.subject = "write 3", .claim = "finished", .ended = Deed::End::unknown};
@@ -135,12 +137,49 @@ TEST(Wording, OperationsThatHadNotEndedAreToldApart) {
   expect_phrases(tell({read, crashed}, {}), "write 3 may have happened");
 }
 
-TEST(Wording, TheDrawingIsPlainAsciiEvenForMicroseconds) {
+TEST(ModelReports, TheDrawingIsPlainAsciiEvenForMicroseconds) {
   History history = parse_scenario("0 write 1; 1 read -> nil");
   Time time = 0;
   for (Op& op : history) op.time = time += 5'000;
   expect_report(make_linearizable(*find_model("register"), {})->check(history), invalid, " us|!µ");
 }
 
+TEST(ModelReports, WithoutACoreTheOperationsAroundTheViolationAreShown) {
+  const Model& model = *find_model("register");
+  const History history = parse_scenario("0 write 1; 1 read -> 2");
+  const auto object = read_object(history, split_by_key(history)->front(), model, {}, {});
+  expect_phrases(explain(history, {}, *object, model, decide(*object, model), {}, {}).text,
+                 "could only be 1|operations around it|!alone is impossible|!are enough");
+}
+
+TEST(ModelReports, AnErrorLongerThanALineIsKeptWhole) {
+  const std::string error(150, 'x');
+  expect_model("register", {{"0 write 1 fail " + error + "; 1 read -> 1", invalid, error}});
+}
+
+TEST(ModelReports, OnlyAnIntegerIsAFencingToken) {
+  expect_model("fenced-mutex", {{"0 acquire -> [[fence x]]; 0 release; 1 acquire -> 4", valid}});
+}
+
+TEST(ModelReports, AnItemMayBeThereTwiceAtFirst) {
+  const Model& model = *find_model("fifo-queue");
+  expect_reports(*make_linearizable(model, *model.parse_initial("1,1")),
+                 {{"0 dequeue -> 1", valid}, {"0 dequeue -> nil", invalid}}, "0 dequeue -> 1;");
+}
+
+// So long a key is first searched in pieces.
+TEST(ModelReports, AnAppendAfterManyPutsIsJudgedLikeAnyOther) {
+  expect_model("kv", {{numbered(50'000, "0 put a;") + "0 append b; 0 get -> ab", valid}});
+}
+
+TEST(ModelReports, FaultsDoNotHideAViolationFromTheMonitor) {
+  const auto monitor = make_online(*find_model("register"), {});
+  for (const Op& op : parse_scenario("nemesis kill n1;" + numbered(200, "0 read -> 1;"))) {
+    monitor->see(op);
+  }
+  monitor->settle();
+  EXPECT_TRUE(monitor->violated());
+}
+
 }  // namespace
-}  // namespace faultline::wording_test
+}  // namespace faultline::model_reports_test
