@@ -14,16 +14,16 @@
 namespace faultline::etcd {
 
 struct EtcdVersion {
-  std::string name;     // as --versions has it
-  std::string folder;   // empty: it is installed
-  std::string program;  // the path of its etcd
-  std::string number;   // "3.4.23"
+  std::string name;        // as --versions has it
+  std::string folder;      // empty: it is installed
+  std::string program;     // the path of its etcd
+  std::string number;      // "3.4.23"
   std::string image = {};  // for containers, which need only this and the name; empty: their own
 };
 
 struct EtcdOptions {
   std::vector<EtcdVersion> versions;  // nodes begin with the first; none: the installed etcd
-  std::string object = "register";  // what clients work on, see Workload::object
+  std::string object = "register";    // what clients work on, see Workload::object
   ClientOptions client;
   LockOptions locks;  // and of elections
   std::uint16_t peer_port = 2380;

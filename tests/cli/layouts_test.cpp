@@ -92,41 +92,53 @@ std::map<std::string, std::string> layouts_of(const Sample& sample) {
       {"yaml in CI", behind("2026-05-02T10:00:01.0000000Z ", yaml)}};
 }
 
-std::vector<Sample> samples() {
+std::vector<Sample> plain_samples() {
   const std::string write = "\"write\"";
   const std::string read = "\"read\"";
   const auto day = [](int ms) { return fmt::format("\"2026-05-02T10:00:01.{}Z\"", ms); };
   const Row of_events = {"client", "event", "op", "value", "ts"};
-  return {
-      {"valid",
-       0,
-       {"process", "f", "value", "call", "return"},
-       {{"0", write, "1", "10", "40"}, {"1", read, "1", "50", "60"}}},
-      {"Go's names",
-       1,
-       {"ClientId", "Op", "Value", "Call", "Return"},
-       {{"0", write, "1", "10", "40"}, {"1", read, "null", "50", "60"}}},
-      {"durations",
-       1,
-       {"process", "f", "value", "start_ns", "duration_ms"},
-       {{"0", write, "1", "1000000", "3"}, {"1", read, "null", "9000000", "1"}}},
-      {"two clocks",
-       2,
-       {"process", "f", "value", "start", "end", "mono_start_ns", "mono_end_ns"},
-       {{"0", write, "5", day(520), day(530), "220000000", "230000000"},
-        {"1", read, "5", day(500), day(510), "240000000", "250000000"}}},
-      {"a write returns false",
-       2,
-       {"process", "f", "value", "result", "call", "return"},
-       {{"0", write, "1", "true", "1", "2"},
-        {"0", write, "2", "false", "3", "4"},
-        {"1", read, "null", "1", "5", "6"}}},
-      {"a status",
-       0,
-       {"process", "f", "value", "status", "call", "return"},
-       {{"0", write, "1", "503", "1", "2"},
-        {"1", read, "null", "404", "3", "4"},
-        {"1", read, "1", "200", "5", "6"}}},
+  return {{"valid",
+           0,
+           {"process", "f", "value", "call", "return"},
+           {{"0", write, "1", "10", "40"}, {"1", read, "1", "50", "60"}}},
+          {"Go's names",
+           1,
+           {"ClientId", "Op", "Value", "Call", "Return"},
+           {{"0", write, "1", "10", "40"}, {"1", read, "null", "50", "60"}}},
+          {"durations",
+           1,
+           {"process", "f", "value", "start_ns", "duration_ms"},
+           {{"0", write, "1", "1000000", "3"}, {"1", read, "null", "9000000", "1"}}},
+          {"two clocks",
+           2,
+           {"process", "f", "value", "start", "end", "mono_start_ns", "mono_end_ns"},
+           {{"0", write, "5", day(520), day(530), "220000000", "230000000"},
+            {"1", read, "5", day(500), day(510), "240000000", "250000000"}}},
+          {"a write returns false",
+           2,
+           {"process", "f", "value", "result", "call", "return"},
+           {{"0", write, "1", "true", "1", "2"},
+            {"0", write, "2", "false", "3", "4"},
+            {"1", read, "null", "1", "5", "6"}}},
+          {"a status",
+           0,
+           {"process", "f", "value", "status", "call", "return"},
+           {{"0", write, "1", "503", "1", "2"},
+            {"1", read, "null", "404", "3", "4"},
+            {"1", read, "1", "200", "5", "6"}}},
+          {"events",
+           1,
+           of_events,
+           {{"0", "\"invoke\"", write, "1", "1"},
+            {"0", "\"ok\"", write, "1", "2"},
+            {"1", "\"invoke\"", read, "null", "3"},
+            {"1", "\"ok\"", read, "null", "4"}}}};
+}
+
+std::vector<Sample> samples() {
+  const std::string write = "\"write\"";
+  const std::string read = "\"read\"";
+  std::vector<Sample> all{
       {"a refusal that may explain a read",
        2,
        {"process", "f", "value", "success", "call", "return"},
@@ -155,14 +167,9 @@ std::vector<Sample> samples() {
       {"zeros behind a fraction",
        0,
        {"process", "f", "value", "call", "return"},
-       {{"0", write, "1.50", "1", "2"}, {"1", read, "1.5", "3", "4"}}},
-      {"events",
-       1,
-       of_events,
-       {{"0", "\"invoke\"", write, "1", "1"},
-        {"0", "\"ok\"", write, "1", "2"},
-        {"1", "\"invoke\"", read, "null", "3"},
-        {"1", "\"ok\"", read, "null", "4"}}}};
+       {{"0", write, "1.50", "1", "2"}, {"1", read, "1.5", "3", "4"}}}};
+  for (Sample& sample : plain_samples()) all.push_back(std::move(sample));
+  return all;
 }
 
 class Layouts : public AnswersTest {};

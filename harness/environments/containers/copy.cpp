@@ -315,7 +315,7 @@ std::vector<std::string> paths_to_carry(const CopyOrder& order, const std::strin
   for (const auto& change : changes) {
     const std::string& path = change.first;
     const bool leads_to_mount = std::ranges::any_of(
-        points, [&](const std::string& point) { return is_within(point, path); });
+        points, [&folder = path](const std::string& point) { return is_within(point, folder); });
     if (covered.contains(path.substr(0, path.rfind('/')))) {
       covered.insert(path);
     } else if (change.second == 'A' && !leads_to_mount) {

@@ -73,7 +73,7 @@ void settle_nil_reads(Recorder recorder, const Schema& given, RecordedHistory& h
 Result<void> apply_conventions(const Source& source, Recorder recorder, const ReadOptions& options,
                                const LogPayload* log, RecordedHistory& history) {
   if (log != nullptr) {
-    if (const auto taken = log->give_times(source, history); !taken) return taken;
+    if (const auto taken = log->give_times(source, history); !taken) return taken.error();
   }
   history.schema.functions = options.given.functions;
   if (history.schema.fields.empty()) take_given_names(history.ops, options.given);

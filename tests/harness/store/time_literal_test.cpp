@@ -10,12 +10,12 @@ namespace faultline::time_literal_test {
 namespace {
 
 struct Literal {
-  const char* text;
+  const char* text = "";
   std::optional<Time> nanoseconds;
 };
 
 constexpr Duration kOneDay = 86'400 * kSecond;
-constexpr Duration kTen = 10 * 3600 * kSecond;
+constexpr Duration kTen = kSecond * 3600 * 10;
 constexpr Time kMay2 = 20'575 * kOneDay;        // of 2026
 constexpr Time kMay2OfAnyYear = 852 * kOneDay;  // as in 1972
 

@@ -29,7 +29,8 @@ class SshEnvironmentTest : public EnvironmentTest {
   // Returns what prepare() says while a variable of this process has that value.
   std::string prepare_with(const char* variable, const std::string& value) {
     const char* const set = std::getenv(variable);
-    const std::optional<std::string> before = set ? std::optional<std::string>(set) : std::nullopt;
+    const std::optional<std::string> before =
+        set != nullptr ? std::optional<std::string>(set) : std::nullopt;
     ::setenv(variable, value.c_str(), 1);
     std::string error = prepare();
     before ? ::setenv(variable, before->c_str(), 1) : ::unsetenv(variable);
