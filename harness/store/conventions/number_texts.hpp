@@ -16,7 +16,7 @@ bool has_number_text(const Value& value);
 // and a note says so. Where texts are appended to one another, all values become texts instead.
 void take_numbers_for_the_same(RecordedHistory& history);
 
-// Of a counter, which has numbers only: what is added is one, but a read may return "3".
+// Makes the reads of a counter numbers: amounts are numbers, but a read may return "3".
 void take_totals_for_numbers(History& ops);
 
 }  // namespace faultline

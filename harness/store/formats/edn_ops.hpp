@@ -1,4 +1,4 @@
-// What the fields of a record say as words. Pure functions.
+// Reads the fields of a record as words. Pure functions.
 #pragma once
 
 #include <optional>

@@ -16,7 +16,7 @@ struct ReadTransactions {
   std::string_view format;  // as RecordedHistory::format
 };
 
-// Nothing: it is no such history, or not as plain as that. That is no error.
+// Returns nullopt, which is not an error, if the history is of another kind or less plain.
 std::optional<ReadTransactions> read_transactions(const Source& source);
 
 // Returns whether the first op has a time or an index. Else it has to be found out whether the

@@ -61,9 +61,9 @@ class IntervalHistory {
     Process processes = 0;
   };
   using Events = std::vector<Event>;
-  // What happens to an operation at a moment.
+  // Says what happens to an operation at a moment.
   enum Step : unsigned { kEnds = 1, kLastsNoTime = 2, kBegins = 4 };
-  // What a client does at a moment.
+  // Holds what a client does at a moment.
   struct Turn {
     unsigned steps = 0;
     unsigned instants = 0;  // operations that lasted no time
