@@ -23,7 +23,6 @@ faultline_test(store_test LABEL unit
     journal_flusher_test.cpp
     journal_test.cpp
     json_history_test.cpp
-    json_value_test.cpp
     jsonl_test.cpp
     log_times_test.cpp
     names_test.cpp

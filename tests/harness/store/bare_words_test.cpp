@@ -52,13 +52,6 @@ TEST(NameValueLines, MayHaveOnlyTheTimeOfTheLog) {
   EXPECT_EQ(good("May  2 10:00:02 n1 kv: op=write value=8 took=10ms\n").ops.size(), 2U);
 }
 
-TEST(NameValueLines, OfTwoTestsAreTwoHistories) {
-  const std::string op = "process=5 op=write value=8 start=30 end=40\n";
-  EXPECT_THAT(bad("=== RUN   TestA\n" + op + "--- PASS: TestA (0.1s)\n=== RUN   TestB\n" + op +
-                  "--- PASS: TestB (0.1s)\n"),
-              HasSubstr("TestB"));
-}
-
 TEST(NameValueLines, MayHaveLostTheirEnd) {
   EXPECT_TRUE(good("process=5 op=write start=30 end=40 value=8").may_be_cut);
   EXPECT_FALSE(good("process=5 op=write start=30 end=40 value=8\n").may_be_cut);

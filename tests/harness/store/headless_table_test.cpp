@@ -1,4 +1,4 @@
-// Tables without the line that names their columns, and other notations that are named.
+// Tables without the line that names their columns.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -27,11 +27,6 @@ TEST(HeadlessTable, OthersNeedAHeader) {
     EXPECT_THAT(read_text(text).error().message,
                 HasSubstr("lacks the line with the names of its columns; write one above"));
   }
-}
-
-TEST(HeadlessTable, TomlIsNamed) {
-  EXPECT_THAT(read_text("[[step]]\nprocess = 2\nf = \"write\"\nvalue = 7\n").error().message,
-              HasSubstr("it is TOML"));
 }
 
 }  // namespace

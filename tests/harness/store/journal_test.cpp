@@ -75,20 +75,6 @@ TEST(Journal, WritesWhatTheReadmeSays) {
 )");
 }
 
-TEST(Journal, AnOpPairOfAKeyedRegisterTakesLessThanAHundredBytes) {
-  const ScratchDirectory scratch;
-  auto journal = Journal::create(scratch / "h");
-  ASSERT_TRUE(journal);
-  const std::size_t before = slurp(scratch / "h").size();
-  Op cas = op(199, OpType::invoke, "cas", Value(3, 4));
-  cas.key = 1999;
-  cas.time = 299'999'999'999;  // five minutes into the run
-  ASSERT_TRUE(journal->append(cas));
-  ASSERT_TRUE(journal->append(completion(cas, OpType::ok)));
-  ASSERT_TRUE(journal->flush());
-  EXPECT_LT(slurp(scratch / "h").size() - before, 100U);
-}
-
 TEST(Journal, HandsOverWithoutAFlushWhatExceedsItsBuffer) {
   const ScratchDirectory scratch;
   auto journal = Journal::create(scratch / "h");

@@ -29,18 +29,6 @@ TEST(TwoClocks, TheSteadyOneCounts) {
   EXPECT_EQ(good(kLateClock, {.by_time_of_day = true}).ops[0].f, f::kRead);
 }
 
-TEST(TwoClocks, OfEventsToo) {
-  const RecordedHistory history = good(
-      R"({"time":"2026-05-02T10:00:01.050Z","mono_ns":500,"process":0,"type":"invoke",)"
-      R"("f":"write","value":8})"
-      "\n"
-      R"({"time":"2026-05-02T10:00:01.040Z","mono_ns":900,"process":0,"type":"ok","f":"write",)"
-      R"("value":8})"
-      "\n");
-  ASSERT_EQ(history.ops.size(), 2U);
-  EXPECT_EQ(history.ops[0].type, OpType::invoke);
-}
-
 TEST(TwoClocks, MonotonicTimesHaveAnySize) {
   const auto event = [](const char* time, const char* steady, const char* type) {
     return fmt::format(R"({{"time":"2026-05-02T10:00:01.{}Z",{},"process":0,"type":"{}",)"
@@ -55,6 +43,8 @@ TEST(TwoClocks, MonotonicTimesHaveAnySize) {
                                event("040", steady(100'900).c_str(), "ok");
       const RecordedHistory history = good(text);
       EXPECT_TRUE(history.has_two_clocks) << text;
+      ASSERT_EQ(history.ops.size(), 2U) << text;
+      EXPECT_EQ(history.ops[0].type, OpType::invoke) << text;
       EXPECT_EQ(history.ops.at(1).time - history.ops.at(0).time, 400) << text;
     }
   }

@@ -67,8 +67,10 @@ TEST(Unpack, WhatBreaksOffOrIsDamagedIsRefused) {
 }
 
 TEST(Unpack, ASmallFileCannotFillTheMemory) {
-  const std::string zeros(std::size_t{300} << 20, '0');
-  EXPECT_THAT(bad(zstd(zeros)), HasSubstr("unpacked it has more than 256 MiB"));
+  const std::string frame = zstd(std::string(std::size_t{10} << 20, '0'));
+  std::string packed;
+  for (int i = 0; i < 30; ++i) packed += frame;
+  EXPECT_THAT(bad(packed), HasSubstr("unpacked it has more than 256 MiB"));
 }
 
 }  // namespace
