@@ -53,6 +53,8 @@ class AskedTarget final : public Target {
 };
 
 struct Comparing : testing::Test {
+  Comparing() { environment.skips_waits = true; }
+
   RecordingEnvironment environment{3};
   AskedTarget target;
 
@@ -112,7 +114,7 @@ TEST_F(Comparing, InTheMidstOfARunOnlyContradictionsCount) {
   EXPECT_EQ(data_in(now()), (std::set<std::string>{"a", "b"}));
 }
 
-TEST_F(Comparing, WhoDoesNotAnswerIsNamed) {
+TEST_F(Comparing, ANodeThatDoesNotAnswerIsNamed) {
   target.says = [](NodeId node, int) { return node == 2 ? Told(Error{"busy"}) : holding("a"); };
   EXPECT_EQ(compare().error.name(), "n3 does not say what it holds: busy");
 }

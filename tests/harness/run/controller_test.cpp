@@ -31,7 +31,7 @@ History run(const TestPlan& plan, Parts& parts) {
   return history;
 }
 
-// What has been struck and not cured, as far as the nemesis's completions tell.
+// Tracks the faults that are not healed yet, by the completions of the nemesis.
 class Damage {
  public:
   void see(const Op& op) {
@@ -84,7 +84,7 @@ TEST(Controller, FaultsStrikeWhileClientsWork) {
   int faults = 0;
   for (const Op& op : history) {
     if (op.type == OpType::ok) ++ok_ops;
-    if (op.is_nemesis() && op.type == OpType::invoke) ++faults;
+    if (is_fault_or_cure(op)) ++faults;
   }
   EXPECT_GT(ok_ops, 100);
   EXPECT_GE(faults, 2);
@@ -176,7 +176,7 @@ class LateTarget final : public Target {
   std::unique_ptr<Target> target_;
 };
 
-// They are for who judges the recovery alone.
+// Only the checker of the recovery reads these marks.
 TEST(Controller, MarksAfterTheHealWhenClientsAskedLate) {
   const TestPlan plan = short_plan(1);
   Parts parts = *assemble(plan);

@@ -38,15 +38,18 @@ std::uint64_t fnv1a(std::string_view text) {
   return hash;
 }
 
-TEST(Determinism, TheSamePlanGivesTheSameJournal) {
+TEST(Determinism, EachSeedGivesItsOwnJournalEveryTime) {
+  std::string previous;
   for (std::uint64_t seed = 1; seed <= 5; ++seed) {
     const std::string first = journal_of(short_plan(seed));
     EXPECT_GT(first.size(), 10'000U);
     EXPECT_EQ(first, journal_of(short_plan(seed))) << "seed " << seed;
+    EXPECT_NE(first, previous) << "seed " << seed;
+    previous = first;
   }
 }
 
-TEST(Determinism, WithABugAndOtherNodesToo) {
+TEST(Determinism, HoldsWithABugAndOtherNodes) {
   TestPlan plan = short_plan(2);
   plan.bugs = {"stale-read"};
   plan.nodes = 3;
@@ -55,7 +58,7 @@ TEST(Determinism, WithABugAndOtherNodesToo) {
   EXPECT_EQ(journal_of(plan), journal_of(plan));
 }
 
-TEST(Determinism, WithImpairedLinksAndClientsCutOffToo) {
+TEST(Determinism, HoldsWithImpairedLinksAndClientsCutOff) {
   TestPlan plan = short_plan(3);
   plan.nemeses = {"packet", "partition-clients", "partition", "kill"};
   plan.nemesis_interval = kSecond / 4;
@@ -64,10 +67,6 @@ TEST(Determinism, WithImpairedLinksAndClientsCutOffToo) {
   for (const char* f : {"start-packet", "start-partition-clients"}) {
     EXPECT_NE(journal.find(f), std::string::npos) << f;
   }
-}
-
-TEST(Determinism, DifferentSeedsDiffer) {
-  EXPECT_NE(journal_of(short_plan(1)), journal_of(short_plan(2)));
 }
 
 TEST(Determinism, TheGoldenDigest) {

@@ -18,7 +18,7 @@ using testing::IsEmpty;
 using testing::Not;
 using testing::StartsWith;
 
-// Who leads, by the number of the question.
+// Answers the n-th question for the leader with the n-th node of a list.
 class VotingTarget final : public Target {
  public:
   explicit VotingTarget(std::vector<std::optional<NodeId>> leaders)
@@ -40,6 +40,8 @@ class VotingTarget final : public Target {
 };
 
 struct EventWait : testing::Test {
+  EventWait() { environment.skips_waits = true; }
+
   RecordingEnvironment environment{3};
   Duration patience = 500 * kMillisecond;
   bool is_slow = false;
@@ -64,7 +66,7 @@ struct EventWait : testing::Test {
                             context.event);
   }
 
-  // What comes of waiting while those lead.
+  // Waits for an election while `leaders` lead, one after the other.
   Waited wait(std::vector<std::optional<NodeId>> leaders, Duration after,
               Duration answers_take = 0) {
     VotingTarget target(std::move(leaders));
@@ -90,7 +92,7 @@ TEST_F(EventWait, EndsWhenSomebodyLeadsAgainAndGoesOnForAsLongAsItSays) {
   EXPECT_GE(waited.time, 50 * kMillisecond);
 }
 
-TEST_F(EventWait, GivesUp) {
+TEST_F(EventWait, GivesUpIfNobodyElseComesToLead) {
   const Waited waited = wait({1}, 0);
   EXPECT_EQ(waited.done.error.name(), "nobody else came to lead");
   EXPECT_GE(waited.time, 300 * kMillisecond);
@@ -194,7 +196,7 @@ TEST_F(EventWait, WhatHasHappenedOftenIsNotRare) {
   EXPECT_EQ(await(*nemesis, {6, 0}).value, Value(Value::List{"leads", 0, "n3"}));
 }
 
-TEST_F(EventWait, MayBeForThatOfOneNode) {
+TEST_F(EventWait, MayBeForTheEventOfOneNode) {
   LedTarget target;
   const auto nemesis = waiting(target);
   const Time begin = environment.clock().now();

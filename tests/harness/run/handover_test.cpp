@@ -63,7 +63,7 @@ struct Stopping : testing::Test {
   std::unique_ptr<Nemesis> nemesis = with_handovers(compose_nemeses({}), environment, target);
 };
 
-TEST_F(Stopping, WhoCannotHandOverIsStoppedUntilAnotherNodeLeads) {
+TEST_F(Stopping, ALeaderThatCannotHandOverIsStoppedUntilAnotherNodeLeads) {
   const Op done = carry_out(environment, *nemesis, hand_over_to(2));
   EXPECT_TRUE(done.error.empty());
   EXPECT_EQ(done.value, Value("n2"));
@@ -71,21 +71,21 @@ TEST_F(Stopping, WhoCannotHandOverIsStoppedUntilAnotherNodeLeads) {
   EXPECT_THAT(nemesis->healing(), IsEmpty());
 }
 
-TEST_F(Stopping, IsStartedAgainIfNobodyElseLeads) {
+TEST_F(Stopping, TheLeaderIsStartedAgainIfNobodyElseLeads) {
   target.has_others = false;
   const Op done = carry_out(environment, *nemesis, hand_over_to(2));
   EXPECT_EQ(done.error.name(), "nobody else came to lead");
   EXPECT_THAT(target.deeds, ElementsAre("kill n1", "start n1"));
 }
 
-TEST_F(Stopping, WhoNeedNotLeadIsLeftOutWithTheReason) {
+TEST_F(Stopping, ANodeThatNeedNotLeadIsLeftOutWithTheReason) {
   target.has_others = false;
   nemesis = with_handovers(compose_nemeses({}), environment, target, Handover::worth_a_try);
   const Op done = carry_out(environment, *nemesis, hand_over_to(2));
   EXPECT_EQ(done.error.name(), "left out: nobody else came to lead");
 }
 
-TEST_F(Stopping, WhoLostItsVoteIsLeftOut) {
+TEST_F(Stopping, ANodeThatLostItsVoteIsLeftOut) {
   target.voters = {0, 1};
   nemesis = with_handovers(compose_nemeses({}), environment, target);
   EXPECT_EQ(carry_out(environment, *nemesis, hand_over_to(1)).error.name(), "refused");
@@ -116,7 +116,7 @@ TestPlan short_plan(const std::string& target, std::uint64_t seed) {
   return plan;
 }
 
-// Those that came to lead when all was healed, each with the keys that were read under it.
+// Returns the nodes that came to lead after the heal, each with the keys that were read under it.
 std::map<std::string, std::set<Value>> read_under(const History& history) {
   std::map<std::string, std::set<Value>> read;
   std::string leader;
@@ -162,6 +162,7 @@ TEST(AllLead, NothingIsEnqueuedTwice) {
     if (op.f != f::kEnqueue || op.type != OpType::invoke) continue;
     EXPECT_TRUE(enqueued.emplace(op.key, op.value).second) << to_string(op);
   }
+  EXPECT_FALSE(enqueued.empty());
 }
 
 TEST(AllLead, WithoutFaultsNoneIsMade) {

@@ -50,9 +50,6 @@ TEST(Plan, ComesBackFromJson) {
     ASSERT_TRUE(back) << back.error().message;
     EXPECT_EQ(*back, plan);
   }
-}
-
-TEST(Plan, ComesBackFromTheTextOfItsJson) {
   const std::string text = to_json(unusual_plan()).dump();
   EXPECT_EQ(*plan_from_json(nlohmann::ordered_json::parse(text)), unusual_plan());
 }
@@ -127,7 +124,7 @@ TEST(Plan, ArgumentsOfWhatTheCommandLineMadeParseBack) {
   }
 }
 
-TEST(Plan, WhoAsksForALevelOfConsistencyGetsTheWorkloadThatHasIt) {
+TEST(Plan, ALevelOfConsistencySelectsTheWorkloadThatHasIt) {
   EXPECT_EQ(plan_of("test --consistency session").workload, "rw-register");
   EXPECT_EQ(plan_of("test --consistency linearizable").workload, "register");
   EXPECT_EQ(plan_of("test --target dynamo --consistency linearizable").workload, "rw-register");
