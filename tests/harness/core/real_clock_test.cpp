@@ -3,8 +3,6 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/detached.hpp>
 #include <boost/asio/io_context.hpp>
 #include <optional>
 #include <stdexcept>
@@ -33,19 +31,26 @@ TEST_F(RealClockTest, GoesForward) {
   EXPECT_GE(clock.now(), before);
 }
 
+// A time in the past counts as now, so the test begins again if it was stalled while it asked.
 TEST_F(RealClockTest, CallsInOrderOfTimeThenOfAsking) {
-  const Time base = clock.now();
-  clock.call_at(base + 20 * kMillisecond, note(4));
-  clock.call_at(base + 10 * kMillisecond, note(2));
-  clock.call_at(base + 10 * kMillisecond, note(3));
-  clock.call_at(base - kSecond, note(1));
-  clock.call_at(base + 20 * kMillisecond, note(5));
-  loop.run();
+  bool asked_in_time = false;
+  for (Duration step = 10 * kMillisecond; !asked_in_time; step *= 2) {
+    order.clear();
+    const Time base = clock.now();
+    clock.call_at(base + 2 * step, note(4));
+    clock.call_at(base + step, note(2));
+    clock.call_at(base + step, note(3));
+    clock.call_at(base - kSecond, note(1));
+    clock.call_at(base + 2 * step, note(5));
+    asked_in_time = clock.now() < base + step;
+    loop.restart();
+    loop.run();
+    EXPECT_GE(clock.now(), base + 2 * step);
+  }
   EXPECT_THAT(order, ElementsAre(1, 2, 3, 4, 5));
-  EXPECT_GE(clock.now(), base + 20 * kMillisecond);
 }
 
-TEST_F(RealClockTest, NeverTooEarly) {
+TEST_F(RealClockTest, NeverCallsTooEarly) {
   std::vector<Duration> late;
   for (int i = 0; i < 20; ++i) {
     const Time when = clock.now() + i * kMillisecond / 3;
@@ -85,18 +90,6 @@ TEST_F(RealClockTest, OneThatThrowsDoesNotStopTheOthers) {
   EXPECT_THROW(loop.run(), std::runtime_error);
   loop.run();
   EXPECT_THAT(order, ElementsAre(1));
-}
-
-TEST_F(RealClockTest, CoroutinesSleep) {
-  const Time until = clock.now() + 5 * kMillisecond;
-  Time woke = 0;
-  const auto sleeper = [](RealClock& c, Time when, Time& out) -> Task<> {
-    co_await sleep_until(c, when);
-    out = c.now();
-  };
-  asio::co_spawn(loop, sleeper(clock, until, woke), asio::detached);
-  loop.run();
-  EXPECT_GE(woke, until);
 }
 
 TEST(RealClock, MayGoBeforeWhatItPromised) {

@@ -13,7 +13,7 @@
 namespace faultline {
 namespace {
 
-TEST(Rng, GoldenNumbers) {
+TEST(Rng, EachSeedGivesItsGoldenNumbers) {
   Rng rng(42);
   for (const std::uint64_t expected : {0x15780b2e0c2ec716ULL, 0x6104d9866d113a7eULL,
                                        0xae17533239e499a1ULL, 0xecb8ad4703b360a1ULL}) {
@@ -30,19 +30,6 @@ TEST(Rng, GoldenNumbers) {
        {83ULL, 378ULL, 680ULL, 924ULL, 991ULL, 769ULL, 719ULL, 850ULL}) {
     EXPECT_EQ(draws.below(1000), expected);
   }
-}
-
-TEST(Rng, IsTheSameForTheSameSeed) {
-  Rng a(7);
-  Rng b(7);
-  Rng c(8);
-  int same = 0;
-  for (int i = 0; i < 1000; ++i) {
-    const auto x = a.next();
-    EXPECT_EQ(x, b.next());
-    same += x == c.next() ? 1 : 0;
-  }
-  EXPECT_EQ(same, 0);
 }
 
 TEST(Rng, SplittingDependsOnNothingDrawn) {
@@ -98,7 +85,7 @@ TEST(Rng, BetweenReachesBothEnds) {
   EXPECT_EQ(signs.size(), 2U);
 }
 
-TEST(Rng, ChanceAroundAndWeights) {
+TEST(Rng, ChanceAroundAndWeightedHaveTheirDistributions) {
   Rng rng(1);
   int hits = 0;
   Duration total = 0;

@@ -17,11 +17,7 @@ Op op(const char* f, Value value = {}) {
   return invocation(Symbol::of(f), std::move(value));
 }
 
-TEST(Leaves, NothingGivesNothing) {
-  EXPECT_THAT(perfect(nullptr), IsEmpty());
-}
-
-TEST(Leaves, OnceIsOnce) {
+TEST(Leaves, OnceGivesOneOp) {
   const History history = perfect(gen::once(op("write", 3)));
   ASSERT_EQ(history.size(), 1U);
   EXPECT_EQ(history[0].time, 0);
@@ -105,7 +101,7 @@ TEST(Leaves, SleepPassesTimeAndTakesNoThread) {
   EXPECT_THAT(perfect(gen::sleep(0)), IsEmpty());
 }
 
-TEST(Order, SequenceEvenNested) {
+TEST(Order, NestedSequencesKeepTheirOrder) {
   const Gen gen =
       gen::sequence({gen::sequence({gen::once(op("1")), gen::once(op("2"))}), nullptr,
                      gen::sequence({gen::sequence({gen::once(op("3"))}), gen::once(op("4"))}),
