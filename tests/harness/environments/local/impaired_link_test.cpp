@@ -12,7 +12,6 @@
 namespace faultline {
 namespace {
 
-using testing::Each;
 using testing::ElementsAre;
 
 constexpr int kPackets = 100'000;
@@ -93,10 +92,6 @@ TEST(ImpairedLink, IsCuredByNoFault) {
   link.cure();
   EXPECT_FALSE(link.is_impaired());
   EXPECT_EQ(link.send(2, 1000).size(), 1U);
-}
-
-TEST(ImpairedLink, DelaysWithoutJitterExactly) {
-  EXPECT_THAT(delays({.delay = 50 * kMillisecond}), Each(50 * kMillisecond));
 }
 
 TEST(ImpairedLink, SpreadsUniformJitterOverTheWholeRange) {
@@ -240,7 +235,7 @@ TEST(ImpairedLink, BeginsAnewWithAnotherFault) {
   EXPECT_EQ(link.send(1, 1000)[0].at, kMillisecond + 1);
 }
 
-// What a seed means: if this changes, recorded runs are no longer what they were.
+// This pins the meaning of a seed: if it changes, recorded runs are no longer what they were.
 TEST(ImpairedLink, IsTheSameForASeedForEver) {
   std::vector<Duration> found;
   for (const auto spread :

@@ -25,7 +25,7 @@ class SwitchForwarderTest : public testing::TestWithParam<PortKind> {
     forwarder_.emplace(switch_ports(namespaces_), Rng(1), nullptr);
   }
 
-  // Into the forwarder, and no further than its link lets it.
+  // The text goes into the forwarder, and no further than its link lets it.
   void send(const std::string& text) {
     send_to(from_, 1, text);
     forward();
@@ -50,6 +50,16 @@ TEST_P(SwitchForwarderTest, NothingOvertakesWhatIsDue) {
     while (forwarder_->next_due() != kNever) forwarder_->deliver_due();
   }
   for (int i = 0; i < number; ++i) ASSERT_EQ(receive(to_), std::to_string(i));
+}
+
+TEST_P(SwitchForwarderTest, ACutTakesWhatIsUnderWay) {
+  forwarder_->impair({{0, 1}}, {.delay = 20 * kMillisecond});
+  send("hello");
+  while (forwarder_->counters().at({0, 1}).packets == 0) forward();
+  forwarder_->cut({{0, 1}});
+  while (forwarder_->next_due() != kNever) forwarder_->deliver_due();
+  EXPECT_FALSE(receive(to_, 100 * kMillisecond));
+  EXPECT_EQ(forwarder_->counters().at({0, 1}).cut, 1U);
 }
 
 TEST_P(SwitchForwarderTest, ReadsNoMoreAtOnceThanItIsTold) {

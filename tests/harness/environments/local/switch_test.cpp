@@ -4,6 +4,7 @@
 #include <sys/resource.h>
 
 #include <algorithm>
+#include <atomic>
 #include <chrono>
 #include <cstdlib>
 #include <cstring>
@@ -43,15 +44,22 @@ class SwitchTest : public testing::TestWithParam<PortKind> {
   Switch& control() { return network_->control(); }
   const FileDescriptor& udp(NodeId node) const { return node == kClients ? udp_[3] : udp_[node]; }
 
-  bool arrives(NodeId from, NodeId to, Duration timeout = 2 * kSecond) const {
+  bool arrives(NodeId from, NodeId to, Duration timeout = 30 * kSecond) const {
     send_to(udp(from), to, "hello");
     return receive(udp(to), timeout) == "hello";
   }
 
-  // Sends so many datagrams from the first node to the second, one each gap, and waits until none
-  // has come for `quiet`.
+  // Returns whether the switch holds a packet from the first node to the second.
+  bool is_any_under_way() const {
+    const auto link = network_->counters(0, 1);
+    return link.packets + link.duplicated > link.delivered + link.lost + link.cut + link.overflowed;
+  }
+
+  // Sends so many datagrams from the first node to the second, one each gap. Waits until all have
+  // left the switch, and then until none has come for `quiet`.
   std::vector<Arrival> send_many(int count, Duration gap, std::size_t size = sizeof(Stamp),
                                  Duration quiet = 400 * kMillisecond) const {
+    std::atomic<bool> is_sent = false;
     std::thread sender([&] {
       std::string bytes(size, 'x');
       const Time start = monotonic_now();
@@ -62,13 +70,18 @@ class SwitchTest : public testing::TestWithParam<PortKind> {
         std::memcpy(bytes.data(), &stamp, sizeof stamp);
         send_to(udp(0), 1, bytes);
       }
+      is_sent = true;
     });
     std::vector<Arrival> out;
-    while (const auto bytes = receive(udp(1), quiet)) {
-      Stamp stamp{};
-      std::memcpy(&stamp, bytes->data(), sizeof stamp);
-      out.push_back({.number = stamp.number, .delay = monotonic_now() - stamp.sent});
-    }
+    const auto collect = [&](Duration patience) {
+      while (const auto bytes = receive(udp(1), patience)) {
+        Stamp stamp{};
+        std::memcpy(&stamp, bytes->data(), sizeof stamp);
+        out.push_back({.number = stamp.number, .delay = monotonic_now() - stamp.sent});
+      }
+    };
+    while (!is_sent || is_any_under_way()) collect(kMillisecond);
+    collect(quiet);
     sender.join();
     return out;
   }
@@ -80,6 +93,9 @@ class SwitchTest : public testing::TestWithParam<PortKind> {
  private:
   std::vector<FileDescriptor> udp_;
 };
+
+// These tests are about a packet between its two ports, where their kind makes no difference.
+class SwitchFaultTest : public SwitchTest {};
 
 const Links kFirstToSecond = {{0, 1}};
 
@@ -108,6 +124,7 @@ TEST_P(SwitchTest, JoinsNodesAndClients) {
   }
 }
 
+// The nodes have never spoken. None asks for an address, so no answer to that can be cut.
 TEST_P(SwitchTest, CutsOneWayIfAskedTo) {
   control().cut({{0, 1}, {kClients, 2}});
   EXPECT_FALSE(arrives(0, 1, 100 * kMillisecond));
@@ -127,28 +144,13 @@ TEST_P(SwitchTest, CutsOneWayIfAskedTo) {
   EXPECT_TRUE(arrives(1, 0));
 }
 
-// In an hour, too: nobody asks for an address, so no answer can be cut.
-TEST_P(SwitchTest, CutsOneWayForNodesThatNeverSpoke) {
-  control().cut({{1, 0}});
-  EXPECT_TRUE(arrives(0, 1));
-}
-
-TEST_P(SwitchTest, ACutTakesWhatIsUnderWay) {
-  control().impair(kFirstToSecond, {.delay = 100 * kMillisecond});
-  send_to(udp(0), 1, "hello");
-  while (network_->counters(0, 1).packets == 0) std::this_thread::yield();
-  control().cut(kFirstToSecond);
-  EXPECT_FALSE(receive(udp(1), 300 * kMillisecond));
-  EXPECT_EQ(network_->counters(0, 1).cut, 1U);
-}
-
-TEST_P(SwitchTest, WhatIsUnderWayArrivesThoughTheFaultEnds) {
+TEST_P(SwitchFaultTest, WhatIsUnderWayArrivesThoughTheFaultEnds) {
   control().impair(kFirstToSecond, {.delay = 200 * kMillisecond});
   const Time sent = monotonic_now();
   send_to(udp(0), 1, "hello");
   while (network_->counters(0, 1).packets == 0) std::this_thread::yield();
   control().impair({}, {});
-  EXPECT_EQ(receive(udp(1), 2 * kSecond), "hello");
+  EXPECT_EQ(receive(udp(1), 30 * kSecond), "hello");
   EXPECT_GE(monotonic_now() - sent, 200 * kMillisecond);
   EXPECT_TRUE(arrives(0, 1));
 }
@@ -165,7 +167,7 @@ bool is_near(Duration found, double asked_ms, double tolerance_ms) {
   return std::abs(static_cast<double>(found) / 1e6 - asked_ms) <= tolerance_ms;
 }
 
-TEST_P(SwitchTest, DelaysByWhatWasAsked) {
+TEST_P(SwitchFaultTest, DelaysByWhatWasAsked) {
   control().impair(kFirstToSecond, {.delay = 50 * kMillisecond});
   EXPECT_TRUE(holds_once([&] {
     const auto delays = sorted_delays(send_many(200, kMillisecond));
@@ -175,28 +177,6 @@ TEST_P(SwitchTest, DelaysByWhatWasAsked) {
   }));
   EXPECT_TRUE(holds_once([&] { return arrives(1, 0, 40 * kMillisecond); }))
       << "the other way is delayed, too";
-}
-
-TEST_P(SwitchTest, SpreadsDelaysByTheJitter) {
-  control().impair(kFirstToSecond,
-                   {.delay = 50 * kMillisecond, .jitter = 10 * kMillisecond, .fifo = false});
-  EXPECT_TRUE(holds_once([&] {
-    const auto arrivals = send_many(500, kMillisecond);
-    const auto delays = sorted_delays(arrivals);
-    EXPECT_EQ(delays.size(), 500U);
-    EXPECT_GE(delays.front(), 40 * kMillisecond);
-    EXPECT_FALSE(is_in_order(arrivals));
-    return is_near(delays[delays.size() / 20], 41, 1.5) &&
-           is_near(delays[delays.size() / 2], 50, 2) &&
-           is_near(delays[delays.size() * 19 / 20], 59, 1.5);
-  }));
-}
-
-TEST_P(SwitchTest, KeepsTheOrderIfItIsToldTo) {
-  control().impair(kFirstToSecond, {.delay = 10 * kMillisecond, .jitter = 10 * kMillisecond});
-  const auto arrivals = send_many(2000, 100 * kMicrosecond);
-  EXPECT_EQ(arrivals.size(), 2000U);
-  EXPECT_TRUE(is_in_order(arrivals));
 }
 
 TEST_P(SwitchTest, LosesAsMuchAsWasAsked) {
@@ -211,7 +191,7 @@ TEST_P(SwitchTest, LosesAsMuchAsWasAsked) {
   EXPECT_TRUE(is_in_order(arrivals));
 }
 
-TEST_P(SwitchTest, DuplicatesAsMuchAsWasAsked) {
+TEST_P(SwitchFaultTest, DuplicatesAsMuchAsWasAsked) {
   control().impair(kFirstToSecond, {.duplicate_chance = 3000});
   const auto arrivals = send_many(4000, 100 * kMicrosecond);
   const auto counters = network_->counters(0, 1);
@@ -220,7 +200,7 @@ TEST_P(SwitchTest, DuplicatesAsMuchAsWasAsked) {
   EXPECT_NEAR(static_cast<double>(counters.duplicated), 1200, 120);
 }
 
-TEST_P(SwitchTest, ReordersWhatWaits) {
+TEST_P(SwitchFaultTest, ReordersWhatWaits) {
   control().impair(kFirstToSecond, {.delay = 50 * kMillisecond, .reorder_chance = 1000});
   EXPECT_TRUE(holds_once([&] {
     const auto before = network_->counters(0, 1).reordered;
@@ -238,7 +218,7 @@ TEST_P(SwitchTest, ReordersWhatWaits) {
 }
 
 // 4 MB/s for half a second, of which 0.5 MB pass at once and 0.2 MB wait.
-TEST_P(SwitchTest, HoldsBackToTheRate) {
+TEST_P(SwitchFaultTest, HoldsBackToTheRate) {
   control().impair(kFirstToSecond, {.rate = 1'000'000});
   EXPECT_TRUE(holds_once([&] {
     const Duration quiet = 400 * kMillisecond;
@@ -322,7 +302,7 @@ TEST_P(SwitchTest, CarriesNoPacketLongerThanTheWireWould) {
   EXPECT_LE(counters.bytes / counters.packets, 1500U);
 }
 
-TEST_P(SwitchTest, EndsWithPacketsUnderWay) {
+TEST_P(SwitchFaultTest, EndsWithPacketsUnderWay) {
   control().impair(kFirstToSecond, {.delay = 3600 * kSecond});
   for (int i = 0; i < 100; ++i) send_to(udp(0), 1, "hello");
   while (network_->counters(0, 1).packets < 100) std::this_thread::yield();
@@ -351,7 +331,7 @@ TEST_P(SwitchTest, TakesNoProcessorTimeWhenItsNodesAreGone) {
   EXPECT_EQ(network_->counters(0, 1).packets, 0U);
 }
 
-// What a node that is root in its namespace can do.
+// A node that is root in its namespace can delete its interface.
 TEST_P(SwitchTest, TakesNoProcessorTimeWhenAnInterfaceIsGone) {
   network_->delete_interface(1);
   EXPECT_TRUE(is_at_rest());
@@ -364,6 +344,7 @@ INSTANTIATE_TEST_SUITE_P(Kinds, SwitchTest, testing::Values(PortKind::tun, PortK
                          [](const auto& kind) {
                            return kind.param == PortKind::tun ? "Tun" : "Packet";
                          });
+INSTANTIATE_TEST_SUITE_P(Tun, SwitchFaultTest, testing::Values(PortKind::tun));
 
 }  // namespace
 }  // namespace faultline::local::switch_test

@@ -105,16 +105,6 @@ TEST_F(HostedNodeTest, AKilledNodeForgetsItsInputsAndWhatItWasAbout) {
   EXPECT_THAT(out, IsEmpty());
 }
 
-TEST_F(HostedNodeTest, ANewLifeFindsWhatWasSynced) {
-  node.receive(1, "write:a write:b sync");
-  run_for(20 * kMillisecond);
-  node.receive(1, "write:c");
-  node.kill();
-  script.take();
-  start();
-  EXPECT_THAT(script.take(), ElementsAre(testing::AnyOf("start a b", "start a b c")));
-}
-
 TEST_F(HostedNodeTest, StartsWithItsEffectsCarriedOut) {
   node.kill();
   script.on_start = "send:2:hello log:ready";

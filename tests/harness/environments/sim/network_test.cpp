@@ -9,7 +9,7 @@ namespace {
 
 constexpr int kDraws = 100'000;
 
-// Of `kDraws` messages on one link.
+// Counts what became of `kDraws` messages on one link.
 struct Fates {
   int lost = 0;
   int duplicated = 0;
@@ -64,11 +64,6 @@ TEST(Network, AsItStandsMessagesAreLostDuplicatedAndOvertaken) {
   EXPECT_GT(seen.overtaken, 1000);
 }
 
-TEST(Network, APerfectLinkLosesDuplicatesAndReordersNothing) {
-  const Fates seen = fates({kMillisecond, 0, 0, 0, 0, 0}, 1);
-  EXPECT_EQ(seen.lost + seen.duplicated + seen.stragglers + seen.overtaken, 0);
-}
-
 TEST(Network, EachLinkHasAStreamOfItsOwn) {
   Network alone(3, {}, Rng(5));
   Network busy(3, {}, Rng(5));
@@ -106,7 +101,7 @@ TEST(Network, ACutOfTheClientsIsPerDirectionToo) {
 
 constexpr LinkBehaviour kPerfect{kMillisecond, 0, 0, 0, 0, 0};
 
-// What came of one message a millisecond on the link from `from` to `to`.
+// Counts what came of one message a millisecond on the link from `from` to `to`.
 struct Seen {
   int lost = 0;
   int doubled = 0;

@@ -6,6 +6,7 @@
 
 #include <cerrno>
 #include <memory>
+#include <tuple>
 
 #include "harness/environments/virtual/local_datagrams.hpp"
 #include "harness/environments/virtual/pipes.hpp"
@@ -105,26 +106,30 @@ TEST_F(SocketsTest, AListenerThatClosesEndsWhatItHasNotAccepted) {
   EXPECT_EQ(stream(0)->bind({0, 2000}), 0);
 }
 
-TEST_F(SocketsTest, KeepaliveLearnsThatThePeerHasGivenUp) {
-  const auto [client, server] = connected();
-  set(*server, IPPROTO_TCP, TCP_USER_TIMEOUT, 1000);
-  links.cut({{0, 1}, {1, 0}});
-  server->write("x");
-  pass(5 * kSecond);
-  links.heal();
+// The server has given up its connection during a cut, which has healed since.
+class AbandonedConnectionTest : public SocketsTest {
+ protected:
+  void SetUp() override {
+    std::tie(client, server) = connected();
+    set(*server, IPPROTO_TCP, TCP_USER_TIMEOUT, 1000);
+    links.cut({{0, 1}, {1, 0}});
+    server->write("x");
+    pass(5 * kSecond);
+    links.heal();
+  }
+
+  std::shared_ptr<Stream> client;
+  std::shared_ptr<Stream> server;
+};
+
+TEST_F(AbandonedConnectionTest, KeepaliveLearnsThatThePeerHasGivenUp) {
   set(*client, IPPROTO_TCP, TCP_KEEPIDLE, 10);
   set(*client, SOL_SOCKET, SO_KEEPALIVE, 1);
   pass(20 * kSecond);
   EXPECT_EQ(client->take_error(), ECONNRESET);
 }
 
-TEST_F(SocketsTest, TheFirstErrorOfAConnectionStays) {
-  const auto [client, server] = connected();
-  set(*server, IPPROTO_TCP, TCP_USER_TIMEOUT, 1000);
-  links.cut({{0, 1}, {1, 0}});
-  server->write("x");
-  pass(5 * kSecond);
-  links.heal();
+TEST_F(AbandonedConnectionTest, TheFirstErrorOfAConnectionStays) {
   client->write("y");
   pass(5 * kSecond);
   EXPECT_EQ(server->take_error(), ETIMEDOUT);

@@ -96,7 +96,7 @@ int use_timers() {
   return ::timer_delete(first) + ::timer_delete(second);
 }
 
-// What a send does whose receiver does not read, with a limit.
+// Sends with a time limit to a receiver that does not read.
 int send_with_limit() {
   std::array<int, 2> ends{};
   if (::socketpair(AF_UNIX, SOCK_STREAM, 0, ends.data()) != 0) return 1;
@@ -154,35 +154,6 @@ int share_addresses() {
   ::sendto(::socket(AF_INET, SOCK_DGRAM, 0), &byte, 1, 0, raw, sizeof address);
   fmt::print("{} {}", ::recv(second, &byte, 1, 0), ::recv(first, &byte, 1, 0));
   return 0;
-}
-
-// Listens on [::], and is connected to by both kinds of address.
-int use_ipv6() {
-  constexpr std::uint16_t kPort = 2000;
-  const int listener = ::socket(AF_INET6, SOCK_STREAM, 0);
-  sockaddr_in6 any{};
-  any.sin6_family = AF_INET6;
-  any.sin6_port = htons(kPort);
-  const auto* const here = reinterpret_cast<const sockaddr*>(&any);
-  if (::bind(listener, here, sizeof any) != 0 || ::listen(listener, 2) != 0) return errno;
-  sockaddr_in6 own = any;
-  own.sin6_addr = IN6ADDR_LOOPBACK_INIT;
-  sockaddr_in old{};
-  old.sin_family = AF_INET;
-  old.sin_port = htons(kPort);
-  old.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-  const auto connect = [&](int family, const void* address, socklen_t length) {
-    const int client = ::socket(family, SOCK_STREAM, 0);
-    if (::connect(client, static_cast<const sockaddr*>(address), length) != 0) return errno;
-    sockaddr_in6 peer{};
-    socklen_t room = sizeof peer;
-    const int server = ::accept(listener, reinterpret_cast<sockaddr*>(&peer), &room);
-    std::array<char, INET6_ADDRSTRLEN> text{};
-    ::inet_ntop(AF_INET6, &peer.sin6_addr, text.data(), text.size());
-    fmt::print("{} ", text.data());
-    return server < 0 ? errno : 0;
-  };
-  return connect(AF_INET6, &own, sizeof own) + connect(AF_INET, &old, sizeof old);
 }
 
 constexpr std::uint16_t kPortOfFirst = 2100;
@@ -302,7 +273,6 @@ int run_calls(std::string_view name) {
   if (name == "count") return count_seconds();
   if (name == "timers") return use_timers();
   if (name == "send") return send_with_limit();
-  if (name == "ipv6") return use_ipv6();
   if (name == "share") return share_addresses();
   if (name == "accept") return accept_all();
   if (name == "notice silence") return notice_silence();

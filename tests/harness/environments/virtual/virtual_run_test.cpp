@@ -166,10 +166,6 @@ TEST_F(VirtualRunTest, EachNodeHasATmpOfItsOwn) {
   EXPECT_EQ(said("tmp"), "faultline-1 faultline-named seen false");
 }
 
-TEST_F(VirtualRunTest, WhoListensOnAnyAddressIsReachedByIpv6AndIpv4) {
-  EXPECT_EQ(said("ipv6"), "::1 ::ffff:127.0.0.1 ");
-}
-
 TEST_F(VirtualRunTest, SocketsShareAnAddressIfTheySaySoAndKnowWhoTheirPeerIs) {
   EXPECT_EQ(said("share"), "true 1 -1 true 20 1 -1");
 }

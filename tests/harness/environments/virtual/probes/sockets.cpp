@@ -235,6 +235,10 @@ VIRTUAL_PROBE(SocketsWithoutAnAddressGetOne) {
   socklen_t size = 99;
   connect_to(::socket(AF_INET, SOCK_STREAM, 0), Name::inet("127.0.0.1", 80));
   HOLDS(::accept(listener, nullptr, &size) >= 0 && size == 99);
+  GIVES(connect_to(::socket(AF_INET6, SOCK_STREAM, 0), Name::inet("::1", 80)), 0);
+  Name from;
+  HOLDS(::accept(listener, &from.as<sockaddr>(), &from.size) >= 0);
+  HOLDS(from.text().starts_with("::1 "));
 }
 
 VIRTUAL_PROBE(TheTablesInProcShowEachSocketOnce) {
