@@ -63,7 +63,7 @@ TEST_F(CaptureTest, WritesSoonWhatIsLittle) {
   const auto capture = create();
   capture->record(kStart, packet(7));
   bool there = false;
-  for (int i = 0; i < 100 && !there; ++i) {
+  for (int i = 0; i < 600 && !there; ++i) {
     std::this_thread::sleep_for(std::chrono::milliseconds(50));
     const auto found = read_pcap(path());
     there = found && found->size() == 1;

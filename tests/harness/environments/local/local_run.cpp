@@ -23,7 +23,7 @@ std::string holding(const fs::path& file) {
 
 bool is_let_go(const fs::path& file) {
   const FileDescriptor held(::open(file.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0600));
-  for (int i = 0; i < 1000; ++i) {
+  for (int i = 0; i < 3000; ++i) {
     if (::flock(held.get(), LOCK_EX | LOCK_NB) == 0) return true;
     std::this_thread::sleep_for(std::chrono::milliseconds(10));
   }

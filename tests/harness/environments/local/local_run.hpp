@@ -44,10 +44,10 @@ class LocalRun {
 
 // A script of the shell that begins with this holds the file, and so does all that it starts.
 std::string holding(const std::filesystem::path& file);
-// Whether nobody holds it any more, within ten seconds.
+// Returns whether nobody holds it any more, within half a minute.
 bool is_let_go(const std::filesystem::path& file);
 
-// What this program does as `PROGRAM hold FILE`: runs an environment in which a program and a
+// Called as `PROGRAM hold FILE`, this program runs an environment in which a program and a
 // daemon of its hold the file, until it is killed.
 inline constexpr const char* kHold = "hold";
 [[noreturn]] void hold(const std::string& file);

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "harness/environments/local/frame_stream.hpp"
+#include "harness/environments/sim/event_queue.hpp"
 #include "tests/harness/environments/local/node_process.hpp"
 
 namespace faultline::local {
@@ -137,6 +138,7 @@ TEST_F(NodeConnectionTest, AConnectionLostAfterSendingIsATimeoutAtOnce) {
 TEST_F(NodeConnectionTest, ALateAnswerIsNobodys) {
   std::vector<std::uint64_t> numbers;
   Server server(loop_.io(), [&](FrameStream& stream, const Frame& frame) {
+    if (frame.bytes == "hello") return reply(stream, frame.number, "connected");
     numbers.push_back(frame.number);
     if (numbers.size() < 2) return;
     reply(stream, numbers[0], "late");
@@ -144,6 +146,8 @@ TEST_F(NodeConnectionTest, ALateAnswerIsNobodys) {
     reply(stream, numbers[1], "in time");
   });
   const auto node = connect(server);
+  // A request that times out before there is a connection would be refused.
+  ASSERT_EQ(loop_.request(*node, "hello").bytes, "connected");
   EXPECT_EQ(loop_.request(*node, "first", 30 * kMillisecond).kind, Kind::timeout);
   EXPECT_EQ(loop_.request(*node, "second").bytes, "in time");
 }
@@ -197,7 +201,7 @@ TEST_F(NodeConnectionTest, WithoutASocketItIsRefused) {
   EXPECT_EQ(loop_.request(node, "x").kind, Kind::refused);
 }
 
-TEST_F(NodeConnectionTest, AStatusThatIsNoneIsNone) {
+TEST_F(NodeConnectionTest, AMalformedStatusCountsAsNoAnswer) {
   Server server(loop_.io(), [](FrameStream& stream, const Frame& frame) {
     stream.queue({FrameKind::status, frame.number, "nonsense"});
     stream.flush();
@@ -206,12 +210,16 @@ TEST_F(NodeConnectionTest, AStatusThatIsNoneIsNone) {
 }
 
 TEST_F(NodeConnectionTest, DestroyedItLeavesThoseWhoWaitAlone) {
-  Server server(loop_.io(), [](FrameStream&, const Frame&) {});
+  bool has_arrived = false;
+  Server server(loop_.io(), [&](FrameStream&, const Frame&) { has_arrived = true; });
   std::vector<Answer> answers;
-  auto node = connect(server);
+  sim::EventQueue clock;  // the request times out only when the test says so
+  auto node =
+      std::make_unique<NodeConnection>(loop_.io(), clock, server.address(), open_loopback_socket);
   asio::co_spawn(loop_.io(), ask(*node, "x", 50 * kMillisecond, answers), asio::detached);
-  run_for(20 * kMillisecond);
+  while (!has_arrived) run_for(kMillisecond);
   node.reset();
+  while (clock.run_next()) continue;
   run_for(100 * kMillisecond);
   EXPECT_TRUE(answers.empty());
 }

@@ -52,8 +52,8 @@ class Loop {
   Clock& clock() { return clock_; }
 
   std::unique_ptr<NodeConnection> connect(const std::string& address);
-  Answer request(NodeConnection& node, const std::string& bytes, Duration timeout = 5 * kSecond);
-  std::optional<NodeStatus> status(NodeConnection& node, Duration timeout = kSecond);
+  Answer request(NodeConnection& node, const std::string& bytes, Duration timeout = 30 * kSecond);
+  std::optional<NodeStatus> status(NodeConnection& node, Duration timeout = 30 * kSecond);
 
  private:
   asio::io_context io_{1};

@@ -6,14 +6,17 @@
 
 #include <atomic>
 #include <chrono>
+#include <ctime>
+#include <optional>
 #include <thread>
 #include <vector>
 
 namespace faultline::local {
 namespace {
 
-// Threads that never rest, all on the one processor that this one runs on.
-void compete(int threads, std::chrono::milliseconds time) {
+// Lets threads share one processor until they have worked for 250 ms in all. Returns how long they
+// have waited for it, which is known only while they live.
+std::optional<Duration> compete(int threads, ProcessorWaits& waits) {
   cpu_set_t one;
   CPU_ZERO(&one);
   CPU_SET(static_cast<std::size_t>(::sched_getcpu()), &one);
@@ -25,20 +28,18 @@ void compete(int threads, std::chrono::milliseconds time) {
       while (!ended) continue;
     });
   }
-  std::this_thread::sleep_for(time);
+  for (const std::clock_t begin = std::clock(); std::clock() - begin < CLOCKS_PER_SEC / 4;) {
+    std::this_thread::sleep_for(std::chrono::milliseconds(10));
+  }
+  const std::optional<Duration> waited = waits.take({::getpid()});
   ended = true;
+  return waited;
 }
 
 TEST(ProcessorWaits, ThreadsThatShareAProcessorWaitForIt) {
   ProcessorWaits waits;
   if (!waits.take({::getpid()})) GTEST_SKIP() << "this kernel does not tell";
-  std::optional<Duration> waited;
-  std::jthread looker([&] {
-    std::this_thread::sleep_for(std::chrono::milliseconds(250));
-    waited = waits.take({::getpid()});
-  });
-  compete(3, std::chrono::milliseconds(400));
-  looker.join();
+  const std::optional<Duration> waited = compete(3, waits);
   ASSERT_TRUE(waited.has_value());
   EXPECT_GT(*waited, 200 * kMillisecond) << "two of three at any time";
 }

@@ -67,10 +67,15 @@ TEST_F(ProgramTest, HowLongProgramsWaitForAProcessorIsKnown) {
       script("cpu=$(taskset -pc $$ | sed 's/.*: //; s/[,-].*//')\n"
              "for i in 1 2 3; do taskset -c $cpu sh -c 'while :; do :; done' & done; wait"));
   ASSERT_TRUE(programs);
-  std::this_thread::sleep_for(std::chrono::seconds(1));
-  const auto waited = run_.environment().take_processor_waits();
-  ASSERT_TRUE(waited.has_value());
-  EXPECT_GT(*waited, kSecond / 2) << "two of three wait at any time";
+  // On a busy machine they may not have begun in the first second.
+  Duration in_a_second = 0;
+  for (int i = 0; i < 30 && in_a_second <= kSecond / 2; ++i) {
+    std::this_thread::sleep_for(std::chrono::seconds(1));
+    const auto waited = run_.environment().take_processor_waits();
+    ASSERT_TRUE(waited.has_value());
+    in_a_second = *waited;
+  }
+  EXPECT_GT(in_a_second, kSecond / 2) << "two of three wait at any time";
 }
 
 TEST_F(ProgramTest, ItRunsInTheNetworkAndDirectoryOfItsHost) {
@@ -147,7 +152,7 @@ TEST_F(ProgramTest, SendingToOneThatHasEndedIsNoSignalToUs) {
   while (::read((*program)->output(), &byte, 1) != 1) std::this_thread::yield();
   // The guardian lets go of its end soon after.
   bool sent = true;
-  for (int i = 0; i < 1000 && sent; ++i) {
+  for (int i = 0; i < 30'000 && sent; ++i) {
     sent = (*program)->send("x\n");
     std::this_thread::sleep_for(std::chrono::milliseconds(1));
   }

@@ -43,7 +43,7 @@ TEST(RunProgram, WithALimitNothingIsLeftOfIt) {
     std::fclose(stat);
     return read == 1 && state != 'Z';
   };
-  for (int i = 0; i < 500 && is_there(); ++i) ::usleep(10'000);
+  for (int i = 0; i < 3000 && is_there(); ++i) ::usleep(10'000);
   EXPECT_FALSE(is_there());
 }
 

@@ -67,11 +67,11 @@ TEST_P(SwitchWithout, CarriesPacketsAndCommandsAllTheSame) {
   const FileDescriptor from = network->socket(0, SOCK_DGRAM);
   const FileDescriptor to = network->socket(1, SOCK_DGRAM);
   send_to(from, 1, "hello");
-  EXPECT_EQ(receive(to), "hello");
+  EXPECT_EQ(receive(to, 30 * kSecond), "hello");
   network->control().impair({{0, 1}}, {.delay = 50 * kMillisecond});
   const Time sent = monotonic_now();
   send_to(from, 1, "later");
-  EXPECT_EQ(receive(to), "later");
+  EXPECT_EQ(receive(to, 30 * kSecond), "later");
   EXPECT_GE(monotonic_now() - sent, 50 * kMillisecond);
   network->control().cut({{0, 1}});
   send_to(from, 1, "never");

@@ -92,7 +92,7 @@ TEST_F(ConnectionTest, MuchOutputAndInputArriveWhole) {
 
 TEST_F(ConnectionTest, WhatTakesTooLongIsGivenUp) {
   Connection connection(loop_, clock_, server_->login());
-  const auto ended = run(connection, {"sleep", "1"}, kSecond / 2);
+  const auto ended = run(connection, {"sleep", "9"}, kSecond / 2);
   ASSERT_FALSE(ended);
   EXPECT_EQ(ended.error().message, "no answer within 0.5 s");
   EXPECT_TRUE(run(connection, {"true"}));

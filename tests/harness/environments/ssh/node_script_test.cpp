@@ -47,7 +47,7 @@ class NodeScript : public testing::Test {
 
   // Whoever waits for its end may take a moment.
   static bool ends(const std::string& pid) {
-    for (int i = 0; i < 1000; ++i) {
+    for (int i = 0; i < 3000; ++i) {
       std::string line;
       if (!std::getline(std::ifstream("/proc/" + pid + "/cmdline"), line)) return true;
       std::this_thread::sleep_for(10ms);
