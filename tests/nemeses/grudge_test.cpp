@@ -78,14 +78,6 @@ TEST(Grudge, NoShapeCutsANodeFromItselfOrLeavesTheCluster) {
   });
 }
 
-TEST(Grudge, AllShapesButOneWayAreSymmetric) {
-  for_each_order([](const Nodes& nodes, int) {
-    for (const auto& shape : {isolate_one, minority, halves, majorities_ring, bridge}) {
-      EXPECT_TRUE(is_symmetric(shape(nodes)));
-    }
-  });
-}
-
 TEST(Grudge, ComponentsSeparateExactlyNodesOfDifferentParts) {
   const Grudge grudge = components({{0, 1}, {2}, {3, 4}});
   EXPECT_TRUE(is_symmetric(grudge));
@@ -118,6 +110,7 @@ TEST(Grudge, HalvesSplitInTheMiddle) {
 TEST(Grudge, OnTheMajoritiesRingEverybodySeesAMajorityAndNoTwoTheSame) {
   for_each_order([](const Nodes& nodes, int size) {
     const Grudge grudge = majorities_ring(nodes);
+    EXPECT_TRUE(is_symmetric(grudge));
     std::set<Seen> views;
     for (const NodeId node : nodes) {
       const Seen seen = heard_by(grudge, node, size);
@@ -134,6 +127,7 @@ TEST(Grudge, OnTheMajoritiesRingEverybodySeesAMajorityAndNoTwoTheSame) {
 TEST(Grudge, OverABridgeOnlyTheFirstNodeSeesBothHalves) {
   for_each_order([](const Nodes& nodes, int size) {
     const Grudge grudge = bridge(nodes);
+    EXPECT_TRUE(is_symmetric(grudge));
     if (size < 3) {
       EXPECT_TRUE(grudge.empty());
       return;

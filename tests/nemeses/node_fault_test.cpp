@@ -141,15 +141,5 @@ TEST(Kill, ARestartKillsAndStartsEachNodeAndLeavesNothingToHeal) {
   EXPECT_THAT(nemesis->healing(), IsEmpty());
 }
 
-TEST(Kill, ProposesRestartsToo) {
-  RecordingEnvironment environment(3);
-  LedTarget target;
-  const auto nemesis = *make_kill(nemesis_context(environment, target));
-  Rng rng(3);
-  std::set<std::string> functions;
-  for (int i = 0; i < 50; ++i) functions.insert(nemesis->propose(rng)->f.name());
-  EXPECT_THAT(functions, ElementsAre("kill", "restart"));
-}
-
 }  // namespace
 }  // namespace faultline

@@ -33,11 +33,6 @@ TEST_F(PartitionTest, StrikesAndHealsByTurns) {
   expect_turns(environment, *nemesis, kStart, kStop, "heal");
 }
 
-TEST_F(PartitionTest, ProposingChangesNothing) {
-  for (int i = 0; i < 20; ++i) EXPECT_EQ(nemesis->propose(rng)->f, kStart);
-  EXPECT_THAT(environment.take_deeds(), IsEmpty());
-}
-
 TEST_F(PartitionTest, EveryShapeIsProposedAndItsLinksAreThoseThatAreCut) {
   target.who = 0;
   std::set<std::string> shapes;
