@@ -25,8 +25,7 @@ class ClaimingClientTest : public ::testing::Test {
   ClaimingClientTest(Make make, std::map<std::string, Reply> of_client)
       : replies(std::move(of_client)), make_(make) {
     options.port = environment.free_port();
-    options.read_timeout = 150 * kMillisecond;
-    terms.timeout = 900 * kMillisecond;
+    options.read_timeout = options.connect_timeout = terms.timeout = 20 * kSecond;
     replies["/v3/lease/grant"] = respond(200, R"({"header":{},"ID":"77","TTL":"60"})");
     replies["/v3/lease/revoke"] = respond(200, R"({"header":{}})");
     const auto script = [this](const ScriptedServer::Request& request) {
@@ -35,6 +34,9 @@ class ClaimingClientTest : public ::testing::Test {
     server = std::make_unique<ScriptedServer>(environment.loop(), environment.address(0),
                                               options.port, script);
   }
+
+  // Shortens the time-out of an op, for tests that wait for it. Call it before the first op.
+  void time_out_soon() { terms.timeout = 900 * kMillisecond; }
 
   Op invoke(Op op) {
     if (!client) client = make_(environment, 0, options, terms);
@@ -46,7 +48,7 @@ class ClaimingClientTest : public ::testing::Test {
     return op;
   }
 
-  // What was asked since this was asked before, the paths alone.
+  // Returns the last part of each path that was requested since the previous call.
   std::string asked() {
     std::string paths;
     for (; seen_ < server->requests.size(); ++seen_) {

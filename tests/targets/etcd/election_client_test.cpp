@@ -62,6 +62,7 @@ TEST_F(ElectionClientTest, WhoseLeaseRanOutWhileHeWaitedDoesNotLead) {
 }
 
 TEST_F(ElectionClientTest, WhoGivesUpIsSureOnlyWhenHisLeaseIsRevoked) {
+  time_out_soon();
   replies["/v3/election/campaign"] = kSilence;
   EXPECT_EQ(invoke(kCampaignOp), completion(kCampaignOp, OpType::fail, kTimeout));
   EXPECT_EQ(asked(), "grant campaign revoke");

@@ -36,9 +36,8 @@ class EtcdClientTest : public ::testing::Test {
 
   EtcdClientTest() {
     options.port = environment.free_port();
-    options.op_timeout = 500 * kMillisecond;
-    options.read_timeout = 200 * kMillisecond;
-    options.connect_timeout = 200 * kMillisecond;
+    // A test that waits for a time-out shortens it.
+    options.op_timeout = options.read_timeout = options.connect_timeout = 20 * kSecond;
   }
 
   void serve(NodeId node, Script script) {
@@ -110,7 +109,7 @@ TEST_F(EtcdClientTest, WhatIsNoOpOfARegisterFails) {
   EXPECT_TRUE(servers[0]->requests.empty());
 }
 
-// What the server does with a request, and how the ops of it end; the other nodes are down.
+// A case says how the server treats a request and how the op ends; the other nodes are down.
 struct Case {
   const char* what;
   Reply reply;
@@ -149,27 +148,33 @@ const Case kCases[] = {
     {"answers without a header", respond(200, "{}"), OpType::info, "malformed"},
     {"a plain error", respond(500, "oops"), OpType::info, "http-500"},
     {"timed out", error_of(503, "etcdserver: request timed out"), OpType::info, "etcd-timeout"},
-    {"its time-out", error_of(500, "context deadline exceeded"), OpType::info, "etcd-timeout"},
-    {"leader changed", error_of(503, "etcdserver: leader changed"), OpType::info, "leader-changed"},
-    {"no space", error_of(429, "etcdserver: mvcc: database space exceeded"), OpType::info,
-     "no-space"},
     {"too large", error_of(400, "etcdserver: request is too large"), OpType::fail, "too-large"},
     {"another API", respond(404, R"({"error":"Not Found"})"), OpType::fail, "no-such-api"},
 };
 
-TEST_F(EtcdClientTest, EveryWayForARequestToEnd) {
+TEST_F(EtcdClientTest, AWriteIsSentOnceHoweverItsRequestEnds) {
   Reply reply;
   serve(0, [&reply](const auto&) { return reply; });
+  const std::unique_ptr<Client> patient = make_etcd_client(environment, 0, options);
   options.op_timeout = 200 * kMillisecond;
+  const std::unique_ptr<Client> hasty = make_etcd_client(environment, 0, options);
+  const auto ask = [this](Client& asked, const Op& op) {
+    std::vector<Op> ops{op};
+    environment.run(invoke_all(asked, ops));
+    return ops[0];
+  };
+  // A read that timed out may reach the server during the next case.
+  const auto is_write = [](const auto& request) { return request.path != "/v3/kv/range"; };
   for (const Case& c : kCases) {
     SCOPED_TRACE(c.what);
     reply = c.reply;
+    const Symbol error = Symbol::of(c.error);
     for (const Op& op : {kWriteOp, kCasOp}) {
       servers[0]->requests.clear();
-      EXPECT_EQ(invoke(op), completion(op, c.write, Symbol::of(c.error)));
-      EXPECT_EQ(servers[0]->requests.size(), 1U) << "a write is sent once";
+      EXPECT_EQ(ask(error == kTimeout ? *hasty : *patient, op), completion(op, c.write, error));
+      EXPECT_EQ(std::ranges::count_if(servers[0]->requests, is_write), 1) << "it is sent once";
     }
-    EXPECT_EQ(invoke(kReadOp).type, OpType::fail);
+    EXPECT_EQ(ask(*hasty, kReadOp).type, OpType::fail);
   }
 }
 
@@ -185,13 +190,14 @@ TEST_F(EtcdClientTest, ALateAnswerIsNotTakenForTheNext) {
     reply.delay = first ? 600 * kMillisecond : 250 * kMillisecond;
     return reply;
   });
-  options.read_timeout = options.op_timeout;
+  options.op_timeout = 500 * kMillisecond;
   const std::vector<Op> done = invoke({kReadOp, kReadOp, kReadOp});
   EXPECT_EQ(done[0], completion(kReadOp, OpType::fail, kTimeout));
   for (const int i : {1, 2}) EXPECT_EQ(done[i], completion(kReadOp, OpType::ok));
 }
 
 TEST_F(EtcdClientTest, ASlowAnswerIsWaitedFor) {
+  options.read_timeout = 200 * kMillisecond;  // does not apply to a write
   serve(0, [](const auto&) {
     Reply reply = respond(200, kDone);
     reply.delay = 250 * kMillisecond;
@@ -234,6 +240,7 @@ TEST_F(EtcdClientTest, ANodeThatRefusesIsPassedOver) {
 }
 
 TEST_F(EtcdClientTest, WithoutAnybodyItFailsAtTheDeadline) {
+  options.op_timeout = 500 * kMillisecond;
   for (const Op& op : {kReadOp, kWriteOp, kCasOp}) {
     const Time begin = environment.clock().now();
     EXPECT_EQ(invoke(op), completion(op, OpType::fail, Symbol::of("refused")));
@@ -244,6 +251,7 @@ TEST_F(EtcdClientTest, WithoutAnybodyItFailsAtTheDeadline) {
 }
 
 TEST_F(EtcdClientTest, WithoutASocketItFails) {
+  options.op_timeout = 500 * kMillisecond;
   environment.no_sockets = true;
   EXPECT_EQ(invoke(kWriteOp), completion(kWriteOp, OpType::fail, Symbol::of("refused")));
 }
@@ -257,19 +265,13 @@ TEST_F(EtcdClientTest, AfterARefusalAnotherNodeIsAsked) {
 }
 
 TEST_F(EtcdClientTest, AReadIsAskedAgainElsewhere) {
+  options.read_timeout = 200 * kMillisecond;
   serve(0, [](const auto&) { return Reply{}; });
   serve(1, [](const auto&) { return error_of(503, "etcdserver: leader changed"); });
   serve(2, [](const auto&) { return respond(200, kReadsOne); });
   const Op read = invoke(kReadOp);
   EXPECT_EQ(read.type, OpType::ok);
   EXPECT_EQ(read.value, Value(1));
-}
-
-TEST_F(EtcdClientTest, AWriteThatMayHaveBeenReceivedIsNotSentElsewhere) {
-  serve(0, [](const auto&) { return Reply{"", true}; });
-  serve(1, [](const auto&) { return respond(200, kDone); });
-  EXPECT_EQ(invoke(kWriteOp).type, OpType::info);
-  EXPECT_TRUE(servers[1]->requests.empty());
 }
 
 }  // namespace

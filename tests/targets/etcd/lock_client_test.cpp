@@ -55,6 +55,7 @@ TEST_F(LockClientTest, WhoseLeaseRanOutWhileHeWaitedDoesNotHaveTheLock) {
 }
 
 TEST_F(LockClientTest, WhoGivesUpWaitingIsSureOnlyWhenHisLeaseIsRevoked) {
+  time_out_soon();
   replies["/v3/lock/lock"] = kSilence;
   EXPECT_EQ(invoke(kAcquireOp), completion(kAcquireOp, OpType::fail, kTimeout));
   EXPECT_EQ(asked(), "grant lock revoke");
@@ -68,6 +69,7 @@ TEST_F(LockClientTest, WhoGivesUpWaitingIsSureOnlyWhenHisLeaseIsRevoked) {
 }
 
 TEST_F(LockClientTest, WithoutALeaseNothingHappens) {
+  time_out_soon();
   replies["/v3/lease/grant"] = respond(503, R"({"error":"etcdserver: request timed out"})");
   EXPECT_EQ(invoke(kAcquireOp), completion(kAcquireOp, OpType::fail, Symbol::of("no-lease")));
   EXPECT_EQ(asked().find("lock"), std::string::npos);
@@ -75,6 +77,7 @@ TEST_F(LockClientTest, WithoutALeaseNothingHappens) {
 
 // An unlock that is still under way must not free the lock when the process has it again.
 TEST_F(LockClientTest, AfterAnUnlockWithoutAnAnswerTheLeaseIsNotUsedAgain) {
+  time_out_soon();
   invoke(kAcquireOp);
   replies["/v3/lock/unlock"] = kSilence;
   asked();
@@ -90,9 +93,12 @@ TEST_F(LockClientTest, AfterAnUnlockWithoutAnAnswerTheLeaseIsNotUsedAgain) {
 TEST_F(LockClientTest, AClientThatEndsGivesItsLeasesBack) {
   invoke(kAcquireOp);
   asked();
+  const std::size_t before = server->requests.size();
   client = nullptr;
   Clock& clock = environment.clock();
-  environment.run(sleep_until(clock, clock.now() + 100 * kMillisecond));
+  for (int i = 0; i < 100 && server->requests.size() == before; ++i) {
+    environment.run(sleep_until(clock, clock.now() + 100 * kMillisecond));
+  }
   EXPECT_EQ(asked(), "revoke");
 }
 

@@ -19,7 +19,7 @@ class LogWriterTest : public ::testing::Test {
  protected:
   LogWriterTest() {
     options.client.port = environment.free_port();
-    options.status_timeout = 300 * kMillisecond;
+    options.status_timeout = 10 * kSecond;
     options.connections_end = 0;
     for (NodeId node = 0; node < 3; ++node) {
       servers[node] = std::make_unique<ScriptedServer>(

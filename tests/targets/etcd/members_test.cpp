@@ -1,4 +1,4 @@
-// What an operator's commands ask of etcd; real_etcd_test.cpp has members that join.
+// These tests check the requests of an operator; real_operator_test.cpp has members that join.
 #include "targets/etcd/members.hpp"
 
 #include <fmt/format.h>
@@ -23,8 +23,7 @@ class EtcdMembersTest : public ::testing::Test {
  protected:
   EtcdMembersTest() {
     options.client.port = environment.free_port();
-    options.status_timeout = 300 * kMillisecond;
-    options.command_timeout = 300 * kMillisecond;
+    options.status_timeout = options.command_timeout = 10 * kSecond;
     for (NodeId node = 0; node < 3; ++node) {
       servers[node] = std::make_unique<ScriptedServer>(
           environment.loop(), environment.address(node), options.client.port,
@@ -49,7 +48,7 @@ class EtcdMembersTest : public ::testing::Test {
                        environment.address(node), options.peer_port, more);
   }
 
-  // What became of it: in etcd's words, if it failed.
+  // Returns "done", or the error of etcd.
   std::string change(Change what, NodeId node) {
     std::string said;
     const auto main = [&]() -> Task<> {
@@ -86,6 +85,7 @@ TEST_F(EtcdMembersTest, AMemberIsOneThatHasJoined) {
   ASSERT_TRUE(found);
   EXPECT_THAT(found->voters, ElementsAre(0));
   EXPECT_THAT(found->learners, ElementsAre(2));
+  options.status_timeout = options.command_timeout = 300 * kMillisecond;
   silent[0] = silent[1] = silent[2] = true;
   EXPECT_FALSE(members());
 }
@@ -97,6 +97,7 @@ TEST_F(EtcdMembersTest, WhoLeadsIsAskedUnlessItIsAboutItself) {
   EXPECT_THAT(commands, ElementsAre(R"(n2 /v3/maintenance/transfer-leadership {"targetID":"103"})",
                                     R"(n2 /v3/cluster/member/remove {"ID":"101"})",
                                     R"(n3 /v3/cluster/member/remove {"ID":"102"})"));
+  options.status_timeout = 300 * kMillisecond;
   silent[1] = true;
   commands.clear();
   EXPECT_EQ(change(Change::remove, 0), "done");
@@ -107,6 +108,7 @@ TEST_F(EtcdMembersTest, WhoLeadsIsAskedUnlessItIsAboutItself) {
 TEST_F(EtcdMembersTest, TheErrorSaysWhyNot) {
   outcome = respond(503, R"({"error":"etcdserver: unhealthy cluster","code":14})");
   EXPECT_EQ(change(Change::remove, 0), "etcdserver: unhealthy cluster");
+  options.command_timeout = 300 * kMillisecond;
   outcome = {};
   EXPECT_EQ(change(Change::remove, 0), "no-answer");
   list = fmt::format(R"({{"members":[{}]}})", member(1, R"(,"name":"n2")"));
@@ -115,7 +117,7 @@ TEST_F(EtcdMembersTest, TheErrorSaysWhyNot) {
   EXPECT_EQ(change(Change::add_voter, 0), "no-answer");
 }
 
-TEST_F(EtcdMembersTest, DataAreLookedAfter) {
+TEST_F(EtcdMembersTest, TheLeaderCompactsAndTheNamedNodeIsDefragmented) {
   const auto maintenance = make_maintenance(environment, options);
   std::vector<bool> done;
   const auto main = [&]() -> Task<> {

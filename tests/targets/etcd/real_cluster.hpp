@@ -20,6 +20,12 @@ inline Task<> invoke_one(Client& client, Op& op) {
 
 class RealEtcd : public ::testing::Test {
  protected:
+  // The time-outs are long because the machine may be busy with something else.
+  RealEtcd() {
+    options.client.op_timeout = 10 * kSecond;
+    options.status_timeout = 2 * kSecond;
+  }
+
   void SetUp() override {
     const Result<std::string> version = installed_version();
     if (!version) GTEST_SKIP() << version.error().message;

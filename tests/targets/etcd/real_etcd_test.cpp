@@ -11,6 +11,7 @@
 #include <limits>
 
 #include "harness/core/tools/all_of.hpp"
+#include "targets/etcd/etcd_client.hpp"
 #include "targets/etcd/etcd_request.hpp"
 #include "targets/etcd/etcd_status.hpp"
 #include "targets/etcd/lock_client.hpp"
@@ -68,7 +69,7 @@ TEST_F(RealEtcd, OutlivesItsLeader) {
   EXPECT_EQ(invoke(first, invocation(f::kRead, {}, 7)).value, Value(1)) << "home is dead";
   EXPECT_TRUE(environment->start(first));
   bool rejoined = false;
-  for (int i = 0; i < 100 && !rejoined; ++i) {
+  for (int i = 0; i < 600 && !rejoined; ++i) {
     sleep(50 * kMillisecond);
     EtcdStatuses statuses;
     environment->run(ask(*environment, options.client.port, statuses));
@@ -80,16 +81,21 @@ TEST_F(RealEtcd, OutlivesItsLeader) {
 }
 
 TEST_F(RealEtcd, WithoutAQuorumWritesAreUnknownAndReadsFail) {
-  options.client.op_timeout = 500 * kMillisecond;
   const Result<void> started = start_cluster(3);
   ASSERT_TRUE(started) << started.error().message;
   EXPECT_EQ(invoke(0, invocation(f::kWrite, 1, 7)).type, OpType::ok);
   EXPECT_TRUE(environment->pause(1));
   EXPECT_TRUE(environment->kill(2));
-  EXPECT_EQ(invoke(0, invocation(f::kWrite, 2, 7)).type, OpType::info);
-  EXPECT_EQ(invoke(0, invocation(f::kRead, {}, 7)).type, OpType::fail);
-  EXPECT_EQ(invoke(1, invocation(f::kWrite, 3, 7)).type, OpType::info) << "paused";
-  EXPECT_EQ(invoke(1, invocation(f::kRead, {}, 7)).type, OpType::fail) << "paused";
+  options.client.op_timeout = 500 * kMillisecond;
+  const auto outcome = [&](NodeId home, Op op) {
+    const std::unique_ptr<Client> hasty = make_etcd_client(*environment, home, options.client);
+    environment->run(invoke_one(*hasty, op));
+    return op.type;
+  };
+  EXPECT_EQ(outcome(0, invocation(f::kWrite, 2, 7)), OpType::info);
+  EXPECT_EQ(outcome(0, invocation(f::kRead, {}, 7)), OpType::fail);
+  EXPECT_EQ(outcome(1, invocation(f::kWrite, 3, 7)), OpType::info) << "paused";
+  EXPECT_EQ(outcome(1, invocation(f::kRead, {}, 7)), OpType::fail) << "paused";
   EXPECT_TRUE(environment->resume(1));
 }
 
@@ -197,6 +203,17 @@ TEST_F(RealEtcd, AWatcherIsToldOfEveryChangeThoughItsNodeDies) {
   EXPECT_EQ(watch(), Value(Value::List{6, 7}));
 }
 
+// Returns whether the first change, which has revision 2, has been compacted away.
+bool is_compacted(LoopbackEnvironment& environment, std::uint16_t port) {
+  HttpConnection connection(environment, 0, port);
+  const HttpRequest request{"/v3/kv/range", R"({"key":"azc=","revision":"2"})"};
+  const HttpTimeouts timeouts{kSecond, kSecond};
+  HttpAnswer answer;
+  const auto main = [&]() -> Task<> { answer = co_await connection.ask(request, timeouts); };
+  environment.run(main());
+  return answer.body.find("has been compacted") != std::string::npos;
+}
+
 TEST_F(RealEtcd, AWatcherThatComesTooLateIsToldSo) {
   options.object = "watch";
   options.history = kSecond;
@@ -210,7 +227,7 @@ TEST_F(RealEtcd, AWatcherThatComesTooLateIsToldSo) {
   };
   EXPECT_EQ(watch(7), Value(Value::List()));
   EXPECT_EQ(watch(8), Value(Value::List())) << "the first one is cut";
-  for (int value = 1; value <= 30; ++value) {
+  for (int value = 1; value <= 200 && !is_compacted(*environment, options.client.port); ++value) {
     EXPECT_EQ(invoke(0, put(7, value)).type, OpType::ok);
     sleep(150 * kMillisecond);
   }
@@ -257,13 +274,15 @@ TEST_F(RealEtcd, AServiceLivesAsLongAsItIsRenewed) {
     return op;
   };
   EXPECT_EQ(ask("renew").error, Symbol::of("gone"));
-  EXPECT_EQ(ask("register", Value(5, 2)).type, OpType::ok);
-  for (int i = 0; i < 4; ++i) {
-    sleep(kSecond);
+  constexpr int kLifeSeconds = 3;
+  EXPECT_EQ(ask("register", Value(5, kLifeSeconds)).type, OpType::ok);
+  const Time end = environment->clock().now() + (kLifeSeconds + 1) * kSecond;
+  while (environment->clock().now() < end) {
+    sleep(200 * kMillisecond);
     EXPECT_EQ(ask("renew").type, OpType::ok);
     EXPECT_EQ(ask("discover").value, Value(Value::List{5}));
   }
-  sleep(5 * kSecond);
+  for (int i = 0; i < 300 && !ask("discover").value.items().empty(); ++i) sleep(100 * kMillisecond);
   EXPECT_EQ(ask("discover").value, Value(Value::List()));
   EXPECT_EQ(ask("renew").error, Symbol::of("gone"));
 }
@@ -277,13 +296,13 @@ TEST_F(RealEtcd, TheUsersSettingsAreNotForThisCluster) {
   EXPECT_TRUE(started) << started.error().message;
 }
 
-// What surrounds the process: "NAME=value", each ended by a 0.
+// Returns the environment variables of the process: "NAME=value", each ended by a 0.
 std::string surroundings(pid_t process) {
   std::ifstream file(fmt::format("/proc/{}/environ", process));
   return std::string(std::istreambuf_iterator<char>(file), {});
 }
 
-// Which its peers would be spoken to through, were they not on loopback.
+// A node would reach its peers through them if the peers were not on loopback.
 TEST_F(RealEtcd, TheUsersProxiesAreNotForThisCluster) {
   const auto names = {"http_proxy", "HTTP_PROXY", "https_proxy", "HTTPS_PROXY",
                       "all_proxy",  "ALL_PROXY",  "no_proxy",    "NO_PROXY"};

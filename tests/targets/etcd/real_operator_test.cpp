@@ -1,4 +1,4 @@
-// What an operator does to the etcd that is installed here.
+// These tests give an operator's commands to the etcd that is installed here.
 #include <gtest/gtest.h>
 
 #include <optional>
@@ -14,12 +14,11 @@ class RealOperator : public RealEtcd {
  protected:
   // Patient: the machine may be busy with something else.
   RealOperator() {
-    options.status_timeout = 2 * kSecond;
     options.command_timeout = 10 * kSecond;
     options.join_timeout = 30 * kSecond;
   }
 
-  // What became of it: in etcd's words, if it failed again and again.
+  // Returns "done", or the last error of etcd if every attempt failed.
   std::string change(MembershipPower::Change what, NodeId node) {
     if (!power) power = target->membership(*environment);
     std::string said;

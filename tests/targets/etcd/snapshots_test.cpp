@@ -78,7 +78,6 @@ TEST(EtcdTarget, StartsItWithSnapshotsAndTheSettingThatSomeMachinesNeed) {
   ::setenv("ETCD_NAME", "mine", 1);
   EtcdOptions options;
   options.client.port = environment.free_port();
-  options.start_timeout = 300 * kMillisecond;
   options.snapshots = {.every = 300, .catch_up = 20};
   environment.run(start(*make_etcd_target(options), environment));
   ::setenv("PATH", path.c_str(), 1);

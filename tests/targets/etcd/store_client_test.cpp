@@ -34,7 +34,7 @@ class StoreClientTest : public ::testing::Test {
  protected:
   StoreClientTest() {
     options.port = environment.free_port();
-    options.op_timeout = 700 * kMillisecond;
+    options.op_timeout = 10 * kSecond;
     options.read_timeout = 200 * kMillisecond;
     const auto script = [this](const ScriptedServer::Request& request) {
       const auto found = replies.find(request.path);
@@ -84,6 +84,7 @@ TEST_F(StoreClientTest, ATransactionThatReadsWhatIsGoneFails) {
 }
 
 TEST_F(StoreClientTest, WhatMayHaveBeenWrittenIsUnknown) {
+  options.op_timeout = 700 * kMillisecond;  // reads are repeated for so long
   for (const char* path : {"/v3/kv/put", "/v3/kv/deleterange", "/v3/kv/txn", "/v3/kv/compaction"}) {
     replies[path] = {"", true};
   }
@@ -208,7 +209,6 @@ TEST_F(StoreClientTest, KeepsTheConnectionToAMemberThatHasNothingToTell) {
            !plan.reconnects && !plan.asks_progress;
   };
   while (!suits()) ++process;
-  options.op_timeout = 10 * kSecond;
   const std::string created = R"({"result":{"header":{"revision":"9"},"created":true}})"
                               "\n";
   replies["/v3/watch"] = {

@@ -49,9 +49,7 @@ class TransactionClientTest : public ::testing::Test {
  protected:
   TransactionClientTest() {
     options.port = environment.free_port();
-    options.op_timeout = 500 * kMillisecond;
-    options.read_timeout = 200 * kMillisecond;
-    options.connect_timeout = 200 * kMillisecond;
+    options.op_timeout = options.read_timeout = options.connect_timeout = 20 * kSecond;
   }
 
   // The node answers the first request with `first`, and all others with `second`.
@@ -109,6 +107,7 @@ TEST_F(TransactionClientTest, FailsIfSomebodyWasFaster) {
 TEST_F(TransactionClientTest, ALostWriteMayHaveHappenedAndALostReadHasNot) {
   const Op op = transaction({step("append", 7, 5)});
   EXPECT_EQ(invoke(op, holding({{7, "[3]"}}), Reply{"", true}).type, OpType::info);
+  options.op_timeout = 500 * kMillisecond;  // the read is repeated for so long
   EXPECT_EQ(invoke(op, Reply{"", true}, Reply{"", true}).type, OpType::fail);
 }
 
@@ -122,7 +121,7 @@ TEST_F(TransactionClientTest, RefusesWhatIsNoTransaction) {
 
 class RealTransactions : public RealEtcd {};
 
-TEST_F(RealTransactions, AppendAndRead) {
+TEST_F(RealTransactions, AReadSeesAllAppendsWithTheirRevision) {
   options.object = "txn";
   const Result<void> started = start_cluster(1);
   ASSERT_TRUE(started) << started.error().message;

@@ -42,7 +42,7 @@ class WatchClientTest : public ::testing::Test {
  protected:
   WatchClientTest() {
     options.port = environment.free_port();
-    options.op_timeout = 700 * kMillisecond;
+    options.op_timeout = 10 * kSecond;  // a test that waits for it shortens it
     options.read_timeout = 200 * kMillisecond;
     const auto script = [this](const ScriptedServer::Request& request) {
       if (request.path != "/v3/watch") {
@@ -83,6 +83,7 @@ Reply chunk(const std::string& lines) {
 }
 
 TEST_F(WatchClientTest, StaysAtASilentNodeOnlyIfToldTo) {
+  options.op_timeout = 700 * kMillisecond;
   for (const Silent silent : {Silent::stay, Silent::leave}) {
     client = make_watch_client(environment, 0, options, silent);
     asked_from.clear();
@@ -108,6 +109,8 @@ TEST_F(WatchClientTest, GoesOnWhereItWasCut) {
 }
 
 TEST_F(WatchClientTest, WhatItHadWhenItGaveUpComesWithTheNextOne) {
+  options.op_timeout = 700 * kMillisecond;
+  client = make_watch_client(environment, 0, options);
   streams = {stream(event(8))};
   watch();
   newest = 9;
