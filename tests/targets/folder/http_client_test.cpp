@@ -156,7 +156,7 @@ class HttpClientTest : public testing::Test {
   Op invoke(const Op& op) {
     HttpClientOptions options;
     options.object = "register";
-    options.op_timeout = 300 * kMillisecond;
+    options.op_timeout = op_timeout_;
     const auto client = make_http_client(
         environment_, 0, description_,
         Places(environment_, environment_.size(), "/x", "/cache", Settings()), options);
@@ -173,6 +173,7 @@ class HttpClientTest : public testing::Test {
 
   LoopbackEnvironment environment_{3};
   const std::uint16_t port_;
+  Duration op_timeout_ = 20 * kSecond;
   ClientDescription description_;
   std::unique_ptr<ScriptedServer> servers_[3];
 };
@@ -222,9 +223,11 @@ TEST_F(HttpClientTest, FollowsNobodyElseAndNotForEver) {
 }
 
 TEST_F(HttpClientTest, AnAnswerThatComesTooLateIsNone) {
+  op_timeout_ = 300 * kMillisecond;
   serve(0, [](const auto&) { return Reply{"", false, kSecond}; });
-  EXPECT_EQ(invoke(kWriteOp).type, OpType::info);
-  EXPECT_EQ(invoke(kWriteOp).error, kTimeout);
+  const Op written = invoke(kWriteOp);
+  EXPECT_EQ(written.type, OpType::info);
+  EXPECT_EQ(written.error, kTimeout);
   EXPECT_EQ(invoke(kReadOp).type, OpType::fail);
 }
 

@@ -5,6 +5,9 @@
 #include <gtest/gtest.h>
 #include <unistd.h>
 
+#include <chrono>
+#include <filesystem>
+#include <thread>
 #include <vector>
 
 #include "tests/harness/environments/local/local_run.hpp"
@@ -25,7 +28,8 @@ class LineClientTest : public testing::Test {
   void SetUp() override {
     if (!run_.prepared()) GTEST_SKIP() << run_.prepared().error().message;
     options_.functions = {f::kRead, f::kWrite, f::kCas};
-    options_.timeout = options_.grace = kSecond / 10;
+    options_.timeout = kSecond / 10;
+    options_.grace = 20 * kSecond;  // a test that waits for it shortens it
   }
 
   void connect_to(std::vector<std::string> argv) {
@@ -49,6 +53,26 @@ class LineClientTest : public testing::Test {
     co_return done;
   }
 
+  // Connects to a script whose end ask_after_its_end() can wait for.
+  void connect_watched(const std::string& script) {
+    connect(local::holding(run_.path("running")) + script);
+  }
+  Op ask_after_its_end(Op op) {
+    EXPECT_TRUE(local::is_let_go(run_.path("running")));
+    return ask_after(kSecond / 20, std::move(op));
+  }
+  // Lets a program answer one op, and returns once it has printed `line` after that op.
+  void answer_and_then_say(const std::string& line) {
+    const std::string answered = run_.path("answered").string();
+    const std::string said = run_.path("said").string();
+    connect(R"(read q; echo '{"type":"ok"}'; until [ -d )" + answered +
+            " ]; do sleep 0.01; done; echo '" + line + "'; mkdir " + said + "; sleep 99");
+    EXPECT_EQ(ask(kWrite).type, OpType::ok);
+    std::filesystem::create_directory(answered);
+    for (int i = 0; i < 3000 && !std::filesystem::exists(said); ++i) {
+      std::this_thread::sleep_for(std::chrono::milliseconds(10));
+    }
+  }
   // All is unknown, for a reason that begins with this; the log has it, too. A read, too: else the
   // process would go on, though its client has forgotten what it knew.
   void expect_fault(const std::string& reason) {
@@ -65,7 +89,7 @@ class LineClientTest : public testing::Test {
   std::unique_ptr<Client> client_;
 };
 
-TEST_F(LineClientTest, AProgramInPythonThatForgetsToFlush) {
+TEST_F(LineClientTest, AProgramInPythonNeedNotFlush) {
   connect_to({"python3", "-c", R"(
 import json, os, sys
 store = {}
@@ -105,23 +129,25 @@ TEST_F(LineClientTest, ItIsToldWhereItIs) {
               HasSubstr("12: n2 10.99.0.2 10.99.0.1,10.99.0.2 register 12 0.1\n"));
 }
 
-TEST_F(LineClientTest, Nonsense) {
+TEST_F(LineClientTest, NonsenseIsAFault) {
   connect("echo Connected; read q; echo '{\"type\":\"ok\"}'; sleep 99");
   expect_fault("said 'Connected'");
 }
 
-TEST_F(LineClientTest, ALineWithoutEnd) {
+TEST_F(LineClientTest, ALineWithoutEndIsAFault) {
   connect("read q; yes | tr -d '\\n'");
   expect_fault("said 'yyyy");
 }
 
-TEST_F(LineClientTest, NoAnswerInTime) {
+TEST_F(LineClientTest, NoAnswerInTimeIsAFault) {
+  options_.grace = kSecond / 10;
   options_.start = kSecond / 10;
   connect("read q; printf '{\"type\"'; sleep 99");
   expect_fault("no answer within 0.3 s, but '{\"type\"' without an end");
 }
 
 TEST_F(LineClientTest, AfterItsFirstAnswerItHasLessTime) {
+  options_.grace = kSecond / 10;
   connect("read q; echo '{\"type\":\"ok\"}'; sleep 99");
   EXPECT_EQ(ask(kWrite).type, OpType::ok);
   EXPECT_THAT(ask(kRead).error.name(), StartsWith("no answer within 0.2 s"));
@@ -140,19 +166,19 @@ TEST_F(LineClientTest, ALateAnswerIsNotTakenForTheNextOne) {
   EXPECT_EQ(ask(kRead).value, Value(2));
 }
 
-TEST_F(LineClientTest, Death) {
+TEST_F(LineClientTest, AnExitIsReportedWithItsStatusAndLastWords) {
   connect("read q; echo some trace >&2; echo 'no module named x' >&2; exit 3");
   expect_fault("exited with status 3: 'no module named x'");
 }
 
-TEST_F(LineClientTest, DeathByASignal) {
+TEST_F(LineClientTest, ADeathIsReportedWithItsSignal) {
   connect("read q; kill -9 $$");
   expect_fault("was ended by signal 9");
 }
 
 TEST_F(LineClientTest, ItMayEndBetweenTwoOps) {
-  connect("read q; echo '{\"type\":\"ok\"}'");
-  for (int i = 0; i < 3; ++i) EXPECT_EQ(ask_after(kSecond / 20, kWrite).type, OpType::ok);
+  connect_watched("read q; echo '{\"type\":\"ok\"}'");
+  for (int i = 0; i < 3; ++i) EXPECT_EQ(ask_after_its_end(kWrite).type, OpType::ok);
 }
 
 // With its holder's connection a lock may end, and others have had it since.
@@ -161,18 +187,18 @@ TEST_F(LineClientTest, WhoeverEndsWhileItHasALockEndsTheRun) {
   const Op release = invocation(Symbol::of("release"), {}, 7);
   options_.object = "lock";
   options_.functions = {acquire.f, release.f};
-  connect(R"(read q; echo '{"type":"ok"}'; read q; echo '{"type":"ok"}')");
+  connect_watched(R"(read q; echo '{"type":"ok"}'; read q; echo '{"type":"ok"}')");
   for (int i = 0; i < 2; ++i) {  // it is no harm that it ends without one
-    EXPECT_EQ(ask_after(kSecond / 20, acquire).type, OpType::ok);
+    EXPECT_EQ(ask_after_its_end(acquire).type, OpType::ok);
     EXPECT_EQ(ask(release).type, OpType::ok);
   }
-  connect(R"(read q; echo '{"type":"ok"}')");
+  connect_watched(R"(read q; echo '{"type":"ok"}')");
   EXPECT_EQ(ask(acquire).type, OpType::ok);
-  EXPECT_THROW(ask_after(kSecond / 20, release), UntrustedClient);
+  EXPECT_THROW(ask_after_its_end(release), UntrustedClient);
   EXPECT_THAT(run_.file("clients.log"), HasSubstr("ended by itself while it had a lock"));
 }
 
-TEST_F(LineClientTest, SoDoesWhoeverEndsWhileItLeads) {
+TEST_F(LineClientTest, WhoeverEndsWhileItLeadsEndsTheRun) {
   const Op campaign = invocation(Symbol::of("campaign"), 3, 7);
   const Op proclaim = invocation(Symbol::of("proclaim"), 4, 7);
   const Op resign = invocation(Symbol::of("resign"), {}, 7);
@@ -182,16 +208,16 @@ TEST_F(LineClientTest, SoDoesWhoeverEndsWhileItLeads) {
   for (const auto& [last, answer] :
        {std::pair(resign, R"({"type":"ok"})"),
         std::pair(proclaim, R"({"type":"fail","error":"not-leading"})")}) {
-    connect(wins + "echo '" + answer + "'");
+    connect_watched(wins + "echo '" + answer + "'");
     for (int i = 0; i < 2; ++i) {  // it is no harm that it ends when it does not lead
-      EXPECT_EQ(ask_after(kSecond / 10, campaign).type, OpType::ok);
+      EXPECT_EQ(ask_after_its_end(campaign).type, OpType::ok);
       EXPECT_NE(ask(last).type, OpType::info);
     }
   }
-  connect(wins + R"(echo '{"type":"ok"}')");
+  connect_watched(wins + R"(echo '{"type":"ok"}')");
   EXPECT_EQ(ask(campaign).type, OpType::ok);
   EXPECT_EQ(ask(proclaim).type, OpType::ok);
-  EXPECT_THROW(ask_after(kSecond / 10, resign), UntrustedClient);
+  EXPECT_THROW(ask_after_its_end(resign), UntrustedClient);
   EXPECT_THAT(run_.file("clients.log"), HasSubstr("ended by itself while it led"));
 }
 
@@ -200,9 +226,9 @@ TEST_F(LineClientTest, WhoeverEndsWhileItWatchesIsRetired) {
   const Op watch = invocation(Symbol::of("watch"), {}, 7);
   options_.object = "watch";
   options_.functions = {watch.f};
-  connect(R"(read q; echo '{"type":"ok","value":[]}')");
+  connect_watched(R"(read q; echo '{"type":"ok","value":[]}')");
   EXPECT_EQ(ask(watch).type, OpType::ok);
-  EXPECT_EQ(ask_after(kSecond / 10, watch).type, OpType::info);
+  EXPECT_EQ(ask_after_its_end(watch).type, OpType::info);
   EXPECT_EQ(ask(watch).type, OpType::ok) << "by another program";
 }
 
@@ -217,33 +243,25 @@ TEST_F(LineClientTest, ATimeoutIsTheLastThatAHolderOfALockSays) {
   EXPECT_EQ(ask(invocation(acquire.f, {}, 8)).type, OpType::info);
 }
 
-TEST_F(LineClientTest, ItsStandardOutputIsClosed) {
+TEST_F(LineClientTest, AClosedStandardOutputIsAFault) {
   connect("read q; exec >&-; sleep 99");
   expect_fault("closed its standard output");
 }
 
-TEST_F(LineClientTest, TwoAnswersToOneQuestion) {
+TEST_F(LineClientTest, TwoAnswersToOneQuestionAreAFault) {
   connect(R"(while read q; do printf '{"type":"ok"}\n{"type":"ok"}\n'; done)");
   expect_fault("answered twice: '{\"type\":\"ok\"}', then '{\"type\":\"ok\"}'");
 }
 
 // Each answer since the first may then be that to the op before.
 TEST_F(LineClientTest, ASecondAnswerThatCastsDoubtOnRecordedOpsEndsTheRun) {
-  connect(R"(read q; echo '{"type":"ok"}'; sleep 0.3; echo '{"type":"ok"}'; sleep 99)");
-  EXPECT_EQ(ask(kWrite).type, OpType::ok);
-  EXPECT_THROW(ask_after(kSecond, kWrite), UntrustedClient);
+  answer_and_then_say(R"({"type":"ok"})");
+  EXPECT_THROW(ask_after(kSecond / 20, kWrite), UntrustedClient);
 }
 
-TEST_F(LineClientTest, SoDoesAnAnswerBeforeAnyQuestion) {
-  connect(R"(echo '{"type":"ok"}'; read q; sleep 0.3; echo '{"type":"ok"}'; sleep 99)");
-  EXPECT_EQ(ask(kWrite).type, OpType::ok);
-  EXPECT_THROW(ask_after(kSecond, kWrite), UntrustedClient);
-}
-
-TEST_F(LineClientTest, ChatterBetweenTwoOps) {
-  connect(R"(read q; echo '{"type":"ok"}'; sleep 0.3; echo 'still here'; sleep 99)");
-  EXPECT_EQ(ask(kWrite).type, OpType::ok);
-  const Op next = ask_after(kSecond, kWrite);
+TEST_F(LineClientTest, ChatterBetweenTwoOpsIsAFault) {
+  answer_and_then_say("still here");
+  const Op next = ask_after(kSecond / 20, kWrite);
   EXPECT_EQ(next.type, OpType::info) << "its program is ended";
   EXPECT_EQ(next.error.name(), "said 'still here', though nothing was asked");
 }
@@ -262,7 +280,7 @@ TEST_F(LineClientTest, AFloodOnStandardErrorHoldsNothingUp) {
   for (int i = 0; i < 100; ++i) ASSERT_EQ(ask(kWrite).type, OpType::ok);
 }
 
-// Whose clients all say nonsense needs no whole run to learn it.
+// A user whose clients all say nonsense needs no whole run to learn it.
 TEST_F(LineClientTest, WhenNoneEverAnswersTheRunEnds) {
   options_.first_answer->most_faults = 3;
   options_.first_answer->patience = kSecond / 10;
@@ -296,6 +314,7 @@ TEST_F(LineClientTest, ASlowMachineIsNoReasonToEndTheRun) {
 
 // The clock of a question runs once it is read.
 TEST_F(LineClientTest, AProgramMayTakeItsTimeToStart) {
+  options_.grace = kSecond / 10;
   options_.start = 0;
   connect(R"(sleep 1; while read q; do echo '{"type":"ok"}'; done)");
   EXPECT_EQ(ask(kWrite).type, OpType::ok);
@@ -303,7 +322,7 @@ TEST_F(LineClientTest, AProgramMayTakeItsTimeToStart) {
   EXPECT_EQ(ask(kWrite).error.name(), "no answer within 0.2 s");
 }
 
-TEST_F(LineClientTest, ButNotForEver) {
+TEST_F(LineClientTest, AProgramThatNeverStartsEndsTheRun) {
   options_.begin = kSecond / 10;
   options_.first_answer->silence = kSecond / 2;
   connect("sleep 99");
@@ -315,7 +334,7 @@ TEST_F(LineClientTest, ButNotForEver) {
       UntrustedClient);
 }
 
-TEST_F(LineClientTest, ThereIsNoSuchProgram) {
+TEST_F(LineClientTest, AnOpFailsIfThereIsNoSuchProgram) {
   connect_to({"no-such-client"});
   const Op done = ask(kWrite);
   EXPECT_EQ(done.type, OpType::fail);

@@ -36,7 +36,7 @@ class MembersTest : public testing::Test {
     return done ? "" : done.error().message;
   }
   MembershipPower& power() {
-    if (!power_) power_ = make_members(members_, {&run_.environment(), &*places_, kSecond});
+    if (!power_) power_ = make_members(members_, {&run_.environment(), &*places_, 20 * kSecond});
     return *power_;
   }
 
@@ -46,7 +46,7 @@ class MembersTest : public testing::Test {
   std::unique_ptr<MembershipPower> power_;
 };
 
-// Whoever began with the next node each time came back to the same ones, if the numbers were so.
+// A command that began with the next node each time could come back to the same nodes for ever.
 TEST_F(MembersTest, ACommandRunsWhereSomebodyAnswered) {
   members_.list.run = shell("test {node} = n4 && echo n2 n3 n4 n5");
   members_.add = shell("test {node} = n4 && test {member} = n1");
@@ -69,7 +69,7 @@ TEST_F(MembersTest, WhoAnswersMayRefuseSoTheNextOneIsAsked) {
   EXPECT_EQ(done, 1);
 }
 
-TEST_F(MembersTest, AreThoseWhomMostNodesList) {
+TEST_F(MembersTest, TheVotersAreThoseThatMostNodesList) {
   members_.list.run = shell("if [ {node} = n1 ]; then echo n1 n2 n3 n4 n5; else echo n2 n3; fi");
   EXPECT_THAT(voters(), ElementsAre(1, 2));
   members_.list.run = shell("exit 1");
