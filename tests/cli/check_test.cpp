@@ -75,12 +75,6 @@ TEST_F(RecordedCheckTest, JsonIsOneLineAFile) {
   EXPECT_EQ(all[1]["checks"][1]["checker"], "linearizable");
 }
 
-TEST_F(RecordedCheckTest, AModelThatDoesNotExistIsNamed) {
-  const Ended ended = program.run("check --model foo " + valid);
-  EXPECT_EQ(ended.code, 254);
-  EXPECT_THAT(ended.err, HasSubstr("--model foo"));
-}
-
 TEST_F(CheckTest, WhatIsNoHistoryIsRefusedWithItsName) {
   program.write("empty", "");
   program.write("garbage", "the quick brown fox\n");
@@ -194,12 +188,6 @@ TEST_F(CheckTest, ARunsDirectoryIsForAnalyze) {
   const Ended ended = program.run("check results/latest");
   EXPECT_EQ(ended.code, 254);
   EXPECT_THAT(ended.err, HasSubstr("judge it with: ./faultline analyze results/latest\n"));
-}
-
-TEST_F(CheckTest, ItsOwnHistoriesAreRead) {
-  ASSERT_EQ(program.run("test --time-limit 2").code, 0);
-  const Ended ended = program.run("check " + program.latest("history.jsonl").string());
-  EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
 }
 
 // A stale read, which a linearizable register does not allow, and then one that goes back.

@@ -71,11 +71,5 @@ TEST(Diagram, ARunThatGoesDifferentlyIsRefused) {
   EXPECT_FALSE(fs::exists(program.latest("trace.jsonl")));
 }
 
-TEST(Diagram, WithTraceARunKeepsItItself) {
-  const Program program;
-  ASSERT_EQ(program.run("test --seed 1 --time-limit 2 --trace").code, 0);
-  EXPECT_THAT(slurp(program.latest("trace.jsonl")), StartsWith("{\"faultline-trace\":1,"));
-}
-
 }  // namespace
 }  // namespace faultline

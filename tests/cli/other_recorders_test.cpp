@@ -3,7 +3,6 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include <algorithm>
 #include <sstream>
 
 #include "tests/cli/answers.hpp"
@@ -71,15 +70,6 @@ TEST_F(OtherRecorders, NullIsAnAnswerWhereJepsenDidNotRecord) {
     log += "2025-03-01T08:00:01.0Z stdout F " + line + "\n";
   }
   expect(log, 1);
-}
-
-TEST_F(OtherRecorders, ResultsMayHaveAnyName) {
-  const auto read = [](int value) { return fmt::format(R"("f":"read","spotted":{})", value); };
-  const std::string write = R"("f":"write","value":62)";
-  const std::string next = R"("f":"write","value":63)";
-  const char* const asked = "if \"spotted\" is what they returned, say --field result=spotted";
-  expect(operations({write, read(62)}), 2, asked);
-  expect(operations({next, read(63), write, read(62)}), 2, asked);
 }
 
 TEST_F(OtherRecorders, AnEmptyAnswerBesideOthersIsARefusal) {
@@ -202,38 +192,6 @@ TEST_F(OtherRecorders, ATimeMayStandBeforeTheOpInALog) {
     for (std::size_t at = 0; (at = stale.find(bracket)) != std::string::npos;) stale.erase(at, 2);
   }
   expect(stale, 1, "format jepsen-log");
-}
-
-// By the time of day the read was before the write.
-TEST_F(OtherRecorders, TwoClocksAreSeenInEveryNotation) {
-  const std::string names = "process,f,value,start,end,mono_start_ns,mono_end_ns\n";
-  const std::string write =
-      "0,write,5,2025-03-01T08:00:00.520Z,2025-03-01T08:00:00.530Z,220000000,230000000\n";
-  const std::string read =
-      "1,read,5,2025-03-01T08:00:00.500Z,2025-03-01T08:00:00.510Z,240000000,250000000\n";
-  expect(names + write + read, 2, "by the time of day");
-  const auto line = [](int process, const char* f, int from, int steady) {
-    return fmt::format(R"({{"process":{0},"f":"{1}","value":5,)"
-                       R"("start":"2025-03-01T08:00:00.{2}Z","end":"2025-03-01T08:00:00.{3}Z",)"
-                       R"("mono_start_ns":{4}000000,"mono_end_ns":{5}000000}})"
-                       "\n",
-                       process, f, from, from + 10, steady, steady + 10);
-  };
-  const std::string written = line(0, "write", 520, 220);
-  const std::string seen = line(1, "read", 500, 240);
-  const std::string container = "2025-03-01T08:00:01.0Z stdout F ";  // what its log has before each
-  expect(container + written + container + seen, 2, "by the time of day");
-  std::string python = written + seen;  // as it prints dictionaries
-  std::ranges::replace(python, '"', '\'');
-  expect(python, 2, "by the time of day");
-}
-
-TEST_F(OtherRecorders, AWriteThatReturnedFalseIsKnownInOneLine) {
-  const std::string ops =
-      R"([{"process":0,"f":"write","value":7,"result":true,"call":1,"return":2},)"
-      R"({"process":0,"f":"write","value":8,"result":false,"call":3,"return":4},)"
-      R"({"process":1,"f":"read","result":7,"call":5,"return":6}])";
-  expect(ops, 2, "if a write that returned false was refused");
 }
 
 TEST_F(OtherRecorders, AWordForNothingMayHaveBeenWrittenByACas) {

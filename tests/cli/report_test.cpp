@@ -144,6 +144,7 @@ TEST(Report, OfATracedRunHasItsMessagesAndLeaders) {
 
   ASSERT_EQ(program.run("test --bug stale-read --seed 1 --trace").code, 1);
   EXPECT_EQ(slurp(program.latest("history.jsonl")), history);
+  EXPECT_THAT(slurp(program.latest("trace.jsonl")), StartsWith("{\"faultline-trace\":1,"));
   EXPECT_FALSE(fs::exists(program.latest("space-time.svg")));
   const std::string html = slurp(program.latest("report.html"));
   EXPECT_THAT(html, HasSubstr("leads, term "));

@@ -89,6 +89,8 @@ TEST_F(ResultFilesTest, WhatEndsTheProgramIsInThem) {
   program.write("file", "no directory");
   const Ended ended = program.run("test --time-limit 1 --results file/results" + kResultFiles);
   EXPECT_EQ(ended.code, 255);
+  EXPECT_THAT(ended.err, HasSubstr("faultline: file/results"));
+  EXPECT_THAT(ended.err, HasSubstr("cannot create the directory"));
   EXPECT_EQ(count("errors"), 1);
   EXPECT_EQ(count("tests"), 1);
   EXPECT_THAT(summary(), HasSubstr("cannot create the directory"));

@@ -94,7 +94,7 @@ TEST_F(ShrinkReport, AViolationThatDoesNotComeBackLeavesNoSchedule) {
   EXPECT_THAT(thorough.err, HasSubstr("does not come back"));
   const Ended hasty = program.run("shrink --time-limit 1e-8 --attempts 100 --output least.jsonl");
   EXPECT_EQ(hasty.code, 254);
-  EXPECT_THAT(hasty.err, HasSubstr("run once more"));
+  EXPECT_THAT(hasty.err, HasSubstr("does not fail when it is run once more"));
   EXPECT_FALSE(std::filesystem::exists(program.path("least.jsonl")));
 }
 

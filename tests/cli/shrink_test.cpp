@@ -61,6 +61,10 @@ TEST_F(ShrinkTest, WhatIsLeftFailsAndNothingOfItCanBeLeftOut) {
     EXPECT_THAT(least.head, HasSubstr("# linearizable: "));
     EXPECT_LE(least.ops.size(), 15U);
     expect_no_idle_nemesis(least);
+    if (std::string(bug) == "stale-read") {
+      ASSERT_EQ(program.run("shrink --output again.jsonl --attempts 5").code, 1);
+      EXPECT_EQ(lines_of(slurp(program.path("again.jsonl"))).ops, least.ops) << "shrunk again";
+    }
     EXPECT_EQ(program.run("test --schedule least.jsonl").code, 1);
     for (std::size_t out = 0; out < least.ops.size(); ++out) {
       std::string text = least.head;
@@ -118,14 +122,6 @@ TEST_F(ShrinkTest, TheTargetKeepsTheNodesThatItNeeds) {
   ASSERT_EQ(ended.code, 1) << ended.out << ended.err;
   EXPECT_THAT(ended.out, ContainsRegex("nodes +[0-9]+ +3\n")) << "as many as there are replicas";
   EXPECT_EQ(program.run("test --schedule least.jsonl").code, 1);
-}
-
-TEST_F(ShrinkTest, TheResultCanBeShrunkAgainToItself) {
-  find("--time-limit 10 --bug stale-read");
-  ASSERT_EQ(program.run("shrink --attempts 5 --output first.jsonl").code, 1);
-  ASSERT_EQ(program.run("shrink --attempts 5 --output second.jsonl").code, 1);
-  EXPECT_EQ(lines_of(slurp(program.path("first.jsonl"))).ops,
-            lines_of(slurp(program.path("second.jsonl"))).ops);
 }
 
 TEST_F(ShrinkTest, InterruptedItKeepsTheBestSoFar) {

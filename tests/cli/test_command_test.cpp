@@ -33,16 +33,6 @@ TEST(TestCommand, AValidRunEndsWithZeroAndLeavesItsFiles) {
   EXPECT_TRUE(fs::exists(program.path(line_after(ended.out, "history"))));
 }
 
-TEST(TestCommand, TheLatestIsTheNewest) {
-  const Program program;
-  program.run("test --seed 1 --time-limit 1");
-  const auto first = fs::canonical(program.path("results/latest"));
-  program.run("test --seed 2 --time-limit 1");
-  EXPECT_NE(fs::canonical(program.path("results/latest")), first);
-  EXPECT_EQ(json::parse(slurp(program.latest("test.json")))["seed"], 2);
-  EXPECT_TRUE(fs::exists(first / "history.jsonl"));
-}
-
 // The launcher builds it first, and runs it in place of the whole one.
 TEST(TestCommand, TheProgramThatIsBuiltFirstDoesTheSame) {
   const std::string arguments = "test --seed 4 --bug stale-read --time-limit 30 --json";

@@ -230,17 +230,13 @@ TEST_F(VirtualUpgrade, ANodeKeepsWhatItWroteThroughAFolderACommandAndAPackage) {
   EXPECT_THAT(slurp(program.latest("n1.log")), HasSubstr("/cache/faultline/packages/"));
 }
 
-TEST_F(VirtualUpgrade, AVersionThatDoesNotFindTheOldDataIsInvalid) {
-  const Ended ended = upgrade("1.0,kv/forgets");
-  EXPECT_EQ(ended.code, 1) << ended.out << ended.err;
-  EXPECT_THAT(ended.out, HasSubstr("\nINVALID: key "));
-}
-
-TEST_F(VirtualUpgrade, TheVersionComesBeforeAPathThatTheTargetSets) {
+TEST_F(VirtualUpgrade, AVersionThatLosesTheOldDataIsInvalidWhateverPathTheTargetSets) {
   const std::string old = program.path("kv/1.0/bin");
   change_target(R"("nodes": 1,)",
                 R"("nodes": 1, "environment": {"PATH": ")" + old + R"(:/usr/bin:/bin"},)");
-  EXPECT_THAT(upgrade("1.0,kv/forgets").out, HasSubstr("\nINVALID: key "));
+  const Ended ended = upgrade("1.0,kv/forgets");
+  EXPECT_EQ(ended.code, 1) << ended.out << ended.err;
+  EXPECT_THAT(ended.out, HasSubstr("\nINVALID: key "));
 }
 
 TEST_F(VirtualUpgrade, ARunThatDidNotReachTheLastVersionIsUnknown) {

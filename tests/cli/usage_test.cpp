@@ -147,15 +147,6 @@ TEST(Usage, WhatDoesNotExistIsAnsweredWithWhatDoes) {
   EXPECT_THAT(program.run("test --bug foo").err, HasSubstr("stale-read"));
 }
 
-TEST(Usage, ResultsThatCannotBeWrittenAreNamed) {
-  const Program program;
-  program.write("file", "no directory");
-  const Ended ended = program.run("test --time-limit 1 --results file/results");
-  EXPECT_EQ(ended.code, 255) << ended.out << ended.err;
-  EXPECT_THAT(ended.err, HasSubstr("faultline: file/results"));
-  EXPECT_THAT(ended.err, HasSubstr("cannot create the directory"));
-}
-
 TEST(Usage, OutputThatCannotBeWrittenIsNoSuccess) {
   const Program program;
   for (const char* arguments : {"list", "--help", "list bugs", "test --time-limit 1"}) {

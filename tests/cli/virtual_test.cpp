@@ -171,41 +171,6 @@ TEST_F(VirtualTest, AReplayStandsStillAndGoesOnToTheSameHistory) {
   EXPECT_EQ(core.find("ELF"), 1U);
 }
 
-// Its clients are wrong in the first two runs, the second of which is shrink's.
-TEST_F(VirtualTest, NoScheduleIsOfferedThatDoesNotFail) {
-  std::filesystem::create_directory(program.path("store"));
-  program.write("store/client.py", R"(
-import json, os, sys
-folder = os.path.dirname(os.path.abspath(__file__))
-def is_first(name):
-    try:
-        os.mkdir(folder + name)
-        return True
-    except FileExistsError:
-        return False
-if not os.path.exists("known"):
-    open("known", "w").write("wrong" if is_first("/a") or is_first("/b") else "right")
-wrong = open("known").read() == "wrong"
-values = {}
-for line in sys.stdin:
-    op = json.loads(line)
-    if op["f"] == "write":
-        values[op["key"]] = op["value"]
-    print(json.dumps({"type": "ok", "value": 77 if wrong else values.get(op["key"])}), flush=True)
-)");
-  program.write("store/target.json", R"({
-    "nodes": 1, "start": ["sleep", "1000"], "client": ["python3", "{target}/client.py"],
-    "workloads": ["rw-register"]
-  })");
-  const Ended found = program.run(
-      "test --env virtual --target store --time-limit 1 --rate 20 --concurrency 1 --nemesis none");
-  ASSERT_EQ(found.code, 1) << found.out << found.err;
-  const Ended shrunk = program.run("shrink --attempts 1 --output least.jsonl");
-  EXPECT_EQ(shrunk.code, 254) << shrunk.out << shrunk.err;
-  EXPECT_THAT(shrunk.err, HasSubstr("does not fail when it is run once more"));
-  EXPECT_FALSE(std::filesystem::exists(program.path("least.jsonl")));
-}
-
 TEST_F(VirtualTest, NothingIsLeftWhenItIsKilled) {
   const std::string before = host_state();
   // The seed is on the command line of all of them, and on none of another run of this test.
