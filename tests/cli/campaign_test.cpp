@@ -172,8 +172,8 @@ TEST(CampaignCommand, ASignalEndsItInOrder) {
   const Program program;
   const Ended ended = program.shell(
       "\"$P\" campaign --dir c --jobs 2 --seeds 1-3,4-2000 --no-swarm --time-limit 20 "
-      "--junit c.xml --summary c.md & "
-      "while ! test -s c/campaign.jsonl; do sleep 0.05; done; sleep 1; kill -TERM $!; wait $!");
+      "--junit c.xml --summary c.md & until grep -qs '\"verdict\"' c/campaign.jsonl; do "
+      "kill -0 $! || break; sleep 0.05; done; kill -TERM $!; wait $!");
   EXPECT_EQ(ended.code, 2) << ended.out << ended.err;
   EXPECT_THAT(ended.out, testing::ContainsRegex("\nUNKNOWN: [0-9]+ of 2000 runs did not take"));
   EXPECT_THAT(ended.out,

@@ -319,8 +319,8 @@ TEST_F(CheckTest, ClientsThatAreToldOfAreNamed) {
 TEST_F(CheckTest, AnInterruptionGivesTheStateSoFar) {
   program.write("h.txt", hopeless_history());
   const Ended ended = program.shell(
-      "\"$P\" check h.txt --model set --time-limit 100 & check=$!; sleep 0.3; kill -TERM $check; "
-      "wait $check");
+      kAwaitWork +
+      "\"$P\" check h.txt --model set --time-limit 100 & await_work $! 30; kill -TERM $!; wait $!");
   EXPECT_EQ(ended.code, 2) << ended.err;
   EXPECT_THAT(ended.out, HasSubstr("it was stopped"));
   EXPECT_THAT(ended.out, HasSubstr("undecided after"));

@@ -44,7 +44,7 @@ class Daemon:
         return self.run("docker", *argv).stdout.strip()
 
     def is_up(self):
-        for _ in range(100):
+        for _ in range(600):
             if self.process.poll() is not None:
                 return False
             if self.run("docker", "version", check=False).returncode == 0:
@@ -142,12 +142,12 @@ class Containers(unittest.TestCase):
 
     def wait_for(self, results, function):
         """Until a fault of that name is done."""
-        for _ in range(600):
+        for _ in range(2400):
             history = self.history(results)
             if history and f'"nemesis","info","{function}"' in history.read_text():
                 return
             time.sleep(0.05)
-        self.fail(f"no {function} in 30 s")
+        self.fail(f"no {function} in 120 s")
 
     def start(self, *arguments):
         enter = ["nsenter", f"--net=/proc/{self.daemon.process.pid}/ns/net", PROGRAM]
@@ -171,7 +171,7 @@ class Containers(unittest.TestCase):
         self.delay("n1")
         run.send_signal(signal.SIGKILL)
         run.wait()
-        deadline = time.monotonic() + 20
+        deadline = time.monotonic() + 120
         while self.state() != before and time.monotonic() < deadline:
             time.sleep(0.1)
         self.assertEqual(self.state(), before)

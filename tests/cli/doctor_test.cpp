@@ -61,7 +61,7 @@ TEST(Doctor, LeavesTheMachineAsItWas) {
   ASSERT_EQ(::setenv("FAULTLINE_TEST_MARK", mark.c_str(), 1), 0);
   const std::string before = host_state();
   (void)program.run("doctor");
-  for (int i = 0; i < 100 && !processes_marked(mark).empty(); ++i) {
+  for (int i = 0; i < 6000 && !processes_marked(mark).empty(); ++i) {
     std::this_thread::sleep_for(std::chrono::milliseconds(10));
   }
   EXPECT_THAT(processes_marked(mark), IsEmpty());

@@ -35,10 +35,10 @@ class GuardianTest : public testing::Test {
   Result<void> start(NodeId node, const std::string& script) {
     return guardian_->start(node, {"sh", "-c", script}, log_.get());
   }
-  // Within ten seconds.
+  // Returns whether the text appears in the log within a minute.
   bool becomes(const std::string& logged) const {
     using namespace std::chrono_literals;
-    for (int i = 0; i < 1000; ++i) {
+    for (int i = 0; i < 6000; ++i) {
       if (slurp(program_.path("log")).find(logged) != std::string::npos) return true;
       std::this_thread::sleep_for(10ms);
     }

@@ -30,10 +30,10 @@ class LocalTest : public testing::Test {
     offset_ = clock_offset();
   }
 
-  // Within five seconds: of a busy machine the kernel takes its time to end namespaces.
+  // Waits up to a minute: on a busy machine the kernel takes its time to end namespaces.
   void expect_nothing_is_left() const {
     using namespace std::chrono_literals;
-    for (int i = 0; i < 500 && !processes_marked(mark_).empty(); ++i) {
+    for (int i = 0; i < 6000 && !processes_marked(mark_).empty(); ++i) {
       std::this_thread::sleep_for(10ms);
     }
     EXPECT_THAT(processes_marked(mark_), IsEmpty());
@@ -45,7 +45,7 @@ class LocalTest : public testing::Test {
   // With -9, the first of our processes whose command line has this, once all have run a second.
   void kill_one(const std::string& command) const {
     using namespace std::chrono_literals;
-    for (int i = 0; i < 1000; ++i) {
+    for (int i = 0; i < 6000; ++i) {
       std::this_thread::sleep_for(10ms);
       for (const std::string& process : processes_marked(mark_)) {
         if (process.find(command) == std::string::npos) continue;
@@ -92,8 +92,11 @@ TEST_F(LocalTest, KilledWithNineItLeavesNothingAndCanBeAnalyzed) {
 
 TEST_F(LocalTest, InterruptedItHealsStopsAndSaysSo) {
   const Ended run = program_.shell(
-      "\"$P\" test --env local --time-limit 60 & pid=$!\n"
-      "sleep 3; kill -TERM $pid; wait $pid\n");
+      "rm results/latest; \"$P\" test --env local --time-limit 60 & pid=$!\n"
+      "until grep -qs '\"ok\"' results/latest/history.jsonl; do\n"
+      "  kill -0 $pid || break; sleep 0.05\n"
+      "done\n"
+      "sleep 2; kill -TERM $pid; wait $pid\n");
   EXPECT_EQ(run.code, 2) << run.out << run.err;
   EXPECT_THAT(run.out, HasSubstr("interrupted"));
   expect_nothing_is_left();

@@ -87,8 +87,9 @@ TEST_F(MachineTest, ResultsOfWhatIsUnknown) {
   EXPECT_EQ(cut.code, 2) << cut.out << cut.err;
   expect("results", cut.out);
   const Ended stopped = program.shell(
-      "\"$P\" test --time-limit 1000000 --json & "
-      "sleep 1; kill -TERM $!; wait $!");
+      "\"$P\" test --time-limit 1000000 --json --results other & "
+      "until grep -qs '\"ok\"' other/latest/history.jsonl; do kill -0 $! || break; sleep 0.05; "
+      "done; kill -TERM $!; wait $!");
   EXPECT_EQ(stopped.code, 2) << stopped.err;
   expect("results", stopped.out);
 }
@@ -128,11 +129,10 @@ TEST_F(MachineTest, WhatACampaignSays) {
   const std::string command = "campaign --json --keep-going --bugs none,stale-read --seeds 1-4";
   for (const char* const shard : {" --dir s0 --shard 0/2", " --dir s1 --shard 1/2 --guided"}) {
     const Ended ended = program.run(command + shard);
-    std::vector<std::string> lines = lines_of(ended.out);
+    const std::vector<std::string> lines = lines_of(ended.out);
     ASSERT_EQ(lines.size(), 5U) << ended.err;
     expect("campaign-summary", lines.back());
-    lines.pop_back();
-    for (const std::string& line : lines) expect("campaign-run", line);
+    expect("campaign-run", ended.out.substr(0, ended.out.rfind(lines.back())));
   }
   const Ended merged = program.run("campaign merge --json s0 s1");
   ASSERT_EQ(lines_of(merged.out).size(), 9U) << merged.err;
@@ -189,12 +189,13 @@ TEST_F(MachineTest, AnErrorIsTheLastLine) {
                                         "doctor --results=",
                                         "list --markdown",
                                         "test --nonsense"};
+  std::string errors;
   for (const std::string& arguments : bad) {
     SCOPED_TRACE(arguments);
     const Ended ended = program.run(arguments + " --json");
     EXPECT_EQ(ended.code, 254) << ended.out;
     ASSERT_EQ(lines_of(ended.out).size(), 1U) << ended.out;
-    expect("error", ended.out);
+    errors += ended.out;
     const json error = json::parse(ended.out);
     EXPECT_EQ(error.at("exit-code"), 254);
     EXPECT_EQ("faultline: " + error.at("error").get<std::string>() + "\n", ended.err);
@@ -202,6 +203,7 @@ TEST_F(MachineTest, AnErrorIsTheLastLine) {
   program.write("file", "no directory");
   const Ended refused = program.run("test --json --time-limit 1 --results file/results");
   EXPECT_EQ(refused.code, 255);
+  expect("error", errors);
   expect("error", refused.out);
 }
 

@@ -15,6 +15,13 @@ namespace faultline {
 // The options by which a command also writes its results for CI systems.
 inline const std::string kResultFiles = " --junit out.xml --summary out.md";
 
+// Defines `await_work PID TICKS` for a script. It waits until the process has ended or has used
+// that many hundredths of a second of processor time, which other programs cannot take from it.
+inline const std::string kAwaitWork = R"sh(await_work() {
+  while [ "$(awk '{print $14 + $15}' "/proc/$1/stat")" -lt "$2" ]; do sleep 0.02; done
+}
+)sh";
+
 struct Ended {
   int code = -1;
   std::string out;
@@ -32,7 +39,7 @@ class Program {
   Ended run(const std::string& arguments) const;
   // Runs a script of the shell, in which "$P" is the program.
   Ended shell(const std::string& script) const;
-  // Starts it, waits until `ready` (or ten seconds), and kills it with -9.
+  // Starts it, waits until `ready` (or a minute), and kills it with -9.
   void run_and_kill(const std::string& arguments, const std::function<bool()>& ready) const;
 
   std::filesystem::path path(const std::string& name) const { return directory_ / name; }

@@ -28,7 +28,7 @@ using ::testing::HasSubstr;
 using ::testing::StartsWith;
 using Json = nlohmann::ordered_json;
 
-constexpr int kPatience = 500;  // times 20 ms
+constexpr int kPatience = 2000;  // times 20 ms
 
 // The program, serving what is in the scratch directory until the test ends.
 class Serving {

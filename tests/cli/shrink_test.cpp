@@ -127,8 +127,8 @@ TEST_F(ShrinkTest, TheTargetKeepsTheNodesThatItNeeds) {
 TEST_F(ShrinkTest, InterruptedItKeepsTheBestSoFar) {
   find("--bug stale-read");
   const Ended ended = program.shell(
-      "$P shrink --attempts 1000 --output least.jsonl & pid=$!; sleep 1.5; kill -TERM $pid; wait "
-      "$pid");
+      kAwaitWork +
+      "$P shrink --attempts 1000 --output least.jsonl & await_work $! 100; kill -TERM $!; wait $!");
   ASSERT_EQ(ended.code, 1) << ended.out << ended.err;
   EXPECT_THAT(ended.err, HasSubstr("stopped: "));
   EXPECT_THAT(ended.out, HasSubstr("Stopped early"));

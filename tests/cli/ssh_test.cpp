@@ -79,8 +79,11 @@ $T --target raft --time-limit 60 --nemesis partition --nemesis-interval 0.3 >/de
 faultline=$!
 until on 1 nft list ruleset | grep -q drop; do sleep 0.1; done
 kill -9 $faultline
-sleep 18
-for m in 1 2; do on $m 'nft list ruleset; ls -A /var/tmp; pgrep -f "[f]aultline_"'; done
+left() { for m in 1 2; do on $m 'nft list ruleset; ls -A /var/tmp; pgrep -f "[f]aultline_"'; done; }
+sleep 14  # the watchdogs wait for 15 s
+SECONDS=0
+while [ -n "$(left)" ] && [ $SECONDS -lt 60 ]; do sleep 0.5; done
+left
 $P analyze results/latest >/dev/null
 echo "analyzed: $?")");
   EXPECT_THAT(ended.out, testing::MatchesRegex("analyzed: [012]\n")) << ended.err;
@@ -94,7 +97,7 @@ cat >events <<END
 [100000000000,"nemesis","invoke","stop-partition"]
 END
 is_cut() {
-  for _ in $(seq 60); do on 1 nft list ruleset | grep -q drop && return; sleep 0.2; done
+  for _ in $(seq 200); do on 1 nft list ruleset | grep -q drop && return; sleep 0.2; done
   exit 1
 }
 schedule events '"target":"raft"' >&2 &

@@ -55,9 +55,9 @@ TEST(TimedCampaign, AViolationCounts) {
 TEST(TimedCampaign, ASignalEndsItBeforeItsTimeIsUp) {
   const Program program;
   const Ended ended =
-      program.shell("\"$P\" campaign --dir c --for 1h" + kEndlessRuns +
-                    " & while ! test -s c/campaign.jsonl; do sleep 0.05; done; sleep 1; "
-                    "kill -TERM $!; wait $!");
+      program.shell(kAwaitWork + "\"$P\" campaign --dir c --for 1h" + kEndlessRuns +
+                    " & until worker=$(pgrep -P $!); do kill -0 $! || exit; sleep 0.05; done; "
+                    "await_work $worker 20; kill -TERM $!; wait $!");
   EXPECT_EQ(ended.code, 2) << ended.out << ended.err;
 }
 
