@@ -111,11 +111,18 @@ TEST(WorkerPool, WorkersRunAtTheSameTimeAndAreWaitedForWithPatience) {
 
 TEST(WorkerPool, AWorkerThatTakesTooLongIsTold) {
   WorkerPool pool(1, 200ms);
-  pool.start(0, [] {
-    std::signal(SIGTERM, [](int) {});
-    ::pause();
+  Pipe ready;
+  pool.start(0, [&] {
+    sigset_t term{};
+    ::sigemptyset(&term);
+    ::sigaddset(&term, SIGTERM);
+    ::pthread_sigmask(SIG_BLOCK, &term, nullptr);
+    ready.give();
+    int taken = 0;
+    ::sigwait(&term, &taken);
     return std::string("in order");
   });
+  ready.take();  // the pool sends its signal only from wait()
   const WorkerEnd end = ends(pool).at(0);
   EXPECT_TRUE(end.overdue);
   EXPECT_EQ(end.result, "in order");
