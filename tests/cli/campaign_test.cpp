@@ -34,7 +34,7 @@ std::vector<std::string> lines_of(const std::string& text) {
   return lines;
 }
 
-// What a campaign said in JSON: its summary, without what differs from time to time.
+// Returns the summary that a campaign printed in JSON, without the fields that vary.
 json summary_in(const std::string& out) {
   json summary = json::parse(lines_of(out).back()).at("summary");
   for (json& cell : summary["cells"]) cell.erase("seconds");
@@ -251,7 +251,7 @@ TEST(CampaignCommand, MergeSaysWhatIsMissingOrDoubled) {
   EXPECT_EQ(xml.get<int>("testsuites.<xmlattr>.errors"), 1);
 }
 
-// Of different builds, as far as their journals say.
+// The shards come from different builds, as far as their journals say.
 TEST(CampaignCommand, MergeRefusesShardsOfDifferentBuilds) {
   const Program program;
   for (const std::string index : {"0", "1"}) {
@@ -358,7 +358,7 @@ TEST(CampaignCommand, WhichCellsAreLeftOutIsSaidEverywhere) {
   EXPECT_EQ(summary_in(merged.out).at("left-out"), left_out);
 }
 
-// Of three or seven nodes the processes do not come in groups of five, of five nodes they do. The
+// The processes come in groups of five with five nodes, but not with three or seven. The
 // first seed decides nothing.
 TEST(CampaignCommand, ACellThatFitsWithSomeSeedsIsTestedWithThem) {
   const Program program;

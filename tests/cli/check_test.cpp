@@ -269,7 +269,7 @@ TEST_F(CheckTest, AClientKeepsItsSessionAfterATimeout) {
   }
 }
 
-TEST_F(CheckTest, SoDoesAClientOfTransactions) {
+TEST_F(CheckTest, AClientOfTransactionsKeepsItsSessionAfterATimeout) {
   program.write("t", R"({"process":0,"f":"txn","value":[["append","x",1]],"call":10,"return":20}
 {"process":0,"f":"txn","value":[["append","x",2]],"call":30}
 {"process":0,"f":"txn","value":[["r","x",[]]],"call":50,"return":60}

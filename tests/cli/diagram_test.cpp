@@ -13,7 +13,7 @@ namespace fs = std::filesystem;
 using testing::HasSubstr;
 using testing::StartsWith;
 
-TEST(Diagram, OfAViolation) {
+TEST(Diagram, ShowsTheMessagesAroundAViolation) {
   const Program program;
   ASSERT_EQ(program.run("test --bug stale-read --test-count 20").code, 1);
   const std::string history = slurp(program.latest("history.jsonl"));
@@ -34,7 +34,7 @@ TEST(Diagram, OfAViolation) {
   EXPECT_EQ(fs::last_write_time(program.latest("trace.jsonl")), traced) << "it is there already";
 }
 
-TEST(Diagram, OfAPromiseThatWasBroken) {
+TEST(Diagram, ShowsAViolationThatLeavesNoEvidence) {
   const Program program;
   ASSERT_EQ(program.run("test --target dynamo --bug overwrite-siblings --test-count 20").code, 1);
   const Ended ended = program.run("diagram");
@@ -45,7 +45,7 @@ TEST(Diagram, OfAPromiseThatWasBroken) {
   EXPECT_THAT(unproved.err, HasSubstr("none of this run's checks leaves any"));
 }
 
-TEST(Diagram, OfAStretchOfAValidRun) {
+TEST(Diagram, OfAValidRunNeedsAStretchOfTime) {
   const Program program;
   ASSERT_EQ(program.run("test --seed 1 --time-limit 3").code, 0);
   const Ended refused = program.run("diagram");

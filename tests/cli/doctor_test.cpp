@@ -17,7 +17,7 @@ using nlohmann::json;
 using testing::HasSubstr;
 using testing::IsEmpty;
 
-// Of one thing, in what --json printed.
+// Returns the finding of that name in the output of --json.
 json finding(const Ended& ended, const std::string& name) {
   const json all = json::parse(ended.out);
   for (const char* list : {"machine", "targets"}) {
@@ -120,7 +120,7 @@ TEST(Doctor, ForbiddenNamespacesAreSaidWithTheSettingThatAllowsThem) {
   EXPECT_EQ(json::parse(ended.out).at("environments").at("local").at("works"), false);
 }
 
-TEST(Doctor, AsAnOrdinaryUser) {
+TEST(Doctor, SaysWhatAnOrdinaryUserCanDo) {
   if (::geteuid() != 0) GTEST_SKIP() << "this user is an ordinary one";
   const Program program;
   const Ended ended = as_user(program, "./faultline doctor --json");

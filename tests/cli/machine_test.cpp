@@ -1,4 +1,4 @@
-// What programs read: every document that --json prints, and results.json, is as the schema says.
+// Every document that --json prints, and results.json, is as the schema says.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -46,7 +46,7 @@ struct MachineTest : testing::Test {
     EXPECT_EQ(ended.code, 0) << ended.err << text.substr(0, 2000);
   }
 
-  // What is stored is what is printed.
+  // The stored results must equal the printed ones.
   void expect_results_of(const std::string& arguments, std::optional<int> code) const {
     SCOPED_TRACE(arguments);
     const Ended ended = program.run(arguments + " --json");
@@ -60,7 +60,7 @@ struct MachineTest : testing::Test {
   std::string python_;
 };
 
-TEST_F(MachineTest, ResultsOfEveryTargetAndWorkload) {
+TEST_F(MachineTest, ResultsOfEveryTargetAndWorkloadFitTheSchema) {
   for (const char* target : {"raft", "paxos", "dynamo"}) {
     expect_results_of(std::string("test --time-limit 5 --target ") + target, 0);
   }
@@ -71,13 +71,13 @@ TEST_F(MachineTest, ResultsOfEveryTargetAndWorkload) {
   expect_results_of("test --time-limit 5 --target raft --workload regular", 0);
 }
 
-TEST_F(MachineTest, ResultsOfWhatIsInvalid) {
+TEST_F(MachineTest, InvalidResultsFitTheSchema) {
   expect_results_of("test --bug stale-read --seed 1", 1);
   expect_results_of("test --bug stale-read --seed 1 --no-fail-fast", 1);
   expect_results_of("analyze", 1);
 }
 
-TEST_F(MachineTest, ResultsOfWhatIsUnknown) {
+TEST_F(MachineTest, UnknownResultsFitTheSchema) {
   program.run_and_kill("test --time-limit 1000000", [this] {
     std::error_code error;
     const fs::path history = program.latest("history.jsonl");
@@ -94,7 +94,7 @@ TEST_F(MachineTest, ResultsOfWhatIsUnknown) {
   expect("results", stopped.out);
 }
 
-TEST_F(MachineTest, ResultsOfEtcd) {
+TEST_F(MachineTest, ResultsOfEtcdFitTheSchema) {
   const Ended doctor = program.run("doctor --json");
   expect("doctor", doctor.out);
   const json found = json::parse(doctor.out);
@@ -107,7 +107,7 @@ TEST_F(MachineTest, ResultsOfEtcd) {
   expect_results_of("test --env local --target etcd --nodes 1 --nemesis none --time-limit 2", 0);
 }
 
-TEST_F(MachineTest, WhatCheckSays) {
+TEST_F(MachineTest, TheOutputOfCheckFitsTheSchema) {
   program.run("test --bug stale-read --seed 1");
   const std::string invalid = program.latest("history.jsonl").string();
   EXPECT_EQ(program.run("convert " + invalid + " run.edn").code, 0);
@@ -125,7 +125,7 @@ TEST_F(MachineTest, WhatCheckSays) {
   expect("check", unknown.out);
 }
 
-TEST_F(MachineTest, WhatACampaignSays) {
+TEST_F(MachineTest, TheOutputOfACampaignFitsTheSchema) {
   const std::string command = "campaign --json --keep-going --bugs none,stale-read --seeds 1-4";
   for (const char* const shard : {" --dir s0 --shard 0/2", " --dir s1 --shard 1/2 --guided"}) {
     const Ended ended = program.run(command + shard);
@@ -139,7 +139,7 @@ TEST_F(MachineTest, WhatACampaignSays) {
   expect("campaign-summary", lines_of(merged.out).back());
 }
 
-TEST_F(MachineTest, WhatIsSaidOfAStoredRun) {
+TEST_F(MachineTest, TheOutputAboutAStoredRunFitsTheSchema) {
   program.run("test --bug stale-read --seed 1");
   const std::string run = fs::canonical(program.path("results/latest")).string();
   const Ended replay = program.run("replay --json " + run);
@@ -162,7 +162,7 @@ TEST_F(MachineTest, WhatIsSaidOfAStoredRun) {
   }
 }
 
-TEST_F(MachineTest, WhatThereIs) {
+TEST_F(MachineTest, TheOutputOfListFitsTheSchema) {
   const json all = json::parse(program.run("list --json").out);
   expect("list", all.dump());
   EXPECT_EQ(all.size(), 9U);

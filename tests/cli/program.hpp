@@ -52,7 +52,7 @@ class Program {
   std::filesystem::path directory_;
 };
 
-// What stands behind the word `label` at the beginning of a line: "repeat   ./faultline test ...".
+// Returns the rest of the line that begins with `label`, such as "repeat   ./faultline test ...".
 std::string line_after(const std::string& text, const std::string& label);
 
 // The arguments of the repeat command that the program printed.

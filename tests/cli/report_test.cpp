@@ -21,7 +21,7 @@ json run_in(const std::string& html) {
   return json::parse(html.substr(begin, html.find("</script>", begin) - begin));
 }
 
-TEST(Report, OfAnInvalidRun) {
+TEST(Report, OfAnInvalidRunShowsItsCounterexample) {
   const Program program;
   const Ended ended = program.run("test --bug stale-read --seed 1 --no-compare");
   ASSERT_EQ(ended.code, 1) << ended.err;
@@ -119,7 +119,7 @@ TEST(Report, OfWhatIsNoRunIsRefused) {
   EXPECT_THAT(unjudged.err, HasSubstr("faultline analyze")) << "what to do";
 }
 
-// What cannot be written is no reason to lose a verdict.
+// A report that cannot be written is no reason to lose a verdict.
 TEST(Report, ThatCannotBeWrittenIsAWarning) {
   const Program program;
   ASSERT_EQ(program.run("test --seed 1 --time-limit 3").code, 0);

@@ -26,7 +26,7 @@ struct ResultFilesTest : testing::Test {
     return xml.get_child("testsuites");
   }
   int count(const char* what) const { return junit().get<int>(std::string("<xmlattr>.") + what); }
-  // What the files say is what the exit code says.
+  // The files must agree with the exit code.
   void expect_agreement(const Ended& ended) const {
     const bool invalid = count("failures") > 0;
     const int code = invalid ? 1 : count("errors") > 0 ? 2 : 0;
@@ -36,7 +36,7 @@ struct ResultFilesTest : testing::Test {
   }
 };
 
-TEST_F(ResultFilesTest, OfATestThatIsValid) {
+TEST_F(ResultFilesTest, AValidTestPassesInThem) {
   const Ended ended = program.run("test --seed 1 --time-limit 3" + kResultFiles);
   expect_agreement(ended);
   EXPECT_EQ(ended.code, 0);
@@ -49,7 +49,7 @@ TEST_F(ResultFilesTest, OfATestThatIsValid) {
   EXPECT_EQ(line_after(ended.out, "summary"), "out.md");
 }
 
-TEST_F(ResultFilesTest, OfATestThatIsInvalid) {
+TEST_F(ResultFilesTest, AnInvalidTestHasItsCounterexampleInThem) {
   const Ended ended = program.run("test --bug stale-read --seed 1" + kResultFiles);
   expect_agreement(ended);
   EXPECT_EQ(ended.code, 1);
@@ -60,7 +60,7 @@ TEST_F(ResultFilesTest, OfATestThatIsInvalid) {
   EXPECT_THAT(summary(), StartsWith("## faultline analyze: ❌ invalid\n"));
 }
 
-TEST_F(ResultFilesTest, OfSeveralRuns) {
+TEST_F(ResultFilesTest, EachOfSeveralRunsIsASuite) {
   const Ended ended = program.run("test --test-count 3 --time-limit 2" + kResultFiles);
   expect_agreement(ended);
   EXPECT_EQ(junit().count("testsuite"), 3U);
@@ -125,7 +125,7 @@ TEST_F(ResultFilesTest, APlaceThatCannotBeWrittenIsFoundBeforeAnythingIsRun) {
   EXPECT_FALSE(fs::exists(program.path("results")));
 }
 
-TEST_F(ResultFilesTest, OfCheckedFilesWhateverTheirNames) {
+TEST_F(ResultFilesTest, CheckedFilesAreListedWhateverTheirNames) {
   program.run("test --bug stale-read --seed 1");
   fs::copy(program.latest("history.jsonl"), program.path("a|b<script>@x.jsonl"));
   const Ended ended = program.shell("\"$P\" check 'a|b<script>@x.jsonl' missing" + kResultFiles);
@@ -139,7 +139,7 @@ TEST_F(ResultFilesTest, OfCheckedFilesWhateverTheirNames) {
   EXPECT_THAT(summary(), StartsWith("## faultline check: ❔ unknown\n"));
 }
 
-TEST_F(ResultFilesTest, OfACampaignAndItsShards) {
+TEST_F(ResultFilesTest, ACampaignAndItsMergeWriteTheSameSummary) {
   const std::string command =
       "campaign --keep-going --bugs none,follower-read --seeds 1-3 --no-swarm --time-limit 30";
   const Ended ended = program.run(command + " --dir c" + kResultFiles);
@@ -154,7 +154,7 @@ TEST_F(ResultFilesTest, OfACampaignAndItsShards) {
   EXPECT_EQ(summary(), whole);
 }
 
-TEST_F(ResultFilesTest, OfAReplay) {
+TEST_F(ResultFilesTest, AReplayThatDiffersIsAnErrorInThem) {
   program.run("test --bug stale-read --seed 1");
   expect_agreement(program.run("replay" + kResultFiles));
   EXPECT_THAT(summary(), HasSubstr("the same history byte for byte"));

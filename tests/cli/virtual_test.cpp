@@ -76,7 +76,7 @@ TEST_F(VirtualTest, AnInterruptedRunIsReplayedToTheMicrosecond) {
   EXPECT_THAT(replayed.out, HasSubstr("byte for byte, but that it was not interrupted"));
 }
 
-// What it builds takes a while, once.
+// The target takes a while to build, and does so once.
 TEST_F(VirtualTest, TheFirstRunOfATargetThatInstallsItselfIsLikeTheNext) {
   std::filesystem::create_directory(program.path("store"));
   program.write("store/target.json", R"({
