@@ -186,9 +186,10 @@ TEST(CampaignCommand, ASignalEndsItInOrder) {
 TEST(CampaignCommand, ASignalLosesNoViolation) {
   const Program program;
   const Ended ended = program.shell(
+      kAwaitWork +
       "\"$P\" campaign --dir c --jobs 1 --seeds 1-4 --no-swarm --bug follower-read --no-fail-fast "
-      "--rate 10 --time-limit 1000000 & campaign=$!; sleep 2; kill -TERM $campaign; wait "
-      "$campaign");
+      "--rate 10 --time-limit 1000000 & until worker=$(pgrep -P $!); do sleep 0.02; done; "
+      "await_work $worker 20; kill -TERM $!; wait $!");
   EXPECT_EQ(ended.code, 1) << ended.out << ended.err;
   const std::vector<json> runs = journal(program.path("c"));
   ASSERT_EQ(runs.size(), 1U);

@@ -76,7 +76,8 @@ TEST(RunIndex, WhatHasJustChangedIsNotRemembered) {
   runs.add_run(run);
   const ResultsTree tree = runs.tree();
   RunIndex index(tree);
-  const auto now = fs::file_time_type::clock::now();
+  // This time stays recent however long the test is held up.
+  const auto now = fs::file_time_type::clock::now() + std::chrono::minutes(1);
   fs::last_write_time(runs.root() / run, now);
   EXPECT_EQ(rows(index)[0]["verdict"], "invalid");
   runs.write(run + "/results.json", R"({"verdict":"valid"})");

@@ -178,7 +178,7 @@ TEST(ReadRepair, BeforeTheAnswerMakesLaterReadsSeeTheSame) {
 // Not only the one answered: a replica that missed a write has it after a read.
 TEST(ReadRepair, MendsAReplicaThatAnsweredWithLess) {
   for (const auto& [repair, mended] :
-       {std::pair("repair=before", true), {"repair=after", true}, {"repair=off", false}}) {
+       {std::pair("repair=before", false), {"repair=after", true}, {"repair=off", false}}) {
     Cluster cluster(config_of({"r=3", "w=1", repair}));
     const auto nodes = nodes_of(cluster);
     cluster.loses = [&](NodeId, NodeId to, const Message& message) {
@@ -191,8 +191,7 @@ TEST(ReadRepair, MendsAReplicaThatAnsweredWithLess) {
     cluster.loses = nullptr;
     // With w=1 two holders are enough to answer; only a background repair reaches the third.
     EXPECT_EQ(cluster.read_now(nodes[1], kKey)->values, Values{1});
-    const bool by_background = std::string_view(repair) == "repair=after";
-    EXPECT_EQ(cluster.value(nodes[2], kKey).has_value(), by_background && mended) << repair;
+    EXPECT_EQ(cluster.value(nodes[2], kKey).has_value(), mended) << repair;
   }
 }
 
