@@ -92,6 +92,8 @@ faultline_test(transactions_test LABEL unit SOURCES
   transactions/anomalies_test.cpp
   transactions/evidence_test.cpp
   transactions/files_test.cpp
+  transactions/graphs_test.cpp
+  transactions/inference_test.cpp
   transactions/random_transactions.cpp
   transactions/revisions_test.cpp
   transactions/schedules_test.cpp

@@ -11,6 +11,7 @@
 #include "checkers/transactions/judge.hpp"
 #include "checkers/transactions/link_all.hpp"
 #include "checkers/transactions/verify.hpp"
+#include "checkers/transactions/words.hpp"
 #include "tests/checkers/scenario.hpp"
 #include "tests/checkers/transactions/random_transactions.hpp"
 #include "tests/checkers/transactions/short_notation.hpp"
@@ -267,6 +268,102 @@ TEST(TransactionEvidence, ARegisterMayHoldAList) {
   const History history = parse_scenario("0 txn [[w x [1 2]]] fail; 1 txn [[r x [1 2]]]");
   expect_proof(history, anomaly("G1a", {2, 0}, {{"G1a", 0, 1, "x", parse_scenario_value("[1 2]")}}),
                "proved");
+}
+
+TEST(TransactionEvidence, ThatNoOrderExistsRestsOnRevisionsAndOnKnownWriters) {
+  const char* refuted = "fails: an order explains";
+  expect_proof(registers().then("wx1@2").then("wx2@1"), anomaly("no-order-realtime", {0, 2}),
+               "proved");
+  expect_proof(registers().then("wx1").then("wx2").together({{"rx1"}, {"wx1"}}),
+               anomaly("no-order-realtime", {0, 2, 4}), refuted);
+  expect_proof(lists().then("ax1").then("ax2").then("rx12"), anomaly("no-order", {2, 4}), refuted);
+}
+
+TEST(TransactionEvidence, AFracturedReadProvesThatNoViewExists) {
+  expect_proof(registers().together({{"wx1 wy1"}, {"rx1 ry_"}}), anomaly("no-view", {0, 1}),
+               "proved");
+}
+
+TEST(TransactionEvidence, RevisionsOrderOnlyFinalWritesOfUniqueValues) {
+  const Part cycle =
+      anomaly("G0-realtime", {2, 0}, {{"ww", 0, 1, "x", 1, 2, "revised"}, {"realtime", 1, 0}});
+  expect_proof(registers().then("wx2@2").then("wx1@1"), cycle, "proved");
+  expect_proof(registers().then("wx2@2").then("wx1@1").then("wx2"), cycle, "fails|revised");
+  expect_proof(registers().then("wx2@2 wx3").then("wx1@1"), cycle, "fails|revised");
+}
+
+TEST(TransactionEvidence, AClaimAboutOneKeyIgnoresOtherKeys) {
+  expect_proof(registers().then("wy1 rx1 wx1"),
+               anomaly("future-read", {0}, {{"future-read", 0, 0, "x", 1}}), "proved");
+  expect_proof(lists().then("ax1 ay5 ax2").then("rx21"),
+               anomaly("misordered-appends", {0}, {{"misordered-appends", 0, 0, "x", 1}}),
+               "proved");
+}
+
+TEST(TransactionEvidence, AReadWithoutAResultContradictsNothing) {
+  expect_proof(parse_scenario("0 txn [[w x 1] [r x]]"),
+               anomaly("internal", {0}, {{"internal", 0, 0, "x"}}), "fails");
+}
+
+TEST(TransactionEvidence, NilAndTheEmptyListAreOneVersion) {
+  expect_proof(parse_scenario("0 txn [[r x nil] [append x 1]]; 1 txn [[r x []] [append x 2]]"),
+               anomaly("lost-update", {0, 2}, {{"lost-update", 0, 1, "x"}}), "proved");
+}
+
+TEST(TransactionEvidence, AnIntermediateVersionOfARegisterMayBeAList) {
+  const History history = parse_scenario("0 txn [[w x [1 2]] [w x 3]]; 1 txn [[r x [1 2]]]");
+  expect_proof(history, anomaly("G1b", {2, 0}, {{"G1b", 0, 1, "x", parse_scenario_value("[1 2]")}}),
+               "proved");
+}
+
+TEST(TransactionEvidence, AReadOfARepeatedValueCommitsNeitherWriter) {
+  expect_proof(registers().together({{"wx1", -1, OpType::info}, {"wx1"}, {"rx1"}}),
+               anomaly("no-order", {0, 2}), "fails|no committed transaction");
+}
+
+TEST(TransactionEvidence, MalformedMicroOpsAreLeftOut) {
+  const History history = parse_scenario("0 txn [[7 x 1] [w]]; 0 txn [[r x nil]]");
+  const Evidence evidence{"rw-register", {}, false, {order({0, 2})}};
+  EXPECT_EQ(transactions::verify_transactions(history, evidence).at(0).proof, Proof::holds);
+}
+
+TEST(TransactionEvidence, ACompletionWithoutAnInvocationIsATransactionOfItsOwn) {
+  expect_proof(registers().then("wx1", 0).end(0, "rx1"), order({0, 2}), "proved");
+}
+
+TEST(TransactionEvidence, OfACycleThatIsNotInTheHistoryIsRefused) {
+  const History history = registers().together({{"wx1"}, {"wy1"}});
+  const Transactions encoded = *transactions::encode(history);
+  for (const transactions::Mask mask : {transactions::kWr, transactions::kWwByRealtime}) {
+    const TransactionAnomaly told = transactions::explain(
+        encoded, transactions::analyze(encoded), {.transactions = {0, 1}, .edges = {mask, mask}});
+    EXPECT_EQ(told.steps.at(0).why, "");
+    expect_proof(history, {.verdict = invalid, .anomaly = told}, "fails");
+  }
+}
+
+TEST(TransactionEvidence, IsLeftOutIfTheOrderDoesNotExplainAnAllowedAnomaly) {
+  const History history = lists().together({{"ax1", -1, OpType::fail}, {"rx1"}});
+  const Report report =
+      transactions::make_transactions(*transactions::find_level("read-uncommitted"))
+          ->check(history);
+  EXPECT_EQ(report.verdict, valid);
+  EXPECT_FALSE(report.evidence);
+}
+
+TEST(TransactionReports, AStepIsExplainedByAccessesThatProveIt) {
+  expect_judged(
+      lists().together({{"ax1 ay1 az2"}, {"ax2 ay2 az1"}, {"ax1"}}).then("rx12 ry12 rz12"), invalid,
+      "appended 1 to y, and behind it|!appended 1 to x, and behind it");
+  expect_judged(registers().together({{"wy5 ry_"}, {"wx5 rx_ rz1"}, {"wy1 wx1 wz1"}}), invalid,
+                "read x before anything|!read y before anything");
+}
+
+TEST(TransactionReports, TheLackOfAnOrderSaysWhetherRealTimeCounts) {
+  const History fork =
+      registers().together({{"wx1 wy1"}, {"wx2"}, {"wy2"}, {"rx2 ry1"}, {"rx1 ry2"}});
+  expect_judged(fork, invalid, "read something else, if real time counts");
+  expect_judged(fork, invalid, "read something else\n", "serializable");
 }
 
 }  // namespace
