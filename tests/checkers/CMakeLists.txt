@@ -1,8 +1,10 @@
 faultline_test(checkers_test LABEL unit SOURCES
+  accesses_test.cpp
   agreement_test.cpp
   closed_loop.cpp
   complete_test.cpp
   contents_test.cpp
+  drains_test.cpp
   eventual_test.cpp
   linearizability/decide_all_test.cpp
   linearizability/decide_test.cpp
@@ -14,6 +16,7 @@ faultline_test(checkers_test LABEL unit SOURCES
   models_test.cpp
   naive_promises.cpp
   nondeterministic_test.cpp
+  prepared_calls_test.cpp
   purity_test.cpp
   recovery_test.cpp
   regular_test.cpp
@@ -23,6 +26,7 @@ faultline_test(checkers_test LABEL unit SOURCES
   starvation_test.cpp
   stats_test.cpp
   store_answers_test.cpp
+  unique/conflicts_test.cpp
   unique/decide_unique_test.cpp
   unique/structures_test.cpp
   verify_test.cpp
