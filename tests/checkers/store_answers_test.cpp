@@ -4,7 +4,10 @@
 #include <initializer_list>
 #include <string>
 
+#include "checkers/store/dating.hpp"
+#include "checkers/store/explanation.hpp"
 #include "checkers/store/store.hpp"
+#include "checkers/store/timeline.hpp"
 #include "tests/checkers/scenario.hpp"
 
 namespace faultline::store_answers_test {
@@ -135,6 +138,65 @@ TEST(StoreAnswers, LeasesCanBeJudgedApart) {
 
 TEST(StoreAnswers, AMemberMayBeBehindWhileNothingIsHealed) {
   expect_store({{"at 100; 1 dump -> [2 1 [[1 10 2]]]", valid}});
+}
+
+TEST(StoreAnswers, ThePreviousValueInAWatchShowsHowLongItWasThere) {
+  expect_store({{"2 delete 1 info; 1 watch -> [6 6 [[6 1 nil 10]]]; 3 past [1 1 2] -> [4 0 []]",
+                 invalid, "still was at 5"}});
+}
+
+TEST(StoreSearch, EachResultOfATransactionMayNeedAnotherLostChange) {
+  expect_store(
+      {{"2 delete 1 info; 3 delete 2 info;"
+        "1 txn [[] [[get 1] [get 2]] []] -> [5 1 [nil nil]]",
+        valid}});
+}
+
+TEST(StoreSearch, MovesALostTransactionBackToWhereItsConditionHeld) {
+  expect_store(
+      {{"1 txn [[[4 nil]] [[put 3 30]] []] info; 2 put [4 40] -> 5; 2 delete 3 -> [7 1]", valid}});
+}
+
+// Ten deletions have more orders than the search would try before it gives up.
+TEST(StoreSearch, DoesNotTryEqualLostDeletionsInEveryOrder) {
+  expect_store(
+      {{numbered(10, "1# delete 1 info;") + numbered(11, "0 put [1 10#] -> #0; 1 get 1 -> [#1];"),
+        invalid, "nothing at key 1 at revision 111"}});
+}
+
+// Returns how often the search places a change before it refutes the history. It asks once for each
+// placement whether it should stop.
+int placements_to_refute(const std::string& scenario) {
+  const History history = parse_scenario(kTwoKeys + scenario);
+  auto records = revisions::read_records(history, split_by_key(history)->front());
+  EXPECT_FALSE(*revisions::date_changes(history, *records));
+  int placements = 0;
+  Watch watch;
+  watch.should_stop = [&placements] {
+    ++placements;
+    return false;
+  };
+  EXPECT_TRUE(revisions::explain(history, *records, watch).violation);
+  return placements;
+}
+
+TEST(StoreSearch, PlacesEqualDeletionsOnceIfAWatchNamesTheRevision) {
+  EXPECT_EQ(placements_to_refute("2 delete 3 info; 0 get 2 -> [6 20 3]; 3 delete 3 info;"
+                                 "1 watch -> [7 7 [[7 3 nil]]]"),
+            1);
+}
+
+TEST(StoreSearch, RevisesNoChoiceForAnAnswerThatNoLostChangeCanExplain) {
+  EXPECT_EQ(placements_to_refute("2 delete 1 info; 3 txn [[[1 10]] [[delete 1]] []] info;"
+                                 "1 watch -> [4 4 [[4 1 nil]]]; 1 get 2 -> [4]"),
+            1);
+}
+
+TEST(StoreTimeline, HasNoChangesBetweenRevisionsInTheWrongOrder) {
+  revisions::Timeline timeline;
+  for (const int revision : {1, 2, 3}) timeline.add({revision, 1, revision, {}});
+  EXPECT_EQ(timeline.between(1, 3).size(), 3U);
+  EXPECT_TRUE(timeline.between(3, 1).empty());
 }
 
 }  // namespace
