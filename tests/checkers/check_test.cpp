@@ -55,5 +55,10 @@ TEST(Check, AFalseThatTheModelDoesNotLookAtIsNoSuccess) {
   EXPECT_EQ(check(of_truths, "register").verdict, Verdict::valid);
 }
 
+TEST(Check, OtherResultsThatTheModelDoesNotLookAtAreHarmless) {
+  const History history = HistoryBuilder().invoke(0, "enqueue", 1).ok(0, "enqueue", "true");
+  EXPECT_EQ(check(history, "fifo-queue").verdict, Verdict::valid);
+}
+
 }  // namespace
 }  // namespace faultline

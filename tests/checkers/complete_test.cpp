@@ -77,5 +77,14 @@ TEST(Complete, AnInterruptedRunIsUnknown) {
   EXPECT_THAT(check(history).reason, HasSubstr("stopped at a violation"));
 }
 
+TEST(Complete, AHandOverThatNeverEndsDoesNotMakeUpForOneThatFailed) {
+  HistoryBuilder history;
+  history.done(0, "read").invoke(kNemesis, "hand-over", "n2");
+  history.info(kNemesis, "hand-over", "n1", Symbol::of("refused"));
+  history.invoke(kNemesis, "hand-over", "n2");
+  history.invoke(kNemesis, "finished").info(kNemesis, "finished");
+  EXPECT_THAT(check(history).reason, HasSubstr("n2 did not come to lead (refused)"));
+}
+
 }  // namespace
 }  // namespace faultline

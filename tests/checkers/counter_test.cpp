@@ -123,5 +123,12 @@ TEST(Counter, NumbersBeyond64BitsHaveNoBounds) {
   EXPECT_EQ(check_counter(history).verdict, Verdict::valid) << check_counter(history).reason;
 }
 
+TEST(Counter, ASumThatWrapsAroundToASmallNumberHasNoBounds) {
+  HistoryBuilder history;
+  history.done(0, "add", INT64_MAX).invoke(0, "add", INT64_MAX).done(1, "read", INT64_MAX);
+  history.ok(0, "add", INT64_MAX);
+  EXPECT_EQ(check_counter(history).verdict, Verdict::valid) << check_counter(history).reason;
+}
+
 }  // namespace
 }  // namespace faultline

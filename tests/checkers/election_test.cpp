@@ -293,5 +293,11 @@ TEST(ElectionChecker, MostObservationsThatAreStaleAreFound) {
   EXPECT_GT(found * 2, wrong) << found << " of " << wrong;
 }
 
+TEST(ElectionChecker, AProclamationOfAProcessWithoutAKnownTermTellsNothing) {
+  HistoryBuilder history;
+  history.done(0, "proclaim", "a").invoke(1, "campaign", "b").ok(1, "campaign", 0);
+  EXPECT_EQ(check(history).verdict, Verdict::valid) << check(history).reason;
+}
+
 }  // namespace
 }  // namespace faultline::election_test

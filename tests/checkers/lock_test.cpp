@@ -10,6 +10,7 @@
 
 #include "checkers/fenced_lock.hpp"
 #include "checkers/linearizable.hpp"
+#include "checkers/lock_history.hpp"
 #include "checkers/models/models.hpp"
 #include "harness/core/rng.hpp"
 #include "tests/checkers/history_builder.hpp"
@@ -346,6 +347,21 @@ TEST(FencedLock, AgreesWithTheDefinition) {
   }
   EXPECT_GT(invalid, 300);
   EXPECT_GT(valid, 600);
+}
+
+TEST(Lock, ReportsTheViolationOfTheKindOfLockThatFitsLongest) {
+  HistoryBuilder history;
+  history.done(0, "acquire").done(0, "acquire").done(0, "release").done(0, "release");
+  history.done(1, "acquire").done(2, "acquire");
+  EXPECT_THAT(make_lock()->check(history).reason, HasSubstr("two holders at once: process 2"));
+}
+
+TEST(Partings, AClientPartsAtAnOperationThatNeverEndsButTheNemesisDoesNot) {
+  HistoryBuilder history;
+  history.invoke(0, "acquire").done(0, "release").invoke(kNemesis, "kill").info(kNemesis, "kill");
+  const std::vector<std::uint32_t> gone = partings(history);
+  EXPECT_EQ(gone[0], 0U);
+  EXPECT_EQ(gone[3], Operation::kOpen);
 }
 
 }  // namespace

@@ -134,5 +134,13 @@ TEST(LongFork, AgreesWithTheDefinition) {
   EXPECT_GT(valid, 400);
 }
 
+TEST(LongFork, JudgesWithoutEvidenceIfAClientAddsSomethingThatIsNoRevision) {
+  HistoryBuilder history;
+  history.done(0, "txn", Value::List{Value::List{"w", 0, 1, "note"}}).done(1, "txn", reading("10"));
+  const Report report = check(history);
+  EXPECT_EQ(report.verdict, Verdict::valid);
+  EXPECT_FALSE(report.evidence);
+}
+
 }  // namespace
 }  // namespace faultline::long_fork_test

@@ -109,5 +109,14 @@ TEST(Queue, WhatItCannotReadIsUnknown) {
   EXPECT_THAT(check_queue(HistoryBuilder().invoke(0, "dequeue")).reason, HasSubstr("no enqueue"));
 }
 
+TEST(Queue, MissesNoElementWhoseEnqueueWasNotAcknowledged) {
+  HistoryBuilder history;
+  history.done(0, "enqueue", 1).invoke(0, "enqueue", 2).fail(0, "enqueue", 2);
+  history.invoke(0, "enqueue", 3).info(0, "enqueue", 3);
+  const Report report = check_queue(took(history, 1, 1));
+  EXPECT_THAT(report.facts, Contains(Pair("enqueued", Value(1))));
+  EXPECT_THAT(report.facts, Contains(Pair("missing", Value(0))));
+}
+
 }  // namespace
 }  // namespace faultline

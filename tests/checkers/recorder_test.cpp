@@ -359,5 +359,18 @@ TEST(RecordedObjects, ACacheThatIsRefreshedNowAndThenIsStale) {
   EXPECT_EQ(report.verdict, Verdict::invalid) << report.text;
 }
 
+// Clients go on while a history is being taken.
+TEST(OpLog, LeavesOutWhatBeganAfterTheMomentThatIsAskedFor) {
+  detail::OpLog log(std::make_shared<detail::RecorderClock>());
+  for (int i = 0; i < 3; ++i) {
+    detail::OpLog::Entry& entry = log.begin("write", {}, i);
+    detail::OpLog::complete(entry, log.end(), OpType::ok, i);
+  }
+  std::vector<detail::OpLog::Event> events;
+  log.append_to(events, 1);
+  ASSERT_EQ(events.size(), 3U) << "the first write has ended, and the second is open";
+  EXPECT_FALSE(events.back().is_completion);
+}
+
 }  // namespace
 }  // namespace faultline

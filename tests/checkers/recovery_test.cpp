@@ -191,5 +191,13 @@ TEST(Recovery, AHistoryThatEndsTooEarlyIsUnknown) {
   EXPECT_EQ(check(healed_at(kSecond).at(3 * kSecond).invoke(0, "read")).verdict, Verdict::unknown);
 }
 
+TEST(Recovery, OperationsAfterTheFirstSuccessDoNotCountAsWaiting) {
+  HistoryBuilder history = healed_at(kSecond);
+  history.at(60 * kSecond, 10 * kMillisecond);
+  for (int i = 0; i < 1000; ++i) history.done(0, "read");
+  EXPECT_EQ(check(history).verdict, Verdict::unknown);
+  EXPECT_THAT(check(history).reason, HasSubstr("asked for only 10.000 ms"));
+}
+
 }  // namespace
 }  // namespace faultline::recovery_test

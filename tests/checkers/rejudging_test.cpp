@@ -44,5 +44,31 @@ TEST(Rejudging, JudgesOnAThreadOfItsOwn) {
   while (!monitor->violated()) std::this_thread::sleep_for(std::chrono::milliseconds(1));
 }
 
+// Adds up the sizes of the histories that it is given.
+class Measuring final : public Checker {
+ public:
+  explicit Measuring(std::size_t& events) : events_(events) {}
+  std::string name() const override { return "measuring"; }
+  Report check(const History& history, const Watch&) const override {
+    events_ += history.size();
+    return {};
+  }
+
+ private:
+  std::size_t& events_;
+};
+
+TEST(Rejudging, CostsAtMostThreeTimesTheLastJudgement) {
+  std::size_t judged = 0;
+  const auto monitor = rejudge(std::make_unique<Measuring>(judged));
+  const History history = ids(1000, false);
+  for (const Op& op : history) {
+    monitor->see(op);
+    monitor->settle();
+  }
+  EXPECT_GT(judged, 0U);
+  EXPECT_LE(judged, 3 * history.size());
+}
+
 }  // namespace
 }  // namespace faultline::rejudging_test

@@ -182,5 +182,18 @@ TEST(Set, IsUnknownWithoutAFinalRead) {
   EXPECT_THAT(check_set(history, kSettledSet).reason, HasSubstr("no read of it succeeded"));
 }
 
+TEST(Set, AFinalReadThatHasEverythingDoesNotExcuseALaterOne) {
+  HistoryBuilder history;
+  history.done(0, "add", 1);
+  healed_set(history).at(16 * kSecond).done(0, "read", elements({1})).done(1, "read", elements({}));
+  EXPECT_THAT(check_set(history, kSettledSet).reason, HasSubstr("process 1 did not read it"));
+}
+
+TEST(SetFull, ALostElementHasNoTimeUntilItWasVisible) {
+  HistoryBuilder history;
+  history.at(0).done(0, "add", 1).done(0, "add", 2).at(3 * kSecond).done(1, "read", elements({2}));
+  EXPECT_THAT(check_set(history).facts, Contains(Pair("visible_worst_ms", Value(0))));
+}
+
 }  // namespace
 }  // namespace faultline

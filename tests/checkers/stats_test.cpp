@@ -169,5 +169,18 @@ TEST(Stats, NothingOkIsUnknown) {
   EXPECT_EQ(report.reason, "nothing succeeded: none of 1 ops is ok (refused)");
 }
 
+TEST(Stats, CountsNoErrorOfAnOperationThatSucceeded) {
+  HistoryBuilder history;
+  history.invoke(0, "read").event(0, OpType::ok, "read", {}, kTimeout);
+  EXPECT_THAT(make_stats()->check(history).facts, Contains(Pair("errors", Value(Value::List{}))));
+}
+
+TEST(Stats, CountsNoMarkThatWasCutOff) {
+  HistoryBuilder history;
+  history.invoke(kNemesis, "died", "n1").info(kNemesis, "died", "n1").done(0, "read");
+  history.invoke(kNemesis, "died", "n2");
+  EXPECT_THAT(make_stats()->check(history).facts, Contains(Pair("deaths", Value(1))));
+}
+
 }  // namespace
 }  // namespace faultline
