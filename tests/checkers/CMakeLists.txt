@@ -6,10 +6,15 @@ faultline_test(checkers_test LABEL unit SOURCES
   contents_test.cpp
   drains_test.cpp
   eventual_test.cpp
+  linearizability/counterexample_test.cpp
   linearizability/decide_all_test.cpp
   linearizability/decide_test.cpp
   linearizability/effort_test.cpp
+  linearizability/expansion_test.cpp
   linearizability/model_reports_test.cpp
+  linearizability/relaxation_test.cpp
+  linearizability/resources_test.cpp
+  linearizability/searches_test.cpp
   linearizability/tightening_test.cpp
   linearizability/visited_set_test.cpp
   linearizable_test.cpp

@@ -107,6 +107,23 @@ TEST(Verify, AModelWhoseEffectsAreNotItsStepsProvesNothing) {
                  "fails|contradicts itself");
 }
 
+TEST(Verify, EffectsAreComparedWithStepsInEveryStateThatTheCoreNames) {
+  Model model = *find_model("register");
+  model.step = [](const Value&, const Call&) { return std::optional<Value>(); };
+  expect_phrases(
+      outcome(verify(parse_scenario("0 read -> 2"), model, evidence_of(model, core({0})))),
+      "fails|contradicts itself|in the state 2");
+}
+
+TEST(Verify, ACallThatTheModelDoesNotKnowIsNotPrepared) {
+  Model model = *find_model("register");
+  model.prepare = [](Call call, const ModelOptions&) {
+    ADD_FAILURE() << call.f.name() << " was prepared";
+    return call;
+  };
+  EXPECT_FALSE(verify(parse_scenario("0 pop"), model, evidence_of(model, order({0}))));
+}
+
 TEST(Verify, ACounterexampleIsShownOnlyForEvidenceOfTheSameHistory) {
   const auto is_shown = [](const char* history, Part part) {
     part.key = 2;

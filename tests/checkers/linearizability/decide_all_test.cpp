@@ -143,6 +143,7 @@ TEST_F(DecideAll, TheTimeIsUpEvenInAStepThatNeverEnds) {
   const Decision decision = decide_with(wait, {.time = 50ms});
   EXPECT_EQ(decision.verdict, Verdict::unknown);
   EXPECT_THAT(decision.reason, HasSubstr("in a step that does not end"));
+  EXPECT_TRUE(has_given_up_threads());
 }
 
 #if !defined(__SANITIZE_ADDRESS__) && !defined(__SANITIZE_THREAD__)

@@ -33,7 +33,7 @@ struct TighteningTest : testing::Test {
   std::optional<std::uint32_t> run() {
     std::vector<const ValueRule*> pointers;
     for (const ValueRule& rule : rules) pointers.push_back(&rule);
-    return tighten(spans, pointers, 10);
+    return tighten(spans, pointers, 30);
   }
 };
 
@@ -101,6 +101,35 @@ TEST_F(TighteningTest, TwoThatLeaveTheSameValueAreImpossible) {
   EXPECT_TRUE(run());
 }
 
+TEST_F(TighteningTest, AnOptionalMakerOfWhatWasNeededHappened) {
+  const auto first = add(write(1), 0, 10);
+  const auto second = add(cas(1, 2), 1, 15);
+  spans[first].optional = spans[second].optional = true;
+  add(read(2), 20, 30);
+  EXPECT_EQ(run(), std::nullopt);
+  EXPECT_FALSE(spans[second].optional);
+  EXPECT_FALSE(spans[first].optional);
+}
+
+TEST_F(TighteningTest, ACasPassesTheBeginningOfAReadOnToThoseThatNeedItsValue) {
+  add(write(1), 0, 100);
+  add(cas(1, 2), 1, 101);
+  add(read(1), 30, 102);
+  const auto reader = add(read(2), 2, 103);
+  EXPECT_EQ(run(), std::nullopt);
+  EXPECT_EQ(spans[reader].begin, 30U);
+}
+
+TEST_F(TighteningTest, ALongOperationKeepsOutOfTheLastOfManyZones) {
+  const auto slow = add(write(25), 0, 2030);
+  for (std::uint32_t value = 1; value <= 20; ++value) {
+    add(write(value), 100 * value, 100 * value + 10);
+    add(read(value), 100 * value + 50, 100 * value + 60);
+  }
+  EXPECT_EQ(run(), std::nullopt);
+  EXPECT_EQ(spans[slow].end, 2010U);
+}
+
 // 1 is the state from 10, when its write returned, until 100, when its last read was invoked.
 struct ZoneTest : TighteningTest {
   void SetUp() override {
@@ -136,6 +165,19 @@ TEST_F(ZoneTest, TwoZonesThatOverlapAreImpossible) {
   add(write(2), 5, 60);
   add(read(2), 120, 130);
   EXPECT_TRUE(run());
+}
+
+TEST_F(ZoneTest, AZoneWithinAnotherIsImpossible) {
+  add(write(2), 5, 20);
+  add(read(2), 30, 40);
+  EXPECT_TRUE(run());
+}
+
+TEST_F(ZoneTest, AnEarlierReadDoesNotShortenIt) {
+  add(read(1), 50, 60);
+  const auto late = add(write(2), 70, 200);
+  EXPECT_EQ(run(), std::nullopt);
+  EXPECT_EQ(spans[late].begin, 100U);
 }
 
 TEST_F(ZoneTest, TheInitialValueHasOneIfItIsNeverMade) {
