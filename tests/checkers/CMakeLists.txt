@@ -1,19 +1,27 @@
 faultline_test(checkers_test LABEL unit SOURCES
+  accesses_test.cpp
   agreement_test.cpp
   closed_loop.cpp
   complete_test.cpp
   contents_test.cpp
+  drains_test.cpp
   eventual_test.cpp
+  linearizability/counterexample_test.cpp
   linearizability/decide_all_test.cpp
   linearizability/decide_test.cpp
   linearizability/effort_test.cpp
+  linearizability/expansion_test.cpp
   linearizability/model_reports_test.cpp
+  linearizability/relaxation_test.cpp
+  linearizability/resources_test.cpp
+  linearizability/searches_test.cpp
   linearizability/tightening_test.cpp
   linearizability/visited_set_test.cpp
   linearizable_test.cpp
   models_test.cpp
   naive_promises.cpp
   nondeterministic_test.cpp
+  prepared_calls_test.cpp
   purity_test.cpp
   recovery_test.cpp
   regular_test.cpp
@@ -23,6 +31,7 @@ faultline_test(checkers_test LABEL unit SOURCES
   starvation_test.cpp
   stats_test.cpp
   store_answers_test.cpp
+  unique/conflicts_test.cpp
   unique/decide_unique_test.cpp
   unique/structures_test.cpp
   verify_test.cpp
@@ -92,6 +101,8 @@ faultline_test(transactions_test LABEL unit SOURCES
   transactions/anomalies_test.cpp
   transactions/evidence_test.cpp
   transactions/files_test.cpp
+  transactions/graphs_test.cpp
+  transactions/inference_test.cpp
   transactions/random_transactions.cpp
   transactions/revisions_test.cpp
   transactions/schedules_test.cpp
