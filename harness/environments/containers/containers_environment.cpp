@@ -216,7 +216,7 @@ std::vector<std::string> ContainersEnvironment::node_log(NodeId node) {
   if (node >= std::ssize(all_)) return {};
   const auto log_of = [this](const std::string& id) {
     if (guardian_) tell_guardian_that_we_live();
-    // Of what it printed long ago nobody wants to know.
+    // Only the end of a long log is kept.
     const auto printed =
         local::run_program({"env", "TZ=UTC", tool_, "logs", "--timestamps", "--tail", "20000", id},
                            std::chrono::seconds(30));

@@ -19,8 +19,8 @@ void take_given_names(History& ops, const Schema& given);
 // Completions that do not repeat the function have that of their invocation.
 void name_completions(History& ops);
 
-// Of a lock that is acquired with "shared" or "exclusive" as the value: that is in the function
-// then, as in acquire-read, unless all are exclusive. Refused ones must have failed before.
+// Moves a lock's mode, "shared" or "exclusive", from the value into the function (acquire-read),
+// unless all are exclusive. Refused operations must already be marked as failed.
 void take_ways_of_locks(RecordedHistory& history);
 
 }  // namespace faultline

@@ -1,6 +1,6 @@
-// What completions say of what was done, in the conventions of those who record histories: that it
-// was refused, that something else was written, or no more than "done". Pure functions on a history
-// that has its final order; any thread.
+// Reads the values of completions by the conventions of those who record histories: the operation
+// was refused, wrote something else, or is merely "done". These are pure functions on a history
+// that has its final order, for any thread.
 #pragma once
 
 #include "harness/store/recorded_history.hpp"
