@@ -45,6 +45,13 @@ std::optional<std::size_t> failed_maker(const History& history, const Value& key
   return last;
 }
 
+// Returns whether the state of a collection has the item. A bag keeps its items in nested lists.
+bool holds(const Value& state, const Value& item) {
+  return std::ranges::any_of(state.items(), [&](const Value& each) {
+    return each == item || (each != state && holds(each, item));
+  });
+}
+
 Cause recorded_as_failed(const Op& op, const std::string& value) {
   const std::string error =
       op.error.empty() ? "" : fmt::format(" ({})", printable(op.error.name()));
@@ -86,6 +93,7 @@ std::optional<Cause> find_likely_cause(const History& history, const Value& key,
   const auto value = value_seen(model, object.call_of(op));
   const bool from_start = value == object.initial || (value && value->is_nothing());
   if (!value || from_start || object.ops[op].crashed()) return std::nullopt;
+  if (model.item_effect != nullptr && holds(object.initial, *value)) return std::nullopt;
   const std::string name = shorten(value->to_string(), kValueWidth);
   const std::size_t end = object.ops[op].returned;
   const auto first = first_maker(object, model, *value);
