@@ -95,6 +95,16 @@ TEST(ModelReports, OnlyAFailedWriteOfTheSameValueAndKeyIsBlamed) {
                 {"key 1; 0 write 1 fail; key 2; 1 read -> 1", invalid, nobody}});
 }
 
+TEST(ModelReports, AnItemThatACollectionHeldAtFirstNeedsNoOrigin) {
+  for (const char* name : {"bag", "fifo-queue"}) {
+    SCOPED_TRACE(name);
+    const Model& model = *find_model(name);
+    expect_reports(*make_linearizable(model, *model.parse_initial("9")),
+                   {{"0 dequeue -> 9; 0 dequeue -> 9", invalid, "!Nothing in the history"},
+                    {"0 dequeue -> 8", invalid, "Nothing in the history makes it 8"}});
+  }
+}
+
 TEST(ModelReports, OperationsAfterTheViolationAreNotShown) {
   expect_model("register", {{"0 write 1; 2 write 5 info; 1 read -> 2; 3 write 8; 4 write 9 info",
                              invalid, "write 5 (process 2)|!write 8|!write 9"}});
