@@ -240,7 +240,8 @@ TEST_F(VirtualUpgrade, AVersionThatLosesTheOldDataIsInvalidWhateverPathTheTarget
 }
 
 TEST_F(VirtualUpgrade, ARunThatDidNotReachTheLastVersionIsUnknown) {
-  const Ended ended = upgrade("1.0,1.1,a=kv/1.1,b=kv/1.1,c=kv/1.1,d=kv/1.1,e=kv/1.1,f=kv/1.1");
+  const Ended ended =
+      upgrade("1.0,1.1,a=kv/1.1,b=kv/1.1,c=kv/1.1,d=kv/1.1,e=kv/1.1,f=kv/1.1 --nemesis-interval 1");
   EXPECT_EQ(ended.code, 2) << ended.out << ended.err;
   EXPECT_THAT(ended.out, HasSubstr("no node got the last version"));
 }
