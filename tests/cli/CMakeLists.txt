@@ -36,72 +36,45 @@ program_test(cli_test TIMEOUT 120 SOURCES
   usage_test.cpp
   verify_test.cpp)
 
-# Nodes that speak Maelstrom's protocol.
-program_test(maelstrom_command_test TIMEOUT 240 SOURCES maelstrom_test.cpp)
-
-# What other programs read.
-program_test(machine_test TIMEOUT 120 SOURCES
-  known_failures_test.cpp
-  machine_test.cpp
-  requirements_test.cpp
-  result_files_test.cpp)
-
-# Runs done again, and made smaller: hundreds of runs a test.
-program_test(schedule_test TIMEOUT 240 SOURCES
-  replay_test.cpp
-  schedule_folder_test.cpp
-  shrink_report_test.cpp
-  shrink_test.cpp)
-
-# Campaigns: hundreds of runs, and a Slurm if it is installed.
-program_test(campaign_test TIMEOUT 240 SOURCES
+# Commands that make hundreds of runs or need other programs, such as a Slurm or a JSON validator.
+program_test(commands_test TIMEOUT 240 SOURCES
   campaign_page_test.cpp
   campaign_test.cpp
+  doctor_test.cpp
   guided_campaign_test.cpp
+  installation_test.cpp
+  known_failures_test.cpp
   kubernetes_test.cpp
+  machine_test.cpp
+  maelstrom_test.cpp
+  replay_test.cpp
+  requirements_test.cpp
+  result_files_test.cpp
+  schedule_folder_test.cpp
+  serve_test.cpp
+  shrink_report_test.cpp
+  shrink_test.cpp
   slurm_test.cpp
   timed_campaign_test.cpp
   LINK faultline_cli)
 
-# The web view of stored runs, over its socket.
-program_test(serve_command_test TIMEOUT 120 SOURCES serve_test.cpp)
-
-# --env local: each test has a cluster of real processes, or the guardian of one.
-program_test(local_test TIMEOUT 240 SOURCES
+# Each test has a cluster of real processes: local, in virtual time, or behind an sshd.
+program_test(clusters_test TIMEOUT 240 SOURCES
+  crash_test.cpp
+  folder_target_test.cpp
+  goals_test.cpp
   guardian_test.cpp
   local_test.cpp
-  replay_local_test.cpp
-  LINK faultline_environments)
-
-# --env virtual: whole runs, some of them twice.
-program_test(virtual_time_test TIMEOUT 240 SOURCES virtual_test.cpp
-  LINK faultline_environments)
-
-# A target that is a folder: each test has a cluster of real processes.
-program_test(folder_target_test TIMEOUT 240 SOURCES
-  crash_test.cpp
-  folder_target_test.cpp)
-
-# Properties that users state: assertions, goals, workloads and test commands.
-program_test(own_properties_test TIMEOUT 240 SOURCES
-  goals_test.cpp
   own_properties_test.cpp
-  test_commands_test.cpp)
-add_dependencies(own_properties_test backlog_server)
-target_compile_definitions(own_properties_test
+  replay_local_test.cpp
+  ssh_test.cpp
+  test_commands_test.cpp
+  upgrade_test.cpp
+  virtual_test.cpp
+  LINK faultline_environments)
+add_dependencies(clusters_test backlog_server)
+target_compile_definitions(clusters_test
   PRIVATE FAULTLINE_BACKLOG="$<TARGET_FILE_DIR:backlog_server>")
-
-# Two versions in one cluster, and data that are kept from run to run.
-program_test(upgrade_test TIMEOUT 240 SOURCES upgrade_test.cpp)
-
-# What the machine can do; as root, packages that are none are installed in a place of the test's.
-program_test(doctor_test TIMEOUT 120 SOURCES
-  doctor_test.cpp
-  installation_test.cpp
-  LINK faultline_cli)
-
-# Machines of its own, each with an sshd; skipped without root.
-program_test(ssh_test TIMEOUT 120 SOURCES ssh_test.cpp)
 
 # README.md and docs/: links, options and commands; and the tutorial, which starts real processes.
 find_program(python NAMES python3 REQUIRED)

@@ -27,13 +27,6 @@ const std::string kSmall = " --no-swarm --time-limit 3 --nemesis partition";
 const std::string kLong = " --no-swarm --time-limit 30";
 const std::string kFailing = kLong + " --bug stale-read --seeds 1-12";
 
-std::vector<std::string> lines_of(const std::string& text) {
-  std::vector<std::string> lines;
-  std::istringstream in(text);
-  for (std::string line; std::getline(in, line);) lines.push_back(line);
-  return lines;
-}
-
 // Returns the summary that a campaign printed in JSON, without the fields that vary.
 json summary_in(const std::string& out) {
   json summary = json::parse(lines_of(out).back()).at("summary");

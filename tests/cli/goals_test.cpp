@@ -27,7 +27,7 @@ struct Goals : testing::Test {
   }
 };
 
-std::vector<json> lines_of(const std::string& text) {
+std::vector<json> json_lines(const std::string& text) {
   std::vector<json> all;
   std::istringstream in(text);
   for (std::string line; std::getline(in, line);) all.push_back(json::parse(line));
@@ -40,7 +40,7 @@ TEST_F(Goals, NumericGuidanceLeadsToAGoalThatFreshSeedsMiss) {
   const Ended ended = program.run("campaign --guided --jobs 1 --seeds 1-120 --json" + options);
   ASSERT_EQ(ended.code, 0) << ended.err;
   std::string repeat;
-  for (const json& run : lines_of(ended.out)) {
+  for (const json& run : json_lines(ended.out)) {
     const bool reaches =
         run.value("/coverage/goals/sometimes \"26 jobs wait\""_json_pointer, false);
     if (reaches && repeat.empty()) repeat = run.at("repeat");
@@ -66,7 +66,7 @@ TEST_F(Goals, ABranchKeepsThePastAndChangesTheOperations) {
   const auto history = [this](const std::string& more) {
     const Ended ended = program.run("test" + kBacklog + "--time-limit 3 --seed 1 " + more);
     EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
-    return lines_of(slurp(program.latest("history.jsonl")));
+    return json_lines(slurp(program.latest("history.jsonl")));
   };
   const std::vector<json> whole = history("--nemesis none");
   const std::vector<json> branched = history("--nemesis none --branches 1:0:7");

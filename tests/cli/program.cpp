@@ -75,6 +75,13 @@ void Program::write(const std::string& name, const std::string& text) const {
   std::ofstream(path(name), std::ios::binary) << text;
 }
 
+std::vector<std::string> lines_of(const std::string& text) {
+  std::vector<std::string> lines;
+  std::istringstream in(text);
+  for (std::string line; std::getline(in, line);) lines.push_back(line);
+  return lines;
+}
+
 std::string line_after(const std::string& text, const std::string& label) {
   std::istringstream in(text);
   for (std::string line; std::getline(in, line);) {

@@ -52,6 +52,8 @@ class Program {
   std::filesystem::path directory_;
 };
 
+std::vector<std::string> lines_of(const std::string& text);
+
 // Returns the rest of the line that begins with `label`, such as "repeat   ./faultline test ...".
 std::string line_after(const std::string& text, const std::string& label);
 

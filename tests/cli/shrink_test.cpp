@@ -18,7 +18,7 @@ struct Lines {
   std::vector<std::string> ops;
 };
 
-Lines lines_of(const std::string& schedule) {
+Lines parts_of(const std::string& schedule) {
   Lines lines;
   std::istringstream text(schedule);
   for (std::string line; std::getline(text, line);) {
@@ -57,13 +57,13 @@ TEST_F(ShrinkTest, WhatIsLeftFailsAndNothingOfItCanBeLeftOut) {
     ASSERT_EQ(ended.code, 1) << ended.out << ended.err;
     EXPECT_THAT(ended.out, HasSubstr("\nMinimal: "));
     EXPECT_THAT(ended.out, HasSubstr("\n  repeat   ./faultline test --schedule least.jsonl\n"));
-    const Lines least = lines_of(slurp(program.path("least.jsonl")));
+    const Lines least = parts_of(slurp(program.path("least.jsonl")));
     EXPECT_THAT(least.head, HasSubstr("# linearizable: "));
     EXPECT_LE(least.ops.size(), 15U);
     expect_no_idle_nemesis(least);
     if (std::string(bug) == "stale-read") {
       ASSERT_EQ(program.run("shrink --output again.jsonl --attempts 5").code, 1);
-      EXPECT_EQ(lines_of(slurp(program.path("again.jsonl"))).ops, least.ops) << "shrunk again";
+      EXPECT_EQ(parts_of(slurp(program.path("again.jsonl"))).ops, least.ops) << "shrunk again";
     }
     EXPECT_EQ(program.run("test --schedule least.jsonl").code, 1);
     for (std::size_t out = 0; out < least.ops.size(); ++out) {
