@@ -27,7 +27,7 @@ std::vector<Message> all_messages() {
           Digests{{{1, 2}, {-3, 4}}},       Items{true, {{1, some_siblings()}, {2, {}}}}};
 }
 
-TEST(Messages, AreReadBackAsTheyWereWritten) {
+TEST(DynamoMessages, AreReadBackAsTheyWereWritten) {
   expect_to_survive_encoding(all_messages(), decode_message);
   const Request write{7, -8, {{1, 2}}};
   const Request read{7, std::nullopt, {}};
@@ -37,7 +37,7 @@ TEST(Messages, AreReadBackAsTheyWereWritten) {
   EXPECT_EQ(*decode_response(encode(response)), response);
 }
 
-TEST(Messages, CutShortOrTooLongTheyAreErrors) {
+TEST(DynamoMessages, CutShortOrTooLongTheyAreErrors) {
   expect_errors_if_cut_or_extended(all_messages(), decode_message);
   EXPECT_TRUE(decode_message(Bytes("\x09")).has_error()) << "no such message";
   EXPECT_TRUE(decode_response(Bytes("\x03") + Bytes(2, '\0')).has_error()) << "no such kind";
@@ -45,11 +45,11 @@ TEST(Messages, CutShortOrTooLongTheyAreErrors) {
   EXPECT_TRUE(decode_message(Bytes("\x06\xff\xff\xff\xff\x7f")).has_error());
 }
 
-TEST(Messages, GarbageIsAnErrorOrAMessage) {
+TEST(DynamoMessages, GarbageIsAnErrorOrAMessage) {
   expect_to_survive_garbage(all_messages(), decode_message);
 }
 
-TEST(Messages, ADescriptionSaysWhatItIsAbout) {
+TEST(DynamoMessages, ADescriptionSaysWhatItIsAbout) {
   EXPECT_EQ(describe(Query{1, 3, 2}), "Query k3 for n3");
   EXPECT_THAT(describe(Store{1, 3, 0, some_siblings()}), HasSubstr("-5@7.n3 | 6{3:9,40:1} for n1"));
   EXPECT_EQ(describe(QueryReply{1, 0, {}}), "QueryReply nothing for n1");

@@ -31,21 +31,21 @@ std::vector<Message> samples() {
           TakeOver{ballot}};
 }
 
-TEST(Messages, SurviveEncoding) {
+TEST(PaxosMessages, SurviveEncoding) {
   expect_to_survive_encoding(samples(), decode_message);
 }
 
-TEST(Messages, CutShortOrExtendedAreErrors) {
+TEST(PaxosMessages, CutShortOrExtendedAreErrors) {
   expect_errors_if_cut_or_extended(samples(), decode_message);
 }
 
-TEST(Messages, ACountLargerThanTheMessageIsAnError) {
+TEST(PaxosMessages, ACountLargerThanTheMessageIsAnError) {
   Bytes bytes = encode(Accept{});
   bytes.back() = '\x7f';  // the number of values
   EXPECT_TRUE(decode_message(bytes).has_error());
 }
 
-TEST(Messages, AreDescribedAsPeopleNameThem) {
+TEST(PaxosMessages, AreDescribedAsPeopleNameThem) {
   const Ballot ballot{3, 0};
   EXPECT_EQ(describe(Prepare{ballot, 4}), "Prepare b3.1 from slot 4");
   EXPECT_EQ(describe(Promise{ballot, {{7, {{2, 0}, "a"}}}}), "Promise b3.1, accepted up to slot 7");
@@ -56,7 +56,7 @@ TEST(Messages, AreDescribedAsPeopleNameThem) {
   EXPECT_EQ(describe(Preempted{{4, 1}}), "Preempted by b4.2");
 }
 
-TEST(Messages, GarbageIsAnErrorOrAMessage) {
+TEST(PaxosMessages, GarbageIsAnErrorOrAMessage) {
   expect_to_survive_garbage(samples(), decode_message);
 }
 

@@ -27,9 +27,9 @@ TEST(Random, SmallWindowsAndSnapshotsBreakNothingEither) {
   kv::expect_unbroken(runs_of(config), 1001, 60);
 }
 
-class EachBug : public testing::TestWithParam<BugOf<Bugs>> {};
+class EachPaxosBug : public testing::TestWithParam<BugOf<Bugs>> {};
 
-TEST_P(EachBug, IsFoundBySearching) {
+TEST_P(EachPaxosBug, IsFoundBySearching) {
   Config config;
   config.alpha = 4;
   config.bugs.*(GetParam().flag) = true;
@@ -48,7 +48,7 @@ std::vector<BugOf<Bugs>> bugs_to_find() {
   return bugs;
 }
 
-INSTANTIATE_TEST_SUITE_P(Bugs, EachBug, testing::ValuesIn(bugs_to_find()), bug_name<Bugs>);
+INSTANTIATE_TEST_SUITE_P(Bugs, EachPaxosBug, testing::ValuesIn(bugs_to_find()), bug_name<Bugs>);
 
 }  // namespace
 }  // namespace faultline::paxos

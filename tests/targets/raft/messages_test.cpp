@@ -27,21 +27,21 @@ std::vector<Message> samples() {
           TimeoutNow{12}};
 }
 
-TEST(Messages, SurviveEncoding) {
+TEST(RaftMessages, SurviveEncoding) {
   expect_to_survive_encoding(samples(), decode_message);
 }
 
-TEST(Messages, CutShortOrExtendedAreErrors) {
+TEST(RaftMessages, CutShortOrExtendedAreErrors) {
   expect_errors_if_cut_or_extended(samples(), decode_message);
 }
 
-TEST(Messages, ACountLargerThanTheMessageIsAnError) {
+TEST(RaftMessages, ACountLargerThanTheMessageIsAnError) {
   Bytes bytes = encode(AppendRequest{});
   bytes.back() = '\x7f';  // the number of entries
   EXPECT_TRUE(decode_message(bytes).has_error());
 }
 
-TEST(Messages, GarbageIsAnErrorOrAMessage) {
+TEST(RaftMessages, GarbageIsAnErrorOrAMessage) {
   expect_to_survive_garbage(samples(), decode_message);
 }
 

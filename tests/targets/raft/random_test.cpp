@@ -39,9 +39,9 @@ TEST(Random, LeasesBreakNothingEither) {
   kv::expect_unbroken(runs_of(config), 3001, 30);
 }
 
-class EachBug : public testing::TestWithParam<BugOf<Bugs>> {};
+class EachRaftBug : public testing::TestWithParam<BugOf<Bugs>> {};
 
-TEST_P(EachBug, IsFoundBySearching) {
+TEST_P(EachRaftBug, IsFoundBySearching) {
   Config config;
   config.max_batch = 2;
   config.snapshot_every = 10;
@@ -83,7 +83,7 @@ std::vector<BugOf<Bugs>> bugs_to_find() {
   return bugs;
 }
 
-INSTANTIATE_TEST_SUITE_P(Bugs, EachBug, testing::ValuesIn(bugs_to_find()), bug_name<Bugs>);
+INSTANTIATE_TEST_SUITE_P(Bugs, EachRaftBug, testing::ValuesIn(bugs_to_find()), bug_name<Bugs>);
 
 }  // namespace
 }  // namespace faultline::raft
