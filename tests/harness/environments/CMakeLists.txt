@@ -38,53 +38,38 @@ faultline_library(faultline_local_tests COLD SOURCES
   local/switched_network.cpp
   LINK faultline_environments faultline_raft)
 
-# Real namespaces and sockets; skipped where the kernel lacks them.
-faultline_test(switch_test LABEL integration SOURCES
+# Real namespaces, sockets and processes; skipped where the kernel lacks them.
+faultline_test(local_environment_test LABEL integration SOURCES
+  local/guarded_main.cpp
   local/network_namespace_test.cpp
+  local/node_connection_test.cpp
+  local/node_host_test.cpp
+  local/program_test.cpp
+  local/raft_cluster_test.cpp
   local/switch_capture_test.cpp
   local/switch_forwarder_test.cpp
   local/switch_seccomp_test.cpp
   local/switch_test.cpp
   LINK faultline_local_tests)
 
-# Our own nodes as processes, on the loopback interface.
-faultline_test(node_process_test LABEL integration SOURCES
-  local/node_connection_test.cpp
-  local/node_host_test.cpp
-  local/raft_cluster_test.cpp
-  LINK faultline_local_tests)
-
-# Programs beside the nodes' own, in a local environment of the test's own process.
-faultline_test(programs_test LABEL integration SOURCES
-  local/guarded_main.cpp
-  local/program_test.cpp
-  LINK faultline_local_tests)
-
-faultline_test(ssh_unit_test LABEL unit SOURCES
-  ssh/login_test.cpp
-  ssh/node_script_test.cpp
-  ssh/own_program_test.cpp
-  ssh/remote_words_test.cpp
-  LINK faultline_ssh)
-
 faultline_library(faultline_ssh_tests COLD SOURCES ssh/ssh_server.cpp LINK faultline_ssh)
 
-# Against sshd on the loopback interface; skipped where there is none.
-faultline_test(ssh_connection_test LABEL integration SOURCES
+# Most need an sshd, on the loopback interface or (as root) in namespaces, and are skipped without.
+faultline_test(ssh_environment_test LABEL integration SOURCES
+  local/guarded_main.cpp
   ssh/connection_test.cpp
   ssh/hand_test.cpp
-  ssh/remote_program_test.cpp
-  ssh/upload_test.cpp
-  LINK faultline_ssh_tests)
-
-# Against servers in namespaces of their own; skipped without root.
-faultline_test(ssh_machine_test LABEL integration SOURCES
-  local/guarded_main.cpp
+  ssh/login_test.cpp
   ssh/machine_test.cpp
+  ssh/node_script_test.cpp
+  ssh/own_program_test.cpp
+  ssh/remote_program_test.cpp
+  ssh/remote_words_test.cpp
   ssh/session_test.cpp
   ssh/ssh_environment_test.cpp
   ssh/ssh_faults_test.cpp
-  LINK faultline_ssh_tests faultline_local_tests)
+  ssh/upload_test.cpp
+  LINK faultline_local_tests faultline_ssh faultline_ssh_tests)
 
 if(TARGET faultline_virtual)
 faultline_test(virtual_unit_test LABEL unit SOURCES
