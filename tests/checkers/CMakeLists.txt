@@ -36,22 +36,37 @@ faultline_test(checkers_test LABEL unit SOURCES
   unique/structures_test.cpp
   verify_test.cpp
   LINK faultline_checkers)
-faultline_test(collections_test LABEL unit SOURCES
+faultline_test(workload_checkers_test LABEL unit SOURCES
   bank_test.cpp
+  check_test.cpp
   collections_property_test.cpp
   counter_test.cpp
+  election_test.cpp
+  lease_test.cpp
+  lock_test.cpp
+  log_test.cpp
+  long_fork_test.cpp
   member_lists_test.cpp
+  monotonic_test.cpp
   naive.cpp
   naive_locks.cpp
   naive_models.cpp
+  naive_promises.cpp
+  naive_sessions.cpp
   queue_test.cpp
-  set_test.cpp
-  unique_ids_test.cpp
-  witnesses_test.cpp
-  LINK faultline_checkers)
-faultline_test(replicas_test LABEL unit SOURCES
-  log_test.cpp
+  recorder_test.cpp
+  rejudging_test.cpp
   replicas_test.cpp
+  sequential_register_test.cpp
+  sequential_test.cpp
+  set_test.cpp
+  store_property_test.cpp
+  store_test.cpp
+  to_value_test.cpp
+  unique_ids_test.cpp
+  watch_property_test.cpp
+  watch_test.cpp
+  witnesses_test.cpp
   LINK faultline_checkers)
 faultline_test(checkers_property_test LABEL property TIMEOUT 240 SOURCES
   closed_loop.cpp
@@ -69,33 +84,18 @@ faultline_test(checkers_property_test LABEL property TIMEOUT 240 SOURCES
   online_test.cpp
   random_calls.cpp
   random_history.cpp
+  transactions/brute_force.cpp
+  transactions/levels_property_test.cpp
+  transactions/random_transactions.cpp
+  transactions/small_history.cpp
+  transactions/transactions_property_test.cpp
+  transactions/weak_levels.cpp
   unique_histories.cpp
   unique_property_test.cpp
   LINK faultline_checkers)
 faultline_test(checkers_golden_test LABEL golden SOURCES
   golden_test.cpp
   LINK faultline_checkers faultline_store)
-faultline_test(recorder_test LABEL unit SOURCES
-  check_test.cpp
-  recorder_test.cpp
-  to_value_test.cpp
-  LINK faultline_checkers)
-faultline_test(sessions_test LABEL unit SOURCES
-  election_test.cpp
-  lease_test.cpp
-  lock_test.cpp
-  long_fork_test.cpp
-  monotonic_test.cpp
-  naive_promises.cpp
-  naive_sessions.cpp
-  rejudging_test.cpp
-  sequential_register_test.cpp
-  sequential_test.cpp
-  store_property_test.cpp
-  store_test.cpp
-  watch_property_test.cpp
-  watch_test.cpp
-  LINK faultline_checkers)
 faultline_test(transactions_test LABEL unit SOURCES
   scenario.cpp
   transactions/anomalies_test.cpp
@@ -107,11 +107,3 @@ faultline_test(transactions_test LABEL unit SOURCES
   transactions/revisions_test.cpp
   transactions/schedules_test.cpp
   LINK faultline_checkers faultline_store)
-faultline_test(transactions_property_test LABEL property SOURCES
-  transactions/brute_force.cpp
-  transactions/levels_property_test.cpp
-  transactions/random_transactions.cpp
-  transactions/small_history.cpp
-  transactions/transactions_property_test.cpp
-  transactions/weak_levels.cpp
-  LINK faultline_checkers)
