@@ -34,21 +34,20 @@ class Area:
 
 AREAS = {
     "checkers": Area(["checkers/**/*.cpp"],
-                     ["(checkers|collections|replicas|recorder|sessions|transactions)_test ",
-                      "(checkers|transactions)_(property|golden)_test "]),
+                     ["(checkers|workload_checkers|transactions)_test ",
+                      "checkers_(property|golden)_test "]),
     "store": Area(["harness/store/**/*.cpp"],
                   ["store_test ", ".* failing_calls_(sim|bug|campaign)",
                    "cli_test (?!All/|NoBug)"]),
     "virtual": Area(["harness/environments/virtual/**/*.cpp"],
                     ["virtual_unit_test ", "virtual_(differential_)?test ",
-                     ".* failing_calls_virtual", "virtual_time_test "]),
+                     ".* failing_calls_virtual", "clusters_test VirtualTest"]),
     "ssh": Area(["harness/environments/ssh/*.cpp"],
-                ["ssh_unit_test ", "ssh_(connection|machine)_test ", "ssh_test ",
-                 ".* failing_calls_ssh"]),
+                ["ssh_environment_test ", "clusters_test SshTest", ".* failing_calls_ssh"]),
     "shrink": Area(["harness/*/shrink*.cpp", "harness/cli/commands/shrink_command.cpp"],
-                   ["(run|session)_test .*(Shrink|Ddmin)", "schedule_test ShrinkReport",
-                    "schedule_test .*Shrink",
-                    "(local|virtual_time)_test .*(Shr[iu]nk|Replay|NoSchedule)"]),
+                   ["(run|session)_test .*(Shrink|Ddmin)", "commands_test ShrinkReport",
+                    "commands_test .*Shrink",
+                    "clusters_test (ReplayLocal|VirtualTest.*(Shr[iu]nk|Replay))"]),
 }
 
 
