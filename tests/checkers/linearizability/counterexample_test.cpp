@@ -24,7 +24,8 @@ CounterexampleView view_of(const ScenarioObject& wrong, const std::optional<Core
 }
 
 // Returns the invocations of the operations that the story of a core tells of.
-Positions told(const ScenarioObject& wrong, const Positions& core, std::uint32_t from = 0) {
+Positions operations_in_story(const ScenarioObject& wrong, const Positions& core,
+                              std::uint32_t from = 0) {
   const CounterexampleView view = view_of(wrong, Core{from, Core::kEnd, core});
   Positions positions;
   for (const auto& operation : view.story.value().operations)
@@ -34,19 +35,23 @@ Positions told(const ScenarioObject& wrong, const Positions& core, std::uint32_t
 
 TEST(Counterexamples, OnlyAStaleValueIsToldByFewerOperationsThanItsCoreHas) {
   const Positions all = {0, 2, 4, 6};
-  EXPECT_EQ(told({"register", "0 write 1; 0 write 1; 0 write 2; 0 read -> 1"}, all),
+  EXPECT_EQ(operations_in_story({"register", "0 write 1; 0 write 1; 0 write 2; 0 read -> 1"}, all),
             (Positions{2, 4, 6}));
-  EXPECT_EQ(told({"register", "0 write 1; 0 write 1; 0 write 2; 0 read -> 7"}, all), all);
+  EXPECT_EQ(operations_in_story({"register", "0 write 1; 0 write 1; 0 write 2; 0 read -> 7"}, all),
+            all);
   EXPECT_EQ(
-      told({"cas-register", "0 write 1; 0 read -> 1; 0 write 2; 0 cas [2 3] fail mismatch"}, all),
+      operations_in_story(
+          {"cas-register", "0 write 1; 0 read -> 1; 0 write 2; 0 cas [2 3] fail mismatch"}, all),
       all);
-  EXPECT_EQ(told({"fifo-queue", "0 enqueue 1; 0 enqueue 2; 0 dequeue -> 2; 0 dequeue -> 1"}, all),
+  EXPECT_EQ(operations_in_story(
+                {"fifo-queue", "0 enqueue 1; 0 enqueue 2; 0 dequeue -> 2; 0 dequeue -> 1"}, all),
             all);
 }
 
 TEST(Counterexamples, TheLastWriteOfAStaleValueIsToldEvenIfItIsBeforeTheCore) {
-  EXPECT_EQ(told({"register", "0 write 1; 0 write 1; 0 write 2; 0 read -> 1"}, {4, 6}, 4),
-            (Positions{2, 4, 6}));
+  EXPECT_EQ(
+      operations_in_story({"register", "0 write 1; 0 write 1; 0 write 2; 0 read -> 1"}, {4, 6}, 4),
+      (Positions{2, 4, 6}));
 }
 
 TEST(Counterexamples, ACoreThatReachesToTheEndOfTheHistoryIsOpen) {

@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "tests/checkers/linearizability/scenario_object.hpp"
@@ -11,16 +12,13 @@
 namespace faultline::expansion_test {
 namespace {
 
-constexpr Reductions kAsRecorded{.merge_values = false, .tighten = false};
-
 // A search that stands at the first return.
 struct Start {
-  explicit Start(const ScenarioObject& of, const Reductions& reductions = kAsRecorded)
-      : scenario(of),
-        problem(compile(scenario.object, scenario.model, reductions)),
-        table(scenario.model, problem),
-        expansion(problem, table, usages, reductions),
-        window(problem) {}
+  explicit Start(ScenarioObject of, const Reductions& reductions = kAsRecorded)
+      : scenario(std::move(of)),
+        in(scenario, reductions),
+        expansion(in.problem, in.table, in.usages, reductions),
+        window(in.problem) {}
 
   std::string candidates(const Configuration& at = {}) {
     std::vector<Candidate> all;
@@ -28,7 +26,7 @@ struct Start {
     std::string text;
     for (const Candidate& one : all) {
       const bool crashed = one.what == Candidate::What::crashed;
-      const std::uint32_t op = crashed ? problem.crash_classes[one.which].front() : one.which;
+      const std::uint32_t op = crashed ? in.problem.crash_classes[one.which].front() : one.which;
       text += text.empty() ? "" : ", ";
       text += crashed ? "crashed " : one.what == Candidate::What::pass ? "skip " : "";
       text += scenario.model.describe(scenario.object.call_of(op)).label;
@@ -37,9 +35,7 @@ struct Start {
   }
 
   ScenarioObject scenario;
-  Problem problem;
-  TransitionTable table;
-  CrashUsage usages;
+  CompiledScenario in;
   Expansion expansion;
   Window window;
 };
@@ -52,7 +48,7 @@ TEST(Compilation, EqualCallsAreStoredOnceAndUnreadWritesAreOfOneKind) {
 
 TEST(Compilation, ACrashedCasIsListedOnlyUnderTheValueThatItNeeds) {
   const Start start({"cas-register", "1 cas [nil 1] info; 0 read -> 1"});
-  const ValueRules& rules = start.problem.rules.value();
+  const ValueRules& rules = start.in.problem.rules.value();
   EXPECT_EQ(rules.uses[0].crashed_needing.size(), 1U);
   EXPECT_TRUE(rules.crashed_writes.empty());
 }
@@ -61,8 +57,8 @@ TEST(Compilation, PutsAreIndexedForReadsAloneAndOnlyIfThatIsCheap) {
   const std::string end = "0 append b; 0 get -> ab";
   const Start few({"kv", "key 1; 0 put a;" + end});
   const std::vector<std::vector<std::uint32_t>> makers = {{}, {}, {0}};
-  EXPECT_EQ(few.problem.state_reads.value().makers, makers);
-  EXPECT_FALSE(Start({"kv", "key 1;" + numbered(2100, "0 put a;") + end}).problem.state_reads);
+  EXPECT_EQ(few.in.problem.state_reads.value().makers, makers);
+  EXPECT_FALSE(Start({"kv", "key 1;" + numbered(2100, "0 put a;") + end}).in.problem.state_reads);
 }
 
 TEST(SearchWindow, MovingBackForgetsTheCrashedOperationsOfLater) {
@@ -97,8 +93,9 @@ TEST(Candidates, AWriteComesFirstWhileACasLeadsFromItToTheValueThatIsRead) {
                "1 write 5 ...; 2 write 1 ...; 3 cas [1 2] ...; 0 read -> 2;"
                "1 -> 5; 2 -> 1; 3 -> [1 2]"});
   EXPECT_EQ(start.candidates(), "write 1, write 5");
+  // Once the cas is used neither write is preferred, so they keep the order of the history.
   Configuration cas_used;
-  cas_used.add(start.problem.ops[2].slot);
+  cas_used.add(start.in.problem.ops[2].slot);
   EXPECT_EQ(start.candidates(cas_used), "write 5, write 1");
 }
 
@@ -127,7 +124,7 @@ TEST(Candidates, ReadsAreLinearizedGreedilyUnlessThatIsTurnedOff) {
     Configuration at;
     Trace trace;
     start.expansion.absorb_invoked(at, 0, start.window, trace);
-    const Candidate write{2, start.table.step(0, start.problem.ops[2].kind)};
+    const Candidate write{2, start.in.table.step(0, start.in.problem.ops[2].kind)};
     start.expansion.apply(at, write, start.window, trace);
     EXPECT_EQ(trace, (greedy ? Trace{0, 2, 1} : Trace{2}));
   }

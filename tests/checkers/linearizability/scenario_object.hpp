@@ -2,16 +2,20 @@
 #pragma once
 
 #include <string_view>
+#include <utility>
 
+#include "checkers/linearizability/crash_usage.hpp"
 #include "checkers/linearizability/object_history.hpp"
+#include "checkers/linearizability/problem.hpp"
+#include "checkers/linearizability/transition_table.hpp"
 #include "checkers/models/models.hpp"
 #include "tests/checkers/scenario.hpp"
 
 namespace faultline {
 
 struct ScenarioObject {
-  ScenarioObject(const Model& of, std::string_view text)
-      : model(of),
+  ScenarioObject(Model of, std::string_view text)
+      : model(std::move(of)),
         history(parse_scenario(text)),
         key(split_by_key(history)->front()),
         object(*read_object(history, key, model, *model.parse_initial(model.default_initial), {})) {
@@ -23,6 +27,20 @@ struct ScenarioObject {
   History history;
   Partition key;
   ObjectHistory object;
+};
+
+inline constexpr Reductions kAsRecorded{.merge_values = false, .tighten = false};
+
+// Holds everything that a search refers to. The scenario must outlive it.
+struct CompiledScenario {
+  explicit CompiledScenario(const ScenarioObject& scenario,
+                            const Reductions& reductions = kAsRecorded)
+      : problem(compile(scenario.object, scenario.model, reductions)),
+        table(scenario.model, problem) {}
+
+  Problem problem;
+  TransitionTable table;
+  CrashUsage usages;
 };
 
 }  // namespace faultline

@@ -16,19 +16,6 @@ namespace {
 
 using Positions = std::vector<std::size_t>;
 
-constexpr Reductions kAsRecorded{.merge_values = false, .tighten = false};
-
-// Holds everything that a search refers to.
-struct Compiled {
-  explicit Compiled(const ScenarioObject& scenario)
-      : problem(compile(scenario.object, scenario.model, kAsRecorded)),
-        table(scenario.model, problem) {}
-
-  Problem problem;
-  TransitionTable table;
-  CrashUsage usages;
-};
-
 // Process i calls `f` with i, and all of these calls overlap.
 std::string at_once(int count, const std::string& f) {
   return numbered(count, "# " + f + " # ...;") + numbered(count, "# -> #;");
@@ -66,9 +53,10 @@ TEST(Searches, BreadthFirstFreesTheOrdersThatLedNowhere) {
   std::string rounds;
   for (int i = 0; i < 55; ++i) rounds += round;
   const ScenarioObject writes("cas-register", rounds);
-  Compiled in(writes);
+  CompiledScenario in(writes);
   BreadthFirst breadth(in.problem, in.table, in.usages, kAsRecorded);
   EXPECT_EQ(breadth.advance(10'000'000), Progress::valid);
+  // The search takes 1.1 MB, and 2.1 MB if it keeps the orders that led nowhere.
   EXPECT_LT(breadth.memory_bytes(), 1'500'000U);
 }
 
@@ -79,16 +67,18 @@ TEST(Searches, TheFewestCrashedOperationsAreTriedFirst) {
 }
 
 TEST(Searches, AnUndecidedRaceReportsTheSearchThatGotFarthest) {
-  // Only the breadth-first search gets past the first read.
+  // Only the breadth-first search gets past the first read, once the race has spent about 40,000
+  // steps. A verdict takes millions.
   const ScenarioObject sum("counter", sum_of_the_last_two() + "0 read -> -1");
   const Decision decision = search(sum.object, sum.model, {.steps = 60'000});
   EXPECT_EQ(decision.verdict, Verdict::unknown);
+  // These are the invocations of the last two adds and of the first read.
   EXPECT_EQ(decision.linearization, (Positions{32, 34, 36}));
 }
 
 TEST(Searches, ANarrowSearchThatBeginsAnewRemembersHowFarItGot) {
   const ScenarioObject sum("counter", numbered(7, "1 add # info;") + "0 read -> 7; 0 read -> 99");
-  Compiled in(sum);
+  CompiledScenario in(sum);
   Narrow narrow(in.problem, in.table, in.usages, kAsRecorded);
   bool is_past_the_first_read = false;
   Progress progress = Progress::running;
@@ -113,6 +103,8 @@ TEST(Searches, AViolationFarBehindAHardPartIsProvedOnItsOwn) {
 TEST(Searches, ARefutationGoesOnWhenTheDepthFirstSearchRanOutOfMemory) {
   const ScenarioObject wrong("register",
                              numbered(7000, "0 write a;") + at_once(12, "write") + "0 read -> b");
+  // The limit lies between 0.5 MB, with which the race ends undecided, and 2 MB, in which all
+  // searches fit.
   const Decision decision =
       search(wrong.object, wrong.model, {.memory_bytes = 700'000}, {kAsRecorded});
   EXPECT_EQ(decision.search, "refutation") << decision.reason;
@@ -122,7 +114,7 @@ TEST(Searches, ARefutationWidensItsViewUntilItHasBothEndsOfTheViolation) {
   const ScenarioObject stale(
       "cas-register",
       "0 write 1; 0 write 2;" + numbered(40, "0 cas [9 9] fail mismatch;") + "0 read -> 1");
-  Compiled in(stale);
+  CompiledScenario in(stale);
   DepthFirst stuck(in.problem, in.table, in.usages, kAsRecorded);
   ASSERT_EQ(stuck.advance(1000), Progress::invalid);
   for (const Reductions& reductions : {kAsRecorded, Reductions{}}) {

@@ -46,13 +46,6 @@ void PrintTo(const Shown& shown, std::ostream* out) {
 constexpr OpType kFail = OpType::fail;
 constexpr OpType kInfo = OpType::info;
 
-ShortHistory lists() {
-  return ShortHistory();
-}
-ShortHistory registers() {
-  return ShortHistory(false);
-}
-
 std::vector<Shown> cycles() {
   return {
       {"G0", lists().together({{"ax1 ay1"}, {"ax2 ay2"}}).then("rx12 ry21"),

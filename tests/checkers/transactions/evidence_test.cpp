@@ -24,13 +24,6 @@ using Part = Evidence::Part;
 using Step = TransactionAnomaly::Step;
 using Events = std::vector<std::size_t>;
 
-ShortHistory lists() {
-  return ShortHistory();
-}
-ShortHistory registers() {
-  return ShortHistory(false);
-}
-
 Part order(Events events, const char* level = "") {
   return {.verdict = valid, .linearization = std::move(events), .level = level};
 }

@@ -33,7 +33,7 @@ class TransactionGraphs : public testing::Test {
   }
 
   const Limits limits_{.steps = 1'000'000};
-  const Watch watch_;
+  Watch watch_;
   Budget budget_{limits_, watch_};
 };
 

@@ -29,13 +29,6 @@ using namespace transactions;
 using Numbers = std::vector<std::uint32_t>;
 using Pairs = std::set<std::pair<std::uint32_t, std::uint32_t>>;
 
-ShortHistory lists() {
-  return ShortHistory();
-}
-ShortHistory registers() {
-  return ShortHistory(false);
-}
-
 // A history with its analysis, and a budget of steps for the stages that follow.
 struct Analyzed {
   explicit Analyzed(const History& ops, std::uint64_t steps = 1'000'000)
@@ -144,13 +137,17 @@ TEST(WriteOrders, TheLikelyOrderFollowsRevisionsRatherThanTime) {
 
 TEST(WriteOrders, RevisionsTakeALinearNumberOfEdges) {
   Analyzed some(parse_scenario(numbered(30, "0 txn [[w x # #]];")));
-  EXPECT_LE(some.write_orders().certain().all.size(), 2 * some.history.all.size());
+  const std::size_t edges = some.write_orders().certain().all.size();
+  EXPECT_GE(edges, some.history.all.size() - 1);  // Each write but the first follows another.
+  EXPECT_LE(edges, 2 * some.history.all.size());
 }
 
 TEST(WriteOrders, OnlyManyReadersOfAVersionShareAHub) {
   const std::string writes = "0 txn [[w x 1]]; 0 txn [[w x 2]];";
   Analyzed many(parse_scenario(writes + numbered(20, "# txn [[r x 1]];")));
-  EXPECT_LT(many.write_orders().choices().edges.size(), 20U);
+  const std::size_t edges = many.write_orders().choices().edges.size();
+  EXPECT_GE(edges, 3U);  // Each order of the writes needs one edge, and the readers need another.
+  EXPECT_LT(edges, 20U);
   Analyzed few(parse_scenario(writes + "1 txn [[r x 1]]"));
   EXPECT_EQ(few.write_orders().certain().nodes, few.history.all.size());
 }

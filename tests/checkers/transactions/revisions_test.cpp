@@ -29,10 +29,6 @@ Report judged(const History& history, std::string_view level) {
   return report;
 }
 
-ShortHistory registers() {
-  return ShortHistory(false);
-}
-
 // Nobody read what was written first, so that only the revisions show it.
 TEST(Revisions, ShowWritesThatInterleave) {
   const History bare = registers().together({{"wx1 wy1"}, {"wx2 wy2"}}).then("rx2");

@@ -87,4 +87,11 @@ class ShortHistory {
   History history_;
 };
 
+inline ShortHistory lists() {
+  return ShortHistory();
+}
+inline ShortHistory registers() {
+  return ShortHistory(false);
+}
+
 }  // namespace faultline

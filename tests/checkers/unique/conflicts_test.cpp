@@ -3,28 +3,23 @@
 
 #include <algorithm>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "checkers/linearizability/decide.hpp"
-#include "checkers/models/models.hpp"
 #include "checkers/unique/decide_unique.hpp"
 #include "checkers/unique/deciders.hpp"
 #include "checkers/unique/empties.hpp"
 #include "checkers/unique/takers.hpp"
-#include "tests/checkers/scenario.hpp"
+#include "tests/checkers/linearizability/scenario_object.hpp"
 
 namespace faultline::conflicts_test {
 namespace {
 
 using Indices = std::vector<std::uint32_t>;
 
-// The first object of a scenario.
-struct Collection {
-  Collection(const char* name, std::string_view scenario) : model(*find_model(name)) {
-    const History history = parse_scenario(scenario);
-    object = *read_object(history, split_by_key(history)->front(), model, Value(), {});
-  }
+// A scenario whose object is a collection of unique items.
+struct Collection : ScenarioObject {
+  using ScenarioObject::ScenarioObject;
 
   // The result points into this object.
   unique::ItemHistory items() const {
@@ -39,9 +34,6 @@ struct Collection {
     EXPECT_EQ(found->valid, valid);
     EXPECT_EQ(found->ops, ops);
   }
-
-  const Model& model;
-  ObjectHistory object;
 };
 
 struct Kind {
