@@ -45,11 +45,11 @@ std::optional<std::size_t> failed_maker(const History& history, const Value& key
   return last;
 }
 
-// Returns whether the state of a collection has the item. A bag keeps its items in nested lists.
-bool holds(const Value& state, const Value& item) {
-  return std::ranges::any_of(state.items(), [&](const Value& each) {
-    return each == item || (each != state && holds(each, item));
-  });
+// Returns whether a collection began with the item that the call found. The state of a bag is no
+// list of its items, but there each of them can be found at once.
+bool held_at_first(const Value& initial, const Model& model, const Call& call, const Value& item) {
+  if (model.item_effect == nullptr) return false;
+  return std::ranges::count(initial.items(), item) > 0 || model.step(initial, call).has_value();
 }
 
 Cause recorded_as_failed(const Op& op, const std::string& value) {
@@ -93,12 +93,12 @@ std::optional<Cause> find_likely_cause(const History& history, const Value& key,
   const auto value = value_seen(model, object.call_of(op));
   const bool from_start = value == object.initial || (value && value->is_nothing());
   if (!value || from_start || object.ops[op].crashed()) return std::nullopt;
-  if (model.item_effect != nullptr && holds(object.initial, *value)) return std::nullopt;
   const std::string name = shorten(value->to_string(), kValueWidth);
   const std::size_t end = object.ops[op].returned;
   const auto first = first_maker(object, model, *value);
   const auto failed = failed_maker(history, key, model, *value, end);
-  const bool made_before = first && *first < end;
+  const bool made_before =
+      (first && *first < end) || held_at_first(object.initial, model, object.call_of(op), *value);
   if (failed && (!made_before || may_have_happened(history[*failed].error.name()))) {
     Cause cause = recorded_as_failed(history[*failed], name);
     cause.position = *failed;

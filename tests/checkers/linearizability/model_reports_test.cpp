@@ -101,7 +101,9 @@ TEST(ModelReports, AnItemThatACollectionHeldAtFirstNeedsNoOrigin) {
     const Model& model = *find_model(name);
     expect_reports(*make_linearizable(model, *model.parse_initial("9")),
                    {{"0 dequeue -> 9; 0 dequeue -> 9", invalid, "!Nothing in the history"},
-                    {"0 dequeue -> 8", invalid, "Nothing in the history makes it 8"}});
+                    {"0 dequeue -> 0", invalid, "Nothing in the history makes it 0"},
+                    {"1 enqueue 9 fail timeout; 0 dequeue -> 9; 0 dequeue -> 9", invalid,
+                     "recorded as failed"}});
   }
 }
 
