@@ -12,6 +12,7 @@
 #include <system_error>
 #include <thread>
 
+#include "harness/core/errors.hpp"
 #include "harness/environments/local/find_program.hpp"
 #include "harness/environments/local/pipe.hpp"
 
@@ -125,7 +126,7 @@ Result<void> Guardian::start(NodeId node, const std::vector<std::string>& argv, 
 
 json Guardian::ask(NodeId node, const char* what) {
   auto answer = request({{"do", what}, {"node", node}});
-  if (!answer) throw std::runtime_error(answer.error().message);
+  if (!answer) throw SystemError(answer.error().message);
   return std::move(answer->body);
 }
 

@@ -9,6 +9,7 @@
 #include <nlohmann/json.hpp>
 #include <stdexcept>
 
+#include "harness/core/errors.hpp"
 #include "harness/core/tools/run_loop.hpp"
 #include "harness/environments/local/addresses.hpp"
 
@@ -80,7 +81,7 @@ void LocalEnvironment::run(Task<> main) {
   if (!switch_) throw std::logic_error("the local environment was not prepared");
   run_loop(loop_, std::move(main));
   if (!write_counters()) {
-    throw std::runtime_error(fmt::format("{}/{} cannot be written", directory_, kCountersFile));
+    throw SystemError(fmt::format("{}/{} cannot be written", directory_, kCountersFile));
   }
 }
 
@@ -132,7 +133,7 @@ std::string LocalEnvironment::death(NodeId node) {
 bool LocalEnvironment::start(NodeId node) {
   if (at(node).argv.empty() || guardian_->is_running(node)) return false;
   const auto started = launch(node, at(node).argv);
-  if (!started) throw std::runtime_error(started.error().message);
+  if (!started) throw SystemError(started.error().message);
   return true;
 }
 
