@@ -2,7 +2,9 @@
 
 #include <fmt/format.h>
 
-#include "harness/core/tools/stable_hash.hpp"
+#include <functional>
+#include <string_view>
+
 #include "harness/store/source.hpp"
 
 namespace faultline {
@@ -10,7 +12,8 @@ namespace faultline {
 const std::string& build_of_program() {
   static const std::string build = [] {
     const Result<Source> program = Source::open("/proc/self/exe");
-    return program ? fmt::format("{:016x}", stable_hash(program->text())) : "unknown";
+    const std::hash<std::string_view> hash;  // it reads eight bytes at a time, and each run waits
+    return program ? fmt::format("{:016x}", hash(program->text())) : "unknown";
   }();
   return build;
 }
