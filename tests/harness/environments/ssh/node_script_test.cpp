@@ -1,6 +1,8 @@
 // node.sh, as a machine runs it, in a scratch folder of this one.
+#include <fmt/format.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+#include <unistd.h>
 
 #include <chrono>
 #include <filesystem>
@@ -56,7 +58,8 @@ class NodeScript : public testing::Test {
   }
 
   const ScratchDirectory top_;
-  const fs::path folder_ = top_ / "faultline_12345678";
+  // The script ends all processes that carry this name, so tests that run at once need their own.
+  const fs::path folder_ = top_ / fmt::format("faultline_{:08}", ::getpid());
 };
 
 TEST_F(NodeScript, EndsAProgramThatIsNotKnownByItsEnvironment) {
