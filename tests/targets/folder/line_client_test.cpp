@@ -314,12 +314,12 @@ TEST_F(LineClientTest, ASlowMachineIsNoReasonToEndTheRun) {
 
 // The clock of a question runs once it is read.
 TEST_F(LineClientTest, AProgramMayTakeItsTimeToStart) {
-  options_.grace = kSecond / 10;
+  options_.grace = kSecond / 2;
   options_.start = 0;
-  connect(R"(sleep 1; while read q; do echo '{"type":"ok"}'; done)");
+  connect(R"(sleep 2; while read q; do echo '{"type":"ok"}'; done)");
   EXPECT_EQ(ask(kWrite).type, OpType::ok);
-  connect("sleep 0.5; read q; sleep 99");
-  EXPECT_EQ(ask(kWrite).error.name(), "no answer within 0.2 s");
+  connect("sleep 1; read q; sleep 99");
+  EXPECT_EQ(ask(kWrite).error.name(), "no answer within 0.6 s");
 }
 
 TEST_F(LineClientTest, AProgramThatNeverStartsEndsTheRun) {
@@ -368,7 +368,7 @@ TEST_F(LineClientTest, ItEndsWithTheClient) {
 
 TEST(LineClient, WorksAsAnybody) {
   if (::geteuid() != 0) GTEST_SKIP() << "that is who we are";
-  EXPECT_EQ(local::run_as_anybody(), 0);
+  EXPECT_EQ(local::run_as_anybody("LineClient*:MembersTest.*:StartingTest.*"), 0);
 }
 
 }  // namespace

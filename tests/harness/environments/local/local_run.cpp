@@ -39,7 +39,7 @@ void hold(const std::string& file) {
   for (;;) ::pause();
 }
 
-int run_as_anybody() {
+int run_as_anybody(const std::string& filter) {
   // It may lie where they must not look.
   const ScratchDirectory scratch;
   const fs::path& directory = scratch.path();
@@ -52,12 +52,12 @@ int run_as_anybody() {
       R"(cd /; export GTEST_TOTAL_SHARDS=6
 for i in 0 1 2 3 4 5; do
   GTEST_SHARD_INDEX=$i setpriv --reuid=65534 --regid=65534 --clear-groups {}/tests \
-    --gtest_filter=-*AsAnybody >&2 &
+    --gtest_filter='{}-*AsAnybody' >&2 &
   all="$all $!"
 done
 for one in $all; do wait $one || failed=1; done
 exit $failed)",
-      directory.string());
+      directory.string(), filter);
   return std::system(command.c_str());
 }
 

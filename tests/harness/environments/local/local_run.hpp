@@ -52,7 +52,8 @@ bool is_let_go(const std::filesystem::path& file);
 inline constexpr const char* kHold = "hold";
 [[noreturn]] void hold(const std::string& file);
 
-// Runs the same tests, but for those named *AsAnybody, as a user without rights. Its exit status.
-int run_as_anybody();
+// Runs the tests that the GoogleTest filter names as a user without rights; returns the exit
+// status.
+int run_as_anybody(const std::string& filter);
 
 }  // namespace faultline::local

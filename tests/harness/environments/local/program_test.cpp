@@ -177,7 +177,7 @@ TEST_F(ProgramTest, NothingOutlivesUsWhenWeAreKilled) {
 
 TEST(Program, WorksAsAnybody) {
   if (::geteuid() != 0) GTEST_SKIP() << "that is who we are";
-  EXPECT_EQ(run_as_anybody(), 0);
+  EXPECT_EQ(run_as_anybody("Program.*:ProgramTest.*"), 0);
 }
 
 }  // namespace

@@ -94,7 +94,7 @@ class SwitchTest : public testing::TestWithParam<PortKind> {
   std::vector<FileDescriptor> udp_;
 };
 
-// These tests are about a packet between its two ports, where their kind makes no difference.
+// These tests check faults inside the switch, which do not depend on the kind of port.
 class SwitchFaultTest : public SwitchTest {};
 
 const Links kFirstToSecond = {{0, 1}};
