@@ -8,7 +8,6 @@
 #include <fstream>
 #include <nlohmann/json.hpp>
 #include <set>
-#include <sstream>
 
 #include "tests/cli/host_state.hpp"
 #include "tests/cli/program.hpp"
@@ -181,8 +180,9 @@ TEST(CampaignCommand, ASignalLosesNoViolation) {
   const Ended ended = program.shell(
       kAwaitWork +
       "\"$P\" campaign --dir c --jobs 1 --seeds 1-4 --no-swarm --bug follower-read --no-fail-fast "
-      "--rate 10 --time-limit 1000000 & until worker=$(pgrep -P $!); do sleep 0.02; done; "
-      "await_work $worker 20; kill -TERM $!; wait $!");
+      "--rate 10 --time-limit 1000000 & "
+      "until worker=$(pgrep -P $!); do kill -0 $! || exit; sleep 0.02; done; "
+      "await_work $worker 50; kill -TERM $!; wait $!");
   EXPECT_EQ(ended.code, 1) << ended.out << ended.err;
   const std::vector<json> runs = journal(program.path("c"));
   ASSERT_EQ(runs.size(), 1U);
@@ -270,7 +270,7 @@ TEST(CampaignCommand, ARunThatCrashesIsThatRunsUnknown) {
   const Ended ended = program.shell(
       "\"$P\" campaign --dir c --jobs 1 --seeds 1-2 --no-swarm --run-limit 2 "
       "--time-limit 1000000 --junit c.xml & campaign=$!; "
-      "until worker=$(pgrep -P $campaign); do sleep 0.05; done; "
+      "until worker=$(pgrep -P $campaign); do kill -0 $campaign || exit; sleep 0.05; done; "
       "kill -SEGV $worker; wait $campaign");
   EXPECT_EQ(ended.code, 2) << ended.out << ended.err;
   const std::vector<json> runs = journal(program.path("c"));

@@ -3,7 +3,6 @@
 #include <gtest/gtest.h>
 
 #include <nlohmann/json.hpp>
-#include <sstream>
 #include <string>
 #include <vector>
 
@@ -29,8 +28,7 @@ struct Goals : testing::Test {
 
 std::vector<json> json_lines(const std::string& text) {
   std::vector<json> all;
-  std::istringstream in(text);
-  for (std::string line; std::getline(in, line);) all.push_back(json::parse(line));
+  for (const std::string& line : lines_of(text)) all.push_back(json::parse(line));
   return all;
 }
 

@@ -64,7 +64,9 @@ void Program::run_and_kill(const std::string& arguments, const std::function<boo
   using Clock = std::chrono::steady_clock;
   bp::child child = start(directory_, FAULTLINE_PROGRAM, words(arguments));
   const auto deadline = Clock::now() + std::chrono::seconds(60);
-  while (!ready() && Clock::now() < deadline) {
+  while (!ready()) {
+    // The destructor of the child kills it.
+    if (Clock::now() > deadline) throw std::runtime_error("never ready to be killed: " + arguments);
     std::this_thread::sleep_for(std::chrono::milliseconds(5));
   }
   child.terminate();  // SIGKILL

@@ -18,7 +18,9 @@ inline const std::string kResultFiles = " --junit out.xml --summary out.md";
 // Defines `await_work PID TICKS` for a script. It waits until the process has ended or has used
 // that many hundredths of a second of processor time, which other programs cannot take from it.
 inline const std::string kAwaitWork = R"sh(await_work() {
-  while [ "$(awk '{print $14 + $15}' "/proc/$1/stat")" -lt "$2" ]; do sleep 0.02; done
+  while awk -v most="$2" '{ exit $3 == "Z" || $14 + $15 >= most }' "/proc/$1/stat" 2>/dev/null; do
+    sleep 0.02
+  done
 }
 )sh";
 
@@ -39,7 +41,7 @@ class Program {
   Ended run(const std::string& arguments) const;
   // Runs a script of the shell, in which "$P" is the program.
   Ended shell(const std::string& script) const;
-  // Starts it, waits until `ready` (or a minute), and kills it with -9.
+  // Starts it, waits until `ready`, and kills it with -9. Throws if that takes over a minute.
   void run_and_kill(const std::string& arguments, const std::function<bool()>& ready) const;
 
   std::filesystem::path path(const std::string& name) const { return directory_ / name; }

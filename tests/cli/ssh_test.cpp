@@ -82,7 +82,7 @@ kill -9 $faultline
 left() { for m in 1 2; do on $m 'nft list ruleset; ls -A /var/tmp; pgrep -f "[f]aultline_"'; done; }
 sleep 14  # the watchdogs wait for 15 s
 SECONDS=0
-while left | grep -q . && [ $SECONDS -lt 60 ]; do sleep 0.5; done
+while left | grep -q . && [ $SECONDS -lt 20 ]; do sleep 0.5; done
 left
 $P analyze results/latest >/dev/null
 echo "analyzed: $?")");
