@@ -80,7 +80,7 @@ target_compile_definitions(clusters_test
 find_program(python NAMES python3 REQUIRED)
 set(manual ${python} -B ${CMAKE_CURRENT_SOURCE_DIR}/manual_test.py)
 add_test(NAME manual COMMAND ${manual} Links Commands Recording $<TARGET_FILE:faultline>)
-add_test(NAME tutorial COMMAND ${manual} Tutorial $<TARGET_FILE:faultline>)
+add_test(NAME tutorial COMMAND ${manual} Tutorial Maelstrom $<TARGET_FILE:faultline>)
 # --env containers, on a Docker daemon of its own.
 add_test(NAME containers COMMAND ${python} -B ${CMAKE_CURRENT_SOURCE_DIR}/containers_test.py
          $<TARGET_FILE:faultline>)
@@ -90,3 +90,6 @@ set_tests_properties(containers container_upgrades PROPERTIES LABELS integration
                      COST 100)
 set_tests_properties(manual PROPERTIES LABELS integration TIMEOUT 300 COST 300)
 set_tests_properties(tutorial PROPERTIES LABELS integration TIMEOUT 900 COST 900)
+# These programs of Python end with 0 when they skip their tests.
+set_tests_properties(containers container_upgrades tutorial
+  PROPERTIES SKIP_REGULAR_EXPRESSION "OK \\(skipped=")
