@@ -3,7 +3,7 @@
 A first run without a failure finds the places. After a failure at any of them the program ends,
 leaves no process and no temporary file, and gives either the same verdict with the same files or
 a reason why it does not. Of the scenarios that take long only a sample of the places is tried,
-unless --all is given.
+unless --all is given. The sample leaves out the places of `sim`, all of which are tried there.
 """
 import argparse
 import json
@@ -65,13 +65,27 @@ def check_ending(outcome: Outcome, plain: Outcome) -> list[str]:
         return ["it does not end"]
     if outcome.code not in (plain.code, *NO_VERDICT):
         return [f"it ends with {outcome.code}"]
+    if "internal error" in outcome.errors:
+        return ["it takes the failure for a bug of its own"]
     says_why = "faultline: " in outcome.errors or "UNKNOWN" in outcome.output
     return [] if outcome.code == plain.code or says_why else ["it gives no reason"]
 
 
+def is_cut(name: str, content: bytes, whole: bytes) -> bool:
+    """Looks at the ends of the files for people, whose times and paths differ in each run."""
+    if name.endswith((".html", ".svg", ".xml")):
+        return content[-10:] != whole[-10:]
+    return name.endswith((".md", ".txt")) and content.count(b"\n") < whole.count(b"\n")
+
+
+def count_warnings(outcome: Outcome) -> int:
+    return outcome.errors.count("faultline: ")
+
+
 def check_files(outcome: Outcome, plain: Outcome, scenario: Scenario) -> list[str]:
     problems = []
-    claims_all = (outcome.code == plain.code and outcome.errors == plain.errors and
+    claims_all = (outcome.code == plain.code and
+                  count_warnings(outcome) <= count_warnings(plain) and
                   outcome.output.count("unknown") == plain.output.count("unknown"))
     for name, content in outcome.files.items():
         if name.startswith("tmp/") or name.endswith((".tmp", ".link")):
@@ -87,6 +101,8 @@ def check_files(outcome: Outcome, plain: Outcome, scenario: Scenario) -> list[st
     if claims_all:
         problems += [f"{name} is missing without a word" for name in plain.files
                      if name not in outcome.files]
+        problems += [f"{name} is cut without a word" for name, content in outcome.files.items()
+                     if is_cut(name, content, plain.files.get(name, content))]
     return problems
 
 
@@ -157,7 +173,9 @@ def main() -> int:
     if arguments.only:
         places = [place for place in places if re.search(arguments.only, place.describe(program))]
     elif scenario.sample and not arguments.all:
-        places = random.Random(1).sample(places, scenario.sample)
+        common = run([str(program), *SCENARIOS["sim"].arguments.split()], library, NOWHERE).places
+        places = [place for place in places if place not in common]
+        places = random.Random(1).sample(places, min(scenario.sample, len(places)))
     wrong = reached = 0
     for place in places:
         outcome = run(command, library, place)
