@@ -2,13 +2,15 @@
 
 A guard is an `if` without an `else`. The area is compiled once, with a switch at every guard. Each
 test then runs once as it is, which shows the guards that matter to it, and once more for each of
-those that is chosen and not yet noticed. Exit code: 0 if every mutation was noticed, otherwise 1.
+those that is chosen and not yet noticed. A failure counts if the test then passes without the
+mutation and fails with it again. Exit code: 0 if every mutation was noticed, otherwise 1.
 """
 import argparse
 import random
 import re
 import sys
 import tempfile
+import textwrap
 import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -17,7 +19,7 @@ from pathlib import Path
 
 from guards import find_guards, instrument
 from programs import Builder
-from trials import NO_GUARD, Switchboard, Test, list_tests, passes
+from trials import NO_GUARD, Switchboard, Test, Trial, list_tests, run_test
 
 ROOT = Path(__file__).resolve().parents[2]
 GUARDS_PER_FILE = 1024  # so that an edit does not change the numbers in other files
@@ -43,7 +45,8 @@ AREAS = {
                     ["virtual_unit_test ", "virtual_(differential_)?test ",
                      ".* failing_calls_virtual", "clusters_test VirtualTest"]),
     "ssh": Area(["harness/environments/ssh/*.cpp"],
-                ["ssh_environment_test ", "clusters_test SshTest", ".* failing_calls_ssh"]),
+                ["ssh_environment_test (Login|NodeScript|OwnProgram|RemoteWords)",
+                 "ssh_environment_test ", "clusters_test SshTest", ".* failing_calls_ssh"]),
     "shrink": Area(["harness/*/shrink*.cpp", "harness/cli/commands/shrink_command.cpp"],
                    ["(run|session)_test .*(Shrink|Ddmin)", "commands_test ShrinkReport",
                     "commands_test .*Shrink",
@@ -81,10 +84,12 @@ def choose(places: dict[int, str], arguments: argparse.Namespace) -> set[int]:
 
 
 def select(tests: list[Test], patterns: list[str]) -> list[Test]:
-    selected = {test.name: test for pattern in patterns for test in tests
-                if re.match(pattern, f"{test.program} {test.name}")}
-    if not selected:
-        sys.exit(f"no test matches {patterns}")
+    selected: dict[str, Test] = {}
+    for pattern in patterns:
+        found = [test for test in tests if re.match(pattern, f"{test.program} {test.name}")]
+        if not found:
+            sys.exit(f"no test matches '{pattern}'")
+        selected |= {test.name: test for test in found}
     return list(selected.values())
 
 
@@ -116,20 +121,28 @@ class Search:
         with tempfile.NamedTemporaryFile(dir=self.builder.folder) as file:
             board = Switchboard(Path(file.name), self.turns)
             files[self.builder.build / SWITCHBOARD] = board.path
-            board.mutate(NO_GUARD)
-            begin = time.monotonic()
-            if not passes(test, files, PLAIN_TIMEOUT_S):
-                print(f"left out, because it fails without a mutation: {test.name}", flush=True)
-                return
-            timeout_s = 10 + 5 * (time.monotonic() - begin)
-            for guard in sorted(board.guards_that_mattered()):
-                if guard not in self.left:
-                    continue
-                self.reached.add(guard)
+
+            def run(guard: int, timeout_s: float) -> Trial:
                 board.mutate(guard)
-                if not passes(test, files, timeout_s) and guard in self.left:
+                return run_test(test, files, timeout_s)
+
+            begin = time.monotonic()
+            plain = run(NO_GUARD, PLAIN_TIMEOUT_S)
+            if not plain.passed:
+                print(f"left out, because it fails without a mutation: {test.name}\n"
+                      f"{textwrap.indent(plain.output, '    ')}", flush=True)
+                return
+            limit_s = 10 + 5 * (time.monotonic() - begin)
+            for guard in sorted(board.guards_that_mattered() & self.left):
+                self.reached.add(guard)
+                if guard not in self.left or run(guard, limit_s).passed:
+                    continue
+                if not run(NO_GUARD, limit_s).passed or (again := run(guard, limit_s)).passed:
+                    print(f"not counted, because it fails only at times: {test.name}", flush=True)
+                elif guard in self.left:
                     self.left.discard(guard)
-                    print(f"noticed      {self.places[guard]}\n             by {test.name}",
+                    how = ", which timed out" if again.code is None else ""
+                    print(f"noticed      {self.places[guard]}\n             by {test.name}{how}",
                           flush=True)
 
 

@@ -10,6 +10,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 NO_GUARD = -1
+OUTPUT_KEPT = 600  # the last bytes that a test printed
 
 
 class Switchboard:
@@ -54,35 +55,48 @@ def list_tests(build: Path) -> list[Test]:
     return tests
 
 
-def passes(test: Test, files: dict[Path, Path], timeout_s: float) -> bool:
+@dataclass(frozen=True)
+class Trial:
+    code: int | None  # None: the test timed out
+    output: str
+
+    @property
+    def passed(self) -> bool:
+        return self.code == 0
+
+
+def run_test(test: Test, files: dict[Path, Path], timeout_s: float) -> Trial:
     """Runs a test that finds the values of `files` in the place of its keys.
 
     A program without one of its guards may signal any process or remove any file. So the test gets
-    namespaces of its own, in which the root, the home and the project are read-only.
+    namespaces of its own, with its own temporary folders; root, home and project are read-only.
     """
     def quote(path: Path | str) -> str:
         return shlex.quote(str(path))
 
-    project = Path(__file__).resolve().parents[2]
-    steps = [f"mount --bind {quote(copy)} {quote(place)}" for place, copy in files.items()]
-    steps.append("mount --rbind /tmp /tmp")
-    for path in (project, Path.home()):
-        steps += [f"mount --rbind {quote(path)} {quote(path)}",
-                  f"mount -o remount,bind,ro {quote(path)}"]
-    steps += ["mount -o remount,bind,ro /", "mount -t tmpfs none /run", "ip link set lo up",
-              f"cd {quote(test.directory)}", shlex.join(test.command)]
+    project = quote(Path(__file__).resolve().parents[2])
+    home = quote(Path.home())
     unshare = ["unshare", "--mount", "--net", "--pid", "--fork", "--kill-child", "--mount-proc"]
     if os.geteuid() != 0:
         unshare.append("--map-root-user")
-    with tempfile.TemporaryDirectory() as temporary:
+    with tempfile.TemporaryDirectory() as temporary, tempfile.TemporaryFile() as output:
         os.chmod(temporary, 0o1777)
+        steps = [f"mount --bind {quote(copy)} {quote(place)}" for place, copy in files.items()]
+        steps += [f"mount --rbind {home} {home}", f"mount -o remount,bind,ro {home}",
+                  # The project may lie in /tmp, so it is reached as the working directory.
+                  f"cd {project}", f"mount --bind {quote(temporary)} /tmp", f"mkdir -p {project}",
+                  f"mount --no-canonicalize --rbind . {project}",
+                  f"mount -o remount,bind,ro {project}", "mount -o remount,bind,ro /",
+                  "mount -t tmpfs none /run", "mount -t tmpfs none /dev/shm", "ip link set lo up",
+                  f"cd {quote(test.directory)}", shlex.join(test.command)]
         try:
             # The shell stays pid 1, whose signals differ from those of other processes.
-            return subprocess.run(
+            code = subprocess.run(
                 ["setpriv", "--pdeathsig", "KILL", *unshare, "sh", "-c",
                  " && ".join(steps) + "; exit $?"],
-                env={**os.environ, "TMPDIR": temporary}, stdin=subprocess.DEVNULL,
-                stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL, timeout=timeout_s,
-                check=False).returncode == 0
+                env={**os.environ, "TMPDIR": "/tmp"}, stdin=subprocess.DEVNULL, stdout=output,
+                stderr=output, timeout=timeout_s, check=False).returncode
         except subprocess.TimeoutExpired:
-            return False
+            code = None
+        output.seek(max(0, output.seek(0, os.SEEK_END) - OUTPUT_KEPT))
+        return Trial(code, output.read(OUTPUT_KEPT).decode(errors="replace"))
