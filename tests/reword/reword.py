@@ -19,7 +19,9 @@ STRING = r'"(?:\\.|[^"\\\n])*"'
 FAILURE = re.compile(r"^(/\S+):(\d+): Failure\n(.*?)(?=^/\S+:\d+: Failure$|^\[ |\Z)", re.M | re.S)
 MATCHER = re.compile(rf"^Expected: (has substring|starts with|ends with) ({STRING})\n"
                      rf" +Actual: (?:0x\w+ pointing to )?({STRING})", re.M)
-COMPARED = re.compile(rf"^ +(?:Which is: )?({STRING})$", re.M)
+# The value of an operand stands last in its lines: as its source, or else behind "Which is".
+COMPARED = re.compile(rf"^(?:  |    Which is: )({STRING})$(?!\n    Which is: )", re.M)
+FAILED_TEST = re.compile(r"^\t *\d+ - (.*) \((?!Skipped|Disabled)[\w ]+\)$", re.M)
 LITERALS = re.compile(rf"{STRING}(?:\s*{STRING})*")  # the compiler joins neighbours
 
 
@@ -104,17 +106,25 @@ def reword(source: str, changes: list[Change]) -> tuple[str, list[Change]]:
 
 
 def main() -> int:
-    changes = list(dict.fromkeys(read_changes(sys.stdin.buffer.read().decode(errors="replace"))))
+    output = sys.stdin.buffer.read().decode(errors="replace")
+    changes = list(dict.fromkeys(read_changes(output)))
+    reworded = 0
     for file in sorted({change.file for change in changes}):
         its = [change for change in changes if change.file == file]
         source, left = reword(file.read_text(), its)
+        reworded += len(its) - len(left)
         if len(left) < len(its):
             file.write_text(source)
         for change in its:
             outcome = "left as it is" if change in left else f"is now {change.new!r}"
             print(f"{file}:{change.line}: {change.old!r} {outcome}")
-    print(f"{len(changes)} expected texts differed; run the tests again")
-    return 0
+    failed = FAILED_TEST.findall(output)
+    if not failed:
+        print("no test failed" if "tests passed" in output else "no test ran")
+        return 0 if "tests passed" in output else 1
+    print("These tests failed:", *failed, sep="\n  ")
+    print(f"{reworded} expected texts were written anew. Run the tests again to see what is left.")
+    return 1
 
 
 if __name__ == "__main__":

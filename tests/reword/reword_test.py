@@ -23,7 +23,10 @@ class Reword(unittest.TestCase):
         self.assertEqual(
             reworded(r'EXPECT_EQ(f(), "no answer in 1 µs\n");', 1,
                      'Expected equality of these values:\n  f()\n'
-                     r'    Which is: "no reply in 1 \xC2\xB5s\n"' '\n' r'  "no answer in 1 µs\n"'),
+                     r'    Which is: "no reply in 1 \xC2\xB5s\n"' '\n'
+                     '    As Text: "no reply in 1 µs\n"\n'
+                     r'  "no answer in 1 µs\n"' '\n'
+                     r'    Which is: "no answer in 1 \xC2\xB5s\n"'),
             r'EXPECT_EQ(f(), "no reply in 1 µs\n");')
 
     def test_a_text_without_a_similar_one_stays(self) -> None:
