@@ -47,6 +47,9 @@ function(faultline_test name)
     target_sources(${name} PRIVATE $<TARGET_OBJECTS:faultline_test_registry>)
   endif()
   faultline_test_options(${name})
+  if(ARG_LABEL STREQUAL property)  # brute force runs far longer than it takes to compile
+    target_compile_options(${name} PRIVATE $<$<CONFIG:Release>:-O1>)
+  endif()
   target_precompile_headers(${name} REUSE_FROM faultline_test_headers)
   gtest_discover_tests(${name} DISCOVERY_TIMEOUT 60
     PROPERTIES LABELS "${ARG_LABEL}" TIMEOUT ${ARG_TIMEOUT} COST ${ARG_TIMEOUT})
