@@ -50,7 +50,7 @@ faultline_test(target_runs_test LABEL property TIMEOUT 240 SOURCES
   kv/runs_test.cpp
   LINK faultline_cli)
 # etcd and the targets that are folders, against scripted servers.
-faultline_test(real_targets_test LABEL unit SOURCES
+faultline_test(target_clients_test LABEL unit SOURCES
   etcd/early_death_test.cpp
   etcd/election_client_test.cpp
   etcd/etcd_answer_test.cpp

@@ -80,7 +80,8 @@ TEST(Zip64, AFileBeyondFourGigabytesIsStreamed) {
   EXPECT_LT(zip.size(), 8'000'000U);
   expect_read_by_all(runs.root() / "zip", "n/t/b", "behind it");
   // Python compares the length and the checksum, as unzip would, in a third of its time.
-  EXPECT_EQ(with_zip(runs.root() / "zip", zip_tools()[1].test), 0);
+  const ZipTool& python = *std::ranges::find(zip_tools(), "python3", &ZipTool::name);
+  EXPECT_EQ(with_zip(runs.root() / "zip", python.test), 0);
   if (!zip_tools()[0].is_there()) GTEST_SKIP() << "needs unzip";
   EXPECT_EQ(with_zip(runs.root() / "zip",
                      "unzip -l \"$Z\" | grep -q ' *" + std::to_string(kLarge) + " .*n/t/a-large'"),
