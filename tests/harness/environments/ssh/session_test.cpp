@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include <boost/asio/ip/tcp.hpp>
+#include <csignal>
 #include <cstdlib>
 #include <filesystem>
 #include <future>
@@ -33,6 +34,8 @@ class SshSessionTest : public IsolatedServerTest {
     ASSERT_EQ(::mount(nullptr, "/", nullptr, MS_REC | MS_PRIVATE, nullptr), 0);
     ASSERT_EQ(::mount((home_ / "passwd").c_str(), "/etc/passwd", nullptr, MS_BIND, nullptr), 0);
     ::unsetenv("SSH_AUTH_SOCK");
+    // libssh may write to a peer that is gone. In the program, ConnectionWorker blocks the signal.
+    std::signal(SIGPIPE, SIG_IGN);
   }
   void TearDown() override {
     ::setenv("PATH", path_.c_str(), 1);
