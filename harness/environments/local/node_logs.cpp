@@ -33,7 +33,7 @@ void NodeLogs::note(NodeId node, const Clock& clock, std::string_view what) cons
   const std::string line =
       fmt::format("-- faultline, at {:.3f} s: {}\n", to_seconds(clock.now()), what);
   // A log on a full disk goes without it.
-  [[maybe_unused]] const ssize_t written = ::write(fd(node), line.data(), line.size());
+  files_[static_cast<std::size_t>(node)].write(line);
 }
 
 std::vector<std::string> NodeLogs::lines(NodeId node) const {
