@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <array>
+#include <boost/system/system_error.hpp>
 #include <cstdio>
 #include <cstdlib>
 #include <exception>
@@ -108,6 +109,8 @@ int run_safely(int argc, char** argv, void (*add_commands)(Command& program)) {
     const std::string what =
         output ? "standard output cannot be written: " + e.code().message() : e.what();
     return end(what.c_str(), kExitInternal);
+  } catch (const boost::system::system_error& e) {  // Asio's, if the kernel refuses it something
+    return end(e.what(), kExitInternal);
   } catch (const UntrustedClient& e) {
     return end((std::string("no verdict: ") + e.what()).c_str(), exit_code(Verdict::unknown));
   } catch (const std::bad_alloc&) {
