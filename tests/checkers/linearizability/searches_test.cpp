@@ -21,7 +21,7 @@ std::string at_once(int count, const std::string& f) {
   return numbered(count, "# " + f + " # ...;") + numbered(count, "# -> #;");
 }
 
-// Of 18 crashed adds, only the last two give the sum that is read.
+// Only the last two of 18 crashed adds give the sum that is read.
 std::string sum_of_the_last_two() {
   std::string text;
   for (int bit = 0; bit < 18; ++bit) text += "1 add " + std::to_string(1 << bit) + " info;";

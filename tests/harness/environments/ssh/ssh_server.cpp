@@ -70,7 +70,7 @@ std::string public_key(const fs::path& path) {
   return line;
 }
 
-// Whoever runs the file meanwhile finds it whole.
+// The file is replaced in one step, since a machine may run it meanwhile.
 void write_script(const fs::path& path, const std::string& text) {
   const fs::path part = path.string() + ".part";
   spill(part, text + "\n");
