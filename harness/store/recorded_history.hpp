@@ -45,7 +45,7 @@ struct RecordedHistory {
   bool may_be_cut = false;
   // The last line breaks off, and was dropped or says little: what it did is not known.
   bool is_torn = false;
-  // That line was a whole operation, and it may have changed something.
+  // The line was a whole operation, and it may have changed something.
   bool has_lost_operation = false;
   // Something besides the lines says in which order the ops are: indices, or the times of calls and
   // returns.

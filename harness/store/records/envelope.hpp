@@ -1,4 +1,4 @@
-// What people put around the ops of a history, whatever its notation: comments before them, or an
+// People put text around the ops of a history, in any notation: comments before them, or an
 // object that names them. Pure function; any thread.
 #pragma once
 

@@ -1,4 +1,4 @@
-// What is done to a history after it was read, once the model is known.
+// Tests the changes to a history that are made after reading, once the model is known.
 #include "harness/store/recorded_history.hpp"
 
 #include <gmock/gmock.h>
