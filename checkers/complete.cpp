@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "harness/core/nemesis_op.hpp"
+#include "harness/core/op_error.hpp"
 #include "harness/core/tools/utf8.hpp"
 
 namespace faultline {
@@ -29,7 +30,7 @@ std::string did_not_lead(const History& history) {
     if (!op.is_nemesis() || op.f != kHandOver) continue;
     if (op.type == OpType::invoke) asked = op.value.is_text() ? op.value.text() : "a node";
     if (op.type != OpType::info) continue;
-    if (op.error.empty() || op.error.name().starts_with(kLeftOut)) {
+    if (op.error.empty() || kind_of(op.error) == ErrorKind::left_out) {
       left.erase(asked);
     } else {
       left[asked] = op.error.name();

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "harness/core/op_error.hpp"
 #include "targets/kv/bytes.hpp"
 
 namespace faultline {
@@ -57,7 +58,7 @@ class HostedMembership final : public MembershipPower {
       }
       node = next;
     }
-    Result<AdminResponse> none = Error{unknown ? "unknown: no answer" : "no leader found"};
+    Result<AdminResponse> none = Error{unknown ? unconfirmed("no answer") : "no leader found"};
     co_return none;
   }
 

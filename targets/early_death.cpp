@@ -6,6 +6,8 @@
 #include <string>
 #include <vector>
 
+#include "harness/core/tools/exit_status.hpp"
+
 namespace faultline {
 namespace {
 
@@ -35,7 +37,7 @@ std::optional<Error> early_death(Environment& environment, std::string_view targ
   for (NodeId node = 0; node < environment.size(); ++node) {
     const std::string death = launching->death(node);
     if (death.empty()) continue;
-    const bool left = death == "exited with status 0";
+    const bool left = ProgramEnd::of(death) == ProgramEnd();
     return Error{fmt::format("{}: {} {} as soon as it was started{}; {}", target, node_name(node),
                              death, left ? ", but is to stay in the foreground" : "",
                              end_of_log(environment, node))};

@@ -60,7 +60,8 @@ faultline_library(faultline_cli COLD SOURCES
   shrink_output.cpp
   stated_trial.cpp
   target_trial.cpp
-  LINK faultline_first faultline_full_registry faultline_recordings faultline_serve)
+  LINK faultline_first faultline_full_registry faultline_import_judgement faultline_recordings
+       faultline_serve)
 add_executable(faultline main.cpp)
 target_link_libraries(faultline PRIVATE faultline_cli faultline_options)
 

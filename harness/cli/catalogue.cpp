@@ -7,10 +7,10 @@
 
 #include "checkers/models/models.hpp"
 #include "checkers/transactions/levels.hpp"
+#include "harness/import/judgement/transaction_judgement.hpp"
 #include "harness/registry/registry.hpp"
 #include "harness/registry/target_folders.hpp"
 #include "harness/registry/workloads/read_write_workloads.hpp"
-#include "harness/session/judgement/transaction_judgement.hpp"
 
 namespace faultline::cli {
 namespace {

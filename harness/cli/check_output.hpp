@@ -4,7 +4,7 @@
 #include <cstddef>
 #include <string>
 
-#include "harness/session/judgement/recorded_judgement.hpp"
+#include "harness/import/judgement/recorded_judgement.hpp"
 #include "harness/store/recorded_history.hpp"
 
 namespace faultline::cli {

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "harness/cli/command.hpp"
-#include "harness/store/schema/schema.hpp"
+#include "harness/store/schema.hpp"
 
 namespace faultline::cli {
 

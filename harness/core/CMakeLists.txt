@@ -9,14 +9,19 @@ faultline_library(faultline_core SOURCES
   counterexample_view.cpp
   environment.cpp
   tools/exit_status.cpp
+  fault_kinds.cpp
   tools/fault_text.cpp
+  finding.cpp
   generator.cpp
   link_fault.cpp
   tools/log_event.cpp
+  tools/log_note.cpp
   tools/lost_answer.cpp
   nemesis_op.cpp
   node.cpp
+  node_marks.cpp
   op.cpp
+  op_error.cpp
   stated_operations.cpp
   tools/own_command.cpp
   tools/real_clock.cpp
@@ -32,6 +37,7 @@ faultline_library(faultline_core SOURCES
   HEADERS
   checker.hpp
   evidence.hpp
+  finding.hpp
   monitor.hpp
   op.hpp
   result.hpp

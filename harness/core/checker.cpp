@@ -25,6 +25,8 @@ class Composed final : public Checker {
         report.verdict = part.verdict;
         report.reason = part.reason;
       }
+      std::ranges::copy(part.findings, std::back_inserter(report.findings));
+      std::ranges::copy(part.doubts, std::back_inserter(report.doubts));
       if (part.checker == name()) {  // the parts of one that is composed itself are parts of this
         std::ranges::move(part.parts, std::back_inserter(report.parts));
       } else {
@@ -38,11 +40,12 @@ class Composed final : public Checker {
   std::vector<std::unique_ptr<Checker>> checkers_;
 };
 
-Report failed(const Checker& checker, const std::string& how) {
+Report failed(const Checker& checker, DoubtKind kind, const std::string& how) {
   Report report;
   report.checker = checker.name();
   report.verdict = Verdict::unknown;
   report.reason = "the checker " + checker.name() + " " + how;
+  report.doubts = {{kind, report.reason}};
   return report;
 }
 
@@ -50,11 +53,18 @@ Report failed(const Checker& checker, const std::string& how) {
 
 Report check_safely(const Checker& checker, const History& history, const Watch& watch) {
   try {
-    return checker.check(history, watch);
+    Report report = checker.check(history, watch);
+    if (report.verdict == Verdict::invalid && report.findings.empty()) {
+      report.findings = {{report.checker, report.reason}};
+    }
+    if (report.verdict == Verdict::unknown && report.doubts.empty()) {
+      report.doubts = {{DoubtKind::undecided, report.reason}};
+    }
+    return report;
   } catch (const std::bad_alloc&) {
-    return failed(checker, "ran out of memory");
+    return failed(checker, DoubtKind::limit_reached, "ran out of memory");
   } catch (const std::exception& e) {
-    return failed(checker, std::string("failed: ") + e.what());
+    return failed(checker, DoubtKind::undecided, std::string("failed: ") + e.what());
   }
 }
 

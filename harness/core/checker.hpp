@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "harness/core/evidence.hpp"
+#include "harness/core/finding.hpp"
 #include "harness/core/op.hpp"
 #include "harness/core/verdict.hpp"
 
@@ -23,7 +24,14 @@ struct Report {
   std::string text;  // evidence for people (a counterexample), many lines; may be empty
   std::optional<Evidence> evidence;  // for verify, of checkers whose verdict can be verified
   std::vector<Report> parts;         // of a composed checker
+  // Why it is invalid, the finding that `reason` is about first. A composed checker has those of
+  // its parts. A checker may leave them out: check_safely() then adds one, with its name as the
+  // kind.
+  std::vector<Finding> findings = {};
+  std::vector<Doubt> doubts = {};  // why it is unknown, in the same way
 };
+
+struct Labels;  // checkers/labels.hpp
 
 // Lets the caller follow a check that takes long. Checkers call both functions several times a
 // second, on the thread that called check().
@@ -32,6 +40,8 @@ struct Watch {
   std::function<bool()> should_stop = [] { return false; };
   // How much is done, from 0 to 1.
   std::function<void(double done)> progress = [](double) {};
+  // How the text of a report names processes and events. Null: by their numbers in the history.
+  const Labels* labels = nullptr;
 };
 
 class Checker {
@@ -42,7 +52,8 @@ class Checker {
   Report check(const History& history) const { return check(history, Watch()); }
 };
 
-// Runs `checker`; if it throws, the verdict is unknown, with the reason.
+// Runs `checker`; if it throws, the verdict is unknown, with the reason. A report that is invalid
+// has a finding afterwards, and one that is unknown has a doubt.
 Report check_safely(const Checker& checker, const History& history, const Watch& watch = {});
 
 // All of `checkers`, each safely; the verdict is the worst of theirs, the reason that one's.

@@ -5,7 +5,9 @@
 #include <array>
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <string_view>
+#include <vector>
 
 #include "harness/core/node.hpp"
 
@@ -37,6 +39,8 @@ class DiskPower {
  public:
   virtual ~DiskPower() = default;
   virtual void impair(NodeId node, DiskFault fault) = 0;  // from now on; `none` heals it
+  // Returns the node's files that lost writes when its power failed, the latest failure's first.
+  virtual std::vector<std::string> files_with_lost_writes(NodeId /*node*/) const { return {}; }
 };
 
 // The ways in which a disk returns wrong data without an error.

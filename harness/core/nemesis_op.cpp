@@ -6,7 +6,8 @@
 #include <utility>
 
 #include "harness/core/assertion_mark.hpp"
-
+#include "harness/core/node_marks.hpp"
+#include "harness/core/op_error.hpp"
 #include "harness/core/upgrade_op.hpp"
 
 namespace faultline {
@@ -14,7 +15,7 @@ namespace faultline {
 bool is_mark(Symbol f) {
   return f == f::kLeader || f == f::kDied || f == f::kRestarted || f == kBrokenPromise ||
          f == kLostWrites || f == f::kHealed || f == kAsked || f == kAsserted || f == kStarved ||
-         f == f::kFinished;
+         f == kNodeDown || f == kTermFell || f == f::kFinished;
 }
 
 bool is_fault_or_cure(Symbol f) {
@@ -23,9 +24,10 @@ bool is_fault_or_cure(Symbol f) {
 }
 
 bool is_fault_or_cure(const Op& completion) {
-  const std::string_view error = completion.error.name();
+  const ErrorKind error = kind_of(completion.error);
   return completion.is_nemesis() && completion.type != OpType::invoke &&
-         is_fault_or_cure(completion.f) && (error.empty() || error.starts_with("unknown"));
+         is_fault_or_cure(completion.f) &&
+         (error == ErrorKind::none || error == ErrorKind::unconfirmed);
 }
 
 Value LeaderMark::value() const {

@@ -18,8 +18,6 @@ namespace faultline {
 inline const Symbol kAwaitElection = Symbol::of("await-election");
 inline const Symbol kAwaitEvent = Symbol::of("await-event");
 inline const Symbol kHandOver = Symbol::of("hand-over");
-// How the error of a kHandOver begins where it was worth a try, but no more.
-inline constexpr std::string_view kLeftOut = "left out: ";
 inline const Symbol kCompare = Symbol::of("compare-nodes");
 
 // A change of the cluster's members that is still under way when the op ends: faults should strike
@@ -41,14 +39,14 @@ inline const Symbol kStarved = Symbol::of("starved");
 inline const Symbol kLostWrites = Symbol::of("lost-writes");
 
 // Whether `f` marks something that nobody did: leader, died, restarted, broken-promise,
-// lost-writes, healed, asked, starved, finished.
+// lost-writes, healed, asked, starved, node-down, term-fell, finished.
 bool is_mark(Symbol f);
 
 // Whether an op of the nemesis with that function is no mark and breaks or mends something.
 bool is_fault_or_cure(Symbol f);
 
-// Whether a completion is that of a fault or a cure that was done, or may have been: its error is
-// empty, or begins with "unknown".
+// Whether a completion is that of a fault or a cure that was done, or may have been: it has no
+// error, or an unconfirmed one (op_error.hpp).
 bool is_fault_or_cure(const Op& completion);
 
 // The value of f::kLeader: the name of the node that leads, and its term if that is known. In a

@@ -93,6 +93,24 @@ struct Leader {
   friend bool operator==(const Leader&, const Leader&) = default;
 };
 
+// The term that a node reported as its own when it was asked who leads.
+struct ReportedTerm {
+  NodeId node = 0;
+  std::uint64_t term = 0;
+  Time asked = 0;
+  Time answered = 0;
+};
+
+// The power to ask whether a node that runs is ready to work.
+class ReadinessPower {
+ public:
+  virtual ~ReadinessPower() = default;
+  // Asks once. Returns why the node is not ready since its latest start, or an empty text.
+  virtual Task<std::string> why_not_ready(NodeId node) = 0;
+  // Returns how long a node may take to become ready.
+  virtual Duration start_timeout() const = 0;
+};
+
 class Target {
  public:
   virtual ~Target() = default;
@@ -109,11 +127,20 @@ class Target {
   // Returns the leader if it is known. If two nodes claim to lead, it is the one with the higher
   // term.
   virtual Task<std::optional<Leader>> leader(Environment& environment) = 0;
+  // Returns false if leader() never names one, so that no fault is aimed at a leader.
+  virtual bool has_leader() const { return true; }
+  // Returns the terms that leader() has heard since the last call, in the order of the answers.
+  virtual std::vector<ReportedTerm> take_terms() { return {}; }
   // After leader() knew of nobody: what it was told instead. Empty: nothing, or it asks nobody.
   virtual std::string why_no_leader() const { return ""; }
   // Whether a node is to be started again when its program has ended by itself, as a service
   // manager does it.
   virtual bool restarts_nodes() const { return false; }
+  // Returns null if a node cannot be asked: it is ready as long as it runs. The power refers to the
+  // target and the environment.
+  virtual std::unique_ptr<ReadinessPower> readiness([[maybe_unused]] Environment& environment) {
+    return nullptr;
+  }
   // Null if its members are fixed. Refers to the target and the environment.
   virtual std::unique_ptr<MembershipPower> membership([[maybe_unused]] Environment& environment) {
     return nullptr;

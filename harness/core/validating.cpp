@@ -159,8 +159,14 @@ class ValidatingTarget final : public Target {
     co_return leader;
   }
 
+  bool has_leader() const override { return target_->has_leader(); }
+  std::vector<ReportedTerm> take_terms() override { return target_->take_terms(); }
   std::string why_no_leader() const override { return target_->why_no_leader(); }
   bool restarts_nodes() const override { return target_->restarts_nodes(); }
+
+  std::unique_ptr<ReadinessPower> readiness(Environment& environment) override {
+    return target_->readiness(environment);
+  }
 
   std::unique_ptr<MembershipPower> membership(Environment& environment) override {
     return target_->membership(environment);

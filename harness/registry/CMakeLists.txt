@@ -9,7 +9,7 @@ faultline_library(faultline_registry COLD SOURCES
   workloads/session_workloads.cpp
   workloads/transaction_workloads.cpp
   workloads/workload_registry.cpp
-  LINK faultline_checkers faultline_nemeses faultline_raft faultline_run faultline_runs
+  LINK faultline_checkers faultline_nemeses faultline_raft faultline_run faultline_store
        faultline_sim faultline_workloads)
 
 # The other targets and environments.

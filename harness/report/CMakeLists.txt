@@ -70,4 +70,4 @@ faultline_library(faultline_report COLD SOURCES
   trace_reader.cpp
   transaction_svg.cpp
   ${FAULTLINE_PAGE_SOURCES}
-  LINK faultline_runs ZLIB::ZLIB)
+  LINK faultline_store ZLIB::ZLIB)

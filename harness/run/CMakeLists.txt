@@ -10,6 +10,7 @@ faultline_library(faultline_run SOURCES
   cluster_watch.cpp
   comparison.cpp
   controller.cpp
+  environment_traits.cpp
   event_wait.cpp
   fault_timing.cpp
   failure_causes.cpp

@@ -6,6 +6,7 @@
 #include <stdexcept>
 #include <utility>
 
+#include "harness/core/op_error.hpp"
 #include "harness/run/controller.hpp"
 #include "harness/run/interpreter.hpp"
 #include "harness/run/op_nodes.hpp"
@@ -73,7 +74,7 @@ class Handovers final : public Nemesis {
     }
     if (!failure.empty()) {
       const bool votes = co_await may_vote(*named.begin());
-      if (kind_ == Handover::worth_a_try || !votes) failure.insert(0, kLeftOut);
+      if (kind_ == Handover::worth_a_try || !votes) failure = left_out(failure);
     }
     if (!failure.empty()) done.error = Symbol::of(failure);
     const std::optional<Leader> leader = co_await target_.leader(environment_);

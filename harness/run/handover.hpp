@@ -16,7 +16,7 @@ Op hand_over_to(NodeId node);
 // `nemesis`, which carries out kHandOver, too, and proposes no such op. Its completion says who
 // leads now. Where the target cannot hand over, whoever leads is stopped until another node does,
 // whichever that is. It throws if an op names no node. Environment and target must outlive it.
-// Whether a node had to lead decides how its failure is told (kLeftOut).
+// Whether a node had to lead decides how its failure is told (ErrorKind::left_out).
 enum class Handover { required, worth_a_try };
 std::unique_ptr<Nemesis> with_handovers(std::unique_ptr<Nemesis> nemesis, Environment& environment,
                                         Target& target, Handover kind = Handover::required);

@@ -61,7 +61,7 @@ struct TestPlan {
   bool trace = false;            // of the messages between nodes, if the environment has them
   std::vector<std::string> requirements = {};  // how well it must serve (requirement.hpp)
 
-  bool is_in_virtual_time() const { return environment == "sim" || environment == "virtual"; }
+  bool is_in_virtual_time() const;                              // see environment_traits.hpp
   std::string name() const { return target + "-" + workload; }  // of the folder under results/
   // The workload and what it holds the target to, if that is not the usual: "rw-register (session)"
   std::string workload_and_level() const;

@@ -12,7 +12,7 @@
 #include "harness/core/time.hpp"
 #include "harness/core/value.hpp"
 #include "harness/serve/results_tree.hpp"
-#include "harness/store/formats/json_line.hpp"
+#include "harness/store/jsonl/json_line.hpp"
 
 namespace faultline::serve {
 

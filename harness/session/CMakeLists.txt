@@ -37,7 +37,7 @@ faultline_library(faultline_session COLD SOURCES
   single_run.cpp
   standard_output.cpp
   version.cpp
-  LINK faultline_registry faultline_report faultline_runs)
+  LINK faultline_registry faultline_report faultline_store faultline_verdict)
 target_compile_definitions(faultline_session PUBLIC FAULTLINE_VERSION="${PROJECT_VERSION}")
 
 if(TARGET faultline_virtual)
@@ -46,22 +46,8 @@ else()
   set(virtual no_virtual_recording.cpp)
 endif()
 
-# The rest: stored runs, tests in virtual time, and histories that somebody else recorded.
+# The rest: stored runs, and tests in virtual time.
 faultline_library(faultline_recordings COLD SOURCES
-  judgement/check_inputs.cpp
-  judgement/clocks_apart.cpp
-  judgement/guesses.cpp
-  judgement/guesses_of_times.cpp
-  judgement/locks_taken_again.cpp
-  judgement/model_choice.cpp
-  judgement/nil_reads.cpp
-  judgement/other_readings.cpp
-  judgement/recorded_judgement.cpp
-  judgement/refused_writes.cpp
-  judgement/rereader.cpp
-  judgement/told_errors.cpp
-  judgement/transaction_judgement.cpp
-  judgement/unclear_ends.cpp
   recorded_run.cpp
   regression_search.cpp
   shrink_beginnings.cpp
@@ -69,5 +55,5 @@ faultline_library(faultline_recordings COLD SOURCES
   virtual_stop.cpp
   worker_pool.cpp
   ${virtual}
-  LINK faultline_session faultline_store faultline_environments
+  LINK faultline_session faultline_import faultline_environments
     $<TARGET_NAME_IF_EXISTS:faultline_virtual>)

@@ -19,8 +19,8 @@
 #include "harness/registry/registry.hpp"
 #include "harness/run/fresh_keys.hpp"
 #include "harness/run/key_reader.hpp"
-#include "harness/store/formats/formats.hpp"
 #include "harness/store/journal.hpp"
+#include "harness/store/jsonl/jsonl.hpp"
 #include "harness/store/source.hpp"
 
 namespace faultline {

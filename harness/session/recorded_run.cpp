@@ -9,9 +9,9 @@
 
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/utf8.hpp"
+#include "harness/import/history_reader.hpp"
 #include "harness/registry/registry.hpp"
 #include "harness/session/full_paths.hpp"
-#include "harness/store/history_reader.hpp"
 #include "harness/store/source.hpp"
 
 namespace faultline {

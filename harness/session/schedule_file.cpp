@@ -15,9 +15,8 @@
 #include "harness/registry/registry.hpp"
 #include "harness/run/op_nodes.hpp"
 #include "harness/session/version.hpp"
-#include "harness/store/formats/formats.hpp"
-#include "harness/store/formats/jsonl.hpp"
 #include "harness/store/json_value.hpp"
+#include "harness/store/jsonl/jsonl.hpp"
 #include "targets/kv/function.hpp"
 #include "targets/kv/translation.hpp"
 

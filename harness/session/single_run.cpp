@@ -25,9 +25,9 @@
 #include "harness/session/schedule_file.hpp"
 #include "harness/session/scratch_folder.hpp"
 #include "harness/session/version.hpp"
-#include "harness/store/formats/formats.hpp"
 #include "harness/store/journal.hpp"
 #include "harness/store/journal_flusher.hpp"
+#include "harness/store/jsonl/jsonl.hpp"
 #include "harness/store/source.hpp"
 #include "targets/folder/description.hpp"
 

@@ -23,7 +23,7 @@
 
 #include "harness/core/evidence.hpp"
 #include "harness/core/result.hpp"
-#include "harness/store/schema/schema.hpp"
+#include "harness/store/schema.hpp"
 #include "harness/store/source.hpp"
 
 namespace faultline {

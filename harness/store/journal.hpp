@@ -11,7 +11,7 @@
 #include "harness/core/op.hpp"
 #include "harness/core/result.hpp"
 #include "harness/core/tools/file_descriptor.hpp"
-#include "harness/store/formats/jsonl.hpp"
+#include "harness/store/jsonl/jsonl.hpp"
 
 namespace faultline {
 

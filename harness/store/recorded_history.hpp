@@ -12,7 +12,7 @@
 
 #include "harness/core/op.hpp"
 #include "harness/core/transactions.hpp"
-#include "harness/store/schema/schema.hpp"
+#include "harness/store/schema.hpp"
 
 namespace faultline {
 

@@ -5,6 +5,7 @@
 #include <map>
 #include <optional>
 
+#include "harness/core/op_error.hpp"
 #include "targets/dynamo/messages.hpp"
 
 namespace faultline::dynamo {
@@ -12,7 +13,7 @@ namespace {
 
 const Symbol kRefused = Symbol::of("refused");
 const Symbol kUnavailable = Symbol::of("unavailable");
-const Symbol kMalformed = Symbol::of("malformed");
+const Symbol kMalformed = malformed_answer();
 const Symbol kUnsupported = Symbol::of("unsupported");
 
 Value value_of(const std::vector<std::int64_t>& values) {

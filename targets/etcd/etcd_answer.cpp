@@ -6,6 +6,7 @@
 #include <optional>
 #include <string_view>
 
+#include "harness/core/op_error.hpp"
 #include "targets/etcd/etcd_request.hpp"
 #include "targets/etcd/fields.hpp"
 
@@ -16,7 +17,7 @@ using nlohmann::json;
 
 const Symbol kRefused = Symbol::of("refused");
 const Symbol kConnectionLost = Symbol::of("connection-lost");
-const Symbol kMalformed = Symbol::of("malformed");
+const Symbol kMalformed = malformed_answer();
 const Symbol kNoSuchApi = Symbol::of("no-such-api");
 
 enum class Effect {

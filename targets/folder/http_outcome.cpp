@@ -6,6 +6,7 @@
 #include <charconv>
 #include <optional>
 
+#include "harness/core/op_error.hpp"
 #include "harness/json/json_value.hpp"
 #include "targets/folder/line_protocol.hpp"
 #include "targets/folder/ok_value.hpp"
@@ -62,8 +63,8 @@ std::optional<Value> result_in(const std::string& body, const std::optional<std:
 Op malformed(const Op& op, std::string_view object, const HttpCall& call, const std::string& body) {
   const std::string place = call.json.value_or("").empty() ? "" : " at " + *call.json;
   return unknown_outcome(
-      op, Symbol::of(fmt::format("malformed: expected {}{}, but the answer is {}",
-                                 expected_value(object, op), place, excerpt(trimmed(body)))));
+      op, malformed_answer(fmt::format("expected {}{}, but the answer is {}",
+                                       expected_value(object, op), place, excerpt(trimmed(body)))));
 }
 
 // What an acquire answers may be anything; but a number is the token of the lock.

@@ -15,6 +15,7 @@
 #include <optional>
 #include <set>
 
+#include "harness/core/op_error.hpp"
 #include "harness/core/tools/assertion_files.hpp"
 #include "harness/core/tools/exit_status.hpp"
 #include "targets/folder/asking.hpp"
@@ -219,7 +220,7 @@ class LineClient final : public Client {
       talk_->program->note(what);
       throw UntrustedClient(what + "; so its earlier ones may belong to other ops");
     }
-    return fmt::format("said {}, though nothing was asked", excerpt(talk_->unread));
+    return stray_line(excerpt(talk_->unread), ", though nothing was asked");
   }
 
   void count_fault(const std::string& fault) const {
@@ -279,7 +280,7 @@ class LineClient final : public Client {
         co_return line;
       }
       if (talk.unread.size() >= kMostOfALine) {
-        co_return Line{"", "said " + excerpt(talk.unread) + ": that line has no end"};
+        co_return Line{"", stray_line(excerpt(talk.unread), ": that line has no end")};
       }
       searched = talk.unread.size();
       error_code error;

@@ -6,6 +6,7 @@
 #include <optional>
 #include <utility>
 
+#include "harness/core/op_error.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/json/json_value.hpp"
 #include "targets/folder/ok_value.hpp"
@@ -58,7 +59,7 @@ std::string fault_in(const Json& answer, const Op& op) {
 Symbol error_in(const Json& answer) {
   const auto found = answer.find("error");
   if (found == answer.end() || !found->is_string()) return {};
-  return Symbol::of(printable(found->get_ref<const std::string&>().substr(0, kMostOfAText)));
+  return foreign_error(printable(found->get_ref<const std::string&>().substr(0, kMostOfAText)));
 }
 
 }  // namespace
@@ -72,7 +73,7 @@ std::string question(const Op& op) {
 
 LineAnswer read_answer(std::string_view object, const Op& op, std::string_view line) {
   const auto refuse = [&](std::string_view why) {
-    const std::string fault = fmt::format("said {}: {}", excerpt(line), why);
+    const std::string fault = stray_line(excerpt(line), fmt::format(": {}", why));
     return LineAnswer{unanswered(op, fault), fault};
   };
   const std::optional<Json> answer = object_in(line);

@@ -5,6 +5,7 @@
 #include <optional>
 #include <utility>
 
+#include "harness/core/op_error.hpp"
 #include "targets/kv/command.hpp"
 #include "targets/kv/function.hpp"
 #include "targets/kv/translation.hpp"
@@ -15,7 +16,7 @@ namespace {
 const Symbol kRefused = Symbol::of("refused");
 const Symbol kNoLeader = Symbol::of("no-leader");
 const Symbol kNotLeader = Symbol::of("not-leader");
-const Symbol kMalformed = Symbol::of("malformed");
+const Symbol kMalformed = malformed_answer();
 const Symbol kUnsupported = Symbol::of("unsupported");
 
 // What the client knows of an op while it tries to have it carried out.

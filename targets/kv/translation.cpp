@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "harness/core/op_error.hpp"
 #include "targets/kv/function.hpp"
 #include "targets/kv/objects/transaction.hpp"
 
@@ -21,7 +22,7 @@ const Symbol kTaken = Symbol::of("taken");
 const Symbol kNotHeld = Symbol::of("not-held");
 const Symbol kTooLittle = Symbol::of("insufficient");
 const Symbol kAborted = Symbol::of("aborted");
-const Symbol kNoSense = Symbol::of("malformed");
+const Symbol kNoSense = malformed_answer();
 
 struct StepName {
   std::string_view name;

@@ -5,6 +5,7 @@
 #include <optional>
 #include <utility>
 
+#include "harness/core/op_error.hpp"
 #include "targets/maelstrom/requests.hpp"
 
 namespace faultline::maelstrom {
@@ -108,7 +109,7 @@ class LogClient final : public Client {
   Op misunderstood(const Op& op, const Json& asked, const Message& answer,
                    const std::string& fault) const {
     options_.complain(asked, answer, fault);
-    return completion(op, OpType::info, Symbol::of("malformed answer: " + fault));
+    return completion(op, OpType::info, malformed_message(fault));
   }
 
   Task<Op> send(Op op) {

@@ -8,6 +8,7 @@
 #include <optional>
 #include <utility>
 
+#include "harness/core/op_error.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "targets/maelstrom/message.hpp"
 
@@ -180,7 +181,7 @@ Understood understand(std::string_view object, const Op& op, const Json& answer)
     }
   }
   if (fault.empty()) return {std::move(done), ""};
-  const Symbol malformed = Symbol::of("malformed answer: " + fault);
+  const Symbol malformed = malformed_message(fault);
   return {completion(op, only_reads(op) ? OpType::fail : OpType::info, malformed), fault};
 }
 

@@ -17,7 +17,7 @@ add_executable(parts_bench
   ../checkers/unique_histories.cpp)
 faultline_units(parts_bench 20)
 target_link_libraries(parts_bench PRIVATE faultline_noop faultline_local_tests faultline_raft
-  faultline_run faultline_store faultline_workloads faultline_options benchmark::benchmark_main)
+  faultline_run faultline_import faultline_workloads faultline_options benchmark::benchmark_main)
 
 add_executable(line_client_bench line_client_bench.cpp)
 target_link_libraries(line_client_bench PRIVATE faultline_local_tests faultline_folder
@@ -34,7 +34,7 @@ add_executable(frontier_bench
   ../checkers/closed_loop.cpp
   ../checkers/unique_histories.cpp)
 faultline_units(frontier_bench 20)
-target_link_libraries(frontier_bench PRIVATE faultline_checkers faultline_store faultline_options
+target_link_libraries(frontier_bench PRIVATE faultline_checkers faultline_import faultline_options
   CLI11::CLI11)
 target_compile_definitions(frontier_bench PRIVATE FAULTLINE_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 

@@ -8,7 +8,7 @@
 
 #include "checkers/linearizable.hpp"
 #include "checkers/models/models.hpp"
-#include "harness/store/history_reader.hpp"
+#include "harness/import/history_reader.hpp"
 #include "tests/bench/apart.hpp"
 #include "tests/bench/frontier_tables.hpp"
 

@@ -11,8 +11,8 @@
 
 #include "harness/environments/sim/sim_environment.hpp"
 #include "harness/generators/generators.hpp"
+#include "harness/import/history_reader.hpp"
 #include "harness/run/interpreter.hpp"
-#include "harness/store/history_reader.hpp"
 #include "harness/store/journal.hpp"
 #include "tests/noop.hpp"
 #include "tests/scratch_directory.hpp"

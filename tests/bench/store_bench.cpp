@@ -9,8 +9,8 @@
 #include <string>
 
 #include "harness/core/rng.hpp"
-#include "harness/store/history_reader.hpp"
-#include "harness/store/history_writer.hpp"
+#include "harness/import/history_reader.hpp"
+#include "harness/import/history_writer.hpp"
 #include "harness/store/journal.hpp"
 #include "tests/scratch_directory.hpp"
 

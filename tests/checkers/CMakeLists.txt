@@ -95,7 +95,7 @@ faultline_test(checkers_property_test LABEL property TIMEOUT 240 SOURCES
   LINK faultline_checkers)
 faultline_test(checkers_golden_test LABEL golden SOURCES
   golden_test.cpp
-  LINK faultline_checkers faultline_store)
+  LINK faultline_checkers faultline_import)
 faultline_test(transactions_test LABEL unit SOURCES
   scenario.cpp
   transactions/anomalies_test.cpp
@@ -106,4 +106,4 @@ faultline_test(transactions_test LABEL unit SOURCES
   transactions/random_transactions.cpp
   transactions/revisions_test.cpp
   transactions/schedules_test.cpp
-  LINK faultline_checkers faultline_store)
+  LINK faultline_checkers faultline_import)

@@ -10,7 +10,7 @@
 #include "checkers/linearizable.hpp"
 #include "checkers/models/models.hpp"
 #include "checkers/verify.hpp"
-#include "harness/store/history_reader.hpp"
+#include "harness/import/history_reader.hpp"
 
 namespace faultline {
 namespace {

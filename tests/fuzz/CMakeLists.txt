@@ -2,7 +2,7 @@
 add_custom_target(fuzz)
 function(faultline_fuzz name)
   add_executable(${name} ${ARGN})
-  target_link_libraries(${name} PRIVATE faultline_store faultline_options)
+  target_link_libraries(${name} PRIVATE faultline_import faultline_options)
   target_link_options(${name} PRIVATE -fsanitize=fuzzer)
   add_dependencies(fuzz ${name})
 endfunction()

@@ -3,10 +3,10 @@
 #include <cstdint>
 
 #include "harness/core/tools/utf8.hpp"
-#include "harness/store/formats/formats.hpp"
-#include "harness/store/formats/jsonl.hpp"
-#include "harness/store/history_reader.hpp"
-#include "harness/store/records/records.hpp"
+#include "harness/import/formats/formats.hpp"
+#include "harness/import/history_reader.hpp"
+#include "harness/import/records/records.hpp"
+#include "harness/store/jsonl/jsonl.hpp"
 #include "tests/fuzz/require.hpp"
 
 namespace faultline {

@@ -4,8 +4,8 @@
 #include <cstdint>
 #include <map>
 
-#include "harness/store/history_reader.hpp"
-#include "harness/store/history_writer.hpp"
+#include "harness/import/history_reader.hpp"
+#include "harness/import/history_writer.hpp"
 #include "tests/fuzz/require.hpp"
 #include "tests/harness/store/as_in_edn.hpp"
 

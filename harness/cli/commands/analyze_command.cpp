@@ -11,13 +11,13 @@
 #include "harness/cli/outcome.hpp"
 #include "harness/cli/result_files.hpp"
 #include "harness/core/errors.hpp"
+#include "harness/import/history_reader.hpp"
 #include "harness/session/interruption.hpp"
 #include "harness/session/judge.hpp"
 #include "harness/session/progress.hpp"
 #include "harness/session/recorded_run.hpp"
 #include "harness/session/report_json.hpp"
 #include "harness/session/standard_output.hpp"
-#include "harness/store/history_reader.hpp"
 
 namespace faultline::cli {
 namespace {

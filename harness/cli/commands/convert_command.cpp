@@ -12,11 +12,11 @@
 #include "harness/cli/reading_options.hpp"
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/utf8.hpp"
+#include "harness/import/history_reader.hpp"
+#include "harness/import/history_writer.hpp"
 #include "harness/session/report_json.hpp"
 #include "harness/session/standard_output.hpp"
 #include "harness/store/atomic_file.hpp"
-#include "harness/store/history_reader.hpp"
-#include "harness/store/history_writer.hpp"
 
 namespace faultline::cli {
 namespace {

@@ -21,12 +21,12 @@
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/own_command.hpp"
 #include "harness/core/tools/utf8.hpp"
+#include "harness/import/history_reader.hpp"
+#include "harness/import/judgement/transaction_judgement.hpp"
 #include "harness/session/judge.hpp"
-#include "harness/session/judgement/transaction_judgement.hpp"
 #include "harness/session/recorded_run.hpp"
 #include "harness/session/report_json.hpp"
 #include "harness/store/evidence_file.hpp"
-#include "harness/store/history_reader.hpp"
 #include "harness/store/run_directory.hpp"
 
 namespace faultline::cli {

@@ -2,14 +2,40 @@
 
 #include <fmt/format.h>
 
-namespace faultline {
+#include <charconv>
 
-std::string describe_exit_status(int status) {
+namespace faultline {
+namespace {
+
+constexpr std::string_view kExitedWith = "exited with status ";
+constexpr std::string_view kEndedBySignal = "was ended by signal ";
+constexpr std::string_view kNoMemoryLeft = ", as there was no memory left";
+
+}  // namespace
+
+ProgramEnd ProgramEnd::of_shell(int status) {
   constexpr int kSignalled = 128;
   constexpr int kLastSignal = 64;
   const int signal = status - kSignalled;
-  return signal > 0 && signal <= kLastSignal ? fmt::format("was ended by signal {}", signal)
-                                             : fmt::format("exited with status {}", status);
+  return signal > 0 && signal <= kLastSignal ? ProgramEnd{0, signal} : ProgramEnd{status};
+}
+
+std::optional<ProgramEnd> ProgramEnd::of(std::string_view text) {
+  const bool exited = text.starts_with(kExitedWith);
+  if (!exited && !text.starts_with(kEndedBySignal)) return std::nullopt;
+  text.remove_prefix(exited ? kExitedWith.size() : kEndedBySignal.size());
+  ProgramEnd end;
+  int& number = exited ? end.status : end.signal;
+  if (std::from_chars(text.data(), text.data() + text.size(), number).ec != std::errc()) {
+    return std::nullopt;
+  }
+  end.lacked_memory = text.ends_with(kNoMemoryLeft);
+  return end;
+}
+
+std::string ProgramEnd::text() const {
+  return fmt::format("{}{}{}", signal != 0 ? kEndedBySignal : kExitedWith,
+                     signal != 0 ? signal : status, lacked_memory ? kNoMemoryLeft : "");
 }
 
 }  // namespace faultline

@@ -1,15 +1,31 @@
-// How a program ended, of the status that a shell has of it. A pure function; any thread.
+// How a program ended. Histories and logs have it as a text, of which this file is the only writer
+// and the only reader. Plain values; any thread.
 #pragma once
 
+#include <optional>
 #include <string>
+#include <string_view>
 
 namespace faultline {
 
-// "exited with status 7"; of 128 and a signal: "was ended by signal 9". Programs exit with more
-// than 128, too: Perl's die() with 255, which is no signal's.
-std::string describe_exit_status(int status);
+struct ProgramEnd {
+  int status = 0;              // with which it exited, if no signal ended it
+  int signal = 0;              // that ended it, or 0
+  bool lacked_memory = false;  // the kernel ended it, since the machine had no memory left
 
-// Follows such a description if the kernel ended the program for lack of memory.
-inline constexpr const char* kNoMemory = ", as there was no memory left";
+  // Takes the status that a shell has of a program, which is 128 and the signal if there was one.
+  // Programs exit with more than 128, too: Perl's die() with 255, which is no signal's.
+  static ProgramEnd of_shell(int status);
+  // Reads what text() wrote. Returns nullopt for any other text, such as "was removed".
+  static std::optional<ProgramEnd> of(std::string_view text);
+  std::string text() const;  // "exited with status 7", "was ended by signal 9"
+
+  bool is_success() const { return status == 0 && signal == 0; }
+  friend bool operator==(const ProgramEnd&, const ProgramEnd&) = default;
+};
+
+inline std::string describe_exit_status(int status) {
+  return ProgramEnd::of_shell(status).text();
+}
 
 }  // namespace faultline

@@ -10,6 +10,7 @@
 #include <filesystem>
 #include <utility>
 
+#include "harness/core/tools/log_note.hpp"
 #include "harness/core/tools/run_command.hpp"
 #include "harness/core/tools/run_loop.hpp"
 #include "harness/environments/containers/claim.hpp"
@@ -208,8 +209,7 @@ void ContainersEnvironment::run(Task<> main) {
 }
 
 void ContainersEnvironment::note(NodeId node, const std::string& what) {
-  at(node).notes.push_back({time_of_day(), fmt::format("-- faultline, at {:.3f} s: {}",
-                                                       to_seconds(clock_.now()), what)});
+  at(node).notes.push_back({time_of_day(), LogNote{clock_.now(), what}.line()});
 }
 
 std::vector<std::string> ContainersEnvironment::node_log(NodeId node) {

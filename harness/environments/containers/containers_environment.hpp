@@ -106,7 +106,7 @@ class ContainersEnvironment final : public Environment,
   void tell_guardian_that_we_live();
 
   // What follows takes its time.
-  void change(NodeId node, const char* command, const char* done);
+  void change(NodeId node, const char* command, const std::string& done);
   Task<Result<void>> tell(std::vector<std::string> arguments);  // the tool
   Task<Result<void>> unpause(NodeId node);
   Task<Result<void>> look(NodeId node);

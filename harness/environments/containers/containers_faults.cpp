@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "harness/core/tools/exit_status.hpp"
+#include "harness/core/tools/log_note.hpp"
 #include "harness/core/tools/run_command.hpp"
 #include "harness/environments/containers/containers_environment.hpp"
 #include "harness/environments/containers/disconnection.hpp"
@@ -36,7 +37,7 @@ Task<Result<void>> ContainersEnvironment::tell(std::vector<std::string> argument
   co_return done;
 }
 
-void ContainersEnvironment::change(NodeId node, const char* command, const char* done) {
+void ContainersEnvironment::change(NodeId node, const char* command, const std::string& done) {
   note(node, done);
   changes_->add(node, [this, node, command] { return tell({command, at(node).current.id}); });
 }
@@ -52,7 +53,7 @@ bool ContainersEnvironment::kill(NodeId node) {
     return false;
   }
   killed.is_wanted_up = killed.is_up = killed.is_paused = false;
-  change(node, "kill", "killed");
+  change(node, "kill", LogNote::killed());
   return true;
 }
 
@@ -64,7 +65,7 @@ bool ContainersEnvironment::start(NodeId node) {
   if (!started.current.assertion_file.empty()) {  // an SDK empties the file when it starts
     changes_->add(node, [this, node] { return keep_assertions(node); });
   }
-  change(node, "start", "starting");
+  change(node, "start", LogNote::starting());
   changes_->add(node, [this, node] { return look(node); });
   return true;
 }
@@ -201,12 +202,14 @@ void ContainersEnvironment::learn(NodeId node, const Container& now) {
     if (!known.death.empty()) note(node, "it runs again, and we did not start it");
     known.death.clear();
     known.is_paused = now.paused;
-    note(node, "a new life, at " + known.address);
+    note(node, LogNote::started(", at " + known.address));
     if (links_) links_->refresh(node);
   } else if (!runs && known.is_alive()) {
-    known.death = describe_exit_status(now.exit_code) + (now.lacked_memory ? kNoMemory : "");
+    ProgramEnd how = ProgramEnd::of_shell(now.exit_code);
+    how.lacked_memory = now.lacked_memory;
+    known.death = how.text();
     known.is_paused = false;
-    note(node, "it " + known.death);
+    note(node, LogNote::ended(known.death));
   }
 }
 

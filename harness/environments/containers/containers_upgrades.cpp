@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "harness/core/errors.hpp"
+#include "harness/core/tools/log_note.hpp"
 #include "harness/core/tools/run_command.hpp"
 #include "harness/environments/containers/containers_environment.hpp"
 
@@ -204,7 +205,7 @@ Task<Result<void>> ContainersEnvironment::start_copy(NodeId node) {
   Node& known = at(node);
   known.is_wanted_up = true;
   known.death.clear();
-  note(node, "starting");
+  note(node, LogNote::starting());
   std::vector<std::string> arguments = {"start", known.current.id};
   Result<void> done = co_await tell(std::move(arguments));
   if (done) done = co_await look(node);

@@ -74,7 +74,7 @@ bool GuardedNode::reap(pid_t pid, int status) {
   pid_ = 0;
   death_ = describe_end(status);
   const bool was_killed = WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL;
-  if (was_killed && memory_kills() > memory_kills_) death_ += kNoMemory;
+  if (was_killed && memory_kills() > memory_kills_) death_ = ProgramEnd{0, SIGKILL, true}.text();
   return true;
 }
 

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 #include <sys/stat.h>
 
+#include "harness/core/tools/log_note.hpp"
 #include "harness/environments/local/system_failure.hpp"
 
 namespace faultline::local {
@@ -29,8 +30,8 @@ void LimitedLog::append(std::string_view lines) const {
 }
 
 void LimitedLog::note(const Clock& clock, std::string_view label, std::string_view line) const {
-  append(fmt::format("-- faultline, at {:.3f} s: {}{}{}\n", to_seconds(clock.now()), label,
-                     label.empty() ? "" : ": ", line));
+  const std::string what = fmt::format("{}{}{}", label, label.empty() ? "" : ": ", line);
+  append(LogNote{clock.now(), what}.line() + "\n");
 }
 
 }  // namespace faultline::local

@@ -10,6 +10,7 @@
 #include <stdexcept>
 
 #include "harness/core/errors.hpp"
+#include "harness/core/tools/log_note.hpp"
 #include "harness/core/tools/run_loop.hpp"
 #include "harness/environments/local/addresses.hpp"
 
@@ -119,13 +120,13 @@ std::vector<std::string> LocalEnvironment::node_log(NodeId node) {
 
 bool LocalEnvironment::kill(NodeId node) {
   if (!guardian_->kill(node)) return false;
-  note(node, "killed");
+  note(node, LogNote::killed());
   return true;
 }
 
 std::string LocalEnvironment::death(NodeId node) {
   std::string how = guardian_->death_of(node);
-  if (how != at(node).death && !how.empty()) note(node, "it " + how);
+  if (how != at(node).death && !how.empty()) note(node, LogNote::ended(how));
   at(node).death = how;
   return how;
 }
@@ -150,7 +151,8 @@ bool LocalEnvironment::resume(NodeId node) {
 }
 
 Result<void> LocalEnvironment::launch(NodeId node, std::vector<std::string> argv) {
-  note(node, fmt::format("starting {}", fmt::join(argv, " ")));
+  note(node, LogNote::starting(fmt::format(" {}", fmt::join(argv, " "))));
+  at(node).death.clear();  // so that the same end is noted again
   const auto started = guardian_->start(node, argv, logs_->fd(node));
   if (!started) {
     return Error{fmt::format("{} cannot be started: {}", node_name(node), started.error().message)};

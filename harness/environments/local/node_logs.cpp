@@ -9,6 +9,7 @@
 #include <fstream>
 #include <utility>
 
+#include "harness/core/tools/log_note.hpp"
 #include "harness/environments/local/system_failure.hpp"
 
 namespace faultline::local {
@@ -30,8 +31,7 @@ std::string NodeLogs::path(NodeId node) const {
 }
 
 void NodeLogs::note(NodeId node, const Clock& clock, std::string_view what) const {
-  const std::string line =
-      fmt::format("-- faultline, at {:.3f} s: {}\n", to_seconds(clock.now()), what);
+  const std::string line = LogNote{clock.now(), std::string(what)}.line() + "\n";
   // A log on a full disk goes without it.
   files_[static_cast<std::size_t>(node)].write(line);
 }

@@ -22,6 +22,7 @@
 #include <iterator>
 #include <system_error>
 
+#include "harness/core/tools/exit_status.hpp"
 #include "harness/environments/local/file_descriptor.hpp"
 #include "harness/environments/local/find_program.hpp"
 
@@ -103,8 +104,8 @@ bool names_proxy(std::string_view variable) {
 }
 
 std::string describe_end(int status) {
-  if (WIFEXITED(status)) return fmt::format("exited with status {}", WEXITSTATUS(status));
-  return fmt::format("was ended by signal {}", WTERMSIG(status));
+  return (WIFEXITED(status) ? ProgramEnd{WEXITSTATUS(status)} : ProgramEnd{0, WTERMSIG(status)})
+      .text();
 }
 
 }  // namespace faultline::local

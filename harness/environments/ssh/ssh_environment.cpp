@@ -15,6 +15,7 @@
 #include <utility>
 
 #include "harness/core/tools/all_of.hpp"
+#include "harness/core/tools/log_note.hpp"
 #include "harness/core/tools/run_loop.hpp"
 #include "harness/environments/local/system_failure.hpp"
 #include "harness/environments/remote/own_address.hpp"
@@ -303,8 +304,7 @@ void SshEnvironment::take_log(NodeId node, std::string_view bytes) {
 }
 
 void SshEnvironment::note(NodeId node, const std::string& what) {
-  at(node).log->append(
-      fmt::format("-- faultline, at {:.3f} s: {}\n", to_seconds(clock_.now()), what));
+  at(node).log->append(LogNote{clock_.now(), what}.line() + "\n");
 }
 
 std::vector<std::string> SshEnvironment::node_log(NodeId node) {

@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "harness/core/tools/exit_status.hpp"
+#include "harness/core/tools/log_note.hpp"
 #include "harness/core/tools/run_command.hpp"
 #include "harness/environments/ssh/remote_program.hpp"
 #include "harness/environments/ssh/remote_words.hpp"
@@ -136,7 +137,7 @@ std::string SshEnvironment::told_there(std::string word) const {
 Result<void> SshEnvironment::launch(NodeId node, std::vector<std::string> argv) {
   Node& launched = at(node);
   for (std::string& word : argv) word = told_there(std::move(word));
-  note(node, fmt::format("starting {}", fmt::join(argv, " ")));
+  note(node, LogNote::starting(fmt::format(" {}", fmt::join(argv, " "))));
   launched.argv = std::move(argv);
   launched.is_wanted_up = true;
   launched.is_paused = false;
@@ -210,7 +211,7 @@ void SshEnvironment::learn(NodeId node, const Result<std::string>& said, bool of
   if (!said || said->empty() || *said == "gone" || !of_this_life || !known.is_alive()) return;
   known.death = describe_status(*said);
   known.is_paused = false;
-  note(node, "it " + known.death);
+  note(node, LogNote::ended(known.death));
 }
 
 // The watchdog does not run any more, though the folder is there: so nothing else does.

@@ -14,6 +14,8 @@
 #include <string_view>
 #include <system_error>
 
+#include "harness/core/tools/utf8.hpp"
+
 namespace faultline::virtual_time {
 namespace {
 
@@ -326,9 +328,10 @@ void Disk::before_open(const std::string& path, bool empties) {
   if (empties) resize(number, 0);
 }
 
-std::size_t Disk::fail(NodeId host, Rng& chance) {
+Disk::Loss Disk::fail(NodeId host, Rng& chance) {
+  constexpr std::size_t kMaxFiles = 20;
   store_closed();
-  std::size_t lost = 0;
+  Loss loss;
   for (auto entry = files_.begin(); entry != files_.end();) {
     Stored& file = entry->second;
     if (file.host != host) {
@@ -339,11 +342,18 @@ std::size_t Disk::fail(NodeId host, Rng& chance) {
     std::erase_if(file.changes, [safe](const Change& one) { return one.at < safe; });
     if (!file.changes.empty()) {
       Remains remains(file.changes, failure_, chance);
+      std::size_t lost = 0;
       for (std::size_t i = file.changes.size(); i-- > 0;) lost += undo(file, i, remains) ? 1 : 0;
+      loss.writes += lost;
+      if (lost > 0 && loss.files.size() < kMaxFiles) {
+        std::error_code ignored;
+        const std::string link = fmt::format("/proc/self/fd/{}", file.file.get());
+        loss.files.insert(printable(std::filesystem::read_symlink(link, ignored).string()));
+      }
     }
     entry = files_.erase(entry);
   }
-  return lost;
+  return loss;
 }
 
 }  // namespace faultline::virtual_time

@@ -68,9 +68,12 @@ class Disk {
 
   void store(NodeId host);  // all that was written there is safe
   bool can_fail() const { return failure_ != PowerFailure::none; }
-  // Returns how many writes are lost, in whole or in part. The host's programs still have their
-  // files open, but do no more.
-  std::size_t fail(NodeId host, Rng& chance);
+  struct Loss {
+    std::size_t writes = 0;       // that are lost, in whole or in part
+    std::set<std::string> files;  // the present paths of up to 20 files that they went to
+  };
+  // Lets the host's power fail. Its programs still have their files open, but do no more.
+  Loss fail(NodeId host, Rng& chance);
 
  private:
   struct Change {

@@ -148,11 +148,14 @@ json Service::change(NodeId node, const std::string& what) {
   }
   if (program == nullptr || program->ended) return {{"changed", false}};
   if (what == "kill") {
-    const std::size_t lost = supervisor_.disk.fail(node, supervisor_.world.chance());
+    const Disk::Loss loss = supervisor_.disk.fail(node, supervisor_.world.chance());
     supervisor_.kill(*program);
     program = nullptr;
     note(node, "down");
-    return {{"changed", true}, {"lost", lost}, {"power failed", supervisor_.disk.can_fail()}};
+    return {{"changed", true},
+            {"lost", loss.writes},
+            {"files", loss.files},
+            {"power failed", supervisor_.disk.can_fail()}};
   }
   const bool pauses = what == "pause";
   const bool paused = (program->pauses & static_cast<std::uint8_t>(Pause::by_nemesis)) != 0;

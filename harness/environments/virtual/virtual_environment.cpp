@@ -7,12 +7,14 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <nlohmann/json.hpp>
 #include <stdexcept>
 #include <utility>
 
 #include "harness/core/nemesis_op.hpp"
+#include "harness/core/tools/log_note.hpp"
 #include "harness/core/tools/run_loop.hpp"
 #include "harness/environments/local/addresses.hpp"
 #include "harness/environments/local/guardian.hpp"
@@ -141,10 +143,23 @@ bool VirtualEnvironment::kill(NodeId node) {
   if (!said.at("changed")) return false;
   const std::uint64_t lost = said.at("lost");
   const LostWritesMark told{node_name(node), static_cast<std::int64_t>(lost)};
+  std::vector<std::string> files = said.at("files");
+  const std::string folder = directory(node) + "/";
+  for (std::string& file : files) {
+    if (file.starts_with(folder)) file.erase(0, folder.size());
+  }
   const std::string what = lost == 0 ? "nothing is lost" : told.text();
-  note(node, said.at("power failed") ? "killed, and its power failed: " + what : "killed");
+  note(node, LogNote::killed(said.at("power failed") ? ", and its power failed: " + what : ""));
   if (lost > 0) lost_[node] += lost;
+  std::vector<std::string>& known = lost_files_[node];
+  std::erase_if(known, [&](const auto& file) { return std::ranges::count(files, file) > 0; });
+  known.insert(known.begin(), files.begin(), files.end());
   return true;
+}
+
+std::vector<std::string> VirtualEnvironment::files_with_lost_writes(NodeId node) const {
+  const auto found = lost_files_.find(node);
+  return found == lost_files_.end() ? std::vector<std::string>() : found->second;
 }
 
 bool VirtualEnvironment::start(NodeId node) {
@@ -157,7 +172,8 @@ bool VirtualEnvironment::start(NodeId node) {
     throw EnvironmentLost(fmt::format("{}: {}", node_name(node), launched.error().message));
   }
   if (!launched->at("changed")) return false;
-  note(node, "started again");
+  note(node, LogNote::started());
+  deaths_.erase(node);  // so that the same end is noted again
   return true;
 }
 
@@ -195,7 +211,7 @@ void VirtualEnvironment::interrupt_threads(bool are_interrupted) {
 }
 
 Result<void> VirtualEnvironment::launch(NodeId node, std::vector<std::string> argv) {
-  note(node, fmt::format("starting {}", fmt::join(argv, " ")));
+  note(node, LogNote::starting(fmt::format(" {}", fmt::join(argv, " "))));
   const auto launched =
       ask({{"do", "launch"}, {"node", node}, {"argv", argv}, {"log", logs_->path(node)}});
   if (!launched) {
@@ -208,7 +224,7 @@ Result<void> VirtualEnvironment::launch(NodeId node, std::vector<std::string> ar
 
 std::string VirtualEnvironment::death(NodeId node) {
   std::string how = require_answer({{"do", "death"}, {"node", node}}).at("how");
-  if (!how.empty() && deaths_[node] != how) note(node, "it " + how);
+  if (!how.empty() && deaths_[node] != how) note(node, LogNote::ended(how));
   deaths_[node] = how;
   return how;
 }

@@ -63,6 +63,7 @@ class VirtualEnvironment final : public Environment,
   Duration ahead(NodeId node) override;
 
   void impair(NodeId node, DiskFault fault) override;
+  std::vector<std::string> files_with_lost_writes(NodeId node) const override;
   void start_corruption(NodeId node, DiskDamage damage) override;
   std::uint64_t stop_corruption(NodeId node) override;
   void interrupt_threads(bool are_interrupted) override;
@@ -90,6 +91,7 @@ class VirtualEnvironment final : public Environment,
   std::map<NodeId, std::vector<std::string>> launched_;
   std::map<NodeId, std::string> deaths_;  // as last seen
   std::map<NodeId, std::uint64_t> lost_;  // writes, since they were told
+  std::map<NodeId, std::vector<std::string>> lost_files_;
   local::OwnNodes own_nodes_;
 };
 

@@ -250,7 +250,7 @@ class Judge {
       return Finding::Kind::note;
     }
     if (logged.explains && !logged.may_be_giving_up) return Finding::Kind::failure;
-    if (death.how.find(kNoMemory) != std::string::npos) return Finding::Kind::doubt;
+    if (ProgramEnd::of(death.how)->lacked_memory) return Finding::Kind::doubt;
     if (end.signal == SIGKILL && is_far_away_) {
       what += ": perhaps its machine ran out of memory";
       return Finding::Kind::doubt;

@@ -84,7 +84,7 @@ std::optional<Report> check_upgrades(const TestPlan& plan, const History& histor
     report.reason += ", but a fault could not be healed";
   } else if (!excuse.empty() && why.find(kNotUpInTime) != std::string::npos) {
     report.reason += excuse;
-  } else if (why.find(kNoMemory) == std::string::npos) {
+  } else if (why.find("no memory left") == std::string::npos) {
     report.verdict = Verdict::invalid;
   }
   return report;

@@ -12,9 +12,9 @@
 #include "checkers/transactions/levels.hpp"
 #include "checkers/transactions/words.hpp"
 #include "harness/core/rng.hpp"
-#include "harness/store/formats/transaction_reader.hpp"
-#include "harness/store/history_reader.hpp"
-#include "harness/store/history_writer.hpp"
+#include "harness/import/formats/transaction_reader.hpp"
+#include "harness/import/history_reader.hpp"
+#include "harness/import/history_writer.hpp"
 #include "tests/checkers/settings.hpp"
 #include "tests/checkers/transactions/random_transactions.hpp"
 

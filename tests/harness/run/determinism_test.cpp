@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "harness/registry/registry.hpp"
-#include "harness/store/formats/jsonl.hpp"
+#include "harness/store/jsonl/jsonl.hpp"
 
 namespace faultline {
 namespace {

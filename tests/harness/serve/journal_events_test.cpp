@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "harness/store/formats/jsonl.hpp"
+#include "harness/store/jsonl/jsonl.hpp"
 #include "tests/harness/serve/served_runs.hpp"
 
 namespace faultline::serve {

@@ -42,4 +42,4 @@ faultline_test(store_test LABEL unit
     unlike_times_test.cpp
     unpack_test.cpp
     wrapping_test.cpp
-  LINK faultline_checkers faultline_store)
+  LINK faultline_checkers faultline_import)

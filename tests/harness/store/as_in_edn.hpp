@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "harness/store/conventions/jepsen_values.hpp"
-#include "harness/store/formats/edn_ops.hpp"
+#include "harness/import/conventions/jepsen_values.hpp"
+#include "harness/import/formats/edn_ops.hpp"
 
 namespace faultline {
 

@@ -1,4 +1,4 @@
-#include "harness/store/formats/edn.hpp"
+#include "harness/import/formats/edn.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -4,7 +4,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "harness/store/formats/jsonl.hpp"
+#include "harness/store/jsonl/jsonl.hpp"
 #include "tests/harness/store/scratch.hpp"
 
 namespace faultline::event_order_test {

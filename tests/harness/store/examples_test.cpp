@@ -9,9 +9,9 @@
 #include <sstream>
 
 #include "checkers/transactions/words.hpp"
-#include "harness/store/conventions/independent_keys.hpp"
-#include "harness/store/formats/transaction_reader.hpp"
-#include "harness/store/history_writer.hpp"
+#include "harness/import/conventions/independent_keys.hpp"
+#include "harness/import/formats/transaction_reader.hpp"
+#include "harness/import/history_writer.hpp"
 #include "tests/harness/store/scratch.hpp"
 
 namespace faultline::examples_test {

@@ -1,4 +1,4 @@
-#include "harness/store/input/history_files.hpp"
+#include "harness/import/input/history_files.hpp"
 
 #include <fmt/format.h>
 #include <gmock/gmock.h>

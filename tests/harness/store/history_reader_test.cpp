@@ -1,4 +1,4 @@
-#include "harness/store/history_reader.hpp"
+#include "harness/import/history_reader.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "harness/core/rng.hpp"
-#include "harness/store/formats/jsonl.hpp"
+#include "harness/store/jsonl/jsonl.hpp"
 #include "tests/harness/store/scratch.hpp"
 
 namespace faultline {

@@ -1,5 +1,5 @@
 // What is written is what others read, and what is read again is what was written.
-#include "harness/store/history_writer.hpp"
+#include "harness/import/history_writer.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

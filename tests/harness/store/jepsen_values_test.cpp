@@ -1,9 +1,9 @@
-#include "harness/store/conventions/jepsen_values.hpp"
+#include "harness/import/conventions/jepsen_values.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "harness/store/formats/jsonl.hpp"
+#include "harness/store/jsonl/jsonl.hpp"
 #include "tests/harness/store/scratch.hpp"
 
 namespace faultline {

@@ -1,6 +1,6 @@
 #include <algorithm>
 
-#include "harness/store/formats/jsonl.hpp"
+#include "harness/store/jsonl/jsonl.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,5 +1,5 @@
 // Times that a log has before its lines: read, compared, and used for the order of ops.
-#include "harness/store/order/log_times.hpp"
+#include "harness/import/order/log_times.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -3,9 +3,9 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "harness/store/conventions/function_names.hpp"
-#include "harness/store/records/records.hpp"
-#include "harness/store/schema/guessed_schema.hpp"
+#include "harness/import/conventions/function_names.hpp"
+#include "harness/import/records/records.hpp"
+#include "harness/import/schema/guessed_schema.hpp"
 #include "tests/harness/store/scratch.hpp"
 
 namespace faultline {

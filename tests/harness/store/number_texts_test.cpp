@@ -1,5 +1,5 @@
 // Numbers that come back as texts.
-#include "harness/store/conventions/number_texts.hpp"
+#include "harness/import/conventions/number_texts.hpp"
 
 #include <fmt/format.h>
 #include <gmock/gmock.h>

@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "harness/store/history_reader.hpp"
+#include "harness/import/history_reader.hpp"
 
 namespace faultline {
 namespace {

@@ -8,7 +8,7 @@
 #include <cstdlib>
 #include <vector>
 
-#include "harness/store/history_writer.hpp"
+#include "harness/import/history_writer.hpp"
 #include "tests/harness/store/as_in_edn.hpp"
 #include "tests/harness/store/scratch.hpp"
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "harness/store/history_reader.hpp"
+#include "harness/import/history_reader.hpp"
 #include "tests/scratch_directory.hpp"
 
 namespace faultline {

@@ -1,4 +1,4 @@
-#include "harness/store/records/test_sections.hpp"
+#include "harness/import/records/test_sections.hpp"
 
 #include <fmt/format.h>
 #include <gmock/gmock.h>

@@ -1,10 +1,10 @@
 // Single times, durations and the names of their fields.
-#include "harness/store/times/time_literal.hpp"
+#include "harness/import/times/time_literal.hpp"
 
 #include <gtest/gtest.h>
 
-#include "harness/store/records/json_parser.hpp"
-#include "harness/store/schema/time_names.hpp"
+#include "harness/import/records/json_parser.hpp"
+#include "harness/import/schema/time_names.hpp"
 
 namespace faultline::time_literal_test {
 namespace {

@@ -1,0 +1,130 @@
+#include "harness/core/fault_kinds.hpp"
+
+#include <algorithm>
+#include <map>
+#include <sstream>
+#include <utility>
+
+#include "harness/core/nemesis_op.hpp"
+
+namespace faultline {
+namespace {
+
+// Pairs each fault with the operation that healed it.
+class PeriodCollector {
+ public:
+  explicit PeriodCollector(const History& history) : history_(history) {}
+
+  void add(const NemesisOp& op) {
+    const Op& invoked = history_[op.invocation];
+    const Op* const done = op.completion ? &history_[*op.completion] : nullptr;
+    const FaultKind* const kind = fault_kind_of(invoked.f);
+    if (is_cure(invoked.f)) {
+      if (done != nullptr) heal(kind, nodes_in(done->value), done->time);
+      return;
+    }
+    FaultPeriod period{kind, op.invocation, op.completion, invoked.time};
+    if (kind != nullptr && kind->strike == invoked.f.name()) {
+      std::set<std::string> nodes = nodes_in(done != nullptr ? done->value : invoked.value);
+      // Another set of links, or another fault of packets, takes the place of the one before.
+      if (nodes.empty() && done != nullptr) heal(kind, {}, done->time);
+      open_[kind->name].push_back({periods_.size(), std::move(nodes)});
+    } else if (done != nullptr) {
+      period.to = done->time;
+    }
+    periods_.push_back(period);
+  }
+
+  std::vector<FaultPeriod> take() { return std::move(periods_); }
+
+ private:
+  struct Open {
+    std::size_t period;
+    std::set<std::string> nodes;  // that are still struck; empty if the fault names no nodes
+  };
+
+  // Without `healed` nodes, everything of that kind is healed.
+  void heal(const FaultKind* kind, const std::set<std::string>& healed, Time now) {
+    std::erase_if(open_[kind->name], [&](Open& open) {
+      std::erase_if(open.nodes, [&](const std::string& node) { return healed.contains(node); });
+      if (!open.nodes.empty() && !healed.empty()) return false;
+      periods_[open.period].to = now;
+      return true;
+    });
+  }
+
+  const History& history_;
+  std::vector<FaultPeriod> periods_;
+  std::map<std::string_view, std::vector<Open>> open_;  // by kind
+};
+
+}  // namespace
+
+std::span<const FaultKind> fault_kinds() {
+  static const std::vector<FaultKind> kKinds{
+      {"partition", "start-partition", "stop-partition", {}, true, true},
+      {"partition-clients", "start-partition-clients", "stop-partition-clients", {}},
+      {"packet", "start-packet", "stop-packet", {}, true, true},
+      {"kill", "kill", "start", {"restart"}, true},
+      {"pause", "pause", "resume", {}, true},
+      {"stall", "", "", {"stall"}, true, true},
+      {"lag", "lag", "catch-up", {}, true, true},
+      {"clock", "skew-clock", "restore-clock", {}, true},
+      {"disk", "fail-disk", "restore-disk", {}, true},
+      {"disk-corruption", "start-corruption", "stop-corruption", {}, true},
+      {"interrupt", "start-interrupt", "stop-interrupt", {}},
+      {"compaction", "", "", {"compact"}},
+      {"defragmentation", "", "", {"defragment"}},
+      {"membership", "change-members", "restore-members", {"begin-change"}, true},
+      {"upgrade", "", "", {"upgrade", "downgrade"}, true},
+  };
+  return kKinds;
+}
+
+const FaultKind* fault_kind_of(Symbol f) {
+  const std::string& name = f.name();
+  if (name.empty()) return nullptr;
+  for (const FaultKind& kind : fault_kinds()) {
+    if (name == kind.strike || name == kind.cure || std::ranges::count(kind.blows, name) > 0) {
+      return &kind;
+    }
+  }
+  return nullptr;
+}
+
+bool is_cure(Symbol f) {
+  const FaultKind* const kind = fault_kind_of(f);
+  return kind != nullptr && kind->cure == f.name();
+}
+
+std::vector<FaultPeriod> fault_periods(const History& history) {
+  PeriodCollector periods(history);
+  for (const NemesisOp& op : nemesis_ops(history)) {
+    if (!is_fault_or_cure(history[op.invocation].f)) continue;
+    if (!op.completion || is_fault_or_cure(history[*op.completion])) periods.add(op);
+  }
+  return periods.take();
+}
+
+std::set<std::string> nodes_in(const Value& value) {
+  std::set<std::string> nodes;
+  std::istringstream words(value.is_text() ? value.text() : "");
+  for (std::string word; words >> word;) nodes.insert(word.substr(0, word.find('=')));
+  return nodes;
+}
+
+Time end_of_back_off(std::span<const FaultPeriod> faults, Time now) {
+  constexpr Duration kMaxBackOff = 120 * kSecond;  // TCP_RTO_MAX of Linux
+  Time end = 0;
+  Time from = 0;  // of the cuts that follow one another without a gap
+  Time to = -1;
+  for (const FaultPeriod& fault : faults) {
+    if (fault.kind == nullptr || !fault.kind->drops_packets || fault.to > now) continue;
+    if (fault.from > to) from = fault.from;
+    to = std::max(to, fault.to);
+    end = std::max(end, to + std::min(to - from, kMaxBackOff));
+  }
+  return end;
+}
+
+}  // namespace faultline

@@ -1,0 +1,57 @@
+// The kinds of faults as a history has them: the functions that inject and heal each one, what it
+// can do to a correct system, and for how long it was in force. A fault excuses only what it can
+// cause, so the verdict depends on this table. Pure functions.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <set>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "harness/core/op.hpp"
+
+namespace faultline {
+
+struct FaultKind {
+  std::string_view name;    // of its nemesis
+  std::string_view strike;  // the function after which something stays broken,
+  std::string_view cure;    // and the one that heals it
+  // The functions of faults that are over when their operation ends.
+  std::vector<std::string_view> blows;
+  // Nodes may lose touch with each other, or their trust in a clock or a disk. Many programs exit
+  // then by design.
+  bool disturbs_nodes = false;
+  // It drops packets between nodes, so that TCP waits longer and longer before it sends again.
+  bool drops_packets = false;
+};
+
+// Returns one entry for each nemesis.
+std::span<const FaultKind> fault_kinds();
+// Returns the kind that has this function, or null if none has.
+const FaultKind* fault_kind_of(Symbol f);
+bool is_cure(Symbol f);
+
+// A fault that was injected, or may have been.
+struct FaultPeriod {
+  const FaultKind* kind = nullptr;  // null in a history that somebody else recorded
+  std::size_t invocation = 0;       // its position in the history
+  std::optional<std::size_t> completion;
+  Time from = 0;     // of the invocation, since it may have struck at once
+  Time to = kNever;  // of the completion that healed it
+};
+
+// Returns the faults in the order in which they began. Those that did nothing are left out.
+std::vector<FaultPeriod> fault_periods(const History& history);
+
+// Returns the nodes in a value such as "n1 n2", or "n1=2000 n2=500".
+std::set<std::string> nodes_in(const Value& value);
+
+// Returns the time until which a connection between nodes may still be silent because of the faults
+// that were healed by `now`. TCP doubles its wait after each lost packet, up to two minutes, so
+// after a cut of 13 s it may send nothing for another 13 s.
+Time end_of_back_off(std::span<const FaultPeriod> faults, Time now);
+
+}  // namespace faultline

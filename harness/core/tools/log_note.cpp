@@ -1,0 +1,72 @@
+#include "harness/core/tools/log_note.hpp"
+
+#include <fmt/format.h>
+
+#include <charconv>
+
+#include "harness/core/tools/exit_status.hpp"
+
+namespace faultline {
+namespace {
+
+constexpr std::string_view kOwnLine = "-- faultline";
+constexpr std::string_view kNoteBegins = "-- faultline, at ";
+constexpr std::string_view kNoteUnit = " s: ";
+constexpr std::string_view kStartingNote = "starting";
+constexpr std::string_view kStartedNote = "started again";
+constexpr std::string_view kOlderStartedNote = "a new life";  // of containers
+constexpr std::string_view kKilledNote = "killed";
+constexpr std::string_view kEndedNote = "it ";
+
+}  // namespace
+
+std::optional<LogNote> LogNote::of(std::string_view line) {
+  constexpr double kMaxSeconds = 1e9;  // so that a Time can hold it
+  if (!line.starts_with(kNoteBegins)) return std::nullopt;
+  line.remove_prefix(kNoteBegins.size());
+  double seconds = 0;
+  const char* const end = line.data() + line.size();
+  const auto [stop, error] = std::from_chars(line.data(), end, seconds);
+  const std::string_view rest(stop, static_cast<std::size_t>(end - stop));
+  const bool is_time = error == std::errc() && seconds >= 0 && seconds < kMaxSeconds;
+  if (!is_time || !rest.starts_with(kNoteUnit)) return std::nullopt;
+  return LogNote{static_cast<Time>(seconds * static_cast<double>(kSecond)),
+                 std::string(rest.substr(kNoteUnit.size()))};
+}
+
+std::string LogNote::line() const {
+  return fmt::format("{}{:.3f}{}{}", kNoteBegins, to_seconds(at), kNoteUnit, what);
+}
+
+LogNote::Kind LogNote::kind() const {
+  if (what.starts_with(kStartingNote)) return Kind::starting;
+  if (what.starts_with(kStartedNote) || what.starts_with(kOlderStartedNote)) return Kind::started;
+  if (what.starts_with(kKilledNote)) return Kind::killed;
+  return what.starts_with(kEndedNote) && ProgramEnd::of(end()) ? Kind::ended : Kind::other;
+}
+
+std::string_view LogNote::end() const {
+  return std::string_view(what).substr(kEndedNote.size());
+}
+
+std::string LogNote::starting(std::string_view details) {
+  return fmt::format("{}{}", kStartingNote, details);
+}
+
+std::string LogNote::started(std::string_view details) {
+  return fmt::format("{}{}", kStartedNote, details);
+}
+
+std::string LogNote::killed(std::string_view details) {
+  return fmt::format("{}{}", kKilledNote, details);
+}
+
+std::string LogNote::ended(std::string_view how) {
+  return fmt::format("{}{}", kEndedNote, how);
+}
+
+bool is_own_line(std::string_view line) {
+  return line.starts_with(kOwnLine);
+}
+
+}  // namespace faultline

@@ -1,0 +1,45 @@
+// LogNote: a line that Faultline itself writes into the log of a node or of the clients, such as
+// "-- faultline, at 3.250 s: killed". This file is the only writer and the only reader of such
+// lines. Plain values; any thread.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "harness/core/time.hpp"
+
+namespace faultline {
+
+struct LogNote {
+  enum class Kind : std::uint8_t {
+    other,
+    starting,  // the node's program is about to be started
+    started,   // it was started, and may have printed lines already
+    killed,
+    ended,  // by itself
+  };
+
+  Time at = 0;
+  std::string what;
+
+  // Returns nullopt if the line is no note.
+  static std::optional<LogNote> of(std::string_view line);
+  std::string line() const;  // without a line feed
+
+  Kind kind() const;
+  // Returns how the program ended, if the kind is `ended`: "exited with status 1".
+  std::string_view end() const;
+
+  // These return `what` for each kind. `details` follows the word at once: ", at 10.0.0.1".
+  static std::string starting(std::string_view details = {});
+  static std::string started(std::string_view details = {});
+  static std::string killed(std::string_view details = {});
+  static std::string ended(std::string_view how);
+};
+
+// Returns whether Faultline wrote the line, with or without a time, and not the program.
+bool is_own_line(std::string_view line);
+
+}  // namespace faultline

@@ -1,0 +1,126 @@
+#include "harness/import/conventions/conventions.hpp"
+
+#include <algorithm>
+#include <initializer_list>
+#include <optional>
+#include <string_view>
+#include <vector>
+
+#include "harness/import/conventions/function_names.hpp"
+#include "harness/import/conventions/independent_keys.hpp"
+#include "harness/import/conventions/jepsen_values.hpp"
+#include "harness/import/conventions/number_texts.hpp"
+#include "harness/store/order/event_order.hpp"
+
+namespace faultline {
+namespace {
+
+// The facts that one pass over all operations gives. There are millions, and each pass costs as
+// much as reading a tenth of their text.
+struct Contents {
+  bool has_keys = false;
+  bool has_keyless = false;
+  bool has_number_texts = false;
+  std::vector<Symbol> functions;
+
+  bool has(Symbol function) const { return std::ranges::count(functions, function) > 0; }
+  bool has_any(std::initializer_list<std::string_view> names) const {
+    return std::ranges::any_of(names, [&](std::string_view name) { return has(Symbol::of(name)); });
+  }
+};
+
+Contents contents_of(const History& ops) {
+  Contents found;
+  std::vector<bool> seen;  // functions, by the id of their name
+  for (const Op& op : ops) {
+    if (op.is_nemesis()) continue;
+    if (op.f.id() >= seen.size()) seen.resize(op.f.id() + 1U);
+    if (!seen[op.f.id()]) {
+      seen[op.f.id()] = true;
+      found.functions.push_back(op.f);
+    }
+    (op.key.is_nothing() ? found.has_keyless : found.has_keys) = true;
+    found.has_number_texts =
+        found.has_number_texts || has_number_text(op.key) || has_number_text(op.value);
+  }
+  return found;
+}
+
+// A short history need not have all functions, so this is no error.
+void note_unused_functions(const Schema& given, const Contents& found, RecordedHistory& history) {
+  for (const FunctionName& function : given.functions) {
+    if (found.has_any({function.known})) continue;
+    history.notes.push_back(typed_options({.functions = {function}}) +
+                            ": no operation has this name");
+  }
+}
+
+void settle_nil_reads(Recorder recorder, const Schema& given, RecordedHistory& history) {
+  if (given.nil_reads) history.nil_read_unconstrained = given.nil_reads == NilReads::ignored;
+  if (recorder == Recorder::faultline && !history.nil_read_unconstrained) return;
+  const Symbol get = Symbol::of("get");
+  const auto is_nil_read = [&](const Op& op) {
+    return op.type == OpType::ok && op.value.is_nothing() && (op.f == f::kRead || op.f == get);
+  };
+  if (std::ranges::none_of(history.ops, is_nil_read)) return;
+  history.schema.nil_reads = history.nil_read_unconstrained ? NilReads::ignored : NilReads::absent;
+  history.may_be_jepsens =
+      history.nil_read_unconstrained && recorder == Recorder::unclear && !given.nil_reads;
+}
+
+}  // namespace
+
+Result<void> apply_conventions(const Source& source, Recorder recorder, const ReadOptions& options,
+                               const LogPayload* log, RecordedHistory& history) {
+  if (log != nullptr) {
+    if (const auto taken = log->give_times(source, history); !taken) return taken.error();
+  }
+  history.schema.functions = options.given.functions;
+  if (history.schema.fields.empty()) take_given_names(history.ops, options.given);
+  Contents found = recorder == Recorder::faultline ? Contents{} : contents_of(history.ops);
+  if (std::erase(found.functions, Symbol()) > 0) name_completions(history.ops);
+  if (recorder != Recorder::faultline) note_unused_functions(options.given, found, history);
+  const std::optional<Keys> keys = options.given.keys;
+  const bool is_told =
+      keys ? keys == Keys::in_values : options.independent || history.keys_are_in_values;
+  history.schema.keys = keys;
+  take_known_names(history, found.functions, found.has_keys || is_told);
+  if (is_told || (!keys && has_independent_keys(history.ops))) {
+    history.schema.keys = Keys::in_values;
+    const Result<void> lifted = lift_keys(source.name(), history);
+    if (!lifted) return lifted.error();
+    if (!is_told) {
+      history.notes.emplace_back(
+          "values are [key value], as reads of [key nil] or a cas of [key [old new]] show: "
+          "keys are independent");
+    }
+  }
+  if (found.has_number_texts || found.has(kAppend)) take_numbers_for_the_same(history);
+  if (!is_told && found.has_keys && found.has_keyless) {
+    const Result<void> named = name_objects(source.name(), history);
+    if (!named) return named.error();
+  }
+  if (const auto known = require_known_order(source, history); !known) return known.error();
+  if (found.has(f::kCas)) take_named_cas(history.ops);
+  if (found.has_any({"cas", "acquire", "release", "enqueue"})) fail_refused(history);
+  if (found.has_any({"acquire"})) take_ways_of_locks(history);
+  if (found.has_any({"contains"})) take_numbers_for_found(history.ops);
+  if (found.has_any({"increment", "decrement"})) take_totals(history);
+  if (found.has_number_texts && found.has_any({"add", "increment", "decrement"})) {
+    take_totals_for_numbers(history.ops);
+  }
+  const bool is_jepsens = recorder == Recorder::jepsen;
+  const std::optional<WrittenValue> written = options.given.written_value;
+  if (written ? written == WrittenValue::completed
+              : (is_jepsens || recorder == Recorder::unclear) && !found.has_keys) {
+    take_completed_values(history, is_jepsens || written);
+  }
+  if (written) history.schema.written_value = written;
+  settle_nil_reads(recorder, options.given, history);
+  // Only a guess can be doubted.
+  const Role stated = options.given.role_of(history.unclear_time);
+  if (stated == Role::call || stated == Role::end) history.unclear_time.clear();
+  return {};
+}
+
+}  // namespace faultline

@@ -1,0 +1,285 @@
+#include "harness/import/conventions/function_names.hpp"
+
+#include <algorithm>
+#include <boost/unordered/unordered_flat_map.hpp>
+#include <cstdint>
+#include <span>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "harness/import/schema/other_names.hpp"
+#include "harness/store/source.hpp"
+
+namespace faultline {
+namespace {
+
+char in_small(char c) {
+  return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+}
+
+// Without what stands between words or behind them, as in compareAndSet, cas! and try_lock.
+std::string plain_letters(std::string_view name) {
+  std::string letters;
+  for (const char c : name) {
+    if (c != '-' && c != '_' && c != '!' && c != ' ') letters += in_small(c);
+  }
+  return letters;
+}
+
+constexpr std::pair<std::string_view, std::string_view> kFunctionNames[] = {
+    {"lock", "acquire"},
+    {"unlock", "release"},
+    {"trylock", "try-acquire"},
+    {"tryacquire", "try-acquire"},
+    {"cas", "cas"},
+    {"compareandset", "cas"},
+    {"compareandswap", "cas"},
+    {"inc", "increment"},
+    {"incr", "increment"},
+    {"dec", "decrement"},
+    {"decr", "decrement"},
+    {"finalread", "read"},
+    {"del", "delete"},
+    {"load", "read"},
+    {"store", "write"},
+    {"sadd", "add"},
+    {"srem", "remove"},
+    {"smembers", "read"},
+    {"sismember", "contains"},
+    {"incrby", "increment"},
+    {"decrby", "decrement"},
+    {"fetchadd", "increment"},
+    {"fetchandadd", "increment"},
+    {"addandget", "increment"},
+    {"getandadd", "increment"},
+    {"fetchsub", "decrement"},
+    {"fetchandsub", "decrement"},
+    {"incrementandget", "increment"},
+    {"getandincrement", "increment"},
+    {"decrementandget", "decrement"},
+    {"getanddecrement", "decrement"}};
+
+// What puts an item in and what takes one out, where a file has both: a `put` alone may be
+// anything.
+struct Ends {
+  std::string_view put;
+  std::string_view take;
+  bool is_stack = false;
+};
+
+constexpr Ends kPutsAndTakes[] = {{"offer", "poll"},
+                                  {"put", "take"},
+                                  {"send", "recv"},
+                                  {"send", "receive"},
+                                  {"publish", "consume"},
+                                  {"produce", "consume"},
+                                  {"pushback", "popfront"},
+                                  {"pushfront", "popback"},
+                                  {"lpush", "rpop"},
+                                  {"rpush", "lpop"},
+                                  {"pushback", "popback", true},
+                                  {"pushfront", "popfront", true},
+                                  {"lpush", "lpop", true},
+                                  {"rpush", "rpop", true}};
+
+// rlock, lockShared and acquire_read as acquire-read; empty if it is no name of a lock's that is
+// read or written.
+std::string function_of_read_write_lock(std::string_view letters) {
+  constexpr std::string_view kReading[] = {"read", "shared", "rd", "r"};
+  constexpr std::string_view kWriting[] = {"write", "exclusive", "wr", "w"};
+  constexpr std::string_view kReleasing[] = {"unlock", "release"};
+  constexpr std::string_view kAcquiring[] = {"lock", "acquire"};
+  const auto is_made_of = [&](std::string_view way, std::string_view verb) {
+    const std::string first = std::string(way) + std::string(verb);
+    const std::string last = std::string(verb) + std::string(way);
+    return letters == first || letters == last || letters == first + "lock" ||
+           letters == last + "lock";
+  };
+  for (const bool reads : {true, false}) {
+    for (const std::string_view way : reads ? std::span(kReading) : std::span(kWriting)) {
+      for (const bool acquires : {true, false}) {
+        for (const std::string_view verb : acquires ? kAcquiring : kReleasing) {
+          if (!is_made_of(way, verb)) continue;
+          return std::string(acquires ? "acquire" : "release") + (reads ? "-read" : "-write");
+        }
+      }
+    }
+  }
+  return {};
+}
+
+// Where a get or a put has what it is about: nowhere, if there is but one register, or in its key.
+enum class Place : std::uint8_t { other, single, keyed };
+
+Place place_of_value(const History& ops, const std::vector<Symbol>& functions, bool has_keys) {
+  std::vector<Symbol> gets;
+  std::vector<Symbol> puts;
+  for (const Symbol function : functions) {
+    const std::string letters = plain_letters(function.name());
+    if (letters == "get") gets.push_back(function);
+    if (letters == "put" || letters == "set") puts.push_back(function);
+  }
+  if (gets.empty() && puts.empty()) return Place::other;
+  if (has_keys) return gets.empty() ? Place::other : Place::keyed;
+  const auto may_name_key = [&](const Op& op) {
+    if (op.is_nemesis() || op.type != OpType::invoke || op.value.is_nothing()) return false;
+    return std::ranges::count(gets, op.f) > 0 ||
+           ((op.value.is_list() || op.value.is_pair()) && std::ranges::count(puts, op.f) > 0);
+  };
+  return std::ranges::any_of(ops, may_name_key) ? Place::other : Place::single;
+}
+
+// Where things are added to what it is about, and nothing is put there, a get is of all of it: of a
+// counter, or a set.
+bool is_whole_read(const std::vector<Symbol>& functions) {
+  constexpr std::string_view kAdding[] = {"inc", "dec", "add", "fetchadd", "fetchandadd", "sadd"};
+  constexpr std::string_view kPutting[] = {"put",  "set",    "write", "store", "cas",
+                                           "take", "delete", "push",  "append"};
+  const auto is = [](std::span<const std::string_view> begins) {
+    return [=](Symbol function) {
+      const std::string letters = plain_letters(function.name());
+      return std::ranges::any_of(
+          begins, [&](std::string_view begin) { return letters.starts_with(begin); });
+    };
+  };
+  return std::ranges::any_of(functions, is(kAdding)) &&
+         std::ranges::none_of(functions, is(kPutting));
+}
+
+// What else the functions of a history say of one of them.
+struct FunctionsSeen {
+  Place place = Place::other;
+  bool reads_all = false;  // a get does
+  const Ends* ends = nullptr;
+  bool are_of_read_write_lock = false;
+  bool releases_reads = false;  // by a name of its own
+};
+
+FunctionsSeen functions_seen(Place place, const std::vector<Symbol>& functions, bool has_keys) {
+  FunctionsSeen found{.place = place, .reads_all = is_whole_read(functions)};
+  std::vector<std::string> all;
+  for (const Symbol function : functions) {
+    all.push_back(plain_letters(function.name()));
+    const std::string name = function_of_read_write_lock(all.back());
+    found.are_of_read_write_lock = found.are_of_read_write_lock || name.ends_with("-read");
+    found.releases_reads = found.releases_reads || name == "release-read";
+  }
+  // What is put into a map may be taken out of it, too.
+  const auto has = [&](std::string_view name) {
+    return std::ranges::count(all, name) > 0 && !(has_keys && name == "put");
+  };
+  const auto ends = std::ranges::find_if(
+      kPutsAndTakes, [&](const Ends& of) { return has(of.put) && has(of.take); });
+  if (ends != std::end(kPutsAndTakes)) found.ends = &*ends;
+  return found;
+}
+
+std::string known_name(const std::string& name, const FunctionsSeen& seen) {
+  const Place place = seen.place;
+  const std::string letters = plain_letters(name);
+  if (seen.ends != nullptr && letters == seen.ends->put) {
+    return seen.ends->is_stack ? "push" : "enqueue";
+  }
+  if (seen.ends != nullptr && letters == seen.ends->take) {
+    return seen.ends->is_stack ? "pop" : "dequeue";
+  }
+  if (std::string of_lock = function_of_read_write_lock(letters); !of_lock.empty()) return of_lock;
+  if (seen.are_of_read_write_lock) {
+    if (letters == "lock" || letters == "acquire") return "acquire-write";
+    if (letters == "unlock" || letters == "release") {
+      return seen.releases_reads ? "release-write" : "release";
+    }
+  }
+  if (seen.reads_all && (letters == "get" || letters == "value")) return "read";
+  if (place == Place::keyed && letters == "set") return "put";
+  if (place == Place::single && letters == "get") return "read";
+  if (place == Place::single && (letters == "put" || letters == "set")) return "write";
+  const auto known = std::ranges::find(kFunctionNames, letters,
+                                       &std::pair<std::string_view, std::string_view>::first);
+  if (known != std::end(kFunctionNames)) return std::string(known->second);
+  const std::size_t begin = std::min(name.find_first_not_of(' '), name.size());
+  std::string small = name.substr(begin, name.find_last_not_of(' ') + 1 - begin);
+  std::ranges::transform(small, small.begin(), in_small);
+  return small;
+}
+
+std::string_view way_in(const Value& value) {
+  return value.is_text() ? way_of_lock(plain_letters(value.text())) : std::string_view();
+}
+
+}  // namespace
+
+void take_given_names(History& ops, const Schema& given) {
+  if (given.functions.empty()) return;
+  for (Op& op : ops) {
+    if (!op.is_nemesis()) op.f = Symbol::of(given.function(op.f.name()));
+  }
+}
+
+void name_completions(History& ops) {
+  boost::unordered_flat_map<Process, Symbol> open;
+  for (Op& op : ops) {
+    if (op.is_nemesis()) continue;
+    if (op.type == OpType::invoke) {
+      open[op.process] = op.f;
+    } else if (const auto invoked = open.find(op.process); op.f.empty() && invoked != open.end()) {
+      op.f = invoked->second;
+    }
+  }
+}
+
+void take_ways_of_locks(RecordedHistory& history) {
+  const Symbol acquire = Symbol::of("acquire");
+  const Symbol release = Symbol::of("release");
+  bool is_read = false;
+  for (const Op& op : history.ops) {
+    if (op.is_nemesis() || op.type != OpType::invoke) continue;
+    const std::string_view way = way_in(op.value);
+    const bool takes = op.f == acquire || op.f.name() == "try-acquire";
+    const bool fits =
+        takes ? !way.empty() : op.f == release && (op.value.is_nothing() || !way.empty());
+    if (!fits) return;
+    is_read = is_read || way == "read";
+  }
+  boost::unordered_flat_map<Process, Symbol> open;
+  for (Op& op : history.ops) {
+    if (op.is_nemesis()) continue;
+    const std::string_view way = way_in(op.value);
+    if (op.type == OpType::invoke) {
+      if (is_read && !way.empty()) op.f = Symbol::of(op.f.name() + '-' + std::string(way));
+      open[op.process] = op.f;
+    } else if (const auto invoked = open.find(op.process); invoked != open.end()) {
+      op.f = invoked->second;
+    }
+    if (!way.empty()) op.value = Value();  // or it would be the owner
+  }
+  history.notes.emplace_back(
+      "the values of acquire and release say whether it was to read or to write");
+}
+
+void take_known_names(RecordedHistory& history, std::vector<Symbol>& functions, bool has_keys) {
+  const Place place = place_of_value(history.ops, functions, has_keys);
+  const auto is_put = [](Symbol function) { return plain_letters(function.name()) == "put"; };
+  const FunctionsSeen all = functions_seen(place, functions, has_keys);
+  history.has_puts_without_key =
+      place == Place::single && all.ends == nullptr && std::ranges::any_of(functions, is_put);
+  boost::unordered_flat_map<std::uint16_t, Symbol> others;
+  std::vector<FunctionName>& names = history.schema.functions;
+  const std::vector<FunctionName> given = names;
+  for (Symbol& function : functions) {
+    const std::string known = known_name(function.name(), all);
+    const bool is_given = std::ranges::count(given, function.name(), &FunctionName::known) > 0;
+    if (known == function.name() || is_given) continue;
+    names.push_back({known, function.name()});
+    const std::uint16_t id = std::exchange(function, Symbol::of(known)).id();
+    others.emplace(id, function);
+  }
+  if (others.empty()) return;
+  for (Op& op : history.ops) {
+    const auto other = others.find(op.f.id());
+    if (!op.is_nemesis() && other != others.end()) op.f = other->second;
+  }
+}
+
+}  // namespace faultline

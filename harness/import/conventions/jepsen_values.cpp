@@ -1,0 +1,219 @@
+#include "harness/import/conventions/jepsen_values.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <boost/unordered/unordered_flat_map.hpp>
+#include <optional>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "harness/import/operations/named_swap.hpp"
+
+namespace faultline {
+namespace {
+
+const Symbol kAcquire = Symbol::of("acquire");
+const Symbol kRelease = Symbol::of("release");
+const Symbol kPutValue = Symbol::of("put");
+const Symbol kContains = Symbol::of("contains");
+const Symbol kIncrement = Symbol::of("increment");
+const Symbol kDecrement = Symbol::of("decrement");
+
+// Calls see(invocation, completion) with the positions of the two.
+template <class See>
+void for_each_completion(const History& ops, const See& see) {
+  boost::unordered_flat_map<Process, std::size_t> open;
+  for (std::size_t i = 0; i < ops.size(); ++i) {
+    const Op& op = ops[i];
+    if (op.is_nemesis()) continue;
+    if (op.type == OpType::invoke) {
+      open[op.process] = i;
+    } else if (const auto from = open.find(op.process); from != open.end()) {
+      if (op.f == ops[from->second].f) see(from->second, i);
+      open.erase(from);
+    }
+  }
+}
+
+bool is_word(const Value& value, std::string_view word) {
+  return value.is_text() && value.text() == word;
+}
+
+bool is_list(const Value& value) {
+  return value.is_list() || value.is_pair();
+}
+
+// What a client returns to say that it is done, not what it has written.
+bool is_acknowledgement(const Value& value) {
+  if (value.is_list()) return value.list().empty();
+  if (!value.is_text()) return value.is_nothing();
+  constexpr std::string_view kWords[] = {"true", "false", "ok", "OK"};
+  return std::find(std::begin(kWords), std::end(kWords), value.text()) != std::end(kWords);
+}
+
+// The functions that leave the value behind that they have. What others return is something else:
+// an add the new total, an enqueue the length, an acquire a token.
+bool is_written(Symbol f) {
+  return f == f::kWrite || f == f::kCas || f == kPutValue;
+}
+
+bool is_restated(const Op& invoked, const Op& completed) {
+  const Value& asked = invoked.value;
+  const Value& done = completed.value;
+  if (asked == done || asked.is_nothing() || !is_written(invoked.f)) return false;
+  if (is_acknowledgement(done)) return false;
+  // [old new] is not restated by a number. [nil 3], completed with [1 3], is asked of a register
+  // with versions, whose model wants to know both.
+  const bool is_versioned =
+      asked.is_list() && !asked.list().empty() && asked.list()[0].is_nothing();
+  return !is_list(asked) || (is_list(done) && !is_versioned);
+}
+
+struct Restated {
+  std::size_t invocation;
+  std::size_t completion;
+};
+
+// Every write came back with the same, though not the same was written.
+bool are_acknowledgements(const History& ops, const std::vector<Restated>& restated,
+                          std::size_t writes) {
+  if (restated.size() < writes || writes < 2) return false;
+  const auto asked = [&](const Restated& op) -> const Value& { return ops[op.invocation].value; };
+  const auto done = [&](const Restated& op) -> const Value& { return ops[op.completion].value; };
+  return std::ranges::all_of(restated,
+                             [&](const Restated& op) { return done(op) == done(restated[0]); }) &&
+         std::ranges::any_of(restated,
+                             [&](const Restated& op) { return asked(op) != asked(restated[0]); });
+}
+
+// [["new" 2] ["old" 1]], as a map is read.
+std::optional<Value> cas_of_named_parts(const Value& value) {
+  if (!value.is_list() || value.list().size() != 2) return std::nullopt;
+  formats::NamedSwap swap;
+  for (const Value& part : value.list()) {
+    if (!part.is_list() || part.list().size() != 2 || !part.list()[0].is_text()) return {};
+    swap.see(part.list()[0].text(), part.list()[1]);
+  }
+  return swap.take();
+}
+
+}  // namespace
+
+bool is_of_keys(const History& ops) {
+  constexpr std::string_view kFunctions[] = {"get", "put", "append", "delete", "cas"};
+  const auto is_client = [](const Op& op) { return !op.is_nemesis(); };
+  const auto is_of_key = [&](const Op& op) {
+    return !op.key.is_nothing() && std::find(std::begin(kFunctions), std::end(kFunctions),
+                                             op.f.name()) != std::end(kFunctions);
+  };
+  return std::any_of(ops.begin(), ops.end(), is_client) &&
+         std::all_of(ops.begin(), ops.end(),
+                     [&](const Op& op) { return !is_client(op) || is_of_key(op); });
+}
+
+void take_named_cas(History& ops) {
+  for (Op& op : ops) {
+    if (op.f != f::kCas || op.is_nemesis()) continue;
+    if (auto plain = cas_of_named_parts(op.value)) op.value = std::move(*plain);
+  }
+}
+
+void fail_refused(RecordedHistory& history) {
+  std::vector<std::string_view> functions;
+  std::size_t refused = 0;
+  for_each_completion(history.ops, [&](std::size_t from, std::size_t at) {
+    Op& invoked = history.ops[from];
+    Op& completed = history.ops[at];
+    const bool is_of_lock = invoked.f == kAcquire || invoked.f == kRelease;
+    if (!is_of_lock && invoked.f != f::kCas && invoked.f != f::kEnqueue) return;
+    // Where an operation has but one value, that is what came back.
+    const bool is_answer =
+        is_of_lock && (is_word(invoked.value, "true") || is_word(invoked.value, "false"));
+    const Value answer = is_answer ? std::exchange(invoked.value, Value()) : completed.value;
+    if (completed.type != OpType::ok || !is_word(answer, "false") || answer == invoked.value) {
+      return;
+    }
+    completed.type = OpType::fail;
+    completed.value = Value();
+    ++refused;
+    const std::string_view name = invoked.f.name();
+    if (std::ranges::count(functions, name) == 0) functions.push_back(name);
+  });
+  for (const std::string_view name : functions) {
+    history.notes.push_back(
+        fmt::format("{} {} that completed with false was refused, and counts as failed{}",
+                    name.starts_with('c') || name.starts_with('r') ? "a" : "an", name,
+                    functions.size() == 1 ? fmt::format(": {}", refused) : ""));
+  }
+}
+
+void take_numbers_for_found(History& ops) {
+  std::vector<std::size_t> answers;
+  bool are_numbers = true;
+  bool is_answer = false;  // and not the element once more
+  for_each_completion(ops, [&](std::size_t from, std::size_t at) {
+    if (ops[from].f != kContains || ops[at].type != OpType::ok) return;
+    answers.push_back(at);
+    are_numbers = are_numbers && (ops[at].value == Value(0) || ops[at].value == Value(1));
+    is_answer = is_answer || ops[at].value != ops[from].value;
+  });
+  if (!are_numbers || !is_answer) return;
+  for (const std::size_t at : answers) {
+    ops[at].value = Value(ops[at].value == Value(1) ? "true" : "false");
+  }
+}
+
+void take_totals(RecordedHistory& history) {
+  std::optional<std::size_t> first;
+  for_each_completion(history.ops, [&](std::size_t from, std::size_t at) {
+    Op& invoked = history.ops[from];
+    const Value& total = history.ops[at].value;
+    if (invoked.f != kIncrement && invoked.f != kDecrement) return;
+    if (!invoked.value.is_nothing() || total.is_nothing() || total == Value(1)) return;
+    invoked.value = Value(1);
+    if (!first) first = at;
+  });
+  if (!first) return;
+  const Op& op = history.ops[*first];
+  history.notes.push_back(
+      fmt::format("an {} without a value is by one; what it returned, such as {} on line {}, is "
+                  "taken for the total, and not judged",
+                  op.f.name(), op.value.to_string(), history.lines[*first]));
+}
+
+void take_completed_values(RecordedHistory& history, bool is_by_jepsen) {
+  std::vector<Restated> restated;
+  std::size_t writes = 0;
+  const std::size_t cut = history.may_be_cut ? history.last_event_in_file() : history.ops.size();
+  for_each_completion(history.ops, [&](std::size_t from, std::size_t at) {
+    const Op& invoked = history.ops[from];
+    const Op& completed = history.ops[at];
+    if (completed.type != OpType::ok || !is_written(invoked.f)) return;
+    ++writes;
+    // Of a value that may have lost its end nobody knows what it was.
+    if (at == cut) return;
+    if (is_restated(invoked, completed)) restated.push_back({from, at});
+  });
+  if (restated.empty()) return;
+  if (are_acknowledgements(history.ops, restated, writes)) {
+    history.notes.push_back(
+        fmt::format("all writes completed with {}, whatever they wrote: it is taken for an answer, "
+                    "and not for their value",
+                    history.ops[restated[0].completion].value.to_string()));
+    return;
+  }
+  history.schema.written_value = WrittenValue::completed;
+  for (const Restated& op : restated) {
+    Value& asked = history.ops[op.invocation].value;
+    if (!is_by_jepsen) history.restated.emplace_back(op.invocation, asked);
+    asked = history.ops[op.completion].value;
+  }
+  history.notes.push_back(fmt::format(
+      "ops that completed with another value than they were invoked with: {}; that of the "
+      "completion counts, as in Jepsen",
+      restated.size()));
+}
+
+}  // namespace faultline

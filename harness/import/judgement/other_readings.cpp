@@ -1,0 +1,327 @@
+#include "harness/import/judgement/other_readings.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <boost/unordered/unordered_flat_map.hpp>
+#include <cstdint>
+#include <map>
+#include <utility>
+
+#include "harness/core/tools/utf8.hpp"
+#include "harness/import/conventions/number_texts.hpp"
+#include "harness/import/judgement/clocks_apart.hpp"
+#include "harness/import/judgement/locks_taken_again.hpp"
+#include "harness/import/judgement/nil_reads.hpp"
+#include "harness/import/judgement/refused_writes.hpp"
+#include "harness/import/judgement/told_errors.hpp"
+#include "harness/import/judgement/unclear_ends.hpp"
+#include "harness/store/jsonl/op_words.hpp"
+
+namespace faultline {
+namespace {
+
+using ValueSet = boost::unordered_flat_set<Value>;
+
+bool adds_to_a_number(const Op& op) {
+  return !op.is_nemesis() && is_one_of(op.f.name(), {"add", "increment"});
+}
+
+bool answers(const Op& op) {
+  return !op.is_nemesis() && op.type == OpType::ok && returns_values(op.f);
+}
+
+// Returns whether the error says that the value was not found, and not the server: "getaddrinfo
+// ENOTFOUND" and "no leader: not found" are about the server.
+bool tells_of_absence(std::string_view error) {
+  constexpr std::string_view kWords[] = {"notfound", "nosuchkey", "doesnotexist", "keyerror",
+                                         "missing"};
+  constexpr std::string_view kOthers[] = {"host", "addr", "node", "leader", "server", "service"};
+  const std::string letters = formats::letters_of(error);
+  const auto names = [&](std::string_view word) { return letters.find(word) != std::string::npos; };
+  return std::ranges::any_of(kWords, names) && std::ranges::none_of(kOthers, names);
+}
+
+// Go's atomic.AddInt64 returns 7, and that is recorded: add 7. Then each total comes once, and what
+// was added is by how much it is more than the one before.
+std::optional<OtherReading> totals_of_additions(const RecordedHistory& history,
+                                                std::string_view model) {
+  constexpr std::size_t kFew = 3;
+  std::map<std::int64_t, std::int64_t> totals;  // and what was added
+  for (const Op& op : history.ops) {
+    if (!adds_to_a_number(op) || op.type != OpType::invoke) continue;
+    if (!op.value.is_integer() || !totals.emplace(op.value.integer(), 0).second) {
+      return std::nullopt;
+    }
+  }
+  if (model != "counter" || totals.size() < kFew || totals.begin()->first <= 0) return std::nullopt;
+  std::int64_t before = 0;
+  for (auto& [total, added] : totals) added = total - std::exchange(before, total);
+  OtherReading other{history, "if the value of an add is the new total", "record what was added"};
+  for (Op& op : other.history.ops) {
+    if (!adds_to_a_number(op) || !op.value.is_integer()) continue;
+    const auto total = totals.find(op.value.integer());
+    if (total != totals.end()) op.value = Value(total->second);
+  }
+  return other;
+}
+
+// [value version], where the value alone was written.
+std::optional<OtherReading> versions_beside_values(const RecordedHistory& history,
+                                                   std::string_view) {
+  const auto is_write = [](const Op& op) {
+    return !op.is_nemesis() && op.f == f::kWrite && !op.value.is_integer();
+  };
+  const auto is_strange = [](const Op& op) {
+    return answers(op) && !op.value.is_nothing() && !op.value.is_pair();
+  };
+  const auto has_version = [](const Op& op) { return answers(op) && op.value.is_pair(); };
+  if (std::ranges::any_of(history.ops, is_write) || std::ranges::any_of(history.ops, is_strange) ||
+      std::ranges::none_of(history.ops, has_version)) {
+    return std::nullopt;
+  }
+  OtherReading other{history, "if reads returned a value and its version",
+                     "record the value alone"};
+  for (Op& op : other.history.ops) {
+    if (has_version(op)) op.value = Value(op.value.pair().first);
+  }
+  return other;
+}
+
+// [version value], of updates too, which then seem to write what no other one expects.
+std::optional<OtherReading> versions_before_values(const RecordedHistory& history,
+                                                   std::string_view model) {
+  const auto is_other = [](const Op& op) {
+    const Value::List parts = op.value.items();
+    const bool is_versioned = parts.size() == 2 && (parts[0].is_integer() || parts[0].is_nothing());
+    return !op.is_nemesis() && !op.value.is_nothing() && !is_versioned;
+  };
+  const bool may_be = model == "register" || model == "cas-register";
+  if (!may_be || std::ranges::any_of(history.ops, is_other)) return std::nullopt;
+  return OtherReading{history, "if its values are [version value]",
+                      "say --model versioned-register", "versioned-register"};
+}
+
+// Returns whether this is a word that programs return for a missing value, and that nobody would
+// write.
+bool is_word_for_nothing(const Value& word) {
+  if (!word.is_text()) return word.is_list();
+  return word == Value("-1") || tells_of_absence(word.text()) ||
+         is_one_of(formats::letters_of(word.text()),
+                   {"", "none", "null", "nil", "(nil)", "undefined", "empty"});
+}
+
+// "NA" or 0 where only other numbers were written, or -1 from a queue into which nobody put it.
+std::optional<OtherReading> a_word_for_nothing(const RecordedHistory& history,
+                                               std::string_view model) {
+  if (history.nil_read_unconstrained || model == "counter") return std::nullopt;
+  const auto is_append = [](const Op& op) { return op.f == kAppend; };
+  if (std::ranges::any_of(history.ops, is_append)) return std::nullopt;  // it was put together
+  const ValueSet written = written_values(history.ops);
+  const bool reads_all = model == "set" || model == "bag";
+  std::optional<Value> word;
+  for (const Op& op : history.ops) {
+    if (!answers(op) || op.value.is_nothing() || written.contains(op.value)) continue;
+    const bool is_list = op.value.is_list() && (reads_all || !op.value.list().empty());
+    if (is_list || (word && *word != op.value)) return std::nullopt;
+    word = op.value;
+  }
+  if (!word) return std::nullopt;
+  const bool is_sign = *word == Value(0) || *word == Value(-1) || word->is_list();
+  const bool writes_texts = std::ranges::any_of(written, &Value::is_text);
+  const bool is_nothing = writes_texts ? is_word_for_nothing(*word) : word->is_text() || is_sign;
+  if (!is_nothing) return std::nullopt;
+  OtherReading other{history, fmt::format("if {} says that nothing was there", word->to_string()),
+                     "record null then"};
+  for (Op& op : other.history.ops) {
+    if (!op.is_nemesis() && returns_values(op.f) && op.value == *word) op.value = Value();
+  }
+  return other;
+}
+
+bool tells_of_expiry(const std::string& member) {
+  const std::string letters = formats::letters_of(member);
+  return letters.starts_with("ttl") || letters.starts_with("expir") ||
+         is_one_of(letters, {"ex", "px", "exat", "pxat", "maxage"});
+}
+
+// A value that was written with a time to live may be gone.
+std::optional<OtherReading> expired_values(const RecordedHistory& history, std::string_view) {
+  const std::vector<std::string> unused = history.schema.names(Role::unknown);
+  const auto name = std::ranges::find_if(unused, tells_of_expiry);
+  const auto finds_nothing = [](const Op& op) { return answers(op) && op.value.is_nothing(); };
+  if (name == unused.end() || std::ranges::none_of(history.ops, finds_nothing)) {
+    return std::nullopt;
+  }
+  OtherReading other{history,
+                     fmt::format("if what was not found had expired ({})", printable(*name)),
+                     "record what expires as deleted, or let it live as long as the test"};
+  for (Op& op : other.history.ops) {
+    if (finds_nothing(op)) op.type = OpType::info;
+  }
+  return other;
+}
+
+// A queue of Python has put and get, too. It gives each item once. Keys are those of a map rather,
+// but a map seldom gives many values without one that comes twice.
+std::optional<OtherReading> queue_of_puts(const RecordedHistory& history, std::string_view model) {
+  constexpr std::size_t kFew = 2;
+  constexpr std::size_t kFewOfAKey = 5;
+  const Symbol put = Symbol::of("put");
+  const Symbol get = Symbol::of("get");
+  const bool has_key = model == "kv";
+  if (std::ranges::count(history.schema.functions, "put", &FunctionName::known) > 0)
+    return std::nullopt;
+  if (!has_key && (model != "register" || !history.has_puts_without_key)) return std::nullopt;
+  boost::unordered_flat_map<Value, ValueSet> taken;  // of each key
+  std::size_t most = 0;
+  for (const Op& op : history.ops) {
+    if (has_key && !op.is_nemesis() && op.f != put && op.f != get) return std::nullopt;
+    if (!answers(op) || op.value.is_nothing()) continue;
+    ValueSet& items = taken[op.key];
+    if (!items.insert(op.value).second) return std::nullopt;
+    most = std::max(most, items.size());
+  }
+  if (most < (has_key ? kFewOfAKey : kFew)) return std::nullopt;
+  OtherReading other{history, "if it is a queue", "say --function enqueue=put,dequeue=get",
+                     "fifo-queue"};
+  for (Op& op : other.history.ops) {
+    if (!op.is_nemesis()) op.f = returns_values(op.f) ? f::kDequeue : f::kEnqueue;
+  }
+  return other;
+}
+
+// A set of Go is a map, {"4":true}.
+std::optional<OtherReading> set_as_a_map(const RecordedHistory& history, std::string_view model) {
+  const auto is_map = [](const Value& read) {
+    const Value::List members = read.items();
+    return std::ranges::all_of(members, [](const Value& m) { return m.items().size() == 2; });
+  };
+  const auto reads_all = [](const Op& op) { return answers(op) && op.f == f::kRead; };
+  const auto is_strange = [&](const Op& op) { return reads_all(op) && !is_map(op.value); };
+  if (model != "set" || std::ranges::any_of(history.ops, is_strange)) return std::nullopt;
+  OtherReading other{history, "if a read returned a map whose names are the elements",
+                     "record the list of its names"};
+  for (Op& op : other.history.ops) {
+    if (!reads_all(op)) continue;
+    Value::List names;
+    for (const Value& member : op.value.items()) names.push_back(member.items()[0]);
+    op.value = Value(std::move(names));
+  }
+  return other;
+}
+
+// The member that was read as the key may name the node that was asked.
+std::optional<OtherReading> one_object(const RecordedHistory& history, std::string_view) {
+  if (!history.has_guessed_keys) return std::nullopt;
+  OtherReading other{history, "if the third column does not name the object",
+                     "name the columns with --columns, or in a line above them"};
+  for (Op& op : other.history.ops) op.key = Value();
+  return other;
+}
+
+// A write may have completed with what it returned, such as the value before, and not with what it
+// wrote. Judging a queue takes its drains apart, which moves the ops, so queues are left out.
+std::optional<OtherReading> returned_by_writes(const RecordedHistory& history, std::string_view) {
+  const auto takes_out = [](const Op& op) { return op.f == f::kDequeue; };
+  if (history.restated.empty() || std::ranges::any_of(history.ops, takes_out)) return std::nullopt;
+  OtherReading other{history, "if a write returned something else than it wrote",
+                     "say which it wrote, by --written-value invoked or completed"};
+  boost::unordered_flat_map<Process, Value> asked;
+  std::size_t next = 0;
+  for (std::size_t i = 0; i < other.history.ops.size(); ++i) {
+    Op& op = other.history.ops[i];
+    if (next < history.restated.size() && history.restated[next].first == i) {
+      op.value = history.restated[next++].second;
+      asked[op.process] = op.value;
+    } else if (const auto open = asked.find(op.process); open != asked.end()) {
+      op.value = open->second;
+      asked.erase(open);
+    }
+  }
+  return other;
+}
+
+// A read that failed since nothing was there has seen that.
+std::optional<OtherReading> absence_as_failure(const RecordedHistory& history, std::string_view) {
+  const auto found_nothing = [](const Op& op) {
+    return op.type == OpType::fail && !op.is_nemesis() && returns_values(op.f) &&
+           tells_of_absence(op.error.name());
+  };
+  const auto first = std::ranges::find_if(history.ops, found_nothing);
+  if (history.nil_read_unconstrained || first == history.ops.end()) return std::nullopt;
+  OtherReading other{history,
+                     fmt::format("if a read that failed with \"{}\" saw that nothing was there",
+                                 first->error.name()),
+                     "record it as ok, with null"};
+  for (Op& op : other.history.ops) {
+    if (!found_nothing(op)) continue;
+    op.type = OpType::ok;
+    op.value = Value();
+  }
+  return other;
+}
+
+}  // namespace
+
+void forget_endings(History& ops, const std::function<bool(std::size_t)>& is_meant) {
+  // A client that does not know how an operation ended goes on as another process.
+  boost::unordered_flat_map<Process, Process> further;
+  Process next = 0;
+  for (const Op& op : ops) next = std::max(next, op.process + 1);
+  for (std::size_t i = 0; i < ops.size(); ++i) {
+    Op& op = ops[i];
+    if (op.is_nemesis()) continue;
+    const Process process = op.process;
+    if (const auto known = further.find(process); known != further.end()) {
+      op.process = known->second;
+    }
+    if (op.type == OpType::invoke || op.type == OpType::info || !is_meant(i)) continue;
+    op.type = OpType::info;
+    further[process] = next++;
+  }
+}
+
+bool is_one_of(std::string_view name, std::initializer_list<std::string_view> all) {
+  return std::ranges::find(all, name) != all.end();
+}
+
+bool returns_values(Symbol f) {
+  return is_one_of(f.name(), {"read", "get", "dequeue"});
+}
+
+bool leaves_values(Symbol f) {
+  return is_one_of(f.name(), {"write", "put", "enqueue", "add", "cas"});
+}
+
+boost::unordered_flat_set<Value> written_values(const History& history) {
+  boost::unordered_flat_set<Value> written;
+  for (const Op& op : history) {
+    if (op.is_nemesis() || op.type != OpType::invoke || !leaves_values(op.f)) continue;
+    for (const Value& part : op.value.items()) written.insert(part);
+    written.insert(op.value);
+  }
+  return written;
+}
+
+const std::vector<MakeReading>& excuses() {
+  static const std::vector<MakeReading> kAll{
+      totals_of_additions, versions_beside_values, versions_before_values, a_word_for_nothing,
+      told_errors,         queue_of_puts,          set_as_a_map,           expired_values,
+      locks_taken_again};
+  return kAll;
+}
+
+const std::vector<MakeReading>& excuses_of_any_model() {
+  static const std::vector<MakeReading> kAll{refused_writes, unclear_ends, torn_write,
+                                             clocks_apart,   one_object,   returned_by_writes};
+  return kAll;
+}
+
+const std::vector<MakeReading>& suspicions() {
+  static const std::vector<MakeReading> kAll{absence_as_failure, returned_by_writes,
+                                             nil_as_absence};
+  return kAll;
+}
+
+}  // namespace faultline

@@ -1,0 +1,280 @@
+#include "harness/import/judgement/recorded_judgement.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <charconv>
+#include <map>
+#include <memory>
+#include <vector>
+
+#include "checkers/accesses.hpp"
+#include "checkers/agreement.hpp"
+#include "checkers/drained_queue.hpp"
+#include "checkers/linearizable.hpp"
+#include "checkers/models/models.hpp"
+#include "checkers/restate.hpp"
+#include "checkers/stats.hpp"
+#include "harness/core/errors.hpp"
+#include "harness/core/tools/utf8.hpp"
+#include "harness/import/conventions/independent_keys.hpp"
+#include "harness/import/judgement/model_choice.hpp"
+#include "harness/import/judgement/nil_reads.hpp"
+#include "harness/import/judgement/other_readings.hpp"
+#include "harness/import/judgement/transaction_judgement.hpp"
+#include "harness/import/operations/process_names.hpp"
+#include "harness/registry/workloads/read_write_workloads.hpp"
+#include "harness/report/results.hpp"
+#include "harness/session/progress.hpp"
+
+namespace faultline {
+namespace {
+
+Value initial_state(const std::optional<std::string>& given, const Model& model) {
+  const auto initial =
+      model.parse_initial(given ? std::string_view(*given) : model.default_initial);
+  if (!initial) throw UsageError(fmt::format("--initial: {}", initial.error().message));
+  return *initial;
+}
+
+// Where things were written, but nothing ever was, values have another name than those of ops have.
+// What was read may have that all the same, unless there is no other name.
+void require_values(const std::string& file, const RecordedHistory& history) {
+  static constexpr std::string_view kWriting[] = {"write", "put", "enqueue"};
+  const auto writes = [](const Op& op) {
+    return !op.is_nemesis() && std::ranges::find(kWriting, op.f.name()) != std::end(kWriting);
+  };
+  const std::vector<std::string> unused = history.schema.names(Role::unknown);
+  const bool has_other_names = !unused.empty();
+  const auto has_value = [&](const Op& op) {
+    return !op.is_nemesis() && !op.value.is_nothing() && !(has_other_names && returns_values(op.f));
+  };
+  if (std::ranges::any_of(history.ops, has_value)) return;
+  const auto found = std::ranges::find_if(history.ops, writes);
+  if (found == history.ops.end()) return;
+  const std::string others = fmt::to_string(fmt::join(unused, ", "));
+  throw UsageError(fmt::format(
+      "{}:{}: this {} has no value, and neither has anything else that was written: are they under "
+      "another name than \"value\"?{}",
+      file, history.lines[static_cast<std::size_t>(found - history.ops.begin())], found->f.name(),
+      has_other_names
+          ? " These were not used: " + printable(others) + "; --field value=NAME names it"
+          : ""));
+}
+
+// Refuses a history that does not say who did what, since the model checks who may release a lock.
+void require_owners(const std::string& file, const Model& model, const RecordedHistory& history) {
+  if (!model.by_process || history.clients_are_told) return;
+  const auto is_nobodys = [](const Op& op) {
+    return !op.is_nemesis() && op.type == OpType::invoke && op.value.is_nothing();
+  };
+  const auto found = std::ranges::find_if(history.ops, is_nobodys);
+  if (found == history.ops.end()) return;
+  throw UsageError(fmt::format(
+      "{}:{}: the model {} is about who holds the lock: every operation needs a "
+      "\"process\", or the owner as its \"value\"",
+      file, history.lines[static_cast<std::size_t>(found - history.ops.begin())], model.name));
+}
+
+void restate_for(const std::string& file, const Model& model, const Value& initial,
+                 RecordedHistory& history) {
+  restate(history.ops, history.lines, model, {initial, history.nil_read_unconstrained});
+  require_owners(file, model, history);
+  if (model.by_process) let_clients_own(history);
+  if (const auto misfit = find_misfit(history.ops, model)) {
+    throw UsageError(fmt::format("{}:{}: {}", file, history.lines[misfit->op], misfit->what));
+  }
+}
+
+Report check(const RecordedHistory& history, const Model& model, const HowToJudge& how) {
+  std::vector<std::unique_ptr<Checker>> checkers;
+  checkers.push_back(make_stats({.requires_change = false}));
+  checkers.push_back(make_drained_queue(model, initial_state(how.initial, model),
+                                        {.nil_read_unconstrained = history.nil_read_unconstrained},
+                                        how.limits, history.lines));
+  CheckProgress progress;
+  return compose(std::move(checkers))->check(history.ops, progress.watch());
+}
+
+// Makes the verdict unknown if the history is invalid for one kind of object, and valid for another
+// that people call by the same words, as long as the user did not say which one it is.
+void give_benefit_of_doubt(RecordedHistory recorded, const Model& other, const HowToJudge& how,
+                           RecordedJudgement& judgement) {
+  if (how.initial && !other.parse_initial(*how.initial)) return;
+  restate(recorded.ops, recorded.lines, other,
+          {initial_state(how.initial, other), recorded.nil_read_unconstrained});
+  if (other.by_process) let_clients_own(recorded);
+  if (find_misfit(recorded.ops, other)) return;
+  if (check(recorded, other, how).verdict != Verdict::valid) return;
+  judgement.report.verdict = Verdict::unknown;
+  judgement.report.reason = fmt::format(
+      "it is no {0}, but a {1}: say which it should be, by --model {0} or --model {1} ({2})",
+      judgement.model, other.name, judgement.report.reason);
+}
+
+// Makes the verdict unknown if no single object explains the history, but several do: the values
+// may be [key value].
+void doubt_that_it_is_one(const std::string& file, RecordedHistory recorded, const Model& model,
+                          const HowToJudge& how, RecordedJudgement& judgement) {
+  if (!lift_keys(file, recorded) || find_misfit(recorded.ops, model)) return;
+  if (check(recorded, model, how).verdict != Verdict::valid) return;
+  judgement.report.verdict = Verdict::unknown;
+  judgement.report.reason = fmt::format(
+      "if its values are [key value], each key is valid: say so by --independent; if it is one "
+      "object that holds lists, say --model {} ({})",
+      judgement.model, judgement.report.reason);
+}
+
+// A read that says nothing of the state is as good as one that did not return.
+void forget_nil_reads(History& history) {
+  for (Op& op : history) {
+    const bool says_nothing = !op.is_nemesis() && op.f == f::kRead && op.value.is_nothing();
+    if (says_nothing && op.type == OpType::ok) op.type = OpType::info;
+  }
+}
+
+bool tells_tokens(const History& history) {
+  std::map<Process, Value> asked;
+  return std::ranges::any_of(history, [&](const Op& op) {
+    if (op.type == OpType::invoke) asked[op.process] = op.value;
+    const bool may_be = op.value.is_integer() || op.value.is_list();
+    return !op.is_nemesis() && op.type == OpType::ok && may_be && op.value != asked[op.process];
+  });
+}
+
+// Marks the history as healed from the beginning, since it has no faults.
+void mark_as_healed(RecordedHistory& history) {
+  if (std::ranges::any_of(history.ops, &Op::is_nemesis)) return;
+  Op healed = invocation(f::kHealed);
+  healed.process = kNemesis;
+  history.ops.insert(history.ops.begin(), {healed, completion(healed, OpType::info)});
+  history.lines.insert(history.lines.begin(), 2, 1);
+}
+
+// Each key of a store from which nothing was deleted is a register.
+void take_keys_for_registers(History& history) {
+  for (Op& op : history) {
+    if (op.is_nemesis()) continue;
+    if (op.f.name() == "get") op.f = f::kRead;
+    if (op.f.name() == "put") op.f = f::kWrite;
+  }
+}
+
+Report check(RecordedHistory history, const ConsistencyLevel& level) {
+  mark_as_healed(history);
+  std::vector<std::unique_ptr<Checker>> checkers;
+  checkers.push_back(make_stats({.requires_change = false}));
+  checkers.push_back((*level.make(TestPlan()))->checker());
+  Report report = compose(std::move(checkers))->check(history.ops);
+  for (Report& part : report.parts) part.text = with_lines_of_file(part.text, history.lines);
+  return report;
+}
+
+RecordedJudgement judge_by_level(const std::string& file, RecordedHistory& history,
+                                 const ConsistencyLevel& level) {
+  take_keys_for_registers(history.ops);
+  restate_for(file, *find_model("cas-register"), Value(), history);
+  if (level.of_clients && !history.clients_are_told) {
+    throw UsageError(fmt::format(
+        "{}: --consistency {} is about what each client saw: every operation needs a \"process\"",
+        file, level.name));
+  }
+  const std::string nil_reads = note_on_nil_reads(history, false, level.sees_ended_writes);
+  const bool nil_may_decide =
+      history.may_be_jepsens && check(history, level).verdict == Verdict::invalid;
+  if (history.nil_read_unconstrained) forget_nil_reads(history.ops);
+  Report report = check(history, level);
+  // With its old process, an op of unknown outcome comes after what its client did before; with one
+  // process for each client, so does what the client did later. Both are certain.
+  if (level.of_clients && !history.clients.empty() && report.verdict != Verdict::invalid) {
+    RecordedHistory joined = history;
+    join_clients(joined);
+    Report of_clients = check(std::move(joined), level);
+    if (of_clients.verdict == Verdict::invalid) report = std::move(of_clients);
+  }
+  if (report.verdict == Verdict::valid && nil_may_decide) {
+    report.verdict = Verdict::unknown;
+    report.reason =
+        "if a read of nil found that nothing was there, something is wrong: say --nil-reads "
+        "absent; if it says nothing, as in Jepsen, --nil-reads ignored";
+  }
+  RecordedJudgement judgement{level.name, std::move(report)};
+  if (judgement.report.verdict != Verdict::invalid && !nil_reads.empty()) {
+    history.notes.push_back(nil_reads);
+  }
+  return judgement;
+}
+
+// Returns a note that names the clients in the report, where the file's own note names only a few.
+std::string note_on_told_clients(const RecordedHistory& history, const Report& report) {
+  constexpr std::string_view kProcess = "process ";
+  if (history.process_names.size() <= formats::ProcessNames::kMostNoted) return "";
+  const std::string told = brief_evidence(report) + report.reason;
+  std::map<Process, std::string> names;
+  for (std::size_t at = 0; (at = told.find(kProcess, at)) != std::string::npos;) {
+    at += kProcess.size();
+    Process process = 0;
+    std::from_chars(told.data() + at, told.data() + told.size(), process);
+    const auto known = history.process_names.find(process);
+    if (known != history.process_names.end()) names.insert(*known);
+  }
+  std::string note;
+  for (const auto& [process, name] : names) {
+    note += fmt::format("{}process {} is {}", note.empty() ? "" : ", ", process, name);
+  }
+  return note;
+}
+
+RecordedJudgement judge_clients(const std::string& file, RecordedHistory& history,
+                                const HowToJudge& how) {
+  if (judges_transactions(file, history, how)) return judge_transactions(file, history, how);
+  require_values(file, history);
+  if (how.level != nullptr) return judge_by_level(file, history, *how.level);
+  const Model& model = how.model ? *find_model(*how.model) : fitting_model(file, history);
+  const auto others = how.model ? std::vector<const Model*>() : others_meant(model);
+  const bool may_be_several =
+      !how.model && !how.given.keys && may_have_independent_keys(history.ops);
+  const Value initial = initial_state(how.initial, model);  // what is wrong with it is told first
+  take_for_values(initial, history);
+  history.begins_with_value = !initial.is_nothing();
+  std::optional<RecordedHistory> recorded;
+  if (!others.empty() || may_be_several) recorded = history;
+  restate_for(file, model, initial, history);
+  if (!how.model && !how.initial && model.name == "versioned-register") {
+    require_versions_of_objects(file, history);
+  }
+  const std::string note = how.model ? std::string() : note_on_choice(model);
+  if (!note.empty()) history.notes.push_back(note);
+  RecordedJudgement judgement{model.name, check(history, model, how)};
+  if (judgement.report.verdict == Verdict::invalid && may_be_several) {
+    doubt_that_it_is_one(file, *recorded, model, how, judgement);
+  }
+  if (model.name == "fenced-mutex" && !tells_tokens(history.ops)) {
+    history.notes.emplace_back(
+        "no acquire returned a fencing token, so that none was judged: record it as the "
+        "\"result\"");
+  }
+  for (const Model* other : others) {
+    if (judgement.report.verdict != Verdict::invalid) break;
+    give_benefit_of_doubt(*recorded, *other, how, judgement);
+  }
+  if (judgement.report.verdict != Verdict::invalid && model.object == "register") {
+    const std::string nil_reads = note_on_nil_reads(history, !initial.is_nothing());
+    if (!nil_reads.empty()) history.notes.push_back(nil_reads);
+  }
+  return judgement;
+}
+
+}  // namespace
+
+RecordedJudgement judge_recorded(const std::string& file, RecordedHistory& history,
+                                 const HowToJudge& how) {
+  RecordedJudgement judgement = judge_clients(file, history, how);
+  add_broken_promises(history.ops, judgement.report);
+  std::string clients = note_on_told_clients(history, judgement.report);
+  if (!clients.empty()) history.notes.push_back(std::move(clients));
+  return judgement;
+}
+
+}  // namespace faultline

@@ -1,0 +1,206 @@
+#include "harness/import/operations/endings.hpp"
+
+#include <fmt/format.h>
+
+#include <optional>
+#include <utility>
+
+#include "harness/import/formats/edn_ops.hpp"
+#include "harness/store/jsonl/op_words.hpp"
+
+namespace faultline::formats {
+namespace {
+
+std::string may_mean_either(std::string_view said) {
+  return fmt::format(
+      R"(the "type" "fail" if the operation certainly did not happen, "info" if nobody knows, )"
+      R"("ok" if it did: {} may mean either)",
+      said);
+}
+
+// Many programs write an error where there is none.
+bool says_nothing(const Value& error) {
+  return error == Value("") || error == Value("false") || (error.is_list() && error.list().empty());
+}
+
+bool is_told(const Parts& parts) {
+  return parts[Role::type] != nullptr || parts.outcome_field != nullptr;
+}
+
+// Returns what an object that came back says of an error: {"error":"timeout"}.
+std::optional<Outcome> error_in(const Edn& result, const Schema& schema) {
+  for (std::size_t i = 0; result.is_map() && i + 1 < result.items.size(); i += 2) {
+    const std::string_view name = result.items[i].name();
+    const std::string word = letters_of(name);
+    const Value error = result.items[i + 1].value();
+    // Porcupine's own tests say so that a call timed out.
+    if (word == "unknown" && error == Value("true")) return Outcome::info;
+    const bool is_usual = word == "err" || word == "error" || word == "exception";
+    if (!is_usual && !schema.is_name_of(Role::error, name)) continue;
+    if (error.is_nothing() || error == Value(0) || says_nothing(error)) continue;
+    const Outcome outcome = outcome_in(error);
+    const bool is_good = outcome == Outcome::ok || outcome == Outcome::zero;
+    return is_good || outcome == Outcome::other ? Outcome::broken : outcome;
+  }
+  return std::nullopt;
+}
+
+// Returns what came back, which many put into an object: {"found":true,"value":4}, {"ok":false}.
+Value answer_in(const Edn& result, bool is_of_read, const Schema& schema) {
+  if (!result.is_map()) return argument_in(result, schema);
+  bool is_absent = false;
+  for (std::size_t i = 0; i + 1 < result.items.size(); i += 2) {
+    const std::string_view name = result.items[i].name();
+    const bool is_answer =
+        is_of_read ? schema.is_name_of(Role::value, name) : is_outcome_name(name);
+    if (is_answer) return result.items[i + 1].value();
+    is_absent = is_absent || (name == "found" && result.items[i + 1].spelling() == "false");
+  }
+  return is_of_read && is_absent ? Value() : result.value();
+}
+
+}  // namespace
+
+bool Endings::fail(std::string expected) {
+  expected_ = std::move(expected);
+  return false;
+}
+
+bool Endings::decide(const Parts& parts, unsigned traits, Operation operation, Op& completed) {
+  const bool has_returned = completed.type == OpType::ok;
+  if (!take_type(parts, traits, operation, completed)) return false;
+  const bool has_result = parts[Role::result] != nullptr;
+  if (completed.type == OpType::ok && has_result &&
+      !take_result(parts, traits, operation, completed)) {
+    return false;
+  }
+  if ((traits & kOnlyReturns) != 0) {
+    const bool found_nothing =
+        parts.is_absent || parts.outcome == Outcome::absent || (parts.is_given && !has_result);
+    const Value& value = completed.value;
+    if (found_nothing || (value.is_text() && value.text() == "(nil)")) completed.value = Value();
+  }
+  if (has_returned && !take_error(parts, traits, completed)) return false;
+  if (completed.type == OpType::ok) see_for_later(parts, traits, operation, completed);
+  return true;
+}
+
+bool Endings::take_type(const Parts& parts, unsigned traits, Operation operation, Op& completed) {
+  const Edn* const word = parts[Role::type];
+  Outcome outcome = parts.outcome;
+  if (word != nullptr) {
+    const std::optional<OpType> known = type_in(*word);
+    if (known && *known != OpType::invoke) {
+      completed.type = *known;
+      return true;
+    }
+    outcome = outcome_in(Value(word_of(*word)));
+    if (outcome == Outcome::other)
+      return fail(R"(the "type" "ok", "fail" or "info")" + found(word));
+  } else if (parts.outcome_field == nullptr) {
+    return true;
+  }
+  const auto said = [&] {
+    return word != nullptr ? as_field("type", *word)
+                           : as_field(parts.outcome_field->name, *parts.said);
+  };
+  if (word == nullptr) parts.outcome_field->role = Role::outcome;
+  const auto type = type_of(outcome, traits);
+  // "ok":false says no more than that something went wrong, and the error says what.
+  const Edn* const error = parts[Role::error];
+  if (type != OpType::ok && outcome != Outcome::fail && (traits & kChanges) != 0 &&
+      error != nullptr && type_of_error(error->value(), traits) == OpType::info) {
+    completed.type = OpType::info;
+    return true;
+  }
+  if (!type) return fail(may_mean_either(said()));
+  completed.type = *type;
+  const bool is_refusal = outcome == Outcome::no && *type == OpType::fail;
+  if (is_refusal && (traits & kChanges) != 0) later_.doubt(operation, said());
+  return true;
+}
+
+bool Endings::take_result(const Parts& parts, unsigned traits, Operation operation, Op& completed) {
+  const Edn& form = *parts[Role::result];
+  const bool is_of_read = (traits & kOnlyReturns) != 0;
+  Value result = answer_in(form, is_of_read, schema_);
+  if (const auto error = result.is_text() && !form.is_map() ? error_told_in(result.text())
+                                                            : error_in(form, schema_)) {
+    completed.type = type_of(*error, traits).value_or(OpType::info);
+    return true;
+  }
+  const Outcome outcome = result.is_integer() ? Outcome::other : outcome_in(result);
+  if (is_of_read) {
+    const bool says_done = outcome == Outcome::ok && result.text() != "true";
+    if (parts[Role::value] == nullptr || !says_done) completed.value = std::move(result);
+    return true;
+  }
+  const bool is_token = (traits & kReturnsToken) != 0 && outcome == Outcome::other;
+  if (is_judged(completed.f, traits, result) || is_token) {
+    // Formats that have no result of its own repeat the owner there.
+    const bool is_as_owner = is_token && result.is_integer() && result == completed.value;
+    completed.value = is_as_owner ? Value(Value::List{Value::List{"token", result}}) : result;
+  } else if (outcome == Outcome::other && !says_nothing(result)) {
+    if ((traits & kSwaps) != 0)
+      return fail(R"(true or false as the "result" of a cas)" + found(&form));
+    if (parts[Role::type] == nullptr) later_.see_ignored(operation, result);
+    if (!note_on_ignored_.empty()) return true;
+    note_on_ignored_ = fmt::format("what came back from {} is not judged, such as {}",
+                                   excerpt(completed.f.name()), result.to_string());
+  } else if (result == Value("false") && !form.is_map() && (traits & kMayRefuse) == 0) {
+    if (parts[Role::type] != nullptr) return true;
+    if (completed.error.empty()) completed.error = kReturnedFalse;
+    later_.see_false(operation);
+  } else if (outcome != Outcome::other) {
+    // A write that was refused may have been carried out by some of the servers.
+    completed.type = type_of(outcome, traits).value_or(OpType::info);
+  }
+  return true;
+}
+
+bool Endings::take_error(const Parts& parts, unsigned traits, Op& completed) {
+  if (parts[Role::error] == nullptr || is_told(parts)) return true;
+  const Value error = parts[Role::error]->value();
+  if (says_nothing(error) || error == Value(0)) return true;
+  const bool has_parts = parts[Role::error]->is_map();  // {"code":"ETIMEDOUT"}
+  const auto type = type_of_error(has_parts ? Value(parts[Role::error]->source) : error, traits);
+  if (!type && (traits & kOnlyReturns) != 0) {
+    return fail(R"(a "type" beside the "error": "ok" with the value null if it says that nothing )"
+                R"(was there, "fail" if the operation certainly did not happen, "info" if nobody )"
+                "knows");
+  }
+  if (!type) {
+    return fail(R"(a "type" beside the "error": "fail" if the operation certainly did not happen, )"
+                R"("info" if nobody knows, "ok" if it did)");
+  }
+  completed.type = *type;
+  return true;
+}
+
+// Notes what tells how an operation ended only beside the answers that others had.
+void Endings::see_for_later(const Parts& parts, unsigned traits, Operation operation,
+                            const Op& completed) {
+  if (parts[Role::type] != nullptr) return;
+  if (parts.outcome == Outcome::zero) later_.see_zero_code(operation);
+  if (is_told(parts)) return;
+  if (!parts.null_outcome.empty()) {
+    later_.doubt(operation, fmt::format("\"{}\":null", excerpt(parts.null_outcome)));
+  }
+  if ((traits & kOnlyReturns) != 0) later_.see_read(operation, traits, completed);
+  if ((traits & (kReturnsToken | kSwaps)) == 0 || !parts.names(Role::result)) return;
+  const Edn* const result = parts[Role::result];
+  later_.see_answer(operation, result == nullptr ? Value() : answer_in(*result, false, schema_));
+}
+
+Result<void> Endings::settle(const Source& source, History& ops, RecordedHistory& history) {
+  if (const std::string said = finder_.unclear_word(); !said.empty()) {
+    return Error{fmt::format("{}: expected {}", source.name(), may_mean_either(said))};
+  }
+  if (const auto fault = later_.decide(finder_.has_http_codes(), ops, history)) {
+    return Error{fmt::format("{}:{}: {}", source.name(), fault->line, fault->what)};
+  }
+  if (!note_on_ignored_.empty()) history.notes.push_back(note_on_ignored_);
+  return {};
+}
+
+}  // namespace faultline::formats

@@ -1,0 +1,250 @@
+#include "harness/import/operations/outcomes.hpp"
+
+#include <algorithm>
+#include <string>
+
+#include "harness/core/tools/lost_answer.hpp"
+#include "harness/store/jsonl/op_words.hpp"
+
+namespace faultline::formats {
+namespace {
+
+struct OutcomeWord {
+  std::string_view word;
+  Outcome outcome;
+};
+
+constexpr OutcomeWord kOutcomeWords[] = {
+    {"ok", Outcome::ok},           {"true", Outcome::ok},
+    {"success", Outcome::ok},      {"successful", Outcome::ok},
+    {"succeeded", Outcome::ok},    {"okay", Outcome::ok},
+    {"done", Outcome::ok},         {"complete", Outcome::ok},
+    {"completed", Outcome::ok},    {"committed", Outcome::ok},
+    {"applied", Outcome::ok},      {"stored", Outcome::ok},
+    {"fail", Outcome::fail},       {"rejected", Outcome::fail},
+    {"refused", Outcome::fail},    {"conflict", Outcome::fail},
+    {"mismatch", Outcome::fail},   {"info", Outcome::info},
+    {"timeout", Outcome::info},    {"timedout", Outcome::info},
+    {"unknown", Outcome::info},    {"indeterminate", Outcome::info},
+    {"pending", Outcome::info},    {"crashed", Outcome::info},
+    {"false", Outcome::no},        {"failed", Outcome::failed},
+    {"failure", Outcome::failed},  {"unsuccessful", Outcome::failed},
+    {"error", Outcome::broken},    {"err", Outcome::broken},
+    {"errored", Outcome::broken},  {"exception", Outcome::broken},
+    {"aborted", Outcome::broken},  {"cancelled", Outcome::broken},
+    {"canceled", Outcome::broken}, {"acquired", Outcome::ok},
+    {"granted", Outcome::ok},      {"busy", Outcome::no},
+    {"denied", Outcome::no},       {"notacquired", Outcome::no},
+    {"wouldblock", Outcome::no},   {"2xx", Outcome::ok},
+    {"4xx", Outcome::fail},        {"5xx", Outcome::info}};
+
+// Those of gRPC that are none of these.
+constexpr OutcomeWord kStatusCodes[] = {
+    {"failedprecondition", Outcome::fail},  {"invalidargument", Outcome::fail},
+    {"alreadyexists", Outcome::fail},       {"permissiondenied", Outcome::fail},
+    {"unauthenticated", Outcome::fail},     {"unimplemented", Outcome::fail},
+    {"notfound", Outcome::absent},          {"internal", Outcome::broken},
+    {"resourceexhausted", Outcome::broken}, {"dataloss", Outcome::broken}};
+
+// What a longer word tells of trouble: ETIMEDOUT, java.net.ConnectException.
+std::optional<Outcome> trouble_in(std::string_view letters) {
+  constexpr std::string_view kErrors[] = {"error", "exception", "refused"};
+  const auto has = [&](std::string_view word) {
+    return letters.find(word) != std::string_view::npos;
+  };
+  if (letters.starts_with("no")) return std::nullopt;  // NOERROR
+  if (tells_of_lost_answer(letters)) return Outcome::info;
+  return std::ranges::any_of(kErrors, has) ? std::optional(Outcome::broken) : std::nullopt;
+}
+
+bool is_exit_code(std::string_view letters) {
+  return letters == "rc" || letters == "exitcode" || letters == "retcode" ||
+         letters == "returncode";
+}
+
+// Of a program: 28 is a timeout of curl, 124 one of timeout, and signals killed those above 128.
+Outcome outcome_of_exit(std::int64_t code) {
+  if (code == 0) return Outcome::ok;
+  return code == 28 || code == 124 || code > 128 || code < 0 ? Outcome::info : Outcome::broken;
+}
+
+Outcome outcome_of_code(std::int64_t code) {
+  if (code == 0) return Outcome::zero;
+  if (code >= 200 && code < 300) return Outcome::ok;
+  if (is_status_without_answer(code)) return Outcome::info;
+  if (code == 404) return Outcome::absent;
+  return code >= 400 && code < 500 ? Outcome::fail : Outcome::other;
+}
+
+// These say something only if they are as here. A number is something else, such as an index or how
+// long to wait.
+struct Flag {
+  std::string_view letters;
+  std::string_view trouble;
+  Outcome outcome;
+};
+
+constexpr Flag kFlags[] = {
+    {"ack", "false", Outcome::broken},       {"done", "false", Outcome::broken},
+    {"acked", "false", Outcome::broken},     {"acknowledged", "false", Outcome::broken},
+    {"committed", "false", Outcome::broken}, {"completed", "false", Outcome::broken},
+    {"finished", "false", Outcome::broken},  {"applied", "false", Outcome::no},
+    {"accepted", "false", Outcome::no},      {"swapped", "false", Outcome::no},
+    {"failed", "true", Outcome::broken},     {"errored", "true", Outcome::broken},
+    {"iserror", "true", Outcome::broken},    {"haserror", "true", Outcome::broken},
+    {"aborted", "true", Outcome::broken},    {"rolledback", "true", Outcome::broken},
+    {"cancelled", "true", Outcome::broken},  {"canceled", "true", Outcome::broken},
+    {"timeout", "true", Outcome::info},      {"crashed", "true", Outcome::info}};
+
+struct KnownFunction {
+  std::string_view letters;
+  unsigned traits;
+};
+
+constexpr KnownFunction kFunctions[] = {
+    {"read", kOnlyReturns},
+    {"get", kOnlyReturns},
+    {"peek", kOnlyReturns},
+    {"finalread", kOnlyReturns},
+    {"dequeue", kOnlyReturns | kChanges},
+    {"pop", kOnlyReturns | kChanges},
+    {"drain", kOnlyReturns | kChanges},
+    {"poll", kOnlyReturns | kChanges},
+    {"take", kOnlyReturns | kChanges},
+    {"recv", kOnlyReturns | kChanges},
+    {"receive", kOnlyReturns | kChanges},
+    {"consume", kOnlyReturns | kChanges},
+    {"popfront", kOnlyReturns | kChanges},
+    {"popback", kOnlyReturns | kChanges},
+    {"lpop", kOnlyReturns | kChanges},
+    {"rpop", kOnlyReturns | kChanges},
+    {"load", kOnlyReturns},
+    {"smembers", kOnlyReturns},
+    {"sismember", kReturnsMore},
+    {"offer", kChanges | kMayRefuse},
+    {"contains", kReturnsMore},
+    {"txn", kReturnsMore | kChanges},
+    {"add", kReturnsMore | kChanges},
+    {"remove", kReturnsMore | kChanges | kMayRefuse},
+    {"tryacquire", kReturnsMore | kChanges | kMayRefuse | kGrants},
+    {"trylock", kReturnsMore | kChanges | kMayRefuse | kGrants},
+    {"acquire", kReturnsToken | kChanges | kMayRefuse | kGrants},
+    {"lock", kReturnsToken | kChanges | kMayRefuse | kGrants},
+    {"release", kChanges | kMayRefuse},
+    {"unlock", kChanges | kMayRefuse},
+    {"cas", kChanges | kMayRefuse | kSwaps},
+    {"compareandset", kChanges | kMayRefuse | kSwaps},
+    {"compareandswap", kChanges | kMayRefuse | kSwaps},
+    {"enqueue", kChanges | kMayRefuse},
+    {"delete", kChanges | kMayRefuse},
+    {"del", kChanges | kMayRefuse}};
+
+}  // namespace
+
+bool is_flag_of_trouble(std::string_view member) {
+  const std::string letters = letters_of(member);
+  return letters == "timedout" || std::ranges::count(kFlags, letters, &Flag::letters) > 0;
+}
+
+bool is_outcome_name(std::string_view member) {
+  constexpr std::string_view kNames[] = {
+      "ok",         "isok",       "success",    "succeeded", "status",    "outcome", "state",
+      "successful", "statuscode", "httpstatus", "httpcode",  "code",      "rc",      "exitcode",
+      "timedout",   "retcode",    "returncode", "grpccode",  "grpcstatus"};
+  return std::ranges::count(kNames, letters_of(member)) > 0 || says_it_of_some(member) ||
+         is_flag_of_trouble(member);
+}
+
+std::string_view name_as_outcome(const Field& field) {
+  if (field.role != Role::outcome && field.role != Role::unknown) return {};
+  if (is_outcome_name(field.name)) return field.name;
+  return field.role == Role::outcome ? name_of(field.role) : std::string_view();
+}
+
+bool asks_yes_or_no(std::string_view member) {
+  const std::string letters = letters_of(member);
+  return letters == "ok" || letters.starts_with("succe") || letters.starts_with("is");
+}
+
+bool says_it_of_some(std::string_view member) {
+  constexpr std::string_view kNames[] = {"granted", "acquired", "locked", "found", "exists"};
+  return std::ranges::count(kNames, letters_of(member)) > 0;
+}
+
+Outcome outcome_in(const Value& said, std::string_view member) {
+  const std::string name = letters_of(member);
+  const bool is_flag = asks_yes_or_no(name) || says_it_of_some(name);
+  if (const auto flag = std::ranges::find(kFlags, name, &Flag::letters); flag != std::end(kFlags)) {
+    return said == Value(flag->trouble) ? flag->outcome : Outcome::ok;
+  }
+  if (name == "timedout") {
+    return said == Value("true") || said == Value(1) ? Outcome::info : Outcome::ok;
+  }
+  if (said.is_integer()) {
+    if (is_exit_code(name)) return outcome_of_exit(said.integer());
+    if (name.starts_with("http") && said.integer() == 0) return Outcome::info;
+    if (!is_flag) return outcome_of_code(said.integer());
+    return said.integer() == 0 ? Outcome::no : Outcome::ok;
+  }
+  if (!said.is_text()) return Outcome::other;
+  const std::string letters = letters_of(said.text());
+  const auto known = std::ranges::find(kOutcomeWords, letters, &OutcomeWord::word);
+  if (known != std::end(kOutcomeWords)) return known->outcome;
+  const auto code = std::ranges::find(kStatusCodes, letters, &OutcomeWord::word);
+  if (code != std::end(kStatusCodes)) return code->outcome;
+  return trouble_in(letters).value_or(error_told_in(said.text()).value_or(Outcome::other));
+}
+
+std::optional<Outcome> error_told_in(std::string_view text) {
+  const bool is_error = text.starts_with("ERR ") || text.starts_with("Error: ") ||
+                        text.starts_with("error: ") || text.starts_with("(error) ");
+  if (!is_error) return std::nullopt;
+  return tells_of_lost_answer(text) ? Outcome::info : Outcome::broken;
+}
+
+unsigned traits_of(std::string_view f) {
+  std::string letters = letters_of(f);
+  std::erase(letters, '!');
+  const auto known = std::ranges::find(kFunctions, letters, &KnownFunction::letters);
+  return known == std::end(kFunctions) ? unsigned{kChanges} : known->traits;
+}
+
+bool is_judged(Symbol f, unsigned traits, const Value& result) {
+  const bool is_total = f == f::kAdd && result.is_integer();
+  const bool is_word = f.name() == "txn" && !result.is_list();
+  return (traits & kReturnsMore) != 0 && !is_total && !is_word;
+}
+
+std::optional<OpType> type_of(Outcome outcome, unsigned traits) {
+  const bool did_nothing = (traits & kChanges) == 0;
+  switch (outcome) {
+    case Outcome::ok:
+    case Outcome::zero: return OpType::ok;
+    case Outcome::fail: return OpType::fail;
+    case Outcome::info: return OpType::info;
+    case Outcome::no:
+      return did_nothing || (traits & kMayRefuse) != 0 ? std::optional(OpType::fail) : std::nullopt;
+    case Outcome::absent:
+      if ((traits & kOnlyReturns) != 0) return OpType::ok;
+      return (traits & kMayRefuse) != 0 ? std::optional(OpType::fail) : std::nullopt;
+    case Outcome::failed:
+      if (did_nothing || (traits & (kSwaps | kGrants)) != 0) return OpType::fail;
+      return (traits & kMayRefuse) != 0 ? std::optional(OpType::info) : std::nullopt;
+    case Outcome::broken: return did_nothing ? std::optional(OpType::fail) : std::nullopt;
+    case Outcome::other: return std::nullopt;
+  }
+  return std::nullopt;
+}
+
+// Of other errors of a read not all mean that it saw nothing: "redis: nil".
+std::optional<OpType> type_of_error(const Value& error, unsigned traits) {
+  if (!error.is_text()) return std::nullopt;
+  if (outcome_in(error) == Outcome::info || may_have_happened(error.text())) return OpType::info;
+  const bool is_told = outcome_in(error) == Outcome::fail && letters_of(error.text()) != "fail";
+  if (is_told) return OpType::fail;
+  const bool was_refused = letters_of(error.text()).find("refused") != std::string::npos;
+  const bool did_nothing = (traits & kChanges) == 0;
+  return was_refused && did_nothing ? std::optional(OpType::fail) : std::nullopt;
+}
+
+}  // namespace faultline::formats

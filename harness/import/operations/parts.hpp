@@ -1,0 +1,90 @@
+// Parts: the fields of one record by their roles, found in one look at it. Operations and events
+// have the same. One thread; the parts are valid as long as the record is.
+#pragma once
+
+#include <array>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "harness/import/formats/edn.hpp"
+#include "harness/import/operations/outcomes.hpp"
+#include "harness/store/schema.hpp"
+
+namespace faultline::formats {
+
+constexpr unsigned bit(Role role) {
+  return 1U << static_cast<unsigned>(role);
+}
+
+struct Parts {
+  // Returns the value of the field with this role, or null if that is missing or nil.
+  const Edn* operator[](Role role) const { return values[static_cast<std::size_t>(role)]; }
+  void set(Role role, const Edn* value) { values[static_cast<std::size_t>(role)] = value; }
+  // Returns whether the record has such a field, even if it is nil.
+  bool names(Role role) const { return (named & bit(role)) != 0; }
+
+  std::array<const Edn*, static_cast<std::size_t>(Role::unknown)> values{};
+  unsigned named = 0;             // a bit for each role
+  bool has_unknown = false;       // a field without a role
+  bool has_statements = false;    // fields in which EdnEncoder says something about all ops
+  const Edn* repeated = nullptr;  // the name of a second field with the same role
+  // The field that says in another word than a type how it ended; of several, the worst.
+  Field* outcome_field = nullptr;
+  const Edn* said = nullptr;
+  Outcome outcome = Outcome::ok;
+  std::string_view null_outcome;  // the name of a field such as "ok" that is null
+  bool is_given = false;          // the value is an argument, and not what came back
+  bool is_absent = false;         // a read found nothing, whatever its value is
+};
+
+class PartFinder {
+ public:
+  // Fields with other roles than the `usable` ones are unknown. The schema must outlive it.
+  PartFinder(const Schema& schema, std::vector<Role> usable);
+
+  Parts parts_of(const Edn& map);
+  // Takes the key and the value of an operation from its arguments: ["x", 4] or {"key":"x"}.
+  void take_arguments(Parts& parts);
+  // Looks at the fields that tell the outcome of some functions only: "found":false of a read.
+  void take_outcome_of_function(const Edn& map, unsigned traits, Parts& parts);
+  // Returns the key, which is a list if several fields name the object.
+  Value key_of(const Parts& parts, const Edn& map) const;
+  // Makes {"old":1,"new":2} the value of a cas, unless it has one with two parts.
+  void take_swap(const Edn& map, Value& value);
+  // Returns the function under the name that the models know, or an empty text. A number or a
+  // boolean names one only if the schema says which.
+  std::string_view function_of(const Parts& parts);
+
+  // Returns whether the outcome of any record was a code of HTTP.
+  bool has_http_codes() const { return has_http_codes_; }
+  // Returns a field and its word, if the field tells the outcome of some records and has a word in
+  // others that is not known. Otherwise returns an empty text.
+  std::string unclear_word() const;
+  SeenFields& fields() { return fields_; }
+  const SeenFields& fields() const { return fields_; }
+
+ private:
+  void see_other(Field& field, const Edn& value, Parts& parts);
+  bool take_key_and_value(const Edn& arguments, Parts& parts) const;
+
+  const Schema& schema_;
+  std::vector<std::string> keys_;  // the names of such fields
+  SeenFields fields_;
+  std::map<const Field*, std::string_view> outcome_names_;   // see name_as_outcome(); a cache
+  std::map<std::string, std::string, std::less<>> unclear_;  // of a state or code, the first word
+  std::string function_;  // the last one that did not stand in the text as it is
+  bool has_outcomes_of_functions_ = false;
+  bool has_http_codes_ = false;
+};
+
+// Returns an argument, which some put into an object, {"value":4}, also within a list.
+Value argument_in(const Edn& value, const Schema& schema);
+// Returns a field as it is written: "success":false.
+std::string as_field(std::string_view name, const Edn& value);
+// Returns what stands there instead of what was expected, or an empty text if nothing does.
+std::string found(const Edn* form);
+
+}  // namespace faultline::formats

@@ -1,0 +1,125 @@
+#include "harness/import/operations/record_history.hpp"
+
+#include <algorithm>
+#include <optional>
+
+#include "harness/import/conventions/conventions.hpp"
+#include "harness/import/operations/event_reader.hpp"
+#include "harness/import/operations/operation_reader.hpp"
+#include "harness/import/schema/guessed_schema.hpp"
+#include "harness/import/schema/two_clocks.hpp"
+#include "harness/import/times/steady_clocks.hpp"
+
+namespace faultline::formats {
+namespace {
+
+// EDN is taken to be Jepsen's, in whose ops nothing needs to be guessed, unless it has whole
+// operations or another name for the function.
+bool is_by_jepsen(const Records& records, const Schema& given) {
+  if (!records.is_edn) return false;
+  const Schema guessed = guessed_schema(records.members(), given);
+  if (guessed.is_of_operations()) return has_invocations(records.members());
+  return !guessed.has(Role::f) || guessed.first(Role::f) == name_of(Role::f) ||
+         !guessed.has(Role::type);
+}
+
+bool is_kv_function(std::string_view f) {
+  return f == "get" || f == "put" || f == "append";
+}
+
+// Porcupine's key-value logs are EDN, but do not follow Jepsen's rules.
+bool begins_like_porcupines(const History& ops) {
+  return !ops.empty() && is_kv_function(ops[0].f.name()) && !ops[0].key.is_nothing();
+}
+
+// Its values are texts. Others record other values under keys, or delete them.
+bool is_porcupines(const Op& op) {
+  if (op.is_nemesis()) return true;
+  if (!is_kv_function(op.f.name()) || op.key.is_nothing()) return false;
+  const bool unanswered = op.f.name() == "get" && op.type != OpType::ok;
+  return op.value.is_text() || (unanswered && op.value.is_nothing());
+}
+
+Result<RecordedHistory> read_whole(const Records& records, const Schema& given,
+                                   const ReadOptions& options, const LogPayload* log) {
+  const bool is_jepsens = is_by_jepsen(records, given);
+  const Schema schema = is_jepsens ? given : guessed_schema(records.members(), given);
+  const bool are_operations = !is_jepsens && schema.is_of_operations();
+  if (!is_jepsens && !are_operations && !schema.has(Role::type)) {
+    const std::optional<Fault>& fault = records.first_fault();
+    if (fault) return records.source().error(fault->offset, fault->what);
+    return records.source().error(
+        records.first_offset(),
+        "this is not an operation: " + missing_members(records.members(), given));
+  }
+  Result<RecordedHistory> history =
+      are_operations ? read_operations(records, schema) : read_events(records, schema, is_jepsens);
+  if (!history) return history;
+  Recorder recorder = are_operations ? Recorder::others : Recorder::unclear;
+  if (is_jepsens) {
+    recorder = begins_like_porcupines(history->ops) ? Recorder::others : Recorder::jepsen;
+    const bool is_kv =
+        recorder == Recorder::others && std::ranges::all_of(history->ops, is_porcupines);
+    if (is_kv) history->format = "porcupine-kv";
+  }
+  const Result<void> applied =
+      apply_conventions(records.source(), recorder, options, log, *history);
+  if (!applied) return applied.error();
+  return history;
+}
+
+// The last value of a file may make no sense because it has lost its end.
+Result<RecordedHistory> read_by(const Records& records, const Schema& given,
+                                const ReadOptions& options, const LogPayload* log) {
+  Result<RecordedHistory> history = read_whole(records, given, options, log);
+  if (history || !records.may_be_cut()) return history;
+  Result<RecordedHistory> torn = read_whole(records.with_torn_end(), given, options, log);
+  return torn && !torn->ops.empty() ? std::move(torn) : std::move(history);
+}
+
+Result<RecordedHistory> read_by(const Records& records, const OneClock& clock,
+                                const ReadOptions& options, const LogPayload* log) {
+  Result<RecordedHistory> history = read_by(records, clock.schema, options, log);
+  if (!history) return history;
+  history->has_two_clocks = true;
+  history->notes.push_back(clock.note);
+  return history;
+}
+
+}  // namespace
+
+RecordsAre what_they_are(const Records& records, const Schema& given) {
+  const auto steady = with_one_clock(records.members(), given, ClockWanted::steady);
+  const Schema schema = guessed_schema(records.members(), steady ? steady->schema : given);
+  // The reader says best what is wrong with a first operation that is broken.
+  if (schema.is_of_operations() || (records.first_fault() && schema.has(Role::f))) {
+    return RecordsAre::operations;
+  }
+  return schema.has(Role::type) ? RecordsAre::events : RecordsAre::others;
+}
+
+Result<RecordedHistory> history_of(const Records& records, const ReadOptions& options,
+                                   const LogPayload* log) {
+  // Nobody sets the time of day by so much while clients are at work.
+  constexpr Duration kOfMachines = 60 * kSecond;
+  const auto clock = [&](ClockWanted wanted) {
+    return with_one_clock(records.members(), options.given, wanted);
+  };
+  const std::optional<OneClock> steady = clock(ClockWanted::steady);
+  if (!steady || is_by_jepsen(records, options.given)) {
+    return read_by(records, options.given, options, log);
+  }
+  Result<RecordedHistory> of_day =
+      read_by(records, clock(ClockWanted::of_day).value(), options, log);
+  if (options.by_time_of_day) return of_day;
+  Result<RecordedHistory> history = read_by(records, *steady, options, log);
+  if (!of_day) return history;
+  if (!history) return of_day;
+  const std::optional<Duration> apart = steady_clocks_apart(*history, *of_day);
+  history->has_one_steady_clock = apart == 0;
+  if (apart.value_or(0) < kOfMachines) return history;
+  of_day->has_two_clocks = false;
+  return of_day;
+}
+
+}  // namespace faultline::formats

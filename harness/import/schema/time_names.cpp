@@ -1,0 +1,146 @@
+#include "harness/import/schema/time_names.hpp"
+
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+namespace faultline {
+namespace {
+
+bool is_upper(char c) {
+  return c >= 'A' && c <= 'Z';
+}
+
+bool is_moment_word(std::string_view word) {
+  constexpr std::string_view kWords[] = {"time",  "timestamp", "ts",    "t",    "at",
+                                         "stamp", "datetime",  "clock", "mono", "monotonic"};
+  return std::ranges::count(kWords, word) > 0;
+}
+
+std::optional<Duration> unit_named(std::string_view word) {
+  constexpr std::pair<std::string_view, Duration> kUnits[] = {{"ns", 1},
+                                                              {"nano", 1},
+                                                              {"nanos", 1},
+                                                              {"nsec", 1},
+                                                              {"nanoseconds", 1},
+                                                              {"us", kMicrosecond},
+                                                              {"\u00b5s", kMicrosecond},
+                                                              {"\u03bcs", kMicrosecond},
+                                                              {"micro", kMicrosecond},
+                                                              {"micros", kMicrosecond},
+                                                              {"usec", kMicrosecond},
+                                                              {"microseconds", kMicrosecond},
+                                                              {"ms", kMillisecond},
+                                                              {"milli", kMillisecond},
+                                                              {"millis", kMillisecond},
+                                                              {"msec", kMillisecond},
+                                                              {"milliseconds", kMillisecond},
+                                                              {"s", kSecond},
+                                                              {"sec", kSecond},
+                                                              {"secs", kSecond},
+                                                              {"seconds", kSecond}};
+  const auto unit = std::ranges::find(kUnits, word, &std::pair<std::string_view, Duration>::first);
+  return unit == std::end(kUnits) ? std::nullopt : std::optional(unit->second);
+}
+
+// Which clock it is.
+bool is_clock_word(std::string_view word) {
+  constexpr std::string_view kWords[] = {"wall",     "real",     "unix",  "utc", "event",
+                                         "log",      "logged",   "rel",   "abs", "local",
+                                         "relative", "recorded", "system"};
+  return std::ranges::count(kWords, word) > 0 || unit_named(word);
+}
+
+bool is_duration_word(std::string_view word) {
+  constexpr std::string_view kWords[] = {"duration", "dur",   "elapsed", "latency",
+                                         "took",     "taken", "lasted"};
+  return std::ranges::count(kWords, word) > 0;
+}
+
+bool is_call_word(std::string_view word) {
+  constexpr std::string_view kWords[] = {
+      "call",      "called",     "start",     "started", "begin", "began", "invoke",
+      "invoked",   "invocation", "inv",       "request", "req",   "sent",  "issued",
+      "submitted", "t0",         "requested", "tcall",   "tstart"};
+  return std::ranges::count(kWords, word) > 0;
+}
+
+bool is_answer_word(std::string_view word) {
+  constexpr std::string_view kWords[] = {"response", "resp",     "res",  "reply", "ret",
+                                         "returned", "received", "recv", "ack"};
+  return std::ranges::count(kWords, word) > 0;
+}
+
+bool is_end_word(std::string_view word) {
+  constexpr std::string_view kWords[] = {
+      "return",    "end",        "ended", "finish",  "finished", "complete",
+      "completed", "completion", "stop",  "stopped", "done",     "t1",
+      "tend",      "treturn",    "acked", "replied", "responded"};
+  return std::ranges::count(kWords, word) > 0 || is_answer_word(word);
+}
+
+bool is_known_word(std::string_view word) {
+  return is_moment_word(word) || is_clock_word(word) || is_call_word(word) || is_end_word(word) ||
+         is_duration_word(word);
+}
+
+// starttime is start and time: not all put a sign between them.
+void add_word(std::string word, std::vector<std::string>& words) {
+  constexpr std::string_view kEnds[] = {"timestamp", "time", "ts", "ns", "us", "ms"};
+  for (const std::string_view end : kEnds) {
+    if (is_known_word(word) || !word.ends_with(end) || word.size() == end.size()) continue;
+    const std::string begin = word.substr(0, word.size() - end.size());
+    const bool is_of_time = is_call_word(begin) || is_end_word(begin) || is_moment_word(begin);
+    if (!is_of_time && !is_duration_word(begin)) continue;
+    words.push_back(begin);
+    word = end;
+  }
+  words.push_back(std::move(word));
+}
+
+}  // namespace
+
+std::vector<std::string> words_in(std::string_view name) {
+  std::vector<std::string> words;
+  std::string word;
+  for (std::size_t at = 0; at <= name.size(); ++at) {
+    const char c = at < name.size() ? name[at] : '_';
+    const bool is_between = std::string_view("_- :.@()[],").find(c) != std::string_view::npos;
+    const bool begins = at > 0 && is_upper(c) && !is_upper(name[at - 1]);
+    if ((is_between || begins) && !word.empty()) words.push_back(std::exchange(word, {}));
+    if (!is_between) word += is_upper(c) ? static_cast<char>(c - 'A' + 'a') : c;
+  }
+  return words;
+}
+
+TimeName time_name(std::string_view member) {
+  std::vector<std::string> words;
+  for (std::string& word : words_in(member)) add_word(std::move(word), words);
+  TimeName found;
+  bool has_moment = false;
+  const auto unit = std::ranges::find_if(
+      words, [](const std::string& word) { return unit_named(word).has_value(); });
+  if (unit != words.end()) found.unit = unit_named(*unit);
+  if (std::ranges::any_of(words, is_duration_word)) {
+    const bool is_known = std::ranges::all_of(words, is_known_word);
+    found.role = is_known ? TimeRole::duration : TimeRole::none;
+    return found;
+  }
+  for (const std::string& word : words) {
+    const bool is_call = is_call_word(word);
+    if (is_call || is_end_word(word)) {
+      if (found.role != TimeRole::none) return {};
+      found.role = is_call ? TimeRole::call : TimeRole::end;
+      found.may_be_answer = words.size() == 1 && is_answer_word(word);
+    } else if (is_moment_word(word) || is_clock_word(word)) {
+      has_moment = has_moment || is_moment_word(word);
+      found.clock += word + ' ';
+    } else {
+      return {};
+    }
+  }
+  if (found.role == TimeRole::none && has_moment) found.role = TimeRole::moment;
+  return found;
+}
+
+}  // namespace faultline

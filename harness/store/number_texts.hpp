@@ -1,4 +1,0 @@
-// This path stays for programs that include it.
-#pragma once
-
-#include "harness/store/conventions/number_texts.hpp"

@@ -1,0 +1,30 @@
+#include "harness/verdict/conclusion.hpp"
+
+#include <utility>
+
+namespace faultline {
+
+Report conclude(std::string check, std::vector<Finding> findings, std::vector<Doubt> doubts) {
+  Report report;
+  report.checker = std::move(check);
+  report.verdict = Verdict::valid;
+  if (!findings.empty()) {
+    report.verdict = Verdict::invalid;
+    report.reason = findings.front().reason;
+  } else if (!doubts.empty()) {
+    report.verdict = Verdict::unknown;
+    report.reason = doubts.front().reason;
+  }
+  report.findings = std::move(findings);
+  report.doubts = std::move(doubts);
+  return report;
+}
+
+void cast_doubt(Doubt doubt, Report& report) {
+  report.verdict = Verdict::unknown;
+  report.reason = doubt.reason;
+  report.findings.clear();
+  report.doubts.insert(report.doubts.begin(), std::move(doubt));
+}
+
+}  // namespace faultline

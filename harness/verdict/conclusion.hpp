@@ -1,0 +1,20 @@
+// The two ways in which findings and doubts become the verdict of a report. Code outside of the
+// checkers never assigns a verdict: it calls one of these. Pure functions.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "harness/core/checker.hpp"
+
+namespace faultline {
+
+// Returns the report of one check. It is invalid if there is a finding, else unknown if there is a
+// doubt, else valid. Its reason is that of the first finding, or else of the first doubt.
+Report conclude(std::string check, std::vector<Finding> findings, std::vector<Doubt> doubts = {});
+
+// Makes a report unknown, whatever it said: the doubt is about what the verdict rests on, as when a
+// file can be read in another way. The report loses its findings, and its parts stay as they are.
+void cast_doubt(Doubt doubt, Report& report);
+
+}  // namespace faultline
