@@ -25,6 +25,7 @@ faultline_library(faultline_checkers HOT SOURCES
   linearizability/relaxation.cpp
   linearizability/tightening.cpp
   linearizability/transition_table.cpp
+  linearizability/violation_kind.cpp
   linearizability/visited_set.cpp
   linearizability/window.cpp
   lease.cpp
@@ -116,6 +117,7 @@ faultline_library(faultline_checkers HOT SOURCES
   memory_use.cpp
   monotonic.cpp
   online.cpp
+  outcome.cpp
   queue.cpp
   recorder.cpp
   recovery.cpp
@@ -149,6 +151,7 @@ faultline_library(faultline_checkers HOT SOURCES
   # What is installed: the headers for users, and what those include. tests/consumer sees to it.
   HEADERS
   check.hpp
+  kinds.hpp
   linearizable.hpp
   model.hpp
   models/models.hpp

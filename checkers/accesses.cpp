@@ -4,27 +4,13 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <charconv>
-#include <sstream>
-#include <string_view>
 
 #include "harness/core/tools/utf8.hpp"
 
 namespace faultline {
 namespace {
 
-constexpr std::string_view kLine = "  line ";
 constexpr std::uint32_t kFirstLine = 2;  // of a stored history the first is its header
-
-// Where in the history the event of a line is. Nothing: it is no such line.
-std::optional<std::size_t> event_of(std::string_view line) {
-  if (!line.starts_with(kLine)) return std::nullopt;
-  line.remove_prefix(kLine.size());
-  std::size_t number = 0;
-  const auto read = std::from_chars(line.data(), line.data() + line.size(), number);
-  if (read.ec != std::errc() || number < kFirstLine) return std::nullopt;
-  return number - kFirstLine;
-}
 
 OpResult<void> add_write(const History& history, const Operation& operation, KeyAccesses& into) {
   const Op& op = history[operation.invocation];
@@ -143,42 +129,21 @@ std::string of_key(const Value& key) {
   return key.is_nothing() ? "" : fmt::format("key {}: ", key.to_string());
 }
 
-std::string event_line(const History& history, std::uint32_t index) {
-  return fmt::format("{}{:<7} {:9.3f} s  {}\n", kLine, index + kFirstLine,
+std::string event_line(const History& history, std::uint32_t index, const Labels& labels) {
+  constexpr std::size_t kNumberWidth = 7;
+  const std::string stored = std::to_string(index + kFirstLine);
+  const std::string padding(kNumberWidth - std::min(stored.size(), kNumberWidth), ' ');
+  return fmt::format("  line {}{} {:9.3f} s  {}\n",
+                     labels.lines.empty() ? stored : std::to_string(labels.lines[index]), padding,
                      to_seconds(history[index].time), to_string(history[index]));
 }
 
-std::string with_lines_of_file(const std::string& text, const std::vector<std::uint32_t>& lines) {
-  std::string renumbered;
-  std::istringstream in(text);
-  for (std::string line; std::getline(in, line);) {
-    if (const auto event = event_of(line)) {
-      const std::size_t end = line.find(' ', kLine.size());
-      line.replace(0, end, fmt::format("{}{}", kLine, lines.at(*event)));
-    }
-    renumbered += line + "\n";
-  }
-  return renumbered;
-}
-
-std::vector<std::size_t> events_in_lines(const std::string& text,
-                                         const std::vector<std::uint32_t>& lines) {
-  std::vector<std::size_t> events;
-  std::istringstream in(text);
-  for (std::string line; std::getline(in, line);) {
-    const auto event = event_of(line);
-    if (!event) continue;
-    const auto place = std::ranges::find(lines, *event + kFirstLine);
-    events.push_back(lines.empty() ? *event : static_cast<std::size_t>(place - lines.begin()));
-  }
-  return events;
-}
-
-std::string event_lines(const History& history, std::vector<std::uint32_t> events) {
+std::string event_lines(const History& history, std::vector<std::uint32_t> events,
+                        const Labels& labels) {
   std::ranges::sort(events);
   events.erase(std::unique(events.begin(), events.end()), events.end());
   std::string text;
-  for (const std::uint32_t event : events) text += event_line(history, event);
+  for (const std::uint32_t event : events) text += event_line(history, event, labels);
   return text;
 }
 

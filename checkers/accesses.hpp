@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "checkers/labels.hpp"
 #include "checkers/linearizability/partition.hpp"
 #include "harness/core/op.hpp"
 
@@ -67,16 +68,10 @@ std::optional<Time> quiet_since(const History& history, Symbol write);
 // "key 7: ", or nothing if the ops name none.
 std::string of_key(const Value& key);
 
-// An event as a line of evidence: where it is in a stored history, its time, and the op.
-std::string event_line(const History& history, std::uint32_t index);
-// Several, in the order of the history, each once.
-std::string event_lines(const History& history, std::vector<std::uint32_t> events);
-// Text with such lines, of a history that was read from another file: `lines` has that of each
-// event.
-std::string with_lines_of_file(const std::string& text, const std::vector<std::uint32_t>& lines);
-// The events that such lines of a text are about, as positions in the history. `lines`: as above,
-// if the text has those of another file.
-std::vector<std::size_t> events_in_lines(const std::string& text,
-                                         const std::vector<std::uint32_t>& lines = {});
+// Returns an event as a line of evidence: its line in the file, its time, and the op.
+std::string event_line(const History& history, std::uint32_t index, const Labels& labels = {});
+// Returns such a line for each event, in the order of the history, and each of them once.
+std::string event_lines(const History& history, std::vector<std::uint32_t> events,
+                        const Labels& labels = {});
 
 }  // namespace faultline

@@ -77,7 +77,7 @@ class Bank final : public Checker {
 
   std::string name() const override { return "bank"; }
 
-  Report check(const History& history, const Watch&) const override {
+  Report check(const History& history, const Watch& watch) const override {
     Report report;
     report.checker = name();
     const auto keys = split_by_key(history);
@@ -89,7 +89,9 @@ class Bank final : public Checker {
       if (!bank) return unreadable(std::move(report), bank.error());
       judge(history, partition.key, *bank, totals, findings);
     }
-    if (totals.reads == 0) findings.add_unknown({}, "no read returned balances");
+    if (totals.reads == 0) {
+      findings.add_unknown({}, DoubtKind::too_little_tested, "no read returned balances");
+    }
     report.facts.emplace_back("reads", totals.reads);
     report.facts.emplace_back("transfers", totals.transfers);
     report.facts.emplace_back("wrong_totals", totals.wrong);
@@ -99,7 +101,7 @@ class Bank final : public Checker {
       report.facts.emplace_back("lowest", totals.lowest);
       report.facts.emplace_back("highest", totals.highest);
     }
-    std::move(findings).tell(history, report);
+    std::move(findings).tell(history, watch, report);
     return report;
   }
 
@@ -155,9 +157,11 @@ class Bank final : public Checker {
   }
 
   // With the transfers that may have happened since the last right read began: the last ones.
-  static Violation told(std::string what, const BankHistory& bank, const BankRead* right,
-                        const BankRead& read) {
-    Violation violation{std::move(what), {}};
+  Violation told(std::string what, const BankHistory& bank, const BankRead* right,
+                 const BankRead& read) const {
+    const bool is_total_right = read.balances.size() == options_.accounts && read.total == total_;
+    Violation violation{is_total_right ? kinds::kNegativeBalance : kinds::kWrongTotal,
+                        std::move(what)};
     const std::uint32_t since = right == nullptr ? 0 : right->operation.invocation;
     std::size_t shown = 0;
     for (std::size_t i = bank.transfers.size(); i-- > 0 && shown < kShownTransfers;) {

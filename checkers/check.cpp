@@ -8,15 +8,16 @@
 
 #include "checkers/linearizable.hpp"
 #include "checkers/models/models.hpp"
+#include "checkers/outcome.hpp"
 #include "checkers/to_value.hpp"
 
 namespace faultline {
 namespace {
 
-Report unknown(std::string reason) {
+Report unknown(DoubtKind kind, std::string reason) {
   Report report;
   report.checker = "linearizable";
-  report.reason = std::move(reason);
+  set_unknown(report, kind, std::move(reason));
   report.text = report.reason;
   return report;
 }
@@ -67,7 +68,8 @@ Report check(const History& history, std::string_view model, std::string_view in
              const Limits& limits) {
   const Model* found = find_model(model);
   if (found == nullptr) {
-    return unknown(fmt::format("there is no model '{}'; there are {}", model, name_models()));
+    return unknown(DoubtKind::undecided,
+                   fmt::format("there is no model '{}'; there are {}", model, name_models()));
   }
   return check(history, *found, initial, limits);
 }
@@ -75,13 +77,13 @@ Report check(const History& history, std::string_view model, std::string_view in
 Report check(const History& history, const Model& model, std::string_view initial,
              const Limits& limits) {
   const auto state = model.parse_initial(initial.empty() ? model.default_initial : initial);
-  if (!state) return unknown(state.error().message);
+  if (!state) return unknown(DoubtKind::undecided, state.error().message);
   if (std::none_of(history.begin(), history.end(),
                    [](const Op& op) { return op.type == OpType::ok && !op.is_nemesis(); })) {
-    return unknown("no op of the history succeeded");
+    return unknown(DoubtKind::too_little_tested, "no op of the history succeeded");
   }
   if (std::string wrong = overlooked_false(history, model); !wrong.empty()) {
-    return unknown(std::move(wrong));
+    return unknown(DoubtKind::broken_client, std::move(wrong));
   }
   LineNumbers lines(history.size());
   std::iota(lines.begin(), lines.end(), 0U);

@@ -106,15 +106,20 @@ class Counter final : public Checker {
     report.facts.emplace_back("reads", tally.reads);
     report.facts.emplace_back("out_of_bounds", tally.wrong);
     report.facts.emplace_back("worst_width", tally.width);
+    // One bug may put a read out of its bounds in one run, and only out of order in the next.
+    for (Finding& finding : report.findings) finding.kind = kinds::kWrongCount;
     if (tally.first) {
-      report.text = fmt::format("{}\n\n{}\n{}", *tally.first, tally.events, report.text);
-      report.reason = *tally.first;
-      report.verdict = Verdict::invalid;
+      report.text = fmt::format("{}\n\n{}\n{}", tally.first->reason,
+                                event_lines(history, tally.events, labels_of(watch)), report.text);
+      std::vector<Finding> findings = std::move(report.findings);
+      if (findings.empty()) findings.emplace_back();
+      findings.front() = std::move(*tally.first);
+      set_invalid(report, std::move(findings));
     } else if (report.verdict == Verdict::unknown) {
-      report.reason += "; every read is within its bounds";
+      set_unknown(report, report.doubts.front().kind,
+                  report.reason + "; every read is within its bounds");
     } else if (tally.reads == 0 && report.verdict == Verdict::valid) {
-      report.verdict = Verdict::unknown;
-      report.reason = "no read succeeded";
+      set_unknown(report, DoubtKind::too_little_tested, "no read succeeded");
     }
     return report;
   }
@@ -124,8 +129,8 @@ class Counter final : public Checker {
     std::int64_t reads = 0;
     std::int64_t wrong = 0;
     std::int64_t width = 0;
-    std::optional<std::string> first;
-    std::string events;
+    std::optional<Finding> first;
+    std::vector<std::uint32_t> events;  // that show it
   };
 
   static void judge(const History& history, const Partition& partition, Tally& tally) {
@@ -143,10 +148,11 @@ class Counter final : public Checker {
       if (value >= possible->low && value <= possible->high) continue;
       ++tally.wrong;
       if (tally.first) continue;
-      tally.first =
-          fmt::format("{}process {} read {}, but only {} to {} was possible", of_key(partition.key),
-                      read.process, value, possible->low, possible->high);
-      tally.events = event_lines(history, {operation.invocation, operation.completion});
+      Violation violation{kinds::kWrongCount,
+                          fmt::format("process {} read {}, but only {} to {} was possible",
+                                      read.process, value, possible->low, possible->high)};
+      tally.first = finding_of(history, partition.key, violation.with(operation));
+      tally.events = std::move(violation.events);
     }
   }
 

@@ -6,6 +6,7 @@
 
 #include "checkers/drains.hpp"
 #include "checkers/models/models.hpp"
+#include "checkers/outcome.hpp"
 
 namespace faultline {
 namespace {
@@ -140,7 +141,9 @@ class DrainedQueue final : public Checker {
                  ->check(history, watch);
     if (report.evidence) report.evidence->initial = initial_;
     if (report.verdict == Verdict::unknown) {
-      report.reason += "; it is not known whether drains can have taken their items in this order";
+      set_unknown(report, report.doubts.front().kind,
+                  report.reason +
+                      "; it is not known whether drains can have taken their items in this order");
     }
     return report;
   }

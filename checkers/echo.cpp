@@ -11,7 +11,7 @@ class Echo final : public Checker {
  public:
   std::string name() const override { return "echo"; }
 
-  Report check(const History& history, const Watch&) const override {
+  Report check(const History& history, const Watch& watch) const override {
     Report report;
     report.checker = name();
     const auto keys = split_by_key(history);
@@ -27,16 +27,18 @@ class Echo final : public Checker {
         ++answers;
         if (sent == came) continue;
         ++wrong;
-        findings.add_violation({}, Violation{fmt::format("{} was sent, but {} came back",
-                                                         sent.to_string(), came.to_string()),
-                                             {}}
-                                       .with(operation));
+        findings.add_violation(
+            {}, Violation{kinds::kWrongAnswer, fmt::format("{} was sent, but {} came back",
+                                                           sent.to_string(), came.to_string())}
+                    .with(operation));
       }
     }
-    if (answers == 0) findings.add_unknown({}, "nothing was answered");
+    if (answers == 0) {
+      findings.add_unknown({}, DoubtKind::too_little_tested, "nothing was answered");
+    }
     report.facts.emplace_back("answers", answers);
     report.facts.emplace_back("wrong", wrong);
-    std::move(findings).tell(history, report);
+    std::move(findings).tell(history, watch, report);
     return report;
   }
 };

@@ -142,9 +142,9 @@ class Election {
   std::optional<Violation> elected(const Act& act, std::size_t index) {
     if (leading_ != nullptr && leading_->process != act.process) {  // it may campaign once more
       return Violation{
+          kinds::kTwoLeaders,
           fmt::format("two leaders at once: process {} was elected while process {} led",
-                      act.process, leading_->process),
-          {}}
+                      act.process, leading_->process)}
           .with(leading_->operation)
           .with(act.operation);
     }
@@ -172,7 +172,8 @@ class Election {
     const Act* leader = asked_with_[index].leading;
     const bool led_all_along = leader != nullptr && leader == leading_;
     if (led_all_along && (!act.term || acts_[announced].process != leader->process)) {
-      return Violation{fmt::format("{}, while process {} led", told, leader->process), {}}
+      return Violation{kinds::kWrongLeader,
+                       fmt::format("{}, while process {} led", told, leader->process)}
           .with(leader->operation)
           .with(act.operation);
     }
@@ -182,11 +183,12 @@ class Election {
   std::optional<Violation> find_unannounced(const Act& act, const std::string& told) const {
     const auto found = announced_by_.find(act.seen);
     if (found == announced_by_.end()) {
-      return Violation{told + ", which nobody announced", {}}.with(act.operation);
+      return Violation{kinds::kUnwrittenValue, told + ", which nobody announced"}.with(
+          act.operation);
     }
     const Act& source = acts_[found->second];
     if (source.operation.invocation > act.operation.completion) {
-      return Violation{told + ", before that was announced", {}}
+      return Violation{kinds::kUnwrittenValue, told + ", before that was announced"}
           .with(act.operation)
           .with(source.operation);
     }
@@ -194,7 +196,8 @@ class Election {
         source.outcome == OpType::fail &&
         (source.f == kProclaim || source.operation.completion < act.operation.invocation);
     if (!had_failed) return std::nullopt;
-    return Violation{fmt::format("{}, though that {} had failed", told, source.f.name()), {}}
+    return Violation{kinds::kUnwrittenValue,
+                     fmt::format("{}, though that {} had failed", told, source.f.name())}
         .with(source.operation)
         .with(act.operation);
   }
@@ -205,9 +208,9 @@ class Election {
     const auto [leader, is_new] = leaders_.try_emplace(*act.term, std::pair(announced, &act));
     const auto& [other, teller] = leader->second;
     if (acts_[other].process != source.process) {
-      return Violation{fmt::format("two leaders in term {}: process {} and process {}", *act.term,
-                                   acts_[other].process, source.process),
-                       {}}
+      return Violation{kinds::kTwoLeaders,
+                       fmt::format("two leaders in term {}: process {} and process {}", *act.term,
+                                   acts_[other].process, source.process)}
           .with(teller->operation)
           .with(act.operation);
     }
@@ -215,10 +218,10 @@ class Election {
     const bool goes_back = before.by != nullptr && std::pair(*act.term, announced) <
                                                        std::pair(before.term, before.announced);
     if (goes_back) {
-      return Violation{fmt::format("process {} was told that {} leads, though {} was known before",
+      return Violation{kinds::kStaleRead,
+                       fmt::format("process {} was told that {} leads, though {} was known before",
                                    act.process, shown(*act.term, source.value),
-                                   shown(before.term, acts_[before.announced].value)),
-                       {}}
+                                   shown(before.term, acts_[before.announced].value))}
           .with(before.by->operation)
           .with(act.operation);
     }
@@ -251,7 +254,7 @@ class ElectionChecker final : public Checker {
  public:
   std::string name() const override { return "election"; }
 
-  Report check(const History& history, const Watch&) const override {
+  Report check(const History& history, const Watch& watch) const override {
     Report report;
     report.checker = name();
     const auto partitions = split_by_key(history);
@@ -270,11 +273,13 @@ class ElectionChecker final : public Checker {
       campaigns += election.succeeded(kCampaign);
       observations += election.succeeded(kObserve);
     }
-    if (campaigns == 0) findings.add_unknown({}, "no campaign succeeded: nobody led");
+    if (campaigns == 0) {
+      findings.add_unknown({}, DoubtKind::too_little_tested, "no campaign succeeded: nobody led");
+    }
     report.facts.emplace_back("keys", static_cast<std::int64_t>(partitions->size()));
     report.facts.emplace_back("campaigns", campaigns);
     report.facts.emplace_back("observations", observations);
-    std::move(findings).tell(history, report);
+    std::move(findings).tell(history, watch, report);
     return report;
   }
 };

@@ -56,14 +56,14 @@ class Eventual final : public Checker {
     return options_.no_lost_writes ? "no-lost-writes" : "eventual";
   }
 
-  Report check(const History& history, const Watch&) const override {
+  Report check(const History& history, const Watch& watch) const override {
     Report report;
     report.checker = name();
     const auto keys = read_accesses(history);
     if (!keys) return unreadable(std::move(report), keys.error());
     const auto quiet = quiet_since(history, f::kWrite);
     if (!quiet) {
-      report.reason = "the history ends before everything was healed";
+      set_unknown(report, DoubtKind::incomplete, "the history ends before everything was healed");
       return report;
     }
     Totals totals;
@@ -79,8 +79,10 @@ class Eventual final : public Checker {
     if (!totals.invalid.empty()) {
       report.facts.emplace_back("invalid_keys", Value(std::move(totals.invalid)));
     }
-    if (totals.failing_op) {
-      report.facts.emplace_back("failing_op", static_cast<std::int64_t>(*totals.failing_op));
+    if (const auto& first = totals.first) {
+      report.text = tell_witnesses(history, report.reason, first->events, first->failing, "",
+                                   labels_of(watch));
+      report.facts.emplace_back("failing_op", static_cast<std::int64_t>(*first->failing));
     }
     return report;
   }
@@ -90,7 +92,7 @@ class Eventual final : public Checker {
     std::int64_t final_reads = 0;
     std::int64_t siblings = 0;
     Value::List invalid;
-    std::optional<std::uint32_t> failing_op;  // of what is told
+    std::optional<Violation> first;
   };
 
   void judge(const History& history, const Starvation& starvation, const KeyAccesses& accesses,
@@ -102,7 +104,7 @@ class Eventual final : public Checker {
     }
     totals.final_reads += static_cast<std::int64_t>(final_reads.size());
     std::optional<Violation> wrong = first_thin_air(accesses);
-    std::string doubt;
+    Doubt doubt;
     if (!wrong) {
       wrong = examine(accesses, final_reads);
       // Replicas that had no processor since all was quiet may have agreed later.
@@ -110,24 +112,22 @@ class Eventual final : public Checker {
         return starvation.excuse(settled - options_.settle, history[read].time);
       };
       if (!wrong) {
-        doubt = too_few(accesses, final_reads);
+        doubt = {DoubtKind::too_little_tested, too_few(accesses, final_reads)};
       } else if (!excuse(*wrong->failing).empty()) {
-        doubt = wrong->what + excuse(*wrong->failing);
+        doubt = {DoubtKind::busy_machine, wrong->what + excuse(*wrong->failing)};
         std::erase_if(final_reads,
                       [&](const Access* read) { return !excuse(read->invoked).empty(); });
         wrong = examine(accesses, final_reads);
       }
     }
     if (wrong) totals.invalid.push_back(accesses.key);
-    const Verdict verdict = wrong           ? Verdict::invalid
-                            : doubt.empty() ? Verdict::valid
-                                            : Verdict::unknown;
-    if (verdict <= report.verdict) return;  // the first of the worst is told
-    report.verdict = verdict;
-    report.reason = of_key(accesses.key) + (wrong ? wrong->what : doubt);
-    if (!wrong) return;
-    totals.failing_op = wrong->failing;
-    report.text = tell_witnesses(history, report.reason, wrong->events, wrong->failing);
+    // The report is about the first of the keys with the worst verdict.
+    if (wrong && !totals.first) {
+      set_invalid(report, {finding_of(history, accesses.key, *wrong)});
+      totals.first = std::move(wrong);
+    } else if (!doubt.reason.empty() && report.verdict == Verdict::valid) {
+      set_unknown(report, doubt.kind, of_key(accesses.key) + doubt.reason);
+    }
   }
 
   std::optional<Violation> examine(const KeyAccesses& accesses,
@@ -137,9 +137,9 @@ class Eventual final : public Checker {
     for (const Access* read : final_reads) {
       if (read->values == first.values) continue;
       return Violation{
+          kinds::kReplicasDiffer,
           fmt::format("in the end process {} reads {}, but process {} reads {}", first.process,
-                      shown(first.values), read->process, shown(read->values)),
-          {}}
+                      shown(first.values), read->process, shown(read->values))}
           .with(first)
           .with(*read);
     }
@@ -156,13 +156,13 @@ class Eventual final : public Checker {
         return !options_.no_lost_writes || seen[accesses.written.at(value)].contains(i);
       };
       if (std::ranges::any_of(last.values, keeps)) continue;
-      return Violation{fmt::format("write {} was acknowledged, but is lost: in the end process {} "
+      return Violation{kinds::kLostWrite,
+                       fmt::format("write {} was acknowledged, but is lost: in the end process {} "
                                    "reads {}, {}",
                                    write.values.front(), last.process, shown(last.values),
                                    last.values.empty()       ? "as if nothing had been written"
                                    : last.values.size() == 1 ? "whose writer had not seen it"
-                                                             : "whose writers had not seen it"),
-                       {}}
+                                                             : "whose writers had not seen it")}
           .with(write)
           .with(last);
     }

@@ -65,7 +65,9 @@ class Tokens {
 
   static Violation violation(std::string what, const LockOperation& later,
                              const LockOperation& earlier) {
-    return Violation{std::move(what), {}}.with(earlier.operation).with(later.operation);
+    return Violation{kinds::kStaleToken, std::move(what)}
+        .with(earlier.operation)
+        .with(later.operation);
   }
 
   const LockOperation* greatest_ = nullptr;  // of the grants that have returned
@@ -78,7 +80,7 @@ class FencedLock final : public Checker {
  public:
   std::string name() const override { return "fenced-lock"; }
 
-  Report check(const History& history, const Watch&) const override {
+  Report check(const History& history, const Watch& watch) const override {
     Report report;
     report.checker = name();
     const auto locks = read_locks(history);
@@ -100,16 +102,19 @@ class FencedLock final : public Checker {
         break;
       }
     }
-    if (acquires == 0) findings.add_unknown({}, "no acquire succeeded: no token was given");
+    if (acquires == 0) {
+      findings.add_unknown({}, DoubtKind::too_little_tested,
+                           "no acquire succeeded: no token was given");
+    }
     if (without != nullptr) {
-      findings.add_unknown({},
+      findings.add_unknown({}, DoubtKind::broken_client,
                            fmt::format("op {}: the acquire returned {}, expected an integer, its "
                                        "fencing token",
                                        without->operation.completion, without->token.to_string()));
     }
     report.facts.emplace_back("keys", static_cast<std::int64_t>(locks->size()));
     report.facts.emplace_back("acquires", acquires);
-    std::move(findings).tell(history, report);
+    std::move(findings).tell(history, watch, report);
     return report;
   }
 };

@@ -24,7 +24,7 @@ class FinalSum final : public Checker {
 
   std::string name() const override { return "final-sum"; }
 
-  Report check(const History& history, const Watch&) const override {
+  Report check(const History& history, const Watch& watch) const override {
     Report report;
     report.checker = name();
     const auto keys = split_by_key(history);
@@ -48,7 +48,7 @@ class FinalSum final : public Checker {
     report.facts.emplace_back("adds", amounts.count);
     report.facts.emplace_back("reads", static_cast<std::int64_t>(reads.size()));
     report.facts.emplace_back("expected", amounts.acknowledged);
-    judge(history, amounts, reads, report);
+    judge(history, amounts, reads, watch, report);
     return report;
   }
 
@@ -60,7 +60,7 @@ class FinalSum final : public Checker {
   }
 
   void judge(const History& history, const Amounts& amounts, const std::vector<Operation>& reads,
-             Report& report) const {
+             const Watch& watch, Report& report) const {
     const auto quiet = quiet_since(history, f::kAdd);
     const Time settled = quiet ? *quiet + options_.settle : kNever;
     const std::vector<std::int64_t> possible = sums_of_any(amounts.acknowledged, amounts.uncertain);
@@ -78,14 +78,16 @@ class FinalSum final : public Checker {
       std::string what = told(answer, amounts, possible);
       const std::string excuse = starvation.excuse(settled - options_.settle, asked);
       if (!excuse.empty()) {
-        findings.add_unknown({}, what + excuse);
+        findings.add_unknown({}, DoubtKind::busy_machine, what + excuse);
         continue;
       }
-      findings.add_violation({}, Violation{std::move(what), {}}.with(read));
+      findings.add_violation({}, Violation{kinds::kWrongCount, std::move(what)}.with(read));
     }
     report.facts.emplace_back("final_reads", final_reads);
-    if (final_reads == 0) findings.add_unknown({}, "in the end no read succeeded");
-    std::move(findings).tell(history, report);
+    if (final_reads == 0) {
+      findings.add_unknown({}, DoubtKind::too_little_tested, "in the end no read succeeded");
+    }
+    std::move(findings).tell(history, watch, report);
   }
 
   static std::string told(const Op& answer, const Amounts& amounts,

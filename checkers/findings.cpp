@@ -8,8 +8,8 @@
 namespace faultline {
 
 Report unreadable(Report report, const OpError& error) {
-  report.verdict = Verdict::unknown;
-  report.reason = "the history cannot be checked: " + error.error().message;
+  set_unknown(report, DoubtKind::broken_client,
+              "the history cannot be checked: " + error.error().message);
   return report;
 }
 
@@ -20,9 +20,15 @@ Violation& Violation::with(const Operation& operation) {
   return *this;
 }
 
+Finding finding_of(const History& history, const Value& key, const Violation& violation) {
+  return finding_in(history, violation.kind, of_key(key) + violation.what,
+                    {violation.events.begin(), violation.events.end()});
+}
+
 std::optional<Violation> first_thin_air(const KeyAccesses& accesses) {
   for (const Access& read : accesses.reads) {
-    if (auto wrong = thin_air(accesses, read)) return Violation{std::move(*wrong), {}}.with(read);
+    if (auto wrong = thin_air(accesses, read))
+      return Violation{kinds::kUnwrittenValue, std::move(*wrong)}.with(read);
   }
   return std::nullopt;
 }
@@ -42,33 +48,35 @@ bool tell_accesses(const std::vector<KeyAccesses>& keys, Report& report) {
 
 void Findings::add_violation(const Value& key, Violation violation) {
   if (!key.is_nothing()) invalid_keys_.push_back(key);
-  if (first_ && other_reasons_.size() >= kMostOtherReasons) return;
-  violation.what = of_key(key) + violation.what;
-  if (first_) {
-    other_reasons_.emplace_back(violation.what);
-  } else {
-    first_ = std::move(violation);
-  }
+  if (violations_.size() <= kMostOtherReasons) violations_.emplace_back(key, std::move(violation));
 }
 
-void Findings::add_unknown(const Value& key, const std::string& why) {
+void Findings::add_unknown(const Value& key, DoubtKind kind, const std::string& why) {
   if (!key.is_nothing()) unknown_keys_.push_back(key);
-  if (unknown_.empty()) unknown_ = of_key(key) + why;
+  if (!doubt_) doubt_ = {kind, of_key(key) + why};
 }
 
-void Findings::tell(const History& history, Report& report) && {
-  report.verdict = first_ ? Verdict::invalid : unknown_.empty() ? Verdict::valid : Verdict::unknown;
-  report.reason = first_ ? first_->what : unknown_;
-  if (first_) {
-    report.text =
-        tell_witnesses(history, first_->what, first_->events, first_->failing, first_->remark);
-    if (first_->failing) {
-      report.facts.emplace_back("failing_op", static_cast<std::int64_t>(*first_->failing));
+void Findings::tell(const History& history, const Watch& watch, Report& report) && {
+  if (has_violation()) {
+    std::vector<Finding> all;
+    all.reserve(violations_.size());
+    for (const auto& [key, violation] : violations_)
+      all.push_back(finding_of(history, key, violation));
+    set_invalid(report, std::move(all));
+    const Violation& first = violations_.front().second;
+    report.text = tell_witnesses(history, report.reason, first.events, first.failing, first.remark,
+                                 labels_of(watch));
+    if (first.failing) {
+      report.facts.emplace_back("failing_op", static_cast<std::int64_t>(*first.failing));
     }
+  } else if (doubt_) {
+    set_unknown(report, doubt_->kind, doubt_->reason);
+  } else {
+    report.verdict = Verdict::valid;
   }
   if (!invalid_keys_.empty()) report.facts.emplace_back("invalid_keys", std::move(invalid_keys_));
   if (!unknown_keys_.empty()) report.facts.emplace_back("unknown_keys", std::move(unknown_keys_));
-  tell_other_reasons(std::move(other_reasons_), report);
+  tell_other_reasons(report);
 }
 
 }  // namespace faultline

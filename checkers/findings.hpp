@@ -4,9 +4,13 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
+#include <utility>
 #include <vector>
 
 #include "checkers/accesses.hpp"
+#include "checkers/kinds.hpp"
+#include "checkers/outcome.hpp"
 #include "harness/core/checker.hpp"
 
 namespace faultline {
@@ -15,14 +19,18 @@ namespace faultline {
 Report unreadable(Report report, const OpError& error);
 
 struct Violation {
+  std::string_view kind;                                // from kinds.hpp
   std::string what;                                     // one sentence
-  std::vector<std::uint32_t> events;                    // that show it, as positions in the history
+  std::vector<std::uint32_t> events = {};               // that show it, as positions in the history
   std::optional<std::uint32_t> failing = std::nullopt;  // invocation of the op that shows it
   std::string remark = {};                              // what else there is to say of it
 
   Violation& with(const Operation& operation);  // the last one shows it
   Violation& with(const Access& access) { return with(Operation{access.invoked, access.returned}); }
 };
+
+// Returns the violation of a key as a finding, whose reason names the key.
+Finding finding_of(const History& history, const Value& key, const Violation& violation);
 
 // The first read that returned what was not written to its key.
 std::optional<Violation> first_thin_air(const KeyAccesses& accesses);
@@ -32,19 +40,18 @@ bool tell_accesses(const std::vector<KeyAccesses>& keys, Report& report);
 
 class Findings {
  public:
-  bool has_violation() const { return first_.has_value(); }
+  bool has_violation() const { return !violations_.empty(); }
   void add_violation(const Value& key, Violation violation);
-  void add_unknown(const Value& key, const std::string& why);
-  // Verdict, reason, text, and the facts invalid_keys, unknown_keys, failing_op and other_reasons.
-  // The first violation is told, or else the first key that cannot be decided.
-  void tell(const History& history, Report& report) &&;
+  void add_unknown(const Value& key, DoubtKind kind, const std::string& why);
+  // Sets verdict, reason, findings, doubts, text, and the facts invalid_keys, unknown_keys,
+  // failing_op and other_reasons. The reason is the first violation, or else the first doubt.
+  void tell(const History& history, const Watch& watch, Report& report) &&;
 
  private:
-  std::optional<Violation> first_;
-  std::string unknown_;
+  std::vector<std::pair<Value, Violation>> violations_;  // the first few, with their keys
+  std::optional<Doubt> doubt_;
   Value::List invalid_keys_;
   Value::List unknown_keys_;
-  Value::List other_reasons_;  // of the next few violations
 };
 
 }  // namespace faultline

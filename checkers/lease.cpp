@@ -85,9 +85,9 @@ class Directory {
         }
         const auto known = by_id_.find(id.integer());
         if (known == by_id_.end()) {
-          return some(Violation{
-              fmt::format("found {}, which nobody registered", id.integer()),
-              {}}.with(*discover));
+          return some(Violation{kinds::kUnwrittenValue,
+                                fmt::format("found {}, which nobody registered", id.integer())}
+                          .with(*discover));
         }
         was_found[known->second] = true;
         ++found_;
@@ -124,11 +124,13 @@ class Directory {
     if (service.outcome == OpType::fail || service.registered.invocation > discover.completion) {
       what += service.outcome == OpType::fail ? "though its register had failed"
                                               : "before it was registered";
-      return Violation{std::move(what), {}}.with(service.registered).with(discover);
+      return Violation{kinds::kUnwrittenValue, std::move(what)}
+          .with(service.registered)
+          .with(discover);
     }
     if (service.missed != nullptr && service.missed->completion < discover.invocation) {
       what += "which had been gone before";
-      return Violation{std::move(what), {}}
+      return Violation{kinds::kLeaseRevived, std::move(what)}
           .with(service.registered)
           .with(*service.missed)
           .with(discover);
@@ -142,7 +144,7 @@ class Directory {
       doubt_ = what + excuse;
       return std::nullopt;
     }
-    Violation violation{std::move(what), {}};
+    Violation violation{kinds::kLeaseOverdue, std::move(what)};
     violation.with(service.registered);
     if (service.renewed != nullptr) violation.with(*service.renewed);
     return violation.with(discover);
@@ -155,9 +157,9 @@ class Directory {
     if (service.missed == nullptr) service.missed = &discover;
     const Time answered = history_[discover.completion].time;
     if (answered >= service.lives_until) return std::nullopt;
-    Violation violation{fmt::format("did not find {}, which was to live for {:.3f} s more",
-                                    service.id, to_seconds(service.lives_until - answered)),
-                        {}};
+    Violation violation{kinds::kLeaseEndedEarly,
+                        fmt::format("did not find {}, which was to live for {:.3f} s more",
+                                    service.id, to_seconds(service.lives_until - answered))};
     violation.with(service.registered);
     if (service.renewed != nullptr) violation.with(*service.renewed);
     return violation.with(discover);
@@ -180,7 +182,7 @@ class LeaseChecker final : public Checker {
   explicit LeaseChecker(Duration bound) : bound_(bound) {}
   std::string name() const override { return "lease"; }
 
-  Report check(const History& history, const Watch&) const override {
+  Report check(const History& history, const Watch& watch) const override {
     Report report;
     report.checker = name();
     const auto partitions = split_by_key(history);
@@ -190,7 +192,10 @@ class LeaseChecker final : public Checker {
     std::int64_t found = 0;
     Findings findings;
     const bool has_times = !history.empty() && history.back().time > history.front().time;
-    if (!has_times) findings.add_unknown({}, "the history does not say when anything happened");
+    if (!has_times) {
+      findings.add_unknown({}, DoubtKind::undecided,
+                           "the history does not say when anything happened");
+    }
     const std::optional<Time> healed = quiet_since(history, Symbol());
     const Starvation starvation(history);
     for (const Partition& partition : *partitions) {
@@ -201,16 +206,20 @@ class LeaseChecker final : public Checker {
       auto violation = directory.look();
       if (!violation) return unreadable(std::move(report), violation.error());
       if (*violation) findings.add_violation(partition.key, std::move(**violation));
-      if (!directory.doubt().empty()) findings.add_unknown(partition.key, directory.doubt());
+      if (!directory.doubt().empty()) {
+        findings.add_unknown(partition.key, DoubtKind::busy_machine, directory.doubt());
+      }
       services += directory.services();
       discovers += directory.discovers();
       found += directory.found();
     }
-    if (found == 0) findings.add_unknown({}, "nobody found a service");
+    if (found == 0) {
+      findings.add_unknown({}, DoubtKind::too_little_tested, "nobody found a service");
+    }
     report.facts.emplace_back("keys", static_cast<std::int64_t>(partitions->size()));
     report.facts.emplace_back("services", services);
     report.facts.emplace_back("discovers", discovers);
-    std::move(findings).tell(history, report);
+    std::move(findings).tell(history, watch, report);
     return report;
   }
 

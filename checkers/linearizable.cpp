@@ -7,10 +7,13 @@
 #include <map>
 #include <utility>
 
+#include "checkers/accesses.hpp"
+#include "checkers/labels.hpp"
 #include "checkers/linearizability/call_reader.hpp"
 #include "checkers/linearizability/decide_all.hpp"
 #include "checkers/linearizability/shortcuts.hpp"
 #include "checkers/other_reasons.hpp"
+#include "checkers/outcome.hpp"
 #include "harness/core/counterexample_view.hpp"
 
 namespace faultline {
@@ -36,7 +39,7 @@ class Linearizable final : public Checker {
     if (!partitions) {
       Report report;
       report.checker = name();
-      report.reason = cannot_check(partitions.error().error());
+      set_unknown(report, DoubtKind::broken_client, cannot_check(partitions.error().error()));
       return report;
     }
     Tally tally;
@@ -54,11 +57,14 @@ class Linearizable final : public Checker {
           std::make_shared<const ObjectHistory>(object ? std::move(*object) : ObjectHistory{}));
     }
     auto judged = decide_all(objects, model_, limits, watch);
+    Labels labels = labels_of(watch);
+    if (!lines_.empty()) labels.lines = lines_;
     for (std::size_t i = 0; i < judged.size(); ++i) {
       Decision& decision = judged[i].decision;
       if (!errors[i].empty()) {
         decision = Decision();
         decision.reason = errors[i];
+        judged[i].doubt = DoubtKind::broken_client;
       }
       const Value& key = (*partitions)[undecided[i]].key;
       Evidence::Part& evidence = tally.evidence[undecided[i]];
@@ -67,7 +73,7 @@ class Linearizable final : public Checker {
         ++tally.skipped;
         continue;
       }
-      tell(history, key, *objects[i], decision, judged[i].core, tally);
+      tell(history, key, *objects[i], judged[i], labels, tally);
       evidence = count(key, std::move(decision), judged[i].core, tally);
     }
     return report(partitions->size(), std::move(tally));
@@ -75,16 +81,15 @@ class Linearizable final : public Checker {
 
  private:
   struct Tally {
-    Verdict verdict = Verdict::valid;
     std::int64_t ops = 0;
     std::int64_t configurations = 0;
     std::map<std::string_view, int> searches;
     Value::List invalid_keys;
     Value::List unknown_keys;
     std::int64_t skipped = 0;  // keys
-    std::string reason;
-    std::string text;
-    Value::List other_reasons;  // of the next few invalid keys
+    std::vector<Finding> findings;  // of the first few invalid keys
+    std::string text;               // of the first of them
+    std::optional<Doubt> doubt;     // of the first unknown key
     std::vector<Evidence::Part> evidence;
   };
 
@@ -147,32 +152,30 @@ class Linearizable final : public Checker {
     return evidence;
   }
 
-  // Gives the tally the verdict and the explanation of a key, if it is among the worst.
+  // Adds the finding or the doubt of a key to the tally, if it is among the first.
   void tell(const History& history, const Value& key, const ObjectHistory& object,
-            const Decision& decision, const std::optional<Core>& core, Tally& tally) const {
-    const bool is_invalid = decision.verdict == Verdict::invalid;
-    // The first of the worst is told in full.
-    const bool is_worse = decision.verdict > tally.verdict;
-    if (!is_worse && (!is_invalid || tally.other_reasons.size() >= kMostOtherReasons)) return;
-    Counterexample found{decision.reason, ""};
-    if (is_invalid) found = explain(history, key, object, model_, decision, core, lines_);
-    if (!key.is_nothing()) {
-      found.sentence = fmt::format("key {}: {}", key.to_string(), found.sentence);
+            const Judged& judged, const Labels& labels, Tally& tally) const {
+    const Decision& decision = judged.decision;
+    if (decision.verdict == Verdict::unknown && !tally.doubt) {
+      tally.doubt = {judged.doubt, of_key(key) + decision.reason};
     }
-    if (!is_worse) {
-      tally.other_reasons.emplace_back(found.sentence);
-      return;
-    }
-    tally.verdict = decision.verdict;
-    tally.reason = std::move(found.sentence);
-    tally.text = std::move(found.text);
+    if (decision.verdict != Verdict::invalid || tally.findings.size() > kMostOtherReasons) return;
+    Counterexample found = explain(history, key, object, model_, decision, judged.core, labels);
+    found.finding.reason.insert(0, of_key(key));
+    if (tally.findings.empty()) tally.text = std::move(found.text);
+    tally.findings.push_back(std::move(found.finding));
   }
 
   Report report(std::size_t keys, Tally tally) const {
     Report report;
     report.checker = name();
-    report.verdict = tally.verdict;
-    report.reason = std::move(tally.reason);
+    if (!tally.findings.empty()) {
+      set_invalid(report, std::move(tally.findings));
+    } else if (tally.doubt) {
+      set_unknown(report, tally.doubt->kind, tally.doubt->reason);
+    } else {
+      report.verdict = Verdict::valid;
+    }
     report.text = std::move(tally.text);
     report.evidence = Evidence{std::string(model_.name), initial_, options_.nil_read_unconstrained,
                                std::move(tally.evidence)};
@@ -195,7 +198,7 @@ class Linearizable final : public Checker {
       report.facts.emplace_back("unknown_keys", Value(std::move(tally.unknown_keys)));
     }
     if (tally.skipped > 0) report.facts.emplace_back("skipped_keys", tally.skipped);
-    tell_other_reasons(std::move(tally.other_reasons), report);
+    tell_other_reasons(report);
     return report;
   }
 

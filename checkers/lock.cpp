@@ -43,9 +43,9 @@ class Holding {
   std::optional<Violation> acquired(const LockOperation& each) {
     if (times_ > 0 && !is_held_by(each.process)) {
       return Violation{
+          kinds::kTwoHolders,
           fmt::format("two holders at once: process {} acquired it while process {} held it",
-                      each.process, holder_->process),
-          {}}
+                      each.process, holder_->process)}
           .with(holder_->operation)
           .with(each.operation);
     }
@@ -62,8 +62,8 @@ class Holding {
       return std::nullopt;
     }
     if (each.outcome != OpType::ok) return std::nullopt;
-    Violation violation{fmt::format("process {} released it, but did not hold it", each.process),
-                        {}};
+    Violation violation{kinds::kForeignRelease,
+                        fmt::format("process {} released it, but did not hold it", each.process)};
     if (times_ > 0) {
       violation.what += fmt::format(": process {} did", holder_->process);
       violation.with(holder_->operation);
@@ -96,7 +96,7 @@ class Lock final : public Checker {
  public:
   std::string name() const override { return "lock"; }
 
-  Report check(const History& history, const Watch&) const override {
+  Report check(const History& history, const Watch& watch) const override {
     Report report;
     report.checker = name();
     const auto locks = read_locks(history);
@@ -110,11 +110,14 @@ class Lock final : public Checker {
       if (!holding.fits()) findings.add_violation(lock.key, holding.violation());
       lost += holding.lost();
     }
-    if (acquires == 0) findings.add_unknown({}, "no acquire succeeded: nobody held a lock");
+    if (acquires == 0) {
+      findings.add_unknown({}, DoubtKind::too_little_tested,
+                           "no acquire succeeded: nobody held a lock");
+    }
     report.facts.emplace_back("keys", static_cast<std::int64_t>(locks->size()));
     report.facts.emplace_back("acquires", acquires);
     report.facts.emplace_back("lost", lost);
-    std::move(findings).tell(history, report);
+    std::move(findings).tell(history, watch, report);
     return report;
   }
 };

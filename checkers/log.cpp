@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <iterator>
 #include <string_view>
 #include <utility>
@@ -13,6 +14,16 @@
 
 namespace faultline {
 namespace {
+
+// The facts that count the violations of each kind.
+constexpr std::array<std::pair<std::string_view, std::string_view>, 6> kFactsOfKinds{{
+    {"lost", kinds::kLostWrite},
+    {"skip", kinds::kMissedEvent},
+    {"nonmonotonic", kinds::kOutOfOrder},
+    {"duplicate", kinds::kDuplicateElements},
+    {"inconsistent", kinds::kPositionConflict},
+    {"thin_air", kinds::kUnwrittenValue},
+}};
 
 // What is known of one log.
 struct KnownLog {
@@ -32,7 +43,7 @@ class LogJudge {
   LogJudge(const History& history, const std::vector<LogStep>& steps, Duration settle)
       : history_(history), steps_(steps), settle_(settle) {}
 
-  void judge(Report& report) {
+  void judge(const Watch& watch, Report& report) {
     for (const LogStep& step : steps_) {
       if (step.f == log_ops::kSend) logs_[step.logs.front()].senders[step.message] = &step;
     }
@@ -40,7 +51,7 @@ class LogJudge {
     for (const LogStep& step : steps_) follow(step);
     find_lost();
     tell_counts(report);
-    std::move(findings_).tell(history_, report);
+    std::move(findings_).tell(history_, watch, report);
   }
 
  private:
@@ -53,7 +64,7 @@ class LogJudge {
   void add(std::string_view kind, std::int64_t log, std::string what,
            std::initializer_list<const LogStep*> shown) {
     ++counts_[kind];
-    Violation violation{std::move(what), {}};
+    Violation violation{kind, std::move(what)};
     for (const LogStep* step : shown) {
       if (step != nullptr) violation.with(step->operation);
     }
@@ -74,7 +85,7 @@ class LogJudge {
     const auto [there, is_new] =
         known.places.try_emplace(entry.offset, KnownLog::Place{entry.message, &step});
     if (!is_new && there->second.message != entry.message) {
-      add("inconsistent", log,
+      add(kinds::kPositionConflict, log,
           fmt::format("offset {} has the message {} and also {}", entry.offset,
                       there->second.message, entry.message),
           {there->second.by, &step});
@@ -82,7 +93,7 @@ class LogJudge {
     }
     const auto [first, is_first] = known.offsets.try_emplace(entry.message, entry.offset);
     if (is_first || first->second == entry.offset || !is_new) return;
-    add("duplicate", log,
+    add(kinds::kDuplicateElements, log,
         fmt::format("the message {} is there twice, at the offsets {} and {}", entry.message,
                     first->second, entry.offset),
         {known.places[first->second].by, &step});
@@ -92,14 +103,14 @@ class LogJudge {
     if (!known.polled.insert(entry.message).second) return;
     const auto sender = known.senders.find(entry.message);
     if (sender == known.senders.end()) {
-      add("thin_air", log, fmt::format("a poll returned {}, which nobody sent", entry.message),
-          {&step});
+      add(kinds::kUnwrittenValue, log,
+          fmt::format("a poll returned {}, which nobody sent", entry.message), {&step});
     } else if (sender->second->outcome == OpType::fail) {
-      add("thin_air", log,
+      add(kinds::kUnwrittenValue, log,
           fmt::format("a poll returned {}, though sending it had failed", entry.message),
           {sender->second, &step});
     } else if (sender->second->operation.invocation > step.operation.completion) {
-      add("thin_air", log,
+      add(kinds::kUnwrittenValue, log,
           fmt::format("a poll returned {}, which was only sent later", entry.message),
           {&step, sender->second});
     }
@@ -131,7 +142,7 @@ class LogJudge {
     const Last before = std::exchange(last->second, {entry.offset, &step});
     const LogStep* const earlier = before.by == &step ? nullptr : before.by;
     if (entry.offset <= before.offset) {
-      add("nonmonotonic", log,
+      add(kinds::kOutOfOrder, log,
           fmt::format("process {} polled offset {} after {}", step.process, entry.offset,
                       before.offset),
           {earlier, &step});
@@ -139,7 +150,7 @@ class LogJudge {
     }
     const auto skipped = logs_[log].places.upper_bound(before.offset);
     if (skipped->first >= entry.offset) return;
-    add("skip", log,
+    add(kinds::kMissedEvent, log,
         fmt::format("process {} polled offset {} and then {}, without the message {} between them",
                     step.process, before.offset, entry.offset, skipped->second.message),
         {skipped->second.by, earlier, &step});
@@ -150,7 +161,7 @@ class LogJudge {
     if (is_first) return;
     const Last before = std::exchange(last->second, {entry.offset, &step});
     if (entry.offset > before.offset) return;
-    add("nonmonotonic", log,
+    add(kinds::kOutOfOrder, log,
         fmt::format("process {} sent {}, which got offset {}, after one that got {}", step.process,
                     step.message, entry.offset, before.offset),
         {before.by, &step});
@@ -178,7 +189,8 @@ class LogJudge {
     for (const auto& [log, known] : logs_) {
       const auto reader = read_to_the_end_.find(log);
       if (reader == read_to_the_end_.end()) {
-        findings_.add_unknown(log, "in the end no client read it from its beginning to its end");
+        findings_.add_unknown(log, DoubtKind::too_little_tested,
+                              "in the end no client read it from its beginning to its end");
         continue;
       }
       const std::int64_t last = known.polled.empty() ? -1 : last_polled(known);
@@ -194,10 +206,10 @@ class LogJudge {
         const Time asked = history_[reader->second->operation.invocation].time;
         const std::string excuse = starvation.excuse(*quiet_, asked);
         if (!excuse.empty()) {
-          findings_.add_unknown(log, what + excuse);
+          findings_.add_unknown(log, DoubtKind::busy_machine, what + excuse);
           continue;
         }
-        add("lost", log, std::move(what), {sender, reader->second});
+        add(kinds::kLostWrite, log, std::move(what), {sender, reader->second});
       }
     }
   }
@@ -225,10 +237,9 @@ class LogJudge {
                     {"sent", sent},
                     {"acknowledged", acknowledged},
                     {"polled", polled}};
-    for (const char* kind :
-         {"lost", "skip", "nonmonotonic", "duplicate", "inconsistent", "thin_air"}) {
+    for (const auto& [fact, kind] : kFactsOfKinds) {
       const auto found = counts_.find(kind);
-      report.facts.emplace_back(kind, found == counts_.end() ? 0 : found->second);
+      report.facts.emplace_back(fact, found == counts_.end() ? 0 : found->second);
     }
   }
 
@@ -250,12 +261,12 @@ class Log final : public Checker {
   explicit Log(Duration settle) : settle_(settle) {}
   std::string name() const override { return "log"; }
 
-  Report check(const History& history, const Watch&) const override {
+  Report check(const History& history, const Watch& watch) const override {
     Report report;
     report.checker = name();
     const auto steps = read_log_steps(history);
     if (!steps) return unreadable(std::move(report), steps.error());
-    LogJudge(history, *steps, settle_).judge(report);
+    LogJudge(history, *steps, settle_).judge(watch, report);
     return report;
   }
 

@@ -87,9 +87,9 @@ class WritesAndReads {
         why = "which was written only later";
       }
       if (why == nullptr) continue;
-      return Violation{fmt::format("process {} read {} of key {}, {}", read.process,
-                                   part.value.to_string(), part.key, why),
-                       {}}
+      return Violation{kinds::kUnwrittenValue,
+                       fmt::format("process {} read {} of key {}, {}", read.process,
+                                   part.value.to_string(), part.key, why)}
           .with(read.operation);
     }
     return std::nullopt;
@@ -143,10 +143,10 @@ std::optional<Violation> find_fork(const KeyGroup& group, const std::vector<Grou
     if (x == smaller.saw.size()) continue;
     const std::int64_t first = group[x];
     const std::int64_t second = group[seen_only_by(greater, smaller)];
-    return Violation{fmt::format("process {} saw the write of key {} but not that of key {}, and "
+    return Violation{kinds::kLongFork,
+                     fmt::format("process {} saw the write of key {} but not that of key {}, and "
                                  "process {} that of key {} but not that of key {}",
-                                 smaller.process, first, second, greater.process, second, first),
-                     {}}
+                                 smaller.process, first, second, greater.process, second, first)}
         .with(writes.at(first).operation)
         .with(writes.at(second).operation)
         .with(smaller.operation)
@@ -159,7 +159,7 @@ class LongFork final : public Checker {
  public:
   std::string name() const override { return "long-fork"; }
 
-  Report check(const History& history, const Watch&) const override {
+  Report check(const History& history, const Watch& watch) const override {
     Report report;
     report.checker = name();
     const auto transactions = read(history);
@@ -177,12 +177,13 @@ class LongFork final : public Checker {
     }
     if (!have_order) {
       findings.add_unknown(
-          {}, "no read saw a part of the writes of its keys: there is no order to agree on");
+          {}, DoubtKind::too_little_tested,
+          "no read saw a part of the writes of its keys: there is no order to agree on");
     }
     report.facts.emplace_back("reads", reads);
     report.facts.emplace_back("writes", static_cast<std::int64_t>(transactions->writes.size()));
     report.facts.emplace_back("groups", static_cast<std::int64_t>(transactions->reads.size()));
-    std::move(findings).tell(history, report);
+    std::move(findings).tell(history, watch, report);
     prove(history, report);
     return report;
   }

@@ -159,18 +159,18 @@ class Lists {
     return {};
   }
 
-  void tell(Report& report) && {
+  void tell(const Watch& watch, Report& report) && {
     report.facts.emplace_back("lists", lists_);
     report.facts.emplace_back("judged", judged_);
     add_times("dead_noticed_ms", std::move(dead_noticed_), report);
     add_times("start_noticed_ms", std::move(start_noticed_), report);
     if (judged_ == 0) {
-      findings_.add_unknown({},
+      findings_.add_unknown({}, DoubtKind::too_little_tested,
                             fmt::format("no list was asked for when nothing had been done to the "
                                         "nodes for {:.0f} s",
                                         to_seconds(bound_)));
     }
-    std::move(findings_).tell(history_, report);
+    std::move(findings_).tell(history_, watch, report);
   }
 
  private:
@@ -204,9 +204,9 @@ class Lists {
     const Time asked_at = history_[asked.at].time;
     if (const std::string excuse = starvation_.excuse(asked_at - bound_, asked_at);
         !excuse.empty()) {
-      return findings_.add_unknown({}, what + excuse);
+      return findings_.add_unknown({}, DoubtKind::busy_machine, what + excuse);
     }
-    Violation violation{std::move(what), {}};
+    Violation violation{kinds::kWrongMembers, std::move(what)};
     if (situation_.last()) violation.events.push_back(*situation_.last());
     findings_.add_violation({}, violation.with(Operation{asked.at, at}));
   }
@@ -254,12 +254,12 @@ class MemberLists final : public Checker {
 
   std::string name() const override { return "member-lists"; }
 
-  Report check(const History& history, const Watch&) const override {
+  Report check(const History& history, const Watch& watch) const override {
     Report report;
     report.checker = name();
     Lists lists(history, nodes_, bound_);
     if (const auto read = lists.read(); !read) return unreadable(std::move(report), read.error());
-    std::move(lists).tell(report);
+    std::move(lists).tell(watch, report);
     return report;
   }
 

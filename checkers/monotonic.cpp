@@ -137,9 +137,9 @@ class SessionsOfKey {
     const std::string_view guarantee = last.writes ? kReadYourWrites : kMonotonicReads;
     return {guarantee,
             Violation{
+                kinds::kStaleRead,
                 fmt::format("{}: process {} read nil, though it had {} {}", guarantee, read.process,
-                            last.writes ? "written" : "read", shown(last.access->values)),
-                {}}
+                            last.writes ? "written" : "read", shown(last.access->values))}
                 .with(*last.access)
                 .with(read)};
   }
@@ -179,6 +179,7 @@ class SessionsOfKey {
     const Access* newer = proof.wrote != nullptr ? proof.wrote : proof.read;
     if (proof.wrote == nullptr && proof.saw == nullptr) newer = proof.told;
     GoneBack result;
+    result.violation.kind = kinds::kStaleRead;
     result.guarantee = proof.wrote != nullptr ? kReadYourWrites : kMonotonicReads;
     const Access& write = *known_.at(value).access;
     result.violation.what = fmt::format(
@@ -222,7 +223,7 @@ class Monotonic final : public Checker {
  public:
   std::string name() const override { return "monotonic"; }
 
-  Report check(const History& history, const Watch&) const override {
+  Report check(const History& history, const Watch& watch) const override {
     Report report;
     report.checker = name();
     const auto keys = read_accesses(history);
@@ -245,9 +246,11 @@ class Monotonic final : public Checker {
     const bool has_reads = tell_accesses(*keys, report);
     report.facts.emplace_back("sessions", sessions);
     if (!guarantee.empty()) report.facts.emplace_back("guarantee", Value(guarantee));
-    if (!has_reads)
-      findings.add_unknown({}, "no read succeeded: nobody can tell what sessions see");
-    std::move(findings).tell(history, report);
+    if (!has_reads) {
+      findings.add_unknown({}, DoubtKind::too_little_tested,
+                           "no read succeeded: nobody can tell what sessions see");
+    }
+    std::move(findings).tell(history, watch, report);
     return report;
   }
 };

@@ -18,4 +18,13 @@ inline void tell_other_reasons(Value::List reasons, Report& report) {
   if (!reasons.empty()) report.facts.emplace_back(kOtherReasons, Value(std::move(reasons)));
 }
 
+// Adds the fact for all findings of the report but the first.
+inline void tell_other_reasons(Report& report) {
+  Value::List reasons;
+  for (std::size_t i = 1; i < report.findings.size(); ++i) {
+    reasons.emplace_back(report.findings[i].reason);
+  }
+  tell_other_reasons(std::move(reasons), report);
+}
+
 }  // namespace faultline

@@ -74,15 +74,16 @@ std::optional<Violation> find_thin_air(const History& history, const QueueHistor
   };
   if (!queue.invented.empty()) {
     const Operation& dequeue = queue.invented.front();
-    return Violation{returned(dequeue) + ", which nobody enqueued", {}}.with(dequeue);
+    return Violation{kinds::kUnwrittenValue, returned(dequeue) + ", which nobody enqueued"}.with(
+        dequeue);
   }
   for (const QueueElement& element : queue.elements) {
     for (const Operation& dequeue : element.dequeues) {
       const bool failed = element.outcome == OpType::fail;
       if (!failed && element.enqueue.invocation < dequeue.completion) continue;
-      return Violation{returned(dequeue) + (failed ? ", though the enqueue of it failed"
-                                                   : ", which was enqueued only later"),
-                       {}}
+      return Violation{kinds::kUnwrittenValue,
+                       returned(dequeue) + (failed ? ", though the enqueue of it failed"
+                                                   : ", which was enqueued only later")}
           .with(element.enqueue)
           .with(dequeue);
     }
@@ -96,7 +97,7 @@ class QueueChecker final : public Checker {
 
   std::string name() const override { return "queue"; }
 
-  Report check(const History& history, const Watch&) const override {
+  Report check(const History& history, const Watch& watch) const override {
     Report report;
     report.checker = name();
     const auto keys = split_by_key(history);
@@ -112,9 +113,11 @@ class QueueChecker final : public Checker {
       if (!queue) return unreadable(std::move(report), queue.error());
       judge(history, partition.key, *queue, totals, findings);
     }
-    if (totals.enqueued == 0) findings.add_unknown({}, "no enqueue was acknowledged");
+    if (totals.enqueued == 0) {
+      findings.add_unknown({}, DoubtKind::too_little_tested, "no enqueue was acknowledged");
+    }
     tell(totals, static_cast<std::int64_t>(keys->size()), report);
-    std::move(findings).tell(history, report);
+    std::move(findings).tell(history, watch, report);
     return report;
   }
 
@@ -175,17 +178,18 @@ class QueueChecker final : public Checker {
     } else if (repeated != nullptr && promise_ == QueuePromise::exactly_once) {
       findings.add_violation(key, told_repeated(history, *repeated));
     } else if (!missing.empty() && !drained) {
-      findings.add_unknown(key, fmt::format("{} acknowledged elements have not come out, but the "
-                                            "queue was not drained after everything was healed",
-                                            missing.size()));
+      findings.add_unknown(key, DoubtKind::too_little_tested,
+                           fmt::format("{} acknowledged elements have not come out, but the "
+                                       "queue was not drained after everything was healed",
+                                       missing.size()));
     }
   }
 
   static Violation told_lost(const std::vector<const QueueElement*>& missing,
                              const QueueHistory& queue, const Operation& drain) {
-    Violation violation{fmt::format("{} was enqueued but never came out, and the queue is empty",
-                                    missing.front()->value.to_string()),
-                        {}};
+    Violation violation{kinds::kLostWrite,
+                        fmt::format("{} was enqueued but never came out, and the queue is empty",
+                                    missing.front()->value.to_string())};
     if (missing.size() > 1) {
       violation.what += fmt::format("; {} elements are missing", missing.size());
     }
@@ -202,11 +206,11 @@ class QueueChecker final : public Checker {
     const Operation& first = element.dequeues[0];
     const Operation& second = element.dequeues[1];
     Violation violation{
+        kinds::kDuplicateDelivery,
         fmt::format("{} came out twice, of process {} and of process {}, but was to be delivered "
                     "exactly once",
                     element.value.to_string(), history[first.completion].process,
-                    history[second.completion].process),
-        {}};
+                    history[second.completion].process)};
     return violation.with(element.enqueue).with(first).with(second);
   }
 

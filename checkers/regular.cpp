@@ -41,27 +41,28 @@ class LatestWrites {
 
 std::optional<Violation> judge(const KeyAccesses& accesses, const LatestWrites& latest,
                                const Access& read) {
-  if (const auto wrong = thin_air(accesses, read)) return Violation{*wrong, {}}.with(read);
+  if (const auto wrong = thin_air(accesses, read))
+    return Violation{kinds::kUnwrittenValue, *wrong}.with(read);
   if (read.values.size() > 1) {
-    return Violation{
-        fmt::format("process {} read {} values at once", read.process, read.values.size()), {}}
+    return Violation{kinds::kSeveralValues, fmt::format("process {} read {} values at once",
+                                                        read.process, read.values.size())}
         .with(read);
   }
   const Access* newer = latest.before(read.invoked);
   if (newer == nullptr) return std::nullopt;
   if (read.values.empty()) {
-    return Violation{fmt::format("process {} read nil, though the write of {} was done before",
-                                 read.process, newer->values.front()),
-                     {}}
+    return Violation{kinds::kStaleRead,
+                     fmt::format("process {} read nil, though the write of {} was done before",
+                                 read.process, newer->values.front())}
         .with(*newer)
         .with(read);
   }
   const Access& seen = accesses.writes[accesses.written.at(read.values.front())];
   if (!seen.is_before(*newer)) return std::nullopt;
   return Violation{
+      kinds::kStaleRead,
       fmt::format("process {} read {}, though after that {} was written before it read",
-                  read.process, read.values.front(), newer->values.front()),
-      {}}
+                  read.process, read.values.front(), newer->values.front())}
       .with(seen)
       .with(*newer)
       .with(read);
@@ -71,11 +72,12 @@ class Regular final : public Checker {
  public:
   std::string name() const override { return "regular"; }
 
-  Report check(const History& history, const Watch&) const override {
+  Report check(const History& history, const Watch& watch) const override {
     Report report;
     report.checker = name();
     const auto keys = read_accesses(history);
     if (!keys) return unreadable(std::move(report), keys.error());
+    report.verdict = Verdict::valid;
     Value::List invalid;
     std::uint32_t failing_op = 0;
     for (const KeyAccesses& accesses : *keys) {
@@ -83,14 +85,13 @@ class Regular final : public Checker {
       if (!violation) continue;
       if (invalid.empty()) {
         failing_op = *violation->failing;
-        tell(history, accesses.key, *violation, report);
+        tell(history, accesses.key, *violation, watch, report);
       }
       invalid.push_back(accesses.key);
     }
-    report.verdict = invalid.empty() ? Verdict::valid : Verdict::invalid;
     if (!tell_accesses(*keys, report)) {
-      report.verdict = Verdict::unknown;
-      report.reason = "no read succeeded: nobody can tell what reads return";
+      set_unknown(report, DoubtKind::too_little_tested,
+                  "no read succeeded: nobody can tell what reads return");
     }
     if (!invalid.empty()) {
       report.facts.emplace_back("invalid_keys", Value(std::move(invalid)));
@@ -109,10 +110,10 @@ class Regular final : public Checker {
   }
 
   static void tell(const History& history, const Value& key, const Violation& violation,
-                   Report& report) {
-    report.reason = of_key(key) + violation.what;
+                   const Watch& watch, Report& report) {
+    set_invalid(report, {finding_of(history, key, violation)});
     report.text = tell_witnesses(history, "Not a regular register: " + report.reason,
-                                 violation.events, violation.failing);
+                                 violation.events, violation.failing, "", labels_of(watch));
   }
 };
 

@@ -85,7 +85,8 @@ class Onlookers {
       what += fmt::format("key {}, which process {} wrote after this one", seen_key.key.to_string(),
                           write.process);
     }
-    return Violation{std::move(what), {}}.with(write).with(later).with(seen).with(read);
+    return Violation{kinds::kStaleRead, std::move(what)}.with(write).with(later).with(seen).with(
+        read);
   }
 
   boost::unordered_flat_map<const KeyAccesses*, Place> places_;  // of the write of a key
@@ -100,7 +101,7 @@ class Sequential final : public Checker {
  public:
   std::string name() const override { return "sequential"; }
 
-  Report check(const History& history, const Watch&) const override {
+  Report check(const History& history, const Watch& watch) const override {
     Report report;
     report.checker = name();
     const auto keys = read_accesses(history);
@@ -118,11 +119,12 @@ class Sequential final : public Checker {
     if (!findings.has_violation()) obliged = look(*keys, findings);
     if (obliged == 0) {
       findings.add_unknown(
-          {}, "nobody read a key that it had to see: nothing can be told of the order");
+          {}, DoubtKind::too_little_tested,
+          "nobody read a key that it had to see: nothing can be told of the order");
     }
     tell_accesses(*keys, report);
     report.facts.emplace_back("obliged_reads", obliged);
-    std::move(findings).tell(history, report);
+    std::move(findings).tell(history, watch, report);
     return report;
   }
 

@@ -156,21 +156,21 @@ std::optional<Violation> find_disorder(const KeyAccesses& accesses) {
   if (auto violation = first_thin_air(accesses)) return violation;
   for (const Access& read : accesses.reads) {
     if (read.values.size() <= 1) continue;
-    return Violation{
-        fmt::format("process {} read {} values at once", read.process, read.values.size()), {}}
+    return Violation{kinds::kSeveralValues, fmt::format("process {} read {} values at once",
+                                                        read.process, read.values.size())}
         .with(read);
   }
   const Precedences precedences(accesses);
   if (const auto& back = precedences.back_to_nil()) {
-    return Violation{fmt::format("process {} read nil, though it had seen {} before",
-                                 back->second->process, shown(back->first->values)),
-                     {}}
+    return Violation{kinds::kStaleRead,
+                     fmt::format("process {} read nil, though it had seen {} before",
+                                 back->second->process, shown(back->first->values))}
         .with(*back->first)
         .with(*back->second);
   }
   const std::vector<Precedence> cycle = shortened(precedences.find_cycle());
   if (cycle.empty()) return std::nullopt;
-  Violation violation{"no order of the writes fits: ", {}};
+  Violation violation{kinds::kIncompatibleOrder, "no order of the writes fits: "};
   std::uint32_t latest = 0;
   for (const Precedence& each : cycle) {
     violation.what +=
@@ -187,7 +187,7 @@ class SequentialRegister final : public Checker {
  public:
   std::string name() const override { return "sequential-register"; }
 
-  Report check(const History& history, const Watch&) const override {
+  Report check(const History& history, const Watch& watch) const override {
     Report report;
     report.checker = name();
     const auto keys = read_accesses(history);
@@ -200,9 +200,10 @@ class SequentialRegister final : public Checker {
     }
     const bool has_reads = tell_accesses(*keys, report);
     if (!has_reads) {
-      findings.add_unknown({}, "no read succeeded: nobody can tell in which order writes are seen");
+      findings.add_unknown({}, DoubtKind::too_little_tested,
+                           "no read succeeded: nobody can tell in which order writes are seen");
     }
-    std::move(findings).tell(history, report);
+    std::move(findings).tell(history, watch, report);
     return report;
   }
 };

@@ -80,7 +80,7 @@ class Set final : public Checker {
 
   std::string name() const override { return promise_.linearizable ? "set-full" : "set"; }
 
-  Report check(const History& history, const Watch&) const override {
+  Report check(const History& history, const Watch& watch) const override {
     Report report;
     report.checker = name();
     auto keys = read_accesses(history, f::kAdd);
@@ -95,10 +95,12 @@ class Set final : public Checker {
       evidence.parts.push_back(judge(history, starvation, accesses, settled, totals, findings));
     }
     if (promise_.linearizable) report.evidence = std::move(evidence);
-    if (totals.adds == 0) findings.add_unknown({}, "nothing was added");
+    if (totals.adds == 0) {
+      findings.add_unknown({}, DoubtKind::too_little_tested, "nothing was added");
+    }
     report.facts.emplace_back("keys", static_cast<std::int64_t>(keys->size()));
     totals.tell(report);
-    std::move(findings).tell(history, report);
+    std::move(findings).tell(history, watch, report);
     return report;
   }
 
@@ -112,7 +114,7 @@ class Set final : public Checker {
     for (const Access& read : accesses.reads) {
       const auto wrong = thin_air(accesses, read);
       if (!wrong) continue;
-      Violation violation = Violation{*wrong, {}}.with(read);
+      Violation violation = Violation{kinds::kUnwrittenValue, *wrong}.with(read);
       part.core = core_of(history, violation);
       findings.add_violation(accesses.key, std::move(violation));
       return part;  // what it has says nothing of the others
@@ -130,7 +132,7 @@ class Set final : public Checker {
       violation = find_lost(history, starvation, accesses, settled, doubt);
       if (!doubt.empty()) {
         part.verdict = Verdict::unknown;
-        findings.add_unknown(accesses.key, doubt);
+        findings.add_unknown(accesses.key, DoubtKind::busy_machine, doubt);
         part.reason = std::move(doubt);
         return part;
       }
@@ -146,7 +148,9 @@ class Set final : public Checker {
     }
     part.reason = undecided(history, accesses, elements, settled);
     part.verdict = part.reason.empty() ? Verdict::valid : Verdict::unknown;
-    if (!part.reason.empty()) findings.add_unknown(accesses.key, part.reason);
+    const bool ends_early = !promise_.linearizable && settled == kNever;
+    const DoubtKind kind = ends_early ? DoubtKind::incomplete : DoubtKind::too_little_tested;
+    if (!part.reason.empty()) findings.add_unknown(accesses.key, kind, part.reason);
     return part;
   }
 
@@ -158,8 +162,8 @@ class Set final : public Checker {
       if (repeated == read.values.end()) continue;
       if (!first) {
         first = Violation{
-            fmt::format("process {} read {} more than once in one set", read.process, *repeated),
-            {}};
+            kinds::kDuplicateElements,
+            fmt::format("process {} read {} more than once in one set", read.process, *repeated)};
         first->with(read);
       }
       totals.duplicated += take_out_repeated(read);
@@ -182,11 +186,11 @@ class Set final : public Checker {
     const Access& read = *element.absent;
     const bool acknowledged = element.known == element.add->returned;
     Violation violation{
+        element.lost() ? kinds::kLostWrite : kinds::kStaleRead,
         fmt::format("{} {}, but process {} did not read it after that{}",
                     element.add->values.front(), acknowledged ? "was added" : "had been read",
                     read.process,
-                    element.lost() ? ", nor did anybody later" : ", though somebody did later"),
-        {}};
+                    element.lost() ? ", nor did anybody later" : ", though somebody did later")};
     violation.with(*element.add);
     if (!acknowledged) {
       const auto seen = std::ranges::find(accesses.reads, element.known, &Access::returned);
@@ -219,9 +223,9 @@ class Set final : public Checker {
     for (const Access& add : accesses.writes) {
       const std::int64_t value = add.values.front();
       if (add.returned == Access::kOpen || std::ranges::binary_search(read.values, value)) continue;
-      Violation violation{fmt::format("{} was added, but in the end process {} did not read it",
-                                      value, read.process),
-                          {}};
+      Violation violation{kinds::kLostWrite,
+                          fmt::format("{} was added, but in the end process {} did not read it",
+                                      value, read.process)};
       return violation.with(add).with(read);
     }
     return std::nullopt;

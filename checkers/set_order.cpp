@@ -25,10 +25,10 @@ std::int64_t only_in(const Access& read, const Access& other) {
 Violation no_chain(const KeyAccesses& accesses, const Access& a, const Access& b) {
   const std::int64_t in_a = only_in(a, b);
   const std::int64_t in_b = only_in(b, a);
-  Violation violation{fmt::format("process {} read {} but not {}, and process {} read {} but not "
+  Violation violation{kinds::kIncompatibleOrder,
+                      fmt::format("process {} read {} but not {}, and process {} read {} but not "
                                   "{}: neither can have been added first",
-                                  a.process, in_a, in_b, b.process, in_b, in_a),
-                      {}};
+                                  a.process, in_a, in_b, b.process, in_b, in_a)};
   violation.with(accesses.writes[accesses.written.at(in_a)]);
   violation.with(accesses.writes[accesses.written.at(in_b)]);
   return violation.with(a).with(b);
@@ -101,9 +101,9 @@ class Placing {
     const Access& read = *firsts_[later.place / 2];
     const std::int64_t seen = later.access->values.front();
     Violation violation{
+        kinds::kNotLinearizable,
         fmt::format("process {} read {} but not {}, whose add was done before that of {} began",
-                    read.process, seen, earlier.access->values.front(), seen),
-        {}};
+                    read.process, seen, earlier.access->values.front(), seen)};
     return violation.with(*earlier.access).with(*later.access).with(read);
   }
 

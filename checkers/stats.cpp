@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "checkers/outcome.hpp"
 #include "harness/core/nemesis_op.hpp"
 #include "harness/core/tools/utf8.hpp"
 
@@ -206,8 +207,9 @@ class Stats final : public Checker {
     const std::int64_t leaders = marks.leaders.count();
     if (leaders > 0) report.facts.emplace_back("leader_changes", leaders - 1);
     if (all.of(OpType::ok) == 0) {
-      report.reason = fmt::format("nothing succeeded: none of {} ops is ok{}",
-                                  all.of(OpType::invoke), all.why());
+      set_unknown(report, DoubtKind::too_little_tested,
+                  fmt::format("nothing succeeded: none of {} ops is ok{}", all.of(OpType::invoke),
+                              all.why()));
       return report;
     }
     if (writing.of(OpType::invoke) > 0) {
@@ -219,12 +221,15 @@ class Stats final : public Checker {
           return is_update(Symbol::of(kind.first)) && !kind.second.was_answered();
         });
     const bool unseen = options_.requires_change && changed && looks.are_blind();
-    report.verdict = in_vain || unseen ? Verdict::unknown : Verdict::valid;
+    report.verdict = Verdict::valid;
     report.reason = without_success(by_f);
-    if (in_vain) report.reason = "nothing was tested, as nothing was changed: " + report.reason;
-    if (unseen) {
-      report.reason = fmt::format("something was changed, but no {} returned anything{}",
-                                  printable(looks.f.name()), looks.counts.why());
+    if (in_vain) {
+      set_unknown(report, DoubtKind::too_little_tested,
+                  "nothing was tested, as nothing was changed: " + report.reason);
+    } else if (unseen) {
+      set_unknown(report, DoubtKind::too_little_tested,
+                  fmt::format("something was changed, but no {} returned anything{}",
+                              printable(looks.f.name()), looks.counts.why()));
     }
     return report;
   }

@@ -18,7 +18,7 @@ class UniqueIds final : public Checker {
  public:
   std::string name() const override { return "unique-ids"; }
 
-  Report check(const History& history, const Watch&) const override {
+  Report check(const History& history, const Watch& watch) const override {
     Report report;
     report.checker = name();
     const auto keys = split_by_key(history);
@@ -40,13 +40,13 @@ class UniqueIds final : public Checker {
         ids.push_back({&op.value, operation});
       }
     }
-    judge(history, std::move(ids), attempted, report);
+    judge(history, std::move(ids), attempted, watch, report);
     return report;
   }
 
  private:
   static void judge(const History& history, std::vector<Id> ids, std::int64_t attempted,
-                    Report& report) {
+                    const Watch& watch, Report& report) {
     std::ranges::sort(ids, [](const Id& a, const Id& b) {
       if (*a.value != *b.value) return *a.value < *b.value;
       return a.operation.completion < b.operation.completion;
@@ -54,7 +54,7 @@ class UniqueIds final : public Checker {
     report.facts.emplace_back("attempted", attempted);
     report.facts.emplace_back("acknowledged", static_cast<std::int64_t>(ids.size()));
     Findings findings;
-    if (ids.empty()) findings.add_unknown({}, "no id was given");
+    if (ids.empty()) findings.add_unknown({}, DoubtKind::too_little_tested, "no id was given");
     std::int64_t duplicated = 0;
     const Id* first = nullptr;  // of the duplicates: the one that came again the soonest
     for (std::size_t i = 1; i < ids.size(); ++i) {
@@ -72,16 +72,16 @@ class UniqueIds final : public Checker {
       report.facts.emplace_back("highest", *ids.back().value);
     }
     if (first != nullptr) findings.add_violation({}, told(history, first));
-    std::move(findings).tell(history, report);
+    std::move(findings).tell(history, watch, report);
   }
 
   // `second` lies between its equals.
   static Violation told(const History& history, const Id* second) {
     const Op& before = history[(second - 1)->operation.completion];
     const Op& again = history[second->operation.completion];
-    Violation violation{fmt::format("the id {} was given twice: to process {}, and to process {}",
-                                    again.value.to_string(), before.process, again.process),
-                        {}};
+    Violation violation{kinds::kDuplicateId,
+                        fmt::format("the id {} was given twice: to process {}, and to process {}",
+                                    again.value.to_string(), before.process, again.process)};
     return violation.with((second - 1)->operation).with(second->operation);
   }
 };

@@ -109,9 +109,9 @@ class Group {
       const Change& change = changes_[index];
       if (latest_put != nullptr && change.happened < latest_put->put.invocation) {
         return Violation{
+            kinds::kOutOfOrder,
             fmt::format("{} comes after {}, though it had happened before that was put",
-                        shown(change), shown(*latest_put)),
-            {}}
+                        shown(change), shown(*latest_put))}
             .with(change.put)
             .with(*change.told)
             .with(latest_put->put)
@@ -161,17 +161,22 @@ class Group {
     const std::string told = fmt::format("process {} was told of {} at revision {}",
                                          watcher.process, what.to_string(), revision);
     const auto found = by_value_.find(what);
-    if (found == by_value_.end()) return Violation{told + ", which nobody put", {}}.with(by);
+    if (found == by_value_.end())
+      return Violation{kinds::kUnwrittenValue, told + ", which nobody put"}.with(by);
     Change& change = changes_[found->second];
     if (change.outcome == OpType::fail) {
-      return Violation{told + ", though that put had failed", {}}.with(change.put).with(by);
+      return Violation{kinds::kUnwrittenValue, told + ", though that put had failed"}
+          .with(change.put)
+          .with(by);
     }
     if (change.put.invocation > by.completion) {
-      return Violation{told + " before it was put", {}}.with(by).with(change.put);
+      return Violation{kinds::kUnwrittenValue, told + " before it was put"}.with(by).with(
+          change.put);
     }
     if (change.told != nullptr && change.revision != revision) {
       return Violation{
-          fmt::format("{}, but it was told at revision {} before", told, change.revision), {}}
+          kinds::kPositionConflict,
+          fmt::format("{}, but it was told at revision {} before", told, change.revision)}
           .with(change.put)
           .with(*change.told)
           .with(by);
@@ -180,8 +185,8 @@ class Group {
     if (place->second != found->second) {
       const Change& other = changes_[place->second];
       return Violation{
-          fmt::format("{}, but {} was told at that revision before", told, other.what.to_string()),
-          {}}
+          kinds::kPositionConflict,
+          fmt::format("{}, but {} was told at that revision before", told, other.what.to_string())}
           .with(*other.told)
           .with(by);
     }
@@ -192,7 +197,9 @@ class Group {
         const bool again = std::ranges::find(watcher.told, found->second, &Watcher::Told::change) !=
                            watcher.told.end();
         std::string how = again ? " again" : fmt::format(" after revision {}", before);
-        return Violation{told + how, {}}.with(*last.by).with(by);
+        return Violation{again ? kinds::kDuplicateDelivery : kinds::kOutOfOrder, told + how}
+            .with(*last.by)
+            .with(by);
       }
     }
     if (is_new) {
@@ -216,7 +223,7 @@ class Group {
     if (has_place && change.revision < revision(watcher.told.back())) {
       const auto next = std::ranges::upper_bound(watcher.told, change.revision, {}, revision);
       what += fmt::format(", but of {}", shown(changes_[next->change]));
-      return Violation{std::move(what), {}}
+      return Violation{kinds::kMissedEvent, std::move(what)}
           .with(*watcher.first)
           .with(change.put)
           .with(*change.told)
@@ -226,7 +233,7 @@ class Group {
     if (!is_due && change.happened >= watcher.put_last) return std::nullopt;
     what += is_due ? ", which had happened before it asked last"
                    : ", but of what was put when that had happened";
-    Violation violation{std::move(what), {}};
+    Violation violation{kinds::kMissedEvent, std::move(what)};
     violation.with(*watcher.first).with(change.put);
     if (change.told != nullptr) violation.with(*change.told);
     return violation.with(*watcher.last);
@@ -246,7 +253,7 @@ class WatchChecker final : public Checker {
  public:
   std::string name() const override { return "watch"; }
 
-  Report check(const History& history, const Watch&) const override {
+  Report check(const History& history, const Watch& watch) const override {
     Report report;
     report.checker = name();
     const auto partitions = split_by_key(history);
@@ -270,13 +277,15 @@ class WatchChecker final : public Checker {
       told += group.told();
       compacted += group.compacted();
     }
-    if (changes == 0) findings.add_unknown({}, "nobody was told of a change");
+    if (changes == 0) {
+      findings.add_unknown({}, DoubtKind::too_little_tested, "nobody was told of a change");
+    }
     report.facts.emplace_back("keys", static_cast<std::int64_t>(partitions->size()));
     report.facts.emplace_back("changes", changes);
     report.facts.emplace_back("watchers", watchers);
     report.facts.emplace_back("told", told);
     report.facts.emplace_back("compacted", compacted);
-    std::move(findings).tell(history, report);
+    std::move(findings).tell(history, watch, report);
     return report;
   }
 };

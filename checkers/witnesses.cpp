@@ -114,13 +114,14 @@ std::optional<CounterexampleView> view_witnesses(const History& history, const s
 
 std::string tell_witnesses(const History& history, const std::string& heading,
                            const std::vector<std::uint32_t>& events,
-                           std::optional<std::uint32_t> failing, const std::string& remark) {
+                           std::optional<std::uint32_t> failing, const std::string& remark,
+                           const Labels& labels) {
   const auto view = view_witnesses(
       history, heading, std::vector<std::size_t>(events.begin(), events.end()),
       failing ? std::optional<std::size_t>(*failing) : std::nullopt, kRoomInTerminal);
   const bool is_drawn = view && view->timed;
-  const std::string lines = event_lines(history, events);
-  std::string text = heading + "\n\n" + (is_drawn ? draw_story(*view) : lines);
+  const std::string lines = event_lines(history, events, labels);
+  std::string text = heading + "\n\n" + (is_drawn ? draw_story(*view, labels) : lines);
   if (!remark.empty()) text += "\n" + remark + "\n";
   return is_drawn ? text + std::string(kDetailsFollow) + lines : text;
 }

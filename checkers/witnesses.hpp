@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "checkers/labels.hpp"
 #include "harness/core/counterexample_view.hpp"
 #include "harness/core/op.hpp"
 
@@ -25,6 +26,7 @@ std::optional<CounterexampleView> view_witnesses(const History& history, const s
 // line. Of a history without times the lines alone: there is nothing to draw an axis of.
 std::string tell_witnesses(const History& history, const std::string& heading,
                            const std::vector<std::uint32_t>& events,
-                           std::optional<std::uint32_t> failing, const std::string& remark = "");
+                           std::optional<std::uint32_t> failing, const std::string& remark = "",
+                           const Labels& labels = {});
 
 }  // namespace faultline

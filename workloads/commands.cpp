@@ -5,9 +5,12 @@
 #include <algorithm>
 #include <cstdint>
 #include <iterator>
+#include <optional>
 #include <set>
 #include <utility>
 
+#include "checkers/kinds.hpp"
+#include "checkers/outcome.hpp"
 #include "harness/core/test_commands.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/generators/generators.hpp"
@@ -74,8 +77,10 @@ class CommandsChecker final : public Checker {
       describe_failures(history, ends.failed, report);
       return report;
     }
-    report.reason = why_unknown(ends);
-    if (!report.reason.empty()) return report;
+    if (const auto doubt = why_unknown(ends)) {
+      set_unknown(report, doubt->kind, doubt->reason);
+      return report;
+    }
     report.verdict = Verdict::valid;
     if (ends.stopped > 0) {
       report.reason = fmt::format("{} stopped at the time limit{}", ends.stopped,
@@ -85,33 +90,47 @@ class CommandsChecker final : public Checker {
   }
 
  private:
+  static Finding failure_at(const History& history, std::size_t end, const std::string& sentence) {
+    std::size_t begin = end;
+    while (begin > 0 && (history[begin].type != OpType::invoke ||
+                         history[begin].process != history[end].process)) {
+      --begin;
+    }
+    Finding finding = finding_in(history, kinds::kCommandFailed, sentence, {begin, end});
+    finding.identity = printable(history[end].f.name());
+    return finding;
+  }
+
   static void describe_failures(const History& history, const std::vector<std::size_t>& failed,
                                 Report& report) {
     constexpr std::size_t kMostShown = 5;
-    report.verdict = Verdict::invalid;
     report.facts.emplace_back("failing_op", static_cast<std::int64_t>(failed.front()));
     for (std::size_t i = 0; i < std::min(failed.size(), kMostShown); ++i) {
       const Op& op = history[failed[i]];
       const std::string sentence = printable(op.f.name() + " " + op.error.name());
-      if (i == 0) report.reason = sentence;
+      if (i == 0) set_invalid(report, {failure_at(history, failed[i], sentence)});
       report.text += fmt::format("  {:.3f} s  {}\n", to_seconds(op.time), sentence);
     }
   }
 
   // A schedule may leave out a final command on purpose; only a lack of time leaves a doubt.
-  std::string why_unknown(const CommandEnds& ends) const {
-    if (!ends.undecided.empty()) return ends.undecided;
-    if (ends.passed == 0) return "no command ran to its end";
+  std::optional<Doubt> why_unknown(const CommandEnds& ends) const {
+    if (!ends.undecided.empty()) return Doubt{DoubtKind::undecided, ends.undecided};
+    if (ends.passed == 0) return Doubt{DoubtKind::too_little_tested, "no command ran to its end"};
     if (ends.skipped && !ends.has_passed_driver) {
-      return "no driver ran to its end, so no finally_ command was run";
+      return Doubt{DoubtKind::too_little_tested,
+                   "no driver ran to its end, so no finally_ command was run"};
     }
-    if (ends.healed == kNever || ends.last - ends.healed < options_.last_phase - kSecond) return "";
+    if (ends.healed == kNever || ends.last - ends.healed < options_.last_phase - kSecond) {
+      return std::nullopt;
+    }
     for (const Symbol f : options_.functions) {
       if (!test_commands::is_last(role_of(f.name())) || ends.begun.contains(f.name())) continue;
-      return fmt::format("there was no time left for {}; raise --recovery-bound",
-                         printable(f.name()));
+      return Doubt{DoubtKind::limit_reached,
+                   fmt::format("there was no time left for {}; raise --recovery-bound",
+                               printable(f.name()))};
     }
-    return "";
+    return std::nullopt;
   }
 
   const CommandsOptions options_;

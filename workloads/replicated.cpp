@@ -9,6 +9,7 @@
 
 #include "checkers/accesses.hpp"
 #include "checkers/final_sum.hpp"
+#include "checkers/outcome.hpp"
 #include "checkers/set.hpp"
 #include "harness/generators/generators.hpp"
 #include "workloads/independent_keys.hpp"
@@ -62,8 +63,8 @@ class AllAnswered final : public Checker {
     Report report = checker_->check(history, watch);
     if (report.verdict != Verdict::valid) return report;
     if (const auto process = unanswered_in_the_end(history, clients_)) {
-      report.verdict = Verdict::unknown;
-      report.reason = fmt::format("in the end no read of process {} succeeded", *process);
+      set_unknown(report, DoubtKind::too_little_tested,
+                  fmt::format("in the end no read of process {} succeeded", *process));
     }
     return report;
   }

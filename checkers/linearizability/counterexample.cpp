@@ -4,8 +4,12 @@
 
 #include <algorithm>
 
+#include "checkers/labels.hpp"
 #include "checkers/linearizability/counterexample_view.hpp"
 #include "checkers/linearizability/lanes.hpp"
+#include "checkers/linearizability/violation_kind.hpp"
+#include "checkers/outcome.hpp"
+#include "harness/core/node.hpp"
 #include "harness/core/tools/time_text.hpp"
 
 namespace faultline {
@@ -59,10 +63,23 @@ bool replaces(std::string_view later, std::string_view earlier) {
   return true;
 }
 
+// Returns the events of the operations that the text is about, before its details.
+std::vector<std::size_t> events_told(const CounterexampleView& view) {
+  std::vector<std::size_t> events;
+  for (const auto& operation : view.story ? view.story->operations : view.around) {
+    events.push_back(operation.invoked);
+    if (operation.returned != CounterexampleView::kOpen) events.push_back(operation.returned);
+  }
+  if (view.cause && view.cause->position != CounterexampleView::kOpen) {
+    events.push_back(view.cause->position);
+  }
+  return events;
+}
+
 class Text {
  public:
-  Text(const CounterexampleView& view, const LineNumbers& lines)
-      : view_(view), lines_(lines), times_(begins_of(shown()), view.end) {
+  Text(const CounterexampleView& view, const Labels& labels)
+      : view_(view), labels_(labels), times_(begins_of(shown()), view.end) {
     drawn_ = view.story ? bars_of_story() : bars(view.around);
   }
 
@@ -73,7 +90,7 @@ class Text {
            cause() + (view_.story ? "" : kAround) + drawing();
   }
 
-  std::string drawing() const { return lanes(drawn_) + left_out() + faults(); }
+  std::string drawing() const { return lanes(drawn_) + note_on_nodes() + left_out() + faults(); }
 
   std::string details() const {
     std::string text;
@@ -89,7 +106,7 @@ class Text {
   using Operation = CounterexampleView::Operation;
 
   std::size_t line(std::size_t position) const {
-    return lines_.empty() ? position + 2 : lines_[position];
+    return labels_.lines.empty() ? position + 2 : labels_.lines[position];
   }
 
   std::string when(std::size_t position, Time time) const {
@@ -154,10 +171,17 @@ class Text {
     return wrap("  " + where + view_.cause->text) + "\n\n";
   }
 
-  static std::string lanes(const std::vector<Bar>& bars) {
+  std::string lanes(const std::vector<Bar>& bars) const {
     std::string text;
-    for (const std::string& line : draw_lanes(bars)) text += line + "\n";
+    for (const std::string& line : draw_lanes(bars, labels_.nodes)) text += line + "\n";
     return text;
+  }
+
+  std::string note_on_nodes() const {
+    if (labels_.nodes == 0 || drawn_.empty()) return "";
+    const std::int64_t first = std::ranges::min(drawn_, {}, &Bar::lane).lane;
+    return fmt::format("\n  ({}): the client's own node; another may have answered for it\n",
+                       node_name(static_cast<NodeId>(first % labels_.nodes)));
   }
 
   std::string unused() const {
@@ -259,7 +283,7 @@ class Text {
   }
 
   const CounterexampleView& view_;
-  const LineNumbers& lines_;
+  const Labels labels_;
   const TimeText times_;
   std::vector<Bar> drawn_;
 };
@@ -268,15 +292,16 @@ class Text {
 
 Counterexample explain(const History& history, const Value& key, const ObjectHistory& object,
                        const Model& model, const Decision& decision,
-                       const std::optional<Core>& core, const LineNumbers& lines) {
+                       const std::optional<Core>& core, const Labels& labels) {
   const CounterexampleView view = view_counterexample(history, key, object, model, decision, core);
-  const Text text(view, lines);
-  return {view.told(), text.text() + std::string(kDetailsFollow) + text.details()};
+  const Text text(view, labels);
+  return {finding_in(history, violation_kind(object, model, decision, core), view.told(),
+                     events_told(view)),
+          text.text() + std::string(kDetailsFollow) + text.details()};
 }
 
-std::string draw_story(const CounterexampleView& view) {
-  const LineNumbers none;
-  return Text(view, none).drawing();
+std::string draw_story(const CounterexampleView& view, const Labels& labels) {
+  return Text(view, labels).drawing();
 }
 
 }  // namespace faultline

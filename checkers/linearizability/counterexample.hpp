@@ -10,17 +10,19 @@
 
 #include "checkers/linearizability/decide.hpp"
 #include "harness/core/evidence.hpp"
+#include "harness/core/finding.hpp"
 
 namespace faultline {
 
 struct CounterexampleView;
+struct Labels;
 
 // Where each op of a history stands in the file it was read from. Empty: as in a run's own
 // history.jsonl, where a header goes before them.
 using LineNumbers = std::vector<std::uint32_t>;
 
 struct Counterexample {
-  std::string sentence;  // one line
+  Finding finding;       // its reason does not name the key
   std::string text;      // many lines, and more behind kDetailsFollow
 };
 
@@ -28,10 +30,10 @@ struct Counterexample {
 // find_core() made of it, if it found one.
 Counterexample explain(const History& history, const Value& key, const ObjectHistory& object,
                        const Model& model, const Decision& decision,
-                       const std::optional<Core>& core, const LineNumbers& lines);
+                       const std::optional<Core>& core, const Labels& labels);
 
 // The operations that the view's story tells of, drawn, and the faults of that time. It must have a
 // story, and times.
-std::string draw_story(const CounterexampleView& view);
+std::string draw_story(const CounterexampleView& view, const Labels& labels);
 
 }  // namespace faultline

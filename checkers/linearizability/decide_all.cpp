@@ -117,7 +117,9 @@ Judged judge(Work& work, const Turn& turn) {
   } catch (const std::bad_alloc&) {
     return unknown(object, "there was no more memory");
   } catch (const std::exception& e) {
-    return unknown(object, fmt::format("the model failed: {}", e.what()));
+    Judged failed = unknown(object, fmt::format("the model failed: {}", e.what()));
+    failed.doubt = DoubtKind::undecided;
+    return failed;
   }
 }
 

@@ -20,6 +20,7 @@ struct Judged {
   Decision decision;
   std::optional<Core> core;  // if invalid, and it was found in time
   bool skipped = false;      // unknown, since another is invalid: see Limits::stop_at_violation
+  DoubtKind doubt = DoubtKind::limit_reached;  // why it is unknown, if it is
 };
 
 // One for each object, in their order. The limits are for all of them together.

@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <map>
 
+#include "harness/core/node.hpp"
+
 namespace faultline {
 namespace {
 
@@ -94,13 +96,20 @@ std::string axis(const std::vector<Bar>& bars, const std::vector<Place>& places,
 
 }  // namespace
 
-std::vector<std::string> draw_lanes(const std::vector<Bar>& bars) {
+std::vector<std::string> draw_lanes(const std::vector<Bar>& bars, int nodes) {
   std::map<std::int64_t, std::string> lanes;
   std::size_t margin = 0;
   for (const Bar& bar : bars) {
     std::string& name = lanes[bar.lane];
     name = std::string(kMargin, ' ') + fmt::format("process {}", bar.lane);
     margin = std::max(margin, name.size() + kMargin);
+  }
+  if (nodes > 0) {
+    const std::size_t column = margin - kMargin + 1;
+    for (auto& [lane, line] : lanes) {
+      put(line, column, fmt::format("({})", node_name(static_cast<NodeId>(lane % nodes))));
+      margin = std::max(margin, line.size() + kMargin);
+    }
   }
   const std::vector<Place> places = place(bars);
   for (std::size_t i = 0; i < bars.size(); ++i) {

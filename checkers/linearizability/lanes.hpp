@@ -25,8 +25,9 @@ struct Bar {
   std::string begin_text;  // of the axis, below its beginning
 };
 
-// Lines without line breaks.
-std::vector<std::string> draw_lanes(const std::vector<Bar>& bars);
+// Returns lines without line breaks. If there are `nodes`, each lane names the node of its process,
+// as in "process 4 (n2)".
+std::vector<std::string> draw_lanes(const std::vector<Bar>& bars, int nodes = 0);
 
 std::size_t width_of(const std::vector<std::string>& lines);
 

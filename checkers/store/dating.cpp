@@ -82,10 +82,12 @@ class Dating {
                     history_[sight.by->invocation].process, key, value, revision);
     const auto found = puts_.find(value);
     if (found == puts_.end() || found->second.key != key) {
-      return Violation{told + ", but nobody put that there", {}}.with(*sight.by);
+      return Violation{kinds::kUnwrittenValue, told + ", but nobody put that there"}.with(
+          *sight.by);
     }
     Transaction& put = *found->second.by;
     std::string why;
+    std::string_view kind = kinds::kUnwrittenValue;
     if (put.outcome == OpType::fail) {
       why = ", though that had failed";
     } else if (put.operation.invocation > sight.at) {
@@ -94,9 +96,10 @@ class Dating {
       why = ", but that is what the transaction would have done otherwise";
     } else if (put.revision != 0 && put.revision != revision) {
       why = fmt::format(", but it was revision {}", put.revision);
+      kind = kinds::kPositionConflict;
     }
     if (!why.empty()) {
-      Violation violation{told + why, {}};
+      Violation violation{kind, told + why};
       violation.with(put.operation);
       if (const Operation* const first = seen_[value]) violation.with(*first);
       return violation.with(*sight.by);
@@ -114,15 +117,16 @@ class Dating {
       if (each.revision == 0) continue;
       const auto [other, is_new] = by_revision.try_emplace(each.revision, &each);
       if (!is_new) {
-        return Violation{fmt::format("two changes have the revision {}", each.revision), {}}
+        return Violation{kinds::kPositionConflict,
+                         fmt::format("two changes have the revision {}", each.revision)}
             .with(other->second->operation)
             .with(each.operation);
       }
       if (each.revision <= each.known) {
-        return Violation{fmt::format("a change got the revision {}, though {} had been told before "
+        return Violation{kinds::kOutOfOrder,
+                         fmt::format("a change got the revision {}, though {} had been told before "
                                      "it was asked for",
-                                     each.revision, each.known),
-                         {}}
+                                     each.revision, each.known)}
             .with(each.operation);
       }
     }

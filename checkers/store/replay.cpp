@@ -315,6 +315,7 @@ std::optional<Contradiction> Replay::check_telling(const Telling& telling) const
   if (missed == changes.end()) return std::nullopt;
   Contradiction wrong;
   wrong.about = {{missed->key, missed->key}};
+  wrong.violation.kind = kinds::kMissedEvent;
   wrong.violation.what = fmt::format(
       "{} was told of all changes from revision {} to {}, but not that key {} {} at revision {}",
       process_of(telling.operation), telling.from, telling.to, missed->key,

@@ -29,7 +29,7 @@ struct Contradiction {
     Key first = 0;
     Key last = 0;
   };
-  Violation violation;
+  Violation violation{kinds::kWrongAnswer, ""};
   std::vector<Span> about;  // the keys whose changes contradict it
   std::vector<Remedy> remedies;
   Revision at = 0;

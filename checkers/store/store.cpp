@@ -24,10 +24,10 @@ using revisions::Telling;
 // An answer that is older than what somebody had been told before it was asked for.
 std::optional<Violation> find_stale(const Records& records) {
   const auto stale = [](const Operation& by, Revision revision, Revision known) {
-    return Violation{fmt::format("an answer is of revision {}, though {} had been told before it "
+    return Violation{kinds::kStaleRead,
+                     fmt::format("an answer is of revision {}, though {} had been told before it "
                                  "was asked for",
-                                 revision, known),
-                     {}}
+                                 revision, known)}
         .with(by);
   };
   for (const Range& each : records.ranges) {
@@ -49,10 +49,10 @@ std::optional<Violation> find_disorder(const Records& records) {
       if (event.revision != last) told.clear();
       const bool is_told = std::ranges::find(told, event.key) != told.end();
       if (event.revision < last || event.revision > telling.to || is_told) {
-        return Violation{fmt::format("a watch told of a change of key {} at revision {}{}",
+        return Violation{is_told ? kinds::kDuplicateDelivery : kinds::kOutOfOrder,
+                         fmt::format("a watch told of a change of key {} at revision {}{}",
                                      event.key, event.revision,
-                                     is_told ? " twice" : fmt::format(" after revision {}", last)),
-                         {}}
+                                     is_told ? " twice" : fmt::format(" after revision {}", last))}
             .with(telling.operation);
       }
       last = event.revision;
@@ -69,7 +69,8 @@ std::optional<Violation> find_other_hash(const Records& records) {
     const auto [other, is_new] = first.try_emplace({each.revision, each.compacted}, &each);
     if (is_new || other->second->hash == each.hash) continue;
     return Violation{
-        fmt::format("two members have different content at revision {}", each.revision), {}}
+        kinds::kReplicasDiffer,
+        fmt::format("two members have different content at revision {}", each.revision)}
         .with(other->second->operation)
         .with(each.operation);
   }
@@ -96,18 +97,21 @@ class StoreChecker final : public Checker {
       totals.add(found->records);
       if (found->violation) {
         Violation first = first_violation(history, store, *found->violation, watch);
+        if (rules_ == StoreRules::leases) first.kind = kinds::kLeaseEndedEarly;
         if (is_meant(history, store, first, watch)) {
           findings.add_violation(store.key, std::move(first));
         }
-      } else if (!found->doubt.empty()) {
-        findings.add_unknown(store.key, found->doubt);
+      } else if (!found->doubt.reason.empty()) {
+        findings.add_unknown(store.key, found->doubt.kind, found->doubt.reason);
       }
     }
-    if (totals.changes == 0) findings.add_unknown({}, "nothing was written");
+    if (totals.changes == 0) {
+      findings.add_unknown({}, DoubtKind::too_little_tested, "nothing was written");
+    }
     report.facts.emplace_back("changes", totals.changes);
     report.facts.emplace_back("answers", totals.answers);
     report.facts.emplace_back("told", totals.told);
-    std::move(findings).tell(history, report);
+    std::move(findings).tell(history, watch, report);
     return report;
   }
 
@@ -128,7 +132,7 @@ class StoreChecker final : public Checker {
   struct Judgement {
     Records records;
     std::optional<Violation> violation = {};
-    std::string doubt = {};  // why there may be one
+    Doubt doubt = {};  // why there may be one
   };
 
   // The operations as they were known before that event of the history.
@@ -187,8 +191,9 @@ class StoreChecker final : public Checker {
     if (found.violation) return found;
     revisions::Explained explained = revisions::explain(history, found.records, watch);
     if (explained.violation && explained.gave_up) {
-      found.doubt = "it was not found out whether a change of unknown outcome explains this: " +
-                    explained.violation->what;
+      found.doubt = {DoubtKind::limit_reached,
+                     "it was not found out whether a change of unknown outcome explains this: " +
+                         explained.violation->what};
     } else if (explained.violation) {
       found.violation = std::move(explained.violation);
     } else {
@@ -212,9 +217,9 @@ class StoreChecker final : public Checker {
           each.revision, to_seconds(op.time - *healed), known);
       const std::string excuse = Starvation(history).excuse(*healed, op.time);
       if (excuse.empty()) {
-        found.violation = Violation{std::move(what), {}}.with(each.operation);
+        found.violation = Violation{kinds::kReplicaBehind, std::move(what)}.with(each.operation);
       } else {
-        found.doubt = what + excuse;
+        found.doubt = {DoubtKind::busy_machine, what + excuse};
       }
       return;
     }

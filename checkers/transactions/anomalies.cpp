@@ -2,40 +2,44 @@
 
 #include <string_view>
 
-namespace faultline::transactions {
-namespace {
+#include "checkers/kinds.hpp"
 
-std::string_view plain_name(Fault fault) {
+namespace faultline::transactions {
+
+std::string_view kind_of(Fault fault) {
   switch (fault) {
-    case Fault::g0:
-    case Fault::g0_seen: return "G0";
-    case Fault::g1c: return "G1c";
-    case Fault::g_single: return "G-single-item";
-    case Fault::g_nonadjacent: return "G-nonadjacent-item";
-    case Fault::g2: return "G2-item";
-    case Fault::duplicate_elements: return "duplicate-elements";
-    case Fault::incompatible_order: return "incompatible-order";
-    case Fault::misordered_appends: return "misordered-appends";
-    case Fault::unwritten_read: return "unwritten-read";
-    case Fault::g1a: return "G1a";
-    case Fault::dirty_update: return "dirty-update";
-    case Fault::g1b: return "G1b";
-    case Fault::future_read: return "future-read";
-    case Fault::internal: return "internal";
-    case Fault::lost_update: return "lost-update";
-    case Fault::no_view: return "no-view";
-    case Fault::no_snapshots: return "no-snapshots";
-    case Fault::no_order: return "no-order";
+    case Fault::g0_seen:
+    case Fault::g0: return kinds::kG0;
+    case Fault::g1c: return kinds::kG1c;
+    case Fault::g_single: return kinds::kGSingle;
+    case Fault::g_nonadjacent: return kinds::kGNonadjacent;
+    case Fault::g2: return kinds::kG2Item;
+    case Fault::duplicate_elements: return kinds::kDuplicateElements;
+    case Fault::incompatible_order: return kinds::kIncompatibleOrder;
+    case Fault::misordered_appends: return kinds::kMisorderedAppends;
+    case Fault::unwritten_read: return kinds::kUnwrittenValue;
+    case Fault::g1a: return kinds::kG1a;
+    case Fault::dirty_update: return kinds::kDirtyUpdate;
+    case Fault::g1b: return kinds::kG1b;
+    case Fault::future_read: return kinds::kFutureRead;
+    case Fault::internal: return kinds::kInternal;
+    case Fault::lost_update: return kinds::kLostUpdate;
+    case Fault::no_view: return kinds::kNoView;
+    case Fault::no_snapshots: return kinds::kNoSnapshots;
+    case Fault::no_order: return kinds::kNoOrder;
   }
   return "?";
 }
 
-}  // namespace
+std::string_view name_of(Extent extent) {
+  if (extent == Extent::data) return "";
+  return extent == Extent::process ? "process" : "realtime";
+}
 
 std::string name_of(Fault fault, Extent extent) {
-  std::string name(plain_name(fault));
-  if (extent == Extent::process) name += "-process";
-  if (extent == Extent::realtime) name += "-realtime";
+  std::string name(fault == Fault::unwritten_read ? "unwritten-read" : kind_of(fault));
+  if (fault == Fault::g_single || fault == Fault::g_nonadjacent) name += "-item";
+  if (extent != Extent::data) name.append("-").append(name_of(extent));
   return name;
 }
 

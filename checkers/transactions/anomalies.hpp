@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "checkers/transactions/graph.hpp"
@@ -42,6 +43,12 @@ enum class Extent : std::uint8_t { data, process, realtime };
 
 // "G-single-item-realtime"
 std::string name_of(Fault fault, Extent extent);
+
+// Returns the kind of its findings (checkers/kinds.hpp), which is the same for every extent.
+std::string_view kind_of(Fault fault);
+
+// Returns "process" or "realtime", or an empty text for Extent::data.
+std::string_view name_of(Extent extent);
 
 struct Anomaly {
   Fault fault = Fault::g0;

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "checkers/other_reasons.hpp"
+#include "checkers/outcome.hpp"
 #include "checkers/transactions/analysis.hpp"
 #include "checkers/transactions/budget.hpp"
 #include "checkers/transactions/encode.hpp"
@@ -99,10 +100,11 @@ class Judge {
     });
     if (worst != analysis_.anomalies.end()) {
       condemn(*worst);
+    } else if (const auto found = doubt()) {
+      set_unknown(report_, found->kind, found->reason);
     } else {
-      report_.reason = doubt();
-      if (report_.reason.empty()) decide_open_orders();
-      if (report_.reason.empty()) {
+      decide_open_orders();
+      if (report_.findings.empty() && report_.doubts.empty()) {
         report_.verdict = Verdict::valid;
         approve();
       }
@@ -128,10 +130,11 @@ class Judge {
       standing_ = standing_of(analysis_.anomalies);
       condemn(analysis_.anomalies.back());
     } catch (const BudgetSpent& spent) {
-      report_.reason = fmt::format(
-          "nothing speaks against it, but reads do not tell the order of all writes, and not all "
-          "orders that they may have had could be tried: {}",
-          spent.what());
+      set_unknown(report_, DoubtKind::limit_reached,
+                  fmt::format("nothing speaks against it, but reads do not tell the order of all "
+                              "writes, and not all "
+                              "orders that they may have had could be tried: {}",
+                              spent.what()));
     }
   }
 
@@ -174,8 +177,8 @@ class Judge {
   }
 
   void condemn(const Anomaly& worst) {
-    report_.verdict = Verdict::invalid;
     const TransactionAnomaly explained = explain(history_, analysis_, worst);
+    std::vector<Finding> findings{finding_of(worst, explained)};
     report_.text = text_of(history_, worst, explained) + "\n" + standing() + "\n";
     std::string others;
     for (const Anomaly& anomaly : analysis_.anomalies) {
@@ -183,11 +186,11 @@ class Judge {
       const TransactionAnomaly other = explain(history_, analysis_, anomaly);
       others += "\n" + text_of(history_, anomaly, other);
       if (level_.forbids_anomaly(anomaly.fault, anomaly.extent)) {
-        other_reasons_.emplace_back(reason_of(anomaly, other));
+        findings.push_back(finding_of(anomaly, other));
       }
     }
     if (!others.empty()) report_.text.append(kDetailsFollow).append(others);
-    report_.reason = reason_of(worst, explained);
+    set_invalid(report_, std::move(findings));
     report_.facts.emplace_back("failing_op",
                                static_cast<std::int64_t>(explained.transactions.front().invoked));
     Evidence::Part part;
@@ -199,6 +202,20 @@ class Judge {
   std::string reason_of(const Anomaly& anomaly, const TransactionAnomaly& explained) const {
     return fmt::format("not {}: {}, {}{}", level_.name, explained.name, meaning_of(anomaly.fault),
                        anomaly.count > 1 ? fmt::format(" ({} times)", anomaly.count) : "");
+  }
+
+  Finding finding_of(const Anomaly& anomaly, const TransactionAnomaly& explained) const {
+    std::vector<std::size_t> events;
+    for (const std::uint32_t index : anomaly.transactions) {
+      const Transactions::Transaction& transaction = history_.all[index];
+      events.push_back(transaction.invoked);
+      if (transaction.completed != Transactions::kNone) events.push_back(transaction.completed);
+    }
+    // Transactions have no times; add_times() takes them from the history.
+    Finding finding =
+        finding_in({}, kind_of(anomaly.fault), reason_of(anomaly, explained), std::move(events));
+    finding.identity = name_of(anomaly.extent);
+    return finding;
   }
 
   void approve() {
@@ -223,30 +240,39 @@ class Judge {
   }
 
   // What keeps it from being valid though nothing is wrong; or nothing.
-  std::string doubt() const {
+  std::optional<Doubt> doubt() const {
     const auto is_ok = [](const auto& some) { return some.outcome == OpType::ok; };
-    if (std::ranges::none_of(history_.all, is_ok)) return "no transaction was ok";
+    if (std::ranges::none_of(history_.all, is_ok)) {
+      return Doubt{DoubtKind::too_little_tested, "no transaction was ok"};
+    }
     const auto is_read = [](const Transactions::MicroOp& op) {
       return op.kind == Transactions::MicroOp::Kind::read ||
              op.kind == Transactions::MicroOp::Kind::list;
     };
     if (std::ranges::none_of(history_.micro_ops, is_read)) {
-      return "no transaction read anything, so that nothing tells what they did";
+      return Doubt{DoubtKind::too_little_tested,
+                   "no transaction read anything, so that nothing tells what they did"};
     }
     for (const Transactions::Version& version : history_.versions) {
       if (analysis_.writers.is_written[version.key] != 0) continue;
-      return fmt::format("{} was read in {}, to which no transaction writes: are some missing?",
-                         version.value.to_string(), history_.keys[version.key].to_string());
+      return Doubt{
+          DoubtKind::undecided,
+          fmt::format("{} was read in {}, to which no transaction writes: are some missing?",
+                      version.value.to_string(), history_.keys[version.key].to_string())};
     }
-    if (history_.contradiction) return doubt_about_revisions(*history_.contradiction);
+    if (history_.contradiction) {
+      return Doubt{DoubtKind::broken_client, doubt_about_revisions(*history_.contradiction)};
+    }
     if (!analysis_.writers.repeated.empty()) {
       const Transactions::Version& twice = history_.versions[analysis_.writers.repeated.front()];
-      return fmt::format(
-          "{} was written to {} more than once, so that nobody knows whose write was "
-          "read; let every write of a key have a value of its own",
-          twice.value.to_string(), history_.keys[twice.key].to_string());
+      return Doubt{
+          DoubtKind::broken_client,
+          fmt::format("{} was written to {} more than once, so that nobody knows whose write was "
+                      "read; let every write of a key have a value of its own",
+                      twice.value.to_string(), history_.keys[twice.key].to_string())};
     }
-    return analysis_.unfinished;
+    if (analysis_.unfinished.empty()) return std::nullopt;
+    return Doubt{DoubtKind::limit_reached, analysis_.unfinished};
   }
 
   std::string doubt_about_revisions(const Transactions::TwoRevisions& two) const {
@@ -285,7 +311,7 @@ class Judge {
                       Value(static_cast<std::int64_t>(anomaly.count))});
     }
     add("anomalies", Value(std::move(anomalies)));
-    tell_other_reasons(std::move(other_reasons_), report_);
+    tell_other_reasons(report_);
   }
 
   const Transactions& history_;
@@ -298,7 +324,6 @@ class Judge {
   Schedule schedule_;             // if the anomalies do not tell everything
   const Level* shown_ = nullptr;  // that it has
   Report report_;
-  Value::List other_reasons_;  // anomalies besides the worst that break the level
 };
 
 class TransactionsChecker final : public Checker {
@@ -307,8 +332,15 @@ class TransactionsChecker final : public Checker {
   std::string name() const override { return "transactions"; }
   Report check(const History& history, const Watch& watch) const override {
     const auto encoded = encode(history);
-    if (encoded) return judge(*encoded, level_, Limits(), watch);
-    return {name(), Verdict::unknown, "the history cannot be checked: " + encoded.error().what};
+    Report report{.checker = name()};
+    if (encoded) {
+      report = judge(*encoded, level_, Limits(), watch);
+      add_times(history, report);
+    } else {
+      set_unknown(report, DoubtKind::broken_client,
+                  "the history cannot be checked: " + encoded.error().what);
+    }
+    return report;
   }
 
  private:

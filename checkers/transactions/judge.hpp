@@ -20,7 +20,7 @@ std::string_view name_of(Transactions::Object object);
 // was found. Unknown: there was nothing to judge by, or a limit was reached; the reason says what.
 // Facts: object, transactions, level, holds (the strongest levels that nothing speaks against),
 // ruled_out (the weakest), anomalies (each with how many there are), failing_op. Text: the worst
-// anomaly that the level forbids, and in detail the others.
+// anomaly that the level forbids, and in detail the others. Findings have no times.
 Report judge(const Transactions& history, const Level& level, const Limits& limits = {},
              const Watch& watch = {});
 

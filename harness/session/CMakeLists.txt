@@ -6,6 +6,7 @@ faultline_library(faultline_session COLD SOURCES
   crashes/crash_form.cpp
   crashes/crash_log.cpp
   facts/drawable_history.cpp
+  facts/old_results.cpp
   facts/readable_facts.cpp
   facts/run_diagram.cpp
   facts/run_facts.cpp

@@ -6,6 +6,7 @@
 #include <iterator>
 #include <nlohmann/json.hpp>
 
+#include "checkers/labels.hpp"
 #include "harness/core/tools/own_command.hpp"
 #include "harness/registry/registry.hpp"
 #include "harness/report/results.hpp"
@@ -84,11 +85,6 @@ Json to_json(const std::vector<RequirementResult>& requirements) {
   return all;
 }
 
-void add_own_nodes(int nodes, Report& report) {
-  report.text = with_own_nodes(report.text, nodes);
-  for (Report& part : report.parts) add_own_nodes(nodes, part);
-}
-
 }  // namespace
 
 bool Judgement::meets_requirements() const {
@@ -149,7 +145,8 @@ void save_report(const Judgement& judgement, const TestPlan& plan, const RunDire
 
 Result<Judgement> judge(const TestPlan& plan, const RunDirectory& run, RecordedHistory history,
                         const Watch& watch) {
-  auto checked = check_run(plan, history.ops, &run, watch);
+  const Labels labels{.nodes = nodes_with_clients(plan)};
+  auto checked = check_run(plan, history.ops, &run, {watch.should_stop, watch.progress, &labels});
   if (!checked) return checked.error();
   Judgement judgement;
   judgement.events = history.ops.size();
@@ -168,7 +165,6 @@ Result<Judgement> judge(const TestPlan& plan, const RunDirectory& run, RecordedH
     std::string note = note_on_doubtful_failures(history.ops, run);
     if (!note.empty()) judgement.notes.push_back(std::move(note));
   }
-  add_own_nodes(nodes_with_clients(plan), judgement.report);
   judgement.proved = std::any_of(judgement.report.parts.begin(), judgement.report.parts.end(),
                                  [&](const Report& part) {
                                    return part.evidence && part.verdict == judgement.report.verdict;

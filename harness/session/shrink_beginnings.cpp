@@ -5,8 +5,6 @@
 #include <string_view>
 #include <utility>
 
-#include "checkers/accesses.hpp"
-
 namespace faultline {
 namespace {
 
@@ -146,7 +144,7 @@ std::vector<ScheduledTest> beginnings_of_no_recovery(const TestPlan& plan, const
 std::vector<std::size_t> ops_named(const Report& report, const History& history) {
   std::vector<std::size_t> events;
   if (report.evidence) add_evidence(*report.evidence, events);
-  if (events.empty()) events = events_in_lines(report.text);
+  if (events.empty() && !report.findings.empty()) events = report.findings.front().events;
   std::set<std::size_t> ops;
   for (const std::size_t event : events) {
     if (event < history.size() && !history[event].is_nemesis()) {

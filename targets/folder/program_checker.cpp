@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <sstream>
 #include <string_view>
 #include <utility>
@@ -23,6 +24,7 @@ namespace faultline {
 namespace {
 
 constexpr auto kPatience = std::chrono::minutes(10);
+constexpr const char* kCheckFailed = "check-failed";  // the kind of every finding of a program
 
 std::string dump(const Json& json) {
   return json.dump(-1, ' ', false, Json::error_handler_t::replace);
@@ -126,6 +128,7 @@ class ProgramChecker final : public Checker {
     Report report;
     report.checker = name_;
     report.reason = fmt::format("the check '{}' {}", fmt::join(command_, " "), why);
+    report.doubts = {{DoubtKind::undecided, report.reason}};
     return report;
   }
 
@@ -144,10 +147,22 @@ class ProgramChecker final : public Checker {
       report.reason = fmt::format("the check of {} printed \"valid\": {}, without a reason", name_,
                                   printable(dump(valid).substr(0, kMostShown)));
     }
+    std::set<std::size_t> events;
     for (const Json& each : answer.value("operations", Json::array())) {
       if (!each.is_number_unsigned() || each.get<std::size_t>() >= operations.size()) continue;
-      add_operation(history, operations[each.get<std::size_t>()], report);
+      const Operation& operation = operations[each.get<std::size_t>()];
+      add_operation(history, operation, report);
+      events.insert({operation.invocation, operation.completion.value_or(operation.invocation)});
     }
+    if (report.verdict == Verdict::unknown) report.doubts = {{DoubtKind::undecided, report.reason}};
+    if (report.verdict != Verdict::invalid) return report;
+    Finding finding{
+        .kind = kCheckFailed, .reason = report.reason, .events = {events.begin(), events.end()}};
+    const Json name = answer.value("name", Json());
+    if (name.is_string())
+      finding.identity = printable(name.get<std::string>().substr(0, kMostShown));
+    if (!events.empty()) finding.time = history[finding.events.back()].time;
+    report.findings = {std::move(finding)};
     return report;
   }
 

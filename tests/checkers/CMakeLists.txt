@@ -6,6 +6,7 @@ faultline_test(checkers_test LABEL unit SOURCES
   contents_test.cpp
   drains_test.cpp
   eventual_test.cpp
+  kinds_test.cpp
   linearizability/counterexample_test.cpp
   linearizability/decide_all_test.cpp
   linearizability/decide_test.cpp

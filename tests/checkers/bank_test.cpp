@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "tests/checkers/checked.hpp"
 #include "tests/checkers/history_builder.hpp"
 
 namespace faultline {
@@ -15,7 +16,7 @@ using testing::Pair;
 constexpr BankOptions kThreeAccounts{.accounts = 3, .balance = 10};
 
 Report check_bank(const History& history) {
-  return make_bank(kThreeAccounts)->check(history);
+  return checked(*make_bank(kThreeAccounts), history);
 }
 
 Value three(int a, int b, int c) {

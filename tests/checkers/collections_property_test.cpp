@@ -10,6 +10,7 @@
 #include "checkers/set.hpp"
 #include "checkers/verify.hpp"
 #include "harness/core/rng.hpp"
+#include "tests/checkers/checked.hpp"
 #include "tests/checkers/naive.hpp"
 #include "tests/checkers/settings.hpp"
 
@@ -135,7 +136,7 @@ TEST(CollectionsProperty, SetFullAgreesWithTheSlowTruth) {
     const int ops = static_cast<int>(rng.between(2, 9));
     History history = atomic_history({f::kAdd, f::kRead}, ops, rng);
     if (rng.chance(2, 3)) make_wrong(history, rng);
-    const Report report = make_set()->check(history);
+    const Report report = checked(*make_set(), history);
     const bool linearizable = naive::linearizable("set", history, history.size());
     ASSERT_EQ(report.verdict == Verdict::invalid, !linearizable)
         << "history " << i << " of seed " << seed() << ": " << report.reason << "\n"
@@ -159,7 +160,7 @@ TEST(CollectionsProperty, CounterAgreesWithTheSlowTruth) {
   for (std::uint64_t i = 0; i < count; ++i) {
     History history = atomic_history({f::kAdd, f::kRead, true}, 8, rng);
     if (rng.chance(2, 3)) make_wrong(history, rng);
-    const Report report = make_counter()->check(history);
+    const Report report = checked(*make_counter(), history);
     const bool linearizable = naive::linearizable("counter", history, history.size());
     ASSERT_EQ(report.verdict == Verdict::invalid, !linearizable)
         << "history " << i << " of seed " << seed() << ": " << report.reason << "\n"
@@ -201,7 +202,7 @@ TEST(CollectionsProperty, QueueAgreesWithTheSlowTruth) {
     truth.push_back(completion(drain, OpType::ok));
     history.insert(history.end(), {healed, completion(healed, OpType::info), drain,
                                    completion(drain, OpType::fail, kEmpty)});
-    const Report report = make_queue()->check(history);
+    const Report report = checked(*make_queue(), history);
     const bool possible = naive::linearizable("bag", truth, truth.size());
     if (report.reason == "no enqueue was acknowledged") continue;
     ASSERT_EQ(report.verdict, possible ? Verdict::valid : Verdict::invalid)

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "harness/core/rng.hpp"
+#include "tests/checkers/checked.hpp"
 #include "tests/checkers/history_builder.hpp"
 
 namespace faultline {
@@ -17,7 +18,7 @@ using testing::HasSubstr;
 using testing::Pair;
 
 Report check_counter(const History& history) {
-  return make_counter()->check(history);
+  return checked(*make_counter(), history);
 }
 
 TEST(Counter, ReadsLieBetweenWhatIsCertainAndWhatIsPossible) {
@@ -107,7 +108,7 @@ History busy_counter(int ops, Rng& rng) {
 TEST(Counter, ManyAddsOfUnknownOutcomeAreNoObstacle) {
   Rng rng(5);
   const History history = busy_counter(20'000, rng);
-  const Report report = make_counter({.steps = 100'000'000})->check(history);
+  const Report report = checked(*make_counter({.steps = 100'000'000}), history);
   EXPECT_EQ(report.verdict, Verdict::valid) << report.reason;
 }
 

@@ -8,6 +8,7 @@
 #include "checkers/linearizability/relaxation.hpp"
 #include "checkers/linearizable.hpp"
 #include "checkers/verify.hpp"
+#include "tests/checkers/checked.hpp"
 #include "tests/checkers/history_builder.hpp"
 #include "tests/checkers/naive.hpp"
 #include "tests/checkers/random_history.hpp"
@@ -130,7 +131,7 @@ TEST_P(CrashedRemoves, CoresFoundAreVerified) {
   std::uint64_t without = 0;
   for (std::uint64_t i = 0; i < histories_per_model(kHistories); ++i) {
     const History history = some_history(rng);
-    const Report report = make_linearizable(model(), Value(Value::List{}))->check(history);
+    const Report report = checked(*make_linearizable(model(), Value(Value::List{})), history);
     if (report.verdict != Verdict::invalid) continue;
     const Core& core = *report.evidence->parts.front().core;
     const Verification verified = verify_core(name(), history, core);
@@ -199,7 +200,7 @@ TEST(CrashedRemove, DoesNotSwellTheCoreOfALongHistory) {
         shape.seed = some_seed;
         const History history = unique_history(shape);
         const Report report =
-            make_linearizable(*find_model(model), Value(Value::List{}))->check(history);
+            checked(*make_linearizable(*find_model(model), Value(Value::List{})), history);
         ASSERT_EQ(report.verdict, Verdict::invalid);
         const Core& core = *report.evidence->parts.front().core;
         EXPECT_LE(core.ops.size(), 4U) << model << ", seed " << some_seed;
@@ -224,7 +225,7 @@ TEST(CrashedRemove, IsInNoCoreIfAConflictCanDoWithoutIt) {
   for (shape.seed = 1; shape.seed <= 4; ++shape.seed) {
     const History history = unique_history(shape);
     const Model& model = *find_model("fifo-queue");
-    const Report report = make_linearizable(model, Value(Value::List{}))->check(history);
+    const Report report = checked(*make_linearizable(model, Value(Value::List{})), history);
     ASSERT_EQ(report.verdict, Verdict::invalid);
     const Core& core = *report.evidence->parts.front().core;
     EXPECT_LE(core.ops.size(), 4U) << "seed " << shape.seed;

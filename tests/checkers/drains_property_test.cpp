@@ -11,6 +11,7 @@
 #include "checkers/models/models.hpp"
 #include "checkers/restate.hpp"
 #include "harness/core/rng.hpp"
+#include "tests/checkers/checked.hpp"
 #include "tests/checkers/naive.hpp"
 
 namespace faultline::drains_property_test {
@@ -195,8 +196,7 @@ Verdict judge_restated(const std::string& name, History history) {
   const Model& model = *find_model(name);
   std::vector<std::uint32_t> lines;
   restate(history, lines, model);
-  return make_drained_queue(model, *model.parse_initial(model.default_initial))
-      ->check(history)
+  return checked(*make_drained_queue(model, *model.parse_initial(model.default_initial)), history)
       .verdict;
 }
 

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "harness/core/rng.hpp"
+#include "tests/checkers/checked.hpp"
 #include "tests/checkers/history_builder.hpp"
 
 namespace faultline::election_test {
@@ -21,7 +22,7 @@ using testing::Pair;
 const Symbol kNotLeadingError = Symbol::of("not-leading");
 
 Report check(const History& history) {
-  return make_election()->check(history);
+  return checked(*make_election(), history);
 }
 
 HistoryBuilder& campaign(HistoryBuilder& history, Process process, Value value, Value term) {

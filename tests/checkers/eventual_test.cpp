@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "tests/checkers/checked.hpp"
 #include "tests/checkers/history_builder.hpp"
 #include "tests/checkers/naive_promises.hpp"
 
@@ -17,7 +18,7 @@ constexpr EventualOptions kEventual{.settle = 5 * kSecond, .no_lost_writes = fal
 constexpr EventualOptions kNoLostWrites{.settle = 5 * kSecond, .no_lost_writes = true};
 
 Report check(const History& history, const EventualOptions& options = kEventual) {
-  return make_eventual(options)->check(history);
+  return checked(*make_eventual(options), history);
 }
 
 // Heals at 10 s, and goes on at `time`.

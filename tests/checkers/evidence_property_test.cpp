@@ -7,6 +7,7 @@
 #include "checkers/linearizability/relaxation.hpp"
 #include "checkers/linearizable.hpp"
 #include "checkers/verify.hpp"
+#include "tests/checkers/checked.hpp"
 #include "tests/checkers/closed_loop.hpp"
 #include "tests/checkers/naive.hpp"
 #include "tests/checkers/random_history.hpp"
@@ -61,7 +62,7 @@ TEST_P(EvidenceProperty, OfEveryVerdictHolds) {
     const History history = some_history(rng);
     SCOPED_TRACE(testing::Message() << "FAULTLINE_SEED=" << seed() << ", history " << i << "\n"
                                     << print(history));
-    const Report report = make_linearizable(model_, initial_)->check(history);
+    const Report report = checked(*make_linearizable(model_, initial_), history);
     const auto verified = verify(history, model_, *report.evidence);
     ASSERT_TRUE(verified) << verified.error().what;
     for (const Verification& part : *verified) {
@@ -77,7 +78,7 @@ TEST_P(EvidenceProperty, CoresAreMinimal) {
   Rng rng = Rng(seed()).split(GetParam()).split("minimal");
   for (std::uint64_t i = 0; i < histories_per_model(kHistories) / 4; ++i) {
     const History history = some_history(rng);
-    const Report report = make_linearizable(model_, initial_)->check(history);
+    const Report report = checked(*make_linearizable(model_, initial_), history);
     if (report.verdict != Verdict::invalid) continue;
     const Evidence::Part& part = report.evidence->parts.front();
     const bool reads_all = std::ranges::any_of(
@@ -102,7 +103,7 @@ TEST_P(EvidenceProperty, TheVerifierKnowsALinearization) {
   for (std::uint64_t i = 0; i < histories_per_model(kHistories); ++i) {
     const History history = some_history(rng, 4);
     Evidence::Part part{{}, Verdict::valid, {}, {}, {}};
-    const Report report = make_linearizable(model_, initial_)->check(history);
+    const Report report = checked(*make_linearizable(model_, initial_), history);
     if (report.verdict == Verdict::valid) {
       part.linearization = report.evidence->parts.front().linearization;
     }
@@ -179,7 +180,7 @@ TEST(Evidence, OfALongHistoryWithAStaleReadIsSmallAndHolds) {
       shape.seed = some_seed;
       const History history = closed_loop(shape);
       const Model& model = *find_model("cas-register");
-      const Report report = make_linearizable(model, Value())->check(history);
+      const Report report = checked(*make_linearizable(model, Value()), history);
       const Evidence& evidence = *report.evidence;
       const auto verified = verify(history, model, evidence);
       EXPECT_EQ(verified->front().verdict, report.verdict);

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "harness/core/rng.hpp"
+#include "tests/checkers/checked.hpp"
 #include "tests/checkers/history_builder.hpp"
 
 namespace faultline::lease_test {
@@ -21,7 +22,7 @@ using testing::Pair;
 constexpr Duration kBound = 2 * kSecond;
 
 Report check(const History& history) {
-  return make_lease(kBound)->check(history);
+  return checked(*make_lease(kBound), history);
 }
 
 Value ids(const std::vector<std::int64_t>& all) {
@@ -229,7 +230,7 @@ class Directory {
 TEST(LeaseChecker, NoFalseAlarmOnADirectoryThatWorks) {
   int valid = 0;
   for (std::uint64_t seed = 1; seed <= 5000; ++seed) {
-    const Report report = make_lease(10 * kSecond)->check(Directory(seed).record());
+    const Report report = checked(*make_lease(10 * kSecond), Directory(seed).record());
     ASSERT_NE(report.verdict, Verdict::invalid) << "seed " << seed << ": " << report.text;
     valid += report.verdict == Verdict::valid ? 1 : 0;
   }

@@ -6,6 +6,7 @@
 #include <sstream>
 
 #include "checkers/models/models.hpp"
+#include "tests/checkers/checked.hpp"
 #include "tests/checkers/history_builder.hpp"
 
 namespace faultline {
@@ -18,7 +19,7 @@ using testing::Pair;
 
 Report check(const char* model, std::string_view initial, const History& history) {
   const Model& found = *find_model(model);
-  return make_linearizable(found, *found.parse_initial(initial))->check(history);
+  return checked(*make_linearizable(found, *found.parse_initial(initial)), history);
 }
 
 TEST(Linearizable, DecidesKeyByKeyAndNamesTheFailingOnes) {
@@ -163,7 +164,7 @@ TEST(Linearizable, KeysThatNeedNotBeDecidedAreCounted) {
   for (int key = 0; key < 1000; ++key) history.key(key).done(0, "write", 1).done(0, "read", 2);
   const Model& model = *find_model("register");
   const Report report =
-      make_linearizable(model, Value(), {}, {.stop_at_violation = true})->check(history);
+      checked(*make_linearizable(model, Value(), {}, {.stop_at_violation = true}), history);
   EXPECT_EQ(report.verdict, Verdict::invalid);
   EXPECT_THAT(report.text, HasSubstr("This operation alone is impossible")) << "with its core";
   std::int64_t told = 0;
@@ -279,8 +280,8 @@ These 2 operations are enough to show it: no order explains them all:
 
 TEST(Counterexample, NamesTheLinesItIsGiven) {
   const History history = HistoryBuilder().done(0, "write", 1).done(1, "read", 2);
-  const Report report =
-      make_linearizable(*find_model("register"), Value(), {}, {}, {10, 20, 30, 40})->check(history);
+  const Report report = checked(
+      *make_linearizable(*find_model("register"), Value(), {}, {}, {10, 20, 30, 40}), history);
   EXPECT_THAT(report.text, HasSubstr("\n  10        0        write 1 "));
   EXPECT_THAT(report.text, HasSubstr("\n  30        1        read 2 "));
   EXPECT_THAT(report.text, HasSubstr("line 10"));
@@ -292,7 +293,7 @@ TEST(Counterexample, ShowsNothingThatATerminalWouldObey) {
                               .info(kNemesis, "st\x1b[0mart", "n1\x07")
                               .done(0, "write", "\x1b[2J")
                               .done(1, "read", "\xff");
-  const Report report = make_linearizable(*find_model("register"), Value())->check(history);
+  const Report report = checked(*make_linearizable(*find_model("register"), Value()), history);
   EXPECT_EQ(report.verdict, Verdict::invalid);
   for (const char byte : {'\x1b', '\x07', '\xff'})
     EXPECT_EQ(report.text.find(byte), std::string::npos);

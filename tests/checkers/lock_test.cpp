@@ -13,6 +13,7 @@
 #include "checkers/lock_history.hpp"
 #include "checkers/models/models.hpp"
 #include "harness/core/rng.hpp"
+#include "tests/checkers/checked.hpp"
 #include "tests/checkers/history_builder.hpp"
 #include "tests/checkers/naive_sessions.hpp"
 
@@ -27,10 +28,10 @@ const Symbol kNotHeld = Symbol::of("not-held");
 const Symbol kTaken = Symbol::of("taken");
 
 Report check(const History& history) {
-  return make_lock()->check(history);
+  return checked(*make_lock(), history);
 }
 Report check_fenced(const History& history) {
-  return make_fenced_lock()->check(history);
+  return checked(*make_fenced_lock(), history);
 }
 
 TEST(Lock, OneAfterTheOtherIsFine) {
@@ -272,7 +273,7 @@ TEST(Lock, AcceptsWhatAnyKindOfLockAllowsAndNothingElse) {
     std::vector<std::size_t> allowing;
     for (std::size_t kind = 0; kind < kinds.size(); ++kind) {
       const auto initial = kinds[kind].parse_initial(kinds[kind].default_initial);
-      const Verdict verdict = make_linearizable(kinds[kind], *initial)->check(longer).verdict;
+      const Verdict verdict = checked(*make_linearizable(kinds[kind], *initial), longer).verdict;
       ASSERT_NE(verdict, Verdict::unknown) << i;
       if (verdict == Verdict::valid) allowing.push_back(kind);
     }
@@ -353,7 +354,7 @@ TEST(Lock, ReportsTheViolationOfTheKindOfLockThatFitsLongest) {
   HistoryBuilder history;
   history.done(0, "acquire").done(0, "acquire").done(0, "release").done(0, "release");
   history.done(1, "acquire").done(2, "acquire");
-  EXPECT_THAT(make_lock()->check(history).reason, HasSubstr("two holders at once: process 2"));
+  EXPECT_THAT(checked(*make_lock(), history).reason, HasSubstr("two holders at once: process 2"));
 }
 
 TEST(Partings, AClientPartsAtAnOperationThatNeverEndsButTheNemesisDoesNot) {

@@ -9,6 +9,7 @@
 
 #include "checkers/log_reader.hpp"
 #include "harness/core/rng.hpp"
+#include "tests/checkers/checked.hpp"
 #include "tests/checkers/history_builder.hpp"
 
 namespace faultline {
@@ -54,7 +55,7 @@ class LogHistory {
     return begin_again(process, "rewind").poll(process, entries).poll(process, {});
   }
   const History& history() const { return builder_; }
-  Report check() const { return make_log()->check(history()); }
+  Report check() const { return checked(*make_log(), history()); }
 
  private:
   HistoryBuilder builder_;

@@ -5,6 +5,7 @@
 
 #include "checkers/transactions/verify.hpp"
 #include "harness/core/rng.hpp"
+#include "tests/checkers/checked.hpp"
 #include "tests/checkers/history_builder.hpp"
 #include "tests/checkers/naive_sessions.hpp"
 
@@ -16,7 +17,7 @@ using testing::HasSubstr;
 using testing::Pair;
 
 Report check(const History& history) {
-  return make_long_fork()->check(history);
+  return checked(*make_long_fork(), history);
 }
 
 Value writing(std::int64_t key) {

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "harness/core/rng.hpp"
+#include "tests/checkers/checked.hpp"
 #include "tests/checkers/history_builder.hpp"
 
 namespace faultline {
@@ -30,7 +31,7 @@ class MemberLists : public testing::Test {
   void read(Time time, const Value::List& names) {
     history_.at(time).invoke(1, "read").ok(1, "read", names);
   }
-  Report checked() const { return make_member_lists(3, kBound)->check(history_); }
+  Report checked() const { return faultline::checked(*make_member_lists(3, kBound), history_); }
 
   HistoryBuilder history_;
 };
@@ -181,7 +182,7 @@ TEST(MemberListsProperty, WhatACorrectGroupSaysIsNeverWrong) {
         history.invoke(1, "read").ok(1, "read", list);
       }
     }
-    const Report report = make_member_lists(nodes, kBound)->check(history);
+    const Report report = checked(*make_member_lists(nodes, kBound), history);
     ASSERT_NE(report.verdict, Verdict::invalid) << "seed " << seed << ": " << report.text;
     judged += report.verdict == Verdict::valid ? 1 : 0;
   }

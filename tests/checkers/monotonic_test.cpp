@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "tests/checkers/checked.hpp"
 #include "tests/checkers/history_builder.hpp"
 #include "tests/checkers/naive_promises.hpp"
 #include "tests/checkers/naive_sessions.hpp"
@@ -15,7 +16,7 @@ using testing::HasSubstr;
 using testing::Pair;
 
 Report check(const History& history) {
-  return make_monotonic()->check(history);
+  return checked(*make_monotonic(), history);
 }
 
 void expect_broken(const History& history, const char* guarantee, const char* reason,

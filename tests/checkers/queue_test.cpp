@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "tests/checkers/checked.hpp"
 #include "tests/checkers/history_builder.hpp"
 
 namespace faultline {
@@ -13,7 +14,7 @@ using testing::HasSubstr;
 using testing::Pair;
 
 Report check_queue(const History& history, QueuePromise delivery = QueuePromise::exactly_once) {
-  return make_queue(delivery)->check(history);
+  return checked(*make_queue(delivery), history);
 }
 
 HistoryBuilder& took(HistoryBuilder& history, Process process, int element) {

@@ -5,6 +5,7 @@
 
 #include "checkers/linearizable.hpp"
 #include "checkers/models/models.hpp"
+#include "tests/checkers/checked.hpp"
 #include "tests/checkers/history_builder.hpp"
 #include "tests/checkers/naive_promises.hpp"
 
@@ -16,7 +17,7 @@ using testing::HasSubstr;
 using testing::Pair;
 
 Report check(const History& history) {
-  return make_regular()->check(history);
+  return checked(*make_regular(), history);
 }
 
 TEST(Regular, AllowsNewThenOldWhichALinearizableRegisterDoesNot) {
@@ -24,7 +25,7 @@ TEST(Regular, AllowsNewThenOldWhichALinearizableRegisterDoesNot) {
   history.done(0, "write", 1).invoke(0, "write", 2);
   history.done(1, "read", 2).done(2, "read", 1).ok(0, "write", 2);
   EXPECT_EQ(check(history).verdict, Verdict::valid);
-  EXPECT_EQ(make_linearizable(*find_model("register"), Value())->check(history).verdict,
+  EXPECT_EQ(checked(*make_linearizable(*find_model("register"), Value()), history).verdict,
             Verdict::invalid);
 }
 
@@ -91,7 +92,7 @@ TEST(Regular, AgreesWithTheDefinition) {
     ASSERT_EQ(check(history).verdict, regular ? Verdict::valid : Verdict::invalid)
         << testing::PrintToString(i) << check(history).text;
     const bool linearizable =
-        make_linearizable(*find_model("register"), Value())->check(history).verdict ==
+        checked(*make_linearizable(*find_model("register"), Value()), history).verdict ==
         Verdict::valid;
     ASSERT_TRUE(regular || !linearizable) << "an atomic register is a regular one";
   }

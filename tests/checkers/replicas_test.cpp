@@ -7,6 +7,7 @@
 #include "checkers/echo.hpp"
 #include "checkers/final_sum.hpp"
 #include "harness/core/rng.hpp"
+#include "tests/checkers/checked.hpp"
 #include "tests/checkers/history_builder.hpp"
 
 namespace faultline {
@@ -19,9 +20,9 @@ using testing::Pair;
 TEST(Echo, MustRepeatWhatWasSent) {
   HistoryBuilder history;
   history.done(0, "echo", "a");
-  EXPECT_EQ(make_echo()->check(history).verdict, Verdict::valid);
+  EXPECT_EQ(checked(*make_echo(), history).verdict, Verdict::valid);
   history.invoke(1, "echo", "b").ok(1, "echo", "a");
-  const Report report = make_echo()->check(history);
+  const Report report = checked(*make_echo(), history);
   EXPECT_EQ(report.verdict, Verdict::invalid);
   EXPECT_EQ(report.reason, R"("b" was sent, but "a" came back)");
   EXPECT_THAT(report.text, HasSubstr("line 4 "));
@@ -30,14 +31,14 @@ TEST(Echo, MustRepeatWhatWasSent) {
 TEST(Echo, SaysNothingWithoutAnswers) {
   HistoryBuilder history;
   history.invoke(0, "echo", "a").info(0, "echo", "a");
-  EXPECT_EQ(make_echo()->check(history).verdict, Verdict::unknown);
+  EXPECT_EQ(checked(*make_echo(), history).verdict, Verdict::unknown);
 }
 
 // Adds, all healed, and a read `settle` later.
 Report check_sum(HistoryBuilder history, std::int64_t read) {
   history.at(kSecond).invoke(kNemesis, "healed").info(kNemesis, "healed");
   history.at(11 * kSecond).invoke(5, "read").ok(5, "read", read);
-  return make_final_sum({.settle = 10 * kSecond})->check(history);
+  return checked(*make_final_sum({.settle = 10 * kSecond}), history);
 }
 
 TEST(FinalSum, CountsWhatIsUnknownEitherWay) {
@@ -58,7 +59,7 @@ TEST(FinalSum, OldValuesAreFineUntilReplicasHadTheTime) {
   HistoryBuilder history;
   history.done(0, "add", 3).at(5 * kSecond).invoke(1, "read").ok(1, "read", 0);
   EXPECT_EQ(check_sum(history, 3).verdict, Verdict::valid);
-  EXPECT_EQ(make_final_sum()->check(history).verdict, Verdict::unknown);
+  EXPECT_EQ(checked(*make_final_sum(), history).verdict, Verdict::unknown);
 }
 
 TEST(FinalSum, FindsAllSumsThatThereAre) {

@@ -6,6 +6,7 @@
 #include "checkers/linearizable.hpp"
 #include "checkers/models/models.hpp"
 #include "checkers/monotonic.hpp"
+#include "tests/checkers/checked.hpp"
 #include "tests/checkers/history_builder.hpp"
 #include "tests/checkers/naive_promises.hpp"
 #include "tests/checkers/naive_sessions.hpp"
@@ -18,7 +19,7 @@ using testing::HasSubstr;
 using testing::Pair;
 
 Report check(const History& history) {
-  return make_sequential_register()->check(history);
+  return checked(*make_sequential_register(), history);
 }
 
 TEST(SequentialRegister, ReadsMayBeStaleForEver) {
@@ -38,7 +39,7 @@ TEST(SequentialRegister, AllAgreeOnTheOrderOfTheWrites) {
   EXPECT_THAT(report.reason, HasSubstr("process 3 saw 2 before 1"));
   EXPECT_THAT(report.reason, HasSubstr("process 2 saw 1 before 2"));
   EXPECT_THAT(report.facts, Contains(Pair("failing_op", Value(10))));
-  EXPECT_EQ(make_monotonic()->check(history).verdict, Verdict::valid);
+  EXPECT_EQ(checked(*make_monotonic(), history).verdict, Verdict::valid);
 }
 
 TEST(SequentialRegister, TheShortestOfTheCyclesIsTold) {
@@ -78,7 +79,7 @@ TEST(SequentialRegister, AgreesWithTheDefinition) {
     if (report.verdict == Verdict::unknown) continue;  // nothing was read
     ASSERT_EQ(report.verdict, holds ? Verdict::valid : Verdict::invalid) << i << report.text;
     if (holds) {
-      ASSERT_NE(make_monotonic()->check(history).verdict, Verdict::invalid) << i;
+      ASSERT_NE(checked(*make_monotonic(), history).verdict, Verdict::invalid) << i;
     } else {
       ASSERT_EQ(linearizable->check(history).verdict, Verdict::invalid) << i;
     }

@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "harness/core/rng.hpp"
+#include "tests/checkers/checked.hpp"
 #include "tests/checkers/history_builder.hpp"
 #include "tests/checkers/naive_sessions.hpp"
 
@@ -17,7 +18,7 @@ using testing::HasSubstr;
 using testing::Pair;
 
 Report check(const History& history) {
-  return make_sequential()->check(history);
+  return checked(*make_sequential(), history);
 }
 
 HistoryBuilder two_written() {

@@ -8,6 +8,7 @@
 
 #include "checkers/models/models.hpp"
 #include "checkers/verify.hpp"
+#include "tests/checkers/checked.hpp"
 #include "tests/checkers/history_builder.hpp"
 
 namespace faultline {
@@ -20,7 +21,7 @@ using testing::Pair;
 constexpr SetPromise kSettledSet{.linearizable = false, .settle = 5 * kSecond};
 
 Report check_set(const History& history, const SetPromise& promise = {}) {
-  return make_set(promise)->check(history);
+  return checked(*make_set(promise), history);
 }
 
 Value elements(std::vector<int> all) {

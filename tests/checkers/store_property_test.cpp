@@ -9,6 +9,7 @@
 
 #include "checkers/store/store.hpp"
 #include "harness/core/rng.hpp"
+#include "tests/checkers/checked.hpp"
 #include "tests/checkers/settings.hpp"
 
 namespace faultline::store_property_test {
@@ -379,7 +380,7 @@ TEST(StoreChecker, AgreesWithBruteForce) {
     if (i % 2 == 0) run.spoil(history);
     BruteForce truth(history);
     if (!truth.is_small()) continue;
-    const Report report = make_store(kSecond)->check(history);
+    const Report report = checked(*make_store(kSecond), history);
     const bool explained = truth.explains();
     if (i % 2 == 1) {
       ASSERT_TRUE(explained) << "history " << i << ":\n" << print(history);

@@ -4,6 +4,7 @@
 
 #include <limits>
 
+#include "tests/checkers/checked.hpp"
 #include "tests/checkers/history_builder.hpp"
 
 namespace faultline::store_test {
@@ -14,7 +15,7 @@ Value list(Value::List items) {
 }
 
 Report check(const History& history) {
-  return make_store(5 * kSecond)->check(history);
+  return checked(*make_store(5 * kSecond), history);
 }
 
 // Two keys, 1 and 2, with the values 10 and 20.

@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "tests/checkers/checked.hpp"
 #include "tests/checkers/history_builder.hpp"
 
 namespace faultline {
@@ -19,7 +20,7 @@ Report check_ids(const std::vector<Value>& ids) {
     history.invoke(process, "generate").ok(process, "generate", ids[i]);
   }
   history.invoke(100, "generate").info(100, "generate");
-  return make_unique_ids()->check(history);
+  return checked(*make_unique_ids(), history);
 }
 
 TEST(UniqueIds, TellsHowManyThereAreAndTheirRange) {

@@ -9,6 +9,7 @@
 
 #include "checkers/watch.hpp"
 #include "harness/core/rng.hpp"
+#include "tests/checkers/checked.hpp"
 
 namespace faultline::watch_property_test {
 namespace {
@@ -233,7 +234,7 @@ TEST(WatchChecker, AgreesWithBruteForce) {
     History history = run.record();
     if (seed % 2 == 0) run.spoil(history);
     if (seed % 4 == 0) run.spoil(history);
-    const Report report = make_watch()->check(history);
+    const Report report = checked(*make_watch(), history);
     const bool explained = Explanation(history).exists();
     if (seed % 2 == 1) {
       ASSERT_TRUE(explained) << "seed " << seed;

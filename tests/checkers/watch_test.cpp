@@ -5,6 +5,7 @@
 
 #include <vector>
 
+#include "tests/checkers/checked.hpp"
 #include "tests/checkers/history_builder.hpp"
 
 namespace faultline::watch_test {
@@ -17,7 +18,7 @@ using testing::Pair;
 const Symbol kCompactedError = Symbol::of("compacted");
 
 Report check(const History& history) {
-  return make_watch()->check(history);
+  return checked(*make_watch(), history);
 }
 
 Value change(std::int64_t revision, std::int64_t key, std::int64_t value) {

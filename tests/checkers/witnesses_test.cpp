@@ -6,13 +6,11 @@
 #include <algorithm>
 #include <string>
 
-#include "checkers/accesses.hpp"
 #include "tests/checkers/history_builder.hpp"
 
 namespace faultline {
 namespace {
 
-using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::Not;
 
@@ -40,7 +38,9 @@ TEST(Witnesses, AreDrawnWithTheFaultsOfThatTimeAndListedForWhoAsks) {
     end = brief.find('\n', next);
     EXPECT_LE(std::min(end, brief.size()) - next, 100U) << brief.substr(next, end - next);
   }
-  EXPECT_THAT(events_in_lines(text), ElementsAre(0, 1, 4, 5));
+  for (const char* line : {"  line 2 ", "  line 3 ", "  line 6 ", "  line 7 "}) {
+    EXPECT_THAT(text, HasSubstr(line));
+  }
 }
 
 TEST(Witnesses, AreLinesAloneInAHistoryWithoutTimes) {
@@ -51,11 +51,23 @@ TEST(Witnesses, AreLinesAloneInAHistoryWithoutTimes) {
   EXPECT_THAT(text, Not(HasSubstr("process 3")));
 }
 
-TEST(Witnesses, OfAnotherFileAreFoundByItsLines) {
-  const std::string text =
-      with_lines_of_file("  line 2  ...\n  line 4  ...\n  line   process  call\n", {10, 20, 30});
-  EXPECT_THAT(text, HasSubstr("  line 10 "));
-  EXPECT_THAT(events_in_lines(text, {10, 20, 30}), ElementsAre(0, 2));
+TEST(Witnesses, OfAnotherFileHaveItsLines) {
+  const std::vector<std::uint32_t> lines{10, 20, 30, 40, 50, 60};
+  const std::string text = tell_witnesses(lost_element(), "", {0, 4}, 4, "", {.lines = lines});
+  EXPECT_THAT(text, HasSubstr("\n  line 10           1.000 s  "));
+  EXPECT_THAT(text, HasSubstr("\n  line 50           3.000 s  "));
+}
+
+TEST(Witnesses, NameTheNodesOfClients) {
+  HistoryBuilder history;
+  history.at(kSecond).done(4, "read", 3).at(2 * kSecond).done(14, "read");
+  EXPECT_THAT(
+      tell_witnesses(history, "why", {0, 2}, 2, "", {.nodes = 3}),
+      testing::StartsWith("why\n\n"
+                          "  process 4  (n2)  |-read 3-|\n"
+                          "  process 14 (n3)            |=read nil=| <==\n"
+                          "                   1.000 s   2.000 s\n\n"
+                          "  (n2): the client's own node; another may have answered for it\n"));
 }
 
 TEST(Witnesses, WhatNobodyReturnedFromIsOpen) {

@@ -1,5 +1,6 @@
 faultline_test(workloads_test LABEL unit SOURCES
   collections_test.cpp
+  commands_test.cpp
   following_test.cpp
   memory_system.cpp
   read_write_test.cpp

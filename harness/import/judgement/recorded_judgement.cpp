@@ -4,14 +4,13 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <charconv>
 #include <map>
 #include <memory>
 #include <vector>
 
-#include "checkers/accesses.hpp"
 #include "checkers/agreement.hpp"
 #include "checkers/drained_queue.hpp"
+#include "checkers/labels.hpp"
 #include "checkers/linearizable.hpp"
 #include "checkers/models/models.hpp"
 #include "checkers/restate.hpp"
@@ -25,7 +24,6 @@
 #include "harness/import/judgement/transaction_judgement.hpp"
 #include "harness/import/operations/process_names.hpp"
 #include "harness/registry/workloads/read_write_workloads.hpp"
-#include "harness/report/results.hpp"
 #include "harness/session/progress.hpp"
 
 namespace faultline {
@@ -161,13 +159,26 @@ void take_keys_for_registers(History& history) {
   }
 }
 
+// Makes the positions in a report those of the history without its first `added` events.
+void shift_positions(std::size_t added, Report& report) {
+  for (Finding& finding : report.findings) {
+    for (std::size_t& event : finding.events) event -= added;
+  }
+  for (auto& [name, value] : report.facts) {
+    if (name == "failing_op") value = value.integer() - static_cast<std::int64_t>(added);
+  }
+  for (Report& part : report.parts) shift_positions(added, part);
+}
+
 Report check(RecordedHistory history, const ConsistencyLevel& level) {
+  const std::size_t recorded = history.ops.size();
   mark_as_healed(history);
   std::vector<std::unique_ptr<Checker>> checkers;
   checkers.push_back(make_stats({.requires_change = false}));
   checkers.push_back((*level.make(TestPlan()))->checker());
-  Report report = compose(std::move(checkers))->check(history.ops);
-  for (Report& part : report.parts) part.text = with_lines_of_file(part.text, history.lines);
+  const Labels labels{.lines = history.lines};
+  Report report = compose(std::move(checkers))->check(history.ops, {.labels = &labels});
+  shift_positions(history.ops.size() - recorded, report);
   return report;
 }
 
@@ -207,17 +218,21 @@ RecordedJudgement judge_by_level(const std::string& file, RecordedHistory& histo
 }
 
 // Returns a note that names the clients in the report, where the file's own note names only a few.
-std::string note_on_told_clients(const RecordedHistory& history, const Report& report) {
-  constexpr std::string_view kProcess = "process ";
+std::string note_on_told_clients(const RecordedHistory& history,
+                                 const RecordedJudgement& judgement) {
   if (history.process_names.size() <= formats::ProcessNames::kMostNoted) return "";
-  const std::string told = brief_evidence(report) + report.reason;
+  // Without a model, the report shows a client's further processes under its first one.
+  const bool joins_clients = find_model(judgement.model) == nullptr;
   std::map<Process, std::string> names;
-  for (std::size_t at = 0; (at = told.find(kProcess, at)) != std::string::npos;) {
-    at += kProcess.size();
-    Process process = 0;
-    std::from_chars(told.data() + at, told.data() + told.size(), process);
-    const auto known = history.process_names.find(process);
-    if (known != history.process_names.end()) names.insert(*known);
+  for (const Report& part : judgement.report.parts) {
+    if (part.findings.empty()) continue;
+    for (const std::size_t event : part.findings.front().events) {
+      if (event >= history.ops.size()) continue;  // transactions may have been read without ops
+      Process process = history.ops[event].process;
+      if (joins_clients && history.clients.contains(process)) process = history.clients.at(process);
+      const auto known = history.process_names.find(process);
+      if (known != history.process_names.end()) names.insert(*known);
+    }
   }
   std::string note;
   for (const auto& [process, name] : names) {
@@ -272,7 +287,7 @@ RecordedJudgement judge_recorded(const std::string& file, RecordedHistory& histo
                                  const HowToJudge& how) {
   RecordedJudgement judgement = judge_clients(file, history, how);
   add_broken_promises(history.ops, judgement.report);
-  std::string clients = note_on_told_clients(history, judgement.report);
+  std::string clients = note_on_told_clients(history, judgement);
   if (!clients.empty()) history.notes.push_back(std::move(clients));
   return judgement;
 }

@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "checkers/kinds.hpp"
 #include "checkers/transactions/encode.hpp"
 #include "checkers/transactions/judge.hpp"
 #include "checkers/transactions/levels.hpp"
@@ -37,7 +38,8 @@ void doubt_answers(const Transactions& history, Report& report) {
 
 // A value that nobody wrote may come from the transaction whose line breaks off.
 void doubt_torn_line(const RecordedHistory& history, Report& report) {
-  const bool is_unwritten = report.reason.find("unwritten-read") != std::string::npos;
+  const bool is_unwritten =
+      !report.findings.empty() && report.findings.front().kind == kinds::kUnwrittenValue;
   if (!history.is_torn || !is_unwritten || report.verdict != Verdict::invalid) return;
   report.verdict = Verdict::unknown;
   report.reason =

@@ -5,10 +5,10 @@
 #include <algorithm>
 #include <utility>
 
-#include "checkers/accesses.hpp"
 #include "harness/core/errors.hpp"
 #include "harness/core/node.hpp"
 #include "harness/core/tools/utf8.hpp"
+#include "harness/session/facts/old_results.hpp"
 #include "harness/session/run_events.hpp"
 
 namespace faultline {
@@ -26,6 +26,20 @@ std::string text_of(const Op& invoked, const Op* completed) {
   return text + ": " + (completed != nullptr ? to_string(completed->type) : "no end");
 }
 
+// Returns the events of the first finding of a check in results.json.
+std::vector<std::size_t> events_of_check(const Json& check) {
+  const Json findings = check.value("findings", Json());
+  if (!findings.is_array() || findings.empty() || !findings.front().is_object()) {
+    const Json text = check.value("text", Json());
+    return events_in_old_text(text.is_string() ? text.get<std::string>() : "");
+  }
+  std::vector<std::size_t> events;
+  for (const Json& event : findings.front().value("events", Json())) {
+    if (event.is_number_integer()) events.push_back(event.get<std::size_t>());
+  }
+  return events;
+}
+
 }  // namespace
 
 std::optional<std::size_t> failing_op_in(const Json& results, const History& history) {
@@ -39,15 +53,14 @@ std::optional<std::size_t> failing_op_in(const Json& results, const History& his
   return std::nullopt;
 }
 
-std::vector<std::size_t> shown_events(const Json& results, const History& history,
-                                      const std::vector<std::uint32_t>& lines) {
+std::vector<std::size_t> shown_events(const Json& results, const History& history) {
   const Json checks = results.is_object() ? results.value("checks", Json()) : Json();
   for (const Json& check : checks) {
     if (!check.is_object() || check.value("verdict", Json()) != "invalid") continue;
-    const Json text = check.value("text", Json());
-    if (!text.is_string()) continue;
-    std::vector<std::size_t> events = events_in_lines(text.get<std::string>(), lines);
-    std::erase_if(events, [&](std::size_t event) { return event >= history.size(); });
+    std::vector<std::size_t> events = events_of_check(check);
+    std::erase_if(events, [&](std::size_t event) {
+      return event >= history.size() || history[event].is_nemesis();
+    });
     if (!events.empty()) return events;
   }
   return {};
@@ -55,7 +68,7 @@ std::vector<std::size_t> shown_events(const Json& results, const History& histor
 
 std::vector<SpaceTime::Operation> shown_operations(const Json& results, const History& history) {
   std::vector<SpaceTime::Operation> operations;
-  for (const std::size_t event : shown_events(results, history, {})) {
+  for (const std::size_t event : shown_events(results, history)) {
     const Op& op = history[event];
     if (op.type == OpType::invoke && !op.is_nemesis()) {
       operations.push_back(operation_at(history, event));

@@ -24,10 +24,8 @@ std::vector<SpaceTime::Operation> violating_operations(const History& history,
 // The position of the op by which a checker that leaves no evidence shows that the run is invalid,
 // as results.json says. Nothing if there is none.
 std::optional<std::size_t> failing_op_in(const Json& results, const History& history);
-// The events of the history that the text of the first failed check lists. `lines` says where each
-// event stands in its file; empty: as in a run's own history.jsonl.
-std::vector<std::size_t> shown_events(const Json& results, const History& history,
-                                      const std::vector<std::uint32_t>& lines);
+// Returns the events of clients that show the first finding of the first failed check that has any.
+std::vector<std::size_t> shown_events(const Json& results, const History& history);
 
 // The operations by which a checker that leaves no evidence shows that the run is invalid.
 std::vector<SpaceTime::Operation> shown_operations(const Json& results, const History& history);

@@ -238,9 +238,8 @@ std::string add_counterexample(const History& history, const Evidence& evidence,
 }
 
 // The same of any violation: of those that no evidence proves, the events that show it are drawn.
-// `lines` are those of the file that the history is from, if it is not ours.
 std::string add_violation(const History& history, const Evidence* evidence, const Json& results,
-                          const std::vector<std::uint32_t>& lines, RunPage& page) {
+                          const std::vector<std::size_t>& events, RunPage& page) {
   if (page.verdict != Verdict::invalid) return "";
   const auto is_invalid = [](const Evidence::Part& part) {
     return part.verdict == Verdict::invalid;
@@ -248,10 +247,16 @@ std::string add_violation(const History& history, const Evidence* evidence, cons
   if (evidence != nullptr && std::ranges::any_of(evidence->parts, is_invalid)) {
     return add_counterexample(history, *evidence, page);
   }
-  const auto view = view_witnesses(history, results.value("reason", std::string()),
-                                   shown_events(results, history, lines),
+  const auto view = view_witnesses(history, results.value("reason", std::string()), events,
                                    failing_op_in(results, history), kRoomOfLabels);
   return view ? add_drawing(*view, page) : "";
+}
+
+std::vector<std::size_t> events_shown_by(const Report& report) {
+  for (const Report& part : report.parts) {
+    if (!part.findings.empty()) return part.findings.front().events;
+  }
+  return {};
 }
 
 }  // namespace
@@ -280,8 +285,8 @@ std::string report_of(const JudgedFile& judged) {
   const Json results{{"reason", judged.report.reason},
                      {"checks", to_json(judged.report).value("parts", Json::array())}};
   add_checks(results, page);
-  add_violation(judged.history.ops, evidence_in(judged.report), results, judged.history.lines,
-                page);
+  add_violation(judged.history.ops, evidence_in(judged.report), results,
+                events_shown_by(judged.report), page);
   add_failing_op(results, judged.history.ops, page);
   add_last_fault(page);
   return report_html(page);
@@ -307,8 +312,8 @@ void require_place_of_report(const std::string& out) {
 
 void write_report(const JudgedRun& judged) {
   RunPage page = page_of(judged);
-  const std::string drawing =
-      add_violation(judged.history, judged.evidence, judged.results, {}, page);
+  const std::string drawing = add_violation(judged.history, judged.evidence, judged.results,
+                                            shown_events(judged.results, judged.history), page);
   add_failing_op(judged.results, judged.history, page);
   add_last_fault(page);
   add_trace(judged, page);

@@ -1,5 +1,6 @@
 // The operations, states and times that a counterexample shows.
 #include "checkers/linearizability/counterexample.hpp"
+#include "checkers/labels.hpp"
 
 #include <gtest/gtest.h>
 

@@ -5,6 +5,7 @@
 #include <string>
 #include <tuple>
 
+#include "checkers/labels.hpp"
 #include "checkers/linearizability/counterexample.hpp"
 #include "checkers/linearizability/story.hpp"
 #include "checkers/linearizable.hpp"

@@ -11,6 +11,7 @@
 #include "checkers/linearizability/counterexample_view.hpp"
 #include "checkers/linearizable.hpp"
 #include "harness/core/rng.hpp"
+#include "tests/checkers/checked.hpp"
 #include "tests/checkers/history_builder.hpp"
 #include "tests/checkers/naive.hpp"
 #include "tests/checkers/random_history.hpp"
@@ -22,7 +23,7 @@ namespace {
 std::string told(const char* name, const History& history) {
   const Model& model = *find_model(name);
   const auto initial = *model.parse_initial(model.default_initial);
-  return make_linearizable(model, initial)->check(history).reason;
+  return checked(*make_linearizable(model, initial), history).reason;
 }
 
 TEST(Story, OfRegisters) {
@@ -253,7 +254,7 @@ TEST_P(StoryOfEveryModel, ItsOperationsAloneAreAViolation) {
     if (model.per_key) {
       for (Op& op : history) op.key = Value(1);
     }
-    const Report report = make_linearizable(model, initial)->check(history);
+    const Report report = checked(*make_linearizable(model, initial), history);
     if (report.verdict != Verdict::invalid || !report.evidence->parts[0].core) continue;
     const auto view = view_counterexample(history, *report.evidence, {});
     ASSERT_TRUE(view && view->story);

@@ -8,6 +8,7 @@
 #include "checkers/transactions/judge.hpp"
 #include "checkers/transactions/levels.hpp"
 #include "checkers/transactions/verify.hpp"
+#include "tests/checkers/checked.hpp"
 #include "tests/checkers/transactions/short_notation.hpp"
 
 namespace faultline {
@@ -30,7 +31,7 @@ std::vector<std::string> fact(const Report& report, std::string_view wanted) {
 }
 
 Report judged(const History& history, std::string_view level = transactions::kStrictest) {
-  return transactions::make_transactions(*transactions::find_level(level))->check(history);
+  return checked(*transactions::make_transactions(*transactions::find_level(level)), history);
 }
 
 struct Shown {
@@ -158,6 +159,17 @@ TEST_P(TransactionAnomalies, AreShownOrNearly) {
   const Report nearly = judged(GetParam().nearly);
   EXPECT_EQ(nearly.verdict, Verdict::valid) << nearly.reason;
   EXPECT_THAT(fact(nearly, "anomalies"), IsEmpty()) << nearly.text;
+}
+
+// "G-single-item-realtime" has the kind G-single and the identity realtime.
+TEST_P(TransactionAnomalies, HaveTheirNameAsKindAndTheirOrderAsIdentity) {
+  std::vector<std::string> names;
+  for (const Finding& finding : judged(GetParam().shows).findings) {
+    std::string name = finding.kind == "unwritten-value" ? "unwritten-read" : finding.kind;
+    if (name == "G-single" || name == "G-nonadjacent") name += "-item";
+    names.push_back(finding.identity.empty() ? name : name + "-" + finding.identity);
+  }
+  EXPECT_THAT(names, Contains(GetParam().anomaly));
 }
 
 TEST_P(TransactionAnomalies, HaveEvidenceThatFitsNoValidHistory) {

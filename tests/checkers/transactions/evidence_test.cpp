@@ -12,6 +12,7 @@
 #include "checkers/transactions/link_all.hpp"
 #include "checkers/transactions/verify.hpp"
 #include "checkers/transactions/words.hpp"
+#include "tests/checkers/checked.hpp"
 #include "tests/checkers/scenario.hpp"
 #include "tests/checkers/transactions/random_transactions.hpp"
 #include "tests/checkers/transactions/short_notation.hpp"
@@ -143,7 +144,7 @@ TEST(TransactionEvidence, OfLargerHistoriesHolds) {
                               "strict-serializable"}) {
       SCOPED_TRACE(std::to_string(i) + " " + level);
       const Report report =
-          transactions::make_transactions(*transactions::find_level(level))->check(history);
+          checked(*transactions::make_transactions(*transactions::find_level(level)), history);
       ASSERT_TRUE(report.verdict != unknown) << report.reason;
       if (!report.evidence) continue;
       const Verification found = transactions::verify_transactions(history, *report.evidence).at(0);
@@ -213,8 +214,8 @@ TEST(TransactionReports, OnlyTheStrongestLevelsThatHoldAreNamed) {
 
 TEST(TransactionEvidence, OfAConsistentViewIsAnOrderOfSnapshots) {
   const History history = registers().then("wx1").then("wx2").then("rx1");
-  const Report report =
-      transactions::make_transactions(*transactions::find_level("consistent-view"))->check(history);
+  const Report report = checked(
+      *transactions::make_transactions(*transactions::find_level("consistent-view")), history);
   ASSERT_TRUE(report.evidence);
   expect_proof(history, report.evidence->parts.at(0), "proved");
 }
@@ -250,9 +251,8 @@ TEST(TransactionHubs, LeadFromEachTransactionToAllOthersWithFewEdges) {
 TEST(TransactionEvidence, OfSnapshotsKeepsTheRevisionsThatAreKnown) {
   const History history =
       registers().then("wx1@3").then("wx2").then("wx3@1").together({{"ry_ wz1"}, {"rz_ wy1"}});
-  const Report report =
-      transactions::make_transactions(*transactions::find_level("snapshot-isolation"))
-          ->check(history);
+  const Report report = checked(
+      *transactions::make_transactions(*transactions::find_level("snapshot-isolation")), history);
   ASSERT_TRUE(report.evidence);
   expect_proof(history, report.evidence->parts.at(0), "proved");
 }
@@ -337,9 +337,8 @@ TEST(TransactionEvidence, OfACycleThatIsNotInTheHistoryIsRefused) {
 
 TEST(TransactionEvidence, IsLeftOutIfTheOrderDoesNotExplainAnAllowedAnomaly) {
   const History history = lists().together({{"ax1", -1, OpType::fail}, {"rx1"}});
-  const Report report =
-      transactions::make_transactions(*transactions::find_level("read-uncommitted"))
-          ->check(history);
+  const Report report = checked(
+      *transactions::make_transactions(*transactions::find_level("read-uncommitted")), history);
   EXPECT_EQ(report.verdict, valid);
   EXPECT_FALSE(report.evidence);
 }

@@ -7,7 +7,6 @@
 
 #include "harness/core/nemesis_op.hpp"
 #include "harness/session/judgement/client_faults.hpp"
-#include "harness/session/judgement/client_nodes.hpp"
 #include "harness/session/judgement/doubtful_failures.hpp"
 #include "harness/session/judgement/missed_faults.hpp"
 #include "harness/session/judgement/node_deaths.hpp"
@@ -272,23 +271,6 @@ TEST(DoubtfulFailures, AreNotedByErrorOrStatus) {
     EXPECT_EQ(note(f::kWrite, error), "") << error;
   }
   EXPECT_EQ(note(f::kRead, "599 Timed out"), "") << "it changes nothing";
-}
-
-TEST(ClientNodes, AreNamedInTheLanesOfACounterexample) {
-  EXPECT_EQ(with_own_nodes("Not linearizable: key 0\n\n"
-                           "  process 4   |-read 3-|\n"
-                           "  process 13            |=read nil=| <==\n"
-                           "              0.796 s   2.806 s\n\nFaults: none\n",
-                           3),
-            "Not linearizable: key 0\n\n"
-            "  process 4  (n2)  |-read 3-|\n"
-            "  process 13 (n2)            |=read nil=| <==\n"
-            "                   0.796 s   2.806 s\n"
-            "\n  (n2): the client's own node; another may have answered for it\n\nFaults: none\n");
-  const std::string other = "line  process  call\n  process 3 did it\nno end";
-  EXPECT_EQ(with_own_nodes(other, 3), other);
-  EXPECT_EQ(with_own_nodes("  process 4  |-read 3-|\n  1 s\n", 0),
-            "  process 4  |-read 3-|\n  1 s\n");
 }
 
 }  // namespace

@@ -114,8 +114,7 @@ TEST(ShrinkBeginnings, FirstOnlyWhatTheVerdictNamesThenItsKeyThenAllUntilTheViol
                         event(10, 0, invoke, "write", 4, 1),
                         event(11, 0, ok, "write", 4, 1)};
   Report report;
-  report.text =
-      "why\n\n  line 8             6.000 s  0 ok\n  line 9             7.000 s  0 invoke\n";
+  report.findings = {{.kind = "stale-read", .events = {6, 7}}};
   EXPECT_THAT(ops_named(report, history), ElementsAre(4, 7));
   const auto tests = beginnings(TestPlan(), history, report);
   ASSERT_EQ(tests.size(), 4U);

@@ -49,10 +49,19 @@ TEST(ProgramChecker, TheReportShowsTheOperationsThatItNames) {
   EXPECT_EQ(report.facts.front().second, Value(2)) << "where the first one ended";
 }
 
+TEST(ProgramChecker, ItsFindingHasTheNameAndTheOperationsThatItPrints) {
+  const Report report = judged_by(
+      R"(echo '{"valid": false, "reason": "why", "name": "oversold", "operations": [0]}')");
+  const Finding expected{"check-failed", "why", "oversold", {0, 2}, {}, 2 * kSecond};
+  EXPECT_THAT(report.findings, ElementsAre(expected));
+  EXPECT_TRUE(judged_by(R"(echo '{"valid": true, "operations": [0]}')").findings.empty());
+}
+
 TEST(ProgramChecker, WhateverElseItDoesIsUnknownWithTheReason) {
   const auto reason = [](const std::string& script) {
     const Report report = judged_by(script);
     EXPECT_EQ(report.verdict, Verdict::unknown) << script;
+    EXPECT_EQ(report.doubts.size(), 1U) << script;
     return report.reason;
   };
   EXPECT_THAT(reason("echo no such file >&2; exit 3"), HasSubstr("status 3: no such file"));

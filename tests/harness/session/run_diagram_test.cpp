@@ -1,0 +1,33 @@
+#include "harness/session/facts/run_diagram.hpp"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "tests/checkers/history_builder.hpp"
+
+namespace faultline::run_diagram_test {
+namespace {
+
+using testing::ElementsAre;
+
+std::vector<std::size_t> shown_by(const char* checks) {
+  const History history =
+      HistoryBuilder().done(0, "write", 1).done(kNemesis, "kill").done(1, "read");
+  return shown_events(Json{{"checks", Json::parse(checks)}}, history);
+}
+
+TEST(ShownEvents, AreThoseOfTheFirstFindingThatClientsShow) {
+  EXPECT_THAT(shown_by(R"([{"verdict": "invalid", "findings": [{"events": [3]}]},
+                           {"verdict": "invalid", "text": "  line 2 ",
+                            "findings": [{"events": [4, 5, 99]}, {"events": [0]}]}])"),
+              ElementsAre(4, 5));
+}
+
+TEST(ShownEvents, OfAnOldRunAreInItsText) {
+  EXPECT_THAT(shown_by(R"([{"verdict": "invalid",
+                            "text": "lost\n  line 2 \n  line 6 \n  line   process\n"}])"),
+              ElementsAre(0, 4));
+}
+
+}  // namespace
+}  // namespace faultline::run_diagram_test
