@@ -32,7 +32,7 @@ std::optional<Value::List> Aim::draw(Rng& rng) const {
   // The leader is worth as much attention as all the blind shapes together.
   const auto led = with_links(led_, nodes);
   const bool after_event = !led.empty() && *context_.event && rng.chance(1, 2);
-  if (after_event || (!led.empty() && rng.chance(1, 2))) {
+  if (after_event || (!led.empty() && context_.target->has_leader() && rng.chance(1, 2))) {
     const std::int64_t turn = rng.between(0, context_.environment->size() - 1);
     const Shape& shape = *rng.pick(led);
     return Value::List{after_event ? of_event(shape) : shape.name, turn};

@@ -25,7 +25,8 @@ class Aim {
       : context_(context), blind_(blind), led_(led) {}
 
   // [shape, links], or, if it is one of the leader's, [shape, turn]: by how many places the others
-  // are rotated before they take theirs. Nothing if no shape has any links.
+  // are rotated before they take theirs. Nothing if no shape has any links. A target without a
+  // leader gets none of the leader's shapes.
   std::optional<Value::List> draw(Rng& rng) const;
   // Why neither of these is `drawn`: somebody wrote it by hand. Empty: it is one.
   std::string objection(const Value::List& drawn) const;

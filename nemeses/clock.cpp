@@ -150,7 +150,10 @@ class Clocks final : public Nemesis {
   Settings draw_settings(Rng& rng) const {
     const bool steps = power().has_time_of_day() && rng.chance(1, 2);
     const auto draw = [&] { return steps ? draw_step_ms(rng) : draw_permille(rng); };
-    if (rng.chance(1, 2)) return {{kLeader, steps, draw()}};
+    if (rng.chance(1, 2)) {
+      std::string node = leader_or_any(context_, rng);
+      return {{std::move(node), steps, draw()}};
+    }
     const int size = context_.environment->size();
     Nodes nodes = all_nodes(size);
     rng.shuffle(nodes);

@@ -40,6 +40,13 @@ struct NemesisContext {
   Duration time_limit = 0;  // of the run's main phase
 };
 
+// Returns the word for a fault that is aimed at the leader. If the target has no leader, it draws a
+// node and returns its name.
+inline std::string leader_or_any(const NemesisContext& context, Rng& rng) {
+  if (context.target->has_leader()) return kLeader;
+  return node_name(static_cast<NodeId>(rng.between(0, context.environment->size() - 1)));
+}
+
 // The node that is meant by kLeader or kEvent. Nothing: there is none now.
 inline Task<std::optional<NodeId>> node_meant(const NemesisContext& context,
                                               std::string_view word) {

@@ -55,7 +55,9 @@ class Disks final : public Nemesis {
     if (!bad_.empty()) return invocation(kRestore);
     const std::size_t kind = 1 + rng.below(kDiskFaults.size() - 1);
     const auto fault = static_cast<DiskFault>(kind);
-    if (rng.chance(1, 2)) return invocation(kFail, Value(describe({{kLeader, fault}})));
+    if (rng.chance(1, 2)) {
+      return invocation(kFail, Value(describe({{leader_or_any(context_, rng), fault}})));
+    }
     const int size = context_.environment->size();
     Nodes nodes = all_nodes(size);
     rng.shuffle(nodes);

@@ -28,7 +28,8 @@ class Lag final : public Nemesis {
     const bool pauses = can(kPause) && (!can(kCut) || rng.chance(1, 2));
     const auto size = static_cast<std::uint64_t>(context_.environment->size());
     const std::uint64_t drawn = rng.below(size + 1);
-    const Value node = drawn == size ? Value(kLeader) : node_name(static_cast<NodeId>(drawn));
+    const Value node =
+        drawn == size ? leader_or_any(context_, rng) : node_name(static_cast<NodeId>(drawn));
     return invocation(kLag, Value::List{pauses ? kPause : kCut, node, log_->enough()});
   }
 

@@ -54,8 +54,8 @@ class Defragmentation final : public Nemesis {
     const int size = context_.environment->size();
     if (rng.chance(1, 2)) return invocation(kDefragment, node_names(all_nodes(size)));
     const std::int64_t drawn = rng.between(0, size);
-    return invocation(kDefragment,
-                      drawn == size ? Value(kLeader) : node_name(static_cast<NodeId>(drawn)));
+    return invocation(kDefragment, drawn == size ? leader_or_any(context_, rng)
+                                                 : node_name(static_cast<NodeId>(drawn)));
   }
 
   Task<Op> invoke(Op op) override {

@@ -88,7 +88,7 @@ class NodeFault final : public Nemesis {
 
   Value draw_victims(Rng& rng) const {
     if (*context_.event && rng.chance(1, 2)) return kEvent;
-    if (context_.is_slow && rng.chance(3, 5)) return kLeader;
+    if (context_.is_slow && rng.chance(3, 5)) return leader_or_any(context_, rng);
     const int size = context_.environment->size();
     Nodes nodes = all_nodes(size);
     rng.shuffle(nodes);
@@ -97,7 +97,7 @@ class NodeFault final : public Nemesis {
       case 0: count = 1; break;
       case 1: count = std::max(1, size - majority(size)); break;
       case 2: count = majority(size); break;
-      case 3: return kLeader;
+      case 3: return leader_or_any(context_, rng);
       default: break;
     }
     nodes.resize(static_cast<std::size_t>(count));

@@ -40,7 +40,7 @@ class Stall final : public Nemesis {
   std::optional<Op> propose(Rng& rng) const override {
     const std::int64_t timeout_ms = context_.is_slow ? 1'000 : 150;
     const auto any = static_cast<NodeId>(rng.between(0, size() - 1));
-    const Value node = rng.chance(3, 4) ? Value(kLeader) : Value(node_name(any));
+    const Value node = rng.chance(3, 4) ? leader_or_any(context_, rng) : node_name(any);
     const std::int64_t first_peer = rng.between(0, size() - 2);
     const std::int64_t held = rng.between(timeout_ms * 6 / 10, timeout_ms * 8 / 10);
     const std::int64_t paused = rng.between(timeout_ms * 7 / 2, 4 * timeout_ms);
@@ -78,7 +78,7 @@ class Stall final : public Nemesis {
     } else {
       node = parse_nodes(parts[0].text(), size())->front();
     }
-    // Many systems have no leader.
+    // Nobody leads just now, or a schedule names the leader of a system that has none.
     if (!node && parts[1].is_integer()) node = static_cast<NodeId>(parts[1].integer() % size());
     if (!node) {
       done.error = Symbol::of("no leader known");

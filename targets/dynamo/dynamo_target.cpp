@@ -29,6 +29,7 @@ class DynamoTarget : public Target {
   }
 
   Task<std::optional<Leader>> leader(Environment&) override { co_return std::nullopt; }
+  bool has_leader() const override { return false; }
 
   // Whatever its settings promise, every replica of a key gets every write in the end.
   std::unique_ptr<ContentsPower> contents(Environment& environment) override {

@@ -104,6 +104,7 @@ class FolderTarget final : public Target, private VersionPower {
     return description_.leader.empty() ? "its target.json has no 'leader'" : why_no_leader_;
   }
 
+  bool has_leader() const override { return !description_.leader.empty(); }
   bool restarts_nodes() const override { return description_.restart; }
 
   std::unique_ptr<MembershipPower> membership(Environment& environment) override {

@@ -143,6 +143,7 @@ class MaelstromTarget final : public Target {
   }
 
   Task<std::optional<Leader>> leader(Environment&) override { co_return std::nullopt; }
+  bool has_leader() const override { return false; }
 
  private:
   std::unique_ptr<Client> connect_to_logs(Environment& environment, NodeId node) const {

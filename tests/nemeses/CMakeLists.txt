@@ -9,6 +9,7 @@ faultline_test(nemeses_test LABEL unit SOURCES
   lag_test.cpp
   maintenance_test.cpp
   membership_test.cpp
+  no_leader_test.cpp
   node_fault_test.cpp
   packet_test.cpp
   partition_test.cpp
