@@ -7,16 +7,6 @@
 #include "harness/core/tools/own_command.hpp"
 
 namespace faultline::cli {
-namespace {
-
-template <class Entries>
-auto* named(const Entries& entries, std::string_view name) {
-  const auto found = std::find_if(entries.begin(), entries.end(),
-                                  [&](const auto& entry) { return entry.name == name; });
-  return found == entries.end() ? nullptr : &*found;
-}
-
-}  // namespace
 
 std::string Option::usage() const {
   if (is_positional()) return name + (is_repeatable() ? "..." : "");
@@ -55,11 +45,8 @@ Command& Command::add_command(std::string below, std::string about) {
 }
 
 const Option* Command::find_option(std::string_view option) const {
-  return named(options, option);
-}
-
-const Command* Command::find_command(std::string_view below) const {
-  return named(commands, below);
+  const auto found = std::ranges::find(options, option, &Option::name);
+  return found == options.end() ? nullptr : &*found;
 }
 
 }  // namespace faultline::cli

@@ -74,7 +74,6 @@ struct Command {
 
   // Null if there is none.
   const Option* find_option(std::string_view option) const;
-  const Command* find_command(std::string_view below) const;
 
  private:
   Option& add(Option option);
