@@ -54,7 +54,8 @@ std::vector<std::string> parse_requirements(const char* flag,
       throw UsageError(
           fmt::format("{} '{}': {}", flag, printable(text), requirement.error().message));
     }
-    texts.push_back(std::move(requirement->text));
+    // "errors < 1%, errors < 1%" differ by a blank, which the plan does not keep.
+    if (std::ranges::count(texts, requirement->text) == 0) texts.push_back(requirement->text);
   }
   return texts;
 }

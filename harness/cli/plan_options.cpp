@@ -15,11 +15,12 @@
 #include "harness/core/tools/own_command.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/core/upgrade_op.hpp"
+#include "harness/registry/plan_defaults.hpp"
 #include "harness/registry/registry.hpp"
 #include "harness/registry/upgrade_plans.hpp"
 #include "harness/registry/workloads/read_write_workloads.hpp"
 #include "harness/registry/workloads/transaction_workloads.hpp"
-#include "harness/run/swarm.hpp"
+#include "harness/run/environment_traits.hpp"
 
 namespace faultline::cli {
 namespace {
@@ -147,23 +148,6 @@ Fields PlanOptions::given() const {
   return fields;
 }
 
-// Returns the workload of a test that names none. A target with a promise of its own is held to
-// that, unless --consistency demands something else.
-std::string PlanOptions::default_workload(const TestPlan& plan, const TargetEntry& target) const {
-  const bool is_usual = plan.consistency == TestPlan().consistency;
-  if (!is_usual && check_isolation(plan.consistency)) return "append";
-  if (!is_usual || (texts_.at("--consistency") && target.workload != nullptr)) return "rw-register";
-  for (const Bug& bug : target.bugs) {
-    const bool is_on = std::ranges::find(plan.bugs, bug.name) != plan.bugs.end();
-    if (is_on && !bug.workload.empty()) return std::string(bug.workload);
-  }
-  if (target.workload == nullptr) return plan.workload;
-  check_bugs(plan, target);
-  const auto workload = target.workload(plan);
-  if (!workload) throw UsageError(workload.error().message);
-  return *workload;
-}
-
 void PlanOptions::choose_environment(TestPlan& plan, const TargetEntry& target) const {
   const auto& compose = texts_.at("--compose");
   const auto& containers = texts_.at("--containers");
@@ -172,22 +156,20 @@ void PlanOptions::choose_environment(TestPlan& plan, const TargetEntry& target) 
   if (compose && compose->empty()) refuse("--compose", "", "a file");
   const bool names_containers = compose || containers;
   const std::string for_ssh = first_machine_option(texts_);
-  const char* const standard = names_containers            ? "containers"
-                               : !for_ssh.empty()          ? "ssh"
-                               : target.program != nullptr ? "sim"
-                                                           : "local";
-  plan.environment = texts_.at("--env").value_or(standard);
-  if (names_containers && plan.environment != "containers") {
+  const bool names_machines = !names_containers && !for_ssh.empty();
+  plan.environment =
+      texts_.at("--env").value_or(names_machines ? "ssh" : default_environment(plan, target));
+  if (names_containers && !traits_of(plan.environment).has_own_nodes) {
     throw UsageError(fmt::format("{}: that is for --env containers, not {}",
                                  compose ? "--compose" : "--containers", plan.environment));
   }
-  if (plan.environment == "containers" && target.program != nullptr) {
+  if (traits_of(plan.environment).has_own_nodes && target.program != nullptr) {
     throw UsageError(fmt::format(
         "--target {}: its nodes are ours, and none are in containers; say which system is: "
         "--target etcd, or the folder that describes it",
         plan.target));
   }
-  if (!for_ssh.empty() && plan.environment != "ssh") {
+  if (!for_ssh.empty() && !traits_of(plan.environment).is_remote) {
     throw UsageError(fmt::format("{}: that is for --env ssh, not {}", for_ssh, plan.environment));
   }
 }
@@ -220,10 +202,12 @@ TestPlan PlanOptions::given_values(std::uint64_t seed) const {
   for (const auto& read : readers_) read(*this, plan);
   choose_versions(plan, target, given());
   const auto& workload = texts_.at("--workload");
-  plan.workload = workload ? *workload : default_workload(plan, target);
+  if (workload) plan.workload = *workload;
+  // The default workload of such a target depends on its bugs.
+  if (!workload && target.workload != nullptr) check_bugs(plan, target);
   plan.seed = seed;
   const auto& nodes = texts_.at("--nodes");
-  if (plan.environment == "ssh") {
+  if (traits_of(plan.environment).is_remote) {
     choose_machines(texts_, plan);
   } else if (nodes) {
     plan.nodes = parse_nodes(*nodes);
@@ -235,15 +219,26 @@ TestPlan PlanOptions::given_values(std::uint64_t seed) const {
 TestPlan PlanOptions::plan(std::uint64_t seed) const {
   TestPlan plan = given_values(seed);
   Fields fields = given();
-  fields.insert({"--seed", "--env", "--workload", "--versions"});
-  if (has_own_nodes(plan.environment) || !plan.machines.empty()) fields.insert("--nodes");
-  const Pool pool = pool_for(plan);
+  fields.insert({"--seed", "--env"});
   if (const auto& concurrency = texts_.at("--concurrency")) {
     Fields others = fields;
     others.erase("--concurrency");
-    plan.concurrency = parse_concurrency(*concurrency, default_plan(plan, others, pool).nodes);
+    const int nodes = require<UsageError>(complete_plan(plan, others)).nodes;
+    plan.concurrency = parse_concurrency(*concurrency, nodes);
   }
-  return default_plan(plan, fields, pool);
+  return require<UsageError>(complete_plan(plan, fields));
+}
+
+std::string PlanOptions::arguments_from(const TestPlan& first) const {
+  Fields fields = given();
+  fields.insert("--seed");
+  if (!first.fail_fast) fields.insert("--no-fail-fast");
+  if (!first.machines.empty()) fields.insert("--env");  // --ssh-user may have implied it
+  // Each seed may draw another number of nodes.
+  const std::string concurrency = texts_.at("--concurrency").value_or("");
+  if (!concurrency.ends_with('n')) return arguments(first, fields);
+  fields.erase("--concurrency");
+  return arguments(first, fields) + " --concurrency " + concurrency;
 }
 
 TestPlan plan_of(const std::string& arguments) {

@@ -36,6 +36,9 @@ class PlanOptions {
   TestPlan plan(std::uint64_t seed) const;
   TestPlan plan() const { return plan(seed()); }
   Fields given() const;
+  // Returns the arguments that give `first` again, and for later seeds the plans of these options.
+  // They name all that was given, even if the first seed would have drawn the same.
+  std::string arguments_from(const TestPlan& first) const;
 
  private:
   // Adds the options, heading by heading.
@@ -44,7 +47,6 @@ class PlanOptions {
   TestPlan given_values(std::uint64_t seed) const;
   void choose_environment(TestPlan& plan, const TargetEntry& target) const;
   void count_nodes(TestPlan& plan) const;
-  std::string default_workload(const TestPlan& plan, const TargetEntry& target) const;
 
   // These hold what was typed, by flag.
   TypedTexts texts_;

@@ -8,6 +8,7 @@
 #include "harness/core/assertion_mark.hpp"
 #include "harness/core/node_marks.hpp"
 #include "harness/core/op_error.hpp"
+#include "harness/core/ready_op.hpp"
 #include "harness/core/upgrade_op.hpp"
 
 namespace faultline {
@@ -20,7 +21,7 @@ bool is_mark(Symbol f) {
 
 bool is_fault_or_cure(Symbol f) {
   return !is_mark(f) && f != kAwaitElection && f != kAwaitEvent && f != kHandOver &&
-         f != kCompare && f != kAwaitUpgrade;
+         f != kCompare && f != kAwaitUpgrade && f != kAwaitReady;
 }
 
 bool is_fault_or_cure(const Op& completion) {

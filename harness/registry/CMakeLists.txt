@@ -1,6 +1,7 @@
 # What a test of Raft in the simulator needs, which is built first: see harness/cli/CMakeLists.txt.
 faultline_library(faultline_registry COLD SOURCES
   nemesis_registry.cpp
+  plan_defaults.cpp
   registry.cpp
   simulated_raft.cpp
   upgrade_plans.cpp

@@ -5,6 +5,7 @@
 
 #include "harness/registry/image_versions.hpp"
 #include "harness/registry/simulated_raft.hpp"
+#include "harness/run/event_wait.hpp"
 #include "targets/dynamo/bugs.hpp"
 #include "targets/dynamo/dynamo_target.hpp"
 #include "targets/etcd/etcd_target.hpp"
@@ -134,7 +135,7 @@ std::vector<TargetEntry> built_in_targets() {
        .check = etcd::check_installed,
        .check_clients = [] { return Result<void>(); },
        .abilities = etcd::client_abilities(),
-       .election = 1'500 * kMillisecond,  // a follower waits for 1 to 2 s
+       .election = kProgramElection,
        .prepare_versions = prepare_etcd_versions},
   };
 }

@@ -9,6 +9,7 @@
 
 #include "harness/core/tools/own_command.hpp"
 #include "harness/core/tools/utf8.hpp"
+#include "harness/registry/plan_defaults.hpp"
 #include "harness/registry/simulated_raft.hpp"
 #include "targets/maelstrom/maelstrom_target.hpp"
 #include "targets/maelstrom/network.hpp"
@@ -127,6 +128,10 @@ std::vector<Report> check_run(const TestPlan& plan, const History& history,
   return reports;
 }
 
+// The time between two faults is at most the time limit divided by this, so that even a short run
+// has a fault.
+constexpr int kLeastIntervals = 10;
+
 // Writes the options of `maelstrom test` that differ from their defaults.
 class CommandLine {
  public:
@@ -156,11 +161,15 @@ class CommandLine {
 
 std::string arguments_of(const TestPlan& plan) {
   const auto options = maelstrom::parse_options(plan.settings);
-  if (!options) return arguments(plan, {"--target", "--set", "--seed"});
-  const TestPlan usual = maelstrom_defaults();
   const auto workload =
       std::ranges::find(maelstrom_workloads(), plan.workload, &MaelstromWorkload::ours);
-  const auto settings = maelstrom::to_settings(*options);
+  const auto settings = options ? maelstrom::to_settings(*options) : std::vector<std::string>();
+  // `test --target maelstrom` makes plans that Maelstrom's options cannot describe.
+  if (!options || workload == maelstrom_workloads().end() || settings != plan.settings ||
+      complete_maelstrom_plan(plan) != plan) {
+    return arguments(plan, unusual_fields(plan));
+  }
+  const TestPlan usual = maelstrom_defaults();
   const auto setting = [&](const std::string& name) {
     for (const std::string& one : settings) {
       if (one.starts_with(name + "=")) return one.substr(name.size() + 1);
@@ -168,8 +177,7 @@ std::string arguments_of(const TestPlan& plan) {
     return std::string();
   };
   CommandLine line;
-  line.add("-w",
-           std::string(workload == maelstrom_workloads().end() ? plan.workload : workload->name));
+  line.add("-w", std::string(workload->name));
   line.add("--bin", options->program.front());
   line.add_nodes(plan, options->first_number);
   line.add("--time-limit", seconds_text(plan.time_limit), seconds_text(usual.time_limit));
@@ -236,8 +244,20 @@ TestPlan maelstrom_defaults() {
   return plan;
 }
 
-int maelstrom_threads_per_key(int nodes, int concurrency) {
-  return concurrency % (2 * nodes) == 0 ? 2 * nodes : concurrency;
+TestPlan complete_maelstrom_plan(const TestPlan& given) {
+  const TestPlan usual = maelstrom_defaults();
+  TestPlan plan = with_only(given, {"--env", "--workload", "--consistency", "--nemesis", "--set",
+                                    "--seed", "--nodes", "--concurrency", "--rate", "--time-limit",
+                                    "--key-count", "--max-txn-length", "--max-writes-per-key"});
+  plan.target = usual.target;
+  plan.ops_per_key = usual.ops_per_key;
+  plan.compare = usual.compare;
+  plan.fail_fast = usual.fail_fast;
+  if (plan.is_in_virtual_time()) plan.latency = usual.latency;
+  plan.nemesis_interval = std::min(given.nemesis_interval, plan.time_limit / kLeastIntervals);
+  const int group = 2 * plan.nodes;
+  plan.threads_per_key = plan.concurrency % group == 0 ? group : plan.concurrency;
+  return plan;
 }
 
 }  // namespace faultline

@@ -25,10 +25,8 @@ const std::vector<MaelstromWorkload>& maelstrom_workloads();
 // but in virtual time.
 TestPlan maelstrom_defaults();
 
-// The time between two faults is at most the time limit divided by this.
-inline constexpr int kLeastIntervals = 10;
-
-// How many processes work on a key of the workload register.
-int maelstrom_threads_per_key(int nodes, int concurrency);
+// Returns the plan that `maelstrom test` runs: the fields of `given` for which the command has
+// options, and all others as it derives them from these.
+TestPlan complete_maelstrom_plan(const TestPlan& given);
 
 }  // namespace faultline

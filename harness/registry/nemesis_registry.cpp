@@ -23,7 +23,7 @@ const std::vector<NemesisEntry>& nemeses() {
       {"partition",
        "cuts the network between nodes: isolates one node, a minority or the leader; splits it in "
        "halves, a majorities ring or a bridge; cuts one way only",
-       "start-partition", "stop-partition", make_partition, 85, 3},
+       "start-partition", "stop-partition", make_partition, 85, 3, 2},
       {"partition-clients",
        "cuts the network between clients and one node, a minority, a majority or the leader; also "
        "one way only: requests or answers",
@@ -67,7 +67,7 @@ const std::vector<NemesisEntry>& nemeses() {
       {"membership",
        "removes and adds nodes, takes away their vote, or moves the leadership; sometimes two "
        "changes at once, and often without waiting until that is done",
-       "change-members", "restore-members", make_membership, 33, 1},
+       "change-members", "restore-members", make_membership, 33, 1, 3},
       {"upgrade", "replaces the nodes one by one with the next of --versions", "", "",
        make_upgrade},
   };

@@ -20,8 +20,10 @@
 #include "harness/registry/upgrade_plans.hpp"
 #include "harness/registry/workloads/read_write_workloads.hpp"
 #include "harness/run/comparison.hpp"
+#include "harness/run/environment_traits.hpp"
 #include "harness/run/event_wait.hpp"
 #include "harness/run/handover.hpp"
+#include "harness/run/ready_wait.hpp"
 #include "harness/run/requirement.hpp"
 #include "nemeses/compose.hpp"
 #include "nemeses/follow_up.hpp"
@@ -132,7 +134,7 @@ Result<std::unique_ptr<Nemesis>> make_nemeses(const TestPlan& plan, const Parts&
   std::vector<std::unique_ptr<Nemesis>> upkeep;
   std::set<std::string> seen;
   NemesisContext context = nemesis_context(*parts.environment, *parts.target);
-  context.is_slow = plan.environment != "sim";
+  context.is_slow = traits_of(plan.environment).runs_programs;
   context.time_limit = plan.time_limit;
   for (const std::string& name : in_order(plan.nemeses)) {
     if (!seen.insert(name).second) return Error{fmt::format("nemesis '{}' is named twice", name)};
@@ -146,6 +148,8 @@ Result<std::unique_ptr<Nemesis>> make_nemeses(const TestPlan& plan, const Parts&
   // However many there are of these, faults have half of the turns.
   if (!upkeep.empty()) members = two_of(std::move(members), std::move(upkeep));
   auto all = settling(with_follow_ups(compose_nemeses(std::move(members))), *parts.environment);
+  all = with_ready_waits(std::move(all), *parts.environment,
+                         parts.target->readiness(*parts.environment));
   const WaitLimits limits{election, 2 * plan.nemesis_interval, context.is_slow};
   if (election > 0) {
     all =
@@ -156,9 +160,8 @@ Result<std::unique_ptr<Nemesis>> make_nemeses(const TestPlan& plan, const Parts&
   }
   if (!plan.all_lead) return all;
   // A real system may take its time, and what its nodes hold may be known without that.
-  const bool is_simulated = plan.environment == "sim";
   return with_handovers(std::move(all), *parts.environment, *parts.target,
-                        is_simulated ? Handover::required : Handover::worth_a_try);
+                        context.is_slow ? Handover::worth_a_try : Handover::required);
 }
 
 }  // namespace
@@ -191,11 +194,6 @@ Result<TargetEntry> find_target(const std::string& name) {
 
 std::string target_name(const std::string& given) {
   return in_use().folder_name == nullptr ? given : in_use().folder_name(given);
-}
-
-bool has_own_nodes(std::string_view environment) {
-  const auto found = std::ranges::find(environments(), environment, &EnvironmentEntry::name);
-  return found != environments().end() && found->count != nullptr;
 }
 
 bool is_built_in(const std::string& target) {
@@ -235,7 +233,8 @@ Result<Parts> assemble(const TestPlan& plan) {
     return Error{fmt::format("--power-failure {}: expected none, last, torn or any",
                              printable(plan.power_failure))};
   }
-  if (plan.power_failure != TestPlan().power_failure && plan.environment != "virtual") {
+  if (plan.power_failure != TestPlan().power_failure &&
+      !traits_of(plan.environment).emulates_kernel) {
     return Error{fmt::format("--power-failure: power fails only in virtual time, not in {}",
                              plan.environment)};
   }
@@ -289,7 +288,6 @@ Pool pool_for(const TestPlan& plan) {
   const auto environment_entry = find("environment", environments(), plan.environment);
   const auto target_entry = find_target(plan.target);
   if (!environment_entry || !target_entry) return pool;
-  pool.nodes = has_own_nodes(plan.environment) ? plan.nodes : target_entry->nodes;
   const auto environment = (*environment_entry)->make(plan);
   const auto target = target_entry->make(plan);
   if (!target) return pool;
@@ -303,11 +301,12 @@ Pool pool_for(const TestPlan& plan) {
   const bool hangs_on_leases = object == "service" || object == "lock" || object == "election";
   for (const NemesisEntry& entry : nemeses()) {
     // The simulator reorders messages anyway, and has `stall` only if it is asked for.
-    if (entry.make == make_stall && plan.environment == "sim") continue;
+    if (entry.make == make_stall && !traits_of(plan.environment).runs_programs) continue;
+    if (plan.nodes < entry.min_nodes) continue;
     if (entry.make != nullptr && may_be_drawn(entry, plan) && entry.make(context)) {
       const bool is_usual = std::ranges::find(usual, entry.name) != usual.end();
       // In virtual time thousands of writes take minutes.
-      const bool is_costly = plan.environment == "virtual" && entry.make == make_lag;
+      const bool is_costly = traits_of(plan.environment).emulates_kernel && entry.make == make_lag;
       int weight = hangs_on_leases && entry.make == make_pause ? 3 : 1;
       if (object == "store" && is_upkeep(entry)) weight = 4;  // only its clients read old revisions
       const int share = (is_ours || is_usual) && !is_costly ? weight * entry.share : 0;

@@ -12,6 +12,7 @@
 
 #include "harness/core/checker.hpp"
 #include "harness/run/controller.hpp"
+#include "harness/run/environment_traits.hpp"
 #include "harness/run/plan.hpp"
 #include "harness/run/swarm.hpp"
 #include "nemeses/context.hpp"
@@ -111,6 +112,8 @@ struct NemesisEntry {
   int percent = 33;  // of the runs of a swarm that have it; more for what most bugs need
   // How often real programs have it by default, relative to the others; 0: only if it is asked for.
   int share = 0;
+  // It is not drawn for a smaller cluster, where it could be made but would do nothing.
+  int min_nodes = 1;
 };
 
 // The targets and environments of a program. The one that is built first has one of each; workloads
@@ -130,7 +133,8 @@ void use_registry(Registry registry);
 
 const std::vector<TargetEntry>& targets();    // that are part of the program
 bool is_built_in(const std::string& target);  // by its name
-// One of them, or a folder, by its path or name. Error: there is none, or what is wrong with it.
+// One of them, or a folder, by its path or name. It is cheap: a folder is read again only if its
+// file has changed. Error: there is none, or what is wrong with it.
 Result<TargetEntry> find_target(const std::string& name);
 // The same for what was given to --target; throws UsageError.
 TargetEntry given_target(const std::string& name);
@@ -138,8 +142,9 @@ TargetEntry given_target(const std::string& name);
 // name.
 std::string target_name(const std::string& given);
 const std::vector<EnvironmentEntry>& environments();
-// Whether nodes are there already in this one, each with its program.
-bool has_own_nodes(std::string_view environment);
+inline bool has_own_nodes(std::string_view environment) {
+  return traits_of(environment).has_own_nodes;
+}
 const std::vector<WorkloadEntry>& workloads();
 const std::vector<NemesisEntry>& nemeses();
 
@@ -148,8 +153,8 @@ const std::vector<NemesisEntry>& nemeses();
 Result<Parts> assemble(const TestPlan& plan);
 
 // Returns what a swarm may draw from: the nemeses for which the plan's target and environment have
-// the powers, and the settings that do not change what is promised. Returns an empty pool if the
-// plan names something unknown.
+// the powers and enough nodes, and the settings that do not change what is promised. Returns an
+// empty pool if the plan names something unknown.
 Pool pool_for(const TestPlan& plan);
 
 // The checks of a plan: complete, stats, those of its workload, recovery.

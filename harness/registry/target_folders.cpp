@@ -4,7 +4,10 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <chrono>
 #include <fstream>
+#include <map>
+#include <mutex>
 #include <set>
 #include <sstream>
 #include <system_error>
@@ -15,6 +18,7 @@
 #include "harness/environments/local/find_program.hpp"
 #include "harness/registry/folder_versions.hpp"
 #include "harness/registry/stated_workloads.hpp"
+#include "harness/run/event_wait.hpp"
 #include "targets/folder/closest_name.hpp"
 #include "targets/folder/folder_target.hpp"
 
@@ -213,17 +217,16 @@ TargetEntry entry_of(const ReadFolder& read) {
   entry.workload = [read](const TestPlan&) { return default_workload(read); };
   entry.own_workloads = stated_workloads(
       description, [read](const folder::Command& command) { return read->words(command); });
-  entry.election = 1'500 * kMillisecond;
+  entry.election = kProgramElection;
   entry.nodes = description.nodes;
   entry.installs = !description.install.empty();
   entry.folder = read->path.string();
   return entry;
 }
 
-Result<TargetEntry> read_folder(const fs::path& path) {
+Result<TargetEntry> parse_folder(const fs::path& path, const fs::path& full) {
   std::ostringstream text;
   text << std::ifstream(path / kTargetFile, std::ios::binary).rdbuf();
-  const fs::path full = fs::absolute(path).lexically_normal();
   auto description = folder::read_description(text.str(), full, known_workloads());
   if (!description) {
     return Error{fmt::format("{} is not as it must be\n{}", (path / kTargetFile).string(),
@@ -241,6 +244,28 @@ Result<TargetEntry> read_folder(const fs::path& path) {
   }
   TargetEntry entry = entry_of(read);
   entry.file = text.str();
+  return entry;
+}
+
+// Reads a folder once, and again only if its file has changed or was invalid.
+Result<TargetEntry> read_folder(const fs::path& path) {
+  // File times are coarse: a file that is newer than this may change again and keep its time.
+  constexpr std::chrono::milliseconds kTick{20};
+  using Stamp = std::pair<fs::file_time_type, std::uintmax_t>;
+  static std::mutex mutex;
+  static std::map<fs::path, std::pair<Stamp, TargetEntry>> known;
+
+  const fs::path full = fs::absolute(path).lexically_normal();
+  const fs::path file = path / kTargetFile;
+  std::error_code ignored;
+  const Stamp stamp{fs::last_write_time(file, ignored), fs::file_size(file, ignored)};
+  const auto now = fs::file_time_type::clock::now();
+  const bool is_new = stamp.first > now - kTick && stamp.first < now + kTick;
+  const std::lock_guard lock(mutex);
+  const auto found = known.find(full);
+  if (found != known.end() && found->second.first == stamp) return found->second.second;
+  Result<TargetEntry> entry = parse_folder(path, full);
+  if (entry && !is_new) known.insert_or_assign(full, std::pair(stamp, *entry));
   return entry;
 }
 

@@ -12,6 +12,7 @@ faultline_library(faultline_run SOURCES
   controller.cpp
   environment_traits.cpp
   event_wait.cpp
+  fault_rounds.cpp
   fault_timing.cpp
   failure_causes.cpp
   known_failures.cpp
@@ -24,6 +25,7 @@ faultline_library(faultline_run SOURCES
   op_nodes.cpp
   plan.cpp
   reached.cpp
+  ready_wait.cpp
   regression.cpp
   requirement.cpp
   schedule.cpp
@@ -32,5 +34,6 @@ faultline_library(faultline_run SOURCES
   shrink_list.cpp
   run_coverage.cpp
   seed_set.cpp
+  slow_starts.cpp
   swarm.cpp
   LINK faultline_core faultline_generators)

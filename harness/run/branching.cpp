@@ -4,6 +4,7 @@
 
 #include "harness/core/rng.hpp"
 #include "harness/generators/generators.hpp"
+#include "harness/run/environment_traits.hpp"
 #include "harness/run/fault_timing.hpp"
 
 namespace faultline {
@@ -24,7 +25,7 @@ Time first_departure(const TestPlan& plan, std::int64_t i) {
 Gen wait_for_branch(const TestPlan& plan, const Branch& branch) {
   Time time = branch.time;
   Rng rng = Rng(branch.seed).split("first fault");
-  if (plan.environment == "virtual" && rng.chance(3, 4)) {
+  if (traits_of(plan.environment).emulates_kernel && rng.chance(3, 4)) {
     time += draw_gap(rng, plan.nemesis_interval);
   }
   return gen::each([time](const Context& context) {
@@ -33,7 +34,7 @@ Gen wait_for_branch(const TestPlan& plan, const Branch& branch) {
 }
 
 void branch_operations(const TestPlan& plan, Clock& clock, Interpreter& interpreter) {
-  if (plan.environment != "virtual") return;
+  if (!traits_of(plan.environment).emulates_kernel) return;
   for (const Branch& branch : plan.branches) {
     clock.call_at(branch.time, [&interpreter, seed = branch.seed] {
       interpreter.draw_from(Rng(seed).split("ops"));

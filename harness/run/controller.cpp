@@ -15,8 +15,8 @@
 #include "harness/run/cluster_watch.hpp"
 #include "harness/run/comparison.hpp"
 #include "harness/run/early_end.hpp"
-#include "harness/run/event_wait.hpp"
-#include "harness/run/fault_timing.hpp"
+#include "harness/run/environment_traits.hpp"
+#include "harness/run/fault_rounds.hpp"
 #include "harness/run/fresh_keys.hpp"
 #include "harness/run/handover.hpp"
 #include "harness/run/interpreter.hpp"
@@ -24,11 +24,6 @@
 
 namespace faultline {
 namespace {
-
-// A change of members takes hardly longer, if nothing comes in between.
-constexpr Duration kLongestChange = 50 * kMillisecond;
-// Something that has been broken for so many mean intervals is healed next.
-constexpr int kLong = 4;
 
 std::string text_of(const std::exception_ptr& failure) {
   try {
@@ -38,10 +33,6 @@ std::string text_of(const std::exception_ptr& failure) {
   } catch (...) {
     return "an exception of no known kind";
   }
-}
-
-bool may_be_proposed(Symbol f) {
-  return f != kHandOver && f != kCompare;
 }
 
 class RunningTest {
@@ -55,18 +46,20 @@ class RunningTest {
         watch_(*parts.target, *parts.environment, listener()),
         machine_watch_(*parts.environment,
                        [this](const StarvedMark& mark) { tell(kStarved, mark.value()); }),
-        assertions_(*parts.environment, *parts.target, plan.environment == "virtual"),
+        assertions_(*parts.environment, *parts.target, traits_of(plan.environment).emulates_kernel),
         interpreter_(setup(), rng_for(plan, "ops")) {}
 
   Task<> run() {
     co_await assertions_.begin();
     Result<void> started;
     if (hooks_.prepare) started = co_await hooks_.prepare();
+    const Time begin = parts_.environment->clock().now();
     if (started) started = co_await parts_.target->start(*parts_.environment);
     if (!started) {
       result_ = started.error();
       co_return;
     }
+    faults_.see_first_start(parts_.environment->clock().now() - begin);
     hooks_.started();
     branch_operations(plan_, parts_.environment->clock(), interpreter_);
     co_await watch();
@@ -139,6 +132,7 @@ class RunningTest {
       if (!op.key.is_nothing()) keys_.insert(op.key);
       hooks_.record(op);
       early_end_.see(op);
+      faults_.see(op);
       if (op.is_nemesis()) see_nemesis(op);
       look_inside();
     };
@@ -164,22 +158,9 @@ class RunningTest {
     const bool has_failed = op.type == OpType::info && !op.error.empty();
     if (has_failed && early_end_.is_past_main_phase()) not_healed_ = op.error;
     nemesis_is_busy_ = op.type == OpType::invoke;
-    change_is_under_way_ = op.f == kBeginChange && op.error.empty();
-    if (nemesis_is_busy_ && parts_.nemesis->healing().empty()) well_until_ = op.time;
-    if (!nemesis_is_busy_ && is_watched()) see_aftermath(op);
     // A node that is started next would leave no trace of how it ended before.
     if (nemesis_is_busy_ && is_watched()) watch_.look_for_deaths();
     if (!nemesis_is_busy_) write_waiting_marks();
-  }
-
-  void see_aftermath(const Op& op) {
-    const bool is_broken = !parts_.nemesis->healing().empty();
-    const bool has_lasted = op.time - well_until_ >= kLong * plan_.nemesis_interval;
-    const bool is_passing =
-        !is_broken && aftermath_ != Aftermath::broken && is_fault_or_cure(op) && op.error.empty();
-    aftermath_ = is_broken ? Aftermath::broken : Aftermath::healthy;
-    if (is_passing) aftermath_ = Aftermath::passing;
-    if (is_broken && has_lasted) aftermath_ = Aftermath::lasted;
   }
 
   void look_inside() {
@@ -201,7 +182,7 @@ class RunningTest {
   }
 
   // In virtual time elections are too many, and of a seed: whoever wants them can see them.
-  bool is_watched() const { return plan_.environment != "sim"; }
+  bool is_watched() const { return traits_of(plan_.environment).runs_programs; }
   Task<> watch() {
     if (!is_watched()) co_return;
     const auto executor = co_await asio::this_coro::executor;
@@ -230,73 +211,7 @@ class RunningTest {
     // With a rate of 0 clients do nothing for all that time.
     Gen ops = plan_.rate == 0 ? gen::sleep(plan_.time_limit)
                               : gen::stagger(kSecond / plan_.rate, parts_.workload->generator());
-    return gen::time_limit(plan_.time_limit, gen::clients(std::move(ops), faults()));
-  }
-
-  // A pause, a fault or a cure, a pause, ... First the cluster is seen to work for a while. Each
-  // round has a stream of chance of its own: what clients do does not change what the nemesis
-  // draws.
-  Gen faults() const {
-    if (!std::ranges::any_of(parts_.nemesis->functions(), may_be_proposed)) return nullptr;
-    const bool waits = waits_for_events(*parts_.nemesis);
-    const auto round = [this, waits](const Context& context, std::int64_t i) {
-      Gen next = fault(context, i, waits);
-      if (!may_compare_before(i)) return next;
-      return gen::sequence({gen::once(compare_now()), std::move(next)});
-    };
-    return gen::sequence({gen::sleep(plan_.nemesis_interval), gen::numbered(round)});
-  }
-
-  // When all is well, nodes may be asked what they hold: whoever is killed next forgets what it
-  // held earlier. Not always, since some faults must follow soon after a cure.
-  bool may_compare_before(std::int64_t i) const {
-    if (i == 0 || change_is_under_way_ || !can_compare()) return false;
-    Rng rng = rng_for(plan_, "comparisons").split(static_cast<std::uint64_t>(i));
-    return rng.chance(1, 3) && parts_.nemesis->healing().empty();
-  }
-
-  // The i-th. Where a branch begins, all is as it would be without it until its time has come.
-  Gen fault(const Context& context, std::int64_t i, bool waits) const {
-    const Branch* const branch = branch_of(plan_.branches, i);
-    const bool begins = branch != nullptr && branch->after == i;
-    Rng rng = chance_of_fault(begins ? branch_of(plan_.branches, i - 1) : branch, i);
-    const bool hears = waits && parts_.environment->hears_logs();
-    std::optional<Duration> unusual;
-    if (is_watched()) unusual = draw_unusual_gap(rng, plan_.nemesis_interval, aftermath_);
-    gen::Gens steps;
-    if (change_is_under_way_ && !begins) {
-      if (hears && rng.chance(3, 4)) {
-        steps.push_back(gen::once(draw_next_event_wait(rng)));
-      } else {
-        steps.push_back(gen::sleep(rng.between(1, kLongestChange)));
-      }
-    } else if (unusual) {
-      steps.push_back(gen::sleep(*unusual));
-    } else if (hears && rng.chance(1, 3)) {  // no longer than a pause, whether it happens or not
-      steps.push_back(gen::once(draw_event_wait(rng)));
-    } else if (const Duration pause = draw_gap(rng, plan_.nemesis_interval);
-               !begins || context.time + pause < first_departure(plan_, i)) {
-      steps.push_back(gen::sleep(pause));
-      if (waits && rng.chance(1, hears ? 2 : 3))
-        steps.push_back(gen::once(draw_election_wait(rng)));
-    }
-    if (begins) {
-      steps.push_back(wait_for_branch(plan_, *branch));
-      rng = chance_of_fault(branch, i);
-    }
-    const auto propose = [this, rng](const Context&) {
-      const std::vector<Op> cures = parts_.nemesis->healing();
-      if (aftermath_ == Aftermath::lasted && !cures.empty()) return std::optional(cures.front());
-      Rng again = rng;  // whoever asks twice is told the same
-      return parts_.nemesis->propose(again);
-    };
-    steps.push_back(gen::limit(1, gen::each(propose)));
-    return gen::sequence(std::move(steps));
-  }
-
-  Rng chance_of_fault(const Branch* branch, std::int64_t i) const {
-    const Rng chance = branch == nullptr ? rng_for(plan_, "faults") : Rng(branch->seed);
-    return chance.split(static_cast<std::uint64_t>(i));
+    return gen::time_limit(plan_.time_limit, gen::clients(std::move(ops), faults_.generator()));
   }
 
   Gen healing() const {
@@ -370,9 +285,7 @@ class RunningTest {
   bool healed_ = false;
   Symbol not_healed_;  // what went wrong when everything was to be mended
   bool nemesis_is_busy_ = false;
-  Time well_until_ = 0;                       // nothing was broken before
-  bool change_is_under_way_ = false;          // that the nemesis began with its latest op
-  Aftermath aftermath_ = Aftermath::healthy;  // of that op, where programs are real
+  FaultRounds faults_{plan_, parts_};
   std::vector<std::pair<Symbol, Value>> waiting_marks_;  // to be marked
   std::exception_ptr watch_failure_;
   ClusterWatch watch_;

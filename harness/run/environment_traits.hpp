@@ -13,6 +13,11 @@ struct EnvironmentTraits {
   bool has_virtual_time = false;
   // Nodes run on other machines, where nobody knows why the kernel killed a program.
   bool is_remote = false;
+  // Faultline answers the system calls of real programs. So it can cut their power, stop them at
+  // any moment and watch what they write, and each of their operations costs real time.
+  bool emulates_kernel = false;
+  // The nodes are there before the run, each with its program and its data, as containers are.
+  bool has_own_nodes = false;
 };
 
 // Returns the traits of real processes on this machine for a name that no environment has.

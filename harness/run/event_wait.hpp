@@ -23,6 +23,9 @@ Op draw_election_wait(Rng& rng);
 Op draw_event_wait(Rng& rng);       // for what has seldom happened
 Op draw_next_event_wait(Rng& rng);  // for anything but what happens all the time
 
+// An election among real programs mostly takes no longer: a follower of etcd waits for 1 to 2 s.
+inline constexpr Duration kProgramElection = 1'500 * kMillisecond;
+
 // How long a wait lasts at most, if nothing happens.
 struct WaitLimits {
   Duration election;  // nor does any wait go on longer after what it waited for

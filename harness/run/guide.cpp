@@ -4,6 +4,8 @@
 #include <array>
 #include <iterator>
 
+#include "harness/run/environment_traits.hpp"
+
 namespace faultline {
 namespace {
 
@@ -14,7 +16,7 @@ TestPlan branched(TestPlan plan, const Reached& there, Rng& rng) {
   constexpr std::array<Duration, 4> kMost{100 * kMicrosecond, 2 * kMillisecond, 20 * kMillisecond,
                                           200 * kMillisecond};
   // In virtual time a branch has changed the operations even before its first fault.
-  const bool only_faults = plan.environment != "virtual";
+  const bool only_faults = !traits_of(plan.environment).emulates_kernel;
   std::erase_if(plan.branches, [&](const Branch& branch) {
     return (only_faults && branch.after >= there.faults) || branch.time >= there.time;
   });

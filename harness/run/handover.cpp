@@ -8,6 +8,7 @@
 
 #include "harness/core/op_error.hpp"
 #include "harness/run/controller.hpp"
+#include "harness/run/environment_traits.hpp"
 #include "harness/run/interpreter.hpp"
 #include "harness/run/op_nodes.hpp"
 #include "harness/run/schedule.hpp"
@@ -159,7 +160,7 @@ Task<> follow_final_phase(const TestPlan& plan, const ScheduledPhase& phase, Par
   ScheduledPhase part;
   bool has_asked = false;
   for (const Op& op : phase.ops) {
-    if (op.f == kHandOver && plan.environment == "virtual") {
+    if (op.f == kHandOver && traits_of(plan.environment).emulates_kernel) {
       co_await interpreter.run(scheduled(part));
       if (!std::exchange(has_asked, true)) co_await parts.target->leader(*parts.environment);
       part.ops.assign(1, op);

@@ -93,7 +93,9 @@ std::string argument(Duration duration) {
 
 template <class Field>
 std::string option(const char* flag, const Field& field) {
-  return fmt::format(" {} {}", flag, shell_word(argument(field)));
+  const std::string value = argument(field);
+  // As a word of its own, such a value would be taken for the next option.
+  return fmt::format(" {}{}{}", flag, value.starts_with("--") ? '=' : ' ', shell_word(value));
 }
 // A flag that takes no value and turns something on, or off; there may be one of each.
 std::string option(const char* flag, const bool& on) {

@@ -6,6 +6,7 @@
 
 #include "harness/core/rng.hpp"
 #include "harness/core/upgrade_op.hpp"
+#include "harness/run/environment_traits.hpp"
 
 namespace faultline {
 namespace {
@@ -54,6 +55,15 @@ std::vector<std::string> draw_nemeses(Rng rng, const std::vector<Pool::Nemesis>&
   return drawn;
 }
 
+// Returns those of the usual faults that the cluster can have: one node cannot be partitioned.
+std::vector<std::string> usual_faults(const std::vector<Pool::Nemesis>& pool) {
+  std::vector<std::string> names = TestPlan().nemeses;
+  std::erase_if(names, [&pool](const std::string& name) {
+    return !pool.empty() && std::ranges::count(pool, name, &Pool::Nemesis::name) == 0;
+  });
+  return names;
+}
+
 // Draws one or two kinds of faults. Sometimes, or if there are none to draw, it gives the usual
 // ones.
 std::vector<std::string> draw_faults(Rng rng, const std::vector<Pool::Nemesis>& pool) {
@@ -70,7 +80,7 @@ std::vector<std::string> draw_faults(Rng rng, const std::vector<Pool::Nemesis>& 
     names.push_back(pool[drawn].name);
     shares[drawn] = 0;
   }
-  return names.empty() ? TestPlan().nemeses : names;
+  return names.empty() ? usual_faults(pool) : names;
 }
 
 // Draws faults and, in many runs, upkeep beside them; now and then upkeep alone. The names are in
@@ -124,7 +134,8 @@ void draw_defaults(const Fields& given, const Pool& pool, TestPlan& plan) {
   set("--nodes", plan.nodes, std::span(kNodes));
   set("--rate", plan.rate, std::span(kRates));
   set("--nemesis-interval", plan.nemesis_interval, std::span(kIntervals));
-  if (plan.environment == "sim") set("--latency", plan.latency, std::span(kLatencies));
+  if (!traits_of(plan.environment).runs_programs)
+    set("--latency", plan.latency, std::span(kLatencies));
   set("--ops-per-key", plan.ops_per_key, std::span(kOpsPerKey));
   set("--values", plan.values, std::span(kValues));
   draw_processes(swarm, given, plan);
@@ -140,11 +151,13 @@ void set_plain_defaults(const Fields& given, const Pool& pool, TestPlan& plan) {
   // The first run that somebody makes has the usual faults; the seeds after it draw others.
   if (draws_nemeses(plan, given) && plan.seed != TestPlan().seed) {
     plan.nemeses = draw_few_nemeses(Rng(plan.seed).split("few nemeses"), pool.nemeses);
+  } else if (!given.contains("--nemesis")) {
+    plan.nemeses = usual_faults(pool.nemeses);
   }
   // In real time a minute costs a minute, so more should happen in it; in virtual time an op costs
   // time, that of a real program most.
   if (!given.contains("--rate") && !plan.is_in_virtual_time()) plan.rate = 500;
-  if (!given.contains("--rate") && plan.environment == "virtual") plan.rate = 100;
+  if (!given.contains("--rate") && traits_of(plan.environment).emulates_kernel) plan.rate = 100;
   if (!given.contains("--concurrency")) plan.concurrency = 2 * plan.nodes;
   if (!given.contains("--threads-per-key")) {
     plan.threads_per_key = std::min(plan.nodes, plan.concurrency);
@@ -155,17 +168,14 @@ void set_plain_defaults(const Fields& given, const Pool& pool, TestPlan& plan) {
 
 TestPlan default_plan(const TestPlan& plan, const Fields& given, const Pool& pool) {
   TestPlan result = with_only(plan, given);
-  if (!given.contains("--swarm")) result.swarm = result.environment == "sim";
-  if (!given.contains("--all-lead")) {
-    result.all_lead = result.environment == "sim" || pool.hands_over;
-  }
-  if (!given.contains("--agreement")) result.agreement = result.environment == "sim";
-  Fields settled = given;
-  if (pool.nodes > 0 && settled.emplace("--nodes").second) result.nodes = pool.nodes;
+  const bool is_simulated = !traits_of(result.environment).runs_programs;
+  if (!given.contains("--swarm")) result.swarm = is_simulated;
+  if (!given.contains("--all-lead")) result.all_lead = is_simulated || pool.hands_over;
+  if (!given.contains("--agreement")) result.agreement = is_simulated;
   if (result.swarm) {
-    draw_defaults(settled, pool, result);
+    draw_defaults(given, pool, result);
   } else {
-    set_plain_defaults(settled, pool, result);
+    set_plain_defaults(given, pool, result);
   }
   if (result.versions.size() > 1 && !given.contains("--nemesis")) {
     result.nemeses.emplace_back(kUpgradeNemesis);
@@ -180,17 +190,7 @@ TestPlan default_plan(const TestPlan& plan, const Fields& given, const Pool& poo
 
 bool draws_nemeses(const TestPlan& plan, const Fields& given) {
   if (given.contains("--nemesis")) return false;
-  return plan.swarm || (plan.environment != "sim" && !given.contains("--swarm"));
-}
-
-Fields unusual_fields(const TestPlan& plan, const Pool& pool) {
-  Fields fields{"--seed"};
-  for (;;) {
-    const TestPlan standard = default_plan(plan, fields, pool);
-    const std::string_view different = first_difference(plan, standard);
-    if (different.empty()) return fields;
-    fields.emplace(different);
-  }
+  return plan.swarm || (traits_of(plan.environment).runs_programs && !given.contains("--swarm"));
 }
 
 }  // namespace faultline

@@ -11,7 +11,7 @@
 
 namespace faultline {
 
-// What there is to draw from for a target in an environment.
+// What there is to draw from for a target with its number of nodes in an environment.
 struct Pool {
   struct Nemesis {
     std::string name;
@@ -23,22 +23,18 @@ struct Pool {
   };
   std::vector<Nemesis> nemeses;                    // that can be used there
   std::vector<std::vector<std::string>> settings;  // of each setting that may be drawn, all choices
-  int nodes = 0;            // that the target has by default; 0: it does not say
   bool hands_over = false;  // leadership, to whichever node it is told
 };
 
 // `plan` with its fields `given`, and the defaults of that environment and seed in all others. With
 // swarm (the default in sim) defaults are drawn, each from a stream of its own: to give one field
-// changes no other, except that the number of processes fits how many work on a key. Where programs
-// are real, only the nemeses are drawn, and seldom more than two that break something: few runs fit
-// into an hour, and a third kind of fault hides what two of them show.
+// changes no other, except that the number of processes fits how many work on a key. The faults are
+// those of the pool, and the usual ones if it is empty. Where programs are real, only the nemeses
+// are drawn, and seldom more than two that break something: few runs fit into an hour, and a third
+// kind of fault hides what two of them show.
 TestPlan default_plan(const TestPlan& plan, const Fields& given, const Pool& pool);
 
 // Whether default_plan() draws the nemeses, so that each seed may have others.
 bool draws_nemeses(const TestPlan& plan, const Fields& given);
-
-// The fields that must be given, besides the seed, to have this plan: what equals the default is
-// left out.
-Fields unusual_fields(const TestPlan& plan, const Pool& pool);
 
 }  // namespace faultline

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "harness/registry/registry.hpp"
+#include "harness/run/environment_traits.hpp"
 #include "harness/run/regression.hpp"
 #include "harness/session/scratch_folder.hpp"
 #include "harness/session/shrink_oracle.hpp"
@@ -26,8 +27,8 @@ struct Budget {
 };
 
 Budget budget_for(const TestPlan& plan) {
-  if (plan.environment == "sim") return {200, 8, 10, 1};
-  if (plan.environment == "virtual") {
+  if (!traits_of(plan.environment).runs_programs) return {200, 8, 10, 1};
+  if (traits_of(plan.environment).emulates_kernel) {
     return {12, 4, 0, std::max(1U, std::thread::hardware_concurrency())};
   }
   return {6, 3, 0, 1};
@@ -71,7 +72,12 @@ struct SeedTries {
 void name_settings_of_bugs(TestPlan& plan) {
   const auto target = find_target(plan.target);
   if (!target || target->settings_of_bugs == nullptr) return;
-  const std::vector<std::string> implied = target->settings_of_bugs(plan.bugs);
+  std::vector<std::string> implied;
+  for (std::string& setting : target->settings_of_bugs(plan.bugs)) {
+    const bool is_named = std::ranges::count(plan.settings, setting) > 0 ||
+                          std::ranges::count(implied, setting) > 0;  // --set would refuse it twice
+    if (!is_named) implied.push_back(std::move(setting));
+  }
   plan.settings.insert(plan.settings.begin(), implied.begin(), implied.end());
 }
 
@@ -88,7 +94,7 @@ class RegressionSearch {
     candidates.push_back(random_test(failure_.plan, failure_.history));
     // Each edit of a real program changes when it does what. That hides a failure that needs its
     // operations at certain times, so the random test is the first choice there.
-    if (failure_.plan.environment != "sim") std::ranges::reverse(candidates);
+    if (traits_of(failure_.plan.environment).runs_programs) std::ranges::reverse(candidates);
     std::optional<RegressionTest> best;
     std::int64_t best_ops = 0;
     for (ScheduledTest& candidate : candidates) {

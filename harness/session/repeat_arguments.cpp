@@ -3,17 +3,16 @@
 #include <algorithm>
 #include <string_view>
 
-#include "harness/registry/registry.hpp"
-#include "harness/run/swarm.hpp"
+#include "harness/registry/plan_defaults.hpp"
 
 namespace faultline {
 
 std::string repeat_arguments(const TestPlan& plan) {
-  return arguments(plan, unusual_fields(plan, pool_for(plan)));
+  return arguments(plan, unusual_fields(plan));
 }
 
 std::string unusual_options(const TestPlan& plan) {
-  Fields fields = unusual_fields(plan, pool_for(plan));
+  Fields fields = unusual_fields(plan);
   for (const char* shown : {"--target", "--env", "--workload", "--seed"}) fields.erase(shown);
   const std::string text = arguments(plan, fields);
   return text.substr(std::min(text.size(), std::string_view("test ").size()));

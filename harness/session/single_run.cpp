@@ -17,6 +17,7 @@
 #include "harness/core/errors.hpp"
 #include "harness/registry/registry.hpp"
 #include "harness/registry/upgrade_plans.hpp"
+#include "harness/run/environment_traits.hpp"
 #include "harness/session/full_paths.hpp"
 #include "harness/session/interruption.hpp"
 #include "harness/session/judgement/run_check.hpp"
@@ -134,7 +135,8 @@ Tally record_run(const TestPlan& plan, const Schedule* schedule, const RunDirect
   Journal journal = require(Journal::create(run.file(kHistoryFile)));
   require(parts.environment->prepare(run.path().string()));
   std::optional<JournalFlusher> flusher;
-  if (plan.environment != "sim") flusher.emplace(parts.environment->clock(), journal);
+  if (traits_of(plan.environment).runs_programs)
+    flusher.emplace(parts.environment->clock(), journal);
   RunProgress progress;
   const auto keep_what_there_is = [&] {
     require(journal.flush());

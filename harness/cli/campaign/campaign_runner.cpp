@@ -12,6 +12,7 @@
 #include "harness/cli/campaign/guided_runs.hpp"
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/stable_hash.hpp"
+#include "harness/run/environment_traits.hpp"
 #include "harness/session/interruption.hpp"
 #include "harness/session/judgement/failures.hpp"
 #include "harness/session/repeat_arguments.hpp"
@@ -109,8 +110,8 @@ Json run_and_forget(const TestPlan& plan, const fs::path& root, RunInMemory firs
 
 // The logs of real programs have no times that we could read; their assertions have.
 std::vector<Reached> reached_by(const TestPlan& plan, const RunInMemory& run) {
-  return plan.environment == "sim" ? reached_in(run.node_logs, run.history)
-                                   : asserted_in(run.history);
+  return traits_of(plan.environment).runs_programs ? asserted_in(run.history)
+                                                   : reached_in(run.node_logs, run.history);
 }
 
 std::string work_on(const TestPlan& plan, const fs::path& root, bool keep, bool guided) {

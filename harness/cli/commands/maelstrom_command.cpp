@@ -1,4 +1,6 @@
 // faultline maelstrom: tests of programs that speak Maelstrom's protocol, with Maelstrom's options.
+#include "harness/cli/commands/maelstrom_command.hpp"
+
 #include <fmt/format.h>
 #include <unistd.h>
 
@@ -14,6 +16,7 @@
 #include <vector>
 
 #include "checkers/transactions/levels.hpp"
+#include "harness/cli/command_line.hpp"
 #include "harness/cli/commands.hpp"
 #include "harness/cli/flag_values.hpp"
 #include "harness/cli/message_log.hpp"
@@ -169,11 +172,8 @@ TestPlan plan_of(const MaelstromOptions& given) {
   plan.time_limit = parse_seconds("--time-limit", given.time_limit);
   plan.rate = parse_rate(given.rate);
   plan.concurrency = parse_processes(given.concurrency, plan.nodes);
-  plan.threads_per_key = maelstrom_threads_per_key(plan.nodes, plan.concurrency);
   plan.nemeses = parse_names("--nemesis", given.nemesis);
-  // So that even a short run has a fault.
-  plan.nemesis_interval = std::min(parse_seconds("--nemesis-interval", given.nemesis_interval),
-                                   plan.time_limit / kLeastIntervals);
+  plan.nemesis_interval = parse_seconds("--nemesis-interval", given.nemesis_interval);
   const bool has_levels = plan.workload == "append" || plan.workload == "wr";
   const std::string level = has_levels ? strongest_level(given.consistency) : "";
   if (has_levels && level != transactions::kStrictest) plan.consistency = level;
@@ -186,9 +186,8 @@ TestPlan plan_of(const MaelstromOptions& given) {
       parse_whole("--max-writes-per-key", given.max_writes_per_key, 1, UINT16_MAX));
   plan.seed = parse_whole("--seed", given.seed, 0, UINT64_MAX / 2);
   plan.environment = given.environment.value_or(plan.environment);
-  if (plan.environment != "virtual") plan.latency = TestPlan().latency;
   check_names(plan);
-  return plan;
+  return complete_maelstrom_plan(plan);
 }
 
 class MaelstromRuns {
@@ -227,7 +226,7 @@ class MaelstromRuns {
                counted(static_cast<std::size_t>(plan_.nodes), "node"),
                counted(static_cast<std::size_t>(plan_.concurrency), "client"),
                seconds_text(plan_.time_limit),
-               plan_.environment == "virtual" ? " of virtual time" : " of real time");
+               plan_.is_in_virtual_time() ? " of virtual time" : " of real time");
     fmt::print("Maelstrom's store/latest is {}/latest here, with the logs of the nodes\n",
                given_.results);
     if (given_.node_count) fmt::print("below, node n0 is called n1, and so on\n");
@@ -244,7 +243,7 @@ class MaelstromRuns {
         "seed may give another run\n",
         finding.detail);
     plan_.environment = "local";
-    plan_.latency = TestPlan().latency;
+    plan_ = complete_maelstrom_plan(plan_);
   }
 
   const MaelstromOptions& given_;
@@ -297,7 +296,8 @@ void add_output(MaelstromOptions& options, Command& command) {
   in_group(command.add_value("--results", options.results, "DIR", "where runs are stored"));
 }
 
-void add_maelstrom_test(Command& maelstrom) {
+// Returns the options, which the command fills in when its arguments are read.
+std::shared_ptr<const MaelstromOptions> add_maelstrom_test(Command& maelstrom) {
   auto options = std::make_shared<MaelstromOptions>();
   Command& command = maelstrom.add_command("test", "Test a program that speaks the protocol");
   command.examples = {
@@ -321,9 +321,17 @@ void add_maelstrom_test(Command& maelstrom) {
       throw SystemError(lost.what());
     }
   };
+  return options;
 }
 
 }  // namespace
+
+TestPlan plan_of_maelstrom(const std::string& arguments) {
+  Command program{"faultline", ""};
+  const auto options = add_maelstrom_test(program.add_command("maelstrom", ""));
+  read_arguments(program, shell_words(arguments));
+  return plan_of(*options);
+}
 
 void add_maelstrom_command(Command& program) {
   Command& command =

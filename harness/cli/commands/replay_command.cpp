@@ -17,6 +17,7 @@
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/registry/registry.hpp"
+#include "harness/run/environment_traits.hpp"
 #include "harness/session/interruption.hpp"
 #include "harness/session/judge.hpp"
 #include "harness/session/judgement/run_check.hpp"
@@ -328,7 +329,7 @@ Verdict replay(const ReplayOptions& options, const ResultFiles& files) {
     throw UsageError("--attempts: in virtual time one replay is enough, it is exact");
   }
   if (options.stop_at) {
-    if (recorded.plan.environment != "virtual") {
+    if (!traits_of(recorded.plan.environment).emulates_kernel) {
       throw UsageError("--stop-at: only runs of --env virtual can be stopped");
     }
     stop_virtual_runs_at(parse_seconds("--stop-at", *options.stop_at));

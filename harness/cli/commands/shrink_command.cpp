@@ -20,6 +20,7 @@
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/own_command.hpp"
 #include "harness/registry/registry.hpp"
+#include "harness/run/environment_traits.hpp"
 #include "harness/session/judge.hpp"
 #include "harness/session/judgement/run_check.hpp"
 #include "harness/session/recorded_run.hpp"
@@ -238,7 +239,7 @@ std::unique_ptr<ShrinkOracle> oracle_for(const ShrinkOptions& options,
                                          const ScheduledTest& recorded, const std::string& checker,
                                          Duration limit) {
   constexpr std::uint64_t kMostAttempts = 1000;
-  const bool is_slow = recorded.plan.environment == "virtual";
+  const bool is_slow = traits_of(recorded.plan.environment).emulates_kernel;
   const std::string usual = is_slow ? "4" : "20";
   const auto attempts = static_cast<int>(
       parse_whole("--attempts", options.attempts.value_or(usual), 1, kMostAttempts));

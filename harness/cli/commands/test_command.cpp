@@ -23,6 +23,7 @@
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/own_command.hpp"
 #include "harness/registry/registry.hpp"
+#include "harness/run/environment_traits.hpp"
 #include "harness/session/interruption.hpp"
 #include "harness/session/judge.hpp"
 #include "harness/session/recorded_run.hpp"
@@ -73,6 +74,8 @@ ScheduledTest wanted(const TestOptions& options) {
     ScheduledTest from_flags{options.plan.plan(), {}};
     from_flags.random = true;
     check_names(from_flags.plan);
+    // Options that do not fit together are reported before anything is printed or stored.
+    require<UsageError>(assemble(from_flags.plan));
     return from_flags;
   }
   refuse_plan_flags(options, "--schedule");
@@ -131,22 +134,19 @@ void print_run(const ScheduleRuns& runs, bool drawn, bool alone) {
   }
 }
 
-// Each run keeps its own schedule, but only that of the first has the first seed. What was given
-// holds for every seed, even if the first would have drawn the same.
+// Each run keeps its own schedule, but only that of the first has the first seed.
 std::string repeat(const ScheduledTest& wanted, const TestOptions& options,
                    const RunDirectory& run) {
   if (options.schedule) return test_command("--schedule " + shell_word(*options.schedule), run);
-  Fields fields = options.plan.given();
-  fields.insert("--seed");
-  if (!wanted.plan.fail_fast) fields.insert("--no-fail-fast");
-  return test_command(arguments(wanted.plan, fields).substr(std::string_view("test ").size()), run);
+  const std::string arguments = options.plan.arguments_from(wanted.plan);
+  return test_command(arguments.substr(std::string_view("test ").size()), run);
 }
 
 // The next of several.
 ScheduledTest test_for(const ScheduledTest& wanted, const TestOptions& options,
                        std::uint64_t seed) {
   ScheduledTest test = wanted;
-  if (!options.schedule) test.plan = options.plan.plan(seed);
+  if (!options.schedule && seed != wanted.plan.seed) test.plan = options.plan.plan(seed);
   test.plan.seed = seed;
   test.plan.fail_fast = wanted.plan.fail_fast;
   return test;
@@ -264,10 +264,8 @@ Outcome test(const TestOptions& options) {
       if (options.schedules) return test_folder(options, files);
       const ScheduledTest test = wanted(options);
       const int count = parse_count(options, test);
-      // Options that do not fit together are reported before anything else.
-      require<UsageError>(assemble(test.plan));
       TestRuns runs(test, options, count, files);
-      if (test.plan.environment == "sim") watch_signals();
+      if (!traits_of(test.plan.environment).runs_programs) watch_signals();
       return runs.run();
     });
   } catch (const EnvironmentLost& lost) {

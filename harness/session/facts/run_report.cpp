@@ -17,6 +17,7 @@
 #include "harness/report/counterexample_svg.hpp"
 #include "harness/report/run_page.hpp"
 #include "harness/report/transaction_svg.hpp"
+#include "harness/run/environment_traits.hpp"
 #include "harness/session/facts/drawable_history.hpp"
 #include "harness/session/facts/readable_facts.hpp"
 #include "harness/session/facts/run_diagram.hpp"
@@ -162,7 +163,7 @@ void add_space_time(const JudgedRun& judged, const Source* trace, RunPage& page)
 
 // Only a trace tells who led in virtual time; in real time marks in the history do.
 void add_leaders(const JudgedRun& judged, const Source* trace, RunPage& page) {
-  if (judged.plan.environment != "sim") return;
+  if (traits_of(judged.plan.environment).runs_programs) return;
   if (trace == nullptr) {
     std::error_code error;
     const bool scheduled = fs::exists(judged.run.file(kScheduleFile), error);

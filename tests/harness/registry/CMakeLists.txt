@@ -1,1 +1,5 @@
-faultline_test(registry_test LABEL unit SOURCES registry_test.cpp LINK faultline_cli)
+faultline_test(registry_test LABEL unit SOURCES
+  plan_defaults_test.cpp
+  registry_test.cpp
+  repeat_test.cpp
+  LINK faultline_cli)

@@ -22,6 +22,7 @@ faultline_test(run_test LABEL unit SOURCES
   schedule_test.cpp
   shrink_steps_test.cpp
   shrink_test.cpp
+  slow_starts_test.cpp
   swarm_test.cpp
   ../../nemeses/recording.cpp
   LINK faultline_cli)

@@ -13,8 +13,6 @@
 namespace faultline {
 namespace {
 
-using testing::ElementsAre;
-
 constexpr std::uint64_t kSeeds = 10'000;
 
 const Pool kPool{{{"partition", 75}, {"packet"}, {"kill"}, {"pause"}, {"clock", 20}},
@@ -137,39 +135,6 @@ TEST(Swarm, EachFieldIsDrawnByItself) {
   EXPECT_EQ(settings.size(), 4U);
 }
 
-TEST(Swarm, WhatIsUnusualIsEnoughToHaveThePlanAgain) {
-  for (std::uint64_t seed = 0; seed < kSeeds; ++seed) {
-    EXPECT_THAT(unusual_fields(drawn(seed), kPool), ElementsAre("--seed"));
-    // Some fields of another seed's draw.
-    const TestPlan other = drawn(seed + 1);
-    Fields given;
-    for (const Field& field : fields()) {
-      if (Rng(seed).split(field.flag).chance(1, 3)) given.emplace(field.flag);
-    }
-    if (Rng(seed).split("processes").chance(1, 3)) given.emplace("--concurrency");
-    if (Rng(seed).split("threads").chance(1, 3)) given.emplace("--threads-per-key");
-    TestPlan plan = drawn(seed, other, given);
-    if (plan.concurrency % plan.threads_per_key != 0) continue;
-    EXPECT_EQ(default_plan(plan, unusual_fields(plan, kPool), kPool), plan);
-    plan.swarm = false;
-    EXPECT_EQ(default_plan(plan, unusual_fields(plan, kPool), kPool), plan);
-  }
-}
-
-TEST(Swarm, ATargetMaySayHowManyNodesItHas) {
-  Pool pool = kPool;
-  pool.nodes = 2;
-  TestPlan plan;
-  EXPECT_EQ(default_plan(plan, {}, pool).nodes, 2);
-  plan.environment = "local";
-  const TestPlan local = default_plan(plan, {"--env"}, pool);
-  EXPECT_EQ(local.nodes, 2);
-  EXPECT_EQ(local.concurrency, 4);
-  EXPECT_THAT(unusual_fields(local, pool), ElementsAre("--env", "--seed"));
-  plan.nodes = 7;
-  EXPECT_EQ(default_plan(plan, {"--nodes"}, pool).nodes, 7);
-}
-
 TEST(Swarm, RealProgramsMostlyHaveOneOrTwoKindsOfFaults) {
   Pool pool = kPool;
   for (Pool::Nemesis& one : pool.nemeses) one.share = one.name == "clock" ? 0 : 2;
@@ -181,7 +146,6 @@ TEST(Swarm, RealProgramsMostlyHaveOneOrTwoKindsOfFaults) {
     const TestPlan drawn = default_plan(plan, {"--env", "--seed"}, pool);
     ++counts[drawn.nemeses.size()];
     mixes.insert(drawn.nemeses);
-    EXPECT_THAT(unusual_fields(drawn, pool), ElementsAre("--env", "--seed"));
   }
   EXPECT_GT(counts[1], 300);
   EXPECT_GT(counts[2], 300);
@@ -206,7 +170,6 @@ TEST(Swarm, WhatBreaksNothingComesAlongWithFaults) {
     const TestPlan drawn = default_plan(plan, {"--env", "--seed"}, pool);
     if (std::ranges::count(drawn.nemeses, "compaction") == 0) continue;
     ++(drawn.nemeses.size() == 1 ? alone : along);
-    EXPECT_THAT(unusual_fields(drawn, pool), ElementsAre("--env", "--seed"));
   }
   EXPECT_NEAR(along, 375, 50);
   EXPECT_NEAR(alone, 125, 40);

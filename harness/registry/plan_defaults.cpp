@@ -1,0 +1,109 @@
+#include "harness/registry/plan_defaults.hpp"
+
+#include <algorithm>
+#include <optional>
+#include <utility>
+
+#include "harness/registry/upgrade_plans.hpp"
+#include "harness/registry/workloads/transaction_workloads.hpp"
+
+namespace faultline {
+namespace {
+
+// These fields decide which faults a cluster can have. No seed draws them, except the nodes.
+const Fields& fields_of_cluster() {
+  static const Fields kFields{"--target",   "--env",      "--compose",         "--containers",
+                              "--ssh-key",  "--ssh-jump", "--ssh-known-hosts", "--workload",
+                              "--versions", "--data",     "--keep-data",       "--consistency",
+                              "--bug"};
+  return kFields;
+}
+
+// A target with a promise of its own is held to that, unless --consistency demands something else.
+Result<std::string> workload_by_default(const TestPlan& plan, const Fields& given,
+                                        const TargetEntry& target) {
+  const auto named = [](std::string_view name) {
+    return Result<std::string>(boost::system::in_place_value, name);
+  };
+  const bool is_usual = plan.consistency == TestPlan().consistency;
+  if (!is_usual && check_isolation(plan.consistency)) return named("append");
+  if (!is_usual || (given.contains("--consistency") && target.workload != nullptr)) {
+    return named("rw-register");
+  }
+  for (const Bug& bug : target.bugs) {
+    const bool is_on = std::ranges::count(plan.bugs, bug.name) > 0;
+    if (is_on && !bug.workload.empty()) return named(bug.workload);
+  }
+  return target.workload != nullptr ? target.workload(plan) : named(plan.workload);
+}
+
+// pool_for() makes an environment, a target and every nemesis. All who complete or print the plan
+// of a run ask about the same cluster, so the latest answer is kept.
+const Pool& pool_of_cluster(const TestPlan& plan, const TargetEntry& target) {
+  struct Known {
+    TestPlan cluster;
+    std::string file;
+    Pool pool;
+  };
+  thread_local Known known;
+  Fields fields = fields_of_cluster();
+  fields.insert({"--nodes", "--set"});
+  TestPlan cluster = with_only(plan, fields);
+  if (known.pool.nemeses.empty() || known.cluster != cluster || known.file != target.file) {
+    Pool pool = pool_for(cluster);
+    known = {std::move(cluster), target.file, std::move(pool)};
+  }
+  return known.pool;
+}
+
+// Returns a field that must be given besides `fields`, or an empty text if these make the plan.
+std::string_view missing_field(const TestPlan& plan, const Fields& fields) {
+  const Result<TestPlan> made = complete_plan(plan, fields);
+  return made ? first_difference(plan, *made) : "--workload";
+}
+
+}  // namespace
+
+std::string default_environment(const TestPlan& plan, const TargetEntry& target) {
+  if (!plan.compose.empty() || !plan.containers.empty()) return "containers";
+  return target.program != nullptr ? "sim" : "local";
+}
+
+Result<TestPlan> complete_plan(const TestPlan& plan, Fields given) {
+  TestPlan result = with_only(plan, given);
+  const Result<TargetEntry> found = find_target(result.target);
+  const TargetEntry target = found ? *found : TargetEntry();
+  if (!given.contains("--env")) result.environment = default_environment(result, target);
+  if (!given.contains("--versions")) result.versions = default_versions(result, target);
+  if (!given.contains("--workload")) {
+    Result<std::string> workload = workload_by_default(result, given, target);
+    if (!workload) return workload.error();
+    result.workload = std::move(*workload);
+  }
+  given.insert({"--env", "--versions", "--workload"});
+  if (!given.contains("--nodes")) {
+    const int nodes = has_own_nodes(result.environment) ? plan.nodes : target.nodes;
+    result.nodes = nodes > 0 ? nodes : default_plan(result, given, Pool()).nodes;
+    given.emplace("--nodes");
+  }
+  return default_plan(result, given, pool_of_cluster(result, target));
+}
+
+Fields unusual_fields(const TestPlan& plan) {
+  Fields fields{"--seed"};
+  for (const std::string& field : fields_of_cluster()) {
+    if (with_only(plan, {field}) != TestPlan()) fields.insert(field);
+  }
+  for (;;) {
+    const std::string_view missing = missing_field(plan, fields);
+    if (missing.empty()) break;
+    fields.emplace(missing);
+  }
+  // The faults are compared before the nodes are, but their default depends on the nodes.
+  if (fields.erase("--nemesis") > 0 && !missing_field(plan, fields).empty()) {
+    fields.emplace("--nemesis");
+  }
+  return fields;
+}
+
+}  // namespace faultline

@@ -1,0 +1,146 @@
+#include "harness/run/fault_rounds.hpp"
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include "harness/core/nemesis_op.hpp"
+#include "harness/core/ready_op.hpp"
+#include "harness/generators/generators.hpp"
+#include "harness/run/branching.hpp"
+#include "harness/run/comparison.hpp"
+#include "harness/run/environment_traits.hpp"
+#include "harness/run/event_wait.hpp"
+
+namespace faultline {
+namespace {
+
+// A change of members takes hardly longer, if nothing comes in between.
+constexpr Duration kLongestChange = 50 * kMillisecond;
+// Something that has been broken for so many mean intervals is healed next.
+constexpr int kLong = 4;
+
+bool may_be_proposed(Symbol f) {
+  return f != kHandOver && f != kCompare;
+}
+
+}  // namespace
+
+void FaultRounds::see_first_start(Duration took) {
+  Environment& environment = *parts_.environment;
+  const auto readiness = parts_.target->readiness(environment);
+  if (readiness == nullptr) return;
+  slow_starts_.emplace(SlowStarts::Cluster{environment.size(), took, readiness->start_timeout()},
+                       rng_for(plan_, "slow starts"));
+}
+
+void FaultRounds::see(const Op& op) {
+  if (slow_starts_) slow_starts_->see(op);
+  if (!op.is_nemesis()) return;
+  change_is_under_way_ = op.f == kBeginChange && op.error.empty();
+  if (op.type == OpType::invoke) {
+    if (parts_.nemesis->healing().empty()) well_until_ = op.time;
+  } else if (traits_of(plan_.environment).runs_programs) {
+    see_aftermath(op);
+  }
+}
+
+void FaultRounds::see_aftermath(const Op& done) {
+  const bool is_broken = !parts_.nemesis->healing().empty();
+  const bool has_lasted = done.time - well_until_ >= kLong * plan_.nemesis_interval;
+  const bool is_passing =
+      !is_broken && aftermath_ != Aftermath::broken && is_fault_or_cure(done) && done.error.empty();
+  aftermath_ = is_broken ? Aftermath::broken : Aftermath::healthy;
+  if (is_passing) aftermath_ = Aftermath::passing;
+  if (is_broken && has_lasted) aftermath_ = Aftermath::lasted;
+}
+
+Gen FaultRounds::generator() const {
+  if (!std::ranges::any_of(parts_.nemesis->functions(), may_be_proposed)) return nullptr;
+  const bool waits = waits_for_events(*parts_.nemesis);
+  const auto each = [this, waits](const Context& context, std::int64_t i) {
+    Gen next = round(context, i, waits);
+    if (!may_compare_before(i)) return next;
+    return gen::sequence({gen::once(compare_now()), std::move(next)});
+  };
+  return gen::sequence({gen::sleep(plan_.nemesis_interval), gen::numbered(each)});
+}
+
+bool FaultRounds::has(Symbol f) const {
+  return std::ranges::count(parts_.nemesis->functions(), f) > 0;
+}
+
+// When all is well, nodes may be asked what they hold: whoever is killed next forgets what it held
+// earlier. Not always, since some faults must follow soon after a heal.
+bool FaultRounds::may_compare_before(std::int64_t i) const {
+  if (i == 0 || change_is_under_way_ || !has(kCompare)) return false;
+  Rng rng = rng_for(plan_, "comparisons").split(static_cast<std::uint64_t>(i));
+  return rng.chance(1, 3) && parts_.nemesis->healing().empty();
+}
+
+// No election is due before the first fault. Waiting for one in vain must not leave a short run
+// without any fault.
+bool FaultRounds::is_election_worth_a_wait(std::int64_t i, Duration pause) const {
+  if (!parts_.target->has_leader()) return false;
+  if (i > 0) return true;
+  const bool leaves_time = plan_.nemesis_interval + pause + kProgramElection < plan_.time_limit;
+  // The simulator keeps the histories of its usual clusters.
+  const bool is_usual_simulation =
+      !traits_of(plan_.environment).runs_programs && parts_.environment->size() >= 3;
+  return leaves_time || is_usual_simulation;
+}
+
+// Where a branch begins, all is as it would be without it until its time has come.
+Gen FaultRounds::round(const Context& context, std::int64_t i, bool waits) const {
+  const Branch* const branch = branch_of(plan_.branches, i);
+  const bool begins = branch != nullptr && branch->after == i;
+  Rng rng = rng_of_round(begins ? branch_of(plan_.branches, i - 1) : branch, i);
+  const bool hears = waits && parts_.environment->hears_logs();
+  std::optional<Duration> unusual;
+  if (traits_of(plan_.environment).runs_programs) {
+    unusual = draw_unusual_gap(rng, plan_.nemesis_interval, aftermath_);
+  }
+  gen::Gens steps;
+  if (change_is_under_way_ && !begins) {
+    if (hears && rng.chance(3, 4)) {
+      steps.push_back(gen::once(draw_next_event_wait(rng)));
+    } else {
+      steps.push_back(gen::sleep(rng.between(1, kLongestChange)));
+    }
+  } else if (unusual) {
+    steps.push_back(gen::sleep(*unusual));
+  } else if (hears && rng.chance(1, 3)) {  // no longer than a pause, whether it happens or not
+    steps.push_back(gen::once(draw_event_wait(rng)));
+  } else if (const Duration pause = draw_gap(rng, plan_.nemesis_interval);
+             !begins || context.time + pause < first_departure(plan_, i)) {
+    steps.push_back(gen::sleep(pause));
+    if (waits && rng.chance(1, hears ? 2 : 3)) {
+      Op wait = draw_election_wait(rng);
+      if (is_election_worth_a_wait(i, pause)) steps.push_back(gen::once(std::move(wait)));
+    }
+  }
+  if (begins) {
+    steps.push_back(wait_for_branch(plan_, *branch));
+    rng = rng_of_round(branch, i);
+  }
+  steps.push_back(gen::limit(
+      1, gen::each([this, rng](const Context& then) { return propose(rng, then.time); })));
+  return gen::sequence(std::move(steps));
+}
+
+// It takes a copy of the stream, so that whoever asks twice gets the same op.
+std::optional<Op> FaultRounds::propose(Rng rng, Time now) const {
+  const std::vector<Op> cures = parts_.nemesis->healing();
+  if (aftermath_ == Aftermath::lasted && !cures.empty()) return cures.front();
+  std::optional<Op> op = parts_.nemesis->propose(rng);
+  if (!op || !slow_starts_ || !slow_starts_->puts_off(*op, now)) return op;
+  // A node that is paused or cut off may not become ready, so other faults are healed first.
+  return cures.empty() ? invocation(kAwaitReady) : cures.front();
+}
+
+Rng FaultRounds::rng_of_round(const Branch* branch, std::int64_t i) const {
+  const Rng rng = branch == nullptr ? rng_for(plan_, "faults") : Rng(branch->seed);
+  return rng.split(static_cast<std::uint64_t>(i));
+}
+
+}  // namespace faultline

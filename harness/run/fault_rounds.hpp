@@ -1,0 +1,47 @@
+// FaultRounds: the generator of the nemesis in the main phase: a pause, a fault or a heal, a pause,
+// and so on. Each round has a random stream of its own, so that clients do not change what the
+// nemesis draws. On the run's event loop.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+
+#include "harness/core/generator.hpp"
+#include "harness/run/controller.hpp"
+#include "harness/run/fault_timing.hpp"
+#include "harness/run/plan.hpp"
+#include "harness/run/slow_starts.hpp"
+
+namespace faultline {
+
+class FaultRounds {
+ public:
+  // Plan and parts must outlive it, and it must outlive its generator.
+  FaultRounds(const TestPlan& plan, Parts& parts) : plan_(plan), parts_(parts) {}
+
+  // Takes how long the cluster needed to start, before any event.
+  void see_first_start(Duration took);
+  // Takes every event of clients and of the nemesis, in order.
+  void see(const Op& op);
+
+  // Returns null if the nemesis has no faults. First the cluster is seen to work for a while.
+  Gen generator() const;
+
+ private:
+  void see_aftermath(const Op& done);
+  bool has(Symbol f) const;
+  bool may_compare_before(std::int64_t i) const;
+  bool is_election_worth_a_wait(std::int64_t i, Duration pause) const;
+  Gen round(const Context& context, std::int64_t i, bool waits) const;
+  std::optional<Op> propose(Rng rng, Time now) const;
+  Rng rng_of_round(const Branch* branch, std::int64_t i) const;
+
+  const TestPlan& plan_;
+  Parts& parts_;
+  Time well_until_ = 0;                       // nothing was broken before
+  bool change_is_under_way_ = false;          // that the nemesis began with its latest op
+  Aftermath aftermath_ = Aftermath::healthy;  // of that op, where programs are real
+  std::optional<SlowStarts> slow_starts_;     // if nodes can be asked whether they are ready
+};
+
+}  // namespace faultline
