@@ -133,7 +133,7 @@ std::vector<TargetEntry> built_in_targets() {
        .version = etcd::installed_version,
        .packages = {etcd::kEtcdPackage},
        .check = etcd::check_installed,
-       .check_clients = [] { return Result<void>(); },
+       .check_clients = [] { return local::Attempt<void>(); },
        .abilities = etcd::client_abilities(),
        .election = kProgramElection,
        .prepare_versions = prepare_etcd_versions},

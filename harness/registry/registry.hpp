@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "harness/core/checker.hpp"
+#include "harness/environments/local/obstacle.hpp"
 #include "harness/run/controller.hpp"
 #include "harness/run/environment_traits.hpp"
 #include "harness/run/plan.hpp"
@@ -45,12 +46,12 @@ struct TargetEntry {
   Result<NodeFactory> (*program)(std::span<const std::string> bugs,
                                  std::span<const std::string> settings) = nullptr;
   // Else of the program that must be installed: its version, or why not and what to do about it.
-  std::function<Result<std::string>()> version = nullptr;
+  std::function<local::Attempt<std::string>()> version = nullptr;
   std::vector<std::string> packages = {};  // Debian's, which have it
   // Is that program there? Cheap: it is asked before every run.
-  std::function<Result<void>()> check = nullptr;
+  std::function<local::Attempt<void>()> check = nullptr;
   // The same where nodes have their programs already: for what only clients need.
-  std::function<Result<void>()> check_clients = nullptr;
+  std::function<local::Attempt<void>()> check_clients = nullptr;
   bool asks_leader = false;  // its clients look for one; others ask their own node
   std::vector<Ability> abilities = {{"register", {f::kRead, f::kWrite, f::kCas}}};
   // The workload of a plan that names none: what the target promises with the plan's bugs and

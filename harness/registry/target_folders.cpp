@@ -138,7 +138,7 @@ bool only_lacks_permission(const std::string& path) {
          (status.permissions() & kAnybody) == fs::perms::none;
 }
 
-Result<void> check_program(const ReadFolder& read, const folder::Template& program) {
+local::Attempt<void> check_program(const ReadFolder& read, const folder::Template& program) {
   const auto placeholders = program.placeholders();
   const bool depends = std::ranges::any_of(
       placeholders, [](const folder::Placeholder& one) { return one.name != "target"; });
@@ -149,19 +149,20 @@ Result<void> check_program(const ReadFolder& read, const folder::Template& progr
     return Error{
         fmt::format("{}: {} is not executable: chmod +x {}", read->name, path, shell_word(path))};
   }
-  return Error{fmt::format("{}: there is no program {} that can be run here; {}", read->name, path,
-                           how_to_install(read->description.packages))};
+  return local::Obstacle(
+      fmt::format("{}: there is no program {} that can be run here", read->name, path),
+      how_to_install(read->description.packages));
 }
 
 // Returns an error if the program is missing that the target's 'install' provides.
-Result<void> check_node_program(const ReadFolder& read) {
+local::Attempt<void> check_node_program(const ReadFolder& read) {
   const TargetDescription& description = read->description;
   if (!description.install.empty()) return {};
   return check_program(read, description.start.front());
 }
 
-Result<void> check_client_programs(const ReadFolder& read) {
-  Result<void> there;
+local::Attempt<void> check_client_programs(const ReadFolder& read) {
+  local::Attempt<void> there;
   if (!read->description.install.empty()) return there;
   for (const folder::ClientDescription& client : read->description.clients) {
     if (there && !client.program.empty()) there = check_program(read, client.program.front());
@@ -209,7 +210,7 @@ TargetEntry entry_of(const ReadFolder& read) {
   };
   entry.packages = description.packages;
   entry.check = [read] {
-    const Result<void> there = check_node_program(read);
+    const local::Attempt<void> there = check_node_program(read);
     return there ? check_client_programs(read) : there;
   };
   entry.check_clients = [read] { return check_client_programs(read); };

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <boost/algorithm/string/replace.hpp>
 #include <cstdio>
 #include <cstdlib>
 #include <memory>
@@ -100,12 +101,8 @@ Result<void> record_virtually(const TestPlan& plan, const std::string& directory
   if (ended->status == 0) return {};
   std::string why = ended->said.empty() ? fmt::format("the controller ended with {}", ended->status)
                                         : ended->said;
-  // Where the controller has it, nobody else finds it.
-  const std::string_view there = virtual_time::kRunDirectory;
-  for (std::size_t at = 0; (at = why.find(there, at)) != std::string::npos;) {
-    why.replace(at, there.size(), directory);
-    at += directory.size();
-  }
+  // The controller knows the run's directory by a path that exists only in its namespace.
+  boost::algorithm::replace_all(why, std::string_view(virtual_time::kRunDirectory), directory);
   if (ended->status == kExitUsage) throw UsageError(why);
   return Error{why};
 }

@@ -18,9 +18,9 @@ std::string program() {
   return local::find_program("etcd");
 }
 
-Error not_installed() {
-  return Error{fmt::format("etcd is not installed; run: {} (or, as root: apt-get install {})",
-                           own_command("doctor --install"), kEtcdPackage)};
+local::Obstacle not_installed() {
+  return {"etcd is not installed", fmt::format("run: {} (or, as root: apt-get install {})",
+                                               own_command("doctor --install"), kEtcdPackage)};
 }
 
 // The user's settings for etcd (ETCD_NAME, ...), with which it would refuse the options below, and
@@ -54,24 +54,25 @@ std::vector<std::string> without_earlier_data(const std::string& directory,
 
 }  // namespace
 
-Result<void> check_installed() {
+local::Attempt<void> check_installed() {
   if (program().empty()) return not_installed();
   return {};
 }
 
-Result<std::string> installed_version() {
+local::Attempt<std::string> installed_version() {
   const std::string path = program();
   if (path.empty()) return not_installed();
   return version_of_program(path);
 }
 
-Result<std::string> version_of_program(const std::string& path) {
+local::Attempt<std::string> version_of_program(const std::string& path) {
   const auto said = local::run_program({path, "--version"});
   if (!said) return said.error();
   constexpr std::string_view kLabel = "etcd Version: ";
   const std::size_t begin = said->output.find(kLabel);
   if (begin == std::string::npos) {
-    return Error{"etcd: `etcd --version` does not say which version it is; is it etcd's server?"};
+    return local::Obstacle("etcd: `etcd --version` does not say which version it is",
+                           "is it etcd's server?");
   }
   const std::size_t from = begin + kLabel.size();
   const std::size_t end = said->output.find('\n', from);

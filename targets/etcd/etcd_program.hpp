@@ -8,6 +8,7 @@
 
 #include "harness/core/environment.hpp"
 #include "harness/core/result.hpp"
+#include "harness/environments/local/obstacle.hpp"
 #include "targets/etcd/etcd_options.hpp"
 
 namespace faultline::etcd {
@@ -15,13 +16,13 @@ namespace faultline::etcd {
 inline constexpr const char* kEtcdPackage = "etcd-server";  // Debian's
 
 // Error: it is not installed, and how to install it.
-Result<void> check_installed();
+local::Attempt<void> check_installed();
 
 // "3.4.23"; runs `etcd --version`. Error: as above, or it says no version.
-Result<std::string> installed_version();
+local::Attempt<std::string> installed_version();
 
 // The same for the etcd at that path.
-Result<std::string> version_of_program(const std::string& path);
+local::Attempt<std::string> version_of_program(const std::string& path);
 
 // "http://10.99.0.1:2380"
 std::string url_of(const LaunchingPower& launching, NodeId node, std::uint16_t port);

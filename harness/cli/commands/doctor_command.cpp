@@ -73,7 +73,7 @@ Finding look_at(const TargetEntry& target) {
   Finding finding = local::try_apart(name, [&] {
     const auto version = target.version();
     if (version) return Finding{name, true, *version, "", true};
-    return local::not_possible(version.error().message,
+    return local::not_possible(version.error(),
                                target.packages.empty()
                                    ? "try its 'version' command"
                                    : fmt::format("is it the one of Debian's package {}?",
@@ -94,9 +94,9 @@ std::vector<std::string> missing_libraries(const TargetEntry& target) {
 
 // Is what it runs there? Nobody needs every system that there is a folder for.
 Finding look_at_folder(const TargetEntry& target) {
-  const auto there = target.check ? target.check() : Result<void>(Error{target.doc});
+  const auto there = target.check ? target.check() : local::Attempt<void>(Error{target.doc});
   if (!there) {
-    Finding missing = local::not_possible(there.error().message, "correct its target.json");
+    Finding missing = local::not_possible(there.error(), "correct its target.json");
     missing.name = target.name;
     return missing;
   }

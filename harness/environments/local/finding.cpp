@@ -2,11 +2,10 @@
 
 namespace faultline::local {
 
-Finding not_possible(const std::string& message, const std::string& otherwise) {
-  const std::size_t end = message.find("; ");
+Finding not_possible(const Obstacle& obstacle, const std::string& otherwise) {
   Finding finding;
-  finding.detail = message.substr(0, end);
-  finding.remedy = end == std::string::npos ? otherwise : message.substr(end + 2);
+  finding.detail = obstacle.cause;
+  finding.remedy = obstacle.remedy.empty() ? otherwise : obstacle.remedy;
   return finding;
 }
 

@@ -3,6 +3,8 @@
 
 #include <string>
 
+#include "harness/environments/local/obstacle.hpp"
+
 namespace faultline::local {
 
 struct Finding {
@@ -13,8 +15,7 @@ struct Finding {
   bool needed = false;  // by --env local or a target; the rest is better to have
 };
 
-// Of an error of ours, which says "what is wrong; what to do". What to do `otherwise`, if it does
-// not say that. Without a name.
-Finding not_possible(const std::string& message, const std::string& otherwise);
+// Returns a finding without a name. Its remedy is `otherwise` if the obstacle has none.
+Finding not_possible(const Obstacle& obstacle, const std::string& otherwise);
 
 }  // namespace faultline::local

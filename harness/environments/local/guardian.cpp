@@ -25,11 +25,11 @@ struct Guardian::Process {
   bp::child child;
 };
 
-Result<std::unique_ptr<Guardian>> Guardian::launch(const std::string& program) {
+Attempt<std::unique_ptr<Guardian>> Guardian::launch(const std::string& program) {
   return launch(program, {}, {});
 }
 
-Result<std::unique_ptr<Guardian>> Guardian::launch_on_host(
+Attempt<std::unique_ptr<Guardian>> Guardian::launch_on_host(
     const std::string& program, const std::string& directory,
     const std::vector<FileDescriptor>& kept) {
   constexpr std::chrono::seconds kForSuccessor(60);
@@ -38,9 +38,9 @@ Result<std::unique_ptr<Guardian>> Guardian::launch_on_host(
   return guardian;
 }
 
-Result<std::unique_ptr<Guardian>> Guardian::launch(const std::string& program,
-                                                   const std::vector<std::string>& arguments,
-                                                   const std::vector<FileDescriptor>& kept) {
+Attempt<std::unique_ptr<Guardian>> Guardian::launch(const std::string& program,
+                                                    const std::vector<std::string>& arguments,
+                                                    const std::vector<FileDescriptor>& kept) {
   auto ends = Channel::make_pair();
   if (!ends) return ends.error();
   const int theirs = ends->second.fd();
@@ -84,7 +84,7 @@ Guardian::~Guardian() {
   if (process_->child.running(failed)) process_->child.terminate(failed);
 }
 
-Result<Message> Guardian::request(const json& body, const std::vector<int>& files) {
+Attempt<Message> Guardian::request(const json& body, const std::vector<int>& files) {
   const auto sent = channel_.send(body, files);
   if (!sent) throw GuardianGone("the guardian of the nodes has ended: " + sent.error().message);
   auto answer = channel_.receive();
@@ -92,16 +92,16 @@ Result<Message> Guardian::request(const json& body, const std::vector<int>& file
     throw GuardianGone("the guardian of the nodes has ended: " + answer.error().message);
   }
   const auto error = answer->body.find("error");
-  if (error != answer->body.end()) return Error{error->get<std::string>()};
-  return answer;
+  if (error == answer->body.end()) return std::move(*answer);
+  return Obstacle(error->get<std::string>(), answer->body.value("remedy", ""));
 }
 
 void Guardian::set_successor(const std::vector<std::string>& argv) {
   (void)request({{"do", "set-successor"}, {"argv", argv}});
 }
 
-Result<std::vector<Port>> Guardian::open_ports(const std::vector<std::string>& addresses,
-                                               PortKind kind) {
+Attempt<std::vector<Port>> Guardian::open_ports(const std::vector<std::string>& addresses,
+                                                PortKind kind) {
   auto answer =
       request({{"do", "ports"}, {"addresses", addresses}, {"kind", static_cast<int>(kind)}});
   if (!answer) return answer.error();

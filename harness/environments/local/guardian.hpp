@@ -20,6 +20,7 @@
 #include "harness/core/result.hpp"
 #include "harness/environments/local/channel.hpp"
 #include "harness/environments/local/network_namespace.hpp"
+#include "harness/environments/local/obstacle.hpp"
 
 namespace faultline::local {
 
@@ -36,20 +37,20 @@ inline constexpr std::chrono::seconds kSilence(30);
 class Guardian {
  public:
   // Runs `program guardian`. Error: what the machine refuses, and the remedy.
-  static Result<std::unique_ptr<Guardian>> launch(const std::string& program);
+  static Attempt<std::unique_ptr<Guardian>> launch(const std::string& program);
   // The same for start_program() alone, on the host's network: no namespaces, no nodes, no rights.
   // What it starts runs in `directory`, and ends with the controller as long as it does not leave
   // its process group. `kept` stay open until the guardian has ended.
-  static Result<std::unique_ptr<Guardian>> launch_on_host(const std::string& program,
-                                                          const std::string& directory,
-                                                          const std::vector<FileDescriptor>& kept);
+  static Attempt<std::unique_ptr<Guardian>> launch_on_host(const std::string& program,
+                                                           const std::string& directory,
+                                                           const std::vector<FileDescriptor>& kept);
   ~Guardian();  // ends it and all nodes, and waits until they are gone
   Guardian(const Guardian&) = delete;
   Guardian& operator=(const Guardian&) = delete;
 
   // Makes the network: a port for each address, of nodes 0, 1, ... and, the last, of the clients.
   // The namespaces stay with the guardian, the devices are the caller's.
-  Result<std::vector<Port>> open_ports(const std::vector<std::string>& addresses, PortKind kind);
+  Attempt<std::vector<Port>> open_ports(const std::vector<std::string>& addresses, PortKind kind);
   // Starts a node's program in its namespace and directory; what it prints is appended to `log`.
   Result<void> start(NodeId node, const std::vector<std::string>& argv, int log);
   bool kill(NodeId node);  // these: whether it changed anything
@@ -78,10 +79,10 @@ class Guardian {
   struct Process;
 
   Guardian(Channel channel, std::unique_ptr<Process> process);
-  static Result<std::unique_ptr<Guardian>> launch(const std::string& program,
-                                                  const std::vector<std::string>& arguments,
-                                                  const std::vector<FileDescriptor>& kept);
-  Result<Message> request(const nlohmann::json& body, const std::vector<int>& files = {});
+  static Attempt<std::unique_ptr<Guardian>> launch(const std::string& program,
+                                                   const std::vector<std::string>& arguments,
+                                                   const std::vector<FileDescriptor>& kept);
+  Attempt<Message> request(const nlohmann::json& body, const std::vector<int>& files = {});
   nlohmann::json ask(NodeId node, const char* what);
 
   Channel channel_;

@@ -38,9 +38,13 @@ void end_with_parent(const Channel& channel) {
 }
 
 // Where a /proc is refused (some containers) nodes see the host's: nothing of ours depends on it.
-Result<void> mount_own() {
+Attempt<void> mount_own() {
   (void)mount_proc();
   return mount_data();
+}
+
+json refusal_for(const Obstacle& obstacle) {
+  return {{"error", obstacle.cause}, {"remedy", obstacle.remedy}};
 }
 
 class Service {
@@ -109,7 +113,7 @@ class Service {
 
   // False: the controller is gone.
   bool answer(Message& message) {
-    Result<Reply> reply = Error{"the guardian does not understand"};
+    Attempt<Reply> reply = Error{"the guardian does not understand"};
     try {
       if (message.body.at("do") == "start-program") {
         start_program(message);
@@ -122,11 +126,11 @@ class Service {
       reply = Error{fmt::format("the guardian has not the means (ulimit -u?): {}", e.what())};
     }
     const auto sent = reply ? channel_.send(reply->body, reply->files)
-                            : channel_.send({{"error", reply.error().message}});
+                            : channel_.send(refusal_for(reply.error()));
     return sent.has_value();
   }
 
-  Result<Reply> carry_out(Message& message) {
+  Attempt<Reply> carry_out(Message& message) {
     const std::string what = message.body.at("do");
     if (what == "hello") return Reply{};
     if (what == "set-successor") {
@@ -151,7 +155,7 @@ class Service {
     return Reply{};
   }
 
-  Result<Reply> open_ports(const json& body) {
+  Attempt<Reply> open_ports(const json& body) {
     if (!ports_.empty()) return Error{"the network is there already"};
     const std::vector<std::string> addresses = body.at("addresses");
     auto ports = local::open_ports(addresses, static_cast<PortKind>(body.at("kind").get<int>()));
@@ -212,7 +216,7 @@ class Service {
     programs_.start(std::move(start), std::move(controller), std::move(log), body.at("label"));
   }
 
-  Result<Reply> open_socket() const {
+  Attempt<Reply> open_socket() const {
     if (ports_.empty()) return Error{"there is no network yet"};
     const FileDescriptor here(::open("/proc/self/ns/net", O_RDONLY | O_CLOEXEC));
     if (!here.is_open()) return system_failure("/proc/self/ns/net");
@@ -241,9 +245,9 @@ class Service {
   GuardedPrograms programs_;
 };
 
-int refuse(Channel& channel, const Error& error) {
+int refuse(Channel& channel, const Obstacle& obstacle) {
   (void)channel.receive();
-  (void)channel.send({{"error", error.message}});
+  (void)channel.send(refusal_for(obstacle));
   return EXIT_FAILURE;
 }
 

@@ -71,11 +71,10 @@ Result<std::vector<Port>> LocalEnvironment::open_ports() {
   if (tun) return tun;
   auto packet = guardian_->open_ports(addresses, PortKind::packet);
   if (packet) return packet;
-  const std::string& why = packet.error().message;
-  const bool lacks_right = why.ends_with(std::strerror(EPERM));
-  return Error{fmt::format("a private network cannot be made here: {}; nor without TUN: {}{}",
-                           tun.error().message, why,
-                           lacks_right ? "; in a container: docker run --cap-add NET_ADMIN" : "")};
+  const bool has_one_remedy = tun.error().remedy == packet.error().remedy;
+  return Error{fmt::format("a private network cannot be made here: {}; nor without TUN: {}",
+                           has_one_remedy ? tun.error().cause : tun.error().message,
+                           packet.error().message)};
 }
 
 void LocalEnvironment::run(Task<> main) {

@@ -3,13 +3,17 @@
 #include <arpa/inet.h>
 #include <fcntl.h>
 #include <fmt/format.h>
+#include <linux/capability.h>
 #include <linux/if_ether.h>
 #include <linux/if_packet.h>
 #include <linux/if_tun.h>
 #include <sched.h>
 #include <sys/ioctl.h>
 #include <sys/socket.h>
+#include <sys/syscall.h>
+#include <unistd.h>
 
+#include <array>
 #include <cerrno>
 #include <cstring>
 #include <string_view>
@@ -26,32 +30,40 @@ constexpr const char* kInterface = "eth0";
 constexpr int kQueueLength = 10'000;             // TUN's own 500 lose packets in a burst
 constexpr int kReceiveBuffer = 8 * 1024 * 1024;  // the same for AF_PACKET
 
-Error cannot(const char* what, const char* remedy = "") {
-  return Error{fmt::format("cannot {}: {}{}", what, std::strerror(errno), remedy)};
+Obstacle cannot(const char* what, const char* remedy = "") {
+  return {fmt::format("cannot {}: {}", what, std::strerror(errno)), remedy};
+}
+
+// Returns whether this thread has CAP_NET_ADMIN, which the root of a container lacks by default.
+bool may_set_up_networks() {
+  __user_cap_header_struct header{.version = _LINUX_CAPABILITY_VERSION_3, .pid = 0};
+  std::array<__user_cap_data_struct, _LINUX_CAPABILITY_U32S_3> sets{};
+  if (::syscall(SYS_capget, &header, sets.data()) != 0) return true;
+  return (sets[0].effective & (1U << CAP_NET_ADMIN)) != 0;
 }
 
 // The calling thread moves into a network namespace of its own.
-Result<FileDescriptor> enter_new_namespace() {
+Attempt<FileDescriptor> enter_new_namespace() {
   if (::unshare(CLONE_NEWNET) < 0) {
     return cannot("make a network namespace", errno == ENOSPC
-                                                  ? "; allow more: sysctl user.max_net_namespaces"
-                                                  : "; it needs root, or a user namespace");
+                                                  ? "allow more: sysctl user.max_net_namespaces"
+                                                  : "it needs root, or a user namespace");
   }
   FileDescriptor own(::open("/proc/thread-self/ns/net", O_RDONLY | O_CLOEXEC));
   if (!own.is_open()) return cannot("open /proc/thread-self/ns/net");
   return own;
 }
 
-Result<void> enter_namespace(const FileDescriptor& net_namespace) {
+Attempt<void> enter_namespace(const FileDescriptor& net_namespace) {
   if (::setns(net_namespace.get(), CLONE_NEWNET) < 0) return cannot("enter a network namespace");
   return {};
 }
 
-Result<FileDescriptor> open_tun() {
+Attempt<FileDescriptor> open_tun() {
   FileDescriptor device(::open("/dev/net/tun", O_RDWR | O_NONBLOCK | O_CLOEXEC));
   if (!device.is_open()) {
-    return cannot("open /dev/net/tun", errno == EACCES ? "; as root: chmod 0666 /dev/net/tun"
-                                                       : "; as root: modprobe tun");
+    return cannot("open /dev/net/tun",
+                  errno == EACCES ? "as root: chmod 0666 /dev/net/tun" : "as root: modprobe tun");
   }
   ifreq request{};
   std::string_view(kInterface).copy(request.ifr_name, IFNAMSIZ - 1);
@@ -63,7 +75,7 @@ Result<FileDescriptor> open_tun() {
 }
 
 // In the calling thread's namespace, which holds the TUN's node side.
-Result<void> open_tun_port(const std::string& address, Port& port) {
+Attempt<void> open_tun_port(const std::string& address, Port& port) {
   auto device = open_tun();
   if (!device) return device.error();
   port.device = std::move(*device);
@@ -74,7 +86,7 @@ Result<void> open_tun_port(const std::string& address, Port& port) {
 }
 
 // The socket sees what the node sends through the far end of its veth pair, and nothing else.
-Result<FileDescriptor> open_packet_socket(int interface_index) {
+Attempt<FileDescriptor> open_packet_socket(int interface_index) {
   FileDescriptor socket(::socket(AF_PACKET, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
   if (!socket.is_open()) return cannot("open a packet socket");
   const int on = 1;
@@ -99,7 +111,7 @@ Result<FileDescriptor> open_packet_socket(int interface_index) {
 }
 
 // In the namespace of the far ends.
-Result<void> open_far_end(const std::string& name, Port& port) {
+Attempt<void> open_far_end(const std::string& name, Port& port) {
   const auto pair = create_veth_pair(name, kInterface, port.net_namespace.get());
   if (!pair) return pair.error();
   NetworkInterface interface(name);
@@ -116,7 +128,7 @@ Result<void> open_far_end(const std::string& name, Port& port) {
 
 // In the node's namespace. Without ARP a node sends to its own hardware address, which no stack at
 // the far end takes for its own: the packet socket alone sees the packet.
-Result<void> set_up_near_end(const std::string& address, Port& port) {
+Attempt<void> set_up_near_end(const std::string& address, Port& port) {
   NetworkInterface interface(kInterface);
   const auto mac = interface.hardware_address();
   if (!mac) return mac.error();
@@ -126,8 +138,8 @@ Result<void> set_up_near_end(const std::string& address, Port& port) {
   return interface.set_up(IFF_NOARP);
 }
 
-Result<void> open_packet_port(const FileDescriptor& far_ends, const std::string& far_name,
-                              const std::string& address, Port& port) {
+Attempt<void> open_packet_port(const FileDescriptor& far_ends, const std::string& far_name,
+                               const std::string& address, Port& port) {
   if (const auto entered = enter_namespace(far_ends); !entered) return entered.error();
   if (const auto opened = open_far_end(far_name, port); !opened) return opened.error();
   if (const auto entered = enter_namespace(port.net_namespace); !entered) return entered.error();
@@ -135,7 +147,7 @@ Result<void> open_packet_port(const FileDescriptor& far_ends, const std::string&
 }
 
 // In a thread of its own, which moves about and ends.
-Result<std::vector<Port>> open_ports_here(std::span<const std::string> addresses, PortKind kind) {
+Attempt<std::vector<Port>> open_ports_here(std::span<const std::string> addresses, PortKind kind) {
   FileDescriptor far_ends;  // their namespace; it lives on by the sockets in it
   if (kind == PortKind::packet) {
     auto entered = enter_new_namespace();
@@ -162,10 +174,11 @@ Result<std::vector<Port>> open_ports_here(std::span<const std::string> addresses
 
 // A thread's network namespace is its own, its descriptors are the process's. So nobody has to
 // find the way back, which in a user namespace is barred.
-Result<std::vector<Port>> open_ports(std::span<const std::string> addresses, PortKind kind) {
-  Result<std::vector<Port>> ports = Error{};
+Attempt<std::vector<Port>> open_ports(std::span<const std::string> addresses, PortKind kind) {
+  Attempt<std::vector<Port>> ports = Obstacle();
   std::thread([&] { ports = open_ports_here(addresses, kind); }).join();
-  return ports;
+  if (ports || !ports.error().remedy.empty() || may_set_up_networks()) return ports;
+  return Obstacle(ports.error().cause, "in a container: docker run --cap-add NET_ADMIN");
 }
 
 }  // namespace faultline::local

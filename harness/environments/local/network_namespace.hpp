@@ -13,6 +13,7 @@
 
 #include "harness/core/result.hpp"
 #include "harness/environments/local/file_descriptor.hpp"
+#include "harness/environments/local/obstacle.hpp"
 
 namespace faultline::local {
 
@@ -36,6 +37,6 @@ struct Port {
 // No offloads: packets are whole, of at most 1500 bytes, and their checksums are real. The calling
 // thread stays where it is, and so does the process; on an error nothing is left. Error: what the
 // machine lacks, and what to do.
-Result<std::vector<Port>> open_ports(std::span<const std::string> addresses, PortKind kind);
+Attempt<std::vector<Port>> open_ports(std::span<const std::string> addresses, PortKind kind);
 
 }  // namespace faultline::local

@@ -23,9 +23,9 @@ Result<void> write_map(const char* path, const std::string& text) {
   return {};
 }
 
-Error refused(const std::string& why) {
-  return Error{fmt::format("namespaces cannot be made here ({}); {}", why,
-                           namespaces_remedy(kSettings, ::geteuid() == 0))};
+Obstacle refused(const std::string& why) {
+  return {fmt::format("namespaces cannot be made here ({})", why),
+          namespaces_remedy(kSettings, ::geteuid() == 0)};
 }
 
 }  // namespace
@@ -62,7 +62,7 @@ std::string namespaces_remedy(const std::filesystem::path& settings, bool is_roo
       is_root ? "" : "run it as root; ");
 }
 
-Result<bool> enter_namespaces() {
+Attempt<bool> enter_namespaces() {
   constexpr int kNamespaces = CLONE_NEWPID | CLONE_NEWNS | CLONE_NEWNET | CLONE_NEWIPC;
   const uid_t user = ::geteuid();
   const gid_t group = ::getegid();
@@ -80,20 +80,18 @@ Result<bool> enter_namespaces() {
   if (::mount("none", "/", nullptr, MS_REC | MS_PRIVATE, nullptr) != 0) {
     if (errno != EINVAL) return refused(system_failure("mounts cannot be made private").message);
     // Mounts of ours would be seen outside of it.
-    return Error{
-        "namespaces cannot be made here (/ is no mount point, so this is a chroot); as root, "
-        "before "
-        "entering it: mount --bind DIR DIR"};
+    return Obstacle("namespaces cannot be made here (/ is no mount point, so this is a chroot)",
+                    "as root, before entering it: mount --bind DIR DIR");
   }
   return is_root;
 }
 
-Result<void> mount_data() {
+Attempt<void> mount_data() {
   if (::mount("tmpfs", kDataDirectory, "tmpfs", MS_NOSUID | MS_NODEV, "mode=0755") == 0) return {};
   const char* remedy = errno == ENOENT ? "as root: mkdir" : "allow mounts of tmpfs on";
-  return Error{
-      system_failure(fmt::format("a tmpfs cannot be mounted on {}", kDataDirectory)).message +
-      fmt::format("; {} {}", remedy, kDataDirectory)};
+  return Obstacle(
+      system_failure(fmt::format("a tmpfs cannot be mounted on {}", kDataDirectory)).message,
+      fmt::format("{} {}", remedy, kDataDirectory));
 }
 
 Result<void> mount_proc() {

@@ -6,15 +6,16 @@
 #include <string>
 
 #include "harness/core/result.hpp"
+#include "harness/environments/local/obstacle.hpp"
 
 namespace faultline::local {
 
 // As root or, in a user namespace, as anybody. The PID namespace begins with the next child. True:
 // without a user namespace. Error: what the machine refuses, and the remedy.
-Result<bool> enter_namespaces();
+Attempt<bool> enter_namespaces();
 
 // Room for the nodes' data in memory, on kDataDirectory; it ends with the mount namespace.
-Result<void> mount_data();
+Attempt<void> mount_data();
 // A /proc that shows the processes of our PID namespace alone; for its pid 1.
 Result<void> mount_proc();
 

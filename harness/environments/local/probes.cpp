@@ -53,11 +53,12 @@ const char* const kSeeNamespaces = "see namespaces, above";
 
 Finding try_mounts() {
   const auto entered = enter_namespaces();
-  if (!entered) return not_possible(entered.error().message, kSeeNamespaces);
+  if (!entered) return not_possible(entered.error(), kSeeNamespaces);
   const auto data = mount_data();
-  if (!data) return not_possible(data.error().message, kSeeNamespaces);
+  if (!data) return not_possible(data.error(), kSeeNamespaces);
   const pid_t child = ::fork();  // as pid 1, who alone may
-  if (child < 0) return not_possible(std::strerror(errno), "allow more processes: ulimit -u");
+  if (child < 0)
+    return not_possible(Error{std::strerror(errno)}, "allow more processes: ulimit -u");
   if (child == 0) ::_exit(mount_proc() ? EXIT_SUCCESS : EXIT_FAILURE);
   int status = 0;
   ::waitpid(child, &status, 0);
@@ -95,7 +96,7 @@ Finding try_ptrace() {
                        : scope == "3" ? "boot with kernel.yama.ptrace_scope=1 in /etc/sysctl.d"
                                       : "in a container, allow ptrace (docker run --cap-add "
                                         "SYS_PTRACE)";
-  return not_possible(fmt::format("{} ({})", failed, yama), remedy);
+  return not_possible(Error{fmt::format("{} ({})", failed, yama)}, remedy);
 }
 
 }  // namespace
@@ -104,7 +105,7 @@ Finding probe_namespaces() {
   return needed(try_apart("namespaces", [] {
     const uid_t user = ::geteuid();  // of whom the user namespace makes its root
     const auto entered = enter_namespaces();
-    if (!entered) return not_possible(entered.error().message, "run it as root");
+    if (!entered) return not_possible(entered.error(), "run it as root");
     return possible(*entered ? "as root" : fmt::format("as user {}, in a user namespace", user));
   }));
 }
@@ -117,7 +118,7 @@ Finding probe_guardian(const std::string& program) {
   return needed(try_apart("guardian", [&] {
     Stopwatch watch;
     auto guardian = Guardian::launch(program);
-    if (!guardian) return not_possible(guardian.error().message, kSeeNamespaces);
+    if (!guardian) return not_possible(guardian.error(), kSeeNamespaces);
     const double started = watch.milliseconds();
     guardian->reset();
     return possible(fmt::format("pid 1 of a PID namespace: there in {:.1f} ms, gone in {:.1f} ms",
@@ -129,12 +130,12 @@ Finding probe_network(const std::string& program, PortKind kind) {
   const bool tun = kind == PortKind::tun;
   return try_apart(tun ? "TUN" : "veth", [&] {
     auto guardian = Guardian::launch(program);
-    if (!guardian) return not_possible(guardian.error().message, kSeeNamespaces);
+    if (!guardian) return not_possible(guardian.error(), kSeeNamespaces);
     constexpr int kNodes = 5;
     Stopwatch watch;
     const auto ports = (*guardian)->open_ports(addresses_of(kNodes), kind);
     if (!ports) {
-      return not_possible(ports.error().message,
+      return not_possible(ports.error(),
                           tun ? "as root: modprobe tun"
                               : "as root: modprobe veth af_packet, or use a kernel with both");
     }
@@ -148,11 +149,11 @@ Finding probe_fuse() {
   return try_apart("FUSE", [] {
     const FileDescriptor device(::open("/dev/fuse", O_RDWR | O_CLOEXEC));
     if (device.is_open()) return possible("/dev/fuse can be opened (for disk faults, later)");
-    return not_possible(
-        fmt::format("cannot open /dev/fuse: {} (for disk faults, later)", std::strerror(errno)),
-        errno == EACCES ? "as root: chmod 0666 /dev/fuse"
-                        : "as root: modprobe fuse; in a container: docker run "
-                          "--device /dev/fuse");
+    return not_possible(Error{fmt::format("cannot open /dev/fuse: {} (for disk faults, later)",
+                                          std::strerror(errno))},
+                        errno == EACCES ? "as root: chmod 0666 /dev/fuse"
+                                        : "as root: modprobe fuse; in a container: docker run "
+                                          "--device /dev/fuse");
   });
 }
 

@@ -51,7 +51,7 @@ void Channel::on_signal(ssh_session, ssh_channel, const char* signal, int, const
   static_cast<Channel*>(self)->status_ = 128 + (known == std::end(kSignals) ? 0 : known->second);
 }
 
-std::optional<Result<int>> Channel::begin() {
+std::optional<RemoteResult<int>> Channel::begin() {
   if (state_ == State::opening) {
     const int opened = ::ssh_channel_open_session(channel_);
     if (opened == SSH_ERROR) {
@@ -69,7 +69,7 @@ std::optional<Result<int>> Channel::begin() {
   return std::nullopt;
 }
 
-std::optional<Result<int>> Channel::step() {
+std::optional<RemoteResult<int>> Channel::step() {
   if (auto failed = begin()) return failed;
   if (state_ != State::running) return std::nullopt;
   send();
@@ -78,8 +78,11 @@ std::optional<Result<int>> Channel::step() {
   if (::ssh_channel_is_closed(channel_) == 0) return std::nullopt;
   while (take(false) || take(true)) {
   }
-  if (!status_) return Error{"the connection was lost before the command had ended"};
-  return Result<int>(*status_);
+  if (!status_) {
+    return Failure(Failure::Cause::connection_lost,
+                   "the connection was lost before the command had ended");
+  }
+  return RemoteResult<int>(*status_);
 }
 
 void Channel::send() {

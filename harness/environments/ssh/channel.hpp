@@ -29,7 +29,7 @@ class Channel {
   Channel& operator=(const Channel&) = delete;
 
   // Goes on as far as it can without waiting. Its end, if that has come.
-  std::optional<Result<int>> step();
+  std::optional<RemoteResult<int>> step();
   const std::shared_ptr<Order>& order() const { return order_; }
   // The machine has too many commands under way already; this one may be asked for again.
   bool was_refused() const { return state_ == State::opening; }
@@ -37,7 +37,7 @@ class Channel {
  private:
   enum class State { opening, asking, running };
 
-  std::optional<Result<int>> begin();
+  std::optional<RemoteResult<int>> begin();
   void send();
   bool take(bool errors);  // false: there was nothing
 

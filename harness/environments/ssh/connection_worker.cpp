@@ -21,7 +21,10 @@ constexpr int kRetryMs = 300;             // after an attempt to connect that fa
 constexpr int kRefusedMs = 50;            // until a command that was refused is asked for again,
 constexpr int kMostRefusals = 40;         // so often in a row, unless others take its room
 constexpr std::size_t kMostChannels = 8;  // sshd allows 10 by default
-constexpr const char* kLost = "the connection was lost";
+
+Failure lost_connection() {
+  return {Failure::Cause::connection_lost, "the connection was lost"};
+}
 
 }  // namespace
 
@@ -57,7 +60,7 @@ void ConnectionWorker::work() {
       step();
     }
   }
-  lose("the connection was closed");
+  lose(Error{"the connection was closed"});
 }
 
 // Also forgets those that nobody waits for any more.
@@ -119,13 +122,13 @@ bool ConnectionWorker::connect() {
   return true;
 }
 
-void ConnectionWorker::lose(const std::string& why) {
+void ConnectionWorker::lose(const Failure& why) {
   Orders lost;
   if (upload_ != nullptr) lost.push_back(upload_->order());
   for (const auto& channel : channels_) lost.push_back(channel->order());
   upload_.reset();
   channels_.clear();
-  for (auto& order : lost) end(std::move(order), Error{why});
+  for (auto& order : lost) end(std::move(order), why);
   if (session_ != nullptr) ::ssh_event_remove_session(event_.get(), session_.get());
   event_.reset();
   session_.reset();
@@ -186,7 +189,7 @@ bool ConnectionWorker::step_channels() {
   const std::size_t before = channels_.size();
   if (!std::ranges::all_of(channels_, &Channel::was_refused)) refusals_ = 0;
   for (auto& channel : channels_) {
-    std::optional<Result<int>> ended = channel->step();
+    std::optional<RemoteResult<int>> ended = channel->step();
     std::shared_ptr<Order> order = channel->order();
     const bool is_connected = ::ssh_is_connected(session_.get()) != 0;
     if (order->is_dropped()) {
@@ -199,7 +202,7 @@ bool ConnectionWorker::step_channels() {
       ask_again_ = SteadyClock::now() + std::chrono::milliseconds(kRefusedMs);
     } else if (ended) {
       channel.reset();
-      end(std::move(order), is_connected || *ended ? std::move(*ended) : Error{kLost});
+      end(std::move(order), is_connected || *ended ? std::move(*ended) : lost_connection());
     }
   }
   std::erase(channels_, nullptr);
@@ -212,11 +215,11 @@ void ConnectionWorker::step() {
   const std::uint64_t before = news();
   const bool uploads = step_upload();
   const bool has_room = step_channels();
-  if (::ssh_is_connected(session_.get()) == 0) return lose(kLost);
+  if (::ssh_is_connected(session_.get()) == 0) return lose(lost_connection());
   int wait_ms = waiting_.empty() ? kIdleMs : kRefusedMs;
   // While one command was looked at, something may have come for those before it.
   if (uploads || has_room || news() != before) wait_ms = 0;
-  if (::ssh_event_dopoll(event_.get(), wait_ms) == SSH_ERROR) lose(kLost);
+  if (::ssh_event_dopoll(event_.get(), wait_ms) == SSH_ERROR) lose(lost_connection());
 }
 
 }  // namespace faultline::ssh

@@ -74,7 +74,7 @@ class ConnectionWorker {
   void work();
   void take_orders();
   bool connect();
-  void lose(const std::string& why);
+  void lose(const Failure& why);
   void step();
   bool step_channels();
   void begin_orders();
@@ -90,7 +90,7 @@ class ConnectionWorker {
       if (!alive.expired() && !order->is_dropped()) report(order->events);
     });
   }
-  void end(std::shared_ptr<Order> order, Result<int> how) {
+  void end(std::shared_ptr<Order> order, RemoteResult<int> how) {
     tell(std::move(order),
          [how = std::move(how)](const OrderEvents& events) { events.ended(how); });
   }

@@ -32,7 +32,7 @@ std::string script_for(const std::vector<std::string>& argv, const std::string& 
 
 class Hand::Shell : public std::enable_shared_from_this<Shell> {
  public:
-  using Resume = std::function<void(Result<Finished>)>;
+  using Resume = std::function<void(RemoteResult<Finished>)>;
 
   Shell(Connection& connection, Clock& clock, Rights rights)
       : connection_(connection), clock_(clock), rights_(std::move(rights)) {}
@@ -66,8 +66,9 @@ class Hand::Shell : public std::enable_shared_from_this<Shell> {
       if (self == nullptr || self->begun_ != number || self->waiting_.empty()) return;
       const std::string why = self->connection_.fault();
       self->drop_shell();
-      self->end(
-          Error{why.empty() ? fmt::format("no answer within {:.3g} s", to_seconds(timeout)) : why});
+      if (!why.empty()) return self->end(Error{why});
+      self->end(Failure(Failure::Cause::no_answer,
+                        fmt::format("no answer within {:.3g} s", to_seconds(timeout))));
     });
   }
 
@@ -86,7 +87,7 @@ class Hand::Shell : public std::enable_shared_from_this<Shell> {
     events.errors = [weak = weak_from_this(), life](std::string_view bytes) {
       if (const auto self = weak.lock(); self && self->lives_ == life) self->take_errors(bytes);
     };
-    events.ended = [weak = weak_from_this(), life](const Result<int>& status) {
+    events.ended = [weak = weak_from_this(), life](const RemoteResult<int>& status) {
       if (const auto self = weak.lock(); self && self->lives_ == life) self->ended(status);
     };
     shell_ = std::make_shared<Order>(command_for(argv), std::move(events));
@@ -134,7 +135,7 @@ class Hand::Shell : public std::enable_shared_from_this<Shell> {
                          "FAULTLINE_SUDO_PASSWORD, or let the user run sudo without one"});
   }
 
-  void ended(const Result<int>& status) {
+  void ended(const RemoteResult<int>& status) {
     shell_ = nullptr;
     ++lives_;
     if (waiting_.empty()) return;
@@ -142,11 +143,11 @@ class Hand::Shell : public std::enable_shared_from_this<Shell> {
         status ? fmt::format("its shell ended with status {}", *status) : status.error().message;
     if (!errors_.empty()) why += ": " + errors_;
     while (why.ends_with('\n')) why.pop_back();
-    end(Error{why});
+    end(Failure(status ? Failure::Cause::other : status.error().cause, why));
   }
 
   // Of the first that waits; its owner may add another at once.
-  void end(Result<Finished> how) {
+  void end(RemoteResult<Finished> how) {
     const Resume resume = std::move(waiting_.front().resume);
     waiting_.pop_front();
     ++begun_;
@@ -174,13 +175,13 @@ Hand::~Hand() {
   shell_->close();
 }
 
-Task<Result<Finished>> Hand::run(std::vector<std::string> argv, Duration timeout,
-                                 std::string input) {
+Task<RemoteResult<Finished>> Hand::run(std::vector<std::string> argv, Duration timeout,
+                                       std::string input) {
   auto start = [shell = shell_, script = script_for(argv, input),
                 timeout](Shell::Resume resume) mutable {
     shell->add(std::move(script), timeout, std::move(resume));
   };
-  Result<Finished> finished = co_await suspend<Result<Finished>>(std::move(start));
+  RemoteResult<Finished> finished = co_await suspend<RemoteResult<Finished>>(std::move(start));
   co_return finished;
 }
 

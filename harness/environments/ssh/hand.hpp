@@ -31,8 +31,8 @@ class Hand {
 
   // Runs `argv`, which reads `input`, in its turn; `timeout` is for itself. What it printed on both
   // of its streams is the output. Error: there is no shell, or no answer in time.
-  Task<Result<Finished>> run(std::vector<std::string> argv, Duration timeout,
-                             std::string input = {});
+  Task<RemoteResult<Finished>> run(std::vector<std::string> argv, Duration timeout,
+                                   std::string input = {});
 
  private:
   class Shell;

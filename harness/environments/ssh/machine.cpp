@@ -41,12 +41,13 @@ std::vector<std::string> Machine::script(std::vector<std::string> words) const {
 }
 
 // Error: also a status other than 0, with what was printed.
-Task<Result<std::string>> Machine::ask(Hand& hand, std::vector<std::string> argv, std::string input,
-                                       Duration timeout, bool is_logged) {
+Task<RemoteResult<std::string>> Machine::ask(Hand& hand, std::vector<std::string> argv,
+                                             std::string input, Duration timeout, bool is_logged) {
   std::string words = fmt::format("{}", fmt::join(argv, " "));
   const Time begin = clock_.now();
-  const Result<Finished> finished = co_await hand.run(std::move(argv), timeout, std::move(input));
-  Result<std::string> result = Error{};
+  const RemoteResult<Finished> finished =
+      co_await hand.run(std::move(argv), timeout, std::move(input));
+  RemoteResult<std::string> result = Failure();
   if (!finished) {
     result = finished.error();
   } else if (finished->status != 0) {
@@ -70,9 +71,9 @@ Task<Result<std::string>> Machine::insist(Hand& hand, std::vector<std::string> a
   const Time deadline = clock_.now() + patience;
   for (;;) {
     const Duration left = deadline - clock_.now();
-    Result<std::string> answer = co_await ask(hand, argv, input, left);
+    RemoteResult<std::string> answer = co_await ask(hand, argv, input, left);
     // What the machine itself says it would say again.
-    const bool was_lost = !answer && answer.error().message.find("was lost") != std::string::npos;
+    const bool was_lost = !answer && answer.error().cause == Failure::Cause::connection_lost;
     if (!was_lost || clock_.now() + kPause >= deadline) co_return answer;
     co_await sleep_until(clock_, clock_.now() + kPause);
   }
@@ -140,10 +141,10 @@ Task<Result<std::string>> Machine::tell(std::vector<std::string> words) {
   co_return answer;
 }
 
-Task<Result<std::string>> Machine::beat() {
+Task<RemoteResult<std::string>> Machine::beat() {
   Hand& hand = root_ && facts_.why_no_root.empty() ? *root_ : user_;
   const std::string all = "[ -e \"$0\" ] || { echo undone; exit; }; exec sh \"$0\" beat";
-  Result<std::string> answer = co_await ask(
+  RemoteResult<std::string> answer = co_await ask(
       hand, argv_of("sh", "-c", all, options_.folder + "/node.sh"), "", kBeatPatience, false);
   if (answer) *answer = trimmed(*answer);
   co_return answer;

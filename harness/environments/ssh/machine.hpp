@@ -51,7 +51,7 @@ class Machine {
   Task<Result<std::string>> tell(std::vector<std::string> words);
   // Tells the watchdog that we are there, and what there is to tell: "undone", the folder is gone;
   // "gone", the watchdog is; how the program ended by itself; or nothing. Asked once only.
-  Task<Result<std::string>> beat();
+  Task<RemoteResult<std::string>> beat();
   // As root, perhaps twice; `undo` is what undoes it, whatever becomes of us.
   Task<Result<void>> run_as_root(std::string script);
   Task<Result<void>> undo_at_the_end(std::string name, std::string script);
@@ -68,8 +68,8 @@ class Machine {
  private:
   Task<Result<std::string>> insist(Hand& hand, std::vector<std::string> argv, std::string input,
                                    Duration patience);
-  Task<Result<std::string>> ask(Hand& hand, std::vector<std::string> argv, std::string input,
-                                Duration timeout, bool is_logged = true);
+  Task<RemoteResult<std::string>> ask(Hand& hand, std::vector<std::string> argv, std::string input,
+                                      Duration timeout, bool is_logged = true);
   Task<Result<void>> make_folder();
   void learn(const std::string& said);
   std::vector<std::string> script(std::vector<std::string> words) const;

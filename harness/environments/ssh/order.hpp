@@ -8,7 +8,7 @@
 #include <string_view>
 #include <utility>
 
-#include "harness/core/result.hpp"
+#include "harness/environments/ssh/failure.hpp"
 
 namespace faultline::ssh {
 
@@ -18,7 +18,7 @@ struct OrderEvents {
   std::function<void(std::string_view bytes)> errors = [](std::string_view) {};
   // The exit status, or 128 and more if a signal ended it. Error: it did not run, or nobody knows
   // how it ended.
-  std::function<void(Result<int> status)> ended = [](const Result<int>&) {};
+  std::function<void(RemoteResult<int> status)> ended = [](const RemoteResult<int>&) {};
 };
 
 class Order {

@@ -116,7 +116,7 @@ class SshEnvironment final : public Environment,
   Task<> tend_guardian();
   Task<> begin_again(NodeId node);
   void renew_links(NodeId node);  // whatever rules of ours it has
-  void learn(NodeId node, const Result<std::string>& said, bool of_this_life);
+  void learn(NodeId node, const RemoteResult<std::string>& said, bool of_this_life);
 
   Node& at(NodeId node) { return nodes_[static_cast<std::size_t>(node)]; }
   const Node& at(NodeId node) const { return nodes_[static_cast<std::size_t>(node)]; }

@@ -169,7 +169,7 @@ Task<> SshEnvironment::tend(NodeId node) {
   while (!has_ended_) {
     const std::uint64_t life = at(node).life;
     const bool is_quiet = changes_->is_idle(node);
-    const Result<std::string> said = co_await at(node).machine->beat();
+    const RemoteResult<std::string> said = co_await at(node).machine->beat();
     if (has_ended_) break;
     const bool is_of_this_life = is_quiet && changes_->is_idle(node) && life == at(node).life;
     learn(node, said, is_of_this_life);
@@ -190,7 +190,7 @@ Task<> SshEnvironment::tend_guardian() {
   }
 }
 
-void SshEnvironment::learn(NodeId node, const Result<std::string>& said, bool of_this_life) {
+void SshEnvironment::learn(NodeId node, const RemoteResult<std::string>& said, bool of_this_life) {
   Node& known = at(node);
   if (said && *said == "undone") {
     lost_ = fmt::format(
@@ -201,7 +201,9 @@ void SshEnvironment::learn(NodeId node, const Result<std::string>& said, bool of
     return;
   }
   // However alive the connection seems, it is of no use.
-  if (!said && said.error().message.starts_with("no answer")) known.machine->connection().give_up();
+  if (!said && said.error().cause == Failure::Cause::no_answer) {
+    known.machine->connection().give_up();
+  }
   if (said.has_value() != known.is_in_reach) {
     known.is_in_reach = said.has_value();
     note(node, said ? "in reach again" : "out of reach: " + said.error().message);

@@ -100,8 +100,9 @@ Result<void> make_folders(const VirtualRun& run) {
   auto done = local::mount_proc();
   // Nobody is to find addresses that no program can use.
   std::ofstream("/proc/sys/net/ipv6/conf/all/disable_ipv6") << 1;
-  if (done) done = local::mount_data();
-  if (done) done = mount_constants(local::kDataDirectory);
+  if (!done) return done;
+  if (const auto data = local::mount_data(); !data) return data.error();
+  done = mount_constants(local::kDataDirectory);
   if (done) done = local::NetworkInterface("lo").set_up();  // to be seen; packets are ours
   if (!done) return done;
   if (::mkdir(kScratch, 0700) != 0 ||

@@ -111,5 +111,20 @@ TEST(NetworkNamespace, SaysWhatItNeeds) {
   EXPECT_EQ(before, after);
 }
 
+TEST(NetworkNamespace, NamesTheCapabilityThatARootLacks) {
+  const std::vector<std::string> addresses = {"10.99.0.1"};
+  if (!open_ports(addresses, PortKind::packet)) GTEST_SKIP() << "needs root, to give up a right";
+  std::thread([&] {
+    __user_cap_header_struct header{.version = _LINUX_CAPABILITY_VERSION_3, .pid = 0};
+    __user_cap_data_struct sets[2] = {};
+    ASSERT_EQ(::syscall(SYS_capget, &header, sets), 0);
+    sets[0].effective &= ~(1U << CAP_NET_ADMIN);
+    ASSERT_EQ(::syscall(SYS_capset, &header, sets), 0);
+    const auto ports = open_ports(addresses, PortKind::packet);
+    ASSERT_FALSE(ports);
+    EXPECT_EQ(ports.error().remedy, "in a container: docker run --cap-add NET_ADMIN");
+  }).join();
+}
+
 }  // namespace
 }  // namespace faultline::local

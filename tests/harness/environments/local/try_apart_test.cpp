@@ -82,5 +82,15 @@ TEST(NamespacesRemedy, NamesTheSettingsThatForbidThem) {
   EXPECT_THAT(namespaces_remedy(settings, true), testing::StartsWith("in a container"));
 }
 
+TEST(NotPossible, TakesNoPartOfAMessageForTheRemedy) {
+  const Finding quoted = not_possible(Error{"it printed: usage: x; see --help"}, "try it by hand");
+  EXPECT_EQ(quoted.detail, "it printed: usage: x; see --help");
+  EXPECT_EQ(quoted.remedy, "try it by hand");
+  const Obstacle obstacle("it is missing; really", "install it");
+  EXPECT_EQ(not_possible(obstacle, "try it by hand").detail, "it is missing; really");
+  EXPECT_EQ(not_possible(obstacle, "try it by hand").remedy, "install it");
+  EXPECT_EQ(Error(obstacle).message, "it is missing; really; install it");
+}
+
 }  // namespace
 }  // namespace faultline::local

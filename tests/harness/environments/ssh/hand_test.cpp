@@ -34,8 +34,9 @@ TEST_F(HandTest, CarriesOutOneCommandAfterTheOther) {
 TEST_F(HandTest, AShellThatIsLostOrHangsIsOpenedAnew) {
   Connection connection(loop_, clock_, server_->login());
   Hand hand(connection, clock_, {});
-  EXPECT_THAT(wait_for(hand.run({"sleep", "5"}, kSecond / 5)).error().message,
-              HasSubstr("no answer within 0.2 s"));
+  const Failure silence = wait_for(hand.run({"sleep", "5"}, kSecond / 5)).error();
+  EXPECT_THAT(silence.message, HasSubstr("no answer within 0.2 s"));
+  EXPECT_EQ(silence.cause, Failure::Cause::no_answer);
   EXPECT_TRUE(wait_for(hand.run({"true"}, 10 * kSecond)));
   EXPECT_FALSE(wait_for(hand.run({"sh", "-c", "kill -9 $PPID"}, 10 * kSecond)));
   EXPECT_TRUE(wait_for(hand.run({"true"}, 10 * kSecond)));
@@ -66,7 +67,8 @@ TEST_F(HandTest, AGreetingOfTheShellIsNoOutputOfACommand) {
   server_->fake("sh", R"([ $# = 0 ] || { echo Welcome; sleep 0.05; }; exec /bin/sh "$@")");
   Connection connection(loop_, clock_, server_->login());
   Hand hand(connection, clock_, {});
-  EXPECT_EQ(require(wait_for(hand.run({"printf", "x"}, 10 * kSecond))).output, "x");
+  EXPECT_EQ(require(Result<Finished>(wait_for(hand.run({"printf", "x"}, 10 * kSecond)))).output,
+            "x");
 }
 
 TEST_F(HandTest, AShellThatIsLostBetweenTwoCommandsFailsNeither) {

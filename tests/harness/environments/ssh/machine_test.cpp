@@ -40,7 +40,7 @@ TEST_F(SshMachineTest, LearnsItsAddressesAndLogsAllButBeats) {
   EXPECT_THAT(log_, HasSubstr("node.sh begin"));
   log_.clear();
   spill(folder() / "end", "3\n");
-  EXPECT_EQ(require(wait_for(machine().beat())), "3");
+  EXPECT_EQ(require(Result<std::string>(wait_for(machine().beat()))), "3");
   EXPECT_EQ(log_, "");
 }
 
@@ -78,6 +78,13 @@ TEST_F(SshMachineTest, ACommandIsRepeatedWhenTheConnectionWasLost) {
   ASSERT_EQ(begin(), "");
   machine().connection().give_up();
   EXPECT_EQ(require(wait_for(machine().tell({"size"}))), "0\n");
+}
+
+TEST_F(SshMachineTest, ACommandThatFailsIsNotRepeatedWhateverItPrints) {
+  ASSERT_EQ(begin(), "");
+  const std::string script = "echo >>/var/tmp/run/attempts; echo the connection was lost; exit 1";
+  EXPECT_EQ(error_of(wait_for(machine().run_as_root(script))), "the connection was lost");
+  EXPECT_EQ(slurp(folder() / "attempts"), "\n");
 }
 
 TEST_F(SshMachineTest, AFileIsFollowedOnFromWhereTheConnectionWasLost) {

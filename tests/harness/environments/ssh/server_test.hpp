@@ -25,8 +25,8 @@
 namespace faultline::ssh {
 
 // Returns the message of an error, or "" for a success.
-template <class T>
-std::string error_of(const Result<T>& result) {
+template <class T, class E>
+std::string error_of(const boost::system::result<T, E>& result) {
   return result ? "" : result.error().message;
 }
 
