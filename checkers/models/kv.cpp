@@ -89,7 +89,7 @@ std::optional<ValueEffect> value_effect(const Call& call) {
 }
 
 // A cas from nothing to nothing that found something is how a list without values is told
-// (harness/store/formats/etcd_calls.cpp).
+// (harness/import/formats/etcd_calls.cpp).
 bool is_seen_in_list(const Call& call) {
   return call.f == f::kCas && call.outcome == Outcome::mismatch &&
          call.argument == Value(Value::List{Value(), Value()});

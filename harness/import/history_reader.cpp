@@ -31,7 +31,7 @@ using formats::RecordsAre;
 struct FixedFormat {
   bool (*looks_like)(std::string_view text);
   Result<RecordedHistory> (*read)(const Source& source);
-  Recorder recorder;
+  Dialect dialect;
 };
 
 // All that is left of a history of ours whose recorder ended at once is a part of the header.
@@ -40,12 +40,12 @@ bool looks_like_ours(std::string_view text) {
          formats::looks_like_jsonl(text);
 }
 
-constexpr FixedFormat kOurs{looks_like_ours, formats::read_jsonl, Recorder::faultline};
+constexpr FixedFormat kOurs{looks_like_ours, formats::read_jsonl, Dialect::faultline};
 constexpr FixedFormat kEtcds{formats::looks_like_operations_json, formats::read_operations_json,
-                             Recorder::others};
+                             Dialect::others};
 constexpr FixedFormat kJepsensLogs[] = {
-    {formats::looks_like_console_log, formats::read_console_log, Recorder::jepsen},
-    {formats::looks_like_history_txt, formats::read_history_txt, Recorder::jepsen}};
+    {formats::looks_like_console_log, formats::read_console_log, Dialect::jepsen},
+    {formats::looks_like_history_txt, formats::read_history_txt, Dialect::jepsen}};
 
 // Says how a text without an envelope is read: by a fixed format, as records, or not at all.
 struct Reading {
@@ -80,7 +80,7 @@ Result<RecordedHistory> read_as(const Reading& reading, const Source& source,
   if (reading.records) return formats::history_of(*reading.records, options, log);
   Result<RecordedHistory> history = reading.format->read(source);
   if (!history) return history;
-  const auto applied = apply_conventions(source, reading.format->recorder, options, log, *history);
+  const auto applied = apply_conventions(source, reading.format->dialect, options, log, *history);
   if (!applied) return applied.error();
   return history;
 }

@@ -27,4 +27,12 @@ void cast_doubt(Doubt doubt, Report& report) {
   report.doubts.insert(report.doubts.begin(), std::move(doubt));
 }
 
+Report with_only_part(Report part) {
+  Report whole = conclude("", part.findings, part.doubts);
+  whole.verdict = part.verdict;
+  whole.reason = part.reason;
+  whole.parts.push_back(std::move(part));
+  return whole;
+}
+
 }  // namespace faultline

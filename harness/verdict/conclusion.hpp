@@ -1,4 +1,4 @@
-// The two ways in which findings and doubts become the verdict of a report. Code outside of the
+// The ways in which findings and doubts become the verdict of a report. Code outside of the
 // checkers never assigns a verdict: it calls one of these. Pure functions.
 #pragma once
 
@@ -16,5 +16,8 @@ Report conclude(std::string check, std::vector<Finding> findings, std::vector<Do
 // Makes a report unknown, whatever it said: the doubt is about what the verdict rests on, as when a
 // file can be read in another way. The report loses its findings, and its parts stay as they are.
 void cast_doubt(Doubt doubt, Report& report);
+
+// Returns a report that has `part` as its only part, with the same verdict and reason.
+Report with_only_part(Report part);
 
 }  // namespace faultline

@@ -31,10 +31,12 @@
 #include "harness/session/facts/run_report.hpp"
 #include "harness/session/interruption.hpp"
 #include "harness/session/judge.hpp"
+#include "harness/session/progress.hpp"
 #include "harness/session/report_json.hpp"
 #include "harness/session/standard_output.hpp"
 #include "harness/store/atomic_file.hpp"
 #include "harness/store/evidence_file.hpp"
+#include "harness/verdict/conclusion.hpp"
 
 namespace faultline::cli {
 namespace {
@@ -58,7 +60,7 @@ struct CheckOptions {
   Schema given;  // what `reading` means
 
   Limits limits;                            // what the two limits mean
-  const ConsistencyLevel* level = nullptr;  // what `consistency` means; null: a model is asked
+  std::optional<RegisterLevel> level;       // what `consistency` means, unless a model is asked
   std::string_view isolation;               // the same of transactions; empty: the strictest
 };
 
@@ -84,6 +86,14 @@ std::string note_on_own_run(const std::filesystem::path& path) {
          own_command("analyze " + shell_word(folder));
 }
 
+// Returns a Watch that shows the progress of one check, until it is destroyed.
+Watch watch_with_progress() {
+  const auto progress = std::make_shared<CheckProgress>();
+  Watch watch = progress->watch();
+  watch.progress = [progress, show = watch.progress](double done) { show(done); };
+  return watch;
+}
+
 Checked check_file(const std::string& file, const CheckOptions& options) {
   refuse_run_directory(file);
   keep_input(file);
@@ -95,17 +105,17 @@ Checked check_file(const std::string& file, const CheckOptions& options) {
   watch_signals();  // from here on the first ends the check in order
   const std::size_t events = read->events();
   const HowToJudge how{options.model,     options.initial,     options.limits, options.level,
-                       options.isolation, options.independent, options.given};
+                       options.isolation, options.independent, options.given,  watch_with_progress};
   const bool is_own = is_of_own_run(file);
   const Report whole = is_own ? make_complete()->check(read->ops) : Report();
   RecordedJudgement judgement = judge_but_cut_end(file, *read, how);
   check_guesses(file, *read, how, judgement);
   // Nobody knows how those of others should end; of ours something is missing.
   if (judgement.report.verdict == Verdict::valid && !whole.reason.empty()) {
-    judgement.report.verdict = Verdict::unknown;
-    judgement.report.reason = whole.reason + "; what there is of it is valid";
+    cast_doubt({DoubtKind::incomplete, whole.reason + "; what there is of it is valid"},
+               judgement.report);
   }
-  const bool was_guessed = !options.model && options.level == nullptr;
+  const bool was_guessed = !options.model && !options.level;
   if (is_own && was_guessed && judgement.report.verdict != Verdict::valid) {
     read->notes.push_back(note_on_own_run(file));
   }
@@ -138,7 +148,7 @@ void save_evidence(const std::string& file, const CheckOptions& options, const C
 
 std::string check_again(const std::string& file, const CheckOptions& options,
                         const Checked& checked) {
-  const char* promise = options.level == nullptr ? "model" : "consistency";
+  const char* promise = options.level ? "consistency" : "model";
   std::string command = own_command(fmt::format("check --{} {}", promise, checked.model));
   if (!options.isolation.empty()) command += fmt::format(" --consistency {}", options.isolation);
   if (options.initial) command += " --initial " + shell_word(*options.initial);
@@ -272,8 +282,10 @@ void settle_level(CheckOptions& options) {
     throw UsageError(fmt::format("{}: it cannot be given with --consistency {}, which has no model",
                                  flag, options.consistency));
   }
-  options.level =
-      &*std::ranges::find(consistency_levels(), options.consistency, &ConsistencyLevel::name);
+  const ConsistencyLevel& level =
+      *std::ranges::find(consistency_levels(), options.consistency, &ConsistencyLevel::name);
+  options.level = {level.name, [&level] { return (*level.make(TestPlan()))->checker(); },
+                   level.of_clients, level.sees_ended_writes};
 }
 
 // Refuses what is wrong whatever the files are.

@@ -55,9 +55,9 @@ void note_unused_functions(const Schema& given, const Contents& found, RecordedH
   }
 }
 
-void settle_nil_reads(Recorder recorder, const Schema& given, RecordedHistory& history) {
+void settle_nil_reads(Dialect dialect, const Schema& given, RecordedHistory& history) {
   if (given.nil_reads) history.nil_read_unconstrained = given.nil_reads == NilReads::ignored;
-  if (recorder == Recorder::faultline && !history.nil_read_unconstrained) return;
+  if (dialect == Dialect::faultline && !history.nil_read_unconstrained) return;
   const Symbol get = Symbol::of("get");
   const auto is_nil_read = [&](const Op& op) {
     return op.type == OpType::ok && op.value.is_nothing() && (op.f == f::kRead || op.f == get);
@@ -65,21 +65,21 @@ void settle_nil_reads(Recorder recorder, const Schema& given, RecordedHistory& h
   if (std::ranges::none_of(history.ops, is_nil_read)) return;
   history.schema.nil_reads = history.nil_read_unconstrained ? NilReads::ignored : NilReads::absent;
   history.may_be_jepsens =
-      history.nil_read_unconstrained && recorder == Recorder::unclear && !given.nil_reads;
+      history.nil_read_unconstrained && dialect == Dialect::unclear && !given.nil_reads;
 }
 
 }  // namespace
 
-Result<void> apply_conventions(const Source& source, Recorder recorder, const ReadOptions& options,
+Result<void> apply_conventions(const Source& source, Dialect dialect, const ReadOptions& options,
                                const LogPayload* log, RecordedHistory& history) {
   if (log != nullptr) {
     if (const auto taken = log->give_times(source, history); !taken) return taken.error();
   }
   history.schema.functions = options.given.functions;
   if (history.schema.fields.empty()) take_given_names(history.ops, options.given);
-  Contents found = recorder == Recorder::faultline ? Contents{} : contents_of(history.ops);
+  Contents found = dialect == Dialect::faultline ? Contents{} : contents_of(history.ops);
   if (std::erase(found.functions, Symbol()) > 0) name_completions(history.ops);
-  if (recorder != Recorder::faultline) note_unused_functions(options.given, found, history);
+  if (dialect != Dialect::faultline) note_unused_functions(options.given, found, history);
   const std::optional<Keys> keys = options.given.keys;
   const bool is_told =
       keys ? keys == Keys::in_values : options.independent || history.keys_are_in_values;
@@ -109,14 +109,14 @@ Result<void> apply_conventions(const Source& source, Recorder recorder, const Re
   if (found.has_number_texts && found.has_any({"add", "increment", "decrement"})) {
     take_totals_for_numbers(history.ops);
   }
-  const bool is_jepsens = recorder == Recorder::jepsen;
+  const bool is_jepsens = dialect == Dialect::jepsen;
   const std::optional<WrittenValue> written = options.given.written_value;
   if (written ? written == WrittenValue::completed
-              : (is_jepsens || recorder == Recorder::unclear) && !found.has_keys) {
+              : (is_jepsens || dialect == Dialect::unclear) && !found.has_keys) {
     take_completed_values(history, is_jepsens || written);
   }
   if (written) history.schema.written_value = written;
-  settle_nil_reads(recorder, options.given, history);
+  settle_nil_reads(dialect, options.given, history);
   // Only a guess can be doubted.
   const Role stated = options.given.role_of(history.unclear_time);
   if (stated == Role::call || stated == Role::end) history.unclear_time.clear();

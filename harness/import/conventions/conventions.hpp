@@ -13,7 +13,7 @@
 namespace faultline {
 
 // Says whose conventions the values of a format follow.
-enum class Recorder : std::uint8_t {
+enum class Dialect : std::uint8_t {
   jepsen,
   unclear,  // Jepsen, or somebody who gives the fields the same names
   others,
@@ -24,7 +24,7 @@ enum class Recorder : std::uint8_t {
 // these give. Otherwise the ops of `history` must be in their final order. Its schema learns the
 // conventions that made a difference. The error names an op that has no key where others have one,
 // or says that nothing tells the order of the ops.
-Result<void> apply_conventions(const Source& source, Recorder recorder, const ReadOptions& options,
+Result<void> apply_conventions(const Source& source, Dialect dialect, const ReadOptions& options,
                                const LogPayload* log, RecordedHistory& history);
 
 }  // namespace faultline

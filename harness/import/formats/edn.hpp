@@ -1,6 +1,6 @@
 // Edn: a reader of EDN, the notation of Clojure's data (github.com/edn-format/edn), into a tree of
 // views. Reads one form after the other, so that a file of millions of ops needs the memory of one.
-// The readers of other notations (harness/store/records) give the same tree.
+// The readers of other notations (harness/import/records) give the same tree.
 //
 // A tree refers to the text it was read from, which must outlive it. One thread at a time.
 #pragma once

@@ -17,6 +17,7 @@
 #include "harness/core/errors.hpp"
 #include "harness/import/input/history_files.hpp"
 #include "harness/import/input/only_client.hpp"
+#include "harness/verdict/conclusion.hpp"
 
 namespace faultline {
 namespace {
@@ -99,11 +100,12 @@ RecordedJudgement judge_but_cut_end(const std::string& file, RecordedHistory& hi
   whole->ops.erase(whole->ops.begin() + static_cast<std::ptrdiff_t>(last));
   whole->lines.erase(whole->lines.begin() + static_cast<std::ptrdiff_t>(last));
   if (judge_recorded(file, *whole, how).report.verdict == Verdict::invalid) return judgement;
-  judgement.report.verdict = Verdict::unknown;
-  judgement.report.reason = fmt::format(
-      "line {}, the last one, has no line feed and may have lost its end; without it "
-      "there is no violation ({})",
-      line, judgement.report.reason);
+  cast_doubt(
+      {DoubtKind::incomplete,
+       fmt::format("line {}, the last one, has no line feed and may have lost its end; without it "
+                   "there is no violation ({})",
+                   line, judgement.report.reason)},
+      judgement.report);
   return judgement;
 }
 

@@ -22,6 +22,7 @@
 #include "harness/import/operations/outcomes.hpp"
 #include "harness/store/jsonl/op_words.hpp"
 #include "harness/store/source.hpp"
+#include "harness/verdict/conclusion.hpp"
 
 namespace faultline {
 namespace {
@@ -92,11 +93,10 @@ void check_notation(const History& history, RecordedJudgement& judgement) {
   const std::optional<Value> answer =
       is_strange ? std::optional(std::ranges::min(values.never_written)) : answer_to_lists(history);
   if (!answer) return;
-  judgement.report.verdict = Verdict::unknown;
-  judgement.report.reason = fmt::format(
+  judgement.doubt_reading(fmt::format(
       "no read returned anything that was written, such as {}: is a client's file missing, or is "
       "one thing written in two ways? Record what was put in and what came back alike ({})",
-      answer->to_string(), judgement.report.reason);
+      answer->to_string(), judgement.report.reason));
 }
 
 // Makes the verdict unknown if one of the `readings`, in which values mean something else, gives
@@ -110,11 +110,10 @@ void check_meaning_of_values(const std::string& file, const RecordedHistory& his
     HowToJudge how_then = how;
     if (reading->model) how_then.model = reading->model;
     if (verdict_on(file, reading->history, how_then) != another) continue;
-    judgement.report.verdict = Verdict::unknown;
     const bool is_excuse = another == Verdict::valid;
-    judgement.report.reason = fmt::format(
+    judgement.doubt_reading(fmt::format(
         "{}, {}: {}{}", reading->if_so, is_excuse ? "all is valid" : "something is wrong",
-        reading->then, is_excuse ? fmt::format(" ({})", judgement.report.reason) : "");
+        reading->then, is_excuse ? fmt::format(" ({})", judgement.report.reason) : ""));
     return;
   }
 }
@@ -163,10 +162,9 @@ bool reads_texts_for_numbers(const History& history) {
 
 // `stated` has the field `name` among its results.
 void ask_for_result(const std::string& name, const Schema& stated, RecordedJudgement& judgement) {
-  judgement.report.verdict = Verdict::unknown;
-  judgement.report.reason = fmt::format(
+  judgement.doubt_reading(fmt::format(
       "no read has a value; if \"{}\" is what they returned, say {}; if not, {}", printable(name),
-      typed_options(stated), typed_options({.fields = {{name, Role::ignored}}}));
+      typed_options(stated), typed_options({.fields = {{name, Role::ignored}}})));
 }
 
 // No read has a value. Checks whether a member with an unknown name has the results instead, and
@@ -224,8 +222,8 @@ void check_unread_counter(const History& history, RecordedJudgement& judgement) 
       std::ranges::any_of(history, tells)) {
     return;
   }
-  judgement.report.verdict = Verdict::unknown;
-  judgement.report.reason = "no read has a value, so nothing was judged";
+  cast_doubt({DoubtKind::too_little_tested, "no read has a value, so nothing was judged"},
+             judgement.report);
 }
 
 // Checks whether a member with an unknown name says how much was added to a counter. Without it,
@@ -243,10 +241,9 @@ void check_names_of_amounts(const std::string& file, const RecordedHistory& hist
     if (!beginning || std::ranges::none_of(beginning->ops, is_amount)) continue;
     Result<RecordedHistory> again = reader.whole(name, Role::value);
     if (!again || verdict_on(file, *again, how) != Verdict::valid) continue;
-    judgement.report.verdict = Verdict::unknown;
-    judgement.report.reason = fmt::format(
+    judgement.doubt_reading(fmt::format(
         "if \"{}\" is how much was added, all is valid: say {} then ({})", printable(name),
-        typed_options(reader.stated(name, Role::value)), judgement.report.reason);
+        typed_options(reader.stated(name, Role::value)), judgement.report.reason));
     return;
   }
 }
@@ -287,11 +284,10 @@ bool check_for_statements(const std::string& file, const RecordedHistory& histor
     if (!names_transactions(name)) continue;
     const auto beginning = reader.beginning(name, Role::key);
     if (!beginning || !are_parts(*beginning)) continue;
-    judgement.report.verdict = Verdict::unknown;
-    judgement.report.reason = fmt::format(
+    judgement.doubt_reading(fmt::format(
         "operations with the same \"{}\" are parts of a transaction: record it as one operation, a "
         "txn whose value lists what it read and wrote; if each stands for itself, say --model {}",
-        printable(name), judgement.model);
+        printable(name), judgement.model));
     return true;
   }
   return false;
@@ -328,13 +324,12 @@ void check_names_of_objects(const std::string& file, const RecordedHistory& hist
     if (verdict_on(file, again, how) != Verdict::valid) return false;
     Schema keys;
     for (const std::string& name : names) keys = keys.with(name, Role::key);
-    judgement.report.verdict = Verdict::unknown;
-    judgement.report.reason = fmt::format(
-        "if \"{}\" {} the object, each is valid: say {} then; if there is one object, "
-        "say --model {} ({})",
-        printable(fmt::to_string(fmt::join(names, "\" and \""))),
-        names.size() == 1 ? "names" : "together name", typed_options(keys), judgement.model,
-        judgement.report.reason);
+    judgement.doubt_reading(
+        fmt::format("if \"{}\" {} the object, each is valid: say {} then; if there is one object, "
+                    "say --model {} ({})",
+                    printable(fmt::to_string(fmt::join(names, "\" and \""))),
+                    names.size() == 1 ? "names" : "together name", typed_options(keys),
+                    judgement.model, judgement.report.reason));
     return true;
   };
   // Members that can name the object, but do not make the history valid alone.
@@ -367,8 +362,8 @@ void check_guesses(const std::string& file, const RecordedHistory& history, HowT
     check_meaning_of_values(file, history, how, excuses_of_any_model(), Verdict::valid, judgement);
   }
   check_guesses_of_times(file, history, how, judgement);
-  if (how.level != nullptr) check_fields_of_reads(file, history, how, judgement);
-  if (how.level != nullptr || judges_transactions(file, history, how)) return;
+  if (how.level) check_fields_of_reads(file, history, how, judgement);
+  if (how.level || judges_transactions(file, history, how)) return;
   if (!how.model && check_for_statements(file, history, how, judgement)) return;
   how.limits.time /= kMostNames;  // all together have what the file had
   const Verdict verdict = judgement.report.verdict;

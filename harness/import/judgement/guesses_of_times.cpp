@@ -31,13 +31,12 @@ void check_steady_clock(const std::string& file, const RecordedHistory& history,
   if (!again) return;
   const Verdict another = is_valid ? Verdict::invalid : Verdict::valid;
   if (verdict_on(file, *again, how) != another) return;
-  judgement.report.verdict = Verdict::unknown;
-  judgement.report.reason = fmt::format(
+  judgement.doubt_reading(fmt::format(
       "by the time of day, which the file has, too, {}: if clients ran on several machines, say "
       "{}; "
       "if on one, {}{}",
       is_valid ? "something is wrong" : "all is valid", option_for_times(*again),
-      option_for_times(history), is_valid ? "" : " (" + judgement.report.reason + ")");
+      option_for_times(history), is_valid ? "" : " (" + judgement.report.reason + ")"));
 }
 
 // The file has one time for each operation. Whether it is that of the call or of the end was
@@ -48,10 +47,9 @@ void check_single_time(const std::string& file, const std::string& name, const H
     Result<RecordedHistory> again =
         read_history(file, {.independent = how.independent, .given = how.given.with(name, role)});
     if (!again || verdict_on(file, *again, how) != Verdict::valid) continue;
-    judgement.report.verdict = Verdict::unknown;
-    judgement.report.reason = fmt::format(
+    judgement.doubt_reading(fmt::format(
         "if \"{}\" is when an operation {}, all is valid: say {} then ({})", printable(name), when,
-        typed_options({.fields = {{name, role}}}), judgement.report.reason);
+        typed_options({.fields = {{name, role}}}), judgement.report.reason));
     return;
   }
 }

@@ -23,8 +23,7 @@
 #include "harness/import/judgement/other_readings.hpp"
 #include "harness/import/judgement/transaction_judgement.hpp"
 #include "harness/import/operations/process_names.hpp"
-#include "harness/registry/workloads/read_write_workloads.hpp"
-#include "harness/session/progress.hpp"
+#include "harness/verdict/conclusion.hpp"
 
 namespace faultline {
 namespace {
@@ -91,8 +90,7 @@ Report check(const RecordedHistory& history, const Model& model, const HowToJudg
   checkers.push_back(make_drained_queue(model, initial_state(how.initial, model),
                                         {.nil_read_unconstrained = history.nil_read_unconstrained},
                                         how.limits, history.lines));
-  CheckProgress progress;
-  return compose(std::move(checkers))->check(history.ops, progress.watch());
+  return compose(std::move(checkers))->check(history.ops, how.make_watch());
 }
 
 // Makes the verdict unknown if the history is invalid for one kind of object, and valid for another
@@ -105,10 +103,9 @@ void give_benefit_of_doubt(RecordedHistory recorded, const Model& other, const H
   if (other.by_process) let_clients_own(recorded);
   if (find_misfit(recorded.ops, other)) return;
   if (check(recorded, other, how).verdict != Verdict::valid) return;
-  judgement.report.verdict = Verdict::unknown;
-  judgement.report.reason = fmt::format(
+  judgement.doubt_reading(fmt::format(
       "it is no {0}, but a {1}: say which it should be, by --model {0} or --model {1} ({2})",
-      judgement.model, other.name, judgement.report.reason);
+      judgement.model, other.name, judgement.report.reason));
 }
 
 // Makes the verdict unknown if no single object explains the history, but several do: the values
@@ -117,11 +114,10 @@ void doubt_that_it_is_one(const std::string& file, RecordedHistory recorded, con
                           const HowToJudge& how, RecordedJudgement& judgement) {
   if (!lift_keys(file, recorded) || find_misfit(recorded.ops, model)) return;
   if (check(recorded, model, how).verdict != Verdict::valid) return;
-  judgement.report.verdict = Verdict::unknown;
-  judgement.report.reason = fmt::format(
+  judgement.doubt_reading(fmt::format(
       "if its values are [key value], each key is valid: say so by --independent; if it is one "
       "object that holds lists, say --model {} ({})",
-      judgement.model, judgement.report.reason);
+      judgement.model, judgement.report.reason));
 }
 
 // A read that says nothing of the state is as good as one that did not return.
@@ -170,12 +166,12 @@ void shift_positions(std::size_t added, Report& report) {
   for (Report& part : report.parts) shift_positions(added, part);
 }
 
-Report check(RecordedHistory history, const ConsistencyLevel& level) {
+Report check(RecordedHistory history, const RegisterLevel& level) {
   const std::size_t recorded = history.ops.size();
   mark_as_healed(history);
   std::vector<std::unique_ptr<Checker>> checkers;
   checkers.push_back(make_stats({.requires_change = false}));
-  checkers.push_back((*level.make(TestPlan()))->checker());
+  checkers.push_back(level.make_checker());
   const Labels labels{.lines = history.lines};
   Report report = compose(std::move(checkers))->check(history.ops, {.labels = &labels});
   shift_positions(history.ops.size() - recorded, report);
@@ -183,7 +179,7 @@ Report check(RecordedHistory history, const ConsistencyLevel& level) {
 }
 
 RecordedJudgement judge_by_level(const std::string& file, RecordedHistory& history,
-                                 const ConsistencyLevel& level) {
+                                 const RegisterLevel& level) {
   take_keys_for_registers(history.ops);
   restate_for(file, *find_model("cas-register"), Value(), history);
   if (level.of_clients && !history.clients_are_told) {
@@ -205,10 +201,11 @@ RecordedJudgement judge_by_level(const std::string& file, RecordedHistory& histo
     if (of_clients.verdict == Verdict::invalid) report = std::move(of_clients);
   }
   if (report.verdict == Verdict::valid && nil_may_decide) {
-    report.verdict = Verdict::unknown;
-    report.reason =
-        "if a read of nil found that nothing was there, something is wrong: say --nil-reads "
-        "absent; if it says nothing, as in Jepsen, --nil-reads ignored";
+    cast_doubt(
+        {DoubtKind::ambiguous_input,
+         "if a read of nil found that nothing was there, something is wrong: say --nil-reads "
+         "absent; if it says nothing, as in Jepsen, --nil-reads ignored"},
+        report);
   }
   RecordedJudgement judgement{level.name, std::move(report)};
   if (judgement.report.verdict != Verdict::invalid && !nil_reads.empty()) {
@@ -245,7 +242,7 @@ RecordedJudgement judge_clients(const std::string& file, RecordedHistory& histor
                                 const HowToJudge& how) {
   if (judges_transactions(file, history, how)) return judge_transactions(file, history, how);
   require_values(file, history);
-  if (how.level != nullptr) return judge_by_level(file, history, *how.level);
+  if (how.level) return judge_by_level(file, history, *how.level);
   const Model& model = how.model ? *find_model(*how.model) : fitting_model(file, history);
   const auto others = how.model ? std::vector<const Model*>() : others_meant(model);
   const bool may_be_several =
@@ -282,6 +279,10 @@ RecordedJudgement judge_clients(const std::string& file, RecordedHistory& histor
 }
 
 }  // namespace
+
+void RecordedJudgement::doubt_reading(std::string reason) {
+  cast_doubt({DoubtKind::ambiguous_input, std::move(reason)}, report);
+}
 
 RecordedJudgement judge_recorded(const std::string& file, RecordedHistory& history,
                                  const HowToJudge& how) {

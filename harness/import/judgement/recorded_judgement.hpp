@@ -1,6 +1,8 @@
 // Judging a history that somebody else recorded. Called from the main thread.
 #pragma once
 
+#include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -11,23 +13,33 @@
 
 namespace faultline {
 
-struct ConsistencyLevel;
+// A consistency level of registers that is weaker than linearizable.
+struct RegisterLevel {
+  std::string_view name;
+  std::function<std::unique_ptr<Checker>()> make_checker;
+  bool of_clients = false;         // it promises something to each client
+  bool sees_ended_writes = false;  // a read must see the writes that ended before it began
+};
 
 struct HowToJudge {
   std::optional<std::string> model;    // its name; otherwise it is found by itself
   std::optional<std::string> initial;  // otherwise the model's
   Limits limits;
-  // Weaker than linearizable: then the history is of registers, and has no model. Null: none.
-  const ConsistencyLevel* level = nullptr;
+  std::optional<RegisterLevel> level = {};  // if it is set, the history has no model
   std::string_view isolation = {};  // of transactions; empty: the strictest
   // The history was read with these two, and is again if a guess is checked.
   bool independent = false;
   Schema given = {};
+  // Is called once for each check, since a file may be judged in several readings.
+  std::function<Watch()> make_watch = [] { return Watch(); };
 };
 
 struct RecordedJudgement {
   std::string_view model;  // or level
   Report report;
+
+  // Makes the verdict unknown, since the file can be read in another way.
+  void doubt_reading(std::string reason);
 };
 
 // The history is put in the terms of the model, and notes say what was decided on the way. Throws

@@ -11,8 +11,7 @@
 #include "checkers/transactions/judge.hpp"
 #include "checkers/transactions/levels.hpp"
 #include "harness/core/errors.hpp"
-#include "harness/registry/workloads/read_write_workloads.hpp"
-#include "harness/session/progress.hpp"
+#include "harness/verdict/conclusion.hpp"
 
 namespace faultline {
 namespace {
@@ -28,12 +27,13 @@ void doubt_answers(const Transactions& history, Report& report) {
     ++reads;
   }
   if (reads < kFew || report.verdict != Verdict::invalid) return;
-  report.verdict = Verdict::unknown;
-  report.reason = fmt::format(
-      "no read returned anything; if that was recorded elsewhere, give each transaction what it "
-      "did "
-      "as its \"result\" ({})",
-      report.reason);
+  cast_doubt(
+      {DoubtKind::ambiguous_input, fmt::format("no read returned anything; if that was recorded "
+                                               "elsewhere, give each transaction what it "
+                                               "did "
+                                               "as its \"result\" ({})",
+                                               report.reason)},
+      report);
 }
 
 // A value that nobody wrote may come from the transaction whose line breaks off.
@@ -41,9 +41,10 @@ void doubt_torn_line(const RecordedHistory& history, Report& report) {
   const bool is_unwritten =
       !report.findings.empty() && report.findings.front().kind == kinds::kUnwrittenValue;
   if (!history.is_torn || !is_unwritten || report.verdict != Verdict::invalid) return;
-  report.verdict = Verdict::unknown;
-  report.reason =
-      fmt::format("what the last line did is not known, for it was torn ({})", report.reason);
+  cast_doubt(
+      {DoubtKind::incomplete,
+       fmt::format("what the last line did is not known, for it was torn ({})", report.reason)},
+      report);
 }
 
 }  // namespace
@@ -65,7 +66,7 @@ bool judges_transactions(const std::string& file, const RecordedHistory& history
   }
   const bool is_isolation = is_asked || !how.isolation.empty();
   if (!are || ((how.model || how.initial) && !is_isolation)) return false;
-  if (how.level != nullptr) {
+  if (how.level) {
     throw UsageError(fmt::format(
         "{}: --consistency {} is for registers; transactions are held to a level such as "
         "serializable, snapshot-isolation or read-committed; see: list consistency",
@@ -103,14 +104,10 @@ RecordedJudgement judge_transactions(const std::string& file, const RecordedHist
     throw UsageError(
         fmt::format("{}: --model {}: these are transactions of {}", file, *how.model, model));
   }
-  Report all;
-  CheckProgress progress;
-  all.parts.push_back(transactions::judge(judged, level, how.limits, progress.watch()));
-  doubt_answers(judged, all.parts.front());
-  doubt_torn_line(history, all.parts.front());
-  all.verdict = all.parts.front().verdict;
-  all.reason = all.parts.front().reason;
-  return {model, std::move(all)};
+  Report report = transactions::judge(judged, level, how.limits, how.make_watch());
+  doubt_answers(judged, report);
+  doubt_torn_line(history, report);
+  return {model, with_only_part(std::move(report))};
 }
 
 }  // namespace faultline

@@ -34,6 +34,17 @@ std::string found_instead(const Edn& map) {
   return names.empty() ? "" : ", found" + names;
 }
 
+// Returns an addition for errors that speak of "call" and "return", if the file has these times
+// under other names.
+std::string names_of_times(const Schema& schema) {
+  const RolesOfTimes roles = roles_of_times(schema);
+  Schema times;
+  for (const Role role : {roles.moment, roles.other}) {
+    if (schema.has(role)) times = times.with(schema.first(role), role);
+  }
+  return times.is_plain() ? "" : fmt::format(" (read as: {})", typed_options(times));
+}
+
 class OperationReader {
  public:
   OperationReader(const Records& records, const Schema& schema, OperationTimes& times)
@@ -66,7 +77,9 @@ class OperationReader {
     const Source& source = records_.source();
     const bool has_ends = (named_ & (bit(times_.roles().other) | bit(Role::type))) != 0;
     const std::string missing = times_.what_is_missing(finder_.fields(), has_ends);
-    if (!missing.empty()) return Error{fmt::format("{}: {}", source.name(), missing)};
+    if (!missing.empty()) {
+      return Error{fmt::format("{}: {}{}", source.name(), missing, names_of_times(schema_))};
+    }
     marks_.note_in(history_);
     if (of_nemesis_ > 0) {
       history_.notes.push_back(
@@ -93,6 +106,10 @@ class OperationReader {
   bool fail(std::string expected) {
     expected_ = std::move(expected);
     return false;
+  }
+
+  bool fail_at_time(const std::string& expected) {
+    return fail(expected + names_of_times(schema_));
   }
 
   Result<void> require_one_recording() {
@@ -184,7 +201,7 @@ class OperationReader {
     if (parts[Role::value] != nullptr) invoked.value = argument_in(*parts[Role::value], schema_);
     const Edn* const call = parts[times_.roles().moment];
     if (call == nullptr || !times_.take_call(*call, invoked.time)) {
-      return fail("the time of the \"call\", a number" + found(call));
+      return fail_at_time("the time of the \"call\", a number" + found(call));
     }
     if (parts.has_unknown) times_.see_other_fields(finder_.fields(), map, *call);
     const unsigned traits = traits_.of(invoked.f);
@@ -192,7 +209,8 @@ class OperationReader {
     finder_.take_outcome_of_function(map, traits, parts);
     Op completed = invoked;
     if (!complete(parts, traits, completed)) return false;
-    if (completed.time < invoked.time) return fail("a \"return\" that is not before the \"call\"");
+    if (completed.time < invoked.time)
+      return fail_at_time("a \"return\" that is not before the \"call\"");
     const bool is_read = (traits & kOnlyReturns) != 0;
     if (is_read) invoked.value = Value();
     const bool has_answer =
@@ -228,7 +246,8 @@ class OperationReader {
     if (completed.type == OpType::info || (completed.type == OpType::fail && !has_returned)) {
       completed.time = kNever;
     } else if (end == nullptr || !times_.take_return(*end, completed.time)) {
-      return fail(R"(the time of the "return", a number, unless the type is "info")" + found(end));
+      return fail_at_time(R"(the time of the "return", a number, unless the type is "info")" +
+                          found(end));
     }
     if (!record_->unclear.empty()) endings_.doubt(operation, record_->unclear);
     if (times_.lasted_nothing()) endings_.doubt(operation, "a duration of 0");
@@ -266,19 +285,6 @@ Result<RecordedHistory> read_with(const Records& records, const Schema& schema,
   }
 }
 
-// An error speaks of "call" and "return", which the file may have under other names.
-Error with_names_of_times(const Error& error, const Schema& schema) {
-  const bool is_of_times = error.message.find("\"call") != std::string::npos ||
-                           error.message.find("\"return") != std::string::npos;
-  const RolesOfTimes roles = roles_of_times(schema);
-  Schema times;
-  for (const Role role : {roles.moment, roles.other}) {
-    if (schema.has(role)) times = times.with(schema.first(role), role);
-  }
-  if (!is_of_times || times.is_plain()) return error;
-  return Error{fmt::format("{} (read as: {})", error.message, typed_options(times))};
-}
-
 }  // namespace
 
 Result<RecordedHistory> read_operations(const Records& records, const Schema& schema) {
@@ -291,9 +297,7 @@ Result<RecordedHistory> read_operations(const Records& records, const Schema& sc
   const Schema used =
       lacks_durations ? schema.with(schema.first(Role::duration), Role::unknown) : schema;
   OperationTimes times(used, std::move(*converted));
-  Result<RecordedHistory> history = read_with(records, used, times);
-  if (!history) return with_names_of_times(history.error(), schema);
-  return history;
+  return read_with(records, used, times);
 }
 
 }  // namespace faultline::formats

@@ -55,15 +55,14 @@ Result<RecordedHistory> read_whole(const Records& records, const Schema& given,
   Result<RecordedHistory> history =
       are_operations ? read_operations(records, schema) : read_events(records, schema, is_jepsens);
   if (!history) return history;
-  Recorder recorder = are_operations ? Recorder::others : Recorder::unclear;
+  Dialect dialect = are_operations ? Dialect::others : Dialect::unclear;
   if (is_jepsens) {
-    recorder = begins_like_porcupines(history->ops) ? Recorder::others : Recorder::jepsen;
+    dialect = begins_like_porcupines(history->ops) ? Dialect::others : Dialect::jepsen;
     const bool is_kv =
-        recorder == Recorder::others && std::ranges::all_of(history->ops, is_porcupines);
+        dialect == Dialect::others && std::ranges::all_of(history->ops, is_porcupines);
     if (is_kv) history->format = "porcupine-kv";
   }
-  const Result<void> applied =
-      apply_conventions(records.source(), recorder, options, log, *history);
+  const Result<void> applied = apply_conventions(records.source(), dialect, options, log, *history);
   if (!applied) return applied.error();
   return history;
 }
