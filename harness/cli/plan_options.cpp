@@ -79,9 +79,9 @@ const auto& named(const char* flag, const std::string& name, const Entries& entr
     if (entry.name == name) return entry;
     names.push_back(entry.name);
   }
-  throw UsageError(fmt::format("{} {}: {}; there are: {}", flag,
-                               name.empty() ? "''" : printable(name), kNoSuchName,
-                               fmt::join(names, ", ")));
+  throw UnknownName(fmt::format("{} {}: {}; there are: {}", flag,
+                                name.empty() ? "''" : printable(name), kNoSuchName,
+                                fmt::join(names, ", ")));
 }
 
 void check_bugs(const TestPlan& plan, const TargetEntry& target) {

@@ -210,8 +210,8 @@ TargetEntry given_target(const std::string& name) {
                printable(name), target->folder, target->hides);
   }
   if (target) return std::move(*target);
-  throw UsageError(fmt::format("--target {}: {}", name.empty() ? "''" : printable(name),
-                               target.error().message));
+  throw UnknownName(fmt::format("--target {}: {}", name.empty() ? "''" : printable(name),
+                                target.error().message));
 }
 
 Result<Parts> assemble(const TestPlan& plan) {

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "harness/core/checker.hpp"
+#include "harness/core/errors.hpp"
 #include "harness/environments/local/obstacle.hpp"
 #include "harness/run/controller.hpp"
 #include "harness/run/environment_traits.hpp"
@@ -25,6 +26,11 @@ namespace faultline {
 
 // The beginning of the error for a name that no registry has.
 inline constexpr std::string_view kNoSuchName = "there is none of that name";
+
+// The user named something that does not exist, whatever it is combined with.
+struct UnknownName : UsageError {
+  using UsageError::UsageError;
+};
 
 // A workload that only one target has: its file states it.
 struct OwnWorkload {

@@ -65,28 +65,35 @@ std::string name_of(const TestPlan& plan, const Fields& given) {
   return name;
 }
 
-// Why there is no such test; empty if there is.
-std::string misfit(const PlanOptions& options, std::uint64_t seed) {
+// Says why there is no test with certain options.
+struct Misfit {
+  std::string why;  // empty if there is one
+  bool has_unknown_name = false;
+};
+
+Misfit misfit(const PlanOptions& options, std::uint64_t seed) {
   try {
     const TestPlan plan = options.plan(seed);
     check_names(plan);
     const auto parts = assemble(plan);
-    return parts ? std::string() : parts.error().message;
+    return {parts ? std::string() : parts.error().message};
+  } catch (const UnknownName& e) {
+    return {e.what(), true};
   } catch (const UsageError& e) {
-    return e.what();
+    return {e.what()};
   }
 }
 
 // Returns why the options of a cell do not fit together. What is drawn may fit with one seed and
 // not with another, so several seeds are tried; a cell that fits with none of them is taken not to
 // fit at all.
-std::string misfit(const PlanOptions& options, const SeedSet& seeds) {
+Misfit misfit(const PlanOptions& options, const SeedSet& seeds) {
   constexpr std::size_t kEnough = 50;
-  std::string first;
+  Misfit first;
   for (std::size_t i = 0; i < std::min(seeds.size(), kEnough); ++i) {
-    const std::string why = misfit(options, seeds.at(i));
-    if (why.empty()) return {};
-    if (first.empty()) first = why;
+    const Misfit found = misfit(options, seeds.at(i));
+    if (found.why.empty()) return {};
+    if (first.why.empty()) first = found;
   }
   return first;
 }
@@ -117,33 +124,33 @@ CampaignCell describe(const PlanOptions& options, std::uint64_t seed) {
 class Used {
  public:
   explicit Used(const std::vector<Axis>& axes)
-      : axes_(axes), why_(axes.size()), used_(axes.size()) {
+      : axes_(axes), misfits_(axes.size()), used_(axes.size()) {
     for (std::size_t i = 0; i < axes.size(); ++i) {
-      why_[i].resize(axes[i].values.size());
+      misfits_[i].resize(axes[i].values.size());
       used_[i].resize(axes[i].values.size());
     }
   }
-  void see(const Combination& combination, const std::string& misfit) {
+  void see(const Combination& combination, const Misfit& misfit) {
     for (std::size_t i = 0; i < combination.size(); ++i) {
-      if (misfit.empty()) used_[i][combination[i]] = true;
-      if (why_[i][combination[i]].empty()) why_[i][combination[i]] = misfit;
+      if (misfit.why.empty()) used_[i][combination[i]] = true;
+      if (misfits_[i][combination[i]].why.empty()) misfits_[i][combination[i]] = misfit;
     }
   }
   void require_all() const {
     for (std::size_t i = 0; i < axes_.size(); ++i) {
       for (std::size_t j = 0; j < axes_[i].values.size(); ++j) {
         if (used_[i][j]) continue;
-        if (why_[i][j].find(kNoSuchName) != std::string::npos) throw UsageError(why_[i][j]);
+        if (misfits_[i][j].has_unknown_name) throw UsageError(misfits_[i][j].why);
         throw UsageError(
             fmt::format("{} {}: it cannot be combined with anything else that is named: {}",
-                        axes_[i].flag, axes_[i].values[j], why_[i][j]));
+                        axes_[i].flag, axes_[i].values[j], misfits_[i][j].why));
       }
     }
   }
 
  private:
   const std::vector<Axis>& axes_;
-  std::vector<std::vector<std::string>> why_;
+  std::vector<std::vector<Misfit>> misfits_;
   std::vector<std::vector<bool>> used_;
 };
 
@@ -187,12 +194,12 @@ Cells make_cells(const PlanOptions& options, const MatrixOptions& matrix, const 
       const bool without = axes[i].single == std::string_view("--bug") && value == kNone;
       if (!without) of_cell.give(axes[i].single, value);
     }
-    std::string why = misfit(of_cell, seeds);
-    used.see(combination, why);
-    if (why.empty()) {
+    Misfit found = misfit(of_cell, seeds);
+    used.see(combination, found);
+    if (found.why.empty()) {
       cells.cells.push_back({describe(of_cell, seeds.at(0)), std::move(of_cell)});
     } else {
-      cells.left_out.push_back({fmt::format("{}", fmt::join(values, " ")), std::move(why)});
+      cells.left_out.push_back({fmt::format("{}", fmt::join(values, " ")), std::move(found.why)});
     }
   }
   refuse_common(cells);
