@@ -7,7 +7,7 @@
 #include "harness/import/history_reader.hpp"
 #include "harness/import/history_writer.hpp"
 #include "tests/fuzz/require.hpp"
-#include "tests/harness/store/as_in_edn.hpp"
+#include "tests/harness/import/as_in_edn.hpp"
 
 namespace faultline {
 namespace {

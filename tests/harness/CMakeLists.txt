@@ -1,6 +1,7 @@
 add_subdirectory(core)
 add_subdirectory(json)
 add_subdirectory(store)
+add_subdirectory(import)
 add_subdirectory(generators)
 add_subdirectory(environments)
 add_subdirectory(registry)

@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "tests/harness/store/scratch.hpp"
+#include "tests/scratch_directory.hpp"
 
 namespace faultline {
 namespace {

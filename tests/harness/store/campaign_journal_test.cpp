@@ -8,7 +8,7 @@
 #include <csignal>
 #include <fstream>
 
-#include "tests/harness/store/scratch.hpp"
+#include "tests/scratch_directory.hpp"
 
 namespace faultline {
 namespace {

@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "harness/store/evidence_file.hpp"
-#include "tests/harness/store/scratch.hpp"
+#include "tests/scratch_directory.hpp"
 
 namespace faultline {
 namespace {

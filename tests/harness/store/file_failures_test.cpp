@@ -12,7 +12,7 @@
 #include "harness/store/evidence_file.hpp"
 #include "harness/store/journal.hpp"
 #include "harness/store/run_directory.hpp"
-#include "tests/harness/store/scratch.hpp"
+#include "tests/scratch_directory.hpp"
 
 namespace faultline::file_failures_test {
 namespace {

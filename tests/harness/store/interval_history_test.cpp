@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "tests/harness/store/scratch.hpp"
+#include "tests/harness/store/client_op.hpp"
 
 namespace faultline {
 namespace {

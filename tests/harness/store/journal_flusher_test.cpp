@@ -5,8 +5,10 @@
 #include <map>
 #include <optional>
 
+#include "tests/harness/store/client_op.hpp"
+#include "tests/harness/store/own_format.hpp"
 #include "tests/harness/store/random_ops.hpp"
-#include "tests/harness/store/scratch.hpp"
+#include "tests/scratch_directory.hpp"
 
 namespace faultline {
 namespace {
@@ -38,7 +40,7 @@ struct JournalFlusherTest : testing::Test {
   Journal journal = std::move(*Journal::create(scratch / "h"));
   std::optional<JournalFlusher> flusher{std::in_place, clock, journal};
 
-  std::size_t written() const { return good(slurp(scratch / "h")).ops.size(); }
+  std::size_t written() const { return good_jsonl(slurp(scratch / "h")).ops.size(); }
   void append() { ASSERT_TRUE(journal.append(op(1, OpType::info, "read"))); }
 };
 

@@ -8,8 +8,10 @@
 
 #include <csignal>
 
+#include "tests/harness/store/client_op.hpp"
+#include "tests/harness/store/own_format.hpp"
 #include "tests/harness/store/random_ops.hpp"
-#include "tests/harness/store/scratch.hpp"
+#include "tests/scratch_directory.hpp"
 
 namespace faultline {
 namespace {
@@ -35,7 +37,7 @@ TEST(Journal, RoundTripsRandomOps) {
     }
     ASSERT_TRUE(journal->flush());
   }
-  const auto history = read_history(scratch / "history.jsonl");
+  const auto history = read_own(slurp(scratch / "history.jsonl"));
   ASSERT_TRUE(history) << history.error().message;
   EXPECT_EQ(history->format, "jsonl");
   EXPECT_TRUE(history->notes.empty());
@@ -96,7 +98,7 @@ TEST(Journal, WritesTheRestWhenItIsDestroyedAndMovesWhole) {
     Journal moved = std::move(*created);
     ASSERT_TRUE(moved.append(op(1, OpType::ok, "read", 5)));
   }
-  EXPECT_EQ(good(slurp(scratch / "h")).ops,
+  EXPECT_EQ(good_jsonl(slurp(scratch / "h")).ops,
             (History{op(1, OpType::invoke, "read"), op(1, OpType::ok, "read", 5)}));
 }
 
@@ -144,7 +146,7 @@ TEST(Journal, ReportsAFullDiskAndWritesNothingBehindTheGap) {
   ASSERT_EQ(::waitpid(child, &status, 0), child);
   ASSERT_TRUE(WIFEXITED(status));
   EXPECT_EQ(WEXITSTATUS(status), 0);
-  const RecordedHistory history = good(slurp(scratch / "h"));
+  const RecordedHistory history = good_jsonl(slurp(scratch / "h"));
   ASSERT_GT(history.ops.size(), 100U);
   for (std::size_t i = 0; i < history.ops.size(); ++i) {
     ASSERT_EQ(history.ops[i].process, static_cast<Process>(i));
@@ -165,7 +167,7 @@ TEST(Journal, WhatWasFlushedOutlivesTheProgram) {
   int status = 0;
   ASSERT_EQ(::waitpid(child, &status, 0), child);
   ASSERT_TRUE(WIFSIGNALED(status));
-  EXPECT_EQ(good(slurp(scratch / "h")).ops.size(), 3000U);
+  EXPECT_EQ(good_jsonl(slurp(scratch / "h")).ops.size(), 3000U);
 }
 
 }  // namespace

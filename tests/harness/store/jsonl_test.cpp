@@ -7,8 +7,9 @@
 
 #include <nlohmann/json.hpp>
 
+#include "tests/harness/store/client_op.hpp"
+#include "tests/harness/store/own_format.hpp"
 #include "tests/harness/store/random_ops.hpp"
-#include "tests/harness/store/scratch.hpp"
 
 namespace faultline {
 namespace {
@@ -63,7 +64,7 @@ TEST(Jsonl, TornAnywhereGivesWhatWasWhole) {
   }
   for (std::size_t size = kHeader.size(); size <= text.size(); ++size) {
     const std::string_view torn = std::string_view(text).substr(0, size);
-    const RecordedHistory history = good(torn);
+    const RecordedHistory history = good_jsonl(torn);
     const auto whole = static_cast<std::size_t>(
         std::upper_bound(whole_at.begin(), whole_at.end(), size) - whole_at.begin());
     ASSERT_EQ(history.ops, History(ops.begin(), ops.begin() + static_cast<std::ptrdiff_t>(whole)))
@@ -74,55 +75,56 @@ TEST(Jsonl, TornAnywhereGivesWhatWasWhole) {
 }
 
 TEST(Jsonl, ATornLineIsNamedInTheNote) {
-  const RecordedHistory history = good(kHeader + "[1,2,\"invoke\",\"read\"]\n[2,2,\"ok\",\"re");
+  const RecordedHistory history =
+      good_jsonl(kHeader + "[1,2,\"invoke\",\"read\"]\n[2,2,\"ok\",\"re");
   EXPECT_THAT(history.notes, ElementsAre("line 3, the last one, was torn and is dropped"));
   EXPECT_EQ(history.ops.size(), 1U);
 }
 
 TEST(Jsonl, ALineOfZeroBytesLeftByAPowerCutIsTorn) {
   const std::string zeros(100, '\0');
-  EXPECT_EQ(good(kHeader + "[1,2,\"invoke\",\"read\"]\n" + zeros).ops.size(), 1U);
+  EXPECT_EQ(good_jsonl(kHeader + "[1,2,\"invoke\",\"read\"]\n" + zeros).ops.size(), 1U);
 }
 
 TEST(Jsonl, ALastLineThatStopsButHasItsLineFeedIsTorn) {
-  const RecordedHistory history = good(kHeader + "[1,2,\"invoke\",\"read\"]\n[2,2,\"ok\"\n \n");
+  const RecordedHistory history =
+      good_jsonl(kHeader + "[1,2,\"invoke\",\"read\"]\n[2,2,\"ok\"\n \n");
   EXPECT_EQ(history.ops.size(), 1U);
   EXPECT_EQ(history.notes.size(), 1U);
 }
 
 TEST(Jsonl, ALineThatStopsEarlierIsAnError) {
-  EXPECT_THAT(bad(kHeader + "[1,2,\"invoke\"\n[2,2,\"ok\",\"read\"]\n"),
+  EXPECT_THAT(bad_jsonl(kHeader + "[1,2,\"invoke\"\n[2,2,\"ok\",\"read\"]\n"),
               StartsWith("h:2:14: expected ',' and the f, found the end of the line"));
 }
 
 TEST(Jsonl, AHeaderAloneIsAHistoryWithoutOps) {
-  EXPECT_TRUE(good(kHeader).ops.empty());
-  EXPECT_TRUE(good(kHeader.substr(0, kHeader.size() - 1) + "\n").notes.empty());
+  EXPECT_TRUE(good_jsonl(kHeader).ops.empty());
+  EXPECT_TRUE(good_jsonl(kHeader.substr(0, kHeader.size() - 1) + "\n").notes.empty());
 }
 
 TEST(Jsonl, ATornHeaderIsAnError) {
   for (std::size_t size = 2; size < kHeader.size(); ++size) {
-    EXPECT_THAT(bad(kHeader.substr(0, size)), HasSubstr("the header is cut off")) << size;
+    EXPECT_THAT(bad_jsonl(kHeader.substr(0, size)), HasSubstr("the header is cut off")) << size;
   }
 }
 
 TEST(Jsonl, AnotherVersionOrOtherColumnsAreAnError) {
-  EXPECT_THAT(bad(R"({"faultline":"history","version":2,"columns":[]})"
-                  "\n"),
+  EXPECT_THAT(bad_jsonl(R"({"faultline":"history","version":2,"columns":[]})"
+                        "\n"),
               StartsWith("h:1:1: expected version 1 of the history format, found 2;"));
-  EXPECT_THAT(bad(R"({"faultline":"history","version":1,"columns":["time"]})"
-                  "\n"),
+  EXPECT_THAT(bad_jsonl(R"({"faultline":"history","version":1,"columns":["time"]})"
+                        "\n"),
               StartsWith("h:1:1: expected the columns [\"time\",\"process\""));
-  EXPECT_THAT(bad(R"({"faultline":"history"})"
-                  "\n"),
+  EXPECT_THAT(bad_jsonl(R"({"faultline":"history"})"
+                        "\n"),
               HasSubstr("found null"));
-  EXPECT_THAT(bad("{\"Client\": 3}\n"), StartsWith("h:1:1: this JSON object is not an operation"));
 }
 
 TEST(Jsonl, NamesThePlaceOfABadLine) {
   const std::string good_line = "[1,2,\"ok\",\"read\"]\n";
   const auto error_of = [&](const std::string& line) {
-    return bad(kHeader + good_line + line + "\n" + good_line);
+    return bad_jsonl(kHeader + good_line + line + "\n" + good_line);
   };
   EXPECT_THAT(error_of("{}"), StartsWith("h:3:1: expected '[', an op"));
   EXPECT_THAT(error_of(R"(["1",2,"ok","read"])"), StartsWith("h:3:2: expected the time"));
@@ -151,18 +153,11 @@ TEST(Jsonl, NamesThePlaceOfABadLine) {
   EXPECT_THAT(error_of(kHeader.substr(0, 30)), StartsWith("h:3:1: expected the header"));
 }
 
-TEST(Archives, AreNamedWithWhatToDoInstead) {
-  EXPECT_THAT(bad("PK\x03\x04 more"), HasSubstr("a zip archive"));
-  EXPECT_THAT(bad("BZh91AY&SY more"), HasSubstr("bzip2"));
-  EXPECT_THAT(bad("JEPSEN more"), HasSubstr("name history.edn"));
-  EXPECT_THAT(bad(std::string(257, 'a') + "ustar"), HasSubstr("a tar archive"));
-}
-
 TEST(Jsonl, ReadsWhatOtherJsonWritersWrite) {
-  const RecordedHistory history =
-      good("\xEF\xBB\xBF" + kHeader.substr(0, kHeader.size() - 1) +
-           "\r\n\r\n [ 1 , 2 , \"ok\" , \"re\\u0061d\" , null , [ 1 , \"\\ud83d\\udc19\\/\" ] , "
-           "null ] \r\n");
+  const RecordedHistory history = good_jsonl(
+      "\xEF\xBB\xBF" + kHeader.substr(0, kHeader.size() - 1) +
+      "\r\n\r\n [ 1 , 2 , \"ok\" , \"re\\u0061d\" , null , [ 1 , \"\\ud83d\\udc19\\/\" ] , "
+      "null ] \r\n");
   ASSERT_EQ(history.ops.size(), 1U);
   EXPECT_EQ(history.ops[0].f.name(), "read");
   EXPECT_EQ(history.ops[0].value, Value(Value::List{1, "\xF0\x9F\x90\x99/"}));
@@ -173,7 +168,7 @@ TEST(Jsonl, TheNamesOfItsHeaderMayBeSorted) {
   const std::string sorted =
       R"({"columns":["time","process","type","f","key","value","error"],"faultline":"history",)"
       R"("nil_read":"unconstrained","version":1})";
-  const RecordedHistory history = good(sorted + "\n[1,2,\"ok\",\"read\"]\n");
+  const RecordedHistory history = good_jsonl(sorted + "\n[1,2,\"ok\",\"read\"]\n");
   EXPECT_EQ(history.format, "jsonl");
   EXPECT_TRUE(history.nil_read_unconstrained);
 }
@@ -183,14 +178,15 @@ TEST(Jsonl, BoundsNesting) {
     return kHeader + "[1,2,\"ok\",\"read\",null," + std::string(depth, '[') +
            std::string(depth, ']') + "]\n";
   };
-  EXPECT_EQ(good(nested(256)).ops.size(), 1U);
-  EXPECT_THAT(bad(nested(257)), StartsWith("h:2:279: expected no more than 256 arrays"));
-  EXPECT_THAT(bad(nested(1'000'000)), HasSubstr("no more than 256"));
+  EXPECT_EQ(good_jsonl(nested(256)).ops.size(), 1U);
+  EXPECT_THAT(bad_jsonl(nested(257)), StartsWith("h:2:279: expected no more than 256 arrays"));
+  EXPECT_THAT(bad_jsonl(nested(1'000'000)), HasSubstr("no more than 256"));
 }
 
 TEST(Jsonl, ReadsALineOfTenMegabytes) {
   const std::string big(10'000'000, 'x');
-  const RecordedHistory history = good(encode({op(1, OpType::ok, "read", std::string_view(big))}));
+  const RecordedHistory history =
+      good_jsonl(encode({op(1, OpType::ok, "read", std::string_view(big))}));
   ASSERT_EQ(history.ops.size(), 1U);
   EXPECT_EQ(history.ops[0].value.text().size(), big.size());
 }
@@ -208,7 +204,7 @@ TEST(Jsonl, DamagedFilesNeverCrash) {
       const std::size_t at = kHeader.size() + rng.below(text.size() - kHeader.size());
       text[at] = static_cast<char>(rng.below(256));
     }
-    const auto history = read_text(text);
+    const auto history = read_own(text);
     if (!history) {
       EXPECT_THAT(history.error().message, StartsWith("h:"));
     }

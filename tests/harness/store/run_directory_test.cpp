@@ -8,7 +8,7 @@
 #include <thread>
 #include <vector>
 
-#include "tests/harness/store/scratch.hpp"
+#include "tests/scratch_directory.hpp"
 
 namespace faultline {
 namespace {
