@@ -82,7 +82,8 @@ Attempt<void> open_tun_port(const std::string& address, Port& port) {
   NetworkInterface interface(kInterface);
   if (const auto set = interface.set_queue_length(kQueueLength); !set) return set.error();
   if (const auto set = interface.set_address(address); !set) return set.error();
-  return interface.set_up();
+  if (const auto set = interface.set_up(); !set) return set.error();
+  return {};
 }
 
 // The socket sees what the node sends through the far end of its veth pair, and nothing else.
@@ -135,7 +136,8 @@ Attempt<void> set_up_near_end(const std::string& address, Port& port) {
   port.mac = *mac;
   if (const auto set = interface.switch_offloads_off(); !set) return set.error();
   if (const auto set = interface.set_address(address); !set) return set.error();
-  return interface.set_up(IFF_NOARP);
+  if (const auto set = interface.set_up(IFF_NOARP); !set) return set.error();
+  return {};
 }
 
 Attempt<void> open_packet_port(const FileDescriptor& far_ends, const std::string& far_name,

@@ -88,7 +88,7 @@ for _ in 1 2 3; do
   [ "$word" != secret ] || { shift 3; AS=root exec "$@"; }
 done)");
   Connection connection(loop_, clock_, server_->login());
-  const auto run_with_password = [&](const char* password) {
+  const auto run_with_password = [&](const char* password) -> Result<Finished> {
     Hand hand(connection, clock_, {true, password});
     return wait_for(hand.run({"printenv", "AS"}, 10 * kSecond));
   };
