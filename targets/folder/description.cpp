@@ -94,10 +94,10 @@ Members read_members(const Place& place, const DescriptionParts& parts) {
   Members members;
   Fields fields(place, R"({"list": {...}, "add": [...], "remove": [...]})");
   if (const auto list = fields.need("list", "how a node tells who the members are")) {
-    Fields how(*list, R"({"http": URL, "json": POINTER} or {"run": [...]})");
-    members.list = parts.question(*list, how, names_of_nodes());
-    if (const auto json = how.find("json")) members.list.json = parts.pointer(*json);
-    how.refuse_unknown();
+    Fields asking(*list, R"({"http": URL, "json": POINTER} or {"run": [...]})");
+    members.list = parts.question(*list, asking, names_of_nodes());
+    if (const auto json = asking.find("json")) members.list.json = parts.pointer(*json);
+    asking.refuse_unknown();
   }
   const auto command = [&](const char* name, const char* what) {
     const auto found = fields.need(name, what);

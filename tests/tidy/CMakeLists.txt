@@ -1,9 +1,12 @@
 faultline_test(tidy_test LABEL unit SOURCES
+  decision_rules.cpp
+  decision_rules_test.cpp
   function_length.cpp
   function_length_test.cpp
   rules.cpp
   rules_test.cpp
   tidy_test.cpp
+  tokens.cpp
   tree.cpp
   tree_test.cpp
   LINK faultline_core)

@@ -3,6 +3,7 @@
 #include <fmt/ranges.h>
 #include <gtest/gtest.h>
 
+#include "tests/tidy/decision_rules.hpp"
 #include "tests/tidy/rules.hpp"
 
 namespace faultline::tidy {
@@ -15,6 +16,12 @@ const Tree& tree() {
 
 void expect_none(const Findings& findings) {
   EXPECT_TRUE(findings.empty()) << fmt::format("{}", fmt::join(findings, "\n"));
+}
+
+void expect_only_exempt(Findings findings, std::string_view rule) {
+  const SourceFile* exemptions = find(tree(), "tests/tidy/exempt.txt");
+  ASSERT_NE(exemptions, nullptr);
+  expect_none(without_exempt(std::move(findings), rule, *exemptions));
 }
 
 TEST(Tidy, TheTreeIsThere) {
@@ -50,6 +57,15 @@ TEST(Tidy, Chance) {
 }
 TEST(Tidy, Readmes) {
   expect_none(check_readmes(tree()));
+}
+TEST(Tidy, Searches) {
+  expect_only_exempt(check_searches(tree()), "search");
+}
+TEST(Tidy, Verdicts) {
+  expect_only_exempt(check_verdicts(tree()), "verdict");
+}
+TEST(Tidy, EnvironmentNames) {
+  expect_none(check_environment_names(tree()));
 }
 
 }  // namespace
