@@ -1,8 +1,6 @@
 faultline_library(faultline_checkers HOT SOURCES
   accesses.cpp
-  agreement.cpp
   check.cpp
-  contents.cpp
   linearizability/breadth_first.cpp
   linearizability/call_reader.cpp
   linearizability/core.cpp
@@ -102,7 +100,6 @@ faultline_library(faultline_checkers HOT SOURCES
   unique/stack_leaves.cpp
   unique/takers.cpp
   bank.cpp
-  complete.cpp
   counter.cpp
   drained_queue.cpp
   drains.cpp
@@ -120,7 +117,6 @@ faultline_library(faultline_checkers HOT SOURCES
   outcome.cpp
   queue.cpp
   recorder.cpp
-  recovery.cpp
   regular.cpp
   restate.cpp
   sequential.cpp

@@ -34,8 +34,4 @@ std::string Starvation::told(Duration lost) {
       to_seconds(lost));
 }
 
-bool Starvation::is_told_in(std::string_view text) {
-  return text.find("the machine was too busy") != std::string_view::npos;
-}
-
 }  // namespace faultline

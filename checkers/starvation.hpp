@@ -22,8 +22,6 @@ class Starvation {
   std::string excuse(Time from, Time to) const;
   // The same sentence, of so much.
   static std::string told(Duration lost);
-  // Returns whether a reason or a note says that the machine was too busy.
-  static bool is_told_in(std::string_view text);
 
  private:
   std::vector<StarvedMark> marks_;

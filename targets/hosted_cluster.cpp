@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "targets/early_death.hpp"
+#include "targets/readiness_by.hpp"
 
 namespace faultline {
 namespace {
@@ -34,6 +35,18 @@ Task<std::optional<Leader>> hosted_leader(Environment& environment) {
 Task<bool> has_hosted_leader(Environment& environment) {
   const std::optional<Leader> leader = co_await hosted_leader(environment);
   co_return leader.has_value();
+}
+
+std::unique_ptr<ReadinessPower> hosted_readiness(Environment& environment, Duration start_timeout) {
+  const Powers powers = environment.powers();
+  if (powers.hosting == nullptr || powers.launching == nullptr) return nullptr;
+  return readiness_by([powers](NodeId node) { return why_silent(*powers.hosting, node); },
+                      start_timeout);
+}
+
+Task<std::string> why_silent(HostingPower& hosting, NodeId node) {
+  const std::optional<NodeStatus> status = co_await hosting.status(node);
+  co_return status ? "" : "it does not answer";
 }
 
 Task<bool> all_hosted_answer(Environment& environment) {

@@ -2,6 +2,7 @@
 // and who leads it. On the event loop; the environment must host nodes (Powers::hosting).
 #pragma once
 
+#include <memory>
 #include <optional>
 #include <string>
 
@@ -25,6 +26,11 @@ Task<Result<void>> start_hosted(Environment& environment, std::string name, Host
 // Who leads, with two claimants the one of the highest term. Nothing, too, if no nodes are hosted.
 Task<std::optional<Leader>> hosted_leader(Environment& environment);
 Task<bool> has_hosted_leader(Environment& environment);
+
+// A hosted node is ready when it answers. Returns null in the simulator, where that takes no time.
+std::unique_ptr<ReadinessPower> hosted_readiness(Environment& environment, Duration start_timeout);
+// Returns an empty text if the node answers.
+Task<std::string> why_silent(HostingPower& hosting, NodeId node);
 
 // Does every node answer?
 Task<bool> all_hosted_answer(Environment& environment);

@@ -3,6 +3,8 @@
 #include <optional>
 #include <utility>
 
+#include "targets/hosted_cluster.hpp"
+
 namespace faultline {
 namespace {
 
@@ -24,10 +26,7 @@ class HostedVersions final : public VersionPower {
     return replacing_.replace(node, versions_[version].program);
   }
 
-  Task<std::string> why_not_up(NodeId node) override {
-    const std::optional<NodeStatus> status = co_await hosting_.status(node);
-    co_return status ? "" : "it does not answer";
-  }
+  Task<std::string> why_not_up(NodeId node) override { return why_silent(hosting_, node); }
 
  private:
   HostingPower& hosting_;

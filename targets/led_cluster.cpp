@@ -19,6 +19,10 @@ class LedTarget : public Target {
                         std::move(readiness), cluster_.start_timeout);
   }
 
+  std::unique_ptr<ReadinessPower> readiness(Environment& environment) override {
+    return hosted_readiness(environment, cluster_.start_timeout);
+  }
+
   std::unique_ptr<Client> connect(Environment& environment, NodeId node, Process process) override {
     return kv::make_kv_client(environment, node, process, cluster_.client);
   }

@@ -33,19 +33,15 @@ AcceptedFailures::AcceptedFailures(std::optional<std::string> file) : file_(std:
 
 bool AcceptedFailures::accept(const std::string& subject, Verdict verdict,
                               const RunFailures& failures) {
-  seen_.add(subject, verdict, failures.lines);
-  return verdict == Verdict::invalid && known_.excuse(failures.lines, failures.undecided);
+  seen_.add(subject, verdict, failures);
+  return verdict == Verdict::invalid && known_.excuse(failures);
 }
 
 void AcceptedFailures::print_run(const RunFailures& failures, std::FILE* out) const {
-  if (!file_ || failures.lines.empty()) return;
-  std::vector<std::string> fresh;
-  for (const std::string& line : failures.lines) {
-    if (known_.has(line)) {
-      fmt::print(out, "known failure: {}\n", line);
-    } else {
-      fresh.push_back(line);
-    }
+  if (!file_ || failures.all.empty()) return;
+  const std::vector<std::string> fresh = known_.unknown_among(failures).lines();
+  for (const std::string& line : failures.lines()) {
+    if (std::ranges::count(fresh, line) == 0) fmt::print(out, "known failure: {}\n", line);
   }
   if (!fresh.empty()) {
     print_new(fresh, out);

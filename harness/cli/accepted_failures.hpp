@@ -10,7 +10,7 @@
 
 #include "harness/cli/command.hpp"
 #include "harness/run/known_failures.hpp"
-#include "harness/session/judgement/failures.hpp"
+#include "harness/verdict/failures.hpp"
 
 namespace faultline::cli {
 

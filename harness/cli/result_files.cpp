@@ -10,8 +10,8 @@
 #include "harness/core/tools/utf8.hpp"
 #include "harness/report/junit.hpp"
 #include "harness/report/summary.hpp"
-#include "harness/session/judgement/injected_faults.hpp"
 #include "harness/store/atomic_file.hpp"
+#include "harness/verdict/injected_faults.hpp"
 
 namespace faultline::cli {
 namespace {

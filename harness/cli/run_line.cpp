@@ -3,15 +3,19 @@
 #include <fmt/format.h>
 
 #include "harness/session/judge.hpp"
-#include "harness/session/judgement/injected_faults.hpp"
+#include "harness/verdict/injected_faults.hpp"
 
 namespace faultline::cli {
 namespace {
 
-// "3 leader changes, 1 node exited unexpectedly (...), ", as far as there is something to say.
+// "2 more did nothing, 3 leader changes, 1 node exited unexpectedly (...), ", as far as there is
+// something to say.
 std::string news(const StoredRun& done) {
   const Tally& tally = done.tally;
   std::string text;
+  std::int64_t idle = 0;
+  for (const auto& [kind, count] : done.judgement.idle_faults) idle += count;
+  if (idle > 0) text += fmt::format("{} more did nothing, ", idle);
   if (tally.leaders.count() > 0) {
     const auto changes = static_cast<std::size_t>(tally.leaders.count() - 1);
     text += fmt::format("{}, ", counted(changes, "leader change"));

@@ -69,12 +69,14 @@ void print_text(const ShrinkEnd& end, const Shrunk& shrunk, const StoredRun& las
     fmt::print("           up to {} runs; the test failed with {} of {} other seeds\n",
                end.test.runs, end.test.failed, end.test.tried);
   }
-  if (says_invalid(last.judgement.report, end.checker)) return;
-  fmt::print("In the last run {} was not invalid\n", end.checker);
+  if (end.failure.is_in(last.judgement.report)) return;
+  fmt::print("In the last run {} did not find {}\n", end.failure.check, end.failure.kind);
 }
 
 void print_json(const ShrinkEnd& end, const Shrunk& shrunk, const StoredRun& last) {
-  Json json{{"verdict", to_string(end.verdict)}, {"checker", end.checker}};
+  Json json{{"verdict", to_string(end.verdict)},
+            {"checker", end.failure.check},
+            {"kind", end.failure.kind}};
   json["recorded"] = end.recorded;
   json["run"] = last.run.path().string();
   json["schedule"] = end.schedule;

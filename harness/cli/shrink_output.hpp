@@ -4,6 +4,7 @@
 #include <string>
 
 #include "harness/run/shrink.hpp"
+#include "harness/session/shrink_oracle.hpp"
 #include "harness/session/single_run.hpp"
 
 namespace faultline::cli {
@@ -19,7 +20,7 @@ struct ShrinkEnd {
   };
 
   Verdict verdict = Verdict::unknown;
-  std::string checker;
+  SameFailure failure;
   std::string recorded;  // the directory of the run that was shrunk
   Extent before;
   std::string schedule;  // a file

@@ -13,8 +13,8 @@
 #include "harness/core/errors.hpp"
 #include "harness/core/validating.hpp"
 #include "harness/registry/target_folders.hpp"
-#include "harness/session/judgement/target_file.hpp"
 #include "harness/session/scratch_folder.hpp"
+#include "harness/session/stored_target.hpp"
 #include "targets/early_death.hpp"
 #include "targets/folder/port_probe.hpp"
 

@@ -62,21 +62,22 @@ class PeriodCollector {
 
 std::span<const FaultKind> fault_kinds() {
   static const std::vector<FaultKind> kKinds{
+      // name, strike, cure, blows, disturbs nodes, drops packets, starts nodes
       {"partition", "start-partition", "stop-partition", {}, true, true},
       {"partition-clients", "start-partition-clients", "stop-partition-clients", {}},
       {"packet", "start-packet", "stop-packet", {}, true, true},
-      {"kill", "kill", "start", {"restart"}, true},
+      {"kill", "kill", "start", {"restart"}, true, false, true},
       {"pause", "pause", "resume", {}, true},
       {"stall", "", "", {"stall"}, true, true},
       {"lag", "lag", "catch-up", {}, true, true},
       {"clock", "skew-clock", "restore-clock", {}, true},
-      {"disk", "fail-disk", "restore-disk", {}, true},
-      {"disk-corruption", "start-corruption", "stop-corruption", {}, true},
+      {"disk", "fail-disk", "restore-disk", {}, true, false, true},
+      {"disk-corruption", "start-corruption", "stop-corruption", {}, true, false, true},
       {"interrupt", "start-interrupt", "stop-interrupt", {}},
       {"compaction", "", "", {"compact"}},
       {"defragmentation", "", "", {"defragment"}},
-      {"membership", "change-members", "restore-members", {"begin-change"}, true},
-      {"upgrade", "", "", {"upgrade", "downgrade"}, true},
+      {"membership", "change-members", "restore-members", {"begin-change"}, true, false, true},
+      {"upgrade", "", "", {"upgrade", "downgrade"}, true, false, true},
   };
   return kKinds;
 }

@@ -26,6 +26,7 @@ struct FaultKind {
   bool disturbs_nodes = false;
   // It drops packets between nodes, so that TCP waits longer and longer before it sends again.
   bool drops_packets = false;
+  bool starts_nodes = false;  // its ops may start the programs of the nodes that they name
 };
 
 // Returns one entry for each nemesis.

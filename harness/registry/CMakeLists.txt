@@ -23,4 +23,4 @@ faultline_library(faultline_full_registry COLD SOURCES
   stated_workloads.cpp
   target_folders.cpp
   LINK faultline_registry faultline_dynamo faultline_environments faultline_etcd faultline_folder
-       faultline_maelstrom faultline_paxos faultline_ssh)
+       faultline_maelstrom faultline_paxos faultline_ssh faultline_verdict)

@@ -136,7 +136,8 @@ std::vector<TargetEntry> built_in_targets() {
        .check_clients = [] { return local::Attempt<void>(); },
        .abilities = etcd::client_abilities(),
        .election = kProgramElection,
-       .prepare_versions = prepare_etcd_versions},
+       .prepare_versions = prepare_etcd_versions,
+       .may_stay_down_after = {"disk-corruption"}},
   };
 }
 

@@ -7,10 +7,14 @@
 #include <fstream>
 #include <utility>
 
+#include "harness/core/node_marks.hpp"
+#include "harness/core/tools/log_note.hpp"
 #include "harness/core/tools/own_command.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/registry/plan_defaults.hpp"
 #include "harness/registry/simulated_raft.hpp"
+#include "harness/verdict/conclusion.hpp"
+#include "harness/verdict/kinds.hpp"
 #include "targets/maelstrom/maelstrom_target.hpp"
 #include "targets/maelstrom/network.hpp"
 #include "targets/maelstrom/requests.hpp"
@@ -51,7 +55,7 @@ std::string last_words(const std::string& directory, const std::string& node) {
   std::ifstream log(directory + "/" + node + ".log");
   std::string last;
   for (std::string line; std::getline(log, line);) {
-    if (!line.empty() && !line.starts_with("-- faultline")) last = line;
+    if (!line.empty() && !is_own_line(line)) last = line;
   }
   return last.empty() ? "" : "; it printed last: " + printable(last);
 }
@@ -59,42 +63,37 @@ std::string last_words(const std::string& directory, const std::string& node) {
 // Whether nodes kept to the protocol. A line that is no message is as good as lost, which may do no
 // harm; but a node that leaves does.
 Report check_protocol(const History& history, const Json& messages, const std::string& directory) {
-  Report report;
-  report.checker = "protocol";
-  report.verdict = Verdict::valid;
+  std::vector<Finding> findings;
+  for (std::size_t i = 0; i < history.size() && findings.empty(); ++i) {
+    const auto death = DeathMark::of(history[i]);
+    if (!death || death->end() != ProgramEnd()) continue;
+    const std::string reason =
+        fmt::format("{} {} at {:.1f} s, but is to read messages until it is ended{}", death->node,
+                    death->how, to_seconds(history[i].time), last_words(directory, death->node));
+    findings.push_back({run_kind::kNodeExited, reason, "", {i}, {death->node}, history[i].time});
+  }
+  Report report = conclude("protocol", std::move(findings));
   for (const Json& what : messages["complaints"]) report.text += what.get<std::string>() + "\n";
-  if (!report.text.empty()) {
-    const auto count = messages["complained"].get<std::int64_t>();
-    report.reason = messages["complaints"][0];
-    if (count > 1) report.reason += fmt::format(" (and {} more)", count - 1);
-  }
-  for (const Op& op : history) {
-    if (!op.is_nemesis() || op.f != f::kDied || op.type != OpType::info) continue;
-    const Value::List mark = op.value.items();
-    if (mark.size() != 2 || mark[1] != Value("exited with status 0")) continue;
-    report.verdict = Verdict::invalid;
-    report.reason = fmt::format(
-        "{} exited with status 0 at {:.1f} s, but is to read messages until "
-        "it is ended{}",
-        mark[0].text(), to_seconds(op.time), last_words(directory, mark[0].text()));
-    break;
-  }
-  return report;
+  if (report.text.empty() || !report.findings.empty()) return report;
+  const auto count = messages["complained"].get<std::int64_t>();
+  const std::string more = count > 1 ? fmt::format(" (and {} more)", count - 1) : "";
+  Report suspect = suspect_of(
+      "protocol", {run_kind::kProtocolError, messages["complaints"][0].get<std::string>() + more});
+  suspect.text = std::move(report.text);
+  return suspect;
 }
 
 // How many messages the run took. Those between nodes and services are of servers.
 Report check_messages(const Operations& operations, const Json& counts) {
-  Report report;
-  report.checker = "messages";
   const std::int64_t of_clients = counts["clients"]["sent"];
   const std::int64_t of_servers = counts["servers"]["sent"];
   const auto each = [&](std::int64_t number) {
     return static_cast<double>(number) /
            static_cast<double>(std::max<std::int64_t>(operations.invoked, 1));
   };
-  report.verdict = Verdict::valid;
-  report.reason = fmt::format("{} between nodes, {:.2f} per operation; {} with clients", of_servers,
-                              each(of_servers), of_clients);
+  Report report =
+      valid_with("messages", fmt::format("{} between nodes, {:.2f} per operation; {} with clients",
+                                         of_servers, each(of_servers), of_clients));
   report.facts = {{"servers", of_servers}, {"clients", of_clients}};
   return report;
 }
@@ -104,12 +103,11 @@ Report check_availability(const Operations& operations, const std::string& wante
   const double share = operations.invoked == 0 ? 1
                                                : static_cast<double>(operations.ok) /
                                                      static_cast<double>(operations.invoked);
-  Report report;
-  report.checker = "availability";
-  report.verdict = share >= least ? Verdict::valid : Verdict::invalid;
-  report.reason = fmt::format("{} of {} operations succeeded{}", operations.ok, operations.invoked,
-                              share >= least ? "" : ", and --availability asks for " + wanted);
-  return report;
+  const std::string what =
+      fmt::format("{} of {} operations succeeded", operations.ok, operations.invoked);
+  if (share >= least) return valid_with("availability", what);
+  return conclude("availability",
+                  {{run_kind::kLowAvailability, what + ", and --availability asks for " + wanted}});
 }
 
 std::vector<Report> check_run(const TestPlan& plan, const History& history,

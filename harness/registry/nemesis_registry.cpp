@@ -19,57 +19,56 @@ namespace faultline {
 
 const std::vector<NemesisEntry>& nemeses() {
   static const std::vector<NemesisEntry> list{
-      {"none", "no faults", "", "", nullptr},
+      {"none", "no faults", nullptr},
       {"partition",
        "cuts the network between nodes: isolates one node, a minority or the leader; splits it in "
        "halves, a majorities ring or a bridge; cuts one way only",
-       "start-partition", "stop-partition", make_partition, 85, 3, 2},
+       make_partition, 85, 3, 2},
       {"partition-clients",
        "cuts the network between clients and one node, a minority, a majority or the leader; also "
        "one way only: requests or answers",
-       "start-partition-clients", "stop-partition-clients", make_partition_clients, 20, 1},
+       make_partition_clients, 20, 1},
       {"packet",
        "delays, loses, duplicates, reorders, corrupts or holds back packets: of all nodes, one "
        "node, between halves, of the leader or the clients",
-       "start-packet", "stop-packet", make_packet, 25, 3},
+       make_packet, 25, 3},
       {"kill",
        "kills nodes, and starts them again later or at once (restart); built-in targets lose what "
        "they had not synced to disk, other programs only what they had not written",
-       "kill", "start", make_kill, 50, 3},
-      {"pause", "pauses nodes and resumes them", "pause", "resume", make_pause, 33, 5},
+       make_kill, 50, 3},
+      {"pause", "pauses nodes and resumes them", make_pause, 33, 5},
       {"stall",
        "pauses a node, mostly the leader, for longer than an election; afterwards it first "
        "receives the old packets of a few peers",
-       "", "", make_stall, 0, 4},
+       make_stall, 0, 4},
       {"lag",
        "cuts off one node, and often pauses it, while the others write so much that it can only "
        "catch up from a snapshot",
-       "lag", "catch-up", make_lag, 33, 4},
+       make_lag, 33, 4},
       {"clock",
        "makes the clocks of one node, a minority, a majority, all nodes or the leader run slow or "
        "fast; of real programs the time of day also jumps",
-       "skew-clock", "restore-clock", make_clock, 15},
+       make_clock, 15},
       {"disk",
        "disks of one node, a minority, a majority or the leader fail: reads, writes or syncs give "
        "errors, files cannot grow, or syncs take seconds",
-       "fail-disk", "restore-disk", make_disk, 0},
+       make_disk, 0},
       {"disk-corruption",
        "restarts a node whose disk then returns flipped bits or old blocks without an error; for "
        "systems that promise to notice",
-       "start-corruption", "stop-corruption", make_disk_corruption, 0},
+       make_disk_corruption, 0},
       {"interrupt",
        "interrupts threads of the nodes between two instructions, so that races between them show",
-       "start-interrupt", "stop-interrupt", make_interrupt, 0},
-      {"compaction", "has the past thrown away, all of it or but for the last few changes", "", "",
+       make_interrupt, 0},
+      {"compaction", "has the past thrown away, all of it or but for the last few changes",
        make_compaction, 33, 2},
-      {"defragmentation", "has one node after the other, or the leader, defragment its data", "",
-       "", make_defragmentation, 33, 2},
+      {"defragmentation", "has one node after the other, or the leader, defragment its data",
+       make_defragmentation, 33, 2},
       {"membership",
        "removes and adds nodes, takes away their vote, or moves the leadership; sometimes two "
        "changes at once, and often without waiting until that is done",
-       "change-members", "restore-members", make_membership, 33, 1, 3},
-      {"upgrade", "replaces the nodes one by one with the next of --versions", "", "",
-       make_upgrade},
+       make_membership, 33, 1, 3},
+      {"upgrade", "replaces the nodes one by one with the next of --versions", make_upgrade},
   };
   return list;
 }

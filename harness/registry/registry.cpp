@@ -7,11 +7,6 @@
 #include <cassert>
 #include <set>
 
-#include "checkers/agreement.hpp"
-#include "checkers/complete.hpp"
-#include "checkers/contents.hpp"
-#include "checkers/recovery.hpp"
-#include "checkers/stats.hpp"
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/core/validating.hpp"
@@ -276,6 +271,7 @@ Result<Parts> assemble(const TestPlan& plan) {
   if (target->enclose != nullptr) {
     parts.environment = target->enclose(std::move(parts.environment), **made_target);
   }
+  parts.uses_tcp = launches && target->enclose == nullptr;
   parts.target = validating(std::move(*made_target));
   auto made_nemesis = make_nemeses(plan, parts, target->election);
   if (!made_nemesis) return made_nemesis.error();
@@ -328,15 +324,7 @@ Pool pool_for(const TestPlan& plan) {
 Result<std::unique_ptr<Checker>> checker_of(const TestPlan& plan) {
   auto made = make_workload(plan);
   if (!made) return made.error();
-  const std::unique_ptr<Workload> workload = validating(std::move(*made));
-  std::vector<std::unique_ptr<Checker>> checkers;
-  checkers.push_back(make_complete());
-  checkers.push_back(make_stats());
-  checkers.push_back(workload->checker());
-  checkers.push_back(make_recovery(plan.recovery_bound));
-  auto all = with_contents(compose(std::move(checkers)));
-  if (plan.agreement) all = with_agreement(std::move(all));
-  return all;
+  return validating(std::move(*made))->checker();
 }
 
 }  // namespace faultline

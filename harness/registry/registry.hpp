@@ -81,6 +81,8 @@ struct TargetEntry {
   // Makes the plan's versions ready for a run, and returns what they say of themselves, or an empty
   // text. Null: the target has no versions.
   std::function<Result<std::string>(const TestPlan& plan)> prepare_versions = nullptr;
+  // A node need not come back if one of these nemeses has hit it. A folder says that in its file.
+  std::vector<std::string> may_stay_down_after = {};
   // The path of the target's folder, if it is one (target_folders.hpp).
   std::string folder = {};
   std::string file = {};
@@ -110,11 +112,10 @@ struct WorkloadEntry {
   Result<std::unique_ptr<Workload>> (*make)(const TestPlan& plan);
 };
 
+// harness/core/fault_kinds.cpp says what each one's ops are called, and what they can cause.
 struct NemesisEntry {
   std::string_view name;
   std::string_view doc;
-  std::string_view strike;  // the f after which something stays broken,
-  std::string_view cure;    // and the f that mends it
   Result<std::unique_ptr<Nemesis>> (*make)(const NemesisContext& context);
   int percent = 33;  // of the runs of a swarm that have it; more for what most bugs need
   // How often real programs have it by default, relative to the others; 0: only if it is asked for.
@@ -164,7 +165,7 @@ Result<Parts> assemble(const TestPlan& plan);
 // empty pool if the plan names something unknown.
 Pool pool_for(const TestPlan& plan);
 
-// The checks of a plan: complete, stats, those of its workload, recovery.
+// Returns the checker of the plan's workload.
 Result<std::unique_ptr<Checker>> checker_of(const TestPlan& plan);
 
 }  // namespace faultline

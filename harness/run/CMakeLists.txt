@@ -3,6 +3,7 @@ faultline_library(faultline_run SOURCES
   assertion_log.cpp
   assertion_watch.cpp
   assertions.cpp
+  back_off_wait.cpp
   branch.cpp
   branching.cpp
   campaign.cpp
@@ -14,11 +15,14 @@ faultline_library(faultline_run SOURCES
   event_wait.cpp
   fault_rounds.cpp
   fault_timing.cpp
+  failure.cpp
   failure_causes.cpp
+  former_failures.cpp
   known_failures.cpp
   fresh_keys.cpp
   guide.cpp
   handover.cpp
+  health_wait.cpp
   interpreter.cpp
   key_reader.cpp
   machine_watch.cpp
@@ -36,4 +40,5 @@ faultline_library(faultline_run SOURCES
   seed_set.cpp
   slow_starts.cpp
   swarm.cpp
+  text_pattern.cpp
   LINK faultline_core faultline_generators)

@@ -227,6 +227,47 @@ std::string difference(const Campaign& a, const Campaign& b) {
   return {};
 }
 
+void add_to_json(const RunFailures& failures, Json& json) {
+  for (const RunFailure& each : failures.all) {
+    if (each.kind.empty()) continue;
+    json["findings"].push_back({{"check", each.check},
+                                {"kind", each.kind},
+                                {"identity", each.identity},
+                                {"reason", each.reason},
+                                {"line", each.line},
+                                {"former-line", each.former_line}});
+  }
+  if (!failures.all.empty()) json["failures"] = failures.former_lines();
+  if (!failures.undecided.empty()) json["undecided"] = failures.undecided;
+  if (!failures.doubt.empty()) json["doubt"] = failures.doubt;
+}
+
+Result<RunFailures> failures_from_json(const Json& json) {
+  RunFailures failures;
+  JsonFields fields(json);
+  if (fields.has("findings")) {
+    for (const Json& each : *fields.list("findings")) {
+      JsonFields of_one(each);
+      RunFailure& failure = failures.all.emplace_back();
+      of_one.read("check", failure.check);
+      of_one.read("kind", failure.kind);
+      of_one.read("identity", failure.identity);
+      of_one.read("reason", failure.reason);
+      of_one.read("line", failure.line);
+      of_one.read("former-line", failure.former_line);
+      if (of_one.error()) return *of_one.error();
+    }
+  } else if (fields.has("failures")) {
+    std::vector<std::string> lines;
+    fields.read("failures", lines);
+    for (std::string& line : lines) failures.all.push_back({.former_line = std::move(line)});
+  }
+  if (fields.has("undecided")) fields.read("undecided", failures.undecided);
+  if (fields.has("doubt")) fields.read("doubt", failures.doubt);
+  if (fields.error()) return *fields.error();
+  return failures;
+}
+
 Json to_json(const RunRecord& record) {
   Json json{{"run", record.number},      {"cell", record.cell},
             {"seed", record.seed},       {"verdict", to_string(record.verdict)},
@@ -237,8 +278,7 @@ Json to_json(const RunRecord& record) {
   if (record.coverage.nodes > 0) json["coverage"] = to_json(record.coverage);
   if (record.first_reached) json["first-reached"] = *record.first_reached;
   if (!record.other_reasons.empty()) json["other-reasons"] = record.other_reasons;
-  if (!record.failures.empty()) json["failures"] = record.failures;
-  if (!record.undecided.empty()) json["undecided"] = record.undecided;
+  add_to_json(record.failures, json);
   for (const BrokenRequirement& each : record.broken) {
     json["broken-requirements"].push_back(
         {{"requirement", each.requirement}, {"measured", each.measured}});
@@ -267,8 +307,7 @@ Result<RunRecord> record_from_json(const Json& json, const Campaign& campaign) {
   }
   if (fields.has("first-reached")) fields.read("first-reached", record.first_reached.emplace());
   if (fields.has("other-reasons")) fields.read("other-reasons", record.other_reasons);
-  if (fields.has("failures")) fields.read("failures", record.failures);
-  if (fields.has("undecided")) fields.read("undecided", record.undecided);
+  if (auto read = fields.keep(failures_from_json(json))) record.failures = std::move(*read);
   if (fields.has("broken-requirements")) {
     for (const Json& each : *fields.list("broken-requirements")) {
       JsonFields of_one(each);

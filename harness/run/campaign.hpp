@@ -13,6 +13,7 @@
 
 #include "harness/core/result.hpp"
 #include "harness/core/verdict.hpp"
+#include "harness/run/failure.hpp"
 #include "harness/run/run_coverage.hpp"
 #include "harness/run/seed_set.hpp"
 
@@ -100,8 +101,7 @@ struct RunRecord {
   RunCoverage coverage = {};
   std::optional<std::int64_t> first_reached = {};  // how much no run had before, if it was guided
   std::vector<std::string> other_reasons = {};     // of other checks that failed in the same run
-  std::vector<std::string> failures = {};          // each as a line (known_failures.hpp)
-  std::string undecided = {};  // why another check of an invalid run could not decide
+  RunFailures failures = {};
   std::vector<BrokenRequirement> broken = {};
   // Whether all of its failures are known. This is not stored, as it depends on the file of today.
   bool is_known_failure = false;
@@ -110,6 +110,10 @@ struct RunRecord {
   // Returns whether the run does not fail a build.
   bool passes() const { return (verdict == Verdict::valid || is_known_failure) && broken.empty(); }
 };
+
+// Writes the fields "findings", "failures", "undecided" and "doubt" that have something to say.
+void add_to_json(const RunFailures& failures, nlohmann::ordered_json& json);
+Result<RunFailures> failures_from_json(const nlohmann::ordered_json& json);
 
 nlohmann::ordered_json to_json(const RunRecord& record);
 // Error: names the field that is missing or of the wrong kind, or says that `campaign` has no such

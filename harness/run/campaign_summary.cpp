@@ -150,6 +150,7 @@ Json to_json(const CampaignSummary& summary) {
                               {"kept", cause.first.kept},
                               {"repeat", cause.first.repeat}});
     if (!cause.line.empty()) json["causes"].back()["failure"] = cause.line;
+    if (!cause.kind.empty()) json["causes"].back()["kind"] = cause.kind;
   }
   json["requirements"] = Json::array();
   for (const BrokenInRuns& broken : summary.broken) {

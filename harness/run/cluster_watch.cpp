@@ -1,6 +1,18 @@
 #include "harness/run/cluster_watch.hpp"
 
+#include <algorithm>
+#include <utility>
+
+#include "harness/core/fault_kinds.hpp"
+#include "harness/run/op_nodes.hpp"
+
 namespace faultline {
+
+ClusterWatch::ClusterWatch(Target& target, Environment& environment, Listener listener)
+    : target_(target),
+      environment_(environment),
+      listener_(std::move(listener)),
+      nodes_(static_cast<std::size_t>(environment.size())) {}
 
 Task<> ClusterWatch::run() {
   constexpr Duration kInterval = 250 * kMillisecond;
@@ -10,8 +22,9 @@ Task<> ClusterWatch::run() {
     if (stopped_) co_return;
     if (leader && leader != leader_) listener_.leads(*leader);
     if (leader) leader_ = leader;
+    look_at_terms();
     look_for_deaths();
-    if (target_.restarts_nodes()) start_dead_nodes();
+    if (is_healed_ || target_.restarts_nodes()) start_dead_nodes();
     co_await sleep_until(clock, clock.now() + kInterval);
   }
 }
@@ -19,26 +32,63 @@ Task<> ClusterWatch::run() {
 void ClusterWatch::look_for_deaths() {
   LaunchingPower* launching = environment_.powers().launching;
   if (launching == nullptr) return;
-  deaths_.resize(static_cast<std::size_t>(environment_.size()));
-  for (NodeId node = 0; node < environment_.size(); ++node) {
-    Death& told = deaths_[static_cast<std::size_t>(node)];
+  for (NodeId node = 0; node < std::ssize(nodes_); ++node) {
+    Node& known = nodes_[static_cast<std::size_t>(node)];
     std::string how = launching->death(node);
-    if (how == told.how) continue;
-    told = {std::move(how), environment_.clock().now()};
-    if (!told.how.empty()) listener_.died(node, told.how);
+    if (how == known.how) continue;
+    known.how = std::move(how);
+    known.life.is_dead = !known.how.empty();
+    known.life.changed = environment_.clock().now();
+    if (known.life.is_dead) {
+      listener_.died(node, known.how);
+    } else {
+      known.life.started = known.life.changed;  // somebody else has started it
+    }
+  }
+}
+
+void ClusterWatch::see(const Op& completion) {
+  const FaultKind* const kind = fault_kind_of(completion.f);
+  if (kind == nullptr || !kind->starts_nodes) return;
+  for (const NodeId node : nodes_named(completion)) {
+    if (node >= std::ssize(nodes_)) continue;
+    Life& life = nodes_[static_cast<std::size_t>(node)].life;
+    life.started = life.changed = completion.time;
+  }
+  // If a dead node was started, and ends in the same way at once, that is to be reported again.
+  if (std::ranges::any_of(nodes_, [](const Node& node) { return node.life.is_dead; })) {
+    look_for_deaths();
   }
 }
 
 void ClusterWatch::start_dead_nodes() {
-  constexpr Duration kPause = kSecond;
+  constexpr int kMaxDoublings = 3;
   ProcessPower* processes = environment_.powers().processes;
   if (processes == nullptr) return;
-  for (NodeId node = 0; node < std::ssize(deaths_); ++node) {
-    Death& death = deaths_[static_cast<std::size_t>(node)];
-    if (death.how.empty() || environment_.clock().now() < death.at + kPause) continue;
+  const Time now = environment_.clock().now();
+  for (NodeId node = 0; node < std::ssize(nodes_); ++node) {
+    Node& known = nodes_[static_cast<std::size_t>(node)];
+    Life& life = known.life;
+    // Each try costs a start, so there are fewer of them where the target expects none.
+    const int doublings = target_.restarts_nodes() ? 0 : std::min(life.late_starts, kMaxDoublings);
+    if (!life.is_dead || now < life.changed + (kSecond << doublings)) continue;
     if (!processes->start(node)) continue;
-    death.how.clear();  // if it ends in the same way at once, that is told again
+    known.how.clear();  // if it ends in the same way at once, that is reported again
+    life = {false, now, now, life.late_starts + (is_healed_ ? 1 : 0)};
     listener_.restarted(node);
+  }
+}
+
+// Answers to questions that overlap may arrive in any order, so they are not compared.
+void ClusterWatch::look_at_terms() {
+  for (const ReportedTerm& now : target_.take_terms()) {
+    Node& node = nodes_[static_cast<std::size_t>(now.node)];
+    const ReportedTerm highest = node.highest.value_or(now);
+    const bool has_fallen = now.term < highest.term && now.asked >= highest.answered;
+    if (!node.highest || now.term > highest.term || has_fallen) node.highest = now;
+    if (!has_fallen) continue;
+    listener_.term_fell({node_name(now.node), static_cast<std::int64_t>(highest.term),
+                         static_cast<std::int64_t>(now.term), highest.answered});
   }
 }
 

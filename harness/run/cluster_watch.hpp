@@ -1,7 +1,7 @@
 // ClusterWatch: asks the target again and again who leads, and the environment whether a node's
-// program ended by itself, and tells of every change. If the target wants that, it starts such a
-// program again after a second, as a service manager does. For runs in real time, where nobody else
-// sees it. On the event loop, one thread.
+// program ended by itself, and reports every change. It starts such a program again after a second,
+// as a service manager does: at any time if the target wants that, and otherwise once all faults
+// are healed. It is for real programs, where nobody else sees these things. On the event loop.
 #pragma once
 
 #include <functional>
@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/core/node_marks.hpp"
 #include "harness/core/target.hpp"
 
 namespace faultline {
@@ -19,29 +20,45 @@ class ClusterWatch {
     std::function<void(const Leader&)> leads;  // who did not before, or in another term
     std::function<void(NodeId, const std::string& how)> died;
     std::function<void(NodeId)> restarted = [](NodeId) {};
+    std::function<void(const FallenTermMark&)> term_fell = [](const FallenTermMark&) {};
+  };
+
+  static constexpr Time kFirstLife = -1;
+
+  struct Life {
+    bool is_dead = false;       // its program has ended by itself
+    Time started = kFirstLife;  // when its program was last started, or may have been
+    Time changed = 0;           // when it was last started, or seen to be dead
+    int late_starts = 0;        // how often the watch has started it since all was healed
   };
 
   // Both must outlive it.
-  ClusterWatch(Target& target, Environment& environment, Listener listener)
-      : target_(target), environment_(environment), listener_(std::move(listener)) {}
+  ClusterWatch(Target& target, Environment& environment, Listener listener);
 
-  Task<> run();  // until stop(); the answer that it waits for then is not told
+  Task<> run();  // until stop(); the answer that it waits for then is not reported
   void stop() { stopped_ = true; }
   void look_for_deaths();  // once, now
+  // Takes each completion of the nemesis, to learn which nodes it may have started.
+  void see(const Op& completion);
+  void see_all_healed() { is_healed_ = true; }
+  Life life(NodeId node) const { return nodes_[static_cast<std::size_t>(node)].life; }
 
  private:
-  struct Death {
-    std::string how;  // as last told; empty: the node is alive again, or never died
-    Time at = 0;
+  struct Node {
+    Life life;
+    std::string how;                      // it ended, as last reported; empty if it is not dead
+    std::optional<ReportedTerm> highest;  // since its term last fell
   };
 
   void start_dead_nodes();
+  void look_at_terms();
 
   Target& target_;
   Environment& environment_;
   Listener listener_;
   std::optional<Leader> leader_;  // the last that was known
-  std::vector<Death> deaths_;     // by node
+  std::vector<Node> nodes_;
+  bool is_healed_ = false;
   bool stopped_ = false;
 };
 

@@ -11,6 +11,7 @@
 
 #include "harness/generators/generators.hpp"
 #include "harness/run/assertions.hpp"
+#include "harness/run/back_off_wait.hpp"
 #include "harness/run/branching.hpp"
 #include "harness/run/cluster_watch.hpp"
 #include "harness/run/comparison.hpp"
@@ -19,8 +20,10 @@
 #include "harness/run/fault_rounds.hpp"
 #include "harness/run/fresh_keys.hpp"
 #include "harness/run/handover.hpp"
+#include "harness/run/health_wait.hpp"
 #include "harness/run/interpreter.hpp"
 #include "harness/run/machine_watch.hpp"
+#include "harness/run/mark_writer.hpp"
 
 namespace faultline {
 namespace {
@@ -43,9 +46,10 @@ class RunningTest {
         hooks_(hooks),
         schedule_(schedule),
         early_end_(plan, hooks, parts.environment->clock()),
+        marks_(parts.environment->clock(), hooks.record),
         watch_(*parts.target, *parts.environment, listener()),
         machine_watch_(*parts.environment,
-                       [this](const StarvedMark& mark) { tell(kStarved, mark.value()); }),
+                       [this](const StarvedMark& mark) { marks_.add(kStarved, mark.value()); }),
         assertions_(*parts.environment, *parts.target, traits_of(plan.environment).emulates_kernel),
         interpreter_(setup(), rng_for(plan, "ops")) {}
 
@@ -69,8 +73,7 @@ class RunningTest {
       if (watch_failure_) std::rethrow_exception(watch_failure_);
       early_end_.end_main_phase();
       co_await interpreter_.run(gen::nemesis(healing()));
-      mark(f::kHealed, not_healed_);
-      healed_ = true;
+      co_await mark_healed();
       early_end_.begin_final_phase();
       Task<> last = schedule_ != nullptr && schedule_->last && !early_end_.is_in_a_hurry()
                         ? follow_final_phase(plan_, *schedule_->last, parts_, interpreter_)
@@ -78,8 +81,9 @@ class RunningTest {
       co_await std::move(last);
       if (early_end_.reason().empty()) {
         co_await compare_nodes();
-        if (plan_.all_lead && co_await let_all_lead()) co_await compare_nodes();
+        co_await read_under_each_leader();
       }
+      co_await await_nodes();
       watch_.stop();
       machine_watch_.stop();
       if (watch_failure_) std::rethrow_exception(watch_failure_);
@@ -90,9 +94,9 @@ class RunningTest {
       const Time end = parts_.environment->clock().now();
       const std::vector<AssertionMark> all = co_await assertions_.finish();
       for (const AssertionMark& asserted : all) {
-        mark_at(end, kAsserted, Symbol::of(asserted.missing), asserted.value());
+        marks_.write(end, kAsserted, Symbol::of(asserted.missing), asserted.value());
       }
-      mark_at(end, f::kFinished, early_end_.reason());
+      marks_.write(end, f::kFinished, early_end_.reason());
       if (hooks_.finished) co_await hooks_.finished();
     } catch (const EnvironmentLost&) {
       throw;  // there is nothing left to heal
@@ -137,7 +141,8 @@ class RunningTest {
       look_inside();
     };
     setup.asked_late = [this](Process process, Time since) {
-      if (healed_) mark(kAsked, {}, AskedMark{process, since}.value());
+      const Time now = parts_.environment->clock().now();
+      if (healed_) marks_.write(now, kAsked, {}, AskedMark{process, since}.value());
     };
     setup.should_stop = [this] { return watch_failure_ || early_end_.should_stop(); };
     setup.longest_wait = early_end_.longest_wait();
@@ -146,39 +151,34 @@ class RunningTest {
 
   ClusterWatch::Listener listener() {
     return {[this](const Leader& leader) {
-              tell(f::kLeader, LeaderMark{node_name(leader.node), leader.term}.value());
+              marks_.add(f::kLeader, LeaderMark{node_name(leader.node), leader.term}.value());
             },
             [this](NodeId node, const std::string& how) {
-              tell(f::kDied, Value::List{node_name(node), how});
+              marks_.add(f::kDied, DeathMark{node_name(node), how}.value());
             },
-            [this](NodeId node) { tell(f::kRestarted, node_name(node)); }};
+            [this](NodeId node) { marks_.add(f::kRestarted, node_name(node)); },
+            [this](const FallenTermMark& mark) { marks_.add(kTermFell, mark.value()); }};
   }
 
   void see_nemesis(const Op& op) {
     const bool has_failed = op.type == OpType::info && !op.error.empty();
     if (has_failed && early_end_.is_past_main_phase()) not_healed_ = op.error;
-    nemesis_is_busy_ = op.type == OpType::invoke;
+    const bool begins = op.type == OpType::invoke;
+    if (parts_.uses_tcp) nemesis_ops_.push_back(op);
+    marks_.set_busy(begins);
     // A node that is started next would leave no trace of how it ended before.
-    if (nemesis_is_busy_ && is_watched()) watch_.look_for_deaths();
-    if (!nemesis_is_busy_) write_waiting_marks();
+    if (begins && is_watched()) watch_.look_for_deaths();
+    if (!begins && is_watched()) watch_.see(op);
   }
 
   void look_inside() {
     for (const BrokenPromise& broken : parts_.environment->take_broken_promises()) {
-      tell(kBrokenPromise, Value::List{broken.promise, broken.how});
+      marks_.add(kBrokenPromise, Value::List{broken.promise, broken.how});
     }
     for (const auto& [node, count] : parts_.environment->take_lost_writes()) {
-      tell(kLostWrites, LostWritesMark{node_name(node), static_cast<std::int64_t>(count)}.value());
+      marks_.add(kLostWrites,
+                 LostWritesMark{node_name(node), static_cast<std::int64_t>(count)}.value());
     }
-  }
-
-  // A process has one op open at a time, the nemesis, too: what is seen meanwhile waits.
-  void tell(Symbol f, Value value) {
-    waiting_marks_.emplace_back(f, std::move(value));
-    if (!nemesis_is_busy_) write_waiting_marks();
-  }
-  void write_waiting_marks() {
-    for (auto& [f, value] : std::exchange(waiting_marks_, {})) mark(f, {}, std::move(value));
   }
 
   // In virtual time elections are too many, and of a seed: whoever wants them can see them.
@@ -194,16 +194,26 @@ class RunningTest {
     asio::co_spawn(executor, assertions_.watch_contents(), ended);
   }
 
-  // Puts a mark of the controller's into the history.
-  void mark(Symbol f, Symbol error = {}, Value value = {}) const {
-    mark_at(parts_.environment->clock().now(), f, error, std::move(value));
+  // The mark's invocation ends the main phase. Its completion follows when TCP sends again.
+  Task<> mark_healed() {
+    Clock& clock = parts_.environment->clock();
+    marks_.begin(f::kHealed);
+    watch_.see_all_healed();
+    const Time now = clock.now();
+    const Time end = end_of_healing(nemesis_ops_, now, plan_.recovery_bound, schedule_);
+    const std::function<bool()> is_in_a_hurry = [this] { return early_end_.stops_at_once(); };
+    if (end > now) co_await wait_until(clock, end, is_in_a_hurry);
+    marks_.end(f::kHealed, not_healed_);
+    healed_ = true;
   }
-  void mark_at(Time time, Symbol f, Symbol error = {}, Value value = {}) const {
-    Op op = invocation(f, std::move(value));
-    op.process = kNemesis;
-    op.time = time;
-    hooks_.record(op);
-    hooks_.record(completion(op, OpType::info, error));
+
+  // Marks the nodes that do not come back. A run that is interrupted meanwhile is incomplete.
+  Task<> await_nodes() {
+    if (!is_watched() || !early_end_.reason().empty()) co_return;
+    HealthWait wait{*parts_.target, *parts_.environment, watch_, plan_.recovery_bound};
+    wait.should_stop = [this] { return watch_failure_ || early_end_.stops_at_once(); };
+    const std::vector<DownMark> down = co_await await_health(std::move(wait));
+    for (const DownMark& node : down) marks_.add(kNodeDown, node.value());
   }
 
   Gen main_phase() const {
@@ -240,39 +250,12 @@ class RunningTest {
     co_await interpreter_.run(gen::nemesis(gen::once(invocation(kCompare))));
   }
 
-  // Has each node lead that does not yet, and reads again under it: a node whose state is not that
-  // of the others shows it to clients only then. Who cannot is asked once more when others have
-  // led. True: others led.
-  Task<bool> let_all_lead() {
-    if (schedule_ != nullptr && schedule_->last) co_return false;  // it has all of this
-    const int size = parts_.environment->size();
-    std::set<NodeId> done;    // they have led, or cannot
-    std::set<NodeId> failed;  // at least once
-    const auto first_without = [size](const std::set<NodeId>& nodes) {
-      NodeId first = 0;
-      while (first < size && nodes.contains(first)) ++first;
-      return first;
-    };
-    std::optional<Leader> leader = co_await parts_.target->leader(*parts_.environment);
-    for (int turn = 1; leader && turn < size + static_cast<int>(failed.size()); ++turn) {
-      done.insert(leader->node);
-      std::set<NodeId> last = done;
-      last.insert(failed.begin(), failed.end());
-      NodeId next = first_without(last);
-      if (next == size) next = first_without(done);
-      if (next == size) break;
-      co_await interpreter_.run(gen::nemesis(gen::once(hand_over_to(next))));
-      const std::optional<Leader> now = co_await parts_.target->leader(*parts_.environment);
-      if (now && now->node != leader->node) {
-        co_await interpreter_.run(final_phase(turn));
-      } else if (is_watched()) {
-        break;  // each attempt takes seconds, and what nodes hold was compared already
-      } else if (!failed.insert(next).second) {
-        done.insert(next);
-      }
-      leader = now;
-    }
-    co_return done.size() > 1;
+  // A schedule with a final phase has all of this already.
+  Task<> read_under_each_leader() {
+    if (!plan_.all_lead || (schedule_ != nullptr && schedule_->last)) co_return;
+    const std::function<Gen(int)> reads = [this](int turn) { return final_phase(turn); };
+    const bool others_led = co_await let_all_lead(parts_, interpreter_, reads, is_watched());
+    if (others_led) co_await compare_nodes();
   }
 
   const TestPlan& plan_;
@@ -284,9 +267,9 @@ class RunningTest {
   EarlyEnd early_end_;
   bool healed_ = false;
   Symbol not_healed_;  // what went wrong when everything was to be mended
-  bool nemesis_is_busy_ = false;
+  History nemesis_ops_;  // so far, if TCP backs off
   FaultRounds faults_{plan_, parts_};
-  std::vector<std::pair<Symbol, Value>> waiting_marks_;  // to be marked
+  MarkWriter marks_;
   std::exception_ptr watch_failure_;
   ClusterWatch watch_;
   MachineWatch machine_watch_;

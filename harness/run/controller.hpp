@@ -1,5 +1,6 @@
 // The life of a test: start the target, run the workload under faults, heal, wait for recovery,
-// read once more. Everything that happens goes to the journal; judging it is another matter.
+// read once more, wait until every node is back. Everything that happens goes to the journal;
+// judging it is another matter.
 #pragma once
 
 #include <cstdint>
@@ -21,6 +22,7 @@ struct Parts {
   std::unique_ptr<Target> target;
   std::unique_ptr<Workload> workload;
   std::unique_ptr<Nemesis> nemesis;
+  bool uses_tcp = false;  // between the nodes, so that it backs off during a cut
 };
 
 struct RunHooks {

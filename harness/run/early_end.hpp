@@ -28,6 +28,12 @@ class EarlyEnd {
     return true;
   }
 
+  // Returns whether a wait is to end that only a complete run needs.
+  bool stops_at_once() {
+    if (is_in_a_hurry()) reason_ = kInterrupted;
+    return reason_ == kInterrupted;
+  }
+
   void end_main_phase() {
     reason_ = hooks_.should_stop();
     is_past_main_phase_ = true;

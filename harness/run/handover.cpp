@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "harness/core/op_error.hpp"
+#include "harness/generators/generators.hpp"
 #include "harness/run/controller.hpp"
 #include "harness/run/environment_traits.hpp"
 #include "harness/run/interpreter.hpp"
@@ -153,6 +154,38 @@ Op hand_over_to(NodeId node) {
 std::unique_ptr<Nemesis> with_handovers(std::unique_ptr<Nemesis> nemesis, Environment& environment,
                                         Target& target, Handover kind) {
   return std::make_unique<Handovers>(std::move(nemesis), environment, target, kind);
+}
+
+Task<bool> let_all_lead(Parts& parts, Interpreter& interpreter,
+                        std::function<Gen(int turn)> final_phase, bool is_slow) {
+  const int size = parts.environment->size();
+  std::set<NodeId> done;    // they have led, or cannot
+  std::set<NodeId> failed;  // at least once
+  const auto first_without = [size](const std::set<NodeId>& nodes) {
+    NodeId first = 0;
+    while (first < size && nodes.contains(first)) ++first;
+    return first;
+  };
+  std::optional<Leader> leader = co_await parts.target->leader(*parts.environment);
+  for (int turn = 1; leader && turn < size + static_cast<int>(failed.size()); ++turn) {
+    done.insert(leader->node);
+    std::set<NodeId> last = done;
+    last.insert(failed.begin(), failed.end());
+    NodeId next = first_without(last);
+    if (next == size) next = first_without(done);
+    if (next == size) break;
+    co_await interpreter.run(gen::nemesis(gen::once(hand_over_to(next))));
+    const std::optional<Leader> now = co_await parts.target->leader(*parts.environment);
+    if (now && now->node != leader->node) {
+      co_await interpreter.run(final_phase(turn));
+    } else if (is_slow) {
+      break;  // each attempt takes seconds, and what nodes hold was compared already
+    } else if (!failed.insert(next).second) {
+      done.insert(next);
+    }
+    leader = now;
+  }
+  co_return done.size() > 1;
 }
 
 Task<> follow_final_phase(const TestPlan& plan, const ScheduledPhase& phase, Parts& parts,

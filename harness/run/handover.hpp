@@ -2,8 +2,10 @@
 // clients only while it leads, so the controller has each lead once when all is healed.
 #pragma once
 
+#include <functional>
 #include <memory>
 
+#include "harness/core/generator.hpp"
 #include "harness/core/nemesis.hpp"
 #include "harness/core/nemesis_op.hpp"
 #include "harness/core/target.hpp"
@@ -32,5 +34,11 @@ struct TestPlan;
 // must outlive the task.
 Task<> follow_final_phase(const TestPlan& plan, const ScheduledPhase& phase, Parts& parts,
                           Interpreter& interpreter);
+
+// Has each node lead that does not yet, and runs the final phase again under it: a node whose state
+// is not that of the others shows it to clients only then. A node that cannot lead is asked once
+// more when others have led, unless each attempt `is_slow`. Returns whether others led.
+Task<bool> let_all_lead(Parts& parts, Interpreter& interpreter,
+                        std::function<Gen(int turn)> final_phase, bool is_slow);
 
 }  // namespace faultline

@@ -8,17 +8,10 @@
 
 #include "harness/core/tools/trimmed.hpp"
 #include "harness/core/tools/utf8.hpp"
-#include "harness/run/failure_causes.hpp"
+#include "harness/run/text_pattern.hpp"
 
 namespace faultline {
 namespace {
-
-// Returns a name without what separates names in a line.
-std::string as_word(std::string name) {
-  std::ranges::replace_if(
-      name, [](char c) { return c == ' ' || c == ':' || c == '\t'; }, '_');
-  return name;
-}
 
 // Returns whether `text` is `pattern`, in which a `*` stands for any text.
 bool is_like(std::string_view text, std::string_view pattern) {
@@ -37,39 +30,12 @@ bool is_like(std::string_view text, std::string_view pattern) {
   return text.ends_with(pattern);
 }
 
-// Returns the cause without how often it was found: "not serializable: G1c (3 times)".
-std::string cause_in_line(std::string_view reason) {
-  constexpr std::string_view kTimes = " (# times)";
-  std::string cause = cause_of(printable(reason));
-  if (cause.ends_with(kTimes)) cause.resize(cause.size() - kTimes.size());
-  return std::string(trimmed(cause));
-}
-
 }  // namespace
 
-std::string subject_of(const std::string& target, const std::string& workload) {
-  std::string_view path = target;
-  while (path.size() > 1 && path.ends_with('/')) path.remove_suffix(1);
-  const std::string_view name = path.substr(path.rfind('/') + 1);
-  return fmt::format("{} {}", as_word(std::string(name)), as_word(workload));
-}
-
-std::string failure_line(const std::string& subject, const std::string& check,
-                         std::string_view reason) {
-  return fmt::format("{} {}: {}", subject, as_word(check), cause_in_line(reason));
-}
-
-std::string line_of_reason(const std::vector<std::string>& lines, std::string_view reason) {
-  const std::string end = ": " + cause_in_line(reason);
-  const auto line =
-      std::ranges::find_if(lines, [&](const std::string& each) { return each.ends_with(end); });
-  return line == lines.end() ? "" : *line;
-}
-
-void SeenFailures::add(const std::string& subject, Verdict verdict,
-                       const std::vector<std::string>& lines) {
+void SeenFailures::add(const std::string& subject, Verdict verdict, const RunFailures& of_run) {
   if (verdict != Verdict::unknown) ++runs[subject];
-  failures.insert(lines.begin(), lines.end());
+  for (const RunFailure& each : of_run.all)
+    failures.try_emplace({each.line, each.former_line}, each);
 }
 
 bool KnownFailures::Entry::concerns(const std::string& subject) const {
@@ -78,13 +44,22 @@ bool KnownFailures::Entry::concerns(const std::string& subject) const {
          is_like(subject.substr(std::min(blank, subject.size() - 1) + 1), workload);
 }
 
-bool KnownFailures::Entry::matches(const Entry& failure) const {
-  return is_like(failure.target, target) && is_like(failure.workload, workload) &&
-         is_like(failure.check, check) && is_like(failure.cause, cause);
+bool KnownFailures::Entry::has_names_of(const Entry& other) const {
+  return is_like(other.target, target) && is_like(other.workload, workload) &&
+         is_like(other.check, check);
+}
+
+bool KnownFailures::Entry::matches(const RunFailure& failure) const {
+  const Result<Entry> by_kind = parse_line(failure.line);
+  if (by_kind && has_names_of(*by_kind) && (rest == failure.kind || is_like(by_kind->rest, rest))) {
+    return true;
+  }
+  const Result<Entry> by_words = parse_line(failure.former_line);
+  return by_words && has_names_of(*by_words) && is_like(by_words->pattern, pattern);
 }
 
 Result<KnownFailures::Entry> KnownFailures::parse_line(std::string_view line) {
-  Entry entry{std::string(line), 0, "", "", "", ""};
+  Entry entry{std::string(line), 0, "", "", "", "", ""};
   std::string_view rest = line;
   const std::array<std::pair<std::string*, char>, 3> names{
       {{&entry.target, ' '}, {&entry.workload, ' '}, {&entry.check, ':'}}};
@@ -92,18 +67,18 @@ Result<KnownFailures::Entry> KnownFailures::parse_line(std::string_view line) {
     const std::size_t length = rest.find_first_of(" :");
     if (length == 0 || length == std::string_view::npos || rest[length] != end) {
       return Error{fmt::format(
-          "'{}' is no failure; expected TARGET WORKLOAD CHECK: REASON, such as 'raft register "
-          "linearizable: *'",
+          "'{}' is no failure; expected TARGET WORKLOAD CHECK: KIND, such as 'raft register "
+          "linearizable: stale-read'",
           printable(line))};
     }
     *name = rest.substr(0, length);
     rest = trimmed(rest.substr(length + 1));
   }
-  // So that a reason which was copied with its numbers is known, too.
-  entry.cause = cause_of(rest);
-  if (entry.cause.empty()) {
-    return Error{fmt::format("'{}' has no reason; a * stands for any", printable(line))};
+  if (rest.empty()) {
+    return Error{fmt::format("'{}' has no kind of finding; a * stands for any", printable(line))};
   }
+  entry.rest = rest;
+  entry.pattern = pattern_of(rest);
   return entry;
 }
 
@@ -122,31 +97,29 @@ Result<KnownFailures> KnownFailures::parse(std::string_view text) {
   return known;
 }
 
-bool KnownFailures::has(const std::string& failure) const {
-  const Result<Entry> read = parse_line(failure);
-  return read &&
-         std::ranges::any_of(entries_, [&](const Entry& entry) { return entry.matches(*read); });
+bool KnownFailures::has(const RunFailure& failure) const {
+  return std::ranges::any_of(entries_, [&](const Entry& entry) { return entry.matches(failure); });
 }
 
-bool KnownFailures::excuse(const std::vector<std::string>& failures,
-                           const std::string& undecided) const {
-  const auto is_known = [this](const std::string& failure) { return has(failure); };
-  return !failures.empty() && undecided.empty() && std::ranges::all_of(failures, is_known);
+bool KnownFailures::excuse(const RunFailures& failures) const {
+  return !failures.all.empty() && failures.undecided.empty() && unknown_among(failures).all.empty();
+}
+
+RunFailures KnownFailures::unknown_among(const RunFailures& failures) const {
+  RunFailures unknown = failures;
+  std::erase_if(unknown.all, [this](const RunFailure& failure) { return has(failure); });
+  return unknown;
 }
 
 std::vector<KnownFailures::Absent> KnownFailures::absent(const SeenFailures& seen) const {
-  std::vector<Entry> failures;
-  for (const std::string& line : seen.failures) {
-    if (Result<Entry> read = parse_line(line)) failures.push_back(std::move(*read));
-  }
   std::vector<Absent> absent;
   for (const Entry& entry : entries_) {
     Absent one{entry.line, entry.number, 0};
     for (const auto& [subject, runs] : seen.runs) {
       if (entry.concerns(subject)) one.runs += runs;
     }
-    const bool occurred =
-        std::ranges::any_of(failures, [&](const Entry& failure) { return entry.matches(failure); });
+    const bool occurred = std::ranges::any_of(
+        seen.failures, [&](const auto& each) { return entry.matches(each.second); });
     if (one.runs > 0 && !occurred) absent.push_back(std::move(one));
   }
   return absent;
@@ -154,7 +127,7 @@ std::vector<KnownFailures::Absent> KnownFailures::absent(const SeenFailures& see
 
 void mark_known(const KnownFailures& known, std::vector<RunRecord>& records) {
   for (RunRecord& record : records) {
-    record.is_known_failure = known.excuse(record.failures, record.undecided);
+    record.is_known_failure = known.excuse(record.failures);
   }
 }
 

@@ -1,12 +1,13 @@
 // KnownFailures: failures that a project has accepted for now, as `--known-failures` reads them
 // from a file (docs/ci.md). Such a failure does not fail a build; any other one still does. A line
-// of the file is one failed check:
+// names the target, the workload, the check, the kind of the finding, and perhaps its identity:
 //
-//   raft register linearizable: key #: a read returned #; a later read still returned #
+//   raft register linearizable: stale-read
+//   shop orders assertions: broken-assertion: the stock is not negative
 //
-// that is the target, the workload, the check, and why it failed, with a `#` for what differs from
-// run to run (cause_of in failure_causes.hpp). A `*` stands for any text. A line that begins with
-// `#` is a comment. Plain values and pure functions.
+// A line without an identity accepts all findings of its kind. A `*` stands for any text, and a
+// line that begins with `#` is a comment. The lines of older versions work, too
+// (former_failures.hpp). Plain values and pure functions.
 #pragma once
 
 #include <cstddef>
@@ -14,30 +15,22 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "harness/core/result.hpp"
 #include "harness/core/verdict.hpp"
 #include "harness/run/campaign.hpp"
+#include "harness/run/failure.hpp"
 
 namespace faultline {
 
-// Returns how the file names what is tested: "raft register". A target that is a folder has the
-// name of that folder.
-std::string subject_of(const std::string& target, const std::string& workload);
-
-// Returns the line of a failed check, with the subject as above.
-std::string failure_line(const std::string& subject, const std::string& check,
-                         std::string_view reason);
-// Returns the one of these lines that is of a check with that reason; empty if there is none.
-std::string line_of_reason(const std::vector<std::string>& lines, std::string_view reason);
-
 // Collects how many runs there were of each subject, and which failures they showed.
 struct SeenFailures {
-  std::map<std::string, std::size_t> runs;  // that were decided
-  std::set<std::string> failures;           // lines
+  std::map<std::string, std::size_t> runs;                             // that were decided
+  std::map<std::pair<std::string, std::string>, RunFailure> failures;  // by both of their lines
 
-  void add(const std::string& subject, Verdict verdict, const std::vector<std::string>& lines);
+  void add(const std::string& subject, Verdict verdict, const RunFailures& of_run);
 };
 
 class KnownFailures {
@@ -45,10 +38,11 @@ class KnownFailures {
   // Error: names the first line that is no failure.
   static Result<KnownFailures> parse(std::string_view text);
 
-  bool has(const std::string& failure) const;
-  // Returns whether an invalid run failed in known ways only. If another of its checks could not
-  // decide, nobody knows that, and `undecided` says why.
-  bool excuse(const std::vector<std::string>& failures, const std::string& undecided) const;
+  bool has(const RunFailure& failure) const;
+  // Returns whether an invalid run failed in known ways only, and all of its checks could decide.
+  bool excuse(const RunFailures& failures) const;
+  // Returns those of the failures that are not known.
+  RunFailures unknown_among(const RunFailures& failures) const;
 
   struct Absent {
     std::string line;
@@ -65,10 +59,12 @@ class KnownFailures {
     std::string target;
     std::string workload;
     std::string check;
-    std::string cause;
+    std::string rest;     // after the check
+    std::string pattern;  // of `rest`, so that a reason that was copied with its numbers is known
 
     bool concerns(const std::string& subject) const;
-    bool matches(const Entry& failure) const;
+    bool has_names_of(const Entry& other) const;
+    bool matches(const RunFailure& failure) const;
   };
   static Result<Entry> parse_line(std::string_view line);
 

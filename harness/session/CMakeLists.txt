@@ -1,10 +1,5 @@
 # What `faultline test` needs in the simulator is built first: see harness/cli/CMakeLists.txt.
 faultline_library(faultline_session COLD SOURCES
-  assertions/assertion_check.cpp
-  assertions/properties.cpp
-  crashes/crash_check.cpp
-  crashes/crash_form.cpp
-  crashes/crash_log.cpp
   facts/drawable_history.cpp
   facts/old_results.cpp
   facts/readable_facts.cpp
@@ -14,29 +9,19 @@ faultline_library(faultline_session COLD SOURCES
   full_paths.cpp
   interruption.cpp
   judge.cpp
-  judgement/client_faults.cpp
-  judgement/client_nodes.cpp
-  judgement/doubtful_failures.cpp
-  judgement/failures.cpp
-  judgement/injected_faults.cpp
-  judgement/missed_faults.cpp
-  judgement/node_deaths.cpp
-  judgement/performance.cpp
-  judgement/run_check.cpp
-  judgement/slow_start.cpp
-  judgement/standstill.cpp
-  judgement/target_file.cpp
-  judgement/unknown_leader.cpp
-  judgement/upgrades.cpp
+  client_nodes.cpp
   kept_data.cpp
+  performance.cpp
   progress.cpp
   repeat_arguments.cpp
   report_json.cpp
+  run_check.cpp
   run_events.cpp
   schedule_file.cpp
   scratch_folder.cpp
   single_run.cpp
   standard_output.cpp
+  stored_target.cpp
   version.cpp
   LINK faultline_registry faultline_report faultline_store faultline_verdict)
 target_compile_definitions(faultline_session PUBLIC FAULTLINE_VERSION="${PROJECT_VERSION}")

@@ -10,24 +10,18 @@
 #include "harness/core/tools/own_command.hpp"
 #include "harness/registry/registry.hpp"
 #include "harness/report/results.hpp"
+#include "harness/session/client_nodes.hpp"
 #include "harness/session/facts/readable_facts.hpp"
 #include "harness/session/facts/run_facts.hpp"
 #include "harness/session/facts/run_report.hpp"
-#include "harness/session/judgement/client_faults.hpp"
-#include "harness/session/judgement/client_nodes.hpp"
-#include "harness/session/judgement/doubtful_failures.hpp"
-#include "harness/session/judgement/failures.hpp"
-#include "harness/session/judgement/missed_faults.hpp"
-#include "harness/session/judgement/run_check.hpp"
-#include "harness/session/judgement/slow_start.hpp"
-#include "harness/session/judgement/standstill.hpp"
-#include "harness/session/judgement/unknown_leader.hpp"
 #include "harness/session/recorded_run.hpp"
 #include "harness/session/repeat_arguments.hpp"
 #include "harness/session/report_json.hpp"
+#include "harness/session/run_check.hpp"
 #include "harness/session/schedule_file.hpp"
 #include "harness/session/version.hpp"
 #include "harness/store/evidence_file.hpp"
+#include "harness/verdict/failures.hpp"
 
 namespace faultline {
 namespace {
@@ -146,25 +140,15 @@ void save_report(const Judgement& judgement, const TestPlan& plan, const RunDire
 Result<Judgement> judge(const TestPlan& plan, const RunDirectory& run, RecordedHistory history,
                         const Watch& watch) {
   const Labels labels{.nodes = nodes_with_clients(plan)};
-  auto checked = check_run(plan, history.ops, &run, {watch.should_stop, watch.progress, &labels});
+  auto checked =
+      check_run(plan, history.ops, &run, {watch.should_stop, watch.progress, &labels}, Notes::all);
   if (!checked) return checked.error();
   Judgement judgement;
   judgement.events = history.ops.size();
   judgement.notes = std::move(history.notes);
-  for (const std::string& note :
-       {note_on_slow_start(history.ops, run),
-        note_on_late_clients(history.ops, plan.time_limit, run), note_on_client_faults(run),
-        note_on_busy_machine(history.ops, plan.recovery_bound),
-        note_on_unknown_leader(history.ops, run), note_on_missed_faults(history.ops, run)}) {
-    if (!note.empty()) judgement.notes.push_back(note);
-  }
   std::ranges::move(checked->notes, std::back_inserter(judgement.notes));
   judgement.report = std::move(checked->report);
-  explain_by_early_schedule(history.ops, run, judgement.report);
-  if (judgement.report.verdict == Verdict::invalid) {
-    std::string note = note_on_doubtful_failures(history.ops, run);
-    if (!note.empty()) judgement.notes.push_back(std::move(note));
-  }
+  judgement.idle_faults = std::move(checked->idle_faults);
   judgement.proved = std::any_of(judgement.report.parts.begin(), judgement.report.parts.end(),
                                  [&](const Report& part) {
                                    return part.evidence && part.verdict == judgement.report.verdict;
@@ -201,12 +185,15 @@ Json results_json(const Judgement& judgement, const TestPlan& plan, const RunDir
   for (const auto& [kind, count] : judgement.report.facts) {
     json["faults"][kind] = count.integer();
   }
+  if (!judgement.idle_faults.empty()) json["idle_faults"] = judgement.idle_faults;
   json["performance"] = to_json(judgement.performance);
   if (!judgement.requirements.empty()) {
     json["requirements"] = to_json(judgement.requirements);
   }
-  if (RunFailures failures = failures_of(plan, judgement.report); !failures.lines.empty()) {
-    json["failures"] = std::move(failures.lines);
+  json["findings"] = findings_json(judgement.report, subject_of(plan.target, plan.workload));
+  json["doubts"] = doubts_json(judgement.report);
+  if (const RunFailures failures = failures_of(plan, judgement.report); !failures.all.empty()) {
+    json["failures"] = failures.former_lines();
   }
   json["notes"] = judgement.notes;
   json["repeat"] = repeat_command(plan, run);

@@ -2,6 +2,8 @@
 // and `analyze` does alone. Called from the main thread.
 #pragma once
 
+#include <cstdint>
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -9,7 +11,7 @@
 #include "harness/core/checker.hpp"
 #include "harness/report/results.hpp"
 #include "harness/run/plan.hpp"
-#include "harness/session/judgement/performance.hpp"
+#include "harness/session/performance.hpp"
 #include "harness/store/recorded_history.hpp"
 #include "harness/store/run_directory.hpp"
 
@@ -22,6 +24,7 @@ struct Judgement {
   Report report;
   std::size_t events = 0;  // in the history
   std::vector<std::string> notes;
+  std::map<std::string, std::int64_t> idle_faults;  // that did nothing, by kind
   bool proved = false;  // there is evidence for the verdict
   std::string unsaved;  // why the results could not be written; empty if they were
   Performance performance;

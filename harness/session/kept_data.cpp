@@ -22,6 +22,7 @@
 #include "harness/store/journal.hpp"
 #include "harness/store/jsonl/jsonl.hpp"
 #include "harness/store/source.hpp"
+#include "harness/verdict/conclusion.hpp"
 
 namespace faultline {
 namespace {
@@ -238,24 +239,30 @@ std::optional<Report> check_earlier_data(const TestPlan& plan, const RunDirector
     if (history[i].type != OpType::ok) continue;
     for (const Value& key : keys_named_by(history[i])) unread.erase(key);
   }
-  Report report;
+  Report found = conclude("", {}, {{DoubtKind::incomplete, "they were not read"}});
   const auto entry = std::ranges::find(workloads(), plan.workload, &WorkloadEntry::name);
-  if (history.empty() || entry == workloads().end()) {
-    report.reason = "they were not read";
-  } else {
-    const Report found = check_safely(*require(entry->make(plan))->checker(), history, watch);
-    report.verdict = found.verdict;
-    report.reason = found.reason;
-    if (!found.text.empty() && found.verdict != Verdict::valid) {
-      report.text = fmt::format("In {}:\n\n{}", run.file(kContinuedHistory).string(), found.text);
-    }
-    if (report.verdict == Verdict::valid && !unread.empty()) {
-      report.verdict = Verdict::unknown;
-      report.reason = fmt::format("{} of their keys could not be read", unread.size());
-    }
+  if (!history.empty() && entry != workloads().end()) {
+    found = check_safely(*require(entry->make(plan))->checker(), history, watch);
   }
-  report.checker = "earlier-data";
-  if (report.verdict != Verdict::valid) report.reason.insert(0, "the data of the earlier run: ");
+  if (found.verdict == Verdict::valid && unread.empty()) {
+    return valid_with("earlier-data", found.reason);
+  }
+  if (found.verdict == Verdict::valid) {
+    found = conclude("", {},
+                     {{DoubtKind::too_little_tested,
+                       fmt::format("{} of their keys could not be read", unread.size())}});
+  }
+  const std::string prefix = "the data of the earlier run: ";
+  std::vector<Finding> findings;  // without their events, which are those of another history
+  for (const Finding& each : found.findings) {
+    findings.push_back({each.kind, prefix + each.reason, each.identity});
+  }
+  std::vector<Doubt> doubts;
+  for (const Doubt& each : found.doubts) doubts.push_back({each.kind, prefix + each.reason});
+  Report report = conclude("earlier-data", std::move(findings), std::move(doubts));
+  if (!found.text.empty()) {
+    report.text = fmt::format("In {}:\n\n{}", run.file(kContinuedHistory).string(), found.text);
+  }
   return report;
 }
 

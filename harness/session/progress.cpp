@@ -8,8 +8,10 @@
 #include <algorithm>
 #include <utility>
 
-#include "harness/registry/registry.hpp"
+#include "harness/core/fault_kinds.hpp"
+#include "harness/core/node_marks.hpp"
 #include "harness/session/interruption.hpp"
+#include "harness/verdict/injected_faults.hpp"
 
 namespace faultline {
 namespace {
@@ -32,15 +34,6 @@ void show(std::string_view text) {
   (void)std::fflush(stderr);
 }
 
-// Returns the name under which a fault is counted, or nothing if the operation heals one.
-std::string_view name_of_fault(const std::string& f) {
-  for (const NemesisEntry& nemesis : nemeses()) {
-    if (f == nemesis.cure) return "";
-    if (f == nemesis.strike) return nemesis.name;
-  }
-  return f;
-}
-
 }  // namespace
 
 std::int64_t Tally::faults() const {
@@ -61,13 +54,11 @@ RunCoverage Tally::coverage(int nodes) const {
 void Tally::add(const Op& op) {
   if (op.type == OpType::invoke) return;
   if (op.is_nemesis()) {
-    if (op.f == f::kDied && op.type == OpType::info && deaths++ == 0) {
-      dead_node = op.value.items().front().text();
-    }
+    if (const auto death = DeathMark::of(op); death && deaths++ == 0) dead_node = death->node;
     if (op.f == f::kLeader && op.type == OpType::info) leaders.see(op.value);
     properties.see(op);
     if (!is_fault_or_cure(op)) return;
-    if (const auto name = name_of_fault(op.f.name()); !name.empty()) ++injected[std::string(name)];
+    if (const auto name = name_of_fault(op.f); !name.empty()) ++injected[std::string(name)];
     return;
   }
   auto function = std::ranges::find(functions, op.f, &decltype(functions)::value_type::first);
@@ -90,7 +81,7 @@ void RunProgress::see(const Op& op) {
   tally_.add(op);
   if (terminal_ && interrupted() && !std::exchange(stops_, true)) tell_that_it_stops();
   if (op.is_nemesis() && op.type != OpType::invoke) {
-    for (const NemesisEntry& nemesis : nemeses()) {
+    for (const FaultKind& nemesis : fault_kinds()) {
       if (op.f.name() == nemesis.strike && op.error.empty()) faults_.insert(nemesis.name);
       if (op.f.name() == nemesis.cure) faults_.erase(nemesis.name);
     }

@@ -16,7 +16,7 @@
 #include "harness/core/nemesis_op.hpp"
 #include "harness/core/op.hpp"
 #include "harness/run/run_coverage.hpp"
-#include "harness/session/assertions/properties.hpp"
+#include "harness/verdict/assertions/properties.hpp"
 
 namespace faultline {
 

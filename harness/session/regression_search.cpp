@@ -14,6 +14,7 @@
 #include "harness/session/shrink_oracle.hpp"
 #include "harness/session/single_run.hpp"
 #include "harness/session/worker_pool.hpp"
+#include "harness/verdict/notes/slow_start.hpp"
 
 namespace faultline {
 namespace {
@@ -40,17 +41,10 @@ struct SeedOutcome {
   std::int64_t ops = 0;
 };
 
-// Was too little done to judge the run, whatever else was found?
-bool tested_nothing(const Report& report) {
-  return std::ranges::any_of(report.parts, [](const Report& part) {
-    return part.checker == "stats" && part.verdict == Verdict::unknown;
-  });
-}
-
 SeedOutcome outcome_of(const Report& report, const std::string& checker, std::int64_t ops) {
-  if (report.verdict == Verdict::unknown || tested_nothing(report))
+  if (report.verdict == Verdict::unknown || has_tested_nothing(report.parts))
     return {SeedOutcome::undecided, ops};
-  return {says_invalid(report, checker) ? SeedOutcome::fails : SeedOutcome::holds, ops};
+  return {SameFailure{checker}.is_in(report) ? SeedOutcome::fails : SeedOutcome::holds, ops};
 }
 
 struct SeedTries {

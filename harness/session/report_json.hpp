@@ -9,6 +9,12 @@ namespace faultline {
 // {"checker", "verdict", "reason", facts..., "text", "parts"}; what is empty is left out.
 Json to_json(const Report& report);
 
+// These list the findings and doubts of a report and its parts, each with its check. The one that
+// gives the report's reason is first, and a report that is not invalid has no findings. With a
+// `subject` (harness/run/failure.hpp) each finding has its line for --known-failures.
+Json findings_json(const Report& report, const std::string& subject = "");
+Json doubts_json(const Report& report);
+
 // On one line, for standard output.
 std::string dump_line(const Json& json);
 

@@ -1,5 +1,7 @@
 #include "harness/session/run_events.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <array>
 #include <charconv>
@@ -8,22 +10,15 @@
 #include <set>
 #include <sstream>
 
+#include "harness/core/fault_kinds.hpp"
 #include "harness/core/nemesis_op.hpp"
+#include "harness/core/node_marks.hpp"
 #include "harness/core/tools/fault_text.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/core/upgrade_op.hpp"
-#include "harness/registry/registry.hpp"
 
 namespace faultline {
 namespace {
-
-const NemesisEntry* nemesis_that(std::string_view f, std::string_view NemesisEntry::*does) {
-  const auto& all = nemeses();
-  const auto found = std::find_if(all.begin(), all.end(), [&](const NemesisEntry& nemesis) {
-    return !(nemesis.*does).empty() && nemesis.*does == f;
-  });
-  return found == all.end() ? nullptr : &*found;
-}
 
 // Texts as they are, without quotes: "halves n1>n2 n2>n1".
 std::string text_of(const Value& value) {
@@ -34,81 +29,34 @@ std::string text_of(const Value& value) {
   return text;
 }
 
-// Returns the nodes in "n1 n2", or in the clocks "n1=2000 n2=500".
-std::set<std::string> nodes_in(const Value& value) {
-  std::set<std::string> nodes;
-  std::istringstream words(value.is_text() ? value.text() : "");
-  for (std::string word; words >> word;) nodes.insert(word.substr(0, word.find('=')));
-  return nodes;
+RunPage::Fault band_of(const History& history, const FaultPeriod& period) {
+  const Op& invoked = history[period.invocation];
+  const Op& last = history[period.completion.value_or(period.invocation)];
+  const std::string f = printable(invoked.f.name());
+  RunPage::Fault fault{period.from, period.to, f, f, text_of(last.value)};
+  fault.told = told_by_links(last).value_or("");
+  if (period.kind != nullptr && period.kind->strike == f) fault.name = period.kind->name;
+  std::string outcome = " (unknown: no completion)";
+  if (period.completion) {
+    fault.struck = last.time;
+    outcome = last.error.empty() ? "" : " (" + printable(last.error.name()) + ")";
+  }
+  fault.what += outcome;
+  if (!fault.told.empty()) fault.told += outcome;
+  return fault;
 }
 
-// Faults, each from the invocation that brought it, for it may have struck at once, to the
-// completion that mended it.
-class Bands {
- public:
-  void add(const Op& invoked, const Op* completed) {
-    const std::string& f = invoked.f.name();
-    if (const NemesisEntry* cured = nemesis_that(f, &NemesisEntry::cure)) {
-      if (completed != nullptr) mend(cured->name, nodes_in(completed->value), completed->time);
-      return;
-    }
-    const Value& value = completed != nullptr ? completed->value : invoked.value;
-    RunPage::Fault fault{invoked.time, kNever, printable(f), printable(f), text_of(value)};
-    fault.told = told_by_links(completed != nullptr ? *completed : invoked).value_or("");
-    if (completed != nullptr) fault.struck = completed->time;
-    std::string outcome;
-    if (completed == nullptr) {
-      outcome = " (unknown: no completion)";
-    } else if (!completed->error.empty()) {
-      outcome = " (" + printable(completed->error.name()) + ")";
-    }
-    fault.what += outcome;
-    if (!fault.told.empty()) fault.told += outcome;
-    const NemesisEntry* strikes = nemesis_that(f, &NemesisEntry::strike);
-    if (strikes != nullptr) {
-      std::set<std::string> nodes = nodes_in(value);
-      // Another set of links, another fault of packets takes the place of the one before.
-      if (nodes.empty() && completed != nullptr) mend(strikes->name, {}, completed->time);
-      fault.name = strikes->name;
-      open_[strikes->name].push_back({faults_.size(), std::move(nodes)});
-    } else if (completed != nullptr) {
-      fault.to = completed->time;  // over at once
-    }
-    faults_.push_back(std::move(fault));
+// Shows the loss with the latest of these faults that ended the node.
+void add_lost_writes(const LostWritesMark& lost, Time at, std::vector<RunPage::Fault>& faults) {
+  const std::string text = printable(lost.text());
+  const auto fault = std::find_if(faults.rbegin(), faults.rend(),
+                                  [&](const auto& each) { return lost.is_of(each.text()); });
+  if (fault != faults.rend()) {
+    fault->what += " (" + text + ")";
+  } else {
+    faults.push_back({at, at, kLostWrites.name(), kLostWrites.name(), text});
   }
-
-  void add(const LostWritesMark& lost, Time at) {
-    const std::string text = printable(lost.text());
-    const auto fault = std::find_if(faults_.rbegin(), faults_.rend(),
-                                    [&](const auto& each) { return lost.is_of(each.text()); });
-    if (fault != faults_.rend()) {
-      fault->what += " (" + text + ")";
-    } else {
-      faults_.push_back({at, at, kLostWrites.name(), kLostWrites.name(), text});
-    }
-  }
-
-  std::vector<RunPage::Fault> take() { return std::move(faults_); }
-
- private:
-  struct Open {
-    std::size_t fault;
-    std::set<std::string> nodes;  // still struck; none: it is not one of nodes
-  };
-
-  // `well`: the nodes that are; none: everything that the nemesis broke.
-  void mend(std::string_view nemesis, const std::set<std::string>& well, Time now) {
-    std::erase_if(open_[nemesis], [&](Open& open) {
-      std::erase_if(open.nodes, [&](const std::string& node) { return well.contains(node); });
-      if (!open.nodes.empty() && !well.empty()) return false;
-      faults_[open.fault].to = now;
-      return true;
-    });
-  }
-
-  std::vector<RunPage::Fault> faults_;
-  std::map<std::string_view, std::vector<Open>> open_;  // by nemesis
-};
+}
 
 // A node's clock: it goes `permille` thousandths as fast as it should since `since`.
 struct Going {
@@ -130,15 +78,17 @@ struct Going {
 }  // namespace
 
 std::vector<RunPage::Fault> faults_of(const History& history) {
-  Bands bands;
+  const std::vector<FaultPeriod> periods = fault_periods(history);
+  auto period = periods.begin();
+  std::vector<RunPage::Fault> faults;
   for (const NemesisOp& op : nemesis_ops(history)) {
     const Op& invoked = history[op.invocation];
-    const Op* completed = op.completion ? &history[*op.completion] : nullptr;
-    if (const auto lost = LostWritesMark::of(invoked)) bands.add(*lost, invoked.time);
-    if (!is_fault_or_cure(invoked.f)) continue;
-    if (completed == nullptr || is_fault_or_cure(*completed)) bands.add(invoked, completed);
+    if (const auto lost = LostWritesMark::of(invoked)) add_lost_writes(*lost, invoked.time, faults);
+    if (period != periods.end() && period->invocation == op.invocation) {
+      faults.push_back(band_of(history, *period++));
+    }
   }
-  return bands.take();
+  return faults;
 }
 
 std::vector<Cure> cures_of(const History& history) {
@@ -146,9 +96,9 @@ std::vector<Cure> cures_of(const History& history) {
   for (const NemesisOp& of : nemesis_ops(history)) {
     if (!of.completion) continue;
     const Op& op = history[*of.completion];
-    const bool is_cure =
-        is_fault_or_cure(op) && nemesis_that(op.f.name(), &NemesisEntry::cure) != nullptr;
-    if (is_cure || op.f == f::kHealed) cures.push_back({op.time, *of.completion, op.f.name()});
+    if ((is_fault_or_cure(op) && is_cure(op.f)) || op.f == f::kHealed) {
+      cures.push_back({op.time, *of.completion, op.f.name()});
+    }
   }
   return cures;
 }
@@ -163,6 +113,10 @@ std::vector<RunPage::Mark> marks_of(const History& history) {
     if (op.f == kStarved || op.f == kLostWrites) continue;
     std::string what =
         op.f == f::kLeader ? printable(LeaderMark::of(op.value).text()) : text_of(op.value);
+    if (const auto down = DownMark::of(op)) what = printable(down->node);
+    if (const auto term = FallenTermMark::of(op)) {
+      what = fmt::format("{}, from {} to {}", printable(term->node), term->from, term->to);
+    }
     if (!op.error.empty()) what += (what.empty() ? "" : ": ") + printable(op.error.name());
     marks.push_back({op.time, op.f.name(), std::move(what)});
   }

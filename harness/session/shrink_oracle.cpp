@@ -253,12 +253,12 @@ class SamplingOracle final : public ShrinkOracle {
 
 }  // namespace
 
-std::unique_ptr<ShrinkOracle> make_exact_oracle(std::string checker, int seeds, std::size_t jobs) {
-  auto trial = [checker = std::move(checker)](const ScheduledTest& test,
+std::unique_ptr<ShrinkOracle> make_exact_oracle(SameFailure failure, int seeds, std::size_t jobs) {
+  auto trial = [failure = std::move(failure)](const ScheduledTest& test,
                                               const std::string& scratch) {
     try {
       const RunInMemory run = run_in_memory(test.plan, &test.schedule, scratch);
-      return !interrupted() && says_invalid(run.report, checker);
+      return !interrupted() && failure.is_in(run.report);
     } catch (const UsageError&) {
       return false;  // it cannot be run at all: on fewer nodes than the target needs
     }
@@ -271,14 +271,14 @@ std::unique_ptr<ShrinkOracle> make_exact_oracle(ShrinkTrial trial, int seeds, st
   return std::make_unique<ParallelOracle>(std::move(trial), seeds, jobs);
 }
 
-std::unique_ptr<ShrinkOracle> make_sampling_oracle(std::string checker,
+std::unique_ptr<ShrinkOracle> make_sampling_oracle(SameFailure failure,
                                                    const ScheduledTest& recorded, int most,
                                                    Duration patience) {
-  auto trial = [checker = std::move(checker)](const ScheduledTest& test,
+  auto trial = [failure = std::move(failure)](const ScheduledTest& test,
                                               const std::string& scratch) {
     const ScratchFolder folder("shrink", scratch);
     const StoredRun run = run_stored(test.plan, folder.path(), &test.schedule);
-    return !interrupted() && says_invalid(run.judgement.report, checker);
+    return !interrupted() && failure.is_in(run.judgement.report);
   };
   return make_sampling_oracle(std::move(trial), recorded, most, patience);
 }
@@ -288,9 +288,12 @@ std::unique_ptr<ShrinkOracle> make_sampling_oracle(ShrinkTrial trial, const Sche
   return std::make_unique<SamplingOracle>(std::move(trial), recorded, most, patience);
 }
 
-bool says_invalid(const Report& report, std::string_view checker) {
-  return std::ranges::any_of(report.parts, [checker](const Report& part) {
-    return part.checker == checker && part.verdict == Verdict::invalid;
+bool SameFailure::is_in(const Report& report) const {
+  const auto is_same = [this](const Finding& finding) {
+    return kind.empty() || (finding.kind == kind && finding.identity == identity);
+  };
+  return std::ranges::any_of(report.parts, [&](const Report& part) {
+    return part.checker == check && std::ranges::any_of(part.findings, is_same);
   });
 }
 

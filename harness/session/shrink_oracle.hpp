@@ -1,5 +1,5 @@
 // Does a smaller test still fail as the recorded one did? Each candidate is run, in memory where
-// time is virtual, else against a real cluster. It fails if the same checker says invalid: another
+// time is virtual, else against a real cluster. It fails if it has the same finding: another
 // violation is another bug. One thread; runs end early once interrupted() is true, and count for
 // nothing then.
 #pragma once
@@ -15,6 +15,15 @@
 #include "harness/session/interruption.hpp"
 
 namespace faultline {
+
+// The failure that a smaller test must still have.
+struct SameFailure {
+  std::string check;
+  std::string kind = {};  // of the finding; empty: any finding of the check will do
+  std::string identity = {};
+
+  bool is_in(const Report& report) const;  // that of a whole run
+};
 
 class ShrinkOracle {
  public:
@@ -46,7 +55,7 @@ using ShrinkTrial = std::function<bool(const ScheduledTest& test, const std::str
 // for more than a few seconds, which is slow. Whoever asks twice is told the same, and nothing is
 // run twice. With `jobs`, so many processes run candidates at the same time, for where a run takes
 // seconds; how many there are, and which ends first, changes nothing. 0: this one does.
-std::unique_ptr<ShrinkOracle> make_exact_oracle(std::string checker, int seeds,
+std::unique_ptr<ShrinkOracle> make_exact_oracle(SameFailure failure, int seeds,
                                                 std::size_t jobs = 0);
 std::unique_ptr<ShrinkOracle> make_exact_oracle(ShrinkTrial trial, int seeds, std::size_t jobs = 0);
 
@@ -55,13 +64,10 @@ std::unique_ptr<ShrinkOracle> make_exact_oracle(ShrinkTrial trial, int seeds, st
 // that one that fails as often as `recorded` is rejected with a chance below 5 %; `most` bounds
 // them. Throws UsageError if `recorded` does not fail at all. Neither it nor, after that,
 // candidates are run for much longer than `patience`: what is not decided by then is rejected.
-std::unique_ptr<ShrinkOracle> make_sampling_oracle(std::string checker,
+std::unique_ptr<ShrinkOracle> make_sampling_oracle(SameFailure failure,
                                                    const ScheduledTest& recorded, int most,
                                                    Duration patience);
 std::unique_ptr<ShrinkOracle> make_sampling_oracle(ShrinkTrial trial, const ScheduledTest& recorded,
                                                    int most, Duration patience);
-
-// Did that checker say invalid?
-bool says_invalid(const Report& report, std::string_view checker);
 
 }  // namespace faultline

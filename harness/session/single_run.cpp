@@ -13,16 +13,15 @@
 #include <utility>
 #include <vector>
 
-#include "checkers/starvation.hpp"
 #include "harness/core/errors.hpp"
 #include "harness/registry/registry.hpp"
 #include "harness/registry/upgrade_plans.hpp"
 #include "harness/run/environment_traits.hpp"
 #include "harness/session/full_paths.hpp"
 #include "harness/session/interruption.hpp"
-#include "harness/session/judgement/run_check.hpp"
 #include "harness/session/kept_data.hpp"
 #include "harness/session/recorded_run.hpp"
+#include "harness/session/run_check.hpp"
 #include "harness/session/schedule_file.hpp"
 #include "harness/session/scratch_folder.hpp"
 #include "harness/session/version.hpp"
@@ -289,20 +288,10 @@ StoredRun run_stored(const TestPlan& plan, const std::string& results, const Sch
   return {std::move(run), std::move(judgement), tally, wall.count()};
 }
 
-bool was_too_busy(const Judgement& judgement) {
-  const Report& report = judgement.report;
-  const auto says_so = [](const Report& part) {
-    return part.verdict == Verdict::unknown && Starvation::is_told_in(part.reason);
-  };
-  return report.verdict == Verdict::unknown &&
-         (says_so(report) || std::ranges::any_of(report.parts, says_so) ||
-          std::ranges::any_of(judgement.notes, Starvation::is_told_in));
-}
-
 StoredRun run_patiently(const TestPlan& plan, const std::string& results,
                         const Schedule* schedule) {
   StoredRun first = run_stored(plan, results, schedule);
-  if (interrupted() || !was_too_busy(first.judgement)) return first;
+  if (interrupted() || !was_too_busy(first.judgement.report)) return first;
   fmt::print(stderr, "faultline: warning: {}: {}: trying once more\n", first.run.path().string(),
              first.judgement.report.reason);
   StoredRun second = run_stored(plan, results, schedule);

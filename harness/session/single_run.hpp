@@ -30,9 +30,6 @@ struct StoredRun {
 StoredRun run_stored(const TestPlan& plan, const std::string& results,
                      const Schedule* schedule = nullptr);
 
-// Returns whether there is no verdict because the machine was too busy with other programs.
-bool was_too_busy(const Judgement& judgement);
-
 // Like run_stored(), but a run for which the machine was too busy is done once more, and the first
 // one stays where it is.
 StoredRun run_patiently(const TestPlan& plan, const std::string& results,

@@ -1,3 +1,24 @@
 faultline_library(faultline_verdict COLD SOURCES
+  agreement.cpp
+  assertions/assertion_check.cpp
+  assertions/properties.cpp
+  complete.cpp
   conclusion.cpp
-  LINK faultline_checkers faultline_run faultline_store)
+  contents.cpp
+  crashes/crash_check.cpp
+  crashes/crash_form.cpp
+  crashes/crash_log.cpp
+  crashes/node_deaths.cpp
+  excuses.cpp
+  failures.cpp
+  health.cpp
+  injected_faults.cpp
+  notes/doubtful_failures.cpp
+  notes/run_notes.cpp
+  notes/slow_start.cpp
+  recovery.cpp
+  run_verdict.cpp
+  service.cpp
+  terms.cpp
+  upgrades.cpp
+  LINK faultline_checkers faultline_run)

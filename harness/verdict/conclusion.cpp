@@ -20,6 +20,18 @@ Report conclude(std::string check, std::vector<Finding> findings, std::vector<Do
   return report;
 }
 
+Report valid_with(std::string check, std::string figures) {
+  Report report = conclude(std::move(check), {});
+  report.reason = std::move(figures);
+  return report;
+}
+
+Report suspect_of(std::string check, Finding finding) {
+  Report report = valid_with(std::move(check), finding.reason);
+  report.findings = {std::move(finding)};
+  return report;
+}
+
 void cast_doubt(Doubt doubt, Report& report) {
   report.verdict = Verdict::unknown;
   report.reason = doubt.reason;

@@ -13,6 +13,14 @@ namespace faultline {
 // doubt, else valid. Its reason is that of the first finding, or else of the first doubt.
 Report conclude(std::string check, std::vector<Finding> findings, std::vector<Doubt> doubts = {});
 
+// Returns a valid report whose reason has figures for the reader.
+Report valid_with(std::string check, std::string figures);
+
+// Returns a valid report that has a finding all the same, of something that does no harm by itself,
+// such as a line that is no message. If the run fails and nothing else says why, decide() takes it
+// for the cause; otherwise it drops the finding.
+Report suspect_of(std::string check, Finding finding);
+
 // Makes a report unknown, whatever it said: the doubt is about what the verdict rests on, as when a
 // file can be read in another way. The report loses its findings, and its parts stay as they are.
 void cast_doubt(Doubt doubt, Report& report);

@@ -24,6 +24,10 @@ class DynamoTarget : public Target {
     co_return started;
   }
 
+  std::unique_ptr<ReadinessPower> readiness(Environment& environment) override {
+    return hosted_readiness(environment, options_.start_timeout);
+  }
+
   std::unique_ptr<Client> connect(Environment& environment, NodeId node, Process process) override {
     return make_dynamo_client(environment, node, process, options_.client);
   }

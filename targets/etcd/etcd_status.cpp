@@ -82,4 +82,12 @@ Task<EtcdStatuses> ask_all(Environment& environment, std::uint16_t port, AskFor 
   co_return statuses;
 }
 
+Task<std::string> why_unhealthy(Environment& environment, std::uint16_t port, NodeId node) {
+  StatusConnections one;
+  one.push_back(std::make_unique<HttpConnection>(*environment.powers().launching, node, port));
+  const EtcdStatuses statuses = co_await ask_all(one, AskFor::status_and_health, kSecond);
+  if (!statuses.front()) co_return "it does not answer";
+  co_return statuses.front()->healthy ? "" : "it says that it is not healthy";
+}
+
 }  // namespace faultline::etcd

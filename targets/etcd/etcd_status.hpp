@@ -24,6 +24,9 @@ struct EtcdStatus {
 // One entry a node; nothing: no answer within `timeout`, or one that makes no sense.
 using EtcdStatuses = std::vector<std::optional<EtcdStatus>>;
 
+// Asks one node for its health. Returns why it is not healthy, or an empty text.
+Task<std::string> why_unhealthy(Environment& environment, std::uint16_t port, NodeId node);
+
 enum class AskFor { status, status_and_health };
 Task<EtcdStatuses> ask_all(Environment& environment, std::uint16_t port, AskFor what,
                            Duration timeout);

@@ -27,6 +27,7 @@
 #include "targets/etcd/versions.hpp"
 #include "targets/etcd/watch_client.hpp"
 #include "targets/http_connection.hpp"
+#include "targets/readiness_by.hpp"
 
 namespace faultline {
 namespace etcd {
@@ -116,14 +117,30 @@ class EtcdTarget : public Target {
     if (connections.empty()) {
       connections = status_connections(environment, options_.client.port);
     }
+    const Time asked = environment.clock().now();
     const EtcdStatuses statuses =
         co_await ask_all(connections, AskFor::status, options_.status_timeout);
+    for (NodeId node = 0; node < std::ssize(statuses); ++node) {
+      const std::optional<EtcdStatus>& status = statuses[static_cast<std::size_t>(node)];
+      if (!status || status->term == 0) continue;
+      terms_.push_back({node, status->term, asked, environment.clock().now()});
+    }
     connections_ = std::move(connections);
     learn_members(statuses);
     const std::optional<EtcdStatus> led = latest_of_those_led(statuses);
     const auto found = led ? members_.find(led->leader) : members_.end();
     if (found == members_.end()) co_return std::nullopt;
     co_return Leader(found->second, led->term);
+  }
+
+  std::vector<ReportedTerm> take_terms() override { return std::exchange(terms_, {}); }
+
+  std::unique_ptr<ReadinessPower> readiness(Environment& environment) override {
+    if (environment.powers().launching == nullptr) return nullptr;
+    const auto ask = [&environment, port = options_.client.port](NodeId node) {
+      return why_unhealthy(environment, port, node);
+    };
+    return readiness_by(ask, options_.start_timeout);
   }
 
   std::unique_ptr<MembershipPower> membership(Environment& environment) override {
@@ -234,6 +251,7 @@ class EtcdTarget : public Target {
   std::unique_ptr<VersionPower> versions_;
   std::map<std::uint64_t, NodeId> members_;  // also of those that do not answer any more
   StatusConnections connections_;            // for leader(); empty: they are in use, or not made
+  std::vector<ReportedTerm> terms_;          // that leader() has heard
   // Null: compactions do not go by it.
   const std::shared_ptr<std::int64_t> newest_deletion_ =
       options_.compacts_to_deletions ? std::make_shared<std::int64_t>(0) : nullptr;

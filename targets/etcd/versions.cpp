@@ -77,12 +77,7 @@ class EtcdVersions final : public VersionPower {
   }
 
   Task<std::string> why_not_up(NodeId node) override {
-    StatusConnections one;
-    one.push_back(std::make_unique<HttpConnection>(*environment_.powers().launching, node,
-                                                   options_.client.port));
-    const EtcdStatuses statuses = co_await ask_all(one, AskFor::status_and_health, kSecond);
-    if (!statuses.front()) co_return "it does not answer";
-    co_return statuses.front()->healthy ? "" : "it says that it is not healthy";
+    return why_unhealthy(environment_, options_.client.port, node);
   }
 
  private:

@@ -1,7 +1,12 @@
 #include "targets/folder/description.hpp"
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include <algorithm>
 
+#include "harness/core/fault_kinds.hpp"
+#include "harness/core/tools/utf8.hpp"
 #include "targets/folder/description_parts.hpp"
 
 namespace faultline::folder {
@@ -110,6 +115,18 @@ Members read_members(const Place& place, const DescriptionParts& parts) {
   return members;
 }
 
+// The field is used when a run is judged, from the run's own copy of the file.
+void check_may_stay_down(const Place& place) {
+  if (place.value().is_boolean()) return;
+  std::vector<std::string_view> known;
+  for (const FaultKind& kind : fault_kinds()) known.push_back(kind.name);
+  for (const std::string& name : place.texts(R"(true, or nemeses such as ["disk-corruption"])")) {
+    if (std::ranges::count(known, name) > 0) continue;
+    place.refuse(fmt::format("there is no nemesis '{}'; there are: {}", printable(name),
+                             fmt::join(known, ", ")));
+  }
+}
+
 FailureRules read_failures(const Place& place) {
   FailureRules rules;
   Fields fields(place, R"({"log": [TEXT, ...], "ignore": [TEXT, ...]})");
@@ -142,6 +159,7 @@ TargetDescription read_target(const Place& all, const std::filesystem::path& fol
     target.restart = restart->flag().value_or(false);
   }
   if (const auto failures = fields.find("failures")) target.failures = read_failures(*failures);
+  if (const auto allowed = fields.find("may_stay_down")) check_may_stay_down(*allowed);
   if (const auto nodes = fields.find("nodes")) {
     target.nodes = static_cast<int>(nodes->whole(1, kMostNodes).value_or(0));
   }

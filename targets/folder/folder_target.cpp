@@ -26,6 +26,7 @@
 #include "targets/folder/places.hpp"
 #include "targets/folder/readiness.hpp"
 #include "targets/folder/store_value.hpp"
+#include "targets/readiness_by.hpp"
 
 namespace faultline {
 namespace folder {
@@ -105,6 +106,15 @@ class FolderTarget final : public Target, private VersionPower {
   }
 
   bool has_leader() const override { return !description_.leader.empty(); }
+  std::vector<ReportedTerm> take_terms() override { return std::exchange(terms_, {}); }
+
+  std::unique_ptr<ReadinessPower> readiness(Environment& environment) override {
+    if (environment.powers().launching == nullptr || !has_ready(description_.ready)) return nullptr;
+    look_at(environment);
+    return readiness_by([this](NodeId node) { return readiness_->why_down(node); },
+                        options_.start_timeout);
+  }
+
   bool restarts_nodes() const override { return description_.restart; }
 
   std::unique_ptr<MembershipPower> membership(Environment& environment) override {
@@ -154,9 +164,9 @@ class FolderTarget final : public Target, private VersionPower {
   }
 
   Task<std::string> why_not_up(NodeId node) override {
-    // A text in the log says nothing here, since the version before has printed it.
-    const bool can_ask = !description_.ready.asked.empty() || description_.ready.port != 0;
     replaced_at_ = std::min(replaced_at_, environment_->clock().now());
+    // A program that prints a text may end at once afterwards.
+    const bool can_ask = !description_.ready.asked.empty() || description_.ready.port != 0;
     if (!can_ask) co_await sleep_until(environment_->clock(), replaced_at_ + kTrialTime);
     std::string why = co_await readiness_->why_down(node);
     co_return why;
@@ -302,11 +312,15 @@ class FolderTarget final : public Target, private VersionPower {
   Task<std::optional<Leader>> leader_by(Environment& environment, NodeId node) {
     const Question& question = description_.leader;
     const Duration timeout = question.run.empty() ? options_.status_timeout : kLeaderInterval;
+    const Time begin = environment.clock().now();
     const auto answer = co_await ask_node(asked(environment, timeout), question, node);
     if (!answer) {
       why_no_leader_ = answer.error().message;
       co_return std::nullopt;
     }
+    const std::optional<std::uint64_t> term = number_in(*answer, question.number);
+    // A node that is starting may say 0 until it has read its term.
+    if (term > 0U) terms_.push_back({node, *term, begin, environment.clock().now()});
     const auto named = part_of_answer(*answer, question.json);
     const auto found = named ? node_in(*named, node, addresses_of(environment)) : std::nullopt;
     if (!found) {
@@ -315,7 +329,7 @@ class FolderTarget final : public Target, private VersionPower {
                       told_by(node, *answer), question.json.empty() ? "" : " at " + question.json);
       co_return std::nullopt;
     }
-    co_return Leader(*found, number_in(*answer, question.number));
+    co_return Leader(*found, term);
   }
 
   const FolderOptions options_;
@@ -328,6 +342,7 @@ class FolderTarget final : public Target, private VersionPower {
   std::optional<Time> asked_at_;  // who leads
   std::optional<Leader> leader_;  // as it was told then
   std::string why_no_leader_;     // by one of those who did not say
+  std::vector<ReportedTerm> terms_;
   std::shared_ptr<CommandRuns> commands_;  // null: the workload has no test commands
   const std::shared_ptr<FirstAnswer> first_answer_ = std::make_shared<FirstAnswer>();
 };

@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "harness/core/tools/log_note.hpp"
 #include "targets/early_death.hpp"
 #include "targets/folder/asking.hpp"
 #include "targets/folder/port_probe.hpp"
@@ -22,11 +23,24 @@ bool is_out_of_reach(const Ready& ready, const Listening& ports) {
          (!ready.asked.http.empty() && ports.on_loopback.contains(ready.asked.http.port));
 }
 
-bool has_ready(const Ready& ready) {
-  return !ready.asked.empty() || ready.port != 0 || !ready.log.empty();
+// Returns whether the program has printed the text since it was last started. If the log is cut
+// off, nobody knows.
+bool has_printed(const std::vector<std::string>& log, const std::string& text) {
+  for (auto line = log.rbegin(); line != log.rend(); ++line) {
+    if (!is_own_line(*line) && line->find(text) != std::string::npos) return true;
+    if (is_end_of_cut_log(*line)) return true;
+    const std::optional<LogNote> note = LogNote::of(*line);
+    const LogNote::Kind kind = note ? note->kind() : LogNote::Kind::other;
+    if (kind != LogNote::Kind::other && kind != LogNote::Kind::started) break;
+  }
+  return false;
 }
 
 }  // namespace
+
+bool has_ready(const Ready& ready) {
+  return !ready.asked.empty() || ready.port != 0 || !ready.log.empty();
+}
 
 Task<Result<void>> Readiness::wait_until_up() const {
   Clock& clock = environment_.clock();
@@ -69,14 +83,8 @@ Task<Result<void>> Readiness::wait_until_up() const {
 
 Task<std::string> Readiness::why_down(NodeId node) const {
   const Ready& ready = options_.description.ready;
-  if (!ready.log.empty()) {
-    const std::vector<std::string> log = environment_.node_log(node);
-    const auto has_it = [&](const std::string& line) {
-      return !line.starts_with("-- faultline") && line.find(ready.log) != std::string::npos;
-    };
-    if (std::ranges::none_of(log, has_it)) {
-      co_return fmt::format("it has not printed '{}'", ready.log);
-    }
+  if (!ready.log.empty() && !has_printed(environment_.node_log(node), ready.log)) {
+    co_return fmt::format("it has not printed '{}'", ready.log);
   }
   if (ready.port != 0) {
     const std::string fault = co_await why_closed(environment_, node, ready.port, kReadyTimeout);

@@ -13,6 +13,9 @@ namespace faultline::folder {
 // Without 'ready' nodes are up when they have lived so long.
 inline constexpr Duration kTrialTime = kSecond;
 
+// Returns whether the target says when a node is up.
+bool has_ready(const Ready& ready);
+
 class Readiness {
  public:
   Readiness(const FolderOptions& options, Environment& environment, const Places& places)

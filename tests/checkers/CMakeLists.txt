@@ -1,9 +1,6 @@
 faultline_test(checkers_test LABEL unit SOURCES
   accesses_test.cpp
-  agreement_test.cpp
   closed_loop.cpp
-  complete_test.cpp
-  contents_test.cpp
   drains_test.cpp
   eventual_test.cpp
   kinds_test.cpp
@@ -24,7 +21,6 @@ faultline_test(checkers_test LABEL unit SOURCES
   nondeterministic_test.cpp
   prepared_calls_test.cpp
   purity_test.cpp
-  recovery_test.cpp
   regular_test.cpp
   reports_test.cpp
   restate_test.cpp

@@ -4,10 +4,7 @@
 #include <memory>
 #include <string>
 
-#include "checkers/agreement.hpp"
 #include "checkers/bank.hpp"
-#include "checkers/complete.hpp"
-#include "checkers/contents.hpp"
 #include "checkers/counter.hpp"
 #include "checkers/echo.hpp"
 #include "checkers/election.hpp"
@@ -21,7 +18,6 @@
 #include "checkers/member_lists.hpp"
 #include "checkers/monotonic.hpp"
 #include "checkers/queue.hpp"
-#include "checkers/recovery.hpp"
 #include "checkers/regular.hpp"
 #include "checkers/sequential.hpp"
 #include "checkers/sequential_register.hpp"
@@ -32,7 +28,6 @@
 #include "checkers/watch.hpp"
 #include "checkers/witnesses.hpp"
 #include "tests/checkers/scenario.hpp"
-#include "tests/noop.hpp"
 
 namespace faultline::reports_test {
 namespace {
@@ -147,17 +142,6 @@ TEST(Reports, ALogIsJudgedByWhatEachClientWasGiven) {
                  "key 0; 0 send 7 -> [0 7]; 0 send 8 -> [1 8]; key nil;");
 }
 
-TEST(Reports, ARunIsCompleteIfEveryNodeThatHadToLeadDidSo) {
-  const std::string end = "; nemesis finished";
-  expect_reports(
-      *make_complete(),
-      {{"nemesis hand-over n1 -> n1" + end, valid},
-       {"nemesis hand-over n1 info refused; nemesis hand-over n2 -> n1" + end, valid},
-       {"nemesis kill n1 info refused" + end, valid},
-       {"nemesis hand-over n1 ...; nemesis -> n2" + end, valid},
-       {"nemesis hand-over nil info refused" + end, unknown, "did not come to lead (refused)"}});
-}
-
 TEST(Reports, StatsCountOnlyClientsAndTheirErrors) {
   expect_reports(*make_stats(), {{"nemesis kill n1; 0 write 1; 0 read -> 1", valid, "ops=2;|!kill"},
                                  {"0 write 1; 0 read -> 1; nemesis died n1 ...", valid, "!deaths"},
@@ -178,29 +162,6 @@ TEST(Reports, MembersAreJudgedByWhatWasLastDoneToTheNodes) {
                    "-> [n1 n2 n3]",
                    valid, "start_noticed_ms=[1998 1998];"}},
                  "at 1;");
-}
-
-TEST(Reports, TheFirstBrokenPromiseIsTheReason) {
-  expect_reports(*with_agreement(noop_checker()),
-                 {{numbered(2, "nemesis broken-promise [one how#];"), invalid, "how1|!how2"}});
-}
-
-TEST(Reports, ALaterComparisonOfNodesDoesNotUndoAnEarlierOne) {
-  const std::string same = "nemesis compare-nodes -> [[n1 p 7 a] [n2 p 7 a]];";
-  const std::string other = "nemesis compare-nodes -> [[n1 p 7 a] [n2 p 7 b]];";
-  expect_reports(*with_contents(noop_checker()),
-                 {{other + same, invalid, "n2 holds 'b'"}, {same + kStarvedRun, valid}});
-  expect_reports(*with_contents(noop_checker()), {{same, valid, "!different"}},
-                 "at 1;" + kStarvedRun);
-}
-
-TEST(Reports, RecoveryAsksOnlyWhatClientsDid) {
-  expect_reports(
-      *make_recovery(kSecond),
-      {{"0 read; nemesis healed; nemesis await-event ...; at 9; nemesis info", unknown,
-        "no operation was invoked"},
-       {"nemesis healed; 0 read fail; at 9; nemesis finished", unknown, "no read succeeded after"}},
-      "at 1;");
 }
 
 TEST(Reports, AWriteOfUnknownOutcomeEndsItsSession) {

@@ -7,7 +7,7 @@
 #include <map>
 #include <set>
 
-#include "checkers/complete.hpp"
+#include "checkers/stats.hpp"
 #include "harness/generators/generators.hpp"
 #include "tests/harness/generators/simulator.hpp"
 
@@ -41,7 +41,7 @@ TEST(StatedWorkload, ChoosesOperationsByWeightAndNeverRepeatsAUniqueValue) {
   const Symbol buy = Symbol::of("buy");
   const Symbol stock = Symbol::of("stock");
   StatedWorkload stated{"shop", {{{buy, 3, {.kind = Kind::unique}}, {stock, 1, {}}}, {stock}}};
-  stated.make_checker = [] { return make_complete(); };
+  stated.make_checker = [] { return make_stats(); };
   const auto workload = make_stated_workload(stated);
   EXPECT_EQ(workload->object(), "shop");
   EXPECT_THAT(workload->functions(), ElementsAre(buy, stock));
@@ -59,7 +59,7 @@ TEST(StatedWorkload, AsksInTheEndUntilItIsAnswered) {
   const Symbol buy = Symbol::of("buy");
   const Symbol stock = Symbol::of("stock");
   StatedWorkload stated{"shop", {{{buy, 1, {}}}, {stock}}};
-  stated.make_checker = [] { return make_complete(); };
+  stated.make_checker = [] { return make_stats(); };
   const Gen last = gen::clients(make_stated_workload(stated)->final_generator({}));
   int asked = 0;
   const auto fails_at_first = [&asked](const Op& op) {
@@ -74,7 +74,7 @@ TEST(StatedWorkload, AsksInTheEndUntilItIsAnswered) {
 TEST(StatedWorkload, DrawsOtherUniqueValuesInTheEnd) {
   const Symbol buy = Symbol::of("buy");
   StatedWorkload stated{"shop", {{{buy, 1, {.kind = Kind::unique}}}, {}}};
-  stated.make_checker = [] { return make_complete(); };
+  stated.make_checker = [] { return make_stats(); };
   const auto workload = make_stated_workload(stated);
   std::set<Value> values;
   std::size_t count = 0;
@@ -97,7 +97,7 @@ TEST(StatedWorkload, RepeatsNothingThatAProgramListed) {
     return std::vector<Op>{invocation(buy, 1), invocation(buy, 2), invocation(buy, 3)};
   };
   StatedWorkload stated{"shop", {{{buy, 1, {}}}, {}}, listed};
-  stated.make_checker = [] { return make_complete(); };
+  stated.make_checker = [] { return make_stats(); };
   const auto alone = make_stated_workload(stated);
   EXPECT_THAT(lines(quick(gen::clients(alone->generator())), "v"), ElementsAre("1", "2"));
   EXPECT_THAT(lines(quick(gen::clients(alone->final_generator({}))), "v"), ElementsAre("3"));

@@ -26,7 +26,8 @@ std::string subject_of_cell(const CampaignCell& cell) {
 std::string failure_text(const RunRecord& record) {
   std::string text = record.verdict == Verdict::valid ? "" : record.reason;
   const auto add = [&text](const std::string& more) { text += (text.empty() ? "" : "; ") + more; };
-  if (!record.undecided.empty()) add("another check could not decide: " + record.undecided);
+  const std::string& undecided = record.failures.undecided;
+  if (!undecided.empty()) add("another check could not decide: " + undecided);
   for (const BrokenRequirement& each : record.broken) {
     add(fmt::format("{}: {}", each.requirement, each.measured));
   }
@@ -47,13 +48,12 @@ void print_accepted(AcceptedFailures& accepted, const Campaign& campaign,
   for (const CampaignCell& cell : campaign.cells) subjects.push_back(subject_of_cell(cell));
   std::vector<std::string> fresh;
   for (const RunRecord& record : records) {
-    for (const std::string& line : record.failures) {
-      const bool is_listed = std::ranges::find(fresh, line) != fresh.end();
-      if (!is_listed && !accepted.known().has(line)) fresh.push_back(line);
+    for (const std::string& line : accepted.known().unknown_among(record.failures).lines()) {
+      if (std::ranges::count(fresh, line) == 0) fresh.push_back(line);
     }
     const std::string& subject = subjects[record.cell];
     if (subject.empty()) continue;
-    accepted.accept(subject, record.verdict, {record.failures, record.undecided});
+    accepted.accept(subject, record.verdict, record.failures);
   }
   accepted.print_new(fresh, out);
   accepted.print_absent(out);

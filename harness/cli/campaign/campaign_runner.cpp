@@ -14,12 +14,12 @@
 #include "harness/core/tools/stable_hash.hpp"
 #include "harness/run/environment_traits.hpp"
 #include "harness/session/interruption.hpp"
-#include "harness/session/judgement/failures.hpp"
 #include "harness/session/repeat_arguments.hpp"
 #include "harness/session/report_json.hpp"
 #include "harness/session/single_run.hpp"
 #include "harness/store/atomic_file.hpp"
 #include "harness/store/source.hpp"
+#include "harness/verdict/failures.hpp"
 
 namespace faultline::cli {
 namespace {
@@ -38,6 +38,7 @@ struct Judged {
   const TestPlan& plan;
   const Report& report;
   const std::vector<RequirementResult>& requirements;
+  std::string remark = {};  // follows the reason
 };
 
 Json broken_of(const std::vector<RequirementResult>& requirements) {
@@ -61,16 +62,15 @@ Json said(const Judged& judged, RunCoverage coverage, const std::string& kept) {
     const bool fails = report.verdict == Verdict::invalid && part.verdict == Verdict::invalid;
     if (fails && part.reason != report.reason) others.push_back(part.reason);
   }
-  const RunFailures failures = failures_of(judged.plan, report);
-  return {{"verdict", to_string(report.verdict)},
-          {"reason", report.reason},
-          {"other-reasons", others},
-          {"failures", failures.lines},
-          {"undecided", failures.undecided},
-          {"broken-requirements", broken_of(judged.requirements)},
-          {"ops", ops},
-          {"kept", kept},
-          {"coverage", to_json(coverage)}};
+  Json json{{"verdict", to_string(report.verdict)},
+            {"reason", report.reason + judged.remark},
+            {"other-reasons", others},
+            {"broken-requirements", broken_of(judged.requirements)},
+            {"ops", ops},
+            {"kept", kept},
+            {"coverage", to_json(coverage)}};
+  add_to_json(failures_of(judged.plan, report), json);
+  return json;
 }
 
 Json said(const TestPlan& plan, const StoredRun& done) {
@@ -85,10 +85,10 @@ Json run_and_keep(const TestPlan& plan, const fs::path& root) {
 }
 
 // In sim the seed gives the same run again, so only what does not pass needs to be written.
-Json run_and_forget(const TestPlan& plan, const fs::path& root, RunInMemory first) {
+Json run_and_forget(const TestPlan& plan, const fs::path& root, const RunInMemory& first) {
   const RunCoverage coverage = first.tally.coverage(plan.nodes);
   const auto requirements = check_requirements(plan, performance_of(first.history));
-  const Judged judged{plan, first.report, requirements};
+  Judged judged{plan, first.report, requirements};
   if (first.report.verdict == Verdict::valid &&
       std::ranges::all_of(requirements, &RequirementResult::is_met)) {
     return said(judged, coverage, "");
@@ -97,14 +97,14 @@ Json run_and_forget(const TestPlan& plan, const fs::path& root, RunInMemory firs
   try {
     stored.emplace(run_stored(plan, root.string()));
   } catch (const std::exception& e) {  // what was seen is not to be lost
-    first.report.reason += fmt::format(" (it could not be stored: {})", e.what());
+    judged.remark = fmt::format(" (it could not be stored: {})", e.what());
     return said(judged, coverage, "");
   }
   const StoredRun& again = *stored;
   const Report& report = again.judgement.report;
   if (report.verdict >= first.report.verdict) return said(plan, again);
-  first.report.reason += fmt::format(" (repeated and stored, it was {}: {})",
-                                     to_string(report.verdict), report.reason);
+  judged.remark = fmt::format(" (repeated and stored, it was {}: {})", to_string(report.verdict),
+                              report.reason);
   return said(judged, coverage, again.run.path().string());
 }
 
@@ -116,9 +116,9 @@ std::vector<Reached> reached_by(const TestPlan& plan, const RunInMemory& run) {
 
 std::string work_on(const TestPlan& plan, const fs::path& root, bool keep, bool guided) {
   if (keep && !guided) return dump_line(run_and_keep(plan, root));
-  RunInMemory first = run_in_memory(plan);
+  const RunInMemory first = run_in_memory(plan);
   Json reached = guided ? reached_to_json(reached_by(plan, first)) : Json();
-  Json all = keep ? run_and_keep(plan, root) : run_and_forget(plan, root, std::move(first));
+  Json all = keep ? run_and_keep(plan, root) : run_and_forget(plan, root, first);
   if (guided) all[kReached] = std::move(reached);
   return dump_line(all);
 }
@@ -291,8 +291,7 @@ void CampaignRunner::finish(const WorkerEnd& end, const Hooks& hooks) {
                                             : Verdict::unknown;
     record.reason = said.at("reason");
     record.other_reasons = said.at("other-reasons").get<std::vector<std::string>>();
-    record.failures = said.at("failures").get<std::vector<std::string>>();
-    record.undecided = said.at("undecided");
+    record.failures = require(failures_from_json(said));
     for (const Json& each : said.at("broken-requirements")) {
       record.broken.push_back({each.at("requirement"), each.at("measured")});
     }
@@ -317,7 +316,7 @@ void CampaignRunner::finish(const WorkerEnd& end, const Hooks& hooks) {
                                 seconds_text(*options_.run_limit),
                                 record.reason.empty() ? "" : ": ", record.reason);
   }
-  record.is_known_failure = options_.known.excuse(record.failures, record.undecided);
+  record.is_known_failure = options_.known.excuse(record.failures);
   if (record.verdict == Verdict::valid && record.passes() && !options_.keep_all) {
     remove_directory(root);
     record.kept.clear();

@@ -9,7 +9,6 @@
 #include <nlohmann/json.hpp>
 #include <optional>
 
-#include "checkers/complete.hpp"
 #include "checkers/models/models.hpp"
 #include "checkers/transactions/levels.hpp"
 #include "harness/cli/check_output.hpp"
@@ -36,6 +35,7 @@
 #include "harness/session/standard_output.hpp"
 #include "harness/store/atomic_file.hpp"
 #include "harness/store/evidence_file.hpp"
+#include "harness/verdict/complete.hpp"
 #include "harness/verdict/conclusion.hpp"
 
 namespace faultline::cli {
@@ -107,7 +107,7 @@ Checked check_file(const std::string& file, const CheckOptions& options) {
   const HowToJudge how{options.model,     options.initial,     options.limits, options.level,
                        options.isolation, options.independent, options.given,  watch_with_progress};
   const bool is_own = is_of_own_run(file);
-  const Report whole = is_own ? make_complete()->check(read->ops) : Report();
+  const Report whole = is_own ? check_completeness(read->ops) : Report();
   RecordedJudgement judgement = judge_but_cut_end(file, *read, how);
   check_guesses(file, *read, how, judgement);
   // Nobody knows how those of others should end; of ours something is missing.

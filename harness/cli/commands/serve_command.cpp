@@ -11,6 +11,7 @@
 #include "harness/cli/commands.hpp"
 #include "harness/cli/flag_values.hpp"
 #include "harness/core/errors.hpp"
+#include "harness/core/fault_kinds.hpp"
 #include "harness/registry/registry.hpp"
 #include "harness/serve/results_tree.hpp"
 #include "harness/serve/router.hpp"
@@ -30,7 +31,7 @@ struct ServeOptions {
 
 std::vector<serve::FaultKind> fault_kinds() {
   std::vector<serve::FaultKind> kinds;
-  for (const NemesisEntry& nemesis : nemeses()) {
+  for (const FaultKind& nemesis : faultline::fault_kinds()) {
     if (nemesis.strike.empty()) continue;
     kinds.push_back(
         {std::string(nemesis.name), std::string(nemesis.strike), std::string(nemesis.cure)});

@@ -22,9 +22,9 @@
 #include "harness/registry/registry.hpp"
 #include "harness/run/environment_traits.hpp"
 #include "harness/session/judge.hpp"
-#include "harness/session/judgement/run_check.hpp"
 #include "harness/session/recorded_run.hpp"
 #include "harness/session/regression_search.hpp"
+#include "harness/session/run_check.hpp"
 #include "harness/session/shrink_beginnings.hpp"
 #include "harness/session/shrink_oracle.hpp"
 #include "harness/session/single_run.hpp"
@@ -80,11 +80,12 @@ class ShrinkProgress {
 };
 
 // Returns the report of the checker that found the recorded run invalid.
+// Returns the check that gives the run's reason.
 Report failing_part(const RecordedRun& recorded, const History& history) {
   const Report report =
       require<UsageError>(check_run(recorded.plan, history, &recorded.run, Watch())).report;
   for (const Report& part : report.parts) {
-    if (part.verdict == Verdict::invalid) return part;
+    if (!part.findings.empty() && part.findings.front() == report.findings.front()) return part;
   }
   throw UsageError(
       fmt::format("{}: expected a run that is invalid; it is {}, so there is nothing "
@@ -153,16 +154,16 @@ void write_file(const std::string& path, const std::string& text) {
 // Runs the result once more, to be kept. Throws UsageError if what fails in virtual time does not
 // fail again: there is no use in a schedule of that.
 StoredRun run_once_more(const RecordedRun& recorded, const ShrinkOptions& options,
-                        const std::string& checker, int most_runs, const ScheduledTest& test) {
+                        const SameFailure& failure, int most_runs, const ScheduledTest& test) {
   StoredRun last = run_stored(test.plan, options.results, &test.schedule);
   // A smaller test may fail less often than the recorded run did.
   constexpr int kPatience = 10;
   const int attempts = most_runs == 1 ? 1 : std::max(most_runs, kPatience);
-  for (int i = 1; i < attempts && !says_invalid(last.judgement.report, checker); ++i) {
+  for (int i = 1; i < attempts && !failure.is_in(last.judgement.report); ++i) {
     if (interrupted()) break;
     last = run_stored(test.plan, options.results, &test.schedule);
   }
-  if (!says_invalid(last.judgement.report, checker) && most_runs == 1 && !interrupted()) {
+  if (!failure.is_in(last.judgement.report) && most_runs == 1 && !interrupted()) {
     throw UsageError(fmt::format(
         "{}: what was left in the end ({}) does not fail when it is run once more, so "
         "there is no schedule: the programs do not do the same in every run, or the "
@@ -205,13 +206,13 @@ Verdict conclude(const ShrunkRun& result, const ShrinkOptions& options,
   forget_interruption();
   const auto& [recorded, history, shrunk, runs_to_fail] = result;
   const ScheduledTest& test = shrunk.test;
-  const StoredRun last = run_once_more(recorded, options, end.checker, runs_to_fail, test);
+  const StoredRun last = run_once_more(recorded, options, end.failure, runs_to_fail, test);
   const Report& report = last.judgement.report;
-  end.verdict = says_invalid(report, end.checker) ? Verdict::invalid
-                                                  : worst(Verdict::unknown, report.verdict);
+  end.verdict =
+      end.failure.is_in(report) ? Verdict::invalid : worst(Verdict::unknown, report.verdict);
   end.recorded = recorded.run.path().string();
   const std::string text =
-      schedule_text(test, comments(recorded, end.checker, shrunk, last.judgement));
+      schedule_text(test, comments(recorded, end.failure.check, shrunk, last.judgement));
   require(last.run.write_text(kScheduleFile, text));
   end.schedule = options.output.value_or(last.run.file(kScheduleFile).string());
   if (options.output) write_file(end.schedule, text);
@@ -219,8 +220,8 @@ Verdict conclude(const ShrunkRun& result, const ShrinkOptions& options,
   end.command = own_command("test --schedule " + shell_word(end.schedule) + often);
   if (!stopped && end.verdict == Verdict::invalid) {
     const auto found =
-        find_regression_test({test, recorded.plan, history, end.checker}, time_is_up);
-    end.test = write_regression_test(recorded, options, end.checker, last, found);
+        find_regression_test({test, recorded.plan, history, end.failure.check}, time_is_up);
+    end.test = write_regression_test(recorded, options, end.failure.check, last, found);
   }
   if (end.verdict != Verdict::invalid) {
     end.why_no_test = "in the last run the failure did not come back";
@@ -236,7 +237,7 @@ Verdict conclude(const ShrunkRun& result, const ShrinkOptions& options,
 }
 
 std::unique_ptr<ShrinkOracle> oracle_for(const ShrinkOptions& options,
-                                         const ScheduledTest& recorded, const std::string& checker,
+                                         const ScheduledTest& recorded, const SameFailure& failure,
                                          Duration limit) {
   constexpr std::uint64_t kMostAttempts = 1000;
   const bool is_slow = traits_of(recorded.plan.environment).emulates_kernel;
@@ -244,10 +245,10 @@ std::unique_ptr<ShrinkOracle> oracle_for(const ShrinkOptions& options,
   const auto attempts = static_cast<int>(
       parse_whole("--attempts", options.attempts.value_or(usual), 1, kMostAttempts));
   if (!recorded.plan.is_in_virtual_time()) {
-    return make_sampling_oracle(checker, recorded, attempts, limit);
+    return make_sampling_oracle(failure, recorded, attempts, limit);
   }
   const std::size_t jobs = std::max(1U, std::thread::hardware_concurrency());
-  return make_exact_oracle(checker, attempts, is_slow ? jobs : 0);
+  return make_exact_oracle(failure, attempts, is_slow ? jobs : 0);
 }
 
 struct Beginning {
@@ -312,7 +313,8 @@ Verdict shrink_run(const ShrinkOptions& options) {
   const History history = history_of(recorded).ops;
   watch_signals();
   const Report failing = failing_part(recorded, history);
-  const std::string& checker = failing.checker;
+  const Finding& finding = failing.findings.front();
+  const SameFailure failure{failing.checker, finding.kind, finding.identity};
   const std::vector<Beginning> tests = beginnings_of(recorded, history, failing);
   const ScheduledTest as_recorded = all_of(recorded, history).front();
   const bool virtual_time = recorded.plan.is_in_virtual_time();
@@ -323,10 +325,11 @@ Verdict shrink_run(const ShrinkOptions& options) {
   }
   const Extent before = extent_of(as_recorded);
   const Duration for_shrinking = limit / 4 * 3;  // the rest is for the regression test
-  const auto oracle = oracle_for(options, as_recorded, checker, for_shrinking);
+  const auto oracle = oracle_for(options, as_recorded, failure, for_shrinking);
   if (!options.json) {
-    fmt::print("shrinking {}: {}; a smaller test counts if {} is still invalid; {}\n",
-               recorded.run.path().string(), extent_text(before), checker, oracle->rule());
+    fmt::print("shrinking {}: {}; a smaller test counts if {} still finds {}; {}\n",
+               recorded.run.path().string(), extent_text(before), failure.check, failure.kind,
+               oracle->rule());
   }
   flush_output();
   const auto begin = SteadyClock::now();
@@ -343,7 +346,7 @@ Verdict shrink_run(const ShrinkOptions& options) {
   end.seconds = std::chrono::duration<double>(SteadyClock::now() - begin).count();
   end.runs = oracle->runs();
   end.before = before;
-  end.checker = checker;
+  end.failure = failure;
   if (!options.json) {
     fmt::print("{} in {:.1f} s\n", counted(static_cast<std::size_t>(end.runs), "run"), end.seconds);
   }

@@ -11,6 +11,7 @@ namespace {
 
 constexpr std::string_view kOwnLine = "-- faultline";
 constexpr std::string_view kNoteBegins = "-- faultline, at ";
+constexpr std::string_view kCutOff = "-- faultline: cut off here";
 constexpr std::string_view kNoteUnit = " s: ";
 constexpr std::string_view kStartingNote = "starting";
 constexpr std::string_view kStartedNote = "started again";
@@ -67,6 +68,14 @@ std::string LogNote::ended(std::string_view how) {
 
 bool is_own_line(std::string_view line) {
   return line.starts_with(kOwnLine);
+}
+
+std::string end_of_cut_log(std::size_t megabytes) {
+  return fmt::format("{}, at {} MB", kCutOff, megabytes);
+}
+
+bool is_end_of_cut_log(std::string_view line) {
+  return line.starts_with(kCutOff);
 }
 
 }  // namespace faultline

@@ -3,6 +3,7 @@
 // lines. Plain values; any thread.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -41,5 +42,9 @@ struct LogNote {
 
 // Returns whether Faultline wrote the line, with or without a time, and not the program.
 bool is_own_line(std::string_view line);
+
+// These write and recognise the last line of a log that has reached its limit.
+std::string end_of_cut_log(std::size_t megabytes);
+bool is_end_of_cut_log(std::string_view line);
 
 }  // namespace faultline

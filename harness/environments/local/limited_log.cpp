@@ -24,8 +24,8 @@ void LimitedLog::append(std::string_view lines) const {
     file_.write(lines);
     return;
   }
-  const std::string last = fmt::format("{}\n-- faultline: cut off here, at {} MB\n",
-                                       lines.substr(0, room), kMostBytes >> 20);
+  const std::string last =
+      fmt::format("{}\n{}\n", lines.substr(0, room), end_of_cut_log(kMostBytes >> 20));
   file_.write(last);
 }
 

@@ -8,7 +8,6 @@
 #include <memory>
 #include <vector>
 
-#include "checkers/agreement.hpp"
 #include "checkers/drained_queue.hpp"
 #include "checkers/labels.hpp"
 #include "checkers/linearizable.hpp"
@@ -23,6 +22,7 @@
 #include "harness/import/judgement/other_readings.hpp"
 #include "harness/import/judgement/transaction_judgement.hpp"
 #include "harness/import/operations/process_names.hpp"
+#include "harness/verdict/agreement.hpp"
 #include "harness/verdict/conclusion.hpp"
 
 namespace faultline {

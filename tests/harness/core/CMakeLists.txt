@@ -7,6 +7,7 @@ faultline_test(core_test LABEL unit SOURCES
   link_fault_test.cpp
   log_event_test.cpp
   lost_answer_test.cpp
+  marks_test.cpp
   nemesis_op_test.cpp
   own_command_test.cpp
   quantile_test.cpp

@@ -11,6 +11,7 @@ faultline_test(run_test LABEL unit SOURCES
   fresh_keys_test.cpp
   guide_test.cpp
   handover_test.cpp
+  health_wait_test.cpp
   interpreter_test.cpp
   interrupted_run_test.cpp
   known_failures_test.cpp

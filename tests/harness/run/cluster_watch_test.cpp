@@ -10,6 +10,7 @@
 
 #include "harness/environments/sim/sim_environment.hpp"
 #include "harness/run/controller.hpp"
+#include "tests/harness/run/hosts.hpp"
 #include "tests/noop.hpp"
 
 namespace faultline {
@@ -17,50 +18,8 @@ namespace {
 
 using testing::ElementsAre;
 
-// Three hosts in virtual time, whose programs end when the test says so.
-class Hosts final : public Environment, private LaunchingPower, private ProcessPower {
- public:
-  std::vector<std::string> deaths{"", "", ""};
-  bool die_again = false;  // in the same way, as soon as they are started
-
-  int size() const override { return inner_.size(); }
-  Clock& clock() override { return inner_.clock(); }
-  Powers powers() override { return {nullptr, this, nullptr, nullptr, this}; }
-  void run(Task<> main) override { inner_.run(std::move(main)); }
-  std::vector<std::string> node_log(NodeId) override { return {}; }
-
- private:
-  Result<void> launch(NodeId, std::vector<std::string>) override { return {}; }
-  std::string death(NodeId node) override { return deaths[static_cast<std::size_t>(node)]; }
-  bool start(NodeId node) override {
-    std::string& death = deaths[static_cast<std::size_t>(node)];
-    if (death.empty()) return false;
-    if (!die_again) death.clear();
-    return true;
-  }
-  bool kill(NodeId) override { return false; }
-  bool pause(NodeId) override { return false; }
-  bool resume(NodeId) override { return false; }
-  std::string address(NodeId) const override { return "127.0.0.1"; }
-  std::string directory(NodeId) const override { return "/nowhere"; }
-  Result<int> open_socket() override { return Error{"there is no network"}; }
-
-  sim::SimEnvironment inner_{3, {}, Rng(1)};
-};
-
-// A target that others lead at other times.
-class LedTarget final : public Target {
- public:
-  std::function<std::optional<Leader>(Time)> leader_at = [](Time) { return std::nullopt; };
-  bool restarts = false;
-
-  Task<Result<void>> start(Environment&) override { co_return Result<void>(); }
-  std::unique_ptr<Client> connect(Environment&, NodeId, Process) override { return noop_client(); }
-  Task<std::optional<Leader>> leader(Environment& environment) override {
-    co_return leader_at(environment.clock().now());
-  }
-  bool restarts_nodes() const override { return restarts; }
-};
+using watched::Hosts;
+using watched::LedTarget;
 
 struct ClusterWatchTest : testing::Test {
   Hosts hosts;
@@ -74,7 +33,10 @@ struct ClusterWatchTest : testing::Test {
                         (leader.term ? fmt::format(" {}", *leader.term) : ""));
        },
        [this](NodeId node, const std::string& how) { told.push_back(node_name(node) + " " + how); },
-       [this](NodeId node) { told.push_back(node_name(node) + " restarted"); }}};
+       [this](NodeId node) { told.push_back(node_name(node) + " restarted"); },
+       [this](const FallenTermMark& mark) {
+         told.push_back(fmt::format("{} fell from {} to {}", mark.node, mark.from, mark.to));
+       }}};
 
   void watch_for(Duration duration) {
     const auto main = [](ClusterWatch& what, Clock& clock, Duration time) -> Task<> {
@@ -102,6 +64,14 @@ TEST_F(ClusterWatchTest, TellsOfANewTermOfTheSameLeader) {
   target.leader_at = [](Time now) { return Leader(0, now < 2 * kSecond ? 3 : 5); };
   watch_for(5 * kSecond);
   EXPECT_THAT(told, ElementsAre("n1 leads 3", "n1 leads 5"));
+}
+
+TEST_F(ClusterWatchTest, ReportsATermThatFallsOnOneNode) {
+  target.terms = {{0, 7, 10, 20}, {1, 5, 30, 40},  // another node may be behind
+                  {0, 6, 15, 50},                  // it was asked before the first answer came
+                  {0, 7, 60, 70}, {0, 4, 80, 90}, {0, 5, 100, 110}};
+  watch_for(kSecond);
+  EXPECT_THAT(told, ElementsAre("n1 fell from 7 to 4"));
 }
 
 TEST_F(ClusterWatchTest, TellsOfEachDeathOnceAndOfTheNextOne) {

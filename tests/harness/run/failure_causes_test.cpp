@@ -2,10 +2,14 @@
 
 #include <gtest/gtest.h>
 
+#include <nlohmann/json.hpp>
+
+#include "harness/run/text_pattern.hpp"
+
 namespace faultline {
 namespace {
 
-TEST(CauseOf, LeavesOutWhatDiffersFromRunToRun) {
+TEST(PatternOf, LeavesOutWhatDiffersFromRunToRun) {
   for (const auto& [a, b] :
        {std::pair("key 0: a read returned 9; a later read returned nil",
                   "key 31: a read returned 7; a later read returned 4"),
@@ -14,23 +18,50 @@ TEST(CauseOf, LeavesOutWhatDiffersFromRunToRun) {
         std::pair("a read returned [1 2 3]", "a read returned [4 7]"),
         std::pair("n2 exited with status 1 at 3.1 s: KeyError: 'a'",
                   "n1 exited with status 1 at 12.0 s: KeyError: 'key b'")}) {
-    EXPECT_EQ(cause_of(a), cause_of(b));
+    EXPECT_EQ(pattern_of(a), pattern_of(b));
   }
-  EXPECT_EQ(cause_of("key 0: a read returned 9"), "key #: a read returned #");
+  EXPECT_EQ(pattern_of("key 0: a read returned 9"), "key #: a read returned #");
 }
 
-TEST(CauseOf, KeepsWhatTellsOneFailureFromAnother) {
+TEST(PatternOf, KeepsWhatTellsOneFailureFromAnother) {
   for (const auto& [a, b] : {std::pair("key 0: a read returned 9", "key 0: a write returned 9"),
                              std::pair("n1 panicked at src/log.rs:2:5: no entry",
                                        "n1 panicked at src/log.rs:9:5: no entry"),
                              std::pair("n1 terminate called, 'std::out_of_range'",
                                        "n1 terminate called, 'std::bad_alloc'"),
                              std::pair("it can't be: a", "it can't be: b, can't it")}) {
-    EXPECT_NE(cause_of(a), cause_of(b));
+    EXPECT_NE(pattern_of(a), pattern_of(b));
   }
 }
 
-TEST(CausesOf, CountsRunsAndNamesTheFirst) {
+TEST(CausesOf, GoByKindAndIdentityWhateverTheWords) {
+  Campaign campaign;
+  campaign.cells = {{"raft register", "test"}};
+  std::vector<RunRecord> records;
+  const auto add = [&](Verdict verdict, const char* reason, const RunFailures& failures) {
+    nlohmann::ordered_json stored = nlohmann::ordered_json::object();
+    add_to_json(failures, stored);
+    records.push_back({records.size(), 0, 1, verdict, reason, 0, 0, "", ""});
+    records.back().failures = *failures_from_json(stored);
+  };
+  const auto crash = [](const char* identity, const char* reason) {
+    return RunFailures{{{"crashes", "node-crashed", identity, reason, "the line", reason}}};
+  };
+  add(Verdict::invalid, "one wording", crash("panic: a", "one wording"));
+  add(Verdict::invalid, "another", crash("panic: a", "another"));
+  add(Verdict::invalid, "one wording", crash("panic: b", "one wording"));
+  add(Verdict::unknown, "late", {.doubt = "recovery: busy-machine"});
+  add(Verdict::unknown, "too late", {.doubt = "recovery: busy-machine"});
+  const std::vector<FailureCause> causes = causes_of(campaign, records);
+  ASSERT_EQ(causes.size(), 3U);
+  EXPECT_EQ(causes[0].runs, 2U);
+  EXPECT_EQ(causes[0].kind, "node-crashed");
+  EXPECT_EQ(causes[0].line, "the line");
+  EXPECT_EQ(causes[2].runs, 2U);
+  EXPECT_EQ(causes[2].first.reason, "late");
+}
+
+TEST(CausesOf, OlderRecordsAreCountedByTheirReasons) {
   Campaign campaign;
   campaign.cells = {{"raft register", "test"}, {"raft set", "test --workload set"}};
   std::vector<RunRecord> records;

@@ -4,10 +4,10 @@
 
 #include <algorithm>
 
-#include "checkers/recovery.hpp"
 #include "harness/core/nemesis_op.hpp"
 #include "harness/registry/registry.hpp"
 #include "harness/run/controller.hpp"
+#include "harness/verdict/recovery.hpp"
 
 namespace faultline::interrupted_run_test {
 namespace {
@@ -51,16 +51,22 @@ TEST(InterruptedRun, DoesNotWaitForTheNextOpOfItsSchedule) {
   })) << "the keys are read once more";
 }
 
+Verdict recovery_of(const History& history) {
+  const TestPlan plan;
+  const CheckedRun run{plan, history};
+  return check_recovery(run, Excuses(run)).verdict;
+}
+
 TEST(InterruptedRun, GivesUpOnADeadClusterWithoutBlamingIt) {
   const Schedule schedule{reads_at({2, 4}), std::nullopt};
   for (const Time interruption : {3 * kSecond, 6 * kSecond}) {  // before and after the heal
     const History history = run_interrupted(interruption, schedule, 3 * kSecond);
     EXPECT_EQ(history.back().error, kInterrupted);
     EXPECT_LT(history.back().time, 10 * kSecond);
-    EXPECT_EQ(make_recovery(10 * kSecond)->check(history).verdict, Verdict::unknown);
+    EXPECT_EQ(recovery_of(history), Verdict::unknown);
   }
   const History whole = run_interrupted(kNever, schedule, 3 * kSecond);
-  EXPECT_EQ(make_recovery(10 * kSecond)->check(whole).verdict, Verdict::invalid);
+  EXPECT_EQ(recovery_of(whole), Verdict::invalid);
 }
 
 }  // namespace

@@ -1,4 +1,4 @@
-#include "harness/session/judgement/performance.hpp"
+#include "harness/session/performance.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "harness/session/facts/run_facts.hpp"
-#include "tests/harness/session/story.hpp"
+#include "tests/harness/verdict/story.hpp"
 
 namespace faultline {
 namespace {

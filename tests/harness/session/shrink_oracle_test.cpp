@@ -47,15 +47,15 @@ Shrunk shrunk_by(ShrinkOracle& oracle, const ScheduledTest& test) {
 TEST(ShrinkOracle, TheResultIsTheSameHoweverManyRunsGoOnAtATime) {
   const TestPlan plan = failing_plan();
   const RunInMemory run = run_in_memory(plan);
-  ASSERT_TRUE(says_invalid(run.report, "linearizable"));
+  ASSERT_TRUE(SameFailure{"linearizable"}.is_in(run.report));
   const auto tests = beginnings(plan, run.history, part_of(run.report, "linearizable"));
   ASSERT_FALSE(tests.empty());
-  const auto alone = make_exact_oracle("linearizable", 3);
+  const auto alone = make_exact_oracle(SameFailure{"linearizable"}, 3);
   const Shrunk expected = shrunk_by(*alone, tests.back());
   EXPECT_TRUE(expected.minimal);
   EXPECT_LE(extent_of(expected.test).ops, 3U);
   for (const std::size_t jobs : {1U, 3U}) {
-    const auto oracle = make_exact_oracle("linearizable", 3, jobs);
+    const auto oracle = make_exact_oracle(SameFailure{"linearizable"}, 3, jobs);
     const Shrunk shrunk = shrunk_by(*oracle, tests.back());
     EXPECT_TRUE(shrunk.minimal);
     EXPECT_EQ(shrunk.test.schedule, expected.test.schedule) << jobs;
@@ -65,7 +65,7 @@ TEST(ShrinkOracle, TheResultIsTheSameHoweverManyRunsGoOnAtATime) {
 
 TEST(ShrinkOracle, NothingIsRunTwice) {
   ScheduledTest test{failing_plan(), {}};
-  const auto oracle = make_exact_oracle("linearizable", 3);
+  const auto oracle = make_exact_oracle(SameFailure{"linearizable"}, 3);
   for (int i = 0; i < 2; ++i) {
     EXPECT_EQ(oracle->fails(test, Effort::seeds), std::nullopt);
     EXPECT_EQ(oracle->runs(), 3);
@@ -76,11 +76,12 @@ TEST(ShrinkOracle, WhenTimeIsUpThereIsTheBestSoFar) {
   const TestPlan plan = failing_plan();
   const RunInMemory run = run_in_memory(plan);
   const auto tests = beginnings(plan, run.history, part_of(run.report, "linearizable"));
-  const auto oracle = make_exact_oracle("linearizable", 3, 2);
+  const auto oracle = make_exact_oracle(SameFailure{"linearizable"}, 3, 2);
   oracle->time_is_up = [&] { return oracle->runs() > 8; };
   const Shrunk shrunk = shrunk_by(*oracle, tests.back());
   EXPECT_LT(extent_of(shrunk.test).ops, extent_of(tests.back()).ops);
-  EXPECT_TRUE(make_exact_oracle("linearizable", 1)->fails(shrunk.test, Effort::own_seed));
+  EXPECT_TRUE(
+      make_exact_oracle(SameFailure{"linearizable"}, 1)->fails(shrunk.test, Effort::own_seed));
 }
 
 Op event(Time time, Process process, OpType type, const char* f, Value value = {}, Value key = {}) {
@@ -176,6 +177,15 @@ TEST(ShrinkBeginnings, AnAnomalyNamesItsTransactionsAndTheirWitnesses) {
   EXPECT_TRUE(beginnings(TestPlan(), history, report).empty()) << "it names nothing";
   report.evidence.emplace().parts = {{.verdict = Verdict::valid}, part};
   EXPECT_THAT(ops_named(report, history), ElementsAre(0, 1, 3));
+}
+
+TEST(SameFailure, HasTheSameKindAndIdentity) {
+  Report run;
+  run.parts.push_back({.checker = "crashes", .findings = {{"node-crashed", "", "panic: a"}}});
+  EXPECT_TRUE((SameFailure{"crashes", "node-crashed", "panic: a"}.is_in(run)));
+  EXPECT_FALSE((SameFailure{"crashes", "node-crashed", "panic: b"}.is_in(run)));
+  EXPECT_FALSE((SameFailure{"crashes", "node-exited", "panic: a"}.is_in(run)));
+  EXPECT_FALSE(SameFailure{"health"}.is_in(run));
 }
 
 }  // namespace

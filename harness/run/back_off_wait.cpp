@@ -1,0 +1,24 @@
+#include "harness/run/back_off_wait.hpp"
+
+#include <algorithm>
+
+#include "harness/core/fault_kinds.hpp"
+
+namespace faultline {
+
+Time end_of_healing(const History& nemesis_ops, Time now, Duration recovery_bound,
+                    const Schedule* schedule) {
+  const Time end = end_of_back_off(fault_periods(nemesis_ops), now);
+  const bool is_taken = schedule != nullptr && schedule->last && !schedule->last->ops.empty() &&
+                        schedule->last->ops.front().time < end;
+  return is_taken || end - now <= recovery_bound / 2 ? now : end;
+}
+
+Task<> wait_until(Clock& clock, Time end, std::function<bool()> should_stop) {
+  constexpr Duration kStep = 200 * kMillisecond;
+  while (clock.now() < end && !should_stop()) {
+    co_await sleep_until(clock, std::min(end, clock.now() + kStep));
+  }
+}
+
+}  // namespace faultline

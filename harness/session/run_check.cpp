@@ -1,0 +1,48 @@
+#include "harness/session/run_check.hpp"
+
+#include <filesystem>
+#include <system_error>
+
+#include "harness/registry/registry.hpp"
+#include "harness/session/kept_data.hpp"
+#include "harness/session/schedule_file.hpp"
+#include "harness/session/stored_target.hpp"
+#include "harness/verdict/notes/run_notes.hpp"
+
+namespace faultline {
+namespace {
+
+void add_stored_run(const RunDirectory& run, CheckedRun& checked) {
+  std::error_code ignored;
+  checked.directory = run.path();
+  checked.has_schedule = std::filesystem::exists(run.file(kScheduleFile), ignored);
+  if (!checked.has_programs()) return;
+  checked.check_earlier_data = [&] { return check_earlier_data(checked.plan, run, checked.watch); };
+  if (const auto file = target_file_of(run)) {
+    checked.rules = rules_in(*file);
+    return;
+  }
+  const auto target = find_target(checked.plan.target);
+  if (!target) return;
+  checked.rules.uses_tcp = target->enclose == nullptr;
+  checked.rules.may_stay_down_after = target->may_stay_down_after;
+  if (target->check_run == nullptr) return;
+  checked.check_target = [&, check = target->check_run] {
+    return check(checked.plan, checked.history, run.path().string());
+  };
+}
+
+}  // namespace
+
+Result<RunVerdict> check_run(const TestPlan& plan, const History& history, const RunDirectory* run,
+                             const Watch& watch, Notes notes) {
+  const auto workload = checker_of(plan);
+  if (!workload) return workload.error();
+  CheckedRun checked{.plan = plan, .history = history, .workload = workload->get(), .watch = watch};
+  if (run != nullptr) add_stored_run(*run, checked);
+  RunVerdict verdict = decide(checked);
+  if (notes == Notes::all) verdict.notes = notes_on(checked, verdict);
+  return verdict;
+}
+
+}  // namespace faultline

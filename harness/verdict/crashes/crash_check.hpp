@@ -1,0 +1,26 @@
+// The check "crashes": a node whose program failed makes the run invalid, whatever its clients saw.
+// It judges how programs ended by themselves (DeathMark) and what their logs say (crash_log.hpp).
+// Whether a node comes back afterwards is judged by health.hpp. Main thread.
+//
+// | The program                             | is excused by                                       |
+// |-----------------------------------------|-----------------------------------------------------|
+// | accessed memory wrongly, or had a race  | nothing                                             |
+// | panicked, aborted, failed an assertion  | errors of its own disk, or its removal              |
+// | exited with another status than 0       | those, a fault that disturbs nodes, or `restart`    |
+//
+// The verdict is unknown if the kernel ended a program for lack of memory, or if a program exited
+// while the machine had no processor for it.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "harness/verdict/excuses.hpp"
+
+namespace faultline {
+
+// Adds the ends of nodes that are no failures to `notes`.
+Report check_crashes(const CheckedRun& run, const Excuses& excuses,
+                     std::vector<std::string>& notes);
+
+}  // namespace faultline

@@ -1,0 +1,213 @@
+#include "harness/verdict/crashes/crash_form.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cstring>
+
+#include "harness/core/tools/trimmed.hpp"
+
+namespace faultline {
+namespace {
+
+struct Beginning {
+  std::string_view text;
+  CrashForm form;
+};
+
+constexpr CrashForm kFrames{CrashExtent::frames, CrashKind::failure};
+constexpr CrashForm kParagraph{CrashExtent::paragraph, CrashKind::failure};
+constexpr CrashForm kIndented{CrashExtent::indented, CrashKind::failure};
+constexpr CrashForm kException{CrashExtent::indented, CrashKind::exception};
+constexpr CrashForm kTraceback{CrashExtent::traceback, CrashKind::exception};
+constexpr CrashForm kGivesUp{CrashExtent::indented, CrashKind::giving_up};
+constexpr CrashForm kMemoryFrames{CrashExtent::frames, CrashKind::failure, true};
+constexpr CrashForm kMemoryLines{CrashExtent::indented, CrashKind::failure, true};
+
+// The beginnings of the first line of a report.
+constexpr std::array kBeginnings{
+    Beginning{"panic: ", kFrames},                           // Go
+    Beginning{"fatal error: ", kFrames},                     // Go's run time: concurrent map writes
+    Beginning{"WARNING: DATA RACE", kMemoryFrames},          // go build -race
+    Beginning{"SIGSEGV: segmentation", kFrames},             // Go, in code that is not Go
+    Beginning{"SIGABRT: abort", kFrames},                    // the same
+    Beginning{"WARNING: ThreadSanitizer: ", kMemoryFrames},  // C, C++, Rust
+    Beginning{"terminate called ", kIndented},               // libstdc++
+    Beginning{"libc++abi: terminating", kIndented},          //
+    Beginning{"pure virtual method called", kIndented},      // both
+    Beginning{"Assertion failed: ", kIndented},              // musl, BSD
+    Beginning{"*** stack smashing detected", kMemoryLines},
+    Beginning{"*** buffer overflow detected", kMemoryLines},
+    Beginning{"double free or corruption", kMemoryLines},  // glibc
+    Beginning{"free(): ", kMemoryLines},                   // glibc
+    Beginning{"fatal runtime error: ", kIndented},         // Rust
+    Beginning{"Fatal Python error: ", kParagraph},
+    Beginning{"# A fatal error has been detected by the Java Runtime", kFrames},
+    Beginning{"{\"init terminating in do_boot\"", kGivesUp},  // Erlang
+    Beginning{"{\"Kernel pid terminated\"", kGivesUp},        // the same
+};
+
+bool contains(std::string_view whole, std::string_view part) {
+  return ::memmem(whole.data(), whole.size(), part.data(), part.size()) != nullptr;
+}
+
+// "store.c:12:7: runtime error: signed integer overflow", but not "panic: runtime error: ...".
+bool is_of_undefined_behaviour(std::string_view line) {
+  std::size_t at = line.find(": runtime error: ");
+  if (at == std::string_view::npos) return false;
+  for (int number = 0; number < 2; ++number) {  // the column, then the line
+    const std::size_t colon = line.substr(0, at).find_last_not_of("0123456789");
+    if (colon == std::string_view::npos || colon + 1 == at || line[colon] != ':') return false;
+    at = colon;
+  }
+  return true;
+}
+
+// "==7==ERROR: AddressSanitizer: heap-use-after-free on address ...".
+bool is_of_sanitizer(std::string_view line) {
+  return line.starts_with("==") && contains(line, "Sanitizer: ") &&
+         (contains(line, "==ERROR: ") || contains(line, "==WARNING: MemorySanitizer"));
+}
+
+// "server: log.c:12: append: Assertion `index > 0' failed."
+bool is_of_assertion(std::string_view line) {
+  return (contains(line, ": Assertion `") || contains(line, ": Assertion '")) &&
+         contains(line, "' failed");
+}
+
+// Java's and Python's: 'Exception in thread "main" java.lang...', 'Exception in thread Thread-1:'.
+const CrashForm* form_of_thread(std::string_view line) {
+  constexpr std::string_view kThread = "Exception in thread ";
+  if (line.starts_with("Exception: ") && contains(line, " thrown from the UncaughtException")) {
+    return &kException;
+  }
+  if (!line.starts_with(kThread)) return nullptr;
+  return line.substr(kThread.size()).starts_with('"') ? &kException : &kTraceback;
+}
+
+// Returns the function that a line of a stack trace names, or an empty text.
+std::string_view function_in(std::string_view line, std::string_view next) {
+  const std::string_view frame = trimmed(line);
+  const auto name_after = [&](std::size_t begin) {
+    return frame.substr(begin, frame.find_first_of(" (", begin) - begin);
+  };
+  const std::size_t in = frame.find(" in ");
+  // Sanitizers print "#0 0x55 in apply log.c:7", and Python 'File "a.py", line 3, in apply'.
+  const bool names_after_in = frame.starts_with('#') || frame.starts_with("File \"");
+  if (names_after_in && in != std::string_view::npos) return name_after(in + 4);
+  // Java and Node.js print "at Log.apply(Log.java:7)".
+  if (is_indented(line) && frame.starts_with("at ") && frame.ends_with(')')) return name_after(3);
+  // Go prints "main.(*Log).apply(0xc0, 0x7)", and the place in the next line.
+  if (!frame.ends_with(')') || !is_indented(next) || !contains(next, ".go:")) return "";
+  return frame.substr(0, frame.rfind('('));
+}
+
+}  // namespace
+
+bool is_indented(std::string_view line) {
+  return line.starts_with(' ') || line.starts_with('\t');
+}
+
+const CrashForm* crash_form(std::string_view line) {
+  if (line.size() < 8) return nullptr;
+  for (const Beginning& each : kBeginnings) {
+    if (line[0] == each.text[0] && line.starts_with(each.text)) return &each.form;
+  }
+  if (line[0] == 'E') return form_of_thread(line);
+  if (is_of_sanitizer(line)) return &kMemoryFrames;
+  if (contains(line, "http: panic serving ")) return &kFrames;  // Go's server caught it
+  if (is_of_undefined_behaviour(line)) return &kMemoryLines;
+  if (is_of_assertion(line)) return &kIndented;
+  if (contains(line, "thread '") && contains(line, "' panicked at ")) return &kParagraph;
+  if (contains(line, "thread '") && contains(line, ") panicked at ")) return &kParagraph;
+  if (contains(line, ") UnhandledPromiseRejectionWarning: ")) return &kException;  // Node.js 14
+  if (contains(line, "Error in process <")) return &kGivesUp;                      // Erlang
+  return nullptr;
+}
+
+bool ends_node_js_exception(std::string_view line) {
+  constexpr std::string_view kEnd = "Node.js v";
+  return line.starts_with(kEnd) && line.size() > kEnd.size() && line[kEnd.size()] >= '0' &&
+         line[kEnd.size()] <= '9' && line.find(' ', kEnd.size()) == std::string_view::npos;
+}
+
+std::string headline_of(const std::vector<std::string>& report) {
+  if (report.empty()) return "";
+  std::string line(trimmed(report.front()));
+  const auto at = [&](std::size_t i) {
+    return i < report.size() ? trimmed(report[i]) : std::string_view();
+  };
+  if (const std::size_t panic = line.find("http: panic"); panic != std::string_view::npos)
+    line.erase(0, panic);
+  if (line == "WARNING: DATA RACE") {
+    std::size_t function = 2;  // the first one that is not of Go itself; its place follows each
+    while (at(function).starts_with("runtime.")) function += 2;
+    return at(function).empty() ? line : line + " in " + std::string(at(function));
+  }
+  if (line.starts_with("terminate called") && at(1).starts_with("what():")) {
+    return line + ", " + std::string(at(1));
+  }
+  if (line.starts_with("Traceback ") || at(1).starts_with("Traceback ")) {
+    const auto said = std::find_if(report.rbegin(), report.rend(), [](const std::string& each) {
+      return !trimmed(each).empty() && !is_indented(each);
+    });
+    if (line.starts_with("Traceback ")) return std::string(trimmed(*said));
+    return line + " " + std::string(trimmed(*said));
+  }
+  if (line.ends_with(':') && !at(1).empty()) return line + " " + std::string(at(1));
+  return line;
+}
+
+std::string top_frame_of(const std::vector<std::string>& report) {
+  std::string_view top;
+  for (std::size_t i = 1; i < report.size(); ++i) {
+    const std::string_view function =
+        function_in(report[i], i + 1 < report.size() ? std::string_view(report[i + 1]) : "");
+    if (function.empty() || function == "panic" || function.starts_with("runtime.")) continue;
+    top = function;
+    if (!trimmed(report[i]).starts_with("File ")) break;  // Python prints the innermost one last
+  }
+  return std::string(top);
+}
+
+std::vector<std::string> final_traceback(const std::vector<std::string>& lines) {
+  auto end = lines.end();
+  while (end != lines.begin() && trimmed(*(end - 1)).empty()) --end;
+  if (end - lines.begin() < 2 || is_indented(*(end - 1)) || !is_indented(*(end - 2))) return {};
+  auto begin = end - 1;
+  bool has_place = false;
+  while (begin != lines.begin() && is_indented(*(begin - 1))) {
+    --begin;
+    has_place = has_place || begin->starts_with("  File \"");
+  }
+  if (!has_place) return {};
+  std::vector<std::string> traceback{"Traceback ..."};  // the rest of a long one is not there
+  if (begin != lines.begin() && (begin - 1)->starts_with("Traceback ")) {
+    traceback.front() = *(begin - 1);
+  }
+  traceback.insert(traceback.end(), begin, end);
+  return traceback;
+}
+
+bool speaks_of_connections(std::string_view text) {
+  static constexpr std::array<std::string_view, 18> kWords{"ConnectionRefused",
+                                                           "ConnectionReset",
+                                                           "ConnectionAborted",
+                                                           "ConnectionError",
+                                                           "BrokenPipe",
+                                                           "ConnectException",
+                                                           "SocketException",
+                                                           "SocketTimeout",
+                                                           "TimeoutError",
+                                                           "timed out",
+                                                           "ECONNREFUSED",
+                                                           "ECONNRESET",
+                                                           "EPIPE",
+                                                           "ETIMEDOUT",
+                                                           "EHOSTUNREACH",
+                                                           "onnection refused",
+                                                           "onnection reset",
+                                                           "No route to host"};
+  return std::ranges::any_of(kWords, [&](std::string_view word) { return contains(text, word); });
+}
+
+}  // namespace faultline

@@ -1,0 +1,123 @@
+#include "harness/verdict/excuses.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <sstream>
+
+#include "harness/core/disk_power.hpp"
+#include "harness/core/nemesis_op.hpp"
+#include "harness/core/upgrade_op.hpp"
+#include "harness/run/op_nodes.hpp"
+
+namespace faultline {
+namespace {
+
+const Symbol kChangeMembers = Symbol::of("change-members");
+const Symbol kFailDisk = Symbol::of("fail-disk");
+const Symbol kStartCorruption = Symbol::of("start-corruption");
+
+// Returns what a value such as "n1=full n2=slow" says about the node, or an empty text.
+std::string setting_of(const Value& value, const std::string& node) {
+  std::istringstream words(value.is_text() ? value.text() : "");
+  for (std::string word; words >> word;) {
+    if (word.starts_with(node + "=")) return word.substr(node.size() + 1);
+  }
+  return "";
+}
+
+// Returns false if the corruption that begins at this position ended without a damaged read.
+bool has_damaged_reads(const History& history, std::size_t begin) {
+  static const Symbol kStop = Symbol::of("stop-corruption");
+  for (std::size_t i = begin; i < history.size(); ++i) {
+    const Op& op = history[i];
+    if (!op.is_nemesis() || op.f != kStop || op.type != OpType::info) continue;
+    const Value::List parts = op.value.items();
+    return parts.size() != 2 || parts[1] != Value(0);
+  }
+  return true;
+}
+
+}  // namespace
+
+Excuses::Excuses(const CheckedRun& run) : run_(run), faults_(fault_periods(run.history)) {
+  // A change that seemed to fail may be carried out later, so each one that was asked for counts.
+  for (const Op& op : run.history) {
+    const bool changes = op.f == kChangeMembers || op.f == kBeginChange;
+    if (changes && op.is_nemesis() && op.type == OpType::invoke) changes_.push_back(&op);
+  }
+}
+
+const Op& Excuses::done(const FaultPeriod& fault) const {
+  return run_.history[fault.completion.value_or(fault.invocation)];
+}
+
+bool Excuses::may_give_up(Time from, Time to) const {
+  const Time since = from - std::min(from, run_.plan.recovery_bound);
+  return std::ranges::any_of(faults_, [&](const FaultPeriod& fault) {
+    if (fault.kind == nullptr || !fault.kind->disturbs_nodes) return false;
+    // An upgrade takes one node away for a moment, which is no reason for a majority to give up.
+    if (fault.kind->name == kUpgradeNemesis && run_.plan.nodes > 2) return false;
+    return fault.from <= to && fault.to >= since;
+  });
+}
+
+bool Excuses::had_disk_fault(const std::string& node, Time at, bool counts_slowness) const {
+  return std::ranges::any_of(faults_, [&](const FaultPeriod& fault) {
+    if (done(fault).f != kFailDisk || at < fault.from || at - kSecond > fault.to) return false;
+    const auto how = parse_disk_fault(setting_of(done(fault).value, node));
+    return how && (counts_slowness || how != DiskFault::slow);
+  });
+}
+
+bool Excuses::had_disk_errors(const std::string& node, Time at) const {
+  return had_disk_fault(node, at, false) || has_read_damaged_data(node, at);
+}
+
+bool Excuses::had_disk_fault(const std::string& node, Time at) const {
+  return had_disk_fault(node, at, true);
+}
+
+bool Excuses::has_read_damaged_data(const std::string& node, Time at) const {
+  return std::ranges::any_of(faults_, [&](const FaultPeriod& fault) {
+    return done(fault).f == kStartCorruption && fault.from <= at &&
+           !setting_of(done(fault).value, node).empty() &&
+           has_damaged_reads(run_.history, fault.invocation);
+  });
+}
+
+bool Excuses::was_removed(const std::string& node, Time from, Time to) const {
+  bool removed = false;
+  for (const Op* change : changes_) {
+    if (change->time > to || (removed && change->time > from)) break;
+    const Value::List words = change->value.items();
+    for (std::size_t i = 0; i + 1 < words.size(); i += 2) {
+      if (words[i + 1] == Value(node)) removed = words[i] == Value("remove");
+    }
+  }
+  return removed;
+}
+
+bool Excuses::may_stay_down(const std::string& node) const {
+  const auto is_it = [&](NodeId named) { return node_name(named) == node; };
+  return run_.rules.may_stay_down || std::ranges::any_of(faults_, [&](const FaultPeriod& fault) {
+           return fault.kind != nullptr &&
+                  std::ranges::count(run_.rules.may_stay_down_after, fault.kind->name) > 0 &&
+                  std::ranges::any_of(nodes_named(done(fault)), is_it);
+         });
+}
+
+Time Excuses::end_of_back_off(Time now) const {
+  return run_.has_programs() && run_.rules.uses_tcp ? faultline::end_of_back_off(faults_, now) : 0;
+}
+
+std::optional<Doubt> Excuses::why_still_silent(Time from, Time to) const {
+  // The controller waits for the end of a back-off, unless a schedule has ops before that.
+  const Time silent = end_of_back_off(from);
+  if (silent <= from || to >= silent + run_.plan.recovery_bound / 2) return std::nullopt;
+  return Doubt{DoubtKind::too_little_tested,
+               fmt::format("; but after the last cut TCP may send nothing until {:.1f} s",
+                           to_seconds(silent))};
+}
+
+}  // namespace faultline

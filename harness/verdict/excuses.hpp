@@ -1,0 +1,51 @@
+// Excuses: what was done to a cluster that can make a correct node misbehave. A fault excuses only
+// what it can cause, and only a fault that was really injected. The run must outlive this object.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "harness/core/fault_kinds.hpp"
+#include "harness/verdict/checked_run.hpp"
+
+namespace faultline {
+
+class Excuses {
+ public:
+  explicit Excuses(const CheckedRun& run);
+
+  const std::vector<FaultPeriod>& faults() const { return faults_; }
+
+  // Returns whether a program may have exited between these times because it had lost touch with
+  // other nodes, or its clock or disk was disturbed. That lasts for the recovery bound after a
+  // heal.
+  bool may_give_up(Time from, Time to) const;
+  // Returns whether the node's disk gave errors at that time or just before, or has returned wrong
+  // data. Many programs abort then by design. A disk that is only slow does not count.
+  bool had_disk_errors(const std::string& node, Time at) const;
+  // Returns whether the node's disk was slow or gave errors at that time or just before.
+  bool had_disk_fault(const std::string& node, Time at) const;
+  // Returns whether the node has read damaged data by then. It may notice that at any later time.
+  bool has_read_damaged_data(const std::string& node, Time at) const;
+  // Returns whether the node was no member of the cluster at some time between these two.
+  bool was_removed(const std::string& node, Time from, Time to) const;
+  // Returns whether the target allows that this node does not come back.
+  bool may_stay_down(const std::string& node) const;
+  // Returns until when TCP may be silent between nodes because of the cuts that were healed by
+  // then.
+  Time end_of_back_off(Time now) const;
+  // Returns a doubt if a system that was to catch up in this time cannot be blamed for being late,
+  // since TCP was still backing off. Its reason is to follow the sentence about what was late.
+  std::optional<Doubt> why_still_silent(Time from, Time to) const;
+
+ private:
+  const Op& done(const FaultPeriod& fault) const;
+  bool had_disk_fault(const std::string& node, Time at, bool counts_slowness) const;
+
+  const CheckedRun& run_;
+  std::vector<FaultPeriod> faults_;
+  std::vector<const Op*> changes_;  // of the members, as they were asked for
+};
+
+}  // namespace faultline

@@ -1,0 +1,76 @@
+#include "harness/verdict/notes/run_notes.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <fstream>
+
+#include "harness/core/nemesis_op.hpp"
+#include "harness/core/op_error.hpp"
+#include "harness/core/tools/log_note.hpp"
+#include "harness/core/tools/utf8.hpp"
+#include "harness/verdict/notes/doubtful_failures.hpp"
+#include "harness/verdict/notes/slow_start.hpp"
+#include "harness/verdict/service.hpp"
+
+namespace faultline {
+namespace {
+
+// Clients that died or hung leave operations of unknown outcome, which make a verdict weaker.
+std::string note_on_client_faults(const CheckedRun& run) {
+  const std::string log = run.log_of("clients");
+  std::ifstream lines(log);
+  LogNote first;
+  int count = 0;
+  for (std::string line; std::getline(lines, line);) {
+    const auto note = LogNote::of(line);
+    if (note && ++count == 1) first = *note;
+  }
+  if (count == 0) return "";
+  return fmt::format("a client died, hung or said what is no answer {} {:.3f} s: {}; see {}",
+                     count == 1 ? "once, at" : fmt::format("{} times, the first at", count),
+                     to_seconds(first.at), printable(first.what), log);
+}
+
+std::string note_on_unknown_leader(const CheckedRun& run) {
+  constexpr Duration kLongEnough = 5 * kSecond;  // for one to be elected, and asked
+  const History& history = run.history;
+  if (!run.rules.has_leader || history.empty() || history.back().time < kLongEnough) return "";
+  const bool known = std::ranges::any_of(
+      history, [](const Op& op) { return op.is_nemesis() && op.f == f::kLeader; });
+  return known ? ""
+               : "nobody was ever known to lead, so no fault was aimed at a leader: does 'leader' "
+                 "of target.json ask as it should? doctor --target says what came back";
+}
+
+// If faults or waits of a schedule came to nothing, it may not have tested what it was written for.
+std::string note_on_missed_faults(const CheckedRun& run) {
+  if (!run.has_schedule) return "";
+  const Op* first = nullptr;
+  std::size_t count = 0;
+  for (const NemesisOp& of : nemesis_ops(run.history)) {
+    if (!of.completion) continue;
+    const Op& op = run.history[*of.completion];
+    if (is_mark(op.f) || op.error.empty() || kind_of(op.error) == ErrorKind::unconfirmed) continue;
+    if (count++ == 0) first = &op;
+  }
+  if (first == nullptr) return "";
+  return fmt::format("{} of the schedule did nothing, the first at {:.3f} s: {}: {}",
+                     count == 1 ? "a fault" : fmt::format("{} faults", count),
+                     to_seconds(first->time), printable(first->f.name()),
+                     printable(first->error.name()));
+}
+
+}  // namespace
+
+std::vector<std::string> notes_on(const CheckedRun& run, const RunVerdict& verdict) {
+  std::vector<std::string> notes{note_on_slow_start(run),     note_on_late_clients(run),
+                                 note_on_client_faults(run),  note_on_busy_machine(run),
+                                 note_on_unknown_leader(run), note_on_missed_faults(run)};
+  notes.insert(notes.end(), verdict.notes.begin(), verdict.notes.end());
+  notes.push_back(note_on_doubtful_failures(run, verdict.report));
+  std::erase(notes, "");
+  return notes;
+}
+
+}  // namespace faultline

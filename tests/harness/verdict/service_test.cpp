@@ -1,0 +1,89 @@
+#include "harness/verdict/service.hpp"
+
+#include <gmock/gmock.h>
+
+#include "tests/harness/verdict/stored_story.hpp"
+
+namespace faultline::service_test {
+namespace {
+
+using testing::HasSubstr;
+using testing::StartsWith;
+
+class ServiceTest : public StoredStory {
+ protected:
+  // Clients write for a minute, in vain from `from` to `to`.
+  std::optional<Report> minute_without(Time from, Time to, const Story& faults = {},
+                                       const char* error = "refused") {
+    story_ = Story(faults).writes(0, from).writes(from, to, error).writes(to, 60 * kSecond);
+    const CheckedRun& checked = run();
+    return check_service(checked, Excuses(checked));
+  }
+};
+
+TEST_F(ServiceTest, MustGoOnWhileNoFaultExplainsThatItDoesNot) {
+  EXPECT_EQ(
+      said(minute_without(20 * kSecond, 40 * kSecond)),
+      "invalid: 400 of 600 operations succeeded, and none for 20.1 s of 59.9 s, at most 20.1 s on "
+      "end; no fault explains 20.1 s of that");
+  EXPECT_EQ(said(minute_without(20 * kSecond, 22 * kSecond)), "nothing") << "that is not much";
+  EXPECT_EQ(said(minute_without(0, 10 * kSecond)), "nothing") << "it had to start";
+  EXPECT_EQ(said(minute_without(0, 60 * kSecond)), "nothing") << "that is said elsewhere";
+  Story killed;
+  killed.does(20 * kSecond, "kill", "n1 n2").does(32 * kSecond, "start", "n1 n2");
+  EXPECT_EQ(said(minute_without(20 * kSecond, 40 * kSecond, killed)), "nothing");
+  EXPECT_THAT(said(minute_without(20 * kSecond, 56 * kSecond, killed)),
+              HasSubstr("no fault explains 14.1 s of that"));
+}
+
+TEST_F(ServiceTest, MayRestWhileTcpBacksOff) {
+  Story cut;
+  cut.does(20 * kSecond, "start-partition").does(32 * kSecond, "stop-partition");
+  EXPECT_EQ(said(minute_without(20 * kSecond, 56 * kSecond, cut)), "nothing");
+  plan_.environment = "sim";
+  EXPECT_THAT(said(minute_without(20 * kSecond, 56 * kSecond, cut)), StartsWith("invalid"));
+}
+
+// Faults explain that a run had hardly any service, but such a run shows nothing either.
+TEST_F(ServiceTest, IsUnknownIfHardlyAnythingWorked) {
+  Story kills;
+  for (Time at = kSecond; at < 60 * kSecond; at += 5 * kSecond) {
+    kills.does(at, "kill", "n1").does(at + kSecond, "start", "n1");
+  }
+  EXPECT_EQ(said(minute_without(2 * kSecond, 60 * kSecond, kills)),
+            "unknown: 20 of 600 operations succeeded, and none for 58.0 s of 59.9 s, at most 58.0 "
+            "s on end: that is too little to say that the system works");
+  EXPECT_EQ(said(minute_without(8 * kSecond, 60 * kSecond, kills)), "nothing")
+      << "a majority may have been dead for so long";
+  kills.starves(0, 60 * kSecond, 900 * kMillisecond);
+  const std::optional<Report> busy = minute_without(2 * kSecond, 60 * kSecond, kills);
+  ASSERT_TRUE(busy) << "a busy machine makes nothing valid";
+  EXPECT_EQ(busy->doubts.front().kind, DoubtKind::busy_machine);
+}
+
+TEST_F(ServiceTest, AnOutageOnABusyMachineIsUnknown) {
+  const Story busy = Story().starves(20 * kSecond, 40 * kSecond, 950 * kMillisecond);
+  EXPECT_THAT(said(minute_without(20 * kSecond, 40 * kSecond, busy)),
+              StartsWith("unknown: 400 of 600 operations succeeded"));
+}
+
+TEST_F(ServiceTest, IsNotedIfTheMachineWasTooBusy) {
+  Story story;
+  story.does(20 * kSecond, "kill", "n1 n2").starves(20 * kSecond, 60 * kSecond, 600 * kMillisecond);
+  EXPECT_EQ(said(minute_without(20 * kSecond, 60 * kSecond, story)), "nothing");
+  EXPECT_EQ(
+      note_on_busy_machine(run()),
+      "200 of 600 operations succeeded, and none for 40.0 s of 59.9 s, at most 40.0 s on end; "
+      "the machine was too busy: for 24.0 s of that time programs of this run waited for a "
+      "processor");
+}
+
+TEST_F(ServiceTest, AnAnswerThatAClientDidNotUnderstandIsOneButNotAnErrorWithSimilarWords) {
+  EXPECT_EQ(said(minute_without(20 * kSecond, 40 * kSecond, {}, "said 'x': no answer")), "nothing");
+  for (const char* error : {"said no", "malformed-request"}) {
+    EXPECT_THAT(said(minute_without(20 * kSecond, 40 * kSecond, {}, error)), StartsWith("invalid"));
+  }
+}
+
+}  // namespace
+}  // namespace faultline::service_test
