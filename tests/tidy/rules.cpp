@@ -33,7 +33,7 @@ const std::array kLayers = {
     Layer{"harness/environments", {}},
     Layer{"harness/store", {"harness/json"}},
     Layer{"harness/import", {"harness/json", "harness/store", "harness/verdict", "checkers"}},
-    Layer{"harness/verdict", {"harness/json", "harness/run", "harness/store", "checkers"}},
+    Layer{"harness/verdict", {"harness/run", "checkers"}},
     Layer{"harness/report", {"harness/store"}},
     Layer{"harness/run", {"harness/generators"}},
     Layer{"harness/serve", {"harness/store"}},
