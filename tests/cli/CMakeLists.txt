@@ -64,6 +64,7 @@ program_test(clusters_test TIMEOUT 240 SOURCES
   folder_target_test.cpp
   goals_test.cpp
   guardian_test.cpp
+  health_test.cpp
   local_test.cpp
   own_properties_test.cpp
   replay_local_test.cpp

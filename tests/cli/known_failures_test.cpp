@@ -31,7 +31,7 @@ TEST(KnownFailures, TheLineThatIsPrintedAcceptsTheFailure) {
   const Ended first = program.run("test" + kBug + kKnown);
   EXPECT_EQ(first.code, 1);
   const std::string lines = offered(first);
-  EXPECT_THAT(lines, StartsWith("raft register linearizable: key #: "));
+  EXPECT_THAT(lines, StartsWith("raft register linearizable: stale-read\n"));
   program.write("known.txt", "# the reads of a leader\n" + lines);
 
   const Ended second = program.run("test" + kBug + kKnown + kResultFiles);
@@ -43,6 +43,19 @@ TEST(KnownFailures, TheLineThatIsPrintedAcceptsTheFailure) {
   EXPECT_THAT(junit, HasSubstr("<skipped type=\"known-failure\""));
   EXPECT_THAT(slurp(program.path("out.md")), HasSubstr("all failures of this run are known"));
   EXPECT_EQ(json::parse(slurp(program.latest("results.json"))).at("verdict"), "invalid");
+}
+
+TEST(KnownFailures, TheLinesOfOlderVersionsAcceptItToo) {
+  const Program program;
+  program.run("test --no-fail-fast" + kBug);
+  const json results = json::parse(slurp(program.latest("results.json")));
+  std::string lines;
+  for (const json& line : results.at("failures")) lines += line.get<std::string>() + "\n";
+  EXPECT_THAT(lines, StartsWith("raft register linearizable: key #: "));
+  program.write("known.txt", lines);
+  const Ended ended = program.run("test" + kBug + kKnown);
+  EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
+  EXPECT_THAT(ended.out, Not(HasSubstr("did not occur")));
 }
 
 TEST(KnownFailures, AnotherFailureOfTheSameRunStillFails) {

@@ -145,6 +145,16 @@ class Commands(Manual):
             known.setdefault(option["command"], {"--help"}).update(names)
         return known
 
+    def test_the_kinds_of_findings_are_those_in_the_code(self):
+        sources = ["checkers/kinds.hpp", "harness/verdict/kinds.hpp", "harness/core/finding.cpp",
+                   "targets/folder/program_checker.cpp"]
+        code = {name: (ROOT / name).read_text() for name in sources}
+        listed = set(re.findall(r"^\| `([\w-]+)` \|", (DOCS / "findings.md").read_text(), re.M))
+        for name in sources[:3]:
+            self.assertLessEqual(set(re.findall(r'"([\w-]+)";', code[name])), listed, name)
+        for kind in listed - {"identity", "events", "nodes", "time", "line"}:
+            self.assertTrue(any(f'"{kind}"' in text for text in code.values()), kind)
+
     def test_options_exist(self):
         known = self.options()
         every = FOREIGN.union(*known.values())
