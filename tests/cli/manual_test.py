@@ -87,6 +87,10 @@ class Manual(unittest.TestCase):
         return subprocess.run(["sh", "-c", command], env=self.environment, capture_output=True,
                               text=True)
 
+    def skip_without_go(self):
+        if not shutil.which("go"):
+            self.skipTest("go is not installed")
+
     def assert_prints(self, lines, output, exactly=False):
         printed, last = iter(output.splitlines()), None
         for line in lines:
@@ -231,39 +235,41 @@ class Recording(Manual):
             ended = self.shell("faultline test --schedule old-leader.jsonl")
             self.assertEqual(ended.returncode, code)
 
-    def test_its_recorders_work(self):
-        for language, command in (("python", "python3 record.python"), ("go", "go run record.go")):
-            if not shutil.which(command.split()[0]):
-                continue
-            with self.subTest(language):
-                Path("record." + language).write_text(blocks(self.PAGE, language)[0])
-                recorded = self.shell(f'GOCACHE="$PWD/cache" {command}')
-                self.assertEqual(recorded.returncode, 0, recorded.stderr)
-                ended = self.shell("faultline check ops.jsonl")
-                self.assertEqual(ended.returncode, 0, ended.stdout + ended.stderr)
-                self.assertIn("3200 events, format operations, model register\n", ended.stdout)
+    def test_its_recorder_works(self):
+        # A recorder in another language needs a test, too.
+        languages = {name for name, _ in FENCE.findall(self.PAGE.read_text())}
+        self.assertEqual(languages, {"", "json", "python"})
+        [recorder] = blocks(self.PAGE, "python")
+        Path("record.py").write_text(recorder)
+        recorded = self.shell("python3 record.py")
+        self.assertEqual(recorded.returncode, 0, recorded.stderr)
+        ended = self.shell("faultline check ops.jsonl")
+        self.assertEqual(ended.returncode, 0, ended.stdout + ended.stderr)
+        self.assertIn("3200 events, format operations, model register\n", ended.stdout)
 
 
 class Maelstrom(Manual):
     PAGE = DOCS / "maelstrom.md"
 
-    def test_its_first_challenge_is_solved(self):
+    def assert_solves_the_first_challenge(self, program):
         if "  virtual: yes" not in self.shell("faultline doctor").stdout:
             self.skipTest("this machine has no virtual time")
+        command, lines = next(one for one in commands(self.PAGE) if "echo.py" in one[0])
+        ended = self.shell(command.replace("./echo.py", program))
+        self.assertEqual(ended.returncode, 0, ended.stdout + ended.stderr)
+        self.assert_prints(lines, ended.stdout)
+
+    def test_its_node_in_python_works(self):
         Path("echo.py").write_text(blocks(self.PAGE, "python")[0])
         Path("echo.py").chmod(0o755)
+        self.assert_solves_the_first_challenge("./echo.py")
+
+    def test_its_node_in_go_works(self):
         Path("echo.go").write_text(blocks(self.PAGE, "go")[0])
-        programs = ["./echo.py"]
-        if shutil.which("go"):
-            built = self.shell('GOCACHE="$PWD/cache" go build -o echo echo.go')
-            self.assertEqual(built.returncode, 0, built.stderr)
-            programs.append("./echo")
-        command, lines = next(one for one in commands(self.PAGE) if "echo.py" in one[0])
-        for program in programs:
-            with self.subTest(program):
-                ended = self.shell(command.replace("./echo.py", program))
-                self.assertEqual(ended.returncode, 0, ended.stdout + ended.stderr)
-                self.assert_prints(lines, ended.stdout)
+        self.skip_without_go()
+        built = self.shell('GOCACHE="$PWD/cache" go build -o echo echo.go')
+        self.assertEqual(built.returncode, 0, built.stderr)
+        self.assert_solves_the_first_challenge("./echo")
 
 
 class Tutorial(Manual):
@@ -287,9 +293,9 @@ class Tutorial(Manual):
     def test_the_tutorial_does_what_it_says(self):
         seen = []
         for command, lines in commands(DOCS / "tutorial.md"):
-            if "mystore-go" in command and not shutil.which("go"):
-                continue
             with self.subTest(command):
+                if "mystore-go" in command:
+                    self.skip_without_go()
                 verdict = verdict_in(lines)
                 self.assert_prints(lines, self.run_command(command, verdict))
                 seen.append(verdict)
