@@ -83,6 +83,10 @@ std::vector<std::string> strange_numbers(const TestPlan& plan) {
                     plan.threads_per_key >= 1 && plan.ops_per_key >= 1 && plan.values >= 1 &&
                     plan.nemesis_interval >= 1;
   if (!sane) strange.emplace_back("a number is 0 that must be 1 or more");
+  constexpr int kMaxNodes = 199;  // a network of local processes has no addresses for more
+  if (plan.nodes > kMaxNodes) {
+    strange.push_back(fmt::format("expected at most {} nodes, found {}", kMaxNodes, plan.nodes));
+  }
   for (const Duration duration :
        {plan.time_limit, plan.nemesis_interval, plan.recovery_bound, plan.latency}) {
     if (duration <= kLastTime) continue;

@@ -272,6 +272,7 @@ TEST_F(ReplayTest, NumbersOfAPlanThatNoFlagCouldGiveAreRefused) {
                             "nemesis-interval-ns"}) {
     EXPECT_THAT(refused(field, 0), HasSubstr("a number is 0 that must be 1 or more"));
   }
+  EXPECT_THAT(refused("nodes", 200), HasSubstr("expected at most 199 nodes, found 200"));
   for (const char* field :
        {"time-limit-ns", "nemesis-interval-ns", "recovery-bound-ns", "latency-ns"}) {
     EXPECT_THAT(refused(field, INT64_MAX), HasSubstr("expected times up to 1000000000000000000"));

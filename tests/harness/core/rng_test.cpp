@@ -13,6 +13,11 @@
 namespace faultline {
 namespace {
 
+// This test fails if the libraries are compiled with NDEBUG.
+TEST(Rng, AssertionsAreOnInEveryBuild) {
+  EXPECT_DEATH((void)Rng(1).below(0), "Assertion");
+}
+
 TEST(Rng, EachSeedGivesItsGoldenNumbers) {
   Rng rng(42);
   for (const std::uint64_t expected : {0x15780b2e0c2ec716ULL, 0x6104d9866d113a7eULL,
