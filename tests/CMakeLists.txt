@@ -39,6 +39,9 @@ function(faultline_test name)
   if(NOT ARG_TIMEOUT)
     set(ARG_TIMEOUT 60)
   endif()
+  if(FAULTLINE_SANITIZE)
+    math(EXPR ARG_TIMEOUT "5 * ${ARG_TIMEOUT}")
+  endif()
   add_executable(${name} ${ARG_SOURCES})
   target_link_libraries(${name} PRIVATE faultline_noop ${ARG_LINK} GTest::gtest_main)
   target_include_directories(${name} PRIVATE ${PROJECT_SOURCE_DIR})
@@ -55,10 +58,24 @@ function(faultline_test name)
     PROPERTIES LABELS "${ARG_LABEL}" TIMEOUT ${ARG_TIMEOUT} COST ${ARG_TIMEOUT})
 endfunction()
 
+# python_test(name ARGUMENTS...): a test that Python runs in the current source folder. unittest
+# needs -v to say why it skips something.
+find_program(python NAMES python3 REQUIRED)
+function(python_test name)
+  add_test(NAME ${name} COMMAND ${python} -B ${ARGN} WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
+endfunction()
+
+# skipped_test(name reason): stands in for tests that this build cannot have.
+function(skipped_test name reason)
+  add_test(NAME ${name} COMMAND ${CMAKE_COMMAND} -E echo "skipped: ${reason}")
+  set_tests_properties(${name} PROPERTIES LABELS integration SKIP_REGULAR_EXPRESSION skipped)
+endfunction()
+
 add_subdirectory(harness)
 add_subdirectory(bench)
 add_subdirectory(browser)
 add_subdirectory(checkers)
+add_subdirectory(ci)
 add_subdirectory(cli)
 add_subdirectory(failing_calls)
 add_subdirectory(mutation)
@@ -90,13 +107,10 @@ foreach(folder consumer/fetched consumer/external)  # the same, from a git repos
   set_tests_properties(${name} PROPERTIES LABELS integration TIMEOUT 600 COST 600)
 endforeach()
 
-find_program(python NAMES python3 REQUIRED)
-add_test(NAME bench_findings COMMAND ${python} -B -m unittest findings_test promises_test
-  WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR}/bench)
+python_test(bench_findings -m unittest discover -v -s bench -p *_test.py)
 set_tests_properties(bench_findings PROPERTIES LABELS unit TIMEOUT 30 COST 30)
 
-add_test(NAME reword COMMAND ${python} -B -m unittest reword_test
-  WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR}/reword)
+python_test(reword -m unittest discover -v -s reword -p *_test.py)
 set_tests_properties(reword PROPERTIES LABELS unit TIMEOUT 30 COST 30)
 
 add_test(NAME launcher

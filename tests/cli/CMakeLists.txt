@@ -78,15 +78,11 @@ target_compile_definitions(clusters_test
   PRIVATE FAULTLINE_BACKLOG="$<TARGET_FILE_DIR:backlog_server>")
 
 # README.md and docs/: links, options and commands; and the tutorial, which starts real processes.
-find_program(python NAMES python3 REQUIRED)
-set(manual ${python} -B ${CMAKE_CURRENT_SOURCE_DIR}/manual_test.py)
-add_test(NAME manual COMMAND ${manual} Links Commands Recording $<TARGET_FILE:faultline>)
-add_test(NAME tutorial COMMAND ${manual} Tutorial Maelstrom $<TARGET_FILE:faultline>)
+python_test(manual manual_test.py -v Links Commands Recording $<TARGET_FILE:faultline>)
+python_test(tutorial manual_test.py -v Tutorial Maelstrom $<TARGET_FILE:faultline>)
 # --env containers, on a Docker daemon of its own.
-add_test(NAME containers COMMAND ${python} -B ${CMAKE_CURRENT_SOURCE_DIR}/containers_test.py
-         $<TARGET_FILE:faultline>)
-add_test(NAME container_upgrades COMMAND ${python} -B
-         ${CMAKE_CURRENT_SOURCE_DIR}/container_upgrades_test.py $<TARGET_FILE:faultline>)
+python_test(containers containers_test.py -v $<TARGET_FILE:faultline>)
+python_test(container_upgrades container_upgrades_test.py -v $<TARGET_FILE:faultline>)
 set_tests_properties(containers container_upgrades PROPERTIES LABELS integration TIMEOUT 300
                      COST 100)
 set_tests_properties(manual PROPERTIES LABELS integration TIMEOUT 300 COST 300)

@@ -54,20 +54,24 @@ TEST(Completion, BashKnowsCommandsOfTwoWordsAndWhereFilesStand) {
   EXPECT_EQ(offered_by_bash("faultline test --seed \"\""), "\n") << "nobody can guess it";
 }
 
-TEST(Completion, ZshAndFishTakeTheirScripts) {
+TEST(Completion, ZshTakesItsScript) {
   const Program program;
-  const Ended ended = program.shell(
-      "for shell in zsh fish; do\n"
-      "  \"$P\" completion $shell >script || exit\n"
-      "  ! command -v $shell >/dev/null || $shell -n script || exit\n"
-      "done\n"
-      "! command -v fish >/dev/null ||\n"
-      "  fish -c 'source script; complete -C \"faultline test --nemesis kill,pau\"' |\n"
-      "  grep -q '^kill,pause' || exit\n");
-  EXPECT_EQ(ended.code, 0) << ended.err;
-  EXPECT_EQ(ended.err, "");
   EXPECT_THAT(program.run("completion zsh").out, HasSubstr("#compdef faultline\n"));
+  if (program.shell("command -v zsh").code != 0) GTEST_SKIP() << "zsh is not installed";
+  const Ended ended = program.shell("\"$P\" completion zsh >script && zsh -n script");
+  EXPECT_EQ(ended.code, 0);
+  EXPECT_EQ(ended.err, "");
+}
+
+TEST(Completion, FishTakesItsScript) {
+  const Program program;
   EXPECT_THAT(program.run("completion fish").out, HasSubstr("-l nemesis "));
+  if (program.shell("command -v fish").code != 0) GTEST_SKIP() << "fish is not installed";
+  const Ended ended = program.shell(
+      "\"$P\" completion fish >script && fish -n script &&\n"
+      "fish -c 'source script; complete -C \"faultline test --nemesis kill,pau\"'");
+  EXPECT_THAT(ended.out, testing::StartsWith("kill,pause"));
+  EXPECT_EQ(ended.err, "");
 }
 
 TEST(Completion, OfAnotherShellIsRefused) {
@@ -101,8 +105,8 @@ TEST(Manual, TextIsEscaped) {
       EXPECT_FALSE(std::regex_search(line, std::regex("[^\\\\]-")));
     }
   }
-  const Ended man = program.shell(
-      "command -v groff >/dev/null || exit 0\n\"$P\" manual | groff -man -ww -Tascii >/dev/null\n");
+  if (program.shell("command -v groff").code != 0) GTEST_SKIP() << "groff is not installed";
+  const Ended man = program.shell("\"$P\" manual | groff -man -ww -Tascii >/dev/null\n");
   EXPECT_EQ(man.code, 0);
   EXPECT_EQ(man.err, "");
 }

@@ -1,11 +1,11 @@
 # A sanitizer must be the first library of a program, so it cannot have this one loaded before it.
 if(FAULTLINE_SANITIZE)
+  skipped_test(failing_calls "a sanitizer must be the first library of a program")
   return()
 endif()
 add_library(failing_calls MODULE failing_calls.cpp)
 target_link_libraries(failing_calls PRIVATE faultline_options ${CMAKE_DL_LIBS})
 
-find_program(python NAMES python3 REQUIRED)
 foreach(scenario sim bug campaign virtual local ssh)
   add_test(NAME failing_calls_${scenario}
     COMMAND ${python} -B ${CMAKE_CURRENT_SOURCE_DIR}/failing_calls_test.py

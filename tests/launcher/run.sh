@@ -1,7 +1,7 @@
 #!/bin/sh
 # The launcher, in a project of three slow steps: it builds, becomes the program, builds again only
 # what changed, and when it is killed (-9) the build ends with it. For a first test it builds only the
-# program that suffices for that.
+# program that suffices for that, and for `selftest --sanitized` only some tests.
 #   run.sh LAUNCHER
 set -eu
 folder=$(mktemp -d)
@@ -9,12 +9,10 @@ trap 'rm -rf "$folder"' EXIT
 fail() { echo "FAILED: $*"; exit 1; }
 cp "$1" "$folder/faultline"
 cd "$folder"
-mkdir cmake harness checkers nemeses workloads targets
+mkdir cmake harness checkers nemeses workloads targets tests
+cp "${1%/*}/CMakePresets.json" .
+cp "${1%/*}/tests/skips.py" tests
 
-cat >CMakePresets.json <<'END'
-{"version": 6, "configurePresets": [
-  {"name": "release", "generator": "Ninja", "binaryDir": "${sourceDir}/build/release"}]}
-END
 cat >CMakeLists.txt <<'END'
 cmake_minimum_required(VERSION 3.25)
 project(slow NONE)
@@ -27,6 +25,15 @@ add_custom_target(faultline DEPENDS step3
   COMMAND sh -c "mkdir -p bin && cp ${CMAKE_SOURCE_DIR}/harness/words bin/faultline" VERBATIM)
 add_custom_target(faultline-first
   COMMAND sh -c "mkdir -p bin && cp ${CMAKE_SOURCE_DIR}/harness/first bin/faultline-first" VERBATIM)
+enable_testing()
+foreach(name checkers workload_checkers transactions import verdict)
+  add_custom_target(${name}_test COMMAND sh -c "echo '${FAULTLINE_SANITIZE}' >${name}" VERBATIM)
+  add_test(NAME ${name} COMMAND grep -x address,undefined ${name})
+  set_tests_properties(${name} PROPERTIES LABELS unit)
+endforeach()
+add_test(NAME partly COMMAND sh -c "seq 5000; echo skipped: a part; test ! -e ../../broken")
+set_tests_properties(partly PROPERTIES LABELS unit)
+add_test(NAME no_unit_test COMMAND false)
 END
 printf '#!/bin/sh\necho "one: $*"\n' >harness/words
 printf '#!/bin/sh\necho "first: $*"\n' >harness/first
@@ -36,6 +43,15 @@ export FAULTLINE_NO_INSTALL=1
 [ "$(./faultline test --seed 1 2>err)" = 'first: test --seed 1' ] ||
   fail "it did not become the program that is built first: $(cat err)"
 [ ! -e steps ] || fail "it built more than the first test needs"
+
+./faultline selftest --sanitized >out 2>&1 || fail "the sanitized tests: $(cat out)"
+grep -q '0 tests failed out of 6' out || fail "it did not run the unit tests: $(cat out)"
+[ ! -e steps ] || fail "it built more than the sanitized tests need"
+[ "$(tail -n 1 out)" = '  skipped partly: a part' ] || fail "it did not list a skip: $(cat out)"
+touch broken
+code=0
+./faultline selftest --sanitized >out 2>&1 || code=$?
+[ "$code" = 1 ] || fail "a sanitized test that fails ended with $code"
 
 ./faultline test >out 2>err &
 launcher=$!
@@ -72,6 +88,11 @@ commit
 echo '// two' >harness/other.cpp
 ./faultline g >out 2>err
 [ "$(wc -l <build/release/edited)" = 2 ] || fail "forgotten: what was edited before"
+
+rm broken
+./faultline selftest -R partly >out 2>&1 || fail "selftest: $(cat out)"
+[ "$(tail -n 1 out)" = '  skipped partly: a part' ] || fail "it did not list a skip: $(cat out)"
+./faultline selftest -N >out 2>&1 || fail "selftest -N: $(cat out)"
 
 echo 'message(FATAL_ERROR "no such luck")' >>CMakeLists.txt
 code=0

@@ -3,7 +3,7 @@
 # other parts of its system, leaves out other tools, and leaves nothing behind when it fails.
 #   unpack.sh LAUNCHER
 set -eu
-command -v apt-get >/dev/null || { echo "there is no apt-get"; exit 77; }
+command -v apt-get >/dev/null || { echo "skipped: there is no apt-get"; exit 77; }
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT
 fail() { echo "FAILED: $*"; exit 1; }

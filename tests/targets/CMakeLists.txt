@@ -78,12 +78,8 @@ faultline_test(target_clients_test LABEL unit SOURCES
   LINK faultline_etcd faultline_folder)
 
 # The targets that are folders; those whose packages are not installed are skipped.
-find_program(python NAMES python3 REQUIRED)
-add_test(NAME target_folders
-  COMMAND ${python} -B -m unittest -v cassandra_test clients_test memberlist_test nats_test
-    postgresql_test
-  WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR}/folders)
-set_tests_properties(target_folders PROPERTIES LABELS integration TIMEOUT 300 COST 300)
+python_test(target_folders -m unittest discover -v -s folders -p *_test.py)
+set_tests_properties(target_folders PROPERTIES LABELS integration TIMEOUT 900 COST 300)
 # Real processes; skipped without a local environment, or where etcd is not installed.
 faultline_test(target_processes_test LABEL integration SOURCES
   ../harness/environments/local/guarded_main.cpp

@@ -146,17 +146,20 @@ TEST_F(DecideAll, TheTimeIsUpEvenInAStepThatNeverEnds) {
   EXPECT_TRUE(has_given_up_threads());
 }
 
-#if !defined(__SANITIZE_ADDRESS__) && !defined(__SANITIZE_THREAD__)
 TEST_F(DecideAll, TheMemoryIsUpEvenInAStep) {
+#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
+  GTEST_SKIP() << "a sanitizer changes how memory is used";
+#endif
   const Decision decision = decide_with(take_memory, {.time = 60s, .memory_bytes = 16 << 20});
   EXPECT_EQ(decision.verdict, Verdict::unknown);
   EXPECT_THAT(decision.reason, HasSubstr("16 MB of memory were spent"));
 }
-#endif
 
-#if !defined(__SANITIZE_ADDRESS__) && !defined(__SANITIZE_THREAD__)
 // Which the search itself does not count.
 TEST_F(DecideAll, ASearchThatIsStoppedForItsMemorySaysSo) {
+#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
+  GTEST_SKIP() << "a sanitizer changes how memory is used";
+#endif
   Model model = *find_model("set");
   model.step = [](const Value& state, const Call& call) {
     static thread_local std::vector<std::vector<char>> kept;
@@ -166,7 +169,6 @@ TEST_F(DecideAll, ASearchThatIsStoppedForItsMemorySaysSo) {
   const auto all = decide_all({object_of(hopeless(), model)}, model, {.memory_bytes = 16 << 20});
   EXPECT_THAT(all.front().decision.reason, HasSubstr("ops in: 16 MB of memory were spent"));
 }
-#endif
 
 TEST_F(DecideAll, AStepThatThrowsIsUnknown) {
   const Decision decision = decide_with(fail, {});

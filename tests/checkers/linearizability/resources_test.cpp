@@ -75,8 +75,10 @@ TEST_F(CheckerWork, TheMonitorJudgesNothingAfterAViolation) {
   EXPECT_EQ(prepared, 1);
 }
 
-#if !defined(__SANITIZE_ADDRESS__) && !defined(__SANITIZE_THREAD__)
 TEST(CheckerResources, WithoutAnyThreadTheCallerGetsAnError) {
+#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
+  GTEST_SKIP() << "a sanitizer changes how memory is used";
+#endif
   const ScenarioObject valid("counter", "0 add 1");
   pthread_attr_t usual{};
   pthread_attr_t huge{};
@@ -89,7 +91,6 @@ TEST(CheckerResources, WithoutAnyThreadTheCallerGetsAnError) {
   pthread_attr_destroy(&huge);
   pthread_attr_destroy(&usual);
 }
-#endif
 
 TEST(CheckerResources, TheMemoryInUseIsZeroIfNoFileCanBeOpened) {
   EXPECT_GT(resident_bytes(), 0U);

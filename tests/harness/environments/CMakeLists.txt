@@ -115,4 +115,6 @@ faultline_test(virtual_differential_test LABEL integration TIMEOUT 120 SOURCES
   virtual/random_file_calls.cpp
   virtual/random_socket_calls.cpp
   LINK faultline_virtual)
+else()
+  skipped_test(virtual_test "virtual time needs x86-64")
 endif()

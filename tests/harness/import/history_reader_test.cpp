@@ -2,6 +2,7 @@
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+#include <sys/fsuid.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -33,9 +34,10 @@ TEST(HistoryReader, NamesAFileItCannotRead) {
                                                       "recorded history"));
   spill(scratch / "secret", "x");
   ::chmod((scratch / "secret").c_str(), 0);
-  if (::geteuid() != 0) {
-    EXPECT_THAT(file_error(scratch / "secret"), HasSubstr("cannot read it: Permission denied"));
-  }
+  ::chmod(scratch.path().c_str(), 0755);
+  ::setfsuid(65534);  // root could read it; for other users this call does nothing
+  EXPECT_THAT(file_error(scratch / "secret"), HasSubstr("cannot read it: Permission denied"));
+  ::setfsuid(::geteuid());
   EXPECT_THAT(file_error("/dev/null"), HasSubstr("the file is empty"));
 }
 

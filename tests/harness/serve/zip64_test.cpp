@@ -47,17 +47,14 @@ class SparseFile {
 };
 
 void expect_taken_by_all(const std::string& zip) {
-  for (const ZipTool& tool : zip_tools()) {
-    if (tool.is_there()) {
-      EXPECT_EQ(with_zip(zip, tool.test), 0) << tool.name;
-    }
+  for (const ZipTool& tool : installed_zip_tools()) {
+    EXPECT_EQ(with_zip(zip, tool.test), 0) << tool.name;
   }
 }
 
 // Without reading all that is before it.
 void expect_read_by_all(const std::string& zip, const std::string& file, const std::string& text) {
-  for (const ZipTool& tool : zip_tools()) {
-    if (!tool.is_there()) continue;
+  for (const ZipTool& tool : installed_zip_tools()) {
     const std::string script = fmt::format("F='{}'; test \"$({})\" = '{}'", file, tool.read, text);
     EXPECT_EQ(with_zip(zip, script), 0) << tool.name;
   }

@@ -5,6 +5,8 @@
 #include <string>
 #include <vector>
 
+#include "tests/leave_out.hpp"
+
 namespace faultline::serve {
 
 // Runs a script of the shell, in which $Z is the archive: how it ended. In a locale in which names
@@ -33,6 +35,19 @@ inline const std::vector<ZipTool>& zip_tools() {
        "bsdtar -xOf \"$Z\" \"$F\""},
   };
   return kTools;
+}
+
+// Returns the tools that are installed, and says which ones the test leaves out.
+inline std::vector<ZipTool> installed_zip_tools() {
+  std::vector<ZipTool> installed;
+  for (const ZipTool& tool : zip_tools()) {
+    if (tool.is_there()) {
+      installed.push_back(tool);
+    } else {
+      leave_out(tool.name + " is not installed");
+    }
+  }
+  return installed;
 }
 
 }  // namespace faultline::serve

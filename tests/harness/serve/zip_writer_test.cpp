@@ -88,11 +88,7 @@ TEST(ZipWriter, EveryArchiverTakesIt) {
   const ServedRuns runs;
   runs.write("a.zip", archive());
   const std::string file = runs.root() / "a.zip";
-  for (const ZipTool& tool : zip_tools()) {
-    if (!tool.is_there()) {
-      GTEST_LOG_(INFO) << "there is no " << tool.name;
-      continue;
-    }
+  for (const ZipTool& tool : installed_zip_tools()) {
     EXPECT_EQ(with_zip(file, tool.test), 0) << tool.name;
     // It would notice.
     std::string damaged = archive();

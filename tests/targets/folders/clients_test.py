@@ -197,12 +197,12 @@ class ClientsTest(unittest.TestCase):
 
     def check(self, name):
         if name in NOT_BESIDE_EACH_OTHER:
-            self.skipTest("its nodes need a network each")
+            self.skipTest(f"the nodes of {name} need a network each")
         system = System(name)
         self.addCleanup(system.end)
         for package in system.target.get("packages", []):
             if not is_installed(package):
-                self.skipTest(f"{package} is not installed")
+                self.skipTest(f"{name} needs the package {package}")
         system.start()
         registers = [w for w in system.workloads() if OBJECTS.get(w, w) == "register"]
         for workload in registers:

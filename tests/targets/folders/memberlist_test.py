@@ -19,7 +19,7 @@ class MemberlistTest(unittest.TestCase):
         self.addCleanup(self.system.end)
         for package in self.system.target["packages"]:
             if not is_installed(package):
-                self.skipTest(f"{package} is not installed")
+                self.skipTest(f"memberlist needs the package {package}")
         self.system.start()
 
     def until_members(self, node, expected):

@@ -22,7 +22,7 @@ def working_directory(process):
 class PostgresqlTest(unittest.TestCase):
     def setUp(self):
         if not is_installed("postgresql"):
-            self.skipTest("postgresql is not installed")
+            self.skipTest("postgresql needs the package postgresql")
         scratch = tempfile.TemporaryDirectory()
         self.addCleanup(scratch.cleanup)
         self.directory = Path(scratch.name)

@@ -4,6 +4,7 @@
 
 #include "harness/environments/local/find_program.hpp"
 #include "harness/environments/local/run_program.hpp"
+#include "tests/leave_out.hpp"
 
 namespace faultline::ssh {
 namespace {
@@ -21,7 +22,10 @@ TEST(RemoteWordsTest, EveryShellHandsOnWhatWasSaid) {
                                         "\r",         "{a,b}", "#x",   "x&&id",  "a=b",
                                         "\\\\",       "\t ",   "%self"};
   for (const char* shell : {"sh", "bash", "dash", "busybox", "zsh", "ksh", "tcsh", "fish"}) {
-    if (local::find_program(shell).empty()) continue;
+    if (local::find_program(shell).empty()) {
+      leave_out(std::string(shell) + " is not installed");
+      continue;
+    }
     for (const std::string& word : odd) {
       std::vector<std::string> argv = {shell, "-c", command_for({"printf", "%s|", word, "end"})};
       if (std::string(shell) == "busybox") argv.insert(argv.begin() + 1, "sh");

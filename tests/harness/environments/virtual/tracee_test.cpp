@@ -116,7 +116,8 @@ TEST_F(TraceeTest, CredentialsAreTheEffectiveOnes) {
   const ucred found = credentials_of(Thread{scheduler, process, ::getpid()});
   EXPECT_EQ(found.uid, ::geteuid());
   EXPECT_EQ(found.gid, ::getegid());
-  EXPECT_TRUE(!was_root || (::seteuid(0) == 0 && ::setegid(0) == 0));
+  if (!was_root) GTEST_SKIP() << "only root can make them differ from the real ones";
+  EXPECT_TRUE(::seteuid(0) == 0 && ::setegid(0) == 0);
 }
 
 }  // namespace

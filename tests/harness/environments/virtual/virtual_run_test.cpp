@@ -196,7 +196,9 @@ TEST_F(VirtualRunTest, AQueuedSignalWakesItsReceiverAndBringsItsValue) {
 }
 
 TEST_F(VirtualRunTest, FilesHaveExtendedAttributesIfTheKernelHasThem) {
-  EXPECT_THAT(said("attributes"), testing::AnyOf("green", "not supported"));
+  const std::string colour = said("attributes");
+  if (colour == "not supported") GTEST_SKIP() << "this kernel has no attributes on files in memory";
+  EXPECT_EQ(colour, "green");
 }
 
 TEST_F(VirtualRunTest, ARefusedCallIsReported) {

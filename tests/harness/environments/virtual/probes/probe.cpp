@@ -26,6 +26,7 @@ namespace {
 
 // Failed checks go to a file, because a world that comes to a standstill keeps no output.
 constexpr const char* kFailures = "failures";
+constexpr const char* kSkipped = "skipped";
 constexpr const char* kKernelFolder = "FAULTLINE_PROBE_FOLDER";  // is set on the kernel only
 
 std::atomic<int> failed_checks = 0;
@@ -99,6 +100,7 @@ class ProbeTest : public testing::Test {
     EXPECT_EQ(slurp(folder / kFailures) + said, "done");
     EXPECT_TRUE(end && end->status == 0 && end->forced == 0);
     if (kind_ == Kind::like_linux) expect_success_on_kernel(name_);
+    if (const std::string why = slurp(folder / kSkipped); !why.empty()) GTEST_SKIP() << why;
   }
 
  private:
@@ -144,6 +146,11 @@ void check(const char* file, int line, std::string_view found, std::string_view 
 void check_part(const char* file, int line, std::string_view found, std::string_view part) {
   if (found.find(part) != std::string_view::npos) return;
   fail(file, line, std::string(found), "with " + std::string(part));
+}
+
+void skip_rest(const char* reason) {
+  // The kernel that refuses a call has refused it in virtual time, too.
+  if (!is_on_kernel()) std::ofstream(std::filesystem::path(kRunDirectory) / kSkipped) << reason;
 }
 
 void sleep_ms(long ms) {

@@ -47,6 +47,9 @@ void check_part(const char* file, int line, std::string_view found, std::string_
 // The call waits, and another thread carries out the action meanwhile.
 #define GIVES_AFTER(action, call, expected) (Later([&] { action; }), GIVES(call, expected))
 
+// Makes the test end as skipped unless a check fails. The probe must then return.
+void skip_rest(const char* reason);
+
 // Returns when all other threads and processes of the probe wait. In virtual time it takes 5 ms.
 void settle();
 void sleep_ms(long ms);

@@ -182,7 +182,7 @@ PROBE(CloneGivesAPidfdIfItIsAsked) {
     const Ends pipe = make_pipe();
     const long pid = is_third ? ::syscall(SYS_clone3, &arguments, sizeof arguments)
                               : ::syscall(SYS_clone, CLONE_PIDFD | SIGCHLD, 0, &asked.fd, 0, 0);
-    if (pid < 0 && errno == ENOSYS) continue;  // containers often forbid clone3()
+    if (pid < 0 && errno == ENOSYS) return skip_rest("clone3() is not allowed here");
     ::close(pid == 0 ? pipe.out : pipe.in);
     if (pid == 0) ::_exit(static_cast<int>(take(pipe.in).size()));
     GIVES(::poll(&asked, 1, 0), 0);
