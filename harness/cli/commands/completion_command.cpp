@@ -257,7 +257,9 @@ void print_fish(const Command& program) {
     for (const Option& option : typed.command->options) {
       std::string what;
       if (!option.is_positional()) {
-        what = fmt::format(" -l {} -d {}", option.name.substr(2), fish_word(option.full_doc()));
+        const std::string name = option.name.starts_with("--") ? "-l " + option.name.substr(2)
+                                                               : "-s " + option.name.substr(1);
+        what = fmt::format(" {} -d {}", name, fish_word(option.full_doc()));
       }
       complete(typed.name, what + (option.is_flag() ? "" : fish_value(option)));
     }
