@@ -109,7 +109,7 @@ History hard_sum() {
 
 // What needs more steps than an object has in the first round is not left undecided.
 TEST_F(DecideAll, WhatTakesLongIsDecidedInALaterRound) {
-  const Limits limits{.stop_at_violation = true};
+  const Limits limits{.time = 600s, .stop_at_violation = true};
   constexpr std::uint64_t kFirstRound = 200'000;
   const Model& counter = *find_model("counter");
   const auto hard = object_of(hard_sum(), counter);
