@@ -35,6 +35,8 @@ void print_json(const std::string& file, const Checked& checked) {
   json["file"] = file;
   json["verdict"] = to_string(checked.report.verdict);
   json["reason"] = checked.report.reason;
+  json["findings"] = findings_json(checked.report);
+  json["doubts"] = doubts_json(checked.report);
   json["format"] = checked.history.format;
   json["model"] = checked.model;
   json["events"] = checked.events;

@@ -143,6 +143,28 @@ TEST_F(CheckTest, AFileThatCannotBeReadHasItsLineOfJson) {
   EXPECT_EQ(json::parse(line)["verdict"], "unknown");
 }
 
+TEST_F(CheckTest, JsonHasFindingsAndDoubtsWithTheirKinds) {
+  const auto checked = [&](const std::string& text) {
+    program.write("h", text);
+    return json::parse(program.run("check --json h").out);
+  };
+  const std::string written = "0\t:invoke\t:write\t1\n0\t:ok\t:write\t1\n1\t:invoke\t:read\tnil\n";
+  const json valid = checked(written + "1\t:ok\t:read\t1\n");
+  EXPECT_EQ(valid.at("findings"), json::array());
+  EXPECT_EQ(valid.at("doubts"), json::array());
+  const json invalid = checked(written + "1\t:ok\t:read\t2\n");
+  EXPECT_EQ(invalid.at("findings").at(0).at("kind"), "unwritten-value");
+  EXPECT_EQ(invalid.at("findings").at(0).at("reason"), invalid.at("reason"));
+  const json cut = checked(written + "1\t:ok\t:read\t2");
+  EXPECT_EQ(cut.at("findings"), json::array()) << "a doubt withdraws them";
+  EXPECT_EQ(cut.at("doubts").at(0).at("kind"), "incomplete");
+  const json ambiguous = checked(R"({"f":"write","value":1,"call":1,"return":2}
+{"f":"read","seen_there":1,"call":3,"return":4}
+)");
+  EXPECT_EQ(ambiguous.at("doubts").at(0).at("kind"), "ambiguous-input");
+  EXPECT_EQ(ambiguous.at("doubts").at(0).at("reason"), ambiguous.at("reason"));
+}
+
 TEST_F(CheckTest, OfSeveralFilesNotesAndReasonsAreShownToo) {
   program.write("noted", "what\nINFO jepsen.util - 0 :invoke :read nil\n");
   program.write("none", "[]");
