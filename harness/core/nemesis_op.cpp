@@ -84,7 +84,8 @@ std::string LostWritesMark::text() const {
 }
 
 bool LostWritesMark::is_of(std::string_view fault) const {
-  if (!fault.starts_with("kill ") && !fault.starts_with("restart ")) return false;
+  const std::string_view function = fault.substr(0, fault.find(' '));
+  if (function != "kill" && function != "restart") return false;
   const std::string words = std::string(fault) + " ";
   return words.find(" " + node + " ") != std::string::npos;
 }

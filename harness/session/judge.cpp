@@ -102,11 +102,9 @@ namespace {
 std::string command_beside(const std::string& arguments, const RunDirectory& run) {
   const std::string root = run.path().parent_path().parent_path().string();
   if (root.empty() || root == kResultsRoot) return own_command(arguments);
-  // All that stands behind -- is for the program of a Maelstrom node.
-  const std::string maelstrom = "maelstrom test";
-  const bool has_rest =
-      arguments.starts_with(maelstrom) && arguments.find(" -- ") != std::string::npos;
-  const std::size_t place = has_rest ? maelstrom.size() : arguments.size();
+  // All that follows -- is for the program of a Maelstrom node, so the option then comes first.
+  const bool has_rest = arguments.find(" -- ") != std::string::npos;
+  const std::size_t place = has_rest ? arguments.find(" -") : arguments.size();
   return own_command(std::string(arguments).insert(place, " --results " + shell_word(root)));
 }
 
