@@ -100,7 +100,8 @@ class Trial {
     for (const OwnWorkload& own : entry_.own_workloads) {
       if (clients_work_ && !death()) co_await try_stated(own);
     }
-    if (!entry_.folder.empty() && !has_field(entry_.file, "ready") && !death()) look_at_delay();
+    const bool can_be_asked = parts_.target->readiness(*parts_.environment) != nullptr;
+    if (!entry_.folder.empty() && !can_be_asked && !death()) look_at_delay();
     if (!entry_.folder.empty() && !death()) co_await try_contents();
     co_await try_leader();
     if (!entry_.folder.empty() && !death()) co_await try_members();
