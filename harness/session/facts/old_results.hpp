@@ -1,13 +1,15 @@
-// Reads the results.json of old runs, whose checks have no findings. Pure.
+// Reads the results.json of old runs, which has no findings. Pure.
 #pragma once
 
 #include <cstddef>
-#include <string>
 #include <vector>
+
+#include "harness/json/json_value.hpp"
 
 namespace faultline {
 
-// Returns the events that the text of a check lists as "  line 7 ...", as positions in the history.
-std::vector<std::size_t> events_in_old_text(const std::string& text);
+// Returns, for each check that failed, the events that its text lists as "  line 7 ...". They are
+// positions in the history. `results` must be an object.
+std::vector<std::vector<std::size_t>> events_in_old_results(const Json& results);
 
 }  // namespace faultline

@@ -26,18 +26,18 @@ std::string text_of(const Op& invoked, const Op* completed) {
   return text + ": " + (completed != nullptr ? to_string(completed->type) : "no end");
 }
 
-// Returns the events of the first finding of a check in results.json.
-std::vector<std::size_t> events_of_check(const Json& check) {
-  const Json findings = check.value("findings", Json());
-  if (!findings.is_array() || findings.empty() || !findings.front().is_object()) {
-    const Json text = check.value("text", Json());
-    return events_in_old_text(text.is_string() ? text.get<std::string>() : "");
+// Returns the events of each finding in results.json.
+std::vector<std::vector<std::size_t>> events_of_findings(const Json& results) {
+  if (!results.is_object()) return {};
+  if (!results.contains("findings")) return events_in_old_results(results);
+  std::vector<std::vector<std::size_t>> all;
+  for (const Json& finding : results.at("findings")) {
+    std::vector<std::size_t>& events = all.emplace_back();
+    for (const Json& event : finding.is_object() ? finding.value("events", Json()) : Json()) {
+      if (event.is_number_integer()) events.push_back(event.get<std::size_t>());
+    }
   }
-  std::vector<std::size_t> events;
-  for (const Json& event : findings.front().value("events", Json())) {
-    if (event.is_number_integer()) events.push_back(event.get<std::size_t>());
-  }
-  return events;
+  return all;
 }
 
 }  // namespace
@@ -54,14 +54,11 @@ std::optional<std::size_t> failing_op_in(const Json& results, const History& his
 }
 
 std::vector<std::size_t> shown_events(const Json& results, const History& history) {
-  const Json checks = results.is_object() ? results.value("checks", Json()) : Json();
-  for (const Json& check : checks) {
-    if (!check.is_object() || check.value("verdict", Json()) != "invalid") continue;
-    std::vector<std::size_t> events = events_of_check(check);
+  for (std::vector<std::size_t>& events : events_of_findings(results)) {
     std::erase_if(events, [&](std::size_t event) {
       return event >= history.size() || history[event].is_nemesis();
     });
-    if (!events.empty()) return events;
+    if (!events.empty()) return std::move(events);
   }
   return {};
 }

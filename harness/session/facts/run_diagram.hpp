@@ -24,7 +24,7 @@ std::vector<SpaceTime::Operation> violating_operations(const History& history,
 // The position of the op by which a checker that leaves no evidence shows that the run is invalid,
 // as results.json says. Nothing if there is none.
 std::optional<std::size_t> failing_op_in(const Json& results, const History& history);
-// Returns the events of clients that show the first finding of the first failed check that has any.
+// Returns the events of clients that show a finding in results.json, of the first that has any.
 std::vector<std::size_t> shown_events(const Json& results, const History& history);
 
 // The operations by which a checker that leaves no evidence shows that the run is invalid.
