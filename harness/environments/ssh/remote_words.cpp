@@ -12,11 +12,19 @@ namespace {
 // Shells disagree about these within '...'.
 constexpr std::string_view kDisputed = "\\!\n\r";
 
+// Also quotes words that only some shells expand: %self in fish, and =ls in zsh.
+std::string word_for_any_shell(const std::string& text) {
+  std::string word = shell_word(text);
+  return word.starts_with('%') || word.starts_with('=') ? "'" + word + "'" : word;
+}
+
 }  // namespace
 
 std::string command_for(const std::vector<std::string>& argv) {
   std::string words;
-  for (const std::string& word : argv) words += (words.empty() ? "" : " ") + shell_word(word);
+  for (const std::string& word : argv) {
+    words += (words.empty() ? "" : " ") + word_for_any_shell(word);
+  }
   if (words.find_first_of(kDisputed) == std::string::npos) return words;
   // Of what is left none is disputed: \0134 is, to fish, too, a backslash and digits.
   std::string encoded;

@@ -16,11 +16,12 @@ std::string every_byte() {
 }
 
 TEST(RemoteWordsTest, EveryShellHandsOnWhatWasSaid) {
-  const std::vector<std::string> odd = {every_byte(), "",      "'",    "\"",     "$HOME `id` $(id)",
-                                        "a\nb\n",     "!!",    "\\",   "\\0101", "%s %b %%",
-                                        "-n",         "*",     "~",    "; id",   "a'b\\'c!",
-                                        "\r",         "{a,b}", "#x",   "x&&id",  "a=b",
-                                        "\\\\",       "\t ",   "%self"};
+  const std::vector<std::string> odd = {
+      every_byte(), "",      "'",     "\"",     "$HOME `id` $(id)",
+      "a\nb\n",     "!!",    "\\",    "\\0101", "%s %b %%",
+      "-n",         "*",     "~",     "; id",   "a'b\\'c!",
+      "\r",         "{a,b}", "#x",    "x&&id",  "a=b",
+      "\\\\",       "\t ",   "%self", "=sh"};
   for (const char* shell : {"sh", "bash", "dash", "busybox", "zsh", "ksh", "tcsh", "fish"}) {
     if (local::find_program(shell).empty()) {
       leave_out(std::string(shell) + " is not installed");
