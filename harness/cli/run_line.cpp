@@ -22,8 +22,10 @@ std::string news(const StoredRun& done) {
   }
   if (tally.deaths > 0) {
     const auto deaths = static_cast<std::size_t>(tally.deaths);
-    text += fmt::format("{} exited unexpectedly (see {}), ", counted(deaths, "node"),
-                        done.run.file(tally.dead_node + ".log").string());
+    const std::string what = deaths == 1
+                                 ? "1 node exited unexpectedly"
+                                 : fmt::format("nodes exited unexpectedly {} times", deaths);
+    text += fmt::format("{} (see {}), ", what, done.run.file(tally.dead_node + ".log").string());
   }
   return text;
 }

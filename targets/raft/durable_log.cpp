@@ -159,7 +159,8 @@ void DurableLog::append(Entry entry, Effects& out) {
 }
 
 void DurableLog::truncate_from(Index index, Effects& out) {
-  assert(index > snapshot_.index && index <= last_index());
+  // With the bug old-append-truncates there may be nothing left to cut off.
+  assert(index > snapshot_.index && index <= last_index() + 1);
   ByteWriter record;
   record.byte(kTruncateRecord);
   record.natural(index);

@@ -202,5 +202,11 @@ TEST(NoBug, NoSeedIsInvalid) {
   EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
 }
 
+// With this seed a node cuts off its log after the last entry, which a correct one never does.
+TEST(Bugs, OneThatBreaksARuleOfTheLogEndsInAVerdictAndNotInOurAssertion) {
+  const Ended ended = Program().run("test --bug old-append-truncates --seed 19 --time-limit 20");
+  EXPECT_EQ(ended.code, 1) << ended.err;
+}
+
 }  // namespace
 }  // namespace faultline

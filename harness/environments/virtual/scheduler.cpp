@@ -30,9 +30,14 @@ Thread* Scheduler::next_timeless() {
 }
 
 std::uint64_t Scheduler::sleep(Thread& thread, Time deadline, Dial dial) {
+  // Linux lets a wait end up to its timer slack late, so no wait of a few microseconds is that
+  // short.
+  constexpr Duration kTimerSlack = 50 * kMicrosecond;
+  HostClock& clock = *thread.process->host->clock;
+  const Time now = alarms_.shown(clock, dial);
+  const Time end = deadline > now ? std::max(deadline, now + kTimerSlack) : deadline;
   thread.asleep = true;
-  thread.alarm = alarms_.set(*thread.process->host->clock, dial, deadline,
-                             [this, &thread] { wake(thread, Woken::by_time); });
+  thread.alarm = alarms_.set(clock, dial, end, [this, &thread] { wake(thread, Woken::by_time); });
   thread.deadline = thread.alarm == 0 ? kNever : deadline;
   return ++thread.wait;
 }

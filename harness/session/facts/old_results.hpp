@@ -4,7 +4,7 @@
 #include <cstddef>
 #include <vector>
 
-#include "harness/json/json_value.hpp"
+#include "harness/store/json_value.hpp"
 
 namespace faultline {
 

@@ -101,6 +101,18 @@ PROBE(PosixTimersSignalAsTheyWereTold) {
   GIVES(::syscall(SYS_rt_sigtimedwait, &wanted, nullptr, nullptr, sizeof wanted), SIGUSR1);
 }
 
+VIRTUAL_PROBE(AShortSleepLastsForTheTimerSlack) {
+  const auto now = [] {
+    timespec time{};
+    ::clock_gettime(CLOCK_MONOTONIC, &time);
+    return time.tv_sec * 1'000'000'000 + time.tv_nsec;
+  };
+  const auto begin = now();
+  const timespec soon{(begin + 20'000) / 1'000'000'000, (begin + 20'000) % 1'000'000'000};
+  GIVES(::clock_nanosleep(CLOCK_MONOTONIC, TIMER_ABSTIME, &soon, nullptr), 0);
+  HOLDS(now() - begin >= 50'000);
+}
+
 VIRTUAL_PROBE(TimersEndWithTheirProcess) {
   const auto set_timers = [] {
     const itimerval often{{0, 1000}, {0, 1000}};
