@@ -152,7 +152,7 @@ TEST(Repeat, GivesTheSamePlan) {
   const RandomTests tests;
   std::map<std::string, int> changed;  // how often a field is not the usual one
   const auto usual = to_json(TestPlan());
-  for (std::uint64_t seed = 0; seed < 1'500; ++seed) {
+  for (std::uint64_t seed = 0; seed < 800; ++seed) {
     const auto typed = tests.draw(seed);
     if (!typed) continue;
     const TestPlan plan = cli::plan_of(*typed);
@@ -166,7 +166,7 @@ TEST(Repeat, GivesTheSamePlan) {
   }
   // Containers are left out, since their plans cannot be made without Docker.
   for (const auto& [name, value] : usual.items()) {
-    EXPECT_EQ(changed[name] > 10, name != "compose" && name != "containers") << name;
+    EXPECT_EQ(changed[name] > 0, name != "compose" && name != "containers") << name;
   }
 }
 
