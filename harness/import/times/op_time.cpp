@@ -1,4 +1,3 @@
-#include "harness/import/schema/time_names.hpp"
 #include "harness/import/times/op_time.hpp"
 
 #include <fmt/format.h>
@@ -9,6 +8,7 @@
 #include <charconv>
 #include <cmath>
 #include <string>
+#include "harness/import/schema/time_names.hpp"
 
 namespace faultline::formats {
 namespace {
