@@ -38,6 +38,10 @@ struct KnownLog {
   std::set<std::int64_t> polled_in_the_end;        // by clients that read all of the log again
 };
 
+bool shows_a_message(const LogStep& step) {
+  return step.outcome == OpType::ok && (step.f == log_ops::kSend || !step.read.empty());
+}
+
 class LogJudge {
  public:
   LogJudge(const History& history, const std::vector<LogStep>& steps, Duration settle)
@@ -49,6 +53,10 @@ class LogJudge {
     }
     for (const LogStep& step : steps_) place_entries(step);
     for (const LogStep& step : steps_) follow(step);
+    if (!logs_.empty() && std::ranges::none_of(steps_, shows_a_message)) {
+      findings_.add_unknown({}, DoubtKind::too_little_tested,
+                            "no send succeeded, and no poll returned a message");
+    }
     find_lost();
     tell_counts(report);
     std::move(findings_).tell(history_, watch, report);

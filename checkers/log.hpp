@@ -28,9 +28,9 @@ inline const Symbol kRewind = Symbol::of("rewind");
 //   skip          a client was given a later message without one before it, which exists;
 //   lost          no client was given an acknowledged message in the end, though one read the log
 //                 from its beginning until nothing came any more.
-// Unknown if nobody did the last. Facts: logs, sent, acknowledged, polled, lost, and the number of
-// each other kind of violation. Text: the events that show the first violation. `settle`: how long
-// nodes have to agree, as in SetPromise.
+// Unknown if nobody did the last, or if no message was acknowledged or polled. Facts: logs, sent,
+// acknowledged, polled, lost, and the number of each other kind of violation. Text: the events that
+// show the first violation. `settle`: how long nodes have to agree, as in SetPromise.
 std::unique_ptr<Checker> make_log(Duration settle = 10 * kSecond);
 
 }  // namespace faultline

@@ -97,6 +97,12 @@ TEST(Log, IsUnknownIfNobodyReadItToTheEnd) {
   EXPECT_EQ(log.check().verdict, Verdict::unknown);
 }
 
+TEST(Log, IsUnknownIfNoMessageEverArrived) {
+  LogHistory log;
+  log.lose(0, 7).read_all(2, {});
+  EXPECT_EQ(log.check().reason, "no send succeeded, and no poll returned a message");
+}
+
 TEST(Log, OpsOfAnotherShapeAreRefused) {
   using List = Value::List;
   const auto poll = [](const List& of_log) {

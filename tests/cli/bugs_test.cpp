@@ -203,7 +203,7 @@ TEST(NoBug, NoSeedIsInvalid) {
 }
 
 // With this seed a node cuts off its log after the last entry, which a correct one never does.
-TEST(Bugs, OneThatBreaksARuleOfTheLogEndsInAVerdictAndNotInOurAssertion) {
+TEST(ACaughtBug, ThatBreaksARuleOfTheLogEndsInAVerdictAndNotInOurAssertion) {
   const Ended ended = Program().run("test --bug old-append-truncates --seed 19 --time-limit 20");
   EXPECT_EQ(ended.code, 1) << ended.err;
 }
