@@ -124,6 +124,19 @@ RecordedHistory rewritten(const RecordedHistory& history, OutputFormat format, b
   return good(text, {.independent = independent});
 }
 
+// Returns whether an operation completes with another key than it was invoked with. EDN cannot say
+// that: a completion [other value] is read as a value that is a list.
+bool changes_key(const History& history) {
+  std::map<Process, Value> keys;
+  for (const Op& op : history) {
+    if (op.is_nemesis()) continue;
+    if (op.type == OpType::invoke) keys[op.process] = op.key;
+    const auto invoked = keys.find(op.process);
+    if (invoked != keys.end() && invoked->second != op.key) return true;
+  }
+  return false;
+}
+
 TEST_F(RecordedData, EveryHistorySurvivesBothFormats) {
   std::size_t files = 0;
   for (const fs::path& file : files_under(data_directory())) {
@@ -134,6 +147,7 @@ TEST_F(RecordedData, EveryHistorySurvivesBothFormats) {
     if (history->may_be_cut) history->ops.pop_back();
     for (const OutputFormat format : {OutputFormat::jsonl, OutputFormat::edn}) {
       const bool edn = format == OutputFormat::edn;
+      if (edn && changes_key(history->ops)) continue;
       const RecordedHistory again = rewritten(written, format, edn && is_keyed(history->ops));
       EXPECT_EQ(again.ops, edn ? as_in_edn(history->ops) : history->ops) << file;
       EXPECT_EQ(again.nil_read_unconstrained, history->nil_read_unconstrained) << file;
