@@ -40,7 +40,7 @@ void cast_doubt(Doubt doubt, Report& report) {
 }
 
 Report with_only_part(Report part) {
-  Report whole = conclude("", part.findings, part.doubts);
+  Report whole = conclude("composed", part.findings, part.doubts);
   whole.verdict = part.verdict;
   whole.reason = part.reason;
   whole.parts.push_back(std::move(part));
