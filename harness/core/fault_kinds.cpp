@@ -115,15 +115,28 @@ std::set<std::string> nodes_in(const Value& value) {
 }
 
 Time end_of_back_off(std::span<const FaultPeriod> faults, Time now) {
-  constexpr Duration kMaxBackOff = 120 * kSecond;  // TCP_RTO_MAX of Linux
+  constexpr Duration kMinBackOff = 200 * kMillisecond;  // TCP_RTO_MIN of Linux
+  constexpr Duration kMaxBackOff = 120 * kSecond;       // and TCP_RTO_MAX
   Time end = 0;
   Time from = 0;  // of the cuts that follow one another without a gap
   Time to = -1;
+  // A gap between two cuts ends the back-off only if TCP happens to send during it.
+  Time resend = -1;
+  Duration wait = kMinBackOff;
   for (const FaultPeriod& fault : faults) {
     if (fault.kind == nullptr || !fault.kind->drops_packets || fault.to > now) continue;
     if (fault.from > to) from = fault.from;
     to = std::max(to, fault.to);
-    end = std::max(end, to + std::min(to - from, kMaxBackOff));
+    if (fault.from > resend) {
+      wait = kMinBackOff;
+      resend = fault.from + wait;
+    }
+    while (resend < to && wait < kMaxBackOff) {
+      wait = std::min(2 * wait, kMaxBackOff);
+      resend += wait;
+    }
+    if (resend < to) resend = to + wait;
+    end = std::max({end, resend, to + std::min(to - from, kMaxBackOff)});
   }
   return end;
 }

@@ -9,9 +9,11 @@ namespace faultline {
 Time end_of_healing(const History& nemesis_ops, Time now, Duration recovery_bound,
                     const Schedule* schedule) {
   const Time end = end_of_back_off(fault_periods(nemesis_ops), now);
-  const bool is_taken = schedule != nullptr && schedule->last && !schedule->last->ops.empty() &&
-                        schedule->last->ops.front().time < end;
-  return is_taken || end - now <= recovery_bound / 2 ? now : end;
+  if (end - now <= recovery_bound / 2) return now;
+  if (schedule == nullptr || !schedule->last || schedule->last->ops.empty()) return end;
+  // A schedule that was recorded with this wait goes on at about its end.
+  const Time next = schedule->last->ops.front().time;
+  return next < end - kSecond ? now : std::clamp(next, now, end);
 }
 
 Task<> wait_until(Clock& clock, Time end, std::function<bool()> should_stop) {

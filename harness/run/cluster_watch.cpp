@@ -40,6 +40,7 @@ void ClusterWatch::look_for_deaths() {
     known.life.is_dead = !known.how.empty();
     known.life.changed = environment_.clock().now();
     if (known.life.is_dead) {
+      known.life.has_died = true;
       listener_.died(node, known.how);
     } else {
       known.life.started = known.life.changed;  // somebody else has started it
@@ -74,21 +75,32 @@ void ClusterWatch::start_dead_nodes() {
     if (!life.is_dead || now < life.changed + (kSecond << doublings)) continue;
     if (!processes->start(node)) continue;
     known.how.clear();  // if it ends in the same way at once, that is reported again
-    life = {false, now, now, life.late_starts + (is_healed_ ? 1 : 0)};
+    life = {false, true, now, now, life.late_starts + (is_healed_ ? 1 : 0)};
     listener_.restarted(node);
   }
 }
 
-// Answers to questions that overlap may arrive in any order, so they are not compared.
+// A node may report a term just before it has stored it, and lose it in a power failure. So a term
+// counts only once the node has kept it for a while. Answers to questions that overlap may arrive
+// in any order, so they are not compared.
 void ClusterWatch::look_at_terms() {
+  constexpr Duration kTimeToStore = 200 * kMillisecond;
   for (const ReportedTerm& now : target_.take_terms()) {
     Node& node = nodes_[static_cast<std::size_t>(now.node)];
-    const ReportedTerm highest = node.highest.value_or(now);
-    const bool has_fallen = now.term < highest.term && now.asked >= highest.answered;
-    if (!node.highest || now.term > highest.term || has_fallen) node.highest = now;
-    if (!has_fallen) continue;
-    listener_.term_fell({node_name(now.node), static_cast<std::int64_t>(highest.term),
-                         static_cast<std::int64_t>(now.term), highest.answered});
+    if (node.durable && now.term < node.durable->term && now.asked >= node.confirmed) {
+      listener_.term_fell({node_name(now.node), static_cast<std::int64_t>(node.durable->term),
+                           static_cast<std::int64_t>(now.term), node.durable->answered});
+      node.durable.reset();
+    }
+    if (!node.latest || now.term < node.latest->term) {
+      node.latest = now;
+    } else if (now.asked >= node.latest->answered + kTimeToStore) {
+      if (!node.durable || node.latest->term > node.durable->term) {
+        node.durable = node.latest;
+        node.confirmed = now.answered;
+      }
+      node.latest = now;
+    }
   }
 }
 

@@ -27,6 +27,7 @@ class ClusterWatch {
 
   struct Life {
     bool is_dead = false;       // its program has ended by itself
+    bool has_died = false;      // at any time
     Time started = kFirstLife;  // when its program was last started, or may have been
     Time changed = 0;           // when it was last started, or seen to be dead
     int late_starts = 0;        // how often the watch has started it since all was healed
@@ -47,7 +48,9 @@ class ClusterWatch {
   struct Node {
     Life life;
     std::string how;                      // it ended, as last reported; empty if it is not dead
-    std::optional<ReportedTerm> highest;  // since its term last fell
+    std::optional<ReportedTerm> latest;   // that it may not have stored yet
+    std::optional<ReportedTerm> durable;  // that it still had some time after it reported it
+    Time confirmed = 0;                   // when it said so
   };
 
   void start_dead_nodes();

@@ -11,6 +11,8 @@
 namespace faultline {
 namespace {
 
+constexpr Duration kUsualTimeout = 60 * kSecond;  // for a start, as a target folder has it
+
 class HealthWaiter {
  public:
   explicit HealthWaiter(HealthWait wait)
@@ -18,7 +20,8 @@ class HealthWaiter {
         clock_(wait_.environment.clock()),
         readiness_(wait_.target.readiness(wait_.environment)),
         begin_(clock_.now()),
-        timeout_(std::max(wait_.recovery_bound, readiness_ ? readiness_->start_timeout() : 0)),
+        timeout_(std::max(wait_.recovery_bound,
+                          readiness_ ? readiness_->start_timeout() : kUsualTimeout)),
         nodes_(static_cast<std::size_t>(wait_.environment.size())) {}
 
   Task<std::vector<DownMark>> run() {
@@ -67,19 +70,21 @@ class HealthWaiter {
     const ClusterWatch::Life life = wait_.watch.life(node);
     if (life.is_dead || at(node).ready_life != life.started) return false;
     if (life.started == ClusterWatch::kFirstLife) return true;
-    const bool is_suspect = life.late_starts > 0 && !wait_.target.restarts_nodes();
+    const bool is_suspect = life.has_died && !wait_.target.restarts_nodes();
     return clock_.now() - life.started >= (is_suspect ? wait_.recovery_bound : kTrial);
   }
 
   // Returns the mark of a node that is not back, if it has had its time.
   std::optional<DownMark> give_up(NodeId node) {
     constexpr int kMinTries = 3;
+    constexpr int kManyTries = 10;
     const ClusterWatch::Life life = wait_.watch.life(node);
     const Time now = clock_.now();
     const Duration patience = wait_.target.restarts_nodes() ? timeout_ : wait_.recovery_bound;
     // While other nodes are slow to answer, one that keeps ending may never be seen dead here.
-    const Time enough = begin_ + (life.is_dead ? patience : 3 * timeout_);
-    const bool keeps_ending = life.late_starts >= kMinTries && now >= enough;
+    const bool keeps_ending = life.is_dead
+                                  ? life.late_starts >= kMinTries && now >= begin_ + patience
+                                  : life.late_starts >= kManyTries && now >= begin_ + 3 * timeout_;
     const bool is_ready = !life.is_dead && at(node).ready_life == life.started;
     const bool is_late = !is_ready && now >= std::max(begin_, life.changed) + timeout_;
     if (!keeps_ending && !is_late) return std::nullopt;

@@ -21,11 +21,11 @@ struct HealthWait {
 
 // Returns a mark for each node that did not come back, or none if it had to stop.
 //
-// A node is back when it is ready, and has lived for two seconds since its last start. One that the
-// watch had to start although the target does not ask for that must live for the recovery bound. A
-// node that runs has the target's time limit for a start to become ready. A node whose program
-// keeps ending is given up after three tries and the recovery bound, or after that time limit if
-// the target has its nodes started again by design.
+// A node is back when it is ready, and has lived for two seconds since its last start. One whose
+// program has ever ended by itself must live for the recovery bound, unless the target has its
+// nodes started again by design. A node that runs has the target's time limit for a start to become
+// ready. A node whose program keeps ending is given up after three tries and the recovery bound, or
+// after that time limit if it is started again by design.
 Task<std::vector<DownMark>> await_health(HealthWait wait);
 
 }  // namespace faultline

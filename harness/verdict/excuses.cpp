@@ -13,7 +13,6 @@
 namespace faultline {
 namespace {
 
-const Symbol kChangeMembers = Symbol::of("change-members");
 const Symbol kFailDisk = Symbol::of("fail-disk");
 const Symbol kStartCorruption = Symbol::of("start-corruption");
 
@@ -41,10 +40,9 @@ bool has_damaged_reads(const History& history, std::size_t begin) {
 }  // namespace
 
 Excuses::Excuses(const CheckedRun& run) : run_(run), faults_(fault_periods(run.history)) {
-  // A change that seemed to fail may be carried out later, so each one that was asked for counts.
   for (const Op& op : run.history) {
-    const bool changes = op.f == kChangeMembers || op.f == kBeginChange;
-    if (changes && op.is_nemesis() && op.type == OpType::invoke) changes_.push_back(&op);
+    const FaultKind* const kind = op.is_nemesis() ? fault_kind_of(op.f) : nullptr;
+    if (kind != nullptr && kind->name == "membership") changes_.push_back(&op);
   }
 }
 
@@ -58,7 +56,8 @@ bool Excuses::may_give_up(Time from, Time to) const {
     if (fault.kind == nullptr || !fault.kind->disturbs_nodes) return false;
     // An upgrade takes one node away for a moment, which is no reason for a majority to give up.
     if (fault.kind->name == kUpgradeNemesis && run_.plan.nodes > 2) return false;
-    return fault.from <= to && fault.to >= since;
+    const bool was_in_force = fault.to >= since || end_of_back_off(fault.to) >= since;
+    return fault.from <= to && was_in_force;
   });
 }
 
@@ -86,13 +85,17 @@ bool Excuses::has_read_damaged_data(const std::string& node, Time at) const {
   });
 }
 
+// A removal that seemed to fail may be carried out later, so it counts from its invocation on. The
+// node is back when the op that adds it has ended.
 bool Excuses::was_removed(const std::string& node, Time from, Time to) const {
   bool removed = false;
   for (const Op* change : changes_) {
     if (change->time > to || (removed && change->time > from)) break;
+    const bool begins = change->type == OpType::invoke;
+    if (!begins && is_cure(change->f) && change->error.empty()) removed = false;
     const Value::List words = change->value.items();
     for (std::size_t i = 0; i + 1 < words.size(); i += 2) {
-      if (words[i + 1] == Value(node)) removed = words[i] == Value("remove");
+      if (words[i + 1] == Value(node) && begins == (words[i] == Value("remove"))) removed = begins;
     }
   }
   return removed;
@@ -100,11 +103,15 @@ bool Excuses::was_removed(const std::string& node, Time from, Time to) const {
 
 bool Excuses::may_stay_down(const std::string& node) const {
   const auto is_it = [&](NodeId named) { return node_name(named) == node; };
-  return run_.rules.may_stay_down || std::ranges::any_of(faults_, [&](const FaultPeriod& fault) {
-           return fault.kind != nullptr &&
-                  std::ranges::count(run_.rules.may_stay_down_after, fault.kind->name) > 0 &&
-                  std::ranges::any_of(nodes_named(done(fault)), is_it);
-         });
+  const auto allows_it = [&](const FaultPeriod& fault) {
+    if (fault.kind == nullptr ||
+        std::ranges::count(run_.rules.may_stay_down_after, fault.kind->name) == 0) {
+      return false;
+    }
+    if (done(fault).f == kStartCorruption) return has_read_damaged_data(node, fault.from);
+    return std::ranges::any_of(nodes_named(done(fault)), is_it);
+  };
+  return run_.rules.may_stay_down || std::ranges::any_of(faults_, allows_it);
 }
 
 Time Excuses::end_of_back_off(Time now) const {

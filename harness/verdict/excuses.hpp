@@ -45,7 +45,7 @@ class Excuses {
 
   const CheckedRun& run_;
   std::vector<FaultPeriod> faults_;
-  std::vector<const Op*> changes_;  // of the members, as they were asked for
+  std::vector<const Op*> changes_;  // the events of the nemesis `membership`
 };
 
 }  // namespace faultline

@@ -122,6 +122,8 @@ class HealthCheck {
     if (!error_of_healing(run_.history).empty()) {
       return Doubt{DoubtKind::unhealed_fault, "; but a fault could not be healed"};
     }
+    // The machine could not start the program, or somebody has removed its container.
+    if (node.death && !node.death->mark.end()) return Doubt{DoubtKind::undecided, ""};
     if (node.death && may_have_lacked_memory(*node.death, run_)) {
       return Doubt{DoubtKind::out_of_memory, "; the machine may have had too little memory"};
     }

@@ -23,12 +23,14 @@ bool is_out_of_reach(const Ready& ready, const Listening& ports) {
          (!ready.asked.http.empty() && ports.on_loopback.contains(ready.asked.http.port));
 }
 
-// Returns whether the program has printed the text since it was last started. If the log is cut
-// off, nobody knows.
-bool has_printed(const std::vector<std::string>& log, const std::string& text) {
+// Returns whether the program has printed the text since it was last started. It counts as printed
+// if a part of the log is missing: its end, or all but the last 20,000 lines of a container's.
+bool has_printed(const std::vector<std::string>& log, const std::string& text, bool is_tail) {
+  constexpr std::ptrdiff_t kLinesOfTail = 20'000;
   for (auto line = log.rbegin(); line != log.rend(); ++line) {
     if (!is_own_line(*line) && line->find(text) != std::string::npos) return true;
-    if (is_end_of_cut_log(*line)) return true;
+    if (is_end_of_cut_log(*line) || (is_tail && line - log.rbegin() + 1 >= kLinesOfTail))
+      return true;
     const std::optional<LogNote> note = LogNote::of(*line);
     const LogNote::Kind kind = note ? note->kind() : LogNote::Kind::other;
     if (kind != LogNote::Kind::other && kind != LogNote::Kind::started) break;
@@ -83,7 +85,8 @@ Task<Result<void>> Readiness::wait_until_up() const {
 
 Task<std::string> Readiness::why_down(NodeId node) const {
   const Ready& ready = options_.description.ready;
-  if (!ready.log.empty() && !has_printed(environment_.node_log(node), ready.log)) {
+  const bool is_tail = environment_.powers().launching->has_own_programs();
+  if (!ready.log.empty() && !has_printed(environment_.node_log(node), ready.log, is_tail)) {
     co_return fmt::format("it has not printed '{}'", ready.log);
   }
   if (ready.port != 0) {

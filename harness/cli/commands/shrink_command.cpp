@@ -79,12 +79,12 @@ class ShrinkProgress {
   SteadyClock::time_point next_ = begin_ + std::chrono::seconds(terminal_ ? 0 : 5);
 };
 
-// Returns the report of the checker that found the recorded run invalid.
-// Returns the check that gives the run's reason.
+// Returns the check that gives the run's reason. Throws UsageError if the run is not invalid.
 Report failing_part(const RecordedRun& recorded, const History& history) {
   const Report report =
       require<UsageError>(check_run(recorded.plan, history, &recorded.run, Watch())).report;
   for (const Report& part : report.parts) {
+    if (report.verdict != Verdict::invalid) break;
     if (!part.findings.empty() && part.findings.front() == report.findings.front()) return part;
   }
   throw UsageError(

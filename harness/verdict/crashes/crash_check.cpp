@@ -35,6 +35,11 @@ struct Incident {
   std::string reason() const { return what + (headline.empty() ? "" : ": " + headline) + remark; }
 };
 
+// Returns whether the program accessed memory wrongly, which no fault excuses.
+bool is_wild(const NodeDeath& death) {
+  return death.logged.is_memory_error || death.signal() == SIGSEGV || death.signal() == SIGBUS;
+}
+
 class CrashJudge {
  public:
   CrashJudge(const CheckedRun& run, const Excuses& excuses)
@@ -103,7 +108,7 @@ class CrashJudge {
     std::set<std::size_t> known;  // the lines of the reports with which the program ended
     for (const NodeDeath& death : record.deaths) {
       known.insert(death.logged.crash);
-      if (death.at <= until) add(death);
+      if (death.at <= until || (is_wild(death) && excuses_.may_stay_down(node))) add(death);
     }
     for (const LoggedCrash& crash : record.log.crashes) {
       if (!known.contains(crash.line) && crash.after < until) add(node, crash);
@@ -169,7 +174,7 @@ class CrashJudge {
     if (death.logged.is_memory_error) return std::nullopt;
     if (!end || end->is_success()) return "";
     if (death.logged.ignored) return ", which target.json ignores";
-    if (death.signal() == SIGSEGV || death.signal() == SIGBUS) return std::nullopt;
+    if (is_wild(death)) return std::nullopt;
     if (excuses_.was_removed(node, death.at, death.at)) {
       return ", after it had been removed from the cluster";
     }

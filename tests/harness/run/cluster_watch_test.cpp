@@ -67,9 +67,17 @@ TEST_F(ClusterWatchTest, TellsOfANewTermOfTheSameLeader) {
 }
 
 TEST_F(ClusterWatchTest, ReportsATermThatFallsOnOneNode) {
-  target.terms = {{0, 7, 10, 20}, {1, 5, 30, 40},  // another node may be behind
-                  {0, 6, 15, 50},                  // it was asked before the first answer came
-                  {0, 7, 60, 70}, {0, 4, 80, 90}, {0, 5, 100, 110}};
+  const auto reports = [&](NodeId node, std::uint64_t term, Time asked_ms, Time answered_ms) {
+    target.terms.push_back({node, term, asked_ms * kMillisecond, answered_ms * kMillisecond});
+  };
+  reports(0, 7, 10, 20);
+  reports(0, 7, 300, 310);
+  reports(1, 5, 400, 410);  // another node may be behind
+  reports(0, 6, 5, 420);    // it was asked before the other answers came
+  reports(0, 8, 700, 710);
+  reports(0, 7, 720, 730);  // it had no time to store term 8
+  reports(0, 4, 800, 810);
+  reports(0, 5, 900, 910);
   watch_for(kSecond);
   EXPECT_THAT(told, ElementsAre("n1 fell from 7 to 4"));
 }

@@ -118,6 +118,26 @@ TEST_F(HealthWaitTest, ANodeThatTheLastHealStartedMayEndAMomentLater) {
   EXPECT_THAT(down, SizeIs(1));
 }
 
+TEST_F(HealthWaitTest, ANodeThatHasEndedBeforeIsWatchedLongerWhoeverStartsIt) {
+  hosts.deaths[2] = kExit;
+  watch.look_for_deaths();
+  hosts.deaths[2] = "";
+  watch.see(completion(invocation(Symbol::of("restore-disk"), "n3"), OpType::info));
+  ends_after(4 * kSecond, 2);
+  on_start = [this](NodeId node) { ends_after(4 * kSecond, node); };
+  wait();
+  EXPECT_THAT(down, SizeIs(1));
+}
+
+TEST_F(HealthWaitTest, AThirdTryThatGoesWellIsNotCutShort) {
+  hosts.deaths[1] = kExit;
+  on_start = [this](NodeId node) {
+    if (starts < 3) ends_after(9 * kSecond, node);
+  };
+  wait();
+  EXPECT_THAT(down, IsEmpty());
+}
+
 TEST_F(HealthWaitTest, BlamesNobodyIfItHasToStop) {
   target.why_not_ready = [](NodeId, Time) { return "refused"; };
   should_stop = [this] { return hosts.clock().now() >= 3 * kSecond; };
@@ -140,6 +160,8 @@ TEST(BackOffWait, LastsAsLongAsALongCut) {
   EXPECT_EQ(seconds_of_wait(cut(4, 24)), 14) << "the back-off began before";
   EXPECT_EQ(seconds_of_wait(cut(26, 30)), 0) << "the bound has room for that";
   EXPECT_EQ(seconds_of_wait(cut(1, 12)), 0);
+  Story gap = cut(17, 25).does(26 * kSecond, "start-partition");
+  EXPECT_EQ(seconds_of_wait(gap.does(30 * kSecond, "stop-partition")), 12) << "TCP missed the gap";
   Story two = Story().does(10 * kSecond, "start-partition").does(27 * kSecond, "start-partition");
   EXPECT_EQ(seconds_of_wait(two.does(30 * kSecond, "stop-partition")), 20);
   EXPECT_EQ(seconds_of_wait(Story().does(0, "kill", "n1").does(30 * kSecond, "start", "n1")), 0);
@@ -147,6 +169,9 @@ TEST(BackOffWait, LastsAsLongAsALongCut) {
   read.time = 31 * kSecond;
   const Schedule schedule{{}, ScheduledPhase{{read}}};
   EXPECT_EQ(seconds_of_wait(cut(16, 30), &schedule), 0) << "the schedule says when to go on";
+  read.time = 43'900 * kMillisecond;
+  const Schedule recorded{{}, ScheduledPhase{{read}}};
+  EXPECT_EQ(seconds_of_wait(cut(16, 30), &recorded), 13) << "it was recorded with the wait";
 }
 
 }  // namespace

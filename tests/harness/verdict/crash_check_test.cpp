@@ -65,6 +65,20 @@ TEST_F(CrashCheckTest, AnExitIsAFailureUnlessAFaultExplainsIt) {
   EXPECT_EQ(verdict(), "invalid: n3 exited with status 7 at 30.0 s: panic: no entry 7");
 }
 
+TEST_F(CrashCheckTest, ANodeMayGiveUpWhileTcpBacksOff) {
+  story_.does(kSecond, "start-partition").does(16 * kSecond, "stop-partition");
+  story_.dies(31 * kSecond, "n3", "exited with status 7");
+  EXPECT_EQ(verdict(), "valid: ");
+}
+
+TEST_F(CrashCheckTest, ANodeThatMayStayDownMayNotAccessMemoryWrongly) {
+  rules_.may_stay_down = true;
+  story_.does(kSecond, "healed").does(2 * kSecond, "restarted", "n2");
+  story_.dies(3 * kSecond, "n2", "was ended by signal 11");
+  story_.does(9 * kSecond, "node-down", Value::List{"n2", "", 0, Value::List{}});
+  EXPECT_EQ(check().verdict, Verdict::invalid);
+}
+
 TEST_F(CrashCheckTest, AFaultThatDisturbsNoNodeExplainsNoExit) {
   const Story exits = Story().dies(3 * kSecond, "n3", "exited with status 7");
   for (const char* f : {"start-partition-clients", "compact", "defragment", "start-interrupt"}) {
@@ -123,6 +137,9 @@ TEST_F(CrashCheckTest, ANodeThatWasRemovedMayEndAsItLikes) {
   EXPECT_THAT(notes_, ElementsAre(HasSubstr("after it had been removed from the cluster")));
   story_.does(9 * kSecond, "change-members", Value::List{"add-voter", "n2"});
   EXPECT_EQ(check().verdict, Verdict::invalid);
+  story_ = Story(removed).does(9 * kSecond, "restore-members");
+  story_.dies(30 * kSecond, "n2", "exited with status 2");
+  EXPECT_EQ(check().verdict, Verdict::invalid) << "that has added it, too";
   story_ = Story(removed).dies(30 * kSecond, "n2", "was ended by signal 11");
   EXPECT_EQ(check().verdict, Verdict::invalid) << "but not by a wrong access to memory";
 }

@@ -85,6 +85,9 @@ TEST_F(HealthTest, ATargetMayAllowItForANodeThatACertainFaultHasHit) {
   rules_.may_stay_down_after = {"disk-corruption"};
   story_.does(500 * kMillisecond, "start-corruption", "n1=old-blocks");
   EXPECT_EQ(check()->verdict, Verdict::invalid) << "it has hit another node";
+  story_.does(600 * kMillisecond, "start-corruption", "n2=old-blocks");
+  story_.does(650 * kMillisecond, "stop-corruption", Value::List{"", 0});
+  EXPECT_EQ(check()->verdict, Verdict::invalid) << "no read was damaged";
   story_.does(700 * kMillisecond, "start-corruption", "n2=old-blocks");
   EXPECT_EQ(said(check()), "nothing");
   EXPECT_THAT(notes_, ElementsAre(HasSubstr("the target allows that")));
@@ -97,6 +100,9 @@ TEST_F(HealthTest, ATargetMayAllowItForANodeThatACertainFaultHasHit) {
 TEST_F(HealthTest, IsUnknownIfTheMachineOrAHealFailed) {
   never_starts({}, "was ended by signal 9, as there was no memory left");
   EXPECT_EQ(check()->doubts.front().kind, DoubtKind::out_of_memory);
+  story_ = Story();
+  never_starts({}, "was removed");
+  EXPECT_EQ(check()->verdict, Verdict::unknown);
   story_ = Story().does(20 * kSecond, "healed", {}, "no answer");
   is_not_ready("n3");
   EXPECT_EQ(check()->doubts.front().kind, DoubtKind::unhealed_fault);
