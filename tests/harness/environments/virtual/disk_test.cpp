@@ -229,10 +229,10 @@ TEST_F(DiskTest, OnlyTheHostWhosePowerFailsLosesAnything) {
   for (int i = 0; i < 20; ++i) {
     write(log.get(), "a");
     all += "a";
-    EXPECT_EQ(disk.fail(1, chance), 0U);
+    EXPECT_EQ(disk.fail(1, chance).writes, 0U);
     EXPECT_EQ(content(), all);
   }
-  EXPECT_GT(disk.fail(0, chance), 0U);
+  EXPECT_GT(disk.fail(0, chance).writes, 0U);
 }
 
 TEST_F(DiskTest, WhatWasWrittenLongAgoIsSafe) {
@@ -242,7 +242,7 @@ TEST_F(DiskTest, WhatWasWrittenLongAgoIsSafe) {
     for (int i = 0; i < 20; ++i) {
       write(log.get(), "a");
       clock.now += age;
-      lost += disk.fail(0, chance);
+      lost += disk.fail(0, chance).writes;
     }
     return lost;
   };
@@ -255,7 +255,7 @@ TEST_F(DiskTest, WhatWasInstalledBeforeANodeRunsIsSafe) {
   for (int i = 0; i < 20; ++i) {
     write(log.get(), "a");
     disk.store(0);
-    EXPECT_EQ(disk.fail(0, chance), 0U);
+    EXPECT_EQ(disk.fail(0, chance).writes, 0U);
   }
 }
 
@@ -320,7 +320,7 @@ TEST_F(DiskTest, AWriteThatTheKernelRefusesIsNotLost) {
   for (int i = 0; i < 20; ++i) {
     disk.before_write(thread, reader.get(), 4);
     disk.before_write(thread, -1, 4);
-    EXPECT_EQ(disk.fail(0, chance), 0U);
+    EXPECT_EQ(disk.fail(0, chance).writes, 0U);
   }
 }
 
@@ -333,7 +333,7 @@ TEST_F(DiskTest, ASyncThatFailedOrASizeThatIsRefusedSavesNothing) {
     disk.fail_sync(thread);
     disk.end_sync(thread);
     disk.before_resize(thread, log.get(), -1);
-    lost += disk.fail(0, chance);
+    lost += disk.fail(0, chance).writes;
   }
   EXPECT_GT(lost, 0U);
 }
