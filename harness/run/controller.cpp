@@ -75,10 +75,7 @@ class RunningTest {
       co_await interpreter_.run(gen::nemesis(healing()));
       co_await mark_healed();
       early_end_.begin_final_phase();
-      Task<> last = schedule_ != nullptr && schedule_->last && !early_end_.is_in_a_hurry()
-                        ? follow_final_phase(plan_, *schedule_->last, parts_, interpreter_)
-                        : interpreter_.run(final_phase());
-      co_await std::move(last);
+      co_await run_final_phase();
       if (early_end_.reason().empty()) {
         co_await compare_nodes();
         co_await read_under_each_leader();
@@ -207,11 +204,24 @@ class RunningTest {
     healed_ = true;
   }
 
+  bool awaits_nodes() const { return is_watched() && early_end_.reason().empty(); }
+
+  Task<> run_final_phase() {
+    if (schedule_ == nullptr || !schedule_->last || early_end_.is_in_a_hurry()) {
+      co_await interpreter_.run(final_phase());
+      co_return;
+    }
+    ScheduledPhase last = *schedule_->last;
+    if (awaits_nodes()) last.end = 0;  // a recorded run had waited for its nodes by then
+    co_await follow_final_phase(plan_, last, parts_, interpreter_);
+  }
+
   // Marks the nodes that do not come back. A run that is interrupted meanwhile is incomplete.
   Task<> await_nodes() {
-    if (!is_watched() || !early_end_.reason().empty()) co_return;
+    if (!awaits_nodes()) co_return;
     HealthWait wait{*parts_.target, *parts_.environment, watch_, plan_.recovery_bound};
     wait.should_stop = [this] { return watch_failure_ || early_end_.stops_at_once(); };
+    if (schedule_ != nullptr && schedule_->last) wait.not_before = schedule_->last->end;
     const std::vector<DownMark> down = co_await await_health(std::move(wait));
     for (const DownMark& node : down) marks_.add(kNodeDown, node.value());
   }

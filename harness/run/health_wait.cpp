@@ -36,13 +36,15 @@ class HealthWaiter {
         if (!at(node).down && !is_back(node)) at(node).down = give_up(node);
         is_decided = is_decided && (at(node).down || is_back(node));
       }
-      if (is_decided) {
+      if (is_decided && clock_.now() >= wait_.not_before) {
         for (Node& node : nodes_) {
           if (node.down) marks.push_back(std::move(*node.down));
         }
         break;
       }
-      co_await sleep_until(clock_, clock_.now() + kInterval);
+      const Time next = clock_.now() + kInterval;
+      const Time until = is_decided ? std::min(next, wait_.not_before) : next;
+      co_await sleep_until(clock_, until);
     }
     co_return marks;
   }

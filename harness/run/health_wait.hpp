@@ -17,6 +17,7 @@ struct HealthWait {
   ClusterWatch& watch;  // it runs, and was told that all faults are healed
   Duration recovery_bound = 0;
   std::function<bool()> should_stop = [] { return false; };
+  Time not_before = 0;  // it watches the nodes until then in any case
 };
 
 // Returns a mark for each node that did not come back, or none if it had to stop.

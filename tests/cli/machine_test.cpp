@@ -219,7 +219,8 @@ void leave_out_each(const json& document, const json::json_pointer& at, const js
         name.starts_with("decided_") || name == "text" || name == "key" || name == "recovery_ms" ||
         name == "leader_changes" || name == "invalid_keys" || name == "unknown_keys" ||
         name == "skipped_keys" || name == "failing_op" || name == "target_version" ||
-        name == "broken_promises" || name == "seen_by_clients";
+        name == "identity" || name == "time" || name == "line" || name == "idle_faults" ||
+        at.to_string() == "/idle_faults" || name == "broken_promises" || name == "seen_by_clients";
     if (!optional) {
       json without = whole;
       without[at].erase(name);

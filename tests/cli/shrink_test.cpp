@@ -168,7 +168,7 @@ TEST_F(ShrinkTest, AResultThatDoesNotFailInTheEndIsUnknown) {
       "\"$P\" shrink --time-limit 0.001 --output least.jsonl & shrink=$!; "
       "until test $(runs) -gt $before; do sleep 0.02; done; kill -TERM $shrink; wait $shrink");
   EXPECT_EQ(ended.code, 2) << ended.out << ended.err;
-  EXPECT_THAT(ended.out, HasSubstr("last run linearizable was not invalid"));
+  EXPECT_THAT(ended.out, HasSubstr("last run linearizable did not find stale-read"));
 }
 
 TEST_F(ShrinkTest, OfAValidRunThereIsNothingToShrink) {

@@ -130,8 +130,9 @@ Comparable comparable(const History& history, std::string_view recorded,
             ", as far as it was recorded"};
   }
   if (stop_reason(history) == kInterrupted) {
-    return {without_last_line(recorded), without_last_line(replayed),
-            ", but that it was not interrupted"};
+    // The replay goes on to wait for its nodes before it writes the two events of `finished`.
+    const std::string_view run = without_last_line(without_last_line(recorded));
+    return {run, replayed.substr(0, run.size()), ", but that it was not interrupted"};
   }
   return {recorded, replayed, ""};
 }
