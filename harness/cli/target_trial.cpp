@@ -158,9 +158,11 @@ class Trial {
       co_await sleep_until(clock, clock.now() + kRetryInterval);
     }
     const std::string why = parts_.target->why_no_leader();
+    const std::string term =
+        leader_ && leader_->term ? fmt::format(", in term {}", *leader_->term) : "";
     findings_.push_back(
         {"leader", leader_.has_value(),
-         leader_       ? node_name(leader_->node)
+         leader_       ? node_name(leader_->node) + term
          : why.empty() ? "nobody is known to lead"
                        : why,
          "if the system has a leader, say in 'leader' how to ask; faults are aimed at it", false});

@@ -221,6 +221,7 @@ class RunningTest {
     if (!awaits_nodes()) co_return;
     HealthWait wait{*parts_.target, *parts_.environment, watch_, plan_.recovery_bound};
     wait.should_stop = [this] { return watch_failure_ || early_end_.stops_at_once(); };
+    wait.has_virtual_time = plan_.is_in_virtual_time();
     if (schedule_ != nullptr && schedule_->last) wait.not_before = schedule_->last->end;
     const std::vector<DownMark> down = co_await await_health(std::move(wait));
     for (const DownMark& node : down) marks_.add(kNodeDown, node.value());

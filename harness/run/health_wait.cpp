@@ -72,8 +72,9 @@ class HealthWaiter {
     const ClusterWatch::Life life = wait_.watch.life(node);
     if (life.is_dead || at(node).ready_life != life.started) return false;
     if (life.started == ClusterWatch::kFirstLife) return true;
-    const bool is_suspect = life.has_died && !wait_.target.restarts_nodes();
-    return clock_.now() - life.started >= (is_suspect ? wait_.recovery_bound : kTrial);
+    const bool is_watched_long =
+        (life.has_died || wait_.has_virtual_time) && !wait_.target.restarts_nodes();
+    return clock_.now() - life.started >= (is_watched_long ? wait_.recovery_bound : kTrial);
   }
 
   // Returns the mark of a node that is not back, if it has had its time.

@@ -51,6 +51,8 @@ const Op& Excuses::done(const FaultPeriod& fault) const {
 }
 
 bool Excuses::may_give_up(Time from, Time to) const {
+  // A node without connections only reads messages, and no fault takes its input away.
+  if (!run_.rules.uses_tcp) return false;
   const Time since = from - std::min(from, run_.plan.recovery_bound);
   return std::ranges::any_of(faults_, [&](const FaultPeriod& fault) {
     if (fault.kind == nullptr || !fault.kind->disturbs_nodes) return false;

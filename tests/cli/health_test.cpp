@@ -22,6 +22,7 @@ if [ "$node" = n2 ] && [ -e began ]; then
     refuses) echo "the key is not mine" >&2; exit 4 ;;
     hangs) echo "replaying"; exec sleep 100000 ;;
     ends-later) echo serving; sleep 1; exit 0 ;;
+    ends-late) echo serving; sleep 7; echo "the cache is gone"; exit 1 ;;
     once) [ -e tried ] || { touch tried; sync; echo "the lock is taken"; exit 1; } ;;
     unsynced) [ -s secret ] || { echo "the secret is empty"; exit 1; } ;;
     forgets) echo 1 >term ;;
@@ -42,7 +43,7 @@ constexpr const char* kTarget = R"json({
   "client": ["sed", "-u", "s/\"f\":\"echo\"/\"type\":\"ok\"/"],
   "workloads": ["echo"],
   "settings": {"how": {"choices": ["well", "refuses", "hangs", "ends-later", "once", "unsynced",
-                                   "forgets"]}}
+                                   "forgets", "ends-late"]}}
 })json";
 
 class HealthTest : public testing::Test {
@@ -83,6 +84,17 @@ class HealthTest : public testing::Test {
 
   const Program program_;
 };
+
+TEST_F(HealthTest, ANodeThatEndsSecondsAfterTheLastOperationIsInvalid) {
+  const Ended ended = restart_n2("ends-late");
+  EXPECT_EQ(ended.code, 1) << ended.out << ended.err;
+  EXPECT_THAT(ended.out, HasSubstr("the cache is gone"));
+}
+
+TEST_F(HealthTest, DoctorShowsTheTermThatItReads) {
+  const Ended ended = program_.run("doctor --target store");
+  EXPECT_THAT(ended.out, HasSubstr("n1, in term ")) << ended.err;
+}
 
 TEST_F(HealthTest, ANodeThatComesBackIsValidEvenAtTheSecondTry) {
   for (const char* how : {"well", "once"}) {

@@ -71,6 +71,12 @@ TEST_F(CrashCheckTest, ANodeMayGiveUpWhileTcpBacksOff) {
   EXPECT_EQ(verdict(), "valid: ");
 }
 
+TEST_F(CrashCheckTest, NoFaultMakesANodeGiveUpThatOnlyReadsMessages) {
+  story_.does(kSecond, "start-partition").dies(2 * kSecond, "n3", "exited with status 1");
+  rules_.uses_tcp = false;
+  EXPECT_EQ(verdict(), "invalid: n3 exited with status 1 at 2.0 s");
+}
+
 TEST_F(CrashCheckTest, ANodeThatMayStayDownMayNotAccessMemoryWrongly) {
   rules_.may_stay_down = true;
   story_.does(kSecond, "healed").does(2 * kSecond, "restarted", "n2");
