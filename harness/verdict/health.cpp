@@ -43,7 +43,8 @@ std::vector<DownNode> down_nodes(const CheckedRun& run) {
     }
     nodes.push_back(std::move(node));
   }
-  std::ranges::stable_partition(nodes, [](const DownNode& node) { return node.death.has_value(); });
+  std::stable_partition(nodes.begin(), nodes.end(),
+                        [](const DownNode& node) { return node.death.has_value(); });
   return nodes;
 }
 

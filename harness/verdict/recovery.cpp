@@ -120,8 +120,7 @@ std::string why_nothing_was_asked(const History& history) {
     if (!op.error.empty() && !is_refusal_by_rule(op.error)) error = op.error;
   }
   std::erase_if(failed, [&](std::string_view f) { return served.contains(f); });
-  const std::string nothing =
-      "no operation was invoked to see whether the cluster serves in the end";
+  std::string nothing = "no operation was invoked to see whether the cluster serves in the end";
   if (failed.empty()) return nothing;
   return printable(fmt::format("no {} ever succeeded{}, and {}", fmt::join(failed, " or "),
                                error.empty() ? "" : " (" + error.name() + ")", nothing));

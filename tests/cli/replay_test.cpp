@@ -1,4 +1,5 @@
 // faultline test --schedule and faultline replay: a run is done again, exactly.
+#include <fmt/format.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 

@@ -26,10 +26,10 @@ TEST(LogNote, IsReadAsItWasWritten) {
   EXPECT_EQ(ended.line(), "-- faultline, at 3.250 s: it exited with status 1");
   EXPECT_EQ(LogNote::of(ended.line())->at, ended.at);
   EXPECT_EQ(LogNote::of(ended.line())->kind(), LogNote::Kind::ended);
-  EXPECT_EQ(LogNote(0, LogNote::starting(" server")).kind(), LogNote::Kind::starting);
-  EXPECT_EQ(LogNote(0, LogNote::killed()).kind(), LogNote::Kind::killed);
-  EXPECT_EQ(LogNote(0, "a new life, at 10.0.0.1").kind(), LogNote::Kind::started);
-  EXPECT_EQ(LogNote(0, "it is the container db").kind(), LogNote::Kind::other);
+  EXPECT_EQ((LogNote{0, LogNote::starting(" server")}.kind()), LogNote::Kind::starting);
+  EXPECT_EQ((LogNote{0, LogNote::killed()}.kind()), LogNote::Kind::killed);
+  EXPECT_EQ((LogNote{0, "a new life, at 10.0.0.1"}.kind()), LogNote::Kind::started);
+  EXPECT_EQ((LogNote{0, "it is the container db"}.kind()), LogNote::Kind::other);
   for (const char* line : {"up", "-- faultline, at x s: a", "-- faultline, at 1e99 s: a"}) {
     EXPECT_FALSE(LogNote::of(line)) << line;
   }
