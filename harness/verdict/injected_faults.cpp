@@ -36,8 +36,8 @@ std::optional<Report> check_injected_faults(const CheckedRun& run) {
   if (counts.injected.empty() || std::ranges::any_of(counts.injected, happened)) return {};
   const std::string reason = fmt::format(
       "none of the faults that were asked for was injected ({}): give the run a longer "
-      "--time-limit{}, or test without faults (--nemesis none)",
-      fmt::join(run.plan.nemeses, ", "), run.plan.nodes == 1 ? " or more --nodes" : "");
+      "--time-limit, or test without faults (--nemesis none)",
+      fmt::join(run.plan.nemeses, ", "));
   return conclude("faults", {}, {{DoubtKind::too_little_tested, reason}});
 }
 
