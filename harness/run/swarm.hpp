@@ -11,7 +11,7 @@
 
 namespace faultline {
 
-// What there is to draw from for a target with its number of nodes in an environment.
+// A Pool holds what can be drawn for a target with its number of nodes in an environment.
 struct Pool {
   struct Nemesis {
     std::string name;

@@ -15,8 +15,8 @@
 namespace faultline {
 namespace {
 
-// Who was to lead when all was healed and never did, so that nobody read what it holds; empty:
-// nobody.
+// Names a node that was to lead after the last heal and never did, so that nobody read what it
+// holds. Returns an empty text if there is none.
 std::string did_not_lead(const History& history) {
   std::map<std::string, std::string> left;  // and why
   std::string asked;

@@ -93,8 +93,8 @@ std::vector<Period> when_asked(std::vector<Attempt> attempts, Time end) {
   return periods;
 }
 
-// What was tried after `heal` though it had never succeeded before: it may be the client that
-// cannot do it. Empty if anything had.
+// Says what was tried after `heal` though it had never succeeded before, since the client may be
+// unable to do it. Returns an empty text if any of it had succeeded.
 std::set<std::string_view> never_served(const History& history, std::size_t heal) {
   std::set<std::string_view> served;
   std::set<std::string_view> tried;

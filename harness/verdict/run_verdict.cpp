@@ -131,7 +131,7 @@ std::size_t decisive_part(const Checking& checking) {
   for (std::size_t i = checking.parts.size(); i-- > first;) {
     const Report& part = checking.parts[i];
     if (checking.roles[i] != CheckRole::cause || part.verdict != verdict) continue;
-    // That too little was tested explains nothing else.
+    // A check that only tested too little explains no other result.
     if (!part.findings.empty() || part.doubts.front().kind != DoubtKind::too_little_tested)
       return i;
   }

@@ -16,7 +16,7 @@ using testing::HasSubstr;
 using testing::IsEmpty;
 using testing::StartsWith;
 
-// What a client got each 10 ms.
+// The pairs say how often a client got each answer, one every 10 ms.
 Duration slow_start_of(const std::vector<std::pair<int, Op>>& many) {
   History history;
   for (const auto& [count, completed] : many) {
