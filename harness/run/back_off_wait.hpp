@@ -10,9 +10,9 @@
 
 namespace faultline {
 
-// Returns until when the controller is to wait, once it has healed the faults in `nemesis_ops`.
-// That is `now` if the back-off leaves the system at least half of the recovery bound, or if a
-// schedule has an op for an earlier time. `schedule` may be null.
+// Returns the time until which the controller waits after it has healed the faults in
+// `nemesis_ops`. The controller does not wait if the back-off leaves the system at least half of
+// the recovery bound, or if a schedule has an op for an earlier time. `schedule` may be null.
 Time end_of_healing(const History& nemesis_ops, Time now, Duration recovery_bound,
                     const Schedule* schedule);
 
