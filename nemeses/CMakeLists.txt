@@ -2,6 +2,7 @@ faultline_library(faultline_nemeses SOURCES
   aim.cpp
   clock.cpp
   compose.cpp
+  context.cpp
   cuts.cpp
   disk.cpp
   disk_corruption.cpp

@@ -38,22 +38,19 @@ struct NemesisContext {
   bool is_slow = false;
   std::shared_ptr<Impairment> impaired = std::make_shared<Impairment>();
   Duration time_limit = 0;  // of the run's main phase
+  // Counts the faults that were aimed at a leader, so that several leaders are struck in turn.
+  std::shared_ptr<std::size_t> leader_turn = std::make_shared<std::size_t>();
+
+  // Returns the nodes among which random faults happen, in order.
+  std::vector<NodeId> victims() const { return target->layout(environment->size()).victims; }
 };
 
 // Returns the word for a fault that is aimed at the leader. If the target has no leader, it draws a
-// node and returns its name.
-inline std::string leader_or_any(const NemesisContext& context, Rng& rng) {
-  if (context.target->has_leader()) return kLeader;
-  return node_name(static_cast<NodeId>(rng.between(0, context.environment->size() - 1)));
-}
+// victim and returns its name.
+std::string leader_or_any(const NemesisContext& context, Rng& rng);
 
-// The node that is meant by kLeader or kEvent. Nothing: there is none now.
-inline Task<std::optional<NodeId>> node_meant(const NemesisContext& context,
-                                              std::string_view word) {
-  if (word == kEvent) co_return *context.event;
-  const std::optional<Leader> leader = co_await context.target->leader(*context.environment);
-  co_return leader ? std::optional(leader->node) : std::nullopt;
-}
+// Returns the node that kLeader or kEvent means now, or nullopt if no such node is a victim.
+Task<std::optional<NodeId>> node_meant(const NemesisContext& context, std::string_view word);
 
 inline NemesisContext nemesis_context(Environment& environment, Target& target) {
   NetworkPower* network = environment.powers().network;

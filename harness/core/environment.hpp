@@ -170,6 +170,8 @@ class ProgramPower {
   virtual Result<std::unique_ptr<RunningProgram>> start(const ProgramStart& start) = 0;
 };
 
+class TerminationPower;  // termination_power.hpp
+
 struct Powers {
   NetworkPower* network = nullptr;
   ProcessPower* processes = nullptr;
@@ -177,6 +179,7 @@ struct Powers {
   HostingPower* hosting = nullptr;
   LaunchingPower* launching = nullptr;
   ProgramPower* programs = nullptr;
+  TerminationPower* termination = nullptr;
 };
 
 // A Promise that the nodes of a cluster have broken, and which of them, by what.

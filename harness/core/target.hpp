@@ -12,7 +12,18 @@
 
 namespace faultline {
 
-class VersionPower;  // version_power.hpp
+class OwnFaultPower;  // own_fault_power.hpp
+class VersionPower;   // version_power.hpp
+
+// Says which nodes play which part in a run. They differ only in a cluster with several roles.
+struct ClusterLayout {
+  std::vector<NodeId> victims;  // Random faults strike only these nodes. They are in order.
+  int nodes_with_clients = 0;   // Clients connect to the first so many nodes.
+  // A client's program lives on after an info, so the next process must have the same node.
+  bool keeps_clients = false;
+
+  NodeId node_of(Process process) const { return process % nodes_with_clients; }
+};
 
 // The members of the cluster: voters decide, learners only follow.
 struct Membership {
@@ -45,6 +56,8 @@ class MembershipPower {
 class MaintenancePower {
  public:
   virtual ~MaintenancePower() = default;
+  virtual bool can_compact() const { return true; }
+  virtual bool can_defragment() const { return true; }
   // Throws away what was before the last `kept` changes. Error: why not, or that it is not known.
   virtual Task<Result<void>> compact(std::int64_t kept) = 0;
   // Gives back the space that a node's data no longer needs; it may serve nobody meanwhile.
@@ -68,6 +81,8 @@ struct Holdings {
 class ContentsPower {
  public:
   virtual ~ContentsPower() = default;
+  // Returns false for a node whose role holds no data. It is never asked.
+  virtual bool has_contents([[maybe_unused]] NodeId node) const { return true; }
   virtual Task<Result<Holdings>> holdings(NodeId node) = 0;  // error: why it does not say
 };
 
@@ -87,6 +102,7 @@ class LogPower {
 struct Leader {
   NodeId node = 0;
   std::optional<std::uint64_t> term;
+  std::vector<NodeId> others;  // These lead, too, where each part of the data has its own leader.
 
   // Not explicit: of most only the node is of interest.
   Leader(NodeId who, std::optional<std::uint64_t> when = std::nullopt) : node(who), term(when) {}
@@ -156,6 +172,14 @@ class Target {
   // Null if nobody but clients can write to its log. The same.
   virtual std::unique_ptr<LogPower> log([[maybe_unused]] Environment& environment) {
     return nullptr;
+  }
+  // Returns null if the target has no faults of its own. The target owns the power.
+  virtual OwnFaultPower* own_faults([[maybe_unused]] Environment& environment) { return nullptr; }
+  // Returns the layout of a cluster of `size` nodes. By default all nodes are alike.
+  virtual ClusterLayout layout(int size) const {
+    ClusterLayout alike{{}, size};
+    for (NodeId node = 0; node < size; ++node) alike.victims.push_back(node);
+    return alike;
   }
   // Returns null if the run names no versions. The target owns the power.
   virtual VersionPower* versions([[maybe_unused]] Environment& environment) { return nullptr; }

@@ -184,6 +184,12 @@ class ValidatingTarget final : public Target {
     return target_->log(environment);
   }
 
+  OwnFaultPower* own_faults(Environment& environment) override {
+    return target_->own_faults(environment);
+  }
+
+  ClusterLayout layout(int size) const override { return target_->layout(size); }
+
   VersionPower* versions(Environment& environment) override {
     return target_->versions(environment);
   }

@@ -87,6 +87,14 @@ struct TargetEntry {
   std::string folder = {};
   std::string file = {};
   std::string hides = {};  // another of its name, which comes with the program
+  // The names of the faults that only this target has. --nemesis takes them.
+  std::vector<std::string> own_faults = {};
+  // Returns the default of --recovery-bound for the plan's settings. Null: the usual one.
+  std::function<Duration(const TestPlan& plan)> recovery_bound = nullptr;
+  // Downloads the programs that the target names into the cache. Null: it names none.
+  std::function<Result<void>()> install_programs = nullptr;
+  // Like `version`, for a target whose version may depend on the plan's settings.
+  std::function<local::Attempt<std::string>(const TestPlan& plan)> version_for = nullptr;
 };
 
 // Can its clients carry out the workload?

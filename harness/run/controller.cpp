@@ -124,9 +124,10 @@ class RunningTest {
     const LaunchingPower* const launching = parts_.environment->powers().launching;
     first_key_ = hooks_.first_key;
     if (launching != nullptr && launching->has_own_programs()) first_key_ = first_fresh_key();
-    setup.connect = [this](Process process) {
-      const NodeId home = process % parts_.environment->size();
-      auto client = parts_.target->connect(*parts_.environment, home, process);
+    const ClusterLayout layout = parts_.target->layout(parts_.environment->size());
+    if (layout.keeps_clients) setup.process_period = layout.nodes_with_clients;
+    setup.connect = [this, layout](Process process) {
+      auto client = parts_.target->connect(*parts_.environment, layout.node_of(process), process);
       return first_key_ == 0 ? std::move(client) : with_fresh_keys(std::move(client), first_key_);
     };
     setup.record = [this](const Op& op) {

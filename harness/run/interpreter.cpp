@@ -101,7 +101,8 @@ Gen Interpreter::take_completions(Gen gen) {
     setup_.record(op);
     gen = update(gen, context_, op);
     if (op.type == OpType::info && !op.is_nemesis()) {
-      processes_[static_cast<std::size_t>(thread)] += setup_.concurrency;
+      processes_[static_cast<std::size_t>(thread)] +=
+          std::lcm(setup_.concurrency, setup_.process_period);
       workers_[static_cast<std::size_t>(thread)].client.reset();
     }
   }

@@ -22,6 +22,9 @@ struct InterpreterSetup {
   Clock* clock = nullptr;
   Nemesis* nemesis = nullptr;
   int concurrency = 1;
+  // After an info a thread's process number grows by the least common multiple of this and the
+  // concurrency. So the number of nodes here keeps each thread with its node.
+  int process_period = 1;
   // A client for a process; called again, for the new process, when the old one is retired.
   std::function<std::unique_ptr<Client>(Process)> connect;
   // Given every event as it happens: the journal. Throws if it cannot be recorded.

@@ -33,7 +33,8 @@ InterpreterSetup KeyReader::setup() {
   setup.nemesis = parts_.nemesis.get();
   setup.concurrency = plan_.concurrency;
   setup.connect = [this](Process process) {
-    return parts_.target->connect(*parts_.environment, process % plan_.nodes, process);
+    const NodeId node = parts_.target->layout(plan_.nodes).node_of(process);
+    return parts_.target->connect(*parts_.environment, node, process);
   };
   setup.record = [this](const Op& op) { reads_.push_back(op); };
   return setup;
