@@ -32,7 +32,18 @@ faultline_library(faultline_target_parts
 faultline_library(faultline_http COLD SOURCES http_connection.cpp LINK faultline_core)
 
 # Where the versions of real programs come from.
-faultline_library(faultline_versions COLD SOURCES version_source.cpp LINK faultline_environments)
+set(FAULTLINE_INSTALL_SCRIPT ${CMAKE_CURRENT_BINARY_DIR}/install_script.cpp)
+set(embed ${PROJECT_SOURCE_DIR}/cmake/embed.cmake)
+set(script ${CMAKE_CURRENT_SOURCE_DIR}/install_programs.sh)
+add_custom_command(OUTPUT ${FAULTLINE_INSTALL_SCRIPT}
+  COMMAND ${CMAKE_COMMAND} -DOUTPUT=${FAULTLINE_INSTALL_SCRIPT} -DNAMESPACE=faultline
+    -DTEXTS=kInstallScript=${script} -P ${embed}
+  DEPENDS ${script} ${embed} VERBATIM)
+faultline_library(faultline_versions COLD SOURCES
+  programs.cpp
+  version_source.cpp
+  ${FAULTLINE_INSTALL_SCRIPT}
+  LINK faultline_environments)
 
 faultline_library(faultline_raft
   SOURCES

@@ -96,7 +96,9 @@ Result<VersionSource> find_version(const std::string& word, std::span<const Vers
     const bool is_package = what.ends_with(".deb") && fs::is_regular_file(what, ignored);
     if (!is_package && !fs::is_directory(what, ignored)) {
       std::vector<std::string> names{kInstalledVersion};
-      for (const VersionSource& each : known) names.push_back(each.name);
+      for (const VersionSource& each : known) {
+        if (each.name != kInstalledVersion) names.push_back(each.name);
+      }
       return Error{
           fmt::format("expected a folder, a .deb file, image:NAME, or one of the names: {}",
                       fmt::join(names, ", "))};
@@ -247,7 +249,9 @@ Result<std::vector<VersionSource>> find_versions(std::span<const std::string> wo
 Result<void> prepare_version(const VersionSource& version) {
   Result<void> done;
   std::error_code ignored;
-  if (!version.package.empty() || !version.prepare.empty() || !version.image.empty()) {
+  if (!version.programs.empty()) {
+    done = install_programs(version.programs);
+  } else if (!version.package.empty() || !version.prepare.empty() || !version.image.empty()) {
     done = fill(version);
   } else if (!version.folder.empty() && !fs::is_directory(version.folder, ignored)) {
     done = Error{"there is no folder " + printable(version.folder)};
@@ -270,7 +274,9 @@ std::vector<std::string> with_version(const std::string& folder, std::vector<std
   // A shell extends the PATH, since on another machine it is that machine's.
   std::string script = R"(export FAULTLINE_VERSION_FOLDER="$0" PATH=")";
   for (const char* const place : kProgramFolders) script += fmt::format("$0{}:", place);
-  script += R"($PATH"; exec "$@")";
+  script += R"($PATH"; )";
+  if (has_installed_programs(folder)) script += fmt::format(R"(. "$0/{}"; )", kProgramVariables);
+  script += R"(exec "$@")";
   command.insert(command.begin(), {"sh", "-c", script, folder});
   return command;
 }

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "harness/core/result.hpp"
+#include "targets/programs.hpp"
 
 namespace faultline {
 
@@ -18,6 +19,7 @@ struct VersionSource {
   std::string package = {};  // a Debian package that is unpacked into the folder; or empty
   std::vector<std::string> prepare = {};  // a command that fills the folder; or empty
   std::string image = {};  // a container image that is exported into the folder; or empty
+  std::vector<PackagedProgram> programs = {};  // that are installed into the folder; or empty
 };
 
 // Returns the directory in which Faultline keeps files for the user from run to run.
@@ -47,8 +49,8 @@ Result<std::vector<VersionSource>> find_versions(std::span<const std::string> wo
                                                  std::span<const VersionSource> known,
                                                  bool in_containers);
 
-// Unpacks the package or the image, or runs the command, if the version has one. Returns an error
-// if that fails, or if there is no folder afterwards.
+// Unpacks the package or the image, installs the programs, or runs the command, if the version has
+// one. Returns an error if that fails, or if there is no folder afterwards.
 Result<void> prepare_version(const VersionSource& version);
 
 // Returns the path of a program in the folder of a version, or an empty text.

@@ -91,6 +91,27 @@ std::vector<VersionSource> described_versions(const DescribedFolder& target) {
   return all;
 }
 
+// Returns the releases of the target's first program that the plan names. A folder or a version of
+// the file with the same name takes precedence.
+std::vector<VersionSource> named_releases(const DescribedFolder& target, const TestPlan& plan) {
+  const std::vector<PackagedProgram>& programs = target.description.programs;
+  if (programs.empty() || has_own_nodes(plan.environment)) return {};
+  std::vector<VersionSource> releases{{"installed", folder_of_programs(programs)}};
+  releases.front().programs = programs;
+  for (const std::string& word : plan.versions) {
+    VersionSource release{without_version_name(word)};
+    std::error_code ignored;
+    if (!is_release_number(release.name) || fs::is_directory(release.name, ignored) ||
+        release.name.ends_with(".deb")) {
+      continue;
+    }
+    release.programs = with_release(programs, release.name);
+    release.folder = folder_of_programs(release.programs);
+    releases.push_back(std::move(release));
+  }
+  return releases;
+}
+
 // The rules say nothing about a version that the file does not name.
 Result<void> check_version_order(const DescribedFolder& target, const std::string& from,
                                  const std::string& to) {
@@ -169,8 +190,9 @@ Result<std::string> ask_version(const DescribedFolder& target, const std::string
 
 Result<std::vector<VersionSource>> versions_of(const DescribedFolder& target,
                                                const TestPlan& plan) {
-  auto versions =
-      find_versions(plan.versions, described_versions(target), has_own_nodes(plan.environment));
+  std::vector<VersionSource> known = described_versions(target);
+  for (VersionSource& release : named_releases(target, plan)) known.push_back(std::move(release));
+  auto versions = find_versions(plan.versions, known, has_own_nodes(plan.environment));
   for (std::size_t i = 1; versions && i < versions->size(); ++i) {
     const auto allowed = check_version_order(target, (*versions)[i - 1].name, (*versions)[i].name);
     if (!allowed) return allowed.error();

@@ -80,6 +80,7 @@ struct Read {
   TargetDescription description;
   std::vector<Setting> settings;  // of the description
 
+  std::string programs() const { return folder_of_programs(description.programs); }
   DescribedFolder described() const { return {name, path, description}; }
 
   // Returns the words of a command that runs here and not on a node. Its only placeholder is
@@ -95,12 +96,34 @@ struct Read {
 };
 using ReadFolder = std::shared_ptr<const Read>;
 
+// Returns the command that installs what the target needs.
+std::string install_command(const ReadFolder& read) {
+  std::error_code ignored;
+  const bool is_found_by_name = !is_built_in(read->name) && !is_ambiguous(read->name) &&
+                                fs::equivalent(folder_named(read->name), read->path, ignored);
+  return own_command("doctor --install --target " +
+                     shell_word(is_found_by_name ? read->name : read->path.string()));
+}
+
+local::Attempt<void> check_installed(const ReadFolder& read) {
+  const std::string programs = read->programs();
+  if (programs.empty() || has_installed_programs(programs)) return {};
+  return local::Obstacle(fmt::format("{}: its programs are not installed", read->name),
+                         "run: " + install_command(read));
+}
+
 Result<std::unique_ptr<Target>> make_target(const ReadFolder& read, const TestPlan& plan) {
   const auto settings = Settings::parse(read->name, read->settings, plan.settings);
   if (!settings) return settings.error();
   auto versions = versions_of(read->described(), plan);
   if (!versions) return versions.error();
   folder::FolderOptions options;
+  if (!versions->empty() && !versions->front().programs.empty()) {
+    options.programs = versions->front().folder;
+  } else {
+    if (const auto there = check_installed(read); !there) return Error(there.error());
+    options.programs = read->programs();
+  }
   options.versions = std::move(*versions);
   options.name = read->name;
   options.folder = read->path.string();
@@ -145,6 +168,14 @@ local::Attempt<void> check_program(const ReadFolder& read, const folder::Templat
   if (depends) return {};
   const std::string path = read->words({program}).front();
   if (!local::find_program(path).empty()) return {};
+  const std::string programs = read->programs();
+  if (!programs.empty() && path.find('/') == std::string::npos) {
+    // A run with other releases does not need these programs.
+    if (!has_installed_programs(programs) || !program_of_version(programs, path).empty()) return {};
+    return local::Obstacle(
+        fmt::format("{}: there is no program {} in {} or in PATH", read->name, path, programs),
+        "correct 'programs', or run: " + install_command(read));
+  }
   if (only_lacks_permission(path)) {
     return Error{
         fmt::format("{}: {} is not executable: chmod +x {}", read->name, path, shell_word(path))};
@@ -202,7 +233,10 @@ TargetEntry entry_of(const ReadFolder& read) {
   entry.settings = read->settings;
   entry.make = [read](const TestPlan& plan) { return make_target(read, plan); };
   if (!description.version.empty()) {
-    entry.version = [read] { return ask_version(read->described()); };
+    entry.version = [read] { return ask_version(read->described(), read->programs()); };
+  }
+  if (!description.programs.empty()) {
+    entry.install_programs = [read] { return install_programs(read->description.programs); };
   }
   for (const auto& version : description.versions) entry.versions.push_back(version.name);
   entry.prepare_versions = [read](const TestPlan& plan) {
@@ -210,7 +244,8 @@ TargetEntry entry_of(const ReadFolder& read) {
   };
   entry.packages = description.packages;
   entry.check = [read] {
-    const local::Attempt<void> there = check_node_program(read);
+    local::Attempt<void> there = check_installed(read);
+    if (there) there = check_node_program(read);
     return there ? check_client_programs(read) : there;
   };
   entry.check_clients = [read] { return check_client_programs(read); };
@@ -323,6 +358,10 @@ Result<TargetEntry> read_target_folder(const std::string& name) {
   return Error{fmt::format("{}{}; there are: {}; or give the path of a folder with a {}",
                            kNoSuchName, meant.empty() ? "" : fmt::format(" (is it {}?)", meant),
                            fmt::join(names, ", "), kTargetFile)};
+}
+
+Result<TargetDescription> description_of(const TargetEntry& target) {
+  return folder::read_description(target.file, target.folder, known_workloads());
 }
 
 std::vector<TargetEntry> targets_in_folders() {

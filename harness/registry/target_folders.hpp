@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "harness/registry/registry.hpp"
+#include "targets/folder/description.hpp"
 
 namespace faultline {
 
@@ -18,6 +19,9 @@ Result<TargetEntry> read_target_folder(const std::string& name);
 // How a plan names a target: a path without the name of the file, and so that its last part is a
 // name. What is no folder is returned as it is.
 std::string target_folder_name(const std::string& given);
+
+// Returns what the file of a target says. The target must be a folder.
+Result<folder::TargetDescription> description_of(const TargetEntry& target);
 
 // All that are found by a name alone, in order. One whose file is wrong says so in its doc.
 std::vector<TargetEntry> targets_in_folders();

@@ -19,6 +19,7 @@
 #include "harness/core/version_power.hpp"
 #include "targets/ability.hpp"
 #include "targets/folder/template.hpp"
+#include "targets/programs.hpp"
 
 namespace faultline::folder {
 
@@ -122,6 +123,7 @@ struct TargetDescription {
   std::string about;
   std::vector<std::string> packages;  // Debian's
   Command version;
+  std::vector<PackagedProgram> programs;     // The first is the system itself.
   std::vector<VersionDescription> versions;  // from the oldest on
   UpgradeRules upgrade;
   bool skips_versions = true;  // an upgrade may leave out some of them

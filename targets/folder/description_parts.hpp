@@ -52,7 +52,7 @@ StatedDescription read_stated(const std::string& name, Fields& fields,
 StatedDescription read_commands(const std::string& name, const Place& place,
                                 const DescriptionParts& parts);
 
-// The fields 'versions' and 'upgrade'. The description has its 'leader' already.
+// The fields 'programs', 'versions' and 'upgrade'. The description has its 'leader' already.
 void read_versions(Fields& fields, const DescriptionParts& parts, TargetDescription& description);
 
 // Clients and the workloads they serve.

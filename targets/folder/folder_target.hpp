@@ -19,6 +19,7 @@ struct FolderOptions {
   std::string name;    // for what is told
   std::string folder;  // its full path
   std::string cache;   // that of its {cache}, which is made if 'install' is to fill it
+  std::string programs;  // the folder in which its programs are installed; empty: it names none
   TargetDescription description;
   Settings settings;
   std::vector<VersionSource> versions;  // prepared; nodes begin with the first

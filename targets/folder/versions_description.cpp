@@ -1,4 +1,4 @@
-// Reads the fields 'versions' and 'upgrade' of a description.
+// Reads the fields 'programs', 'versions' and 'upgrade' of a description.
 #include "targets/folder/description_parts.hpp"
 #include "targets/version_source.hpp"
 
@@ -59,9 +59,27 @@ void read_upgrade_rules(const Place& place, TargetDescription& target) {
   fields.refuse_unknown();
 }
 
+void read_programs(const Place& place, std::vector<PackagedProgram>& programs) {
+  for (const Place& item : place.items(R"(a list such as ["conda:mongodb@8.0.23"])")) {
+    const std::optional<std::string> text = item.text("SOURCE:NAME@VERSION");
+    if (!text) continue;
+    const Result<PackagedProgram> program = parse_program(*text);
+    if (!program) {
+      item.refuse(program.error().message);
+      continue;
+    }
+    for (const PackagedProgram& earlier : programs) {
+      if (earlier.source != program->source || earlier.name != program->name) continue;
+      item.refuse("the list has this program already");
+    }
+    programs.push_back(*program);
+  }
+}
+
 }  // namespace
 
 void read_versions(Fields& fields, const DescriptionParts& parts, TargetDescription& description) {
+  if (const auto programs = fields.find("programs")) read_programs(*programs, description.programs);
   if (const auto versions = fields.find("versions")) {
     Fields all(*versions, R"(an object such as {"1.0": {"folder": "old"}, "1.1": {...}})");
     for (const auto& [name, place] : all.all()) {

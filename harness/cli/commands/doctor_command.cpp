@@ -241,7 +241,21 @@ std::vector<std::string> packages_for(const std::optional<std::string>& name) {
   return packages;
 }
 
+// Root is needed only if a Debian package is missing.
+void install_with_programs(const TargetEntry& target) {
+  std::vector<std::string> packages = folder::missing_packages(target.packages);
+  for (std::string& package : missing_installers(require(description_of(target)).programs)) {
+    packages.push_back(std::move(package));
+  }
+  if (!packages.empty()) install_packages(packages);
+  require(target.install_programs());
+}
+
 void install_missing(const std::optional<std::string>& name) {
+  if (name && given_target(*name).install_programs) {
+    install_with_programs(given_target(*name));
+    return;
+  }
   const std::vector<std::string> packages = packages_for(name);
   if (packages.empty()) {
     fmt::print(stderr, "faultline: nothing is to be installed: {}\n",
@@ -296,7 +310,8 @@ void add_doctor_command(Command& program) {
                     "a setting of that target; may be given several times");
   command.add_flag(
       "--install", options->install,
-      "install missing programs of targets from Debian's packages (as root, or with sudo)");
+      "install what the targets lack: Debian's packages (as root, or with sudo), and with --target "
+      "also its programs");
   command.add_flag("--json", options->json, "print the result as one line of JSON").group =
       kOutputOptions;
   command.add_value("--results", options->results, "DIR", "where runs would be stored");
