@@ -110,13 +110,18 @@ faultline_library(faultline_folder COLD
     folder/http_client.cpp
     folder/http_description.cpp
     folder/http_outcome.cpp
+    folder/leadership.cpp
     folder/line_client.cpp
     folder/line_protocol.cpp
     folder/members.cpp
     folder/missing_packages.cpp
+    folder/node_description.cpp
     folder/ok_value.cpp
     folder/places.cpp
+    folder/preparation.cpp
+    folder/question_clients.cpp
     folder/readiness.cpp
+    folder/roles.cpp
     folder/port_probe.cpp
     folder/program_checker.cpp
     folder/stated_description.cpp

@@ -136,22 +136,24 @@ bool names_version(const folder::Template& text) {
 }
 
 // If nothing leads to the folder, nodes would run the installed programs, and nothing is tested.
-Result<void> check_is_used(const DescribedFolder& target, const VersionSource& version) {
+Result<void> check_is_used_by(const folder::Role& role, const DescribedFolder& target,
+                              const VersionSource& version) {
   const folder::TargetDescription& description = target.description;
   const auto has_placeholder = [](const auto& variable) { return names_version(variable.second); };
-  if (version.folder.empty() || std::ranges::any_of(description.environment, has_placeholder)) {
+  if (version.folder.empty() || std::ranges::any_of(role.environment, has_placeholder) ||
+      std::ranges::any_of(role.files, has_placeholder) ||
+      std::ranges::any_of(role.start, names_version)) {
     return {};
   }
-  if (std::ranges::any_of(description.start, names_version)) return {};
-  const fs::path started = words_of({description.start.front()}, "", "").front();
-  const bool is_fixed = started.is_absolute() && description.start.front().placeholders().empty();
+  const fs::path started = words_of({role.start.front()}, "", "").front();
+  const bool is_fixed = started.is_absolute() && role.start.front().placeholders().empty();
   if (is_fixed && !program_of_version(version.folder, started.filename().string()).empty()) {
     return Error{fmt::format("version {}: nodes would not run it, since 'start' names {}; write {}",
                              version.name, printable(started.string()),
                              printable(started.filename().string()))};
   }
   std::vector<std::string> programs;
-  for (const folder::Command* command : {&description.start, &description.version}) {
+  for (const folder::Command* command : {&role.start, &description.version}) {
     if (std::ranges::any_of(*command, names_version)) return {};
     if (command->empty()) continue;
     std::string program = words_of({command->front()}, target.path, "").front();
@@ -164,6 +166,16 @@ Result<void> check_is_used(const DescribedFolder& target, const VersionSource& v
       "{{version}}",
       version.name, printable(version.folder),
       programs.empty() ? "that 'start' names" : fmt::format("{}", fmt::join(programs, " or ")))};
+}
+
+// One role is enough: the others may run another system, such as the etcd of a database.
+Result<void> check_is_used(const DescribedFolder& target, const VersionSource& version) {
+  Result<void> used;
+  for (const folder::Role& role : target.description.roles) {
+    used = check_is_used_by(role, target, version);
+    if (used) break;
+  }
+  return used;
 }
 
 }  // namespace

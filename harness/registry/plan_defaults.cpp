@@ -86,7 +86,11 @@ Result<TestPlan> complete_plan(const TestPlan& plan, Fields given) {
     result.nodes = nodes > 0 ? nodes : default_plan(result, given, Pool()).nodes;
     given.emplace("--nodes");
   }
-  return default_plan(result, given, pool_of_cluster(result, target));
+  result = default_plan(result, given, pool_of_cluster(result, target));
+  if (target.recovery_bound && !given.contains("--recovery-bound")) {
+    result.recovery_bound = target.recovery_bound(result);
+  }
+  return result;
 }
 
 Fields unusual_fields(const TestPlan& plan) {

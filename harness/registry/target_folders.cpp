@@ -21,6 +21,7 @@
 #include "harness/run/event_wait.hpp"
 #include "targets/folder/closest_name.hpp"
 #include "targets/folder/folder_target.hpp"
+#include "targets/folder/roles.hpp"
 
 namespace faultline {
 namespace {
@@ -112,9 +113,25 @@ local::Attempt<void> check_installed(const ReadFolder& read) {
                          "run: " + install_command(read));
 }
 
+Result<void> check_cluster(const Read& read, const Settings& settings, const TestPlan& plan) {
+  Result<void> fits = folder::check_size(read.description, plan.nodes);
+  if (fits && folder::layout_of(read.description, settings, plan.nodes).victims.empty()) {
+    fits = Error{read.name + ": no role has faults; --nemesis none is for a run without any"};
+  }
+  return fits;
+}
+
+Duration recovery_bound_of(const Read& read, const TestPlan& plan) {
+  const auto settings = Settings::parse(read.name, read.settings, plan.settings);
+  const Duration stated = settings ? read.description.timeouts.recovery.in(*settings) : 0;
+  return stated > 0 ? stated : plan.recovery_bound;
+}
+
 Result<std::unique_ptr<Target>> make_target(const ReadFolder& read, const TestPlan& plan) {
   const auto settings = Settings::parse(read->name, read->settings, plan.settings);
   if (!settings) return settings.error();
+  const Result<void> fits = check_cluster(*read, *settings, plan);
+  if (!fits) return fits.error();
   auto versions = versions_of(read->described(), plan);
   if (!versions) return versions.error();
   folder::FolderOptions options;
@@ -189,7 +206,11 @@ local::Attempt<void> check_program(const ReadFolder& read, const folder::Templat
 local::Attempt<void> check_node_program(const ReadFolder& read) {
   const TargetDescription& description = read->description;
   if (!description.install.empty()) return {};
-  return check_program(read, description.start.front());
+  local::Attempt<void> there;
+  for (const folder::Role& role : description.roles) {
+    if (there) there = check_program(read, role.start.front());
+  }
+  return there;
 }
 
 local::Attempt<void> check_client_programs(const ReadFolder& read) {
@@ -255,6 +276,7 @@ TargetEntry entry_of(const ReadFolder& read) {
       description, [read](const folder::Command& command) { return read->words(command); });
   entry.election = kProgramElection;
   entry.nodes = description.nodes;
+  entry.recovery_bound = [read](const TestPlan& plan) { return recovery_bound_of(*read, plan); };
   entry.installs = !description.install.empty();
   entry.folder = read->path.string();
   return entry;

@@ -129,7 +129,8 @@ class Comparisons final : public Nemesis {
     co_return look;
   }
 
-  Task<Look> ask(const std::vector<NodeId>& nodes) {
+  Task<Look> ask(std::vector<NodeId> nodes) {
+    std::erase_if(nodes, [this](NodeId node) { return !contents_->has_contents(node); });
     Look look;
     std::vector<Task<Result<Holdings>>> questions;
     for (const NodeId node : nodes) questions.push_back(contents_->holdings(node));

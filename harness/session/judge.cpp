@@ -137,7 +137,7 @@ void save_report(const Judgement& judgement, const TestPlan& plan, const RunDire
 
 Result<Judgement> judge(const TestPlan& plan, const RunDirectory& run, RecordedHistory history,
                         const Watch& watch) {
-  const Labels labels{.nodes = nodes_with_clients(plan)};
+  const Labels labels{.nodes = nodes_with_clients(plan, run)};
   auto checked =
       check_run(plan, history.ops, &run, {watch.should_stop, watch.progress, &labels}, Notes::all);
   if (!checked) return checked.error();

@@ -1,5 +1,6 @@
 #include "harness/session/stored_target.hpp"
 
+#include <algorithm>
 #include <fstream>
 #include <sstream>
 
@@ -31,7 +32,41 @@ void find_doubtful_statuses(const Json& json, std::map<std::string, std::string>
   }
 }
 
+Json roles_in(const Json& target) {
+  const Json roles = target.is_object() ? target.value("roles", Json()) : Json();
+  return roles.is_object() ? roles : Json::object();
+}
+
+// Returns whether the target or one of its roles has the field, and does not switch it off.
+bool has_field(const Json& target, const char* field) {
+  const auto has = [field](const Json& part) {
+    return part.contains(field) && part[field] != false;
+  };
+  const Json roles = roles_in(target);
+  return has(target) || std::any_of(roles.begin(), roles.end(), has);
+}
+
 }  // namespace
+
+int nodes_with_clients_in(const std::string& target_file, int nodes) {
+  folder::Problems ignored;
+  const auto json = folder::parse_relaxed(target_file, ignored);
+  if (!json) return nodes;
+  int with = 0;
+  int without = 0;
+  bool rest_has_clients = true;
+  for (const Json& role : roles_in(*json)) {
+    if (!role.is_object()) continue;
+    const bool has_clients = role.value("clients", Json()) != false;
+    const Json count = role.value("nodes", Json());
+    if (count.is_number_integer()) {
+      (has_clients ? with : without) += count.get<int>();
+    } else {
+      rest_has_clients = has_clients;
+    }
+  }
+  return rest_has_clients ? nodes - without : with;
+}
 
 std::optional<std::string> target_file_of(const RunDirectory& run) {
   const std::ifstream file(run.file(folder::kTargetFile), std::ios::binary);
@@ -47,8 +82,8 @@ TargetRules rules_in(const std::string& target_file) {
   folder::Problems ignored;
   const auto json = folder::parse_relaxed(target_file, ignored);
   if (!json || !json->is_object()) return rules;
-  rules.has_ready = json->contains("ready");
-  rules.has_leader = json->contains("leader");
+  rules.has_ready = has_field(*json, "ready");
+  rules.has_leader = has_field(*json, "leader");
   rules.restarts = json->value("restart", Json()) == Json(true);
   const Json failures = json->value("failures", Json());
   rules.patterns = {texts_in(failures, "log"), texts_in(failures, "ignore")};

@@ -16,4 +16,7 @@ std::optional<std::string> target_file_of(const RunDirectory& run);
 // Returns what the text of a target.json says about how its runs are judged.
 TargetRules rules_in(const std::string& target_file);
 
+// Returns how many of the `nodes` have clients, by the roles in the text of a target.json.
+int nodes_with_clients_in(const std::string& target_file, int nodes);
+
 }  // namespace faultline

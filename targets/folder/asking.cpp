@@ -51,15 +51,19 @@ Task<Result<std::string>> ask_node(Asked asked, const Question& question, NodeId
     Result<std::string> answer = co_await ask_by_http(asked, question.http, node);
     co_return answer;
   }
+  if (!question.client.empty()) {
+    std::vector<std::string> argv = asked.places->client_command(question.client, node);
+    Result<std::string> answer =
+        co_await asked.clients->ask(std::move(argv), question.function, node, asked.timeout);
+    co_return answer;
+  }
   Result<std::string> output =
       co_await run_on_node(asked, asked.places->fill(question.run, node), node);
   co_return output;
 }
 
 Task<Result<std::string>> run_on_node(Asked asked, std::vector<std::string> argv, NodeId node) {
-  ProgramStart start;
-  start.host = node;
-  start.argv = std::move(argv);
+  const ProgramStart start = asked.places->on_node(argv, node);
   Result<Finished> finished = co_await run_command(
       *asked.environment->powers().programs, asked.environment->clock(), start, asked.timeout);
   if (!finished) co_return finished.error();
@@ -67,7 +71,7 @@ Task<Result<std::string>> run_on_node(Asked asked, std::vector<std::string> argv
   if (finished->status != 0) {
     const std::string& errors = finished->errors;
     const std::string said = errors.empty() ? *result : errors.substr(errors.rfind('\n') + 1);
-    result = Error{fmt::format("{}: exited with status {}: {}", fmt::join(start.argv, " "),
+    result = Error{fmt::format("{}: exited with status {}: {}", fmt::join(argv, " "),
                                finished->status, first_line(said))};
   }
   co_return result;

@@ -11,6 +11,7 @@
 #include "harness/core/target.hpp"
 #include "targets/folder/description.hpp"
 #include "targets/folder/places.hpp"
+#include "targets/folder/question_clients.hpp"
 
 namespace faultline::folder {
 
@@ -18,6 +19,7 @@ struct Asked {
   Environment* environment;
   const Places* places;
   Duration timeout;
+  QuestionClients* clients = nullptr;  // It is needed only for questions to a client.
 };
 
 // Error: no answer in time, a status other than 200, or an exit status other than 0; with what was

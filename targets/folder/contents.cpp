@@ -62,31 +62,37 @@ AssertionMark mark_of_verdict(const Result<Finished>& finished, const Json& stat
 
 class FolderContents final : public ContentsPower {
  public:
-  FolderContents(const Question& question, Asked asked) : question_(question), asked_(asked) {}
+  explicit FolderContents(Asked asked) : asked_(asked) {}
+
+  bool has_contents(NodeId node) const override {
+    return !asked_.places->role_of(node).contents.empty();
+  }
 
   Task<Result<Holdings>> holdings(NodeId node) override {
-    const Result<std::string> answer = co_await ask_node(asked_, question_, node);
+    const Role& role = asked_.places->role_of(node);
+    const Question& question = role.contents;
+    if (question.empty()) co_return Error{"its role has no 'contents'"};
+    const Result<std::string> answer = co_await ask_node(asked_, question, node);
     if (!answer) co_return answer.error();
-    std::optional<std::string> data = part_of_answer(*answer, question_.json);
-    const std::optional<std::uint64_t> position = number_in(*answer, question_.number);
-    const bool is_whole =
-        (data || question_.json.empty()) && (position || question_.number.empty());
+    std::optional<std::string> data = part_of_answer(*answer, question.json);
+    const std::optional<std::uint64_t> position = number_in(*answer, question.number);
+    const bool is_whole = (data || question.json.empty()) && (position || question.number.empty());
     if (!is_whole) co_return Error{told_by(node, *answer)};
     Holdings holdings;
-    holdings.now.push_back({"", position, std::move(data).value_or("")});
+    holdings.now.push_back({role.name, position, std::move(data).value_or("")});
     co_return holdings;
   }
 
  private:
-  const Question& question_;
   const Asked asked_;
 };
 
 class JudgedContents final : public InvariantPower {
  public:
-  JudgedContents(const Question& question, const Command& invariant, Asked asked)
-      : contents_(question, asked), question_(question), invariant_(invariant), asked_(asked) {}
+  JudgedContents(const Command& invariant, Asked asked)
+      : contents_(asked), invariant_(invariant), asked_(asked) {}
 
+  bool has_contents(NodeId node) const override { return contents_.has_contents(node); }
   Task<Result<Holdings>> holdings(NodeId node) override { return contents_.holdings(node); }
 
   Task<std::optional<AssertionMark>> check_invariant() override {
@@ -100,7 +106,7 @@ class JudgedContents final : public InvariantPower {
       co_return std::nullopt;
     }
     ProgramStart start;
-    start.argv = asked_.places->fill(invariant_, 0);
+    start.argv = asked_.places->client_command(invariant_, 0);
     start.log = "clients.log";
     start.label = "always";
     const Result<Finished> finished =
@@ -117,20 +123,22 @@ class JudgedContents final : public InvariantPower {
   Task<Json> ask_all() const {
     Asked asked = asked_;
     asked.timeout = kSecond;
+    std::vector<NodeId> nodes;
     std::vector<Task<Result<std::string>>> questions;
     for (NodeId node = 0; node < asked.environment->size(); ++node) {
-      questions.push_back(ask_node(asked, question_, node));
+      if (!has_contents(node)) continue;
+      nodes.push_back(node);
+      questions.push_back(ask_node(asked, asked.places->role_of(node).contents, node));
     }
     const std::vector<Result<std::string>> answers = co_await all_of(std::move(questions));
     Json states = Json::object();
     for (std::size_t i = 0; i < answers.size(); ++i) {
-      if (answers[i]) states[node_name(static_cast<NodeId>(i))] = state_in(*answers[i]);
+      if (answers[i]) states[node_name(nodes[i])] = state_in(*answers[i]);
     }
     co_return states;
   }
 
   FolderContents contents_;
-  const Question& question_;
   const Command& invariant_;
   const Asked asked_;
   std::string last_input_;
@@ -138,10 +146,9 @@ class JudgedContents final : public InvariantPower {
 
 }  // namespace
 
-std::unique_ptr<ContentsPower> make_contents(const Question& question, const Command& invariant,
-                                             Asked asked) {
-  if (invariant.empty()) return std::make_unique<FolderContents>(question, asked);
-  return std::make_unique<JudgedContents>(question, invariant, asked);
+std::unique_ptr<ContentsPower> make_contents(const Command& invariant, Asked asked) {
+  if (invariant.empty()) return std::make_unique<FolderContents>(asked);
+  return std::make_unique<JudgedContents>(invariant, asked);
 }
 
 }  // namespace faultline::folder

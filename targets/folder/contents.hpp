@@ -8,9 +8,8 @@
 
 namespace faultline::folder {
 
-// Refers to the question and the environment, which must outlive it.
+// Each node is asked the question of its role, and compared with the nodes of that role.
 // With an `invariant`, the command of 'always', the result is also an InvariantPower.
-std::unique_ptr<ContentsPower> make_contents(const Question& question, const Command& invariant,
-                                             Asked asked);
+std::unique_ptr<ContentsPower> make_contents(const Command& invariant, Asked asked);
 
 }  // namespace faultline::folder

@@ -12,12 +12,21 @@
 namespace faultline::folder {
 namespace {
 
-constexpr std::int64_t kMostNodes = 99;
-
-bool is_name(std::string_view text) {
-  return !text.empty() && std::ranges::all_of(text, [](unsigned char c) {
-    return std::isalnum(c) != 0 || c == '-' || c == '_' || c == '.';
-  });
+// {"quick": "100", "usual": "5000"}: each choice stands for a text.
+void read_choices(const Place& place, Choice& setting) {
+  if (!place.value().is_object()) {
+    setting.values = place.texts("a list of texts, the default first");
+    return;
+  }
+  for (const auto& [choice, text] : Fields(place, "").all()) {
+    if (choice.empty() || !text.value().is_string()) {
+      text.refuse("expected the name of a choice, and the text that it stands for");
+      continue;
+    }
+    setting.values.push_back(choice);
+    setting.texts[choice] = text.value().get<std::string>();
+  }
+  if (place.value().empty()) place.refuse("expected at least one choice");
 }
 
 std::vector<Choice> read_settings(Fields& fields) {
@@ -26,13 +35,13 @@ std::vector<Choice> read_settings(Fields& fields) {
   if (!place) return settings;
   for (const auto& [name, value] :
        Fields(*place, R"(an object such as {"reads": {"choices": ["log", "local"]}})").all()) {
-    if (!is_name(name)) value.refuse("a name of letters, digits, '-', '_' and '.' is expected");
+    check_name(name, value);
     Choice setting;
     setting.name = name;
     Fields field(value, R"({"choices": [...]})");
     if (const auto about = field.find("about")) setting.about = about->text("a line").value_or("");
     if (const auto choices = field.need("choices", "the values it may have, the default first")) {
-      setting.values = choices->texts("a list of texts, the default first");
+      read_choices(*choices, setting);
     }
     for (const std::string& choice : setting.values) {
       if (choice.find_first_of(", ") != choice.npos) value.refuse("a choice has no comma or blank");
@@ -45,53 +54,14 @@ std::vector<Choice> read_settings(Fields& fields) {
   return settings;
 }
 
-void read_environment(Fields& fields, const DescriptionParts& parts, TargetDescription& target) {
-  const auto place = fields.find("environment");
-  if (!place) return;
-  for (const auto& [name, value] :
-       Fields(*place, R"(an object such as {"LEVEL": "debug"})").all()) {
-    if (name.empty() || name.find('=') != name.npos) value.refuse("this is no variable's name");
-    if (!value.value().is_string()) {
-      value.refuse("expected a text");
-      continue;
-    }
-    target.environment.emplace_back(
-        name, parts.text(value, value.value().get<std::string>(), names_of_nodes()));
-  }
-}
-
-Ready read_ready(const Place& place, const DescriptionParts& parts) {
-  Ready ready;
-  Fields fields(place, R"({"http": URL}, {"tcp": PORT}, {"log": TEXT} or {"run": [...]})");
-  ready.asked = parts.question(place, fields, names_of_nodes());
-  if (const auto port = fields.find("tcp")) {
-    constexpr std::int64_t kMostPorts = 65'535;
-    ready.port = static_cast<std::uint16_t>(port->whole(1, kMostPorts).value_or(0));
-  }
-  if (const auto log = fields.find("log")) ready.log = log->text("a part of a line").value_or("");
+Timeouts read_timeouts(const Place& place, const DescriptionParts& parts) {
+  Timeouts timeouts;
+  Fields fields(place, R"(seconds, such as {"answer": 5, "start": 300, "recovery": 60})");
+  if (const auto found = fields.find("answer")) timeouts.answer = parts.seconds(*found);
+  if (const auto found = fields.find("start")) timeouts.start = parts.seconds(*found);
+  if (const auto found = fields.find("recovery")) timeouts.recovery = parts.seconds(*found);
   fields.refuse_unknown();
-  const bool says_how = place.value().is_object() && !place.value().empty();
-  if (place.value().is_object() && !says_how) place.refuse("it does not say how to find out");
-  return ready;
-}
-
-// 'leader' or 'contents', with the name of the number that belongs to it. The field 'always' is
-// read into `always`, unless that is null.
-Question read_question(const Place& place, const char* number, const DescriptionParts& parts,
-                       Command* always = nullptr) {
-  Fields fields(place, R"({"http": URL, "json": POINTER} or {"run": [...]})");
-  Question question = parts.question(place, fields, names_of_nodes());
-  if (const auto json = fields.find("json")) question.json = parts.pointer(*json);
-  if (const auto found = fields.find(number)) question.number = parts.pointer(*found);
-  if (const auto found = always == nullptr ? std::nullopt : fields.find("always")) {
-    *always = parts.command(*found, {"target", "cache"});
-  }
-  fields.refuse_unknown();
-  if (place.value().is_object() && !place.value().contains("run") &&
-      !place.value().contains("http")) {
-    place.refuse("it does not say whom to ask: 'run' or 'http'");
-  }
-  return question;
+  return timeouts;
 }
 
 Members read_members(const Place& place, const DescriptionParts& parts) {
@@ -150,28 +120,21 @@ TargetDescription read_target(const Place& all, const std::filesystem::path& fol
   if (const auto about = fields.find("about")) target.about = about->text("a line").value_or("");
   target.settings = read_settings(fields);
   const auto install = fields.find("install");
-  const DescriptionParts parts(folder, target.settings, install.has_value());
+  DescriptionParts parts(folder, target.settings, install.has_value());
+  read_lists(fields, parts, target);
   if (install) target.install = parts.command(*install, names_of_nodes());
-  if (const auto start = fields.need("start", "the command that runs a node")) {
-    target.start = parts.command(*start, names_of_nodes());
-  }
   if (const auto restart = fields.find("restart")) {
     target.restart = restart->flag().value_or(false);
   }
   if (const auto failures = fields.find("failures")) target.failures = read_failures(*failures);
   if (const auto allowed = fields.find("may_stay_down")) check_may_stay_down(*allowed);
-  if (const auto nodes = fields.find("nodes")) {
-    target.nodes = static_cast<int>(nodes->whole(1, kMostNodes).value_or(0));
-  }
   read_clients(fields, parts, workloads, target);
-  if (const auto ready = fields.find("ready")) target.ready = read_ready(*ready, parts);
-  if (const auto leader = fields.find("leader")) {
-    target.leader = read_question(*leader, "term", parts);
+  read_nodes(fields, parts, target);
+  if (const auto sync = fields.find("sync")) target.sync = parts.flag(*sync);
+  if (const auto limits = fields.find("timeouts")) target.timeouts = read_timeouts(*limits, parts);
+  if (const auto keeps = fields.find("keep_clients")) {
+    target.keeps_clients = keeps->flag().value_or(false);
   }
-  if (const auto contents = fields.find("contents")) {
-    target.contents = read_question(*contents, "position", parts, &target.invariant);
-  }
-  read_environment(fields, parts, target);
   if (const auto packages = fields.find("packages")) {
     target.packages = packages->texts(R"(names of Debian packages: ["redis-server"])");
   }
@@ -185,6 +148,11 @@ TargetDescription read_target(const Place& all, const std::filesystem::path& fol
 }
 
 }  // namespace
+
+const std::string& text_of_setting(const TargetDescription& target, const Settings& settings,
+                                   const std::string& name) {
+  return std::ranges::find(target.settings, name, &Choice::name)->text_of(settings.text(name));
+}
 
 Result<TargetDescription> read_description(const std::string& text,
                                            const std::filesystem::path& folder,

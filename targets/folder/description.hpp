@@ -20,6 +20,7 @@
 #include "targets/ability.hpp"
 #include "targets/folder/template.hpp"
 #include "targets/programs.hpp"
+#include "targets/setting.hpp"
 
 namespace faultline::folder {
 
@@ -33,15 +34,30 @@ struct Url {  // of a node, http://{address}:PORT/...
   bool empty() const { return port == 0; }
 };
 
-// Something that a node is asked: by a command or by a GET. At most one of them is there.
+// A flag or a time that the file states, or leaves to a setting.
+template <class T>
+struct Settable {
+  T fixed{};
+  std::string setting = {};  // Its name; if it is empty, `fixed` holds.
+  std::map<std::string, T> by_choice = {};
+
+  T in(const Settings& settings) const {
+    return setting.empty() ? fixed : by_choice.at(settings.text(setting));
+  }
+};
+
+// Something that a node is asked: by a command, by a GET, or through a client program that keeps
+// running. At most one of them is there.
 struct Question {
   Command run;
   Url http;
+  Command client;
+  std::string function;  // The client is asked for this: "ready", "leader" or "contents".
   std::string json;  // where it stands in the answer, a JSON pointer; empty: all of it
   // Where a number stands that belongs to it: of a leader its term, of contents their position;
   // empty: nowhere.
   std::string number;
-  bool empty() const { return run.empty() && http.empty(); }
+  bool empty() const { return run.empty() && http.empty() && client.empty(); }
 };
 
 // When a node is up: all that is there must hold.
@@ -57,6 +73,46 @@ struct Choice {
   std::string about;
   std::vector<std::string> values;  // the first is the default
   bool drawn = false;
+  std::map<std::string, std::string> texts;  // {set:NAME} becomes these in place of the values.
+
+  const std::string& text_of(const std::string& value) const {
+    return texts.contains(value) ? texts.at(value) : value;
+  }
+};
+
+// The placeholder {list:NAME}: a text for each node, or several words of a command for each node.
+struct NodeList {
+  std::vector<Template> each;
+  bool is_words = false;
+  std::string separator = ",";
+  std::string role;  // If it is empty, the list has the nodes of all roles.
+  bool leaves_out_own_node = false;
+};
+
+// Says how a node is prepared, started and asked.
+struct NodeDescription {
+  std::vector<std::pair<std::string, Template>> environment;
+  std::vector<std::pair<std::string, Template>> files;  // by their paths in the node's directory
+  Command start;
+  std::vector<Command> setup;
+  Ready ready;
+  Question leader;
+  Question contents;
+};
+
+// A kind of node. It has the target's fields where it states none of its own, except `setup`.
+struct Role : NodeDescription {
+  std::string name;  // It is empty if the file names no roles.
+  int nodes = 0;     // The role with 0 has the nodes that the others leave.
+  bool has_clients = true;
+  Settable<bool> has_faults{true};
+};
+
+// The time limits that the file states. The others are 0.
+struct Timeouts {
+  Settable<Duration> answer;
+  Settable<Duration> start;
+  Settable<Duration> recovery;
 };
 
 // How an operator changes who the members are. {member} is the node that it is about.
@@ -119,7 +175,7 @@ struct VersionDescription {
   std::string image;
 };
 
-struct TargetDescription {
+struct TargetDescription : NodeDescription {
   std::string about;
   std::vector<std::string> packages;  // Debian's
   Command version;
@@ -128,21 +184,25 @@ struct TargetDescription {
   UpgradeRules upgrade;
   bool skips_versions = true;  // an upgrade may leave out some of them
   std::vector<Choice> settings;
-  std::vector<std::pair<std::string, Template>> environment;
+  std::map<std::string, NodeList> lists;
+  std::vector<Role> roles;  // There is at least one. Those with clients come first.
   Command install;
-  Command start;
+  Settable<bool> sync;  // All disks are synced when the cluster is up.
+  Timeouts timeouts;
+  bool keeps_clients = false;  // A client's program lives on after an info.
   bool restart = false;  // a node whose program has ended is started again
   FailureRules failures;
-  int nodes = 0;  // if nobody says otherwise; 0: it does not matter
-  Ready ready;
-  Question leader;
-  Question contents;
+  int nodes = 0;      // if nobody says otherwise; 0: it does not matter
   Command invariant;  // judges the contents of all nodes together, again and again
   std::optional<Members> members;
   std::vector<ClientDescription> clients;
   std::vector<Service> services;  // never empty; the first is the default
   std::vector<StatedDescription> stated;
 };
+
+// Returns what {set:NAME} becomes.
+const std::string& text_of_setting(const TargetDescription& target, const Settings& settings,
+                                   const std::string& name);
 
 // A workload that there is, and what its clients must be able to do.
 struct KnownWorkload {

@@ -4,7 +4,9 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <cctype>
 #include <charconv>
+#include <cmath>
 #include <sstream>
 #include <system_error>
 
@@ -25,6 +27,25 @@ std::uint16_t port_in(std::string_view text) {
 
 bool takes_port(std::string_view placeholder) {
   return placeholder == "peers" || placeholder == "nodes";
+}
+
+bool takes_role(std::string_view placeholder) {
+  return placeholder == "count" || placeholder == "first" || placeholder == "addresses";
+}
+
+std::string listed(const Names& names) {
+  return names.empty() ? "none" : fmt::format("{}", fmt::join(names, ", "));
+}
+
+std::optional<bool> flag_in(const Json& json) {
+  return json.is_boolean() ? std::optional(json.get<bool>()) : std::nullopt;
+}
+
+std::optional<Duration> seconds_in(const Json& json) {
+  constexpr double kMinSeconds = 0.01;
+  constexpr double kMaxSeconds = 3600;
+  if (!json.is_number() || json < kMinSeconds || json > kMaxSeconds) return std::nullopt;
+  return std::llround(json.get<double>() * static_cast<double>(kSecond));
 }
 
 // What somebody may have meant: "{nodes:8080}" who wrote {node:8080}. Empty: who knows.
@@ -48,15 +69,23 @@ std::string as_words(const std::string& line) {
 
 }  // namespace
 
+void check_name(const std::string& name, const Place& place) {
+  const auto is_allowed = [](unsigned char c) {
+    return std::isalnum(c) != 0 || c == '-' || c == '_' || c == '.';
+  };
+  if (name.empty() || !std::ranges::all_of(name, is_allowed)) {
+    place.refuse("a name of letters, digits, '-', '_' and '.' is expected");
+  }
+}
+
 const Names& names_of_nodes() {
-  static const Names names{"target",    "cache", "node",  "index", "address",
-                           "addresses", "peers", "nodes", "data",  "version"};
+  static const Names names = with(names_of_clients(), {"data"});
   return names;
 }
 
 const Names& names_of_clients() {
-  static const Names names{"target",  "cache",     "node",  "index",
-                           "address", "addresses", "peers", "nodes"};
+  static const Names names{"target", "cache", "node",  "index",  "address", "addresses", "peers",
+                           "nodes",  "count", "first", "number", "role",    "list",      "version"};
   return names;
 }
 
@@ -72,7 +101,7 @@ std::string DescriptionParts::wrong_with(const Placeholder& placeholder, const N
     for (const Choice& setting : settings_) settings.push_back(setting.name);
     if (std::ranges::count(settings, argument) > 0) return {};
     return fmt::format("there is no setting '{}' in 'settings'; there are: {}", argument,
-                       settings.empty() ? "none" : fmt::format("{}", fmt::join(settings, ", ")));
+                       listed(settings));
   }
   const std::string meant = meant_by(placeholder, names);
   if (std::ranges::count(names, name) == 0) {
@@ -82,11 +111,65 @@ std::string DescriptionParts::wrong_with(const Placeholder& placeholder, const N
         placeholder.text(), meant.empty() ? "" : fmt::format("; is it {}?", meant),
         fmt::join(names, ", "), name);
   }
+  if (name == "list") {
+    if (lists_.contains(argument)) return {};
+    Names lists;
+    for (const auto& [known, list] : lists_) lists.push_back(known);
+    return fmt::format("there is no list '{}' in 'lists'; there are: {}", argument, listed(lists));
+  }
+  if (takes_role(name) && !argument.empty() && port_in(argument) == 0) {
+    return wrong_with_role(argument);
+  }
   if (argument.empty() || (takes_port(name) && port_in(argument) != 0)) return {};
   if (takes_port(name)) {
     return fmt::format("{}: expected a port, as in {{{}:7000}}", placeholder.text(), name);
   }
   return fmt::format("{}: it is written {}", placeholder.text(), meant);
+}
+
+std::string DescriptionParts::wrong_with_role(const std::string& name) const {
+  if (std::ranges::count(roles_, name) > 0) return {};
+  return fmt::format("there is no role '{}' in 'roles'; there are: {}", name, listed(roles_));
+}
+
+bool DescriptionParts::is_list_of_words(const Placeholder& placeholder) const {
+  const auto list = lists_.find(placeholder.argument);
+  return placeholder.name == "list" && list != lists_.end() && list->second.is_words;
+}
+
+std::string DescriptionParts::role(const Place& place) const {
+  std::string name = place.text("the name of a role").value_or("");
+  const std::string wrong = name.empty() ? "" : wrong_with_role(name);
+  if (!wrong.empty()) place.refuse(wrong);
+  return name;
+}
+
+template <class T>
+Settable<T> DescriptionParts::settable(const Place& place, std::optional<T> (*read)(const Json&),
+                                       const char* expected) const {
+  if (const std::optional<T> fixed = read(place.value())) return {*fixed};
+  const auto setting = std::ranges::find_if(settings_, [&](const Choice& one) {
+    return place.value() == Placeholder{"set", one.name}.text();
+  });
+  if (setting == settings_.end()) {
+    place.refuse(fmt::format(R"(expected {}, or "{{set:NAME}}" of a setting)", expected));
+    return {};
+  }
+  Settable<T> result{{}, setting->name};
+  for (const std::string& choice : setting->values) {
+    const std::optional<T> value = read(Json::parse(setting->text_of(choice), nullptr, false));
+    if (!value) place.refuse(fmt::format("expected {}, but a choice is '{}'", expected, choice));
+    result.by_choice[choice] = value.value_or(T{});
+  }
+  return result;
+}
+
+Settable<bool> DescriptionParts::flag(const Place& place) const {
+  return settable(place, flag_in, "true or false");
+}
+
+Settable<Duration> DescriptionParts::seconds(const Place& place) const {
+  return settable(place, seconds_in, "seconds, from 0.01 to 3600");
 }
 
 Template DescriptionParts::text(const Place& place, const std::string& text, const Names& names,
@@ -95,6 +178,9 @@ Template DescriptionParts::text(const Place& place, const std::string& text, con
   for (const Placeholder& placeholder : read.placeholders()) {
     const std::string wrong = wrong_with(placeholder, names);
     if (!wrong.empty()) place.refuse(wrong);
+    if (is_list_of_words(placeholder)) {
+      place.refuse(placeholder.text() + " stands for words, so it must be a whole argument");
+    }
   }
   return read;
 }
@@ -133,7 +219,12 @@ Command DescriptionParts::command(const Place& place, const Names& names) const 
     const std::string word = item.value().get<std::string>();
     if (command.empty() && word.empty()) item.refuse("expected the name of a program");
     check_file(item, word);
-    command.push_back(text(item, word, names));
+    const Template whole(word);
+    const std::vector<Placeholder> placeholders = whole.placeholders();
+    const bool stands_for_words =
+        !command.empty() && placeholders.size() == 1 && placeholders[0].text() == word &&
+        is_list_of_words(placeholders[0]) && wrong_with(placeholders[0], names).empty();
+    command.push_back(stands_for_words ? whole : text(item, word, names));
   }
   return command;
 }

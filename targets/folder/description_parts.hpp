@@ -3,6 +3,7 @@
 #pragma once
 
 #include <filesystem>
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -24,6 +25,10 @@ class DescriptionParts {
   DescriptionParts(std::filesystem::path folder, std::vector<Choice> settings, bool installs)
       : folder_(std::move(folder)), settings_(std::move(settings)), installs_(installs) {}
 
+  // Placeholders may name these roles and lists from now on.
+  void add_roles(Names roles) { roles_ = std::move(roles); }
+  void add_lists(std::map<std::string, NodeList> lists) { lists_ = std::move(lists); }
+
   // Each refuses what it cannot read, and then returns what is empty.
   Template text(const Place& place, const std::string& text, const Names& names,
                 Quoting quoting = Quoting::none) const;
@@ -32,16 +37,37 @@ class DescriptionParts {
   // {"run": [...]} or {"http": URL}; the caller reads and refuses other fields.
   Question question(const Place& place, Fields& fields, const Names& names) const;
   std::string pointer(const Place& place) const;
+  std::string role(const Place& place) const;  // the name of one
+  // A value, or "{set:NAME}" of a setting all of whose choices are such values.
+  Settable<bool> flag(const Place& place) const;
+  Settable<Duration> seconds(const Place& place) const;
   const std::filesystem::path& folder() const { return folder_; }
 
  private:
   std::string wrong_with(const Placeholder& placeholder, const Names& names) const;
+  std::string wrong_with_role(const std::string& name) const;
+  bool is_list_of_words(const Placeholder& placeholder) const;
+  template <class T>
+  Settable<T> settable(const Place& place, std::optional<T> (*read)(const Json&),
+                       const char* expected) const;
   void check_file(const Place& place, const std::string& word) const;
 
   std::filesystem::path folder_;
   std::vector<Choice> settings_;
   bool installs_;
+  Names roles_;
+  std::map<std::string, NodeList> lists_;
 };
+
+// Refuses the place if `name` cannot stand in a placeholder or on a command line.
+void check_name(const std::string& name, const Place& place);
+
+// Reads the field 'lists', and tells `parts` of them and of the names of the roles.
+void read_lists(Fields& fields, DescriptionParts& parts, TargetDescription& description);
+
+// Reads 'roles', 'nodes', and the fields of a NodeDescription. The description has its clients
+// already.
+void read_nodes(Fields& fields, const DescriptionParts& parts, TargetDescription& description);
 
 // A workload that is stated in the file: {"operations": [...], "check": [...]}. Leaves the field
 // 'client' to the caller.

@@ -1,30 +1,28 @@
 #include "targets/folder/folder_target.hpp"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
-#include <filesystem>
+#include <map>
 #include <optional>
-#include <system_error>
 #include <utility>
 #include <vector>
 
 #include "harness/core/rng.hpp"
 #include "harness/core/test_commands.hpp"
-#include "harness/core/tools/all_of.hpp"
-#include "harness/core/tools/assertion_files.hpp"
-#include "harness/core/tools/run_command.hpp"
 #include "harness/environments/containers/image_power.hpp"
 #include "targets/folder/asking.hpp"
 #include "targets/folder/command_client.hpp"
 #include "targets/folder/contents.hpp"
 #include "targets/folder/http_client.hpp"
+#include "targets/folder/leadership.hpp"
 #include "targets/folder/line_client.hpp"
 #include "targets/folder/members.hpp"
 #include "targets/folder/missing_packages.hpp"
 #include "targets/folder/places.hpp"
+#include "targets/folder/preparation.hpp"
 #include "targets/folder/readiness.hpp"
+#include "targets/folder/roles.hpp"
 #include "targets/folder/store_value.hpp"
 #include "targets/readiness_by.hpp"
 
@@ -32,13 +30,20 @@ namespace faultline {
 namespace folder {
 namespace {
 
-// A command costs a process a node, so who leads is not asked more often.
-constexpr Duration kLeaderInterval = kSecond;
+FolderOptions with_stated_timeouts(FolderOptions options) {
+  const Timeouts& stated = options.description.timeouts;
+  if (const Duration start = stated.start.in(options.settings)) options.start_timeout = start;
+  if (const Duration answer = stated.answer.in(options.settings)) {
+    options.answer_timeout = answer;
+    options.command_timeout = std::max(options.command_timeout, answer + kSecond);
+  }
+  return options;
+}
 
 class FolderTarget final : public Target, private VersionPower {
  public:
   explicit FolderTarget(FolderOptions options)
-      : options_(std::move(options)),
+      : options_(with_stated_timeouts(std::move(options))),
         description_(options_.description),
         client_(*client_for(description_, options_.workload, options_.needs)) {}
 
@@ -53,16 +58,7 @@ class FolderTarget final : public Target, private VersionPower {
 
   Task<Result<void>> install(Environment& environment) override {
     look_at(environment);
-    if (std::ranges::any_of(description_.install, [](const Template& word) {
-          return std::ranges::count(word.placeholders(), "cache", &Placeholder::name) > 0;
-        })) {
-      std::error_code error;
-      std::filesystem::create_directories(options_.cache, error);
-      if (error) co_return Error{fmt::format("{}: {}", options_.cache, error.message())};
-    }
-    Result<void> installed =
-        co_await run_on_all(environment, description_.install, "install", options_.install_timeout);
-    co_return installed;
+    return install_on_nodes(options_, asked(environment, options_.command_timeout));
   }
 
   std::unique_ptr<Client> connect(Environment& environment, NodeId node, Process process) override {
@@ -71,10 +67,16 @@ class FolderTarget final : public Target, private VersionPower {
     if (client_.program.empty()) {
       HttpClientOptions options;
       options.object = options_.needs.object;
+      options.op_timeout = options_.answer_timeout;
       return make_http_client(environment, node, client_, *places_, std::move(options));
     }
     LineClientOptions options;
-    options.argv = places_->fill(client_.program, node);
+    options.argv = places_->client_command(client_.program, node);
+    options.timeout = options_.answer_timeout;
+    if (description_.keeps_clients) {
+      if (!idle_programs_.contains(node)) idle_programs_[node] = std::make_shared<IdlePrograms>();
+      options.idle = idle_programs_[node];
+    }
     options.object = options_.needs.object;
     options.functions = options.object == "store" ? functions_of_store() : options_.needs.functions;
     options.first_answer = first_answer_;
@@ -83,33 +85,31 @@ class FolderTarget final : public Target, private VersionPower {
   }
 
   Task<std::optional<Leader>> leader(Environment& environment) override {
-    if (description_.leader.empty() || environment.powers().launching == nullptr)
-      co_return std::nullopt;
+    if (!has_leader() || environment.powers().launching == nullptr) co_return std::nullopt;
     look_at(environment);
-    const Time now = environment.clock().now();
-    if (!description_.leader.run.empty() && asked_at_ && now < *asked_at_ + kLeaderInterval) {
-      co_return leader_;
-    }
-    asked_at_ = now;
-    std::vector<Task<std::optional<Leader>>> questions;
-    for (NodeId node = 0; node < environment.size(); ++node) {
-      questions.push_back(leader_by(environment, node));
-    }
-    why_no_leader_.clear();
-    const std::vector<std::optional<Leader>> said = co_await all_of(std::move(questions));
-    leader_ = leader_of(said);
-    co_return leader_;
+    std::optional<Leader> leader = co_await leadership_->leader();
+    co_return leader;
   }
 
   std::string why_no_leader() const override {
-    return description_.leader.empty() ? "its target.json has no 'leader'" : why_no_leader_;
+    if (!has_leader()) return "its target.json has no 'leader'";
+    return leadership_ ? leadership_->why_no_leader() : "";
   }
 
-  bool has_leader() const override { return !description_.leader.empty(); }
-  std::vector<ReportedTerm> take_terms() override { return std::exchange(terms_, {}); }
+  bool has_leader() const override { return asks_for(description_, &Role::leader); }
+
+  std::vector<ReportedTerm> take_terms() override {
+    return leadership_ ? leadership_->take_terms() : std::vector<ReportedTerm>();
+  }
+
+  ClusterLayout layout(int size) const override {
+    return layout_of(description_, options_.settings, size);
+  }
 
   std::unique_ptr<ReadinessPower> readiness(Environment& environment) override {
-    if (environment.powers().launching == nullptr || !has_ready(description_.ready)) return nullptr;
+    const bool says_when = std::ranges::any_of(
+        description_.roles, [](const Role& role) { return has_ready(role.ready); });
+    if (environment.powers().launching == nullptr || !says_when) return nullptr;
     look_at(environment);
     return readiness_by([this](NodeId node) { return readiness_->why_down(node); },
                         options_.start_timeout);
@@ -128,13 +128,12 @@ class FolderTarget final : public Target, private VersionPower {
 
   std::unique_ptr<ContentsPower> contents(Environment& environment) override {
     const Powers powers = environment.powers();
-    const Question& question = description_.contents;
-    if (question.empty() || powers.launching == nullptr || powers.programs == nullptr) {
+    if (!asks_for(description_, &Role::contents) || powers.launching == nullptr ||
+        powers.programs == nullptr) {
       return nullptr;
     }
     look_at(environment);
-    return make_contents(question, description_.invariant,
-                         asked(environment, options_.command_timeout));
+    return make_contents(description_.invariant, asked(environment, options_.command_timeout));
   }
 
   VersionPower* versions(Environment& environment) override {
@@ -160,13 +159,14 @@ class FolderTarget final : public Target, private VersionPower {
       return {};
     }
     places_->set_version(node, options_.versions[version].folder);
-    return environment_->powers().launching->launch(node, command_line(node));
+    return environment_->powers().launching->launch(node, places_->start_command(node));
   }
 
   Task<std::string> why_not_up(NodeId node) override {
     replaced_at_ = std::min(replaced_at_, environment_->clock().now());
     // A program that prints a text may end at once afterwards.
-    const bool can_ask = !description_.ready.asked.empty() || description_.ready.port != 0;
+    const Ready& ready = places_->role_of(node).ready;
+    const bool can_ask = !ready.asked.empty() || ready.port != 0;
     if (!can_ask) co_await sleep_until(environment_->clock(), replaced_at_ + kTrialTime);
     std::string why = co_await readiness_->why_down(node);
     co_return why;
@@ -185,7 +185,7 @@ class FolderTarget final : public Target, private VersionPower {
       for (const VersionSource& version : options_.versions) names.push_back(version.image);
       Result<void> there;
       if (images != nullptr && !names.empty()) there = co_await images->begin_with(names);
-      if (there) there = co_await readiness_->wait_until_up();
+      if (there) there = co_await bring_up(environment);
       co_return there;
     }
     if (!powers.launching->is_installed()) {
@@ -195,26 +195,46 @@ class FolderTarget final : public Target, private VersionPower {
     if (powers.launching->has_own_files()) {
       std::vector<std::string> needed(
           {options_.folder, description_.install.empty() ? options_.folder : options_.cache});
+      if (!options_.programs.empty()) needed.push_back(options_.programs);
       for (const VersionSource& version : options_.versions) {
         if (!version.folder.empty()) needed.push_back(version.folder);
       }
       Result<void> brought = powers.launching->bring(needed);
       if (!brought) co_return brought;
     }
+    Result<void> written =
+        co_await write_files(options_, asked(environment, options_.command_timeout));
+    if (!written) co_return written;
     for (NodeId node = 0; node < environment.size(); ++node) {
-      Result<void> launched = powers.launching->launch(node, command_line(node));
+      Result<void> launched = powers.launching->launch(node, places_->start_command(node));
       if (!launched)
         co_return Error{fmt::format("{}: {}", options_.name, launched.error().message)};
     }
-    Result<void> up = co_await readiness_->wait_until_up();
+    Result<void> up = co_await bring_up(environment);
+    co_return up;
+  }
+
+  // Takes the cluster from nodes that were just started to one that works.
+  Task<Result<void>> bring_up(Environment& environment) {
+    const Asked nodes = asked(environment, options_.command_timeout);
+    const Time begin = environment.clock().now();
+    Result<void> up;  // named: g++ 12 takes the temporary for uninitialized
+    if (has_setup(description_)) {
+      up = co_await readiness_->wait_until(Readiness::Stage::listening, begin);
+      if (up) up = co_await run_setup(options_, nodes, begin + options_.start_timeout);
+    }
+    if (up) up = co_await readiness_->wait_until(Readiness::Stage::up, begin);
+    if (up && description_.sync.in(options_.settings)) up = co_await sync_disks(options_, nodes);
     co_return up;
   }
 
   void look_at(Environment& environment) {
     if (places_) return;
     places_.emplace(*environment.powers().launching, environment.size(), options_.folder,
-                    options_.cache, options_.settings);
-    readiness_.emplace(options_, environment, *places_);
+                    options_.cache, options_.settings, &description_, options_.programs);
+    question_clients_ = std::make_unique<QuestionClients>(environment, options_.answer_timeout);
+    readiness_.emplace(options_, asked(environment, options_.command_timeout));
+    leadership_.emplace(asked(environment, options_.status_timeout));
     environment_ = &environment;
     const bool has_folders =
         !options_.versions.empty() && !environment.powers().launching->has_own_programs();
@@ -248,101 +268,19 @@ class FolderTarget final : public Target, private VersionPower {
   }
 
   Asked asked(Environment& environment, Duration timeout) const {
-    return {&environment, &*places_, timeout};
-  }
-
-  std::vector<std::pair<std::string, std::string>> variables(NodeId node) const {
-    std::vector<std::pair<std::string, std::string>> all;
-    for (const auto& [name, value] : description_.environment) {
-      all.emplace_back(name, places_->fill(value, node));
-    }
-    return all;
-  }
-
-  std::vector<std::string> command_line(NodeId node) const {
-    // The version comes last, so that it is first in a PATH that the target sets, too.
-    const std::string version = places_->value_of({"version", ""}, node).text();
-    const auto argv = with_version(version, places_->fill(description_.start, node));
-    std::vector<std::string> words;
-    for (const auto& [name, value] : variables(node)) words.push_back(name + "=" + value);
-    if (!words.empty()) words.insert(words.begin(), "env");
-    words.insert(words.end(), argv.begin(), argv.end());
-    return with_assertion_file(std::move(words));
-  }
-
-  // On every node at the same time. Error: the first that does not end well, and what it said.
-  Task<Result<void>> run_on_all(Environment& environment, const Command& command, const char* what,
-                                Duration timeout) const {
-    Result<void> done;  // named: g++ 12 takes the temporary for uninitialized
-    if (command.empty()) co_return done;
-    std::vector<Task<Result<void>>> all;
-    for (NodeId node = 0; node < environment.size(); ++node) {
-      all.push_back(run_on(environment, command, what, node, timeout));
-    }
-    const std::vector<Result<void>> results = co_await all_of(std::move(all));
-    for (const Result<void>& result : results) {
-      if (!result) co_return result;
-    }
-    co_return done;
-  }
-
-  Task<Result<void>> run_on(Environment& environment, const Command& command, const char* what,
-                            NodeId node, Duration timeout) const {
-    ProgramStart start;
-    // What it makes is brought to the nodes afterwards, if they have files of their own.
-    start.host = environment.powers().launching->has_own_files() ? kClients : node;
-    start.argv = places_->fill(command, node);
-    start.environment = variables(node);
-    start.log = std::string(what) + ".log";
-    start.label = node_name(node);
-    const Result<Finished> finished =
-        co_await run_command(*environment.powers().programs, environment.clock(), start, timeout);
-    Result<void> result;  // named: as above
-    if (!finished) {
-      result = Error{fmt::format("{}: {} on {}: {}", options_.name, what, node_name(node),
-                                 finished.error().message)};
-    } else if (finished->status != 0) {
-      result =
-          Error{fmt::format("{}: {} on {} exited with status {}\n{}{}", options_.name, what,
-                            node_name(node), finished->status, finished->output, finished->errors)};
-    }
-    co_return result;
-  }
-
-  Task<std::optional<Leader>> leader_by(Environment& environment, NodeId node) {
-    const Question& question = description_.leader;
-    const Duration timeout = question.run.empty() ? options_.status_timeout : kLeaderInterval;
-    const Time begin = environment.clock().now();
-    const auto answer = co_await ask_node(asked(environment, timeout), question, node);
-    if (!answer) {
-      why_no_leader_ = answer.error().message;
-      co_return std::nullopt;
-    }
-    const std::optional<std::uint64_t> term = number_in(*answer, question.number);
-    // A node that is starting may say 0 until it has read its term.
-    if (term > 0U) terms_.push_back({node, *term, begin, environment.clock().now()});
-    const auto named = part_of_answer(*answer, question.json);
-    const auto found = named ? node_in(*named, node, addresses_of(environment)) : std::nullopt;
-    if (!found) {
-      why_no_leader_ =
-          fmt::format("{}: expected the name or address of a node, or true{}",
-                      told_by(node, *answer), question.json.empty() ? "" : " at " + question.json);
-      co_return std::nullopt;
-    }
-    co_return Leader(*found, term);
+    return {&environment, &*places_, timeout, question_clients_.get()};
   }
 
   const FolderOptions options_;
   const TargetDescription& description_;  // of the options
   const ClientDescription& client_;
   std::optional<Places> places_;  // once there is an environment
+  std::unique_ptr<QuestionClients> question_clients_;
   std::optional<Readiness> readiness_;
+  std::optional<Leadership> leadership_;
+  std::map<NodeId, std::shared_ptr<IdlePrograms>> idle_programs_;
   Environment* environment_ = nullptr;
-  Time replaced_at_ = 0;          // when a node last got another version
-  std::optional<Time> asked_at_;  // who leads
-  std::optional<Leader> leader_;  // as it was told then
-  std::string why_no_leader_;     // by one of those who did not say
-  std::vector<ReportedTerm> terms_;
+  Time replaced_at_ = 0;                   // when a node last got another version
   std::shared_ptr<CommandRuns> commands_;  // null: the workload has no test commands
   const std::shared_ptr<FirstAnswer> first_answer_ = std::make_shared<FirstAnswer>();
 };

@@ -22,6 +22,26 @@
 #include "targets/folder/line_protocol.hpp"
 
 namespace faultline::folder {
+
+// The exchange of lines with one running program.
+struct Conversation {
+  Conversation(std::unique_ptr<RunningProgram> running, const asio::any_io_executor& executor)
+      : program(std::move(running)), output(executor, program->output()) {}
+  ~Conversation() { output.release(); }  // the program closes it
+  Conversation(const Conversation&) = delete;
+  Conversation& operator=(const Conversation&) = delete;
+
+  std::unique_ptr<RunningProgram> program;
+  asio::posix::stream_descriptor output;
+  std::string unread;  // said already
+  std::array<char, 1 << 16> buffer{};
+  int answers = 0;         // that were taken as such
+  Time begun = kNever;     // when it had read its first question
+  Duration patience = 0;   // with it, once it has read the question that is open
+  Time deadline = kNever;  // of that question
+  Time watched = kNever;   // the next time that somebody looks at the deadline
+};
+
 namespace {
 
 using boost::system::error_code;
@@ -42,25 +62,6 @@ constexpr Duration kLookAgain = 5 * kMillisecond;
 struct Line {
   std::string text;   // without its end
   std::string fault;  // or what came instead
-};
-
-// With one process.
-struct Conversation {
-  Conversation(std::unique_ptr<RunningProgram> running, const asio::any_io_executor& executor)
-      : program(std::move(running)), output(executor, program->output()) {}
-  ~Conversation() { output.release(); }  // the program closes it
-  Conversation(const Conversation&) = delete;
-  Conversation& operator=(const Conversation&) = delete;
-
-  std::unique_ptr<RunningProgram> program;
-  asio::posix::stream_descriptor output;
-  std::string unread;  // said already
-  std::array<char, 1 << 16> buffer{};
-  int answers = 0;         // that were taken as such
-  Time begun = kNever;     // when it had read its first question
-  Duration patience = 0;   // with it, once it has read the question that is open
-  Time deadline = kNever;  // of that question
-  Time watched = kNever;   // the next time that somebody looks at the deadline
 };
 
 std::string describe(const RunningProgram::End& end) {
@@ -129,6 +130,10 @@ class LineClient final : public Client {
       co_return completion(op, OpType::fail, kUnsupported);
     }
     options_.first_answer->asked = std::min(options_.first_answer->asked, clock_.now());
+    if (!talk_ && options_.idle && !options_.idle->empty()) {
+      talk_ = std::move(options_.idle->back());
+      options_.idle->pop_back();
+    }
     std::string fault = look_between_questions();
     if (fault.empty() && !talk_) fault = co_await begin();
     // Nothing of the op was sent. But whoever loses his program is not who he was.
@@ -142,6 +147,11 @@ class LineClient final : public Client {
     if (fault.empty() && done.type != OpType::info && done.error != kTimeout) {
       if (done.error == kUnsupported) std::erase(options_.functions, done.f);
       keep_account(done);
+      co_return done;
+    }
+    if (fault.empty() && options_.idle && held_.empty()) {
+      options_.idle->push_back(std::exchange(talk_, nullptr));
+      remembers_ = false;
       co_return done;
     }
     // What it held may end with its program, and so must the process that held it.
@@ -243,7 +253,7 @@ class LineClient final : public Client {
     talk->deadline = clock_.now() + (starts ? options_.begin : talk->patience);
     watch(clock_, talk);
     Line line;
-    if (talk->program->send(question(op))) {
+    if (talk->program->send(question(op, options_.idle != nullptr))) {
       if (starts) watch_start(clock_, talk);
       line = co_await next_line(*talk);
     } else {

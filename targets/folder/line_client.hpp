@@ -37,6 +37,11 @@ struct FirstAnswer {
   Duration silence = 60 * kSecond;   // so long a busy machine may hold up those that say nothing
 };
 
+struct Conversation;
+
+// Programs of one node that have reported an info, and wait for the process that takes their place.
+using IdlePrograms = std::vector<std::shared_ptr<Conversation>>;
+
 struct LineClientOptions {
   std::vector<std::string> argv;
   std::string object = "register";  // as in Workload::object()
@@ -49,6 +54,8 @@ struct LineClientOptions {
   std::shared_ptr<FirstAnswer> first_answer = std::make_shared<FirstAnswer>();
   // Returns what to append to the error when no client can answer: "; install ...", or nothing.
   std::function<std::string()> advice = [] { return std::string(); };
+  // Unless this is null, a program lives on after an info of its own, if it holds no lock.
+  std::shared_ptr<IdlePrograms> idle = nullptr;
 };
 
 // Returns the variables of a client's program: FAULTLINE_NODE (n1), FAULTLINE_ADDRESS (of that

@@ -17,18 +17,6 @@ namespace {
 constexpr std::size_t kMostOfAText = 200;
 constexpr int kDeepestAnswer = 20;  // copies of what is nested deeply could exhaust the stack
 
-// Nothing if it is no object of JSON.
-std::optional<Json> object_in(std::string_view line) {
-  bool too_deep = false;
-  const auto look = [&too_deep](int depth, Json::parse_event_t, const Json&) {
-    too_deep = too_deep || depth > kDeepestAnswer;
-    return !too_deep;
-  };
-  Json json = Json::parse(line.begin(), line.end(), look, false);
-  if (too_deep || !json.is_object()) return std::nullopt;
-  return json;
-}
-
 std::optional<OpType> type_in(const Json& answer) {
   const auto found = answer.find("type");
   if (found == answer.end()) return std::nullopt;
@@ -49,6 +37,8 @@ std::string fault_in(const Json& answer, const Op& op) {
       if (value != op.f.name()) return "it answers another question";
     } else if (name == "key") {
       if (value != to_json(op.key)) return "it answers another question";
+    } else if (name == "process") {
+      if (value != op.process) return "it answers another question";
     } else {
       return fmt::format("{} is none of type, value and error", excerpt(name));
     }
@@ -64,10 +54,22 @@ Symbol error_in(const Json& answer) {
 
 }  // namespace
 
-std::string question(const Op& op) {
+std::optional<Json> object_in(std::string_view line) {
+  bool too_deep = false;
+  const auto look = [&too_deep](int depth, Json::parse_event_t, const Json&) {
+    too_deep = too_deep || depth > kDeepestAnswer;
+    return !too_deep;
+  };
+  Json json = Json::parse(line.begin(), line.end(), look, false);
+  if (too_deep || !json.is_object()) return std::nullopt;
+  return json;
+}
+
+std::string question(const Op& op, bool names_process) {
   Json json{{"f", op.f.name()}};
   if (!op.key.is_nothing()) json["key"] = to_json(op.key);
   if (!op.value.is_nothing()) json["value"] = to_json(op.value);
+  if (names_process) json["process"] = op.process;
   return json.dump(-1, ' ', false, Json::error_handler_t::replace) + "\n";
 }
 

@@ -9,14 +9,20 @@
 // it is refused: a misspelt "value" would make a read return nothing.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 
 #include "harness/core/op.hpp"
+#include "harness/json/json_value.hpp"
 
 namespace faultline::folder {
 
-std::string question(const Op& op);  // with the end of its line
+// Returns the line with its end. A program that outlives its process is told whose op it is.
+std::string question(const Op& op, bool names_process = false);
+
+// Returns nullopt if the line is no JSON object, or is nested too deeply.
+std::optional<Json> object_in(std::string_view line);
 
 struct LineAnswer {
   Op completion;

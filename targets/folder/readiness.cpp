@@ -44,25 +44,24 @@ bool has_ready(const Ready& ready) {
   return !ready.asked.empty() || ready.port != 0 || !ready.log.empty();
 }
 
-Task<Result<void>> Readiness::wait_until_up() const {
+Task<Result<void>> Readiness::wait_until(Stage stage, Time begin) const {
   Clock& clock = environment_.clock();
-  const Time begin = clock.now();
+  const bool all_say_when = std::ranges::all_of(
+      options_.description.roles, [](const Role& role) { return has_ready(role.ready); });
   std::string told;
-  Time next_news = begin + std::min(options_.news_interval, options_.start_timeout);
+  Time next_news = std::min(clock.now() + options_.news_interval, begin + options_.start_timeout);
   bool was_out_of_reach = false;
   std::vector<std::string> faults(static_cast<std::size_t>(environment_.size()), "not asked yet");
   Result<void> done;  // named: g++ 12 takes the temporary for uninitialized
   for (;;) {
     for (NodeId node = 0; node < environment_.size(); ++node) {
       std::string& fault = faults[static_cast<std::size_t>(node)];
-      if (!fault.empty()) fault = co_await why_down(node);
+      if (!fault.empty()) fault = co_await why_down(node, stage);
       if (const auto died = early_death(environment_, options_.name)) co_return *died;
     }
     const auto down = std::ranges::find_if_not(faults, &std::string::empty);
-    if (down == faults.end() &&
-        (has_ready(options_.description.ready) || clock.now() >= begin + kTrialTime))
-      break;
-    if (clock.now() >= next_news) {
+    if (down == faults.end() && (all_say_when || clock.now() >= begin + kTrialTime)) break;
+    if (down != faults.end() && clock.now() >= next_news) {
       const auto node = static_cast<NodeId>(down - faults.begin());
       const Listening ports = co_await where_it_listens(environment_, node);
       const std::string what =
@@ -70,7 +69,7 @@ Task<Result<void>> Readiness::wait_until_up() const {
                       to_seconds(clock.now() - begin), *down, ports.text);
       // Some listen so only while they prepare themselves: those have moved by the next time.
       const bool is_in_vain =
-          std::exchange(was_out_of_reach, is_out_of_reach(options_.description.ready, ports));
+          std::exchange(was_out_of_reach, is_out_of_reach(ready_of(node), ports));
       if (clock.now() >= begin + options_.start_timeout || (was_out_of_reach && is_in_vain)) {
         co_return Error{fmt::format("{}; {}", what, end_of_log(environment_, node))};
       }
@@ -83,20 +82,22 @@ Task<Result<void>> Readiness::wait_until_up() const {
   co_return done;
 }
 
-Task<std::string> Readiness::why_down(NodeId node) const {
-  const Ready& ready = options_.description.ready;
+Task<std::string> Readiness::why_down(NodeId node, Stage stage) const {
+  const Ready& ready = ready_of(node);
   const bool is_tail = environment_.powers().launching->has_own_programs();
   if (!ready.log.empty() && !has_printed(environment_.node_log(node), ready.log, is_tail)) {
     co_return fmt::format("it has not printed '{}'", ready.log);
   }
-  if (ready.port != 0) {
-    const std::string fault = co_await why_closed(environment_, node, ready.port, kReadyTimeout);
+  const std::uint16_t port =
+      ready.port == 0 && stage == Stage::listening ? ready.asked.http.port : ready.port;
+  if (port != 0) {
+    const std::string fault = co_await why_closed(environment_, node, port, kReadyTimeout);
     const std::string address = environment_.powers().launching->address(node);
-    if (!fault.empty()) co_return fmt::format("{}:{}: {}", address, ready.port, fault);
+    if (!fault.empty()) co_return fmt::format("{}:{}: {}", address, port, fault);
   }
-  if (ready.asked.empty()) co_return "";
-  const Duration timeout = ready.asked.run.empty() ? kReadyTimeout : options_.command_timeout;
-  const Asked asked{&environment_, &places_, timeout};
+  if (ready.asked.empty() || stage == Stage::listening) co_return "";
+  Asked asked = asked_;
+  if (!ready.asked.http.empty()) asked.timeout = kReadyTimeout;
   const auto answer = co_await ask_node(asked, ready.asked, node);
   co_return answer ? "" : answer.error().message;
 }

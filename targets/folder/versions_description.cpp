@@ -1,5 +1,6 @@
 // Reads the fields 'programs', 'versions' and 'upgrade' of a description.
 #include "targets/folder/description_parts.hpp"
+#include "targets/folder/roles.hpp"
 #include "targets/version_source.hpp"
 
 namespace faultline::folder {
@@ -51,7 +52,7 @@ void read_upgrade_rules(const Place& place, TargetDescription& target) {
     target.upgrade.leader_last = leader->value() == "last";
     if (!target.upgrade.leader_last && leader->value() != "any") {
       leader->refuse(R"(expected "any" or "last")");
-    } else if (target.upgrade.leader_last && target.leader.empty()) {
+    } else if (target.upgrade.leader_last && !asks_for(target, &Role::leader)) {
       leader->refuse("the file has no 'leader' that says who leads");
     }
   }

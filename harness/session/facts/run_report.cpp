@@ -122,7 +122,7 @@ RunPage page_of(const JudgedRun& judged) {
   const DrawableHistory history(judged.history);
   page.timed = history.timed();
   page.operations = read_operations(history.ops());
-  page.operations.nodes = nodes_with_clients(judged.plan);
+  page.operations.nodes = nodes_with_clients(judged.plan, judged.run);
   page.name = name_of(judged.run);
   page.verdict = verdict_of(judged.results);
   const std::string reason = judged.results.value("reason", std::string());

@@ -1,0 +1,285 @@
+// Reads the fields of a description that say what runs on the nodes, for all of them or by role.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <fstream>
+#include <sstream>
+#include <system_error>
+
+#include "targets/folder/description_parts.hpp"
+#include "targets/folder/roles.hpp"
+
+namespace faultline::folder {
+namespace {
+
+constexpr std::int64_t kMaxNodes = 99;
+
+NodeList read_list(const Place& place, const DescriptionParts& parts) {
+  Names names = names_of_clients();
+  std::erase(names, "list");
+  NodeList list;
+  Fields fields(place, R"({"each": "{node}={address}:7000", "separator": ","})");
+  if (const auto each = fields.need("each", "the text for one node")) {
+    list.is_words = each->value().is_array();
+    constexpr const char* kExpected = "a text, or a list of words";
+    for (const Place& word : list.is_words ? each->items(kExpected) : std::vector{*each}) {
+      list.each.push_back(parts.text(word, word.text(kExpected).value_or(""), names));
+    }
+  }
+  if (const auto separator = fields.find("separator")) {
+    if (separator->value().is_string() && !list.is_words) {
+      list.separator = separator->value().get<std::string>();
+    } else {
+      separator->refuse(list.is_words ? "a list of words has no separator" : "expected a text");
+    }
+  }
+  if (const auto role = fields.find("role")) list.role = parts.role(*role);
+  if (const auto others = fields.find("others")) {
+    list.leaves_out_own_node = others->flag().value_or(false);
+  }
+  fields.refuse_unknown();
+  return list;
+}
+
+// A role's entry takes the place of the common one with that name.
+void put(std::vector<std::pair<std::string, Template>>& all, const std::string& name,
+         Template text) {
+  std::erase_if(all, [&name](const auto& entry) { return entry.first == name; });
+  all.emplace_back(name, std::move(text));
+}
+
+bool stays_in_directory(const std::filesystem::path& path) {
+  return path.is_relative() && path.has_filename() && path.filename() != "." &&
+         std::count(path.begin(), path.end(), "..") == 0;
+}
+
+class NodeReader {
+ public:
+  NodeReader(const DescriptionParts& parts, TargetDescription& target)
+      : parts_(parts), target_(target) {}
+
+  void read_all(Fields& fields) {
+    const auto roles = fields.find("roles");
+    if (!roles) (void)fields.need("start", "the command that runs a node");
+    read_node(fields, target_);
+    const auto nodes = fields.find("nodes");
+    if (nodes) target_.nodes = static_cast<int>(nodes->whole(1, kMaxNodes).value_or(0));
+    if (roles) read_roles(*roles, nodes);
+    if (target_.roles.empty()) target_.roles.push_back(common_role());
+    target_.sync.fixed = has_setup(target_);
+  }
+
+ private:
+  Role common_role() const {
+    Role role;
+    static_cast<NodeDescription&>(role) = target_;
+    role.setup.clear();
+    return role;
+  }
+
+  void read_roles(const Place& place, const std::optional<Place>& total) {
+    std::vector<Role>& roles = target_.roles;
+    Fields all(place, R"(an object such as {"broker": {"nodes": 3, "start": [...]}})");
+    for (const auto& [name, own] : all.all()) {
+      Role role = read_role(name, own);
+      const auto without_clients = std::ranges::find(roles, false, &Role::has_clients);
+      const auto position = role.has_clients ? without_clients : roles.end();
+      roles.insert(position, std::move(role));
+    }
+    if (roles.empty() || !roles.front().has_clients) {
+      return place.refuse("expected at least one role that has clients");
+    }
+    int stated = 0;
+    for (const Role& role : roles) stated += role.nodes;
+    const auto open = std::ranges::count(roles, 0, &Role::nodes);
+    if (open > 1) place.refuse("only one role may leave out 'nodes'; it gets the remaining nodes");
+    if (stated + open > kMaxNodes) place.refuse("a cluster has at most 99 nodes");
+    if (total && target_.nodes > 0 &&
+        (open > 0 ? target_.nodes <= stated : target_.nodes != stated)) {
+      total->refuse(fmt::format("the roles need {}{} nodes", open > 0 ? "more than " : "", stated));
+    }
+    if (!total) target_.nodes = stated + (open > 0 ? 1 : 0);
+    if (open == 0) roles.front().nodes = 0;  // so that --nodes changes this role
+  }
+
+  Role read_role(const std::string& name, const Place& place) {
+    check_name(name, place);
+    Role role = common_role();
+    role.name = name;
+    Fields fields(place, R"({"nodes": 3, "start": [...]})");
+    if (role.start.empty()) (void)fields.need("start", "the command that runs a node");
+    read_node(fields, role);
+    if (const auto nodes = fields.find("nodes")) {
+      role.nodes = static_cast<int>(nodes->whole(1, kMaxNodes).value_or(1));
+    }
+    if (const auto found = fields.find("clients")) role.has_clients = found->flag().value_or(true);
+    if (const auto found = fields.find("faults")) role.has_faults = parts_.flag(*found);
+    fields.refuse_unknown();
+    return role;
+  }
+
+  // Changes those parts of `node` that the fields name.
+  void read_node(Fields& fields, NodeDescription& node) {
+    if (const auto found = fields.find("start")) node.start = parts_.command(*found, names_);
+    if (const auto found = fields.find("environment")) read_environment(*found, node);
+    if (const auto found = fields.find("files")) read_files(*found, node);
+    if (const auto found = fields.find("setup")) node.setup = read_setup(*found);
+    if (const auto found = fields.find("ready")) node.ready = read_ready(*found);
+    if (const auto found = fields.find("leader")) node.leader = read_leader(*found);
+    if (const auto found = fields.find("contents")) node.contents = read_contents(*found);
+  }
+
+  void read_environment(const Place& place, NodeDescription& node) const {
+    for (const auto& [name, value] :
+         Fields(place, R"(an object such as {"LEVEL": "debug"})").all()) {
+      if (name.empty() || name.find('=') != std::string::npos) {
+        value.refuse("this is no variable's name");
+      }
+      if (!value.value().is_string()) {
+        value.refuse("expected a text");
+        continue;
+      }
+      put(node.environment, name, parts_.text(value, value.value().get<std::string>(), names_));
+    }
+  }
+
+  void read_files(const Place& place, NodeDescription& node) const {
+    for (const auto& [name, source] :
+         Fields(place, R"(an object such as {"db.conf": "{target}/db.conf"})").all()) {
+      if (!stays_in_directory(name)) source.refuse("expected a file within the node's directory");
+      put(node.files, name, parts_.text(source, read_template(source), names_));
+    }
+  }
+
+  std::string read_template(const Place& place) const {
+    constexpr std::uintmax_t kMaxSize = 60'000;  // The text is an argument of a command.
+    constexpr std::string_view kPrefix = "{target}/";
+    std::string name = place.text("a template, such as {target}/db.conf").value_or("");
+    if (name.empty()) return {};
+    if (name.starts_with(kPrefix)) name.erase(0, kPrefix.size());
+    const std::filesystem::path path = parts_.folder() / name;
+    std::error_code error;
+    const std::uintmax_t size = std::filesystem::file_size(path, error);
+    const std::ifstream file = error ? std::ifstream() : std::ifstream(path, std::ios::binary);
+    if (!file.is_open() || size > kMaxSize) {
+      place.refuse(file.is_open() ? fmt::format("a template has at most {} bytes", kMaxSize)
+                                  : fmt::format("there is no readable file {} in {}", name,
+                                                parts_.folder().string()));
+      return {};
+    }
+    std::ostringstream text;
+    text << file.rdbuf();
+    if (text.str().find('\0') == std::string::npos) return text.str();
+    place.refuse(name + " has zero bytes, as UTF-16 has; save it as UTF-8");
+    return {};
+  }
+
+  std::vector<Command> read_setup(const Place& place) const {
+    const Json& json = place.value();
+    if (!json.is_array() || json.empty() || !json.front().is_array()) {
+      return {parts_.command(place, names_)};
+    }
+    std::vector<Command> commands;
+    for (const Place& item : place.items("commands")) {
+      commands.push_back(parts_.command(item, names_));
+    }
+    return commands;
+  }
+
+  Ready read_ready(const Place& place) const {
+    Ready ready;
+    Fields fields(place, R"({"http": URL}, {"tcp": PORT}, {"log": TEXT} or {"run": [...]})");
+    ready.asked = read_question(place, fields, "ready");
+    if (const auto port = fields.find("tcp")) {
+      constexpr std::int64_t kMaxPort = 65'535;
+      ready.port = static_cast<std::uint16_t>(port->whole(1, kMaxPort).value_or(0));
+    }
+    if (const auto log = fields.find("log")) ready.log = log->text("a part of a line").value_or("");
+    fields.refuse_unknown();
+    if (place.value().is_object() && place.value().empty()) {
+      place.refuse("it does not say how to find out");
+    }
+    return ready;
+  }
+
+  Question read_leader(const Place& place) const {
+    if (place.value() == false) return {};
+    Fields fields(place, kQuestionForm);
+    return read_answered_question(place, fields, "leader", "term");
+  }
+
+  Question read_contents(const Place& place) {
+    if (place.value() == false) return {};
+    Fields fields(place, kQuestionForm);
+    if (const auto always = fields.find("always")) {
+      if (!target_.invariant.empty()) always->refuse("a target has only one 'always'");
+      target_.invariant = parts_.command(*always, {"target", "cache"});
+    }
+    return read_answered_question(place, fields, "contents", "position");
+  }
+
+  // `number` is the name of the field that points to a number in the answer.
+  Question read_answered_question(const Place& place, Fields& fields, const char* function,
+                                  const char* number) const {
+    Question question = read_question(place, fields, function);
+    if (const auto json = fields.find("json")) question.json = parts_.pointer(*json);
+    if (const auto found = fields.find(number)) question.number = parts_.pointer(*found);
+    fields.refuse_unknown();
+    const Json& json = place.value();
+    if (json.is_object() && !json.contains("run") && !json.contains("http") &&
+        !json.contains("client")) {
+      place.refuse("it does not say whom to ask: 'run' or 'http', or 'client'");
+    }
+    return question;
+  }
+
+  Question read_question(const Place& place, Fields& fields, const char* function) const {
+    Question question = parts_.question(place, fields, names_);
+    const auto client = fields.find("client");
+    if (!client) return question;
+    if (!question.empty()) place.refuse("'client' excludes 'run' and 'http'");
+    question.function = function;
+    if (client->value() != true) {
+      question.client = parts_.command(*client, names_of_clients());
+      return question;
+    }
+    for (const ClientDescription& each : target_.clients) {
+      if (question.client.empty()) question.client = each.program;
+    }
+    if (question.client.empty()) {
+      client->refuse("the target has no client program; name a command in place of true");
+    }
+    return question;
+  }
+
+  static constexpr const char* kQuestionForm =
+      R"({"http": URL, "json": POINTER} or {"run": [...]})";
+
+  const DescriptionParts& parts_;
+  TargetDescription& target_;
+  const Names& names_ = names_of_nodes();
+};
+
+}  // namespace
+
+void read_lists(Fields& fields, DescriptionParts& parts, TargetDescription& description) {
+  if (const auto roles = fields.find("roles"); roles && roles->value().is_object()) {
+    Names names;
+    for (const auto& [name, role] : roles->value().items()) names.push_back(name);
+    parts.add_roles(std::move(names));
+  }
+  const auto lists = fields.find("lists");
+  if (!lists) return;
+  for (const auto& [name, place] :
+       Fields(*lists, R"(an object such as {"peers": {"each": "{node}={address}"}})").all()) {
+    check_name(name, place);
+    description.lists[name] = read_list(place, parts);
+  }
+  parts.add_lists(description.lists);
+}
+
+void read_nodes(Fields& fields, const DescriptionParts& parts, TargetDescription& description) {
+  NodeReader(parts, description).read_all(fields);
+}
+
+}  // namespace faultline::folder
