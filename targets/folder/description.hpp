@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <filesystem>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <span>
@@ -129,6 +130,9 @@ struct FailureRules {
   std::vector<std::string> ignore;  // none is one whose lines have one of these texts
 };
 
+struct FirstRequest;  // http_steps.hpp
+struct BodyOutcomes;  // http_steps.hpp
+
 // How a function is carried out by an HTTP request, and what the answer means. A status that is in
 // no list is info for what may have changed something.
 struct HttpCall {
@@ -140,6 +144,8 @@ struct HttpCall {
   std::set<int> ok;                 // empty: 200 to 299
   std::set<int> nothing;            // it is not there: ok, with no value
   std::map<int, std::string> fail;  // it had no effect, and why
+  std::shared_ptr<const BodyOutcomes> outcomes;  // null: the status alone decides
+  std::shared_ptr<const FirstRequest> first;     // null: there is only this request
 };
 
 // A program that speaks lines of JSON, or a request for each function.

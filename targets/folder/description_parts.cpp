@@ -103,6 +103,7 @@ std::string DescriptionParts::wrong_with(const Placeholder& placeholder, const N
     return fmt::format("there is no setting '{}' in 'settings'; there are: {}", argument,
                        listed(settings));
   }
+  if (!argument.empty() && std::ranges::count(names, name + ":" + argument) > 0) return {};
   const std::string meant = meant_by(placeholder, names);
   if (std::ranges::count(names, name) == 0) {
     return fmt::format(

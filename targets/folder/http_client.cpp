@@ -53,11 +53,36 @@ class HttpClient final : public Client {
       co_return completion(op, OpType::fail, Symbol::of("unsupported"));
     }
     const HttpCall& call = found->second;
-    Clock& clock = environment_.clock();
-    const Time deadline = clock.now() + options_.op_timeout;
-    Server server{home_, call.url.port};
-    HttpRequest request = request_of(op, call);
+    const Time deadline = environment_.clock().now() + options_.op_timeout;
+    TakenValues taken;
+    if (call.first) {
+      const std::optional<Symbol> error = co_await ask_first(op, *call.first, deadline, taken);
+      if (error) co_return completion(op, OpType::fail, *error);  // nothing was changed
+    }
+    const HttpAnswer answer = co_await ask(call, request_of(op, call, taken), deadline);
+    co_return outcome(op, options_.object, call, answer);
+  }
+
+ private:
+  // Returns an error if the main request is not to be sent.
+  Task<std::optional<Symbol>> ask_first(const Op& op, const FirstRequest& first, Time deadline,
+                                        TakenValues& taken) {
+    const HttpAnswer answer = co_await ask(first.call, request_of(op, first.call, taken), deadline);
+    const std::optional<Symbol> error = take_values(first, answer, taken);
+    if (error) co_return error;
+    for (const auto& [name, expected] : first.expect) {
+      if (value_text(taken.at(name), Quoting::none) != expected.fill(values_of(op, taken))) {
+        co_return Symbol::of(first.otherwise);
+      }
+    }
+    if (environment_.clock().now() >= deadline) co_return kTimeout;
+    co_return std::nullopt;
+  }
+
+  Task<HttpAnswer> ask(const HttpCall& call, HttpRequest request, Time deadline) {
     constexpr int kMostHops = 5;
+    const Clock& clock = environment_.clock();
+    Server server{home_, call.url.port};
     HttpAnswer answer;
     for (int hops = 0; hops < kMostHops; ++hops) {
       const HttpTimeouts timeouts{options_.connect_timeout,
@@ -69,21 +94,26 @@ class HttpClient final : public Client {
         break;
       }
     }
-    co_return outcome(op, options_.object, call, answer);
+    co_return answer;
   }
 
- private:
-  HttpRequest request_of(const Op& op, const HttpCall& call) const {
-    const auto value = [&](const Placeholder& placeholder, Quoting quoting) {
+  // The result refers to both arguments.
+  Template::Fill values_of(const Op& op, const TakenValues& taken) const {
+    return [this, &op, &taken](const Placeholder& placeholder, Quoting quoting) {
       const std::string& name = placeholder.name;
       if (name == "key") return value_text(op.key, quoting);
       if (name == "process") return value_text(op.process, quoting);
       if (name == "value") return value_text(op.value, quoting);
+      if (name == "taken") return value_text(taken.at(placeholder.argument), quoting);
       const auto position = position_of(name);
       if (!position) return value_text(places_.value_of(placeholder, home_), quoting);
       const Value::List parts = op.value.items();
       return value_text(*position < parts.size() ? parts[*position] : Value(), quoting);
     };
+  }
+
+  HttpRequest request_of(const Op& op, const HttpCall& call, const TakenValues& taken) const {
+    const Template::Fill value = values_of(op, taken);
     HttpRequest request{call.url.path.fill(value), call.body.fill(value), call.method};
     for (const auto& [name, text] : call.headers) {
       request.headers.emplace_back(name, text.fill(value));

@@ -6,8 +6,10 @@
 #include <algorithm>
 #include <array>
 #include <cctype>
+#include <memory>
 
 #include "targets/folder/closest_name.hpp"
+#include "targets/folder/http_steps.hpp"
 
 namespace faultline::folder {
 namespace {
@@ -83,23 +85,59 @@ class JsonBody {
   Template body_;
 };
 
+// Reads a JSON pointer that may be "", which stands for the whole document.
+std::string pointer_or_whole(const Place& place, const DescriptionParts& parts) {
+  return place.value() == Json("") ? std::string() : parts.pointer(place);
+}
+
+BodyOutcomes read_body_outcomes(const Place& place, const DescriptionParts& parts) {
+  BodyOutcomes outcomes;
+  Fields fields(place, R"({"ok": ["true"], "fail": {"false": "conflict"}})");
+  if (const auto json = fields.find("json")) outcomes.json = pointer_or_whole(*json, parts);
+  if (const auto ok = fields.need("ok", "the bodies that mean that it happened")) {
+    const std::vector<std::string> texts = ok->texts(R"(a list of texts: ["true"])");
+    outcomes.ok.insert(texts.begin(), texts.end());
+  }
+  if (const auto fail = fields.find("fail")) {
+    for (const auto& [body, error] : Fields(*fail, R"({"false": "conflict"})").all()) {
+      if (outcomes.ok.contains(body)) error.refuse("this body is in 'ok', too");
+      outcomes.fail[body] = error.text(R"(why it failed, in a word: "conflict")").value_or("");
+    }
+  }
+  fields.refuse_unknown();
+  return outcomes;
+}
+
+FirstRequest::Take read_take(const Place& place, const DescriptionParts& parts) {
+  if (!place.value().is_object()) return {pointer_or_whole(place, parts)};
+  FirstRequest::Take take;
+  Fields fields(place, R"({"json": POINTER, "decode": "base64"})");
+  if (const auto json = fields.need("json", "the place of the value in the answer")) {
+    take.json = pointer_or_whole(*json, parts);
+  }
+  if (const auto decode = fields.find("decode")) {
+    take.is_base64 = decode->value() == Json("base64");
+    if (!take.is_base64) decode->refuse(R"(expected "base64")");
+  }
+  fields.refuse_unknown();
+  return take;
+}
+
 class CallReader {
  public:
-  CallReader(const DescriptionParts& parts, std::string_view function)
-      : parts_(parts), names_(names_of_call(function)) {}
+  CallReader(const DescriptionParts& parts, Names names)
+      : parts_(parts), names_(std::move(names)) {}
 
   HttpCall read(const Place& place) {
-    Fields fields(place, R"({"method": "GET", "url": "http://{address}:PORT/...", ...})");
-    if (const auto url = fields.need("url", "http://{address}:PORT/...")) {
-      call_.url = parts_.url(*url, names_);
+    Fields fields(place, kExpected);
+    if (const auto first = fields.find("first")) {
+      call_.first = std::make_shared<FirstRequest>(CallReader(parts_, names_).read_first(*first));
+      for (const auto& [name, take] : call_.first->take) names_.push_back("taken:" + name);
     }
-    if (const auto method = fields.find("method")) read_method(*method);
-    if (const auto headers = fields.find("headers")) read_headers(*headers);
-    if (const auto body = fields.find("body")) read_body(*body);
-    if (const auto json = fields.find("json")) {
-      // "" is all of it.
-      const bool whole = json->value().is_string() && json->value().get<std::string>().empty();
-      call_.json = whole ? std::string() : parts_.pointer(*json);
+    read_request(fields);
+    if (const auto json = fields.find("json")) call_.json = pointer_or_whole(*json, parts_);
+    if (const auto outcomes = fields.find("outcomes")) {
+      call_.outcomes = std::make_shared<BodyOutcomes>(read_body_outcomes(*outcomes, parts_));
     }
     if (const auto ok = fields.find("ok")) call_.ok = statuses(*ok);
     if (const auto nothing = fields.find("nothing")) {
@@ -112,6 +150,44 @@ class CallReader {
   }
 
  private:
+  static constexpr const char* kExpected =
+      R"({"method": "GET", "url": "http://{address}:PORT/...", ...})";
+
+  void read_request(Fields& fields) {
+    if (const auto url = fields.need("url", "http://{address}:PORT/...")) {
+      call_.url = parts_.url(*url, names_);
+    }
+    if (const auto method = fields.find("method")) read_method(*method);
+    if (const auto headers = fields.find("headers")) read_headers(*headers);
+    if (const auto body = fields.find("body")) read_body(*body);
+  }
+
+  FirstRequest read_first(const Place& place) {
+    FirstRequest first;
+    Fields fields(place, kExpected);
+    read_request(fields);
+    if (const auto ok = fields.find("ok")) call_.ok = statuses(*ok);
+    if (const auto fail = fields.find("fail")) read_fail(*fail);
+    if (const auto take = fields.find("take")) {
+      for (const auto& [name, value] : Fields(*take, R"({"index": "/0/ModifyIndex"})").all()) {
+        first.take[name] = read_take(value, parts_);
+      }
+    }
+    if (const auto expect = fields.find("expect")) {
+      for (const auto& [name, value] : Fields(*expect, R"({"value": "{old}"})").all()) {
+        if (!first.take.contains(name)) value.refuse("'take' has no value of this name");
+        first.expect[name] = parts_.text(value, value.text("a text").value_or(""), names_);
+      }
+    }
+    if (const auto otherwise = fields.find("else")) {
+      first.otherwise = otherwise->text(R"(why it failed, in a word: "mismatch")").value_or("");
+      if (first.expect.empty()) otherwise->refuse("it needs 'expect'");
+    }
+    fields.refuse_unknown();
+    first.call = std::move(call_);
+    return first;
+  }
+
   void read_method(const Place& place) {
     constexpr std::array<std::string_view, 5> kMethods{"GET", "PUT", "POST", "PATCH", "DELETE"};
     const std::string expected = fmt::format("one of {}", fmt::join(kMethods, ", "));
@@ -192,7 +268,7 @@ class CallReader {
   }
 
   const DescriptionParts& parts_;
-  const Names names_;
+  Names names_;
   HttpCall call_;
   std::set<int> seen_;
 };
@@ -211,7 +287,7 @@ std::map<std::string, HttpCall, std::less<>> read_http_calls(
                                fmt::join(known, ", ")));
       continue;
     }
-    calls.emplace(name, CallReader(parts, name).read(value));
+    calls.emplace(name, CallReader(parts, names_of_call(name)).read(value));
   }
   if (place.value().is_object() && place.value().empty()) place.refuse("it has no function");
   return calls;

@@ -7,6 +7,7 @@
 #include <optional>
 
 #include "harness/core/op_error.hpp"
+#include "harness/core/tools/base64.hpp"
 #include "harness/json/json_value.hpp"
 #include "targets/folder/line_protocol.hpp"
 #include "targets/folder/ok_value.hpp"
@@ -43,7 +44,7 @@ std::string_view trimmed(std::string_view text) {
 }
 
 // Nothing: it is not there, or can be no value.
-std::optional<Value> result_in(const std::string& body, const std::optional<std::string>& pointer) {
+std::optional<Value> value_in(const std::string& body, const std::optional<std::string>& pointer) {
   const std::string_view text = trimmed(body);
   const Json json = Json::parse(text, nullptr, false);
   std::optional<Value> value;
@@ -55,8 +56,48 @@ std::optional<Value> result_in(const std::string& body, const std::optional<std:
   } else {
     value = json.is_discarded() ? Value(text) : to_value(json);
   }
-  if (value) value = with_integers(*value);
   return value;
+}
+
+std::optional<Value> result_in(const std::string& body, const std::optional<std::string>& pointer) {
+  const std::optional<Value> value = value_in(body, pointer);
+  return value ? std::optional(with_integers(*value)) : std::nullopt;
+}
+
+// Returns the text by which `outcomes` decides, or nullopt if the body has nothing at the pointer.
+std::optional<std::string> deciding_text(const std::string& body, const BodyOutcomes& outcomes) {
+  if (!outcomes.json) return std::string(trimmed(body));
+  const Json json = Json::parse(body, nullptr, false);
+  const Json::json_pointer where(*outcomes.json);
+  if (json.is_discarded() || !json.contains(where)) return std::nullopt;
+  const Json& part = json.at(where);
+  return part.is_string() ? part.get<std::string>() : part.dump();
+}
+
+// Returns the completion if the body does not say that the operation happened.
+std::optional<Op> unless_ok(const Op& op, const BodyOutcomes& outcomes, const std::string& body) {
+  const std::optional<std::string> text = deciding_text(body, outcomes);
+  if (text && outcomes.ok.contains(*text)) return std::nullopt;
+  if (text && outcomes.fail.contains(*text)) {
+    return completion(op, OpType::fail, Symbol::of(outcomes.fail.at(*text)));
+  }
+  return unknown_outcome(
+      op, Symbol::of(fmt::format("in no list of 'outcomes': {}", excerpt(trimmed(body)))));
+}
+
+// A null stays a null: Consul has one in the place of an empty value.
+std::optional<Value> taken_from(const std::string& body, const FirstRequest::Take& take) {
+  std::optional<Value> value =
+      value_in(body, take.json.empty() ? std::nullopt : std::optional(take.json));
+  if (!value || !take.is_base64 || value->is_nothing()) return value;
+  const auto bytes = value->is_text() ? base64_decode(value->text()) : std::nullopt;
+  return bytes ? std::optional(Value(*bytes)) : std::nullopt;
+}
+
+bool has_ok_status(const HttpCall& call, const HttpAnswer& answer) {
+  const bool is_success = answer.status >= 200 && answer.status < 300;
+  return answer.kind == HttpAnswer::Kind::answered &&
+         (call.ok.empty() ? is_success : call.ok.contains(answer.status));
 }
 
 // An answer of another shape says nothing of the op.
@@ -105,11 +146,28 @@ Op outcome(const Op& op, std::string_view object, const HttpCall& call, const Ht
     done.value = value_of_none(object, op);
     return done;
   }
-  const bool is_success = answer.status >= 200 && answer.status < 300;
-  if (call.ok.empty() ? is_success : call.ok.contains(answer.status)) {
-    return success(op, object, call, answer);
+  if (!has_ok_status(call, answer)) {
+    return unknown_outcome(op, Symbol::of(fmt::format("http-{}", answer.status)));
   }
-  return unknown_outcome(op, Symbol::of(fmt::format("http-{}", answer.status)));
+  const auto other = call.outcomes ? unless_ok(op, *call.outcomes, answer.body) : std::nullopt;
+  return other ? *other : success(op, object, call, answer);
+}
+
+std::optional<Symbol> take_values(const FirstRequest& first, const HttpAnswer& answer,
+                                  TakenValues& taken) {
+  if (!has_ok_status(first.call, answer) || first.call.fail.contains(answer.status)) {
+    return outcome(invocation(f::kRead), "register", first.call, answer).error;
+  }
+  for (const auto& [name, take] : first.take) {
+    const std::optional<Value> value = taken_from(answer.body, take);
+    if (!value) {
+      return malformed_answer(fmt::format("expected {} at '{}', but the first answer is {}",
+                                          take.is_base64 ? "base64" : "a value", take.json,
+                                          excerpt(trimmed(answer.body))));
+    }
+    taken[name] = *value;
+  }
+  return std::nullopt;
 }
 
 }  // namespace faultline::folder

@@ -2,15 +2,22 @@
 // description's lists of statuses. Nothing that may have happened is a fail. A pure function.
 #pragma once
 
+#include <optional>
 #include <string_view>
 
 #include "harness/core/op.hpp"
 #include "targets/folder/description.hpp"
+#include "targets/folder/http_steps.hpp"
 #include "targets/http_connection.hpp"
 
 namespace faultline::folder {
 
 // The completion of `op`, which works on an `object` of that kind.
 Op outcome(const Op& op, std::string_view object, const HttpCall& call, const HttpAnswer& answer);
+
+// Puts the values that the first request takes from its answer into `taken`. Returns the error with
+// which the operation fails if the answer is none that has them.
+std::optional<Symbol> take_values(const FirstRequest& first, const HttpAnswer& answer,
+                                  TakenValues& taken);
 
 }  // namespace faultline::folder

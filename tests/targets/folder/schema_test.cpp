@@ -58,6 +58,9 @@ TEST(TargetSchema, HasTheNamesThatTheReaderKnows) {
                                                         {"upgrade", "/upgrade"},
                                                         {"members", "/members"},
                                                         {"question", "/members/list"},
+                                                        {"first", "/client/http/read/first"},
+                                                        {"take", "/client/http/read/first/take/a"},
+                                                        {"outcomes", "/client/http/read/outcomes"},
                                                         {"call", "/client/http/read"}};
   for (const auto& [definition, place] : places) {
     Names in_schema;
