@@ -28,7 +28,7 @@ Names names_of(const Value& value) {
   const std::string text = !items.empty() && items[0].is_text() ? items[0].text() : "";
   for (std::size_t at = 0; at < text.size();) {
     const std::size_t end = std::min(text.find(' ', at), text.size());
-    if (end > at) names.insert(text.substr(at, end - at));
+    if (end > at) names.insert(text.substr(at, std::min(text.find('=', at), end) - at));
     at = end + 1;
   }
   return names;
@@ -78,15 +78,15 @@ class Situation {
       paused_.clear();
       others_.clear();
       if (!fault.error.empty()) others_["what could not be healed"] = 1;
-    } else if (f == "kill") {
+    } else if (f == "kill" || f == "shut-down") {
       dead_.insert(names.begin(), names.end());
       killed_ = true;
     } else if (f == "pause") {
       paused_.insert(names.begin(), names.end());
     } else if (fault.f == f::kDied) {  // by itself, and nobody need start it again
       died_.insert(names.begin(), names.end());
-    } else if (f == "start" || f == "resume") {
-      started_ = f == "start";
+    } else if (f == "start" || f == "start-up" || f == "resume") {
+      started_ = f != "resume";
       take_away(started_ ? dead_ : paused_, names);
       if (started_) take_away(died_, names);
     } else if (f != "restart" && f != "stall") {  // these leave nothing broken

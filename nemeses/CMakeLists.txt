@@ -13,9 +13,12 @@ faultline_library(faultline_nemeses SOURCES
   maintenance.cpp
   membership.cpp
   node_fault.cpp
+  own_fault.cpp
   packet.cpp
   partition.cpp
   settling.cpp
   stall.cpp
+  stop.cpp
   upgrade.cpp
+  victims.cpp
   LINK faultline_core)

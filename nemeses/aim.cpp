@@ -7,6 +7,8 @@
 #include <string>
 #include <string_view>
 
+#include "nemeses/victims.hpp"
+
 namespace faultline {
 namespace {
 
@@ -27,13 +29,13 @@ std::string of_event(const Shape& shape) {
 }  // namespace
 
 std::optional<Value::List> Aim::draw(Rng& rng) const {
-  Nodes nodes = all_nodes(context_.environment->size());
+  Nodes nodes = context_.victims();
   rng.shuffle(nodes);
   // The leader is worth as much attention as all the blind shapes together.
   const auto led = with_links(led_, nodes);
-  const bool after_event = !led.empty() && *context_.event && rng.chance(1, 2);
+  const bool after_event = !led.empty() && is_after_event(context_, nodes) && rng.chance(1, 2);
   if (after_event || (!led.empty() && context_.target->has_leader() && rng.chance(1, 2))) {
-    const std::int64_t turn = rng.between(0, context_.environment->size() - 1);
+    const std::int64_t turn = rng.between(0, std::ssize(nodes) - 1);
     const Shape& shape = *rng.pick(led);
     return Value::List{after_event ? of_event(shape) : shape.name, turn};
   }
@@ -70,7 +72,7 @@ Task<std::optional<Value::List>> Aim::settle(Value::List drawn) const {
   const Shape* const shape = led_shape(name);
   const auto first = co_await node_meant(context_, shape->name == name ? kLeader : kEvent);
   if (!first) co_return std::nullopt;
-  Nodes nodes = with_first(*first, context_.environment->size());
+  Nodes nodes = circle_of(context_, *first);
   const std::int64_t turn = drawn.size() > 1 ? drawn[1].integer() : 0;
   if (nodes.size() > 1) {
     const auto others = static_cast<std::int64_t>(nodes.size()) - 1;

@@ -154,8 +154,8 @@ class Clocks final : public Nemesis {
       std::string node = leader_or_any(context_, rng);
       return {{std::move(node), steps, draw()}};
     }
-    const int size = context_.environment->size();
-    Nodes nodes = all_nodes(size);
+    Nodes nodes = context_.victims();
+    const int size = static_cast<int>(nodes.size());
     rng.shuffle(nodes);
     const bool each_its_own = rng.chance(1, 3);
     if (!each_its_own) nodes.resize(static_cast<std::size_t>(draw_count(rng, size)));
@@ -180,9 +180,9 @@ class Clocks final : public Nemesis {
   Task<bool> find_leader(Settings& settings) const {
     for (Setting& setting : settings) {
       if (setting.node != kLeader) continue;
-      const auto leader = co_await context_.target->leader(*context_.environment);
+      const auto leader = co_await node_meant(context_, kLeader);
       if (!leader) co_return false;
-      setting.node = node_name(leader->node);
+      setting.node = node_name(*leader);
     }
     co_return true;
   }

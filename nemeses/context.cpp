@@ -1,7 +1,8 @@
 #include "nemeses/context.hpp"
 
-#include <algorithm>
 #include <cstdint>
+
+#include "nemeses/victims.hpp"
 
 namespace faultline {
 
@@ -13,21 +14,7 @@ std::string leader_or_any(const NemesisContext& context, Rng& rng) {
 }
 
 Task<std::optional<NodeId>> node_meant(const NemesisContext& context, std::string_view word) {
-  std::vector<NodeId> nodes;
-  if (word == kEvent) {
-    if (*context.event) nodes.push_back(**context.event);
-  } else {
-    const std::optional<Leader> leader = co_await context.target->leader(*context.environment);
-    if (leader) {
-      nodes = leader->others;
-      nodes.push_back(leader->node);
-    }
-  }
-  const std::vector<NodeId> victims = context.victims();
-  std::erase_if(nodes, [&](NodeId node) { return !std::ranges::binary_search(victims, node); });
-  if (nodes.empty()) co_return std::nullopt;
-  std::ranges::sort(nodes);
-  co_return nodes[(*context.leader_turn)++ % nodes.size()];
+  return node_meant_among(context, word, context.victims());
 }
 
 }  // namespace faultline

@@ -58,8 +58,8 @@ class Disks final : public Nemesis {
     if (rng.chance(1, 2)) {
       return invocation(kFail, Value(describe({{leader_or_any(context_, rng), fault}})));
     }
-    const int size = context_.environment->size();
-    Nodes nodes = all_nodes(size);
+    Nodes nodes = context_.victims();
+    const int size = static_cast<int>(nodes.size());
     rng.shuffle(nodes);
     const int count = rng.chance(1, 2) ? 1 : std::max(1, size - majority(size));
     nodes.resize(static_cast<std::size_t>(rng.chance(1, 4) ? majority(size) : count));
@@ -96,12 +96,12 @@ class Disks final : public Nemesis {
     Failures failures = *parse_failures(op.value.text());
     for (Failure& failure : failures) {
       if (failure.node != kLeader) continue;
-      const auto leader = co_await context_.target->leader(*context_.environment);
+      const auto leader = co_await node_meant(context_, kLeader);
       if (!leader) {
         done.error = Symbol::of("no leader known");
         co_return done;
       }
-      failure.node = node_name(leader->node);
+      failure.node = node_name(*leader);
     }
     for (const Failure& failure : failures) {
       const NodeId node = parse_nodes(failure.node, context_.environment->size())->front();

@@ -19,17 +19,16 @@ const Symbol kStopCorruption = Symbol::of("stop-corruption");
 
 class DiskCorruption final : public Nemesis {
  public:
-  DiskCorruption(Environment& environment, CorruptionPower& power)
-      : environment_(environment), power_(power) {}
+  DiskCorruption(const NemesisContext& context, CorruptionPower& power)
+      : environment_(*context.environment), power_(power), victims_(context.victims()) {}
 
   std::vector<Symbol> functions() const override { return {kStartCorruption, kStopCorruption}; }
 
   std::optional<Op> propose(Rng& rng) const override {
     if (!corrupt_.empty()) return invocation(kStopCorruption);
-    const int size = environment_.size();
+    const int size = static_cast<int>(victims_.size());
     const bool may_hit_another = std::ssize(ever_hit_) < size - majority(size);
-    const Nodes nodes =
-        may_hit_another ? all_nodes(size) : Nodes(ever_hit_.begin(), ever_hit_.end());
+    const Nodes nodes = may_hit_another ? victims_ : Nodes(ever_hit_.begin(), ever_hit_.end());
     const NodeId node = rng.pick(nodes);
     const std::string_view damage = kDiskDamages.at(rng.below(kDiskDamages.size()));
     return invocation(kStartCorruption, Value(fmt::format("{}={}", node_name(node), damage)));
@@ -95,6 +94,7 @@ class DiskCorruption final : public Nemesis {
 
   Environment& environment_;
   CorruptionPower& power_;
+  const Nodes victims_;
   std::set<NodeId> corrupt_;  // the nodes whose disks return wrong data now
   std::set<NodeId> ever_hit_;
 };
@@ -106,10 +106,10 @@ Result<std::unique_ptr<Nemesis>> make_disk_corruption(const NemesisContext& cont
   if (power == nullptr) {
     return Error{"disk-corruption: this environment has no power over disks; --env virtual has"};
   }
-  if (context.environment->size() < 3) {
+  if (context.victims().size() < 3) {
     return Error{"disk-corruption: it needs three nodes, so that a majority keeps intact data"};
   }
-  return std::unique_ptr<Nemesis>(std::make_unique<DiskCorruption>(*context.environment, *power));
+  return std::unique_ptr<Nemesis>(std::make_unique<DiskCorruption>(context, *power));
 }
 
 }  // namespace faultline

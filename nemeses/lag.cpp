@@ -5,7 +5,9 @@
 #include <string_view>
 #include <utility>
 
+#include "harness/core/op_error.hpp"
 #include "nemeses/grudge.hpp"
+#include "nemeses/victims.hpp"
 
 namespace faultline {
 namespace {
@@ -19,17 +21,23 @@ constexpr std::int64_t kMostEntries = 1'000'000;
 class Lag final : public Nemesis {
  public:
   Lag(NemesisContext context, std::unique_ptr<LogPower> log)
-      : context_(std::move(context)), log_(std::move(log)) {}
+      : context_(std::move(context)),
+        log_(std::move(log)),
+        victims_(victims_of(context_, kLag.name())) {}
 
   std::vector<Symbol> functions() const override { return {kLag, kCatchUp}; }
 
   std::optional<Op> propose(Rng& rng) const override {
     if (!how_.empty()) return invocation(kCatchUp);
     const bool pauses = can(kPause) && (!can(kCut) || rng.chance(1, 2));
-    const auto size = static_cast<std::uint64_t>(context_.environment->size());
-    const std::uint64_t drawn = rng.below(size + 1);
-    const Value node =
-        drawn == size ? leader_or_any(context_, rng) : node_name(static_cast<NodeId>(drawn));
+    const std::uint64_t drawn = rng.below(victims_.size() + 1);
+    Value node = kLeader;
+    if (drawn < victims_.size()) {
+      node = node_name(victims_[drawn]);
+    } else if (!context_.target->has_leader()) {
+      const std::int64_t any = rng.between(0, std::ssize(victims_) - 1);
+      node = node_name(victims_[static_cast<std::size_t>(any)]);
+    }
     return invocation(kLag, Value::List{pauses ? kPause : kCut, node, log_->enough()});
   }
 
@@ -70,6 +78,9 @@ class Lag final : public Nemesis {
     }
     const std::int64_t written = co_await log_->write(parts[2].integer(), *node);
     done.value = Value::List{parts[0], node_name(*node), written};
+    if (written == 0 && parts[2].integer() > 0 && own_fault_named(context_, kLag.name())) {
+      done.error = Symbol::of(unconfirmed("the command failed on every other node"));
+    }
     co_return done;
   }
 
@@ -86,7 +97,7 @@ class Lag final : public Nemesis {
 
   Task<std::optional<NodeId>> find(std::string name) const {
     if (name == kLeader) {
-      const std::optional<NodeId> leader = co_await node_meant(context_, name);
+      const std::optional<NodeId> leader = co_await node_meant_among(context_, name, victims_);
       co_return leader;
     }
     co_return parse_nodes(name, context_.environment->size())->front();
@@ -98,7 +109,7 @@ class Lag final : public Nemesis {
     how_ = how;
     node_ = node;
     if (context_.cuts != nullptr) {
-      context_.cuts->cut(kLag.name(), isolate_one(with_first(node, context_.environment->size())));
+      context_.cuts->cut(kLag.name(), isolate_one(circle_of(context_, node)));
     }
     return true;
   }
@@ -112,6 +123,7 @@ class Lag final : public Nemesis {
 
   const NemesisContext context_;
   const std::unique_ptr<LogPower> log_;
+  const Nodes victims_;
   std::string how_;  // the node is held: kPause or kCut; empty: none is
   NodeId node_ = 0;
 };
@@ -120,11 +132,12 @@ class Lag final : public Nemesis {
 
 Result<std::unique_ptr<Nemesis>> make_lag(const NemesisContext& context) {
   std::unique_ptr<LogPower> log = context.target->log(*context.environment);
-  if (log == nullptr) return Error{"lag: this target has no way to write to its log"};
+  if (log == nullptr)
+    return Error{"lag: this target has no way to write to its log; see 'faults' of target.json"};
   if (context.environment->powers().processes == nullptr && context.cuts == nullptr) {
     return Error{"lag: this environment can neither pause a node nor cut it off"};
   }
-  if (context.environment->size() < 3) {
+  if (context.victims().size() < 3 || victims_of(context, kLag.name()).empty()) {
     return Error{"lag: of fewer than three nodes none can be left behind"};
   }
   return std::unique_ptr<Nemesis>(std::make_unique<Lag>(context, std::move(log)));

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "nemeses/grudge.hpp"
+#include "nemeses/victims.hpp"
 
 namespace faultline {
 namespace {
@@ -44,18 +45,23 @@ class Compaction final : public Nemesis {
 class Defragmentation final : public Nemesis {
  public:
   Defragmentation(const NemesisContext& context, std::unique_ptr<MaintenancePower> power)
-      : context_(context), power_(std::move(power)) {}
+      : context_(context),
+        power_(std::move(power)),
+        victims_(victims_of(context, "defragmentation")) {}
 
   std::vector<Symbol> functions() const override { return {kDefragment}; }
   std::vector<Op> healing() const override { return {}; }
 
   std::optional<Op> propose(Rng& rng) const override {
-    if (*context_.event && rng.chance(1, 2)) return invocation(kDefragment, kEvent);
-    const int size = context_.environment->size();
-    if (rng.chance(1, 2)) return invocation(kDefragment, node_names(all_nodes(size)));
-    const std::int64_t drawn = rng.between(0, size);
-    return invocation(kDefragment, drawn == size ? leader_or_any(context_, rng)
-                                                 : node_name(static_cast<NodeId>(drawn)));
+    if (is_after_event(context_, victims_) && rng.chance(1, 2)) {
+      return invocation(kDefragment, kEvent);
+    }
+    if (rng.chance(1, 2)) return invocation(kDefragment, node_names(victims_));
+    const std::int64_t size = std::ssize(victims_);
+    std::int64_t drawn = rng.between(0, size);
+    if (drawn == size && context_.target->has_leader()) return invocation(kDefragment, kLeader);
+    if (drawn == size) drawn = rng.between(0, size - 1);
+    return invocation(kDefragment, node_name(victims_[static_cast<std::size_t>(drawn)]));
   }
 
   Task<Op> invoke(Op op) override {
@@ -67,7 +73,7 @@ class Defragmentation final : public Nemesis {
     }
     std::string name = names_in(op);
     if (name == kLeader || name == kEvent) {
-      const std::optional<NodeId> node = co_await node_meant(context_, name);
+      const std::optional<NodeId> node = co_await node_meant_among(context_, name, victims_);
       if (!node) {
         done.error = Symbol::of(name == kLeader ? "no leader known" : "no such node now");
         co_return done;
@@ -111,20 +117,26 @@ class Defragmentation final : public Nemesis {
   // Returns how many changes the node has applied, or 0 if it does not say.
   Task<std::uint64_t> position_of(NodeId node) const {
     const auto contents = context_.target->contents(*context_.environment);
-    if (contents == nullptr) co_return 0;
+    if (contents == nullptr || !contents->has_contents(node)) co_return 0;
     const Result<Holdings> held = co_await contents->holdings(node);
     co_return held && !held->now.empty() ? held->now.front().position.value_or(0) : 0;
   }
 
   const NemesisContext context_;
   const std::unique_ptr<MaintenancePower> power_;
+  const Nodes victims_;
 };
 
-Result<std::unique_ptr<MaintenancePower>> power_of(const NemesisContext& context,
-                                                   const char* name) {
+Result<std::unique_ptr<MaintenancePower>> power_of(const NemesisContext& context, const char* name,
+                                                   bool (MaintenancePower::*can)() const) {
   auto power = context.target->maintenance(*context.environment);
-  if (power == nullptr) {
-    return Error{std::string(name) + ": this target has no command for it; etcd has"};
+  if (power == nullptr || !(*power.*can)()) {
+    return Error{
+        std::string(name) +
+        ": this target has no command for it; etcd has, and a folder can name one in 'faults'"};
+  }
+  if (victims_of(context, name).empty()) {
+    return Error{std::string(name) + ": faults spare all nodes of its role"};
   }
   return power;
 }
@@ -132,13 +144,13 @@ Result<std::unique_ptr<MaintenancePower>> power_of(const NemesisContext& context
 }  // namespace
 
 Result<std::unique_ptr<Nemesis>> make_compaction(const NemesisContext& context) {
-  auto power = power_of(context, "compaction");
+  auto power = power_of(context, "compaction", &MaintenancePower::can_compact);
   if (!power) return power.error();
   return std::unique_ptr<Nemesis>(std::make_unique<Compaction>(std::move(*power)));
 }
 
 Result<std::unique_ptr<Nemesis>> make_defragmentation(const NemesisContext& context) {
-  auto power = power_of(context, "defragmentation");
+  auto power = power_of(context, "defragmentation", &MaintenancePower::can_defragment);
   if (!power) return power.error();
   return std::unique_ptr<Nemesis>(std::make_unique<Defragmentation>(context, std::move(*power)));
 }

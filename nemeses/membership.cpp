@@ -4,6 +4,7 @@
 #include <array>
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/this_coro.hpp>
+#include <set>
 #include <stdexcept>
 #include <utility>
 
@@ -60,10 +61,12 @@ struct Wish {
 
 class Members final : public Nemesis {
  public:
-  Members(Environment& environment, std::unique_ptr<MembershipPower> power)
-      : environment_(environment),
+  Members(const NemesisContext& context, std::unique_ptr<MembershipPower> power)
+      : environment_(*context.environment),
         power_(std::move(power)),
-        known_{all_nodes(environment.size()), {}} {}
+        victims_(context.victims()),
+        due_(victims_.begin(), victims_.end()),
+        known_{victims_, {}} {}
 
   std::vector<Symbol> functions() const override {
     return {kChange, kBeginChange, kRestoreMembers};
@@ -128,7 +131,7 @@ class Members final : public Nemesis {
   std::optional<Wish> draw_change(Rng& rng, const Membership& members) const {
     std::vector<Wish> choices;
     std::vector<std::uint32_t> weights;
-    for (NodeId node = 0; node < environment_.size(); ++node) {
+    for (const NodeId node : victims_) {
       for (const auto& [name, change] : kNames) {
         if (!power_->can(change)) continue;
         const std::uint32_t weight = weight_of(change, node, members);
@@ -184,6 +187,7 @@ class Members final : public Nemesis {
       if (takes_a_vote(then, change, node) && then.voters.size() <= kLeastVoters) {
         co_return "too few voters";
       }
+      if (takes_a_vote(then, change, node)) due_.insert(node);
       apply(change, node, then);
       changes.push_back(power_->change(change, node));
       if (change != Change::lead) changed_ = true;  // whatever comes of it
@@ -231,7 +235,7 @@ class Members final : public Nemesis {
   }
 
   std::optional<NodeId> first_without_vote() const {
-    for (NodeId node = 0; node < environment_.size(); ++node) {
+    for (const NodeId node : due_) {
       if (!contains(known_.voters, node)) return node;
     }
     return std::nullopt;
@@ -239,6 +243,8 @@ class Members final : public Nemesis {
 
   Environment& environment_;
   const std::unique_ptr<MembershipPower> power_;
+  const Nodes victims_;
+  std::set<NodeId> due_;       // These must vote in the end: the victims, and all that lost a vote.
   Membership known_;           // as far as was last told
   bool changed_ = false;       // perhaps not every node is a voter
   bool under_way_ = false;     // a change that was begun
@@ -254,8 +260,7 @@ Result<std::unique_ptr<Nemesis>> make_membership(const NemesisContext& context) 
         "membership: the members of this target are fixed; or, if it is a folder, its target.json "
         "has no 'members'"};
   }
-  return std::unique_ptr<Nemesis>(
-      std::make_unique<Members>(*context.environment, std::move(power)));
+  return std::unique_ptr<Nemesis>(std::make_unique<Members>(context, std::move(power)));
 }
 
 }  // namespace faultline

@@ -5,6 +5,7 @@
 #include <stdexcept>
 
 #include "nemeses/grudge.hpp"
+#include "nemeses/victims.hpp"
 
 namespace faultline {
 namespace {
@@ -31,7 +32,7 @@ class NodeFault final : public Nemesis {
   std::optional<Op> propose(Rng& rng) const override {
     if (!struck_.empty()) return invocation(fault_.cure, node_names(struck_));
     const bool blow = !fault_.blow.empty() && rng.chance(1, 2);
-    return invocation(blow ? fault_.blow : fault_.strike, draw_victims(rng));
+    return invocation(blow ? fault_.blow : fault_.strike, draw_process_victims(context_, rng));
   }
 
   std::string objection(const Op& op) const override {
@@ -84,25 +85,6 @@ class NodeFault final : public Nemesis {
     const bool struck = fault_.do_strike(power, node);
     if (f == fault_.blow && struck) fault_.do_cure(power, node);
     return struck;
-  }
-
-  Value draw_victims(Rng& rng) const {
-    if (*context_.event && rng.chance(1, 2)) return kEvent;
-    if (context_.is_slow && rng.chance(3, 5)) return leader_or_any(context_, rng);
-    const int size = context_.environment->size();
-    Nodes nodes = all_nodes(size);
-    rng.shuffle(nodes);
-    int count = size;
-    switch (rng.below(5)) {
-      case 0: count = 1; break;
-      case 1: count = std::max(1, size - majority(size)); break;
-      case 2: count = majority(size); break;
-      case 3: return leader_or_any(context_, rng);
-      default: break;
-    }
-    nodes.resize(static_cast<std::size_t>(count));
-    std::sort(nodes.begin(), nodes.end());
-    return node_names(nodes);
   }
 
   // Who is meant now: the leader, the node of an event, or the nodes named. A cure that names none

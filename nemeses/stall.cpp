@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "nemeses/grudge.hpp"
+#include "nemeses/victims.hpp"
 
 namespace faultline {
 namespace {
@@ -39,9 +40,10 @@ class Stall final : public Nemesis {
   // after 5 s.
   std::optional<Op> propose(Rng& rng) const override {
     const std::int64_t timeout_ms = context_.is_slow ? 1'000 : 150;
-    const auto any = static_cast<NodeId>(rng.between(0, size() - 1));
+    const Nodes victims = context_.victims();
+    const NodeId any = victims[static_cast<std::size_t>(rng.between(0, std::ssize(victims) - 1))];
     const Value node = rng.chance(3, 4) ? leader_or_any(context_, rng) : node_name(any);
-    const std::int64_t first_peer = rng.between(0, size() - 2);
+    const std::int64_t first_peer = rng.between(0, std::ssize(victims) - 2);
     const std::int64_t held = rng.between(timeout_ms * 6 / 10, timeout_ms * 8 / 10);
     const std::int64_t paused = rng.between(timeout_ms * 7 / 2, 4 * timeout_ms);
     const std::int64_t late = rng.between(timeout_ms / 4, timeout_ms / 2);
@@ -79,7 +81,10 @@ class Stall final : public Nemesis {
       node = parse_nodes(parts[0].text(), size())->front();
     }
     // Nobody leads just now, or a schedule names the leader of a system that has none.
-    if (!node && parts[1].is_integer()) node = static_cast<NodeId>(parts[1].integer() % size());
+    if (!node && parts[1].is_integer()) {
+      const Nodes victims = context_.victims();
+      node = victims[static_cast<std::size_t>(parts[1].integer() % std::ssize(victims))];
+    }
     if (!node) {
       done.error = Symbol::of("no leader known");
       co_return done;
@@ -103,12 +108,21 @@ class Stall final : public Nemesis {
  private:
   int size() const { return context_.environment->size(); }
 
+  // Returns the other nodes of its circle, in order.
+  Nodes others_of(NodeId node) const {
+    Nodes others = circle_of(context_, node);
+    std::erase(others, node);
+    std::ranges::sort(others);
+    return others;
+  }
+
   Nodes peers_of(NodeId node, const Value& named) const {
-    Nodes peers = named.is_text() ? *parse_nodes(named.text(), size()) : all_nodes(size());
+    Nodes peers = named.is_text() ? *parse_nodes(named.text(), size()) : others_of(node);
     std::erase(peers, node);
     if (named.is_text()) return peers;
+    const int all = static_cast<int>(peers.size()) + 1;
     std::rotate(peers.begin(), peers.begin() + named.integer() % std::ssize(peers), peers.end());
-    peers.resize(static_cast<std::size_t>(size() - majority(size())));
+    peers.resize(static_cast<std::size_t>(all - majority(all)));
     std::ranges::sort(peers);
     return peers;
   }
@@ -118,9 +132,8 @@ class Stall final : public Nemesis {
     const Powers powers = context_.environment->powers();
     Links to_peers;
     for (const NodeId peer : peers) to_peers.emplace_back(node, peer);
-    Nodes others = all_nodes(size());
-    std::erase_if(others,
-                  [&](NodeId each) { return each == node || std::ranges::count(peers, each) > 0; });
+    Nodes others = others_of(node);
+    std::erase_if(others, [&](NodeId each) { return std::ranges::count(peers, each) > 0; });
     const Grudge from_others = components({{node}, others});
     others.push_back(kClients);
 
@@ -176,7 +189,7 @@ Result<std::unique_ptr<Nemesis>> make_stall(const NemesisContext& context) {
   if (const std::string reason = powers.network->why_no_impairing(); !reason.empty()) {
     return Error{"stall: " + reason};
   }
-  if (context.environment->size() < 3) {
+  if (context.victims().size() < 3) {
     return Error{"stall: fewer than three nodes cannot elect a leader while one of them is paused"};
   }
   return std::unique_ptr<Nemesis>(std::make_unique<Stall>(context));

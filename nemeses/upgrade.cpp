@@ -135,8 +135,12 @@ class Upgrade final : public Nemesis {
     Nodes others = nodes_with(version_of(replacement.node));
     std::erase(others, replacement.node);
     if (rules_.leader_last && !others.empty()) {
-      const std::optional<NodeId> leader = co_await node_meant(context_, kLeader);
-      if (leader == replacement.node) replacement.node = others.front();
+      const std::optional<Leader> leader = co_await context_.target->leader(environment_);
+      const auto follows = [&leader](NodeId node) {
+        return !leader || (leader->node != node && std::ranges::count(leader->others, node) == 0);
+      };
+      const auto follower = std::ranges::find_if(others, follows);
+      if (!follows(replacement.node) && follower != others.end()) replacement.node = *follower;
     }
     const NodeId node = replacement.node;
     const bool was_running = co_await stop_without_loss(environment_, node);

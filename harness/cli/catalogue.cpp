@@ -62,6 +62,19 @@ Section workloads_section(const std::vector<TargetEntry>& targets) {
   return section;
 }
 
+Section nemeses_section(const std::vector<TargetEntry>& targets) {
+  Section all = section("nemeses", nemeses());
+  for (const TargetEntry& target : targets) {
+    for (const std::string& name : target.own_faults) {
+      constexpr const char* kDoc = "a fault of its own; see its target.json";
+      all.rows.push_back({name,
+                          fmt::format("{}: {}", target.name, kDoc),
+                          {{"target", target.name}, {"doc", kDoc}}});
+    }
+  }
+  return all;
+}
+
 // Every option of every command, from the list that the parser goes by.
 Section options_section(const Command& program) {
   Section section{"options", {}};
@@ -83,9 +96,9 @@ Section options_section(const Command& program) {
 std::vector<Section> sections(const Command& program) {
   const std::vector<TargetEntry> targets = all_targets();
   std::vector<Section> all{
-      section("targets", targets),   section("environments", environments()),
-      workloads_section(targets),    section("consistency", consistency_levels()),
-      section("nemeses", nemeses()), section("models", all_models())};
+      section("targets", targets), section("environments", environments()),
+      workloads_section(targets),  section("consistency", consistency_levels()),
+      nemeses_section(targets),    section("models", all_models())};
   for (const transactions::Level& level : transactions::levels()) {
     add_row(all, "consistency", level.name, fmt::format("of transactions: {}", level.doc));
   }

@@ -262,7 +262,9 @@ void check_names(const TestPlan& plan) {
     if (is_of_transactions(plan.workload)) throw UsageError(known.error().message);
     named("--consistency", plan.consistency, consistency_levels());
   }
-  for (const std::string& name : plan.nemeses) named("--nemesis", name, nemeses());
+  std::vector<NemesisEntry> known_nemeses = nemeses();
+  for (const std::string& name : target.own_faults) known_nemeses.push_back({name, "", nullptr});
+  for (const std::string& name : plan.nemeses) named("--nemesis", name, known_nemeses);
   check_bugs(plan, target);
 }
 

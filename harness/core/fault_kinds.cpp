@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <mutex>
 #include <sstream>
 #include <utility>
 
@@ -9,6 +10,10 @@
 
 namespace faultline {
 namespace {
+
+constexpr std::string_view kOwnStrike = "inject:";
+constexpr std::string_view kOwnCure = "heal:";
+constexpr std::string_view kOwnBlow = "run:";
 
 // Pairs each fault with the operation that healed it.
 class PeriodCollector {
@@ -67,6 +72,7 @@ std::span<const FaultKind> fault_kinds() {
       {"partition-clients", "start-partition-clients", "stop-partition-clients", {}},
       {"packet", "start-packet", "stop-packet", {}, true, true},
       {"kill", "kill", "start", {"restart"}, true, false, true},
+      {"stop", "shut-down", "start-up", {}, true, false, true},
       {"pause", "pause", "resume", {}, true},
       {"stall", "", "", {"stall"}, true, true},
       {"lag", "lag", "catch-up", {}, true, true},
@@ -82,9 +88,26 @@ std::span<const FaultKind> fault_kinds() {
   return kKinds;
 }
 
+// Nobody knows what the commands of a target do, so they may disturb nodes and drop packets.
+const FaultKind& own_fault_kind(std::string_view name) {
+  static std::mutex mutex;
+  static std::map<std::string_view, FaultKind> known;
+  // The text of a symbol lives as long as the program.
+  const auto kept = [name](std::string_view prefix) -> std::string_view {
+    return Symbol::of(std::string(prefix).append(name)).name();
+  };
+  const FaultKind kind{
+      kept(""), kept(kOwnStrike), kept(kOwnCure), {kept(kOwnBlow)}, true, true, false, true};
+  const std::lock_guard lock(mutex);
+  return known.try_emplace(kind.name, kind).first->second;
+}
+
 const FaultKind* fault_kind_of(Symbol f) {
   const std::string& name = f.name();
   if (name.empty()) return nullptr;
+  for (const std::string_view prefix : {kOwnStrike, kOwnCure, kOwnBlow}) {
+    if (name.starts_with(prefix)) return &own_fault_kind(name.substr(prefix.size()));
+  }
   for (const FaultKind& kind : fault_kinds()) {
     if (name == kind.strike || name == kind.cure || std::ranges::count(kind.blows, name) > 0) {
       return &kind;

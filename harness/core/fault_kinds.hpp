@@ -27,10 +27,14 @@ struct FaultKind {
   // It drops packets between nodes, so that TCP waits longer and longer before it sends again.
   bool drops_packets = false;
   bool starts_nodes = false;  // its ops may start the programs of the nodes that they name
+  bool is_own = false;        // only some target has it
 };
 
-// Returns one entry for each nemesis.
+// Returns one entry for each built-in nemesis.
 std::span<const FaultKind> fault_kinds();
+// Returns the kind of a target's own fault. Its functions are inject:NAME and heal:NAME, and
+// run:NAME if it needs no healing, so a history can be judged without the target. Any thread.
+const FaultKind& own_fault_kind(std::string_view name);
 // Returns the kind that has this function, or null if none has.
 const FaultKind* fault_kind_of(Symbol f);
 bool is_cure(Symbol f);

@@ -13,6 +13,7 @@
 #include "nemeses/packet.hpp"
 #include "nemeses/partition.hpp"
 #include "nemeses/stall.hpp"
+#include "nemeses/stop.hpp"
 #include "nemeses/upgrade.hpp"
 
 namespace faultline {
@@ -36,6 +37,8 @@ const std::vector<NemesisEntry>& nemeses() {
        "kills nodes, and starts them again later or at once (restart); built-in targets lose what "
        "they had not synced to disk, other programs only what they had not written",
        make_kill, 50, 3},
+      {"stop", "shuts nodes down with SIGTERM, waits for their end, and starts them again later",
+       make_stop, 0},
       {"pause", "pauses nodes and resumes them", make_pause, 33, 5},
       {"stall",
        "pauses a node, mostly the leader, for longer than an election; afterwards it first "

@@ -25,8 +25,10 @@
 #include "nemeses/lag.hpp"
 #include "nemeses/maintenance.hpp"
 #include "nemeses/node_fault.hpp"
+#include "nemeses/own_fault.hpp"
 #include "nemeses/settling.hpp"
 #include "nemeses/stall.hpp"
+#include "nemeses/victims.hpp"
 
 namespace faultline {
 namespace {
@@ -90,10 +92,14 @@ Result<void> check_requirements(const TestPlan& plan, const Workload& workload) 
 }
 
 // In the order of the registry: healing goes by it, and members can be healed only when everything
-// else is.
+// else is. A target's own faults come just before those, as their commands need nodes that run.
 std::vector<std::string> in_order(std::vector<std::string> names) {
-  std::ranges::stable_sort(names, {}, [](const std::string& name) {
+  const auto position = [](std::string_view name) {
     return std::ranges::find(nemeses(), name, &NemesisEntry::name) - nemeses().begin();
+  };
+  std::ranges::stable_sort(names, {}, [&](const std::string& name) {
+    const bool is_own = position(name) == std::ssize(nemeses());
+    return is_own ? 2 * position("membership") - 1 : 2 * position(name);
   });
   return names;
 }
@@ -124,7 +130,8 @@ Result<std::unique_ptr<Workload>> make_workload(const TestPlan& plan) {
 }
 
 Result<std::unique_ptr<Nemesis>> make_nemeses(const TestPlan& plan, const Parts& parts,
-                                              Duration election) {
+                                              const TargetEntry& target) {
+  const Duration election = target.election;
   std::vector<std::unique_ptr<Nemesis>> members;
   std::vector<std::unique_ptr<Nemesis>> upkeep;
   std::set<std::string> seen;
@@ -134,11 +141,14 @@ Result<std::unique_ptr<Nemesis>> make_nemeses(const TestPlan& plan, const Parts&
   for (const std::string& name : in_order(plan.nemeses)) {
     if (!seen.insert(name).second) return Error{fmt::format("nemesis '{}' is named twice", name)};
     const auto entry = find("nemesis", nemeses(), name);
-    if (!entry) return entry.error();
-    if ((*entry)->make == nullptr) continue;
-    auto member = (*entry)->make(context);
+    if (!entry && std::ranges::count(target.own_faults, name) == 0) return entry.error();
+    if (entry && (*entry)->make == nullptr) continue;
+    if (context.victims().empty()) {
+      return Error{fmt::format("{}: faults spare every role; use --nemesis none", name)};
+    }
+    auto member = entry ? (*entry)->make(context) : make_own_fault(context, name);
     if (!member) return member.error();
-    (is_upkeep(**entry) ? upkeep : members).push_back(validating(std::move(*member)));
+    (entry && is_upkeep(**entry) ? upkeep : members).push_back(validating(std::move(*member)));
   }
   // However many there are of these, faults have half of the turns.
   if (!upkeep.empty()) members = two_of(std::move(members), std::move(upkeep));
@@ -273,7 +283,7 @@ Result<Parts> assemble(const TestPlan& plan) {
   }
   parts.uses_tcp = launches && target->enclose == nullptr;
   parts.target = validating(std::move(*made_target));
-  auto made_nemesis = make_nemeses(plan, parts, target->election);
+  auto made_nemesis = make_nemeses(plan, parts, *target);
   if (!made_nemesis) return made_nemesis.error();
   parts.nemesis = std::move(*made_nemesis);
   return parts;
@@ -298,7 +308,8 @@ Pool pool_for(const TestPlan& plan) {
   for (const NemesisEntry& entry : nemeses()) {
     // The simulator reorders messages anyway, and has `stall` only if it is asked for.
     if (entry.make == make_stall && !traits_of(plan.environment).runs_programs) continue;
-    if (plan.nodes < entry.min_nodes) continue;
+    if (std::ssize(context.victims()) < entry.min_nodes) continue;
+    if (const auto own = own_fault_named(context, entry.name); own && !own->is_default) continue;
     if (entry.make != nullptr && may_be_drawn(entry, plan) && entry.make(context)) {
       const bool is_usual = std::ranges::find(usual, entry.name) != usual.end();
       // In virtual time thousands of writes take minutes.
@@ -308,6 +319,10 @@ Pool pool_for(const TestPlan& plan) {
       const int share = (is_ours || is_usual) && !is_costly ? weight * entry.share : 0;
       pool.nemeses.push_back({std::string(entry.name), entry.percent, share, is_upkeep(entry)});
     }
+  }
+  for (const std::string& name : target_entry->own_faults) {
+    if (!make_own_fault(context, name) || !own_fault_named(context, name)->is_default) continue;
+    pool.nemeses.push_back({name, NemesisEntry().percent, is_ours ? 3 : 0});
   }
   const auto members = (*target)->membership(*environment);
   pool.hands_over = members != nullptr && members->can(MembershipPower::Change::lead);

@@ -22,6 +22,10 @@ constexpr Duration kLookInterval = 5 * kMillisecond;
 // Who was asked to lead needs an election for it, and may lose that.
 constexpr Duration kRetryInterval = 500 * kMillisecond;
 
+bool is_spared(const ClusterLayout& layout, NodeId node) {
+  return std::ranges::count(layout.victims, node) == 0;
+}
+
 // Starts a node again, whatever happens meanwhile.
 class Stopped {
  public:
@@ -127,6 +131,9 @@ class Handovers final : public Nemesis {
     const std::optional<Leader> before = co_await target_.leader(environment_);
     if (!before) co_return "nobody leads";
     if (processes == nullptr) co_return "there is no way to stop who leads";
+    if (is_spared(target_.layout(environment_.size()), before->node)) {
+      co_return "faults spare the node that leads";
+    }
     const Wanted is_another = [&before](NodeId leader) { return leader != before->node; };
     bool replaced = false;
     {
@@ -161,9 +168,10 @@ Task<bool> let_all_lead(Parts& parts, Interpreter& interpreter,
   const int size = parts.environment->size();
   std::set<NodeId> done;    // they have led, or cannot
   std::set<NodeId> failed;  // at least once
-  const auto first_without = [size](const std::set<NodeId>& nodes) {
+  const ClusterLayout layout = parts.target->layout(size);
+  const auto first_without = [size, &layout](const std::set<NodeId>& nodes) {
     NodeId first = 0;
-    while (first < size && nodes.contains(first)) ++first;
+    while (first < size && (nodes.contains(first) || is_spared(layout, first))) ++first;
     return first;
   };
   std::optional<Leader> leader = co_await parts.target->leader(*parts.environment);

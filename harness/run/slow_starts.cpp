@@ -12,11 +12,11 @@ bool restarts_a_node(Symbol f) {
 }
 
 bool kills_a_node(Symbol f) {
-  return f.name() == "kill" || restarts_a_node(f);
+  return f.name() == "kill" || f.name() == "shut-down" || restarts_a_node(f);
 }
 
 bool starts_a_node(Symbol f) {
-  return f.name() == "start" || restarts_a_node(f);
+  return f.name() == "start" || f.name() == "start-up" || restarts_a_node(f);
 }
 
 }  // namespace

@@ -7,6 +7,7 @@
 #include <string>
 #include <utility>
 
+#include "harness/core/fault_kinds.hpp"
 #include "harness/core/nemesis_op.hpp"
 #include "harness/serve/tally.hpp"
 
@@ -32,7 +33,7 @@ std::string plain(const Value& value) {
 
 class Look {
  public:
-  explicit Look(const std::vector<FaultKind>& kinds) : kinds_(kinds) {}
+  explicit Look(std::vector<FaultKind> kinds) : kinds_(std::move(kinds)) {}
 
   void see(const Event& event, std::string_view line) {
     time_ = event.time;
@@ -73,6 +74,11 @@ class Look {
       leaders_.emplace_back(to_seconds(event.time), LeaderMark::of(event.value).text());
       if (leaders_.size() > kMostLeaders) leaders_.pop_front();
     }
+    const auto* const own = fault_kind_of(op.f);
+    if (own != nullptr && own->is_own &&
+        std::ranges::count(kinds_, own->name, &FaultKind::name) == 0) {
+      kinds_.push_back({std::string(own->name), std::string(own->strike), std::string(own->cure)});
+    }
     bool is_known = false;
     for (const FaultKind& kind : kinds_) {
       // A strike that failed broke nothing, unless nobody knows; a cure is the end of what can be
@@ -95,7 +101,7 @@ class Look {
     fault.what = plain(event.value);
   }
 
-  const std::vector<FaultKind>& kinds_;
+  std::vector<FaultKind> kinds_;  // and those of the target's own faults that were seen
   Time time_ = 0;
   std::map<Time, std::array<std::uint64_t, 3>> by_second_;
   std::map<std::string, Fault> faults_;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "harness/core/fault_kinds.hpp"
 #include "harness/core/tools/quantile.hpp"
 
 namespace faultline::serve {
@@ -51,6 +52,10 @@ void Tally::add_nemesis(const Event& event) {
   const Op op = nemesis_op(event);
   if (op.f == f::kLeader && event.error.empty()) leaders_.see(event.value);
   if (!is_fault_or_cure(op) || cures_.contains(event.f)) return;
+  if (const auto* own = fault_kind_of(op.f); own != nullptr && own->is_own) {
+    if (!is_cure(op.f)) ++faults_[std::string(own->name)];
+    return;
+  }
   const auto kind = kind_of_strike_.find(event.f);
   ++faults_[kind == kind_of_strike_.end() ? event.f : kind->second];
 }

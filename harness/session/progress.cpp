@@ -80,11 +80,10 @@ RunProgress::~RunProgress() {
 void RunProgress::see(const Op& op) {
   tally_.add(op);
   if (terminal_ && interrupted() && !std::exchange(stops_, true)) tell_that_it_stops();
-  if (op.is_nemesis() && op.type != OpType::invoke) {
-    for (const FaultKind& nemesis : fault_kinds()) {
-      if (op.f.name() == nemesis.strike && op.error.empty()) faults_.insert(nemesis.name);
-      if (op.f.name() == nemesis.cure) faults_.erase(nemesis.name);
-    }
+  const bool is_done = op.is_nemesis() && op.type != OpType::invoke;
+  if (const FaultKind* const kind = is_done ? fault_kind_of(op.f) : nullptr) {
+    if (op.f.name() == kind->strike && op.error.empty()) faults_.insert(kind->name);
+    if (op.f.name() == kind->cure) faults_.erase(kind->name);
   }
   constexpr std::int64_t kLookEvery = 64;  // events between two looks at the watch
   if (op.type != OpType::invoke && tally_.total() % kLookEvery != 0) return;

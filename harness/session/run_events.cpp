@@ -126,9 +126,13 @@ std::vector<RunPage::Mark> marks_of(const History& history) {
 // Nobody tells that there is no leader; but a node that was ended leads no more, nor does one that
 // stands still. If nobody else led meanwhile, it leads again when it goes on.
 std::vector<RunPage::Leader> leaders_of(const History& history) {
-  static const std::array kEnds{
-      f::kDied, Symbol::of("kill"), Symbol::of("restart"), Symbol::of("pause"),
-      kUpgrade, kDowngrade};
+  static const std::array kEnds{f::kDied,
+                                Symbol::of("kill"),
+                                Symbol::of("shut-down"),
+                                Symbol::of("restart"),
+                                Symbol::of("pause"),
+                                kUpgrade,
+                                kDowngrade};
   static const Symbol kPause = Symbol::of("pause");
   static const Symbol kResume = Symbol::of("resume");
   std::vector<RunPage::Leader> leaders;

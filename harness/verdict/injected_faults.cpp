@@ -4,9 +4,12 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <set>
 
 #include "harness/core/fault_kinds.hpp"
 #include "harness/core/nemesis_op.hpp"
+#include "harness/core/own_fault_power.hpp"
+#include "harness/core/tools/utf8.hpp"
 #include "harness/verdict/conclusion.hpp"
 
 namespace faultline {
@@ -14,7 +17,8 @@ namespace faultline {
 std::string_view name_of_fault(Symbol f) {
   if (is_cure(f)) return "";
   const FaultKind* const kind = fault_kind_of(f);
-  return kind != nullptr && kind->strike == f.name() ? kind->name : std::string_view(f.name());
+  const bool has_its_name = kind != nullptr && (kind->strike == f.name() || kind->is_own);
+  return has_its_name ? kind->name : std::string_view(f.name());
 }
 
 FaultCounts count_faults(const CheckedRun& run) {
@@ -30,10 +34,32 @@ FaultCounts count_faults(const CheckedRun& run) {
   return counts;
 }
 
+std::map<std::string, std::string> failed_fault_commands(const History& history) {
+  std::map<std::string, std::string> failed;
+  std::set<std::string> succeeded;
+  for (const Op& op : history) {
+    const FaultKind* const kind = is_fault_or_cure(op) ? fault_kind_of(op.f) : nullptr;
+    if (kind == nullptr || is_cure(op.f)) continue;
+    if (!kind->is_own && !has_built_in_nemesis(kind->name)) continue;
+    const std::string name(name_of_fault(op.f));
+    if (op.error.empty()) succeeded.insert(name);
+    failed.emplace(name, fmt::format("the command of the fault {} never succeeded: {}",
+                                     printable(kind->name), printable(op.error.name())));
+  }
+  for (const std::string& name : succeeded) failed.erase(name);
+  return failed;
+}
+
 std::optional<Report> check_injected_faults(const CheckedRun& run) {
   const FaultCounts counts = count_faults(run);
-  const auto happened = [](const auto& kind) { return kind.second > 0; };
+  const std::map<std::string, std::string> failed = failed_fault_commands(run.history);
+  const auto happened = [&failed](const auto& kind) {
+    return kind.second > 0 && !failed.contains(kind.first);
+  };
   if (counts.injected.empty() || std::ranges::any_of(counts.injected, happened)) return {};
+  if (!failed.empty()) {
+    return conclude("faults", {}, {{DoubtKind::too_little_tested, failed.begin()->second}});
+  }
   const std::string reason = fmt::format(
       "none of the faults that were asked for was injected ({}): give the run a longer "
       "--time-limit, or test without faults (--nemesis none)",

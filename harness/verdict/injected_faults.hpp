@@ -25,9 +25,13 @@ FaultCounts count_faults(const CheckedRun& run);
 // if it heals a fault.
 std::string_view name_of_fault(Symbol f);
 
-// Returns an unknown report if none of the kinds in the plan was injected, and otherwise nullopt. A
-// schedule may wait for an event that no longer happens once a bug is fixed, so it need inject
-// none.
+// Returns a sentence for each fault of the target's own whose command was tried and never
+// succeeded, by the name under which it is counted.
+std::map<std::string, std::string> failed_fault_commands(const History& history);
+
+// Returns an unknown report if none of the kinds in the plan was certainly injected, and otherwise
+// nullopt. A schedule may wait for an event that no longer happens once a bug is fixed, so it need
+// inject none.
 std::optional<Report> check_injected_faults(const CheckedRun& run);
 
 // Returns "kill 3, partition 0" for the report of a whole run. It is empty if the run was to have

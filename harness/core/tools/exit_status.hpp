@@ -2,6 +2,7 @@
 // and the only reader. Plain values; any thread.
 #pragma once
 
+#include <csignal>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -21,6 +22,10 @@ struct ProgramEnd {
   std::string text() const;  // "exited with status 7", "was ended by signal 9"
 
   bool is_success() const { return status == 0 && signal == 0; }
+  // Returns whether a program may end so after SIGTERM. A JVM or a shell exits with status 143.
+  bool is_shutdown() const {
+    return is_success() || signal == SIGTERM || of_shell(status).signal == SIGTERM;
+  }
   friend bool operator==(const ProgramEnd&, const ProgramEnd&) = default;
 };
 

@@ -17,6 +17,7 @@ constexpr std::string_view kStartingNote = "starting";
 constexpr std::string_view kStartedNote = "started again";
 constexpr std::string_view kOlderStartedNote = "a new life";  // of containers
 constexpr std::string_view kKilledNote = "killed";
+constexpr std::string_view kShutDownNote = "shut down";
 constexpr std::string_view kEndedNote = "it ";
 
 }  // namespace
@@ -42,7 +43,7 @@ std::string LogNote::line() const {
 LogNote::Kind LogNote::kind() const {
   if (what.starts_with(kStartingNote)) return Kind::starting;
   if (what.starts_with(kStartedNote) || what.starts_with(kOlderStartedNote)) return Kind::started;
-  if (what.starts_with(kKilledNote)) return Kind::killed;
+  if (what.starts_with(kKilledNote) || what.starts_with(kShutDownNote)) return Kind::killed;
   return what.starts_with(kEndedNote) && ProgramEnd::of(end()) ? Kind::ended : Kind::other;
 }
 
@@ -60,6 +61,10 @@ std::string LogNote::started(std::string_view details) {
 
 std::string LogNote::killed(std::string_view details) {
   return fmt::format("{}{}", kKilledNote, details);
+}
+
+std::string LogNote::shut_down(std::string_view details) {
+  return fmt::format("{}{}", kShutDownNote, details);
 }
 
 std::string LogNote::ended(std::string_view how) {

@@ -18,8 +18,8 @@ struct LogNote {
     other,
     starting,  // the node's program is about to be started
     started,   // it was started, and may have printed lines already
-    killed,
-    ended,  // by itself
+    killed,    // or shut down
+    ended,     // by itself
   };
 
   Time at = 0;
@@ -37,6 +37,7 @@ struct LogNote {
   static std::string starting(std::string_view details = {});
   static std::string started(std::string_view details = {});
   static std::string killed(std::string_view details = {});
+  static std::string shut_down(std::string_view details = {});
   static std::string ended(std::string_view how);
 };
 

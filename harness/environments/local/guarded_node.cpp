@@ -5,6 +5,7 @@
 #include <cerrno>
 #include <csignal>
 #include <ctime>
+#include <utility>
 
 #include "harness/core/tools/exit_status.hpp"
 #include "harness/environments/local/memory_limit.hpp"
@@ -22,13 +23,26 @@ Result<void> GuardedNode::start(const std::vector<std::string>& argv, int log) {
   const Result<pid_t> started = start_process(start);
   if (!started) return started.error();
   pid_ = *started;
+  terminated_ = 0;
   paused_ = false;
   death_.clear();
   memory_kills_ = memory_kills();
   return {};
 }
 
+bool GuardedNode::terminate() {
+  if (!is_running() || paused_) return false;
+  terminated_ = pid_;
+  ::kill(-pid_, SIGTERM);
+  return true;
+}
+
+bool GuardedNode::is_terminating() const {
+  return terminated_ > 0 && ::kill(-terminated_, 0) == 0;
+}
+
 bool GuardedNode::kill() {
+  if (const pid_t group = std::exchange(terminated_, 0); group > 0) ::kill(-group, SIGKILL);
   if (!is_running()) return false;
   ::kill(-pid_, SIGKILL);
   int status = 0;
@@ -70,9 +84,13 @@ bool GuardedNode::resume() {
 
 bool GuardedNode::reap(pid_t pid, int status) {
   if (!is_running() || pid != pid_) return false;
-  ::kill(-pid_, SIGKILL);  // what it left behind
   pid_ = 0;
-  death_ = describe_end(status);
+  const std::string end = describe_end(status);
+  // A shell ends at once, while the server that it has started is still shutting down.
+  if (terminated_ == pid && ProgramEnd::of(end).value_or(ProgramEnd{1}).is_shutdown()) return true;
+  ::kill(-pid, SIGKILL);  // what it left behind
+  terminated_ = 0;
+  death_ = end;
   const bool was_killed = WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL;
   if (was_killed && memory_kills() > memory_kills_) death_ = ProgramEnd{0, SIGKILL, true}.text();
   return true;

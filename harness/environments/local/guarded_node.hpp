@@ -25,6 +25,9 @@ class GuardedNode {
   bool kill();  // and waits until it is gone
   bool pause();
   bool resume();
+  // Sends SIGTERM to the group. Until kill() is called, the others in it may outlive the program.
+  bool terminate();
+  bool is_terminating() const;  // a process of the group is left after terminate()
   // Takes note of the end of a child; true if it was this node's.
   bool reap(pid_t pid, int status);
   bool is_running() const { return pid_ > 0; }  // or paused
@@ -35,6 +38,7 @@ class GuardedNode {
   int net_namespace_;
   std::string directory_;
   pid_t pid_ = 0;
+  pid_t terminated_ = 0;  // the group that has got SIGTERM, or 0
   bool paused_ = false;
   std::uint64_t memory_kills_ = 0;  // when it was started
   std::string death_;

@@ -140,6 +140,14 @@ bool Guardian::resume(NodeId node) {
   return ask(node, "resume").value("changed", false);
 }
 
+bool Guardian::terminate(NodeId node) {
+  return ask(node, "terminate").value("changed", false);
+}
+
+bool Guardian::is_terminating(NodeId node) {
+  return ask(node, "terminating").value("terminating", false);
+}
+
 bool Guardian::is_running(NodeId node) {
   return ask(node, "look").value("running", false);
 }

@@ -56,6 +56,8 @@ class Guardian {
   bool kill(NodeId node);  // these: whether it changed anything
   bool pause(NodeId node);
   bool resume(NodeId node);
+  bool terminate(NodeId node);  // see GuardedNode
+  bool is_terminating(NodeId node);
   bool is_running(NodeId node);  // or paused
   // How it ended by itself ("exited with status 1"); empty if it runs, was killed, or never
   // started.

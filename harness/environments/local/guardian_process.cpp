@@ -146,6 +146,8 @@ class Service {
     if (what == "look")
       return Reply{{{"running", node.is_running()}, {"death", node.death()}}, {}, {}};
     if (what == "kill") return Reply{{{"changed", node.kill()}}, {}, {}};
+    if (what == "terminate") return Reply{{{"changed", node.terminate()}}, {}, {}};
+    if (what == "terminating") return Reply{{{"terminating", node.is_terminating()}}, {}, {}};
     if (what == "pause") return Reply{{{"changed", node.pause()}}, {}, {}};
     if (what == "resume") return Reply{{{"changed", node.resume()}}, {}, {}};
     if (what != "start") return Error{fmt::format("the guardian cannot '{}'", what)};

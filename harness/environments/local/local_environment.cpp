@@ -123,6 +123,18 @@ bool LocalEnvironment::kill(NodeId node) {
   return true;
 }
 
+bool LocalEnvironment::terminate(NodeId node) {
+  if (!guardian_->terminate(node)) return false;
+  note(node, "sent SIGTERM");
+  return true;
+}
+
+void LocalEnvironment::finish_termination(NodeId node) {
+  const bool is_forced = !has_terminated(node);
+  guardian_->kill(node);
+  if (death(node).empty()) note(node, LogNote::shut_down(is_forced ? " by SIGKILL" : ""));
+}
+
 std::string LocalEnvironment::death(NodeId node) {
   std::string how = guardian_->death_of(node);
   if (how != at(node).death && !how.empty()) note(node, LogNote::ended(how));

@@ -17,6 +17,7 @@
 
 #include "harness/core/environment.hpp"
 #include "harness/core/rng.hpp"
+#include "harness/core/termination_power.hpp"
 #include "harness/core/tools/real_clock.hpp"
 #include "harness/environments/local/guardian.hpp"
 #include "harness/environments/local/node_logs.hpp"
@@ -40,14 +41,15 @@ class LocalEnvironment final : public Environment,
                                private NetworkPower,
                                private ProcessPower,
                                private LaunchingPower,
-                               private ProgramPower {
+                               private ProgramPower,
+                               private TerminationPower {
  public:
   LocalEnvironment(const LocalOptions& options, const Rng& rng);
   ~LocalEnvironment() override;
 
   int size() const override { return options_.nodes; }
   Clock& clock() override { return clock_; }
-  Powers powers() override { return {this, this, nullptr, &own_nodes_, this, this}; }
+  Powers powers() override { return {this, this, nullptr, &own_nodes_, this, this, this}; }
   Result<void> prepare(const std::string& directory) override;
   void run(Task<> main) override;
   std::vector<std::string> node_log(NodeId node) override;  // as its file in the directory has it
@@ -66,6 +68,10 @@ class LocalEnvironment final : public Environment,
   bool start(NodeId node) override;
   bool pause(NodeId node) override;
   bool resume(NodeId node) override;
+
+  bool terminate(NodeId node) override;
+  bool has_terminated(NodeId node) override { return !guardian_->is_terminating(node); }
+  void finish_termination(NodeId node) override;
 
   Result<void> launch(NodeId node, std::vector<std::string> argv) override;
   std::string death(NodeId node) override;

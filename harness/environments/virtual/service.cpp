@@ -6,9 +6,11 @@
 #include <sys/wait.h>
 
 #include <algorithm>
+#include <csignal>
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
+#include "harness/core/tools/exit_status.hpp"
 #include "harness/environments/local/find_program.hpp"
 #include "harness/environments/local/guardian.hpp"
 #include "harness/environments/local/start_process.hpp"
@@ -28,6 +30,10 @@ json failure(const std::string& message) {
 int shell_status(int status) {
   constexpr int kSignalled = 128;
   return WIFEXITED(status) ? WEXITSTATUS(status) : kSignalled + WTERMSIG(status);
+}
+
+bool is_paused(const Process& program) {
+  return (program.pauses & static_cast<std::uint8_t>(Pause::by_nemesis)) != 0;
 }
 
 Links links_of(const json& list) {
@@ -104,6 +110,10 @@ json Service::carry_out(const json& request) {
   }
   if (what == "repair") return {{"reads", supervisor_.corruption.end(node)}};
   if (what == "skew" || what == "step" || what == "ahead") return clock(node, what, request);
+  if (what == "death") return {{"how", death(node)}};
+  if (what == "terminate" || what == "terminated" || what == "finish termination") {
+    return terminate(node, what);
+  }
   return change(node, what);
 }
 
@@ -132,6 +142,7 @@ json Service::launch(NodeId node, const json& request) {
   const auto started = supervisor_.start(program);
   if (!started) return failure(started.error().message);
   known = *started;
+  terminated_.erase(node);
   note(node, "up");
   return {{"changed", true}};
 }
@@ -140,12 +151,41 @@ void Service::note(NodeId node, std::string_view state) const {
   if (supervisor_.trace) supervisor_.trace->node_is(node, state);
 }
 
+std::string Service::death(NodeId node) {
+  const Process* const program = nodes_[node];
+  if (program == nullptr || !program->ended) return "";
+  std::string how = local::describe_end(program->status);
+  const auto found = terminated_.find(node);
+  if (found == terminated_.end()) return how;
+  const bool is_ours = found->second || ProgramEnd::of(how).value_or(ProgramEnd{1}).is_shutdown();
+  return is_ours ? "" : how;
+}
+
+// The disk is left alone: the node's unsynced writes stay in its page cache.
+json Service::terminate(NodeId node, const std::string& step) {
+  Process* const program = nodes_[node];
+  std::vector<Process*> running;
+  for (const auto& process : supervisor_.processes()) {
+    if (program != nullptr && process->program == program && !process->ended) {
+      running.push_back(process.get());
+    }
+  }
+  if (step == "terminated") return {{"terminated", running.empty() || !death(node).empty()}};
+  if (program == nullptr) return {{"changed", false}};
+  if (step == "finish termination") {
+    terminated_[node] = !program->ended;
+    supervisor_.kill(*program);
+    note(node, "down");
+    return {{"changed", true}};
+  }
+  if (program->ended || is_paused(*program)) return {{"changed", false}};
+  terminated_[node] = false;
+  for (Process* const process : running) supervisor_.signal(*process, SIGTERM);
+  return {{"changed", true}};
+}
+
 json Service::change(NodeId node, const std::string& what) {
   Process*& program = nodes_[node];
-  if (what == "death") {
-    const bool died = program != nullptr && program->ended;
-    return {{"how", died ? local::describe_end(program->status) : ""}};
-  }
   if (program == nullptr || program->ended) return {{"changed", false}};
   if (what == "kill") {
     const Disk::Loss loss = supervisor_.disk.fail(node, supervisor_.world.chance());
@@ -158,8 +198,7 @@ json Service::change(NodeId node, const std::string& what) {
             {"power failed", supervisor_.disk.can_fail()}};
   }
   const bool pauses = what == "pause";
-  const bool paused = (program->pauses & static_cast<std::uint8_t>(Pause::by_nemesis)) != 0;
-  if (paused == pauses) return {{"changed", false}};
+  if (is_paused(*program) == pauses) return {{"changed", false}};
   supervisor_.pause(*program, pauses);
   note(node, pauses ? "paused" : "resumed");
   return {{"changed", true}};

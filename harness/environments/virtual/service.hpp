@@ -35,6 +35,8 @@ class Service {
   nlohmann::json launch(NodeId node, const nlohmann::json& request);
   nlohmann::json clock(NodeId node, const std::string& what, const nlohmann::json& request);
   nlohmann::json change(NodeId node, const std::string& what);
+  nlohmann::json terminate(NodeId node, const std::string& step);
+  std::string death(NodeId node);                        // see LaunchingPower
   void note(NodeId node, std::string_view state) const;  // in the trace
   nlohmann::json start(const nlohmann::json& request);
   nlohmann::json look_at(int number);
@@ -45,6 +47,8 @@ class Service {
   const bool installed_;
   Process* controller_ = nullptr;
   std::map<NodeId, Process*> nodes_;  // as last started; null: killed
+  // The nodes that have got SIGTERM in this life, and whether their program then got SIGKILL.
+  std::map<NodeId, bool> terminated_;
   std::map<int, Helper> helpers_;
   int next_helper_ = 1;
 };

@@ -157,6 +157,16 @@ bool VirtualEnvironment::kill(NodeId node) {
   return true;
 }
 
+bool VirtualEnvironment::has_terminated(NodeId node) {
+  return require_answer({{"do", "terminated"}, {"node", node}}).at("terminated");
+}
+
+void VirtualEnvironment::finish_termination(NodeId node) {
+  const bool is_forced = !has_terminated(node);
+  require_answer({{"do", "finish termination"}, {"node", node}});
+  if (death(node).empty()) note(node, LogNote::shut_down(is_forced ? " by SIGKILL" : ""));
+}
+
 std::vector<std::string> VirtualEnvironment::files_with_lost_writes(NodeId node) const {
   const auto found = lost_files_.find(node);
   return found == lost_files_.end() ? std::vector<std::string>() : found->second;

@@ -18,6 +18,7 @@
 
 #include "harness/core/disk_power.hpp"
 #include "harness/core/environment.hpp"
+#include "harness/core/termination_power.hpp"
 #include "harness/core/thread_power.hpp"
 #include "harness/core/tools/real_clock.hpp"
 #include "harness/environments/local/node_logs.hpp"
@@ -33,13 +34,14 @@ class VirtualEnvironment final : public Environment,
                                  private NetworkPower,
                                  private ClockPower,
                                  private LaunchingPower,
-                                 private ProgramPower {
+                                 private ProgramPower,
+                                 private TerminationPower {
  public:
   VirtualEnvironment(int nodes, std::uint64_t seed);
 
   int size() const override { return nodes_; }
   Clock& clock() override { return clock_; }
-  Powers powers() override { return {this, this, this, &own_nodes_, this, this}; }
+  Powers powers() override { return {this, this, this, &own_nodes_, this, this, this}; }
   Result<void> prepare(const std::string& directory) override;
   void run(Task<> main) override;
   std::vector<std::string> node_log(NodeId node) override { return logs_->lines(node); }
@@ -56,6 +58,10 @@ class VirtualEnvironment final : public Environment,
   bool start(NodeId node) override;
   bool pause(NodeId node) override { return change(node, "pause", "paused"); }
   bool resume(NodeId node) override { return change(node, "resume", "resumed"); }
+
+  bool terminate(NodeId node) override { return change(node, "terminate", "sent SIGTERM"); }
+  bool has_terminated(NodeId node) override;
+  void finish_termination(NodeId node) override;
 
   void set_rate(NodeId node, int permille) override;
   bool has_time_of_day() const override { return true; }

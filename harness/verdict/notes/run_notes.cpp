@@ -9,6 +9,7 @@
 #include "harness/core/op_error.hpp"
 #include "harness/core/tools/log_note.hpp"
 #include "harness/core/tools/utf8.hpp"
+#include "harness/verdict/injected_faults.hpp"
 #include "harness/verdict/notes/doubtful_failures.hpp"
 #include "harness/verdict/notes/slow_start.hpp"
 #include "harness/verdict/service.hpp"
@@ -67,6 +68,9 @@ std::vector<std::string> notes_on(const CheckedRun& run, const RunVerdict& verdi
   std::vector<std::string> notes{note_on_slow_start(run),     note_on_late_clients(run),
                                  note_on_client_faults(run),  note_on_busy_machine(run),
                                  note_on_unknown_leader(run), note_on_missed_faults(run)};
+  for (const auto& [fault, note] : failed_fault_commands(run.history)) {
+    if (note != verdict.report.reason) notes.push_back(note);
+  }
   notes.insert(notes.end(), verdict.notes.begin(), verdict.notes.end());
   notes.push_back(note_on_doubtful_failures(run, verdict.report));
   std::erase(notes, "");
