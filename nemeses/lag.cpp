@@ -79,7 +79,7 @@ class Lag final : public Nemesis {
     const std::int64_t written = co_await log_->write(parts[2].integer(), *node);
     done.value = Value::List{parts[0], node_name(*node), written};
     if (written == 0 && parts[2].integer() > 0 && own_fault_named(context_, kLag.name())) {
-      done.error = Symbol::of(unconfirmed("the command failed on every other node"));
+      done.error = Symbol::of(unconfirmed("it failed on the other nodes; see faults.log"));
     }
     co_return done;
   }

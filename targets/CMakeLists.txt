@@ -106,6 +106,8 @@ faultline_library(faultline_folder COLD
     folder/contents.cpp
     folder/description.cpp
     folder/description_parts.cpp
+    folder/fault_commands.cpp
+    folder/fault_description.cpp
     folder/folder_target.cpp
     folder/http_client.cpp
     folder/http_description.cpp

@@ -274,6 +274,9 @@ TargetEntry entry_of(const ReadFolder& read) {
   entry.workload = [read](const TestPlan&) { return default_workload(read); };
   entry.own_workloads = stated_workloads(
       description, [read](const folder::Command& command) { return read->words(command); });
+  for (const folder::FaultDescription& fault : description.faults) {
+    if (!has_built_in_nemesis(fault.name)) entry.own_faults.push_back(fault.name);
+  }
   entry.election = kProgramElection;
   entry.nodes = description.nodes;
   entry.recovery_bound = [read](const TestPlan& plan) { return recovery_bound_of(*read, plan); };

@@ -30,7 +30,8 @@ void FaultRounds::see_first_start(Duration took) {
   Environment& environment = *parts_.environment;
   const auto readiness = parts_.target->readiness(environment);
   if (readiness == nullptr) return;
-  slow_starts_.emplace(SlowStarts::Cluster{environment.size(), took, readiness->start_timeout()},
+  const int nodes = parts_.target->layout(environment.size()).nodes_with_clients;
+  slow_starts_.emplace(SlowStarts::Cluster{nodes, took, readiness->start_timeout()},
                        rng_for(plan_, "slow starts"));
 }
 

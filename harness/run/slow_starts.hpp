@@ -20,7 +20,7 @@ inline constexpr Duration kMaxQuickStart = 2 * kSecond;
 class SlowStarts {
  public:
   struct Cluster {
-    int nodes = 0;
+    int nodes = 0;               // that have clients
     Duration first_start = 0;    // how long it took until all nodes were up
     Duration start_timeout = 0;  // no kill is put off for longer after a start
   };

@@ -63,7 +63,9 @@ Task<Result<std::string>> ask_node(Asked asked, const Question& question, NodeId
 }
 
 Task<Result<std::string>> run_on_node(Asked asked, std::vector<std::string> argv, NodeId node) {
-  const ProgramStart start = asked.places->on_node(argv, node);
+  ProgramStart start = asked.places->on_node(argv, node);
+  start.log = asked.log;
+  start.label = node_name(node);
   Result<Finished> finished = co_await run_command(
       *asked.environment->powers().programs, asked.environment->clock(), start, asked.timeout);
   if (!finished) co_return finished.error();

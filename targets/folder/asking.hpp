@@ -20,6 +20,8 @@ struct Asked {
   const Places* places;
   Duration timeout;
   QuestionClients* clients = nullptr;  // It is needed only for questions to a client.
+  const char* log =
+      "";  // The run keeps the standard error of commands in this file, if it is named.
 };
 
 // Error: no answer in time, a status other than 200, or an exit status other than 0; with what was

@@ -86,10 +86,13 @@ Members read_members(const Place& place, const DescriptionParts& parts) {
 }
 
 // The field is used when a run is judged, from the run's own copy of the file.
-void check_may_stay_down(const Place& place) {
+void check_may_stay_down(const Place& place, const TargetDescription& target) {
   if (place.value().is_boolean()) return;
   std::vector<std::string_view> known;
   for (const FaultKind& kind : fault_kinds()) known.push_back(kind.name);
+  for (const FaultDescription& own : target.faults) {
+    if (!has_built_in_nemesis(own.name)) known.push_back(own.name);
+  }
   for (const std::string& name : place.texts(R"(true, or nemeses such as ["disk-corruption"])")) {
     if (std::ranges::count(known, name) > 0) continue;
     place.refuse(fmt::format("there is no nemesis '{}'; there are: {}", printable(name),
@@ -127,7 +130,8 @@ TargetDescription read_target(const Place& all, const std::filesystem::path& fol
     target.restart = restart->flag().value_or(false);
   }
   if (const auto failures = fields.find("failures")) target.failures = read_failures(*failures);
-  if (const auto allowed = fields.find("may_stay_down")) check_may_stay_down(*allowed);
+  if (const auto faults = fields.find("faults")) target.faults = read_faults(*faults, parts);
+  if (const auto allowed = fields.find("may_stay_down")) check_may_stay_down(*allowed, target);
   read_clients(fields, parts, workloads, target);
   read_nodes(fields, parts, target);
   if (const auto sync = fields.find("sync")) target.sync = parts.flag(*sync);

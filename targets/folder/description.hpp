@@ -14,6 +14,7 @@
 #include <utility>
 #include <vector>
 
+#include "harness/core/own_fault_power.hpp"
 #include "harness/core/result.hpp"
 #include "harness/core/stated_operations.hpp"
 #include "harness/core/symbol.hpp"
@@ -124,6 +125,18 @@ struct Members {
   Command lead;
 };
 
+// A fault that commands inject and heal. They run on the node that it strikes.
+struct FaultDescription {
+  std::string name;
+  Command inject;
+  Command heal;
+  OwnFault::On on = OwnFault::On::any;
+  std::string role;  // Only its nodes are struck; empty: any node.
+  bool is_default = false;
+  Duration timeout = 0;      // for each command
+  std::int64_t entries = 0;  // Only `lag` has it: a node that misses so many needs a snapshot.
+};
+
 // The rules by which a target tells more failures of its program than are always recognised.
 struct FailureRules {
   std::vector<std::string> log;     // a line of its log with one of these texts
@@ -201,6 +214,7 @@ struct TargetDescription : NodeDescription {
   int nodes = 0;      // if nobody says otherwise; 0: it does not matter
   Command invariant;  // judges the contents of all nodes together, again and again
   std::optional<Members> members;
+  std::vector<FaultDescription> faults;
   std::vector<ClientDescription> clients;
   std::vector<Service> services;  // never empty; the first is the default
   std::vector<StatedDescription> stated;

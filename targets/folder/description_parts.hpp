@@ -81,6 +81,9 @@ StatedDescription read_commands(const std::string& name, const Place& place,
 // The fields 'programs', 'versions' and 'upgrade'. The description has its 'leader' already.
 void read_versions(Fields& fields, const DescriptionParts& parts, TargetDescription& description);
 
+// Reads the field 'faults'.
+std::vector<FaultDescription> read_faults(const Place& place, const DescriptionParts& parts);
+
 // Clients and the workloads they serve.
 void read_clients(Fields& fields, const DescriptionParts& parts,
                   std::span<const KnownWorkload> workloads, TargetDescription& description);

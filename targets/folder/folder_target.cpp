@@ -14,6 +14,7 @@
 #include "targets/folder/asking.hpp"
 #include "targets/folder/command_client.hpp"
 #include "targets/folder/contents.hpp"
+#include "targets/folder/fault_commands.hpp"
 #include "targets/folder/http_client.hpp"
 #include "targets/folder/leadership.hpp"
 #include "targets/folder/line_client.hpp"
@@ -134,6 +135,24 @@ class FolderTarget final : public Target, private VersionPower {
     }
     look_at(environment);
     return make_contents(description_.invariant, asked(environment, options_.command_timeout));
+  }
+
+  OwnFaultPower* own_faults(Environment& environment) override {
+    const Powers powers = environment.powers();
+    if (description_.faults.empty() || powers.launching == nullptr || powers.programs == nullptr) {
+      return nullptr;
+    }
+    look_at(environment);
+    if (!faults_) faults_.emplace(description_.faults, *this, asked(environment, 0));
+    return &*faults_;
+  }
+
+  std::unique_ptr<MaintenancePower> maintenance(Environment& environment) override {
+    return own_faults(environment) == nullptr ? nullptr : faults_->maintenance();
+  }
+
+  std::unique_ptr<LogPower> log(Environment& environment) override {
+    return own_faults(environment) == nullptr ? nullptr : faults_->log();
   }
 
   VersionPower* versions(Environment& environment) override {
@@ -278,6 +297,7 @@ class FolderTarget final : public Target, private VersionPower {
   std::unique_ptr<QuestionClients> question_clients_;
   std::optional<Readiness> readiness_;
   std::optional<Leadership> leadership_;
+  std::optional<FaultCommands> faults_;
   std::map<NodeId, std::shared_ptr<IdlePrograms>> idle_programs_;
   Environment* environment_ = nullptr;
   Time replaced_at_ = 0;                   // when a node last got another version

@@ -58,6 +58,7 @@ TEST(TargetSchema, HasTheNamesThatTheReaderKnows) {
                                                         {"upgrade", "/upgrade"},
                                                         {"members", "/members"},
                                                         {"question", "/members/list"},
+                                                        {"fault", "/faults/a"},
                                                         {"first", "/client/http/read/first"},
                                                         {"take", "/client/http/read/first/take/a"},
                                                         {"outcomes", "/client/http/read/outcomes"},
