@@ -71,11 +71,12 @@ faultline_test(target_clients_test LABEL unit SOURCES
   folder/http_client_test.cpp
   folder/line_protocol_test.cpp
   folder/missing_packages_test.cpp
+  folder/node_description_test.cpp
   folder/program_checker_test.cpp
   folder/schema_test.cpp
   folder/template_test.cpp
   http_connection_test.cpp
-  LINK faultline_etcd faultline_folder)
+  LINK faultline_etcd faultline_folder faultline_session)
 
 # The targets that are folders; those whose packages are not installed are skipped.
 python_test(target_folders -m unittest discover -v -s folders -p *_test.py)

@@ -94,7 +94,8 @@ TEST(TargetSchema, RequiresWhatTheReaderNeeds) {
     const std::vector<KnownWorkload> workloads{{"register", {"register", {Symbol::of("read")}}}};
     const auto read = read_description(document.dump(), "/nowhere", workloads);
     ASSERT_FALSE(read.has_value());
-    for (const json& name : definitions.at(definition).at("required")) {
+    const json& rules = definitions.at(definition);
+    for (const json& name : rules.value("then", rules).at("required").get<std::vector<json>>()) {
       const std::string line = (*place == '\0' ? "/" : place) + std::string(": '") +
                                name.get<std::string>() + "' is missing";
       EXPECT_THAT(read.error().message, testing::HasSubstr(line));
