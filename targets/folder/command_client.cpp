@@ -15,7 +15,7 @@
 namespace faultline::folder {
 namespace {
 
-using test_commands::Role;
+using CommandRole = test_commands::Role;
 
 class CommandClient final : public Client {
  public:
@@ -28,11 +28,11 @@ class CommandClient final : public Client {
       const std::string why = co_await runs_->why_not_ready();
       co_return completion(op, why.empty() ? OpType::ok : OpType::fail, Symbol::of(why));
     }
-    const std::optional<Role> role = test_commands::role_of(op.f.name());
+    const std::optional<CommandRole> role = test_commands::role_of(op.f.name());
     if (!role || op.f.name().find('/') != std::string::npos) {
       co_return completion(op, OpType::fail, Symbol::of("unsupported"));
     }
-    if (role == Role::finally && runs_->has_stopped_driver) {
+    if (role == CommandRole::finally && runs_->has_stopped_driver) {
       co_return completion(op, OpType::fail, test_commands::kSkipped);
     }
     Op done = co_await run(std::move(op), *role);
@@ -40,11 +40,11 @@ class CommandClient final : public Client {
   }
 
  private:
-  Task<Op> run(Op op, Role role) {
+  Task<Op> run(Op op, CommandRole role) {
     constexpr Duration kLongestPause = 50 * kMillisecond;
     Clock& clock = environment_.clock();
     const Time begin = clock.now();
-    const bool is_under_faults = test_commands::is_driver(role) || role == Role::anytime;
+    const bool is_under_faults = test_commands::is_driver(role) || role == CommandRole::anytime;
     const Duration timeout =
         is_under_faults ? std::max(runs_->end - begin, runs_->least) : runs_->patience;
     CommandStreams streams;
@@ -61,7 +61,7 @@ class CommandClient final : public Client {
       const std::string why = fmt::format("not finished after {} s", to_seconds(timeout));
       co_return completion(op, OpType::info, Symbol::of(why));
     }
-    if (role != Role::anytime) runs_->has_stopped_driver = true;
+    if (role != CommandRole::anytime) runs_->has_stopped_driver = true;
     op.value = test_commands::kStopped;
     co_return completion(op, OpType::ok);
   }
