@@ -59,6 +59,15 @@ TEST_F(MemberLists, OneThatLivesMustBeInAllLists) {
   EXPECT_THAT(checked().reason, HasSubstr("n1 does not list n2, which is there"));
 }
 
+TEST_F(MemberLists, OneThatWasShutDownIsDeadUntilItIsStartedUp) {
+  done("shut-down", 0, "n2=killed");
+  read(12 * kSecond, {"n1", "n3"});
+  EXPECT_EQ(checked().verdict, Verdict::valid);
+  done("start-up", 13 * kSecond, "n2");
+  read(25 * kSecond, {"n1", "n3"});
+  EXPECT_THAT(checked().reason, HasSubstr("n1 does not list n2, which is there"));
+}
+
 TEST_F(MemberLists, WhatABusyMachineKeepsFromThemIsNotJudged) {
   done("kill", 0, "n2");
   read(12 * kSecond, {"n1", "n2", "n3"});

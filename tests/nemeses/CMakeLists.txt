@@ -11,10 +11,12 @@ faultline_test(nemeses_test LABEL unit SOURCES
   membership_test.cpp
   no_leader_test.cpp
   node_fault_test.cpp
+  own_fault_test.cpp
   packet_test.cpp
   partition_test.cpp
   recording.cpp
   settling_test.cpp
   stall_test.cpp
   upgrade_test.cpp
+  victims_test.cpp
   LINK faultline_nemeses)

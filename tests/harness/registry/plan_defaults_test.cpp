@@ -54,6 +54,19 @@ TEST(DefaultFaults, FitTheNumberOfNodesWhoeverChoseIt) {
   EXPECT_THAT(drawn_for("--env local --nodes 3"), testing::IsSupersetOf({"stall", "membership"}));
 }
 
+TEST(DefaultFaults, IncludeThoseOfAFolderOnlyIfItSaysSoAndNeverStop) {
+  const ScratchDirectory scratch;
+  const std::string folder = write_folder(scratch / "store", R"("workloads": ["echo"], "faults": {
+      "a": {"inject": ["true"], "default": true}, "b": {"inject": ["true"]},
+      "compaction": {"inject": ["true"], "default": true},
+      "defragmentation": {"inject": ["true"]}})");
+  for (const char* swarm : {"", " --swarm"}) {
+    const std::set<std::string> kinds = drawn_for("--target " + folder + swarm);
+    EXPECT_THAT(kinds, testing::IsSupersetOf({"a", "compaction"}));
+    EXPECT_THAT(kinds, Not(Contains(testing::AnyOf("b", "defragmentation", "stop"))));
+  }
+}
+
 TEST(DefaultFaults, TheUsualOnesHaveNoPartitionForOneNode) {
   EXPECT_THAT(plan_of("test --nodes 1 --no-swarm").nemeses, ElementsAre("kill", "pause"));
   EXPECT_THAT(plan_of("test --nodes 1 --env local").nemeses, ElementsAre("kill", "pause"));

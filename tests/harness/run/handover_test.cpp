@@ -36,7 +36,9 @@ class StubbornTarget final : public Target {
   bool has_others = true;
   std::vector<std::string> deeds;
   std::vector<NodeId> voters;  // none: its members are fixed
+  std::vector<NodeId> victims{0, 1, 2};
 
+  ClusterLayout layout(int size) const override { return {victims, size}; }
   std::unique_ptr<MembershipPower> membership(Environment&) override {
     return voters.empty() ? nullptr : std::make_unique<Refusing>(voters);
   }
@@ -76,6 +78,13 @@ TEST_F(Stopping, TheLeaderIsStartedAgainIfNobodyElseLeads) {
   const Op done = carry_out(environment, *nemesis, hand_over_to(2));
   EXPECT_EQ(done.error.name(), "nobody else came to lead");
   EXPECT_THAT(target.deeds, ElementsAre("kill n1", "start n1"));
+}
+
+TEST_F(Stopping, ALeaderThatFaultsSpareIsNotStopped) {
+  target.victims = {1, 2};
+  const Op done = carry_out(environment, *nemesis, hand_over_to(2));
+  EXPECT_EQ(done.error.name(), "faults spare the node that leads");
+  EXPECT_THAT(target.deeds, IsEmpty());
 }
 
 TEST_F(Stopping, ANodeThatNeedNotLeadIsLeftOutWithTheReason) {

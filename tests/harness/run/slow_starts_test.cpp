@@ -42,9 +42,9 @@ int put_off(Duration first_start, const History& events, Time now, const char* f
 constexpr Duration kSlow = 8 * kSecond;
 
 TEST(SlowStarts, MostButNotAllKillsAfterASlowStartArePutOff) {
-  for (const Op& start :
-       {did(0, "start", "n1"), did(0, "restart", "n1"), did(0, "start-corruption", "n1=x")}) {
-    for (const char* f : {"kill", "restart", "start-corruption"}) {
+  for (const Op& start : {did(0, "start", "n1"), did(0, "start-up", "n1"), did(0, "restart", "n1"),
+                          did(0, "start-corruption", "n1=x")}) {
+    for (const char* f : {"kill", "shut-down", "restart", "start-corruption"}) {
       EXPECT_NEAR(put_off(kSlow, {start}, 1, f), 80, 12) << start.f.name() << ", " << f;
     }
     EXPECT_EQ(put_off(kSlow, {start}, 1, "pause"), 0);

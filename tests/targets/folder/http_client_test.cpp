@@ -231,5 +231,75 @@ TEST_F(HttpClientTest, AnAnswerThatComesTooLateIsNone) {
   EXPECT_EQ(invoke(kReadOp).type, OpType::fail);
 }
 
+// Returns a description with this call for cas, or what is wrong with it.
+Result<TargetDescription> with_cas(const std::string& call) {
+  const std::vector<KnownWorkload> workloads{{"register", {"register", {f::kCas}}}};
+  return read_description(R"({"start": ["x"], "client": {"http": {"cas": )" + call + "}}}",
+                          "/nowhere", workloads);
+}
+
+// The cas of Consul: it reads the index of the old value, and writes if that is still the same.
+class TwoRequestsTest : public HttpClientTest {
+ protected:
+  void SetUp() override {
+    const std::string server = fmt::format("http://{{address}}:{}", port_);
+    const auto read = with_cas(R"({"first": {"url": ")" + server + R"(/k{key}",
+        "fail": {"404": "absent"}, "expect": {"value": "{old}"},
+        "take": {"index": "/0/Index", "value": {"json": "/0/Value", "decode": "base64"}}},
+      "url": ")" + server + R"(/k{key}?cas={taken:index}", "body": "{new}",
+      "outcomes": {"json": "", "ok": ["true"], "fail": {"false": "conflict"}}})");
+    ASSERT_TRUE(read) << read.error().message;
+    description_ = read->clients.front();
+    serve(0, [this](const auto& request) { return request.method == "GET" ? first_ : second_; });
+  }
+
+  Reply first_ = respond(200, R"([{"Index": "a&b", "Value": "NQ=="}])");  // the value is 5
+  Reply second_ = respond(200, "true\n");
+};
+
+TEST_F(TwoRequestsTest, TheSecondHasValuesOfTheFirstAndItsBodyDecides) {
+  EXPECT_EQ(invoke(kCasOp).type, OpType::ok);
+  ASSERT_EQ(servers_[0]->requests.size(), 2U);
+  EXPECT_EQ(servers_[0]->requests[1].path, "/k7?cas=a%26b");
+  EXPECT_EQ(servers_[0]->requests[1].body, "6");
+  second_ = respond(200, "false");
+  EXPECT_EQ(invoke(kCasOp), completion(kCasOp, OpType::fail, Symbol::of("conflict")));
+  for (const Reply& unclear : {respond(200, "maybe"), respond(200, ""), respond(500, "false")}) {
+    second_ = unclear;
+    EXPECT_EQ(invoke(kCasOp).type, OpType::info);
+  }
+}
+
+TEST_F(TwoRequestsTest, WhateverGoesWrongWithTheFirstIsAFailAndNothingIsWritten) {
+  const std::pair<Reply, const char*> cases[] = {
+      {respond(200, R"([{"Index": 1, "Value": "NA=="}])"), "mismatch"},
+      {respond(200, R"([{"Index": 1, "Value": null}])"), "mismatch"},
+      {respond(200, R"([{"Index": 1, "Value": "5"}])"), "malformed: expected base64"},
+      {respond(200, R"([{"Value": "NQ=="}])"), "malformed: expected a value at '/0/Index'"},
+      {respond(404, ""), "absent"},
+      {respond(500, ""), "http-500"}};
+  for (const auto& [reply, error] : cases) {
+    first_ = reply;
+    const Op done = invoke(kCasOp);
+    EXPECT_EQ(done.type, OpType::fail) << error;
+    EXPECT_THAT(done.error.name(), testing::StartsWith(error));
+  }
+  op_timeout_ = 300 * kMillisecond;
+  first_ = Reply{"", false, kSecond};
+  EXPECT_EQ(invoke(kCasOp).type, OpType::fail);
+  for (const auto& request : servers_[0]->requests) EXPECT_EQ(request.method, "GET");
+}
+
+TEST(HttpDescription, RefusesValuesThatNobodyTakes) {
+  const auto read = with_cas(R"({"url": "http://{address}:1/{taken:b}",
+      "first": {"url": "http://{address}:1/{taken:a}", "take": {"a": "/a"}, "expect": {"c": "1"}},
+      "outcomes": {"ok": ["x"], "fail": {"x": "no"}}})");
+  ASSERT_FALSE(read);
+  for (const char* wrong : {"cas/url: {taken:b} has no value", "first/url: {taken:a} has no value",
+                            "expect/c: 'take' has no value", "fail/x: this body is in 'ok'"}) {
+    EXPECT_THAT(read.error().message, testing::HasSubstr(wrong));
+  }
+}
+
 }  // namespace
 }  // namespace faultline::folder
