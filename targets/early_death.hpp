@@ -13,7 +13,8 @@ namespace faultline {
 // no programs.
 std::optional<Error> early_death(Environment& environment, std::string_view target);
 
-// "its log ends:" and its last lines, or that it is empty.
+// Returns "its log ends:" with the lines that report errors and the last lines, or says that the
+// log is empty.
 std::string end_of_log(Environment& environment, NodeId node);
 
 }  // namespace faultline
