@@ -35,7 +35,10 @@ from_maven() {
   } >pom.xml
   mvn --batch-mode --quiet --update-snapshots --strict-checksums -Dstyle.color=never \
     org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies \
-    -DincludeScope=runtime -DoutputDirectory="$root/jars"
+    -DincludeScope=runtime -DoutputDirectory="$root/jars" >said 2>&1 && return
+  # The first lines give the cause, and the others only general advice.
+  tr -d '\033' <said | sed 's/\[0m//g' | head -n 5
+  exit 1
 }
 
 from_pypi() {
@@ -118,7 +121,9 @@ relocate_debs() {
     place=${link#"$root"}
     target=$(readlink "$link")
     case $target in /*) ;; *) target=$(realpath -ms "${place%/*}/$target") ;; esac
-    if [ -e "$root$target" ] || [ -L "$root$target" ]; then target=$root$target; fi
+    if [ -e "$root$target" ] || [ -L "$root$target" ]; then
+      target=$(realpath -ms --relative-to "${place%/*}/" "$target")
+    fi
     ln -sfn "$target" "$link"
   done
   for script in "$root"/usr/bin/* "$root"/usr/sbin/*; do

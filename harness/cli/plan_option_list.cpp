@@ -196,10 +196,11 @@ void PlanOptions::Adder::add_promises() {
 
 void PlanOptions::Adder::add_upgrades() {
   group_ = "Upgrades";
-  list("--versions", "OLD,NEW",
-       "start with the first version and upgrade to the others: names from target.json, "
-       "installed, folders, .deb files, or images such as image:kv:2",
-       &TestPlan::versions);
+  list(
+      "--versions", "OLD,NEW",
+      "start with the first version and upgrade to the others: names from target.json, "
+      "releases of its first program, installed, folders, .deb files, or images such as image:kv:2",
+      &TestPlan::versions);
   flag("--keep-data", "store the nodes' data with the run, for a later one", &TestPlan::keep_data);
   text("--data", "DIR", "start on the data that this run kept, and check that they are all there",
        [](const char* name, const std::string& path, TestPlan& plan) {

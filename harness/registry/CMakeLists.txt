@@ -16,6 +16,7 @@ faultline_library(faultline_registry COLD SOURCES
 # The other targets and environments.
 faultline_library(faultline_full_registry COLD SOURCES
   built_in_targets.cpp
+  folder_programs.cpp
   folder_versions.cpp
   image_versions.cpp
   maelstrom_nodes.cpp

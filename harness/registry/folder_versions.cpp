@@ -26,23 +26,23 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// Fills in a command that runs here, and not on a node. It has no other placeholders.
-std::vector<std::string> words_of(const folder::Command& command, const fs::path& target,
-                                  const std::string& version_folder) {
-  const auto value = [&](const folder::Placeholder& placeholder, folder::Quoting) {
-    return placeholder.name == "version" ? version_folder : target.string();
-  };
-  std::vector<std::string> words;
-  for (const folder::Template& word : command) words.push_back(word.fill(value));
-  return words;
+// A plan whose settings are invalid is refused elsewhere. Here it gets the defaults.
+Settings settings_of(const DescribedFolder& target, const TestPlan& plan) {
+  const auto given = Settings::parse(target.name, target.settings, plan.settings);
+  return given ? *given : *Settings::parse(target.name, target.settings, {});
 }
 
-Result<std::string> run_version_command(const DescribedFolder& target,
+std::chrono::milliseconds version_timeout(const DescribedFolder& target, const TestPlan& plan) {
+  const Duration answer = target.description.timeouts.answer.in(settings_of(target, plan));
+  return std::chrono::milliseconds(std::max(5 * kSecond, answer + kSecond) / kMillisecond);
+}
+
+Result<std::string> run_version_command(const DescribedFolder& target, const TestPlan& plan,
                                         const std::string& version_folder) {
   static const std::regex kVersionNumber(R"(\d+(\.\d+)+[\w.+~-]*)");
-  constexpr auto kPatience = std::chrono::seconds(5);
-  const auto words = words_of(target.description.version, target.path, version_folder);
-  const auto said = local::run_program(with_version(version_folder, words), kPatience);
+  const auto words = target.words(target.description.version, plan, version_folder);
+  const auto said =
+      local::run_program(with_version(version_folder, words), version_timeout(target, plan));
   if (!said) {
     return Error{fmt::format("{}: its 'version' command: {}", target.name, said.error().message)};
   }
@@ -74,7 +74,7 @@ std::vector<pid_t> children() {
   return children;
 }
 
-std::vector<VersionSource> described_versions(const DescribedFolder& target) {
+std::vector<VersionSource> described_versions(const DescribedFolder& target, const TestPlan& plan) {
   std::vector<VersionSource> all;
   for (const folder::VersionDescription& version : target.description.versions) {
     if (!version.image.empty()) {
@@ -86,7 +86,7 @@ std::vector<VersionSource> described_versions(const DescribedFolder& target) {
       continue;
     }
     const std::string place = (cache_of(target.path) / "versions" / version.name).string();
-    all.push_back({version.name, place, "", words_of(version.prepare, target.path, place)});
+    all.push_back({version.name, place, "", target.words(version.prepare, plan, place)});
   }
   return all;
 }
@@ -145,7 +145,7 @@ Result<void> check_is_used_by(const folder::Role& role, const DescribedFolder& t
       std::ranges::any_of(role.start, names_version)) {
     return {};
   }
-  const fs::path started = words_of({role.start.front()}, "", "").front();
+  const fs::path started = target.words({role.start.front()}, TestPlan(), "").front();
   const bool is_fixed = started.is_absolute() && role.start.front().placeholders().empty();
   if (is_fixed && !program_of_version(version.folder, started.filename().string()).empty()) {
     return Error{fmt::format("version {}: nodes would not run it, since 'start' names {}; write {}",
@@ -156,7 +156,7 @@ Result<void> check_is_used_by(const folder::Role& role, const DescribedFolder& t
   for (const folder::Command* command : {&role.start, &description.version}) {
     if (std::ranges::any_of(*command, names_version)) return {};
     if (command->empty()) continue;
-    std::string program = words_of({command->front()}, target.path, "").front();
+    std::string program = target.words({command->front()}, TestPlan(), "").front();
     if (program.find('/') != std::string::npos) continue;
     if (!program_of_version(version.folder, program).empty()) return {};
     programs.push_back(printable(program));
@@ -180,29 +180,46 @@ Result<void> check_is_used(const DescribedFolder& target, const VersionSource& v
 
 }  // namespace
 
+std::vector<std::string> DescribedFolder::words(const folder::Command& command,
+                                                const TestPlan& plan,
+                                                const std::string& version_folder) const {
+  const auto value = [&](const folder::Placeholder& placeholder, folder::Quoting) -> std::string {
+    if (placeholder.name == "set") {
+      return text_of_setting(description, settings_of(*this, plan), placeholder.argument);
+    }
+    return placeholder.name == "version" ? version_folder : path.string();
+  };
+  std::vector<std::string> filled;
+  for (const folder::Template& word : command) filled.push_back(word.fill(value));
+  return filled;
+}
+
 fs::path cache_of(const fs::path& folder) {
   return user_cache() / folder.relative_path();
 }
 
 // Whatever the command started ends with it, also what left its process group: a process that has
 // lost its parent falls to the one that asks, as those of nodes do to their guardian.
-Result<std::string> ask_version(const DescribedFolder& target, const std::string& version_folder) {
-  const local::Finding found = local::try_apart(target.name, [&] {
+Result<std::string> ask_version(const DescribedFolder& target, const TestPlan& plan,
+                                const std::string& version_folder) {
+  const auto ask = [&] {
     ::prctl(PR_SET_CHILD_SUBREAPER, 1);
-    const auto version = run_version_command(target, version_folder);
+    const auto version = run_version_command(target, plan, version_folder);
     while (::waitpid(-1, nullptr, WNOHANG) >= 0) {
       for (const pid_t child : children()) ::kill(child, SIGKILL);
     }
     return local::Finding{target.name, version.has_value(),
                           version ? *version : version.error().message};
-  });
+  };
+  const local::Finding found =
+      local::try_apart(target.name, ask, version_timeout(target, plan) + local::kProbePatience);
   if (!found.works) return Error{found.detail};
   return {boost::system::in_place_value, found.detail};
 }
 
 Result<std::vector<VersionSource>> versions_of(const DescribedFolder& target,
                                                const TestPlan& plan) {
-  std::vector<VersionSource> known = described_versions(target);
+  std::vector<VersionSource> known = described_versions(target, plan);
   for (VersionSource& release : named_releases(target, plan)) known.push_back(std::move(release));
   auto versions = find_versions(plan.versions, known, has_own_nodes(plan.environment));
   for (std::size_t i = 1; versions && i < versions->size(); ++i) {
@@ -225,11 +242,16 @@ Result<std::string> prepare_versions_of(const DescribedFolder& target, const Tes
     Result<void> ready = prepare_version(version);
     if (ready) ready = check_is_used(target, version);
     if (!ready) return ready.error();
-    if (target.description.version.empty()) continue;
-    const auto number = ask_version(target, version.folder);
+    if (target.description.version.empty()) {
+      const bool is_known = !version.programs.empty() && !version.programs.front().version.empty();
+      if (is_known) numbers.push_back(version.programs.front().version);
+      continue;
+    }
+    const auto number = ask_version(target, plan, version.folder);
     if (!number) return Error{fmt::format("version {}: {}", version.name, number.error().message)};
     numbers.push_back(*number);
   }
+  if (numbers.size() < versions->size()) numbers.clear();
   return {boost::system::in_place_value, fmt::format("{}", fmt::join(numbers, ", "))};
 }
 

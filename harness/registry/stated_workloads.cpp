@@ -15,20 +15,18 @@ namespace {
 
 using Words = std::vector<std::string>;
 
-OwnWorkload workload_of(const folder::StatedDescription& stated, const Words& run, Words check) {
-  StatedWorkload workload{stated.name, stated.table};
-  workload.make_checker = [name = stated.name, check = std::move(check)] {
-    return make_program_checker(name, check);
-  };
-  const auto make = [workload = std::move(workload),
-                     run](const TestPlan& plan) -> Result<std::unique_ptr<Workload>> {
-    StatedWorkload with_seed = workload;
-    if (!run.empty()) {
-      Words words{"env", fmt::format("FAULTLINE_SEED={}", plan.seed)};
-      words.insert(words.end(), run.begin(), run.end());
-      with_seed.listed = [words = std::move(words)] { return operations_from_program(words); };
+OwnWorkload workload_of(const folder::StatedDescription& stated, const FillCommand& fill) {
+  const auto make = [stated, fill](const TestPlan& plan) -> Result<std::unique_ptr<Workload>> {
+    StatedWorkload workload{stated.name, stated.table};
+    workload.make_checker = [name = stated.name, check = fill(stated.check, plan)] {
+      return make_program_checker(name, check);
+    };
+    if (!stated.run.empty()) {
+      Words words = fill(stated.run, plan);
+      words.insert(words.begin(), {"env", fmt::format("FAULTLINE_SEED={}", plan.seed)});
+      workload.listed = [words = std::move(words)] { return operations_from_program(words); };
     }
-    return make_stated_workload(std::move(with_seed));
+    return make_stated_workload(std::move(workload));
   };
   return {stated.name, make};
 }
@@ -44,14 +42,11 @@ OwnWorkload commands_of(const folder::StatedDescription& stated) {
 
 }  // namespace
 
-std::vector<OwnWorkload> stated_workloads(
-    const folder::TargetDescription& description,
-    const std::function<std::vector<std::string>(const folder::Command&)>& fill) {
+std::vector<OwnWorkload> stated_workloads(const folder::TargetDescription& description,
+                                          const FillCommand& fill) {
   std::vector<OwnWorkload> all;
   for (const folder::StatedDescription& stated : description.stated) {
-    all.push_back(stated.commands.empty()
-                      ? workload_of(stated, fill(stated.run), fill(stated.check))
-                      : commands_of(stated));
+    all.push_back(stated.commands.empty() ? workload_of(stated, fill) : commands_of(stated));
   }
   return all;
 }

@@ -10,9 +10,11 @@
 
 namespace faultline {
 
-// `fill` returns the words of a command that runs on this machine.
-std::vector<OwnWorkload> stated_workloads(
-    const folder::TargetDescription& description,
-    const std::function<std::vector<std::string>(const folder::Command&)>& fill);
+// Returns the words of a command that runs on this machine.
+using FillCommand =
+    std::function<std::vector<std::string>(const folder::Command& command, const TestPlan& plan)>;
+
+std::vector<OwnWorkload> stated_workloads(const folder::TargetDescription& description,
+                                          const FillCommand& fill);
 
 }  // namespace faultline

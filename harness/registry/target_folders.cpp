@@ -14,8 +14,7 @@
 #include <utility>
 
 #include "harness/core/tools/own_command.hpp"
-#include "harness/core/tools/utf8.hpp"
-#include "harness/environments/local/find_program.hpp"
+#include "harness/registry/folder_programs.hpp"
 #include "harness/registry/folder_versions.hpp"
 #include "harness/registry/stated_workloads.hpp"
 #include "harness/run/event_wait.hpp"
@@ -81,37 +80,9 @@ struct Read {
   TargetDescription description;
   std::vector<Setting> settings;  // of the description
 
-  std::string programs() const { return folder_of_programs(description.programs); }
-  DescribedFolder described() const { return {name, path, description}; }
-
-  // Returns the words of a command that runs here and not on a node. Its only placeholder is
-  // {target}.
-  std::vector<std::string> words(const folder::Command& command) const {
-    std::vector<std::string> words;
-    for (const folder::Template& word : command) {
-      words.push_back(
-          word.fill([&](const folder::Placeholder&, folder::Quoting) { return path.string(); }));
-    }
-    return words;
-  }
+  DescribedFolder described() const { return {name, path, description, settings}; }
 };
 using ReadFolder = std::shared_ptr<const Read>;
-
-// Returns the command that installs what the target needs.
-std::string install_command(const ReadFolder& read) {
-  std::error_code ignored;
-  const bool is_found_by_name = !is_built_in(read->name) && !is_ambiguous(read->name) &&
-                                fs::equivalent(folder_named(read->name), read->path, ignored);
-  return own_command("doctor --install --target " +
-                     shell_word(is_found_by_name ? read->name : read->path.string()));
-}
-
-local::Attempt<void> check_installed(const ReadFolder& read) {
-  const std::string programs = read->programs();
-  if (programs.empty() || has_installed_programs(programs)) return {};
-  return local::Obstacle(fmt::format("{}: its programs are not installed", read->name),
-                         "run: " + install_command(read));
-}
 
 Result<void> check_cluster(const Read& read, const Settings& settings, const TestPlan& plan) {
   Result<void> fits = folder::check_size(read.description, plan.nodes);
@@ -138,8 +109,8 @@ Result<std::unique_ptr<Target>> make_target(const ReadFolder& read, const TestPl
   if (!versions->empty() && !versions->front().programs.empty()) {
     options.programs = versions->front().folder;
   } else {
-    if (const auto there = check_installed(read); !there) return Error(there.error());
-    options.programs = read->programs();
+    if (const auto there = check_installed(read->described()); !there) return Error(there.error());
+    options.programs = read->described().programs();
   }
   options.versions = std::move(*versions);
   options.name = read->name;
@@ -162,64 +133,6 @@ Result<std::unique_ptr<Target>> make_target(const ReadFolder& read, const TestPl
         fmt::format("--workload {}: no client of {} can do all of it", plan.workload, read->name)};
   }
   return make_folder_target(std::move(options));
-}
-
-std::string how_to_install(const std::vector<std::string>& packages) {
-  if (packages.empty()) return "install it";
-  return fmt::format("as root: apt-get install {}", fmt::join(packages, " "));
-}
-
-// Whether it is a file that lacks only the permission to be run.
-bool only_lacks_permission(const std::string& path) {
-  constexpr auto kAnybody = fs::perms::owner_exec | fs::perms::group_exec | fs::perms::others_exec;
-  std::error_code ignored;
-  const fs::file_status status = fs::status(path, ignored);
-  return path.find('/') != std::string::npos && fs::is_regular_file(status) &&
-         (status.permissions() & kAnybody) == fs::perms::none;
-}
-
-local::Attempt<void> check_program(const ReadFolder& read, const folder::Template& program) {
-  const auto placeholders = program.placeholders();
-  const bool depends = std::ranges::any_of(
-      placeholders, [](const folder::Placeholder& one) { return one.name != "target"; });
-  if (depends) return {};
-  const std::string path = read->words({program}).front();
-  if (!local::find_program(path).empty()) return {};
-  const std::string programs = read->programs();
-  if (!programs.empty() && path.find('/') == std::string::npos) {
-    // A run with other releases does not need these programs.
-    if (!has_installed_programs(programs) || !program_of_version(programs, path).empty()) return {};
-    return local::Obstacle(
-        fmt::format("{}: there is no program {} in {} or in PATH", read->name, path, programs),
-        "correct 'programs', or run: " + install_command(read));
-  }
-  if (only_lacks_permission(path)) {
-    return Error{
-        fmt::format("{}: {} is not executable: chmod +x {}", read->name, path, shell_word(path))};
-  }
-  return local::Obstacle(
-      fmt::format("{}: there is no program {} that can be run here", read->name, path),
-      how_to_install(read->description.packages));
-}
-
-// Returns an error if the program is missing that the target's 'install' provides.
-local::Attempt<void> check_node_program(const ReadFolder& read) {
-  const TargetDescription& description = read->description;
-  if (!description.install.empty()) return {};
-  local::Attempt<void> there;
-  for (const folder::Role& role : description.roles) {
-    if (there) there = check_program(read, role.start.front());
-  }
-  return there;
-}
-
-local::Attempt<void> check_client_programs(const ReadFolder& read) {
-  local::Attempt<void> there;
-  if (!read->description.install.empty()) return there;
-  for (const folder::ClientDescription& client : read->description.clients) {
-    if (there && !client.program.empty()) there = check_program(read, client.program.front());
-  }
-  return there;
 }
 
 std::vector<Ability> abilities_of(const TargetDescription& description) {
@@ -253,8 +166,14 @@ TargetEntry entry_of(const ReadFolder& read) {
   entry.doc = description.about.empty() ? "a folder: " + read->path.string() : description.about;
   entry.settings = read->settings;
   entry.make = [read](const TestPlan& plan) { return make_target(read, plan); };
+  const auto version_for = [read](const TestPlan& plan) {
+    return ask_version(read->described(), plan, read->described().programs());
+  };
   if (!description.version.empty()) {
-    entry.version = [read] { return ask_version(read->described(), read->programs()); };
+    entry.version = [version_for] { return version_for(TestPlan()); };
+    if (uses_placeholder(description.version, "set")) entry.version_for = version_for;
+  } else if (!description.programs.empty() && !description.programs.front().version.empty()) {
+    entry.version = [read] { return read->description.programs.front().version; };
   }
   if (!description.programs.empty()) {
     entry.install_programs = [read] { return install_programs(read->description.programs); };
@@ -264,16 +183,15 @@ TargetEntry entry_of(const ReadFolder& read) {
     return prepare_versions_of(read->described(), plan);
   };
   entry.packages = description.packages;
-  entry.check = [read] {
-    local::Attempt<void> there = check_installed(read);
-    if (there) there = check_node_program(read);
-    return there ? check_client_programs(read) : there;
-  };
-  entry.check_clients = [read] { return check_client_programs(read); };
+  entry.check = [read] { return check_programs(read->described()); };
+  entry.check_clients = [read] { return check_client_programs(read->described()); };
   entry.abilities = abilities_of(description);
   entry.workload = [read](const TestPlan&) { return default_workload(read); };
-  entry.own_workloads = stated_workloads(
-      description, [read](const folder::Command& command) { return read->words(command); });
+  entry.own_workloads =
+      stated_workloads(description, [read](const folder::Command& command, const TestPlan& plan) {
+        const DescribedFolder target = read->described();
+        return with_version(target.programs(), target.words(command, plan, ""));
+      });
   for (const folder::FaultDescription& fault : description.faults) {
     if (!has_built_in_nemesis(fault.name)) entry.own_faults.push_back(fault.name);
   }

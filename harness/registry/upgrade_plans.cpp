@@ -104,8 +104,9 @@ Result<std::string> prepare_versions(const TestPlan& plan) {
   const Result<void> fits = check_upgrade_plan(plan, *target);
   if (!fits) return fits.error();
   static std::map<std::string, std::string> prepared;
-  const std::string key =
+  std::string key =
       arguments(plan, {"--target", "--env", "--compose", "--containers", "--versions"});
+  if (target->version_for) key += fmt::format(" {}", fmt::join(plan.settings, " "));
   if (!prepared.contains(key)) {
     Result<std::string> said = target->prepare_versions(plan);
     if (!said) return said;

@@ -85,7 +85,8 @@ bool installed_before(const TestPlan& plan) {
   if (!target || !target->installs || std::getenv("HOME") == nullptr) return false;
   const Locked locked;
   const std::string before = known();
-  const std::string name = fmt::format(" {} {}\n", target->folder, fmt::join(plan.settings, " "));
+  const std::string name = fmt::format(" {} {} {}\n", target->folder, fmt::join(plan.settings, " "),
+                                       fmt::join(plan.versions, ","));
   if (before.find("yes" + name) != std::string::npos) return true;
   if (before.find("no" + name) != std::string::npos) return false;
   const bool all = install_now(plan);

@@ -214,7 +214,7 @@ void keep_target(const TestPlan& plan, const RunDirectory& run, Json& stored) {
   const auto target = find_target(plan.target);
   if (!target) throw UsageError(target.error().message);
   if (target->version && plan.versions.empty() && !has_own_nodes(plan.environment)) {
-    const auto version = target->version();
+    const auto version = target->version_for ? target->version_for(plan) : target->version();
     if (version) stored[kTargetVersion] = *version;
   }
   if (target->folder.empty()) return;

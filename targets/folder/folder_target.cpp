@@ -59,7 +59,18 @@ class FolderTarget final : public Target, private VersionPower {
 
   Task<Result<void>> install(Environment& environment) override {
     look_at(environment);
-    return install_on_nodes(options_, asked(environment, options_.command_timeout));
+    const Asked nodes = asked(environment, options_.command_timeout);
+    Result<void> done;  // named: g++ 12 takes the temporary for uninitialized
+    // A program that is built against the target's libraries is built for each of their releases.
+    const bool builds_each = uses_placeholder(description_.install, "version");
+    for (std::size_t i = 1; builds_each && done && i < options_.versions.size(); ++i) {
+      if (options_.versions[i].programs.empty()) continue;
+      set_versions(options_.versions[i]);
+      done = co_await install_on_nodes(options_, nodes);
+      set_versions(options_.versions.front());
+    }
+    if (done) done = co_await install_on_nodes(options_, nodes);
+    co_return done;
   }
 
   std::unique_ptr<Client> connect(Environment& environment, NodeId node, Process process) override {
@@ -247,6 +258,12 @@ class FolderTarget final : public Target, private VersionPower {
     co_return up;
   }
 
+  void set_versions(const VersionSource& version) {
+    for (NodeId node = 0; node < environment_->size(); ++node) {
+      places_->set_version(node, version.folder);
+    }
+  }
+
   void look_at(Environment& environment) {
     if (places_) return;
     places_.emplace(*environment.powers().launching, environment.size(), options_.folder,
@@ -257,9 +274,7 @@ class FolderTarget final : public Target, private VersionPower {
     environment_ = &environment;
     const bool has_folders =
         !options_.versions.empty() && !environment.powers().launching->has_own_programs();
-    for (NodeId node = 0; node < environment.size() && has_folders; ++node) {
-      places_->set_version(node, options_.versions.front().folder);
-    }
+    if (has_folders) set_versions(options_.versions.front());
     for (const StatedDescription& stated : description_.stated) {
       if (stated.name != options_.workload || stated.commands.empty()) continue;
       commands_ = std::make_shared<CommandRuns>(

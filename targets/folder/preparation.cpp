@@ -94,9 +94,7 @@ Task<Result<void>> run_until_it_succeeds(const FolderOptions& options, Environme
 
 Task<Result<void>> install_on_nodes(const FolderOptions& options, Asked asked) {
   const Command& install = options.description.install;
-  if (std::ranges::any_of(install, [](const Template& word) {
-        return std::ranges::count(word.placeholders(), "cache", &Placeholder::name) > 0;
-      })) {
+  if (uses_placeholder(install, "cache")) {
     std::error_code error;
     std::filesystem::create_directories(options.cache, error);
     if (error) co_return Error{fmt::format("{}: {}", options.cache, error.message())};

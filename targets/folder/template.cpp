@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <optional>
 #include <utility>
 
@@ -94,6 +95,12 @@ std::vector<Placeholder> Template::placeholders() const {
     if (!piece.placeholder.name.empty()) all.push_back(piece.placeholder);
   }
   return all;
+}
+
+bool uses_placeholder(const std::vector<Template>& words, std::string_view name) {
+  return std::ranges::any_of(words, [name](const Template& word) {
+    return std::ranges::count(word.placeholders(), name, &Placeholder::name) > 0;
+  });
 }
 
 }  // namespace faultline::folder

@@ -49,4 +49,7 @@ class Template {
   std::vector<Piece> pieces_;
 };
 
+// Returns true iff one of the words has a placeholder of that name.
+bool uses_placeholder(const std::vector<Template>& words, std::string_view name);
+
 }  // namespace faultline::folder
