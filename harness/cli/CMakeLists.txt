@@ -53,6 +53,7 @@ faultline_library(faultline_cli COLD SOURCES
   commands/shrink_command.cpp
   commands/verify_command.cpp
   completion_words.cpp
+  fault_trial.cpp
   full_registry.cpp
   installation.cpp
   message_log.cpp
@@ -60,6 +61,8 @@ faultline_library(faultline_cli COLD SOURCES
   shrink_output.cpp
   stated_trial.cpp
   target_trial.cpp
+  trial_samples.cpp
+  virtual_trial.cpp
   LINK faultline_first faultline_full_registry faultline_import_judgement faultline_recordings
        faultline_serve)
 add_executable(faultline main.cpp)

@@ -106,12 +106,12 @@ struct StatedTrial {
 // Operations that did not succeed are tried again in rounds: a leader may have to be elected first,
 // or they may need one that comes after them.
 Task<std::vector<local::Finding>> try_stated_workload(const Workload& workload, Client& client,
-                                                      Clock& clock, bool has_begun) {
-  constexpr Duration kPatienceWithStated = 12 * kSecond;
+                                                      Clock& clock, bool has_begun,
+                                                      Duration patience) {
   constexpr Duration kBetweenRounds = 200 * kMillisecond;
   std::vector<StatedSamples> all = samples_of(workload, has_begun);
   StatedTrial trial{client, clock};
-  const Time deadline = clock.now() + kPatienceWithStated;
+  const Time deadline = clock.now() + patience;
   for (std::size_t round = 0;; ++round) {
     for (StatedSamples& one : all) {
       if (one.is_open() && !trial.is_useless)

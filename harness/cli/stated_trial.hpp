@@ -12,7 +12,9 @@
 namespace faultline::cli {
 
 // `has_begun`: the target was started for this workload, and so has run a `first_` command.
+// Operations that do not succeed are tried again for `patience`.
 Task<std::vector<local::Finding>> try_stated_workload(const Workload& workload, Client& client,
-                                                      Clock& clock, bool has_begun);
+                                                      Clock& clock, bool has_begun,
+                                                      Duration patience);
 
 }  // namespace faultline::cli

@@ -4,16 +4,19 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <filesystem>
 #include <optional>
 #include <set>
+#include <system_error>
 #include <utility>
 
+#include "harness/cli/fault_trial.hpp"
 #include "harness/cli/stated_trial.hpp"
+#include "harness/cli/trial_samples.hpp"
 #include "harness/core/assertion_powers.hpp"
 #include "harness/core/errors.hpp"
 #include "harness/core/validating.hpp"
 #include "harness/registry/target_folders.hpp"
-#include "harness/session/scratch_folder.hpp"
 #include "harness/session/stored_target.hpp"
 #include "targets/early_death.hpp"
 #include "targets/folder/port_probe.hpp"
@@ -26,54 +29,54 @@ using local::Finding;
 constexpr int kNodes = 3;  // if the target does not say
 // A node that cannot go on ends within this time, even if it seemed to be up.
 constexpr Duration kLeastTrial = 3 * kSecond;
-constexpr Duration kPatience = 12 * kSecond;  // a leader may have to be elected first; after that:
-constexpr Duration kLessPatience = 3 * kSecond;
 constexpr Duration kRetryInterval = 200 * kMillisecond;
 constexpr const char* kRemedyOfMembers =
     "try the commands of 'members' by hand; the nemesis membership needs them";
 constexpr const char* kRemedyOfStart = "put right what its log says, or 'start' or 'ready'";
 
-// An example of an operation, to try each function with. The order lets each one find something.
-struct Sample {
-  std::string_view f;
-  Value value;
-};
-const std::vector<Sample>& samples() {
-  static const std::vector<Sample> all{
-      {"write", 1},
-      {"add", 1},
-      {"enqueue", 1},
-      {"acquire", {}},
-      {"generate", {}},
-      {"txn", Value::List{Value::List{"w", 0, 1}, Value::List{"r", 0, Value()}}},
-      {"read", {}},
-      {"cas", Value(1, 2)},
-      {"dequeue", {}},
-      {"release", {}},
-      {"transfer", Value::List{0, 1, 1}},
-      {"campaign", 1},
-      {"proclaim", 2},
-      {"observe", {}},
-      {"resign", {}},
-      {"put", Value(0, 1)},
-      {"watch", {}},
-      {"register", Value(1, 3)},
-      {"renew", {}},
-      {"discover", {}}};
-  return all;
-}
-
 Finding step(std::string name, bool works, std::string detail, std::string remedy) {
   return {std::move(name), works, std::move(detail), std::move(remedy), true};
+}
+
+// Says how long the trial waits. The time limits of a target can only make that longer.
+struct Patience {
+  Duration election = 12 * kSecond;  // The step may need a leader that is yet to be elected.
+  Duration usual = 3 * kSecond;
+};
+
+Patience patience_with(const TargetEntry& entry, const TestPlan& plan) {
+  constexpr int kAttempts = 3;
+  Patience patience;
+  if (entry.folder.empty()) return patience;
+  const folder::Timeouts stated = require(description_of(entry)).timeouts;
+  const Settings settings =
+      require<UsageError>(Settings::parse(entry.name, entry.settings, plan.settings));
+  patience.usual = std::max(patience.usual, kAttempts * stated.answer.in(settings));
+  patience.election = std::max({patience.election, patience.usual, stated.recovery.in(settings)});
+  return patience;
+}
+
+// Returns true iff the target names the workload `append`, but not `wr`.
+bool only_appends(const TargetEntry& entry) {
+  if (entry.folder.empty()) return false;
+  const std::vector<folder::Service> services = require(description_of(entry)).services;
+  return std::ranges::count(services, "append", &folder::Service::workload) > 0 &&
+         std::ranges::count(services, "wr", &folder::Service::workload) == 0;
 }
 
 class Trial {
  public:
   explicit Trial(const TargetEntry& entry, TestPlan plan)
-      : entry_(entry), plan_(std::move(plan)), parts_(require<UsageError>(assemble(plan_))) {}
+      : entry_(entry),
+        plan_(std::move(plan)),
+        parts_(require<UsageError>(assemble(plan_))),
+        limits_(patience_with(entry, plan_)),
+        patience_(limits_.election) {}
 
-  std::vector<Finding> run() {
-    require(parts_.environment->prepare(folder_.path()));
+  std::vector<Finding> run(const std::string& directory) {
+    std::error_code ignored;  // The environment reports a directory that is missing.
+    std::filesystem::create_directories(directory, ignored);
+    require(parts_.environment->prepare(directory));
     parts_.environment->run(try_all());
     return std::move(findings_);
   }
@@ -95,7 +98,9 @@ class Trial {
     up_since_ = clock.now();
     std::set<std::string> objects;
     for (const Ability& ability : entry_.abilities) {
-      if (objects.insert(ability.object).second) co_await try_clients(ability.object);
+      // Many clients keep all kinds of object under the same names, so each has a key of its own.
+      const std::int64_t key = std::ssize(objects);
+      if (objects.insert(ability.object).second) co_await try_clients(ability.object, key);
     }
     for (const OwnWorkload& own : entry_.own_workloads) {
       if (clients_work_ && !death()) co_await try_stated(own);
@@ -105,6 +110,11 @@ class Trial {
     if (!entry_.folder.empty() && !death()) co_await try_contents();
     co_await try_leader();
     if (!entry_.folder.empty() && !death()) co_await try_members();
+    if (!death()) {
+      const std::vector<Finding> faults =
+          co_await try_own_faults(*parts_.target, *parts_.environment, limits_.election);
+      findings_.insert(findings_.end(), faults.begin(), faults.end());
+    }
     if (!entry_.folder.empty() && !death()) co_await sleep_until(clock, begin + kLeastTrial);
     if (const auto died = death()) {
       findings_.front() = step("start", false, died->message, kRemedyOfStart);
@@ -131,14 +141,16 @@ class Trial {
     const std::unique_ptr<ContentsPower> contents = parts_.target->contents(*parts_.environment);
     if (contents == nullptr) co_return;
     Clock& clock = parts_.environment->clock();
-    const Time deadline = clock.now() + kLessPatience;
-    Result<Holdings> held = co_await contents->holdings(0);
+    const Time deadline = clock.now() + limits_.usual;
+    NodeId node = 0;
+    while (!contents->has_contents(node)) ++node;
+    Result<Holdings> held = co_await contents->holdings(node);
     while (!held && clock.now() < deadline) {
       co_await sleep_until(clock, clock.now() + kRetryInterval);
-      held = co_await contents->holdings(0);
+      held = co_await contents->holdings(node);
     }
     findings_.push_back(step("contents", held.has_value(),
-                             held ? "n1 says what it holds" : held.error().message,
+                             held ? node_name(node) + " says what it holds" : held.error().message,
                              "correct 'contents', and the places in the answer that it names"));
     auto* const invariant = dynamic_cast<InvariantPower*>(contents.get());
     if (!held || invariant == nullptr) co_return;
@@ -151,7 +163,7 @@ class Trial {
   // Not every system has one, or tells: then faults are aimed at random.
   Task<> try_leader() {
     Clock& clock = parts_.environment->clock();
-    const Time deadline = clock.now() + kLessPatience;
+    const Time deadline = clock.now() + limits_.usual;
     for (;;) {
       leader_ = co_await parts_.target->leader(*parts_.environment);
       if (leader_ || clock.now() >= deadline) break;
@@ -191,7 +203,7 @@ class Trial {
   Task<> try_change(MembershipPower& power, MembershipPower::Change change, NodeId who,
                     const char* name) {
     Clock& clock = parts_.environment->clock();
-    const Time deadline = clock.now() + kPatience;
+    const Time deadline = clock.now() + limits_.election;
     bool told = false;
     bool works = false;
     std::string said;
@@ -230,8 +242,9 @@ class Trial {
     const std::unique_ptr<Target> target = require<UsageError>(entry_.make(plan));
     const auto client = target->connect(*parts_.environment, 0, next_process_++);
     try {
-      const std::vector<Finding> found = co_await try_stated_workload(
-          *workload, *client, parts_.environment->clock(), own.name == plan_.workload);
+      const std::vector<Finding> found =
+          co_await try_stated_workload(*workload, *client, parts_.environment->clock(),
+                                       own.name == plan_.workload, limits_.election);
       findings_.insert(findings_.end(), found.begin(), found.end());
     } catch (const UsageError& wrong) {
       findings_.push_back(step(own.name + " operations", false, wrong.what(),
@@ -240,9 +253,10 @@ class Trial {
   }
 
   // One op of each function on that kind of object, by a client made for a workload on it.
-  Task<> try_clients(const std::string& object) {
+  Task<> try_clients(const std::string& object, std::int64_t key) {
     TestPlan plan = plan_;
-    std::set<std::string> functions;
+    const std::vector<Op> samples = sample_operations(object, key, only_appends(entry_));
+    std::set<std::string_view> functions;
     for (const WorkloadEntry& workload : workloads()) {
       const auto made = workload.make(plan);
       if (!made || (*made)->object() != object || !can_run(entry_, **made)) continue;
@@ -252,15 +266,14 @@ class Trial {
       // Each is somebody else: what a process has asked for once it is not given again.
       const Process process = next_process_++;
       const std::unique_ptr<Client> client = (*target)->connect(*parts_.environment, 0, process);
-      for (const Sample& sample : samples()) {
-        const bool wanted = std::ranges::any_of((*made)->functions(),
-                                                [&](Symbol f) { return f.name() == sample.f; });
+      for (const Op& sample : samples) {
+        const bool wanted = std::ranges::count((*made)->functions(), sample.f) > 0;
         if (!clients_work_ || death()) co_return;
-        if (!wanted || !functions.insert(std::string(sample.f)).second) continue;
+        if (!wanted || !functions.insert(sample.f.name()).second) continue;
         co_await try_op(*client, process, object, sample);
-        if (object != "register" || sample.f != "cas" || !findings_.back().works) continue;
+        if (object != "register" || sample.f != f::kCas || !findings_.back().works) continue;
         written_ = sample.value.items().back();
-        co_await try_op(*client, process, object, {"read", {}});
+        co_await try_op(*client, process, object, invocation(f::kRead, Value(), sample.key));
         findings_.back().name += " again";
       }
     }
@@ -268,13 +281,10 @@ class Trial {
 
   // Until it succeeds, and a read of a register finds what was written; or for as long as one
   // waits.
-  Task<> try_op(Client& client, Process process, const std::string& object, const Sample& sample) {
-    const bool has_key =
-        object != "ids" && object != "bank" && object != "members" && object != "txn";
-    Op op = invocation(Symbol::of(sample.f), sample.value, has_key ? Value(0) : Value());
+  Task<> try_op(Client& client, Process process, const std::string& object, Op op) {
     op.process = process;
     Clock& clock = parts_.environment->clock();
-    const Time deadline = clock.now() + std::exchange(patience_, kLessPatience);
+    const Time deadline = clock.now() + std::exchange(patience_, limits_.usual);
     Op done;
     try {
       done = co_await client.invoke(op);
@@ -307,38 +317,18 @@ class Trial {
     }
     const bool says_nothing = done.value.is_nothing() && op.f != f::kRead;
     const std::string said = says_nothing ? "ok" : "ok: " + done.value.to_string();
-    const std::string missing = missing_in(object, op.f, done.value);
+    const std::string missing = missing_in_answer(object, done, written_);
     if (missing.empty()) return step(name, true, said, "");
     return step(name, false, fmt::format("{}, but {}", said, missing),
                 "is the answer read from the right place, and of the right key?");
   }
 
-  // Returns what the answer lacks after the operations that were tried before; empty if nothing is
-  // missing.
-  std::string missing_in(std::string_view object, Symbol f, const Value& value) const {
-    const Value::List items = value.items();
-    const bool has_one = std::ranges::count(items, Value(1)) > 0;
-    if (object == "register" && f == f::kRead && value != written_) {
-      return written_.to_string() + " was written just before";
-    }
-    if (object == "set" && f == f::kRead && !has_one) return "1 was added just before";
-    if (object == "counter" && f == f::kRead && value == Value(0)) return "1 was added just before";
-    if (object == "queue" && f == f::kDequeue && !has_one) return "1 was enqueued just before";
-    if (object == "service" && f.name() == "discover" && !has_one) {
-      return "1 was registered just before";
-    }
-    if (object == "members" && (items.empty() || items.front() != Value(node_name(0)))) {
-      return node_name(0) + " was asked, which is to be the first";
-    }
-    return "";
-  }
-
   const TargetEntry& entry_;
   const TestPlan plan_;
-  const ScratchFolder folder_{"doctor"};  // for logs, as long as there are parts
   Parts parts_;
+  const Patience limits_;
   std::vector<Finding> findings_;
-  Duration patience_ = kPatience;  // of the next op
+  Duration patience_;              // of the next op
   bool clients_work_ = true;       // as far as is known
   Process next_process_ = 0;
   std::optional<Leader> leader_;
@@ -349,27 +339,32 @@ class Trial {
   bool has_failed_ = false;           // before that
 };
 
-// Reports have it; a run goes without.
-Finding try_version(const TargetEntry& entry) {
-  const Result<std::string> version = entry.version();
-  return {"version", version.has_value(), version ? *version : version.error().message,
-          "correct 'version', so that reports say what was tested", false};
-}
-
 }  // namespace
 
-std::vector<Finding> try_target(const std::string& name, const std::vector<std::string>& settings) {
+TestPlan trial_plan(const std::string& name, const std::vector<std::string>& settings,
+                    const std::string& environment) {
   const TargetEntry entry = given_target(name);
   TestPlan plan;
   plan.target = target_name(name);
   plan.settings = settings;
-  plan.environment = "local";
+  plan.environment = environment;
   plan.nodes = entry.nodes > 0 ? entry.nodes : kNodes;
   plan.nemeses.clear();
   if (entry.workload) plan.workload = require<UsageError>(entry.workload(plan));
-  std::vector<Finding> findings = Trial(entry, plan).run();
-  if (!entry.folder.empty() && entry.version) findings.push_back(try_version(entry));
-  return findings;
+  return plan;
+}
+
+std::vector<Finding> try_target(const TestPlan& plan, const std::string& directory) {
+  const TargetEntry entry = given_target(plan.target);
+  return Trial(entry, plan).run(directory);
+}
+
+std::optional<Finding> try_version(const TestPlan& plan) {
+  const TargetEntry entry = given_target(plan.target);
+  if (entry.folder.empty() || !entry.version) return std::nullopt;
+  const Result<std::string> version = entry.version_for ? entry.version_for(plan) : entry.version();
+  return Finding{"version", version.has_value(), version ? *version : version.error().message,
+                 "correct 'version', so that reports say what was tested", false};
 }
 
 }  // namespace faultline::cli

@@ -85,6 +85,10 @@ set_tests_properties(cluster_folder PROPERTIES LABELS integration TIMEOUT 600 CO
 # The nemesis stop, and the faults of a folder's own.
 python_test(faults faults_test.py -v $<TARGET_FILE:faultline>)
 set_tests_properties(faults PROPERTIES LABELS integration TIMEOUT 600 COST 200)
+# The field `programs` and its installers, and the trial of `doctor --target`.
+python_test(programs programs_test.py -v $<TARGET_FILE:faultline>)
+python_test(trial trial_test.py -v $<TARGET_FILE:faultline>)
+set_tests_properties(programs trial PROPERTIES LABELS integration TIMEOUT 600 COST 60)
 # --env containers, on a Docker daemon of its own.
 python_test(containers containers_test.py -v $<TARGET_FILE:faultline>)
 python_test(container_upgrades container_upgrades_test.py -v $<TARGET_FILE:faultline>)

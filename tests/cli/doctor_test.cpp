@@ -196,8 +196,15 @@ TEST(Doctor, LeavesNoFolderBehindWhenItIsKilled) {
   const Program program;
   std::filesystem::create_directories(program.path("tmp"));
   const auto is_empty = [&] { return std::filesystem::is_empty(program.path("tmp")); };
+  // Before virtual time begins, `install` runs with a temporary folder for its logs.
+  std::filesystem::create_directories(program.path("slow"));
+  program.write("slow/target.json",
+                R"({"install": ["sleep", "99"], "start": ["true"], "client": ["true"]})");
+  if (lacks_local(program.run("test --env local --time-limit 0.1 --nemesis none"))) {
+    GTEST_SKIP() << "this machine has no --env local";
+  }
   ASSERT_EQ(::setenv("TMPDIR", program.path("tmp").c_str(), 1), 0);
-  program.run_and_kill("doctor --target raft", [&] { return !is_empty(); });
+  program.run_and_kill("doctor --target slow --env virtual", [&] { return !is_empty(); });
   ::unsetenv("TMPDIR");
   for (int i = 0; i < 6000 && !is_empty(); ++i) {  // a minute at most
     std::this_thread::sleep_for(std::chrono::milliseconds(10));
@@ -214,6 +221,8 @@ TEST(Doctor, DoesNotInstallWhatHasNoPackage) {
 TEST(Doctor, RefusesWhatItDoesNotKnow) {
   const Program program;
   EXPECT_EQ(program.run("doctor --nonsense").code, 254);
+  EXPECT_EQ(program.run("doctor --env local").code, 254);
+  EXPECT_EQ(program.run("doctor --target raft --env ssh").code, 254);
   EXPECT_EQ(program.run("doctor now").code, 254);
   EXPECT_EQ(program.run("doctor --results=").code, 254);
   EXPECT_EQ(program.shell("\"$P\" doctor >/dev/full").code, 255);

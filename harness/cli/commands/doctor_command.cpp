@@ -5,6 +5,9 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
+#include <chrono>
+#include <filesystem>
 #include <memory>
 #include <optional>
 #include <string>
@@ -14,6 +17,7 @@
 #include "harness/cli/flag_values.hpp"
 #include "harness/cli/installation.hpp"
 #include "harness/cli/target_trial.hpp"
+#include "harness/cli/virtual_trial.hpp"
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/own_command.hpp"
 #include "harness/environments/containers/readiness.hpp"
@@ -28,6 +32,7 @@
 #include "harness/session/version.hpp"
 #include "harness/session/virtual_recording.hpp"
 #include "targets/folder/missing_packages.hpp"
+#include "targets/version_source.hpp"
 
 namespace faultline::cli {
 namespace {
@@ -36,10 +41,12 @@ using local::Finding;
 
 constexpr const char* kThisProgram = "/proc/self/exe";
 constexpr int kExitMissing = 2;
+constexpr std::array<std::string_view, 2> kTrialEnvironments{"local", "virtual"};
 
 struct DoctorOptions {
   std::optional<std::string> target;  // that alone is looked at
   std::vector<std::string> settings;  // of that target
+  std::optional<std::string> environment;  // The target is tried only there.
   std::string results = kResultsRoot;
   bool install = false;
   bool json = false;
@@ -101,7 +108,12 @@ Finding look_at_folder(const TargetEntry& target) {
     return missing;
   }
   Finding finding{target.name, true, "its program is there", "", false};
-  if (target.version) finding = look_at(target);
+  if (target.install_programs) {
+    finding.detail =
+        "its programs are in " + folder_of_programs(require(description_of(target)).programs);
+  } else if (target.version) {
+    finding = look_at(target);
+  }
   if (const auto libraries = missing_libraries(target); finding.works && !libraries.empty()) {
     finding.works = false;
     finding.detail = fmt::format("not installed: {}", fmt::join(libraries, ", "));
@@ -265,17 +277,50 @@ void install_missing(const std::optional<std::string>& name) {
   install_packages(packages);
 }
 
+// Returns a new directory for the logs of a trial. It is in the cache if `results` is read-only.
+std::string directory_for_logs(const std::string& results, const TestPlan& plan) {
+  std::error_code ignored;
+  std::filesystem::create_directories(results, ignored);
+  const auto root = ::access(results.c_str(), W_OK) == 0 ? results : user_cache().string();
+  return fmt::format("{}/doctor/{}-{}", root,
+                     sanitise_name(std::filesystem::path(plan.target).filename().string()),
+                     format_time(std::chrono::system_clock::now()));
+}
+
+// Repeats the trial in virtual time, and sums it up in one step. A test can do without it.
+Finding try_again_virtually(TestPlan plan, const std::string& directory) {
+  fmt::print(stderr, "faultline: it works in real time; trying it in virtual time ...\n");
+  plan.environment = "virtual";
+  for (const Finding& step : try_in_virtual_time(plan, directory)) {
+    if (step.works || !step.needed) continue;
+    return {"virtual time", false, fmt::format("{}: {}", step.name, step.detail),
+            "add --env virtual to see every step there", false};
+  }
+  return {"virtual time", true, "the same steps work there", "", false};
+}
+
 // Each command of a target once.
 int try_one(const DoctorOptions& options) {
-  const std::vector<Finding> steps = try_target(*options.target, options.settings);
+  const TestPlan plan =
+      trial_plan(*options.target, options.settings, options.environment.value_or("local"));
+  (void)require<UsageError>(assemble(plan));
+  const std::string logs = directory_for_logs(options.results, plan);
+  const std::string directory = logs + "/" + plan.environment;
+  std::vector<Finding> steps = traits_of(plan.environment).has_virtual_time
+                                   ? try_in_virtual_time(plan, directory)
+                                   : try_target(plan, directory);
+  if (const auto version = try_version(plan)) steps.push_back(*version);
   const bool works = missing_in(steps).empty();
+  if (works && !options.environment) steps.push_back(try_again_virtually(plan, logs + "/virtual"));
   if (options.json) {
-    fmt::print(
-        "{}\n",
-        dump_line({{"target", *options.target}, {"complete", works}, {"steps", to_json(steps)}}));
+    fmt::print("{}\n", dump_line({{"target", *options.target},
+                                  {"complete", works},
+                                  {"steps", to_json(steps)},
+                                  {"logs", logs}}));
     return works ? 0 : kExitMissing;
   }
   print_rows(*options.target + ", on this machine", steps);
+  fmt::print("\nThe logs are in {}\n", logs);
   if (works) {
     std::vector<std::string> others;  // that a test can do without
     for (const Finding& step : steps) {
@@ -283,13 +328,14 @@ int try_one(const DoctorOptions& options) {
     }
     std::string test = "test --target " + shell_word(*options.target);
     for (const std::string& setting : options.settings) test += " --set " + shell_word(setting);
-    fmt::print("\n{} Next: {}\n",
+    if (options.environment) test += " --env " + *options.environment;
+    fmt::print("{} Next: {}\n",
                others.empty() ? "All of it works."
                               : fmt::format("All works but {}, which a test can do without.",
                                             fmt::join(others, " and ")),
                own_command(test));
   } else {
-    fmt::print("\nDoes not work: {}\n", fmt::join(missing_in(steps), ", "));
+    fmt::print("Does not work: {}\n", fmt::join(missing_in(steps), ", "));
   }
   return works ? 0 : kExitMissing;
 }
@@ -308,21 +354,30 @@ void add_doctor_command(Command& program) {
       "try this target instead: start a small cluster and do one operation of each kind");
   command.add_value("--set", options->settings, "NAME=VALUE",
                     "a setting of that target; may be given several times");
+  command.add_value("--env", options->environment, "NAME",
+                    "try that target only in this environment: local or virtual (default: both)");
   command.add_flag(
       "--install", options->install,
       "install what the targets lack: Debian's packages (as root, or with sudo), and with --target "
       "also its programs");
   command.add_flag("--json", options->json, "print the result as one line of JSON").group =
       kOutputOptions;
-  command.add_value("--results", options->results, "DIR", "where runs would be stored");
+  command.add_value("--results", options->results, "DIR",
+                    "where runs would be stored, and a trial keeps its logs");
   command.footer =
-      "It changes nothing without --install, and leaves nothing behind.\nExit codes: 0 all that "
+      "It changes nothing without --install, and keeps only the logs of --target.\nExit codes: 0 "
+      "all that "
       "--env local and the built-in targets need is there, 2 something is missing,\n254 bad usage, "
       "255 internal error, or --install could not do it.";
   command.run = [options] {
     if (options->results.empty()) refuse("--results", "", "a directory");
     if (!options->settings.empty() && !options->target) {
       throw UsageError("--set: it is for --target");
+    }
+    if (options->environment && !options->target) throw UsageError("--env: it is for --target");
+    if (options->environment &&
+        std::ranges::count(kTrialEnvironments, *options->environment) == 0) {
+      refuse("--env", *options->environment, "local or virtual");
     }
     if (options->install) install_missing(options->target);
     if (options->target) return try_one(*options);

@@ -1,0 +1,84 @@
+#include "harness/cli/virtual_trial.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <filesystem>
+#include <fstream>
+#include <memory>
+#include <system_error>
+
+#include "harness/cli/commands.hpp"
+#include "harness/cli/target_trial.hpp"
+#include "harness/core/errors.hpp"
+#include "harness/core/tools/trimmed.hpp"
+#include "harness/environments/virtual/virtual_run.hpp"
+#include "harness/json/json_value.hpp"
+#include "harness/session/installed_before.hpp"
+#include "harness/session/report_json.hpp"
+
+namespace faultline::cli {
+namespace {
+
+// The controller in the virtual world leaves its findings in this file, beside the logs.
+constexpr const char* kStepsFile = "/steps.json";
+
+std::vector<local::Finding> failed_world(const std::string& why) {
+  return {{"virtual world", false, why, "see what doctor says without --target", true}};
+}
+
+}  // namespace
+
+std::vector<local::Finding> try_in_virtual_time(const TestPlan& plan,
+                                                const std::string& directory) {
+  (void)require<UsageError>(assemble(plan));
+  std::error_code ignored;  // The virtual world reports a directory that is missing.
+  std::filesystem::create_directories(directory, ignored);
+  virtual_time::VirtualRun run{.nodes = plan.nodes,
+                               .seed = plan.seed,
+                               .latency = plan.latency,
+                               .installed = installed_before(plan),
+                               .directory = directory,
+                               .arguments = {"trial", "--target=" + plan.target}};
+  for (const std::string& setting : plan.settings) run.arguments.push_back("--set=" + setting);
+  const auto ended = run_in_virtual_time(run, [] { return false; });
+  if (!ended) return failed_world(ended.error().message);
+  const Json told = Json::parse(std::ifstream(directory + kStepsFile), nullptr, false);
+  if (told.is_discarded()) {
+    return failed_world(
+        fmt::format("the controller ended with {}: {}", ended->status, trimmed(ended->said)));
+  }
+  std::vector<local::Finding> steps;
+  for (const Json& step : told) {
+    steps.push_back({step.at("name"), step.at("works"), step.at("detail"), step.at("remedy"),
+                     step.at("needed")});
+    if (steps.back().works || ended->refusals.empty()) continue;
+    steps.back().detail +=
+        fmt::format("; virtual time does not support: {}", fmt::join(ended->refusals, ", "));
+  }
+  return steps;
+}
+
+void add_trial_command(Command& program) {
+  auto given = std::make_shared<TestPlan>();
+  Command& command = program.add_command("trial", "");
+  command.group = "";  // not in --help
+  command.add_value("--target", given->target, "NAME", "the target to try").required = true;
+  command.add_value("--set", given->settings, "NAME=VALUE", "a setting of that target");
+  command.run = [given] {
+    const std::string directory = virtual_time::kRunDirectory;
+    const TestPlan plan = trial_plan(given->target, given->settings, "virtual");
+    Json steps = Json::array();
+    for (const local::Finding& step : try_target(plan, directory)) {
+      steps.push_back({{"name", step.name},
+                       {"works", step.works},
+                       {"detail", step.detail},
+                       {"remedy", step.remedy},
+                       {"needed", step.needed}});
+    }
+    std::ofstream(directory + kStepsFile) << dump_line(steps) << '\n';
+    return 0;
+  };
+}
+
+}  // namespace faultline::cli

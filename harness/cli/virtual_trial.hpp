@@ -1,0 +1,16 @@
+// The trial of a target in virtual time. Another process of this program carries it out inside the
+// virtual world, by the internal command `trial`. For a process with one thread.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "harness/environments/local/finding.hpp"
+#include "harness/run/plan.hpp"
+
+namespace faultline::cli {
+
+// Does what try_target() does. If the virtual world itself fails, the only step says why.
+std::vector<local::Finding> try_in_virtual_time(const TestPlan& plan, const std::string& directory);
+
+}  // namespace faultline::cli
