@@ -2,7 +2,9 @@
 package main
 
 import (
+	"crypto/sha256"
 	"encoding/json"
+	"fmt"
 	"io"
 	"sync"
 
@@ -36,6 +38,7 @@ type Result struct {
 type Kept struct {
 	Numbers map[string]int   // what registers and counters are, and who holds a lock
 	Lists   map[string][]int // sets and queues
+	Applied uint64           // the index of the last entry that was carried out
 }
 
 // Objects is the state machine that the library feeds.
@@ -45,7 +48,7 @@ type Objects struct {
 }
 
 func newObjects() *Objects {
-	return &Objects{kept: Kept{map[string]int{}, map[string][]int{}}}
+	return &Objects{kept: Kept{Numbers: map[string]int{}, Lists: map[string][]int{}}}
 }
 
 // Apply carries out an entry that is committed.
@@ -57,10 +60,14 @@ func (o *Objects) Apply(entry *raft.Log) any {
 	return o.carryOut(op, entry.Index)
 }
 
-// The index of the entry serves as an id, and as a lock's fencing token.
+// The index of the entry serves as an id, and as a lock's fencing token. A read has no entry,
+// and passes 0.
 func (o *Objects) carryOut(op Op, index uint64) Result {
 	o.Lock()
 	defer o.Unlock()
+	if index > 0 {
+		o.kept.Applied = index
+	}
 	numbers, lists, name := o.kept.Numbers, o.kept.Lists, op.What[:3]+op.Key
 	number, exists := numbers[name]
 	switch op.What {
@@ -105,6 +112,14 @@ func (o *Objects) carryOut(op Op, index uint64) Result {
 		delete(numbers, name)
 	}
 	return Result{}
+}
+
+// digest returns how far the log is applied, and a hash of all objects. JSON sorts the keys of maps.
+func (o *Objects) digest() (uint64, string) {
+	o.Lock()
+	defer o.Unlock()
+	text, _ := json.Marshal(o.kept)
+	return o.kept.Applied, fmt.Sprintf("%x", sha256.Sum256(text))
 }
 
 // Snapshot copies everything: ops go on while the copy is written.

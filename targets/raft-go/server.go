@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
-	raftboltdb "github.com/hashicorp/raft-boltdb"
+	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
 )
 
 const (
@@ -174,6 +174,12 @@ func (n *Node) status(writer http.ResponseWriter, _ *http.Request) {
 	answer(writer, map[string]any{"leader": leader, "term": n.raft.Stats()["term"]})
 }
 
+// contents answers from this node's own data, whoever leads.
+func (n *Node) contents(writer http.ResponseWriter, _ *http.Request) {
+	applied, hash := n.objects.digest()
+	answer(writer, map[string]any{"applied": applied, "hash": hash})
+}
+
 // GET /members: as the leader has them. POST /members/add/ADDRESS, also remove and lead.
 func (n *Node) members(writer http.ResponseWriter, request *http.Request) {
 	parts := strings.Split(request.URL.Path, "/")
@@ -229,6 +235,7 @@ func main() {
 	}
 	http.HandleFunc("/", n.op)
 	http.HandleFunc("/status", n.status)
+	http.HandleFunc("/contents", n.contents)
 	http.HandleFunc("/members", n.members)
 	http.HandleFunc("/members/", n.members)
 	host, _, _ := net.SplitHostPort(*address)

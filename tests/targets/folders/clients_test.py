@@ -12,9 +12,9 @@ import unittest
 from pathlib import Path
 
 from http_client import HttpClient
+from installed import programs_of
 
 TARGETS = Path(__file__).resolve().parents[3] / "targets"
-STAND_INS = Path(__file__).resolve().parent / "stand-ins"  # for programs that Debian does not have
 # Addresses of our own, so that tests can run side by side.
 ADDRESSES = [f"127.{os.getpid() % 250 + 1}.{os.getpid() // 250 % 250}.{node}" for node in (1, 2, 3)]
 COMMENT = re.compile(r'("(?:[^"\\]|\\.)*")|//[^\n]*')
@@ -77,6 +77,9 @@ OBJECTS = {"rw-register": "register", "set-full": "set", "unique-ids": "ids",
            "membership": "members", "append": "txn", "wr": "txn"}
 # Their nodes listen on all addresses, and so need networks of their own.
 NOT_BESIDE_EACH_OTHER = ["galera"]
+# Other folders with 'programs' are whole clusters that only Faultline itself can set up, and most
+# of them are too heavy for a test.
+LIGHT_WITH_PROGRAMS = ["raft-go"]
 MEANT = ("mismatch", "empty", "taken", "not-held")  # failures that say something of the object
 
 
@@ -89,11 +92,14 @@ class System:
         self.target = json.loads(COMMENT.sub(lambda found: found[1] or "", text))
         self.settings = {s: of["choices"][0] for s, of in self.target.get("settings", {}).items()}
         self.scratch = tempfile.TemporaryDirectory()
+        self.programs = programs_of(name) if "programs" in self.target else ""
         self.nodes = []
 
     def start(self):
         if "install" in self.target:
-            subprocess.run(self.command("install"), check=True)
+            variables = ["sh", "-c", '. "$0/faultline-variables.sh"; exec "$@"', self.programs]
+            subprocess.run((variables if self.programs else []) + self.command("install"),
+                           check=True)
         self.nodes = [self.start_node(node) for node in range(len(ADDRESSES))]
         for node in range(len(ADDRESSES)):
             self.until_ready(node)
@@ -112,7 +118,7 @@ class System:
             what, _, detail = found[1].partition(":")
             places = [f"{address}:{detail}" for address in ADDRESSES]
             return {
-                "target": str(self.folder), "cache": self.scratch.name,
+                "target": str(self.folder), "cache": self.scratch.name, "version": self.programs,
                 "node": f"n{node + 1}", "index": str(node),
                 "address": ADDRESSES[node], "addresses": ",".join(ADDRESSES),
                 "nodes": ",".join(places), "peers": ",".join(places[:node] + places[node + 1:]),
@@ -142,9 +148,8 @@ class System:
     def start_node(self, node):
         directory = Path(self.scratch.name) / f"n{node + 1}"
         directory.mkdir()
-        environment = os.environ | {"PATH": f"{os.environ['PATH']}:{STAND_INS}"}
         with open(f"{directory}.log", "wb") as log:
-            return subprocess.Popen(self.command("start", node), cwd=directory, env=environment,
+            return subprocess.Popen(self.command("start", node), cwd=directory,
                                     stdout=log, stderr=log, stdin=subprocess.DEVNULL,
                                     start_new_session=True)
 
@@ -203,6 +208,8 @@ class ClientsTest(unittest.TestCase):
         for package in system.target.get("packages", []):
             if not is_installed(package):
                 self.skipTest(f"{name} needs the package {package}")
+        if system.programs is None:
+            self.skipTest(f"the programs of {name} are not installed")
         system.start()
         registers = [w for w in system.workloads() if OBJECTS.get(w, w) == "register"]
         for workload in registers:
@@ -252,7 +259,8 @@ def test_of(name):
 
 
 for file in TARGETS.glob("*/target.json"):
-    setattr(ClientsTest, f"test_{file.parent.name}", test_of(file.parent.name))
+    if '"programs"' not in file.read_text() or file.parent.name in LIGHT_WITH_PROGRAMS:
+        setattr(ClientsTest, f"test_{file.parent.name}", test_of(file.parent.name))
 
 if __name__ == "__main__":
     unittest.main()
