@@ -57,6 +57,12 @@ class SkipsTest(unittest.TestCase):
             "  skipped shell: needs root",
             "  skipped silent: it gives no reason"])
 
+    def test_ci_does_not_go_without_consul(self) -> None:
+        for name, allowed in (("raft-go", True), ("consul", False)):
+            report = self.report(
+                target_folders=f"echo 'skipped: the programs of {name} are not installed'; exit 77")
+            self.assertEqual(self.is_allowed(report), allowed, name)
+
     def test_ci_allows_only_the_reasons_that_it_lists(self) -> None:
         allowed = "echo 'skipped: redis needs the package redis-server'"
         self.assertTrue(self.is_allowed(self.report(complete="true")))
