@@ -11,13 +11,13 @@ from pathlib import Path
 
 PROGRAM = sys.argv.pop()
 
-# It prints its configuration. It does not sync the file that the setup writes, and cannot start
-# without the text in it, unless this is its first start.
+# It prints its configuration. Nobody syncs the file that the setup writes, and the node cannot
+# restart unless that is whole.
 NODE = """
 import os, socket, sys, time
 print("conf:", open("etc/node.conf").read(), sys.argv[1:], os.environ.get("KIND"), flush=True)
-if os.path.exists("started") and os.path.exists("schema") and not open("schema").read():
-    sys.exit("the schema is empty")
+if os.path.exists("started") and os.path.exists("schema") and os.path.getsize("schema") < 200:
+    sys.exit("the schema is cut")
 os.close(os.open("started", os.O_CREAT))
 time.sleep(float(os.environ.get("DELAY", 0)))
 server = socket.create_server(("", 7000))
@@ -96,9 +96,9 @@ class Cluster(unittest.TestCase):
 
     def values(self, function):
         """Returns the values with which the nemesis's operations of that function ended."""
-        ops = map(json.loads, self.file("history.jsonl").splitlines())
-        return [op["value"] for op in ops
-                if op.get("f") == function and op["type"] == "info" and not op.get("error")]
+        rows = [json.loads(line) for line in self.file("history.jsonl").splitlines()[1:]]
+        done = ["nemesis", "info", function]
+        return [row[5] for row in rows if row[1:4] == done and len(row) == 6]
 
     def test_roles_fill_in_files_and_commands(self):
         (self.folder / "node.conf").write_text(
@@ -106,7 +106,8 @@ class Cluster(unittest.TestCase):
             "'{list:voters}' {set:size} $HOME %s {{node}}")
         fields = {"roles": ROLES, "start": [*PYTHON, "{target}/node.py", "{list:joins}", "end"],
                   "settings": {"size": {"choices": {"small": "1 kB", "large": "1 GB"}}},
-                  "lists": {"voters": {"each": "{index}@{node}", "separator": "; ", "role": "store"},
+                  "lists": {"voters": {"each": "{index}@{node}", "separator": "; ",
+                                       "role": "store"},
                             "joins": {"each": ["-j", "{node}"], "role": "proxy", "others": True}}}
         self.assertEqual(self.run_test(fields, "--nodes", "5", "--set", "size=large"), 0, self.said)
         common = ("/5 2 10.99.0.1 10.99.0.4 10.99.0.1,10.99.0.2,10.99.0.3 '3@n4; 4@n5' 1 GB $HOME "
@@ -117,7 +118,9 @@ class Cluster(unittest.TestCase):
                       self.file("n5.log"))
 
     def test_clients_faults_and_contents_keep_to_their_roles(self):
-        self.assertEqual(self.run_test({"roles": ROLES}, nemesis="pause", seconds=8), 0, self.said)
+        code = self.run_test({"roles": ROLES}, "--nemesis-interval", "0.1", nemesis="pause",
+                             seconds=5)
+        self.assertEqual(code, 0, self.said)
         began = {line.split("began ")[1] for line in self.file("clients.log").splitlines()}
         self.assertEqual(began, {"echo n1", "echo n2", "node n3", "node n4"})
         self.assertEqual(set(" ".join(self.values("pause")).split()), {"n3", "n4"})
@@ -148,7 +151,7 @@ class Cluster(unittest.TestCase):
         self.assertIn("setup on n1 exited with status 3\nno such keyspace", self.said)
 
     def test_disks_are_synced_after_the_setup_unless_the_target_declines(self):
-        fields = {"setup": ["sh", "-c", ": >schema; sync; echo tables >schema"],
+        fields = {"setup": ["sh", "-c", ": >schema; sync; dd if=/dev/zero bs=1 count=200 >>schema"],
                   "settings": {"sync": {"choices": ["true", "false"]}}}
         schedule = self.folder / "power.jsonl"
         for more, setting, code in [({}, "true", 0), ({"sync": "{set:sync}"}, "true", 0),
@@ -160,9 +163,9 @@ class Cluster(unittest.TestCase):
                      [100, "nemesis", "invoke", "restart", None, "n1 n2 n3"]]
             schedule.write_text("".join(json.dumps(step) + "\n" for step in steps))
             with self.subTest(more=more, setting=setting):
-                self.assertEqual(self.run_faultline({**fields, **more}, "test", "--schedule", str(schedule)),
-                                 code, self.said)
-                self.assertEqual("the schema is empty" in self.said, code == 1)
+                ended = self.run_faultline({**fields, **more}, "test", "--schedule", str(schedule))
+                self.assertEqual(ended, code, self.said)
+                self.assertEqual("the schema is cut" in self.said, code == 1)
 
     def test_time_limits_are_those_of_the_target(self):
         fields = {"environment": {"DELAY": "70"},
@@ -187,7 +190,8 @@ class Cluster(unittest.TestCase):
         steps = [plan, *([second * 10**9, "nemesis", "invoke", "restart", None, "leader"]
                          for second in (2, 3, 4))]
         schedule.write_text("".join(json.dumps(step) + "\n" for step in steps))
-        self.run_faultline({"leader": {"client": True}}, "test", "--schedule", str(schedule), mode="several")
+        self.run_faultline({"leader": {"client": True}}, "test", "--schedule", str(schedule),
+                           mode="several")
         self.assertEqual(self.values("restart"), ["n1", "n3", "n1"], self.said)
 
     def test_a_client_lives_on_with_its_node_under_a_new_number(self):
