@@ -1,0 +1,18 @@
+server = true
+node_name = "{node}"
+data_dir = "data"
+bind_addr = "{address}"
+client_addr = "{address}"
+ports = { dns = -1, serf_wan = -1 }
+bootstrap_expect = {count}
+retry_join = [{list:servers}]
+retry_interval = "1s"
+disable_update_check = true
+
+# Consul recommends this for production: an election begins after a second, not after five.
+performance = { raft_multiplier = 1 }
+
+# The log is short, so that a server that has missed a few seconds needs a snapshot.
+raft_snapshot_interval = "5s"
+raft_snapshot_threshold = 100
+raft_trailing_logs = 50
