@@ -12,6 +12,7 @@ from typing import Any
 
 PROGRAM = str(Path(sys.argv.pop()).resolve())
 SECOND = 1_000_000_000
+USAGE = 254
 ENVIRONMENTS = ("local", "virtual")
 
 # The setting says what a node does when it gets SIGTERM. It never syncs its file.
@@ -52,6 +53,7 @@ TARGET = {
         "step-down": {"inject": telling("{node} steps down"), "on": "leader"},
         "mute": {"inject": telling("{node} is mute"), "heal": telling("{node} talks")},
         "doom": {"inject": ["touch", "doomed"], "heal": ["test", "!", "-e", "doomed"]},
+        "stuck": {"inject": ["true"], "heal": ["false"]},
         "typo": {"inject": ["sh", "-c", "echo no such option >&2; exit 3"]},
         "compaction": {"inject": telling("{node} keeps {kept}"), "on": "all"},
         "defragmentation": {"inject": telling("{node} defragments")},
@@ -87,11 +89,11 @@ class Names(Folder):
     def test_own_faults_are_listed_and_completed(self) -> None:
         self.assertRegex(self.faultline(0, "list nemeses"), r"step-down +store: ")
         self.assertIn("step-down", self.faultline(0, "completion bash"))
-        self.assertIn("step-down", self.faultline(2, "test --target store --nemesis stepdown"))
-        self.assertIn("none of that name", self.faultline(2, "test --nemesis step-down"))
+        self.assertIn("step-down", self.faultline(USAGE, "test --target store --nemesis step"))
+        self.assertIn("none of that name", self.faultline(USAGE, "test --nemesis step-down"))
 
     def test_the_simulator_has_no_stop(self) -> None:
-        self.assertIn("cannot shut a node down", self.faultline(2, "test --nemesis stop"))
+        self.assertIn("cannot shut a node down", self.faultline(USAGE, "test --nemesis stop"))
 
     def test_mistakes_are_reported(self) -> None:
         command = ["true"]
@@ -99,7 +101,7 @@ class Names(Folder):
             "kill": {"inject": command}, "a,b": {"inject": command}, "lag": {"inject": command},
             "compaction": {"inject": command, "heal": command},
             "x": {"inject": ["echo", "{kept}"], "on": "some", "role": "cook", "entries": 1}})
-        said = self.faultline(2, "test --target store")
+        said = self.faultline(USAGE, "test --target store")
         for place in ("kill: a built-in", "a,b: expected a name", "lag: 'entries' is missing",
                       "compaction/heal", "x/inject/1", "x/on", "x/role", "x/entries"):
             self.assertIn("/faults/" + place, said)
@@ -189,9 +191,12 @@ class OwnFaults(Cluster):
         self.assertIn("a fault may explain", self.schedule(0, "doom", [("inject:doom", "n3")]))
         self.assertNotIn('"restarted"', self.kept("history.jsonl"))
 
+    def test_a_fault_that_cannot_be_healed_gives_no_all_clear(self) -> None:
+        self.assertIn("stuck is not healed", self.schedule(2, "stuck", [("inject:stuck", "n1")]))
+
     def test_a_command_that_never_succeeds_has_tested_nothing(self) -> None:
-        reason = "the command of the fault typo never succeeded: .*no such option"
-        self.assertRegex(self.schedule(3, "typo", [("run:typo", "n1")]), "UNKNOWN: " + reason)
+        reason = "the command of the fault typo never succeeded: .*status 3: no such option"
+        self.assertRegex(self.schedule(2, "typo", [("run:typo", "n1")]), "UNKNOWN: " + reason)
         faults = [("run:typo", "n1"), ("run:step-down", "n1")]
         self.assertRegex(self.schedule(0, "typo step-down", faults), reason)
 
