@@ -5,8 +5,12 @@
 #include <sys/syscall.h>
 #include <sys/wait.h>
 
+#include <algorithm>
+#include <array>
+#include <bit>
 #include <cerrno>
 #include <csignal>
+#include <vector>
 
 #include "harness/environments/virtual/supervisor.hpp"
 
@@ -61,6 +65,25 @@ bool Supervisor::go_steps(Thread& thread, std::uint64_t count) {
   }
   carry_out_requests(*thread.process);
   return true;
+}
+
+// Leaves a thread that spins at the point of its loop where its registers are least, wherever the
+// real clock has stopped it. Erlang's dispatcher of system messages spins in this way.
+Supervisor::Spin Supervisor::step_through_spin(Thread& thread) {
+  constexpr std::size_t kMaxLoopLength = 2'000;
+  using Registers = std::array<std::uint64_t, sizeof(user_regs_struct) / sizeof(std::uint64_t)>;
+  std::vector<Registers> seen;
+  while (seen.size() < kMaxLoopLength) {
+    if (!go_steps(thread, 1)) return Spin::has_stopped;
+    thread.tracee.load();
+    const auto registers = std::bit_cast<Registers>(thread.tracee.regs);
+    if (!seen.empty() && registers == seen.front()) {
+      const auto steps = std::ranges::min_element(seen) - seen.begin();
+      return go_steps(thread, static_cast<std::uint64_t>(steps)) ? Spin::yes : Spin::has_stopped;
+    }
+    seen.push_back(registers);
+  }
+  return Spin::no;
 }
 
 }  // namespace faultline::virtual_time

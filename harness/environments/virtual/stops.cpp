@@ -51,6 +51,8 @@ std::uint64_t place_in_answer(Tracee& tracee) {
 volatile std::sig_atomic_t rings = 0;
 volatile std::sig_atomic_t is_sample_due = 0;  // see note_busy()
 constexpr Duration kRingInterval = 100 * kMillisecond;
+// A thread may run for this long without a stop, in hundredths of a second.
+constexpr std::int64_t kLongRun = 500;
 
 void on_alarm(int /*signal*/) {
   rings = rings + 1;
@@ -93,9 +95,8 @@ Thread& Supervisor::add_thread(Process& process, pid_t tid) {
 // is interrupted is up to the real clock, so nobody is who may just have much to do, as compilers
 // and ciphers have; but once the run cannot be repeated anyway, there is no reason to wait long.
 void Supervisor::look_for_loop(Thread& thread, Loop& loop) {
-  constexpr int kInterval = 5;         // rings: half a second
-  constexpr int kMostIdle = 120;       // looks at a thread that does nothing: a minute
-  constexpr std::int64_t kLong = 500;  // hundredths of a second
+  constexpr int kInterval = 5;    // rings: half a second
+  constexpr int kMostIdle = 120;  // looks at a thread that does nothing: a minute
   constexpr std::int64_t kLongAgain = 25;
   if (rings < kInterval) return;
   rings = 0;
@@ -106,9 +107,25 @@ void Supervisor::look_for_loop(Thread& thread, Loop& loop) {
     throw std::runtime_error(fmt::format("{} does not come back from system call {}",
                                          program_of(thread), thread.tracee.call()));
   }
-  if (ticks - loop.first_ticks < (forced == 0 ? kLong : kLongAgain)) return;
-  ++forced;
+  if (ticks - loop.first_ticks < (forced == 0 ? kLongRun : kLongAgain)) return;
   ::ptrace(PTRACE_INTERRUPT, thread.tracee.tid(), 0, 0);
+}
+
+// Returns whether an interrupted thread gives way, and otherwise lets it go on. One that spins
+// always gives way at the same instruction, so the run will probably repeat all the same. To keep
+// it so, threads that only compute still get their full time.
+bool Supervisor::ends_turn(Thread& thread, const Loop& loop) {
+  const Spin spin = step_through_spin(thread);
+  if (spin == Spin::has_stopped) return false;
+  if (spin == Spin::no) {
+    if (!has_interrupted_work_ && loop.ticks - loop.first_ticks < kLongRun) {
+      thread.tracee.resume();
+      return false;
+    }
+    has_interrupted_work_ = true;
+  }
+  ++forced;
+  return true;
 }
 
 // Charges the time between two rings of the alarm to the program that has just run.
@@ -165,11 +182,7 @@ bool Supervisor::run_to_stop(Thread& thread) {
     } else if (event == PTRACE_EVENT_EXEC) {
       after_exec(thread);
     } else if (event == PTRACE_EVENT_STOP) {  // it was interrupted, and may wait for time to pass
-      const bool is_answering = place_in_answer(thread.tracee) < answer_code().bytes.size();
-      if (is_answering) {  // which only one thread at a time may do
-        thread.tracee.resume();
-        continue;
-      }
+      if (!ends_turn(thread, loop)) continue;
       constexpr Duration kTurn = 10 * kMillisecond;
       world.advance(kTurn);
       thread.yields = true;

@@ -148,6 +148,9 @@ class Supervisor {
   // interruption.cpp
   std::uint64_t draw_steps(Thread& thread);  // instructions until it is interrupted; 0: it is not
   bool go_steps(Thread& thread, std::uint64_t count);
+  // A thread spins if its registers come back to the same values: it waits for another thread.
+  enum class Spin : std::uint8_t { yes, no, has_stopped };
+  Spin step_through_spin(Thread& thread);
   bool run_to_stop(Thread& thread);  // false: it has ended, or cannot go on yet
   struct Loop {                      // what is known of a thread that does not stop
     std::int64_t first_ticks = -1;   // on a processor, when first seen
@@ -155,6 +158,7 @@ class Supervisor {
     int idle = 0;                    // so often it had none since
   };
   void look_for_loop(Thread& thread, Loop& loop);
+  bool ends_turn(Thread& thread, const Loop& loop);
   void note_busy(const Process& process);
   void add_child(Thread& parent, int event);
   void after_exec(Thread& thread);
@@ -198,6 +202,7 @@ class Supervisor {
   std::map<std::uint64_t, std::uint64_t> devices_;
   std::map<std::uint64_t, std::uint64_t> stand_ins_;
   std::uint64_t loaded_ = 0;  // programs
+  bool has_interrupted_work_ = false;  // The real clock has interrupted a thread that did not spin.
 };
 
 }  // namespace faultline::virtual_time

@@ -77,15 +77,19 @@ int show_chance() {
 // Two threads, one of which waits for the other without any system call.
 int spin(bool says_so) {
   std::atomic<bool> done = false;
+  volatile int place = 0;  // It shows where in its loop the first thread was interrupted.
+  int seen = 0;
   std::thread other([&] {
     std::this_thread::sleep_for(std::chrono::milliseconds(5));
+    seen = place;
     done = true;
   });
   while (!done) {
     if (says_so) __builtin_ia32_pause();
+    for (int i = 0; i < 50 && !says_so; ++i) place = i;
   }
   other.join();
-  fmt::print("done");
+  fmt::print("done{}", says_so ? "" : fmt::format(" at {}", seen));
   return 0;
 }
 

@@ -70,8 +70,9 @@ TEST_F(VirtualRunTest, WhoSpinsLetsOthersRun) {
 TEST_F(VirtualRunTest, WhoSpinsWithoutAWordIsInterruptedAndThatIsNoted) {
   const auto end = run("spin on");
   ASSERT_TRUE(end) << end.error().message;
-  EXPECT_EQ(end->said, "done");
+  EXPECT_THAT(end->said, HasSubstr("done at "));
   EXPECT_GT(end->forced, 0U);
+  EXPECT_EQ(said("spin on"), end->said) << "it is interrupted at the same instruction";
 }
 
 TEST_F(VirtualRunTest, WhoHasMuchToDoIsNotInterrupted) {
