@@ -194,5 +194,16 @@ TEST(Tally, AbsurdTimesAreHarmless) {
   EXPECT_LE(json["bins"].size(), 130U);
 }
 
+TEST(Live, KnowsTheFaultsOfATargetsOwn) {
+  const std::string lines = R"([1000000000,"nemesis","info","inject:mute",null,"n1"]
+[2000000000,"nemesis","info","heal:mute",null,"n1"]
+)";
+  const Json json = look(lines)["faults"];
+  ASSERT_EQ(json.size(), 1U);
+  EXPECT_EQ(json[0]["kind"], "mute");
+  EXPECT_EQ(json[0]["open"], false);
+  EXPECT_EQ(tally(lines)["faults"], (Json{{"mute", 1}}));
+}
+
 }  // namespace
 }  // namespace faultline::serve
