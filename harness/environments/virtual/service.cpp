@@ -111,7 +111,7 @@ json Service::carry_out(const json& request) {
   if (what == "repair") return {{"reads", supervisor_.corruption.end(node)}};
   if (what == "skew" || what == "step" || what == "ahead") return clock(node, what, request);
   if (what == "death") return {{"how", death(node)}};
-  if (what == "terminate" || what == "terminated" || what == "finish termination") {
+  if (what == "terminate" || what == "terminated" || what == "finish-termination") {
     return terminate(node, what);
   }
   return change(node, what);
@@ -172,7 +172,7 @@ json Service::terminate(NodeId node, const std::string& step) {
   }
   if (step == "terminated") return {{"terminated", running.empty() || !death(node).empty()}};
   if (program == nullptr) return {{"changed", false}};
-  if (step == "finish termination") {
+  if (step == "finish-termination") {
     terminated_[node] = !program->ended;
     supervisor_.kill(*program);
     note(node, "down");

@@ -163,7 +163,7 @@ bool VirtualEnvironment::has_terminated(NodeId node) {
 
 void VirtualEnvironment::finish_termination(NodeId node) {
   const bool is_forced = !has_terminated(node);
-  require_answer({{"do", "finish termination"}, {"node", node}});
+  require_answer({{"do", "finish-termination"}, {"node", node}});
   if (death(node).empty()) note(node, LogNote::shut_down(is_forced ? " by SIGKILL" : ""));
 }
 
