@@ -25,7 +25,8 @@ class DescriptionParts {
   DescriptionParts(std::filesystem::path folder, std::vector<Choice> settings, bool installs)
       : folder_(std::move(folder)), settings_(std::move(settings)), installs_(installs) {}
 
-  // Placeholders may name these roles and lists from now on.
+  // Commands may name these roles, lists and files of the nodes from now on.
+  void add_node_file(std::string name) { node_files_.push_back(std::move(name)); }
   void add_roles(Names roles) { roles_ = std::move(roles); }
   void add_lists(std::map<std::string, NodeList> lists) { lists_ = std::move(lists); }
 
@@ -55,6 +56,7 @@ class DescriptionParts {
   std::filesystem::path folder_;
   std::vector<Choice> settings_;
   bool installs_;
+  Names node_files_;
   Names roles_;
   std::map<std::string, NodeList> lists_;
 };
@@ -62,7 +64,7 @@ class DescriptionParts {
 // Refuses the place if `name` cannot stand in a placeholder or on a command line.
 void check_name(const std::string& name, const Place& place);
 
-// Reads the field 'lists', and tells `parts` of them and of the names of the roles.
+// Reads the field 'lists', and tells `parts` of them, of the roles and of the nodes' files.
 void read_lists(Fields& fields, DescriptionParts& parts, TargetDescription& description);
 
 // Reads 'roles', 'nodes', and the fields of a NodeDescription. The description has its clients

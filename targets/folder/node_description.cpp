@@ -263,9 +263,17 @@ class NodeReader {
 }  // namespace
 
 void read_lists(Fields& fields, DescriptionParts& parts, TargetDescription& description) {
+  const auto add_files = [&parts](const Json& files) {
+    if (!files.is_object()) return;
+    for (const auto& file : files.items()) parts.add_node_file(file.key());
+  };
+  if (const auto files = fields.find("files")) add_files(files->value());
   if (const auto roles = fields.find("roles"); roles && roles->value().is_object()) {
     Names names;
-    for (const auto& [name, role] : roles->value().items()) names.push_back(name);
+    for (const auto& role : roles->value().items()) {
+      names.push_back(role.key());
+      if (role.value().contains("files")) add_files(role.value().at("files"));
+    }
     parts.add_roles(std::move(names));
   }
   const auto lists = fields.find("lists");

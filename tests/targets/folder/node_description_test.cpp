@@ -60,6 +60,14 @@ TEST_F(NodeDescriptionTest, EachMistakeIsNamed) {
   }
 }
 
+TEST_F(NodeDescriptionTest, ACommandMayNameAFileThatHasTheNameOfItsTemplate) {
+  spill(folder_ / "db.conf", "listen {address}");
+  EXPECT_FALSE(read_with(R"("setup": ["load", "db.conf"])"));
+  EXPECT_TRUE(read_with(R"("setup": ["load", "./db.conf"], "files": {"db.conf": "db.conf"})"));
+  EXPECT_TRUE(read_with(
+      R"("setup": ["load", "db.conf"], "roles": {"a": {"files": {"db.conf": "db.conf"}}})"));
+}
+
 // A stored run is read without its folder, by another reader.
 TEST_F(NodeDescriptionTest, AStoredRunHasItsClientsWhereTheRunHadThem) {
   const std::vector<std::pair<const char*, int>> clusters{
