@@ -141,7 +141,6 @@ Result<void> check_is_used_by(const folder::Role& role, const DescribedFolder& t
   const folder::TargetDescription& description = target.description;
   const auto has_placeholder = [](const auto& variable) { return names_version(variable.second); };
   if (version.folder.empty() || std::ranges::any_of(role.environment, has_placeholder) ||
-      std::ranges::any_of(role.files, has_placeholder) ||
       std::ranges::any_of(role.start, names_version)) {
     return {};
   }

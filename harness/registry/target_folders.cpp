@@ -84,14 +84,6 @@ struct Read {
 };
 using ReadFolder = std::shared_ptr<const Read>;
 
-Result<void> check_cluster(const Read& read, const Settings& settings, const TestPlan& plan) {
-  Result<void> fits = folder::check_size(read.description, plan.nodes);
-  if (fits && folder::layout_of(read.description, settings, plan.nodes).victims.empty()) {
-    fits = Error{read.name + ": no role has faults; --nemesis none is for a run without any"};
-  }
-  return fits;
-}
-
 Duration recovery_bound_of(const Read& read, const TestPlan& plan) {
   const auto settings = Settings::parse(read.name, read.settings, plan.settings);
   const Duration stated = settings ? read.description.timeouts.recovery.in(*settings) : 0;
@@ -101,7 +93,7 @@ Duration recovery_bound_of(const Read& read, const TestPlan& plan) {
 Result<std::unique_ptr<Target>> make_target(const ReadFolder& read, const TestPlan& plan) {
   const auto settings = Settings::parse(read->name, read->settings, plan.settings);
   if (!settings) return settings.error();
-  const Result<void> fits = check_cluster(*read, *settings, plan);
+  const Result<void> fits = folder::check_size(read->description, plan.nodes);
   if (!fits) return fits.error();
   auto versions = versions_of(read->described(), plan);
   if (!versions) return versions.error();

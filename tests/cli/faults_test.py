@@ -20,6 +20,8 @@ NODE = """
 how=$1
 case $how in
   wrapped) sh "$0" slow; exit 9 ;;
+  hidden) sh "$0" late-segfault; exit 9 ;;
+  late-segfault) trap 'sleep 0.3; kill -SEGV $$' TERM ;;
   slow) trap 'sleep 0.3; echo "said goodbye"; exit 0' TERM ;;
   java) trap 'exit 143' TERM ;;
   deaf) trap '' TERM ;;
@@ -48,7 +50,7 @@ TARGET = {
     "client": ["sed", "-u", 's/"f":"echo"/"type":"ok"/'],
     "workloads": ["echo"],
     "timeouts": {"start": 10, "recovery": 2},
-    "settings": {"how": {"choices": ["plain", "wrapped", "java", "deaf", "segfault", "panic"]}},
+    "settings": {"how": {"choices": "plain wrapped java deaf segfault hidden panic".split()}},
     "faults": {
         "step-down": {"inject": telling("{node} steps down"), "on": "leader"},
         "mute": {"inject": telling("{node} is mute"), "heal": telling("{node} talks")},
@@ -156,7 +158,8 @@ class Stop(Cluster):
 
     def test_a_crash_during_the_shutdown_is_a_failure(self) -> None:
         for environment in ENVIRONMENTS:
-            for how, reason in (("segfault", "SIGSEGV"), ("panic", "closed twice")):
+            for how, reason in (("segfault", "SIGSEGV"), ("hidden", "SIGSEGV"),
+                                ("panic", "closed twice")):
                 with self.subTest(environment=environment, how=how):
                     self.assertRegex(self.stop(1, environment, how), "INVALID: n2 .*" + reason)
 

@@ -82,6 +82,10 @@ bool GuardedNode::resume() {
   return true;
 }
 
+void GuardedNode::see_end_in_group(pid_t group, int status) {
+  if (terminated_ > 0 && group == terminated_ && is_crash(status)) death_ = describe_end(status);
+}
+
 bool GuardedNode::reap(pid_t pid, int status) {
   if (!is_running() || pid != pid_) return false;
   pid_ = 0;

@@ -30,6 +30,9 @@ class GuardedNode {
   bool is_terminating() const;  // a process of the group is left after terminate()
   // Takes note of the end of a child; true if it was this node's.
   bool reap(pid_t pid, int status);
+  // After terminate(), a crash of any process of the group is the node's death: the shell that
+  // would have passed it on has ended already.
+  void see_end_in_group(pid_t group, int status);
   bool is_running() const { return pid_ > 0; }  // or paused
   // How it ended by itself; empty if it runs, was killed, or was not started.
   const std::string& death() const { return death_; }

@@ -102,10 +102,17 @@ class Service {
     signalfd_siginfo ignored{};
     while (::read(children_.get(), &ignored, sizeof ignored) > 0) {
     }
-    int status = 0;
-    for (pid_t pid = 0; (pid = ::waitpid(-1, &status, WNOHANG)) > 0;) {
+    for (;;) {
+      // A child's group is known only until it is reaped.
+      siginfo_t ended{};
+      if (::waitid(P_ALL, 0, &ended, WEXITED | WNOHANG | WNOWAIT) != 0 || ended.si_pid == 0) break;
+      const pid_t pid = ended.si_pid;
+      const pid_t group = ::getpgid(pid);
+      int status = 0;
+      if (::waitpid(pid, &status, WNOHANG) != pid) break;
       if (programs_.reap(pid, status)) continue;
       for (auto& [id, node] : nodes_) {
+        node.see_end_in_group(group, status);
         if (node.reap(pid, status)) break;
       }
     }

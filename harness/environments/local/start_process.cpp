@@ -108,4 +108,10 @@ std::string describe_end(int status) {
       .text();
 }
 
+bool is_crash(int status) {
+  const int signal = WIFSIGNALED(status) ? WTERMSIG(status) : 0;
+  return signal == SIGSEGV || signal == SIGABRT || signal == SIGBUS || signal == SIGILL ||
+         signal == SIGFPE;
+}
+
 }  // namespace faultline::local

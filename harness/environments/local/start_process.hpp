@@ -36,5 +36,8 @@ bool names_proxy(std::string_view variable);
 
 // "exited with status 2", of what waitpid() says.
 std::string describe_end(int status);
+// Returns whether such a status is that of a program which failed by itself, as by a segmentation
+// fault or an abort().
+bool is_crash(int status);
 
 }  // namespace faultline::local

@@ -157,7 +157,12 @@ std::string Service::death(NodeId node) {
   std::string how = local::describe_end(program->status);
   const auto found = terminated_.find(node);
   if (found == terminated_.end()) return how;
-  const bool is_ours = found->second || ProgramEnd::of(how).value_or(ProgramEnd{1}).is_shutdown();
+  for (const Process* const process : found->second.processes) {
+    if (process->ended && local::is_crash(process->status))
+      return local::describe_end(process->status);
+  }
+  const bool is_ours =
+      found->second.is_forced || ProgramEnd::of(how).value_or(ProgramEnd{1}).is_shutdown();
   return is_ours ? "" : how;
 }
 
@@ -173,13 +178,13 @@ json Service::terminate(NodeId node, const std::string& step) {
   if (step == "terminated") return {{"terminated", running.empty() || !death(node).empty()}};
   if (program == nullptr) return {{"changed", false}};
   if (step == "finish-termination") {
-    terminated_[node] = !program->ended;
+    terminated_[node].is_forced = !program->ended;
     supervisor_.kill(*program);
     note(node, "down");
     return {{"changed", true}};
   }
   if (program->ended || is_paused(*program)) return {{"changed", false}};
-  terminated_[node] = false;
+  terminated_[node] = {running};
   for (Process* const process : running) supervisor_.signal(*process, SIGTERM);
   return {{"changed", true}};
 }

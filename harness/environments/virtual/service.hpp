@@ -47,8 +47,11 @@ class Service {
   const bool installed_;
   Process* controller_ = nullptr;
   std::map<NodeId, Process*> nodes_;  // as last started; null: killed
-  // The nodes that have got SIGTERM in this life, and whether their program then got SIGKILL.
-  std::map<NodeId, bool> terminated_;
+  struct Termination {
+    std::vector<Process*> processes;  // These have got SIGTERM.
+    bool is_forced = false;           // The node's program then got SIGKILL.
+  };
+  std::map<NodeId, Termination> terminated_;  // for the nodes that were stopped in this life
   std::map<int, Helper> helpers_;
   int next_helper_ = 1;
 };
