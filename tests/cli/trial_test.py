@@ -61,6 +61,7 @@ class Trial(ScratchTarget):
           *'"send"'*) echo '{"type": "ok", "value": [0, 1]}' ;;
           *'"poll"'*) echo '{"type": "ok", "value": []}' ;;
           *'"w"'*) exit 1 ;;
+          *'"txn"'*) echo '{"type": "ok", "value": [["append", 1, 1], ["r", 1, [1]]]}' ;;
           *) echo '{"type": "ok"}' ;;
         esac; done"""
         self.describe(client=["sh", "-c", client], workloads=["log", "append"])
