@@ -1,135 +1,104 @@
-"""A client of Cassandra: reads ops, prints their outcomes."""
+"""A client of Cassandra. usage: client.py READS WRITES | client.py setup ADDRESS NODES"""
 import json
 import os
 import sys
 import time
+from functools import cache
 from typing import Any
 
-from cql import LEVELS, UNAVAILABLE, Connection, NotSent, Row, ServerError  # type: ignore[import]
+from cassandra import ConsistencyLevel, Unavailable  # type: ignore[import]
+from cassandra import cluster, policies, query
 
-PATIENCE = float(os.environ.get("FAULTLINE_TIMEOUT", 2))  # seconds for an op
-# Codes of errors (§9 of the specification). Upon these nothing was done.
-REJECTED = {0x000A: "protocol-error", 0x0100: "bad-credentials", 0x2000: "syntax-error",
-            0x2100: "unauthorized", 0x2200: "invalid", 0x2300: "config-error",
-            0x2400: "already-exists", 0x2500: "unprepared"}
-# Upon these nobody knows. An overloaded node may say so of a write that is agreed on already.
-UNCLEAR = {0x0000: "server-error", 0x1001: "overloaded", 0x1002: "bootstrapping",
-           0x1003: "truncate-error", 0x1100: "write-timeout", 0x1200: "read-timeout",
-           0x1300: "read-failure", 0x1400: "function-failure", 0x1500: "write-failure"}
-NAMES = REJECTED | UNCLEAR | {UNAVAILABLE: "unavailable"}
-Message = dict[str, Any]
-
-
-def ok(value: Any = None) -> Message:
-    return {"type": "ok"} if value is None else {"type": "ok", "value": value}
-
-
-def fail(error: str) -> Message:
-    return {"type": "fail", "error": error}
+TIMEOUT = float(os.environ.get("FAULTLINE_TIMEOUT", 3)) * 0.8
+TABLES = ["registers (key bigint PRIMARY KEY, value bigint)",
+          "elements (key bigint, element bigint, PRIMARY KEY (key, element))",
+          "counters (key bigint PRIMARY KEY, value counter)"]
 
 
 class Refused(Exception):
-    """Nothing was changed."""
+    """The operation had no effect."""
 
 
-class Unknown(Exception):
-    """Whether something was changed."""
-
-
-class Cluster:
-    """What one node says to statements, until the deadline of the op."""
-
-    def __init__(self, address: str) -> None:
-        self.connection = Connection(address)
-        self.deadline = 0.0
-
-    def ask(self, cql: str, level: str, conditional: bool = False) -> list[Row]:
-        try:
-            return self.connection.query(cql, level, self.deadline)
-        except NotSent as error:
-            raise Refused(str(error)) from error
-        except ServerError as error:
-            name = NAMES.get(error.code, f"error-{error.code:#06x}")
-            # What has a condition is agreed on first, and then committed at the level of the query.
-            # Too few nodes may be up for either, but only the first means that nothing was done.
-            too_few = error.code == UNAVAILABLE and (
-                not conditional or error.level == LEVELS["serial"])
-            raise (Refused if too_few or error.code in REJECTED else Unknown)(name) from error
-        except OSError as error:
-            raise Unknown(type(error).__name__) from error
-
-    def apply(self, cql: str) -> bool:
-        """A lightweight transaction: whether its condition held."""
-        return bool(self.ask(cql, "quorum", conditional=True)[0]["[applied]"])
-
-
-class Objects:
-    """What is done for the functions of each object."""
-
-    def __init__(self, cluster: Cluster, reads: str, writes: str) -> None:
-        self.cluster, self.reads, self.writes = cluster, reads, writes
-
-    def register(self, key: int, f: str, value: Any) -> Message:
-        if f == "read":
-            rows = self.cluster.ask(f"SELECT value FROM faultline.registers WHERE key = {key}",
-                                    self.reads)
-            return ok(rows[0]["value"] if rows else None)
-        if f == "cas":
-            return ok() if self.update(key, value[1], f"value = {value[0]}") else fail("mismatch")
-        insert = f"INSERT INTO faultline.registers (key, value) VALUES ({key}, {value})"
-        if self.writes != "lwt":
-            self.cluster.ask(insert, self.writes)
-            return ok()
-        while not (self.update(key, value, "EXISTS") or
-                   self.cluster.apply(f"{insert} IF NOT EXISTS")):
-            pass
-        return ok()
-
-    def update(self, key: int, value: int, condition: str) -> bool:
-        return self.cluster.apply(
-            f"UPDATE faultline.registers SET value = {value} WHERE key = {key} IF {condition}")
-
-    # Elements and amounts are added whatever is there, so that there is nothing to agree on.
-
-    def set(self, key: int, f: str, value: Any) -> Message:
-        if f == "read":
-            rows = self.cluster.ask(f"SELECT element FROM faultline.elements WHERE key = {key}",
-                                    self.reads)
-            return ok([row["element"] for row in rows])
-        self.cluster.ask(f"INSERT INTO faultline.elements (key, element) VALUES ({key}, {value})",
-                         self.plain(self.writes))
-        return ok()
-
-    def counter(self, key: int, f: str, value: Any) -> Message:
-        if f == "read":
-            rows = self.cluster.ask(f"SELECT value FROM faultline.counters WHERE key = {key}",
-                                    self.plain(self.reads))
-            return ok(rows[0]["value"] if rows else 0)
-        sign = "-" if value < 0 else "+"
-        self.cluster.ask(f"UPDATE faultline.counters SET value = value {sign} {abs(value)} "
-                         f"WHERE key = {key}", self.plain(self.writes))
-        return ok()
-
-    def plain(self, level: str) -> str:
-        return "one" if level == "one" else "quorum"
-
-
-def carry_out(objects: Objects, kind: str, op: Message) -> Message:
-    objects.cluster.deadline = time.monotonic() + PATIENCE
+@cache
+def connect() -> Any:
+    """Returns a session that asks only the client's own node, and never repeats a statement."""
+    node = [os.environ["FAULTLINE_ADDRESS"]]
+    profile = cluster.ExecutionProfile(policies.WhiteListRoundRobinPolicy(node),
+                                       policies.FallthroughRetryPolicy())
     try:
-        return dict(getattr(objects, kind)(op["key"], op["f"], op.get("value")))
+        session = cluster.Cluster(
+            node, protocol_version=4, connect_timeout=TIMEOUT, schema_metadata_enabled=False,
+            reconnection_policy=policies.ConstantReconnectionPolicy(0.5, max_attempts=None),
+            execution_profiles={cluster.EXEC_PROFILE_DEFAULT: profile}).connect()
+    except cluster.NoHostAvailable as error:
+        raise Refused("not-connected") from error
+    session.use_client_timestamp = False  # Clients share a clock, which would hide the nodes' skew.
+    return session
+
+
+def ask(cql: str, level: str, conditional: bool = False, timeout: float = TIMEOUT) -> Any:
+    statement = query.SimpleStatement(cql, None, ConsistencyLevel.name_to_value[level.upper()])
+    request = connect().execute_async(statement, timeout=timeout)
+    try:
+        return request.result()
+    except (Unavailable, cluster.NoHostAvailable) as error:
+        if not request.attempted_hosts:
+            raise Refused("not-connected") from error
+        # A transaction may be accepted in its SERIAL phase, and then lack the nodes to commit it.
+        if isinstance(error, Unavailable) and (
+                not conditional or error.consistency == ConsistencyLevel.SERIAL):
+            raise Refused("unavailable") from error
+        raise
+
+
+def knows_ring(nodes: int) -> bool:
+    return sum(bool(p.tokens) for p in ask("SELECT tokens FROM system.peers", "one")) >= nodes - 1
+
+
+def carry_out(kind: str, f: str, key: int, value: Any, reads: str, writes: str) -> Any:
+    plain = {"lwt": "quorum", "serial": "quorum"}  # Sets and counters have no transactions.
+    if f == "ready":
+        ask("SELECT value FROM faultline.counters WHERE key = 0", "one")  # the last of TABLES
+        if not knows_ring(len(os.environ["FAULTLINE_ADDRESSES"].split(","))):
+            raise Refused("the node does not know all other nodes yet")
+        return True
+    if f == "read" and kind == "set":
+        rows = ask(f"SELECT element FROM faultline.elements WHERE key = {key}", reads)
+        return [row.element for row in rows]
+    if f == "read":
+        level, unset = (plain.get(reads, reads), 0) if kind == "counter" else (reads, None)
+        row = ask(f"SELECT value FROM faultline.{kind}s WHERE key = {key}", level).one()
+        return row.value if row else unset
+    old, new = value if f == "cas" else (None, value)
+    cql = {"set": f"INSERT INTO faultline.elements (key, element) VALUES ({key}, {new})",
+           "counter": f"UPDATE faultline.counters SET value = value + {new} WHERE key = {key}",
+           "register": f"UPDATE faultline.registers SET value = {new} WHERE key = {key}"}[kind]
+    if f == "cas" or (f == "write" and writes == "lwt"):
+        condition = f"= {old}" if f == "cas" else f"!= {-2**63}"  # No client writes that value.
+        if not ask(f"{cql} IF value {condition}", "quorum", conditional=True).was_applied:
+            raise Refused("mismatch")
+    else:
+        ask(cql, plain.get(writes, writes))
+    return value
+
+
+if sys.argv[1] == "setup":
+    os.environ["FAULTLINE_ADDRESS"] = sys.argv[2]
+    while not knows_ring(int(sys.argv[3])):
+        time.sleep(0.5)
+    ask("CREATE KEYSPACE IF NOT EXISTS faultline WITH replication = "
+        f"{{'class': 'SimpleStrategy', 'replication_factor': {sys.argv[3]}}}", "one", timeout=60)
+    for table in TABLES:
+        ask(f"CREATE TABLE IF NOT EXISTS faultline.{table}", "one", timeout=60)
+    sys.exit()
+
+for op in map(json.loads, sys.stdin):
+    try:
+        answer = {"type": "ok", "value": carry_out(
+            os.environ["FAULTLINE_OBJECT"], op["f"], op.get("key"), op.get("value"), *sys.argv[1:])}
     except Refused as error:
-        return fail(str(error))
-    except Unknown as error:
-        return {"type": "fail" if op["f"] == "read" else "info", "error": str(error)}
-
-
-def main() -> None:
-    objects = Objects(Cluster(os.environ["FAULTLINE_ADDRESS"]), sys.argv[1], sys.argv[2])
-    for line in sys.stdin:
-        answer = carry_out(objects, os.environ["FAULTLINE_OBJECT"], json.loads(line))
-        print(json.dumps(answer), flush=True)
-
-
-if __name__ == "__main__":
-    main()
+        answer = {"type": "fail", "error": str(error)}
+    except Exception as error:  # The errors of the driver have no common base class.
+        outcome = "fail" if op["f"] in ("read", "ready") else "info"
+        answer = {"type": outcome, "error": type(error).__name__}
+    print(json.dumps(answer), flush=True)
