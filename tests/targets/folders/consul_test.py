@@ -20,10 +20,11 @@ class ConsulTest(unittest.TestCase):
                  "--rate", "20", "--results", results], capture_output=True, text=True)
             self.assertEqual(ended.returncode, 0, ended.stdout + ended.stderr)
             history = (Path(results) / "latest/history.jsonl").read_text().splitlines()
-        ops = [op for op in map(json.loads, history) if "f" in op]
+        header, *rows = map(json.loads, history)
+        ops = [dict(zip(header["columns"], row)) for row in rows if isinstance(row, list)]
         self.assertLessEqual({"read", "write", "cas"},
                              {op["f"] for op in ops if op["type"] == "ok"})
-        self.assertTrue(any(op["process"] == "nemesis" for op in ops))
+        self.assertRegex(ended.stdout, r"faults? \(partition [1-9]")
 
 
 if __name__ == "__main__":
