@@ -22,7 +22,9 @@ class Attempts(monitoring.CommandListener):
         pass
 
     def failed(self, event: Any) -> None:
-        self.open -= self.commits(event) and event.failure.get("code") == NOT_WRITABLE_PRIMARY
+        # An error of the write concern has a code too, but no "ok": the command has been run.
+        refused = event.failure.get("ok") == 0 and event.failure.get("code") == NOT_WRITABLE_PRIMARY
+        self.open -= self.commits(event) and refused
 
     def commits(self, event: Any) -> bool:
         return event.command_name in ("findAndModify", "commitTransaction")
