@@ -13,13 +13,14 @@ import re
 import subprocess
 import sys
 from dataclasses import dataclass
+from pathlib import Path
 from typing import Iterator
 
 
 @dataclass(frozen=True)
 class Case:
     name: str
-    options: str  # of `faultline test`
+    options: str  # of `faultline test`; a schedule is named by its path below targets/
     fixed: str = ""  # the first release of each series without the bug, such as "3.4.31 3.5.13"
     shown_by: str = ""  # a pattern in the reason, where the same runs also find other bugs
 
@@ -97,6 +98,31 @@ FINDINGS = [
          "--rate 500 --concurrency 10 --consistency snapshot-isolation"),
     Case("galera: updates are lost without a fault",
          "--target galera --concurrency 12 --nemesis none --consistency cursor-stability"),
+    Case("cassandra: skewed clocks lose quorum writes",
+         "--target cassandra --env virtual --set writes=quorum --workload rw-register "
+         "--nemesis clock --time-limit 20", shown_by="a later read"),
+    Case("kafka: acks=1 loses messages",
+         "--target kafka --set acks=1 --nemesis partition --rate 100 --time-limit 20",
+         shown_by="offset"),
+    Case("kafka: an unclean election loses messages",
+         "--schedule kafka/unclean-election.jsonl", shown_by="offset"),
+    Case("kafka: power fails with Kafka's defaults",
+         "--schedule kafka/power-failure.jsonl", shown_by="offset"),
+    Case("mongodb: w=1 loses writes",
+         "--target mongodb --workload set --set w=1 --nemesis partition --time-limit 20",
+         shown_by="was added"),
+    Case("mongodb: a deposed primary acknowledges",
+         "--schedule mongodb/deposed-primary.jsonl", shown_by="a later read"),
+    Case("rabbitmq: feature flags are not synced",
+         "--schedule rabbitmq/early-power-failure.jsonl", shown_by="does not stay up"),
+    Case("consul: stale reads", "--target consul --set reads=stale --nemesis partition",
+         shown_by="a later read"),
+    Case("consul: node-id is not synced",
+         "--target consul --env virtual --set sync=false --nemesis kill --time-limit 10",
+         shown_by="does not stay up"),
+    Case("swift: it is not linearizable",
+         "--target swift --workload rw-register --set reads=any --nemesis partition --rate 20",
+         shown_by="a later read"),
 ]
 CORRECT = [
     Case("etcd", "--target etcd"),
@@ -118,12 +144,31 @@ CORRECT = [
          "--consistency snapshot-isolation"),
     Case("serf: membership", "--target serf"),
     Case("memberlist: membership", "--target memberlist"),
+    Case("cassandra: Paxos v1", "--target cassandra"),
+    Case("cassandra: Paxos v2", "--target cassandra --set paxos=v2"),
+    Case("kafka", "--target kafka"),
+    Case("kafka: power fails", "--target kafka --env virtual --nemesis kill"),
+    Case("mongodb: registers", "--target mongodb"),
+    Case("mongodb: transactions",
+         "--target mongodb --workload append --consistency snapshot-isolation"),
+    Case("rabbitmq", "--target rabbitmq --rate 20"),
+    Case("consul: registers", "--target consul"),
+    Case("consul: locks with fencing", "--target consul --workload fenced-lock"),
+    Case("swift", "--target swift --rate 20"),
 ]
 
 
+def arguments_of(case: Case, seed: int, seconds: int) -> list[str]:
+    """A schedule has its own plan, and a case may have a time limit of its own."""
+    words = case.options.split()
+    if words[0] == "--schedule":
+        return [words[0], str(Path(__file__).resolve().parents[2] / "targets" / words[1])]
+    limit = [] if "--time-limit" in words else ["--time-limit", str(seconds)]
+    return [*words, "--seed", str(seed), *limit]
+
+
 def run(program: str, case: Case, seed: int, seconds: int) -> Run:
-    command = [program, "test", *case.options.split(), "--seed", str(seed),
-               "--time-limit", str(seconds), "--json"]
+    command = [program, "test", *arguments_of(case, seed, seconds), "--json"]
     ended = subprocess.run(command, capture_output=True, text=True, check=False)
     lines = ended.stdout.splitlines()
     try:

@@ -1,4 +1,5 @@
 import unittest
+from pathlib import Path
 from unittest import mock
 
 import findings
@@ -60,6 +61,14 @@ class Findings(ScriptedProgramTest):
                                   "3.6.0": True, "3.3.99": False, "": False}.items():
             self.assertEqual(findings.has_fix(version, "3.4.31 3.5.13"), expected, version)
         self.assertFalse(findings.has_fix("3.4.31", ""))
+
+    def test_a_schedule_or_a_time_limit_of_a_case_is_kept(self):
+        for case in findings.FINDINGS:
+            words = findings.arguments_of(case, 3, 30)
+            if words[0] == "--schedule":
+                self.assertTrue(len(words) == 2 and Path(words[1]).is_file(), words)
+            else:
+                self.assertEqual(words.count("--time-limit"), 1, words)
 
     def test_what_is_not_found_fails(self):
         code, told = self.ended("--only", "zookeeper", "--runs", "2")

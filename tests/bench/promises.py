@@ -24,7 +24,11 @@ LEFT_OUT = "no-lost-writes"
 # What these workloads ask for, the target does not promise: any verdict will do.
 NOT_PROMISED = {
     "ceph-mon": "rw-register regular monotonic sequential",
+    "consul": "lock",  # A holder does not hear that its session has ended.
     "galera": "append wr",
+    "mongodb": "append wr",  # It promises snapshot isolation, and the default is stricter.
+    "rabbitmq": "queue",
+    "swift": "rw-register regular monotonic config sequential",
     "example": "register rw-register regular monotonic sequential",
     "example-go": "register rw-register regular monotonic sequential",
     "redis": "register rw-register regular eventual set set-full counter queue "
