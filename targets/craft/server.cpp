@@ -33,11 +33,6 @@ struct Command {  // an entry of the log; its size must be a multiple of eight
   std::int64_t value;
 };
 
-struct SnapshotHeader {  // The registers follow it.
-  std::uint64_t length;
-  std::uint64_t applied;
-};
-
 struct Register {  // as it stands in a snapshot
   std::int64_t key;
   std::int64_t value;
@@ -50,7 +45,6 @@ struct Node {
   raft_fsm machine{};
   struct raft raft {};
   std::map<std::int64_t, std::int64_t> registers;
-  std::uint64_t applied = 0;  // the number of commands that made the registers what they are
   bool reads_locally = false;
 } node;
 
@@ -73,7 +67,6 @@ int apply(raft_fsm* /*machine*/, const raft_buffer* entry, void** result) {
   const auto found = node.registers.find(command.key);
   const bool matches = found != node.registers.end() && found->second == command.old;
   *result = nullptr;
-  ++node.applied;
   if (command.kind == Command::kWrite || matches) {
     node.registers[command.key] = command.value;
   } else {
@@ -87,22 +80,20 @@ int take_snapshot(raft_fsm* /*machine*/, raft_buffer** buffers, unsigned* count)
   for (const auto& [key, value] : node.registers) all.push_back({key, value});
   const std::size_t size = all.size() * sizeof all[0];
   *buffers = static_cast<raft_buffer*>(raft_malloc(sizeof(raft_buffer)));
-  const SnapshotHeader header{all.size(), node.applied};
-  auto* const bytes = static_cast<char*>(raft_malloc(sizeof header + size));
-  **buffers = {bytes, sizeof header + size};  // the library frees both
-  std::memcpy(bytes, &header, sizeof header);
-  if (size > 0) std::memcpy(bytes + sizeof header, all.data(), size);
+  **buffers = {raft_malloc(size + 8), size + 8};  // the library frees both
+  const std::uint64_t length = all.size();
+  std::memcpy((*buffers)->base, &length, sizeof length);
+  if (size > 0) std::memcpy(static_cast<char*>((*buffers)->base) + 8, all.data(), size);
   *count = 1;
   return 0;
 }
 
 int restore(raft_fsm* /*machine*/, raft_buffer* buffer) {
-  SnapshotHeader header{};
-  std::memcpy(&header, buffer->base, sizeof header);
-  std::vector<Register> all(header.length);
-  const void* const pairs = static_cast<char*>(buffer->base) + sizeof header;
-  if (!all.empty()) std::memcpy(all.data(), pairs, all.size() * sizeof all[0]);
-  node.applied = header.applied;
+  std::uint64_t length = 0;
+  std::memcpy(&length, buffer->base, sizeof length);
+  std::vector<Register> all(length);
+  const void* const pairs = static_cast<char*>(buffer->base) + 8;
+  if (length > 0) std::memcpy(all.data(), pairs, length * sizeof all[0]);
   node.registers.clear();
   for (const Register& each : all) node.registers[each.key] = each.value;
   raft_free(buffer->base);
@@ -217,7 +208,7 @@ void answer_contents(Connection& connection) {
     dump += std::to_string(key) + "=" + std::to_string(value) + " ";
   }
   answer(connection, "200 OK",
-         "{\"applied\": " + std::to_string(node.applied) + ", \"hash\": \"" +
+         "{\"applied\": " + std::to_string(raft_last_applied(&node.raft)) + ", \"hash\": \"" +
              std::to_string(std::hash<std::string>()(dump)) + "\"}");
 }
 
