@@ -102,7 +102,7 @@ Task<Result<void>> install_on_nodes(const FolderOptions& options, Asked asked) {
   std::vector<Step> steps;
   for (NodeId node = 0; !install.empty() && node < asked.environment->size(); ++node) {
     ProgramStart start = asked.places->on_node(asked.places->fill(install, node), node);
-    // What it makes is brought to the nodes afterwards, if they have files of their own.
+    // Nodes that have files of their own get a copy of the results afterwards.
     if (asked.environment->powers().launching->has_own_files()) start.host = kClients;
     start.log = "install.log";
     steps.push_back(step_of("install", node, std::move(start), options.install_timeout));
