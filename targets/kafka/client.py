@@ -113,6 +113,6 @@ if sys.argv[1] == "setup":  # Later topics are created when a client first uses 
     kafka.Consumer(COMMON | GROUP).committed(partitions({0: 0}), 60)  # creates the offsets topic
 elif sys.argv[1] == "elect":
     admin = AdminClient(COMMON)
-    admin.elect_leaders(kafka.ElectionType.PREFERRED, request_timeout=5).result()
+    admin.elect_leaders(kafka.ElectionType.PREFERRED).result()
 else:
     serve(Client(sys.argv[1]))
