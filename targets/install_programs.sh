@@ -13,13 +13,19 @@ step=$1
 shift
 PATH=$root/usr/local/bin:$root/usr/bin:$root/bin:$PATH
 
+# The step has a process group of its own, which must end with the caller, even after kill -9.
+(
+  while read -r _ _ _ parent _ </proc/$$/stat && [ "$parent" = "$PPID" ]; do sleep 0.2; done
+  kill -KILL -$$
+) >/dev/null 2>&1 &
+
 # Adds a variable to the environment of the target's commands, and of the later steps.
 provide() { printf 'export %s\n' "$1" >>"$work/variables"; }
 
 from_conda() {
   tool=$(command -v micromamba || command -v mamba || command -v conda)
   for program; do set -- "$@" "${program%@*}=${program##*@}" && shift; done
-  "$tool" create --yes --quiet --prefix "$root" --override-channels --channel conda-forge "$@"
+  "$tool" create --yes --prefix "$root" --override-channels --channel conda-forge "$@"
 }
 
 from_maven() {

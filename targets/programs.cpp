@@ -9,6 +9,7 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
+#include <chrono>
 #include <cstring>
 #include <filesystem>
 #include <regex>
@@ -79,10 +80,11 @@ Result<void> check_installers(std::span<const PackagedProgram> programs) {
 Result<void> run_install_step(std::string_view step, const std::string& folder,
                               const std::vector<std::string>& arguments) {
   constexpr std::size_t kMaxOutput = 2'000;
+  constexpr std::chrono::hours kMaxStepTime(6);  // With a limit, the step gets its own group.
   std::vector<std::string> command{"sh", "-c", std::string(kInstallScript), folder};
   command.emplace_back(step);
   command.insert(command.end(), arguments.begin(), arguments.end());
-  const auto run = local::run_program(command);
+  const auto run = local::run_program(command, kMaxStepTime);
   if (!run) return run.error();
   if (run->code == 0) return {};
   const std::string& said = run->output;

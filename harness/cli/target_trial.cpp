@@ -32,7 +32,8 @@ constexpr Duration kLeastTrial = 3 * kSecond;
 constexpr Duration kRetryInterval = 200 * kMillisecond;
 constexpr const char* kRemedyOfMembers =
     "try the commands of 'members' by hand; the nemesis membership needs them";
-constexpr const char* kRemedyOfStart = "put right what its log says, or 'start' or 'ready'";
+constexpr const char* kRemedyOfStart =
+    "correct what the message or the log names: 'start', 'files', 'setup' or 'ready'";
 
 Finding step(std::string name, bool works, std::string detail, std::string remedy) {
   return {std::move(name), works, std::move(detail), std::move(remedy), true};
@@ -142,16 +143,27 @@ class Trial {
     if (contents == nullptr) co_return;
     Clock& clock = parts_.environment->clock();
     const Time deadline = clock.now() + limits_.usual;
+    std::vector<NodeId> answered;
+    Result<Holdings> held;
     NodeId node = 0;
-    while (!contents->has_contents(node)) ++node;
-    Result<Holdings> held = co_await contents->holdings(node);
-    while (!held && clock.now() < deadline) {
-      co_await sleep_until(clock, clock.now() + kRetryInterval);
+    for (; node < plan_.nodes; ++node) {
+      if (!contents->has_contents(node)) continue;
       held = co_await contents->holdings(node);
+      while (!held && clock.now() < deadline) {
+        co_await sleep_until(clock, clock.now() + kRetryInterval);
+        held = co_await contents->holdings(node);
+      }
+      if (!held) break;
+      answered.push_back(node);
     }
-    findings_.push_back(step("contents", held.has_value(),
-                             held ? node_name(node) + " says what it holds" : held.error().message,
-                             "correct 'contents', and the places in the answer that it names"));
+    const bool is_only_some = !held && !answered.empty();
+    findings_.push_back(
+        step("contents", held.has_value(),
+             held ? node_name(answered.front()) + " says what it holds" : held.error().message,
+             is_only_some
+                 ? fmt::format(R"({} does not answer; a role without data needs "contents": false)",
+                               node_name(node))
+                 : "correct 'contents', and the places in the answer that it names"));
     auto* const invariant = dynamic_cast<InvariantPower*>(contents.get());
     if (!held || invariant == nullptr) co_return;
     const std::optional<AssertionMark> mark = co_await invariant->check_invariant();

@@ -235,7 +235,7 @@ Fields::Fields(const Place& place, std::string_view expected)
 }
 
 std::optional<Place> Fields::find(const std::string& name) {
-  known_.push_back(name);
+  if (std::ranges::count(known_, name) == 0) known_.push_back(name);
   if (!is_object_ || !place_.value().contains(name)) return std::nullopt;
   return place_.at(name);
 }

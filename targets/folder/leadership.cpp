@@ -31,6 +31,7 @@ Task<std::optional<Leader>> Leadership::leader() {
   why_no_leader_.clear();
   const std::vector<Answer> answers = co_await all_of(std::move(questions));
   leader_ = combine(answers);
+  if (!leader_ && why_no_leader_.empty()) why_no_leader_ = "the nodes name different leaders";
   co_return leader_;
 }
 

@@ -147,6 +147,9 @@ class NodeReader {
     for (const auto& [name, source] :
          Fields(place, R"(an object such as {"db.conf": "{target}/db.conf"})").all()) {
       if (!stays_in_directory(name)) source.refuse("expected a file within the node's directory");
+      if (!Template(name).placeholders().empty()) {
+        source.refuse("the name of a file has no placeholders; its template goes after the colon");
+      }
       put(node.files, name, parts_.text(source, read_template(source), names_));
     }
   }

@@ -118,7 +118,8 @@ FINDINGS = [
     Case("consul: stale reads", "--target consul --set reads=stale --nemesis partition",
          shown_by="a later read"),
     Case("consul: node-id is not synced",
-         "--target consul --env virtual --set sync=false --nemesis kill --time-limit 10",
+         "--target consul --env virtual --set sync=false --nemesis kill --time-limit 10 "
+         "--recovery-bound 10",
          shown_by="does not stay up"),
     Case("swift: it is not linearizable",
          "--target swift --workload rw-register --set reads=any --nemesis partition --rate 20",

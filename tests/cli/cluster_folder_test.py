@@ -129,6 +129,17 @@ class Cluster(unittest.TestCase):
         self.assertEqual(self.run_test({"roles": ROLES}, mode="differs"), 1, self.said)
         self.assertIn("n3 holds 'n3', n4 holds 'n4' (store)", self.result["reason"])
 
+    def test_doctor_asks_every_role_what_it_holds_and_says_that_leaders_differ(self):
+        roles = {"a": {"nodes": 1}, "b": {"nodes": 1, "contents": {"run": ["false"]}}}
+        fields = {"roles": roles, "contents": {"run": ["true"]}}
+        self.assertEqual(self.run_faultline(fields, *self.doctor()), 2, self.said)
+        self.assertIn("n2 does not answer; a role without data needs", self.said)
+        self.run_faultline({"leader": {"run": ["echo", "true"]}}, *self.doctor())
+        self.assertIn("the nodes name different leaders", self.said)
+
+    def doctor(self):
+        return "doctor", "--target", str(self.folder), "--env", "virtual"
+
     def test_too_few_nodes_for_the_roles_are_refused(self):
         self.assertEqual(self.run_test({"roles": ROLES}, "--nodes", "2"), 254)
         self.assertIn("no node is left for the role 'proxy'; at least 3 are needed", self.said)

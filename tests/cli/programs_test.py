@@ -1,5 +1,7 @@
 """The field `programs` of a target folder. pip, go and apt are the real ones, with registries that
 the tests make from files. Scripts stand in for micromamba and Maven."""
+import contextlib
+import fcntl
 import json
 import shutil
 import subprocess
@@ -99,17 +101,24 @@ class Conda(Programs):
         self.assertEqual([p.suffix for p in self.here.glob("cache/faultline/programs/*")],
                          [".lock"])
 
-    def test_an_installer_that_outlives_doctor_is_waited_for(self) -> None:
+    def test_an_installer_ends_with_doctor(self) -> None:
         with self.begin_held_install() as first:
             first.kill()
         self.assertIn("not installed", self.run_program(TEST, 254).stderr)
+        # The installer is still held, and keeps the lock for as long as it lives.
+        with next(self.here.glob("cache/faultline/programs/*.lock")).open() as lock:
+            self.wait_for_lock(lock)
+        (self.here / "hold").unlink()
         with self.begin_install() as second:
-            assert second.stderr
-            waits = second.stderr.readline()
-            (self.here / "hold").unlink()
-            self.assertIn("waiting for another installation", waits)
-            self.assertIn("the programs are in", second.stderr.read())
+            self.assertIn("the programs are in", second.communicate()[1])
         self.assertEqual(len(self.calls()), 2)
+
+    def wait_for_lock(self, lock) -> None:
+        for _ in range(300):
+            with contextlib.suppress(BlockingIOError):
+                return fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+            time.sleep(0.1)
+        self.fail("the installer has outlived doctor")
 
     def test_two_installations_at_once_download_once(self) -> None:
         with self.begin_held_install() as first, self.begin_install() as second:

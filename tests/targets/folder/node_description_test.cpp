@@ -40,6 +40,7 @@ TEST_F(NodeDescriptionTest, EachMistakeIsNamed) {
       {R"("files": {"a": "{target}/none.conf"})", "there is no readable file none.conf"},
       {R"("files": {"../a": "typo.conf"})", "a file within the node's directory"},
       {R"("files": {"/etc/a": "typo.conf"})", "a file within the node's directory"},
+      {R"("files": {"{target}/a": "typo.conf"})", "its template goes after the colon"},
       {R"("setup": ["x", "{list:peers}"])", "there is no list 'peers'"},
       {R"("setup": [["x"], ["y", "{first:db}"]])", "/setup/1/1: there is no role 'db'"},
       {R"("lists": {"a": {"each": "{list:a}"}})", "{list:a} has no value here"},
