@@ -138,8 +138,16 @@ class Commands(Manual):
                                 ("consistency", "workloads", "transactions"),
                                 ("targets", "targets")):
             text = "".join((DOCS / f"{page}.md").read_text() for page in pages)
-            missing = [e["name"] for e in self.listed(section) if f"`{e['name']}`" not in text]
+            common = [e for e in self.listed(section) if "target" not in e]
+            missing = [e["name"] for e in common if f"`{e['name']}`" not in text]
             self.assertEqual(missing, [], pages)
+
+    def test_a_target_names_its_own_faults(self):
+        own = [fault for fault in self.listed("nemeses") if "target" in fault]
+        self.assertTrue(own)
+        for fault in own:
+            readme = DOCS.parent / "targets" / fault["target"] / "README.md"
+            self.assertIn(f"`--nemesis {fault['name']}`", readme.read_text())
 
     def options(self):
         """Of each command that has any."""
