@@ -71,8 +71,9 @@ class NodeReader {
 
  private:
   Role common_role() const {
+    const NodeDescription& common = target_;
     Role role;
-    static_cast<NodeDescription&>(role) = target_;
+    static_cast<NodeDescription&>(role) = common;
     role.setup.clear();
     return role;
   }
