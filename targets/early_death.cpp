@@ -51,7 +51,8 @@ bool says_why(std::string_view line) {
   const std::string_view word = line.substr(0, line.find_first_of(": "));
   return word.ends_with("Exception") || word.ends_with("Error") ||
          std::ranges::any_of(kBeginnings, [&](auto text) { return line.starts_with(text); }) ||
-         std::ranges::any_of(kLevels, [&](auto text) { return head.find(text) != head.npos; });
+         std::ranges::any_of(kLevels,
+                             [&](auto text) { return head.find(text) != std::string_view::npos; });
 }
 
 // Returns the numbers of the lines before `end` that explain a failure. A line that ends in a colon
