@@ -40,6 +40,7 @@ struct NemesisContext {
   Duration time_limit = 0;  // of the run's main phase
   // Counts the faults that were aimed at a leader, so that several leaders are struck in turn.
   std::shared_ptr<std::size_t> leader_turn = std::make_shared<std::size_t>();
+  std::vector<std::string> preferred = {};  // by the nemesis `point`; see PointPair
 
   // Returns the nodes among which random faults happen, in order.
   std::vector<NodeId> victims() const { return target->layout(environment->size()).victims; }

@@ -10,6 +10,7 @@
 #include "harness/cli/flag_values.hpp"
 #include "harness/cli/plan_options.hpp"
 #include "harness/core/errors.hpp"
+#include "harness/core/point.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/run/requirement.hpp"
 
@@ -253,6 +254,14 @@ void PlanOptions::Adder::add_cluster() {
   text("--branches", "TIME:FAULTS:SEED", "from then on another run (see --guided)",
        [](const char*, const std::string& branches, TestPlan& plan) {
          plan.branches = parse_branches(branches);
+       });
+  text("--prefer", "POINT:FAULT",
+       "faults that the nemesis point tries first; a campaign chooses them for its runs",
+       [](const char* flag, const std::string& pairs, TestPlan& plan) {
+         plan.preferred = parse_lists(flag, {pairs});
+         for (const std::string& pair : plan.preferred) {
+           if (!PointPair::parse(pair)) refuse(flag, pair, "POINT:FAULT, such as 3fa2c1:eio");
+         }
        });
 }
 

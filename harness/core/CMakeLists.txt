@@ -22,6 +22,8 @@ faultline_library(faultline_core SOURCES
   node_marks.cpp
   op.cpp
   op_error.cpp
+  point.cpp
+  point_table.cpp
   stated_operations.cpp
   tools/own_command.cpp
   tools/real_clock.cpp

@@ -50,6 +50,11 @@ class MembershipPower {
   virtual std::string why_no_members() const { return "no answer"; }
   // Asks the leader for it. Error: why it was refused, or that what came of it is not known.
   virtual Task<Result<void>> change(Change change, NodeId node) = 0;
+  // Is like change(), but asks the node `asked`, which may only believe that it still leads.
+  virtual Task<Result<void>> change_through([[maybe_unused]] NodeId asked, Change wanted,
+                                            NodeId node) {
+    return change(wanted, node);
+  }
 };
 
 // The power to have nodes look after their data, as an operator would.

@@ -16,6 +16,8 @@
 
 namespace faultline {
 
+class FaultChains;
+
 // What a test is made of. The environment comes first: the others refer to it.
 struct Parts {
   std::unique_ptr<Environment> environment;
@@ -23,6 +25,7 @@ struct Parts {
   std::unique_ptr<Workload> workload;
   std::unique_ptr<Nemesis> nemesis;
   bool uses_tcp = false;  // between the nodes, so that it backs off during a cut
+  const FaultChains* chains = nullptr;  // It is a part of `nemesis`, if that has any.
 };
 
 struct RunHooks {

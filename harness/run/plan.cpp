@@ -51,6 +51,7 @@ void for_each_field(Visit visit) {
   visit("max-txn-length", "--max-txn-length", &TestPlan::max_txn_length);
   visit("max-writes-per-key", "--max-writes-per-key", &TestPlan::max_writes_per_key);
   visit("branches", "--branches", &TestPlan::branches);
+  visit("preferred", "--prefer", &TestPlan::preferred);
   visit("fail-fast", "--no-fail-fast", &TestPlan::fail_fast);
   visit("all-lead", "--all-lead", &TestPlan::all_lead);
   visit("compare", "--no-compare", &TestPlan::compare);
@@ -198,7 +199,7 @@ nlohmann::ordered_json to_json(const TestPlan& plan) {
 }
 
 bool is_optional_field(std::string_view name) {
-  return name == "versions" || name == "data" || name == "keep-data";
+  return name == "versions" || name == "data" || name == "keep-data" || name == "preferred";
 }
 
 Result<TestPlan> plan_from_json(const nlohmann::ordered_json& json) {

@@ -60,6 +60,8 @@ struct TestPlan {
   bool capture = false;          // of the packets between nodes, if the environment has them
   bool trace = false;            // of the messages between nodes, if the environment has them
   std::vector<std::string> requirements = {};  // how well it must serve (requirement.hpp)
+  // The pairs of a point and a fault that the nemesis `point` tries first; see PointPair.
+  std::vector<std::string> preferred = {};
 
   bool is_in_virtual_time() const;                              // see environment_traits.hpp
   std::string name() const { return target + "-" + workload; }  // of the folder under results/

@@ -88,6 +88,7 @@ const std::vector<RandomOption>& common_options() {
       {"--max-txn-length", {"4"}},
       {"--max-writes-per-key", {"9"}},
       {"--nemesis-interval", {"0.05", "1"}},
+      {"--prefer", {"none", "3fa2c1:eio,00beef:kill-before"}},
       {"--branches", {"none", "12.345678:17:99,20:30:7"}},
       {"--swarm"},
       {"--no-swarm"},

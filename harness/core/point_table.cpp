@@ -1,0 +1,74 @@
+#include "harness/core/point_table.hpp"
+
+#include <algorithm>
+
+namespace faultline {
+
+PointCount& PointTable::entry_of(const std::string& point) {
+  const auto found = points_.find(point);
+  if (found != points_.end()) return found->second;
+  const std::string name =
+      points_.size() < kMaxPoints ? point : point.substr(0, point.find(' ')) + " others";
+  PointCount& entry = points_[name];
+  entry.name = name;
+  return entry;
+}
+
+std::optional<Strike> PointTable::reach(NodeId node, const std::string& point, Time now) {
+  constexpr Duration kJustBefore = 100 * kMillisecond;
+  PointCount& entry = entry_of(point);
+  std::optional<Strike> strike;
+  if (trap_ && std::ranges::count(trap_->nodes, node) > 0) {
+    const std::int64_t count = ++visits_[{node, &entry}];
+    if (const std::optional<PointFault> fault = snap(node, entry, now)) {
+      const Visit& before = last_on_file_[node];
+      const bool is_near = before.point != nullptr && now - before.time <= kJustBefore;
+      const Duration delay = fault->effect == Effect::delay ? trap_->delay : 0;
+      strike = {*fault, entry.name, node_name(node), count, delay, is_near ? *before.point : ""};
+      trap_.reset();
+    }
+  }
+  const bool is_in_new_slot = std::ranges::none_of(entry.last, [now](const auto& last) {
+    return last.second / PointCount::kSlot == now / PointCount::kSlot;
+  });
+  if (entry.times++ == 0) entry.first = now;
+  entry.slots += is_in_new_slot ? 1 : 0;
+  entry.last[node] = now;
+  const PointCall call = call_of(point).value_or(PointCall::open);
+  if (is_on_file(call) && call != PointCall::open) last_on_file_[node] = {&entry.name, now};
+  return strike;
+}
+
+std::optional<PointFault> PointTable::snap(NodeId node, const PointCount& point, Time now) {
+  if (due_) {
+    const bool counts = due_->node == node && matches_point("send node", point.name);
+    return counts && due_->messages-- == 0 ? std::optional(due_->fault) : std::nullopt;
+  }
+  const auto last = point.last.find(node);
+  if (last != point.last.end() && now - last->second < trap_->quiet) return std::nullopt;
+  const PointCall call = call_of(point.name).value_or(PointCall::open);
+  const auto snare = std::ranges::find_if(trap_->snares, [&](const Trap::Snare& one) {
+    return (point.times == 0 || !one.is_for_new) && one.fault.can_strike(call) &&
+           matches_point(one.pattern, point.name);
+  });
+  if (snare == trap_->snares.end() || ++matches_[node] < trap_->count) return std::nullopt;
+  if (trap_->later == 0) return snare->fault;
+  due_ = Due{node, snare->fault, trap_->later - 1};
+  return std::nullopt;
+}
+
+void PointTable::set_trap(Trap trap) {
+  trap_ = std::move(trap);
+  due_.reset();
+  visits_.clear();
+  matches_.clear();
+}
+
+std::vector<PointCount> PointTable::counts() const {
+  std::vector<PointCount> all;
+  all.reserve(points_.size());
+  for (const auto& [name, count] : points_) all.push_back(count);
+  return all;
+}
+
+}  // namespace faultline

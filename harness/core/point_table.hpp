@@ -1,0 +1,81 @@
+// PointTable: counts how often nodes reach each point, and holds the trap that waits for one of
+// them. An environment reports each point here, and injects the fault that it gets back. One
+// thread.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "harness/core/node.hpp"
+#include "harness/core/point.hpp"
+
+namespace faultline {
+
+struct PointCount {
+  // A burst of calls counts once, so that a snapshot of a thousand writes is still rare.
+  static constexpr Duration kSlot = 250 * kMillisecond;
+
+  std::string name;
+  std::uint64_t times = 0;  // All nodes together reached it so often,
+  std::uint64_t slots = 0;  // in so many different periods of kSlot.
+  Time first = 0;
+  std::map<NodeId, Time> last;  // when each node was there last
+};
+
+// A Trap waits for the first of several points, each with a fault of its own.
+struct Trap {
+  struct Snare {
+    std::string pattern;  // See matches_point().
+    PointFault fault;
+    bool is_for_new = false;  // It holds only for a point that no node has reached yet.
+  };
+  std::vector<NodeId> nodes;
+  std::vector<Snare> snares;  // The first one that matches counts.
+  std::int64_t count = 1;     // A node must get there so many times.
+  Duration quiet = 0;         // A point counts only if the node has not reached it for this long.
+  int later = 0;       // The fault is put off by so many of the node's messages to other nodes.
+  Duration delay = 0;  // The length of Effect::delay.
+};
+
+class PointTable {
+ public:
+  // A program that makes up file names for ever would fill the memory. Its further points share a
+  // name for each call.
+  static constexpr std::size_t kMaxPoints = 2'000;
+
+  // Counts the point. Returns the fault if the trap snaps, which removes the trap.
+  std::optional<Strike> reach(NodeId node, const std::string& point, Time now);
+
+  void set_trap(Trap trap);
+  void remove_trap() { trap_.reset(); }
+  std::vector<PointCount> counts() const;  // in the order of their names
+
+ private:
+  struct Visit {
+    const std::string* point = nullptr;
+    Time time = 0;
+  };
+  struct Due {
+    NodeId node;
+    PointFault fault;
+    int messages;  // that the node sends before it
+  };
+
+  PointCount& entry_of(const std::string& point);
+  std::optional<PointFault> snap(NodeId node, const PointCount& point, Time now);
+
+  std::map<std::string, PointCount, std::less<>> points_;
+  std::map<NodeId, Visit> last_on_file_;
+  std::optional<Trap> trap_;
+  std::optional<Due> due_;
+  // These count from the moment when the trap was set.
+  std::map<std::pair<NodeId, const PointCount*>, std::int64_t> visits_;
+  std::map<NodeId, std::int64_t> matches_;
+};
+
+}  // namespace faultline
