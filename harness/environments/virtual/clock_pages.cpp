@@ -125,8 +125,6 @@ extern const char faultline_clock_code_end[];
 namespace faultline::virtual_time {
 namespace {
 
-constexpr Time kUptime = 100 * kSecond;  // of hosts when the run begins
-
 std::uint64_t address_of(const char* code) {
   return kClockAddress + kPage + static_cast<std::uint64_t>(code - faultline_clock_code);
 }
@@ -152,7 +150,7 @@ ClockPages::ClockPages(std::string path, std::size_t hosts)
   std::ranges::copy(answering, pages_ + offset_of_answers() + kAnswersSize);
   new (&answers()) KnownAnswers;
   world() = {0, kReading, 0};
-  for (std::size_t i = 0; i < hosts; ++i) host(i) = {0, kUptime, 1000, kTimeOfDay - kUptime};
+  for (std::size_t i = 0; i < hosts; ++i) host(i) = HostClock::with_uptime(kMinUptime);
 }
 
 ClockPages::~ClockPages() {

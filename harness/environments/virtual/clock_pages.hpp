@@ -17,6 +17,7 @@ inline constexpr std::size_t kPage = 4096;
 inline constexpr std::uint64_t kKnownAddress = kClockAddress + 3 * kPage;  // KnownAnswers
 inline constexpr Duration kReading = 50;  // what it takes to read the time
 inline constexpr Time kTimeOfDay = 1'767'225'600 * kSecond;  // 2026-01-01, when the run begins
+inline constexpr Time kMinUptime = 100 * kSecond;            // of a host, when the run begins
 
 // Of the whole world. Whoever reads the time moves it on by `step`, so that loops that wait for it
 // to pass end; and must let others run when `readings_left` are used up.
@@ -35,6 +36,9 @@ struct HostClock {
   Time own_base;
   std::int64_t permille;
   Duration wall;  // the time of day is so much later
+
+  // Returns the clock of a host that has been up for so long when the run begins.
+  static HostClock with_uptime(Time uptime) { return {0, uptime, 1000, kTimeOfDay - uptime}; }
 
   Time own(Time now) const { return own_base + (now - world_base) * permille / 1000; }
   Time shown(Dial dial, Time now) const {

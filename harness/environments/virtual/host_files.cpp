@@ -32,6 +32,18 @@ std::optional<std::string> told_of_host(std::string_view path, NodeId host, int 
   return {};
 }
 
+std::optional<std::string> told_of_uptime(std::string_view path, const HostClock& clock, Time now) {
+  if (path == "/proc/uptime") {  // The second number is the idle time.
+    const Time hundredths = clock.own(now) / (10 * kMillisecond);
+    return fmt::format("{0}.{1:02} {0}.{1:02}\n", hundredths / 100, hundredths % 100);
+  }
+  if (path != "/proc/stat") return {};
+  return fmt::format(
+      "cpu  0 0 0 0 0 0 0 0 0 0\ncpu0 0 0 0 0 0 0 0 0 0 0\ncpu1 0 0 0 0 0 0 0 0 0 0\nintr 0\n"
+      "ctxt 0\nbtime {}\nprocesses 10\nprocs_running 1\nprocs_blocked 0\n",
+      clock.wall / kSecond);
+}
+
 utsname system_of(NodeId host) {
   utsname told{};
   const auto set = [](auto& field, std::string_view text) { text.copy(field, sizeof field - 1); };

@@ -36,7 +36,7 @@ class Pipe;
 class ProcessFile;
 class Scheduler;
 
-enum class Pause : std::uint8_t { by_nemesis = 1, by_signal = 2 };
+enum class Pause : std::uint8_t { by_nemesis = 1, by_signal = 2, until_start = 128 };
 
 // What programs call a process or thread, which may have made a namespace of its own.
 struct OwnName {

@@ -36,6 +36,15 @@ bool is_paused(const Process& program) {
   return (program.pauses & static_cast<std::uint8_t>(Pause::by_nemesis)) != 0;
 }
 
+// Programs seed their timeouts from the time of day, so nodes that are launched together must not
+// begin in the same instant.
+void delay_start(Supervisor& supervisor, Process& program) {
+  constexpr Duration kMaxDelay = 10 * kMillisecond;
+  supervisor.scheduler.pause(program, Pause::until_start);
+  supervisor.world.after(program.chance().split("start").between(0, kMaxDelay),
+                         [&] { supervisor.scheduler.resume(program, Pause::until_start); });
+}
+
 Links links_of(const json& list) {
   Links links;
   for (const json& link : list) links.emplace_back(link.at(0), link.at(1));
@@ -142,6 +151,7 @@ json Service::launch(NodeId node, const json& request) {
   const auto started = supervisor_.start(program);
   if (!started) return failure(started.error().message);
   known = *started;
+  delay_start(supervisor_, *known);
   terminated_.erase(node);
   note(node, "up");
   return {{"changed", true}};

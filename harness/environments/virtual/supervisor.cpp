@@ -22,6 +22,12 @@ constexpr std::uint32_t kSlice = 16;  // so many system calls, on average, are a
 constexpr std::int64_t kUnlimited = 1 << 20;
 constexpr Duration kStop = kMicrosecond;  // what a system call costs a program
 
+// Programs seed their timeouts from the uptime, so no two nodes should have the same one.
+HostClock draw_clock(Rng rng) {
+  constexpr Duration kDay = kSecond * 24 * 3600;
+  return HostClock::with_uptime(kMinUptime + rng.between(0, kDay / kMicrosecond) * kMicrosecond);
+}
+
 bool is_ignored_by_default(int signal) {
   return signal == SIGCHLD || signal == SIGURG || signal == SIGWINCH || signal == SIGCONT;
 }
@@ -58,6 +64,7 @@ Supervisor::Supervisor(const WorldOptions& options)
   for (NodeId node = kClients; node < options.nodes; ++node) {
     const std::size_t index = hosts_.size();
     hosts_.push_back({.node = node, .index = index, .clock = &pages.host(index)});
+    if (node != kClients) pages.host(index) = draw_clock(chance_.split("uptime").split(index));
   }
   if (!options.trace.empty()) {
     auto made = sim::Trace::create(options.trace, run_clock_, options.nodes);

@@ -28,6 +28,7 @@
 #include "harness/environments/local/pipe.hpp"
 #include "harness/environments/local/start_process.hpp"
 #include "harness/environments/local/system_failure.hpp"
+#include "harness/environments/virtual/host_files.hpp"
 #include "harness/environments/virtual/service.hpp"
 #include "harness/environments/virtual/standstill_files.hpp"
 
@@ -49,7 +50,11 @@ std::string read_all(int file) {
 
 // What programs are told of the machine by files, where that is not the same in every run.
 Result<void> mount_constants(const std::string& folder) {
-  const std::pair<const char*, const char*> constants[] = {
+  // Each host has its own uptime. This one is for programs that open the files by other paths.
+  const auto at_start = [](const char* path) {
+    return told_of_uptime(path, HostClock::with_uptime(kMinUptime), 0).value_or("");
+  };
+  const std::pair<const char*, std::string> constants[] = {
       {"/sys/devices/system/cpu/online", "0-1\n"},
       {"/sys/devices/system/cpu/possible", "0-1\n"},
       {"/sys/devices/system/cpu/present", "0-1\n"},
@@ -59,10 +64,8 @@ Result<void> mount_constants(const std::string& folder) {
        "Buffers:               0 kB\nCached:                0 kB\nSwapCached:            0 kB\n"
        "SwapTotal:             0 kB\nSwapFree:              0 kB\n"},
       {"/proc/loadavg", "0.00 0.00 0.00 1/10 10\n"},
-      {"/proc/uptime", "100.00 100.00\n"},
-      {"/proc/stat",
-       "cpu  0 0 0 0 0 0 0 0 0 0\ncpu0 0 0 0 0 0 0 0 0 0 0\ncpu1 0 0 0 0 0 0 0 0 0 0\nintr 0\n"
-       "ctxt 0\nbtime 1767225500\nprocesses 10\nprocs_running 1\nprocs_blocked 0\n"}};
+      {"/proc/uptime", at_start("/proc/uptime")},
+      {"/proc/stat", at_start("/proc/stat")}};
   int number = 0;
   for (const auto& [theirs, text] : constants) {
     if (::access(theirs, F_OK) != 0) continue;

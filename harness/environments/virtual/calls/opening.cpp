@@ -168,6 +168,10 @@ Reply open_file(Supervisor& supervisor, Thread& thread) {
   if (const auto text = told_of_host(path, thread.process->host->node, nodes)) {
     return open_text(supervisor, thread, *text);
   }
+  if (const auto text =
+          told_of_uptime(path, *thread.process->host->clock, supervisor.world.now())) {
+    return open_text(supervisor, thread, *text);
+  }
   if (const auto number = descriptor_in(path, *thread.process)) {
     return open_again(thread, opening, *number);
   }

@@ -131,7 +131,9 @@ VIRTUAL_PROBE(APauseHoldsOneNodeAtOnce) {
   const auto written = [](const char* path) { return text_at(path).size(); };
   for (const NodeId node : {0, 1})
     controller.launch(node, {"/proc/self/exe", "inside", "WriteWithoutRest"});
-  sleep_ms(1);
+  for (const char* path : {"/mnt/n1/file", "/mnt/n2/file"}) {
+    while (!text_at(path).starts_with('x')) sleep_ms(1);
+  }
   for (int i = 0; i < 4; ++i) {
     controller.powers.processes->pause(0);
     const std::size_t first = written("/mnt/n1/file");
