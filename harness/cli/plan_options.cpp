@@ -229,16 +229,24 @@ TestPlan PlanOptions::plan(std::uint64_t seed) const {
   return require<UsageError>(complete_plan(plan, fields));
 }
 
+TestPlan PlanOptions::with_given_settings(TestPlan plan) const {
+  TestPlan typed = plan;
+  for (const auto& read : readers_) read(*this, typed);
+  plan.settings = std::move(typed.settings);
+  return plan;
+}
+
 std::string PlanOptions::arguments_from(const TestPlan& first) const {
+  const TestPlan named = with_given_settings(first);  // later seeds draw the others themselves
   Fields fields = given();
   fields.insert("--seed");
   if (!first.fail_fast) fields.insert("--no-fail-fast");
   if (!first.machines.empty()) fields.insert("--env");  // --ssh-user may have implied it
   // Each seed may draw another number of nodes.
   const std::string concurrency = texts_.at("--concurrency").value_or("");
-  if (!concurrency.ends_with('n')) return arguments(first, fields);
+  if (!concurrency.ends_with('n')) return arguments(named, fields);
   fields.erase("--concurrency");
-  return arguments(first, fields) + " --concurrency " + concurrency;
+  return arguments(named, fields) + " --concurrency " + concurrency;
 }
 
 TestPlan plan_of(const std::string& arguments) {

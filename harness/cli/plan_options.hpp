@@ -36,6 +36,8 @@ class PlanOptions {
   TestPlan plan(std::uint64_t seed) const;
   TestPlan plan() const { return plan(seed()); }
   Fields given() const;
+  // Returns the plan without the settings that its seed has drawn.
+  TestPlan with_given_settings(TestPlan plan) const;
   // Returns the arguments that give `first` again, and for later seeds the plans of these options.
   // They name all that was given, even if the first seed would have drawn the same.
   std::string arguments_from(const TestPlan& first) const;

@@ -101,7 +101,8 @@ Fields unusual_fields(const TestPlan& plan) {
   for (;;) {
     const std::string_view missing = missing_field(plan, fields);
     if (missing.empty()) break;
-    fields.emplace(missing);
+    // The seed may add settings to the given ones. Only --no-swarm keeps it from that.
+    fields.emplace(fields.contains(missing) ? "--swarm" : missing);
   }
   // The faults are compared before the nodes are, but their default depends on the nodes.
   if (fields.erase("--nemesis") > 0 && !missing_field(plan, fields).empty()) {

@@ -109,6 +109,19 @@ std::vector<std::string> draw_settings(Rng rng,
   return drawn;
 }
 
+// Real programs draw settings only in virtual time, where a failure can be repeated. The first run
+// that somebody makes has the defaults, and so have runs with --no-swarm or --set none.
+void add_drawn_settings(const Fields& given, const Pool& pool, TestPlan& plan) {
+  if (!traits_of(plan.environment).emulates_kernel || plan.seed == TestPlan().seed) return;
+  if (given.contains("--swarm") || (given.contains("--set") && plan.settings.empty())) return;
+  for (const std::vector<std::string>& choices : pool.settings) {
+    const std::string name = choices.front().substr(0, choices.front().find('=') + 1);
+    const auto names_it = [&name](const std::string& one) { return one.starts_with(name); };
+    if (std::ranges::any_of(plan.settings, names_it)) continue;
+    plan.settings.push_back(Rng(plan.seed).split("settings").split(name).pick(choices));
+  }
+}
+
 // In groups of as many as work on a key. What is given of the two is kept.
 void draw_processes(const Rng& swarm, const Fields& given, TestPlan& plan) {
   if (!given.contains("--threads-per-key")) {
@@ -176,6 +189,7 @@ TestPlan default_plan(const TestPlan& plan, const Fields& given, const Pool& poo
     draw_defaults(given, pool, result);
   } else {
     set_plain_defaults(given, pool, result);
+    add_drawn_settings(given, pool, result);
   }
   if (result.versions.size() > 1 && !given.contains("--nemesis")) {
     result.nemeses.emplace_back(kUpgradeNemesis);

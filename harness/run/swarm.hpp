@@ -32,7 +32,8 @@ struct Pool {
 // changes no other, except that the number of processes fits how many work on a key. The faults are
 // those of the pool, and the usual ones if it is empty. Where programs are real, only the nemeses
 // are drawn, and seldom more than two that break something: few runs fit into an hour, and a third
-// kind of fault hides what two of them show.
+// kind of fault hides what two of them show. In virtual time the settings of the pool are drawn,
+// too, and follow those that are given.
 TestPlan default_plan(const TestPlan& plan, const Fields& given, const Pool& pool);
 
 // Whether default_plan() draws the nemeses, so that each seed may have others.

@@ -157,6 +157,15 @@ bool is_drawn(const TestPlan& plan, const TestOptions& options) {
   return plan.swarm && !options.schedule;
 }
 
+// The heading of a swarm has them already.
+void print_drawn_settings(const TestPlan& plan, const TestOptions& options) {
+  if (plan.swarm || options.schedule) return;
+  const std::vector<std::string> given = options.plan.with_given_settings(plan).settings;
+  std::vector<std::string> drawn = plan.settings;
+  std::erase_if(drawn, [&](const std::string& one) { return std::ranges::count(given, one) > 0; });
+  if (!drawn.empty()) fmt::print("random, by the seed: {}\n", fmt::join(drawn, ", "));
+}
+
 RunResult result_of_all(const ScheduleRuns& runs) {
   RunResult result =
       result_of(runs.decisive.judgement, runs.plan, runs.decisive.run, runs.wall_seconds);
@@ -181,6 +190,7 @@ class TestRuns {
     if (!options_.json) {
       print_heading(wanted_.plan, is_drawn(wanted_.plan, options_), count_ == 1,
                     !options_.schedule && draws_nemeses(wanted_.plan, options_.plan.given()));
+      if (count_ == 1) print_drawn_settings(wanted_.plan, options_);
     }
     flush_output();  // before what is told meanwhile
     const auto runs = static_cast<unsigned>(wanted_.runs);
