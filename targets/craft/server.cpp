@@ -294,9 +294,13 @@ void bootstrap(std::string_view members) {
 
 }  // namespace
 
-// server INDEX ADDRESS:PORT MEMBERS barrier|local; keeps its log in the working directory.
+// usage: server INDEX ADDRESS:PORT MEMBERS barrier|local [EVERY,TRAILING [on|off]]
+// The last two are for snapshots and pre-vote. It keeps its log in the working directory.
 int main(int argc, char** argv) {
-  if (argc != 5) return 2;
+  if (argc < 5 || argc > 7) return 2;
+  unsigned every = 500;
+  unsigned trailing = 100;
+  if (argc > 5 && std::sscanf(argv[5], "%u,%u", &every, &trailing) != 2) return 2;
   std::signal(SIGPIPE, SIG_IGN);  // of a peer that is gone, the library hears from write()
   const std::string address = argv[2];
   node.reads_locally = std::string_view(argv[4]) == "local";
@@ -306,9 +310,9 @@ int main(int argc, char** argv) {
   check("files", raft_uv_init(&node.io, &node.loop, ".", &node.transport));
   const raft_id id = std::strtoull(argv[1], nullptr, 10) + 1;
   check("raft", raft_init(&node.raft, &node.io, &node.machine, id, address.c_str()));
-  raft_set_pre_vote(&node.raft, true);
-  raft_set_snapshot_threshold(&node.raft, 500);
-  raft_set_snapshot_trailing(&node.raft, 100);
+  raft_set_pre_vote(&node.raft, argc < 7 || std::string_view(argv[6]) == "on");
+  raft_set_snapshot_threshold(&node.raft, every);
+  raft_set_snapshot_trailing(&node.raft, trailing);
   bootstrap(argv[3]);
   check("start", raft_start(&node.raft));
   uv_tcp_t clients;

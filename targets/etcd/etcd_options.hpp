@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -29,6 +30,7 @@ struct EtcdOptions {
   std::uint16_t peer_port = 2380;
   Duration heartbeat_interval = 100 * kMillisecond;  // etcd's own defaults
   Duration election_timeout = kSecond;
+  std::optional<bool> pre_vote;  // nullopt: the default of the version
   Snapshots snapshots;
   Rng store_clients{1};  // draws how the clients of the object "store" differ
   // The past is thrown away all the time, and that is what the run is about.

@@ -112,6 +112,7 @@ std::vector<std::string> command_line(const LaunchingPower& launching, NodeId no
        fmt::format("--heartbeat-interval={}", options.heartbeat_interval / kMillisecond),
        fmt::format("--election-timeout={}", options.election_timeout / kMillisecond),
        "--logger=zap", "--log-outputs=stderr"});
+  if (options.pre_vote) argv.push_back(fmt::format("--pre-vote={}", *options.pre_vote));
   if (options.object == "watch" && options.history > 0) {
     argv.insert(argv.end(),
                 {"--auto-compaction-mode=periodic",

@@ -38,6 +38,14 @@ const std::array kSettings{
             "whether clients that hold or await a lock, or lead, keep their lease alive, and "
             "check that their key still exists when it is granted",
             {"on", "off"}},
+    Setting{"snapshots",
+            "a snapshot every 100 to 1000 entries, as the seed says; or every 20, of which 5 stay",
+            {"usual", "frequent"},
+            true},
+    Setting{"pre-vote",
+            "whether a node asks before it stands for election; by default it does from 3.5 on",
+            {"default", "on", "off"},
+            true},
 };
 
 constexpr Duration kPollInterval = 20 * kMillisecond;
@@ -284,6 +292,11 @@ Result<void> apply_settings(std::span<const std::string> given, EtcdOptions& opt
   options.locks.kept_alive = settings->on("keepalive");
   // The careless wait longer than their leases last.
   if (!options.locks.kept_alive) options.locks.timeout = 6 * kSecond;
+  if (settings->text("snapshots") == "frequent") {
+    options.snapshots.every = 20;
+    options.snapshots.catch_up = 5;
+  }
+  if (settings->text("pre-vote") != "default") options.pre_vote = settings->on("pre-vote");
   return {};
 }
 

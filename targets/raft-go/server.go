@@ -5,11 +5,13 @@ package main
 import (
 	"encoding/json"
 	"flag"
+	"fmt"
 	"io"
 	"log"
 	"net"
 	"net/http"
 	"os"
+	"reflect"
 	"strings"
 	"time"
 
@@ -48,7 +50,31 @@ func openStore(kind string) (store, raft.SnapshotStore, error) {
 	return entries, snapshots, err
 }
 
-func start(address, members, reads, kind string) (*Node, error) {
+// configure returns the library's configuration. With snapshots "500,100" it takes one every 500
+// entries, and keeps 100 of them in the log.
+func configure(address, snapshots string, preVote bool) (*raft.Config, error) {
+	config := raft.DefaultConfig()
+	config.LocalID = raft.ServerID(address)
+	config.LogLevel = "INFO"
+	config.ShutdownOnRemove = false // it may be added again
+	_, err := fmt.Sscanf(snapshots, "%d,%d", &config.SnapshotThreshold, &config.TrailingLogs)
+	if err != nil {
+		return nil, fmt.Errorf("-snapshots %s: %w", snapshots, err)
+	}
+	// The library counts the entries only once in this interval.
+	config.SnapshotInterval = time.Second
+	if config.SnapshotThreshold < 100 {
+		config.SnapshotInterval = 200 * time.Millisecond
+	}
+	// Releases before v1.7.0 have no pre-vote, and lack this field.
+	if field := reflect.ValueOf(config).Elem().FieldByName("PreVoteDisabled"); field.IsValid() {
+		field.SetBool(!preVote)
+	}
+	return config, nil
+}
+
+func start(config *raft.Config, members, reads, kind string) (*Node, error) {
+	address := string(config.LocalID)
 	entries, snapshots, err := openStore(kind)
 	if err != nil {
 		return nil, err
@@ -57,12 +83,6 @@ func start(address, members, reads, kind string) (*Node, error) {
 	if err != nil {
 		return nil, err
 	}
-	config := raft.DefaultConfig()
-	config.LocalID = raft.ServerID(address)
-	config.LogLevel = "INFO"
-	config.ShutdownOnRemove = false // it may be added again
-	// Often enough that a test of a minute sees nodes catch up from snapshots.
-	config.SnapshotInterval, config.SnapshotThreshold, config.TrailingLogs = time.Second, 500, 100
 	known, err := raft.HasExistingState(entries, entries, snapshots)
 	if err == nil && !known {
 		var all raft.Configuration
@@ -228,8 +248,14 @@ func main() {
 	members := flag.String("members", "", "the same of all nodes, by comma")
 	reads := flag.String("reads", "barrier", "barrier, verify, leader or stale")
 	kind := flag.String("store", "disk", "disk, unsynced or memory")
+	snapshots := flag.String("snapshots", "500,100", "entries between two, and entries that stay in the log")
+	preVote := flag.String("pre-vote", "on", "on or off")
 	flag.Parse()
-	n, err := start(*address, *members, *reads, *kind)
+	config, err := configure(*address, *snapshots, *preVote == "on")
+	if err != nil {
+		log.Fatal(err)
+	}
+	n, err := start(config, *members, *reads, *kind)
 	if err != nil {
 		log.Fatal(err)
 	}
