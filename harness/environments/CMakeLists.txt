@@ -4,6 +4,7 @@ faultline_library(faultline_sim SOURCES
   sim/event_queue.cpp
   sim/hosted_node.cpp
   sim/network.cpp
+  sim/points.cpp
   sim/sim_environment.cpp
   sim/trace.cpp
   sim/witness.cpp

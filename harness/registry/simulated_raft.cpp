@@ -57,8 +57,10 @@ Result<NodeFactory> raft_program(std::span<const std::string> bugs,
 
 std::unique_ptr<Environment> make_sim(const TestPlan& plan) {
   const auto links = sim::LinkBehaviour::of_latency(plan.latency);
-  return std::make_unique<sim::SimEnvironment>(plan.nodes, links, rng_for(plan, "environment"),
-                                               plan.trace, plan.agreement);
+  auto environment = std::make_unique<sim::SimEnvironment>(
+      plan.nodes, links, rng_for(plan, "environment"), plan.trace, plan.agreement);
+  if (std::ranges::count(plan.nemeses, kPointNemesis) > 0) environment->count_points();
+  return environment;
 }
 
 }  // namespace

@@ -2,11 +2,24 @@
 
 #include <fmt/format.h>
 
+#include <utility>
+
 namespace faultline::sim {
 namespace {
 
 constexpr Duration kTick = 10 * kMillisecond;
 constexpr std::size_t kMaxQueued = 10'000;  // as a full socket buffer: what comes after is lost
+
+bool leaves_node(const Effects::Effect& effect) {
+  return std::holds_alternative<Effects::Send>(effect) ||
+         std::holds_alternative<Effects::Reply>(effect);
+}
+
+// Returns "AppendEntries" for "AppendEntries 12..14 t3".
+std::string kind_of_message(const Node& program, std::string_view message) {
+  const std::string description = program.describe(message);
+  return description.substr(0, description.find_first_of(" ,"));
+}
 
 }  // namespace
 
@@ -59,7 +72,8 @@ void HostedNode::trace_status() {
 void HostedNode::start(std::unique_ptr<Node> program) {
   if (is_up()) return;
   program_ = std::move(program);
-  paused_ = syncing_ = tick_waiting_ = false;
+  paused_ = blocked_ = tick_waiting_ = has_sent_ = has_reached_next_ = false;
+  cause_ = "start";
   ++life_;
   effects_ = {};
   effects_.witnessed = witness_ != nullptr;
@@ -74,14 +88,19 @@ void HostedNode::start(std::unique_ptr<Node> program) {
 
 void HostedNode::kill() {
   if (!is_up()) return;
+  kill_program();
+  disk_.crash();
+}
+
+void HostedNode::kill_program() {
+  if (!is_up()) return;
   note("killed");
   trace("down");
   program_.reset();
-  paused_ = syncing_ = false;
+  paused_ = blocked_ = false;
   ++life_;
   inputs_.clear();
   effects_ = {};
-  disk_.crash();
 }
 
 bool HostedNode::pause() {
@@ -128,7 +147,7 @@ void HostedNode::enqueue(Input input) {
 }
 
 void HostedNode::advance() {
-  while (is_running() && !syncing_) {
+  while (is_running() && !blocked_) {
     if (!carry_out()) return;
     if (inputs_.empty()) return;
     const Input input = std::move(inputs_.front());
@@ -157,43 +176,103 @@ void HostedNode::handle(const Input& input) {
   for (std::size_t i = earlier; i < effects_.claims.size(); ++i) {
     effects_.claims[i].decided = witness_->decided();
   }
+  if (points_ != nullptr && !effects_.list.empty()) {
+    cause_ = input.kind == Input::Kind::message   ? kind_of_message(*program_, input.bytes)
+             : input.kind == Input::Kind::request ? "request"
+                                                  : "timer";
+  }
   take_log();
   trace_status();
 }
 
-void HostedNode::wait_for_disk(std::function<void()> then) {
-  syncing_ = true;
-  clock_.call_at(clock_.now() + disk_.sync_latency(), [this, life = life_, then = std::move(then)] {
+void HostedNode::block(Duration time, std::function<void()> then) {
+  blocked_ = true;
+  clock_.call_at(clock_.now() + time, [this, life = life_, then = std::move(then)] {
     if (life != life_) return;
-    syncing_ = false;
+    blocked_ = false;
     then();
     advance();
   });
 }
 
 bool HostedNode::carry_out() {
-  while (next_effect_ < effects_.list.size()) {
-    Effects::Effect& effect = effects_.list[next_effect_++];
-    const bool leaves = std::holds_alternative<Effects::Send>(effect) ||
-                        std::holds_alternative<Effects::Reply>(effect);
-    if (leaves && !effects_.claims.empty()) tell_claims();
-    if (auto* write = std::get_if<Effects::Write>(&effect)) {
-      disk_.write(std::move(write->record));
-    } else if (auto* send = std::get_if<Effects::Send>(&effect)) {
-      outlet_.send(id_, send->to, std::move(send->message));
-    } else if (auto* reply = std::get_if<Effects::Reply>(&effect)) {
-      outlet_.reply(id_, reply->request, std::move(reply->answer));
-    } else if (auto* rewrite = std::get_if<Effects::Rewrite>(&effect)) {
-      wait_for_disk([this, records = std::move(rewrite->records)]() mutable {
-        disk_.rewrite(std::move(records));
-      });
-      return false;
-    } else if (disk_.is_dirty()) {  // Sync
-      wait_for_disk([this] { disk_.sync(); });
-      return false;
+  while (!blocked_ && next_effect_ < effects_.list.size()) {
+    if (std::holds_alternative<Effects::Sync>(effects_.list[next_effect_]) && !disk_.is_dirty()) {
+      ++next_effect_;
+    } else if (const std::optional<Strike> strike = reach_next_point()) {
+      carry_out_struck(*strike);
+    } else {
+      carry_out_next(0);
     }
   }
-  return true;
+  return !blocked_;
+}
+
+void HostedNode::carry_out_next(Duration delay) {
+  Effects::Effect& effect = effects_.list[next_effect_++];
+  if (leaves_node(effect) && !effects_.claims.empty()) tell_claims();
+  if (auto* send = std::get_if<Effects::Send>(&effect)) {
+    return outlet_.send(id_, send->to, std::move(send->message));
+  }
+  if (auto* reply = std::get_if<Effects::Reply>(&effect)) {
+    return outlet_.reply(id_, reply->request, std::move(reply->answer));
+  }
+  if (!std::holds_alternative<Effects::Write>(effect)) delay += disk_.sync_latency();
+  if (delay == 0) return use_disk(effect);
+  block(delay, [this] { use_disk(effects_.list[next_effect_ - 1]); });
+}
+
+void HostedNode::use_disk(Effects::Effect& effect) {
+  if (auto* write = std::get_if<Effects::Write>(&effect)) {
+    disk_.write(std::move(write->record));
+  } else if (auto* rewrite = std::get_if<Effects::Rewrite>(&effect)) {
+    disk_.rewrite(std::move(rewrite->records));
+  } else {
+    disk_.sync();
+  }
+}
+
+void HostedNode::carry_out_struck(const Strike& strike) {
+  Effects::Effect& effect = effects_.list[next_effect_];
+  if (!strikes_node(strike.fault.effect)) {
+    if (!leaves_node(effect)) return carry_out_next(strike.delay);
+    ++next_effect_;
+    tell_claims();
+    return outlet_.mistreat(id_, std::move(effect), strike);
+  }
+  if (!strike.fault.is_after) {
+    has_reached_next_ = true;
+  } else if (leaves_node(effect)) {
+    carry_out_next(0);
+  } else {  // This call takes no time, since the nemesis acts at this instant.
+    ++next_effect_;
+    use_disk(effect);
+  }
+  if (strike.fault.effect == Effect::isolate) outlet_.let_arrive(id_);
+  block(0, [] {});
+}
+
+std::optional<Strike> HostedNode::reach_next_point() {
+  if (points_ == nullptr || std::exchange(has_reached_next_, false)) return std::nullopt;
+  const Effects::Effect& effect = effects_.list[next_effect_];
+  has_sent_ = has_sent_ || leaves_node(effect);
+  return points_->reach(id_, point_of(effect));
+}
+
+std::string HostedNode::point_of(const Effects::Effect& effect) const {
+  std::string point;
+  if (const auto* send = std::get_if<Effects::Send>(&effect)) {
+    point = "send node " + kind_of_message(*program_, send->message);
+  } else if (std::holds_alternative<Effects::Reply>(effect)) {
+    point = "send client";
+  } else if (std::holds_alternative<Effects::Write>(effect)) {
+    point = "write log";
+  } else {
+    point = std::holds_alternative<Effects::Sync>(effect) ? "sync log" : "rename log";
+  }
+  point.append(" on ").append(cause_);
+  if (!has_sent_) point.append(" ").append(kStarting);
+  return point;
 }
 
 }  // namespace faultline::sim

@@ -6,12 +6,14 @@
 #include <deque>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "harness/core/clock.hpp"
 #include "harness/core/node.hpp"
 #include "harness/environments/sim/disk.hpp"
+#include "harness/environments/sim/points.hpp"
 #include "harness/environments/sim/trace.hpp"
 #include "harness/environments/sim/witness.hpp"
 
@@ -23,6 +25,10 @@ class Outlet {
   virtual ~Outlet() = default;
   virtual void send(NodeId from, NodeId to, Bytes message) = 0;
   virtual void reply(NodeId from, RequestId request, Bytes answer) = 0;
+  // Carries out a Send or a Reply that is held back or lost, as the strike says.
+  virtual void mistreat(NodeId from, Effects::Effect effect, const Strike& strike) = 0;
+  // The node is about to be cut off at a point. All that it has sent so far still arrives.
+  virtual void let_arrive(NodeId from) = 0;
 };
 
 class HostedNode {
@@ -34,8 +40,11 @@ class HostedNode {
 
   void claim_to(Witness* witness) { witness_ = witness; }  // the same
 
+  void count_in(Points* points) { points_ = points; }  // the same
+
   void start(std::unique_ptr<Node> program);  // a new life, on the records that survived
-  void kill();
+  void kill();                                // Its power fails.
+  void kill_program();                        // All that it wrote is kept, but not yet durable.
   bool pause();   // false: it was not running
   bool resume();  // false: it was not paused
 
@@ -64,8 +73,13 @@ class HostedNode {
   void schedule_tick();
   void enqueue(Input input);
   void advance();    // goes on with effects and inputs until there is something to wait for
-  bool carry_out();  // the effects at hand; false: waiting for the disk
-  void wait_for_disk(std::function<void()> then);
+  bool carry_out();  // the effects at hand; false: it is blocked
+  void carry_out_next(Duration delay);  // A call to the disk takes so much longer.
+  void carry_out_struck(const Strike& strike);
+  std::optional<Strike> reach_next_point();
+  std::string point_of(const Effects::Effect& effect) const;
+  void block(Duration time, std::function<void()> then);
+  void use_disk(Effects::Effect& effect);
   void handle(const Input& input);
   void take_log();
   void tell_claims();  // since something leaves the node now
@@ -79,13 +93,17 @@ class HostedNode {
   Rng rng_;
   Trace* trace_ = nullptr;
   Witness* witness_ = nullptr;
+  Points* points_ = nullptr;
   std::unique_ptr<Node> program_;
   int clock_rate_ = 1000;     // permille
   Time rate_since_ = 0;       // true time
   Time local_at_change_ = 0;  // this machine's, at rate_since_
   std::uint64_t life_ = 0;    // callbacks of an earlier life are ignored
   bool paused_ = false;
-  bool syncing_ = false;
+  bool blocked_ = false;           // by its disk, or at a point
+  bool has_sent_ = false;          // in this life
+  bool has_reached_next_ = false;  // It stood still before the next effect, which is counted.
+  std::string cause_;              // the kind of the input at hand, if points are counted
   bool tick_waiting_ = false;
   std::deque<Input> inputs_;
   Effects effects_;

@@ -24,6 +24,7 @@ Network::Network(int nodes, const LinkBehaviour& behaviour, const Rng& rng)
     }
   }
   cut_.resize(links_.size(), false);
+  spared_.resize(links_.size(), 0);
 }
 
 void Network::renew_chance(const Rng& rng) {
@@ -49,6 +50,7 @@ Duration Network::draw_delay(Rng& rng) const {
 
 Network::Delays Network::delays(NodeId from, NodeId to, Time now, std::size_t bytes) {
   Rng& rng = rngs_[index(from, to)];
+  ++messages_;
   Delays delays;
   for (const Delivery& copy : links_[index(from, to)].send(now, bytes + kHeaderBytes)) {
     if (copy.corrupt) continue;
@@ -69,6 +71,12 @@ std::optional<Duration> Network::client_delay(NodeId from, NodeId to, Time now, 
     delay = delay ? std::min(*delay, held_back + usual) : held_back + usual;
   }
   return delay;
+}
+
+void Network::let_arrive(NodeId from) {
+  for (NodeId to = 0; to < nodes_; ++to) {
+    if (!is_cut(from, to)) spared_[index(from, to)] = messages_;
+  }
 }
 
 void Network::cut(const Grudge& links) {

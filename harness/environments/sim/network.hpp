@@ -48,6 +48,14 @@ class Network {
   std::optional<Duration> client_delay(NodeId from, NodeId to, Time now, std::size_t bytes);
 
   bool is_cut(NodeId from, NodeId to) const { return cut_[index(from, to)]; }
+  // Returns how many messages nodes have sent to each other, which is the number of the latest.
+  std::uint64_t messages() const { return messages_; }
+  // Returns whether a cut takes the message with that number, if it arrives now.
+  bool drops(NodeId from, NodeId to, std::uint64_t number) const {
+    return is_cut(from, to) && number > spared_[index(from, to)];
+  }
+  // No later cut takes the messages that the node has sent so far over links that are whole now.
+  void let_arrive(NodeId from);
   void cut(const Grudge& links);  // these, and only these
   void heal();
   void impair(const Links& links, const LinkFault& fault);  // these, and only these
@@ -67,6 +75,8 @@ class Network {
   Rng client_rng_;
   std::vector<ImpairedLink> links_;  // by index(from, to)
   std::vector<bool> cut_;            // by index(from, to)
+  std::vector<std::uint64_t> spared_;  // by index(from, to): messages up to this number
+  std::uint64_t messages_ = 0;
 };
 
 }  // namespace faultline::sim

@@ -23,7 +23,8 @@ SimEnvironment::SimEnvironment(int nodes, const LinkBehaviour& behaviour, const 
       rng_(rng),
       wants_trace_(trace),
       witness_(nodes),
-      network_(nodes, behaviour, rng.split("network")) {
+      network_(nodes, behaviour, rng.split("network")),
+      points_(std::make_unique<Points>(clock_)) {
   Outlet& outlet = *this;
   for (NodeId id = 0; id < nodes; ++id) {
     const Rng node_rng = rng.split(node_name(id));
@@ -38,6 +39,11 @@ SimEnvironment::SimEnvironment(int nodes, const LinkBehaviour& behaviour, const 
 SimEnvironment::~SimEnvironment() {
   clock_.clear();
   waiting_.clear();
+  points_.reset();
+}
+
+void SimEnvironment::count_points() {
+  for (const auto& node : nodes_) node->count_in(points_.get());
 }
 
 Result<void> SimEnvironment::prepare(const std::string& directory) {
@@ -108,14 +114,28 @@ bool SimEnvironment::start(NodeId node) {
 bool SimEnvironment::kill(NodeId node) {
   if (!at(node).is_up()) return false;
   at(node).kill();
-  // Its connections are reset: whoever waits for an answer learns that none will come.
-  for (const auto& [id, waiting] : waiting_) {
-    if (waiting.node != node) continue;
-    carry(node, kClients, 0, "reset", id, [this, id = id] {
-      answer(id, {Answer::Kind::timeout, {}});
-    });
-  }
+  reset_connections(node);
   return true;
+}
+
+bool SimEnvironment::kill_processes(NodeId node) {
+  if (!at(node).is_up()) return false;
+  at(node).kill_program();
+  reset_connections(node);
+  return true;
+}
+
+void SimEnvironment::reset_connections(NodeId node) {
+  for (const auto& [id, waiting] : waiting_) {
+    if (waiting.node == node) reset_connection(node, id);
+  }
+}
+
+// The client learns that no answer will come.
+void SimEnvironment::reset_connection(NodeId node, RequestId request) {
+  carry(node, kClients, 0, "reset", request, [this, request] {
+    answer(request, {Answer::Kind::timeout, {}});
+  });
 }
 
 Task<std::optional<NodeStatus>> SimEnvironment::status(NodeId node) {
@@ -145,21 +165,36 @@ void SimEnvironment::trace_arrived(Trace::MessageId message) {
   if (trace_) trace_->arrived(message);
 }
 
-void SimEnvironment::send(NodeId from, NodeId to, Bytes message) {
+void SimEnvironment::send_after(Duration held_back, NodeId from, NodeId to, Bytes message) {
   const Trace::MessageId traced = trace_sent(from, to, message);
   const Network::Delays delays = network_.delays(from, to, clock_.now(), message.size());
+  const std::uint64_t number = network_.messages();
   if (delays.empty()) trace_lost(traced, "lost on its way");
   for (std::size_t i = 0; i < delays.size(); ++i) {
     Bytes copy = i + 1 < delays.size() ? message : std::move(message);
-    clock_.call_at(clock_.now() + delays[i],
-                   [this, from, to, traced, copy = std::move(copy)]() mutable {
-                     deliver(from, to, std::move(copy), traced);
+    clock_.call_at(clock_.now() + held_back + delays[i],
+                   [this, from, to, number, traced, copy = std::move(copy)]() mutable {
+                     deliver(from, to, number, std::move(copy), traced);
                    });
   }
 }
 
-void SimEnvironment::deliver(NodeId from, NodeId to, Bytes message, Trace::MessageId traced) {
-  if (network_.is_cut(from, to)) return trace_lost(traced, "the link is cut");
+void SimEnvironment::mistreat(NodeId from, Effects::Effect effect, const Strike& strike) {
+  const bool is_lost = strike.fault.effect == Effect::reset;
+  if (auto* const sent = std::get_if<Effects::Send>(&effect)) {
+    if (is_lost) return trace_lost(trace_sent(from, sent->to, sent->message), "lost on its way");
+    return send_after(strike.delay, from, sent->to, std::move(sent->message));
+  }
+  Effects::Reply& replied = std::get<Effects::Reply>(effect);
+  if (is_lost) return reset_connection(from, replied.request);
+  clock_.call_at(clock_.now() + strike.delay, [this, from, held = std::move(replied)]() mutable {
+    reply(from, held.request, std::move(held.answer));
+  });
+}
+
+void SimEnvironment::deliver(NodeId from, NodeId to, std::uint64_t number, Bytes message,
+                             Trace::MessageId traced) {
+  if (network_.drops(from, to, number)) return trace_lost(traced, "the link is cut");
   if (!at(to).is_up()) return trace_lost(traced, "the node is down");
   trace_arrived(traced);
   at(to).receive(from, std::move(message));

@@ -8,10 +8,12 @@
 #include <vector>
 
 #include "harness/core/environment.hpp"
+#include "harness/core/point_power.hpp"
 #include "harness/core/version_power.hpp"
 #include "harness/environments/sim/event_queue.hpp"
 #include "harness/environments/sim/hosted_node.hpp"
 #include "harness/environments/sim/network.hpp"
+#include "harness/environments/sim/points.hpp"
 #include "harness/environments/sim/trace.hpp"
 #include "harness/environments/sim/witness.hpp"
 
@@ -19,7 +21,8 @@ namespace faultline::sim {
 
 class SimEnvironment final : public Environment,
                              private NetworkPower,
-                             private ProcessPower,
+                             public ProcessPower,  // by which the next one is found
+                             public PointPower,
                              private ClockPower,
                              public HostingPower,  // by which the next one is found
                              public ReplacingPower,
@@ -30,6 +33,9 @@ class SimEnvironment final : public Environment,
   SimEnvironment(int nodes, const LinkBehaviour& behaviour, const Rng& rng, bool trace = false,
                  bool witness = false);
   ~SimEnvironment() override;
+
+  // Makes nodes report their points, which takes time. Call it before they start.
+  void count_points();
 
   int size() const override { return static_cast<int>(nodes_.size()); }
   Clock& clock() override { return clock_; }
@@ -54,14 +60,27 @@ class SimEnvironment final : public Environment,
   bool resume(NodeId node) override { return at(node).resume(); }
   void set_rate(NodeId node, int permille) override { at(node).set_clock_rate(permille); }
 
+  std::vector<PointCount> points() override { return points_->counts(); }
+  Task<std::optional<Strike>> await_trap(Trap trap, Time deadline) override {
+    return points_->await_trap(std::move(trap), deadline);
+  }
+  bool kill_processes(NodeId node) override;
+  void reset_connections(NodeId node);
+  void reset_connection(NodeId node, RequestId request);
+
   Result<void> install(HostedProgram program) override;
   Result<void> replace(NodeId node, const HostedProgram& program) override;
   Task<Answer> request(NodeId node, Bytes request, Duration timeout) override;
   Task<std::optional<NodeStatus>> status(NodeId node) override;
   Task<std::vector<std::optional<NodeStatus>>> statuses(int count) override;
 
-  void send(NodeId from, NodeId to, Bytes message) override;
+  void send(NodeId from, NodeId to, Bytes message) override {
+    send_after(0, from, to, std::move(message));
+  }
   void reply(NodeId from, RequestId request, Bytes bytes) override;
+  void mistreat(NodeId from, Effects::Effect effect, const Strike& strike) override;
+  void let_arrive(NodeId from) override { network_.let_arrive(from); }
+  void send_after(Duration held_back, NodeId from, NodeId to, Bytes message);
 
   // Something of a client's connection on its way.
   struct Crossing {
@@ -78,7 +97,8 @@ class SimEnvironment final : public Environment,
              std::function<void()> arrive);
   void transmit(Crossing crossing);
   void transmit_again(Crossing crossing);
-  void deliver(NodeId from, NodeId to, Bytes message, Trace::MessageId traced);
+  void deliver(NodeId from, NodeId to, std::uint64_t number, Bytes message,
+               Trace::MessageId traced);
 
   // What is noted of a message, if there is a trace.
   Trace::MessageId trace_sent(NodeId from, NodeId to, const Bytes& message);
@@ -100,6 +120,7 @@ class SimEnvironment final : public Environment,
   std::unique_ptr<Trace> trace_;  // null: there is none
   Witness witness_;
   Network network_;
+  std::unique_ptr<Points> points_;
   std::vector<NodeFactory> factories_;  // by node
   std::vector<std::unique_ptr<HostedNode>> nodes_;
   std::vector<int> lives_;          // how often each node was started

@@ -23,6 +23,7 @@ faultline_test(environments_test LABEL unit SOURCES
   sim/event_queue_test.cpp
   sim/hosted_node_test.cpp
   sim/network_test.cpp
+  sim/points_test.cpp
   sim/scripted_node.cpp
   sim/sim_environment_test.cpp
   sim/trace_test.cpp

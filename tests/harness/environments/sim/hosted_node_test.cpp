@@ -31,6 +31,8 @@ struct HostedNodeTest : testing::Test, Outlet {
     EXPECT_EQ(from, 0);
     out.push_back(fmt::format("reply {} {}", request, answer));
   }
+  void mistreat(NodeId, Effects::Effect, const Strike&) override {}
+  void let_arrive(NodeId) override {}
   void start() { node.start(scripted_node(script)); }
   void run_for(Duration duration) {
     bool over = false;
