@@ -16,6 +16,9 @@ faultline_library(faultline_nemeses SOURCES
   own_fault.cpp
   packet.cpp
   partition.cpp
+  point/aims.cpp
+  point/chains.cpp
+  point/point_nemesis.cpp
   settling.cpp
   stall.cpp
   stop.cpp

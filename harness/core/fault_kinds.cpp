@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "harness/core/nemesis_op.hpp"
+#include "harness/core/point.hpp"
 
 namespace faultline {
 namespace {
@@ -29,6 +30,9 @@ class PeriodCollector {
       return;
     }
     FaultPeriod period{kind, op.invocation, op.completion, invoked.time};
+    if (const auto strike = done != nullptr ? Strike::of(*done) : std::nullopt) {
+      return add_strike(period, *strike, done->time);
+    }
     if (kind != nullptr && kind->strike == invoked.f.name()) {
       std::set<std::string> nodes = nodes_in(done != nullptr ? done->value : invoked.value);
       // Another set of links, or another fault of packets, takes the place of the one before.
@@ -47,6 +51,15 @@ class PeriodCollector {
     std::size_t period;
     std::set<std::string> nodes;  // that are still struck; empty if the fault names no nodes
   };
+
+  // A strike does nothing while it waits for its point, and only some strikes drop packets.
+  void add_strike(FaultPeriod period, const Strike& strike, Time hit) {
+    static const FaultKind kIsolation{kPointNemesis, "strike", "recover", {}, true, true, true};
+    if (strike.fault.effect == Effect::isolate) period.kind = &kIsolation;
+    period.from = hit;
+    open_[period.kind->name].push_back({periods_.size(), {strike.node}});
+    periods_.push_back(period);
+  }
 
   // Without `healed` nodes, everything of that kind is healed.
   void heal(const FaultKind* kind, const std::set<std::string>& healed, Time now) {
@@ -74,6 +87,7 @@ std::span<const FaultKind> fault_kinds() {
       {"kill", "kill", "start", {"restart"}, true, false, true},
       {"stop", "shut-down", "start-up", {}, true, false, true},
       {"pause", "pause", "resume", {}, true},
+      {"point", "strike", "recover", {}, true, false, true},
       {"stall", "", "", {"stall"}, true, true},
       {"lag", "lag", "catch-up", {}, true, true},
       {"clock", "skew-clock", "restore-clock", {}, true},

@@ -164,6 +164,7 @@ bool PointFault::can_strike(PointCall call) const {
              call == PointCall::rename;
     case Effect::short_write: return call == PointCall::write;
     case Effect::reset: return !is_on_file(call);
+    case Effect::delay: return call != PointCall::accept;
     // A program learns that its message was taken before the supervisor sees the message.
     case Effect::pause: return is_after || call != PointCall::send;
     default: return true;

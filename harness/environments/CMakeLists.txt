@@ -114,6 +114,10 @@ faultline_library(faultline_virtual SOURCES
   virtual/netlink.cpp
   virtual/observed_files.cpp
   virtual/pipes.cpp
+  virtual/points/file_call.cpp
+  virtual/points/point_names.cpp
+  virtual/points/point_requests.cpp
+  virtual/points/points.cpp
   virtual/process.cpp
   virtual/process_files.cpp
   virtual/scheduler.cpp

@@ -12,6 +12,7 @@
 #include "nemeses/node_fault.hpp"
 #include "nemeses/packet.hpp"
 #include "nemeses/partition.hpp"
+#include "nemeses/point/point_nemesis.hpp"
 #include "nemeses/stall.hpp"
 #include "nemeses/stop.hpp"
 #include "nemeses/upgrade.hpp"
@@ -40,6 +41,10 @@ const std::vector<NemesisEntry>& nemeses() {
       {"stop", "shuts nodes down with SIGTERM, waits for their end, and starts them again later",
        make_stop, 0},
       {"pause", "pauses nodes and resumes them", make_pause, 33, 5},
+      {"point",
+       "kills, pauses or isolates a node between two of its system calls or messages, or makes one "
+       "of them fail or take long; it prefers those that are rare",
+       make_point, 0},
       {"stall",
        "pauses a node, mostly the leader, for longer than an election; afterwards it first "
        "receives the old packets of a few peers",

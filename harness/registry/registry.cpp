@@ -8,6 +8,7 @@
 #include <set>
 
 #include "harness/core/errors.hpp"
+#include "harness/core/fault_chains.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/core/validating.hpp"
 #include "harness/environments/virtual/power_failure.hpp"
@@ -26,6 +27,7 @@
 #include "nemeses/maintenance.hpp"
 #include "nemeses/node_fault.hpp"
 #include "nemeses/own_fault.hpp"
+#include "nemeses/point/point_nemesis.hpp"
 #include "nemeses/settling.hpp"
 #include "nemeses/stall.hpp"
 #include "nemeses/victims.hpp"
@@ -129,7 +131,7 @@ Result<std::unique_ptr<Workload>> make_workload(const TestPlan& plan) {
   return own->make(plan);
 }
 
-Result<std::unique_ptr<Nemesis>> make_nemeses(const TestPlan& plan, const Parts& parts,
+Result<std::unique_ptr<Nemesis>> make_nemeses(const TestPlan& plan, Parts& parts,
                                               const TargetEntry& target) {
   const Duration election = target.election;
   std::vector<std::unique_ptr<Nemesis>> members;
@@ -138,6 +140,7 @@ Result<std::unique_ptr<Nemesis>> make_nemeses(const TestPlan& plan, const Parts&
   NemesisContext context = nemesis_context(*parts.environment, *parts.target);
   context.is_slow = traits_of(plan.environment).runs_programs;
   context.time_limit = plan.time_limit;
+  context.preferred = plan.preferred;
   for (const std::string& name : in_order(plan.nemeses)) {
     if (!seen.insert(name).second) return Error{fmt::format("nemesis '{}' is named twice", name)};
     const auto entry = find("nemesis", nemeses(), name);
@@ -148,6 +151,7 @@ Result<std::unique_ptr<Nemesis>> make_nemeses(const TestPlan& plan, const Parts&
     }
     auto member = entry ? (*entry)->make(context) : make_own_fault(context, name);
     if (!member) return member.error();
+    if (const auto* chains = dynamic_cast<const FaultChains*>(member->get())) parts.chains = chains;
     (entry && is_upkeep(**entry) ? upkeep : members).push_back(validating(std::move(*member)));
   }
   // However many there are of these, faults have half of the turns.
@@ -306,6 +310,13 @@ Pool pool_for(const TestPlan& plan) {
   const std::string object = object_of(plan);
   const bool hangs_on_leases = object == "service" || object == "lock" || object == "election";
   for (const NemesisEntry& entry : nemeses()) {
+    if (entry.make == make_point) {
+      // Nodes that Maelstrom's protocol drives have no connections. Lists of members are judged by
+      // which nodes are dead or paused, which takes the usual faults.
+      pool.has_points = target_entry->enclose == nullptr && object != "members" &&
+                        !context.victims().empty() && entry.make(context).has_value();
+      continue;
+    }
     // The simulator reorders messages anyway, and has `stall` only if it is asked for.
     if (entry.make == make_stall && !traits_of(plan.environment).runs_programs) continue;
     if (std::ssize(context.victims()) < entry.min_nodes) continue;

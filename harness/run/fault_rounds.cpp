@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "harness/core/fault_chains.hpp"
 #include "harness/core/nemesis_op.hpp"
 #include "harness/core/ready_op.hpp"
 #include "harness/generators/generators.hpp"
@@ -37,7 +38,9 @@ void FaultRounds::see_first_start(Duration took) {
 
 void FaultRounds::see(const Op& op) {
   if (slow_starts_) slow_starts_->see(op);
+  if (op.type == OpType::ok) served_ = op.time;
   if (!op.is_nemesis()) return;
+  if (op.type != OpType::invoke && is_fault_or_cure(op)) disturbed_ = op.time;
   change_is_under_way_ = op.f == kBeginChange && op.error.empty();
   if (op.type == OpType::invoke) {
     if (parts_.nemesis->healing().empty()) well_until_ = op.time;
@@ -60,7 +63,8 @@ Gen FaultRounds::generator() const {
   if (!std::ranges::any_of(parts_.nemesis->functions(), may_be_proposed)) return nullptr;
   const bool waits = waits_for_events(*parts_.nemesis);
   const auto each = [this, waits](const Context& context, std::int64_t i) {
-    Gen next = round(context, i, waits);
+    if (parts_.chains != nullptr && parts_.chains->is_in_chain()) return chain_round(i);
+    Gen next = is_turn_of_chains(i) ? chain_round(i) : round(context, i, waits);
     if (!may_compare_before(i)) return next;
     return gen::sequence({gen::once(compare_now()), std::move(next)});
   };
@@ -126,6 +130,40 @@ Gen FaultRounds::round(const Context& context, std::int64_t i, bool waits) const
   }
   steps.push_back(gen::limit(
       1, gen::each([this, rng](const Context& then) { return propose(rng, then.time); })));
+  return gen::sequence(std::move(steps));
+}
+
+// Other faults are healed after their usual time, and begin in one round of five.
+bool FaultRounds::is_turn_of_chains(std::int64_t i) const {
+  if (parts_.chains == nullptr) return false;
+  Rng rng = rng_of_round(branch_of(plan_.branches, i - 1), i).split("turn");
+  if (change_is_under_way_ || !parts_.nemesis->propose(rng)) return true;
+  if (aftermath_ == Aftermath::lasted) return false;
+  return parts_.nemesis->healing().empty() ? rng.chance(4, 5) : rng.chance(1, 4);
+}
+
+// A chain begins as soon as the cluster serves again, so that little time goes into steady load.
+Gen FaultRounds::chain_round(std::int64_t i) const {
+  const Branch* const branch = branch_of(plan_.branches, i);
+  Rng rng = rng_of_round(branch, i);
+  const FaultChains::Step step = parts_.chains->next_step(rng);
+  gen::Gens steps;
+  if (branch != nullptr && branch->after == i) steps.push_back(wait_for_branch(plan_, *branch));
+  if (parts_.chains->is_in_chain() || change_is_under_way_) {
+    steps.insert(steps.end(), {gen::sleep(step.gap), gen::once(step.op)});
+    return gen::sequence(std::move(steps));
+  }
+  const Duration interval = plan_.nemesis_interval;
+  const auto until_served = [this, interval](const Context& context) -> Gen {
+    const bool waits = served_ <= disturbed_ && context.time < disturbed_ + kLong * interval;
+    return waits ? gen::sleep(std::max(kMillisecond, interval / 20)) : nullptr;
+  };
+  const auto first = [this, op = step.op](const Context& context) {
+    const bool is_put_off = slow_starts_ && slow_starts_->puts_off(op, context.time);
+    return is_put_off ? invocation(kAwaitReady) : op;
+  };
+  steps.insert(steps.end(), {gen::each(until_served), gen::sleep(rng.between(1, interval)),
+                             gen::limit(1, gen::each(first))});
   return gen::sequence(std::move(steps));
 }
 

@@ -1,6 +1,6 @@
 // FaultRounds: the generator of the nemesis in the main phase: a pause, a fault or a heal, a pause,
 // and so on. Each round has a random stream of its own, so that clients do not change what the
-// nemesis draws. On the run's event loop.
+// nemesis draws. Where there are FaultChains, most rounds are their steps. On the run's event loop.
 #pragma once
 
 #include <cstdint>
@@ -33,12 +33,16 @@ class FaultRounds {
   bool may_compare_before(std::int64_t i) const;
   bool is_election_worth_a_wait(std::int64_t i, Duration pause) const;
   Gen round(const Context& context, std::int64_t i, bool waits) const;
+  bool is_turn_of_chains(std::int64_t i) const;
+  Gen chain_round(std::int64_t i) const;
   std::optional<Op> propose(Rng rng, Time now) const;
   Rng rng_of_round(const Branch* branch, std::int64_t i) const;
 
   const TestPlan& plan_;
   Parts& parts_;
   Time well_until_ = 0;                       // nothing was broken before
+  Time disturbed_ = 0;                        // when the latest fault or heal ended
+  Time served_ = 0;                           // when the latest operation of a client succeeded
   bool change_is_under_way_ = false;          // that the nemesis began with its latest op
   Aftermath aftermath_ = Aftermath::healthy;  // of that op, where programs are real
   std::optional<SlowStarts> slow_starts_;     // if nodes can be asked whether they are ready

@@ -2,6 +2,7 @@
 
 #include "harness/core/fault_kinds.hpp"
 #include "harness/core/node.hpp"
+#include "harness/core/point.hpp"
 #include "harness/core/ready_op.hpp"
 
 namespace faultline {
@@ -12,11 +13,11 @@ bool restarts_a_node(Symbol f) {
 }
 
 bool kills_a_node(Symbol f) {
-  return f.name() == "kill" || f.name() == "shut-down" || restarts_a_node(f);
+  return f.name() == "kill" || f.name() == "shut-down" || f == kStrike || restarts_a_node(f);
 }
 
 bool starts_a_node(Symbol f) {
-  return f.name() == "start" || f.name() == "start-up" || restarts_a_node(f);
+  return f.name() == "start" || f.name() == "start-up" || f == kRecover || restarts_a_node(f);
 }
 
 }  // namespace
@@ -37,6 +38,17 @@ void SlowStarts::see_client(const Op& op) {
 }
 
 void SlowStarts::see_nemesis(const Op& done) {
+  if (const std::optional<Strike> strike = Strike::of(done)) {
+    const Effect effect = strike->fault.effect;
+    if (effect != Effect::kill && effect != Effect::power && !is_disk_error(effect)) return;
+    struck_down_.insert(strike->node);
+  }
+  if (done.f == kRecover) {
+    const std::set<std::string> nodes = nodes_in(done.value);
+    if (std::erase_if(struck_down_, [&](const auto& one) { return nodes.contains(one); }) == 0) {
+      return;
+    }
+  }
   if (done.f != kAwaitReady && !kills_a_node(done.f) && !starts_a_node(done.f)) return;
   if (start_) {
     const Duration since = done.time - start_->time;

@@ -50,6 +50,7 @@ class SlowStarts {
   const Cluster cluster_;
   Rng rng_;
   std::optional<Start> start_;  // the latest, until its nodes are seen ready or killed
+  std::set<std::string> struck_down_;  // These are started when they recover from a strike.
   Duration restarted_for_ = 0;  // how long nodes ran after the starts before it, in sum
   bool is_quick_ = false;       // a node was seen to work soon after a restart
 };

@@ -4,6 +4,7 @@
 #include <array>
 #include <span>
 
+#include "harness/core/point.hpp"
 #include "harness/core/rng.hpp"
 #include "harness/core/upgrade_op.hpp"
 #include "harness/run/environment_traits.hpp"
@@ -160,6 +161,14 @@ void draw_defaults(const Fields& given, const Pool& pool, TestPlan& plan) {
   }
 }
 
+// Returns whether the run aims its faults at points. One seed in four has only faults by the clock,
+// which last longer and hit more nodes at once.
+bool aims_at_points(const TestPlan& plan, const Fields& given, const Pool& pool) {
+  constexpr std::uint64_t kSeeds = 4;
+  return pool.has_points && traits_of(plan.environment).emulates_kernel &&
+         draws_nemeses(plan, given) && plan.seed % kSeeds != 3;
+}
+
 void set_plain_defaults(const Fields& given, const Pool& pool, TestPlan& plan) {
   // The first run that somebody makes has the usual faults; the seeds after it draw others.
   if (draws_nemeses(plan, given) && plan.seed != TestPlan().seed) {
@@ -167,6 +176,7 @@ void set_plain_defaults(const Fields& given, const Pool& pool, TestPlan& plan) {
   } else if (!given.contains("--nemesis")) {
     plan.nemeses = usual_faults(pool.nemeses);
   }
+  if (aims_at_points(plan, given, pool)) plan.nemeses.emplace_back(kPointNemesis);
   // In real time a minute costs a minute, so more should happen in it; in virtual time an op costs
   // time, that of a real program most.
   if (!given.contains("--rate") && !plan.is_in_virtual_time()) plan.rate = 500;

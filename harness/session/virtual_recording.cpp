@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "harness/core/errors.hpp"
+#include "harness/core/point.hpp"
 #include "harness/environments/virtual/virtual_environment.hpp"
 #include "harness/environments/virtual/virtual_run.hpp"
 #include "harness/session/installed_before.hpp"
@@ -65,22 +66,24 @@ Result<void> record_virtually(const TestPlan& plan, const std::string& directory
   const bool installed = installed_before(plan);
   watch_signals();  // that may take minutes, and until then a signal ends us at once
   bool was_stopped = virtual_stop() == kNever;
-  const virtual_time::VirtualRun run{.nodes = plan.nodes,
-                                     .seed = plan.seed,
-                                     .latency = plan.latency,
-                                     .power_failure = *failure,
-                                     .disks_fail = breaks_disks(plan),
-                                     .installed = installed,
-                                     .trace = plan.trace,
-                                     .calls = std::getenv("FAULTLINE_CALLS") != nullptr,
-                                     .stop_at = virtual_stop(),
-                                     .stopped =
-                                         [&](pid_t guardian) {
-                                           was_stopped = true;
-                                           show_standstill(directory, guardian);
-                                         },
-                                     .directory = directory,
-                                     .arguments = {"record", virtual_time::kRunDirectory}};
+  const virtual_time::VirtualRun run{
+      .nodes = plan.nodes,
+      .seed = plan.seed,
+      .latency = plan.latency,
+      .power_failure = *failure,
+      .disks_fail = breaks_disks(plan),
+      .has_points = std::ranges::count(plan.nemeses, kPointNemesis) > 0,
+      .installed = installed,
+      .trace = plan.trace,
+      .calls = std::getenv("FAULTLINE_CALLS") != nullptr,
+      .stop_at = virtual_stop(),
+      .stopped =
+          [&](pid_t guardian) {
+            was_stopped = true;
+            show_standstill(directory, guardian);
+          },
+      .directory = directory,
+      .arguments = {"record", virtual_time::kRunDirectory}};
   const auto ended = run_in_virtual_time(run, [&] {
     look();
     return interrupted();

@@ -7,6 +7,7 @@
 
 #include "harness/core/disk_power.hpp"
 #include "harness/core/nemesis_op.hpp"
+#include "harness/core/point.hpp"
 #include "harness/core/upgrade_op.hpp"
 #include "harness/run/op_nodes.hpp"
 
@@ -65,7 +66,12 @@ bool Excuses::may_give_up(Time from, Time to) const {
 
 bool Excuses::had_disk_fault(const std::string& node, Time at, bool counts_slowness) const {
   return std::ranges::any_of(faults_, [&](const FaultPeriod& fault) {
-    if (done(fault).f != kFailDisk || at < fault.from || at - kSecond > fault.to) return false;
+    if (at < fault.from || at - kSecond > fault.to) return false;
+    if (const auto strike = Strike::of(done(fault)); strike && strike->node == node) {
+      const Effect effect = strike->fault.effect;
+      return is_disk_error(effect) || (counts_slowness && effect == Effect::delay);
+    }
+    if (done(fault).f != kFailDisk) return false;
     const auto how = parse_disk_fault(setting_of(done(fault).value, node));
     return how && (counts_slowness || how != DiskFault::slow);
   });

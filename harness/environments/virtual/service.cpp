@@ -15,6 +15,7 @@
 #include "harness/environments/local/guardian.hpp"
 #include "harness/environments/local/start_process.hpp"
 #include "harness/environments/virtual/pipes.hpp"
+#include "harness/environments/virtual/points/point_requests.hpp"
 #include "harness/environments/virtual/virtual_run.hpp"
 
 namespace faultline::virtual_time {
@@ -96,6 +97,7 @@ json Service::carry_out(const json& request) {
     supervisor_.interrupts_threads = request.at("on");
     return json::object();
   }
+  if (what == "points" || what == "trap" || what == "strike") return at_points(what, request);
   if (what == "start") return start(request);
   if (what == "look") return look_at(request.at("program"));
   if (what == "end") {
@@ -141,7 +143,8 @@ json Service::launch(NodeId node, const json& request) {
   if (!argv) return failure(argv.error().message);
   Process*& known = nodes_[node];
   if (known != nullptr && !known->ended) return {{"changed", false}};
-  if (known == nullptr) supervisor_.disk.store(node);  // it was installed long ago
+  // It was installed long ago.
+  if (known == nullptr && with_cache_.erase(node) == 0) supervisor_.disk.store(node);
   const std::string path = request.at("log");
   const local::FileDescriptor log(::open(path.c_str(), O_WRONLY | O_APPEND | O_CREAT, 0644));
   ProgramToStart program{.host = node, .directory = local::node_directory(node), .argv = *argv};
@@ -152,6 +155,7 @@ json Service::launch(NodeId node, const json& request) {
   if (!started) return failure(started.error().message);
   known = *started;
   delay_start(supervisor_, *known);
+  if (supervisor_.points) supervisor_.points->launched(node, *known);
   terminated_.erase(node);
   note(node, "up");
   return {{"changed", true}};
@@ -202,8 +206,13 @@ json Service::terminate(NodeId node, const std::string& step) {
 json Service::change(NodeId node, const std::string& what) {
   Process*& program = nodes_[node];
   if (program == nullptr || program->ended) return {{"changed", false}};
-  if (what == "kill") {
-    const Disk::Loss loss = supervisor_.disk.fail(node, supervisor_.world.chance());
+  if (what == "kill" || what == "kill-processes") {
+    Disk::Loss loss;
+    if (what == "kill") {
+      loss = supervisor_.disk.fail(node, supervisor_.world.chance());
+    } else {
+      with_cache_.insert(node);
+    }
     supervisor_.kill(*program);
     program = nullptr;
     note(node, "down");
@@ -217,6 +226,19 @@ json Service::change(NodeId node, const std::string& what) {
   supervisor_.pause(*program, pauses);
   note(node, pauses ? "paused" : "resumed");
   return {{"changed", true}};
+}
+
+json Service::at_points(const std::string& what, const json& request) {
+  Points* const points = supervisor_.points.get();
+  if (points == nullptr) return {{"points", json::array()}};
+  if (what == "points") return {{"points", points->table().counts()}};
+  if (what == "trap") {
+    points->set_trap(request.at("trap"),
+                     [bell = controller_->file(request.at("bell"))] { bell->write("!"); });
+    return json::object();
+  }
+  const std::optional<Strike> strike = points->take_strike();
+  return strike ? json{{"strike", *strike}} : json::object();
 }
 
 json Service::clock(NodeId node, const std::string& what, const json& request) {

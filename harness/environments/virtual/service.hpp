@@ -7,6 +7,7 @@
 #include <memory>
 #include <nlohmann/json_fwd.hpp>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -35,6 +36,7 @@ class Service {
   nlohmann::json launch(NodeId node, const nlohmann::json& request);
   nlohmann::json clock(NodeId node, const std::string& what, const nlohmann::json& request);
   nlohmann::json change(NodeId node, const std::string& what);
+  nlohmann::json at_points(const std::string& what, const nlohmann::json& request);
   nlohmann::json terminate(NodeId node, const std::string& step);
   std::string death(NodeId node);                        // see LaunchingPower
   void note(NodeId node, std::string_view state) const;  // in the trace
@@ -47,6 +49,7 @@ class Service {
   const bool installed_;
   Process* controller_ = nullptr;
   std::map<NodeId, Process*> nodes_;  // as last started; null: killed
+  std::set<NodeId> with_cache_;       // These were killed without a power failure.
   struct Termination {
     std::vector<Process*> processes;  // These have got SIGTERM.
     bool is_forced = false;           // The node's program then got SIGKILL.

@@ -185,6 +185,8 @@ long Datagrams::send(const Message& message) {
   const auto receiver = exchange_.host_of(address, host_);
   if (!receiver) return -ENETUNREACH;
   if (local_.port == 0) bind({});
+  const Fate fate = exchange_.fate_of({PointCall::send, host_, *receiver, bytes});
+  if (fate.kind == Fate::Kind::dropped || fate.kind == Fate::Kind::reset) return std::ssize(bytes);
   const auto traced = exchange_.note_sent(host_, *receiver, bytes);
   const auto delay = exchange_.delay(host_, *receiver, bytes.size());
   if (!delay) {
@@ -197,8 +199,8 @@ long Datagrams::send(const Message& message) {
     datagram.from.is_ipv6 = address.is_ipv6;
   }
   const auto arrive = [&exchange = exchange_, weak = weak_from_this(), from = host_,
-                       host = *receiver, address, traced, datagram = std::move(datagram)] {
-    if (exchange.is_cut(from, host)) return;
+                       host = *receiver, address, traced, fate, datagram = std::move(datagram)] {
+    if (exchange.is_cut(from, host) && fate.kind != Fate::Kind::passes_cuts) return;
     exchange.note_arrived(traced);
     Socket* const socket = exchange.find(host, Transport::udp, address, datagram.from);
     if (socket != nullptr) return static_cast<Datagrams*>(socket)->arrive(datagram);
@@ -209,7 +211,7 @@ long Datagrams::send(const Message& message) {
       if (sender) sender->be_refused(address);
     });
   };
-  exchange_.world.after(*delay, arrive);
+  exchange_.world.after(*delay + fate.delay, arrive);
   return std::ssize(bytes);
 }
 

@@ -9,12 +9,14 @@
 #include <compare>
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "harness/core/point.hpp"
 #include "harness/environments/sim/network.hpp"
 #include "harness/environments/sim/trace.hpp"
 #include "harness/environments/virtual/file.hpp"
@@ -57,6 +59,21 @@ struct Received {
   ucred sender{0, ~0U, ~0U};
 };
 
+// An operation of a host on a connection, at which a fault may strike.
+struct Transmission {
+  PointCall call;  // connect, accept or send
+  NodeId host;
+  NodeId other;
+  std::string_view bytes = {};
+  bool is_reply = false;  // The other host has opened the connection.
+};
+
+struct Fate {
+  enum class Kind : std::uint8_t { usual, passes_cuts, dropped, reset };
+  Kind kind = Kind::usual;
+  Duration delay = 0;  // It arrives so much later.
+};
+
 // The hosts as sockets see them: who listens where.
 class Exchange {
  public:
@@ -84,6 +101,7 @@ class Exchange {
   World& world;
   sim::Network& links;
   sim::Trace* trace = nullptr;
+  std::function<Fate(const Transmission&)> fate_of = [](const Transmission&) { return Fate(); };
 
  private:
   struct Place {

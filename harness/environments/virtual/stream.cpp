@@ -64,6 +64,8 @@ long Stream::accept(std::shared_ptr<Stream>& accepted) {
   if (waiting_.empty()) return -EAGAIN;
   accepted = std::move(waiting_.front());
   waiting_.pop_front();
+  const Fate fate = exchange_.fate_of({PointCall::accept, host_, accepted->other_host()});
+  if (fate.kind == Fate::Kind::reset) accepted->reset_both();
   return 0;
 }
 
@@ -84,8 +86,14 @@ long Stream::connect(const Address& address) {
   local_.ip = Exchange::ip_for(host_, address);
   local_.is_ipv6 = address.is_ipv6;
   if (peer_.ip == 0) peer_.ip = local_.ip;
+  const Fate fate = exchange_.fate_of({PointCall::connect, host_, other_host()});
+  if (fate.kind == Fate::Kind::reset) return -ECONNREFUSED;
   state_ = State::connecting;
-  knock(kFirstKnock);
+  if (fate.delay > 0) {
+    exchange_.world.after(fate.delay, [me = self()] { me->knock(kFirstKnock); });
+  } else {
+    knock(kFirstKnock);
+  }
   return -EINPROGRESS;
 }
 
@@ -163,9 +171,14 @@ long Stream::send(const Message& message) {
   const bool is_whole = !nonblocking || has_packets();
   const std::size_t size =
       is_whole ? message.bytes.size() : std::min(message.bytes.size(), kWindow - not_taken_);
+  const std::string_view bytes = message.bytes.substr(0, size);
+  const Fate fate =
+      exchange_.fate_of({PointCall::send, host_, other_host(), bytes, !was_connected_});
+  if (fate.kind == Fate::Kind::reset) reset_both();
+  if (fate.kind == Fate::Kind::reset || fate.kind == Fate::Kind::dropped) return std::ssize(bytes);
   not_taken_ += size;
   wants_room_ = not_taken_ >= kWindow;
-  send_segment({Segment::Kind::data, std::string(message.bytes.substr(0, size)), message.files});
+  send_segment({Segment::Kind::data, std::string(bytes), message.files}, fate);
   return static_cast<long>(size);
 }
 
@@ -259,6 +272,12 @@ void Stream::close() {
 void Stream::be_reset() {
   if (!end_arrived_) return break_off(ECONNRESET);
   break_off(out_ended_ ? 0 : EPIPE);
+}
+
+void Stream::reset_both() {
+  const auto other = other_.lock();
+  if (other && !other->closed_) other->be_reset();
+  be_reset();
 }
 
 void Stream::break_off(int error) {

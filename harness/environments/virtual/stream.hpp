@@ -54,6 +54,7 @@ class Stream final : public Socket {
     bool lost = false;   // then it is sent again at `arrival`
     bool taken = false;  // by the other side, whose acknowledgement was lost
     sim::Trace::MessageId traced = 0;
+    bool passes_cuts = false;
   };
 
   // Bytes that one read takes no more of than these: a packet, or what came with files.
@@ -72,10 +73,11 @@ class Stream final : public Socket {
   void be_answered(const std::shared_ptr<Stream>& accepted);
   void break_off(int error);
   void be_reset();
+  void reset_both();
   void tell_local_peer();
 
   // transmission.cpp
-  void send_segment(Segment segment);
+  void send_segment(Segment segment, const Fate& fate = {});
   void draw_arrival(Segment& segment) const;
   void wait_for_arrival();
   void deliver();

@@ -72,6 +72,10 @@ Supervisor::Supervisor(const WorldOptions& options)
     trace = std::move(*made);
     exchange.trace = trace.get();
   }
+  if (options.has_points) {
+    points = std::make_unique<Points>(*this);
+    exchange.fate_of = [this](const Transmission& one) { return points->fate_of(one); };
+  }
   if (!options.calls.empty()) calls_.open(options.calls);
   watch_for_loops();
 }
@@ -198,7 +202,7 @@ void Supervisor::carry_out_requests(Process& process) {
 }
 
 bool Supervisor::finish_call(Thread& thread) {
-  const Reply reply = answer(*this, thread);
+  const Reply reply = points ? points->answer_call(thread) : answer(*this, thread);
   if (calls_.is_open()) note_call(thread, reply);
   if (reply.kind() == Reply::Kind::waits) {
     wake_monitor_for(*this, thread);

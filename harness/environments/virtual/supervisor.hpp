@@ -24,6 +24,7 @@
 #include "harness/environments/virtual/file_transfer.hpp"
 #include "harness/environments/virtual/observed_files.hpp"
 #include "harness/environments/virtual/pipes.hpp"
+#include "harness/environments/virtual/points/points.hpp"
 #include "harness/environments/virtual/process.hpp"
 #include "harness/environments/virtual/scheduler.hpp"
 #include "harness/environments/virtual/shared_processor.hpp"
@@ -38,6 +39,7 @@ struct WorldOptions {
   Duration latency = 1'500 * kMicrosecond;  // of a message between hosts, on average
   PowerFailure power_failure = PowerFailure::any;
   bool disks_fail = false;  // now and then, or return wrong data: see Disk and Corruption
+  bool has_points = false;  // They are counted, and faults can strike there.
   Time stop_at = kNever;    // of the run: then `stopped` is called, once
   std::string directory;  // in memory, ours alone
   std::string trace;      // a file for the messages between hosts; empty: none
@@ -129,6 +131,7 @@ class Supervisor {
   std::function<std::string(std::string_view)> service;  // answers requests of the controller
 
   std::unique_ptr<sim::Trace> trace;  // null: none was asked for
+  std::unique_ptr<Points> points;     // The same holds here.
 
   // How it went.
   std::uint64_t fingerprint = 0;  // of all registers at each stop, and the time

@@ -29,14 +29,18 @@ void Stream::draw_arrival(Segment& segment) const {
 }
 
 // In the order of sending: what arrives before something that was lost waits for it.
-void Stream::send_segment(Segment segment) {
+void Stream::send_segment(Segment segment, const Fate& fate) {
   if (under_way_.empty()) patience_ = kFirstPatience;
   draw_arrival(segment);
+  segment.arrival += fate.delay;
   if (!segment.bytes.empty()) {
     segment.traced = exchange_.note_sent(host_, other_host(), segment.bytes);
   }
   const bool is_near = other_host() == host_;
   under_way_.push_back(std::move(segment));
+  if (fate.kind == Fate::Kind::passes_cuts) {
+    for (Segment& one : under_way_) one.passes_cuts = !one.lost;
+  }
   if (under_way_.size() > 1) return;
   is_near ? deliver() : wait_for_arrival();
 }
@@ -56,7 +60,7 @@ void Stream::deliver() {
 
 bool Stream::deliver_first() {
   Segment& first = under_way_.front();
-  if (first.lost || exchange_.is_cut(host_, other_host())) {
+  if (first.lost || (exchange_.is_cut(host_, other_host()) && !first.passes_cuts)) {
     if (gives_up()) {
       break_off(ETIMEDOUT);
       return false;
@@ -70,8 +74,7 @@ bool Stream::deliver_first() {
   const bool is_refused = !is_reset && other && other->state_ == State::broken;
   const bool is_unwanted = !other || other->closed_ || (other->in_ended_ && other->out_ended_);
   if (is_refused || (first.kind == Segment::Kind::data && is_unwanted)) {
-    if (other && !other->closed_) other->be_reset();
-    be_reset();
+    reset_both();
     return false;
   }
   if (other && !other->closed_ && !first.taken) {
@@ -81,7 +84,8 @@ bool Stream::deliver_first() {
   first.taken = true;
   first.bytes.clear();
   first.files.clear();
-  if (!is_reset && exchange_.is_cut(other_host(), host_)) {  // nobody hears that it was taken
+  const bool is_unheard = !is_reset && !first.passes_cuts && exchange_.is_cut(other_host(), host_);
+  if (is_unheard) {
     first.lost = true;
     first.arrival = exchange_.world.now() + until_resent(patience_);
     return false;

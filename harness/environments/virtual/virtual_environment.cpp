@@ -9,6 +9,8 @@
 
 #include <algorithm>
 #include <array>
+#include <boost/asio/posix/stream_descriptor.hpp>
+#include <boost/asio/redirect_error.hpp>
 #include <nlohmann/json.hpp>
 #include <stdexcept>
 #include <utility>
@@ -22,6 +24,7 @@
 #include "harness/environments/local/pipe.hpp"
 #include "harness/environments/local/system_failure.hpp"
 #include "harness/environments/virtual/calls/calls.hpp"
+#include "harness/environments/virtual/points/point_requests.hpp"
 
 namespace faultline::virtual_time {
 namespace {
@@ -30,10 +33,9 @@ using nlohmann::json;
 
 constexpr const char* kThisProgram = "/proc/self/exe";
 
-Result<json> ask(const json& request) {
-  constexpr std::size_t kLongest = 1 << 16;
+Result<json> ask(const json& request, std::size_t max_answer = 1 << 16) {
   const std::string text = request.dump();
-  std::string answer(kLongest, '\0');
+  std::string answer(max_answer, '\0');
   const long size = ::syscall(kServiceCall, text.data(), text.size(), answer.data(), answer.size());
   if (size < 0) return local::system_failure("the virtual world does not answer");
   answer.resize(static_cast<std::size_t>(size));
@@ -59,6 +61,15 @@ json pairs_of(const Links& links) {
   json list = json::array();
   for (const auto& [from, to] : links) list.push_back({from, to});
   return list;
+}
+
+void set_trap(const Trap& trap, int bell) {
+  require_answer({{"do", "trap"}, {"trap", trap}, {"bell", bell}});
+}
+
+std::optional<Strike> take_strike() {
+  const json answer = require_answer({{"do", "strike"}});
+  return answer.contains("strike") ? std::optional(answer["strike"].get<Strike>()) : std::nullopt;
 }
 
 // As LocalProgram, but that the supervisor is asked how it ended.
@@ -218,6 +229,34 @@ std::uint64_t VirtualEnvironment::stop_corruption(NodeId node) {
 
 void VirtualEnvironment::interrupt_threads(bool are_interrupted) {
   require_answer({{"do", "interrupt"}, {"on", are_interrupted}});
+}
+
+std::vector<PointCount> VirtualEnvironment::points() {
+  const std::size_t room = PointTable::kMaxPoints * (256 + 32 * static_cast<std::size_t>(nodes_));
+  const auto answer = ask({{"do", "points"}}, room);
+  if (!answer) throw EnvironmentLost(answer.error().message);
+  return answer->at("points");
+}
+
+// The supervisor writes to a pipe when the trap snaps, which wakes us at that very instant.
+Task<std::optional<Strike>> VirtualEnvironment::await_trap(Trap trap, Time deadline) {
+  auto pipe = local::open_pipe();
+  if (!pipe) throw EnvironmentLost(pipe.error().message);
+  const auto bell = std::make_shared<asio::posix::stream_descriptor>(loop_, pipe->from.release());
+  set_trap(trap, pipe->to.get());
+  clock_.call_at(deadline, [weak = std::weak_ptr(bell)] {
+    if (const auto waiting = weak.lock()) waiting->cancel();
+  });
+  boost::system::error_code is_cancelled;
+  co_await bell->async_wait(asio::posix::stream_descriptor::wait_read,
+                            asio::redirect_error(asio::use_awaitable, is_cancelled));
+  co_return take_strike();
+}
+
+bool VirtualEnvironment::kill_processes(NodeId node) {
+  const bool changed = require_answer({{"do", "kill-processes"}, {"node", node}}).at("changed");
+  if (changed) note(node, LogNote::killed(""));
+  return changed;
 }
 
 Result<void> VirtualEnvironment::launch(NodeId node, std::vector<std::string> argv) {

@@ -18,6 +18,7 @@
 
 #include "harness/core/disk_power.hpp"
 #include "harness/core/environment.hpp"
+#include "harness/core/point_power.hpp"
 #include "harness/core/termination_power.hpp"
 #include "harness/core/thread_power.hpp"
 #include "harness/core/tools/real_clock.hpp"
@@ -30,6 +31,7 @@ class VirtualEnvironment final : public Environment,
                                  public DiskPower,
                                  public CorruptionPower,
                                  public ThreadPower,
+                                 public PointPower,
                                  public ProcessPower,  // by which those above are found
                                  private NetworkPower,
                                  private ClockPower,
@@ -73,6 +75,10 @@ class VirtualEnvironment final : public Environment,
   void start_corruption(NodeId node, DiskDamage damage) override;
   std::uint64_t stop_corruption(NodeId node) override;
   void interrupt_threads(bool are_interrupted) override;
+
+  std::vector<PointCount> points() override;
+  Task<std::optional<Strike>> await_trap(Trap trap, Time deadline) override;
+  bool kill_processes(NodeId node) override;
 
   Result<void> launch(NodeId node, std::vector<std::string> argv) override;
   std::string death(NodeId node) override;

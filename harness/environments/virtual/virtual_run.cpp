@@ -172,6 +172,7 @@ json supervise(const VirtualRun& run, const std::string& directory, const Channe
                          .latency = run.latency,
                          .power_failure = run.power_failure,
                          .disks_fail = run.disks_fail,
+                         .has_points = run.has_points,
                          .stop_at = run.stop_at,
                          .directory = local::kDataDirectory,
                          .trace = file_if(run.trace, sim::kTraceFile),

@@ -1,0 +1,162 @@
+#include "harness/environments/virtual/points/file_call.hpp"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <linux/aio_abi.h>
+#include <sys/mman.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+#include <array>
+#include <filesystem>
+
+#include "harness/environments/local/guardian.hpp"
+#include "harness/environments/virtual/calls/changes.hpp"
+
+namespace faultline::virtual_time {
+namespace {
+
+std::string target_of_link(const std::string& link) {
+  constexpr std::string_view kDeleted = " (deleted)";
+  std::error_code ignored;
+  std::string path = std::filesystem::read_symlink(link, ignored);
+  if (path.ends_with(kDeleted)) path.resize(path.size() - kDeleted.size());
+  return path;
+}
+
+std::optional<FileCall> on_node(const Thread& thread, PointCall call, const std::string& path) {
+  const std::string folder = local::node_directory(thread.process->host->node) + "/";
+  if (!(path + "/").starts_with(folder)) return std::nullopt;
+  return FileCall{call, path.size() > folder.size() ? path.substr(folder.size()) : "."};
+}
+
+std::optional<FileCall> on_descriptor(const Thread& thread, PointCall call, std::uint64_t number) {
+  const auto descriptor = static_cast<int>(number);
+  if (thread.process->file(descriptor)) return std::nullopt;
+  return on_node(thread, call, target_of_link(our_descriptor(thread, descriptor)));
+}
+
+// Returns the absolute path that the first arguments name: a path, or a folder and a path.
+std::string named_path(const Thread& thread, bool has_folder) {
+  const Tracee& tracee = thread.tracee;
+  std::filesystem::path path = tracee.text(tracee.argument(has_folder ? 1 : 0));
+  if (path.is_relative()) {
+    const int folder = has_folder ? static_cast<int>(tracee.argument(0)) : AT_FDCWD;
+    const std::string link = folder == AT_FDCWD ? fmt::format("/proc/{}/cwd", tracee.tid())
+                                                : our_descriptor(thread, folder);
+    path = target_of_link(link) / path;
+  }
+  std::string normal = path.lexically_normal();
+  if (normal.ends_with('/')) normal.pop_back();
+  return normal;
+}
+
+// A call on a name that is not there changes nothing, unless it makes that name.
+std::optional<FileCall> on_name(const Thread& thread, bool has_folder,
+                                std::optional<PointCall> if_there,
+                                std::optional<PointCall> if_not = std::nullopt) {
+  const std::string path = named_path(thread, has_folder);
+  std::optional<FileCall> found = on_node(thread, PointCall::open, path);
+  if (!found) return std::nullopt;
+  const std::optional<PointCall> call = ::access(path.c_str(), F_OK) == 0 ? if_there : if_not;
+  if (!call) return std::nullopt;
+  found->call = *call;
+  return found;
+}
+
+std::optional<FileCall> on_opening(const Thread& thread, bool has_folder, std::uint64_t flags) {
+  const bool empties = (flags & O_TRUNC) != 0 && (flags & O_ACCMODE) != O_RDONLY;
+  return on_name(thread, has_folder, empties ? PointCall::truncate : PointCall::open,
+                 (flags & O_CREAT) != 0 ? std::optional(PointCall::create) : std::nullopt);
+}
+
+std::optional<FileCall> on_submitted(const Thread& thread) {
+  const Tracee& tracee = thread.tracee;
+  const auto request = tracee.value<iocb>(tracee.value<std::uint64_t>(tracee.argument(2)));
+  const bool writes =
+      request.aio_lio_opcode == IOCB_CMD_PWRITE || request.aio_lio_opcode == IOCB_CMD_PWRITEV;
+  if (!writes || tracee.argument(1) == 0) return std::nullopt;
+  return on_descriptor(thread, PointCall::write, request.aio_fildes);
+}
+
+}  // namespace
+
+std::optional<FileCall> file_call_of(const Thread& thread) {
+  const Tracee& tracee = thread.tracee;
+  switch (tracee.call()) {
+    case SYS_write:
+    case SYS_writev:
+    case SYS_pwrite64:
+    case SYS_pwritev:
+    case SYS_pwritev2:
+    case SYS_sendfile: return on_descriptor(thread, PointCall::write, tracee.argument(0));
+    case SYS_copy_file_range: return on_descriptor(thread, PointCall::write, tracee.argument(2));
+    case SYS_io_submit: return on_submitted(thread);
+    case SYS_fsync:
+    case SYS_fdatasync: return on_descriptor(thread, PointCall::sync, tracee.argument(0));
+    case SYS_msync:
+      if ((tracee.argument(2) & MS_SYNC) == 0) return std::nullopt;
+      return FileCall{PointCall::sync, "(mapping)"};
+    case SYS_ftruncate: return on_descriptor(thread, PointCall::truncate, tracee.argument(0));
+    case SYS_fallocate: return on_descriptor(thread, PointCall::create, tracee.argument(0));
+    case SYS_truncate: return on_name(thread, false, PointCall::truncate);
+    case SYS_open: return on_opening(thread, false, tracee.argument(1));
+    case SYS_openat: return on_opening(thread, true, tracee.argument(2));
+    case SYS_creat: return on_opening(thread, false, O_WRONLY | O_CREAT | O_TRUNC);
+    case SYS_mkdir: return on_name(thread, false, std::nullopt, PointCall::create);
+    case SYS_mkdirat: return on_name(thread, true, std::nullopt, PointCall::create);
+    case SYS_rename: return on_name(thread, false, PointCall::rename);
+    case SYS_renameat:
+    case SYS_renameat2: return on_name(thread, true, PointCall::rename);
+    case SYS_unlink:
+    case SYS_rmdir: return on_name(thread, false, PointCall::unlink);
+    case SYS_unlinkat: return on_name(thread, true, PointCall::unlink);
+    default: return std::nullopt;
+  }
+}
+
+std::string callers_of(const Thread& thread) {
+  constexpr int kMaxFrames = 12;  // About half of them belong to Go's library.
+  if (thread.process->image.monitor.end == 0) return "";
+  std::uint64_t hash = 0;
+  std::uint64_t frame = thread.tracee.regs.rbp;
+  for (int i = 0; i < kMaxFrames && frame != 0; ++i) {
+    const auto [outer, back] = thread.tracee.value<std::array<std::uint64_t, 2>>(frame);
+    hash = (hash ^ back) * 0x9e3779b97f4a7c15;
+    frame = outer > frame ? outer : 0;
+  }
+  return fmt::format("{:04x}", hash >> 48);
+}
+
+Reply fail_call(Supervisor& supervisor, Thread& thread, int error) {
+  const long call = thread.tracee.call();
+  if (call == SYS_fsync || call == SYS_fdatasync) {
+    supervisor.disk.begin_sync(thread, static_cast<int>(thread.tracee.argument(0)));
+    supervisor.disk.fail_sync(thread);
+  }
+  return -error;
+}
+
+std::optional<Reply> write_half(Supervisor& supervisor, Thread& thread) {
+  Tracee& tracee = thread.tracee;
+  const long call = tracee.call();
+  const bool has_offset = call == SYS_pwrite64 || call == SYS_pwritev;
+  Pieces pieces;
+  if (call == SYS_write || call == SYS_pwrite64)
+    pieces = {{tracee.argument(1), tracee.argument(2)}};
+  if (call == SYS_writev || call == SYS_pwritev) {
+    pieces = pieces_at(thread, tracee.argument(1), tracee.argument(2));
+  }
+  if (pieces.empty()) return std::nullopt;
+  const std::uint64_t size = std::min<std::uint64_t>(pieces.front().size, size_of(pieces) / 2);
+  if (size == 0) return std::nullopt;
+  const std::uint64_t offset = tracee.argument(3);
+  const long refused =
+      begin_write(supervisor, thread, static_cast<int>(tracee.argument(0)), size,
+                  has_offset ? std::optional(static_cast<off_t>(offset)) : std::nullopt);
+  if (refused != 0) return refused;
+  return tracee.carry_out(has_offset ? SYS_pwrite64 : SYS_write,
+                          {tracee.argument(0), pieces.front().address, size, offset});
+}
+
+}  // namespace faultline::virtual_time

@@ -1,0 +1,161 @@
+#include "harness/environments/virtual/points/points.hpp"
+
+#include <fmt/format.h>
+#include <sys/syscall.h>
+
+#include <cerrno>
+#include <filesystem>
+#include <utility>
+
+#include "harness/environments/virtual/calls/calls.hpp"
+#include "harness/environments/virtual/points/point_names.hpp"
+
+namespace faultline::virtual_time {
+
+void Points::launched(NodeId node, const Process& program) {
+  nodes_[node] = {.program = &program};
+}
+
+// A script that starts a server seldom checks its calls, and is not what is tested. So only the
+// programs count that have listened on a socket in some life, if there are any.
+bool Points::is_of_server(const Thread& thread) {
+  const Process& process = *thread.process;
+  const auto node = nodes_.find(process.host->node);
+  if (node == nodes_.end() || node->second.program != process.program) return false;
+  const auto [executable, is_new] = executables_.try_emplace(process.loaded);
+  if (is_new) {
+    std::error_code ignored;
+    executable->second =
+        std::filesystem::read_symlink(fmt::format("/proc/{}/exe", thread.tracee.tid()), ignored);
+  }
+  if (thread.tracee.call() == SYS_listen) servers_.insert(executable->second);
+  return servers_.empty() || servers_.contains(executable->second);
+}
+
+std::optional<Strike> Points::reach(NodeId node, std::string point) {
+  if (nodes_[node].is_starting) point += fmt::format(" {}", kStarting);
+  return table_.reach(node, point, supervisor_.run_time());
+}
+
+Reply Points::answer_call(Thread& thread) {
+  if (held_.contains(&thread)) {
+    if (thread.woken == Woken::by_signal) {  // A call on a file is not interrupted.
+      supervisor_.scheduler.sleep(thread, thread.deadline);
+      return Reply::waits();
+    }
+    held_.erase(&thread);
+    thread.woken = Woken::not_yet;
+  } else if (thread.woken == Woken::not_yet && is_of_server(thread)) {
+    if (const std::optional<FileCall> call = file_call_of(thread)) return begin_call(thread, *call);
+  }
+  return go_on(thread);
+}
+
+Reply Points::go_on(Thread& thread) {
+  Reply reply = answer(supervisor_, thread);
+  if (finishing_ != &thread || reply.kind() == Reply::Kind::waits) return reply;
+  if (reply.kind() == Reply::Kind::kernel) reply = thread.tracee.carry_out();
+  finishing_ = nullptr;
+  thread.yields = true;
+  ring_();
+  return reply;
+}
+
+Reply Points::begin_call(Thread& thread, const FileCall& call) {
+  const NodeId id = thread.process->host->node;
+  Node& node = nodes_[id];
+  const bool is_full = supervisor_.run_time() < node.full_until && call.path == node.full_file;
+  if (is_full && call.call == PointCall::write) return fail_call(supervisor_, thread, ENOSPC);
+
+  const std::string file = without_numbers(call.path);
+  const auto [last, is_first] = node.last_calls.try_emplace(file, call.call);
+  const std::string_view before = name_of(std::exchange(last->second, call.call));
+  const std::string callers = callers_of(thread);
+  // The calls of other threads on the same file would only blur what the callers say.
+  const std::string context = !callers.empty() ? "@" + callers
+                              : is_first       ? "first"
+                                               : fmt::format("after {}", before);
+  std::optional<Strike> strike =
+      reach(id, fmt::format("{} {} {}", name_of(call.call), file, context));
+  return strike ? inject(thread, call, std::move(*strike)) : go_on(thread);
+}
+
+Reply Points::inject(Thread& thread, const FileCall& call, Strike strike) {
+  constexpr Duration kRetries = 10 * kMillisecond;
+  const Effect effect = strike.fault.effect;
+  if (strike.fault.is_after) {
+    strike_ = std::move(strike);
+    finishing_ = &thread;
+    return go_on(thread);
+  }
+  if (!is_disk_error(effect)) {
+    held_.insert(&thread);
+    if (effect == Effect::delay) {
+      supervisor_.scheduler.sleep(thread, own_now(supervisor_, thread) + strike.delay);
+    } else {  // It only gives up its turn.
+      supervisor_.scheduler.sleep(thread, kNever);
+      supervisor_.scheduler.wake(thread, Woken::by_event);
+    }
+    snap(std::move(strike));
+    return Reply::waits();
+  }
+  std::optional<Reply> reply;
+  if (effect == Effect::short_write) reply = write_half(supervisor_, thread);
+  if (effect == Effect::short_write && !reply) strike.fault.effect = Effect::eio;
+  if (effect == Effect::enospc) {
+    Node& node = nodes_[thread.process->host->node];
+    node.full_file = call.path;
+    node.full_until = supervisor_.run_time() + kRetries;
+  }
+  snap(std::move(strike));
+  return reply ? *reply : fail_call(supervisor_, thread, effect == Effect::enospc ? ENOSPC : EIO);
+}
+
+// Most sends are answered inside the program, and are seen only at its next stop. It has done
+// nothing else by then that others could notice, so it is enough to drop its later messages.
+Fate Points::fate_of(const Transmission& transmission) {
+  const NodeId node = transmission.host;
+  if (node == transmission.other || !nodes_.contains(node)) return {};
+  if (silenced_ == node) return {Fate::Kind::dropped};
+  const bool is_of_client = transmission.other == kClients;
+  std::string point =
+      fmt::format("{} {}", name_of(transmission.call), is_of_client ? "client" : "node");
+  if (transmission.call == PointCall::send) {
+    nodes_[node].is_starting = false;
+    if (!is_of_client) {
+      point +=
+          fmt::format("{} {}", transmission.is_reply ? " reply" : "", shape_of(transmission.bytes));
+    }
+  }
+  std::optional<Strike> strike = reach(node, std::move(point));
+  if (!strike) return {};
+  const PointFault fault = strike->fault;
+  Fate fate{.delay = strike->delay};
+  if (fault.effect == Effect::reset) fate.kind = Fate::Kind::reset;
+  if (fault == PointFault{Effect::isolate, true}) fate.kind = Fate::Kind::passes_cuts;
+  if (fault.effect == Effect::kill || fault.effect == Effect::power) {
+    silenced_ = node;
+    if (!fault.is_after) fate.kind = Fate::Kind::dropped;
+  }
+  snap(std::move(*strike));
+  return fate;
+}
+
+void Points::snap(Strike strike) {
+  strike_ = std::move(strike);
+  ring_();
+}
+
+void Points::set_trap(Trap trap, std::function<void()> ring) {
+  table_.set_trap(std::move(trap));
+  ring_ = std::move(ring);
+}
+
+std::optional<Strike> Points::take_strike() {
+  table_.remove_trap();
+  silenced_.reset();
+  if (std::exchange(finishing_, nullptr) != nullptr) strike_.reset();  // Its call is not over.
+  return std::exchange(strike_, std::nullopt);
+}
+
+}  // namespace faultline::virtual_time

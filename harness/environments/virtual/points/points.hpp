@@ -1,0 +1,65 @@
+// Points: reports the calls of nodes on files and connections to a PointTable, and injects the
+// fault when its trap snaps. A fault that strikes the whole node is the controller's business: it
+// is woken, and since it takes no time, it acts before the node goes on. Counting changes nothing
+// in a run. One thread.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+
+#include "harness/core/point_table.hpp"
+#include "harness/environments/virtual/points/file_call.hpp"
+#include "harness/environments/virtual/sockets.hpp"
+
+namespace faultline::virtual_time {
+
+class Points {
+ public:
+  explicit Points(Supervisor& supervisor) : supervisor_(supervisor) {}
+
+  // The node begins a new life with this program. Other programs on its host have no points.
+  void launched(NodeId node, const Process& program);
+  // Answers the thread's system call, as answer() does unless a fault strikes.
+  Reply answer_call(Thread& thread);
+  // Says what becomes of an operation on a connection between two hosts.
+  Fate fate_of(const Transmission& transmission);
+
+  // `ring` is called when the trap has snapped.
+  void set_trap(Trap trap, std::function<void()> ring);
+  // Removes the trap, and returns the fault if it has snapped.
+  std::optional<Strike> take_strike();
+  const PointTable& table() const { return table_; }
+
+ private:
+  struct Node {
+    const Process* program = nullptr;
+    bool is_starting = true;
+    std::map<std::string, PointCall> last_calls;  // by the name of the file
+    std::string full_file;                        // Writes to it fail,
+    Time full_until = 0;                          // until then.
+  };
+
+  bool is_of_server(const Thread& thread);
+  std::optional<Strike> reach(NodeId node, std::string point);
+  Reply begin_call(Thread& thread, const FileCall& call);
+  Reply inject(Thread& thread, const FileCall& call, Strike strike);
+  Reply go_on(Thread& thread);
+  void snap(Strike strike);
+
+  Supervisor& supervisor_;
+  PointTable table_;
+  std::map<NodeId, Node> nodes_;
+  std::map<std::uint64_t, std::string> executables_;  // by Process::loaded
+  std::set<std::string> servers_;                     // executables that have listened
+  std::set<const Thread*> held_;                      // They wait before a call that was counted.
+  const Thread* finishing_ = nullptr;                 // The trap snaps when its call is over.
+  std::optional<Strike> strike_;
+  std::optional<NodeId> silenced_;  // It is about to be killed, and its messages go nowhere.
+  std::function<void()> ring_;
+};
+
+}  // namespace faultline::virtual_time

@@ -1,0 +1,245 @@
+#include "nemeses/point/aims.hpp"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+namespace faultline::point {
+namespace {
+
+constexpr std::array<std::string_view, 5> kAimNames{"rare", "common", "starting", "leader",
+                                                    "successor"};
+
+using Burst = std::vector<const PointCount*>;
+
+bool is_file_point(const PointCount& point) {
+  return is_on_file(call_of(point.name).value_or(PointCall::open));
+}
+
+Time last_time_of(const PointCount& point) {
+  Time last = 0;
+  for (const auto& [node, time] : point.last) last = std::max(last, time);
+  return last;
+}
+
+// Groups the points that were first reached in quick succession, such as the calls of a snapshot.
+// A trap snaps at its first snare, so the later calls of a burst are hit only if it has just one.
+std::vector<Burst> bursts_of(Burst points) {
+  constexpr Duration kGap = 50 * kMillisecond;
+  std::ranges::stable_sort(points, {}, [](const PointCount* point) {
+    return std::pair(is_file_point(*point), point->first);
+  });
+  std::vector<Burst> bursts;
+  const PointCount* before = nullptr;
+  for (const PointCount* point : points) {
+    const bool follows = before != nullptr && is_file_point(*before) == is_file_point(*point) &&
+                         point->first - before->first <= kGap;
+    if (!follows) bursts.emplace_back();
+    bursts.back().push_back(point);
+    before = point;
+  }
+  return bursts;
+}
+
+std::uint64_t slots_of(const Burst& burst) {
+  std::uint64_t slots = 0;
+  for (const PointCount* point : burst) slots = std::max(slots, point->slots);
+  return slots;
+}
+
+// Some things happen once in a run, so the first time must be open to faults, too.
+void add_snare_for_new(int nodes, Rng& rng, Trap& trap) {
+  std::vector<Trap::Snare> snares;
+  std::vector<std::uint32_t> weights;
+  for (const PointCall call : {PointCall::create, PointCall::write, PointCall::sync,
+                               PointCall::truncate, PointCall::rename, PointCall::unlink}) {
+    for (const PointFault fault : all_point_faults()) {
+      snares.push_back({std::string(name_of(call)), fault, true});
+      weights.push_back(weight_of(fault, name_of(call), nodes));
+    }
+  }
+  trap.snares.push_back(snares[rng.weighted(weights)]);
+}
+
+}  // namespace
+
+Value Search::value() const {
+  return Value::List{kAimNames.at(static_cast<std::size_t>(kind)), nodes, seed};
+}
+
+std::optional<Search> Search::parse(const Value& value) {
+  const Value::List parts = value.items();
+  if (parts.size() != 3 || !parts[0].is_text() || !parts[1].is_text() || !parts[2].is_integer()) {
+    return std::nullopt;
+  }
+  const auto* const name = std::ranges::find(kAimNames, parts[0].text());
+  if (name == kAimNames.end()) return std::nullopt;
+  return Search{static_cast<AimKind>(name - kAimNames.begin()), parts[1].text(),
+                parts[2].integer()};
+}
+
+void Aims::look(std::vector<PointCount> points, Time now, Time calm_since) {
+  points_ = std::move(points);
+  now_ = now;
+  for (const PointCount& point : points_) {
+    max_slots_ = std::max(max_slots_, point.slots);
+    // The end of a fault still has its effects for a while.
+    const bool was_in_calm = last_time_of(point) - setup_.election > calm_since;
+    if (was_in_calm) come_in_calm_.insert(point.name);
+  }
+  if (calm_since != kNever) look_for_leader();
+}
+
+bool Aims::is_rare(const PointCount& point) const {
+  constexpr std::uint64_t kOneIn = 4;
+  return point.slots <= std::max<std::uint64_t>(1, max_slots_ / kOneIn);
+}
+
+bool Aims::is_of_leader(const PointCount& point) const {
+  const auto found = exclusive_.find(point.name);
+  return found != exclusive_.end() && found->second > 0;
+}
+
+// A leader is a node that keeps sending messages of a kind that the others do not send.
+void Aims::look_for_leader() {
+  std::map<NodeId, std::vector<const PointCount*>> alone;
+  for (const PointCount& point : points_) {
+    if (!matches_point("send node", point.name) || is_rare(point)) continue;
+    Nodes senders;
+    for (const auto& [node, time] : point.last) {
+      if (now_ - time <= setup_.election / 2) senders.push_back(node);
+    }
+    if (senders.size() == 1) alone[senders.front()].push_back(&point);
+    if (senders.size() > 1) --exclusive_[point.name];
+  }
+  leader_.reset();
+  std::uint64_t most = 0;
+  for (const auto& [node, its] : alone) {
+    std::uint64_t times = 0;
+    for (const PointCount* point : its) times += point->times;
+    if (times > most) leader_ = node;
+    most = std::max(most, times);
+  }
+  if (!leader_) return;
+  for (const PointCount* point : alone[*leader_]) ++exclusive_[point->name];
+}
+
+// Each try leaves an eighth of the promise. A point that came only once may never come again.
+std::uint32_t Aims::promise(const PointCount& point, PointFault fault, Occasion occasion) const {
+  constexpr std::uint32_t kUntried = 64;
+  const auto tried = tries_.find({point.name, fault, occasion});
+  const int tries = tried == tries_.end() ? 0 : std::min(tried->second, 2);
+  return weight_of(fault, point.name, setup_.nodes) * (kUntried >> (3 * tries)) *
+         (point.slots > 1 ? 3 : 1);
+}
+
+std::uint32_t Aims::promise(const Points& points, Occasion occasion) const {
+  const std::vector<PointFault> faults = all_point_faults();
+  std::uint32_t sum = 0;
+  for (const PointCount* point : points) {
+    for (const PointFault fault : faults) sum += promise(*point, fault, occasion);
+  }
+  return sum;
+}
+
+// Draws one pair of one of the points and a fault.
+void Aims::add_snare(const Points& points, Occasion occasion, Rng& rng, Trap& trap) const {
+  if (promise(points, occasion) == 0) return;
+  const std::vector<PointFault> faults = all_point_faults();
+  std::vector<std::uint32_t> weights;
+  for (const PointCount* point : points) {
+    for (const PointFault fault : faults) weights.push_back(promise(*point, fault, occasion));
+  }
+  const std::size_t drawn = rng.weighted(weights);
+  trap.snares.push_back({points[drawn / faults.size()]->name, faults[drawn % faults.size()]});
+}
+
+void Aims::add_preferred(Rng& rng, Trap& trap) const {
+  for (const PointPair& pair : setup_.preferred) {
+    if (rng.chance(1, 2)) trap.snares.push_back({"#" + pair.id, pair.fault});
+  }
+}
+
+// Draws a burst, and waits for it or for any that is rarer.
+Aims::Wait Aims::draw_rare(Occasion occasion, Rng& rng) const {
+  constexpr std::size_t kPointsPerSnare = 12;
+  Points rare;
+  for (const PointCount& point : points_) {
+    const bool may_come = occasion != Occasion::calm || come_in_calm_.contains(point.name);
+    if (is_rare(point) && may_come && !is_while_starting(point.name)) rare.push_back(&point);
+  }
+  const std::vector<Burst> bursts = bursts_of(std::move(rare));
+  std::vector<std::uint32_t> weights{1};  // The first stands for no burst.
+  for (const Burst& burst : bursts) weights.push_back(promise(burst, occasion));
+  const std::size_t drawn = rng.weighted(weights);
+  const std::uint64_t max_slots = drawn == 0 ? 0 : slots_of(bursts[drawn - 1]);
+
+  Wait wait;
+  add_preferred(rng, wait.trap);
+  for (const Burst& burst : bursts) {
+    if (slots_of(burst) > max_slots) continue;
+    for (std::size_t i = 0; i < burst.size(); i += kPointsPerSnare) {
+      add_snare(burst, occasion, rng, wait.trap);
+    }
+  }
+  if (rng.chance(1, 2)) add_snare_for_new(setup_.nodes, rng, wait.trap);
+  wait.patience = occasion == Occasion::calm ? rng.between(3 * setup_.election, 7 * setup_.election)
+                                             : 2 * setup_.election;
+  return wait;
+}
+
+Aims::Wait Aims::draw_leading(AimKind kind, Rng& rng) const {
+  const std::vector<PointFault> faults{{Effect::isolate, false}, {Effect::isolate, false},
+                                       {Effect::isolate, true},  {Effect::isolate, true},
+                                       {Effect::power, true},    {Effect::kill, false},
+                                       {Effect::pause, true}};
+  const std::vector<int> later{0, 0, 0, 1, 2, 2, 3, 4, 6};
+  const PointFault fault = rng.pick(faults);
+  Wait wait{{}, setup_.election};
+  for (const PointCount& point : points_) {
+    if (is_of_leader(point)) wait.trap.snares.push_back({point.name, fault});
+  }
+  if (kind == AimKind::leader) {
+    wait.trap.count = rng.between(1, 6);  // so that it is not always a heartbeat
+    return wait;
+  }
+  wait.trap.quiet = setup_.election / 2;
+  wait.trap.later = rng.pick(later);
+  wait.patience = 5 * setup_.election;
+  return wait;
+}
+
+Aims::Wait Aims::draw(AimKind kind, Occasion occasion, Rng& rng) const {
+  Wait wait;
+  if (kind == AimKind::leader || kind == AimKind::successor) {
+    wait = draw_leading(kind, rng);
+    // No node stands out if the system has no leader.
+    if (wait.trap.snares.empty()) kind = kind == AimKind::leader ? AimKind::common : AimKind::rare;
+  }
+  if (kind == AimKind::rare) wait = draw_rare(occasion, rng);
+  if (kind == AimKind::common || kind == AimKind::starting) {
+    const bool is_start = kind == AimKind::starting;
+    Points points;
+    for (const PointCount& point : points_) {
+      const bool is_current = !is_rare(point) && now_ - last_time_of(point) <= setup_.election;
+      if (is_start ? is_while_starting(point.name) : is_current) points.push_back(&point);
+    }
+    wait = {{}, 2 * setup_.election};
+    if (is_start) add_preferred(rng, wait.trap);
+    add_snare(points, occasion, rng, wait.trap);
+    // The node may not get there: some points belong only to its first start.
+    if (is_start) add_snare(points, occasion, rng, wait.trap);
+  }
+  // Most delays outlast an election.
+  const Duration delay = rng.chance(3, 4) ? rng.between(2 * setup_.election, 4 * setup_.election)
+                                          : rng.between(setup_.election / 20, setup_.election);
+  wait.trap.delay = delay / kMillisecond * kMillisecond;
+  return wait;
+}
+
+void Aims::note_hit(const Strike& strike, Occasion occasion) {
+  ++tries_[{strike.point, strike.fault, occasion}];
+  std::erase(setup_.preferred, PointPair{point_id(strike.point), strike.fault});
+}
+
+}  // namespace faultline::point

@@ -1,0 +1,105 @@
+#include "nemeses/point/chains.hpp"
+
+#include <algorithm>
+
+namespace faultline::point {
+namespace {
+
+using Step = FaultChains::Step;
+
+constexpr int kMaxStrikes = 5;
+
+Step strike_step(AimKind kind, const Nodes& nodes, Rng& rng) {
+  constexpr std::int64_t kSeeds = 1'000'000;
+  return {0, invocation(kStrike, Search{kind, node_names(nodes), rng.between(1, kSeeds)}.value())};
+}
+
+Nodes unstruck_nodes(const ChainState& state) {
+  Nodes nodes = state.victims;
+  for (const StruckNode& struck : state.struck) std::erase(nodes, struck.node);
+  return nodes;
+}
+
+bool is_out(const StruckNode& struck) {
+  return strikes_node(struck.effect);
+}
+
+bool is_down(const StruckNode& struck) {
+  return struck.effect == Effect::kill || struck.effect == Effect::power;
+}
+
+// A short fault ends before anybody notices it. After a long one the node may need a snapshot.
+Duration draw_length(const ChainState& state, const StruckNode& struck, Rng& rng) {
+  const Duration election = state.election;
+  if (is_disk_error(struck.effect)) return rng.between(election / 20, election);
+  if (!is_out(struck)) return 0;
+  if (state.victims.size() == 1 || rng.chance(2, 5)) return rng.between(0, election / 10);
+  return rng.chance(1, 2) ? rng.between(election / 2, 2 * election)
+                          : rng.between(2 * election, 6 * election);
+}
+
+Step recover_step(const StruckNode& struck, Duration gap) {
+  return {gap, invocation(kRecover, node_name(struck.node))};
+}
+
+// Too few nodes are left to go on, so one of them comes back.
+Step step_without_quorum(const ChainState& state, Rng& rng) {
+  const StruckNode& first = state.struck.front();
+  const StruckNode& last = state.struck.back();
+  if (first.effect == Effect::isolate && is_down(last) && rng.chance(1, 3)) {
+    return {0, invocation(kRecover, node_name(last.node) + "=" + node_name(first.node))};
+  }
+  const Duration gap = rng.chance(3, 4) ? 0 : rng.between(0, state.election);
+  return recover_step(last.was_leader || rng.chance(1, 2) ? first : last, gap);
+}
+
+std::optional<Step> step_after_recovery(const ChainState& state, Rng& rng) {
+  const StruckNode& back = *state.recovered;
+  const bool was_started = is_down(back) || is_disk_error(back.effect);
+  if (was_started && rng.chance(1, 4)) return strike_step(AimKind::starting, {back.node}, rng);
+  // A node that is alone has nothing to catch up with.
+  if (state.victims.size() == 1 || back.effect == Effect::reset || rng.chance(2, 5)) return {};
+  return strike_step(AimKind::rare, rng.chance(3, 4) ? Nodes{back.node} : state.victims, rng);
+}
+
+}  // namespace
+
+Step first_step(const ChainState& state, Rng& rng) {
+  if (state.victims.size() == 1) {
+    return strike_step(rng.chance(3, 4) ? AimKind::rare : AimKind::common, state.victims, rng);
+  }
+  const std::vector<AimKind> kinds{AimKind::rare,   AimKind::rare,   AimKind::common,
+                                   AimKind::common, AimKind::common, AimKind::leader,
+                                   AimKind::leader, AimKind::leader};
+  return strike_step(rng.pick(kinds), state.victims, rng);
+}
+
+std::optional<Step> following_step(const ChainState& state, Rng& rng) {
+  const bool may_strike = state.strikes < kMaxStrikes && state.last != ChainState::Last::missed;
+  if (state.struck.empty()) {
+    return may_strike && state.recovered ? step_after_recovery(state, rng) : std::nullopt;
+  }
+  const int size = static_cast<int>(state.victims.size());
+  const auto out = static_cast<int>(std::ranges::count_if(state.struck, is_out));
+  const StruckNode& last = state.struck.back();
+  // Whoever takes over must be able to win against the leader before, so that one comes back, too.
+  const bool has_two_leaders = state.struck.size() > 1 && last.was_leader && rng.chance(2, 3);
+  if (state.struck.size() > 1 && (size - out < majority(size) || has_two_leaders)) {
+    return step_without_quorum(state, rng);
+  }
+  const Nodes others = unstruck_nodes(state);
+  if (may_strike && !others.empty()) {
+    const bool needs_leader = last.was_leader && is_out(last);
+    if (needs_leader && rng.chance(3, 4)) {
+      return strike_step(rng.chance(3, 4) ? AimKind::successor : AimKind::rare, others, rng);
+    }
+    if (rng.chance(1, 5)) {
+      return strike_step(rng.chance(1, 2) ? AimKind::rare : AimKind::common, others, rng);
+    }
+  }
+  const StruckNode& first = state.struck.front();
+  const bool has_lasted = state.last == ChainState::Last::missed;
+  return recover_step(first, has_lasted ? 0 : draw_length(state, first, rng));
+}
+
+}  // namespace faultline::point

@@ -1,0 +1,36 @@
+// Chains: which step follows which. Rare points come in the wake of faults, so one fault is mostly
+// followed by a trap for what it causes: the election after a leader is lost, the recovery after a
+// kill, the snapshot for a node that was away. Pure functions.
+#pragma once
+
+#include <optional>
+#include <vector>
+
+#include "harness/core/fault_chains.hpp"
+#include "nemeses/point/aims.hpp"
+
+namespace faultline::point {
+
+struct StruckNode {
+  NodeId node = 0;
+  Effect effect = Effect::kill;
+  bool was_leader = false;
+  Time busy_until = 0;  // the end of Effect::delay
+};
+
+struct ChainState {
+  enum class Last : std::uint8_t { hit, missed, recovered };
+
+  Nodes victims;
+  Duration election = 0;           // See Aims::Setup.
+  std::vector<StruckNode> struck;  // These have not recovered; the earliest comes first.
+  int strikes = 0;                 // in this chain, with those that missed
+  Last last = Last::missed;
+  std::optional<StruckNode> recovered;  // by the latest step
+};
+
+FaultChains::Step first_step(const ChainState& state, Rng& rng);
+// Returns nullopt if the chain ends. No node is struck then.
+std::optional<FaultChains::Step> following_step(const ChainState& state, Rng& rng);
+
+}  // namespace faultline::point

@@ -1,0 +1,246 @@
+#include "nemeses/point/point_nemesis.hpp"
+
+#include <algorithm>
+#include <map>
+#include <sstream>
+#include <stdexcept>
+#include <utility>
+
+#include "harness/core/point_power.hpp"
+#include "nemeses/point/chains.hpp"
+
+namespace faultline::point {
+namespace {
+
+// A strike of a schedule waits for this long.
+constexpr Duration kScheduledPatience = 15 * kSecond;
+
+struct Comeback {
+  NodeId node;
+  std::optional<NodeId> side;  // the isolated node that it joins
+};
+
+// Reads "n1 n3=n2".
+Result<std::vector<Comeback>> parse_comebacks(const Value& value, int size) {
+  if (!value.is_text()) return Error{"expected nodes, as in \"n1 n3\""};
+  std::vector<Comeback> all;
+  std::istringstream words(value.text());
+  for (std::string word; words >> word;) {
+    std::ranges::replace(word, '=', ' ');
+    const auto node = parse_nodes(word.substr(0, word.find(' ')), size);
+    const auto side = parse_nodes(word.substr(std::min(word.size(), word.find(' '))), size);
+    if (!node || !side) return node ? side.error() : node.error();
+    if (node->size() != 1 || side->size() > 1) return Error{"expected a node, or NODE=NODE"};
+    all.push_back({node->front(), side->empty() ? std::nullopt : std::optional(side->front())});
+  }
+  return all;
+}
+
+Duration election_time(const NemesisContext& context) {
+  const Duration usual = context.is_slow ? kSecond : 200 * kMillisecond;
+  if (context.time_limit == 0) return usual;
+  return std::clamp(context.time_limit / 12, 20 * kMillisecond, usual);
+}
+
+std::vector<PointPair> preferred_pairs(const NemesisContext& context) {
+  std::vector<PointPair> pairs;
+  for (const std::string& text : context.preferred) {
+    if (auto pair = PointPair::parse(text)) pairs.push_back(std::move(*pair));
+  }
+  return pairs;
+}
+
+class PointNemesis final : public Nemesis, public FaultChains {
+ public:
+  PointNemesis(const NemesisContext& context, PointPower& power)
+      : environment_(*context.environment),
+        cuts_(context.cuts),
+        power_(power),
+        state_{.victims = context.victims(), .election = election_time(context)},
+        aims_(
+            {static_cast<int>(state_.victims.size()), state_.election, preferred_pairs(context)}) {}
+
+  std::vector<Symbol> functions() const override { return {kStrike, kRecover}; }
+  std::optional<Op> propose(Rng& /*rng*/) const override { return std::nullopt; }
+  bool is_in_chain() const override { return next_.has_value(); }
+  Step next_step(Rng& rng) const override { return next_ ? *next_ : first_step(state_, rng); }
+
+  std::string objection(const Op& op) const override {
+    if (op.f == kRecover) {
+      if (op.value.is_nothing()) return "";
+      const auto comebacks = parse_comebacks(op.value, environment_.size());
+      return comebacks ? "" : comebacks.error().message;
+    }
+    const std::optional<Search> search = Search::parse(op.value);
+    const Result<Strike> strike = Strike::parse(op.value);
+    if (!search && !strike) return strike.error().message;
+    const Result<Nodes> nodes = nodes_meant(search ? search->nodes : strike->node);
+    return nodes ? "" : nodes.error().message;
+  }
+
+  Task<Op> invoke(Op op) override {
+    if (const std::string why = objection(op); !why.empty()) throw std::runtime_error(why);
+    Task<Op> task = op.f == kStrike ? strike(op) : recover(op);
+    Op done = co_await std::move(task);
+    next_ = following_step(state_, rng_);
+    if (!next_) state_.strikes = 0;
+    co_return done;
+  }
+
+  std::vector<Op> healing() const override {
+    if (state_.struck.empty()) return {};
+    return {invocation(kRecover, node_names(struck_nodes()))};
+  }
+
+ private:
+  Result<Nodes> nodes_meant(const std::string& names) const {
+    if (names == "any") return state_.victims;
+    return parse_nodes(names, environment_.size());
+  }
+
+  Nodes struck_nodes() const {
+    Nodes nodes;
+    for (const StruckNode& struck : state_.struck) {
+      if (std::ranges::count(nodes, struck.node) == 0) nodes.push_back(struck.node);
+    }
+    return nodes;
+  }
+
+  Occasion occasion() const {
+    if (!state_.struck.empty()) return Occasion::during_fault;
+    return state_.strikes > 0 ? Occasion::after_fault : Occasion::calm;
+  }
+
+  void look() {
+    aims_.look(power_.points(), environment_.clock().now(),
+               occasion() == Occasion::calm ? calm_since_ : kNever);
+  }
+
+  Aims::Wait wait_for(const Value& value) {
+    if (const std::optional<Search> search = Search::parse(value)) {
+      rng_ = Rng(static_cast<std::uint64_t>(search->seed));
+      look();
+      Aims::Wait wait = aims_.draw(search->kind, occasion(), rng_);
+      wait.trap.nodes = *nodes_meant(search->nodes);
+      return wait;
+    }
+    const Strike asked = *Strike::parse(value);
+    return {{.nodes = *nodes_meant(asked.node),
+             .snares = {{asked.point, asked.fault}},
+             .count = asked.count,
+             .delay = asked.delay},
+            kScheduledPatience};
+  }
+
+  Task<Op> strike(Op op) {
+    Op done = completion(op, OpType::info);
+    Aims::Wait wait = wait_for(op.value);
+    const bool is_of_successor = wait.trap.quiet > 0;
+    const Time deadline = environment_.clock().now() + wait.patience;
+    const std::optional<Strike> hit = co_await power_.await_trap(std::move(wait.trap), deadline);
+    if (hit) {
+      const NodeId node = parse_nodes(hit->node, environment_.size())->front();
+      inject(node, hit->fault.effect);
+      if (occasion() == Occasion::calm) look();
+      aims_.note_hit(*hit, occasion());
+      const bool leads = is_of_successor || (state_.strikes == 0 && aims_.leader() == node);
+      state_.struck.push_back(
+          {node, hit->fault.effect, leads, environment_.clock().now() + hit->delay});
+      done.value = hit->value();
+    } else {
+      done.error = Symbol::of("no node got there");
+    }
+    ++state_.strikes;
+    state_.last = hit ? ChainState::Last::hit : ChainState::Last::missed;
+    state_.recovered.reset();
+    co_return done;
+  }
+
+  // The environment has injected the effects that change only the call.
+  void inject(NodeId node, Effect effect) {
+    ProcessPower& processes = *environment_.powers().processes;
+    if (effect == Effect::kill) power_.kill_processes(node);
+    if (effect == Effect::power) processes.kill(node);
+    if (effect == Effect::pause) processes.pause(node);
+    if (effect == Effect::isolate) {
+      sides_[node] = node;
+      cut();
+    }
+  }
+
+  Task<Op> recover(Op op) {
+    Clock& clock = environment_.clock();
+    const Value nodes = op.value.is_nothing() ? Value(node_names(struck_nodes())) : op.value;
+    const std::vector<Comeback> comebacks = *parse_comebacks(nodes, environment_.size());
+    for (const Comeback& comeback : comebacks) {
+      const std::vector<StruckNode> all = state_.struck;
+      for (const StruckNode& struck : all) {
+        if (struck.node != comeback.node) continue;
+        if (struck.busy_until > clock.now()) co_await sleep_until(clock, struck.busy_until);
+        heal(struck);
+        state_.recovered = struck;
+      }
+      std::erase_if(state_.struck, [&](const auto& one) { return one.node == comeback.node; });
+      if (comeback.side && sides_.contains(*comeback.side)) {
+        sides_[comeback.node] = sides_[*comeback.side];
+        cut();
+      }
+    }
+    state_.last = ChainState::Last::recovered;
+    calm_since_ = clock.now();
+    co_return completion(op, OpType::info);
+  }
+
+  void heal(const StruckNode& struck) {
+    const Powers powers = environment_.powers();
+    const NodeId node = struck.node;
+    if (struck.effect == Effect::pause) powers.processes->resume(node);
+    if (struck.effect == Effect::isolate) {
+      std::erase_if(sides_, [node](const auto& side) { return side.second == node; });
+      cut();
+    }
+    // The power fails, so that it shows if the node has relied on a write that failed.
+    const bool is_down = struck.effect == Effect::kill || struck.effect == Effect::power ||
+                         (is_disk_error(struck.effect) && powers.processes->kill(node));
+    const bool has_given_up = powers.launching != nullptr && !powers.launching->death(node).empty();
+    if (is_down || has_given_up) powers.processes->start(node);
+  }
+
+  void cut() {
+    if (sides_.empty()) return cuts_->heal(kPointNemesis);
+    constexpr NodeId kRest = -1;
+    std::map<NodeId, Nodes> by_side;
+    for (const NodeId node : all_nodes(environment_.size())) {
+      by_side[sides_.contains(node) ? sides_[node] : kRest].push_back(node);
+    }
+    std::vector<Nodes> parts;
+    parts.reserve(by_side.size());
+    for (auto& [side, nodes] : by_side) parts.push_back(std::move(nodes));
+    cuts_->cut(kPointNemesis, components(parts));
+  }
+
+  Environment& environment_;
+  const std::shared_ptr<Cuts> cuts_;
+  PointPower& power_;
+  ChainState state_;
+  Aims aims_;
+  Rng rng_{0};  // Each Search has a seed, which also decides on the steps up to the next one.
+  std::optional<Step> next_;
+  std::map<NodeId, NodeId> sides_;  // For each node that is cut off, the isolated node it is with.
+  Time calm_since_ = 0;
+};
+
+}  // namespace
+}  // namespace faultline::point
+
+namespace faultline {
+
+Result<std::unique_ptr<Nemesis>> make_point(const NemesisContext& context) {
+  auto* const power = dynamic_cast<PointPower*>(context.environment->powers().processes);
+  if (power == nullptr || context.cuts == nullptr) {
+    return Error{"point: this environment cannot stop a node at a point; sim and virtual can"};
+  }
+  return std::unique_ptr<Nemesis>(std::make_unique<point::PointNemesis>(context, *power));
+}
+
+}  // namespace faultline
