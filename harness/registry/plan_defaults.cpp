@@ -83,7 +83,9 @@ Result<TestPlan> complete_plan(const TestPlan& plan, Fields given) {
   given.insert({"--env", "--versions", "--workload"});
   if (!given.contains("--nodes")) {
     const int nodes = has_own_nodes(result.environment) ? plan.nodes : target.nodes;
-    result.nodes = nodes > 0 ? nodes : default_plan(result, given, Pool()).nodes;
+    // The real pool depends on the nodes.
+    const Pool pool{.has_points = target.enclose == nullptr};
+    result.nodes = nodes > 0 ? nodes : default_plan(result, given, pool).nodes;
     given.emplace("--nodes");
   }
   result = default_plan(result, given, pool_of_cluster(result, target));

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <functional>
 #include <span>
 
 #include "harness/core/point.hpp"
@@ -169,6 +170,36 @@ bool aims_at_points(const TestPlan& plan, const Fields& given, const Pool& pool)
          draws_nemeses(plan, given) && plan.seed % kSeeds != 3;
 }
 
+// Keeps one of the kinds of faults that were drawn, besides upkeep, and adds points. Processor time
+// goes into faults, and not into many nodes or a high load.
+void draw_for_points(const Fields& given, const Pool& pool, TestPlan& plan) {
+  constexpr std::array<Choice<int>, 3> kFewNodes{{{3, 8}, {4}, {5}}};
+  constexpr std::array<Choice<int>, 3> kLowRates{{{25}, {50, 2}, {100}}};
+  const Rng rng = Rng(plan.seed).split("points");
+  const auto is_upkeep = [&pool](const std::string& name) {
+    const auto found = std::ranges::find(pool.nemeses, name, &Pool::Nemesis::name);
+    return found != pool.nemeses.end() && found->is_upkeep;
+  };
+  std::vector<std::string> faults = plan.nemeses;
+  std::erase_if(faults, is_upkeep);
+  std::erase_if(plan.nemeses, std::not_fn(is_upkeep));
+  const auto members = std::ranges::find(pool.nemeses, "membership", &Pool::Nemesis::name);
+  if (members != pool.nemeses.end() && members->share > 0 && plan.seed % 4 == 2) {
+    faults = {members->name};
+  }
+  const bool is_first = plan.seed == TestPlan().seed;
+  if (!faults.empty()) {
+    plan.nemeses.insert(plan.nemeses.begin(),
+                        is_first ? faults[0] : rng.split("kind").pick(faults));
+  }
+  plan.nemeses.emplace_back(kPointNemesis);
+  if (!given.contains("--nodes")) plan.nodes = is_first ? 3 : draw<int>(rng, kFewNodes);
+  // A node that is alone has its rare points only by what clients make it do.
+  if (!given.contains("--rate") && !is_first && plan.nodes > 1) {
+    plan.rate = draw<int>(rng.split("rate"), kLowRates);
+  }
+}
+
 void set_plain_defaults(const Fields& given, const Pool& pool, TestPlan& plan) {
   // The first run that somebody makes has the usual faults; the seeds after it draw others.
   if (draws_nemeses(plan, given) && plan.seed != TestPlan().seed) {
@@ -176,11 +207,11 @@ void set_plain_defaults(const Fields& given, const Pool& pool, TestPlan& plan) {
   } else if (!given.contains("--nemesis")) {
     plan.nemeses = usual_faults(pool.nemeses);
   }
-  if (aims_at_points(plan, given, pool)) plan.nemeses.emplace_back(kPointNemesis);
   // In real time a minute costs a minute, so more should happen in it; in virtual time an op costs
   // time, that of a real program most.
   if (!given.contains("--rate") && !plan.is_in_virtual_time()) plan.rate = 500;
   if (!given.contains("--rate") && traits_of(plan.environment).emulates_kernel) plan.rate = 100;
+  if (aims_at_points(plan, given, pool)) draw_for_points(given, pool, plan);
   if (!given.contains("--concurrency")) plan.concurrency = 2 * plan.nodes;
   if (!given.contains("--threads-per-key")) {
     plan.threads_per_key = std::min(plan.nodes, plan.concurrency);
