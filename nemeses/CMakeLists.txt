@@ -3,6 +3,7 @@ faultline_library(faultline_nemeses SOURCES
   clock.cpp
   compose.cpp
   context.cpp
+  cut_change.cpp
   cuts.cpp
   disk.cpp
   disk_corruption.cpp

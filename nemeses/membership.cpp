@@ -8,9 +8,12 @@
 #include <stdexcept>
 #include <utility>
 
+#include "harness/core/fault_kinds.hpp"
 #include "harness/core/nemesis_op.hpp"
 #include "harness/core/tools/all_of.hpp"
+#include "nemeses/cut_change.hpp"
 #include "nemeses/grudge.hpp"
+#include "nemeses/victims.hpp"
 
 namespace faultline {
 namespace {
@@ -61,20 +64,24 @@ struct Wish {
 
 class Members final : public Nemesis {
  public:
-  Members(const NemesisContext& context, std::unique_ptr<MembershipPower> power)
-      : environment_(*context.environment),
+  Members(const NemesisContext& context, std::unique_ptr<MembershipPower> power, bool proposes_cuts)
+      : context_(context),
+        proposes_cuts_(proposes_cuts && context.cuts != nullptr && context.target->has_leader()),
+        election_(context.is_slow ? kSecond : 150 * kMillisecond),
+        environment_(*context.environment),
         power_(std::move(power)),
         victims_(context.victims()),
         due_(victims_.begin(), victims_.end()),
         known_{victims_, {}} {}
 
   std::vector<Symbol> functions() const override {
-    return {kChange, kBeginChange, kRestoreMembers};
+    return {kChange, kBeginChange, kCutAndChange, kRestoreMembers};
   }
 
   // Now and then two changes at a time, of which the cluster should take one after the other.
   std::optional<Op> propose(Rng& rng) const override {
     if (under_way_) return std::nullopt;  // it is for others to strike now
+    if (auto cut = propose_cut(rng)) return cut;
     Membership members = known_;
     Value::List changes;
     for (int left = rng.chance(1, 3) ? 2 : 1; left > 0; --left) {
@@ -88,7 +95,14 @@ class Members final : public Nemesis {
     return invocation(rng.chance(1, 2) ? kBeginChange : kChange, Value(std::move(changes)));
   }
 
+  std::string objection(const Op& op) const override {
+    if (op.f != kCutAndChange) return {};
+    if (context_.cuts == nullptr) return "this environment has no power over its network";
+    return objection_to_cut(op.value, environment_.size());
+  }
+
   Task<Op> invoke(Op op) override {
+    if (const std::string why = objection(op); !why.empty()) throw std::runtime_error(why);
     Op done = completion(op, OpType::info);
     if (op.f == kRestoreMembers) {
       const std::string failure = co_await restore();
@@ -98,10 +112,14 @@ class Members final : public Nemesis {
       done.value = Value(node_names(known_.voters));
       co_return done;
     }
-    std::vector<Wish> wishes = read(op.value);
+    Value::List parts = op.value.items();
+    if (op.f == kCutAndChange) parts.resize(2);
+    std::vector<Wish> wishes = read(parts);
     std::string failure;
     if (under_way_) {
       failure = "another change is under way";
+    } else if (op.f == kCutAndChange) {
+      failure = co_await cut_and_change(wishes.front(), done.value);
     } else if (op.f == kBeginChange) {
       co_await begin(std::move(wishes));
     } else {
@@ -144,8 +162,21 @@ class Members final : public Nemesis {
     return choices[rng.weighted(weights)];
   }
 
-  std::vector<Wish> read(const Value& value) const {
-    const Value::List what = value.items();
+  // One change brings a minority closest to a quorum if the number of voters is odd.
+  std::optional<Op> propose_cut(Rng& rng) const {
+    const std::size_t voters = known_.voters.size();
+    if (!proposes_cuts_ || voters <= kLeastVoters) return std::nullopt;
+    if (!rng.chance(voters % 2 == 1 ? 4 : 1, 8)) return std::nullopt;
+    const NodeId node = rng.pick(victims_);
+    const Change change = contains(known_.voters, node) ? Change::remove : Change::add_voter;
+    if (!power_->can(change)) return std::nullopt;
+    // The others have time to elect a leader, and to write.
+    const std::int64_t lasts_ms = rng.between(3 * election_, 4 * election_) / kMillisecond;
+    return invocation(kCutAndChange,
+                      Value::List{name_of(change), node_name(node), kLeader, lasts_ms});
+  }
+
+  std::vector<Wish> read(const Value::List& what) const {
     if (what.empty() || what.size() % 2 != 0) {
       throw std::runtime_error("changes of members are [what, node, what, node, ...]");
     }
@@ -204,12 +235,76 @@ class Members final : public Nemesis {
     co_return failures;
   }
 
+  // Returns why no node was cut off, or an empty text. Whatever the node answers, the cut was a
+  // fault, and the change may or may not survive it. Writes the names of the nodes into `value`.
+  Task<std::string> cut_and_change(Wish wish, Value& value) {
+    Value::List parts = value.items();
+    auto members = co_await power_->members();
+    if (members) known_ = std::move(*members);
+    const bool takes_vote = takes_a_vote(known_, wish.change, wish.node);
+    if (takes_vote && known_.voters.size() <= kLeastVoters) co_return "too few voters";
+    Nodes side;
+    if (parts[2].text() == kLeader) {
+      const std::optional<NodeId> leader = co_await node_meant(context_, kLeader);
+      if (!leader) co_return "no leader known";
+      side = leaders_side(*leader, wish.change, wish.node, known_.voters);
+    } else {
+      side = *parse_nodes(parts[2].text(), environment_.size());
+    }
+    parts[2] = node_names(side);
+    value = Value(parts);
+    if (takes_vote) due_.insert(wish.node);
+    changed_ = true;
+
+    Nodes others = circle_of(context_, side.front());
+    std::erase_if(others, [&](NodeId node) { return contains(side, node); });
+    context_.cuts->cut(kCutAndChange.name(), components({side, others}));
+    const Result<void> is_cut = co_await environment_.settled();
+    std::vector<Task<Result<void>>> both;
+    both.push_back(heal_after(is_cut ? parts[3].integer() * kMillisecond : 0));
+    if (is_cut) both.push_back(power_->change_through(side.front(), wish.change, wish.node));
+    const auto results = co_await all_of(std::move(both));
+    // No later op heals this cut, and the system must not be blamed for it.
+    if (!results[0])
+      throw std::runtime_error("a cut cannot be healed: " + results[0].error().message);
+    if (!is_cut) co_return is_cut.error().message;
+
+    const std::optional<Leader> leader = co_await context_.target->leader(environment_);
+    if (!leader || contains(side, leader->node)) may_come_late_ = context_.target->has_leader();
+    members = co_await power_->members();
+    if (members) known_ = std::move(*members);
+    co_return "";
+  }
+
+  Task<Result<void>> heal_after(Duration duration) {
+    co_await sleep_until(environment_.clock(), environment_.clock().now() + duration);
+    context_.cuts->heal(kCutAndChange.name());
+    Result<void> healed = co_await environment_.settled();
+    co_return healed;
+  }
+
+  // A change may lie in the log of a deposed leader, where no list shows it, and be committed when
+  // that node is elected again. It is committed or lost for good once one node has led for a while.
+  Task<> await_steady_leader(Time deadline) {
+    Clock& clock = environment_.clock();
+    std::optional<Leader> known;
+    Time since = clock.now();
+    while (clock.now() < deadline && (!known || clock.now() < since + 2 * election_)) {
+      co_await sleep_until(clock, clock.now() + kRetryInterval);
+      const std::optional<Leader> leader = co_await context_.target->leader(environment_);
+      if (leader != known) since = clock.now();
+      known = leader;
+    }
+  }
+
   // Empty if every node is a voter, or why not. Tries as long as it is told no: elections may be
   // under way. It must be so twice, as a change that nobody waits for any more may come late.
   Task<std::string> restore() {
     Clock& clock = environment_.clock();
     while (under_way_) co_await sleep_until(clock, clock.now() + kRetryInterval);
     if (thrown_) std::rethrow_exception(std::exchange(thrown_, nullptr));
+    if (std::exchange(may_come_late_, false))
+      co_await await_steady_leader(clock.now() + 15 * election_);
     const Time deadline = clock.now() + kPatience;
     std::string why;
     bool were_all = false;
@@ -241,26 +336,39 @@ class Members final : public Nemesis {
     return std::nullopt;
   }
 
+  const NemesisContext context_;
+  const bool proposes_cuts_;
+  const Duration election_;  // the usual election timeout
   Environment& environment_;
   const std::unique_ptr<MembershipPower> power_;
   const Nodes victims_;
   std::set<NodeId> due_;       // These must vote in the end: the victims, and all that lost a vote.
   Membership known_;           // as far as was last told
   bool changed_ = false;       // perhaps not every node is a voter
+  bool may_come_late_ = false;  // The other side of a cut has not elected a leader.
   bool under_way_ = false;     // a change that was begun
   std::exception_ptr thrown_;  // by it
 };
 
-}  // namespace
-
-Result<std::unique_ptr<Nemesis>> make_membership(const NemesisContext& context) {
+Result<std::unique_ptr<Nemesis>> make_members(const NemesisContext& context, bool proposes_cuts) {
   auto power = context.target->membership(*context.environment);
   if (power == nullptr) {
     return Error{
         "membership: the members of this target are fixed; or, if it is a folder, its target.json "
         "has no 'members'"};
   }
-  return std::unique_ptr<Nemesis>(std::make_unique<Members>(context, std::move(power)));
+  return std::unique_ptr<Nemesis>(
+      std::make_unique<Members>(context, std::move(power), proposes_cuts));
+}
+
+}  // namespace
+
+Result<std::unique_ptr<Nemesis>> make_membership(const NemesisContext& context) {
+  return make_members(context, context.is_slow);
+}
+
+Result<std::unique_ptr<Nemesis>> make_membership_with_cuts(const NemesisContext& context) {
+  return make_members(context, true);
 }
 
 }  // namespace faultline

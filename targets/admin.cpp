@@ -36,6 +36,18 @@ class HostedMembership final : public MembershipPower {
     co_return result;
   }
 
+  Task<Result<void>> change_through(NodeId asked, Change wanted, NodeId node) override {
+    const AdminRequest request{wanted, node};
+    const Answer answer =
+        co_await environment_.powers().hosting->request(asked, encode(request), kAttemptTimeout);
+    Result<void> result = Error{unconfirmed("no answer")};
+    if (answer.kind != Answer::Kind::answered) co_return result;
+    const Result<AdminResponse> response = decode_admin_response(answer.bytes);
+    const bool is_done = response && response->kind == AdminResponse::Kind::ok;
+    result = is_done ? Result<void>() : Error{"refused"};
+    co_return result;
+  }
+
  private:
   // Follows hints; at most twice as many attempts as there are nodes. It begins with another node
   // each time: not only who leads is asked, also who still believes that it does.

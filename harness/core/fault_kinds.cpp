@@ -33,6 +33,7 @@ class PeriodCollector {
     if (const auto strike = done != nullptr ? Strike::of(*done) : std::nullopt) {
       return add_strike(period, *strike, done->time);
     }
+    period.cuts_links = invoked.f == kCutAndChange;
     if (kind != nullptr && kind->strike == invoked.f.name()) {
       std::set<std::string> nodes = nodes_in(done != nullptr ? done->value : invoked.value);
       // Another set of links, or another fault of packets, takes the place of the one before.
@@ -96,7 +97,13 @@ std::span<const FaultKind> fault_kinds() {
       {"interrupt", "start-interrupt", "stop-interrupt", {}},
       {"compaction", "", "", {"compact"}},
       {"defragmentation", "", "", {"defragment"}},
-      {"membership", "change-members", "restore-members", {"begin-change"}, true, false, true},
+      {"membership",
+       "change-members",
+       "restore-members",
+       {"begin-change", "cut-and-change"},
+       true,
+       false,
+       true},
       {"upgrade", "", "", {"upgrade", "downgrade"}, true, false, true},
   };
   return kKinds;
@@ -161,7 +168,8 @@ Time end_of_back_off(std::span<const FaultPeriod> faults, Time now) {
   Time resend = -1;
   Duration wait = kMinBackOff;
   for (const FaultPeriod& fault : faults) {
-    if (fault.kind == nullptr || !fault.kind->drops_packets || fault.to > now) continue;
+    const bool drops = fault.cuts_links || (fault.kind != nullptr && fault.kind->drops_packets);
+    if (!drops || fault.to > now) continue;
     if (fault.from > to) from = fault.from;
     to = std::max(to, fault.to);
     if (fault.from > resend) {

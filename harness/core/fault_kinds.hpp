@@ -15,6 +15,9 @@
 
 namespace faultline {
 
+// The op of the nemesis `membership` that also cuts links while it lasts.
+inline const Symbol kCutAndChange = Symbol::of("cut-and-change");
+
 struct FaultKind {
   std::string_view name;    // of its nemesis
   std::string_view strike;  // the function after which something stays broken,
@@ -46,6 +49,7 @@ struct FaultPeriod {
   std::optional<std::size_t> completion;
   Time from = 0;     // of the invocation, since it may have struck at once
   Time to = kNever;  // of the completion that healed it
+  bool cuts_links = false;  // It drops packets, though not all faults of its kind do.
 };
 
 // Returns the faults in the order in which they began. Those that did nothing are left out.

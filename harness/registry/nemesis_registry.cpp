@@ -74,7 +74,8 @@ const std::vector<NemesisEntry>& nemeses() {
        make_defragmentation, 33, 2},
       {"membership",
        "removes and adds nodes, takes away their vote, or moves the leadership; sometimes two "
-       "changes at once, and often without waiting until that is done",
+       "changes at once, often without waiting until that is done, or through a leader that was "
+       "just cut off",
        make_membership, 33, 1, 3},
       {"upgrade", "replaces the nodes one by one with the next of --versions", make_upgrade},
   };

@@ -25,6 +25,7 @@
 #include "nemeses/follow_up.hpp"
 #include "nemeses/lag.hpp"
 #include "nemeses/maintenance.hpp"
+#include "nemeses/membership.hpp"
 #include "nemeses/node_fault.hpp"
 #include "nemeses/own_fault.hpp"
 #include "nemeses/point/point_nemesis.hpp"
@@ -149,7 +150,11 @@ Result<std::unique_ptr<Nemesis>> make_nemeses(const TestPlan& plan, Parts& parts
     if (context.victims().empty()) {
       return Error{fmt::format("{}: faults spare every role; use --nemesis none", name)};
     }
-    auto member = entry ? (*entry)->make(context) : make_own_fault(context, name);
+    auto make = entry ? (*entry)->make : nullptr;
+    if (make == make_membership && std::ranges::count(plan.nemeses, "point") > 0) {
+      make = make_membership_with_cuts;
+    }
+    auto member = make != nullptr ? make(context) : make_own_fault(context, name);
     if (!member) return member.error();
     if (const auto* chains = dynamic_cast<const FaultChains*>(member->get())) parts.chains = chains;
     (entry && is_upkeep(**entry) ? upkeep : members).push_back(validating(std::move(*member)));

@@ -94,13 +94,14 @@ bool Excuses::has_read_damaged_data(const std::string& node, Time at) const {
 }
 
 // A removal that seemed to fail may be carried out later, so it counts from its invocation on. The
-// node is back when the op that adds it has ended.
+// node is back when the op that adds it has ended, unless that op asked a leader that was cut off.
 bool Excuses::was_removed(const std::string& node, Time from, Time to) const {
   bool removed = false;
   for (const Op* change : changes_) {
     if (change->time > to || (removed && change->time > from)) break;
     const bool begins = change->type == OpType::invoke;
     if (!begins && is_cure(change->f) && change->error.empty()) removed = false;
+    if (!begins && change->f == kCutAndChange) continue;
     const Value::List words = change->value.items();
     for (std::size_t i = 0; i + 1 < words.size(); i += 2) {
       if (words[i + 1] == Value(node) && begins == (words[i] == Value("remove"))) removed = begins;

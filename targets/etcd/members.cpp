@@ -79,7 +79,32 @@ class EtcdMembers final : public MembershipPower {
     co_return joined;
   }
 
+  Task<Result<void>> change_through(NodeId asked, Change wanted, NodeId node) override {
+    const std::optional<MemberList> list = co_await listed_by(asked);
+    if (!list) co_return Error{"no-answer"};
+    const auto member = list->find(node);
+    const bool removes = wanted == Change::remove && member != list->end();
+    const bool adds = wanted == Change::add_voter && member == list->end();
+    if (!removes && !adds) co_return Error{"it can only remove a member, or add a new one"};
+    HttpRequest request = removes ? removal(member->second.id) : addition(node, false);
+    const HttpAnswer answer =
+        co_await give_command(environment_, options_, asked, std::move(request));
+    Result<void> done = outcome_of(answer);
+    if (done && removes) environment_.powers().processes->kill(node);
+    if (done && adds) done = co_await join(node);
+    co_return done;
+  }
+
  private:
+  static HttpRequest removal(std::uint64_t id) {
+    return about_member("cluster/member/remove", "ID", id);
+  }
+
+  HttpRequest addition(NodeId node, bool learns) const {
+    return {"/v3/cluster/member/add", fmt::format(R"({{"peerURLs":["{}"]{}}})", peer_url(node),
+                                                  learns ? R"(,"isLearner":true)" : "")};
+  }
+
   // Given to who leads, or, if that is the node itself, to another one.
   Task<Result<void>> command(HttpRequest request, NodeId about) {
     const std::vector<Informant> known = co_await informants(environment_, options_);
@@ -93,7 +118,7 @@ class EtcdMembers final : public MembershipPower {
   }
 
   Task<Result<void>> remove(NodeId node, std::uint64_t id) {
-    Result<void> removed = co_await command(about_member("cluster/member/remove", "ID", id), node);
+    Result<void> removed = co_await command(removal(id), node);
     if (removed) environment_.powers().processes->kill(node);
     co_return removed;
   }
@@ -101,9 +126,7 @@ class EtcdMembers final : public MembershipPower {
   // A member's name is made of its URL and the second in which it is added. If it was added and
   // removed in that second already, etcd knows it for one that is gone, and says so.
   Task<Result<void>> add(NodeId node, bool learns) {
-    const HttpRequest request{"/v3/cluster/member/add",
-                              fmt::format(R"({{"peerURLs":["{}"]{}}})", peer_url(node),
-                                          learns ? R"(,"isLearner":true)" : "")};
+    const HttpRequest request = addition(node, learns);
     Result<void> added = co_await command(request, node);
     if (!added && added.error().message == "etcdserver: member not found") {
       Clock& clock = environment_.clock();
@@ -147,16 +170,24 @@ class EtcdMembers final : public MembershipPower {
   Task<std::optional<MemberList>> look() {
     const std::vector<Informant> known = co_await informants(environment_, options_);
     for (const Informant& each : known) {
-      HttpRequest request{"/v3/cluster/member/list", "{}"};  // named: g++ 12 frees it twice
-      const HttpAnswer answer =
-          co_await give_command(environment_, options_, each.node, std::move(request));
-      const json body = body_of(answer);
-      if (!body.is_object() || !body.contains("members") || !body["members"].is_array()) continue;
-      MemberList list;
-      for (const json& member : body["members"]) read(member, list);
-      co_return list;
+      std::optional<MemberList> list = co_await listed_by(each.node);
+      if (list) co_return list;
     }
     co_return std::nullopt;
+  }
+
+  // A node answers from its own data, also if it is cut off.
+  Task<std::optional<MemberList>> listed_by(NodeId node) {
+    HttpRequest request{"/v3/cluster/member/list", "{}"};  // named: g++ 12 frees it twice
+    const HttpAnswer answer =
+        co_await give_command(environment_, options_, node, std::move(request));
+    const json body = body_of(answer);
+    if (!body.is_object() || !body.contains("members") || !body["members"].is_array()) {
+      co_return std::nullopt;
+    }
+    MemberList list;
+    for (const json& member : body["members"]) read(member, list);
+    co_return list;
   }
 
   // Fields at their default are left out: the name of one that has not joined, say.

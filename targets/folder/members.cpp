@@ -47,22 +47,32 @@ class CommandedMembers final : public MembershipPower {
 
   std::string why_no_members() const override { return why_no_members_; }
 
-  // A command that fails may have done it, so it is given once.
   Task<Result<void>> change(Change change, NodeId member) override {
+    const NodeId host = host_for(member);
+    return run_once(asked_.places->fill(command_for(change), host, member), host);
+  }
+
+  // The command runs on that node, which also comes first in each list of nodes. A command without
+  // the member's address may look it up in such a list, so the member then keeps its position.
+  Task<Result<void>> change_through(NodeId asked, Change wanted, NodeId member) override {
+    const Command& command = command_for(wanted);
+    const NodeId fixed = uses_placeholder(command, "member_address") ? kClients : member;
+    return run_once(asked_.places->with_first(asked, fixed).fill(command, asked, member), asked);
+  }
+
+ private:
+  // A command that fails may have done it, so it is given once.
+  Task<Result<void>> run_once(std::vector<std::string> argv, NodeId host) const {
     Result<void> done;  // named: g++ 12 takes the temporary for uninitialized
-    const Command& command = command_for(change);
-    if (command.empty()) {
+    if (argv.empty()) {
       done = Error{"there is no command for it"};
       co_return done;
     }
-    const NodeId host = host_for(member);
-    const auto said =
-        co_await run_on_node(asked_, asked_.places->fill(command, host, member), host);
+    const auto said = co_await run_on_node(asked_, std::move(argv), host);
     if (!said) done = said.error();
     co_return done;
   }
 
- private:
   const Command& command_for(Change change) const {
     static const Command kNone;
     switch (change) {

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
 #include <cassert>
 
 #include "harness/core/tools/assertion_files.hpp"
@@ -24,17 +25,28 @@ Places::Places(const LaunchingPower& launching, int size, std::string folder, st
       roles_(description != nullptr ? roles_of_nodes(*description, size)
                                     : std::vector<const Role*>()) {}
 
+Places Places::with_first(NodeId node, NodeId fixed) const {
+  Places places = *this;
+  places.first_ = node;
+  places.fixed_ = fixed;
+  return places;
+}
+
 std::vector<NodeId> Places::nodes_of(const std::string& role) const {
   std::vector<NodeId> nodes;
   for (NodeId node = 0; node < size_; ++node) {
     if (role.empty() || role_of(node).name == role) nodes.push_back(node);
+  }
+  const auto first = std::ranges::find(nodes, first_);
+  if (first != nodes.end() && first_ != fixed_ && nodes.front() != fixed_) {
+    std::swap(nodes.front(), *first);
   }
   return nodes;
 }
 
 std::string Places::addresses(const std::string& port, NodeId except) const {
   std::string list;
-  for (NodeId node = 0; node < size_; ++node) {
+  for (const NodeId node : nodes_of("")) {
     if (node == except) continue;
     if (!list.empty()) list += ',';
     list += launching_.address(node);

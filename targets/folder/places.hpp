@@ -25,6 +25,10 @@ class Places {
          Settings settings, const TargetDescription* description = nullptr,
          std::string programs = {});
 
+  // Returns a copy in whose lists `node` has changed places with the first node, unless one of the
+  // two is `fixed`.
+  Places with_first(NodeId node, NodeId fixed = kClients) const;
+
   // For a node; asserts that the placeholder is one that the description may have.
   Value value_of(const Placeholder& placeholder, NodeId node) const;
   std::string fill(const Template& text, NodeId node) const;
@@ -62,6 +66,8 @@ class Places {
   const std::string programs_;
   const std::vector<const Role*> roles_;  // by node
   std::map<NodeId, std::string> versions_;
+  NodeId first_ = kClients;  // These two are the arguments of with_first().
+  NodeId fixed_ = kClients;
 };
 
 }  // namespace faultline::folder

@@ -7,6 +7,7 @@
 #include <boost/asio/detached.hpp>
 #include <boost/asio/this_coro.hpp>
 
+#include "harness/core/fault_kinds.hpp"
 #include "harness/run/back_off_wait.hpp"
 #include "tests/harness/run/hosts.hpp"
 #include "tests/harness/verdict/story.hpp"
@@ -172,6 +173,15 @@ TEST(BackOffWait, LastsAsLongAsALongCut) {
   read.time = 43'900 * kMillisecond;
   const Schedule recorded{{}, ScheduledPhase{{read}}};
   EXPECT_EQ(seconds_of_wait(cut(16, 30), &recorded), 13) << "it was recorded with the wait";
+}
+
+TEST(BackOffWait, FollowsOnlyThoseChangesOfMembersThatCutLinks) {
+  const auto end_after = [](const char* f) {
+    Story story = Story().does(kSecond, f).does(2 * kSecond, "restore-members");
+    return end_of_back_off(fault_periods(story.history()), 3 * kSecond);
+  };
+  EXPECT_GT(end_after("cut-and-change"), kSecond);
+  EXPECT_EQ(end_after("change-members"), 0);
 }
 
 }  // namespace

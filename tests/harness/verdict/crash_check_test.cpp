@@ -132,6 +132,15 @@ TEST_F(CrashCheckTest, ABusyMachineLeavesAnExitOpenAndExcusesNoCrash) {
   EXPECT_EQ(check().verdict, Verdict::invalid);
 }
 
+TEST_F(CrashCheckTest, ALeaderThatIsCutOffMayRemoveANodeButDoesNotBringItBack) {
+  story_.does(5 * kSecond, "cut-and-change", Value::List{"remove", "n2", "n1", 3000});
+  story_.does(9 * kSecond, "cut-and-change", Value::List{"add-voter", "n2", "n1 n2", 3000});
+  story_.dies(30 * kSecond, "n2", "was ended by signal 6");
+  EXPECT_EQ(verdict(), "valid: ");
+  story_.dies(31 * kSecond, "n1", "was ended by signal 6");
+  EXPECT_EQ(check().verdict, Verdict::invalid);
+}
+
 TEST_F(CrashCheckTest, ANodeThatWasRemovedMayEndAsItLikes) {
   log("n2",
       "panic: no such member\n\ngoroutine 1 [running]:\n"

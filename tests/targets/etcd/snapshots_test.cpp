@@ -78,14 +78,16 @@ TEST(EtcdTarget, StartsItWithSnapshotsAndTheSettingThatSomeMachinesNeed) {
   ::setenv("ETCD_NAME", "mine", 1);
   EtcdOptions options;
   options.client.port = environment.free_port();
-  options.snapshots = {.every = 300, .catch_up = 20};
+  ASSERT_TRUE(
+      apply_settings(std::vector<std::string>{"snapshots=frequent", "pre-vote=off"}, options));
   environment.run(start(*make_etcd_target(options), environment));
   ::setenv("PATH", path.c_str(), 1);
   ::unsetenv("ETCD_UNSUPPORTED_ARCH");
   ::unsetenv("ETCD_NAME");
   const std::string started = text_of(folder + "/started");
-  EXPECT_THAT(started, HasSubstr("--snapshot-count=300 --compaction-batch-limit=1000 "
-                                 "--snapshot-catchup-entries=20"));
+  EXPECT_THAT(started,
+              HasSubstr("--pre-vote=false --snapshot-count=20 --compaction-batch-limit=1000 "
+                        "--snapshot-catchup-entries=5"));
   EXPECT_THAT(started, HasSubstr("ETCD_UNSUPPORTED_ARCH=riscv64"));
   EXPECT_THAT(started, testing::Not(HasSubstr("ETCD_NAME=")));
 }
