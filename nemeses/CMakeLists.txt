@@ -19,6 +19,7 @@ faultline_library(faultline_nemeses SOURCES
   partition.cpp
   point/aims.cpp
   point/chains.cpp
+  point/plots.cpp
   point/point_nemesis.cpp
   settling.cpp
   stall.cpp

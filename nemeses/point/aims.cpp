@@ -7,8 +7,9 @@
 namespace faultline::point {
 namespace {
 
-constexpr std::array<std::string_view, 5> kAimNames{"rare", "common", "starting", "leader",
-                                                    "successor"};
+constexpr std::array<std::string_view, 8> kAimNames{"rare",         "common",      "starting",
+                                                    "leader",       "successor",   "follower",
+                                                    "first-change", "early-change"};
 
 using Burst = std::vector<const PointCount*>;
 
@@ -64,18 +65,23 @@ void add_snare_for_new(int nodes, Rng& rng, Trap& trap) {
 }  // namespace
 
 Value Search::value() const {
-  return Value::List{kAimNames.at(static_cast<std::size_t>(kind)), nodes, seed};
+  Value::List parts{kAimNames.at(static_cast<std::size_t>(kind)), nodes, seed};
+  if (fault) parts.emplace_back(fault->name());
+  return parts;
 }
 
 std::optional<Search> Search::parse(const Value& value) {
-  const Value::List parts = value.items();
+  Value::List parts = value.items();
+  std::optional<PointFault> fault;
+  if (parts.size() == 4 && parts[3].is_text()) fault = PointFault::named(parts[3].text());
+  if (fault) parts.pop_back();
   if (parts.size() != 3 || !parts[0].is_text() || !parts[1].is_text() || !parts[2].is_integer()) {
     return std::nullopt;
   }
   const auto* const name = std::ranges::find(kAimNames, parts[0].text());
   if (name == kAimNames.end()) return std::nullopt;
-  return Search{static_cast<AimKind>(name - kAimNames.begin()), parts[1].text(),
-                parts[2].integer()};
+  return Search{static_cast<AimKind>(name - kAimNames.begin()), parts[1].text(), parts[2].integer(),
+                fault};
 }
 
 void Aims::look(std::vector<PointCount> points, Time now, Time calm_since) {
@@ -209,6 +215,17 @@ Aims::Wait Aims::draw_leading(AimKind kind, Rng& rng) const {
   return wait;
 }
 
+// When a leader is lost, a node first stores that it is a candidate, another one its vote.
+Aims::Wait Aims::draw_change(AimKind kind, Rng& rng) const {
+  Wait wait{{}, 5 * setup_.election};
+  for (const PointCall call : {PointCall::write, PointCall::sync, PointCall::rename}) {
+    wait.trap.snares.push_back({std::string(name_of(call)), {Effect::power, true}});
+  }
+  wait.trap.quiet = setup_.election / 2;
+  if (kind == AimKind::early_change) wait.trap.count = rng.between(2, 5);
+  return wait;
+}
+
 Aims::Wait Aims::draw(AimKind kind, Occasion occasion, Rng& rng) const {
   Wait wait;
   if (kind == AimKind::leader || kind == AimKind::successor) {
@@ -216,6 +233,10 @@ Aims::Wait Aims::draw(AimKind kind, Occasion occasion, Rng& rng) const {
     // No node stands out if the system has no leader.
     if (wait.trap.snares.empty()) kind = kind == AimKind::leader ? AimKind::common : AimKind::rare;
   }
+  if (kind == AimKind::follower) {
+    wait = {{.snares = {{"send node", {Effect::pause, true}}}}, setup_.election};
+  }
+  if (kind == AimKind::first_change || kind == AimKind::early_change) wait = draw_change(kind, rng);
   if (kind == AimKind::rare) wait = draw_rare(occasion, rng);
   if (kind == AimKind::common || kind == AimKind::starting) {
     const bool is_start = kind == AimKind::starting;

@@ -19,18 +19,25 @@
 namespace faultline::point {
 
 enum class AimKind : std::uint8_t {
-  rare,      // points that are seldom reached, or not yet
-  common,    // points of the steady load
-  starting,  // points of a node that was just started
-  leader,    // messages that only one node sends
-  successor  // the first few of those messages from a node that did not send them before
+  rare,          // points that are seldom reached, or not yet
+  common,        // points of the steady load
+  starting,      // points of a node that was just started
+  leader,        // messages that only one node sends
+  successor,     // the first few of those messages from a node that did not send them before
+  follower,      // the next message of a node that is not the leader
+  first_change,  // the first change of a file, of a kind that the node has not made lately
+  early_change   // one of the first few such changes
 };
 
-// The value of a kStrike that leaves the choice to the search: ["rare", "n1 n3", 4711].
+// The value of a kStrike that leaves the choice to the search: ["rare", "n1 n3", 4711]. The name
+// of a fault may follow, and then only the point is searched for.
 struct Search {
+  static constexpr std::int64_t kSeeds = 1'000'000;
+
   AimKind kind = AimKind::rare;
   std::string nodes;  // that may be hit
   std::int64_t seed = 0;
+  std::optional<PointFault> fault;
 
   Value value() const;
   static std::optional<Search> parse(const Value& value);
@@ -71,6 +78,7 @@ class Aims {
   void add_snare(const Points& points, Occasion occasion, Rng& rng, Trap& trap) const;
   void add_preferred(Rng& rng, Trap& trap) const;
   Wait draw_rare(Occasion occasion, Rng& rng) const;
+  Wait draw_change(AimKind kind, Rng& rng) const;
   Wait draw_leading(AimKind kind, Rng& rng) const;
 
   Setup setup_;

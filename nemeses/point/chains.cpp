@@ -10,8 +10,8 @@ using Step = FaultChains::Step;
 constexpr int kMaxStrikes = 5;
 
 Step strike_step(AimKind kind, const Nodes& nodes, Rng& rng) {
-  constexpr std::int64_t kSeeds = 1'000'000;
-  return {0, invocation(kStrike, Search{kind, node_names(nodes), rng.between(1, kSeeds)}.value())};
+  return {0, invocation(kStrike,
+                        Search{kind, node_names(nodes), rng.between(1, Search::kSeeds)}.value())};
 }
 
 Nodes unstruck_nodes(const ChainState& state) {

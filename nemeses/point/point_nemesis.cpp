@@ -8,12 +8,14 @@
 
 #include "harness/core/point_power.hpp"
 #include "nemeses/point/chains.hpp"
+#include "nemeses/point/plots.hpp"
 
 namespace faultline::point {
 namespace {
 
 // A strike of a schedule waits for this long.
 constexpr Duration kScheduledPatience = 15 * kSecond;
+constexpr std::uint32_t kChainsPerPlot = 6;
 
 struct Comeback {
   NodeId node;
@@ -63,7 +65,12 @@ class PointNemesis final : public Nemesis, public FaultChains {
   std::vector<Symbol> functions() const override { return {kStrike, kRecover}; }
   std::optional<Op> propose(Rng& /*rng*/) const override { return std::nullopt; }
   bool is_in_chain() const override { return next_.has_value(); }
-  Step next_step(Rng& rng) const override { return next_ ? *next_ : first_step(state_, rng); }
+  Step next_step(Rng& rng) const override {
+    if (next_) return *next_;
+    const bool begins_plot =
+        state_.victims.size() >= 3 && rng.split("plot").chance(1, kChainsPerPlot);
+    return begins_plot ? Plot::first_step(state_, rng) : first_step(state_, rng);
+  }
 
   std::string objection(const Op& op) const override {
     if (op.f == kRecover) {
@@ -82,7 +89,8 @@ class PointNemesis final : public Nemesis, public FaultChains {
     if (const std::string why = objection(op); !why.empty()) throw std::runtime_error(why);
     Task<Op> task = op.f == kStrike ? strike(op) : recover(op);
     Op done = co_await std::move(task);
-    next_ = following_step(state_, rng_);
+    next_ = plot_.take_step(state_);
+    if (!next_) next_ = following_step(state_, rng_);
     if (!next_) state_.strikes = 0;
     co_return done;
   }
@@ -122,6 +130,8 @@ class PointNemesis final : public Nemesis, public FaultChains {
       look();
       Aims::Wait wait = aims_.draw(search->kind, occasion(), rng_);
       wait.trap.nodes = *nodes_meant(search->nodes);
+      if (search->kind == AimKind::follower) std::erase(wait.trap.nodes, aims_.leader());
+      for (Trap::Snare& snare : wait.trap.snares) snare.fault = search->fault.value_or(snare.fault);
       return wait;
     }
     const Strike asked = *Strike::parse(value);
@@ -147,6 +157,9 @@ class PointNemesis final : public Nemesis, public FaultChains {
       state_.struck.push_back(
           {node, hit->fault.effect, leads, environment_.clock().now() + hit->delay});
       done.value = hit->value();
+      const std::optional<Search> search = Search::parse(op.value);
+      if (state_.strikes == 0 && search && search->kind == AimKind::follower)
+        plot_ = Plot(state_, rng_);
     } else {
       done.error = Symbol::of("no node got there");
     }
@@ -224,6 +237,7 @@ class PointNemesis final : public Nemesis, public FaultChains {
   PointPower& power_;
   ChainState state_;
   Aims aims_;
+  Plot plot_;
   Rng rng_{0};  // Each Search has a seed, which also decides on the steps up to the next one.
   std::optional<Step> next_;
   std::map<NodeId, NodeId> sides_;  // For each node that is cut off, the isolated node it is with.
