@@ -140,6 +140,16 @@ void draw_processes(const Rng& swarm, const Fields& given, TestPlan& plan) {
   }
 }
 
+// Every fourth seed of the simulator aims its faults at points, in half of the runs without any
+// other fault.
+void draw_simulated_points(Rng rng, const Pool& pool, TestPlan& plan) {
+  constexpr std::uint64_t kSeeds = 4;
+  if (!pool.has_points || traits_of(plan.environment).runs_programs || plan.seed % kSeeds != 0)
+    return;
+  if (rng.chance(1, 2)) plan.nemeses.clear();
+  plan.nemeses.emplace_back(kPointNemesis);
+}
+
 void draw_defaults(const Fields& given, const Pool& pool, TestPlan& plan) {
   const Rng swarm = Rng(plan.seed).split("swarm");
   const auto set = [&](const char* flag, auto& field, auto choices) {
@@ -156,6 +166,7 @@ void draw_defaults(const Fields& given, const Pool& pool, TestPlan& plan) {
   draw_processes(swarm, given, plan);
   if (!given.contains("--nemesis") && !pool.nemeses.empty()) {
     plan.nemeses = draw_nemeses(swarm.split("--nemesis"), pool.nemeses);
+    draw_simulated_points(swarm.split("points"), pool, plan);
   }
   if (!given.contains("--set")) {
     plan.settings = draw_settings(swarm.split("--set"), pool.settings);
