@@ -72,7 +72,10 @@ long Stream::accept(std::shared_ptr<Stream>& accepted) {
 long Stream::connect(const Address& address) {
   if (state_ == State::connected) return -EISCONN;
   if (state_ == State::connecting) return -EALREADY;
-  if (state_ == State::broken && !was_connected_) state_ = State::fresh;  // another try
+  if (state_ == State::broken && !was_connected_) {
+    state_ = State::fresh;  // for another try, once the program knows how the last one ended
+    if (error_ != 0) return -take_error();
+  }
   if (state_ != State::fresh) return -ECONNABORTED;
   if (!exchange_.host_of(address, host_)) return -ENETUNREACH;
   peer_ = address;

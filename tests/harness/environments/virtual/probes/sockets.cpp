@@ -71,6 +71,17 @@ PROBE(AConnectionIsMadeOnceOrRefused) {
   }
 }
 
+// Some clients, such as hiredis, call connect() again to learn how the first call ended.
+PROBE(ASecondConnectReportsThatTheFirstWasRefused) {
+  const Name door = Name::of(bound_socket(SOCK_STREAM));
+  const int client = ::socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK, 0);
+  GIVES(connect_to(client, door), -EINPROGRESS);
+  pollfd asked{client, POLLOUT, 0};
+  GIVES(::poll(&asked, 1, -1), 1);
+  GIVES(connect_to(client, door), -ECONNREFUSED);
+  GIVES(connect_to(client, door), -EINPROGRESS);
+}
+
 PROBE(AListenerThatIsShutDownEndsItsAccept) {
   const int listener = ::socket(AF_INET, SOCK_STREAM, 0);
   GIVES(bind_to(listener, Name::inet("127.0.0.1")) + ::listen(listener, 1), 0);
