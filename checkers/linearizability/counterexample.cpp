@@ -63,6 +63,12 @@ bool replaces(std::string_view later, std::string_view earlier) {
   return true;
 }
 
+// A strike at a point may have left its mark on the node's data, so only another one replaces it.
+bool replaces(const CounterexampleView::Fault& later, const CounterexampleView::Fault& earlier) {
+  if (!earlier.node.empty() || !later.node.empty()) return later.node == earlier.node;
+  return replaces(later.text, earlier.text);
+}
+
 // Returns the events of the operations that the text is about, before its details.
 std::vector<std::size_t> events_told(const CounterexampleView& view) {
   std::vector<std::size_t> events;
@@ -200,7 +206,7 @@ class Text {
       if (fault.is_mark && fault.position < begin) continue;
       if (fault.position < begin) {
         std::erase_if(told, [&](const auto* each) {  // what was lost stays so
-          return each->lost.empty() && replaces(fault.text, each->text);
+          return each->lost.empty() && replaces(fault, *each);
         });
       }
       told.push_back(&fault);

@@ -6,6 +6,7 @@
 
 #include "checkers/model.hpp"
 #include "harness/core/nemesis_op.hpp"
+#include "harness/core/point.hpp"
 #include "harness/core/tools/fault_text.hpp"
 #include "harness/core/tools/utf8.hpp"
 
@@ -25,11 +26,13 @@ std::string text_of(const Op& op) {
   return printable(op.f.name()) + " " + shorten(value, kMost);
 }
 
-// To the fault that did it, or else as one of its own.
-void add_loss(const LostWritesMark& lost, CounterexampleView::Fault own,
+// Adds the loss to the fault that caused it, or else as a fault of its own. `cause` is the function
+// of the latest fault or cure.
+void add_loss(const LostWritesMark& lost, Symbol cause, CounterexampleView::Fault own,
               std::vector<CounterexampleView::Fault>& faults) {
-  const auto fault = std::find_if(faults.rbegin(), faults.rend(),
-                                  [&](const auto& each) { return lost.is_of(each.text); });
+  const auto fault = std::find_if(faults.rbegin(), faults.rend(), [&](const auto& each) {
+    return cause == kStrike || cause == kRecover ? lost.node == each.node : lost.is_of(each.text);
+  });
   if (fault == faults.rend()) {
     own.text = printable(lost.text());
     faults.push_back(std::move(own));
@@ -43,13 +46,23 @@ void add_loss(const LostWritesMark& lost, CounterexampleView::Fault own,
 
 std::vector<CounterexampleView::Fault> faults_until(const History& history, std::size_t end) {
   std::vector<CounterexampleView::Fault> faults;
+  Symbol latest;
   for (const NemesisOp& of : nemesis_ops(history)) {
     if (!of.completion || of.invocation > end) continue;
     // One that was not done yet may have struck: it is told of as soon as it was asked for.
     const std::size_t at = *of.completion <= end ? *of.completion : of.invocation;
     const Op& op = history[*of.completion];
     const bool leads = op.f == f::kLeader;
-    if (const auto lost = LostWritesMark::of(op)) add_loss(*lost, {at, history[at].time}, faults);
+    if (is_fault_or_cure(op)) latest = op.f;
+    if (const auto lost = LostWritesMark::of(op)) {
+      add_loss(*lost, latest, {at, history[at].time}, faults);
+    }
+    if (const std::optional<Strike> strike = Strike::of(op)) {
+      // Until its completion the nemesis has only waited for the point.
+      if (at != *of.completion) continue;
+      faults.push_back({at, op.time, strike->sentence(), false, "", strike->node});
+      continue;
+    }
     if (!leads && !is_fault_or_cure(op)) continue;
     faults.push_back({at, history[at].time, text_of(op), leads});
   }

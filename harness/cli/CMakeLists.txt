@@ -25,6 +25,7 @@ faultline_library(faultline_cli COLD SOURCES
   campaign/campaign_cells.cpp
   campaign/campaign_failures.cpp
   campaign/campaign_page.cpp
+  campaign/campaign_points.cpp
   campaign/campaign_report.cpp
   campaign/campaign_runner.cpp
   campaign/corpus.cpp

@@ -39,6 +39,7 @@ struct CounterexampleView {
     std::string text;
     bool is_mark = false;
     std::string lost = {};  // "n1 lost 3 unsynced writes"
+    std::string node = {};  // that it hit, if it is a strike at a point
   };
   struct Cause {  // what was recorded wrongly, most likely
     std::string text;

@@ -135,6 +135,7 @@ void add_evidence(Json& json, const RunPage& page) {
     json["logs"].push_back({{"name", log.name}, {"omitted", log.omitted}, {"lines", log.lines}});
   }
   json["environment"] = page.environment;
+  json["points"] = page.points;
 }
 
 Json run_json(const RunPage& page) {

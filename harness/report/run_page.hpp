@@ -25,8 +25,13 @@ struct RunPage {
     std::string what;
     std::string told = {};  // both in fewer words, if there are any
     Time struck = kNever;   // when its nemesis said that it had
+    // The node that a strike at a point has hit. `what` is then a whole sentence.
+    std::string node = {};
 
-    std::string exact() const { return what.empty() ? f : f + " " + what; }
+    std::string exact() const {
+      if (!node.empty()) return what;
+      return what.empty() ? f : f + " " + what;
+    }
     std::string text() const { return told.empty() ? exact() : told; }
   };
   static constexpr Duration kTimeless = 1000;
@@ -84,6 +89,7 @@ struct RunPage {
   std::vector<Check> checks;
   std::vector<Log> logs;
   Json environment = Json::object();
+  Json points = Json::array();      // It holds the content of points.json, if the run has that.
   std::string counterexample;       // SVG, or empty: what matters
   std::string linearization;        // SVG, or empty: everything around it
   std::string counterexample_note;  // why there is none, if that needs to be said

@@ -28,6 +28,8 @@ faultline_library(faultline_run SOURCES
   machine_watch.cpp
   op_nodes.cpp
   plan.cpp
+  point_coverage.cpp
+  point_memory.cpp
   reached.cpp
   ready_wait.cpp
   regression.cpp

@@ -278,6 +278,7 @@ Json to_json(const RunRecord& record) {
   if (record.coverage.nodes > 0) json["coverage"] = to_json(record.coverage);
   if (record.first_reached) json["first-reached"] = *record.first_reached;
   if (!record.other_reasons.empty()) json["other-reasons"] = record.other_reasons;
+  if (!record.last_strikes.empty()) json["last-strikes"] = record.last_strikes;
   add_to_json(record.failures, json);
   for (const BrokenRequirement& each : record.broken) {
     json["broken-requirements"].push_back(
@@ -307,6 +308,7 @@ Result<RunRecord> record_from_json(const Json& json, const Campaign& campaign) {
   }
   if (fields.has("first-reached")) fields.read("first-reached", record.first_reached.emplace());
   if (fields.has("other-reasons")) fields.read("other-reasons", record.other_reasons);
+  if (fields.has("last-strikes")) fields.read("last-strikes", record.last_strikes);
   if (auto read = fields.keep(failures_from_json(json))) record.failures = std::move(*read);
   if (fields.has("broken-requirements")) {
     for (const Json& each : *fields.list("broken-requirements")) {
@@ -334,6 +336,7 @@ Result<Merged> merge(std::vector<ShardJournal> journals, Builds builds) {
   Merged merged;
   merged.campaign = journals.front().campaign;
   merged.campaign.shard = {};
+  merged.points.resize(merged.campaign.cells.size());
   std::vector<RunRecord> all;
   for (ShardJournal& journal : journals) {
     std::string why = misfit(journal, journals.front(), builds);
@@ -341,6 +344,10 @@ Result<Merged> merge(std::vector<ShardJournal> journals, Builds builds) {
     const auto add = [](auto& list, const auto& item) {
       if (std::find(list.begin(), list.end(), item) == list.end()) list.push_back(item);
     };
+    if (std::ranges::count(merged.shards, journal.campaign.shard) == 0) {
+      for (std::size_t i = 0; i < journal.points.size(); ++i)
+        merged.points.at(i).add(journal.points[i]);
+    }
     add(merged.shards, journal.campaign.shard);
     add(merged.builds, journal.campaign.build);
     for (RunRecord& record : journal.records) all.push_back(std::move(record));

@@ -14,6 +14,7 @@
 #include "harness/core/result.hpp"
 #include "harness/core/verdict.hpp"
 #include "harness/run/failure.hpp"
+#include "harness/run/point_coverage.hpp"
 #include "harness/run/run_coverage.hpp"
 #include "harness/run/seed_set.hpp"
 
@@ -105,6 +106,7 @@ struct RunRecord {
   std::vector<BrokenRequirement> broken = {};
   // Whether all of its failures are known. This is not stored, as it depends on the file of today.
   bool is_known_failure = false;
+  std::vector<std::string> last_strikes = {};  // before its violation, in words
 
   bool is_new_failure() const { return verdict == Verdict::invalid && !is_known_failure; }
   // Returns whether the run does not fail a build.
@@ -125,6 +127,7 @@ struct ShardJournal {
   std::string place;  // for messages
   Campaign campaign;
   std::vector<RunRecord> records;
+  std::vector<PointCoverage> points = {};  // by cell
 };
 
 // Several put together.
@@ -134,6 +137,7 @@ struct Merged {
   std::vector<RunRecord> doubled;   // those of the same runs that are not among them
   std::vector<Shard> shards;        // that there were, none twice
   std::vector<std::string> builds;  // of the programs, none twice
+  std::vector<PointCoverage> points;  // by cell; a shard that was done twice counts once
 };
 
 // Whether the journals may be of different builds of the program: then a seed need not mean the

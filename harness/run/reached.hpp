@@ -1,12 +1,10 @@
-// Reached: what a run led a cluster to, as far as its nodes' logs and assertions tell: which event
-// came after which, during which fault, and how close a goal was. So two runs can be compared, and
-// one that did something new be told from the many that did not. Of no use for a verdict. A plain
-// value and pure functions.
+// Reached: the state to which a run led a cluster, as far as the assertions of its nodes tell:
+// which outcomes they had, and how close a goal was. So a run that did something new can be told
+// from the many that did not. No verdict depends on it. A plain value and a pure function.
 #pragma once
 
 #include <cstdint>
 #include <optional>
-#include <string>
 #include <vector>
 
 #include "harness/core/op.hpp"
@@ -23,12 +21,6 @@ struct Reached {
   std::optional<double> score = std::nullopt;
   friend bool operator==(const Reached&, const Reached&) = default;
 };
-
-// The lines of a node, each "SECONDS TEXT"; what has no time is left out.
-using NodeLog = std::vector<std::string>;
-
-// In the order of their times, nothing twice; until all is healed.
-std::vector<Reached> reached_in(const std::vector<NodeLog>& logs, const History& history);
 
 // Returns the outcomes of assertions and the steps of their guidance, as far as they have a time
 // before all was healed.

@@ -41,6 +41,7 @@ class Shrinker {
       drop_final_phase();
       drop_keys();
       drop_faults();
+      strike_sooner();
       drop_ops();
       merge_processes();
       drop_nodes();
@@ -163,6 +164,13 @@ class Shrinker {
   }
   void drop_ops() {
     drop("drop ops", [](const Op& op) { return !op.is_nemesis(); });
+  }
+
+  // A strike that waits for the 40th write needs 39 writes before it, which could not be dropped.
+  void strike_sooner() {
+    for (std::size_t i = 0; i < best_.schedule.main.ops.size(); ++i) {
+      if (auto sooner = with_first_visit(best_, i)) accept("strike sooner", std::move(*sooner));
+    }
   }
 
   void merge_processes() {

@@ -5,6 +5,7 @@
 #include <optional>
 #include <utility>
 
+#include "harness/core/point.hpp"
 #include "harness/run/op_nodes.hpp"
 
 namespace faultline {
@@ -164,6 +165,17 @@ ScheduledTest with_nodes(const ScheduledTest& test, const std::set<NodeId>& kept
   };
   ScheduledTest result = with_names(test, renaming);
   result.plan.nodes = static_cast<int>(kept.size());
+  return result;
+}
+
+std::optional<ScheduledTest> with_first_visit(const ScheduledTest& test, std::size_t position) {
+  const Op& op = test.schedule.main.ops[position];
+  if (!op.is_nemesis() || op.f != kStrike) return std::nullopt;
+  Result<Strike> strike = Strike::parse(op.value);
+  if (!strike || strike->count == 1) return std::nullopt;
+  strike->count = 1;
+  ScheduledTest result = test;
+  result.schedule.main.ops[position].value = strike->value();
   return result;
 }
 

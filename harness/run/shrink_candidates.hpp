@@ -4,6 +4,7 @@
 
 #include <functional>
 #include <map>
+#include <optional>
 #include <set>
 #include <vector>
 
@@ -34,6 +35,10 @@ ScheduledTest merged(const ScheduledTest& test, int from, int to);
 std::vector<NodeId> nodes_by_use(const ScheduledTest& test);
 // Without the other nodes; faults do without them, too.
 ScheduledTest with_nodes(const ScheduledTest& test, const std::set<NodeId>& kept);
+
+// Returns the test in which the strike at this position of the main phase hits its point the first
+// time that the node gets there. Returns nullopt if it does so already, or if the op is no strike.
+std::optional<ScheduledTest> with_first_visit(const ScheduledTest& test, std::size_t position);
 
 // Between an op of the main phase and the one before it; before the first one: since 0.
 Duration gap_before(const ScheduledTest& test, std::size_t position);

@@ -9,6 +9,7 @@
 
 #include "harness/core/fault_kinds.hpp"
 #include "harness/core/nemesis_op.hpp"
+#include "harness/core/point.hpp"
 #include "harness/serve/tally.hpp"
 
 namespace faultline::serve {
@@ -87,11 +88,16 @@ class Look {
       if (!strikes && (kind.cure.empty() || event.f != kind.cure)) continue;
       is_known = true;
       Fault& fault = faults_[kind.name];
+      const Result<Strike> at_point = op.f == kStrike ? Strike::parse(event.value) : Error{};
+      if (at_point && !strikes_node(at_point->fault.effect)) {  // It is over with the call.
+        ++fault.strikes;
+        continue;
+      }
       fault.open = strikes;
       fault.time = event.time;
       if (!strikes) continue;
       ++fault.strikes;
-      fault.what = plain(event.value);
+      fault.what = at_point ? at_point->sentence() : plain(event.value);
     }
     if (is_known || !is_fault_or_cure(op)) return;
     Fault& fault = faults_[event.f];  // over at once: a restart, a change of members

@@ -17,6 +17,7 @@ faultline_library(faultline_session COLD SOURCES
   report_json.cpp
   run_check.cpp
   run_events.cpp
+  run_points.cpp
   schedule_file.cpp
   scratch_folder.cpp
   single_run.cpp

@@ -18,6 +18,7 @@
 #include "harness/session/repeat_arguments.hpp"
 #include "harness/session/report_json.hpp"
 #include "harness/session/run_check.hpp"
+#include "harness/session/run_points.hpp"
 #include "harness/session/schedule_file.hpp"
 #include "harness/session/version.hpp"
 #include "harness/store/evidence_file.hpp"
@@ -146,6 +147,8 @@ Result<Judgement> judge(const TestPlan& plan, const RunDirectory& run, RecordedH
   judgement.notes = std::move(history.notes);
   std::ranges::move(checked->notes, std::back_inserter(judgement.notes));
   judgement.report = std::move(checked->report);
+  judgement.last_strikes = last_strikes(history.ops, judgement.report);
+  add_to_evidence(judgement.last_strikes, judgement.report);
   judgement.idle_faults = std::move(checked->idle_faults);
   judgement.proved = std::any_of(judgement.report.parts.begin(), judgement.report.parts.end(),
                                  [&](const Report& part) {

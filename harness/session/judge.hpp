@@ -24,6 +24,7 @@ struct Judgement {
   Report report;
   std::size_t events = 0;  // in the history
   std::vector<std::string> notes;
+  std::vector<std::string> last_strikes;            // before the violation; see run_points.hpp
   std::map<std::string, std::int64_t> idle_faults;  // that did nothing, by kind
   bool proved = false;  // there is evidence for the verdict
   std::string unsaved;  // why the results could not be written; empty if they were

@@ -10,6 +10,7 @@
 
 #include "harness/core/fault_kinds.hpp"
 #include "harness/core/node_marks.hpp"
+#include "harness/core/point.hpp"
 #include "harness/session/interruption.hpp"
 #include "harness/verdict/injected_faults.hpp"
 
@@ -82,7 +83,9 @@ void RunProgress::see(const Op& op) {
   if (terminal_ && interrupted() && !std::exchange(stops_, true)) tell_that_it_stops();
   const bool is_done = op.is_nemesis() && op.type != OpType::invoke;
   if (const FaultKind* const kind = is_done ? fault_kind_of(op.f) : nullptr) {
-    if (op.f.name() == kind->strike && op.error.empty()) faults_.insert(kind->name);
+    const std::optional<Strike> strike = Strike::of(op);
+    const bool lasts = op.error.empty() && (!strike || strikes_node(strike->fault.effect));
+    if (op.f.name() == kind->strike && lasts) faults_.insert(kind->name);
     if (op.f.name() == kind->cure) faults_.erase(kind->name);
   }
   constexpr std::int64_t kLookEvery = 64;  // events between two looks at the watch

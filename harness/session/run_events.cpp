@@ -13,6 +13,7 @@
 #include "harness/core/fault_kinds.hpp"
 #include "harness/core/nemesis_op.hpp"
 #include "harness/core/node_marks.hpp"
+#include "harness/core/point.hpp"
 #include "harness/core/tools/fault_text.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/core/upgrade_op.hpp"
@@ -29,9 +30,16 @@ std::string text_of(const Value& value) {
   return text;
 }
 
+// A strike begins with its completion: until then the nemesis has only waited for the point.
+RunPage::Fault band_of(const Strike& strike, Time at, Time healed) {
+  const Time end = strikes_node(strike.fault.effect) ? healed : at + strike.delay;
+  return {at, end, strike.fault.name(), kStrike.name(), strike.sentence(), "", at, strike.node};
+}
+
 RunPage::Fault band_of(const History& history, const FaultPeriod& period) {
   const Op& invoked = history[period.invocation];
   const Op& last = history[period.completion.value_or(period.invocation)];
+  if (const auto strike = Strike::of(last)) return band_of(*strike, last.time, period.to);
   const std::string f = printable(invoked.f.name());
   RunPage::Fault fault{period.from, period.to, f, f, text_of(last.value)};
   fault.told = told_by_links(last).value_or("");
@@ -46,16 +54,32 @@ RunPage::Fault band_of(const History& history, const FaultPeriod& period) {
   return fault;
 }
 
-// Shows the loss with the latest of these faults that ended the node.
-void add_lost_writes(const LostWritesMark& lost, Time at, std::vector<RunPage::Fault>& faults) {
+// Shows the loss with the latest of these faults that ended the node. `cause` is the function of
+// the latest fault or cure.
+void add_lost_writes(const LostWritesMark& lost, Symbol cause, Time at,
+                     std::vector<RunPage::Fault>& faults) {
   const std::string text = printable(lost.text());
-  const auto fault = std::find_if(faults.rbegin(), faults.rend(),
-                                  [&](const auto& each) { return lost.is_of(each.text()); });
+  const auto fault = std::find_if(faults.rbegin(), faults.rend(), [&](const auto& each) {
+    return cause == kStrike || cause == kRecover ? lost.node == each.node : lost.is_of(each.text());
+  });
   if (fault != faults.rend()) {
     fault->what += " (" + text + ")";
   } else {
     faults.push_back({at, at, kLostWrites.name(), kLostWrites.name(), text});
   }
+}
+
+// Returns a strike that stops its node as the plain kill or pause that it amounts to, and the
+// recovery from it as a resumption. Returns any other op as it is.
+Op as_plain_fault(Op op) {
+  if (op.f == kRecover) op.f = Symbol::of("resume");
+  const std::optional<Strike> strike = Strike::of(op);
+  if (!strike) return op;
+  const Effect effect = strike->fault.effect;
+  if (effect == Effect::kill || effect == Effect::power) op.f = Symbol::of("kill");
+  if (effect == Effect::pause) op.f = Symbol::of("pause");
+  op.value = strike->node;
+  return op;
 }
 
 // A node's clock: it goes `permille` thousandths as fast as it should since `since`.
@@ -81,11 +105,16 @@ std::vector<RunPage::Fault> faults_of(const History& history) {
   const std::vector<FaultPeriod> periods = fault_periods(history);
   auto period = periods.begin();
   std::vector<RunPage::Fault> faults;
+  Symbol latest;
   for (const NemesisOp& op : nemesis_ops(history)) {
     const Op& invoked = history[op.invocation];
-    if (const auto lost = LostWritesMark::of(invoked)) add_lost_writes(*lost, invoked.time, faults);
+    if (is_fault_or_cure(invoked.f)) latest = invoked.f;
+    if (const auto lost = LostWritesMark::of(invoked)) {
+      add_lost_writes(*lost, latest, invoked.time, faults);
+    }
     if (period != periods.end() && period->invocation == op.invocation) {
-      faults.push_back(band_of(history, *period++));
+      if (op.completion || invoked.f != kStrike) faults.push_back(band_of(history, *period));
+      ++period;
     }
   }
   return faults;
@@ -139,7 +168,7 @@ std::vector<RunPage::Leader> leaders_of(const History& history) {
   bool paused = false;  // the last of them
   for (const NemesisOp& of : nemesis_ops(history)) {
     if (!of.completion) continue;
-    const Op& op = history[*of.completion];
+    const Op op = as_plain_fault(history[*of.completion]);
     const Value::List named = op.value.items();
     const auto nodes = named.empty() ? std::set<std::string>() : nodes_in(named.front());
     const bool is_its = !leaders.empty() && nodes.contains(leaders.back().node);

@@ -14,14 +14,17 @@
 #include <vector>
 
 #include "harness/core/errors.hpp"
+#include "harness/core/point_power.hpp"
 #include "harness/registry/registry.hpp"
 #include "harness/registry/upgrade_plans.hpp"
 #include "harness/run/environment_traits.hpp"
+#include "harness/run/point_memory.hpp"
 #include "harness/session/full_paths.hpp"
 #include "harness/session/interruption.hpp"
 #include "harness/session/kept_data.hpp"
 #include "harness/session/recorded_run.hpp"
 #include "harness/session/run_check.hpp"
+#include "harness/session/run_points.hpp"
 #include "harness/session/schedule_file.hpp"
 #include "harness/session/scratch_folder.hpp"
 #include "harness/session/version.hpp"
@@ -108,18 +111,25 @@ Parts assemble_for(const TestPlan& plan, const Schedule* schedule) {
 }
 
 // Runs the test and gives every event to `record`; whatever it started has ended when the parts do.
-Result<void> carry_out(const TestPlan& plan, const Schedule* schedule, Parts& parts,
-                       const RunDirectory* run, const std::function<void(const Op&)>& record) {
+// Returns the points that the nodes reached, if they were counted.
+Result<PointCoverage> carry_out(const TestPlan& plan, const Schedule* schedule, Parts& parts,
+                                const RunDirectory* run,
+                                const std::function<void(const Op&)>& record) {
   LookOut look_out(plan, *parts.workload);
+  std::vector<Strike> strikes;
   RunHooks hooks;
   if (run != nullptr) use_kept_data(plan, *run, parts, hooks);
   hooks.record = [&](const Op& op) {
     record(op);
     look_out.see(op);
+    if (std::optional<Strike> strike = Strike::of(op)) strikes.push_back(std::move(*strike));
   };
   hooks.should_stop = [&] { return look_out.should_stop(); };
   hooks.started = watch_signals;  // until then they may end us at once: nothing outlives us
-  return run_test(plan, parts, hooks, schedule);
+  if (const Result<void> done = run_test(plan, parts, hooks, schedule); !done) return done.error();
+  auto* const power = dynamic_cast<PointPower*>(parts.environment->powers().processes);
+  if (power == nullptr || !counts_points(plan)) return PointCoverage();
+  return PointCoverage::of(power->points(), strikes);
 }
 
 std::string with_place_of_logs(const std::string& why, const RunDirectory& run) {
@@ -147,6 +157,7 @@ Tally record_run(const TestPlan& plan, const Schedule* schedule, const RunDirect
       progress.see(op);
     });
     if (!done) throw SystemError(with_place_of_logs(done.error().message, run));
+    if (done->runs > 0) require(run.write_json(kPointsFile, to_json(*done)));
   } catch (...) {
     keep_what_there_is();
     throw;
@@ -257,18 +268,16 @@ void run_in_memory(const TestPlan& plan, const Schedule* schedule, const std::st
     const RunDirectory run = begin_run(plan, folder.path(), schedule);
     result.tally = record(plan, schedule, run);
     result.history = read_history(run);
+    result.points = stored_points(run);
     result.report = require<UsageError>(check_run(plan, result.history, &run, watch)).report;
     return;
   }
   {
     Parts parts = assemble_for(plan, schedule);
-    require(carry_out(plan, schedule, parts, nullptr, [&](const Op& op) {
+    result.points = require(carry_out(plan, schedule, parts, nullptr, [&](const Op& op) {
       result.history.push_back(op);
       result.tally.add(op);
     }));
-    for (NodeId node = 0; node < parts.environment->size(); ++node) {
-      result.node_logs.push_back(parts.environment->node_log(node));
-    }
   }
   result.report = require<UsageError>(check_run(plan, result.history, nullptr, watch)).report;
 }

@@ -11,7 +11,7 @@
 
 #include "harness/core/op.hpp"
 #include "harness/run/plan.hpp"
-#include "harness/run/reached.hpp"
+#include "harness/run/point_coverage.hpp"
 #include "harness/run/schedule.hpp"
 #include "harness/session/judge.hpp"
 #include "harness/session/progress.hpp"
@@ -39,7 +39,7 @@ struct RunInMemory {
   History history;
   Report report;  // as of judge()
   Tally tally;
-  std::vector<NodeLog> node_logs = {};  // in sim
+  PointCoverage points = {};
 };
 
 // The first half of run_stored(), for `faultline record`: what is to be run is in the directory.

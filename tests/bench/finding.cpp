@@ -30,7 +30,7 @@ process: making the plan, running, checking, finding the core. Runs are kept in 
 "Shown by": the checker that says invalid and, if it gives a core, which op of the core was the
 last to complete: the one that cannot be explained.
 
-With --guided runs are chosen as by `faultline campaign --guided --jobs 1`, anew in each search.
+As in a campaign, later runs of a search prefer the points that earlier ones have not hit.
 
 With --correct N every target is run N times without bugs. A false alarm is a run that is invalid.
 )";
@@ -48,7 +48,6 @@ struct Options {
   int correct = 0;
   int jobs = 2;
   bool plain = false;
-  bool guided = false;
   std::string with;
   bool method = false;
   std::string file;
@@ -70,27 +69,23 @@ std::vector<Search> searches(const Options& options) {
         all.push_back({{std::string(target.name), std::string(bug.name)},
                        seed,
                        options.most_runs,
-                       options.with,
-                       options.guided});
+                       options.with});
       }
     }
   }
   return all;
 }
 
-// Every run is a search of its own, so that an alarm does not end them; but guided ones need others
-// to learn from.
+// Every run is a search of its own, so that an alarm does not end them.
 std::vector<Search> correct_runs(const Options& options) {
   std::vector<Search> all;
   for (const TargetEntry& target : targets()) {
     if (target.program == nullptr || !wanted(options.targets, target.name)) continue;
-    const int runs = options.guided ? kChunk : 1;
-    for (int i = 0; i < options.correct; i += runs) {
+    for (int i = 0; i < options.correct; ++i) {
       all.push_back({{std::string(target.name), ""},
                      kSeedsOfCorrect + static_cast<std::uint64_t>(i),
-                     runs,
-                     options.with,
-                     options.guided});
+                     1,
+                     options.with});
     }
   }
   return all;
@@ -145,7 +140,7 @@ std::vector<BugRow> find_bugs(const Options& options) {
 
 std::vector<CorrectRow> run_correct(const Options& options) {
   std::vector<CorrectRow> rows;
-  carry_out(correct_runs(options), options.guided ? 1 : kChunk, options.jobs,
+  carry_out(correct_runs(options), kChunk, options.jobs,
             [&](const Search& each, const Found& found) {
               auto row = std::ranges::find(rows, each.quarry.target, &CorrectRow::target);
               if (row == rows.end()) row = rows.insert(rows.end(), {each.quarry.target, 0, 0, {}});
@@ -178,7 +173,6 @@ int run(int argc, char** argv) {
       ->check(CLI::Range(1, 1'000))
       ->capture_default_str();
   app.add_flag("--plain", options.plain, "without swarm: the same mix for every seed");
-  app.add_flag("--guided", options.guided, "as campaign --guided");
   app.add_option("--with", options.with, "more options of faultline test: '--nodes 3'");
   app.add_option("--markdown", options.file, "also write the table to this file");
   app.add_flag("--method", options.method, "say what is measured, and how");

@@ -9,7 +9,7 @@
 #include <optional>
 
 #include "harness/cli/plan_options.hpp"
-#include "harness/run/guide.hpp"
+#include "harness/run/point_memory.hpp"
 #include "harness/session/repeat_arguments.hpp"
 #include "harness/session/single_run.hpp"
 
@@ -81,12 +81,12 @@ Found search(const Search& what) {
   Found found;
   const auto begin = std::chrono::steady_clock::now();
   const double cpu = cpu_seconds();
-  Guide guide;
+  PointMemory points;
   for (int i = 0; i < what.most_runs && !found.caught; ++i) {
     TestPlan plan = plan_of(what, what.first_seed + static_cast<std::uint64_t>(i));
-    if (what.guided) plan = guide.next(plan);
+    points.begin(plan.seed, plan);
     const RunInMemory run = run_in_memory(plan);
-    if (what.guided) guide.learn(plan, reached_in(run.node_logs, run.history));
+    points.end(plan.seed, run.points);
     ++found.runs;
     if (!run.history.empty()) found.virtual_seconds += to_seconds(run.history.back().time);
     if (run.report.verdict == Verdict::valid) continue;

@@ -21,7 +21,6 @@ struct Search {
   std::uint64_t first_seed = 1;
   int most_runs = 1;
   std::string options;  // more of `faultline test`: "--no-swarm --nodes 3"
-  bool guided = false;
 };
 
 // What came of a search.

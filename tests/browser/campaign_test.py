@@ -47,6 +47,20 @@ class Pages(ReportTest):
         self.assertIn(f"seed {slowest['seed']}, ", self.rows("slowest")[0][0])
         self.browser.keep("campaign-valid-1280")
 
+    def test_points_are_listed_with_the_rarest_first(self):
+        campaign = Campaign("points", "--nemesis", "point", "--seeds", "1-4", code=0)
+        file = campaign.path / "campaign-points.json"
+        cells = json.loads(file.read_text(encoding="utf-8"))
+        hostile = "sync <img/src=x/onerror=alert(1)></script>"
+        cells[0]["points"][-1].update(name=hostile, slots=0, hits={"eio": 2})
+        file.write_text(json.dumps(cells), encoding="utf-8")
+        runs.program("report", str(campaign.path))
+        self.open_page(campaign.url)
+        rows = self.rows("points")
+        self.assertEqual(len(rows), len(cells[0]["points"]))
+        self.assertEqual((rows[0][0], rows[0][4]), (hostile, "eio\u00a0\u00d72"))
+        self.browser.keep("campaign-points-1280")
+
     def test_an_invalid_campaign_leads_to_its_reports(self):
         made = invalid()
         self.open_page(made.url)

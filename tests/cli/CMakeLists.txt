@@ -89,6 +89,9 @@ set_tests_properties(faults PROPERTIES LABELS integration TIMEOUT 600 COST 200)
 python_test(seeds seeds_test.py -v $<TARGET_FILE:faultline>)
 python_test(cut_leader cut_leader_test.py -v $<TARGET_FILE:faultline>)
 set_tests_properties(seeds cut_leader PROPERTIES LABELS integration TIMEOUT 600 COST 20)
+# What runs and campaigns remember and show of points.
+python_test(point_search point_search_test.py -v $<TARGET_FILE:faultline>)
+set_tests_properties(point_search PROPERTIES LABELS integration TIMEOUT 600 COST 40)
 # The field `programs` and its installers, and the trial of `doctor --target`.
 python_test(programs programs_test.py -v $<TARGET_FILE:faultline>)
 python_test(trial trial_test.py -v $<TARGET_FILE:faultline>)

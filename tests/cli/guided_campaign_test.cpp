@@ -8,6 +8,7 @@
 
 #include "harness/cli/campaign/corpus.hpp"
 #include "harness/cli/plan_options.hpp"
+#include "harness/session/repeat_arguments.hpp"
 #include "tests/cli/program.hpp"
 
 namespace faultline {
@@ -88,66 +89,79 @@ std::vector<json> runs_in(const fs::path& directory) {
   return runs;
 }
 
+// Simulated nodes state no assertions, so the corpus is written here: each run of a campaign with
+// these options has reached something of its own after two seconds. `more` is added to each run.
+void write_corpus(const Program& program, const std::string& options,
+                  const std::string& more = "") {
+  program.run("campaign --keep-going --seeds 1-10 --dir first " + options);
+  const json header = json::parse(lines_of(slurp(program.path("first/campaign.jsonl"))).front());
+  Corpus corpus(program.path("corpus"));
+  for (const json& run : runs_in(program.path("first"))) {
+    const TestPlan plan = cli::plan_of(run.at("repeat").get<std::string>() + more);
+    corpus.add({header.at("cells").at(0).at("options"), {plan, {{plan.seed, 2 * kSecond, 0}}}});
+  }
+}
+
+std::vector<json> branched_runs_in(const fs::path& directory) {
+  std::vector<json> runs = runs_in(directory);
+  std::erase_if(runs, [](const json& run) {
+    return cli::plan_of(run.at("repeat").get<std::string>()).branches.empty();
+  });
+  return runs;
+}
+
+TEST(GuidedCampaign, WithoutAssertionsItHasTheRunsOfAPlainOne) {
+  const Program program;
+  const Ended ended = program.run(kGuided + "--nemesis point --seeds 1-14 --dir a");
+  EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
+  EXPECT_THAT(ended.out, HasSubstr("no node stated an assertion"));
+  EXPECT_THAT(branched_runs_in(program.path("a")), IsEmpty());
+  EXPECT_THAT(slurp(program.path("a/campaign.jsonl")), HasSubstr("--prefer"));
+}
+
 TEST(GuidedCampaign, TheSameSeedsGiveTheSameRuns) {
   const Program program;
-  const Ended ended = program.run(kGuided + "--seeds 1-40 --jobs 1 --dir a");
+  write_corpus(program, "--time-limit 10");
+  program.write("corpus/torn.json", "{\"faultline\":\"guided-r");
+  const std::string command = kGuided + "--seeds 11-40 --jobs 1 --corpus corpus --dir ";
+  const Ended ended = program.run(command + "a");
   EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
-  EXPECT_THAT(ended.out, HasSubstr("different things reached"));
-  EXPECT_EQ(program.run(kGuided + "--seeds 1-40 --jobs 1 --dir b").code, 0);
-  const std::vector<json> runs = runs_in(program.path("a"));
-  EXPECT_EQ(runs, runs_in(program.path("b")));
-  const auto branched = std::ranges::count_if(runs, [](const json& run) {
-    return run.at("repeat").get<std::string>().find("--branches") != std::string::npos;
-  });
-  EXPECT_GT(branched, 5);
-  EXPECT_GT(runs.front().at("first-reached"), 10);
-
-  // A later campaign learns from it, whoever has spoilt a part.
-  program.write("a/corpus/torn.json", "{\"faultline\":\"guided-r");
-  const Ended later = program.run(kGuided + "--seeds 41-50 --corpus a/corpus --dir c");
-  EXPECT_EQ(later.code, 0) << later.out << later.err;
-  EXPECT_THAT(later.err, HasSubstr("a/corpus/torn.json: left out: expected a run of a guided"));
-  EXPECT_LT(runs_in(program.path("c")).front().at("first-reached"),
-            runs.front().at("first-reached"));
-  EXPECT_FALSE(fs::exists(program.path("c/corpus")));
+  EXPECT_THAT(ended.out, HasSubstr("10 different things reached"));
+  EXPECT_THAT(ended.err, HasSubstr("corpus/torn.json: left out: expected a run of a guided"));
+  EXPECT_EQ(program.run(command + "b").code, 0);
+  EXPECT_EQ(runs_in(program.path("a")), runs_in(program.path("b")));
+  EXPECT_GT(branched_runs_in(program.path("a")).size(), 5U);
+  EXPECT_FALSE(fs::exists(program.path("a/corpus")));
 }
 
 // Such as one that is copied from elsewhere, or written by hand.
 TEST(GuidedCampaign, ForeignRunsChangeNothingInWhatIsTested) {
   const Program program;
-  ASSERT_EQ(program.run(kGuided + "--seeds 1-10 --jobs 1 --dir a").code, 0);
-  fs::create_directory(program.path("foreign"));
-  for (const auto& file : fs::directory_iterator(program.path("a/corpus"))) {
-    json run = json::parse(slurp(file.path()));
-    run["test"] = run["test"].get<std::string>() + " --no-agreement --recovery-bound 1000";
-    program.write("foreign/" + file.path().filename().string(), run.dump());
-  }
-  ASSERT_EQ(program.run(kGuided + "--seeds 11-30 --jobs 1 --corpus foreign --dir b").code, 0);
-  for (const json& run : runs_in(program.path("b"))) {
-    EXPECT_THAT(run.at("repeat").get<std::string>(), Not(HasSubstr("--no-agreement"))) << run;
-  }
+  write_corpus(program, "--time-limit 10", " --no-agreement --recovery-bound 1000");
+  ASSERT_EQ(program.run(kGuided + "--seeds 11-30 --jobs 1 --corpus corpus --dir b").code, 0);
+  EXPECT_THAT(slurp(program.path("b/campaign.jsonl")), Not(HasSubstr("--no-agreement")));
 }
 
-TEST(GuidedCampaign, WhatItFindsCanBeReplayedAndRepeated) {
+// Most runs of this corpus had pairs to prefer, which their branches must keep.
+TEST(GuidedCampaign, ItsRunsCanBeReplayedAndRepeated) {
   const Program program;
-  const Ended ended = program.run(
-      "campaign --guided --keep-going --jobs 1 --bug stale-read --seeds 1-100 --dir c "
-      "--time-limit 10");
-  EXPECT_EQ(ended.code, 1) << ended.out << ended.err;
-  int branched = 0;
-  std::istringstream in(slurp(program.path("c/campaign.jsonl")));
-  for (std::string line; std::getline(in, line);) {
-    const json run = json::parse(line);
-    if (run.value("verdict", "") != "invalid") continue;
+  write_corpus(program, "--time-limit 10 --nemesis point");
+  const Ended ended =
+      program.run(kGuided + "--nemesis point --keep-all --seeds 11-22 --corpus corpus --dir c");
+  EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
+  const std::vector<json> branched = branched_runs_in(program.path("c"));
+  ASSERT_THAT(branched, Not(IsEmpty()));
+  const std::string first = slurp(program.path("first/campaign.jsonl"));
+  for (const json& run : branched) {
     const std::string repeat = run.at("repeat");
-    if (repeat.find("--branches") == std::string::npos || ++branched > 3) continue;
-    const std::string kept = "c/" + run.at("kept").get<std::string>();
-    EXPECT_EQ(program.run(repeat).code, 1) << repeat;
+    TestPlan origin = cli::plan_of(repeat);
+    origin.branches.clear();
+    EXPECT_THAT(first, HasSubstr(json(repeat_arguments(origin)).dump()));
+    const std::string kept = "c/runs/seed-" + run.at("seed").dump() + "/latest";
+    EXPECT_EQ(program.run(repeat).code, 0) << repeat;
     EXPECT_EQ(slurp(program.path(kept) / "history.jsonl"), slurp(program.latest("history.jsonl")));
-    EXPECT_EQ(program.run("replay " + kept).code, 1) << repeat;
-    EXPECT_EQ(program.run("replay --from-schedule " + kept).code, 1) << repeat;
+    EXPECT_EQ(program.run("replay --from-schedule " + kept).code, 0) << repeat;
   }
-  EXPECT_GE(branched, 1);
 }
 
 TEST(GuidedCampaign, IsForSim) {

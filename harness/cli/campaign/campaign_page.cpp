@@ -51,6 +51,7 @@ Json json_of(const Campaign& campaign, const RunRecord& record, const fs::path& 
           {"seed", std::to_string(record.seed)},  // a page's numbers end at 2^53
           {"verdict", to_string(record.verdict)},
           {"reason", shortened_for_page(failure_text(record))},
+          {"strikes", record.last_strikes},
           {"ops", record.ops},
           {"seconds", record.seconds},
           {"link", link_to(record.kept, folder)},
@@ -207,6 +208,17 @@ Json growth(const std::vector<RunRecord>& records) {
   return points;
 }
 
+// Returns the points of each cell whose runs have counted them.
+Json points_by_cell(const CampaignState& state) {
+  Json cells = Json::array();
+  for (std::size_t i = 0; i < state.points.size(); ++i) {
+    if (state.points[i].runs == 0) continue;
+    cells.push_back(to_json(state.points[i]));
+    if (state.points.size() > 1) cells.back()["cell"] = state.campaign.cells[i].name;
+  }
+  return cells;
+}
+
 // Returns, for each cell, the command of a campaign with that cell alone.
 Json commands_of_cells(const Campaign& campaign) {
   Json commands = Json::array();
@@ -288,6 +300,7 @@ std::string campaign_page(const CampaignState& state, const fs::path& folder) {
             {"failures", failures(state, folder)},
             {"slowest", slowest(state, folder)},
             {"coverage", coverage.json()},
+            {"points", points_by_cell(state)},
             {"growth", growth(state.records)},
             {"ops_by_outcome", coverage.outcomes()}};
   json["summary"].erase("causes");  // the page has its own

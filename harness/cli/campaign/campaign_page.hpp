@@ -21,6 +21,7 @@ struct CampaignState {
   const Campaign& campaign;
   const std::vector<RunRecord>& records;  // `kept` as for print_failure()
   std::string directory = {};             // of the campaign; empty: its parts are in several
+  std::vector<PointCoverage> points = {};  // by cell, or empty
 };
 
 // The command that does the runs that are left; empty if it is not known.

@@ -11,6 +11,7 @@
 
 #include "harness/cli/campaign/campaign_failures.hpp"
 #include "harness/core/tools/own_command.hpp"
+#include "harness/core/tools/utf8.hpp"
 #include "harness/report/junit.hpp"
 #include "harness/report/summary.hpp"
 #include "harness/session/judge.hpp"
@@ -236,6 +237,8 @@ void print_failure(const Campaign& campaign, const RunRecord& record) {
              record.verdict == Verdict::valid ? "REQUIREMENT NOT MET: " + reason
              : record.passes()                ? "known failure: " + reason
                                               : verdict_line(record.verdict, reason));
+  for (const std::string& line : record.last_strikes)
+    fmt::print("  strike   {}\n", printable(line));
   if (!record.kept.empty()) fmt::print("  run      {}\n", record.kept);
   fmt::print("  repeat   {}\n", repeat_line(record));
 }

@@ -9,13 +9,14 @@
 #include <unordered_set>
 #include <utility>
 
+#include "harness/cli/campaign/campaign_points.hpp"
 #include "harness/cli/campaign/guided_runs.hpp"
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/stable_hash.hpp"
-#include "harness/run/environment_traits.hpp"
 #include "harness/session/interruption.hpp"
 #include "harness/session/repeat_arguments.hpp"
 #include "harness/session/report_json.hpp"
+#include "harness/session/run_points.hpp"
 #include "harness/session/single_run.hpp"
 #include "harness/store/atomic_file.hpp"
 #include "harness/store/source.hpp"
@@ -32,12 +33,15 @@ constexpr const char* kRunsFolder = "runs";
 constexpr std::chrono::milliseconds kInterruptedEnd(1500);
 constexpr std::chrono::milliseconds kTimedEnd(10'000);
 constexpr const char* kReached = "reached";  // of a guided run, in what its worker says
+constexpr const char* kPointsOfRun = "points";
 
 // Describes what a run has shown.
 struct Judged {
   const TestPlan& plan;
   const Report& report;
   const std::vector<RequirementResult>& requirements;
+  const PointCoverage& points;
+  std::vector<std::string> last_strikes;
   std::string remark = {};  // follows the reason
 };
 
@@ -65,6 +69,8 @@ Json said(const Judged& judged, RunCoverage coverage, const std::string& kept) {
   Json json{{"verdict", to_string(report.verdict)},
             {"reason", report.reason + judged.remark},
             {"other-reasons", others},
+            {"last-strikes", judged.last_strikes},
+            {kPointsOfRun, to_json(judged.points)},
             {"broken-requirements", broken_of(judged.requirements)},
             {"ops", ops},
             {"kept", kept},
@@ -74,7 +80,9 @@ Json said(const Judged& judged, RunCoverage coverage, const std::string& kept) {
 }
 
 Json said(const TestPlan& plan, const StoredRun& done) {
-  return said({plan, done.judgement.report, done.judgement.requirements},
+  const Judgement& judgement = done.judgement;
+  return said({plan, judgement.report, judgement.requirements, stored_points(done.run),
+               judgement.last_strikes},
               done.tally.coverage(plan.nodes), done.run.path().string());
 }
 
@@ -88,7 +96,8 @@ Json run_and_keep(const TestPlan& plan, const fs::path& root) {
 Json run_and_forget(const TestPlan& plan, const fs::path& root, const RunInMemory& first) {
   const RunCoverage coverage = first.tally.coverage(plan.nodes);
   const auto requirements = check_requirements(plan, performance_of(first.history));
-  Judged judged{plan, first.report, requirements};
+  Judged judged{plan, first.report, requirements, first.points,
+                last_strikes(first.history, first.report)};
   if (first.report.verdict == Verdict::valid &&
       std::ranges::all_of(requirements, &RequirementResult::is_met)) {
     return said(judged, coverage, "");
@@ -108,16 +117,10 @@ Json run_and_forget(const TestPlan& plan, const fs::path& root, const RunInMemor
   return said(judged, coverage, again.run.path().string());
 }
 
-// The logs of real programs have no times that we could read; their assertions have.
-std::vector<Reached> reached_by(const TestPlan& plan, const RunInMemory& run) {
-  return traits_of(plan.environment).runs_programs ? asserted_in(run.history)
-                                                   : reached_in(run.node_logs, run.history);
-}
-
 std::string work_on(const TestPlan& plan, const fs::path& root, bool keep, bool guided) {
   if (keep && !guided) return dump_line(run_and_keep(plan, root));
   const RunInMemory first = run_in_memory(plan);
-  Json reached = guided ? reached_to_json(reached_by(plan, first)) : Json();
+  Json reached = guided ? reached_to_json(asserted_in(first.history)) : Json();
   Json all = keep ? run_and_keep(plan, root) : run_and_forget(plan, root, first);
   if (guided) all[kReached] = std::move(reached);
   return dump_line(all);
@@ -183,7 +186,8 @@ CampaignRunner::CampaignRunner(Campaign campaign, Plan plan, RunnerOptions optio
     : campaign_(std::move(campaign)),
       plan_(std::move(plan)),
       options_(std::move(options)),
-      journal_(open_journal(options_.directory)) {
+      journal_(open_journal(options_.directory)),
+      memories_(campaign_.cells.size()) {
   read_journal();
   remove_unfinished();
 }
@@ -200,6 +204,20 @@ void CampaignRunner::read_journal() {
   records_ = records_of(found, campaign_, file);
   mark_known(options_.known, records_);
   failed_ = std::ranges::any_of(records_, &RunRecord::is_new_failure);
+  std::vector<PointCoverage> earlier = read_campaign_points(options_.directory, memories_.size());
+  for (std::size_t i = 0; i < earlier.size(); ++i)
+    memories_[i] = PointMemory(std::move(earlier[i]));
+}
+
+std::vector<PointCoverage> CampaignRunner::points() const {
+  std::vector<PointCoverage> all;
+  all.reserve(memories_.size());
+  for (const PointMemory& memory : memories_) all.push_back(memory.total());
+  return all;
+}
+
+void CampaignRunner::save_points() const {
+  require(write_campaign_points(options_.directory, points()));
 }
 
 // Removes the folders of runs whose worker was killed: without a record there is no run.
@@ -238,7 +256,7 @@ void CampaignRunner::run(const Hooks& hooks) {
     cut_short = cut_short || interrupted() || Clock::now() >= end_of_time;
     while (!cut_short && !pool.full() && (!failed_ || options_.keep_going) && start_next(pool)) {
     }
-    if (pool.idle()) return;
+    if (pool.idle()) return save_points();
     if (cut_short) pool.tell_to_end(interrupted() ? kInterruptedEnd : kTimedEnd);
     const auto end = pool.wait(kPatience);
     hooks.tick();
@@ -252,12 +270,14 @@ void CampaignRunner::run(const Hooks& hooks) {
   }
 }
 
-// Starts the next run that is still to be done; false if there is none.
+// Starts the next run that is still to be done; false if there is none, or if it has to wait.
 bool CampaignRunner::start_next(WorkerPool& pool) {
-  while (next_ < campaign_.size()) {
-    const std::size_t number = next_++;
-    if (!campaign_.has(number) || finished_.contains(number)) continue;
-    start(pool, campaign_.run(number));
+  for (; next_ < campaign_.size(); ++next_) {
+    if (!campaign_.has(next_) || finished_.contains(next_)) continue;
+    const CampaignRun run = campaign_.run(next_);
+    if (options_.jobs <= kMaxJobsInStep && !memories_[run.cell].is_ready()) return false;
+    ++next_;
+    start(pool, run);
     return true;
   }
   return false;
@@ -267,6 +287,7 @@ void CampaignRunner::start(WorkerPool& pool, const CampaignRun& run) {
   TestPlan plan = plan_(run);
   const bool guided = options_.guide != nullptr;
   if (guided) plan = options_.guide->choose(run.cell, plan);
+  memories_[run.cell].begin(run.number, plan);
   if (options_.wants_all_failures) plan.fail_fast = false;
   begun_.insert_or_assign(run.number, plan);
   const fs::path root = root_of(run.number);
@@ -284,6 +305,9 @@ void CampaignRunner::finish(const WorkerEnd& end, const Hooks& hooks) {
                      .count();
   const fs::path root = root_of(run.number);
   const Json said = Json::parse(end.result, nullptr, false);
+  memories_[run.cell].end(run.number, said.is_object()
+                                          ? require(point_coverage_from_json(said.at(kPointsOfRun)))
+                                          : PointCoverage());
   if (said.is_object()) {
     const std::string verdict = said.at("verdict");
     record.verdict = verdict == "valid"     ? Verdict::valid
@@ -291,6 +315,7 @@ void CampaignRunner::finish(const WorkerEnd& end, const Hooks& hooks) {
                                             : Verdict::unknown;
     record.reason = said.at("reason");
     record.other_reasons = said.at("other-reasons").get<std::vector<std::string>>();
+    record.last_strikes = said.at("last-strikes").get<std::vector<std::string>>();
     record.failures = require(failures_from_json(said));
     for (const Json& each : said.at("broken-requirements")) {
       record.broken.push_back({each.at("requirement"), each.at("measured")});
@@ -332,6 +357,7 @@ ShardJournal read_campaign(const fs::path& directory) {
   const CampaignLines lines = require<UsageError>(CampaignJournal::read(file));
   ShardJournal journal{directory.string(), campaign_of(lines, file), {}};
   journal.records = records_of(lines, journal.campaign, file);
+  journal.points = read_campaign_points(directory, journal.campaign.cells.size());
   for (RunRecord& record : journal.records) {
     if (!record.kept.empty()) record.kept = (directory / record.kept).string();
   }

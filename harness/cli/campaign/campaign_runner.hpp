@@ -2,8 +2,9 @@
 // own; what came of each goes to the campaign's journal. Whatever the journal already has is not
 // done again.
 //
-//   DIR/campaign.jsonl   the journal
-//   DIR/runs/seed-7/     the runs that are kept; of several combinations also which: seed-7-2
+//   DIR/campaign.jsonl        the journal
+//   DIR/campaign-points.json  the points that the runs have reached
+//   DIR/runs/seed-7/          the runs that are kept; of several combinations also which: seed-7-2
 //
 // One thread, and no other when run() is called.
 #pragma once
@@ -21,6 +22,7 @@
 #include "harness/run/campaign.hpp"
 #include "harness/run/known_failures.hpp"
 #include "harness/run/plan.hpp"
+#include "harness/run/point_memory.hpp"
 #include "harness/session/worker_pool.hpp"
 #include "harness/store/campaign_journal.hpp"
 
@@ -45,8 +47,10 @@ struct RunnerOptions {
 
 class CampaignRunner {
  public:
-  // The plan of a run, if it is not guided.
+  // The plan of a run, before the campaign has guided it or given it pairs to prefer.
   using Plan = std::function<TestPlan(const CampaignRun&)>;
+  // With more jobs than these, no run waits for those from which it should learn.
+  static constexpr std::size_t kMaxJobsInStep = 8;
   struct Hooks {
     std::function<void(const RunRecord&)> done;
     std::function<void()> tick;  // some times a second
@@ -57,11 +61,15 @@ class CampaignRunner {
   CampaignRunner(Campaign campaign, Plan plan, RunnerOptions options);
 
   const std::vector<RunRecord>& records() const { return records_; }  // of earlier times and now
+  std::vector<PointCoverage> points() const;                          // of those runs, by cell
+  // Stores them, for a campaign that is resumed or merged. Throws SystemError if it cannot.
+  void save_points() const;
   // Does the runs that are left. Without `keep_going` it ends at the first invalid run whose
   // failures are not all known; those that were begun before it are done to their end, so that the
-  // first seed that fails is the same with any number of jobs. Ends early, too, if the program is
-  // interrupted or its time is up: runs that are not done then are cut short, and count only if
-  // they have found a violation.
+  // first seed that fails is the same with any number of jobs; if runs learn from the points of
+  // earlier ones, with up to kMaxJobsInStep. Ends early, too, if the program is interrupted or its
+  // time is up: runs that are not done then are cut short, and count only if they have found a
+  // violation.
   void run(const Hooks& hooks);
 
  private:
@@ -78,6 +86,7 @@ class CampaignRunner {
   RunnerOptions options_;
   CampaignJournal journal_;
   std::vector<RunRecord> records_;
+  std::vector<PointMemory> memories_;         // by cell
   std::map<std::size_t, TestPlan> begun_;     // by the number of the run
   std::unordered_set<std::size_t> finished_;  // numbers of runs that earlier times have done
   std::size_t next_ = 0;                      // the number from which on none was begun

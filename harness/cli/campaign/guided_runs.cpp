@@ -7,13 +7,15 @@
 namespace faultline::cli {
 namespace {
 
-// Returns whether the entry is a run that the cell has, apart from its branches. A file of the
-// corpus may come from anybody, and must not change what is tested.
+// Returns whether the entry is a run that the cell has, apart from its branches and the pairs
+// that it preferred. A file of the corpus may come from anybody, and must not change what is
+// tested.
 bool is_of(const GuidedRuns::Cell& cell, const Corpus::Entry& entry) {
   if (entry.options != cell.options) return false;
   try {
     TestPlan ours = cell.plan(entry.run.plan.seed);
     ours.branches = entry.run.plan.branches;
+    if (ours.preferred.empty()) ours.preferred = entry.run.plan.preferred;
     return ours == entry.run.plan;
   } catch (const UsageError&) {  // with that seed there is none
     return false;

@@ -11,6 +11,7 @@
 #include "harness/cli/campaign/campaign_cells.hpp"
 #include "harness/cli/campaign/campaign_failures.hpp"
 #include "harness/cli/campaign/campaign_page.hpp"
+#include "harness/cli/campaign/campaign_points.hpp"
 #include "harness/cli/campaign/campaign_report.hpp"
 #include "harness/cli/campaign/campaign_runner.hpp"
 #include "harness/cli/campaign/guided_runs.hpp"
@@ -170,7 +171,10 @@ class CampaignCommand {
     CampaignProgress progress(planned, before, time);
     CampaignRunner::Hooks hooks;
     PageRhythm page;
-    const auto write = [&] { write_page(campaign, located_records(runner)); };
+    const auto write = [&] {
+      runner.save_points();
+      write_page(campaign, located_records(runner), runner.points());
+    };
     page.tick(write);
     hooks.tick = [&] {
       progress.tick();
@@ -180,7 +184,7 @@ class CampaignCommand {
     runner.run(hooks);
     progress.clear();
     complain();
-    return conclude(campaign, located_records(runner), progress, files);
+    return conclude(campaign, runner, progress, files);
   }
 
  private:
@@ -208,8 +212,10 @@ class CampaignCommand {
 
   std::filesystem::path page() const { return runner_options_.directory / kCampaignPageFile; }
 
-  std::string write_page(const Campaign& campaign, const std::vector<RunRecord>& records) const {
-    return write_campaign_page({campaign, records, runner_options_.directory.string()}, page());
+  std::string write_page(const Campaign& campaign, const std::vector<RunRecord>& records,
+                         const std::vector<PointCoverage>& points) const {
+    return write_campaign_page({campaign, records, runner_options_.directory.string(), points},
+                               page());
   }
 
   std::vector<RunRecord> located_records(const CampaignRunner& runner) const {
@@ -232,14 +238,16 @@ class CampaignCommand {
     flush_output();
   }
 
-  Outcome conclude(const Campaign& campaign, const std::vector<RunRecord>& records,
+  Outcome conclude(const Campaign& campaign, const CampaignRunner& runner,
                    const CampaignProgress& progress, const ResultFiles& files) {
+    const std::vector<RunRecord> records = located_records(runner);
+    const std::vector<PointCoverage> points = runner.points();
     const CampaignSummary summary = summarise(campaign, records);
     const Outcome outcome{summary.total.verdict(), summary.broken.empty()};
     const double spent = progress.seconds();
     const double a_second = static_cast<double>(progress.done()) / spent;
     write_campaign_files(files, campaign, records);
-    const std::string no_page = write_page(campaign, records);
+    const std::string no_page = write_page(campaign, records, points);
     if (!no_page.empty()) fmt::print(stderr, "faultline: warning: no report: {}\n", no_page);
     if (options_.json) {
       print_summary_json(campaign, summary,
@@ -250,6 +258,7 @@ class CampaignCommand {
       return outcome;
     }
     print_table(summary);
+    print_points(points);
     print_causes(summary);
     fmt::print("\n{} in {:.1f} s, {:.1f} a second, {} at a time\n", counted(progress.done(), "run"),
                spent, a_second, runner_options_.jobs);
@@ -257,7 +266,8 @@ class CampaignCommand {
     if (guide_) {
       fmt::print("  guided   {} different things reached, {} kept in {}\n", guide_->known(),
                  counted(guide_->corpus().size(), "run"), guide_->corpus().folder().string());
-      if (guide_->known() == 0) fmt::print("           real programs guide by their assertions\n");
+      if (guide_->known() == 0)
+        fmt::print("           no node stated an assertion that could guide it\n");
     }
     if (no_page.empty()) fmt::print("  report   {}\n", page().string());
     fmt::print("  journal  {}\n", (runner_options_.directory / kCampaignFile).string());
@@ -307,8 +317,8 @@ void add_campaign_command(Command& program) {
                     "a new directory)");
   command.add_flag(
       "--guided", options->guided,
-      "repeat runs up to a rare moment, or one that is close to a goal, and go on from there in "
-      "another way (sim and virtual)");
+      "follow the assertions of the nodes: repeat runs up to a rare outcome, or up to a moment "
+      "that is close to a goal, and go on from there in another way (virtual)");
   command.add_value("--corpus", options->corpus, "DIR",
                     "where --guided keeps the runs that it learns from; campaigns may share it "
                     "(default: corpus in the campaign's directory)");

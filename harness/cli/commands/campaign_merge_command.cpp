@@ -10,6 +10,7 @@
 #include "harness/cli/accepted_failures.hpp"
 #include "harness/cli/campaign/campaign_failures.hpp"
 #include "harness/cli/campaign/campaign_page.hpp"
+#include "harness/cli/campaign/campaign_points.hpp"
 #include "harness/cli/campaign/campaign_report.hpp"
 #include "harness/cli/campaign/campaign_runner.hpp"
 #include "harness/cli/commands.hpp"
@@ -78,6 +79,7 @@ void print_merged(const Merged& merged, const CampaignSummary& summary, std::siz
   }
   print_failures(merged.campaign, merged.records);
   print_table(summary);
+  print_points(merged.points);
   print_causes(summary);
   print_conclusion(summary);
 }
@@ -94,7 +96,8 @@ Outcome merge_shards(const MergeOptions& options, const ResultFiles& files) {
   const CampaignSummary summary = summarise(merged.campaign, merged.records);
   write_campaign_files(files, merged.campaign, merged.records);
   if (options.html) {
-    const std::string why = write_campaign_page({merged.campaign, merged.records}, *options.html);
+    const std::string why =
+        write_campaign_page({merged.campaign, merged.records, "", merged.points}, *options.html);
     if (!why.empty()) throw SystemError(why);
   }
   if (options.json) {

@@ -42,7 +42,8 @@ bool is_campaign(const std::string& path) {
 std::string report_campaign(const std::string& directory) {
   const ShardJournal journal = read_campaign(directory);
   const std::filesystem::path file = std::filesystem::path(directory) / kCampaignPageFile;
-  const std::string why = write_campaign_page({journal.campaign, journal.records, directory}, file);
+  const std::string why =
+      write_campaign_page({journal.campaign, journal.records, directory, journal.points}, file);
   if (!why.empty()) throw UsageError(why);
   return file.string();
 }

@@ -110,6 +110,7 @@ TestPlan tidied(const ScheduledTest& test) {
   TestPlan plan = test.plan;
   plan.nemeses.clear();
   plan.branches.clear();  // the schedule has what came of them
+  plan.preferred.clear();
   std::set<std::string> left;
   for (const Op& op : test.schedule.main.ops) {
     if (op.is_nemesis()) left.insert(op.f.name());

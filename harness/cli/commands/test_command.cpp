@@ -24,10 +24,12 @@
 #include "harness/core/tools/own_command.hpp"
 #include "harness/registry/registry.hpp"
 #include "harness/run/environment_traits.hpp"
+#include "harness/run/point_memory.hpp"
 #include "harness/session/interruption.hpp"
 #include "harness/session/judge.hpp"
 #include "harness/session/recorded_run.hpp"
 #include "harness/session/report_json.hpp"
+#include "harness/session/run_points.hpp"
 #include "harness/session/schedule_file.hpp"
 #include "harness/session/single_run.hpp"
 #include "harness/session/standard_output.hpp"
@@ -197,14 +199,20 @@ class TestRuns {
     const bool keep_all = options_.keep_all || options_.json;  // each line of JSON names its run
     for (int i = 0; i < count_; ++i) {
       const std::uint64_t seed = wanted_.plan.seed + static_cast<std::uint64_t>(i) * runs;
-      const ScheduleRuns test = run_schedule(test_for(wanted_, options_, seed), options_.results,
-                                             keep_all ? nullptr : &valid_runs_);
+      ScheduledTest next = test_for(wanted_, options_, seed);
+      if (!options_.schedule) points_.begin(seed, next.plan);
+      const ScheduleRuns test =
+          run_schedule(next, options_.results, keep_all ? nullptr : &valid_runs_);
       const StoredRun& done = test.decisive;
+      points_.end(seed, stored_points(done.run));
       const bool may_go_on = see(test);
       const bool goes_on = !test.is_whole() || (may_go_on && i + 1 < count_);
       const bool last = !goes_on || interrupted();
       if (last && goes_on) series_.cut_short();
       if (last && count_ > 1 && !options_.json) {
+        if (const PointCoverage all = points_.total(); all.runs > 0) {
+          fmt::print("\npoints: {}\n", all.summary());
+        }
         series_.print(done.run, repeat(wanted_, options_, done.run));
       }
       flush_output();
@@ -255,6 +263,7 @@ class TestRuns {
   const int count_;
   RunSeries series_;
   ValidRuns valid_runs_;
+  PointMemory points_;
   std::vector<RunResult> runs_;  // for the files
 };
 

@@ -60,6 +60,7 @@ function showFailures({failures, more_failures: more}) {
   byId('failures').hidden = !failures.length;
   const shown = failures.map((run) => element('div', {class: 'failure'},
     element('p', {}, badge(run.verdict), ' ', runName(run), ' ', fromRun(run.reason, 'span')),
+    ...run.strikes.map((strike) => element('div', {class: 'note'}, fromRun(strike))),
     commandLine(['repeat', run.repeat])));
   const first = 10;
   byId('failures-list').append(...shown.slice(0, first));
@@ -124,13 +125,13 @@ function showFaults({summary, coverage}) {
     rows.map((row) => row.slice(0, seen))));
 }
 
-// Of a guided campaign: how many different things nodes had logged after each run.
+// Of a guided campaign: how many different outcomes of assertions it had reached after each run.
 function showGrowth({growth}) {
-  byId('growth').hidden = !growth.length;
-  if (!growth.length) return;
-  const [runs, most] = growth[growth.length - 1];
+  const [runs, most] = growth.at(-1) ?? [0, 0];
+  byId('growth').hidden = !most;
+  if (!most) return;
   const half = growth.find(([, sum]) => 2 * sum >= most)[0];
-  byId('growth-note').append('By what their nodes logged, the runs reached ' + count(most) +
+  byId('growth-note').append('By the assertions of their nodes, the runs reached ' + count(most) +
     ' different things, half of them within ' + plural(half, 'run') + '.');
   const svg = (tag, attributes) => {
     const made = document.createElementNS('http://www.w3.org/2000/svg', tag);
@@ -171,6 +172,7 @@ function showCampaign() {
   showFailures(campaign);
   showCells(campaign);
   showFaults(campaign);
+  showPoints(campaign.points);
   showGrowth(campaign);
   showOperations(campaign);
   showSlowest(campaign);

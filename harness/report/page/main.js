@@ -133,6 +133,8 @@ async function main() {
   const drawings = [new Counterexample(run, 'counterexample', run.counterexample_note),
     new Counterexample(run, 'linearization')];
   showOperations(run);
+  showPoints(run.points);
+  showStrikes(run.faults);
   showChecks(run);
   showLogs(run);
   showEnvironment(run);

@@ -142,7 +142,8 @@ Result<SpaceTime> run_diagram(const Source& trace, const TestPlan& plan, const H
   diagram->operations = std::move(operations);
   for (const RunPage::Fault& fault : faults_of(history)) {
     if (fault.from > window.to || fault.to < window.from) continue;
-    diagram->faults.push_back({fault.from, fault.to, fault.name + " " + fault.what});
+    diagram->faults.push_back(
+        {fault.from, fault.to, fault.node.empty() ? fault.name + " " + fault.what : fault.what});
   }
   return diagram;
 }

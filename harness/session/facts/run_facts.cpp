@@ -132,8 +132,9 @@ void add_last_fault(RunPage& page) {
   }
   // The text of the counterexample uses the same time.
   const Time at = last->struck <= page.failure->at ? last->struck : last->from;
-  page.failure->fault = fmt::format("{} at {:.3f} s{}", LabelRoom::shortened(last->text(), kWidth),
-                                    to_seconds(at), until);
+  const std::string text =
+      last->node.empty() ? LabelRoom::shortened(last->text(), kWidth) : last->text() + ",";
+  page.failure->fault = fmt::format("{} at {:.3f} s{}", text, to_seconds(at), until);
 }
 
 std::string caution(const TestPlan& plan) {

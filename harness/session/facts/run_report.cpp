@@ -26,6 +26,7 @@
 #include "harness/session/judge.hpp"
 #include "harness/session/report_json.hpp"
 #include "harness/session/run_events.hpp"
+#include "harness/session/run_points.hpp"
 #include "harness/store/atomic_file.hpp"
 #include "harness/store/evidence_file.hpp"
 #include "harness/store/source.hpp"
@@ -132,6 +133,10 @@ RunPage page_of(const JudgedRun& judged) {
   add_checks(judged.results, page);
   page.logs = logs(judged.run);
   page.environment = readable_plan(judged.plan);
+  if (is_file(judged.run.file(kPointsFile))) {
+    const PointCoverage points = stored_points(judged.run);
+    if (points.runs > 0) page.points.push_back(to_json(points));
+  }
   return page;
 }
 

@@ -17,7 +17,7 @@ faultline_test(run_test LABEL unit SOURCES
   known_failures_test.cpp
   machine_watch_test.cpp
   plan_test.cpp
-  reached_test.cpp
+  point_memory_test.cpp
   regression_test.cpp
   requirement_test.cpp
   schedule_test.cpp

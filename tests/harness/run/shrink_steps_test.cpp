@@ -73,6 +73,28 @@ TEST(ShrinkSteps, NoStepTriesWhatCannotChangeTheTest) {
   EXPECT_THAT(Shrinking(writes_at({0}), kNever).tried, ElementsAre(Pair("drop ops", 2 * 2)));
 }
 
+Op strike_at(const char* point, const char* node, int count) {
+  return op_at(0, kNemesis, "strike", Value::List{"eio", point, node, count, 0, point});
+}
+
+TEST(ShrinkSteps, AStrikeNoLongerWaitsForWritesThatAreNotNeeded) {
+  ScheduledTest test = writes_at(every(kSecond, 9));
+  test.schedule.main.ops.insert(test.schedule.main.ops.begin(), strike_at("sync log", "n1", 9));
+  const Shrinking shrinking(test, [](const ScheduledTest& candidate) {
+    const std::vector<Op> ops = ops_of(candidate);
+    return !ops.empty() && ops[0].is_nemesis() &&
+           std::ssize(ops) > ops[0].value.list()[3].integer();
+  });
+  EXPECT_EQ(extent_of(shrinking.result).ops, 1U);
+}
+
+TEST(ShrinkSteps, AFileThatIsCalledLikeANodeKeepsItsName) {
+  const Op strike = strike_at("sync n3", "n2", 1);
+  EXPECT_THAT(nodes_named(strike), ElementsAre(1));
+  EXPECT_EQ(renamed(strike, [](NodeId node) { return node - 1; }), strike_at("sync n3", "n1", 1));
+  EXPECT_EQ(renamed(strike, [](NodeId) { return std::nullopt; }), std::nullopt);
+}
+
 TEST(ShrinkSteps, AFinalPhaseThatIsNotNeededIsDropped) {
   ScheduledTest test = writes_at({0});
   test.schedule.last = ScheduledPhase{{op_at(kSecond, 0, "read", {}, 0)}, kSecond};

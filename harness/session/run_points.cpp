@@ -1,0 +1,76 @@
+#include "harness/session/run_points.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <map>
+#include <nlohmann/json.hpp>
+#include <optional>
+#include <utility>
+
+#include "harness/core/nemesis_op.hpp"
+#include "harness/core/point.hpp"
+#include "harness/core/tools/utf8.hpp"
+#include "harness/report/results.hpp"
+
+namespace faultline {
+namespace {
+
+// Returns the time at which the violation became visible, or kNever if the finding does not say.
+Time time_of_finding(const Finding& finding, const History& history) {
+  if (finding.time) return *finding.time;
+  if (finding.events.empty() || finding.events.back() >= history.size()) return kNever;
+  const Op& last = history[finding.events.back()];
+  if (last.type != OpType::invoke) return last.time;
+  const Op* const done = completion_of(history, finding.events.back());
+  return done == nullptr ? kNever : done->time;
+}
+
+}  // namespace
+
+PointCoverage stored_points(const RunDirectory& run) {
+  const Result<Json> json = run.read_json(kPointsFile);
+  if (!json) return {};
+  Result<PointCoverage> points = point_coverage_from_json(*json);
+  return points ? std::move(*points) : PointCoverage();
+}
+
+std::vector<std::string> last_strikes(const History& history, const Report& report) {
+  constexpr std::size_t kMaxStrikes = 5;
+  std::vector<std::string> lines;
+  if (report.verdict != Verdict::invalid || report.findings.empty()) return lines;
+  const Time end = time_of_finding(report.findings.front(), history);
+  // This has the line of each node's latest strike, until a fault of another kind comes.
+  std::map<std::string, std::size_t> latest;
+  for (const Op& op : history) {
+    if (op.time > end) break;
+    const auto lost = op.type == OpType::invoke ? std::nullopt : LostWritesMark::of(op);
+    if (const std::optional<Strike> strike = Strike::of(op)) {
+      latest[strike->node] = lines.size();
+      lines.push_back(fmt::format("{:.3f} s  {}", to_seconds(op.time), strike->sentence()));
+    } else if (lost && latest.contains(lost->node)) {
+      lines[latest[lost->node]] += fmt::format(" ({})", printable(lost->text()));
+    } else if (is_fault_or_cure(op) && op.f != kRecover) {
+      latest.clear();
+    }
+  }
+  if (lines.size() > kMaxStrikes) lines.erase(lines.begin(), lines.end() - kMaxStrikes);
+  return lines;
+}
+
+void add_to_evidence(const std::vector<std::string>& strikes, Report& report) {
+  const std::string shown = brief_evidence(report);
+  const auto is_shown = [&shown](const std::string& line) {
+    return shown.find(line) != std::string::npos;
+  };
+  const auto part = std::ranges::find(report.parts.rbegin(), report.parts.rend(), Verdict::invalid,
+                                      &Report::verdict);
+  if (part == report.parts.rend() || std::ranges::all_of(strikes, is_shown)) return;
+  const bool needs_gap = !shown.empty() && !shown.ends_with("\n\n");
+  part->text.insert(without_details(part->text).size(),
+                    fmt::format("{}The last faults at points before the violation:\n\n  {}\n",
+                                needs_gap ? "\n" : "", fmt::join(strikes, "\n  ")));
+}
+
+}  // namespace faultline
