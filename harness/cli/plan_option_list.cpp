@@ -224,10 +224,9 @@ void PlanOptions::Adder::add_cluster() {
        "what target.json says; else random, or with --no-swarm 5)");
   text("--latency", "SECONDS", "mean latency of messages, in virtual time (0.0015)",
        seconds(&TestPlan::latency));
-  text(
-      "--power-failure", "WHAT",
-      "what a kill may lose of writes that were not synced: none, last, torn or any (virtual only)",
-      word(&TestPlan::power_failure));
+  text("--power-failure", "WHAT",
+       "what a kill may lose of what was not synced: none, last, torn, any or posix (virtual only)",
+       word(&TestPlan::power_failure));
   text("--concurrency", "N",
        "number of client processes; 2n: two for each node (default: random; with --no-swarm 2n)");
   text("--rate", "N",

@@ -5,6 +5,7 @@
 #include <array>
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -68,6 +69,36 @@ class CorruptionPower {
   virtual void start_corruption(NodeId node, DiskDamage damage) = 0;
   // Reads return the right data again. Returns how many had returned wrong data.
   virtual std::uint64_t stop_corruption(NodeId node) = 0;
+};
+
+// The ways in which a file is damaged for good.
+enum class FileDamage : std::uint8_t { truncated, flipped_bit, misplaced_block };
+
+inline constexpr std::array<std::string_view, 3> kFileDamages{"truncated", "flipped-bit",
+                                                              "misplaced-block"};
+
+inline std::string_view name_of(FileDamage damage) {
+  return kFileDamages.at(static_cast<std::size_t>(damage));
+}
+
+inline std::optional<FileDamage> parse_file_damage(std::string_view name) {
+  const auto* const found = std::ranges::find(kFileDamages, name);
+  if (found == kFileDamages.end()) return std::nullopt;
+  return static_cast<FileDamage>(found - kFileDamages.begin());
+}
+
+// An environment can damage disks for good if its ProcessPower is a DamagePower, too.
+class DamagePower {
+ public:
+  virtual ~DamagePower() = default;
+  // Returns whether the node has synced a file that is still there and holds data.
+  virtual bool has_synced_file(NodeId node) = 0;
+  // Damages one such file, if there is any. The node must be down.
+  virtual void damage_file(NodeId node, FileDamage damage) = 0;
+  // Puts the node's files back as they were before its first start. The node must be down.
+  virtual void wipe(NodeId node) = 0;
+  // Returns the nodes whose disks were ever damaged, wiped or corrupt.
+  virtual std::set<NodeId> damaged_nodes() const = 0;
 };
 
 }  // namespace faultline

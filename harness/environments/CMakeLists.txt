@@ -98,6 +98,12 @@ faultline_library(faultline_virtual SOURCES
   virtual/core_file.cpp
   virtual/corruption.cpp
   virtual/disk.cpp
+  virtual/disk/cached_file.cpp
+  virtual/disk/inodes.cpp
+  virtual/disk/journal.cpp
+  virtual/disk/lasting_damage.cpp
+  virtual/disk/mapped_pages.cpp
+  virtual/disk/name_change.cpp
   virtual/emulation.cpp
   virtual/file.cpp
   virtual/file_times.cpp

@@ -244,7 +244,7 @@ Result<Parts> assemble(const TestPlan& plan) {
         plan.environment)};
   }
   if (!virtual_time::parse_power_failure(plan.power_failure)) {
-    return Error{fmt::format("--power-failure {}: expected none, last, torn or any",
+    return Error{fmt::format("--power-failure {}: expected none, last, torn, any or posix",
                              printable(plan.power_failure))};
   }
   if (plan.power_failure != TestPlan().power_failure &&

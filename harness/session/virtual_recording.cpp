@@ -72,6 +72,7 @@ Result<void> record_virtually(const TestPlan& plan, const std::string& directory
       .latency = plan.latency,
       .power_failure = *failure,
       .disks_fail = breaks_disks(plan),
+      .wipes_disks = std::ranges::count(plan.nemeses, "wipe") > 0,
       .has_points = std::ranges::count(plan.nemeses, kPointNemesis) > 0,
       .installed = installed,
       .trace = plan.trace,

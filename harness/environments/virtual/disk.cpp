@@ -19,18 +19,19 @@
 namespace faultline::virtual_time {
 namespace {
 
-constexpr off_t kSector = 512;
-constexpr off_t kStoredPage = 4096;  // what a file system writes at a time, at least
-// Linux writes back what is older than 30 s, and looks every 5 s. The rest is for the disk.
-constexpr Duration kWrittenBack = 40 * kSecond;
-
 std::string path_of(const Thread& thread, const char* kind, int descriptor) {
   return fmt::format("/proc/{}/{}/{}", thread.tracee.tid(), kind, descriptor);
 }
 
-off_t size_of(const local::FileDescriptor& file) {
-  struct stat about {};
-  return ::fstat(file.get(), &about) == 0 ? about.st_size : 0;
+NodeId node_of(const Thread& thread) {
+  return thread.process->host->node;
+}
+
+// A command stands for an operator or a tool that the test needs. Its changes of names and sizes
+// are never lost.
+bool is_of_node_itself(const Thread& thread) {
+  const Process* const program = thread.process->program;
+  return node_of(thread) != kClients && (program == nullptr || !program->is_command);
 }
 
 }  // namespace
@@ -51,15 +52,15 @@ Disk::Opened Disk::look_at(const Thread& thread, int descriptor) {
   return {number_after("pos:", 10), static_cast<int>(number_after("flags:", 8))};
 }
 
-Disk::Disk(const std::string& folder, PowerFailure failure, const World& world)
-    : failure_(failure), world_(world) {
+Disk::Disk(std::string folder, PowerFailure failure, World& world, FileTimes& times)
+    : folder_(std::move(folder)), failure_(failure), world_(world), times_(times) {
   struct stat about {};
-  ::stat(folder.c_str(), &about);
+  ::stat(folder_.c_str(), &about);
   device_ = about.st_dev;
 }
 
 ino_t Disk::number_of(const Thread& thread, int descriptor) const {
-  return thread.process->host->node == kClients ? 0 : number_of(path_of(thread, "fd", descriptor));
+  return node_of(thread) == kClients ? 0 : number_of(path_of(thread, "fd", descriptor));
 }
 
 ino_t Disk::number_of(const std::string& path) const {
@@ -68,32 +69,49 @@ ino_t Disk::number_of(const std::string& path) const {
   return S_ISREG(about.st_mode) && about.st_dev == device_ ? about.st_ino : 0;
 }
 
-Disk::Stored& Disk::open(const Thread& thread, int descriptor, ino_t number) {
+Disk::HostDisk& Disk::disk_of(NodeId host) {
+  return hosts_.try_emplace(host, failure_ != PowerFailure::posix).first->second;
+}
+
+Disk::Stored& Disk::open(NodeId host, const std::string& path, ino_t number) {
   const auto found = files_.find(number);
   if (found != files_.end()) return found->second;
   forget_removed();
-  Stored stored;
-  stored.host = thread.process->host->node;
-  stored.file =
-      local::FileDescriptor(::open(path_of(thread, "fd", descriptor).c_str(), O_RDWR | O_CLOEXEC));
-  if (!stored.file.is_open()) {  // its writes would silently survive every power failure
+  // Nobody could execute a file that is open for writing here.
+  FileDescriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
+  if (!file.is_open()) {  // its writes would silently survive every power failure
     throw std::system_error(errno, std::system_category(), "the disk cannot keep track of a file");
   }
-  return files_.emplace(number, std::move(stored)).first->second;
+  write_back_soon();
+  return files_.emplace(number, Stored{host, CachedFile(std::move(file))}).first->second;
 }
 
 // Each is open here as long as it has changes that are not safe.
-void Disk::forget_removed() {
-  constexpr std::size_t kMany = 64;
-  if (files_.size() < kMany) return;
-  std::erase_if(files_, [](const auto& entry) {
+void Disk::forget_removed(std::size_t least_count) {
+  if (files_.size() < least_count) return;
+  std::set<ino_t> may_return;
+  for (const auto& [host, disk] : hosts_) may_return.merge(disk.journal.removed_files());
+  std::erase_if(files_, [&](const auto& entry) {
     struct stat about {};
-    return ::fstat(entry.second.file.get(), &about) == 0 && about.st_nlink == 0;
+    return !may_return.contains(entry.first) &&
+           ::fstat(entry.second.cache.file().get(), &about) == 0 && about.st_nlink == 0;
   });
 }
 
-void Disk::before_write(const Thread& thread, int descriptor, std::size_t size) {
-  note_write(thread, descriptor, size, std::nullopt, false);
+// This also tells the age of mapped writes, to within the interval.
+void Disk::write_back_soon() {
+  constexpr Duration kInterval = 10 * kSecond;
+  if (std::exchange(will_write_back_, true)) return;
+  world_.quietly_at(world_.now() + kInterval, [this] {
+    will_write_back_ = false;
+    forget_removed(0);
+    for (auto& [number, stored] : files_) {
+      stored.cache.find_mapped_writes(stamp());
+      stored.cache.write_back(world_.now());
+    }
+    std::erase_if(files_, [](const auto& entry) { return entry.second.cache.is_clean(); });
+    if (!files_.empty()) write_back_soon();
+  });
 }
 
 off_t Disk::position_of(const Thread& thread, int descriptor) {
@@ -129,178 +147,135 @@ bool Disk::grows(const Thread& thread, int descriptor, std::size_t size,
          begin + static_cast<off_t>(size) > about.st_size;
 }
 
-void Disk::before_write(const Thread& thread, int descriptor, std::size_t size, off_t offset,
-                        bool at_once) {
-  if (offset >= 0) note_write(thread, descriptor, size, offset, at_once);
-}
-
 // Looking into /proc is slow, so nothing is asked there twice.
-void Disk::note_write(const Thread& thread, int descriptor, std::size_t size,
-                      std::optional<off_t> place, bool at_once) {
-  const ino_t number = failure_ == PowerFailure::none ? 0 : number_of(thread, descriptor);
+void Disk::before_write(const Thread& thread, int descriptor, std::size_t size,
+                        std::optional<off_t> offset, bool at_once) {
+  if (!can_fail() || size == 0 || offset.value_or(0) < 0) return;
+  const ino_t number = number_of(thread, descriptor);
   if (number == 0) return;
   const Opened opened = look_at(thread, descriptor);
   if ((opened.flags & O_ACCMODE) == O_RDONLY) return;  // the kernel refuses the write
-  if (at_once || (opened.flags & O_DSYNC) != 0) {
-    files_.erase(number);  // older changes must not be undone over it
-    return;
-  }
-  Stored& stored = open(thread, descriptor, number);
-  const off_t before = size_of(stored.file);
-  const off_t offset = place.value_or((opened.flags & O_APPEND) != 0 ? before : opened.position);
-  const off_t end = offset + static_cast<off_t>(size);
-  Change change{next_++, world_.now(), offset, before, std::max(before, end), {}};
-  if (offset < before) {
-    change.bytes.resize(static_cast<std::size_t>(std::min(before, end) - offset));
-    const ssize_t read =
-        ::pread(stored.file.get(), change.bytes.data(), change.bytes.size(), offset);
-    change.bytes.resize(static_cast<std::size_t>(std::max<ssize_t>(0, read)));
-  }
-  stored.changes.push_back(std::move(change));
+  CachedFile& cache = open(node_of(thread), path_of(thread, "fd", descriptor), number).cache;
+  const bool appends = (opened.flags & O_APPEND) != 0;  // Linux then ignores an offset
+  const off_t begin = appends ? length_of(cache.file()) : offset.value_or(opened.position);
+  const Extent extent{begin, begin + static_cast<off_t>(size)};
+  const int synced = at_once ? O_SYNC : opened.flags & O_SYNC;
+  cache.before_write(stamp(), extent, synced != 0);
+  if (synced != 0) finish(node_of(thread), {{{number, extent}}, synced != O_SYNC, next_});
 }
 
-void Disk::begin_sync(const Thread& thread, int descriptor) {
-  const ino_t number = number_of(thread, descriptor);
-  if (number != 0) syncing_[&thread] = {number, next_};
+void Disk::before_map(const Thread& thread, int descriptor, Extent extent) {
+  const ino_t number = loses_more_than_writes() ? number_of(thread, descriptor) : 0;
+  if (number == 0 || (look_at(thread, descriptor).flags & O_ACCMODE) != O_RDWR) return;
+  open(node_of(thread), path_of(thread, "fd", descriptor), number).cache.before_map(stamp(), extent);
+}
+
+void Disk::begin_sync(const Thread& thread, int descriptor, bool is_data_only) {
+  struct stat about {};
+  const bool is_here = ::stat(path_of(thread, "fd", descriptor).c_str(), &about) == 0 &&
+                       about.st_dev == device_;
+  if (is_here) begin(thread, {{{about.st_ino}}, is_data_only && S_ISREG(about.st_mode)});
+}
+
+void Disk::begin_sync_of_memory(const Thread& thread, std::uint64_t address, std::uint64_t size) {
+  begin(thread, {files_mapped_at(thread.tracee.tid(), address, size, device_), true});
 }
 
 void Disk::begin_sync(const Thread& thread) {
-  syncing_[&thread] = {0, next_};
+  Sync sync{.is_of_host = true};
+  for (const auto& [number, stored] : files_) {
+    if (stored.host == node_of(thread)) sync.parts.push_back({number});
+  }
+  begin(thread, std::move(sync));
+}
+
+void Disk::begin(const Thread& thread, Sync sync) {
+  if (node_of(thread) == kClients) return;
+  for (const FileExtent& part : sync.parts) {
+    const auto found = files_.find(part.file);
+    if (found != files_.end()) found->second.cache.find_mapped_writes(stamp(), part.extent);
+  }
+  sync.until = next_;
+  syncing_[&thread] = std::move(sync);
 }
 
 void Disk::end_sync(const Thread& thread) {
-  const auto found = syncing_.find(&thread);
-  if (found == syncing_.end()) return;
-  const Sync sync = found->second;
-  syncing_.erase(found);
-  for (auto entry = files_.begin(); entry != files_.end();) {
-    auto& [number, file] = *entry;
-    const bool is_meant =
-        sync.file != 0 ? number == sync.file : file.host == thread.process->host->node;
-    if (is_meant) {
-      std::erase_if(file.changes, [&](const Change& one) { return one.number < sync.until; });
+  if (const auto sync = syncing_.extract(&thread)) finish(node_of(thread), sync.mapped());
+}
+
+void Disk::fail_sync(const Thread& thread) {
+  const auto sync = syncing_.extract(&thread);
+  if (!sync) return;
+  for (const FileExtent& part : sync.mapped().parts) {
+    const auto found = files_.find(part.file);
+    if (found != files_.end()) found->second.cache.fail_sync(part.extent, sync.mapped().until);
+  }
+}
+
+// ext4_sync_file() commits the last transaction that has changed the inode; for fdatasync(), the
+// last one that has changed its size or its blocks. An inode that was just created or loaded counts
+// as changed in both ways. A chmod or a read can change an inode without our knowing, so here every
+// fsync() commits.
+void Disk::finish(NodeId host, const Sync& sync) {
+  HostDisk& disk = disk_of(host);
+  bool commits = !sync.is_data_only;
+  for (const FileExtent& part : sync.parts) {
+    if (!sync.is_of_host) {
+      commits |= disk.synced_since_boot.insert(part.file).second;
+      disk.synced.insert(part.file);
+      if (failure_ == PowerFailure::posix) disk.journal.save(part.file, sync.until);
     }
-    entry = file.changes.empty() ? files_.erase(entry) : std::next(entry);
+    const auto found = files_.find(part.file);
+    if (found == files_.end()) continue;
+    commits = commits || found->second.cache.needs_journal();
+    found->second.cache.sync(part.extent, sync.until);
+    if (found->second.cache.is_clean()) files_.erase(found);
   }
+  if (failure_ == PowerFailure::posix ? sync.is_of_host : commits) disk.journal.commit(sync.until);
 }
 
-// What a disk has of a file's changes when power fails: of each sector the first few. A file's new
-// length is stored after all that it grew by.
-class Disk::Remains {
- public:
-  Remains(const std::vector<Change>& changes, PowerFailure failure, Rng& chance)
-      : chance_(chance), count_(changes.size()), old_size_(changes.front().size_before) {
-    kept_ = chance.chance(1, 2) ? 0 : chance.below(count_ + 1);
-    const bool may_tear = failure != PowerFailure::last && kept_ < count_;
-    if (may_tear && chance.chance(1, 2)) tear(changes[kept_]);
-    in_any_order_ = failure == PowerFailure::any && chance.chance(1, 2);
+long Disk::change_names(const Thread& thread, const NameCall& call,
+                        const std::function<long()>& carry_out) {
+  auto change = can_fail() ? NameChange::before(call, device_) : std::nullopt;
+  const long result = carry_out();
+  if (result < 0 || !change || !change->complete(call)) return result;
+  if (change->from && change->removed.is_open()) flush(change->new_inode);
+  if (loses_more_than_writes() && node_of(thread) != kClients) {
+    disk_of(node_of(thread)).journal.add({stamp(), 0, std::move(change)}, !is_of_node_itself(thread));
   }
-
-  // Whether the sector at this place has the change.
-  bool has(std::size_t change, off_t place) {
-    const off_t page = place / kStoredPage;
-    const bool grew = (page + 1) * kStoredPage > old_size_;
-    if (grew || !in_any_order_) return change < kept_ + (place < torn_at_ ? 1 : 0);
-    const auto [found, is_new] = pages_.try_emplace(page);
-    if (is_new) found->second = draw(page);
-    const Page& stored = found->second;
-    return change < (place < stored.torn_at ? stored.begin : stored.end);
-  }
-  // How long the file is without this change, which it grew by.
-  off_t size_without(std::size_t index, const Change& change) const {
-    return index == kept_ ? std::max(change.size_before, torn_at_) : change.size_before;
-  }
-
- private:
-  struct Page {
-    off_t torn_at = 0;
-    std::size_t begin = 0;  // so many changes it has up to there
-    std::size_t end = 0;    // and from there on
-  };
-
-  // In what was there already at a sector, else at a page.
-  void tear(const Change& change) {
-    const bool grows = change.size_after > change.size_before;
-    const off_t end = grows ? change.size_after : change.offset + std::ssize(change.bytes);
-    const off_t unit = grows ? kStoredPage : kSector;
-    const off_t first = change.offset / unit + 1;
-    const off_t last = (end - 1) / unit;
-    if (first <= last) torn_at_ = chance_.between(first, last) * unit;
-  }
-
-  Page draw(off_t number) {
-    Page page;
-    page.begin = page.end = chance_.below(count_ + 1);
-    if (!chance_.chance(1, 8)) return page;
-    page.end = chance_.below(count_ + 1);
-    page.torn_at = number * kStoredPage + chance_.between(1, kStoredPage / kSector - 1) * kSector;
-    return page;
-  }
-
-  Rng& chance_;
-  const std::size_t count_;
-  const off_t old_size_;
-  std::size_t kept_ = 0;       // the first changes, which are there
-  off_t torn_at_ = 0;          // up to where the next one is, too
-  bool in_any_order_ = false;  // what was there already was stored so
-  std::map<off_t, Page> pages_;
-};
-
-// Returns whether anything is lost by it.
-bool Disk::undo(const Stored& stored, std::size_t index, Remains& remains) {
-  const Change& change = stored.changes[index];
-  const off_t size = size_of(stored.file);
-  const off_t end = std::min(size, change.offset + std::ssize(change.bytes));
-  bool lost = false;
-  for (off_t at = change.offset; at < end;) {
-    const off_t next = std::min(end, (at / kSector + 1) * kSector);
-    if (!remains.has(index, at)) {
-      const char* const before = change.bytes.data() + (at - change.offset);
-      lost |= ::pwrite(stored.file.get(), before, static_cast<std::size_t>(next - at), at) > 0;
-    }
-    at = next;
-  }
-  // Unless it was made longer or shorter by other means since.
-  if (size != change.size_after || size == change.size_before) return lost;
-  if (remains.has(index, size - 1)) return lost;
-  return ::ftruncate(stored.file.get(), remains.size_without(index, change)) == 0 || lost;
+  return result;
 }
 
-void Disk::before_rename(const std::string& from, const std::string& to) {
-  if (number_of(to) != 0) files_.erase(number_of(from));
-}
-
-void Disk::before_resize(const Thread& thread, int descriptor, off_t size) {
-  resize(number_of(thread, descriptor), size);
-}
-
-// What was cut off is gone: were it undone later, old bytes would come back into what was written
-// there since.
-void Disk::resize(ino_t number, off_t size) {
-  if (number == 0 || size < 0) return;
-  if (size == 0) {
-    emptied_.insert(number);
-    files_.erase(number);
-    return;
-  }
+void Disk::flush(ino_t number) {
   const auto found = files_.find(number);
-  if (found == files_.end()) return;
-  for (Change& change : found->second.changes) {
-    const off_t left = std::clamp<off_t>(size - change.offset, 0, std::ssize(change.bytes));
-    change.bytes.resize(static_cast<std::size_t>(left));
-    change.size_before = std::min(change.size_before, size);
-    change.size_after = std::min(change.size_after, size);
-  }
+  if (found != files_.end() && failure_ != PowerFailure::posix) found->second.cache.flush(stamp());
+}
+
+void Disk::before_resize(const Thread& thread, const std::string& path, off_t size) {
+  constexpr off_t kMaxRemembered = 4 << 20;  // If more is cut off, that is safe at once.
+  const ino_t number = can_fail() && size >= 0 ? number_of(path) : 0;
+  if (number == 0) return;
+  if (size == 0 && failure_ != PowerFailure::posix) emptied_.insert(number);
+  if (node_of(thread) == kClients && !files_.contains(number)) return;
+  Stored& stored = open(node_of(thread), path, number);
+  const off_t before = length_of(stored.cache.file());
+  if (size == before) return;
+  const bool can_be_lost =
+      loses_more_than_writes() && is_of_node_itself(thread) && before - size <= kMaxRemembered;
+  const Stamp now = stamp();
+  stored.cache.before_resize(now, size, can_be_lost);
+  disk_of(stored.host).journal.add({now, number}, !can_be_lost);
 }
 
 void Disk::store(NodeId host) {
   std::erase_if(files_, [host](const auto& entry) { return entry.second.host == host; });
+  disk_of(host).journal.commit(next_);
 }
 
 bool Disk::is_open(ino_t number) const {
   const auto own = files_.find(number);
   const std::string ours =
-      own == files_.end() ? "" : fmt::format("/proc/{}/fd/{}", ::getpid(), own->second.file.get());
+      own == files_.end() ? "" : fmt::format("/proc/{}/fd/{}", ::getpid(), own->second.cache.file().get());
   std::error_code ignored;
   for (const auto& process : std::filesystem::directory_iterator("/proc", ignored)) {
     const std::string name = process.path().filename().string();
@@ -313,46 +288,47 @@ bool Disk::is_open(ino_t number) const {
   return false;
 }
 
-void Disk::store_closed() {
+void Disk::flush_closed() {
   std::erase_if(emptied_, [&](ino_t number) {
     if (is_open(number)) return false;
-    files_.erase(number);
+    flush(number);
     return true;
   });
 }
 
-void Disk::before_open(const std::string& path, bool empties) {
-  const ino_t number = number_of(path);
-  if (number == 0) return;
-  if (emptied_.contains(number)) store_closed();
-  if (empties) resize(number, 0);
+void Disk::before_open(const Thread& thread, const std::string& path, bool empties) {
+  if (emptied_.contains(number_of(path))) flush_closed();
+  if (empties) before_resize(thread, path, 0);
 }
 
 Disk::Loss Disk::fail(NodeId host, Rng& chance) {
   constexpr std::size_t kMaxFiles = 20;
-  store_closed();
-  Loss loss;
-  for (auto entry = files_.begin(); entry != files_.end();) {
-    Stored& file = entry->second;
-    if (file.host != host) {
-      ++entry;
-      continue;
-    }
-    const Time safe = world_.now() - kWrittenBack;
-    std::erase_if(file.changes, [safe](const Change& one) { return one.at < safe; });
-    if (!file.changes.empty()) {
-      Remains remains(file.changes, failure_, chance);
-      std::size_t lost = 0;
-      for (std::size_t i = file.changes.size(); i-- > 0;) lost += undo(file, i, remains) ? 1 : 0;
-      loss.writes += lost;
-      if (lost > 0 && loss.files.size() < kMaxFiles) {
-        std::error_code ignored;
-        const std::string link = fmt::format("/proc/self/fd/{}", file.file.get());
-        loss.files.insert(printable(std::filesystem::read_symlink(link, ignored).string()));
-      }
-    }
-    entry = files_.erase(entry);
+  flush_closed();
+  HostDisk& disk = disk_of(host);
+  disk.synced_since_boot.clear();
+  // These draws leave `chance` alone, so that names do not change which writes a seed loses.
+  Rng own = Rng(Rng(chance).next()).split(static_cast<std::uint64_t>(host));
+  CachedFile::Failure failure{failure_};
+  // A real disk has mostly none of the pages that are younger than 30 s.
+  failure.loses_mapped_pages = !std::exchange(disk.has_failed, true) || own.chance(1, 2);
+  std::vector<NameChange> names;
+  for (Journal::Record& record : disk.journal.fail(world_.now(), own)) {
+    failure.lost_records.insert(record.stamp.number);
+    if (record.name) names.push_back(std::move(*record.name));
   }
+  Loss loss;
+  const auto add = [&loss](std::size_t writes, const std::string& path) {
+    loss.writes += writes;
+    if (writes > 0 && loss.files.size() < kMaxFiles) loss.files.insert(printable(path));
+  };
+  for (auto& [number, stored] : files_) {
+    if (stored.host != host) continue;
+    stored.cache.find_mapped_writes(stamp());
+    stored.cache.write_back(world_.now());
+    add(stored.cache.fail(failure, chance), name_of_file(stored.cache.file()));
+  }
+  store(host);
+  for (const std::string& path : take_back(names, folder_, times_)) add(1, path);
   return loss;
 }
 

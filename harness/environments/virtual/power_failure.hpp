@@ -1,4 +1,4 @@
-// PowerFailure: what becomes of writes that were not synced when a node is killed.
+// PowerFailure: what becomes of changes that were not synced when a node is killed.
 #pragma once
 
 #include <algorithm>
@@ -14,11 +14,12 @@ enum class PowerFailure : std::uint8_t {
   none,  // only its programs end, and all that they wrote is there
   last,  // of each file the last ones are lost
   torn,  // and the first of these may be there in part
-  any    // and pages that were written over are new or old, each by itself
+  any,   // and overwritten or mapped pages are new or old; names are lost as on ext4
+  posix  // and names are lost in any order until their folder is synced
 };
 
 inline std::optional<PowerFailure> parse_power_failure(std::string_view name) {
-  constexpr std::array<std::string_view, 4> kNames{"none", "last", "torn", "any"};
+  constexpr std::array<std::string_view, 5> kNames{"none", "last", "torn", "any", "posix"};
   const auto* const found = std::ranges::find(kNames, name);
   if (found == kNames.end()) return std::nullopt;
   return static_cast<PowerFailure>(found - kNames.begin());

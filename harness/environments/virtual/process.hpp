@@ -94,6 +94,7 @@ struct Process {
   std::uint32_t index = 0;     // of all processes; the first has 1
   Rng own_chance{0};           // of a program and all that come from it: see chance()
   bool is_timeless = false;    // what it does takes no time, and nobody else notices it
+  bool is_command = false;     // It was started beside the node's own program.
   pid_t number = 0;
   OwnName name;
   bool first_has_ended = false;  // the thread whose number it has

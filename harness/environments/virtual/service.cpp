@@ -11,9 +11,11 @@
 #include <nlohmann/json.hpp>
 
 #include "harness/core/tools/exit_status.hpp"
+#include "harness/core/tools/utf8.hpp"
 #include "harness/environments/local/find_program.hpp"
 #include "harness/environments/local/guardian.hpp"
 #include "harness/environments/local/start_process.hpp"
+#include "harness/environments/virtual/disk/lasting_damage.hpp"
 #include "harness/environments/virtual/pipes.hpp"
 #include "harness/environments/virtual/points/point_requests.hpp"
 #include "harness/environments/virtual/virtual_run.hpp"
@@ -44,6 +46,10 @@ void delay_start(Supervisor& supervisor, Process& program) {
   supervisor.scheduler.pause(program, Pause::until_start);
   supervisor.world.after(program.chance().split("start").between(0, kMaxDelay),
                          [&] { supervisor.scheduler.resume(program, Pause::until_start); });
+}
+
+std::vector<std::string> folders_of(NodeId node) {
+  return {local::node_directory(node), temporary_directory(node)};
 }
 
 Links links_of(const json& list) {
@@ -119,6 +125,8 @@ json Service::carry_out(const json& request) {
     supervisor_.corruption.begin(node, *damage, supervisor_.world.chance_of_round("corruption"));
     return json::object();
   }
+  if (what == "damage") return damage(node, request.at("how"));
+  if (what == "wipe") return wipe(node);
   if (what == "repair") return {{"reads", supervisor_.corruption.end(node)}};
   if (what == "skew" || what == "step" || what == "ahead") return clock(node, what, request);
   if (what == "death") return {{"how", death(node)}};
@@ -145,6 +153,9 @@ json Service::launch(NodeId node, const json& request) {
   if (known != nullptr && !known->ended) return {{"changed", false}};
   // It was installed long ago.
   if (known == nullptr && with_cache_.erase(node) == 0) supervisor_.disk.store(node);
+  if (!backups_.empty() && backed_up_.insert(node).second) {
+    for (const std::string& folder : folders_of(node)) replace_contents(backups_ + folder, folder);
+  }
   const std::string path = request.at("log");
   const local::FileDescriptor log(::open(path.c_str(), O_WRONLY | O_APPEND | O_CREAT, 0644));
   ProgramToStart program{.host = node, .directory = local::node_directory(node), .argv = *argv};
@@ -241,6 +252,24 @@ json Service::at_points(const std::string& what, const json& request) {
   return strike ? json{{"strike", *strike}} : json::object();
 }
 
+// An unknown `how` only asks whether there is a file to damage.
+json Service::damage(NodeId node, const std::string& how) {
+  const auto files = files_with_data(folders_of(node), supervisor_.disk.synced_by(node));
+  const auto kind = parse_file_damage(how);
+  if (files.empty() || !kind) return {{"found", !files.empty()}};
+  supervisor_.disk.store(node);
+  Rng chance = supervisor_.world.chance_of_round("damage");
+  const std::string& path = chance.pick(files);
+  return {{"found", true}, {"done", printable(path) + " " + damage_file(path, *kind, chance)}};
+}
+
+json Service::wipe(NodeId node) {
+  if (!backed_up_.contains(node)) return failure("there is no copy of what was installed");
+  supervisor_.disk.store(node);
+  for (const std::string& folder : folders_of(node)) replace_contents(folder, backups_ + folder);
+  return json::object();
+}
+
 json Service::clock(NodeId node, const std::string& what, const json& request) {
   const Host& host = supervisor_.host(node);
   if (what == "skew") supervisor_.alarms.set_rate(*host.clock, request.at("permille"));
@@ -271,6 +300,7 @@ json Service::start(const json& request) {
   const auto started = supervisor_.start(program);
   if (!started) return failure(started.error().message);
   helper.process = *started;
+  helper.process->is_command = true;
   const int number = next_helper_++;
   helpers_[number] = std::move(helper);
   return {{"program", number}};

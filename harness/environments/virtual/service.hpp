@@ -20,8 +20,13 @@ namespace faultline::virtual_time {
 class Service {
  public:
   // `environment`: of programs, NAME=VALUE. `installed`: LaunchingPower::is_installed().
-  Service(Supervisor& supervisor, std::vector<std::string> environment, bool installed)
-      : supervisor_(supervisor), environment_(std::move(environment)), installed_(installed) {}
+  // `backups`: a folder for copies of what was installed on the nodes; empty if none is ever wiped.
+  Service(Supervisor& supervisor, std::vector<std::string> environment, bool installed,
+          std::string backups)
+      : supervisor_(supervisor),
+        environment_(std::move(environment)),
+        installed_(installed),
+        backups_(std::move(backups)) {}
 
   void serve(Process& controller);
 
@@ -37,6 +42,8 @@ class Service {
   nlohmann::json clock(NodeId node, const std::string& what, const nlohmann::json& request);
   nlohmann::json change(NodeId node, const std::string& what);
   nlohmann::json at_points(const std::string& what, const nlohmann::json& request);
+  nlohmann::json damage(NodeId node, const std::string& how);
+  nlohmann::json wipe(NodeId node);
   nlohmann::json terminate(NodeId node, const std::string& step);
   std::string death(NodeId node);                        // see LaunchingPower
   void note(NodeId node, std::string_view state) const;  // in the trace
@@ -47,6 +54,8 @@ class Service {
   Supervisor& supervisor_;
   const std::vector<std::string> environment_;
   const bool installed_;
+  const std::string backups_;
+  std::set<NodeId> backed_up_;
   Process* controller_ = nullptr;
   std::map<NodeId, Process*> nodes_;  // as last started; null: killed
   std::set<NodeId> with_cache_;       // These were killed without a power failure.

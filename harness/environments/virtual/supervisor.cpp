@@ -55,7 +55,7 @@ Supervisor::Supervisor(const WorldOptions& options)
       exchange(world, links, options.nodes),
       alarms(world),
       scheduler(world, alarms),
-      disk(options.directory, options.power_failure, world),
+      disk(options.directory, options.power_failure, world, file_times),
       processors(1 + static_cast<int>(Rng(options.seed).split("processors").below(2))),
       directory_(options.directory),
       disks_fail_(options.disks_fail),

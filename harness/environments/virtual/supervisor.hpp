@@ -118,9 +118,9 @@ class Supervisor {
   Alarms alarms;
   Scheduler scheduler;
   Futexes futexes{pages.answers()};
+  FileTimes file_times;
   Disk disk;
   Corruption corruption;
-  FileTimes file_times;
   std::vector<std::weak_ptr<ChangeFile>> change_files;  // that are to be looked at after each stop
   FileTransfer file_transfer;
   KnownCode known_code;

@@ -218,6 +218,7 @@ void VirtualEnvironment::impair(NodeId node, DiskFault fault) {
 
 void VirtualEnvironment::start_corruption(NodeId node, DiskDamage damage) {
   require_answer({{"do", "corrupt"}, {"node", node}, {"damage", name_of(damage)}});
+  damaged_.insert(node);
   note(node, fmt::format("its disk returns wrong data: {}", name_of(damage)));
 }
 
@@ -225,6 +226,22 @@ std::uint64_t VirtualEnvironment::stop_corruption(NodeId node) {
   const std::uint64_t reads = require_answer({{"do", "repair"}, {"node", node}}).at("reads");
   note(node, fmt::format("its disk returns the right data again; damaged reads: {}", reads));
   return reads;
+}
+
+bool VirtualEnvironment::has_synced_file(NodeId node) {
+  return require_answer({{"do", "damage"}, {"node", node}, {"how", ""}}).at("found");
+}
+
+void VirtualEnvironment::damage_file(NodeId node, FileDamage damage) {
+  const json said = require_answer({{"do", "damage"}, {"node", node}, {"how", name_of(damage)}});
+  damaged_.insert(node);
+  if (said.at("found")) note(node, "its file " + said.at("done").get<std::string>());
+}
+
+void VirtualEnvironment::wipe(NodeId node) {
+  require_answer({{"do", "wipe"}, {"node", node}});
+  damaged_.insert(node);
+  note(node, "its disk is as it was before its first start");
 }
 
 void VirtualEnvironment::interrupt_threads(bool are_interrupted) {

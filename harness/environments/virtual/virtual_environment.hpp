@@ -12,6 +12,7 @@
 #include <map>
 #include <nlohmann/json_fwd.hpp>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -30,6 +31,7 @@ namespace faultline::virtual_time {
 class VirtualEnvironment final : public Environment,
                                  public DiskPower,
                                  public CorruptionPower,
+                                 public DamagePower,
                                  public ThreadPower,
                                  public PointPower,
                                  public ProcessPower,  // by which those above are found
@@ -74,6 +76,10 @@ class VirtualEnvironment final : public Environment,
   std::vector<std::string> files_with_lost_writes(NodeId node) const override;
   void start_corruption(NodeId node, DiskDamage damage) override;
   std::uint64_t stop_corruption(NodeId node) override;
+  bool has_synced_file(NodeId node) override;
+  void damage_file(NodeId node, FileDamage damage) override;
+  void wipe(NodeId node) override;
+  std::set<NodeId> damaged_nodes() const override { return damaged_; }
   void interrupt_threads(bool are_interrupted) override;
 
   std::vector<PointCount> points() override;
@@ -104,6 +110,7 @@ class VirtualEnvironment final : public Environment,
   std::map<NodeId, std::string> deaths_;  // as last seen
   std::map<NodeId, std::uint64_t> lost_;  // writes, since they were told
   std::map<NodeId, std::vector<std::string>> lost_files_;
+  std::set<NodeId> damaged_;
   local::OwnNodes own_nodes_;
 };
 

@@ -178,7 +178,8 @@ json supervise(const VirtualRun& run, const std::string& directory, const Channe
                          .trace = file_if(run.trace, sim::kTraceFile),
                          .calls = file_if(run.calls, "calls.txt")});
   supervisor.stopped = [&] { stand_still(supervisor, channels.standstill); };
-  Service service(supervisor, environment_of_programs(), run.installed);
+  Service service(supervisor, environment_of_programs(), run.installed,
+                  run.wipes_disks ? fmt::format("{}/.installed", kScratch) : "");
   ProgramToStart controller{.directory = directory, .argv = {"/proc/self/exe"}};
   controller.argv.insert(controller.argv.end(), run.arguments.begin(), run.arguments.end());
   controller.environment = environment_of_programs();

@@ -77,6 +77,8 @@ faultline_test(virtual_unit_test LABEL unit SOURCES
   virtual/call_sites_test.cpp
   virtual/corruption_test.cpp
   virtual/delivery_test.cpp
+  virtual/disk_mappings_test.cpp
+  virtual/disk_names_test.cpp
   virtual/disk_test.cpp
   virtual/instructions_test.cpp
   virtual/known_answers_test.cpp
@@ -114,6 +116,7 @@ faultline_test(virtual_test LABEL integration SOURCES
 faultline_test(virtual_differential_test LABEL integration TIMEOUT 120 SOURCES
   virtual/differential_test.cpp
   virtual/random_file_calls.cpp
+  virtual/random_name_calls.cpp
   virtual/random_socket_calls.cpp
   LINK faultline_virtual)
 else()

@@ -208,12 +208,16 @@ bool install_filter(bool reads_stop) {
       if_equal(kAskCall, 0, 1),
       verdict(SECCOMP_RET_TRACE),
       // What maps code stops: there may be instructions in it that do not repeat.
-      if_equal(SYS_mmap, 0, 4),
+      // A shared mapping that can be written stops, too, since the disk must watch its file.
+      if_equal(SYS_mmap, 0, 7),
       load(offsetof(seccomp_data, args[2])),
-      {BPF_JMP | BPF_JSET | BPF_K, 0, 1, PROT_EXEC},
+      {BPF_JMP | BPF_JSET | BPF_K, 3, 0, PROT_EXEC},
+      {BPF_JMP | BPF_JSET | BPF_K, 0, 3, PROT_WRITE},
+      load(offsetof(seccomp_data, args[3])),
+      {BPF_JMP | BPF_JSET | BPF_K, 0, 1, MAP_SHARED},
       verdict(SECCOMP_RET_TRACE),
       verdict(SECCOMP_RET_ALLOW),
-      // So does who gets another filter.
+      // Also trap a prctl that installs another seccomp filter.
       if_equal(SYS_prctl, 0, 4),
       load(offsetof(seccomp_data, args[0])),
       if_equal(PR_SET_SECCOMP, 0, 1),

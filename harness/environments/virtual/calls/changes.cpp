@@ -36,13 +36,13 @@ long begin_write(Supervisor& supervisor, const Thread& thread, int descriptor, s
   }
   if (supervisor.disks_fail())
     keep_old_blocks(supervisor, thread, descriptor, size, offset, at_once);
-  if (offset) {
-    supervisor.disk.before_write(thread, descriptor, size, *offset, at_once);
-  } else {
-    supervisor.disk.before_write(thread, descriptor, size);
-  }
+  supervisor.disk.before_write(thread, descriptor, size, offset, at_once);
   note_change(supervisor, thread, our_descriptor(thread, descriptor));
   return 0;
+}
+
+long change_names(Supervisor& supervisor, Thread& thread, const NameCall& call) {
+  return supervisor.disk.change_names(thread, call, [&] { return thread.tracee.carry_out(); });
 }
 
 bool fails_to_read(Supervisor& supervisor, const Thread& thread, int descriptor) {

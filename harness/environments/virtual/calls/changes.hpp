@@ -17,10 +17,13 @@ namespace faultline::virtual_time {
 std::string our_descriptor(const Thread& thread, int descriptor);
 
 // To be called before the thread writes so much to one of the kernel's files, at an offset or where
-// it stands. `at_once`: it is safe when the call ends. Returns an error number below 0 if the disk
-// refuses it, else 0.
+// it stands. `at_once`: its bytes are safe when the call ends. Returns an error number below 0 if
+// the disk refuses it, else 0.
 long begin_write(Supervisor& supervisor, const Thread& thread, int descriptor, std::size_t size,
                  std::optional<off_t> offset = {}, bool at_once = false);
+
+// Has the kernel carry out the thread's call, which changes these names, and returns its result.
+long change_names(Supervisor& supervisor, Thread& thread, const NameCall& call);
 
 // Whether a read of the file fails, as its disk is broken.
 bool fails_to_read(Supervisor& supervisor, const Thread& thread, int descriptor);

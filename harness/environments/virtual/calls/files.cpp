@@ -110,8 +110,10 @@ Reply write_at(Supervisor& supervisor, Thread& thread) {
   const Pieces pieces = tracee.call() == SYS_pwrite64 ? one_piece(thread) : many_pieces(thread);
   constexpr std::uint64_t kAtOnce = 2 | 4;  // RWF_DSYNC, RWF_SYNC
   const bool at_once = tracee.call() == SYS_pwritev2 && (tracee.argument(5) & kAtOnce) != 0;
-  const long begun = begin_write(supervisor, thread, descriptor_of(thread), size_of(pieces),
-                                 static_cast<off_t>(tracee.argument(3)), at_once);
+  std::optional<off_t> offset = static_cast<off_t>(tracee.argument(3));
+  if (tracee.call() == SYS_pwritev2 && offset == -1) offset.reset();
+  const long begun =
+      begin_write(supervisor, thread, descriptor_of(thread), size_of(pieces), offset, at_once);
   return begun != 0 ? Reply(begun) : Reply::kernel();
 }
 
@@ -137,10 +139,13 @@ Reply sync(Supervisor& supervisor, Thread& thread) {
   const long call = thread.tracee.call();
   if (call == SYS_msync && (thread.tracee.argument(2) & MS_SYNC) == 0) return 0;
   if (call == SYS_fsync || call == SYS_fdatasync) {
-    supervisor.disk.begin_sync(thread, descriptor_of(thread));
+    supervisor.disk.begin_sync(thread, descriptor_of(thread), call == SYS_fdatasync);
     note_sync(supervisor, thread, descriptor_of(thread));
+  } else if (call == SYS_msync) {
+    supervisor.disk.begin_sync_of_memory(thread, thread.tracee.argument(0),
+                                         thread.tracee.argument(1));
   } else {
-    supervisor.disk.begin_sync(thread);  // of mapped memory it is not known whose it is
+    supervisor.disk.begin_sync(thread);
   }
   const Duration most = fault == DiskFault::slow ? kMostOfSlow : kMore;
   const Duration taken = kLeast + supervisor.world.chance().between(0, most);
@@ -150,15 +155,11 @@ Reply sync(Supervisor& supervisor, Thread& thread) {
 
 Reply resize(Supervisor& supervisor, Thread& thread) {
   const Tracee& tracee = thread.tracee;
-  const auto size = static_cast<off_t>(tracee.argument(1));
-  if (tracee.call() == SYS_ftruncate) {
-    supervisor.disk.before_resize(thread, descriptor_of(thread), size);
-    note_change(supervisor, thread, our_descriptor(thread, descriptor_of(thread)));
-  } else {
-    const std::string path = our_path(thread, AT_FDCWD, tracee.text(tracee.argument(0)));
-    supervisor.disk.before_resize(path, size);
-    note_change(supervisor, thread, path);
-  }
+  const std::string path = tracee.call() == SYS_ftruncate
+                               ? our_descriptor(thread, descriptor_of(thread))
+                               : our_path(thread, AT_FDCWD, tracee.text(tracee.argument(0)));
+  supervisor.disk.before_resize(thread, path, static_cast<off_t>(tracee.argument(1)));
+  note_change(supervisor, thread, path);
   return Reply::kernel();
 }
 
@@ -177,9 +178,11 @@ Reply allocate(Supervisor& supervisor, Thread& thread) {
   const std::string path = fmt::format("/proc/{}/fd/{}", tracee.tid(), descriptor_of(thread));
   struct stat about {};
   const bool is_plain = (mode & ~std::uint64_t{FALLOC_FL_KEEP_SIZE}) == 0 && offset >= 0 &&
-                        size > 0 && ::stat(path.c_str(), &about) == 0 && S_ISREG(about.st_mode);
+                        size > 0 && size <= LONG_MAX - offset &&
+                        ::stat(path.c_str(), &about) == 0 && S_ISREG(about.st_mode);
   if (!is_plain) return Reply::kernel();
   if ((mode & FALLOC_FL_KEEP_SIZE) != 0 || about.st_size - offset >= size) return 0;
+  supervisor.disk.before_resize(thread, path, offset + size);
   return thread.tracee.carry_out(
       SYS_ftruncate, {tracee.argument(0), static_cast<std::uint64_t>(offset) + tracee.argument(3)});
 }

@@ -1,5 +1,5 @@
 // Calls that change names and times of files. The kernel does it; what programs see of it later,
-// such as when a folder was changed, is noted here.
+// such as when a folder was changed, is noted here, and so is what a power failure may take back.
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <sys/stat.h>
@@ -10,6 +10,7 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
+#include <cstdio>
 #include <cstdlib>
 #include <optional>
 #include <string>
@@ -33,18 +34,19 @@ Reply rename(Supervisor& supervisor, Thread& thread) {
   const bool has_folders = tracee.call() != SYS_rename;
   const std::string from = path_at(thread, 0, has_folders);
   const std::string to = path_at(thread, has_folders ? 2 : 1, has_folders);
-  const bool is_plain = tracee.call() != SYS_renameat2 || tracee.argument(4) == 0;
-  if (is_plain) supervisor.disk.before_rename(from, to);
+  const bool exchanges =
+      tracee.call() == SYS_renameat2 && (tracee.argument(4) & RENAME_EXCHANGE) != 0;
   note_change_of_name(supervisor, thread, from);
   note_change_of_name(supervisor, thread, to);
-  return Reply::kernel();
+  return change_names(supervisor, thread, {to, from, exchanges});
 }
 
 // Makes a name for a file, or removes one. `kArgument`: which names it.
 template <int kArgument, bool kHasFolder>
 Reply change_name(Supervisor& supervisor, Thread& thread) {
-  note_change_of_name(supervisor, thread, path_at(thread, kArgument, kHasFolder));
-  return Reply::kernel();
+  const std::string path = path_at(thread, kArgument, kHasFolder);
+  note_change_of_name(supervisor, thread, path);
+  return change_names(supervisor, thread, {path});
 }
 
 template <bool kHasFolder>
@@ -52,7 +54,7 @@ Reply make_folder(Supervisor& supervisor, Thread& thread) {
   const std::string path = path_at(thread, 0, kHasFolder);
   if (supervisor.disk.is_full_for(thread, path)) return -ENOSPC;
   note_change_of_name(supervisor, thread, path);
-  const long made = thread.tracee.carry_out();
+  const long made = change_names(supervisor, thread, {path});
   if (made == 0) note_change(supervisor, thread, path);
   return made;
 }

@@ -143,12 +143,13 @@ Reply open_fifo(Supervisor& supervisor, Thread& thread, const Opening& opening,
 // Opens a file of the kernel's, which may be made or emptied by that.
 Reply open_kernels(Supervisor& supervisor, Thread& thread, const Opening& opening) {
   const bool empties = opening.access() != O_RDONLY && (opening.flags & O_TRUNC) != 0;
-  if (opening.access() != O_RDONLY) supervisor.disk.before_open(opening.found_at, empties);
+  if (opening.access() != O_RDONLY) supervisor.disk.before_open(thread, opening.found_at, empties);
   const bool makes =
       (opening.flags & O_CREAT) != 0 && ::access(opening.found_at.c_str(), F_OK) != 0;
   if (makes && supervisor.disk.is_full_for(thread, opening.found_at)) return -ENOSPC;
   if (!makes && !empties) return Reply::kernel();
-  const long opened = thread.tracee.carry_out();
+  const long opened =
+      makes ? change_names(supervisor, thread, {opening.found_at}) : thread.tracee.carry_out();
   if (opened < 0) return opened;
   note_change(supervisor, thread, opening.found_at);
   if (makes) note_change_of_name(supervisor, thread, opening.found_at);

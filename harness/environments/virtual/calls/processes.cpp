@@ -17,9 +17,17 @@ namespace faultline::virtual_time {
 namespace {
 
 Reply map_memory(Supervisor& supervisor, Thread& thread) {
-  const bool is_file = static_cast<int>(thread.tracee.argument(4)) >= 0;
+  const Tracee& tracee = thread.tracee;
+  const auto descriptor = static_cast<int>(tracee.argument(4));
   const long address = thread.tracee.carry_out();
-  if (is_file && address > 0) {
+  if (descriptor < 0 || address <= 0) return address;
+  const bool is_shared = (tracee.argument(3) & (MAP_SHARED | MAP_ANONYMOUS)) == MAP_SHARED;
+  if (is_shared && (tracee.argument(2) & PROT_WRITE) != 0) {
+    const auto offset = static_cast<off_t>(tracee.argument(5));
+    supervisor.disk.before_map(thread, descriptor,
+                               {offset, offset + static_cast<off_t>(tracee.argument(1))});
+  }
+  if ((tracee.argument(2) & PROT_EXEC) != 0) {
     trap_mapped(thread.tracee, static_cast<std::uint64_t>(address), thread.process->image,
                 supervisor.known_code);
   }

@@ -132,8 +132,11 @@ Reply fail_call(Supervisor& supervisor, Thread& thread, int error) {
   const long call = thread.tracee.call();
   if (call == SYS_fsync || call == SYS_fdatasync) {
     supervisor.disk.begin_sync(thread, static_cast<int>(thread.tracee.argument(0)));
-    supervisor.disk.fail_sync(thread);
+  } else if (call == SYS_msync) {
+    supervisor.disk.begin_sync_of_memory(thread, thread.tracee.argument(0),
+                                         thread.tracee.argument(1));
   }
+  supervisor.disk.fail_sync(thread);
   return -error;
 }
 

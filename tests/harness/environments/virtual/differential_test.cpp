@@ -8,16 +8,19 @@
 #include <sys/mount.h>
 #include <unistd.h>
 
+#include <array>
 #include <chrono>
 #include <cstdlib>
 #include <filesystem>
 #include <sstream>
 #include <string>
+#include <vector>
 
 #include "harness/core/tools/file_descriptor.hpp"
 #include "harness/environments/virtual/virtual_environment.hpp"
 #include "harness/environments/virtual/virtual_run.hpp"
 #include "tests/harness/environments/virtual/random_file_calls.hpp"
+#include "tests/harness/environments/virtual/random_name_calls.hpp"
 #include "tests/harness/environments/virtual/random_socket_calls.hpp"
 #include "tests/scratch_directory.hpp"
 
@@ -29,6 +32,7 @@ using namespace std::chrono_literals;
 
 constexpr std::uint64_t kDiskSeeds = 60;
 constexpr std::uint64_t kSocketSeeds = 500;
+constexpr std::array kRoles{"files", "names"};
 constexpr const char* kAllKept = "some files lost writes";
 
 // Collects what power failures did to the files.
@@ -40,12 +44,26 @@ class Findings {
     if (!broken.empty()) text_ += fmt::format("seed {}: {}\n", seed, broken);
     losses_ += calls.has_lost(folder) ? 1 : 0;
   }
-  // Returns kAllKept if all promises were kept, and the failures were no trivial ones.
-  std::string text() const { return text_ + (losses_ > kDiskSeeds / 2 ? kAllKept : "few losses"); }
+  void look_at_names(std::uint64_t seed, const fs::path& folder, const fs::path& scratch) {
+    const auto outcome = RandomNameCalls(seed).judge(folder, scratch);
+    if (!outcome.broken.empty()) text_ += fmt::format("seed {}: {}\n", seed, outcome.broken);
+    may_lose_names_ += outcome.may_lose ? 1 : 0;
+    lost_all_names_ += outcome.may_lose && outcome.has_lost_all ? 1 : 0;
+  }
+  // Returns kAllKept if all promises were kept, and the failures were no trivial ones: of those
+  // that could lose names, this percentage must have lost all that they could.
+  std::string text(std::uint64_t percent) const {
+    if (may_lose_names_ < kDiskSeeds / 2 || 100 * lost_all_names_ < percent * may_lose_names_) {
+      return text_ + fmt::format("{} of {} lost all names", lost_all_names_, may_lose_names_);
+    }
+    return text_ + (losses_ > kDiskSeeds / 2 ? kAllKept : "few losses");
+  }
 
  private:
   std::string text_;
   std::uint64_t losses_ = 0;
+  std::uint64_t may_lose_names_ = 0;
+  std::uint64_t lost_all_names_ = 0;
 };
 
 Task<> lose_virtual_power(Environment& environment) {
@@ -54,14 +72,18 @@ Task<> lose_virtual_power(Environment& environment) {
   for (std::uint64_t seed = 1; seed <= kDiskSeeds; ++seed) {
     const fs::path folder = fs::path(powers.launching->directory(0)) / std::to_string(seed);
     fs::create_directory(folder);
-    const auto launched =
-        powers.launching->launch(0, {"/proc/self/exe", "files", std::to_string(seed)});
-    if (!launched) throw std::runtime_error(launched.error().message);
-    co_await sleep_until(environment.clock(), environment.clock().now() + kSecond);
-    if (!powers.processes->kill(0)) throw std::runtime_error(environment.node_log(0).back());
+    const fs::path names = folder.parent_path() / fmt::format("names{}", seed);
+    for (const char* const role : kRoles) {
+      const std::vector<std::string> command{"/proc/self/exe", role, std::to_string(seed)};
+      const auto launched = powers.launching->launch(0, command);
+      if (!launched) throw std::runtime_error(launched.error().message);
+      co_await sleep_until(environment.clock(), environment.clock().now() + kSecond);
+      if (!powers.processes->kill(0)) throw std::runtime_error(environment.node_log(0).back());
+    }
     findings.look(seed, folder);
+    findings.look_at_names(seed, names, "/dev/shm/names");
   }
-  fmt::print("{}", findings.text());
+  fmt::print("{}", findings.text(15));
 }
 
 // The programs of the virtual world.
@@ -72,6 +94,9 @@ int run_inside(std::string_view role, const std::string& argument) {
     }
   } else if (role == "files") {
     RandomFileCalls(std::stoull(argument)).make(argument, true);
+    ::sleep(1000);
+  } else if (role == "names") {
+    RandomNameCalls(std::stoull(argument)).make("names" + argument);
     ::sleep(1000);
   } else {
     VirtualEnvironment environment(1, 1);
@@ -131,9 +156,14 @@ TEST(AfterAPowerFailure, Ext4HasAllThatWasSynced) {
     ASSERT_TRUE(shut_down(disk));
     ASSERT_TRUE(shell("umount disk && mount -o loop image disk"));
     findings.look(seed, folder);
+    RandomNameCalls(seed).make(folder / "names");
+    ASSERT_TRUE(shut_down(disk));
+    ASSERT_TRUE(shell("umount disk && mount -o loop image disk"));
+    findings.look_at_names(seed, folder / "names", scratch / "names");
   }
   ::umount(disk.c_str());
-  EXPECT_EQ(findings.text(), kAllKept);
+  // So ext4 keeps no more names than the virtual disk must, unless its timer happens to commit.
+  EXPECT_EQ(findings.text(90), kAllKept);
 }
 
 class VirtualSockets : public testing::TestWithParam<std::string> {};

@@ -1,4 +1,4 @@
-// The disk of the virtual world, with this process in the place of a program there.
+// Which writes and truncations the virtual disk loses.
 #include "harness/environments/virtual/disk.hpp"
 
 #include <fcntl.h>
@@ -9,49 +9,25 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <cstdlib>
 #include <filesystem>
 #include <fstream>
 #include <set>
-#include <sstream>
 #include <system_error>
 
-#include "harness/environments/virtual/scheduler.hpp"
+#include "tests/harness/environments/virtual/disk_fixture.hpp"
 
 namespace faultline::virtual_time {
 namespace {
 
 using ::testing::UnorderedElementsAre;
 
-class DiskTest : public ::testing::Test {
+class DiskTest : public DiskFixture {
  protected:
-  DiskTest() {
-    host.node = 0;
-    process.host = &host;
-  }
-  void TearDown() override { std::filesystem::remove_all(folder); }
-
-  static std::string make_folder() {
-    std::string name = (std::filesystem::temp_directory_path() / "disk-XXXXXX").string();
-    return ::mkdtemp(name.data());
-  }
-  void write(int file, std::string_view text) {
-    disk.before_write(thread, file, text.size());
-    ASSERT_EQ(::write(file, text.data(), text.size()), std::ssize(text));
-  }
-  void write_at(int file, std::string_view text, off_t at) {
-    disk.before_write(thread, file, text.size(), at);
-    ASSERT_EQ(::pwrite(file, text.data(), text.size(), at), std::ssize(text));
-  }
-  void sync(int file) {
-    disk.begin_sync(thread, file);
-    disk.end_sync(thread);
-  }
   // Of a file of a's whose four pages were written over with b, c, d and e, and which then grew by
   // two of f: the first letter of each sector, after many failures.
   std::set<std::string> what_is_left(PowerFailure failure) {
     std::set<std::string> all;
-    Disk other(folder, failure, world);
+    Disk other(folder, failure, world, times);
     Rng chance(1);
     for (int i = 0; i < 700; ++i) {
       std::ofstream(folder + "/log") << std::string(4 * kPage, 'a');
@@ -71,22 +47,6 @@ class DiskTest : public ::testing::Test {
     }
     return all;
   }
-  std::string content() const {
-    std::ostringstream text;
-    text << std::ifstream(folder + "/log").rdbuf();
-    return text.str();
-  }
-
-  const std::string folder = make_folder();
-  local::FileDescriptor log{::open((folder + "/log").c_str(), O_RDWR | O_CREAT, 0600)};
-  WorldClock clock{};
-  World world{clock, Rng(1)};
-  Alarms alarms{world};
-  Scheduler scheduler{world, alarms};
-  Host host;
-  Process process;
-  Thread thread{scheduler, process, ::getpid()};
-  Disk disk{folder, PowerFailure::any, world};
 };
 
 TEST_F(DiskTest, WhatWasSyncedIsSafeAndOfTheRestSomeOfTheEndIsLost) {
@@ -193,8 +153,10 @@ TEST_F(DiskTest, WhatReplacesAFileIsNotFoundEmpty) {
       const local::FileDescriptor file(::open(other.c_str(), O_RDWR | O_CREAT, 0600));
       write(file.get(), "new");
       if (!replaces) std::filesystem::remove(folder + "/log");
-      disk.before_rename(other, folder + "/log");
-      std::filesystem::rename(other, folder + "/log");
+      const std::string name = folder + "/log";
+      disk.change_names(thread, {name, other},
+                        [&] { return ::rename(other.c_str(), name.c_str()); });
+      sync(local::FileDescriptor(::open(folder.c_str(), O_RDONLY)).get());
       disk.fail(0, chance);
       lost += content() == "new" ? 0 : 1;
     }
@@ -209,7 +171,7 @@ TEST_F(DiskTest, WhatIsWrittenAnewIsNotFoundEmptyOnceItWasClosed) {
     int lost = 0;
     Rng chance(1);
     for (int i = 0; i < 40; ++i) {
-      disk.before_open(folder + "/log", true);
+      disk.before_open(thread, folder + "/log", true);
       local::FileDescriptor file(::open((folder + "/log").c_str(), O_WRONLY | O_TRUNC));
       write(file.get(), "new");
       if (closes) file.close();
@@ -267,8 +229,9 @@ TEST_F(DiskTest, WhatWasCutOffDoesNotComeBack) {
     for (int i = 0; i < 200; ++i) {
       std::ofstream(folder + "/log") << std::string(2 * kPage, 'a');
       write_at(log.get(), std::string(2 * kPage, 'b'), 0);
-      disk.before_resize(thread, log.get(), cut);
+      disk.before_resize(thread, folder + "/log", cut);
       ASSERT_EQ(::ftruncate(log.get(), cut), 0);
+      clock.now += 5 * kSecond;  // The journal has the truncation now.
       write_at(log.get(), std::string(3 * kPage - kept, 'c'), cut);
       disk.fail(0, chance);
       const std::string left = content();
@@ -282,7 +245,7 @@ TEST_F(DiskTest, WhatIsCutToNothingAndWrittenAnewIsSafeOnceItWasClosed) {
   Rng chance(1);
   for (int i = 0; i < 40; ++i) {
     local::FileDescriptor file(::open((folder + "/log").c_str(), O_WRONLY));
-    disk.before_resize(folder + "/log", 0);
+    disk.before_resize(thread, folder + "/log", 0);
     ASSERT_EQ(::ftruncate(file.get(), 0), 0);
     write(file.get(), "new");
     file.close();
@@ -332,7 +295,7 @@ TEST_F(DiskTest, ASyncThatFailedOrASizeThatIsRefusedSavesNothing) {
     disk.begin_sync(thread, log.get());
     disk.fail_sync(thread);
     disk.end_sync(thread);
-    disk.before_resize(thread, log.get(), -1);
+    disk.before_resize(thread, folder + "/log", -1);
     lost += disk.fail(0, chance).writes;
   }
   EXPECT_GT(lost, 0U);
@@ -342,10 +305,10 @@ TEST_F(DiskTest, AFileThatWasWrittenAnewStaysSafeWhenItIsOpenedAgain) {
   log.close();
   Rng chance(1);
   for (int i = 0; i < 10; ++i) {
-    disk.before_open(folder + "/log", true);
+    disk.before_open(thread, folder + "/log", true);
     write(local::FileDescriptor(::open((folder + "/log").c_str(), O_WRONLY | O_TRUNC)).get(),
           "new");
-    disk.before_open(folder + "/log", false);
+    disk.before_open(thread, folder + "/log", false);
     const local::FileDescriptor again(::open((folder + "/log").c_str(), O_WRONLY));
     disk.fail(0, chance);
     ASSERT_EQ(content(), "new");

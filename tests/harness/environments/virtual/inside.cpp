@@ -142,7 +142,7 @@ Task<> lose_the_end(Environment& environment) {
   return lose_power(environment, "echo safe >file; sync file; echo lost >>file");
 }
 
-Task<> lose_no_name(Environment& environment) {
+Task<> lose_a_name(Environment& environment) {
   return lose_power(environment, "echo old >file; sync file; echo new >other; mv -f other file");
 }
 
@@ -277,7 +277,7 @@ int run_inside(std::string_view name) {
   if (name == "answers") return use_answers(false);
   if (name == "answers by stops") return use_answers(true);
   if (name == "power") return with_environment(lose_the_end);
-  if (name == "power after a rename") return with_environment(lose_no_name);
+  if (name == "power after a rename") return with_environment(lose_a_name);
   if (name == "skew") return with_environment(skew);
   if (name == "step") return with_environment(step);
   if (name == "skew timer") return with_environment(skew_timer);

@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
+#include <sys/mman.h>
 #include <sys/uio.h>
 #include <unistd.h>
 
@@ -26,7 +27,7 @@ void must_succeed(long result) {
 }
 
 FileDescriptor open_for(const std::filesystem::path& path, FileCallKind kind) {
-  int flags = O_WRONLY | O_CREAT;
+  int flags = O_RDWR | O_CREAT;
   if (kind == FileCallKind::append) flags |= O_APPEND;
   if (kind == FileCallKind::append_with_o_sync) flags |= O_APPEND | O_SYNC;
   if (kind == FileCallKind::write_with_o_dsync) flags |= O_DSYNC;
@@ -36,6 +37,19 @@ FileDescriptor open_for(const std::filesystem::path& path, FileCallKind kind) {
   return file;
 }
 
+long write_mapped(const RandomFileCalls::Call& call, int file) {
+  const std::size_t end = call.offset + call.bytes.size();
+  void* const memory = ::mmap(nullptr, end, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
+  if (memory == MAP_FAILED) return -1;
+  char* const bytes = static_cast<char*>(memory);
+  std::ranges::copy(call.bytes, bytes + call.offset);
+  const std::size_t page = call.offset / 4096 * 4096;
+  if (call.kind == FileCallKind::mapped_write_with_msync) {
+    must_succeed(::msync(bytes + page, end - page, MS_SYNC));
+  }
+  return ::munmap(memory, end);
+}
+
 long make_file_call(const RandomFileCalls::Call& call, int file) {
   const auto offset = static_cast<off_t>(call.offset);
   const iovec piece{const_cast<char*>(call.bytes.data()), call.bytes.size()};
@@ -43,6 +57,8 @@ long make_file_call(const RandomFileCalls::Call& call, int file) {
     case FileCallKind::pwrite: return ::pwrite(file, piece.iov_base, piece.iov_len, offset);
     case FileCallKind::pwritev2_with_dsync: return ::pwritev2(file, &piece, 1, offset, RWF_DSYNC);
     case FileCallKind::append: return ::writev(file, &piece, 1);
+    case FileCallKind::mapped_write:
+    case FileCallKind::mapped_write_with_msync: return write_mapped(call, file);
     case FileCallKind::truncate: return ::ftruncate(file, offset);
     case FileCallKind::allocate: return ::fallocate(file, 0, offset, std::ssize(call.bytes));
     case FileCallKind::fsync: return ::fsync(file);
@@ -73,8 +89,12 @@ RandomFileCalls::RandomFileCalls(std::uint64_t seed) : versions_(kFiles, {""}) {
     call.offset = rng.below(10'000);
     const std::uint64_t most = rng.chance(1, 2) ? 100 : 9000;
     call.bytes.assign(1 + rng.below(most), letter);
+    const bool is_mapped =
+        call.kind == Kind::mapped_write || call.kind == Kind::mapped_write_with_msync;
+    if (is_mapped) add({Kind::allocate, call.file, call.offset, call.bytes});
     // After an unsynced change of length, ext4 was seen to lose the end of a write with O_DSYNC.
-    const bool is_at_once = call.kind >= Kind::write_with_o_dsync && call.kind < Kind::truncate;
+    const bool is_at_once = call.kind >= Kind::write_with_o_dsync && call.kind < Kind::truncate &&
+                            call.kind != Kind::mapped_write;
     const auto [shortest, longest] =
         std::ranges::minmax_element(versions_[call.file], {}, &std::string::size);
     if (is_at_once && shortest->size() != longest->size()) add({Kind::fdatasync, call.file, 0, ""});
@@ -91,9 +111,11 @@ void RandomFileCalls::add(const Call& call) {
   switch (call.kind) {
     case Kind::write:
     case Kind::pwrite:
+    case Kind::mapped_write:
     case Kind::append: put_bytes(now, offset, call.bytes); break;
     case Kind::write_with_o_dsync:
     case Kind::append_with_o_sync:
+    case Kind::mapped_write_with_msync:
     case Kind::pwritev2_with_dsync:  // only these bytes are safe, not earlier ones
       for (std::string& version : versions) put_bytes(version, offset, call.bytes);
       return;
@@ -137,9 +159,9 @@ void RandomFileCalls::make(const std::filesystem::path& folder, bool is_virtual)
 }
 
 std::string RandomFileCalls::describe(std::size_t file) const {
-  constexpr std::array kNames{"write",     "pwrite",    "append",   "O_DSYNC", "O_SYNC",
-                              "RWF_DSYNC", "truncate",  "allocate", "rewrite", "replace",
-                              "fsync",     "fdatasync", "sync"};
+  constexpr std::array kNames{"write",     "pwrite",  "append", "O_DSYNC",   "O_SYNC",
+                              "RWF_DSYNC", "mapped",  "msync",  "truncate",  "allocate",
+                              "rewrite",   "replace", "fsync",  "fdatasync", "sync"};
   std::string text;
   for (const Call& call : calls_) {
     if (call.file != file && call.kind != Kind::sync) continue;

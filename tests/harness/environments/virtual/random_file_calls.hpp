@@ -30,6 +30,8 @@ class RandomFileCalls {
     write_with_o_dsync,
     append_with_o_sync,
     pwritev2_with_dsync,
+    mapped_write,
+    mapped_write_with_msync,
     truncate,
     allocate,
     rewrite,  // opens the file with O_TRUNC and writes it

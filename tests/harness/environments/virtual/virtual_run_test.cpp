@@ -113,8 +113,8 @@ TEST_F(VirtualRunTest, PowerFailsWithWhatWasNotSynced) {
   EXPECT_EQ(said("power"), "[safe\n][safe\nlost\n]") << "sometimes the end is lost, sometimes not";
 }
 
-TEST_F(VirtualRunTest, WhatReplacedAFileIsThereAfterThat) {
-  EXPECT_EQ(said("power after a rename"), "[new\n]");
+TEST_F(VirtualRunTest, AFileThatWasReplacedIsOldOrNewButNeverEmpty) {
+  EXPECT_EQ(said("power after a rename"), "[new\n][old\n]");
 }
 
 TEST_F(VirtualRunTest, BrokenDisksGiveErrorsUntilTheyAreHealed) {

@@ -220,6 +220,7 @@ VIRTUAL_PROBE(APowerFailureSparesFilesThatWereWrittenAnewAndClosed) {
   const Controller controller;
   controller.run(0, "WriteManyFiles");
   controller.start(0, "RewriteManyFiles");
+  sleep_ms(6000);  // The journal has the truncations by then.
   HOLDS(controller.powers.processes->kill(0));
   HOLDS(controller.environment.take_lost_writes().empty());
 }

@@ -1,0 +1,90 @@
+// CachedFile: the changes of one file's bytes and size that are only in the page cache. The kernel's
+// file always has the latest contents; each change remembers what it has replaced, and a power
+// failure puts that back. One thread.
+#pragma once
+
+#include <sys/types.h>
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "harness/core/rng.hpp"
+#include "harness/environments/virtual/disk/inodes.hpp"
+#include "harness/environments/virtual/disk/journal.hpp"
+#include "harness/environments/virtual/disk/mapped_pages.hpp"
+#include "harness/environments/virtual/power_failure.hpp"
+
+namespace faultline::virtual_time {
+
+class CachedFile {
+ public:
+  explicit CachedFile(FileDescriptor file) : file_(std::move(file)) {}  // open for reading
+
+  const FileDescriptor& file() const { return file_; }
+  bool is_mapped() const { return !mapped_.is_empty(); }
+  bool is_clean() const { return changes_.empty() && !is_mapped(); }
+  // Returns whether ext4 needs its journal to store the changes: for a new size or a new block.
+  bool needs_journal() const;
+
+  // Each is called before the kernel changes the file.
+  void before_write(Stamp stamp, Extent extent, bool is_synced);
+  void before_resize(Stamp stamp, off_t size, bool can_be_lost);
+  void before_map(Stamp stamp, Extent extent);
+  // Records what programs have written through mappings. Call it when a sync begins.
+  void find_mapped_writes(Stamp stamp, Extent extent = {});
+
+  // Saves the changes with numbers below `until`, as far as they are in the pages of the extent.
+  void sync(Extent extent, std::uint64_t until);
+  // The same changes can now be saved only by another sync: Linux takes their pages for clean.
+  void fail_sync(Extent extent, std::uint64_t until);
+  // Starts to write the file back, as auto_da_alloc does. The changes so far are lost only together
+  // with an earlier record of the journal.
+  void flush(Stamp stamp);
+  // Saves the changes that the kernel has written back because of their age.
+  void write_back(Time now);
+
+  struct Failure {
+    PowerFailure kind = PowerFailure::any;
+    std::set<std::uint64_t> lost_records;  // the numbers of those that the journal has lost
+    bool loses_mapped_pages = false;       // all of them; else they are lost like other writes
+  };
+  // Takes back some of the changes, and returns how many. The object is of no use afterwards.
+  std::size_t fail(const Failure& failure, Rng& chance);
+
+ private:
+  struct Change {
+    enum class Kind : std::uint8_t { write, mapped_write, resize };
+    enum class State : std::uint8_t { dirty, flushed, failed };
+
+    Kind kind;
+    Stamp stamp;
+    off_t offset;
+    off_t size_before;
+    off_t size_after;
+    std::string bytes;  // that were there
+    State state = State::dirty;
+
+    Extent extent() const;
+    bool needs_journal() const;
+  };
+  class Remains;
+  using Choice = std::function<bool(const Change&)>;
+
+  void save_if(const Choice& is_chosen);
+  void save_pages(Extent pages, off_t size, std::uint64_t until);
+  void save_size(off_t size);
+  std::size_t undo_from_first(const Choice& is_lost);
+  bool undo(const Change& change, const std::function<bool(off_t)>& is_stored, off_t least_size);
+
+  FileDescriptor file_;
+  std::vector<Change> changes_;
+  MappedPages mapped_;
+  Time compared_at_ = 0;  // All mapped pages were last compared then.
+};
+
+}  // namespace faultline::virtual_time
