@@ -7,6 +7,7 @@ faultline_library(faultline_nemeses SOURCES
   cuts.cpp
   disk.cpp
   disk_corruption.cpp
+  disk_damage.cpp
   follow_up.cpp
   grudge.cpp
   interrupt.cpp

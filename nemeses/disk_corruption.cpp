@@ -27,8 +27,12 @@ class DiskCorruption final : public Nemesis {
   std::optional<Op> propose(Rng& rng) const override {
     if (!corrupt_.empty()) return invocation(kStopCorruption);
     const int size = static_cast<int>(victims_.size());
-    const bool may_hit_another = std::ssize(ever_hit_) < size - majority(size);
-    const Nodes nodes = may_hit_another ? victims_ : Nodes(ever_hit_.begin(), ever_hit_.end());
+    std::set<NodeId> hit = ever_hit_;
+    if (const auto* const others = dynamic_cast<const DamagePower*>(&power_)) {
+      hit.merge(others->damaged_nodes());
+    }
+    const bool may_hit_another = std::ssize(hit) < size - majority(size);
+    const Nodes nodes = may_hit_another ? victims_ : Nodes(hit.begin(), hit.end());
     const NodeId node = rng.pick(nodes);
     const std::string_view damage = kDiskDamages.at(rng.below(kDiskDamages.size()));
     return invocation(kStartCorruption, Value(fmt::format("{}={}", node_name(node), damage)));

@@ -94,6 +94,8 @@ std::span<const FaultKind> fault_kinds() {
       {"clock", "skew-clock", "restore-clock", {}, true},
       {"disk", "fail-disk", "restore-disk", {}, true, false, true},
       {"disk-corruption", "start-corruption", "stop-corruption", {}, true, false, true},
+      {"file-damage", "", "", {"damage-file"}, true, false, true},
+      {"wipe", "", "", {"wipe-disk"}, true, false, true},
       {"interrupt", "start-interrupt", "stop-interrupt", {}},
       {"compaction", "", "", {"compact"}},
       {"defragmentation", "", "", {"defragment"}},

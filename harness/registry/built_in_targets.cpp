@@ -137,7 +137,7 @@ std::vector<TargetEntry> built_in_targets() {
        .abilities = etcd::client_abilities(),
        .election = kProgramElection,
        .prepare_versions = prepare_etcd_versions,
-       .may_stay_down_after = {"disk-corruption"}},
+       .may_stay_down_after = {"disk-corruption", "file-damage", "wipe"}},
   };
 }
 

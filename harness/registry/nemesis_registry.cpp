@@ -5,6 +5,7 @@
 #include "nemeses/clock.hpp"
 #include "nemeses/disk.hpp"
 #include "nemeses/disk_corruption.hpp"
+#include "nemeses/disk_damage.hpp"
 #include "nemeses/interrupt.hpp"
 #include "nemeses/lag.hpp"
 #include "nemeses/maintenance.hpp"
@@ -65,6 +66,12 @@ const std::vector<NemesisEntry>& nemeses() {
        "restarts a node whose disk then returns flipped bits or old blocks without an error; for "
        "systems that promise to notice",
        make_disk_corruption, 0},
+      {"file-damage",
+       "restarts a node with one file damaged for good: cut short, with a flipped bit, or with a "
+       "block in the wrong place",
+       make_file_damage, 0},
+      {"wipe", "restarts a node with an empty disk, which has only what was installed", make_wipe,
+       0},
       {"interrupt",
        "interrupts threads of the nodes between two instructions, so that races between them show",
        make_interrupt, 0},

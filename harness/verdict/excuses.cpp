@@ -16,6 +16,8 @@ namespace {
 
 const Symbol kFailDisk = Symbol::of("fail-disk");
 const Symbol kStartCorruption = Symbol::of("start-corruption");
+const Symbol kDamageFile = Symbol::of("damage-file");
+const Symbol kWipeDisk = Symbol::of("wipe-disk");
 
 // Returns what a value such as "n1=full n2=slow" says about the node, or an empty text.
 std::string setting_of(const Value& value, const std::string& node) {
@@ -86,11 +88,18 @@ bool Excuses::had_disk_fault(const std::string& node, Time at) const {
 }
 
 bool Excuses::has_read_damaged_data(const std::string& node, Time at) const {
-  return std::ranges::any_of(faults_, [&](const FaultPeriod& fault) {
-    return done(fault).f == kStartCorruption && fault.from <= at &&
-           !setting_of(done(fault).value, node).empty() &&
+  return !nemesis_that_damaged(node, at).empty();
+}
+
+std::string_view Excuses::nemesis_that_damaged(const std::string& node, Time at) const {
+  const auto found = std::ranges::find_if(faults_, [&](const FaultPeriod& fault) {
+    if (fault.from > at) return false;
+    const Op& op = done(fault);
+    if (op.f == kDamageFile || op.f == kWipeDisk) return nodes_in(op.value).contains(node);
+    return op.f == kStartCorruption && !setting_of(op.value, node).empty() &&
            has_damaged_reads(run_.history, fault.invocation);
   });
+  return found == faults_.end() ? std::string_view() : found->kind->name;
 }
 
 // A removal that seemed to fail may be carried out later, so it counts from its invocation on. The

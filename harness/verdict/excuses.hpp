@@ -4,6 +4,7 @@
 
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "harness/core/fault_kinds.hpp"
@@ -26,8 +27,11 @@ class Excuses {
   bool had_disk_errors(const std::string& node, Time at) const;
   // Returns whether the node's disk was slow or gave errors at that time or just before.
   bool had_disk_fault(const std::string& node, Time at) const;
-  // Returns whether the node has read damaged data by then. It may notice that at any later time.
+  // Returns whether the node has read damaged data by then, or its files were damaged or wiped. It
+  // may notice that at any later time.
   bool has_read_damaged_data(const std::string& node, Time at) const;
+  // Returns the name of the first nemesis that did so, or an empty text.
+  std::string_view nemesis_that_damaged(const std::string& node, Time at) const;
   // Returns whether the node was no member of the cluster at some time between these two.
   bool was_removed(const std::string& node, Time from, Time to) const;
   // Returns whether the target allows that this node does not come back.

@@ -149,9 +149,10 @@ class HealthCheck {
       for (const std::string& file : node.mark.lost_files) text_ += "  " + printable(file) + "\n";
     }
     if (run_.rules.is_folder && excuses_.has_read_damaged_data(name, now)) {
-      text_ +=
+      text_ += fmt::format(
           "\nIt has read damaged data. If it may refuse to start then, add to target.json:\n"
-          "  \"may_stay_down\": [\"disk-corruption\"]\n";
+          "  \"may_stay_down\": [\"{}\"]\n",
+          excuses_.nemesis_that_damaged(name, now));
     }
     text_ += "\n";
   }

@@ -85,6 +85,9 @@ set_tests_properties(cluster_folder PROPERTIES LABELS integration TIMEOUT 600 CO
 # The nemesis stop, and the faults of a folder's own.
 python_test(faults faults_test.py -v $<TARGET_FILE:faultline>)
 set_tests_properties(faults PROPERTIES LABELS integration TIMEOUT 600 COST 200)
+# Lasting damage to disks, and power failures as POSIX allows them.
+python_test(disks disks_test.py -v $<TARGET_FILE:faultline>)
+set_tests_properties(disks PROPERTIES LABELS integration TIMEOUT 600 COST 20)
 # The variety that a seed gives in virtual time, and changes of members through a leader that is cut off.
 python_test(seeds seeds_test.py -v $<TARGET_FILE:faultline>)
 python_test(cut_leader cut_leader_test.py -v $<TARGET_FILE:faultline>)
