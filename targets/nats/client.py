@@ -82,6 +82,11 @@ class Stream:
         self.is_there = False
 
     def make(self) -> None:
+        """Creates the stream only if it is missing. Each creation is an entry in the log of the
+        cluster's metadata, and so many of them would hide a server that forgets the last one."""
+        if not self.is_there:
+            listed = self.connection.ask("$JS.API.STREAM.NAMES")
+            self.is_there = self.name in (listed.get("streams") or [])
         if self.is_there:
             return
         nodes = len(os.environ["FAULTLINE_ADDRESSES"].split(","))

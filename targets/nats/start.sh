@@ -1,7 +1,9 @@
 #!/bin/sh
 # Runs a NATS server with JetStream, whose data are in the current directory.
-# usage: start.sh NODE ADDRESS PEERS
+# usage: start.sh NODE ADDRESS PEERS periodic|always
 set -eu
+sync=
+[ "$4" = periodic ] || sync="sync_interval: $4"
 cat >nats.conf <<END
 server_name: $1
 listen: $2:4222
@@ -10,6 +12,7 @@ jetstream {
   store_dir: "$PWD/data"
   max_memory_store: 100MB
   max_file_store: 1GB
+  $sync
 }
 cluster {
   name: faultline

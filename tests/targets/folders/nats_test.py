@@ -23,6 +23,10 @@ class Connection(socketserver.StreamRequestHandler):
             self.wfile.write(b"MSG %s 1 %d\r\n%s\r\n" % (words[2], len(body), body))
 
     def answer(self, subject):
+        if subject.endswith(".STREAM.NAMES"):
+            return {"streams": self.server.streams or None}
+        if ".STREAM.CREATE." in subject:
+            self.server.streams.append(subject.rsplit(".", 1)[1])
         if subject.endswith(".MSG.GET.logs"):
             return self.server.polled.pop(0)
         if ".MSG.GET." in subject:
@@ -41,9 +45,17 @@ class NatsTest(unittest.TestCase):
         self.system = System("nats")
         self.addCleanup(self.system.end)
         self.server = Server((ADDRESSES[0], 4222), Connection)
+        self.server.streams = []  # a name for each creation
         self.addCleanup(self.server.server_close)
         threading.Thread(target=self.server.serve_forever).start()
         self.addCleanup(self.server.shutdown)
+
+    def test_only_the_first_client_creates_the_stream(self):
+        self.server.answer = {"seq": 8}
+        for _ in range(2):
+            with self.system.client("register") as client:
+                self.assertEqual(client.ask("write", 3), OK)
+        self.assertEqual(self.server.streams, ["registers"])
 
     def test_errors_of_a_cas(self):
         with self.system.client("register") as client:
