@@ -76,18 +76,26 @@ Error wrong_strike() {
       kMaxDelayMs, fmt::join(names, ", "))};
 }
 
+// A crash does most harm around the calls that destroy something, and an error where data are
+// stored that will take the place of others.
 std::uint32_t weight_on_file(PointFault fault, PointCall call) {
   // An open changes nothing, so a crash there is the same as at the next point.
   if (call == PointCall::open) return fault.effect == Effect::eio ? 1 : 0;
+  const bool is_sync = call == PointCall::sync;
+  const bool is_write = call == PointCall::write;
+  const bool destroys = !is_sync && !is_write && call != PointCall::create;
   switch (fault.effect) {
-    case Effect::kill: return fault.is_after ? 0 : 6;
-    case Effect::power: return fault.is_after ? 6 : 0;
-    case Effect::pause: return 0;  // A delay does the same to a program with one thread.
-    case Effect::isolate: return fault.is_after ? 0 : 1;
-    case Effect::eio: return call == PointCall::sync ? 4 : 2;
-    case Effect::enospc: return call == PointCall::write ? 5 : 1;
-    case Effect::short_write: return 2;
-    case Effect::delay: return call == PointCall::sync ? 8 : 1;
+    case Effect::kill:
+      if (call == PointCall::truncate) return fault.is_after ? 10 : 0;
+      if (call == PointCall::rename) return fault.is_after ? 0 : 10;
+      return fault.is_after ? 0 : 2;
+    case Effect::power: return !fault.is_after ? 0 : destroys ? 5 : 2;
+    case Effect::pause:
+    case Effect::isolate: return is_sync && !fault.is_after ? 1 : 0;
+    case Effect::eio: return is_sync ? 4 : 1;
+    case Effect::enospc: return is_write ? 12 : is_sync ? 0 : 1;
+    case Effect::short_write: return 3;
+    case Effect::delay: return is_sync ? 10 : 1;
     case Effect::reset: break;
   }
   return 0;
@@ -236,9 +244,9 @@ std::uint32_t weight_of(PointFault fault, std::string_view point, int nodes) {
   if (!is_on_file(*call)) return weight_on_connection(fault, *call, subject_of(point) == "client");
   const std::uint32_t weight = weight_on_file(fault, *call);
   if (nodes > 1 && !is_while_starting(point)) return weight;
-  // No other node is waiting for this one, so little depends on how long it takes.
-  if (fault.effect == Effect::isolate) return 0;
-  return fault.effect == Effect::delay ? weight / 8 : weight;
+  // No other node is waiting for this one, so less depends on how long it takes.
+  if (fault.effect == Effect::isolate || fault.effect == Effect::pause) return 0;
+  return fault.effect == Effect::delay ? weight / 5 : weight;
 }
 
 std::vector<PointFault> all_point_faults() {

@@ -133,13 +133,13 @@ Gen FaultRounds::round(const Context& context, std::int64_t i, bool waits) const
   return gen::sequence(std::move(steps));
 }
 
-// Other faults are healed after their usual time, and begin in one round of five.
+// Other faults are healed after their usual time, and begin in one round of eight.
 bool FaultRounds::is_turn_of_chains(std::int64_t i) const {
   if (parts_.chains == nullptr) return false;
   Rng rng = rng_of_round(branch_of(plan_.branches, i - 1), i).split("turn");
   if (change_is_under_way_ || !parts_.nemesis->propose(rng)) return true;
   if (aftermath_ == Aftermath::lasted) return false;
-  return parts_.nemesis->healing().empty() ? rng.chance(4, 5) : rng.chance(1, 4);
+  return parts_.nemesis->healing().empty() ? rng.chance(7, 8) : rng.chance(1, 4);
 }
 
 // A chain begins as soon as the cluster serves again, so that little time goes into steady load.
@@ -162,7 +162,7 @@ Gen FaultRounds::chain_round(std::int64_t i) const {
     const bool is_put_off = slow_starts_ && slow_starts_->puts_off(op, context.time);
     return is_put_off ? invocation(kAwaitReady) : op;
   };
-  steps.insert(steps.end(), {gen::each(until_served), gen::sleep(rng.between(1, interval)),
+  steps.insert(steps.end(), {gen::each(until_served), gen::sleep(rng.between(1, interval / 4 + 1)),
                              gen::limit(1, gen::each(first))});
   return gen::sequence(std::move(steps));
 }

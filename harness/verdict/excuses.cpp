@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 #include <sstream>
 
 #include "harness/core/disk_power.hpp"
@@ -63,6 +64,16 @@ bool Excuses::may_give_up(Time from, Time to) const {
     if (fault.kind->name == kUpgradeNemesis && run_.plan.nodes > 2) return false;
     const bool was_in_force = fault.to >= since || end_of_back_off(fault.to) >= since;
     return fault.from <= to && was_in_force;
+  });
+}
+
+bool Excuses::may_give_up_offline(Time at) const {
+  static const std::set<std::string_view> kOfTouch{"partition", "packet", "kill", "stop",
+                                                   "pause",     "stall",  "lag",  kPointNemesis};
+  return std::ranges::any_of(faults_, [&](const FaultPeriod& fault) {
+    const bool is_other = fault.kind != nullptr && fault.kind->disturbs_nodes &&
+                          (fault.kind->is_own || !kOfTouch.contains(fault.kind->name));
+    return is_other && fault.from <= at && fault.to >= at - run_.plan.recovery_bound;
   });
 }
 

@@ -22,6 +22,9 @@ class Excuses {
   // other nodes, or its clock or disk was disturbed. That lasts for the recovery bound after a
   // heal.
   bool may_give_up(Time from, Time to) const;
+  // Returns whether a program may have exited then although it had not yet tried to reach anybody.
+  // It must cope with what a crash has left on its disk, so a kill is no excuse.
+  bool may_give_up_offline(Time at) const;
   // Returns whether the node's disk gave errors at that time or just before, or has returned wrong
   // data. Many programs abort then by design. A disk that is only slow does not count.
   bool had_disk_errors(const std::string& node, Time at) const;

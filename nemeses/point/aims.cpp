@@ -7,9 +7,9 @@
 namespace faultline::point {
 namespace {
 
-constexpr std::array<std::string_view, 8> kAimNames{"rare",         "common",      "starting",
-                                                    "leader",       "successor",   "follower",
-                                                    "first-change", "early-change"};
+constexpr std::array<std::string_view, 9> kAimNames{"rare",    "common",       "starting",
+                                                    "leader",  "successor",    "follower",
+                                                    "message", "first-change", "early-change"};
 
 using Burst = std::vector<const PointCount*>;
 
@@ -135,8 +135,11 @@ std::uint32_t Aims::promise(const PointCount& point, PointFault fault, Occasion 
   constexpr std::uint32_t kUntried = 64;
   const auto tried = tries_.find({point.name, fault, occasion});
   const int tries = tried == tries_.end() ? 0 : std::min(tried->second, 2);
-  return weight_of(fault, point.name, setup_.nodes) * (kUntried >> (3 * tries)) *
-         (point.slots > 1 ? 3 : 1);
+  // A sync of the steady load that takes long shows whether answers wait for it.
+  const bool holds_answers =
+      fault.effect == Effect::delay && call_of(point.name) == PointCall::sync && !is_rare(point);
+  const std::uint32_t weight = holds_answers ? 40 : weight_of(fault, point.name, setup_.nodes);
+  return weight * (kUntried >> (3 * tries)) * (point.slots > 1 ? 3 : 1);
 }
 
 std::uint32_t Aims::promise(const Points& points, Occasion occasion) const {
@@ -236,6 +239,10 @@ Aims::Wait Aims::draw(AimKind kind, Occasion occasion, Rng& rng) const {
   if (kind == AimKind::follower) {
     wait = {{.snares = {{"send node", {Effect::pause, true}}}}, setup_.election};
   }
+  if (kind == AimKind::message) {
+    wait = {{.snares = {{"send", {Effect::power, true}}}, .count = rng.between(1, 3)},
+            setup_.election / 4};
+  }
   if (kind == AimKind::first_change || kind == AimKind::early_change) wait = draw_change(kind, rng);
   if (kind == AimKind::rare) wait = draw_rare(occasion, rng);
   if (kind == AimKind::common || kind == AimKind::starting) {
@@ -252,8 +259,9 @@ Aims::Wait Aims::draw(AimKind kind, Occasion occasion, Rng& rng) const {
     if (is_start) add_snare(points, occasion, rng, wait.trap);
   }
   // Most delays outlast an election.
-  const Duration delay = rng.chance(3, 4) ? rng.between(2 * setup_.election, 4 * setup_.election)
-                                          : rng.between(setup_.election / 20, setup_.election);
+  const bool is_long = setup_.nodes > 1 && rng.chance(3, 4);
+  const Duration delay = is_long ? rng.between(2 * setup_.election, 4 * setup_.election)
+                                 : rng.between(setup_.election / 20, setup_.election / 2);
   wait.trap.delay = delay / kMillisecond * kMillisecond;
   return wait;
 }

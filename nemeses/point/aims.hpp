@@ -25,6 +25,7 @@ enum class AimKind : std::uint8_t {
   leader,        // messages that only one node sends
   successor,     // the first few of those messages from a node that did not send them before
   follower,      // the next message of a node that is not the leader
+  message,       // one of the next few messages of a node, while one of its calls takes long
   first_change,  // the first change of a file, of a kind that the node has not made lately
   early_change   // one of the first few such changes
 };

@@ -8,10 +8,13 @@ namespace {
 using Step = FaultChains::Step;
 
 constexpr int kMaxStrikes = 5;
+// Each further leader that is cut off in a row is another try, and costs little: few ops succeed.
+constexpr int kMaxLeadersCutOff = 8;
 
-Step strike_step(AimKind kind, const Nodes& nodes, Rng& rng) {
-  return {0, invocation(kStrike,
-                        Search{kind, node_names(nodes), rng.between(1, Search::kSeeds)}.value())};
+Step strike_step(AimKind kind, const Nodes& nodes, Rng& rng,
+                 std::optional<PointFault> fault = std::nullopt) {
+  const Search search{kind, node_names(nodes), rng.between(1, Search::kSeeds), fault};
+  return {0, invocation(kStrike, search.value())};
 }
 
 Nodes unstruck_nodes(const ChainState& state) {
@@ -66,7 +69,9 @@ std::optional<Step> step_after_recovery(const ChainState& state, Rng& rng) {
 
 Step first_step(const ChainState& state, Rng& rng) {
   if (state.victims.size() == 1) {
-    return strike_step(rng.chance(3, 4) ? AimKind::rare : AimKind::common, state.victims, rng);
+    // A rare point that has not come yet is nearer now, unless a restart puts it off.
+    const bool waits = state.last == ChainState::Last::missed || rng.chance(2, 3);
+    return strike_step(waits ? AimKind::rare : AimKind::common, state.victims, rng);
   }
   const std::vector<AimKind> kinds{AimKind::rare,   AimKind::rare,   AimKind::common,
                                    AimKind::common, AimKind::common, AimKind::leader,
@@ -82,12 +87,26 @@ std::optional<Step> following_step(const ChainState& state, Rng& rng) {
   const int size = static_cast<int>(state.victims.size());
   const auto out = static_cast<int>(std::ranges::count_if(state.struck, is_out));
   const StruckNode& last = state.struck.back();
+  const bool is_fresh = state.last == ChainState::Last::hit;
+  if (is_fresh && last.waits_for_disk && rng.chance(4, 5)) {
+    // The node answers too early, or it times out while it is busy with its files.
+    const Effect effect = size > 1 && rng.chance(2, 3) ? Effect::isolate : Effect::power;
+    return strike_step(AimKind::message, {last.node}, rng, PointFault{effect, true});
+  }
+  if (state.struck.front().node == last.node && state.struck.size() > 1)
+    return recover_step(last, 0);
   // Whoever takes over must be able to win against the leader before, so that one comes back, too.
   const bool has_two_leaders = state.struck.size() > 1 && last.was_leader && rng.chance(2, 3);
   if (state.struck.size() > 1 && (size - out < majority(size) || has_two_leaders)) {
     return step_without_quorum(state, rng);
   }
   const Nodes others = unstruck_nodes(state);
+  const bool is_relay = last.was_leader && last.effect == Effect::isolate &&
+                        state.last != ChainState::Last::missed && state.strikes < kMaxLeadersCutOff;
+  if (is_relay && !others.empty() && rng.chance(state.strikes > 1 ? 9 : 5, 10)) {
+    return strike_step(AimKind::successor, others, rng,
+                       PointFault{Effect::isolate, rng.chance(1, 3)});
+  }
   if (may_strike && !others.empty()) {
     const bool needs_leader = last.was_leader && is_out(last);
     if (needs_leader && rng.chance(3, 4)) {

@@ -15,6 +15,7 @@ struct StruckNode {
   NodeId node = 0;
   Effect effect = Effect::kill;
   bool was_leader = false;
+  bool waits_for_disk = false;  // A call on a file is delayed.
   Time busy_until = 0;  // the end of Effect::delay
 };
 

@@ -154,8 +154,15 @@ class PointNemesis final : public Nemesis, public FaultChains {
       if (occasion() == Occasion::calm) look();
       aims_.note_hit(*hit, occasion());
       const bool leads = is_of_successor || (state_.strikes == 0 && aims_.leader() == node);
-      state_.struck.push_back(
-          {node, hit->fault.effect, leads, environment_.clock().now() + hit->delay});
+      const Effect effect = hit->fault.effect;
+      if (effect == Effect::kill || effect == Effect::power) {  // Its call is over now.
+        for (StruckNode& struck : state_.struck) {
+          if (struck.node == node) struck.busy_until = 0;
+        }
+      }
+      const bool is_on_disk = is_on_file(call_of(hit->point).value_or(PointCall::send));
+      state_.struck.push_back({node, effect, leads, effect == Effect::delay && is_on_disk,
+                               environment_.clock().now() + hit->delay});
       done.value = hit->value();
       const std::optional<Search> search = Search::parse(op.value);
       if (state_.strikes == 0 && search && search->kind == AimKind::follower)

@@ -10,6 +10,7 @@ namespace {
 constexpr std::string_view kExitedWith = "exited with status ";
 constexpr std::string_view kEndedBySignal = "was ended by signal ";
 constexpr std::string_view kNoMemoryLeft = ", as there was no memory left";
+constexpr std::string_view kOffline = " before it had used the network";
 
 }  // namespace
 
@@ -30,12 +31,14 @@ std::optional<ProgramEnd> ProgramEnd::of(std::string_view text) {
     return std::nullopt;
   }
   end.lacked_memory = text.ends_with(kNoMemoryLeft);
+  end.was_offline = text.ends_with(kOffline);
   return end;
 }
 
 std::string ProgramEnd::text() const {
+  const std::string_view remark = lacked_memory ? kNoMemoryLeft : was_offline ? kOffline : "";
   return fmt::format("{}{}{}", signal != 0 ? kEndedBySignal : kExitedWith,
-                     signal != 0 ? signal : status, lacked_memory ? kNoMemoryLeft : "");
+                     signal != 0 ? signal : status, remark);
 }
 
 }  // namespace faultline

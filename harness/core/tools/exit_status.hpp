@@ -13,6 +13,7 @@ struct ProgramEnd {
   int status = 0;              // with which it exited, if no signal ended it
   int signal = 0;              // that ended it, or 0
   bool lacked_memory = false;  // the kernel ended it, since the machine had no memory left
+  bool was_offline = false;    // It had been restarted, and had not yet used the network.
 
   // Takes the status that a shell has of a program, which is 128 and the signal if there was one.
   // Programs exit with more than 128, too: Perl's die() with 255, which is no signal's.

@@ -151,6 +151,8 @@ json Service::launch(NodeId node, const json& request) {
   if (!argv) return failure(argv.error().message);
   Process*& known = nodes_[node];
   if (known != nullptr && !known->ended) return {{"changed", false}};
+  ended_offline_.erase(node);
+  if (!launched_.insert(node).second) supervisor_.exchange.offline.insert(node);
   // It was installed long ago.
   if (known == nullptr && with_cache_.erase(node) == 0) supervisor_.disk.store(node);
   if (!backups_.empty() && backed_up_.insert(node).second) {
@@ -181,7 +183,13 @@ std::string Service::death(NodeId node) {
   if (program == nullptr || !program->ended) return "";
   std::string how = local::describe_end(program->status);
   const auto found = terminated_.find(node);
-  if (found == terminated_.end()) return how;
+  if (found == terminated_.end()) {
+    // The answer must not change if a command on that host uses the network afterwards.
+    const bool is_offline = supervisor_.exchange.offline.contains(node);
+    ProgramEnd end = ProgramEnd::of(how).value_or(ProgramEnd());
+    end.was_offline = ended_offline_.try_emplace(node, is_offline).first->second;
+    return end.status != 0 && end.was_offline ? end.text() : how;
+  }
   for (const Process* const process : found->second.processes) {
     if (process->ended && local::is_crash(process->status))
       return local::describe_end(process->status);

@@ -59,6 +59,8 @@ class Service {
   Process* controller_ = nullptr;
   std::map<NodeId, Process*> nodes_;  // as last started; null: killed
   std::set<NodeId> with_cache_;       // These were killed without a power failure.
+  std::set<NodeId> launched_;
+  std::map<NodeId, bool> ended_offline_;  // See ProgramEnd::was_offline.
   struct Termination {
     std::vector<Process*> processes;  // These have got SIGTERM.
     bool is_forced = false;           // The node's program then got SIGKILL.

@@ -139,6 +139,12 @@ std::optional<Duration> Exchange::delay(NodeId from, NodeId to, std::size_t byte
   return *std::ranges::min_element(delays);
 }
 
+Fate Exchange::fate_of(const Transmission& transmission) {
+  if (transmission.host == transmission.other) return {};
+  offline.erase(transmission.host);
+  return inject ? inject(transmission) : Fate();
+}
+
 std::uint32_t Socket::mode() const {
   return S_IFSOCK | 0777;
 }

@@ -13,6 +13,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -94,6 +95,7 @@ class Exchange {
   // How long a packet needs; nothing: it is lost, or the link is cut.
   std::optional<Duration> delay(NodeId from, NodeId to, std::size_t bytes);
   bool is_cut(NodeId from, NodeId to) const { return from != to && links.is_cut(from, to); }
+  Fate fate_of(const Transmission& transmission);
   // For the trace, if there is one; what stays within a host is not in it.
   sim::Trace::MessageId note_sent(NodeId from, NodeId to, std::string_view bytes) const;
   void note_arrived(sim::Trace::MessageId message) const;
@@ -101,7 +103,8 @@ class Exchange {
   World& world;
   sim::Network& links;
   sim::Trace* trace = nullptr;
-  std::function<Fate(const Transmission&)> fate_of = [](const Transmission&) { return Fate(); };
+  std::function<Fate(const Transmission&)> inject;  // It may be null.
+  std::set<NodeId> offline;  // A host is taken out when it talks to another one.
 
  private:
   struct Place {

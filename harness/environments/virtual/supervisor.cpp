@@ -74,7 +74,7 @@ Supervisor::Supervisor(const WorldOptions& options)
   }
   if (options.has_points) {
     points = std::make_unique<Points>(*this);
-    exchange.fate_of = [this](const Transmission& one) { return points->fate_of(one); };
+    exchange.inject = [this](const Transmission& one) { return points->fate_of(one); };
   }
   if (!options.calls.empty()) calls_.open(options.calls);
   watch_for_loops();

@@ -181,6 +181,11 @@ class CrashJudge {
     if (excuses_.had_disk_errors(node, death.at)) return ", as its disk failed";
     if (death.is_crash() || end->lacked_memory) return std::nullopt;
     if (run_.rules.restarts) return "";
+    // The check "health" judges a node that does not start later, either.
+    const bool has_failed_to_recover = end->was_offline && !down_.contains(node) &&
+                                       !excuses_.may_stay_down(node) &&
+                                       !excuses_.may_give_up_offline(death.at);
+    if (has_failed_to_recover) return std::nullopt;
     if (excuses_.may_give_up(death.at, death.at)) return ", which a fault may explain";
     return std::nullopt;
   }

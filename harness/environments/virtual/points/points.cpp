@@ -115,7 +115,7 @@ Reply Points::inject(Thread& thread, const FileCall& call, Strike strike) {
 // nothing else by then that others could notice, so it is enough to drop its later messages.
 Fate Points::fate_of(const Transmission& transmission) {
   const NodeId node = transmission.host;
-  if (node == transmission.other || !nodes_.contains(node)) return {};
+  if (!nodes_.contains(node)) return {};
   if (silenced_ == node) return {Fate::Kind::dropped};
   const bool is_of_client = transmission.other == kClients;
   std::string point =
