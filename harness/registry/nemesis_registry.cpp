@@ -70,8 +70,7 @@ const std::vector<NemesisEntry>& nemeses() {
        "restarts a node with one file damaged for good: cut short, with a flipped bit, or with a "
        "block in the wrong place",
        make_file_damage, 0},
-      {"wipe", "restarts a node with an empty disk, which has only what was installed", make_wipe,
-       0},
+      {"wipe", "restarts a node with a disk that has only what was installed", make_wipe, 0},
       {"interrupt",
        "interrupts threads of the nodes between two instructions, so that races between them show",
        make_interrupt, 0},

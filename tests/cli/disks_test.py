@@ -31,13 +31,16 @@ COPIES_ITSELF = "cat /bin/sleep >next; chmod +x next; mv next own; echo up; exec
 class Disks(ScratchTarget):
     def install(self, script: str, how: str = "lax", **fields: Any) -> None:
         self.write("kv/node.sh", script)
-        self.describe(nodes=3, start=["sh", "{target}/node.sh", how], files={"config": "installed"},
-                      timeouts={"start": 5, "recovery": 2}, **fields)
+        self.write("kv/config", "installed")
+        self.describe(nodes=3, start=["sh", "{target}/node.sh", how],
+                      files={"config": "{target}/config"}, timeouts={"start": 5, "recovery": 2},
+                      **fields)
 
     def schedule(self, nemesis: str, faults: list[tuple[str, str]], code: int = 0,
                  power_failure: str = "any") -> str:
         lines: list[Any] = [{"faultline": "schedule", "target": "kv", "environment": "virtual",
-                             "nodes": 3, "nemeses": [nemesis], "power-failure": power_failure}]
+                             "workload": "unique-ids", "nodes": 3, "nemeses": [nemesis],
+                             "power-failure": power_failure}]
         for second, (f, value) in enumerate(faults, 1):
             lines.append([second * SECOND, "nemesis", "invoke", f, None, value])
         lines.append([(len(faults) + 1) * SECOND, 0, "invoke", "generate"])
@@ -48,7 +51,8 @@ class Disks(ScratchTarget):
         return (self.here / f"results/latest/{node}.log").read_text()
 
     def found(self, node: str) -> list[list[str]]:
-        return [line.split()[1:] for line in self.log(node).splitlines() if line.startswith("found")]
+        lines = self.log(node).splitlines()
+        return [line.split()[1:] for line in lines if line.startswith("found")]
 
     def test_a_file_stays_damaged(self) -> None:
         self.install(STORE)
@@ -81,7 +85,7 @@ class Disks(ScratchTarget):
     def test_all_kinds_of_damage_hit_the_same_minority(self) -> None:
         self.install(STORE)
         for seed in (1, 2, 3):
-            self.run_program(f"test --target kv --env virtual --seed {seed} --time-limit 10 --rate 2"
+            self.run_program(f"test --target kv --env virtual --seed {seed} --time-limit 6 --rate 5"
                              " --nemesis file-damage,wipe,disk-corruption --nemesis-interval 0.3")
             self.assertEqual(sum(len(self.found(node)) > 1 for node in NODES), 1)
 
