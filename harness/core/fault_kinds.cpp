@@ -33,7 +33,9 @@ class PeriodCollector {
     if (const auto strike = done != nullptr ? Strike::of(*done) : std::nullopt) {
       return add_strike(period, *strike, done->time);
     }
-    period.cuts_links = invoked.f == kCutAndChange;
+    // The other changes of members drop no packets.
+    static const FaultKind kCutChange{"membership", "", "", {}, true, true, true};
+    if (invoked.f == kCutAndChange) period.kind = &kCutChange;
     if (kind != nullptr && kind->strike == invoked.f.name()) {
       std::set<std::string> nodes = nodes_in(done != nullptr ? done->value : invoked.value);
       // Another set of links, or another fault of packets, takes the place of the one before.
@@ -170,8 +172,7 @@ Time end_of_back_off(std::span<const FaultPeriod> faults, Time now) {
   Time resend = -1;
   Duration wait = kMinBackOff;
   for (const FaultPeriod& fault : faults) {
-    const bool drops = fault.cuts_links || (fault.kind != nullptr && fault.kind->drops_packets);
-    if (!drops || fault.to > now) continue;
+    if (fault.kind == nullptr || !fault.kind->drops_packets || fault.to > now) continue;
     if (fault.from > to) from = fault.from;
     to = std::max(to, fault.to);
     if (fault.from > resend) {

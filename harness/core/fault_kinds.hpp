@@ -49,7 +49,6 @@ struct FaultPeriod {
   std::optional<std::size_t> completion;
   Time from = 0;     // of the invocation, since it may have struck at once
   Time to = kNever;  // of the completion that healed it
-  bool cuts_links = false;  // It drops packets, though not all faults of its kind do.
 };
 
 // Returns the faults in the order in which they began. Those that did nothing are left out.

@@ -117,14 +117,19 @@ std::string_view Excuses::nemesis_that_damaged(const std::string& node, Time at)
 // node is back when the op that adds it has ended, unless that op asked a leader that was cut off.
 bool Excuses::was_removed(const std::string& node, Time from, Time to) const {
   bool removed = false;
+  // A removal through such a leader may take effect while the members are being restored, and the
+  // node's death is marked only after that op.
+  Duration grace = 0;
   for (const Op* change : changes_) {
-    if (change->time > to || (removed && change->time > from)) break;
+    if (change->time > to || (removed && change->time + grace > from)) break;
     const bool begins = change->type == OpType::invoke;
     if (!begins && is_cure(change->f) && change->error.empty()) removed = false;
     if (!begins && change->f == kCutAndChange) continue;
     const Value::List words = change->value.items();
     for (std::size_t i = 0; i + 1 < words.size(); i += 2) {
-      if (words[i + 1] == Value(node) && begins == (words[i] == Value("remove"))) removed = begins;
+      if (words[i + 1] != Value(node) || begins != (words[i] == Value("remove"))) continue;
+      removed = begins;
+      grace = change->f == kCutAndChange ? kSecond : 0;
     }
   }
   return removed;
