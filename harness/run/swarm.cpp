@@ -141,11 +141,12 @@ void draw_processes(const Rng& swarm, const Fields& given, TestPlan& plan) {
 }
 
 // Every fourth seed of the simulator aims its faults at points, in half of the runs without any
-// other fault.
+// other fault. In a short run every trap might wait in vain.
 void draw_simulated_points(Rng rng, const Pool& pool, TestPlan& plan) {
   constexpr std::uint64_t kSeeds = 4;
-  if (!pool.has_points || traits_of(plan.environment).runs_programs || plan.seed % kSeeds != 0)
-    return;
+  constexpr Duration kMinTimeLimit = 10 * kSecond;
+  if (!pool.has_points || traits_of(plan.environment).runs_programs) return;
+  if (plan.seed % kSeeds != 0 || plan.time_limit < kMinTimeLimit) return;
   if (rng.chance(1, 2)) plan.nemeses.clear();
   plan.nemeses.emplace_back(kPointNemesis);
 }

@@ -90,7 +90,8 @@ def write_history(path, events):
 
 @functools.cache
 def invalid():
-    return test("--bug", "stale-read", "--seed", "8", "--no-compare", code=1)
+    return test("--bug", "stale-read", "--seed", "8", "--nemesis", "partition,packet,kill",
+                "--no-compare", code=1)
 
 
 @functools.cache

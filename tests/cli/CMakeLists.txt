@@ -95,6 +95,9 @@ set_tests_properties(seeds cut_leader PROPERTIES LABELS integration TIMEOUT 600 
 # What runs and campaigns remember and show of points.
 python_test(point_search point_search_test.py -v $<TARGET_FILE:faultline>)
 set_tests_properties(point_search PROPERTIES LABELS integration TIMEOUT 600 COST 40)
+# Faults at points in the simulator, and the bugs that only they find.
+python_test(sim_points sim_points_test.py -v $<TARGET_FILE:faultline>)
+set_tests_properties(sim_points PROPERTIES LABELS integration TIMEOUT 600 COST 30)
 # The field `programs` and its installers, and the trial of `doctor --target`.
 python_test(programs programs_test.py -v $<TARGET_FILE:faultline>)
 python_test(trial trial_test.py -v $<TARGET_FILE:faultline>)

@@ -18,7 +18,8 @@ using testing::AnyOf;
 using testing::HasSubstr;
 
 // A seed known to catch each bug with the defaults of `test`. If the run of a seed was changed on
-// purpose, find new ones: faultline bench finding --repetitions 1.
+// purpose, find new ones: faultline bench finding --repetitions 1. Avoid multiples of four, whose
+// runs change with each change of the search for points.
 struct Caught {
   const char* target;
   const char* bug;
@@ -26,7 +27,7 @@ struct Caught {
 };
 constexpr Caught kCaught[] = {
     {"raft", "forget-vote", 1},
-    {"raft", "volatile-term", 12},
+    {"raft", "volatile-term", 5},
     {"raft", "vote-without-log", 1},
     {"raft", "pre-vote-counts", 1},
     {"raft", "half-quorum", 1},
@@ -51,16 +52,16 @@ constexpr Caught kCaught[] = {
     {"raft", "aborted-write", 1},
     {"raft", "snapshot-ahead", 5},
     {"raft", "snapshot-drops-sessions", 3},
-    {"raft", "snapshot-drops-members", 28},
+    {"raft", "snapshot-drops-members", 91},
     {"raft", "snapshot-match", 10},
     {"raft", "learner-counts", 26},
     {"raft", "count-before-sync", 30},
     {"raft", "vote-after-compaction", 91},
     {"paxos", "equal-ballots", 1},
     {"paxos", "accept-before-sync", 1},
-    {"paxos", "accept-below-promise", 8},
+    {"paxos", "accept-below-promise", 13},
     {"paxos", "own-value", 3},
-    {"paxos", "forget-promise", 32},
+    {"paxos", "forget-promise", 50},
     {"paxos", "first-value", 9},
     {"paxos", "noop-over-value", 3},
     {"paxos", "any-ballot", 6},
@@ -91,10 +92,13 @@ constexpr Caught kCaught[] = {
 // docs/figures.md. That the rule is broken with them and kept without is shown by the tests
 // of their targets.
 constexpr const char* kRare[] = {
-    "member-change-early", "member-change-overlap", "old-reply",
-    "reuse-ballot",        "step-down-frees-vote",  "compaction-drops-vote",
-    "members-at-once",     "drop-newer-hint",       "lease-no-promise",
+    "member-change-early", "member-change-overlap", "members-at-once",
+    "drop-newer-hint",     "lease-no-promise",
 };
+
+// Only faults at points catch these; sim_points_test.py searches for them.
+constexpr const char* kAtPoints[] = {"old-reply", "reuse-ballot", "step-down-frees-vote",
+                                     "compaction-drops-vote"};
 
 // Clients seldom see these; nodes break their promises all the same. The search begins at a seed
 // that is known to catch the bug.
@@ -182,10 +186,12 @@ TEST(BugList, HasASeedForEach) {
   for (auto at = list.find("\n| `"); at != std::string::npos; at = list.find("\n| `", at + 1)) {
     ++listed;
   }
-  EXPECT_EQ(listed, std::size(kCaught) + std::size(kInside) + std::size(kRare));
+  EXPECT_EQ(listed,
+            std::size(kCaught) + std::size(kInside) + std::size(kRare) + std::size(kAtPoints));
   for (const Caught& caught : kCaught) EXPECT_THAT(list, HasSubstr(caught.bug));
   for (const Caught& caught : kInside) EXPECT_THAT(list, HasSubstr(caught.bug));
   for (const char* bug : kRare) EXPECT_THAT(list, HasSubstr(bug));
+  for (const char* bug : kAtPoints) EXPECT_THAT(list, HasSubstr(bug));
 }
 
 TEST(NoBug, NoSeedIsInvalidWithFaultsOfLinksEither) {
