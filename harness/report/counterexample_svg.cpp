@@ -98,6 +98,7 @@ class Drawing {
 
   // Of everything as many labels as there is room for, the latest first; of a story all.
   void choose_faults(const std::vector<RunPage::Fault>& faults) {
+    constexpr std::size_t kLinesOfStrike = 5;
     std::vector<double> used(kFaults, width_ - kEdge + 4);  // by row: where the next label begins
     const std::size_t most = kind_ == Kind::everything ? SIZE_MAX : kFaultsOfStory;
     const auto [chosen, omitted] = faults_between(layout_.times, faults, most);
@@ -107,7 +108,7 @@ class Drawing {
       Shown shown{fault, std::max(layout_.left, layout_.x(fault->from)), layout_.x(fault->to), {}};
       const std::string text = "⚡ " + fault->text();
       if (kind_ != Kind::everything) {  // rows of its own, and whole
-        shown.label = beside(shown.from, text);
+        shown.label = beside(shown.from, text, fault->node.empty() ? 2 : kLinesOfStrike);
         shown.row = rows_ + shown.label.size() - 1;
       }
       for (std::size_t row = 0; kind_ == Kind::everything && row < kFaults && !shown.row; ++row) {
@@ -122,14 +123,14 @@ class Drawing {
   }
 
   // A label right of where its fault begins, for which the drawing may grow as wide as a telephone;
-  // if need be in two lines, or, without room for these, in one that will begin further left.
-  std::vector<std::string> beside(double from, const std::string& text) {
+  // if need be in several lines, or, without room for these, in one that will begin further left.
+  std::vector<std::string> beside(double from, const std::string& text, std::size_t max_lines) {
     const double wanted = from + 4 + LabelRoom::width(text) + kEdge;
     if (wanted <= kTelephone) width_ = std::max(width_, wanted);
     const double room = width_ - kEdge - from - 4;
     auto lines = LabelRoom::wrapped(text, room, LabelRoom::kCharacter);
     const auto fits = [&](const std::string& line) { return LabelRoom::width(line) <= room; };
-    if (lines.size() <= 2 && std::ranges::all_of(lines, fits)) return lines;
+    if (lines.size() <= max_lines && std::ranges::all_of(lines, fits)) return lines;
     return {LabelRoom::shortened(text, width_ - 2 * kEdge)};
   }
 

@@ -131,6 +131,11 @@ TEST_F(MachineTest, TheOutputOfACampaignFitsTheSchema) {
   expect("campaign-summary", lines_of(merged.out).back());
 }
 
+TEST_F(MachineTest, ThePointsOfARunFitTheSchema) {
+  program.run("test --nemesis point --time-limit 5");
+  expect("points", slurp(program.latest("points.json")));
+}
+
 TEST_F(MachineTest, TheOutputAboutAStoredRunFitsTheSchema) {
   program.run("test --bug stale-read --seed 1");
   const std::string run = fs::canonical(program.path("results/latest")).string();

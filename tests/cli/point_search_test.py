@@ -116,9 +116,12 @@ class Failures(PointSearch):
         ended = self.run_program(self.repeats("c")[-1] + " --junit out.xml", 1)
         self.assertRegex(ended.stdout, self.SENTENCE)
         self.assertRegex((self.here / "out.xml").read_text(), self.SENTENCE)
+        facts = dict(self.page("results/latest/report.html")["facts"])
+        self.assertIn("`state`", facts["last strike"])
+        run = (self.here / "results/latest").resolve().name
         for command in ("replay", "replay --from-schedule"):
-            self.assertIn("byte for byte", self.run_program(command, 1).stdout)
-        ended = self.run_program("shrink --output small.jsonl", 1)
+            self.assertIn("byte for byte", self.run_program(f"{command} {run}", 1).stdout)
+        ended = self.run_program(f"shrink {run} --output small.jsonl", 1)
         self.assertRegex(ended.stdout, self.SENTENCE)
         [strike] = [op for op in self.lines("small.jsonl")[1:] if op[3] == "strike"]
         self.assertEqual(strike[5][2:4], ["n1", 1])

@@ -60,7 +60,7 @@ function showFailures({failures, more_failures: more}) {
   byId('failures').hidden = !failures.length;
   const shown = failures.map((run) => element('div', {class: 'failure'},
     element('p', {}, badge(run.verdict), ' ', runName(run), ' ', fromRun(run.reason, 'span')),
-    ...run.strikes.map((strike) => element('div', {class: 'note'}, fromRun(strike))),
+    ...run.strikes.map((strike) => element('div', {class: 'note strike'}, fromRun(strike))),
     commandLine(['repeat', run.repeat])));
   const first = 10;
   byId('failures-list').append(...shown.slice(0, first));

@@ -212,6 +212,20 @@ void add_failing_op(const Json& results, const History& history, RunPage& page) 
   add_failure(*position, results.value("reason", std::string()), page);
 }
 
+// A violation such as a crash has no failing operation, beside which the last fault would stand.
+void add_last_strike(const Json& results, RunPage& page) {
+  if (page.failure || page.verdict != Verdict::invalid) return;
+  const Json::json_pointer path("/findings/0/time");
+  const bool has_time = results.contains(path) && results[path].is_number_integer();
+  const Time end = has_time ? results[path].get<Time>() : kNever;
+  const auto last = std::find_if(page.faults.rbegin(), page.faults.rend(), [end](const auto& each) {
+    return !each.node.empty() && each.from <= end;
+  });
+  if (last == page.faults.rend()) return;
+  page.facts.emplace(page.facts.begin(), "last strike",
+                     fmt::format("{}, at {:.3f} s", last->what, to_seconds(last->from)));
+}
+
 // Returns the drawing as a file of its own.
 std::string add_drawing(const CounterexampleView& view, RunPage& page) {
   const auto faults = page.timed ? page.faults : std::vector<RunPage::Fault>();
@@ -322,6 +336,7 @@ void write_report(const JudgedRun& judged) {
                                             shown_events(judged.results, judged.history), page);
   add_failing_op(judged.results, judged.history, page);
   add_last_fault(page);
+  add_last_strike(judged.results, page);
   add_trace(judged, page);
   if (!drawing.empty()) {
     require(judged.run.write_text(kDrawingFile, drawing));

@@ -10,7 +10,8 @@
 namespace faultline::serve {
 namespace {
 
-const std::vector<FaultKind> kKinds = {{"kill", "kill", "start"}, {"pause", "pause", "resume"}};
+const std::vector<FaultKind> kKinds = {
+    {"kill", "kill", "start"}, {"point", "strike", "recover"}, {"pause", "pause", "resume"}};
 
 Json look(const std::string& history, std::uint64_t from = 0) {
   const ServedRuns runs;
@@ -68,6 +69,17 @@ TEST(Live, AStrikeOfWhichNobodyKnowsMayHaveBeen) {
   ASSERT_EQ(json.size(), 1U);
   EXPECT_EQ(json[0]["open"], true);
   EXPECT_EQ(json[0]["strikes"], 1);
+}
+
+TEST(Live, SaysAFaultAtAPointInWords) {
+  const Json json = look(R"([1,"nemesis","info","strike",null,["kill-before","sync log","n2"]]
+[2,"nemesis","info","strike",null,["rare","n1",7],"no node got there"]
+[3,"nemesis","info","strike",null,["eio","sync log","n1"]]
+)")["faults"];
+  ASSERT_EQ(json.size(), 1U);
+  EXPECT_EQ(json[0]["strikes"], 2);
+  EXPECT_EQ(json[0]["open"], true);
+  EXPECT_EQ(json[0]["what"], "n2 was killed before it synced `log`");
 }
 
 TEST(Live, WhatIsOverAtOnceIsAFaultToo) {

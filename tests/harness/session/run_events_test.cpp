@@ -32,6 +32,22 @@ TEST(RunEvents, AFaultLastsUntilItIsMended) {
   EXPECT_EQ(faults[2].to, 51) << "over at once";
 }
 
+TEST(RunEvents, AStrikeBeginsWhenItHitsAndOwnsWhatWasLost) {
+  Story story;
+  story.does(1, "kill", "n1").does(3, "start", "n1").does(5, "leader", "n1");
+  story.does(10, "strike", Value::List{"rare", "n1", 7}, "no node got there");
+  story.does(20, "strike", Value::List{"power-after", "write log", "n1"});
+  story.does(22, "lost-writes", Value::List{"n1", 2}).does(30, "recover", "n1");
+  story.does(40, "strike", Value::List{"delay", "sync log", "n2", 1, 500});
+  const auto faults = faults_of(story.history());
+  ASSERT_EQ(faults.size(), 3U);
+  EXPECT_EQ(faults[0].text(), "kill n1");
+  EXPECT_EQ(faults[1].text(), "n1 lost power after it wrote to `log` (n1 lost 2 unsynced writes)");
+  EXPECT_THAT(std::pair(faults[1].from, faults[1].to), Pair(21, 31));
+  EXPECT_EQ(faults[2].to, 41 + 500 * kMillisecond) << "it ends by itself";
+  EXPECT_EQ(leaders_of(story.history()).at(0).until, 21);
+}
+
 TEST(RunEvents, WhatAPowerFailureTookStandsBesideIt) {
   Story story;
   story.does(10, "kill", "n1").does(20, "start", "n1").does(30, "restart", "n2 n3");
