@@ -23,6 +23,7 @@ faultline_library(faultline_run SOURCES
   guide.cpp
   handover.cpp
   health_wait.cpp
+  idle_load.cpp
   interpreter.cpp
   key_reader.cpp
   machine_watch.cpp

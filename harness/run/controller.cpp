@@ -21,6 +21,7 @@
 #include "harness/run/fresh_keys.hpp"
 #include "harness/run/handover.hpp"
 #include "harness/run/health_wait.hpp"
+#include "harness/run/idle_load.hpp"
 #include "harness/run/interpreter.hpp"
 #include "harness/run/machine_watch.hpp"
 #include "harness/run/mark_writer.hpp"
@@ -233,6 +234,7 @@ class RunningTest {
     // With a rate of 0 clients do nothing for all that time.
     Gen ops = plan_.rate == 0 ? gen::sleep(plan_.time_limit)
                               : gen::stagger(kSecond / plan_.rate, parts_.workload->generator());
+    if (parts_.chains != nullptr && is_watched()) ops = slower_while_failing(std::move(ops));
     return gen::time_limit(plan_.time_limit, gen::clients(std::move(ops), faults_.generator()));
   }
 

@@ -138,7 +138,8 @@ bool FaultRounds::is_turn_of_chains(std::int64_t i) const {
   if (parts_.chains == nullptr) return false;
   Rng rng = rng_of_round(branch_of(plan_.branches, i - 1), i).split("turn");
   if (change_is_under_way_ || !parts_.nemesis->propose(rng)) return true;
-  if (aftermath_ == Aftermath::lasted) return false;
+  const bool has_missed = i > 0 && disturbed_ == 0;  // The program may have no points.
+  if (has_missed || aftermath_ == Aftermath::lasted) return false;
   return parts_.nemesis->healing().empty() ? rng.chance(7, 8) : rng.chance(1, 4);
 }
 

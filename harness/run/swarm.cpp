@@ -174,10 +174,10 @@ void draw_defaults(const Fields& given, const Pool& pool, TestPlan& plan) {
   }
 }
 
-// Returns whether the run aims its faults at points. One seed in four has only faults by the clock,
-// which last longer and hit more nodes at once.
+// Returns whether the run aims its faults at points. One seed in eight has only faults by the
+// clock, which last longer and hit more nodes at once.
 bool aims_at_points(const TestPlan& plan, const Fields& given, const Pool& pool) {
-  constexpr std::uint64_t kSeeds = 4;
+  constexpr std::uint64_t kSeeds = 8;
   return pool.has_points && traits_of(plan.environment).emulates_kernel &&
          draws_nemeses(plan, given) && plan.seed % kSeeds != 3;
 }

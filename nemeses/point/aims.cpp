@@ -185,10 +185,12 @@ Aims::Wait Aims::draw_rare(Occasion occasion, Rng& rng) const {
 
   Wait wait;
   add_preferred(rng, wait.trap);
-  for (const Burst& burst : bursts) {
-    if (slots_of(burst) > max_slots) continue;
-    for (std::size_t i = 0; i < burst.size(); i += kPointsPerSnare) {
-      add_snare(burst, occasion, rng, wait.trap);
+  for (std::size_t i = 0; i < bursts.size(); ++i) {
+    // One that promises little should seldom take the place of the burst that was drawn.
+    const bool is_worth_it = rng.below(weights[drawn]) < std::uint64_t{2} * weights[i + 1];
+    if (slots_of(bursts[i]) > max_slots || !is_worth_it) continue;
+    for (std::size_t covered = 0; covered < bursts[i].size(); covered += kPointsPerSnare) {
+      add_snare(bursts[i], occasion, rng, wait.trap);
     }
   }
   if (rng.chance(1, 2)) add_snare_for_new(setup_.nodes, rng, wait.trap);

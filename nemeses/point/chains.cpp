@@ -68,6 +68,8 @@ std::optional<Step> step_after_recovery(const ChainState& state, Rng& rng) {
 }  // namespace
 
 Step first_step(const ChainState& state, Rng& rng) {
+  // A short run must not go by in the wait for a rare point.
+  if (!state.has_hit) return strike_step(AimKind::common, state.victims, rng);
   if (state.victims.size() == 1) {
     // A rare point that has not come yet is nearer now, unless a restart puts it off.
     const bool waits = state.last == ChainState::Last::missed || rng.chance(2, 3);

@@ -26,6 +26,7 @@ struct ChainState {
   Duration election = 0;           // See Aims::Setup.
   std::vector<StruckNode> struck;  // These have not recovered; the earliest comes first.
   int strikes = 0;                 // in this chain, with those that missed
+  bool has_hit = false;            // in this run
   Last last = Last::missed;
   std::optional<StruckNode> recovered;  // by the latest step
 };

@@ -163,6 +163,7 @@ class PointNemesis final : public Nemesis, public FaultChains {
       const bool is_on_disk = is_on_file(call_of(hit->point).value_or(PointCall::send));
       state_.struck.push_back({node, effect, leads, effect == Effect::delay && is_on_disk,
                                environment_.clock().now() + hit->delay});
+      state_.has_hit = true;
       done.value = hit->value();
       const std::optional<Search> search = Search::parse(op.value);
       if (state_.strikes == 0 && search && search->kind == AimKind::follower)

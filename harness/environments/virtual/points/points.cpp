@@ -12,6 +12,22 @@
 
 namespace faultline::virtual_time {
 
+namespace {
+
+// Tells a call from others on the same file by its callers, or else by the call before it there.
+// It makes no difference whether a file was made or emptied, nor what had its name before.
+std::string context_of(const Thread& thread, PointCall call, const std::string& file,
+                       std::map<std::string, PointCall>& last_calls) {
+  if (const std::string callers = callers_of(thread); !callers.empty()) return "@" + callers;
+  const auto [last, is_first] = last_calls.try_emplace(file, call);
+  const PointCall before = std::exchange(last->second, call);
+  if (is_first || before == PointCall::rename || before == PointCall::unlink) return "first";
+  if (before == PointCall::create || before == PointCall::truncate) return "fresh";
+  return fmt::format("after {}", name_of(before));
+}
+
+}  // namespace
+
 void Points::launched(NodeId node, const Process& program) {
   nodes_[node] = {.program = &program};
 }
@@ -68,13 +84,7 @@ Reply Points::begin_call(Thread& thread, const FileCall& call) {
   if (is_full && call.call == PointCall::write) return fail_call(supervisor_, thread, ENOSPC);
 
   const std::string file = without_numbers(call.path);
-  const auto [last, is_first] = node.last_calls.try_emplace(file, call.call);
-  const std::string_view before = name_of(std::exchange(last->second, call.call));
-  const std::string callers = callers_of(thread);
-  // The calls of other threads on the same file would only blur what the callers say.
-  const std::string context = !callers.empty() ? "@" + callers
-                              : is_first       ? "first"
-                                               : fmt::format("after {}", before);
+  const std::string context = context_of(thread, call.call, file, node.last_calls);
   std::optional<Strike> strike =
       reach(id, fmt::format("{} {} {}", name_of(call.call), file, context));
   return strike ? inject(thread, call, std::move(*strike)) : go_on(thread);
