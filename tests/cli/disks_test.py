@@ -67,7 +67,8 @@ class Disks(ScratchTarget):
 
     def test_a_node_without_a_synced_file_is_left_alone(self) -> None:
         self.install("echo found; echo data >data; echo up; exec sleep 9999")
-        self.schedule("file-damage", [("damage-file", "n1=truncated")], code=2)
+        said = self.schedule("file-damage", [("damage-file", "n1=truncated")])
+        self.assertIn("damage-file: no synced file", said)
         self.assertEqual(len(self.found("n1")), 1)
 
     def test_a_damaged_node_may_stay_down_only_if_its_target_says_so(self) -> None:

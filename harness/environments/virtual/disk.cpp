@@ -317,18 +317,26 @@ Disk::Loss Disk::fail(NodeId host, Rng& chance) {
     if (record.name) names.push_back(std::move(*record.name));
   }
   Loss loss;
-  const auto add = [&loss](std::size_t writes, const std::string& path) {
-    loss.writes += writes;
-    if (writes > 0 && loss.files.size() < kMaxFiles) loss.files.insert(printable(path));
-  };
+  std::set<ino_t> changed;
   for (auto& [number, stored] : files_) {
     if (stored.host != host) continue;
     stored.cache.find_mapped_writes(stamp());
     stored.cache.write_back(world_.now());
-    add(stored.cache.fail(failure, chance), name_of_file(stored.cache.file()));
+    const std::size_t lost = stored.cache.fail(failure, chance);
+    loss.writes += lost;
+    if (lost > 0) changed.insert(number);
   }
   store(host);
-  for (const std::string& path : take_back(names, folder_, times_)) add(1, path);
+  // A descriptor shows a wrong path once the mounts of the program that opened it are gone.
+  const auto add_if_changed = [&](const std::string& path, ino_t number) {
+    if (changed.contains(number)) loss.files.insert(printable(path));
+  };
+  if (!changed.empty()) for_each_name_below(folder_, add_if_changed);
+  for (const std::string& path : take_back(names, folder_, times_)) {
+    ++loss.writes;
+    loss.files.insert(printable(path));
+  }
+  while (loss.files.size() > kMaxFiles) loss.files.erase(std::prev(loss.files.end()));
   return loss;
 }
 

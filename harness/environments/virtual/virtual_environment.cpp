@@ -25,6 +25,7 @@
 #include "harness/environments/local/system_failure.hpp"
 #include "harness/environments/virtual/calls/calls.hpp"
 #include "harness/environments/virtual/points/point_requests.hpp"
+#include "harness/environments/virtual/virtual_run.hpp"
 
 namespace faultline::virtual_time {
 namespace {
@@ -156,7 +157,9 @@ bool VirtualEnvironment::kill(NodeId node) {
   const LostWritesMark told{node_name(node), static_cast<std::int64_t>(lost)};
   std::vector<std::string> files = said.at("files");
   const std::string folder = directory(node) + "/";
+  const std::string temporary = temporary_directory(node) + "/";
   for (std::string& file : files) {
+    if (file.starts_with(temporary)) file.replace(0, temporary.size(), "/tmp/");
     if (file.starts_with(folder)) file.erase(0, folder.size());
   }
   const std::string what = lost == 0 ? "nothing is lost" : told.text();

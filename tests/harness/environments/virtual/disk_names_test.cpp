@@ -144,6 +144,17 @@ TEST_F(DiskNames, AFileThatComesBackHasItsAge) {
   EXPECT_EQ(times.changed(about.st_dev, about.st_ino), 77);
 }
 
+TEST_F(DiskNames, AFileThatLostWritesIsNamedByItsPresentPath) {
+  create("b");
+  write(open("b").get(), "new");
+  disk.begin_sync(thread, open("b").get());
+  disk.fail_sync(thread);
+  rename("b", "c");
+  sync(open(".").get());
+  Rng chance(1);
+  EXPECT_THAT(disk.fail(0, chance).files, UnorderedElementsAre(at("c")));
+}
+
 TEST_F(PosixNames, AreLostInAnyOrderAndAtAnyAge) {
   EXPECT_THAT(states_after([&] {
                 create("b");

@@ -169,8 +169,8 @@ TEST_F(DiskTest, WhatReplacesAFileIsNotFoundEmpty) {
 TEST_F(DiskTest, WhatIsWrittenAnewIsNotFoundEmptyOnceItWasClosed) {
   const auto losses = [&](bool closes) {
     int lost = 0;
-    Rng chance(1);
-    for (int i = 0; i < 40; ++i) {
+    for (std::uint64_t seed = 1; seed <= 40; ++seed) {
+      Rng chance(seed);
       disk.before_open(thread, folder + "/log", true);
       local::FileDescriptor file(::open((folder + "/log").c_str(), O_WRONLY | O_TRUNC));
       write(file.get(), "new");
