@@ -146,7 +146,9 @@ TEST(PointCoverage, IsReadAsItWasWritten) {
       PointCoverage::of({{"sync log", 9, 3, 0, {}}}, {{{Effect::eio}, "sync log", "n1"}});
   coverage.points.begin()->second.preferred["delay"] = 2;
   auto json = to_json(coverage);
-  EXPECT_EQ(point_coverage_from_json(json).value(), coverage);
+  const Result<PointCoverage> read = point_coverage_from_json(json);
+  ASSERT_TRUE(read);
+  EXPECT_EQ(*read, coverage);
   json["points"][0]["id"] = "1 --bug x";
   EXPECT_FALSE(point_coverage_from_json(json));
 }
