@@ -30,7 +30,7 @@ struct VirtualRun {
   Duration latency = 0;  // of a message between hosts, on average
   PowerFailure power_failure = PowerFailure::any;
   bool disks_fail = false;             // they may be told to
-  bool wipes_disks = false;            // What is installed on the nodes is copied for that.
+  bool wipes_disks = false;            // The installed files are copied for that.
   bool has_points = false;             // Faults can strike at points.
   bool installed = false;              // LaunchingPower::is_installed()
   bool trace = false;                  // of the messages between hosts, in the run's directory

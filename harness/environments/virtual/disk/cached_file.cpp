@@ -10,8 +10,8 @@
 
 namespace faultline::virtual_time {
 
-// What a disk has of a file's changes when power fails: of each sector the first few. A file's new
-// length is stored after all that it grew by.
+// Draws which changes of a file the disk has when power fails: in each sector the first few. A
+// file's new length is stored after all that it grew by.
 class CachedFile::Remains {
  public:
   Remains(const std::vector<Change>& changes, PowerFailure failure, Rng& chance)
@@ -205,8 +205,8 @@ void CachedFile::save_pages(Extent pages, off_t size, std::uint64_t until) {
   }
 }
 
-// What was cut off is gone: were it undone later, old bytes would come back into what was written
-// there since.
+// Earlier changes forget the bytes that were cut off. Otherwise their loss would put old bytes into
+// the data that was written there since.
 void CachedFile::save_size(off_t size) {
   for (Change& change : changes_) {
     const off_t left = std::clamp<off_t>(size - change.offset, 0, std::ssize(change.bytes));
