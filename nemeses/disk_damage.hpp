@@ -1,6 +1,6 @@
-// file-damage and wipe: a node is killed, one of its files is damaged or its whole disk is replaced,
-// and it is started again. No heal takes that back. So these two and disk-corruption together hit
-// the same minority of the nodes throughout a run.
+// file-damage and wipe: a node is killed, one of its files is damaged or its whole disk is
+// replaced, and it is started again. No heal takes that back. So these two and disk-corruption
+// together hit the same minority of the nodes throughout a run.
 #pragma once
 
 #include "nemeses/context.hpp"

@@ -167,13 +167,14 @@ void Disk::before_write(const Thread& thread, int descriptor, std::size_t size,
 void Disk::before_map(const Thread& thread, int descriptor, Extent extent) {
   const ino_t number = loses_more_than_writes() ? number_of(thread, descriptor) : 0;
   if (number == 0 || (look_at(thread, descriptor).flags & O_ACCMODE) != O_RDWR) return;
-  open(node_of(thread), path_of(thread, "fd", descriptor), number).cache.before_map(stamp(), extent);
+  open(node_of(thread), path_of(thread, "fd", descriptor), number)
+      .cache.before_map(stamp(), extent);
 }
 
 void Disk::begin_sync(const Thread& thread, int descriptor, bool is_data_only) {
   struct stat about {};
-  const bool is_here = ::stat(path_of(thread, "fd", descriptor).c_str(), &about) == 0 &&
-                       about.st_dev == device_;
+  const bool is_here =
+      ::stat(path_of(thread, "fd", descriptor).c_str(), &about) == 0 && about.st_dev == device_;
   if (is_here) begin(thread, {{{about.st_ino}}, is_data_only && S_ISREG(about.st_mode)});
 }
 
@@ -241,7 +242,8 @@ long Disk::change_names(const Thread& thread, const NameCall& call,
   if (result < 0 || !change || !change->complete(call)) return result;
   if (change->from && change->removed.is_open()) flush(change->new_inode);
   if (loses_more_than_writes() && node_of(thread) != kClients) {
-    disk_of(node_of(thread)).journal.add({stamp(), 0, std::move(change)}, !is_of_node_itself(thread));
+    disk_of(node_of(thread))
+        .journal.add({stamp(), 0, std::move(change)}, !is_of_node_itself(thread));
   }
   return result;
 }
@@ -274,8 +276,9 @@ void Disk::store(NodeId host) {
 
 bool Disk::is_open(ino_t number) const {
   const auto own = files_.find(number);
-  const std::string ours =
-      own == files_.end() ? "" : fmt::format("/proc/{}/fd/{}", ::getpid(), own->second.cache.file().get());
+  const std::string ours = own == files_.end() ? ""
+                                               : fmt::format("/proc/{}/fd/{}", ::getpid(),
+                                                             own->second.cache.file().get());
   std::error_code ignored;
   for (const auto& process : std::filesystem::directory_iterator("/proc", ignored)) {
     const std::string name = process.path().filename().string();

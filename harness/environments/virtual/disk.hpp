@@ -1,6 +1,6 @@
-// Disk: what nodes have done to their files and not synced, and its loss when power fails, as far as
-// ext4 loses it by default, or POSIX allows. The folder `disk` has the parts: a CachedFile for the
-// bytes of each file, and a Journal for the names on each host. Paths are the supervisor's own.
+// Disk: what nodes have done to their files and not synced, and its loss when power fails, as far
+// as ext4 loses it by default, or POSIX allows. The folder `disk` has the parts: a CachedFile for
+// the bytes of each file, and a Journal for the names on each host. Paths are the supervisor's own.
 // Methods that record a change throw std::system_error if they cannot, as when no descriptor is
 // left. One thread.
 #pragma once

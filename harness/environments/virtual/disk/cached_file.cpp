@@ -120,7 +120,11 @@ void CachedFile::find_mapped_writes(Stamp stamp, Extent extent) {
   if (!is_mapped()) return;
   const off_t size = length_of(file_);
   mapped_.compare(file_, extent, [&](off_t offset, std::string former) {
-    changes_.push_back({Change::Kind::mapped_write, {stamp.number, compared_at_}, offset, size, size,
+    changes_.push_back({Change::Kind::mapped_write,
+                        {stamp.number, compared_at_},
+                        offset,
+                        size,
+                        size,
                         std::move(former)});
   });
   if (extent.begin == 0 && extent.end >= size) compared_at_ = stamp.at;
@@ -176,8 +180,8 @@ void CachedFile::save_if(const Choice& is_chosen) {
   }
 }
 
-// The file, which is `size` bytes long, is stored up to the end of these pages. So what was appended
-// before them can no longer be cut off: if it is lost, it leaves zeros.
+// The file, which is `size` bytes long, is stored up to the end of these pages. So what was
+// appended before them can no longer be cut off: if it is lost, it leaves zeros.
 void CachedFile::save_pages(Extent pages, off_t size, std::uint64_t until) {
   const off_t stored = std::min(pages.end, size);
   if (pages.begin >= stored) return;

@@ -1,6 +1,6 @@
-// CachedFile: the changes of one file's bytes and size that are only in the page cache. The kernel's
-// file always has the latest contents; each change remembers what it has replaced, and a power
-// failure puts that back. One thread.
+// CachedFile: the changes of one file's bytes and size that are only in the page cache. The
+// kernel's file always has the latest contents; each change remembers what it has replaced, and a
+// power failure puts that back. One thread.
 #pragma once
 
 #include <sys/types.h>

@@ -86,7 +86,8 @@ std::string read_extent(const FileDescriptor& file, Extent extent) {
 }
 
 bool is_all_zeros(std::string_view bytes) {
-  return bytes.empty() || (bytes[0] == '\0' && bytes.substr(1) == bytes.substr(0, bytes.size() - 1));
+  return bytes.empty() ||
+         (bytes[0] == '\0' && bytes.substr(1) == bytes.substr(0, bytes.size() - 1));
 }
 
 void for_each_piece_of_data(const FileDescriptor& file, Extent extent,

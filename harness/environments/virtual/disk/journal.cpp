@@ -37,7 +37,9 @@ void Journal::save(ino_t inode, std::uint64_t until) {
 
 void Journal::save_if(const std::function<bool(const Record&)>& is_chosen) {
   std::set<FolderEntry> safe;
-  const auto is_safe = [&](const FolderEntry& entry) { return is_ordered_ || safe.contains(entry); };
+  const auto is_safe = [&](const FolderEntry& entry) {
+    return is_ordered_ || safe.contains(entry);
+  };
   std::vector<Record> left;
   for (auto record = records_.rbegin(); record != records_.rend(); ++record) {
     const std::vector<FolderEntry> entries = entries_of(*record);
@@ -54,7 +56,8 @@ void Journal::save_if(const std::function<bool(const Record&)>& is_chosen) {
 void Journal::save_old(Time now) {
   constexpr Duration kCommitInterval = 5 * kSecond;  // the default of ext4's option "commit"
   if (!is_ordered_) return;
-  std::erase_if(records_, [now](const Record& one) { return one.stamp.at + kCommitInterval <= now; });
+  std::erase_if(records_,
+                [now](const Record& one) { return one.stamp.at + kCommitInterval <= now; });
 }
 
 std::set<ino_t> Journal::removed_files() const {

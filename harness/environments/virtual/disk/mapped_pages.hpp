@@ -23,8 +23,8 @@ class MappedPages {
   void watch(Extent extent);
   // Accepts whatever the next comparison finds in these pages, since a system call changes them.
   void excuse(Extent extent);
-  // Reports the offset and the former bytes of each page in the extent that has changed since it was
-  // last compared.
+  // Reports the offset and the former bytes of each page in the extent that has changed since it
+  // was last compared.
   void compare(const FileDescriptor& file, Extent extent,
                const std::function<void(off_t, std::string)>& report);
 
