@@ -19,7 +19,7 @@ class LastingDamage final : public Nemesis {
         power_(power),
         victims_(context.victims()),
         wipes_(wipes),
-        f_(Symbol::of(wipes ? "wipe-disk" : "damage-file")) {}
+        f_(Symbol::of(wipes ? "wipe" : "file-damage")) {}
 
   std::vector<Symbol> functions() const override { return {f_}; }
 

@@ -7,12 +7,12 @@
 
 namespace faultline {
 
-// Its op is damage-file, with "n1=truncated", "n1=flipped-bit" or "n1=misplaced-block". That
+// Its op is file-damage, with "n1=truncated", "n1=flipped-bit" or "n1=misplaced-block". That
 // completes with the error "no synced file", and does nothing, if the node has no file to damage.
 // Returns an error if the environment cannot damage disks, or has fewer than three nodes.
 Result<std::unique_ptr<Nemesis>> make_file_damage(const NemesisContext& context);
 
-// Its op is wipe-disk, with "n1". Returns the same errors.
+// Its op is wipe, with "n1". Returns the same errors.
 Result<std::unique_ptr<Nemesis>> make_wipe(const NemesisContext& context);
 
 }  // namespace faultline

@@ -9,8 +9,8 @@ namespace faultline {
 namespace {
 
 bool restarts_a_node(Symbol f) {
-  return f.name() == "restart" || f.name() == "start-corruption" || f.name() == "damage-file" ||
-         f.name() == "wipe-disk";
+  return f.name() == "restart" || f.name() == "start-corruption" || f.name() == "file-damage" ||
+         f.name() == "wipe";
 }
 
 bool kills_a_node(Symbol f) {

@@ -17,8 +17,8 @@ namespace {
 
 const Symbol kFailDisk = Symbol::of("fail-disk");
 const Symbol kStartCorruption = Symbol::of("start-corruption");
-const Symbol kDamageFile = Symbol::of("damage-file");
-const Symbol kWipeDisk = Symbol::of("wipe-disk");
+const Symbol kDamageFile = Symbol::of("file-damage");
+const Symbol kWipeDisk = Symbol::of("wipe");
 
 // Returns what a value such as "n1=full n2=slow" says about the node, or an empty text.
 std::string setting_of(const Value& value, const std::string& node) {

@@ -57,7 +57,7 @@ class Disks(ScratchTarget):
     def test_a_file_stays_damaged(self) -> None:
         self.install(STORE)
         damages = ["n1=flipped-bit", "n1=misplaced-block", "n1=truncated"]
-        self.schedule("file-damage", [("damage-file", damage) for damage in damages])
+        self.schedule("file-damage", [("file-damage", damage) for damage in damages])
         sums, sizes, configs = zip(*self.found("n1")[1:])
         self.assertEqual(len(set(sums)), 3)
         self.assertEqual(sizes[:2], ("13893", "13893"))
@@ -67,12 +67,12 @@ class Disks(ScratchTarget):
 
     def test_a_node_without_a_synced_file_is_left_alone(self) -> None:
         self.install("echo found; echo data >data; echo up; exec sleep 9999")
-        said = self.schedule("file-damage", [("damage-file", "n1=truncated")])
-        self.assertIn("damage-file: no synced file", said)
+        said = self.schedule("file-damage", [("file-damage", "n1=truncated")])
+        self.assertIn("file-damage: no synced file", said)
         self.assertEqual(len(self.found("n1")), 1)
 
     def test_a_damaged_node_may_stay_down_only_if_its_target_says_so(self) -> None:
-        fault = [("damage-file", "n2=flipped-bit")]
+        fault = [("file-damage", "n2=flipped-bit")]
         self.install(STORE, "strict")
         self.assertIn("n2 does not stay up", self.schedule("file-damage", fault, code=1))
         self.install(STORE, "strict", may_stay_down=["file-damage"])
@@ -80,7 +80,7 @@ class Disks(ScratchTarget):
 
     def test_a_wiped_node_has_only_what_was_installed(self) -> None:
         self.install(STORE)
-        self.schedule("wipe", [("wipe-disk", "n3")])
+        self.schedule("wipe", [("wipe", "n3")])
         self.assertEqual([words[1:] for words in self.found("n3")], [["0", "installed"]] * 2)
 
     def test_all_kinds_of_damage_hit_the_same_minority(self) -> None:
