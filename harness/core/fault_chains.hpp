@@ -19,8 +19,8 @@ class FaultChains {
   // Returns whether a chain has begun and not ended. No other nemesis acts meanwhile.
   virtual bool is_in_chain() const = 0;
   // Returns the next step of that chain, or the first one of a new chain. It has no effect but on
-  // `rng`.
-  virtual Step next_step(Rng& rng) const = 0;
+  // `rng`. Under load, more chains go for what only many operations bring about, such as snapshots.
+  virtual Step next_step(Rng& rng, bool is_under_load) const = 0;
 };
 
 }  // namespace faultline

@@ -22,7 +22,8 @@ std::optional<Strike> PointTable::reach(NodeId node, const std::string& point, T
     const std::int64_t count = ++visits_[{node, &entry}];
     if (const std::optional<PointFault> fault = snap(node, entry, now)) {
       const Visit& before = last_on_file_[node];
-      const bool is_near = before.point != nullptr && now - before.time <= kJustBefore;
+      const bool is_near = before.point != nullptr && now - before.time <= kJustBefore &&
+                           (is_while_starting(*before.point) || !is_while_starting(point));
       const Duration delay = fault->effect == Effect::delay ? trap_->delay : 0;
       strike = {*fault, entry.name, node_name(node), count, delay, is_near ? *before.point : ""};
       trap_.reset();
@@ -36,6 +37,8 @@ std::optional<Strike> PointTable::reach(NodeId node, const std::string& point, T
   entry.last[node] = now;
   const PointCall call = call_of(point).value_or(PointCall::open);
   if (is_on_file(call) && call != PointCall::open) last_on_file_[node] = {&entry.name, now};
+  // The node may be restarted now, and its next life has nothing to do with this call.
+  if (strike && strike->fault.effect != Effect::delay) last_on_file_.erase(node);
   return strike;
 }
 

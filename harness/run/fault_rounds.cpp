@@ -20,6 +20,8 @@ namespace {
 constexpr Duration kLongestChange = 50 * kMillisecond;
 // Something that has been broken for so many mean intervals is healed next.
 constexpr int kLong = 4;
+// So many operations a second fill the log of a real program within seconds.
+constexpr int kHighRate = 100;
 
 bool may_be_proposed(Symbol f) {
   return f != kHandOver && f != kCompare;
@@ -147,7 +149,8 @@ bool FaultRounds::is_turn_of_chains(std::int64_t i) const {
 Gen FaultRounds::chain_round(std::int64_t i) const {
   const Branch* const branch = branch_of(plan_.branches, i);
   Rng rng = rng_of_round(branch, i);
-  const FaultChains::Step step = parts_.chains->next_step(rng);
+  const bool is_under_load = traits_of(plan_.environment).runs_programs && plan_.rate >= kHighRate;
+  const FaultChains::Step step = parts_.chains->next_step(rng, is_under_load);
   gen::Gens steps;
   if (branch != nullptr && branch->after == i) steps.push_back(wait_for_branch(plan_, *branch));
   if (parts_.chains->is_in_chain() || change_is_under_way_) {

@@ -186,7 +186,7 @@ bool aims_at_points(const TestPlan& plan, const Fields& given, const Pool& pool)
 // goes into faults, and not into many nodes or a high load.
 void draw_for_points(const Fields& given, const Pool& pool, TestPlan& plan) {
   constexpr std::array<Choice<int>, 3> kFewNodes{{{3, 8}, {4}, {5}}};
-  constexpr std::array<Choice<int>, 3> kLowRates{{{25}, {50, 2}, {100}}};
+  constexpr std::array<Choice<int>, 4> kLowRates{{{25, 3}, {50, 2}, {100, 3}, {200}}};
   const Rng rng = Rng(plan.seed).split("points");
   const auto is_upkeep = [&pool](const std::string& name) {
     const auto found = std::ranges::find(pool.nemeses, name, &Pool::Nemesis::name);

@@ -7,9 +7,9 @@
 namespace faultline::point {
 namespace {
 
-constexpr std::array<std::string_view, 9> kAimNames{"rare",    "common",       "starting",
-                                                    "leader",  "successor",    "follower",
-                                                    "message", "first-change", "early-change"};
+constexpr std::array<std::string_view, 11> kAimNames{
+    "rare",     "common",   "starting", "leader",       "successor",   "follower",
+    "absentee", "catch-up", "message",  "first-change", "early-change"};
 
 using Burst = std::vector<const PointCount*>;
 
@@ -231,6 +231,34 @@ Aims::Wait Aims::draw_change(AimKind kind, Rng& rng) const {
   return wait;
 }
 
+// A snapshot that is installed has the same files as one that is taken, but it comes first. So the
+// trap counts calls, whatever their files.
+Aims::Wait Aims::draw_catch_up(Rng& rng) const {
+  struct Choice {
+    PointCall call;
+    PointFault fault;
+    std::int64_t max_count;
+    std::uint32_t weight;
+  };
+  constexpr std::array<Choice, 10> kChoices{{{PointCall::sync, {Effect::delay}, 3, 8},
+                                             {PointCall::sync, {Effect::kill}, 6, 4},
+                                             {PointCall::sync, {Effect::power, true}, 6, 2},
+                                             {PointCall::sync, {Effect::eio}, 4, 1},
+                                             {PointCall::write, {Effect::kill, true}, 30, 5},
+                                             {PointCall::write, {Effect::enospc}, 4, 1},
+                                             {PointCall::rename, {Effect::kill}, 3, 3},
+                                             {PointCall::rename, {Effect::power, true}, 3, 2},
+                                             {PointCall::truncate, {Effect::kill, true}, 3, 2},
+                                             {PointCall::unlink, {Effect::power, true}, 3, 1}}};
+  std::vector<std::uint32_t> weights;
+  weights.reserve(kChoices.size());
+  for (const Choice& choice : kChoices) weights.push_back(choice.weight);
+  const Choice& drawn = kChoices.at(rng.weighted(weights));
+  return {{.snares = {{std::string(name_of(drawn.call)), drawn.fault}},
+           .count = rng.between(1, drawn.max_count)},
+          4 * setup_.election};
+}
+
 Aims::Wait Aims::draw(AimKind kind, Occasion occasion, Rng& rng) const {
   Wait wait;
   if (kind == AimKind::leader || kind == AimKind::successor) {
@@ -238,7 +266,8 @@ Aims::Wait Aims::draw(AimKind kind, Occasion occasion, Rng& rng) const {
     // No node stands out if the system has no leader.
     if (wait.trap.snares.empty()) kind = kind == AimKind::leader ? AimKind::common : AimKind::rare;
   }
-  if (kind == AimKind::follower) {
+  if (kind == AimKind::catch_up) wait = draw_catch_up(rng);
+  if (kind == AimKind::follower || kind == AimKind::absentee) {
     wait = {{.snares = {{"send node", {Effect::pause, true}}}}, setup_.election};
   }
   if (kind == AimKind::message) {

@@ -25,6 +25,8 @@ enum class AimKind : std::uint8_t {
   leader,        // messages that only one node sends
   successor,     // the first few of those messages from a node that did not send them before
   follower,      // the next message of a node that is not the leader
+  absentee,      // the same, to take that node away for long
+  catch_up,      // one of the first calls on files of a node that was away
   message,       // one of the next few messages of a node, while one of its calls takes long
   first_change,  // the first change of a file, of a kind that the node has not made lately
   early_change   // one of the first few such changes
@@ -80,6 +82,7 @@ class Aims {
   void add_preferred(Rng& rng, Trap& trap) const;
   Wait draw_rare(Occasion occasion, Rng& rng) const;
   Wait draw_change(AimKind kind, Rng& rng) const;
+  Wait draw_catch_up(Rng& rng) const;
   Wait draw_leading(AimKind kind, Rng& rng) const;
 
   Setup setup_;

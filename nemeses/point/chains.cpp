@@ -28,7 +28,7 @@ bool is_out(const StruckNode& struck) {
 }
 
 bool is_down(const StruckNode& struck) {
-  return struck.effect == Effect::kill || struck.effect == Effect::power;
+  return ends_processes(struck.effect);
 }
 
 // A short fault ends before anybody notices it. After a long one the node may need a snapshot.
@@ -58,6 +58,7 @@ Step step_without_quorum(const ChainState& state, Rng& rng) {
 
 std::optional<Step> step_after_recovery(const ChainState& state, Rng& rng) {
   const StruckNode& back = *state.recovered;
+  if (back.stays_away) return strike_step(AimKind::catch_up, {back.node}, rng);
   const bool was_started = is_down(back) || is_disk_error(back.effect);
   if (was_started && rng.chance(1, 4)) return strike_step(AimKind::starting, {back.node}, rng);
   // A node that is alone has nothing to catch up with.
@@ -81,6 +82,13 @@ Step first_step(const ChainState& state, Rng& rng) {
   return strike_step(rng.pick(kinds), state.victims, rng);
 }
 
+// TCP takes its time after a cut, so the node is mostly killed.
+Step absence_step(const ChainState& state, Rng& rng) {
+  const std::vector<Effect> effects{Effect::kill, Effect::kill, Effect::power, Effect::power,
+                                    Effect::isolate};
+  return strike_step(AimKind::absentee, state.victims, rng, PointFault{rng.pick(effects), true});
+}
+
 std::optional<Step> following_step(const ChainState& state, Rng& rng) {
   const bool may_strike = state.strikes < kMaxStrikes && state.last != ChainState::Last::missed;
   if (state.struck.empty()) {
@@ -90,9 +98,15 @@ std::optional<Step> following_step(const ChainState& state, Rng& rng) {
   const auto out = static_cast<int>(std::ranges::count_if(state.struck, is_out));
   const StruckNode& last = state.struck.back();
   const bool is_fresh = state.last == ChainState::Last::hit;
+  if (last.stays_away)
+    return recover_step(last, rng.between(2 * state.election, 6 * state.election));
   if (is_fresh && last.waits_for_disk && rng.chance(4, 5)) {
     // The node answers too early, or it times out while it is busy with its files.
     const Effect effect = size > 1 && rng.chance(2, 3) ? Effect::isolate : Effect::power;
+    // A follower may send nothing meanwhile, but the loss of its leader does as well.
+    if (effect == Effect::isolate && state.strikes > 1) {
+      return strike_step(AimKind::leader, state.victims, rng, PointFault{effect, true});
+    }
     return strike_step(AimKind::message, {last.node}, rng, PointFault{effect, true});
   }
   if (state.struck.front().node == last.node && state.struck.size() > 1)
@@ -105,6 +119,10 @@ std::optional<Step> following_step(const ChainState& state, Rng& rng) {
   const Nodes others = unstruck_nodes(state);
   const bool is_relay = last.was_leader && last.effect == Effect::isolate &&
                         state.last != ChainState::Last::missed && state.strikes < kMaxLeadersCutOff;
+  // The node that waits for its disk must get no heartbeats until it has timed out.
+  if (state.struck.size() > 1 && state.struck.front().waits_for_disk) {
+    return recover_step(state.struck.front(), 0);
+  }
   if (is_relay && !others.empty() && rng.chance(state.strikes > 1 ? 9 : 5, 10)) {
     return strike_step(AimKind::successor, others, rng,
                        PointFault{Effect::isolate, rng.chance(1, 3)});

@@ -11,11 +11,16 @@
 
 namespace faultline::point {
 
+inline bool ends_processes(Effect effect) {
+  return effect == Effect::kill || effect == Effect::power;
+}
+
 struct StruckNode {
   NodeId node = 0;
   Effect effect = Effect::kill;
   bool was_leader = false;
   bool waits_for_disk = false;  // A call on a file is delayed.
+  bool stays_away = false;      // It is to miss so much that it needs a snapshot.
   Time busy_until = 0;  // the end of Effect::delay
 };
 
@@ -32,6 +37,8 @@ struct ChainState {
 };
 
 FaultChains::Step first_step(const ChainState& state, Rng& rng);
+// Returns the first step of a chain that takes a follower away, and strikes it as it catches up.
+FaultChains::Step absence_step(const ChainState& state, Rng& rng);
 // Returns nullopt if the chain ends. No node is struck then.
 std::optional<FaultChains::Step> following_step(const ChainState& state, Rng& rng);
 

@@ -65,8 +65,11 @@ class PointNemesis final : public Nemesis, public FaultChains {
   std::vector<Symbol> functions() const override { return {kStrike, kRecover}; }
   std::optional<Op> propose(Rng& /*rng*/) const override { return std::nullopt; }
   bool is_in_chain() const override { return next_.has_value(); }
-  Step next_step(Rng& rng) const override {
+  Step next_step(Rng& rng, bool is_under_load) const override {
     if (next_) return *next_;
+    if (is_under_load && state_.victims.size() >= 3 && rng.chance(1, 2)) {
+      return absence_step(state_, rng);
+    }
     const bool begins_plot =
         state_.victims.size() >= 3 && rng.split("plot").chance(1, kChainsPerPlot);
     return begins_plot ? Plot::first_step(state_, rng) : first_step(state_, rng);
@@ -130,7 +133,9 @@ class PointNemesis final : public Nemesis, public FaultChains {
       look();
       Aims::Wait wait = aims_.draw(search->kind, occasion(), rng_);
       wait.trap.nodes = *nodes_meant(search->nodes);
-      if (search->kind == AimKind::follower) std::erase(wait.trap.nodes, aims_.leader());
+      const bool spares_leader =
+          search->kind == AimKind::follower || search->kind == AimKind::absentee;
+      if (spares_leader) std::erase(wait.trap.nodes, aims_.leader());
       for (Trap::Snare& snare : wait.trap.snares) snare.fault = search->fault.value_or(snare.fault);
       return wait;
     }
@@ -149,25 +154,9 @@ class PointNemesis final : public Nemesis, public FaultChains {
     const Time deadline = environment_.clock().now() + wait.patience;
     const std::optional<Strike> hit = co_await power_.await_trap(std::move(wait.trap), deadline);
     if (hit) {
-      const NodeId node = parse_nodes(hit->node, environment_.size())->front();
-      inject(node, hit->fault.effect);
-      if (occasion() == Occasion::calm) look();
-      aims_.note_hit(*hit, occasion());
-      const bool leads = is_of_successor || (state_.strikes == 0 && aims_.leader() == node);
-      const Effect effect = hit->fault.effect;
-      if (effect == Effect::kill || effect == Effect::power) {  // Its call is over now.
-        for (StruckNode& struck : state_.struck) {
-          if (struck.node == node) struck.busy_until = 0;
-        }
-      }
-      const bool is_on_disk = is_on_file(call_of(hit->point).value_or(PointCall::send));
-      state_.struck.push_back({node, effect, leads, effect == Effect::delay && is_on_disk,
-                               environment_.clock().now() + hit->delay});
-      state_.has_hit = true;
-      done.value = hit->value();
       const std::optional<Search> search = Search::parse(op.value);
-      if (state_.strikes == 0 && search && search->kind == AimKind::follower)
-        plot_ = Plot(state_, rng_);
+      take_hit(*hit, search ? std::optional(search->kind) : std::nullopt, is_of_successor);
+      done.value = hit->value();
     } else {
       done.error = Symbol::of("no node got there");
     }
@@ -175,6 +164,27 @@ class PointNemesis final : public Nemesis, public FaultChains {
     state_.last = hit ? ChainState::Last::hit : ChainState::Last::missed;
     state_.recovered.reset();
     co_return done;
+  }
+
+  void take_hit(const Strike& hit, std::optional<AimKind> aim, bool is_of_successor) {
+    const NodeId node = parse_nodes(hit.node, environment_.size())->front();
+    const Effect effect = hit.fault.effect;
+    inject(node, effect);
+    if (occasion() == Occasion::calm) look();
+    aims_.note_hit(hit, occasion());
+    for (StruckNode& struck : state_.struck) {  // A call that was delayed is over now.
+      if (struck.node == node && ends_processes(effect)) struck.busy_until = 0;
+    }
+    const bool is_on_disk = is_on_file(call_of(hit.point).value_or(PointCall::send));
+    state_.struck.push_back(
+        {.node = node,
+         .effect = effect,
+         .was_leader = is_of_successor || (state_.strikes == 0 && aims_.leader() == node),
+         .waits_for_disk = effect == Effect::delay && is_on_disk,
+         .stays_away = aim == AimKind::absentee,
+         .busy_until = environment_.clock().now() + hit.delay});
+    state_.has_hit = true;
+    if (state_.strikes == 0 && aim == AimKind::follower) plot_ = Plot(state_, rng_);
   }
 
   // The environment has injected the effects that change only the call.
@@ -221,7 +231,7 @@ class PointNemesis final : public Nemesis, public FaultChains {
       cut();
     }
     // The power fails, so that it shows if the node has relied on a write that failed.
-    const bool is_down = struck.effect == Effect::kill || struck.effect == Effect::power ||
+    const bool is_down = ends_processes(struck.effect) ||
                          (is_disk_error(struck.effect) && powers.processes->kill(node));
     const bool has_given_up = powers.launching != nullptr && !powers.launching->death(node).empty();
     if (is_down || has_given_up) powers.processes->start(node);
