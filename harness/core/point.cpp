@@ -131,7 +131,7 @@ std::optional<PointCall> call_of(std::string_view point) {
 
 bool is_while_starting(std::string_view point) {
   const std::size_t last = point.rfind(' ');
-  return last != point.find(' ') && point.substr(last + 1) == kStarting;
+  return last != std::string_view::npos && point.substr(last + 1) == kStarting;
 }
 
 std::string point_id(std::string_view point) {

@@ -88,10 +88,13 @@ set_tests_properties(faults PROPERTIES LABELS integration TIMEOUT 600 COST 200)
 # Lasting damage to disks, and power failures as POSIX allows them.
 python_test(disks disks_test.py -v $<TARGET_FILE:faultline>)
 set_tests_properties(disks PROPERTIES LABELS integration TIMEOUT 600 COST 20)
-# The variety that a seed gives in virtual time, and changes of members through a leader that is cut off.
+# What a seed varies in virtual time, and changes of members through a leader that is cut off.
 python_test(seeds seeds_test.py -v $<TARGET_FILE:faultline>)
 python_test(cut_leader cut_leader_test.py -v $<TARGET_FILE:faultline>)
 set_tests_properties(seeds cut_leader PROPERTIES LABELS integration TIMEOUT 600 COST 20)
+# Faults at points in virtual time.
+python_test(points points_test.py -v $<TARGET_FILE:faultline>)
+set_tests_properties(points PROPERTIES LABELS integration TIMEOUT 600 COST 40)
 # What runs and campaigns remember and show of points.
 python_test(point_search point_search_test.py -v $<TARGET_FILE:faultline>)
 set_tests_properties(point_search PROPERTIES LABELS integration TIMEOUT 600 COST 40)

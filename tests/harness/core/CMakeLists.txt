@@ -10,6 +10,7 @@ faultline_test(core_test LABEL unit SOURCES
   marks_test.cpp
   nemesis_op_test.cpp
   own_command_test.cpp
+  point_test.cpp
   quantile_test.cpp
   real_clock_test.cpp
   rng_test.cpp
