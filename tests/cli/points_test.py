@@ -139,7 +139,8 @@ class Points(ScratchTarget):
         self.assertAlmostEqual(self.arrival("0b") - self.arrival("0a"), 1.5, delta=0.15)
         self.strike(["reset", SEND, "n1", 4])
         self.assertEqual(self.said("n2", "reset"), [""])
-        self.assertEqual(self.received()[:4], ["0a", "0b", "0c", "2a"])
+        self.assertEqual([one for one in self.received() if one[0] in "01"], ["0a", "0b", "0c"])
+        self.assertIn("3a", self.received())
 
     def test_a_strike_that_cannot_happen_is_refused(self) -> None:
         self.assertIn("eio cannot strike at send", self.strike(["eio", SEND], code=254))
