@@ -89,7 +89,8 @@ class Situation {
       started_ = f != "resume";
       take_away(started_ ? dead_ : paused_, names);
       if (started_) take_away(died_, names);
-    } else if (f != "restart" && f != "stall") {  // these leave nothing broken
+    } else if (f != "restart" && f != "stall" && f != "wipe" && f != "file-damage") {
+      // Those four leave nothing broken.
       apply_other(f);
     }
   }

@@ -67,13 +67,17 @@ std::string what_happened(const Strike& strike) {
              : fmt::format("had to wait for {:.1f} s", seconds);
 }
 
-Error wrong_strike() {
+Error unknown_fault(std::string_view name) {
   std::vector<std::string> names;
   for (const PointFault fault : all_point_faults()) names.push_back(fault.name());
-  return Error{fmt::format(
+  return Error{fmt::format("there is no fault '{}'; there are: {}", printable(name),
+                           fmt::join(names, ", "))};
+}
+
+Error wrong_strike() {
+  return Error{
       "expected a fault and a point, as in [\"kill-before\",\"rename snapshot\"], and perhaps a "
-      "node, a count and the milliseconds of a delay (up to {}); the faults are {}",
-      kMaxDelayMs, fmt::join(names, ", "))};
+      "node, a count and the milliseconds of a delay"};
 }
 
 // A crash does most harm around the calls that destroy something, and an error where data are
@@ -193,8 +197,10 @@ Result<Strike> Strike::parse(const Value& value) {
   }
   const std::optional<PointFault> fault = PointFault::named(parts[0].text());
   const std::int64_t delay_ms = parts[4].integer();
-  if (!fault || parts[3].integer() < 1 || delay_ms < 0 || delay_ms > kMaxDelayMs) {
-    return wrong_strike();
+  if (!fault) return unknown_fault(parts[0].text());
+  if (parts[3].integer() < 1) return Error{"the count must be at least 1"};
+  if (delay_ms < 0 || delay_ms > kMaxDelayMs) {
+    return Error{fmt::format("a delay has 0 to {} milliseconds", kMaxDelayMs)};
   }
   const std::string& point = parts[1].text();
   const std::optional<PointCall> call = call_of(point);
@@ -204,6 +210,11 @@ Result<Strike> Strike::parse(const Value& value) {
     for (const CallWords& words : kCallWords) calls.push_back(words.name);
     return Error{fmt::format("'{}' is not a point; a point begins with one of {}", printable(point),
                              fmt::join(calls, ", "))};
+  }
+  if (call && is_on_file(*call) &&
+      subject_of(point).find_first_of("0123456789") != std::string_view::npos) {
+    return Error{fmt::format("'{}': a point has # in place of each number in the name of its file",
+                             printable(point))};
   }
   if (call && !fault->can_strike(*call)) {
     return Error{fmt::format("{} cannot strike at {}", fault->name(), name_of(*call))};
@@ -241,6 +252,8 @@ std::optional<PointPair> PointPair::parse(std::string_view text) {
 std::uint32_t weight_of(PointFault fault, std::string_view point, int nodes) {
   const std::optional<PointCall> call = call_of(point);
   if (!call || !fault.can_strike(*call)) return 0;
+  // A request whose answer is lost may be sent again, and carried out twice.
+  if (fault.effect == Effect::reset && matches_point("send node reply", point)) return 10;
   if (!is_on_file(*call)) return weight_on_connection(fault, *call, subject_of(point) == "client");
   const std::uint32_t weight = weight_on_file(fault, *call);
   if (nodes > 1 && !is_while_starting(point)) return weight;

@@ -132,6 +132,10 @@ Result<std::unique_ptr<Workload>> make_workload(const TestPlan& plan) {
   return own->make(plan);
 }
 
+bool is_own_fault(const TargetEntry& target, std::string_view name) {
+  return std::ranges::count(target.own_faults, name) > 0 && !has_built_in_nemesis(name);
+}
+
 Result<std::unique_ptr<Nemesis>> make_nemeses(const TestPlan& plan, Parts& parts,
                                               const TargetEntry& target) {
   const Duration election = target.election;
@@ -150,7 +154,10 @@ Result<std::unique_ptr<Nemesis>> make_nemeses(const TestPlan& plan, Parts& parts
     if (context.victims().empty()) {
       return Error{fmt::format("{}: faults spare every role; use --nemesis none", name)};
     }
-    auto make = entry ? (*entry)->make : nullptr;
+    auto make = entry && !is_own_fault(target, name) ? (*entry)->make : nullptr;
+    if (make == make_point && object_of(plan) == "members") {
+      return Error{"point: lists of members are judged under the other nemeses only"};
+    }
     if (make == make_membership && std::ranges::count(plan.nemeses, "point") > 0) {
       make = make_membership_with_cuts;
     }
@@ -315,6 +322,7 @@ Pool pool_for(const TestPlan& plan) {
   const std::string object = object_of(plan);
   const bool hangs_on_leases = object == "service" || object == "lock" || object == "election";
   for (const NemesisEntry& entry : nemeses()) {
+    if (is_own_fault(*target_entry, entry.name)) continue;
     if (entry.make == make_point) {
       // Nodes that Maelstrom's protocol drives have no connections. Lists of members are judged by
       // which nodes are dead or paused, which takes the usual faults.

@@ -43,11 +43,14 @@ std::vector<std::string> last_strikes(const History& history, const Report& repo
   const Time end = time_of_finding(report.findings.front(), history);
   // This has the line of each node's latest strike, until a fault of another kind comes.
   std::map<std::string, std::size_t> latest;
+  // A call that failed may do its harm much later, so the last one of each kind is always named.
+  std::map<Effect, std::size_t> errors;
   for (const Op& op : history) {
     if (op.time > end) break;
     const auto lost = op.type == OpType::invoke ? std::nullopt : LostWritesMark::of(op);
     if (const std::optional<Strike> strike = Strike::of(op)) {
       latest[strike->node] = lines.size();
+      if (is_disk_error(strike->fault.effect)) errors[strike->fault.effect] = lines.size();
       lines.push_back(fmt::format("{:.3f} s  {}", to_seconds(op.time), strike->sentence()));
     } else if (lost && latest.contains(lost->node)) {
       lines[latest[lost->node]] += fmt::format(" ({})", printable(lost->text()));
@@ -55,8 +58,13 @@ std::vector<std::string> last_strikes(const History& history, const Report& repo
       latest.clear();
     }
   }
-  if (lines.size() > kMaxStrikes) lines.erase(lines.begin(), lines.end() - kMaxStrikes);
-  return lines;
+  std::vector<std::string> shown;
+  for (std::size_t i = 0; i < lines.size(); ++i) {
+    const bool is_error =
+        std::ranges::any_of(errors, [i](const auto& one) { return one.second == i; });
+    if (is_error || i + kMaxStrikes >= lines.size()) shown.push_back(std::move(lines[i]));
+  }
+  return shown;
 }
 
 void add_to_evidence(const std::vector<std::string>& strikes, Report& report) {

@@ -41,6 +41,20 @@ bool has_damaged_reads(const History& history, std::size_t begin) {
   return true;
 }
 
+// Returns the nemesis that does the same as a strike, or an empty text.
+std::string_view kind_like(const Op& done) {
+  const std::optional<Strike> strike = Strike::of(done);
+  if (!strike) return "";
+  switch (strike->fault.effect) {
+    case Effect::kill:
+    case Effect::power: return "kill";
+    case Effect::pause: return "pause";
+    case Effect::isolate: return "partition";
+    default:
+      return is_on_file(call_of(strike->point).value_or(PointCall::send)) ? "disk" : "packet";
+  }
+}
+
 }  // namespace
 
 Excuses::Excuses(const CheckedRun& run) : run_(run), faults_(fault_periods(run.history)) {
@@ -67,14 +81,25 @@ bool Excuses::may_give_up(Time from, Time to) const {
   });
 }
 
-bool Excuses::may_give_up_offline(Time at) const {
-  static const std::set<std::string_view> kOfTouch{"partition", "packet", "kill", "stop",
-                                                   "pause",     "stall",  "lag",  kPointNemesis};
+// A node may only listen, and exit if nobody calls. So any fault during its short life excuses it.
+bool Excuses::may_give_up_offline(const std::string& node, Time at) const {
+  static const std::set<std::string_view> kWithoutAfterEffects{
+      "partition", "packet", "kill", "stop", "pause", "stall", "lag", kPointNemesis};
+  Time started = 0;
+  for (const FaultPeriod& fault : faults_) {
+    const bool starts = fault.kind != nullptr && fault.kind->starts_nodes && fault.to <= at;
+    if (starts && names(fault, node)) started = std::max(started, fault.to);
+  }
   return std::ranges::any_of(faults_, [&](const FaultPeriod& fault) {
-    const bool is_other = fault.kind != nullptr && fault.kind->disturbs_nodes &&
-                          (fault.kind->is_own || !kOfTouch.contains(fault.kind->name));
-    return is_other && fault.from <= at && fault.to >= at - run_.plan.recovery_bound;
+    if (fault.kind == nullptr || !fault.kind->disturbs_nodes || fault.from > at) return false;
+    const bool lingers = fault.kind->is_own || !kWithoutAfterEffects.contains(fault.kind->name);
+    return fault.to > (lingers ? at - run_.plan.recovery_bound : started);
   });
+}
+
+bool Excuses::names(const FaultPeriod& fault, const std::string& node) const {
+  const auto is_it = [&](NodeId named) { return node_name(named) == node; };
+  return std::ranges::any_of(nodes_named(done(fault)), is_it);
 }
 
 bool Excuses::had_disk_fault(const std::string& node, Time at, bool counts_slowness) const {
@@ -82,7 +107,9 @@ bool Excuses::had_disk_fault(const std::string& node, Time at, bool counts_slown
     if (at < fault.from || at - kSecond > fault.to) return false;
     if (const auto strike = Strike::of(done(fault)); strike && strike->node == node) {
       const Effect effect = strike->fault.effect;
-      return is_disk_error(effect) || (counts_slowness && effect == Effect::delay);
+      const bool is_slow =
+          effect == Effect::delay && is_on_file(call_of(strike->point).value_or(PointCall::send));
+      return is_disk_error(effect) || (counts_slowness && is_slow);
     }
     if (done(fault).f != kFailDisk) return false;
     const auto how = parse_disk_fault(setting_of(done(fault).value, node));
@@ -136,14 +163,15 @@ bool Excuses::was_removed(const std::string& node, Time from, Time to) const {
 }
 
 bool Excuses::may_stay_down(const std::string& node) const {
-  const auto is_it = [&](NodeId named) { return node_name(named) == node; };
+  const auto is_listed = [this](std::string_view kind) {
+    return std::ranges::count(run_.rules.may_stay_down_after, kind) > 0;
+  };
   const auto allows_it = [&](const FaultPeriod& fault) {
-    if (fault.kind == nullptr ||
-        std::ranges::count(run_.rules.may_stay_down_after, fault.kind->name) == 0) {
-      return false;
-    }
+    const bool is_allowed =
+        fault.kind != nullptr && (is_listed(fault.kind->name) || is_listed(kind_like(done(fault))));
+    if (!is_allowed) return false;
     if (done(fault).f == kStartCorruption) return has_read_damaged_data(node, fault.from);
-    return std::ranges::any_of(nodes_named(done(fault)), is_it);
+    return names(fault, node);
   };
   return run_.rules.may_stay_down || std::ranges::any_of(faults_, allows_it);
 }

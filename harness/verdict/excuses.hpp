@@ -23,8 +23,8 @@ class Excuses {
   // heal.
   bool may_give_up(Time from, Time to) const;
   // Returns whether a program may have exited then although it had not yet tried to reach anybody.
-  // It must cope with what a crash has left on its disk, so a kill is no excuse.
-  bool may_give_up_offline(Time at) const;
+  // It must cope with what a crash has left on its disk, so the kill before its start is no excuse.
+  bool may_give_up_offline(const std::string& node, Time at) const;
   // Returns whether the node's disk gave errors at that time or just before, or has returned wrong
   // data. Many programs abort then by design. A disk that is only slow does not count.
   bool had_disk_errors(const std::string& node, Time at) const;
@@ -48,6 +48,7 @@ class Excuses {
 
  private:
   const Op& done(const FaultPeriod& fault) const;
+  bool names(const FaultPeriod& fault, const std::string& node) const;
   bool had_disk_fault(const std::string& node, Time at, bool counts_slowness) const;
 
   const CheckedRun& run_;

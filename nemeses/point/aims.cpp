@@ -130,9 +130,11 @@ void Aims::look_for_leader() {
   for (const PointCount* point : alone[*leader_]) ++exclusive_[point->name];
 }
 
-// Each try leaves an eighth of the promise. A point that came only once may never come again.
+// Returns the weight with which the pair is drawn. Each try divides it by eight. A point that was
+// reached only once counts less, since it may never come again.
 std::uint32_t Aims::promise(const PointCount& point, PointFault fault, Occasion occasion) const {
   constexpr std::uint32_t kUntried = 64;
+  if (is_disk_error(fault.effect) && !has_disk_errors_) return 0;
   const auto tried = tries_.find({point.name, fault, occasion});
   const int tries = tried == tries_.end() ? 0 : std::min(tried->second, 2);
   // A sync of the steady load that takes long shows whether answers wait for it.
@@ -288,6 +290,9 @@ Aims::Wait Aims::draw(AimKind kind, Occasion occasion, Rng& rng) const {
     add_snare(points, occasion, rng, wait.trap);
     // The node may not get there: some points belong only to its first start.
     if (is_start) add_snare(points, occasion, rng, wait.trap);
+  }
+  for (Trap::Snare& snare : wait.trap.snares) {
+    if (is_disk_error(snare.fault.effect) && !has_disk_errors_) snare.fault = {Effect::kill};
   }
   // Most delays outlast an election.
   const bool is_long = setup_.nodes > 1 && rng.chance(3, 4);

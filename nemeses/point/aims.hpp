@@ -66,6 +66,7 @@ class Aims {
   // Takes the counts. Nothing has been broken from `calm_since` on, which may be kNever.
   void look(std::vector<PointCount> points, Time now, Time calm_since);
   Wait draw(AimKind kind, Occasion occasion, Rng& rng) const;
+  void allow_disk_errors(bool are_allowed) { has_disk_errors_ = are_allowed; }
   void note_hit(const Strike& strike, Occasion occasion);
   // Returns the node that acted as the leader at the latest look, as far as its messages tell.
   std::optional<NodeId> leader() const { return leader_; }
@@ -87,6 +88,7 @@ class Aims {
 
   Setup setup_;
   std::vector<PointCount> points_;
+  bool has_disk_errors_ = true;
   Time now_ = 0;
   std::uint64_t max_slots_ = 0;
   std::map<std::tuple<std::string, PointFault, Occasion>, int> tries_;

@@ -82,7 +82,7 @@ Step first_step(const ChainState& state, Rng& rng) {
   return strike_step(rng.pick(kinds), state.victims, rng);
 }
 
-// TCP takes its time after a cut, so the node is mostly killed.
+// TCP backs off for seconds after a cut, so the node is mostly killed instead.
 Step absence_step(const ChainState& state, Rng& rng) {
   const std::vector<Effect> effects{Effect::kill, Effect::kill, Effect::power, Effect::power,
                                     Effect::isolate};
@@ -111,7 +111,8 @@ std::optional<Step> following_step(const ChainState& state, Rng& rng) {
   }
   if (state.struck.front().node == last.node && state.struck.size() > 1)
     return recover_step(last, 0);
-  // Whoever takes over must be able to win against the leader before, so that one comes back, too.
+  // When a second leader is struck, the first one mostly comes back, so that it can be elected
+  // again.
   const bool has_two_leaders = state.struck.size() > 1 && last.was_leader && rng.chance(2, 3);
   if (state.struck.size() > 1 && (size - out < majority(size) || has_two_leaders)) {
     return step_without_quorum(state, rng);

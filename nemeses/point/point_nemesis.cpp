@@ -32,7 +32,9 @@ Result<std::vector<Comeback>> parse_comebacks(const Value& value, int size) {
     const auto node = parse_nodes(word.substr(0, word.find(' ')), size);
     const auto side = parse_nodes(word.substr(std::min(word.size(), word.find(' '))), size);
     if (!node || !side) return node ? side.error() : node.error();
-    if (node->size() != 1 || side->size() > 1) return Error{"expected a node, or NODE=NODE"};
+    if (node->size() != 1 || side->size() > 1 || *side == *node) {
+      return Error{"expected a node, or two different ones, as in \"n2=n1\""};
+    }
     all.push_back({node->front(), side->empty() ? std::nullopt : std::optional(side->front())});
   }
   return all;
@@ -58,6 +60,7 @@ class PointNemesis final : public Nemesis, public FaultChains {
       : environment_(*context.environment),
         cuts_(context.cuts),
         power_(power),
+        is_of_programs_(context.is_slow),
         state_{.victims = context.victims(), .election = election_time(context)},
         aims_(
             {static_cast<int>(state_.victims.size()), state_.election, preferred_pairs(context)}) {}
@@ -130,6 +133,10 @@ class PointNemesis final : public Nemesis, public FaultChains {
   Aims::Wait wait_for(const Value& value) {
     if (const std::optional<Search> search = Search::parse(value)) {
       rng_ = Rng(static_cast<std::uint64_t>(search->seed));
+      // One careless call would end every run of a cluster, and hide all its other bugs.
+      if (!state_.has_hit && is_of_programs_ && state_.victims.size() > 1) {
+        aims_.allow_disk_errors(search->seed % 2 == 0);
+      }
       look();
       Aims::Wait wait = aims_.draw(search->kind, occasion(), rng_);
       wait.trap.nodes = *nodes_meant(search->nodes);
@@ -158,7 +165,8 @@ class PointNemesis final : public Nemesis, public FaultChains {
       take_hit(*hit, search ? std::optional(search->kind) : std::nullopt, is_of_successor);
       done.value = hit->value();
     } else {
-      done.error = Symbol::of("no node got there");
+      const Result<Strike> asked = Strike::parse(op.value);
+      done.error = Symbol::of(asked ? "no node got to " + asked->point : "no node got there");
     }
     ++state_.strikes;
     state_.last = hit ? ChainState::Last::hit : ChainState::Last::missed;
@@ -230,19 +238,20 @@ class PointNemesis final : public Nemesis, public FaultChains {
       std::erase_if(sides_, [node](const auto& side) { return side.second == node; });
       cut();
     }
-    // The power fails, so that it shows if the node has relied on a write that failed.
-    const bool is_down = ends_processes(struck.effect) ||
-                         (is_disk_error(struck.effect) && powers.processes->kill(node));
     const bool has_given_up = powers.launching != nullptr && !powers.launching->death(node).empty();
-    if (is_down || has_given_up) powers.processes->start(node);
+    if (ends_processes(struck.effect) || has_given_up) powers.processes->start(node);
+    // The power fails, so that it shows if the node has relied on a write that failed. That takes a
+    // program, but one that was started at this instant has done nothing yet.
+    if (is_disk_error(struck.effect) && powers.processes->kill(node)) powers.processes->start(node);
   }
 
   void cut() {
     if (sides_.empty()) return cuts_->heal(kPointNemesis);
     constexpr NodeId kRest = -1;
     std::map<NodeId, Nodes> by_side;
-    for (const NodeId node : all_nodes(environment_.size())) {
-      by_side[sides_.contains(node) ? sides_[node] : kRest].push_back(node);
+    for (const auto& [node, side] : sides_) by_side[side].push_back(node);
+    for (const NodeId node : state_.victims) {  // Roles that are spared keep their links.
+      if (!sides_.contains(node)) by_side[kRest].push_back(node);
     }
     std::vector<Nodes> parts;
     parts.reserve(by_side.size());
@@ -253,6 +262,7 @@ class PointNemesis final : public Nemesis, public FaultChains {
   Environment& environment_;
   const std::shared_ptr<Cuts> cuts_;
   PointPower& power_;
+  const bool is_of_programs_;
   ChainState state_;
   Aims aims_;
   Plot plot_;

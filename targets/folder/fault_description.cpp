@@ -21,7 +21,9 @@ void check_fault_name(const std::string& name, const Place& place) {
       name == "none" || std::ranges::any_of(fault_kinds(), [&](const FaultKind& kind) {
         return kind.name == name || std::ranges::count(kind.blows, name) > 0;
       });
-  if (is_taken && !has_built_in_nemesis(name)) {
+  // Folders had these names before the nemeses did. The folder's fault takes the place of ours.
+  const bool may_shadow = name == "point" || name == "wipe" || name == "file-damage";
+  if (is_taken && !may_shadow && !has_built_in_nemesis(name)) {
     place.refuse("a built-in fault has this name; choose another one");
   }
 }

@@ -65,18 +65,21 @@ for round_ in range(9999):
     if sys.argv[1] == "n1":
         peer = send(peer, round_)
 '''
+PING = "import socket; socket.socket(type=2).sendto(bytes([99]) * 200, ('10.99.0.2', 9))"
 RENAME = "rename state.new"
 SEND = "send node size 0"
 
 
 class Points(ScratchTarget):
+    fields: dict[str, Any] = {}
+
     def strike(self, value: list[Any], how: str = "calm", code: int = 0, lasts: int = 0) -> str:
         """Strikes n1 in its first round, has it recover, and returns the output."""
         if "virtual: yes" not in self.run_program("doctor").stdout:
             self.skipTest("this machine has no --env virtual")
         self.write("kv/node.py", NODE)
         self.describe(nodes=2, start=["python3", "-SB", "{target}/node.py", "{node}", how],
-                      timeouts={"start": 5, "recovery": 2})
+                      timeouts={"start": 5, "recovery": 2}, **self.fields)
         lines = [{"faultline": "schedule", "target": "kv", "environment": "virtual", "nodes": 2,
                   "workload": "unique-ids", "nemeses": ["point"]},
                  [0, "nemesis", "invoke", "strike", None, value],
@@ -123,6 +126,19 @@ class Points(ScratchTarget):
         self.assertIn("INVALID: n1 exited with status 1 before it had used the network", output)
         self.assertIn("n1 was killed after it synced `state.new`, before it renamed", output)
 
+    def test_a_target_may_allow_a_node_to_stay_down_after_a_kill(self) -> None:
+        self.fields = {"may_stay_down": ["kill"]}
+        self.strike(["kill-before", RENAME, "n1"], "stumbles")
+
+    def test_a_command_beside_a_node_has_no_points(self) -> None:
+        self.fields = {"leader": {"run": ["python3", "-S", "-c", PING]}}
+        self.assertIn("no node got to", self.strike(["kill-before", "send node size 192"]))
+
+    def test_a_folder_keeps_its_own_fault_of_that_name(self) -> None:
+        self.describe(faults={"point": {"inject": ["true"]}})
+        self.run_program("test --target ./kv --nemesis point --time-limit 2")
+        self.assertIn('"run:point"', (self.here / "results/latest/history.jsonl").read_text())
+
     def test_a_kill_falls_between_two_messages(self) -> None:
         self.strike(["kill-before", SEND, "n1", 2])
         self.assertEqual(self.received()[:2], ["0a", "0a"])
@@ -144,6 +160,7 @@ class Points(ScratchTarget):
 
     def test_a_strike_that_cannot_happen_is_refused(self) -> None:
         self.assertIn("eio cannot strike at send", self.strike(["eio", SEND], code=254))
+        self.assertIn("has # in place of", self.strike(["eio", "sync log1"], code=254))
         self.assertIn("n7", self.strike(["eio", RENAME, "n7"], code=254))
 
     def test_a_search_repeats_from_its_seed_and_its_schedule(self) -> None:

@@ -86,7 +86,7 @@ Disk::Stored& Disk::open(NodeId host, const std::string& path, ino_t number) {
   return files_.emplace(number, Stored{host, CachedFile(std::move(file))}).first->second;
 }
 
-// Each is open here as long as it has changes that are not safe.
+// We keep a file open as long as it has changes that are not safe.
 void Disk::forget_removed(std::size_t least_count) {
   if (files_.size() < least_count) return;
   std::set<ino_t> may_return;
@@ -98,7 +98,7 @@ void Disk::forget_removed(std::size_t least_count) {
   });
 }
 
-// This also tells the age of mapped writes, to within the interval.
+// Looking at intervals also dates the writes through mappings, to within one interval.
 void Disk::write_back_soon() {
   constexpr Duration kInterval = 10 * kSecond;
   if (std::exchange(will_write_back_, true)) return;

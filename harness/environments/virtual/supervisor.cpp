@@ -132,6 +132,7 @@ void Supervisor::run(Thread& thread) {
   std::uint64_t steps_left = draw_steps(thread);
   for (;;) {
     answers.begin(thread.process->index, thread.process->loaded);
+    if (points) points->note_running(*thread.process);
     if (thread.in_call && !finish_call(thread)) return;
     if (std::exchange(thread.yields, false)) return scheduler.add(thread);
     world.allow_readings(kReadings);

@@ -184,7 +184,7 @@ class CrashJudge {
     // The check "health" judges a node that does not start later, either.
     const bool has_failed_to_recover = end->was_offline && !down_.contains(node) &&
                                        !excuses_.may_stay_down(node) &&
-                                       !excuses_.may_give_up_offline(death.at);
+                                       !excuses_.may_give_up_offline(node, death.at);
     if (has_failed_to_recover) return std::nullopt;
     if (excuses_.may_give_up(death.at, death.at)) return ", which a fault may explain";
     return std::nullopt;

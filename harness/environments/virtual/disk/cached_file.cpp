@@ -42,7 +42,7 @@ class CachedFile::Remains {
     std::size_t end = 0;    // and from there on
   };
 
-  // In what was there already at a sector, else at a page.
+  // A write is torn at a sector where it overwrites data, and elsewhere at a page.
   void tear(const Change& change) {
     const bool grows = change.size_after > change.size_before;
     const off_t end = grows ? change.size_after : change.offset + std::ssize(change.bytes);
@@ -258,7 +258,7 @@ std::size_t CachedFile::fail(const Failure& failure, Rng& chance) {
   FileDescriptor writable(::open(path_through(file_).c_str(), O_RDWR | O_CLOEXEC));
   if (!writable.is_open()) return 0;  // It is a program that runs.
   file_ = std::move(writable);
-  // In ext4 a new size or block goes through the journal, behind all earlier changes of names.
+  // In ext4 a new size or block goes through the journal, after all earlier changes of names.
   const std::set<std::uint64_t>& records = failure.lost_records;
   const bool is_cut = failure.kind != PowerFailure::posix && !records.empty();
   std::size_t lost = undo_from_first([&](const Change& one) {

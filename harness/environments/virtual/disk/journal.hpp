@@ -29,7 +29,7 @@ class Journal {
  public:
   struct Record {
     Stamp stamp;
-    ino_t resized = 0;  // This file got another size, or else
+    ino_t resized = 0;  // the file that got another size, if `name` is empty
     std::optional<NameChange> name = {};
   };
 

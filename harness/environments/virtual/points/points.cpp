@@ -102,7 +102,7 @@ Reply Points::inject(Thread& thread, const FileCall& call, Strike strike) {
     held_.insert(&thread);
     if (effect == Effect::delay) {
       supervisor_.scheduler.sleep(thread, own_now(supervisor_, thread) + strike.delay);
-    } else {  // It only gives up its turn.
+    } else {  // The thread yields, so that the controller runs first.
       supervisor_.scheduler.sleep(thread, kNever);
       supervisor_.scheduler.wake(thread, Woken::by_event);
     }
@@ -125,7 +125,7 @@ Reply Points::inject(Thread& thread, const FileCall& call, Strike strike) {
 // nothing else by then that others could notice, so it is enough to drop its later messages.
 Fate Points::fate_of(const Transmission& transmission) {
   const NodeId node = transmission.host;
-  if (!nodes_.contains(node)) return {};
+  if (!nodes_.contains(node) || nodes_[node].program != running_->program) return {};
   if (silenced_ == node) return {Fate::Kind::dropped};
   const bool is_of_client = transmission.other == kClients;
   std::string point =

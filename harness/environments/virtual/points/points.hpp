@@ -25,6 +25,8 @@ class Points {
   void launched(NodeId node, const Process& program);
   // Answers the thread's system call, as answer() does unless a fault strikes.
   Reply answer_call(Thread& thread);
+  // The thread of this process runs now. Operations on connections are taken for its own.
+  void note_running(const Process& process) { running_ = &process; }
   // Says what becomes of an operation on a connection between two hosts.
   Fate fate_of(const Transmission& transmission);
 
@@ -51,6 +53,7 @@ class Points {
   void snap(Strike strike);
 
   Supervisor& supervisor_;
+  const Process* running_ = nullptr;
   PointTable table_;
   std::map<NodeId, Node> nodes_;
   std::map<std::uint64_t, std::string> executables_;  // by Process::loaded
