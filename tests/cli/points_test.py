@@ -65,6 +65,21 @@ for round_ in range(9999):
     if sys.argv[1] == "n1":
         peer = send(peer, round_)
 '''
+# One thread sends and then waits for a lock, which another one releases a little later.
+WAITER = r'''
+import socket, threading, time
+listener = socket.create_server(("", 7000))
+print("up", flush=True)
+time.sleep(0.3)
+peer = socket.create_connection(("10.99.0.2", 7000))
+lock = threading.Lock()
+lock.acquire()
+for round_ in range(9999):
+    threading.Timer(0.2, lock.release).start()
+    peer.send(b"a")
+    lock.acquire()
+    print("woke", round_, flush=True)
+'''
 PING = "import socket; socket.socket(type=2).sendto(bytes([99]) * 200, ('10.99.0.2', 9))"
 RENAME = "rename state.new"
 SEND = "send node size 0"
@@ -157,6 +172,18 @@ class Points(ScratchTarget):
         self.assertEqual(self.said("n2", "reset"), [""])
         self.assertEqual([one for one in self.received() if one[0] in "01"], ["0a", "0b", "0c"])
         self.assertIn("3a", self.received())
+
+    def test_a_pause_loses_no_wake_up(self) -> None:
+        self.strike(["pause-before", RENAME])
+        self.write("kv/node.py", WAITER)
+        lines = (self.here / "schedule.jsonl").read_text().splitlines()[:1]
+        for second in range(1, 13):
+            lines += [json.dumps([second * SECOND, "nemesis", "invoke", "strike", None,
+                                  ["pause-after", SEND, "n1"]]),
+                      json.dumps([second * SECOND + SECOND // 2, "nemesis", "invoke", "recover"])]
+        lines.append(json.dumps([13 * SECOND, 0, "invoke", "generate"]))
+        self.write("schedule.jsonl", "\n".join(lines) + "\n")
+        self.assertIn("12 faults", self.run_program("test --schedule schedule.jsonl").stdout)
 
     def test_a_strike_that_cannot_happen_is_refused(self) -> None:
         self.assertIn("eio cannot strike at send", self.strike(["eio", SEND], code=254))

@@ -163,7 +163,12 @@ void Supervisor::run(Thread& thread) {
     thread.process->worked += world.now() - begun;
     run_due();
     if (thread.ended) return;
-    if (thread.process->pauses != 0) return scheduler.add(thread);
+    if (thread.process->pauses != 0) {
+      // Other threads may run before its call is answered, so the value of a futex that it showed
+      // when it asked must be read again.
+      thread.tracee.leave_to_kernel();
+      return scheduler.add(thread);
+    }
     if (calls_left <= 0) thread.yields = true;
   }
 }
