@@ -86,7 +86,8 @@ class Top(InvalidRun):
         self.assertEqual(facts["failing key"], self.made.ops[self.failure["op"]]["key"])
         self.assertEqual(facts["seed"], str(results["seed"]))
         self.assertEqual(facts["target"], results["target"])
-        self.assertEqual(facts["options"], "--bug stale-read --no-compare")
+        self.assertEqual(facts["options"],
+                         "--nemesis partition,packet,kill --bug stale-read --no-compare")
         self.assertIn("--bug stale-read", self.text("#caution"))
         self.assertRegex(facts["last fault"], r"^\S+ .* at [\d.]+ s")
         self.assertEqual(self.text(".command code"), results["repeat"])

@@ -83,6 +83,11 @@ LIGHT_WITH_PROGRAMS = ["raft-go"]
 MEANT = ("mismatch", "empty", "taken", "not-held")  # failures that say something of the object
 
 
+def first_value(choices):
+    """Choices are a list of values, or their names with the values that these stand for."""
+    return next(iter(choices.values())) if isinstance(choices, dict) else choices[0]
+
+
 class System:
     """Three nodes of a target, each with a process group and a directory."""
 
@@ -90,7 +95,8 @@ class System:
         self.folder = TARGETS / name
         text = (self.folder / "target.json").read_text()
         self.target = json.loads(COMMENT.sub(lambda found: found[1] or "", text))
-        self.settings = {s: of["choices"][0] for s, of in self.target.get("settings", {}).items()}
+        self.settings = {s: first_value(of["choices"])
+                         for s, of in self.target.get("settings", {}).items()}
         self.scratch = tempfile.TemporaryDirectory()
         self.programs = programs_of(name) if "programs" in self.target else ""
         self.nodes = []
