@@ -84,7 +84,7 @@ Result<TestPlan> complete_plan(const TestPlan& plan, Fields given) {
   if (!given.contains("--nodes")) {
     const int nodes = has_own_nodes(result.environment) ? plan.nodes : target.nodes;
     // The real pool depends on the nodes.
-    const Pool pool{.has_points = target.enclose == nullptr};
+    const Pool pool{.has_points = target.enclose == nullptr && result.versions.size() < 2};
     result.nodes = nodes > 0 ? nodes : default_plan(result, given, pool).nodes;
     given.emplace("--nodes");
   }

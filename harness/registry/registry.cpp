@@ -326,8 +326,10 @@ Pool pool_for(const TestPlan& plan) {
     if (entry.make == make_point) {
       // Nodes that Maelstrom's protocol drives have no connections. Lists of members are judged by
       // which nodes are dead or paused, which takes the usual faults.
+      // An upgrade needs most of the turns.
       pool.has_points = target_entry->enclose == nullptr && object != "members" &&
-                        !context.victims().empty() && entry.make(context).has_value();
+                        plan.versions.size() < 2 && !context.victims().empty() &&
+                        entry.make(context).has_value();
       continue;
     }
     // The simulator reorders messages anyway, and has `stall` only if it is asked for.

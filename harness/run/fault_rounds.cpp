@@ -135,14 +135,16 @@ Gen FaultRounds::round(const Context& context, std::int64_t i, bool waits) const
   return gen::sequence(std::move(steps));
 }
 
-// Other faults are healed after their usual time, and begin in one round of eight.
+// Other faults are healed after their usual time, and begin now and then between two chains.
 bool FaultRounds::is_turn_of_chains(std::int64_t i) const {
   if (parts_.chains == nullptr) return false;
   Rng rng = rng_of_round(branch_of(plan_.branches, i - 1), i).split("turn");
   if (change_is_under_way_ || !parts_.nemesis->propose(rng)) return true;
   const bool has_missed = i > 0 && disturbed_ == 0;  // The program may have no points.
   if (has_missed || aftermath_ == Aftermath::lasted) return false;
-  return parts_.nemesis->healing().empty() ? rng.chance(7, 8) : rng.chance(1, 4);
+  // A run of a real cluster has time for only a few chains.
+  const bool has_few = traits_of(plan_.environment).runs_programs && plan_.nodes > 1;
+  return parts_.nemesis->healing().empty() ? rng.chance(has_few ? 5 : 7, 8) : rng.chance(1, 4);
 }
 
 // A chain begins as soon as the cluster serves again, so that little time goes into steady load.

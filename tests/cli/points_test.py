@@ -170,8 +170,7 @@ class Points(ScratchTarget):
         self.assertAlmostEqual(self.arrival("0b") - self.arrival("0a"), 1.5, delta=0.15)
         self.strike(["reset", SEND, "n1", 4])
         self.assertEqual(self.said("n2", "reset"), [""])
-        self.assertEqual([one for one in self.received() if one[0] in "01"], ["0a", "0b", "0c"])
-        self.assertIn("3a", self.received())
+        self.assertEqual(self.received()[:4], ["0a", "0b", "0c", "3a"])
 
     def test_a_pause_loses_no_wake_up(self) -> None:
         self.strike(["pause-before", RENAME])

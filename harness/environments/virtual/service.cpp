@@ -152,7 +152,8 @@ json Service::launch(NodeId node, const json& request) {
   Process*& known = nodes_[node];
   if (known != nullptr && !known->ended) return {{"changed", false}};
   ended_offline_.erase(node);
-  if (!launched_.insert(node).second) supervisor_.exchange.offline.insert(node);
+  const bool is_restart = !launched_.insert(node).second;
+  if (is_restart && supervisor_.points) supervisor_.exchange.offline.insert(node);
   // It was installed long ago.
   if (known == nullptr && with_cache_.erase(node) == 0) supervisor_.disk.store(node);
   if (!backups_.empty() && backed_up_.insert(node).second) {
