@@ -7,8 +7,6 @@
 #include <utility>
 #include <vector>
 
-#include "harness/core/point.hpp"
-
 namespace faultline {
 namespace {
 
@@ -81,29 +79,17 @@ Value renamed_value(const Value& value, const Renaming& renaming) {
   return Value(text);
 }
 
-// The point of a strike names a file, which may be called like a node and must stay as it is.
-Result<Strike> strike_in(const Op& op) {
-  return op.f == kStrike ? Strike::parse(op.value) : Error{};
-}
-
 }  // namespace
 
 std::set<NodeId> nodes_named(const Op& op) {
   std::set<NodeId> nodes;
-  const Result<Strike> strike = strike_in(op);
-  for_each_node(strike ? Value(strike->node) : op.value,
-                [&nodes](NodeId node) { nodes.insert(node); });
+  for_each_node(op.value, [&nodes](NodeId node) { nodes.insert(node); });
   return nodes;
 }
 
 std::optional<Op> renamed(Op op, const Renaming& renaming) {
   const bool named = !nodes_named(op).empty();
-  if (Result<Strike> strike = strike_in(op)) {
-    strike->node = renamed_value(strike->node, renaming).text();
-    op.value = strike->value();
-  } else {
-    op.value = renamed_value(op.value, renaming);
-  }
+  op.value = renamed_value(op.value, renaming);
   if (named && nodes_named(op).empty()) return std::nullopt;
   return op;
 }

@@ -88,13 +88,6 @@ TEST(ShrinkSteps, AStrikeNoLongerWaitsForWritesThatAreNotNeeded) {
   EXPECT_EQ(extent_of(shrinking.result).ops, 1U);
 }
 
-TEST(ShrinkSteps, AFileThatIsCalledLikeANodeKeepsItsName) {
-  const Op strike = strike_at("sync n3", "n2", 1);
-  EXPECT_THAT(nodes_named(strike), ElementsAre(1));
-  EXPECT_EQ(renamed(strike, [](NodeId node) { return node - 1; }), strike_at("sync n3", "n1", 1));
-  EXPECT_EQ(renamed(strike, [](NodeId) { return std::nullopt; }), std::nullopt);
-}
-
 TEST(ShrinkSteps, AFinalPhaseThatIsNotNeededIsDropped) {
   ScheduledTest test = writes_at({0});
   test.schedule.last = ScheduledPhase{{op_at(kSecond, 0, "read", {}, 0)}, kSecond};

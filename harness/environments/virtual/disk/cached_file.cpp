@@ -4,11 +4,22 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <iterator>
 #include <map>
 #include <string_view>
+#include <system_error>
 
 namespace faultline::virtual_time {
+namespace {
+
+// The run would not be that of its seed if a write that should be lost were kept.
+void require_undone(bool is_undone) {
+  if (!is_undone)
+    throw std::system_error(errno, std::generic_category(), "a write cannot be undone");
+}
+
+}  // namespace
 
 // Draws which changes of a file the disk has when power fails: in each sector the first few. A
 // file's new length is stored after all that it grew by.
@@ -227,20 +238,23 @@ void CachedFile::save_size(off_t size) {
 bool CachedFile::undo(const Change& change, const std::function<bool(off_t)>& is_stored,
                       off_t least_size) {
   const bool is_resize = change.kind == Change::Kind::resize;
-  bool lost = is_resize && ::ftruncate(file_.get(), change.size_before) == 0;
+  if (is_resize) require_undone(::ftruncate(file_.get(), change.size_before) == 0);
+  bool lost = is_resize;
   const off_t size = length_of(file_);
   const off_t end = std::min(size, change.offset + std::ssize(change.bytes));
   for (off_t at = change.offset; at < end;) {
     const off_t next = std::min(end, (at / kSector + 1) * kSector);
     if (!is_stored(at)) {
       const char* const before = change.bytes.data() + (at - change.offset);
-      lost |= ::pwrite(file_.get(), before, static_cast<std::size_t>(next - at), at) > 0;
+      require_undone(::pwrite(file_.get(), before, static_cast<std::size_t>(next - at), at) > 0);
+      lost = true;
     }
     at = next;
   }
   // The size stays if the file was made longer or shorter by other means since.
   if (size > change.size_after || size <= change.size_before || is_stored(size - 1)) return lost;
-  return ::ftruncate(file_.get(), std::clamp(least_size, change.size_before, size)) == 0 || lost;
+  require_undone(::ftruncate(file_.get(), std::clamp(least_size, change.size_before, size)) == 0);
+  return true;
 }
 
 // Takes back the first such change and all later ones, as if nothing was written back since.
