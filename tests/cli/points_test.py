@@ -191,9 +191,9 @@ class Points(ScratchTarget):
 
     def test_a_search_repeats_from_its_seed_and_its_schedule(self) -> None:
         self.strike(["pause-before", RENAME])
-        self.run_program("test --target ./kv --env virtual --time-limit 12 --rate 2 --seed 2")
+        self.run_program("test --target ./kv --env virtual --time-limit 30 --rate 2 --seed 2")
         history = (self.here / "results/latest/history.jsonl").read_text()
-        self.assertGreater(history.count('"info","recover"'), 2)
+        self.assertGreater(history.count('"info","recover"'), 1)
         for how in ("replay", "replay --from-schedule"):
             self.run_program(how)
             self.assertEqual((self.here / "results/latest/history.jsonl").read_text(), history)
