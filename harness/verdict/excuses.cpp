@@ -91,7 +91,8 @@ bool Excuses::may_give_up_offline(const std::string& node, Time at) const {
     if (starts && names(fault, node)) started = std::max(started, fault.to);
   }
   return std::ranges::any_of(faults_, [&](const FaultPeriod& fault) {
-    if (fault.kind == nullptr || !fault.kind->disturbs_nodes || fault.from > at) return false;
+    // An end is marked when the nemesis's op is over, so a strike at that instant came after it.
+    if (fault.kind == nullptr || !fault.kind->disturbs_nodes || fault.from >= at) return false;
     const bool lingers = fault.kind->is_own || !kWithoutAfterEffects.contains(fault.kind->name);
     return fault.to > (lingers ? at - run_.plan.recovery_bound : started);
   });

@@ -21,7 +21,7 @@ struct StruckNode {
   bool was_leader = false;
   bool waits_for_disk = false;  // A call on a file is delayed.
   bool stays_away = false;      // It is to miss so much that it needs a snapshot.
-  Time busy_until = 0;  // the end of Effect::delay
+  Time busy_until = 0;          // the end of Effect::delay
 };
 
 struct ChainState {
