@@ -237,10 +237,10 @@ Aims::Wait Aims::draw_change(AimKind kind, Rng& rng) const {
 // trap counts calls, whatever their files.
 Aims::Wait Aims::draw_catch_up(Rng& rng) const {
   struct Choice {
-    PointCall call;
+    PointCall call = PointCall::sync;
     PointFault fault;
-    std::int64_t max_count;
-    std::uint32_t weight;
+    std::int64_t max_count = 1;
+    std::uint32_t weight = 1;
   };
   constexpr std::array<Choice, 10> kChoices{{{PointCall::sync, {Effect::delay}, 3, 8},
                                              {PointCall::sync, {Effect::kill}, 6, 4},

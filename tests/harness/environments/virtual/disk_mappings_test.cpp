@@ -17,7 +17,7 @@ class DiskMappings : public DiskFixture {
  protected:
   static constexpr std::size_t kSize = 2 * kPage;
 
-  ~DiskMappings() override { ::munmap(memory, kSize); }
+  void TearDown() override { ::munmap(memory, kSize); }
 
   // Returns all states that power failures leave of a mapped file with two pages of 'a', as the
   // first byte of each page. A zero is shown as '0'.
