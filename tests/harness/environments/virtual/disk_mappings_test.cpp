@@ -17,7 +17,10 @@ class DiskMappings : public DiskFixture {
  protected:
   static constexpr std::size_t kSize = 2 * kPage;
 
-  void TearDown() override { ::munmap(memory, kSize); }
+  void TearDown() override {
+    ::munmap(memory, kSize);
+    DiskFixture::TearDown();
+  }
 
   // Returns all states that power failures leave of a mapped file with two pages of 'a', as the
   // first byte of each page. A zero is shown as '0'.
