@@ -14,6 +14,14 @@
 
 namespace faultline {
 
+// Returns the enumerator whose number is the position of `name` in `names`, or nullopt.
+template <class Enum, class Names>
+std::optional<Enum> enumerator_named(const Names& names, std::string_view name) {
+  const auto* const found = std::ranges::find(names, name);
+  if (found == names.end()) return std::nullopt;
+  return static_cast<Enum>(found - names.begin());
+}
+
 enum class DiskFault : std::uint8_t {
   none,
   read_errors,   // some reads fail with an error (EIO), others go well
@@ -31,9 +39,7 @@ inline std::string_view name_of(DiskFault fault) {
 }
 
 inline std::optional<DiskFault> parse_disk_fault(std::string_view name) {
-  const auto* const found = std::ranges::find(kDiskFaults, name);
-  if (found == kDiskFaults.end()) return std::nullopt;
-  return static_cast<DiskFault>(found - kDiskFaults.begin());
+  return enumerator_named<DiskFault>(kDiskFaults, name);
 }
 
 class DiskPower {
@@ -57,9 +63,7 @@ inline std::string_view name_of(DiskDamage damage) {
 }
 
 inline std::optional<DiskDamage> parse_disk_damage(std::string_view name) {
-  const auto* const found = std::ranges::find(kDiskDamages, name);
-  if (found == kDiskDamages.end()) return std::nullopt;
-  return static_cast<DiskDamage>(found - kDiskDamages.begin());
+  return enumerator_named<DiskDamage>(kDiskDamages, name);
 }
 
 // An environment can corrupt disks if its ProcessPower is a CorruptionPower, too.
@@ -82,9 +86,7 @@ inline std::string_view name_of(FileDamage damage) {
 }
 
 inline std::optional<FileDamage> parse_file_damage(std::string_view name) {
-  const auto* const found = std::ranges::find(kFileDamages, name);
-  if (found == kFileDamages.end()) return std::nullopt;
-  return static_cast<FileDamage>(found - kFileDamages.begin());
+  return enumerator_named<FileDamage>(kFileDamages, name);
 }
 
 // An environment can damage disks for good if its ProcessPower is a DamagePower, too.
