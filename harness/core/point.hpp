@@ -1,6 +1,6 @@
 // A point is one operation of a node on a file or a connection. Its name holds from run to run:
 //
-//   CALL SUBJECT [CONTEXT...] [starting]     "sync wal/#-#.wal after write @3fa2", "send client"
+//   CALL SUBJECT [CONTEXT...] [starting]     "sync wal/#-#.wal after write", "send client"
 //
 // The subject is a file without its numbers, or the other end of a connection: "node" or "client".
 // The context tells apart the occasions on which a program makes the same call. This file has the
