@@ -143,6 +143,7 @@ faultline_library(faultline_checkers HOT SOURCES
   rejudging.cpp
   store/dating.cpp
   store/explanation.cpp
+  store/failed_writes.cpp
   store/records.cpp
   store/replay.cpp
   store/store.cpp

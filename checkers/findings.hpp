@@ -41,6 +41,7 @@ bool tell_accesses(const std::vector<KeyAccesses>& keys, Report& report);
 class Findings {
  public:
   bool has_violation() const { return !violations_.empty(); }
+  Violation& first_violation() { return violations_.front().second; }  // There must be one.
   void add_violation(const Value& key, Violation violation);
   void add_unknown(const Value& key, DoubtKind kind, const std::string& why);
   // Sets verdict, reason, findings, doubts, text, and the facts invalid_keys, unknown_keys,

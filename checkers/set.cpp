@@ -23,6 +23,7 @@ struct SetTotals {
   std::int64_t never_read = 0;
   std::int64_t duplicated = 0;
   std::vector<Duration> delays;  // until an element was visible
+  std::vector<Time> lost_adds;   // when each element that is certainly lost was added
 
   void add(const History& history, const SetElement& element) {
     acknowledged += element.acknowledged() ? 1 : 0;
@@ -33,6 +34,22 @@ struct SetTotals {
     const bool late = element.absent != nullptr;
     delays.push_back(late ? history[element.absent->invoked].time - history[element.known].time
                           : 0);
+  }
+
+  // The first violation is about one element, which says little about the size of the loss.
+  void add_extent(Violation& first) const {
+    if (first.kind != kinds::kLostWrite) return;
+    const std::size_t count = lost_adds.size();
+    if (count < 2) {
+      first.remark = fmt::format("No other element was lost; {} were acknowledged.", acknowledged);
+      return;
+    }
+    first.what += fmt::format(" ({} elements were lost)", count);
+    first.remark = fmt::format("{} elements were lost; {} were acknowledged.", count, acknowledged);
+    const auto [from, to] = std::ranges::minmax(lost_adds);
+    if (to == 0) return;
+    first.remark += fmt::format(" The lost ones were added from {:.3f} s to {:.3f} s.",
+                                to_seconds(from), to_seconds(to));
   }
 
   void tell(Report& report) {
@@ -100,6 +117,7 @@ class Set final : public Checker {
     }
     report.facts.emplace_back("keys", static_cast<std::int64_t>(keys->size()));
     totals.tell(report);
+    if (findings.has_violation()) totals.add_extent(findings.first_violation());
     std::move(findings).tell(history, watch, report);
     return report;
   }
@@ -122,7 +140,12 @@ class Set final : public Checker {
     std::optional<Violation> violation = find_repeated(accesses, totals);
     const bool is_repeated = violation.has_value();
     const std::vector<SetElement> elements = elements_of(accesses);
-    for (const SetElement& element : elements) totals.add(history, element);
+    for (const SetElement& element : elements) {
+      totals.add(history, element);
+      if (is_gone(history, element, settled)) {
+        totals.lost_adds.push_back(history[element.add->invoked].time);
+      }
+    }
     if (!violation && promise_.linearizable) {
       SetOrder order = find_order(accesses, elements);
       violation = std::move(order.conflict);
@@ -152,6 +175,13 @@ class Set final : public Checker {
     const DoubtKind kind = ends_early ? DoubtKind::incomplete : DoubtKind::too_little_tested;
     if (!part.reason.empty()) findings.add_unknown(accesses.key, kind, part.reason);
     return part;
+  }
+
+  // Unless the set is linearizable, only final reads count, and only acknowledged elements.
+  bool is_gone(const History& history, const SetElement& element, Time settled) const {
+    if (promise_.linearizable) return element.lost();
+    if (!element.acknowledged() || element.absent == nullptr) return false;
+    return is_final_read(history[element.absent->invoked], settled);
   }
 
   // What the first read lists twice that does so. Afterwards none does.

@@ -3,11 +3,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 
 #include "checkers/accesses.hpp"
 #include "checkers/linearizability/counterexample.hpp"
 #include "checkers/linearizability/faults_until.hpp"
-#include "harness/core/tools/utf8.hpp"
+#include "harness/core/tools/op_text.hpp"
 
 namespace faultline {
 namespace {
@@ -30,24 +31,11 @@ std::string without_middle(const std::string& text, std::size_t most) {
   return text.substr(0, before) + std::string(kGap) + text.substr(after + 1);
 }
 
-// "write 3", "read nil", "dequeue 25"
-std::string label_of(const Op& invoked, const Op* done) {
-  const bool is_ok = done != nullptr && done->type == OpType::ok;
-  const Value& value = is_ok && !done->value.is_nothing() ? done->value : invoked.value;
-  std::string label = printable(invoked.f.name());
-  if (!value.is_nothing()) {
-    label += " " + printable(value.to_string());
-  } else if (is_ok && invoked.f == f::kRead) {
-    label += " nil";
-  }
-  return done != nullptr && done->type == OpType::fail ? label + " failed" : label;
-}
-
-Shown operation_at(const History& history, std::size_t invoked) {
+Shown operation_at(const History& history, const OpText& words, std::size_t invoked) {
   const Op* const done = completion_of(history, invoked);
   Shown operation{.invoked = invoked,
                   .process = history[invoked].process,
-                  .label = label_of(history[invoked], done),
+                  .label = words.label(history[invoked], done),
                   .begin = history[invoked].time};
   if (done == nullptr || done->type == OpType::info) return operation;
   operation.returned = static_cast<std::size_t>(done - history.data());
@@ -87,6 +75,28 @@ std::vector<std::size_t> invocations_of(const History& history,
   return invocations;
 }
 
+// Bars in a terminal have room for a few words only, and the operations of a store need more. So
+// its bars get the names of their functions, and the returned text has the rest.
+std::string move_words_below(const History& history, std::vector<Shown>& operations) {
+  constexpr std::size_t kMaxLength = 400;
+  constexpr std::size_t kIndent = 6;
+  const OpText words(history);
+  if (!words.is_of_store()) return "";
+  std::map<std::size_t, std::string> lines;
+  for (Shown& each : operations) {
+    const Op& invoked = history[each.invoked];
+    const Op* const done = completion_of(history, each.invoked);
+    const bool has_failed = done != nullptr && done->type == OpType::fail;
+    each.label = invoked.f.name() + (has_failed ? " failed" : "");
+    lines[each.invoked] =
+        fmt::format("  {:.3f} s  process {}: {}", to_seconds(each.begin), each.process,
+                    without_middle(words.whole(invoked, done), kMaxLength));
+  }
+  std::string text = "\n";
+  for (const auto& [position, line] : lines) text += wrap_line(line, kIndent) + "\n";
+  return text;
+}
+
 }  // namespace
 
 std::optional<CounterexampleView> view_witnesses(const History& history, const std::string& what,
@@ -95,6 +105,7 @@ std::optional<CounterexampleView> view_witnesses(const History& history, const s
                                                  std::size_t room) {
   const auto invocations = invocations_of(history, events, failing);
   if (invocations.empty()) return std::nullopt;
+  const OpText words(history);
   CounterexampleView view;
   view.sentence = what;
   view.timed = std::ranges::any_of(history, [](const Op& op) { return op.time != 0; });
@@ -102,7 +113,7 @@ std::optional<CounterexampleView> view_witnesses(const History& history, const s
   view.story.emplace();
   view.story->sentence = what;
   for (const std::size_t invoked : invocations) {
-    view.story->operations.push_back(operation_at(history, invoked));
+    view.story->operations.push_back(operation_at(history, words, invoked));
   }
   shorten_labels(view.story->operations, room);
   view.around = view.story->operations;
@@ -116,13 +127,15 @@ std::string tell_witnesses(const History& history, const std::string& heading,
                            const std::vector<std::uint32_t>& events,
                            std::optional<std::uint32_t> failing, const std::string& remark,
                            const Labels& labels) {
-  const auto view = view_witnesses(
+  auto view = view_witnesses(
       history, heading, std::vector<std::size_t>(events.begin(), events.end()),
       failing ? std::optional<std::size_t>(*failing) : std::nullopt, kRoomInTerminal);
   const bool is_drawn = view && view->timed;
   const std::string lines = event_lines(history, events, labels);
-  std::string text = heading + "\n\n" + (is_drawn ? draw_story(*view, labels) : lines);
-  if (!remark.empty()) text += "\n" + remark + "\n";
+  const std::string legend =
+      is_drawn && view->story ? move_words_below(history, view->story->operations) : "";
+  std::string text = heading + "\n\n" + (is_drawn ? draw_story(*view, labels, legend) : lines);
+  if (!remark.empty()) text += "\n" + wrap_line(remark, 0) + "\n";
   return is_drawn ? text + std::string(kDetailsFollow) + lines : text;
 }
 

@@ -24,7 +24,7 @@ jobs:
       - uses: actions/checkout@v7
 
       - id: package
-        uses: actions/cache@v6
+        uses: actions/cache/restore@v6
         with:
           path: faultline.deb
           key: faultline-debian12-${{ env.FAULTLINE }}-${{ env.FAULTLINE_REF }}
@@ -50,6 +50,13 @@ jobs:
             /faultline.deb nftables iproute2 python3
           END
 
+      # At once, and not only after a job that has passed.
+      - uses: actions/cache/save@v6
+        if: steps.package.outputs.cache-hit != 'true'
+        with:
+          path: faultline.deb
+          key: ${{ steps.package.outputs.cache-primary-key }}
+
       - name: cluster
         run: docker compose -f "$COMPOSE" up -d --wait
 
@@ -66,9 +73,9 @@ jobs:
 
       - if: always()
         run: |
+          docker compose -f "$COMPOSE" logs >cluster.log 2>&1 || true
           sudo chown -R "$USER" results summary.md faultline.xml || true
-          cat summary.md >>"$GITHUB_STEP_SUMMARY"
-          docker compose -f "$COMPOSE" logs >cluster.log
+          [ ! -f summary.md ] || cat summary.md >>"$GITHUB_STEP_SUMMARY"
 
       - uses: actions/upload-artifact@v7
         if: always()

@@ -30,7 +30,7 @@ jobs:
       - uses: actions/checkout@v7
 
       - id: package
-        uses: actions/cache@v6
+        uses: actions/cache/restore@v6
         with:
           path: faultline.deb
           key: faultline-debian12-${{ env.FAULTLINE }}-${{ env.FAULTLINE_REF }}
@@ -48,6 +48,13 @@ jobs:
           apt-get update
           [ -f faultline.deb ] || cp "$(.faultline/faultline package)" faultline.deb
           apt-get install -y --no-install-recommends ./faultline.deb python3
+
+      # At once, and not only after a job that has passed.
+      - uses: actions/cache/save@v6
+        if: steps.package.outputs.cache-hit != 'true'
+        with:
+          path: faultline.deb
+          key: ${{ steps.package.outputs.cache-primary-key }}
 
       # Fails the job if it is invalid (1), unknown (2), or could not be done (254, 255).
       - name: test

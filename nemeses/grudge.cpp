@@ -45,7 +45,8 @@ Result<NodeId> parse_node(const std::string& name, int size) {
   for (NodeId node = 0; node < size; ++node) {
     if (node_name(node) == name) return node;
   }
-  return Error{"'" + name + "' is not a node: expected n1 to " + node_name(size - 1)};
+  return Error{"'" + name + "' is not a node: expected " + node_name(0) + " to " +
+               node_name(size - 1)};
 }
 
 Result<NodeId> parse_end(const std::string& name, int size) {

@@ -8,6 +8,7 @@ faultline_library(faultline_target_parts
     hosted_cluster.cpp
     hosted_versions.cpp
     inspection.cpp
+    known_bugs.cpp
     kv/bytes.cpp
     kv/command.cpp
     kv/function.cpp
@@ -112,6 +113,7 @@ faultline_library(faultline_folder COLD
     folder/http_client.cpp
     folder/http_description.cpp
     folder/http_outcome.cpp
+    folder/known_bugs_file.cpp
     folder/leadership.cpp
     folder/line_client.cpp
     folder/line_protocol.cpp
@@ -135,7 +137,7 @@ faultline_library(faultline_folder COLD
        faultline_versions)
 
 # Nodes that speak Maelstrom's protocol.
-faultline_library(faultline_maelstrom COLD
+faultline_library(faultline_maelstrom
   SOURCES
     maelstrom/caller.cpp
     maelstrom/enclosed_environment.cpp
@@ -151,6 +153,12 @@ faultline_library(faultline_maelstrom COLD
     maelstrom/topology.cpp
   LINK faultline_environments faultline_json faultline_target_parts)
 
+set(FAULTLINE_ETCD_BUGS ${CMAKE_CURRENT_BINARY_DIR}/etcd_known_bugs.cpp)
+set(bugs ${CMAKE_CURRENT_SOURCE_DIR}/etcd/known-bugs.json)
+add_custom_command(OUTPUT ${FAULTLINE_ETCD_BUGS}
+  COMMAND ${CMAKE_COMMAND} -DOUTPUT=${FAULTLINE_ETCD_BUGS} -DNAMESPACE=faultline::etcd
+    -DTEXTS=kKnownBugs=${bugs} -P ${embed}
+  DEPENDS ${bugs} ${embed} VERBATIM)
 faultline_library(faultline_etcd COLD
   SOURCES
     etcd/claims.cpp
@@ -183,6 +191,7 @@ faultline_library(faultline_etcd COLD
     etcd/versions.cpp
     etcd/watch_client.cpp
     etcd/watch_plan.cpp
+    ${FAULTLINE_ETCD_BUGS}
   LINK faultline_environments faultline_http faultline_target_parts faultline_versions)
 # g++ 12 takes the new and the delete of a coroutine's frame for two that do not fit.
 target_compile_options(faultline_etcd PRIVATE

@@ -6,7 +6,6 @@
 #include <cstdint>
 #include <iterator>
 #include <optional>
-#include <set>
 #include <utility>
 
 #include "checkers/kinds.hpp"
@@ -31,7 +30,7 @@ struct CommandEnds {
   std::vector<std::size_t> failed;  // positions in the history
   std::string undecided;            // why a command has no outcome
   bool skipped = false;
-  std::set<std::string> begun;
+  bool has_begun_last = false;
   Time healed = kNever;
   Time last = 0;  // when the last one ended
 
@@ -41,7 +40,7 @@ struct CommandEnds {
       if (op.is_nemesis() && op.f == f::kHealed) healed = op.time;
       if (op.is_nemesis()) continue;
       last = op.time;
-      begun.insert(op.f.name());
+      has_begun_last |= test_commands::is_last(role_of(op.f.name()));
       if (op.type != OpType::invoke && op.f != kNodesReady) see_end(op, i);
     }
   }
@@ -124,13 +123,12 @@ class CommandsChecker final : public Checker {
     if (ends.healed == kNever || ends.last - ends.healed < options_.last_phase - kSecond) {
       return std::nullopt;
     }
-    for (const Symbol f : options_.functions) {
-      if (!test_commands::is_last(role_of(f.name())) || ends.begun.contains(f.name())) continue;
-      return Doubt{DoubtKind::limit_reached,
-                   fmt::format("there was no time left for {}; raise --recovery-bound",
-                               printable(f.name()))};
+    const auto is_last = [](Symbol f) { return test_commands::is_last(role_of(f.name())); };
+    if (ends.has_begun_last || std::ranges::none_of(options_.functions, is_last)) {
+      return std::nullopt;
     }
-    return std::nullopt;
+    return Doubt{DoubtKind::limit_reached,
+                 "there was no time left for the last command; raise --recovery-bound"};
   }
 
   const CommandsOptions options_;
@@ -161,14 +159,10 @@ class Commands final : public Workload {
   }
 
   Gen final_generator(const std::vector<Value>&) const override {
-    gen::Gens all{until_ready()};
-    for (const Role role : {Role::eventually, Role::finally}) {
-      for (const Symbol f : with(role)) all.push_back(gen::once(invocation(f)));
-    }
-    return gen::phases(std::move(all));
+    return gen::then(until_ready(), last_command());
   }
 
-  // The final commands run only once: they may change what they have checked.
+  // The last command runs only once: it may change what it has checked.
   Gen final_generator_again(const std::vector<Value>&, int) const override { return until_ready(); }
 
   std::unique_ptr<Checker> checker() const override {
@@ -192,6 +186,23 @@ class Commands final : public Workload {
     std::ranges::copy_if(options_.functions, std::back_inserter(all),
                          [role](Symbol f) { return role_of(f.name()) == role; });
     return all;
+  }
+
+  // A last command may destroy what another one would check, so each run has only one. If that is a
+  // `finally_` command and is skipped, an `eventually_` command takes its place.
+  Gen last_command() const {
+    const std::vector<Symbol> eventually = with(Role::eventually);
+    std::vector<Symbol> all = eventually;
+    std::ranges::copy(with(Role::finally), std::back_inserter(all));
+    if (all.empty()) return nullptr;
+    const auto in_turn = [this](const std::vector<Symbol>& commands) {
+      return gen::once(invocation(commands[options_.seed % commands.size()]));
+    };
+    const Gen instead = eventually.empty() ? nullptr : in_turn(eventually);
+    const auto react = [instead](const Gen& rest, const Context& context, const Op& event) {
+      return event.error == test_commands::kSkipped ? instead : update(rest, context, event);
+    };
+    return gen::on_update(react, gen::then(in_turn(all), gen::sleep(0)));
   }
 
   // A serial driver runs alone, so there are rounds: one of those, or some parallel ones.

@@ -1,8 +1,9 @@
 // A workload of test commands (harness/core/test_commands.hpp): drivers and `anytime_` commands run
-// under faults, `eventually_` and `finally_` commands when all is healed. The target runs the
+// under faults, and one `eventually_` or `finally_` command when all is healed. The target runs the
 // `first_` command as it starts. A run is invalid if a command ends with a status other than 0.
 #pragma once
 
+#include <cstdint>
 #include <memory>
 #include <string>
 #include <vector>
@@ -17,6 +18,7 @@ struct CommandsOptions {
   std::vector<Symbol> functions;
   int concurrency = 1;
   Duration last_phase = 0;  // after so long the controller begins no more final operations
+  std::uint64_t seed = 0;   // of the run; consecutive seeds take turns with the last commands
 };
 
 // `rng` decides whether one singleton driver runs, or the other drivers.

@@ -18,6 +18,8 @@ namespace faultline {
 struct LogOptions {
   int logs = 10;               // in use at a time
   int messages_per_log = 100;  // until a new one takes its place
+  // Clients are assigned few logs, as in Jepsen. Otherwise they poll most of all that there were.
+  bool assigns_few = false;
 };
 
 std::unique_ptr<Workload> make_log_workload(const LogOptions& options);

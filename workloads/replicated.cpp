@@ -23,8 +23,9 @@ Gen read_by_all_in_the_end() {
   return all_answered_after(invocation(f::kRead), kReplicasAgree);
 }
 
-Gen reads_and(Gen changes) {
-  return gen::mix({std::move(changes), gen::repeat(invocation(f::kRead))});
+Gen reads_and(Gen changes, std::uint32_t reads_per_change = 1) {
+  return gen::weighted_mix(
+      {{1, std::move(changes)}, {reads_per_change, gen::repeat(invocation(f::kRead))}});
 }
 
 // Returns the last process of a client that asked in the end and was never answered, or nullopt if
@@ -74,7 +75,22 @@ class AllAnswered final : public Checker {
   const int clients_;
 };
 
-// A set is checked by its adds, whatever they are called, and tells how soon all nodes had them.
+// Makes a set of what a read returned, and returns whether it had an element twice. Only integers
+// are added, so a read of "1" or 1.0 lacks the element 1.
+bool make_set_of(Value& read) {
+  Value::List items = read.items();
+  const bool has_others =
+      std::erase_if(items, [](const Value& item) { return !item.is_integer(); }) > 0;
+  std::sort(items.begin(), items.end());
+  const auto end = std::unique(items.begin(), items.end());
+  const bool has_twice = end != items.end();
+  items.erase(end, items.end());
+  if (has_twice || has_others) read = Value(std::move(items));
+  return has_twice;
+}
+
+// A set is checked by its adds, whatever they are called, and tells how soon all nodes had them. As
+// in Maelstrom, a read may list an element twice.
 class NamedAdds final : public Checker {
  public:
   NamedAdds(std::unique_ptr<Checker> checker, Symbol add)
@@ -82,11 +98,20 @@ class NamedAdds final : public Checker {
   std::string name() const override { return checker_->name(); }
   Report check(const History& history, const Watch& watch) const override {
     History renamed = history;
+    std::int64_t repeating = 0;
     for (Op& op : renamed) {
-      if (!op.is_nemesis() && op.f == add_) op.f = f::kAdd;
+      if (op.is_nemesis()) continue;
+      if (op.f == add_) op.f = f::kAdd;
+      if (op.f == f::kRead && op.type == OpType::ok && make_set_of(op.value)) ++repeating;
     }
     Report report = checker_->check(renamed, watch);
-    if (report.verdict == Verdict::valid) report.reason = told_latencies(report);
+    report.facts.emplace_back("reads_with_duplicates", repeating);
+    if (report.verdict != Verdict::valid) return report;
+    report.reason = told_latencies(report);
+    if (repeating > 0) {
+      report.reason += fmt::format("{}{} of the reads listed an element twice",
+                                   report.reason.empty() ? "" : "; ", repeating);
+    }
     return report;
   }
 
@@ -143,7 +168,8 @@ class ReplicatedCounter final : public Workload {
     const auto add = [least = grows_ ? 0 : -kMost](const Context& context) {
       return invocation(f::kAdd, context.rng().between(least, kMost - 1));
     };
-    return reads_and(gen::each(add));
+    // Maelstrom draws the ops of pn-counter, and leaves out the negative half of the adds.
+    return reads_and(gen::each(add), grows_ ? 2 : 1);
   }
   Gen final_generator(const std::vector<Value>&) const override { return read_by_all_in_the_end(); }
   std::unique_ptr<Checker> checker() const override {

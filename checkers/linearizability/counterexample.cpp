@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstdlib>
+#include <utility>
 
 #include "checkers/labels.hpp"
 #include "checkers/linearizability/counterexample_view.hpp"
@@ -19,20 +21,13 @@ constexpr std::size_t kWidth = 100;
 constexpr std::size_t kMaxLanes = 20;
 constexpr std::size_t kMaxBars = 28;
 constexpr std::size_t kTail = 8;    // ops of the linearization that are listed
-constexpr std::size_t kFaults = 8;  // that are listed
+constexpr std::size_t kFaults = 14;       // that are listed,
+constexpr std::size_t kFaultsBefore = 4;  // and of these from before the drawn time, in any case
 constexpr const char* kAround =
     "The operations around it (the order is exact, distances are not; |--> outcome unknown):\n\n";
 
-// Breaks a line of words so that none is wider than kWidth.
 std::string wrap(std::string text) {
-  std::size_t line = text.find_first_not_of('\n');
-  while (line != std::string::npos && text.size() - line > kWidth) {
-    const std::size_t blank = text.rfind(' ', line + kWidth);
-    if (blank == std::string::npos || blank < line + 4) break;
-    text.replace(blank, 1, "\n  ");
-    line = blank + 1;
-  }
-  return text;
+  return wrap_line(std::move(text), 2);
 }
 
 std::vector<Time> begins_of(const std::vector<CounterexampleView::Operation>& operations) {
@@ -96,7 +91,9 @@ class Text {
            cause() + (view_.story ? "" : kAround) + drawing();
   }
 
-  std::string drawing() const { return lanes(drawn_) + note_on_nodes() + left_out() + faults(); }
+  std::string drawing(const std::string& legend = "") const {
+    return lanes(drawn_) + legend + note_on_nodes() + left_out() + faults();
+  }
 
   std::string details() const {
     std::string text;
@@ -212,24 +209,47 @@ class Text {
       told.push_back(&fault);
     }
     if (told.empty()) return "";
-    std::vector<std::string> lines;
-    for (const CounterexampleView::Fault* fault : told) {
-      const std::string lost = fault->lost.empty() ? "" : fmt::format(" ({})", fault->lost);
-      lines.push_back(
-          fmt::format("  {}  {}{}", when(fault->position, fault->at), fault->text, lost));
-    }
+    const std::vector<bool> is_listed = nearest(told, begin);
     std::string text = "\nFaults in that time, and the last ones before it:\n\n";
-    // What was broken when it began, what came next, and what came last.
-    const auto before = static_cast<std::size_t>(
-        std::ranges::count_if(told, [&](const auto* fault) { return fault->position < begin; }));
-    const std::size_t first = std::max(std::min(before, kFaults / 2) + 2, kFaults / 2);
-    const std::size_t shown = first + kFaults / 2;
-    const std::size_t hidden = lines.size() > shown ? lines.size() - shown : 0;
-    for (std::size_t i = 0; i < lines.size(); ++i) {
-      if (hidden > 0 && i == first) text += fmt::format("  ... {} more\n", hidden);
-      if (i < first || i >= first + hidden) text += lines[i] + "\n";
+    for (std::size_t i = 0, next = 1; i < told.size(); i = next++) {
+      while (!is_listed[i] && next < told.size() && !is_listed[next]) ++next;
+      const CounterexampleView::Fault& fault = *told[i];
+      const CounterexampleView::Fault& last = *told[next - 1];
+      const std::string lost = fault.lost.empty() ? "" : fmt::format(" ({})", fault.lost);
+      text += next == i + 1
+                  ? fmt::format("  {}  {}{}\n", when(fault.position, fault.at), fault.text, lost)
+                  : fmt::format("  ({} others, from {} to {})\n", next - i,
+                                when(fault.position, fault.at), when(last.position, last.at));
     }
     return text + return_after(told.back()->position);
+  }
+
+  // Chooses the faults that were in force at the event `begin`, and those that are nearest in time
+  // to where a drawn operation begins or ends. A write is often lost at once, and missed much
+  // later.
+  std::vector<bool> nearest(const std::vector<const CounterexampleView::Fault*>& faults,
+                            std::size_t begin) const {
+    const auto moment = [&](std::size_t position, Time time) {
+      return view_.timed ? time : static_cast<Time>(position);
+    };
+    std::vector<std::pair<Duration, std::size_t>> distances;
+    for (std::size_t i = 0; i < faults.size(); ++i) {
+      const Time at = moment(faults[i]->position, faults[i]->at);
+      const std::size_t later = i + kFaultsBefore;
+      const bool is_last_before = later >= faults.size() || faults[later]->position >= begin;
+      Duration distance = faults[i]->position < begin && is_last_before ? 0 : kNever;
+      for (const Operation& each : shown()) {
+        distance = std::min(distance, std::abs(at - moment(each.invoked, each.begin)));
+        if (each.returned == CounterexampleView::kOpen) continue;
+        distance = std::min(distance, std::abs(at - moment(each.returned, each.end)));
+      }
+      distances.emplace_back(distance, i);
+    }
+    std::ranges::sort(distances);
+    distances.resize(std::min(distances.size(), kFaults));
+    std::vector<bool> chosen(faults.size());
+    for (const auto& [distance, i] : distances) chosen[i] = true;
+    return chosen;
   }
 
   // Below the drawing stand the times at which operations began. So a fault that came while the
@@ -306,8 +326,24 @@ Counterexample explain(const History& history, const Value& key, const ObjectHis
           text.text() + std::string(kDetailsFollow) + text.details()};
 }
 
-std::string draw_story(const CounterexampleView& view, const Labels& labels) {
-  return Text(view, labels).drawing();
+std::string draw_story(const CounterexampleView& view, const Labels& labels,
+                       const std::string& legend) {
+  return Text(view, labels).drawing(legend);
+}
+
+std::string wrap_line(std::string text, std::size_t indent) {
+  for (std::size_t line = 0; text.size() - line > kWidth;) {
+    const std::size_t end = text.find('\n', line);
+    const std::size_t blank = text.rfind(' ', line + kWidth);
+    if (end <= line + kWidth) {
+      line = end + 1;
+      continue;
+    }
+    if (blank == std::string::npos || blank < line + indent + 2) break;
+    text.replace(blank, 1, "\n" + std::string(indent, ' '));
+    line = blank + 1;
+  }
+  return text;
 }
 
 }  // namespace faultline

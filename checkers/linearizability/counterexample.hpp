@@ -33,7 +33,11 @@ Counterexample explain(const History& history, const Value& key, const ObjectHis
                        const std::optional<Core>& core, const Labels& labels);
 
 // The operations that the view's story tells of, drawn, and the faults of that time. It must have a
-// story, and times.
-std::string draw_story(const CounterexampleView& view, const Labels& labels);
+// story, and times. `legend` is printed right below the drawing.
+std::string draw_story(const CounterexampleView& view, const Labels& labels,
+                       const std::string& legend = "");
+
+// Breaks the lines of a text between words, so that they fit a terminal, and indents the new ones.
+std::string wrap_line(std::string text, std::size_t indent);
 
 }  // namespace faultline

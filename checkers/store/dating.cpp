@@ -9,43 +9,6 @@
 namespace faultline::revisions {
 namespace {
 
-// A value of a key that somebody was told of, and when.
-struct Sight {
-  std::uint32_t at = 0;
-  const Operation* by = nullptr;
-  Entry entry;
-};
-
-std::vector<Sight> sights_in(const Records& records) {
-  std::vector<Sight> all;
-  const auto add = [&all](const Operation& by, const Entry& entry) {
-    all.push_back({by.completion, &by, entry});
-  };
-  const auto add_results = [&](const Transaction& transaction) {
-    const std::vector<Step>& steps =
-        transaction.held.value_or(true) ? transaction.steps : transaction.others;
-    for (std::size_t i = 0; i < transaction.results.size(); ++i) {
-      const Value::List told = transaction.results[i].items();
-      const bool is_past = steps[i].kind == Step::Kind::past;
-      if ((steps[i].kind != Step::Kind::get && !is_past) || told.size() < 2) continue;
-      add(transaction.operation,
-          {steps[i].key, told[told.size() - 2].integer(), told[told.size() - 1].integer()});
-    }
-  };
-  for (const Transaction& each : records.transactions) add_results(each);
-  for (const Transaction& each : records.reads) add_results(each);
-  for (const Range& range : records.ranges) {
-    for (const Entry& entry : range.entries) add(range.operation, entry);
-  }
-  for (const Telling& telling : records.tellings) {
-    for (const Event& event : telling.events) {
-      if (event.value) add(telling.operation, {event.key, *event.value, event.revision});
-    }
-  }
-  std::ranges::stable_sort(all, {}, &Sight::at);
-  return all;
-}
-
 class Dating {
  public:
   Dating(const History& history, Records& records) : history_(history), records_(records) {}
@@ -140,6 +103,36 @@ class Dating {
 };
 
 }  // namespace
+
+std::vector<Sight> sights_in(const Records& records) {
+  std::vector<Sight> all;
+  const auto add = [&all](const Operation& by, const Entry& entry) {
+    all.push_back({by.completion, &by, entry});
+  };
+  const auto add_results = [&](const Transaction& transaction) {
+    const std::vector<Step>& steps =
+        transaction.held.value_or(true) ? transaction.steps : transaction.others;
+    for (std::size_t i = 0; i < transaction.results.size(); ++i) {
+      const Value::List told = transaction.results[i].items();
+      const bool is_past = steps[i].kind == Step::Kind::past;
+      if ((steps[i].kind != Step::Kind::get && !is_past) || told.size() < 2) continue;
+      add(transaction.operation,
+          {steps[i].key, told[told.size() - 2].integer(), told[told.size() - 1].integer()});
+    }
+  };
+  for (const Transaction& each : records.transactions) add_results(each);
+  for (const Transaction& each : records.reads) add_results(each);
+  for (const Range& range : records.ranges) {
+    for (const Entry& entry : range.entries) add(range.operation, entry);
+  }
+  for (const Telling& telling : records.tellings) {
+    for (const Event& event : telling.events) {
+      if (event.value) add(telling.operation, {event.key, *event.value, event.revision});
+    }
+  }
+  std::ranges::stable_sort(all, {}, &Sight::at);
+  return all;
+}
 
 OpResult<std::optional<Violation>> date_changes(const History& history, Records& records) {
   return Dating(history, records).date();

@@ -10,6 +10,7 @@
 #include "checkers/starvation.hpp"
 #include "checkers/store/dating.hpp"
 #include "checkers/store/explanation.hpp"
+#include "checkers/store/failed_writes.hpp"
 #include "checkers/store/functions.hpp"
 
 namespace faultline {
@@ -99,6 +100,7 @@ class StoreChecker final : public Checker {
         Violation first = first_violation(history, store, *found->violation, watch);
         if (rules_ == StoreRules::leases) first.kind = kinds::kLeaseEndedEarly;
         if (is_meant(history, store, first, watch)) {
+          if (!findings.has_violation()) add_cause(history, found->records, first, report);
           findings.add_violation(store.key, std::move(first));
         }
       } else if (!found->doubt.reason.empty()) {
@@ -162,6 +164,14 @@ class StoreChecker final : public Checker {
       }
     }
     return first;
+  }
+
+  void add_cause(const History& history, const Records& records, Violation& violation,
+                 Report& report) const {
+    if (rules_ == StoreRules::leases) return;
+    const auto failed = find_failed_write(history, records, std::ranges::max(violation.events));
+    const std::string_view fact = failed ? blame(history, *failed, violation) : "";
+    if (!fact.empty()) report.facts.emplace_back(fact, std::int64_t{failed->change.invocation});
   }
 
   // False: it is none of leases, which alone are to be judged.

@@ -19,7 +19,8 @@ class FaultyReads {
         writers_(writers),
         order_(order),
         updaters_(history.versions.size() + history.keys.size(), kNone),
-        first_faulty_(history.lists.size(), kNone) {}
+        first_aborted_(history.lists.size(), kNone),
+        first_unwritten_(history.lists.size(), kNone) {}
 
   std::vector<Anomaly> run() {
     for (std::uint32_t list = 0; list < history_.lists.size(); ++list) find_faulty(list);
@@ -60,10 +61,11 @@ class FaultyReads {
     if (op.kind == Kind::read) {
       if (op.what != kNone) see(t, op, place, op.what, true);
     } else if (op.length > 0) {
-      const std::uint32_t faulty = first_faulty_[op.what];
       const auto& versions = history_.lists[op.what].versions;
-      if (faulty < op.length) see(t, op, place, versions[faulty], false);
-      if (faulty != op.length - 1) see(t, op, place, versions[op.length - 1], true);
+      for (const std::uint32_t faulty : {first_aborted_[op.what], first_unwritten_[op.what]}) {
+        if (faulty < op.length - 1) see(t, op, place, versions[faulty], false);
+      }
+      see(t, op, place, versions[op.length - 1], true);
     }
   }
 
@@ -134,11 +136,9 @@ class FaultyReads {
 
   void find_faulty(std::uint32_t list) {
     const auto& versions = history_.lists[list].versions;
-    for (std::uint32_t place = 0; place < versions.size(); ++place) {
-      const bool is_unwritten = writers_.writer[versions[place]] == Writers::kNobody;
-      if (!is_unwritten && !is_aborted(versions[place])) continue;
-      first_faulty_[list] = place;
-      return;
+    for (auto place = static_cast<std::uint32_t>(versions.size()); place-- > 0;) {
+      if (writers_.writer[versions[place]] == Writers::kNobody) first_unwritten_[list] = place;
+      if (is_aborted(versions[place])) first_aborted_[list] = place;
     }
   }
 
@@ -223,7 +223,8 @@ class FaultyReads {
   const Writers& writers_;
   const ListOrder& order_;
   std::vector<std::uint32_t> updaters_;      // by version, then by key for what was there first
-  std::vector<std::uint32_t> first_faulty_;  // by list: the place of what nobody wrote, or aborted
+  std::vector<std::uint32_t> first_aborted_;  // by list: the place of such an element
+  std::vector<std::uint32_t> first_unwritten_;
   std::vector<Anomaly> found_;
 };
 

@@ -72,8 +72,10 @@ Analysis analyze_for(const Transactions& history, const Level& level, Budget& bu
 
 class Judge {
  public:
-  Judge(const Transactions& history, const Level& level, const Limits& limits, const Watch& watch)
+  Judge(const Transactions& history, const Level& level, const Limits& limits, const Watch& watch,
+        const History* ops)
       : history_(history),
+        ops_(ops),
         level_(level),
         limits_(limits),
         watch_(watch),
@@ -185,7 +187,9 @@ class Judge {
   void condemn(const Anomaly& worst) {
     const TransactionAnomaly explained = explain(history_, analysis_, worst);
     std::vector<Finding> findings{finding_of(worst, explained)};
-    report_.text = text_of(history_, worst, explained) + "\n" + standing_.text() + "\n";
+    report_.text = text_of(history_, worst, explained);
+    if (ops_ != nullptr) report_.text += draw_in_time(*ops_, explained, labels_of(watch_));
+    report_.text += "\n" + standing_.text() + "\n";
     std::string others;
     for (const Anomaly& anomaly : analysis_.anomalies) {
       if (&anomaly == &worst) continue;
@@ -315,6 +319,7 @@ class Judge {
   }
 
   const Transactions& history_;
+  const History* const ops_;  // may be null
   const Level& level_;
   const Limits& limits_;
   const Watch& watch_;
@@ -334,7 +339,7 @@ class TransactionsChecker final : public Checker {
     const auto encoded = encode(history);
     Report report{.checker = name()};
     if (encoded) {
-      report = judge(*encoded, level_, Limits(), watch);
+      report = judge(*encoded, level_, Limits(), watch, &history);
       add_times(history, report);
     } else {
       set_unknown(report, DoubtKind::broken_client,
@@ -354,8 +359,8 @@ std::string_view name_of(Transactions::Object object) {
 }
 
 Report judge(const Transactions& history, const Level& level, const Limits& limits,
-             const Watch& watch) {
-  return Judge(history, level, limits, watch).run();
+             const Watch& watch, const History* ops) {
+  return Judge(history, level, limits, watch, ops).run();
 }
 
 std::unique_ptr<Checker> make_transactions(const Level& level) {

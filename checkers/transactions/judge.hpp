@@ -21,8 +21,9 @@ std::string_view name_of(Transactions::Object object);
 // Facts: object, transactions, level, holds (the strongest levels that were found to hold),
 // ruled_out (the weakest), undecided, anomalies (each with how many there are), failing_op. Text:
 // the worst anomaly that the level forbids, and in detail the others. Findings have no times.
+// With the `ops` that `history` was encoded from, the text has the anomaly's times and faults, too.
 Report judge(const Transactions& history, const Level& level, const Limits& limits = {},
-             const Watch& watch = {});
+             const Watch& watch = {}, const History* ops = nullptr);
 
 // The same of ops (encode.hpp).
 std::unique_ptr<Checker> make_transactions(const Level& level);

@@ -14,11 +14,11 @@ constexpr std::uint32_t bits(std::initializer_list<Fault> faults) {
   return all;
 }
 
-constexpr std::uint32_t kUncommitted = bits({Fault::g0, Fault::duplicate_elements});
+constexpr std::uint32_t kUncommitted =
+    bits({Fault::g0, Fault::duplicate_elements, Fault::unwritten_read});
 constexpr std::uint32_t kCommitted =
     kUncommitted | bits({Fault::g0_seen, Fault::g1a, Fault::g1b, Fault::g1c, Fault::dirty_update,
-                         Fault::incompatible_order, Fault::misordered_appends,
-                         Fault::unwritten_read, Fault::future_read});
+                         Fault::incompatible_order, Fault::misordered_appends, Fault::future_read});
 constexpr std::uint32_t kMonotonic = kCommitted | bits({Fault::non_monotonic_read});
 constexpr std::uint32_t kAtomic = kMonotonic | bits({Fault::fractured_read, Fault::internal});
 constexpr std::uint32_t kCausal = kAtomic | bits({Fault::causality_violation});

@@ -1,12 +1,16 @@
 #include "checkers/transactions/words.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <utility>
 
+#include "checkers/linearizability/counterexample.hpp"
 #include "checkers/transactions/oversight_steps.hpp"
 #include "checkers/transactions/steps.hpp"
+#include "checkers/witnesses.hpp"
+#include "harness/core/tools/time_text.hpp"
 
 namespace faultline::transactions {
 namespace {
@@ -83,6 +87,28 @@ TransactionAnomaly explain(const Transactions& history, const Analysis& analysis
     explained.steps.push_back(tell.dependency(anomaly, i, next));
   }
   return explained;
+}
+
+std::string draw_in_time(const History& ops, const TransactionAnomaly& anomaly,
+                         const Labels& labels) {
+  constexpr std::size_t kRoom = 100;  // The labels are replaced anyway.
+  std::vector<std::size_t> events;
+  for (const auto& transaction : anomaly.transactions) events.push_back(transaction.invoked);
+  auto view = view_witnesses(ops, "", events, std::nullopt, kRoom);
+  if (!view || !view->timed || !view->story) return "";
+  std::vector<Time> begins;
+  for (const std::size_t event : events) begins.push_back(ops[event].time);
+  const TimeText times(begins, view->end);
+  std::vector<std::string> lines(events.size());
+  for (CounterexampleView::Operation& each : view->story->operations) {
+    const auto place = std::ranges::find(events, each.invoked);
+    if (place == events.end()) return "";  // The file has only completions.
+    each.label = fmt::format("T{}", place - events.begin() + 1);
+    lines[static_cast<std::size_t>(place - events.begin())] =
+        fmt::format("  {} began at {} and {}\n", each.label, times.of(each.begin),
+                    each.end == kNever ? "has no known end" : "ended at " + times.of(each.end));
+  }
+  return "\n" + draw_story(*view, labels, fmt::format("\n{}", fmt::join(lines, "")));
 }
 
 std::string meaning_of(Fault fault) {

@@ -4,6 +4,7 @@
 
 #include <string>
 
+#include "checkers/labels.hpp"
 #include "checkers/transactions/analysis.hpp"
 #include "checkers/transactions/anomalies.hpp"
 #include "harness/core/evidence.hpp"
@@ -16,6 +17,11 @@ std::string describe(const Transactions& history, const Transactions::Transactio
 
 TransactionAnomaly explain(const Transactions& history, const Analysis& analysis,
                            const Anomaly& anomaly);
+
+// Returns a drawing of when the anomaly's transactions ran, with their nodes and the faults of that
+// time. It is empty if the history has no times.
+std::string draw_in_time(const History& ops, const TransactionAnomaly& anomaly,
+                         const Labels& labels);
 
 // What there is to know of one that is no cycle, and what each kind of cycle is.
 std::string meaning_of(Fault fault);

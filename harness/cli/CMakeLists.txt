@@ -43,7 +43,9 @@ faultline_library(faultline_cli COLD SOURCES
   commands/completion_command.cpp
   commands/convert_command.cpp
   commands/diagram_command.cpp
+  commands/messages_command.cpp
   commands/doctor_command.cpp
+  commands/explain_command.cpp
   commands/guardian_command.cpp
   commands/list_command.cpp
   commands/maelstrom_command.cpp
@@ -58,18 +60,19 @@ faultline_library(faultline_cli COLD SOURCES
   commands/shrink_command.cpp
   commands/verify_command.cpp
   completion_words.cpp
+  explain_output.cpp
   fault_trial.cpp
   full_registry.cpp
   installation.cpp
-  message_log.cpp
+  event_output.cpp
   reading_options.cpp
   shrink_output.cpp
   stated_trial.cpp
   target_trial.cpp
   trial_samples.cpp
   virtual_trial.cpp
-  LINK faultline_first faultline_full_registry faultline_import_judgement faultline_recordings
-       faultline_serve)
+  LINK faultline_first faultline_full_registry faultline_import_judgement faultline_explain
+       faultline_recordings faultline_serve)
 add_executable(faultline main.cpp)
 target_link_libraries(faultline PRIVATE faultline_cli faultline_options)
 

@@ -25,6 +25,7 @@
 #include "harness/registry/registry.hpp"
 #include "harness/registry/workloads/read_write_workloads.hpp"
 #include "harness/registry/workloads/transaction_workloads.hpp"
+#include "harness/run/node_naming.hpp"
 #include "harness/session/run_check.hpp"
 #include "harness/store/run_directory.hpp"
 #include "harness/verdict/complete.hpp"
@@ -71,6 +72,7 @@ std::optional<TestPlan> stored_plan(const std::filesystem::path& file) {
   const auto test = run->read_json(kTestFile);
   if (!test) return std::nullopt;
   auto plan = plan_from_json(*test);
+  if (plan) name_nodes_as_in(*plan);
   return plan ? std::optional(std::move(*plan)) : std::nullopt;
 }
 

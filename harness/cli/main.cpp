@@ -14,7 +14,9 @@ void add_commands(Command& program) {
   add_analyze_command(program);
   add_replay_command(program);
   add_shrink_command(program);
+  add_explain_command(program);
   add_diagram_command(program);
+  add_messages_command(program);
   add_report_command(program);
   add_convert_command(program);
   add_verify_command(program);

@@ -28,26 +28,18 @@ std::vector<std::string> parse_nemeses(const std::string& text) {
   return names;
 }
 
-std::vector<Branch> parse_branches(const std::string& text) {
-  std::vector<Branch> branches;
-  if (text == "none") return branches;
-  for (const std::string& name : parse_names("--branches", text)) {
-    const auto branch = parse_branch(name);
-    if (!branch) refuse("--branches", text, "TIME:FAULTS:SEED, such as 12.345678:17:99");
-    branches.push_back(*branch);
-  }
-  return branches;
-}
-
-std::vector<Reseed> parse_reseeds(const char* flag, const std::string& text) {
-  std::vector<Reseed> reseeds;
-  if (text == "none") return reseeds;
+// Reads a list of branches, reseeds or lost messages.
+template <class Turn>
+std::vector<Turn> parse_turns(const char* flag, const std::string& text,
+                              Result<Turn> (*parse)(std::string_view), const char* expected) {
+  std::vector<Turn> turns;
+  if (text == "none") return turns;
   for (const std::string& name : parse_names(flag, text)) {
-    const auto reseed = parse_reseed(name);
-    if (!reseed) refuse(flag, text, "TIME:SEED, such as 12.345678:99");
-    reseeds.push_back(*reseed);
+    const auto turn = parse(name);
+    if (!turn) refuse(flag, text, expected);
+    turns.push_back(*turn);
   }
-  return reseeds;
+  return turns;
 }
 
 // Reads the lists of a flag that may be given more than once; "none" is an empty list.
@@ -262,16 +254,23 @@ void PlanOptions::Adder::add_cluster() {
        "mean time from one fault or heal to the next (default: random; with --no-swarm 1)",
        seconds(&TestPlan::nemesis_interval, kShortestInterval));
   text("--branches", "TIME:FAULTS:SEED", "from then on another run (see --guided)",
-       [](const char*, const std::string& branches, TestPlan& plan) {
-         plan.branches = parse_branches(branches);
+       [](const char* flag, const std::string& branches, TestPlan& plan) {
+         plan.branches =
+             parse_turns(flag, branches, parse_branch, "TIME:FAULTS:SEED, such as 12.345678:17:99");
        });
   text("--start-seed", "N", "start the cluster as this seed does (--env virtual; default: --seed)",
        [](const char* flag, const std::string& seed, TestPlan& plan) {
          if (seed != "none") plan.start_seed = parse_whole(flag, seed, 0, UINT64_MAX);
        });
-  text("--reseed", "TIME:SEED", "from then on, other random choices (--env virtual)",
+  text("--reseed", "TIME:SEED", "from then on, other random choices, in virtual time",
        [](const char* flag, const std::string& reseeds, TestPlan& plan) {
-         plan.reseeds = parse_reseeds(flag, reseeds);
+         plan.reseeds = parse_turns(flag, reseeds, parse_reseed, "TIME:SEED, such as 12.345678:99");
+       });
+  text("--lose", "TIME:FROM:TO",
+       "lose the next message between two nodes (all:all: all for 2 s), in virtual time",
+       [](const char* flag, const std::string& messages, TestPlan& plan) {
+         plan.lost_messages = parse_turns(flag, messages, parse_lost_message,
+                                          "TIME:FROM:TO, such as 12.345678:n1:n2");
        });
   text("--prefer", "POINT:FAULT",
        "faults that the nemesis point tries first; a campaign chooses them for its runs",

@@ -66,7 +66,8 @@ void group_commands(Command& program) {
       {"Test a system", {"test", "campaign", "maelstrom", "new-target", "doctor"}},
       {"Judge histories recorded by other tools", {"check", "convert"}},
       {"Look into stored runs",
-       {"serve", "report", "shrink", "replay", "diagram", "analyze", "verify"}},
+       {"serve", "report", "explain", "shrink", "replay", "diagram", "messages", "analyze",
+        "verify"}},
       {"Reference", {"list", "manual", "completion"}}};
   for (const auto& [title, names] : groups) {
     for (Command& command : program.commands) {
@@ -77,8 +78,8 @@ void group_commands(Command& program) {
 
 // Those that decide nothing.
 void add_exit_codes(Command& program) {
-  constexpr std::array<std::string_view, 6> kWithoutVerdict{"new-target", "convert", "diagram",
-                                                            "report",     "list",    "manual"};
+  constexpr std::array<std::string_view, 7> kWithoutVerdict{
+      "messages", "new-target", "convert", "diagram", "report", "list", "manual"};
   for (Command& command : program.commands) {
     if (std::ranges::find(kWithoutVerdict, command.name) == kWithoutVerdict.end()) continue;
     command.footer =

@@ -30,7 +30,7 @@ struct StatedSamples {
   }
 };
 
-// Test commands are in the order in which a run has them.
+// Test commands are in the order in which a run has them, with one first and one last command.
 std::vector<StatedSamples> samples_of(const Workload& workload, bool has_first) {
   constexpr int kMostAsked = 1'000;
   std::vector<StatedSamples> all;
@@ -47,8 +47,10 @@ std::vector<StatedSamples> samples_of(const Workload& workload, bool has_first) 
   }
   const auto role = [](const StatedSamples& one) { return test_commands::role_of(one.f.name()); };
   std::ranges::stable_sort(all, {}, role);
+  bool has_last = false;
   std::erase_if(all, [&](const StatedSamples& one) {
     if (one.f == test_commands::kNodesReady) return true;
+    if (test_commands::is_last(role(one))) return std::exchange(has_last, true);
     return role(one) == test_commands::Role::first && std::exchange(has_first, true);
   });
   return all;

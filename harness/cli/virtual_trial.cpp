@@ -14,6 +14,7 @@
 #include "harness/core/tools/trimmed.hpp"
 #include "harness/environments/virtual/virtual_run.hpp"
 #include "harness/json/json_value.hpp"
+#include "harness/registry/target_access.hpp"
 #include "harness/session/installed_before.hpp"
 #include "harness/session/report_json.hpp"
 
@@ -39,7 +40,8 @@ std::vector<local::Finding> try_in_virtual_time(const TestPlan& plan,
                                .latency = plan.latency,
                                .installed = installed_before(plan),
                                .directory = directory,
-                               .arguments = {"trial", "--target=" + plan.target}};
+                               .arguments = {"trial", "--target=" + plan.target},
+                               .folders = host_folders_of(plan)};
   for (const std::string& setting : plan.settings) run.arguments.push_back("--set=" + setting);
   const auto ended = run_in_virtual_time(run, [] { return false; });
   if (!ended) return failed_world(ended.error().message);

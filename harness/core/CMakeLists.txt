@@ -25,11 +25,13 @@ faultline_library(faultline_core SOURCES
   point.cpp
   point_table.cpp
   stated_operations.cpp
+  tools/op_text.cpp
   tools/own_command.cpp
   tools/real_clock.cpp
   rng.cpp
   tools/run_command.cpp
   tools/run_loop.cpp
+  tools/store_words.cpp
   symbol.cpp
   tools/time_text.cpp
   transaction_encoder.cpp

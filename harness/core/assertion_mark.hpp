@@ -19,7 +19,7 @@ struct AssertionMark {
   // Why the host may have asserted more; this is the error of the mark. If there is one, the line
   // only names an assertion whose outcome is not known.
   std::string missing;
-  Time time = kNever;  // when the line was written; it is known only in virtual time
+  Time time = kNever;  // when the line was written; not known for remote nodes
 
   Value value() const;
   // Returns nullopt if the operation is no such mark, or only its beginning.

@@ -2,8 +2,6 @@
 // ProcessPower is a CheckpointPower, too.
 #pragma once
 
-#include <cstdint>
-
 #include "harness/core/time.hpp"
 
 namespace faultline {
@@ -19,8 +17,6 @@ class CheckpointPower {
   // Lets the environment save the world here. It then returns once for each run that goes on from
   // the checkpoint. Call it when the target is up, and then at the time that it has named.
   virtual Crossing offer_checkpoint() = 0;
-  // From now on this seed decides on the order of threads, latencies, and what programs draw.
-  virtual void reseed(std::uint64_t seed) = 0;
 };
 
 }  // namespace faultline

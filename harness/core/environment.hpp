@@ -47,6 +47,8 @@ class NetworkPower {
   virtual void impair(const Links& links, const LinkFault& fault) = 0;
   // Empty, or why impair() cannot be done here: what is missing, and the remedy.
   virtual std::string why_no_impairing() { return {}; }
+  // Loses the next message from one node to the other. Does nothing in real time.
+  virtual void lose_next([[maybe_unused]] NodeId from, [[maybe_unused]] NodeId to) {}
 };
 
 // The power over node processes. Each is idempotent, and returns whether it changed anything: a
@@ -221,6 +223,9 @@ class Environment {
   // Returns the longest time, since the last call, for which a program of this run was ready but
   // had no processor, all of its threads together. Returns nullopt if that is not known.
   virtual std::optional<Duration> take_processor_waits() { return std::nullopt; }
+  // From now on this seed decides on latencies, the order of threads, and what programs draw. Does
+  // nothing in real time.
+  virtual void reseed([[maybe_unused]] std::uint64_t seed) {}
   // Runs `main` and everything it spawns on the event loop until it ends; rethrows what it throws.
   virtual void run(Task<> main) = 0;
   virtual std::vector<std::string> node_log(NodeId node) = 0;  // its lines so far

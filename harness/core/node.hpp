@@ -116,6 +116,8 @@ class Node {
   virtual void request(RequestId id, std::string_view request, Time now, Effects& out) = 0;
   virtual void tick(Time now, Effects& out) = 0;  // every few milliseconds
   virtual NodeStatus status() const = 0;
+  // Replaces the stream of random numbers that the node was made with.
+  virtual void draw_from([[maybe_unused]] const Rng& rng) {}
   // A message of these nodes as people name it ("AppendEntries 12..14"), for a trace.
   virtual std::string describe([[maybe_unused]] std::string_view message) const {
     return "message";

@@ -39,6 +39,9 @@ inline bool is_last(std::optional<Role> role) {
   return role == Role::eventually || role == Role::finally;
 }
 
+// The program that asks for a time without faults, within the directory of the clients.
+inline constexpr const char* kStopFaults = ".stop-faults/ask";
+
 // The one function that is not a command. It succeeds if all nodes are up.
 inline const Symbol kNodesReady = Symbol::of("nodes-ready");
 

@@ -30,6 +30,7 @@ faultline_library(faultline_environments COLD SOURCES
   containers/timed_log.cpp
   local/capture.cpp
   local/error_stream.cpp
+  local/file_view.cpp
   local/find_program.cpp
   local/finding.cpp
   local/forwarder.cpp
@@ -104,9 +105,12 @@ faultline_library(faultline_virtual SOURCES
   virtual/checkpoints/saved_process.cpp
   virtual/checkpoints/saved_thread.cpp
   virtual/checkpoints/saved_tree.cpp
+  virtual/checkpoints/saved_view.cpp
   virtual/checkpoints/segments.cpp
   virtual/debugging/core_file.cpp
+  virtual/debugging/log_times.cpp
   virtual/debugging/message_text.cpp
+  virtual/debugging/protobuf_text.cpp
   virtual/debugging/standstill_files.cpp
   virtual/disk/cached_file.cpp
   virtual/disk/corruption.cpp
@@ -120,18 +124,23 @@ faultline_library(faultline_virtual SOURCES
   virtual/files/file_times.cpp
   virtual/files/file_transfer.cpp
   virtual/files/host_files.cpp
+  virtual/files/node_streams.cpp
   virtual/files/observed_files.cpp
   virtual/files/pipes.cpp
   virtual/files/process_files.cpp
+  virtual/files/python_caches.cpp
+  virtual/files/shared_mappings.cpp
   virtual/files/signal_file.cpp
   virtual/loading/answer_code.cpp
   virtual/loading/call_sites.cpp
+  virtual/loading/caller.cpp
   virtual/loading/clock_pages.cpp
   virtual/loading/emulation.cpp
   virtual/loading/go_functions.cpp
   virtual/loading/image.cpp
   virtual/loading/instructions.cpp
   virtual/loading/known_answers.cpp
+  virtual/loading/layout.cpp
   virtual/network/interfaces.cpp
   virtual/network/local_datagrams.cpp
   virtual/network/netlink.cpp
@@ -139,6 +148,7 @@ faultline_library(faultline_virtual SOURCES
   virtual/network/socket_table.cpp
   virtual/network/sockets.cpp
   virtual/network/stream.cpp
+  virtual/network/tcp_info.cpp
   virtual/network/transmission.cpp
   virtual/points/file_call.cpp
   virtual/points/point_names.cpp
@@ -148,18 +158,22 @@ faultline_library(faultline_virtual SOURCES
   virtual/processes/ends.cpp
   virtual/processes/interruption.cpp
   virtual/processes/kinship.cpp
+  virtual/processes/loop_analysis.cpp
   virtual/processes/process.cpp
   virtual/processes/scheduler.cpp
   virtual/processes/shared_processor.cpp
   virtual/processes/signals.cpp
+  virtual/processes/spinning.cpp
   virtual/processes/start.cpp
   virtual/processes/stops.cpp
   virtual/processes/tracee.cpp
+  virtual/processes/transfers.cpp
   virtual/rooms.cpp
   virtual/service.cpp
   virtual/supervisor.cpp
   virtual/virtual_environment.cpp
   virtual/virtual_run.cpp
+  virtual/watchdog.cpp
   virtual/world.cpp
   virtual/world_folders.cpp
   virtual/world_process.cpp

@@ -20,9 +20,11 @@ faultline_library(faultline_full_registry COLD SOURCES
   folder_programs.cpp
   folder_versions.cpp
   image_versions.cpp
+  maelstrom_checks.cpp
   maelstrom_nodes.cpp
   real_environments.cpp
   stated_workloads.cpp
+  target_access.cpp
   target_folders.cpp
   LINK faultline_registry faultline_dynamo faultline_environments faultline_etcd faultline_folder
        faultline_maelstrom faultline_paxos faultline_ssh faultline_verdict)

@@ -10,6 +10,7 @@
 #include "targets/dynamo/dynamo_target.hpp"
 #include "targets/etcd/etcd_target.hpp"
 #include "targets/etcd/versions.hpp"
+#include "targets/folder/known_bugs_file.hpp"
 #include "targets/paxos/bugs.hpp"
 #include "targets/paxos/paxos_target.hpp"
 
@@ -137,7 +138,8 @@ std::vector<TargetEntry> built_in_targets() {
        .abilities = etcd::client_abilities(),
        .election = kProgramElection,
        .prepare_versions = prepare_etcd_versions,
-       .may_stay_down_after = {"disk-corruption", "file-damage", "wipe"}},
+       .may_stay_down_after = {"disk-corruption", "file-damage", "wipe"},
+       .known_bugs = [] { return folder::parse_known_bugs(std::string(etcd::kKnownBugs)); }},
   };
 }
 

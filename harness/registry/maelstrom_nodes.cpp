@@ -4,19 +4,13 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <fstream>
 #include <utility>
 
-#include "harness/core/node_marks.hpp"
-#include "harness/core/tools/log_note.hpp"
 #include "harness/core/tools/own_command.hpp"
-#include "harness/core/tools/utf8.hpp"
+#include "harness/registry/maelstrom_checks.hpp"
 #include "harness/registry/plan_defaults.hpp"
 #include "harness/registry/simulated_raft.hpp"
-#include "harness/verdict/conclusion.hpp"
-#include "harness/verdict/kinds.hpp"
 #include "targets/maelstrom/maelstrom_target.hpp"
-#include "targets/maelstrom/network.hpp"
 #include "targets/maelstrom/requests.hpp"
 
 namespace faultline {
@@ -26,104 +20,6 @@ Result<std::unique_ptr<Target>> make_nodes(const TestPlan& plan) {
   auto options = maelstrom::parse_options(plan.settings);
   if (!options) return options.error();
   return maelstrom::make_target({std::move(*options), object_of(plan), rng_for(plan, kMaelstrom)});
-}
-
-struct Operations {
-  std::int64_t invoked = 0;
-  std::int64_t ok = 0;
-};
-
-Operations count(const History& history) {
-  Operations operations;
-  for (const Op& op : history) {
-    if (op.is_nemesis()) continue;
-    if (op.type == OpType::invoke) ++operations.invoked;
-    if (op.type == OpType::ok) ++operations.ok;
-  }
-  return operations;
-}
-
-// As kMessagesFile has it; null: the run ended before that was written.
-Json messages_in(const std::string& directory) {
-  std::ifstream file(directory + "/" + maelstrom::kMessagesFile);
-  Json counts = Json::parse(file, nullptr, false);
-  return counts.is_object() ? counts : Json();
-}
-
-// Returns what a node wrote last to standard error, or "" if it wrote nothing.
-std::string last_words(const std::string& directory, const std::string& node) {
-  std::ifstream log(directory + "/" + node + ".log");
-  std::string last;
-  for (std::string line; std::getline(log, line);) {
-    if (!line.empty() && !is_own_line(line)) last = line;
-  }
-  return last.empty() ? "" : "; it printed last: " + printable(last);
-}
-
-// Whether nodes kept to the protocol. A line that is no message is as good as lost, which may do no
-// harm; but a node that leaves does.
-Report check_protocol(const History& history, const Json& messages, const std::string& directory) {
-  std::vector<Finding> findings;
-  for (std::size_t i = 0; i < history.size() && findings.empty(); ++i) {
-    const auto death = DeathMark::of(history[i]);
-    if (!death || death->end() != ProgramEnd()) continue;
-    const std::string reason =
-        fmt::format("{} {} at {:.1f} s, but is to read messages until it is ended{}", death->node,
-                    death->how, to_seconds(history[i].time), last_words(directory, death->node));
-    findings.push_back({run_kind::kNodeExited, reason, "", {i}, {death->node}, history[i].time});
-  }
-  Report report = conclude("protocol", std::move(findings));
-  for (const Json& what : messages["complaints"]) report.text += what.get<std::string>() + "\n";
-  if (report.text.empty() || !report.findings.empty()) return report;
-  const auto count = messages["complained"].get<std::int64_t>();
-  const std::string more = count > 1 ? fmt::format(" (and {} more)", count - 1) : "";
-  Report suspect = suspect_of(
-      "protocol", {run_kind::kProtocolError, messages["complaints"][0].get<std::string>() + more});
-  suspect.text = std::move(report.text);
-  return suspect;
-}
-
-// How many messages the run took. Those between nodes and services are of servers.
-Report check_messages(const Operations& operations, const Json& counts) {
-  const std::int64_t of_clients = counts["clients"]["sent"];
-  const std::int64_t of_servers = counts["servers"]["sent"];
-  const auto each = [&](std::int64_t number) {
-    return static_cast<double>(number) /
-           static_cast<double>(std::max<std::int64_t>(operations.invoked, 1));
-  };
-  Report report =
-      valid_with("messages", fmt::format("{} between nodes, {:.2f} per operation; {} with clients",
-                                         of_servers, each(of_servers), of_clients));
-  report.facts = {{"servers", of_servers}, {"clients", of_clients}};
-  return report;
-}
-
-Report check_availability(const Operations& operations, const std::string& wanted) {
-  const double least = maelstrom::least_share(wanted).value_or(0);
-  const double share = operations.invoked == 0 ? 1
-                                               : static_cast<double>(operations.ok) /
-                                                     static_cast<double>(operations.invoked);
-  const std::string what =
-      fmt::format("{} of {} operations succeeded", operations.ok, operations.invoked);
-  if (share >= least) return valid_with("availability", what);
-  return conclude("availability",
-                  {{run_kind::kLowAvailability, what + ", and --availability asks for " + wanted}});
-}
-
-std::vector<Report> check_run(const TestPlan& plan, const History& history,
-                              const std::string& directory) {
-  const Operations operations = count(history);
-  std::vector<Report> reports;
-  const Json messages = messages_in(directory);
-  if (!messages.is_null()) {
-    reports.push_back(check_protocol(history, messages, directory));
-    reports.push_back(check_messages(operations, messages));
-  }
-  const auto options = maelstrom::parse_options(plan.settings);
-  if (options && !options->availability.empty()) {
-    reports.push_back(check_availability(operations, options->availability));
-  }
-  return reports;
 }
 
 // The time between two faults is at most the time limit divided by this, so that even a short run
@@ -206,7 +102,7 @@ TargetEntry maelstrom_nodes() {
           .abilities = maelstrom::client_abilities(),
           .election = 0,  // nobody knows who leads, if anybody does
           .enclose = maelstrom::enclose,
-          .check_run = check_run,
+          .check_run = check_maelstrom_run,
           .arguments = arguments_of};
 }
 

@@ -8,6 +8,7 @@
 #include "harness/environments/containers/containers_environment.hpp"
 #include "harness/environments/local/local_environment.hpp"
 #include "harness/environments/ssh/ssh_environment.hpp"
+#include "harness/registry/target_access.hpp"
 
 namespace faultline {
 namespace {
@@ -17,6 +18,7 @@ std::unique_ptr<Environment> make_local(const TestPlan& plan) {
   options.nodes = plan.nodes;
   options.seed = plan.seed;
   options.capture = plan.capture;
+  options.folders = [plan] { return host_folders_of(plan); };
   return std::make_unique<local::LocalEnvironment>(options, rng_for(plan, "environment"));
 }
 

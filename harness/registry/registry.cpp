@@ -19,6 +19,7 @@
 #include "harness/run/environment_traits.hpp"
 #include "harness/run/event_wait.hpp"
 #include "harness/run/handover.hpp"
+#include "harness/run/node_naming.hpp"
 #include "harness/run/ready_wait.hpp"
 #include "harness/run/requirement.hpp"
 #include "nemeses/compose.hpp"
@@ -236,6 +237,7 @@ TargetEntry given_target(const std::string& name) {
 }
 
 Result<Parts> assemble(const TestPlan& plan) {
+  name_nodes_as_in(plan);
   Parts parts;
   const auto environment = find("environment", environments(), plan.environment);
   if (!environment) return environment.error();

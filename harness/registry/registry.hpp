@@ -24,6 +24,8 @@
 
 namespace faultline {
 
+struct KnownBugs;  // targets/known_bugs.hpp
+
 // The beginning of the error for a name that no registry has.
 inline constexpr std::string_view kNoSuchName = "there is none of that name";
 
@@ -95,6 +97,8 @@ struct TargetEntry {
   std::function<Result<void>()> install_programs = nullptr;
   // Like `version`, for a target whose version may depend on the plan's settings.
   std::function<local::Attempt<std::string>(const TestPlan& plan)> version_for = nullptr;
+  // Reads the list of the system's known bugs. Null: it has none.
+  std::function<Result<KnownBugs>()> known_bugs = nullptr;
 };
 
 // Can its clients carry out the workload?
@@ -170,7 +174,7 @@ Result<Parts> assemble(const TestPlan& plan);
 // Makes the workload and the nemesis again, for a plan whose cluster starts like the one in
 // `parts`.
 Result<void> reassemble(const TestPlan& plan, Parts& parts);
-// Returns whether the plan may have a seed of its start, and reseeds.
+// Returns whether the plan may have a seed of its start, and so can share checkpoints.
 bool can_reseed(const TestPlan& plan);
 
 // Returns what a swarm may draw from: the nemeses for which the plan's target and environment have

@@ -34,8 +34,9 @@ OwnWorkload workload_of(const folder::StatedDescription& stated, const FillComma
 OwnWorkload commands_of(const folder::StatedDescription& stated) {
   const auto make = [name = stated.name, functions = stated.table.functions()](
                         const TestPlan& plan) -> Result<std::unique_ptr<Workload>> {
-    return make_commands_workload({name, functions, plan.concurrency, 2 * plan.recovery_bound},
-                                  rng_for(plan, "commands"));
+    return make_commands_workload(
+        {name, functions, plan.concurrency, 2 * plan.recovery_bound, plan.seed},
+        rng_for(plan, "commands"));
   };
   return {stated.name, make};
 }

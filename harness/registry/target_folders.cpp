@@ -20,6 +20,7 @@
 #include "harness/run/event_wait.hpp"
 #include "targets/folder/closest_name.hpp"
 #include "targets/folder/folder_target.hpp"
+#include "targets/folder/known_bugs_file.hpp"
 #include "targets/folder/roles.hpp"
 
 namespace faultline {
@@ -174,6 +175,7 @@ TargetEntry entry_of(const ReadFolder& read) {
   entry.prepare_versions = [read](const TestPlan& plan) {
     return prepare_versions_of(read->described(), plan);
   };
+  entry.known_bugs = [read] { return folder::read_known_bugs(read->path); };
   entry.packages = description.packages;
   entry.check = [read] { return check_programs(read->described()); };
   entry.check_clients = [read] { return check_client_programs(read->described()); };

@@ -2,12 +2,36 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
+#include "harness/core/node_numbering.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/environments/virtual/disk/power_failure.hpp"
 #include "harness/registry/registry.hpp"
+#include "harness/run/crossroads.hpp"
 #include "harness/run/environment_traits.hpp"
 
 namespace faultline {
+namespace {
+
+Result<void> check_lost_messages(const TestPlan& plan) {
+  for (const LostMessage& message : plan.lost_messages) {
+    if (!plan.is_in_virtual_time()) {
+      return Error{"--lose: a single message can be lost only in virtual time"};
+    }
+    if (message.from == kAllEnds && message.to == kAllEnds) continue;
+    const NodeId from = node_named(message.from).value_or(plan.nodes);
+    const NodeId to = node_named(message.to).value_or(plan.nodes);
+    if (std::min(from, to) < 0 || std::max(from, to) >= plan.nodes || from == to) {
+      return Error{fmt::format("--lose {}: expected two different nodes from {} to {}",
+                               printable(to_string(message)), node_name(0),
+                               node_name(plan.nodes - 1))};
+    }
+  }
+  return {};
+}
+
+}  // namespace
 
 bool can_reseed(const TestPlan& plan) {
   const auto target = find_target(plan.target);
@@ -36,11 +60,13 @@ Result<void> check_options_of_virtual_time(const TestPlan& plan) {
                     "them",
                     plan.environment)};
   }
-  if ((plan.start_seed || !plan.reseeds.empty()) && !can_reseed(plan)) {
-    return Error{fmt::format("{}: only a target in --env virtual can change its seed on the way",
-                             plan.start_seed ? "--start-seed" : "--reseed")};
+  if (plan.start_seed && !can_reseed(plan)) {
+    return Error{"--start-seed: only a target in --env virtual can change its seed on the way"};
   }
-  return {};
+  if (!plan.reseeds.empty() && !plan.is_in_virtual_time()) {
+    return Error{"--reseed: only a run in virtual time can change its seed on the way"};
+  }
+  return check_lost_messages(plan);
 }
 
 }  // namespace faultline

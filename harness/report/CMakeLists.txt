@@ -19,6 +19,8 @@ set(FAULTLINE_PAGE_SCRIPTS
   measures.js
   recovery.js
   evidence.js
+  space_time.js
+  explanation.js
   points.js
   main.js)
 list(TRANSFORM FAULTLINE_PAGE_SCRIPTS PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/page/)
@@ -55,20 +57,20 @@ faultline_library(faultline_report COLD SOURCES
   columns.cpp
   counterexample_layout.cpp
   counterexample_svg.cpp
+  explanation.cpp
   junit.cpp
   label_room.cpp
-  message_arrows.cpp
+  node_states.cpp
   operation_table.cpp
   results.cpp
   run_page.cpp
   sketch.cpp
   space_time.cpp
-  space_time_layout.cpp
+  space_time_svg.cpp
   statistics.cpp
   story_view.cpp
   svg_shapes.cpp
   summary.cpp
-  trace_reader.cpp
   transaction_svg.cpp
   ${FAULTLINE_PAGE_SOURCES}
   LINK faultline_store ZLIB::ZLIB)

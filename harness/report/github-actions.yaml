@@ -22,7 +22,7 @@ jobs:
 
       # The program alone: it is right for these very sources and no others.
       - id: build
-        uses: actions/cache@v6
+        uses: actions/cache/restore@v6
         with:
           path: |
             build/release/bin/faultline
@@ -41,6 +41,16 @@ jobs:
             touch build/release/.built  # the checkout is younger, its sources are not
           fi
           ./faultline --version
+
+      # At once, and not only after a job that has passed.
+      - uses: actions/cache/save@v6
+        if: steps.build.outputs.cache-hit != 'true'
+        with:
+          path: |
+            build/release/bin/faultline
+            build/release/.built
+            build/.packages
+          key: ${{ steps.build.outputs.cache-primary-key }}
 
       # Fails the job if it is invalid (1), unknown (2), or could not be done (254, 255).
       - name: campaign

@@ -30,13 +30,20 @@ std::string LabelRoom::shortened(std::string_view text, double width) {
 }
 
 std::vector<std::string> LabelRoom::wrapped(std::string_view text, double width, double character) {
+  constexpr std::size_t kLongestCharacter = 4;  // bytes
   const auto most = static_cast<std::size_t>(std::max(20.0, width / character));
   std::vector<std::string> lines;
   while (text.size() > most) {
-    const std::size_t blank = text.rfind(' ', most);
-    if (blank == std::string_view::npos || blank == 0) break;
-    lines.emplace_back(text.substr(0, blank));
-    text.remove_prefix(blank + 1);
+    std::size_t end = text.rfind(' ', most);
+    const bool has_blank = end != std::string_view::npos && end > most / 4;
+    if (!has_blank) {
+      end = 0;
+      while (end + kLongestCharacter <= most) {
+        end += std::max<std::size_t>(1, utf8_length(text.substr(end)));
+      }
+    }
+    lines.emplace_back(text.substr(0, end));
+    text.remove_prefix(has_blank ? end + 1 : end);
   }
   lines.emplace_back(text);
   return lines;

@@ -22,7 +22,7 @@ class LabelRoom {
   static double width(std::string_view text);
   // Its beginning, with an ellipsis, if it is wider than that.
   static std::string shortened(std::string_view text, double width);
-  // In lines that are not wider than that, if its words allow it.
+  // Returns it in lines that are not wider than that. A word that is too long is broken.
   static std::vector<std::string> wrapped(std::string_view text, double width, double character);
 
   // Takes the place of a text whose base line begins there. False: some other one has a part of it.

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "harness/core/node.hpp"
+#include "harness/core/tools/op_text.hpp"
 #include "harness/core/tools/utf8.hpp"
 
 namespace faultline {
@@ -78,18 +79,21 @@ std::vector<std::uint32_t> sort_names(const std::vector<T>& things, std::vector<
   return number;
 }
 
-// A cas has a pair of its own form, as in a counterexample.
-using Shown = std::pair<Value, bool>;
+// A cas has a pair of its own form, as in a counterexample. The values of a store are words
+// already.
+enum class Form : std::uint8_t { plain, cas, words };
+using Shown = std::pair<Value, Form>;
 
 std::string show(const Shown& shown) {
-  const auto& [value, of_cas] = shown;
-  if (!of_cas) return value.to_string();
+  const auto& [value, form] = shown;
+  if (form != Form::cas) return form == Form::words ? value.text() : value.to_string();
   return fmt::format("{}->{}", value.pair().first, value.pair().second);
 }
 
 class Reader {
  public:
-  explicit Reader(std::span<const std::uint32_t> lines) : lines_(lines) {}
+  Reader(const History& history, std::span<const std::uint32_t> lines)
+      : lines_(lines), text_(history) {}
 
   OperationTable read(const History& history) {
     value({}, Symbol());  // nil is 0
@@ -98,7 +102,7 @@ class Reader {
     for (std::uint32_t i = 0; i < history.size(); ++i) {
       const Op& op = history[i];
       if (op.is_nemesis()) continue;
-      op.type == OpType::invoke ? invoke(op, i) : complete(op);
+      op.type == OpType::invoke ? invoke(op, i) : complete(op, history);
     }
     finish();
     if (!history.empty()) {
@@ -112,8 +116,12 @@ class Reader {
 
  private:
   std::uint32_t value(const Value& value, Symbol f) {
-    const Shown shown{value, f == f::kCas && value.is_pair()};
+    const Shown shown{value, f == f::kCas && value.is_pair() ? Form::cas : Form::plain};
     return values_.number(shown, [&] { return show(shown); });
+  }
+  std::uint32_t words(const std::string& text) {
+    const Shown shown{text, Form::words};
+    return text.empty() ? 0 : values_.number(shown, [&] { return show(shown); });
   }
   std::uint32_t key(const Value& key) {
     return keys_.number(key, [&] { return key.to_string(); });
@@ -130,19 +138,22 @@ class Reader {
     row.process = processes_.number(op.process, [&] { return std::to_string(op.process); });
     row.function = functions_.number(op.f.id(), [&] { return printable(op.f.name()); });
     row.key = key(op.key);
-    row.argument = value(op.value, op.f);
+    row.argument = text_.is_of_store() ? words(text_.argument(op)) : value(op.value, op.f);
     open_[op.process] = static_cast<std::uint32_t>(table_.rows.size());
     table_.rows.push_back(row);
   }
 
-  void complete(const Op& op) {
+  void complete(const Op& op, const History& history) {
     const auto open = open_.find(op.process);
     if (open == open_.end()) return;
     OperationTable::Row& row = table_.rows[open->second];
     row.end = std::max(op.time, row.start);
     row.outcome = op.type;
     row.error = error(op.error);
-    if (op.type == OpType::ok) row.result = value(op.value, op.f);
+    if (op.type == OpType::ok) {
+      row.result = text_.is_of_store() ? words(text_.result(history[row.position], op))
+                                       : value(op.value, op.f);
+    }
     open_.erase(open);
   }
 
@@ -161,6 +172,7 @@ class Reader {
   }
 
   std::span<const std::uint32_t> lines_;
+  const OpText text_;
   OperationTable table_;
   Names<Process> processes_;
   Names<std::uint16_t> functions_;
@@ -192,7 +204,7 @@ std::string OperationTable::name_of(Process process, std::size_t position) const
 }
 
 OperationTable read_operations(const History& history, std::span<const std::uint32_t> lines) {
-  return Reader(lines).read(history);
+  return Reader(history, lines).read(history);
 }
 
 void name_processes(OperationTable& table, const std::map<Process, std::string>& names) {

@@ -138,6 +138,52 @@ void add_evidence(Json& json, const RunPage& page) {
   json["points"] = page.points;
 }
 
+Json diagram_json(const SpaceTime& diagram) {
+  Json rows = Json::array();
+  for (const SpaceTime::Row& row : diagram.rows) {
+    rows.push_back({{"kind", to_string(row.kind)},
+                    {"at", row.at},
+                    {"who", row.who},
+                    {"text", row.text},
+                    {"note", row.note},
+                    {"lane", row.lane},
+                    {"sender", row.sender},
+                    {"sent", row.sent},
+                    {"marked", row.marked},
+                    {"rank", row.rank},
+                    {"left_out", row.left_out}});
+  }
+  Json stretches = Json::array();
+  for (const NodeStates::Stretch& stretch : diagram.stretches) {
+    stretches.push_back({{"lane", stretch.node},
+                         {"phase", to_string(stretch.phase)},
+                         {"begin", stretch.begin},
+                         {"end", time_or_null(stretch.end)}});
+  }
+  return {{"window", {diagram.window.from, diagram.window.to}},
+          {"events", diagram.rows.size() + diagram.left_out()},
+          {"lanes", diagram.lanes},
+          {"stretches", std::move(stretches)},
+          {"rows", std::move(rows)},
+          {"left_out_at_end", diagram.left_out_at_end}};
+}
+
+void add_cause(Json& json, const RunPage& page) {
+  json["findings"] = Json::array();
+  for (const RunPage::Finding& finding : page.findings) {
+    json["findings"].push_back(
+        {{"check", finding.check}, {"kind", finding.kind}, {"reason", finding.reason}});
+  }
+  json["failed_at"] = time_or_null(page.failed_at.value_or(kNever));
+  json["known_bugs"] = page.known_bugs;
+  json["explanation"] = page.explanation ? to_json(*page.explanation) : Json();
+  json["unexplained"] = {{"note", page.unexplained.note}, {"command", page.unexplained.command}};
+  json["space_time"] = {{"title", page.space_time_title},
+                        {"note", page.space_time_hint.note},
+                        {"command", page.space_time_hint.command},
+                        {"diagram", page.space_time ? diagram_json(*page.space_time) : Json()}};
+}
+
 Json run_json(const RunPage& page) {
   const OperationTable& table = page.operations;
   const Bins bins = bins_of(table.begin, table.end, kMostBins);
@@ -162,9 +208,8 @@ Json run_json(const RunPage& page) {
             {"rate", rate_json(table, bins)},
             {"recoveries", recoveries_json(page)},
             {"ops_by_outcome", outcomes_json(table)}};
-  json["leaders_note"] = page.leaders_note;
   json["counterexample_note"] = page.counterexample_note;
-  json["space_time"] = {{"title", page.space_time_title}, {"note", page.space_time_note}};
+  add_cause(json, page);
   add_events(json, page);
   add_evidence(json, page);
   return json;
@@ -179,11 +224,6 @@ std::string packed_sketch(const OperationTable& table) {
   const OperationTable drawn = sketch(table, (table.end - table.begin) / kColumns);
   const bool is_soon_read = drawn.rows.size() <= table.rows.size() / 6;
   return is_soon_read ? base64_encode(encode_columns(drawn)) : "";
-}
-
-// An SVG as it stands in HTML: without the heading of a file of its own.
-std::string_view without_heading(std::string_view svg) {
-  return svg.substr(std::min(svg.find("<svg"), svg.size()));
 }
 
 }  // namespace
@@ -242,9 +282,8 @@ std::string report_html(const RunPage& page) {
   const std::string title = xml_text(fmt::format("{}: {}", page.name, to_string(page.verdict)));
   return fill(page::kSkeleton, {{"@STYLE@", page::kStyle},
                                 {"@TITLE@", title},
-                                {"@COUNTEREXAMPLE@", without_heading(page.counterexample)},
-                                {"@LINEARIZATION@", without_heading(page.linearization)},
-                                {"@SPACE_TIME@", without_heading(page.space_time)},
+                                {"@COUNTEREXAMPLE@", page.counterexample},
+                                {"@LINEARIZATION@", page.linearization},
                                 {"@RUN@", run},
                                 {"@SKETCH@", sketch},
                                 {"@OPS@", ops},

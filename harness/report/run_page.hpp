@@ -9,7 +9,9 @@
 #include <vector>
 
 #include "harness/core/verdict.hpp"
+#include "harness/report/explanation.hpp"
 #include "harness/report/operation_table.hpp"
+#include "harness/report/space_time.hpp"
 #include "harness/report/statistics.hpp"
 #include "harness/store/json_value.hpp"
 
@@ -63,6 +65,16 @@ struct RunPage {
     Pairs facts;
     std::string text;
   };
+  struct Finding {
+    std::string check;
+    std::string kind;
+    std::string reason;
+  };
+  // A sentence on what the page lacks, and the command that adds it. Each may be empty.
+  struct Hint {
+    std::string note;
+    std::string command = {};
+  };
   struct Log {
     std::string name;
     std::size_t omitted = 0;  // lines, before the first
@@ -82,20 +94,24 @@ struct RunPage {
   std::vector<Fault> faults;
   std::vector<Mark> marks;
   std::optional<Failure> failure;
+  std::optional<Time> failed_at;  // the time of the first finding, which may have no operation
   std::vector<Cure> cures;
   std::vector<Leader> leaders;
-  std::string leaders_note;  // why there are none, if that needs to be said
   std::vector<Clock> clocks;
   std::vector<Check> checks;
   std::vector<Log> logs;
   Json environment = Json::object();
   Json points = Json::array();      // It holds the content of points.json, if the run has that.
-  std::string counterexample;       // SVG, or empty: what matters
+  std::string counterexample;       // SVG or HTML, or empty: what matters
   std::string linearization;        // SVG, or empty: everything around it
   std::string counterexample_note;  // why there is none, if that needs to be said
-  std::string space_time;           // SVG, or empty
+  std::vector<Finding> findings;    // the first of each check, unless the counterexample shows it
+  std::optional<Explanation> explanation;
+  Hint unexplained;
+  Json known_bugs;  // as in results.json, or null
+  std::optional<SpaceTime> space_time;
   std::string space_time_title;
-  std::string space_time_note;  // why there is none, if that needs to be said
+  Hint space_time_hint;
 };
 
 std::string report_html(const RunPage& page);

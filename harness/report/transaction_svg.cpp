@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "harness/report/counterexample_style.hpp"
+#include "harness/report/junit.hpp"
 #include "harness/report/svg_shapes.hpp"
 
 namespace faultline {
@@ -18,6 +19,20 @@ constexpr double kArrow = 26;       // from the left of the boxes to the arrows 
 constexpr double kReturn = 18;      // where the way back to the first one goes up
 constexpr double kLineHeight = 15;  // of texts
 
+// The page's style sheet defines the colours.
+constexpr const char* kTransactionStyle = R"(<style>
+.anomaly{padding:10px 12px}.name{font-weight:600;margin-bottom:8px}
+.op{display:flex;gap:10px;padding:5px 10px;border:1px solid var(--accent);background:var(--sunk);
+font:12px/1.4 var(--mono)}.op>:first-child{flex:none;font-weight:700}.op>bdi{min-width:0}
+.step{position:relative;padding:6px 0 6px 40px}
+.cycle .step::before{content:"\2193";position:absolute;left:13px;color:var(--warn);font-weight:700}
+.again{padding-left:11px;font:700 12px var(--mono);color:var(--quiet)}
+</style>)";
+
+bool forms_cycle(const TransactionAnomaly& anomaly) {
+  return anomaly.steps.size() == anomaly.transactions.size() && anomaly.transactions.size() > 1;
+}
+
 class TransactionDrawing {
  public:
   TransactionDrawing(const TransactionAnomaly& anomaly, const OperationTable& table)
@@ -27,8 +42,7 @@ class TransactionDrawing {
     y_ = kLineHeight + 8;
     body_ += svg_text("title", {kLeft, y_}, anomaly_.name);
     y_ += 12;
-    const bool is_cycle =
-        anomaly_.steps.size() == anomaly_.transactions.size() && anomaly_.transactions.size() > 1;
+    const bool is_cycle = forms_cycle(anomaly_);
     double first = 0;
     for (std::size_t i = 0; i < anomaly_.transactions.size(); ++i) {
       const double middle = box(i);
@@ -59,8 +73,9 @@ class TransactionDrawing {
   // Returns the middle of its height.
   double box(std::size_t i) {
     constexpr double kName = 30;
-    const auto lines = LabelRoom::wrapped(anomaly_.transactions[i].text,
-                                          kWidth - kName - 2 * kInside, LabelRoom::kCharacter);
+    constexpr double kLane = 6.7;  // the width of a character at 11 px
+    const auto lines =
+        LabelRoom::wrapped(anomaly_.transactions[i].text, kWidth - kName - 2 * kInside, kLane);
     const double height =
         kLineHeight * static_cast<double>(std::max<std::size_t>(1, lines.size())) + 10;
     body_ += fmt::format(R"(<g class="op" data-op="{}">)",
@@ -113,6 +128,25 @@ class TransactionDrawing {
 
 std::string transaction_svg(const TransactionAnomaly& anomaly, const OperationTable& table) {
   return TransactionDrawing(anomaly, table).run();
+}
+
+std::string transaction_html(const TransactionAnomaly& anomaly, const OperationTable& table) {
+  const bool is_cycle = forms_cycle(anomaly);
+  std::string html =
+      fmt::format(R"({}<div class="anomaly{}"><div class="name">{}</div>)", kTransactionStyle,
+                  is_cycle ? " cycle" : "", xml_text(anomaly.name));
+  const auto say = [&](const TransactionAnomaly::Step& step) {
+    html += fmt::format(R"(<div class="step"><bdi>{}</bdi></div>)", xml_text(step.why));
+  };
+  for (std::size_t i = 0; i < anomaly.transactions.size(); ++i) {
+    const TransactionAnomaly::Transaction& transaction = anomaly.transactions[i];
+    html += fmt::format(R"(<div class="op" data-op="{}"><span>T{}</span><bdi>{}</bdi></div>)",
+                        table.row_at(transaction.invoked), i + 1, xml_text(transaction.text));
+    if (is_cycle) say(anomaly.steps[i]);
+  }
+  if (is_cycle) return html + R"(<div class="again">T1 again</div></div>)";
+  for (const TransactionAnomaly::Step& step : anomaly.steps) say(step);
+  return html + "</div>";
 }
 
 }  // namespace faultline

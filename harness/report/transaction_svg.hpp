@@ -13,4 +13,7 @@ namespace faultline {
 // Boxes are <g class="op" data-op="ROW">, the row being that of the operation in `table`.
 std::string transaction_svg(const TransactionAnomaly& anomaly, const OperationTable& table);
 
+// Returns the same as a part of report.html, where the browser wraps the texts to the window.
+std::string transaction_html(const TransactionAnomaly& anomaly, const OperationTable& table);
+
 }  // namespace faultline

@@ -1,6 +1,7 @@
 faultline_library(faultline_run SOURCES
   assertion_line.cpp
   assertion_log.cpp
+  assertion_reader.cpp
   assertion_watch.cpp
   assertions.cpp
   back_off_wait.cpp
@@ -33,6 +34,7 @@ faultline_library(faultline_run SOURCES
   plan.cpp
   point_coverage.cpp
   point_memory.cpp
+  quiet_periods.cpp
   reached.cpp
   ready_wait.cpp
   regression.cpp

@@ -82,6 +82,22 @@ std::string message_of(const Json& told) {
   return "";
 }
 
+// The SDK for Python passes on whatever the program gave as the condition, such as the length of a
+// list. Without an SDK 0 may as well be an exit status, so only true and false count there.
+std::optional<bool> condition_of(const Json& told) {
+  const auto found = told.find("condition");
+  if (found == told.end()) return std::nullopt;
+  if (found->is_boolean()) return found->get<bool>();
+  if (!told.contains("display_type") || letters(*found) == "false") return std::nullopt;
+  if (found->is_number()) return *found != 0;
+  return found->is_string() ? *found != "" : !found->empty();
+}
+
+// The SDK for Go asserts that it was built with cgo, which only Antithesis's own machines need.
+bool is_about_the_sdk(const Json& told) {
+  return told.value("id", Json()) == "Go application under test compiled with CGO enabled";
+}
+
 // Numeric guidance has two numbers, whose difference is to grow or to shrink. Boolean guidance has
 // named conditions, of which all or none are to be true.
 std::optional<double> measure_of(const Json& type, const Json& data) {
@@ -108,14 +124,14 @@ bool AssertionLine::reaches() const {
 std::optional<AssertionLine> parse_assertion(std::string_view line) {
   const Json told = object_in(line, "antithesis_assert");
   const std::optional<AssertionKind> kind = told.is_object() ? kind_of(told) : std::nullopt;
-  if (!kind) return std::nullopt;
+  if (!kind || is_about_the_sdk(told)) return std::nullopt;
   AssertionLine read;
   read.kind = *kind;
   read.message = message_of(told);
   if (read.message.empty()) return std::nullopt;
   read.place = place_of(told);
   read.is_hit = told.value("hit", Json(true)) != Json(false);
-  read.holds = told.value("condition", Json(true)) != Json(false);
+  read.holds = condition_of(told).value_or(true);
   if (const Json reason = told.value("reason", Json()); reason.is_string()) read.reason = reason;
   if (const Json details = told.value("details", Json()); !details.empty()) {
     read.details = details.dump(-1, ' ', false, Json::error_handler_t::replace);
@@ -135,7 +151,7 @@ std::string mistake_in_assertion(std::string_view line) {
   if (message_of(told).empty()) return "it has no message";
   const bool has_condition = kind != AssertionKind::reachable && kind != AssertionKind::unreachable;
   const bool is_hit = told.value("hit", Json(true)) != Json(false);
-  if (has_condition && is_hit && !told.value("condition", Json()).is_boolean()) {
+  if (has_condition && is_hit && !condition_of(told).has_value()) {
     return "its condition is neither true nor false";
   }
   return "";

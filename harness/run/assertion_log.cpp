@@ -8,6 +8,14 @@
 #include "harness/core/tools/utf8.hpp"
 
 namespace faultline {
+namespace {
+
+constexpr const char* kNotFlushed =
+    "a program has not flushed its file of assertions; the SDK for C++ does that from version "
+    "0.5.1";
+constexpr const char* kUnflushedAssertion = "an assertion that was not flushed";
+
+}  // namespace
 
 // Most lines repeat others, and a hash is much cheaper than reading JSON.
 bool AssertionLog::is_new(const std::string& host, std::string_view line) {
@@ -16,6 +24,7 @@ bool AssertionLog::is_new(const std::string& host, std::string_view line) {
 
 void AssertionLog::add(const std::string& host, std::string_view line, Time time) {
   if (!is_new(host, line)) return;
+  writers_.insert(host);
   if (const std::string mistake = mistake_in_assertion(line); !mistake.empty()) {
     constexpr std::size_t kMostShown = 200;
     const std::string why = fmt::format("{}: {}", mistake, printable(line.substr(0, kMostShown)));
@@ -39,13 +48,13 @@ void AssertionLog::add(const std::string& host, std::string_view line, Time time
   marks_.push_back(std::move(mark));
 }
 
-std::size_t AssertionLog::add_lines(const std::string& host, std::string_view text, Time time) {
-  std::size_t begin = 0;
-  for (std::size_t end = 0; (end = text.find('\n', begin)) != std::string_view::npos;
-       begin = end + 1) {
-    add(host, text.substr(begin, end - begin), time);
+void AssertionLog::end_file(const std::string& host, const AssertionReader& file) {
+  if (file.size() == 0) with_empty_file_.insert(host);
+  if (file.ends_at_full_buffer()) {
+    add_missing(host, kNotFlushed, assertion_without_outcome(kUnflushedAssertion));
+  } else if (const std::string rest = file.rest(); !rest.empty()) {
+    add(host, rest);
   }
-  return begin;
 }
 
 void AssertionLog::add_earlier(const std::string& host, std::string_view line) {
@@ -78,6 +87,12 @@ void AssertionLog::add_guidance(const GuidanceLine& guidance, AssertionMark mark
 
 std::vector<AssertionMark> AssertionLog::marks() const {
   std::vector<AssertionMark> all = marks_;
+  // Every SDK begins its file with a line about itself. If a host has written anything, its empty
+  // files are those of programs that were killed just then.
+  for (const std::string& host : with_empty_file_) {
+    if (writers_.contains(host)) continue;
+    all.push_back({host, assertion_without_outcome(kUnflushedAssertion), kNotFlushed});
+  }
   for (const auto& [message, steps] : guidance_) {
     all.insert(all.end(), steps.last.begin(), steps.last.end());
   }

@@ -15,6 +15,7 @@
 
 #include "harness/core/assertion_mark.hpp"
 #include "harness/run/assertion_line.hpp"
+#include "harness/run/assertion_reader.hpp"
 
 namespace faultline {
 
@@ -27,8 +28,9 @@ class AssertionLog {
   // Takes a line; one that is neither an assertion nor guidance is dropped. So is guidance without
   // a time, since no later run could go on from it.
   void add(const std::string& host, std::string_view line, Time time = kNever);
-  // Takes the lines of `text` that have an end, and returns how many bytes they were.
-  std::size_t add_lines(const std::string& host, std::string_view text, Time time = kNever);
+  // Takes the reader of a file that was read to its end, which may show that the program had not
+  // flushed it.
+  void end_file(const std::string& host, const AssertionReader& file);
   // Takes a line that was there before the run. If it is a violation, then it is not one of this
   // run; but it may hide one, as an SDK reports each only once.
   void add_earlier(const std::string& host, std::string_view line);
@@ -48,6 +50,8 @@ class AssertionLog {
   std::unordered_set<std::uint64_t> seen_;  // hashes of lines; never iterated
   std::set<std::tuple<AssertionKind, std::string, bool, bool>> outcomes_;
   std::set<std::string> incomplete_;  // hosts
+  std::set<std::string> writers_;     // hosts that have written anything
+  std::set<std::string> with_empty_file_;
   std::vector<AssertionMark> marks_;
   std::size_t bytes_ = 0;
   std::map<std::string, Steps> guidance_;  // by message

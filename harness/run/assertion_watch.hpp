@@ -1,6 +1,6 @@
-// AssertionWatch: reads assertion files while programs write them, so that each line gets its time.
-// It is for virtual time, where the controller sees the files of all hosts, and where its work
-// takes no time. On the event loop; clock and log must outlive it.
+// AssertionWatch: reads assertion files while programs write them. So each line gets its time, and
+// is kept even if another process empties the file later. On the event loop; clock and log must
+// outlive it.
 #pragma once
 
 #include <array>
@@ -18,9 +18,14 @@ namespace faultline {
 
 class AssertionWatch {
  public:
+  struct Directory {
+    std::string host;
+    std::filesystem::path path;  // as this process reaches it
+  };
+
   // If the kernel does not report changes of the directories, lines have no times.
   AssertionWatch(const asio::any_io_executor& executor, const Clock& clock,
-                 std::vector<std::filesystem::path> directories, AssertionLog& log);
+                 std::vector<Directory> directories, AssertionLog& log);
   AssertionWatch(const AssertionWatch&) = delete;
   AssertionWatch& operator=(const AssertionWatch&) = delete;
 
@@ -30,19 +35,19 @@ class AssertionWatch {
  private:
   void wait();
   void see_changes(std::size_t size);
-  void read_on(const std::filesystem::path& file);
+  void read_on(const std::string& host, const std::filesystem::path& file);
 
   const Clock& clock_;
-  const std::vector<std::filesystem::path> directories_;
+  const std::vector<Directory> directories_;
   AssertionLog& log_;
-  asio::posix::stream_descriptor changes_;        // inotify
-  std::map<int, std::filesystem::path> watched_;  // by the kernel's number
-  std::map<std::string, std::size_t> offsets_;    // by file: so much of it was read
+  asio::posix::stream_descriptor changes_;          // inotify
+  std::map<int, Directory> watched_;                // by the kernel's number
+  std::map<std::string, AssertionReader> readers_;  // by file
   std::array<char, 1 << 14> events_{};
 };
 
-// Adds all lines of a file of this machine to the log.
+// Adds a whole file of this machine to the log. `is_earlier`: see AssertionLog::add_earlier.
 void read_assertion_file(const std::filesystem::path& file, const std::string& host,
-                         AssertionLog& log);
+                         AssertionLog& log, bool is_earlier = false);
 
 }  // namespace faultline

@@ -1,13 +1,12 @@
 #include "harness/run/assertions.hpp"
 
 #include <boost/asio/this_coro.hpp>
-#include <filesystem>
-#include <fstream>
 #include <optional>
 #include <string>
 #include <utility>
 
 #include "harness/core/assertion_powers.hpp"
+#include "harness/core/directory_power.hpp"
 #include "harness/core/tools/assertion_files.hpp"
 #include "harness/core/tools/exit_status.hpp"
 #include "harness/core/tools/run_command.hpp"
@@ -33,21 +32,26 @@ RunAssertions::RunAssertions(Environment& environment, Target& target, bool is_v
 RunAssertions::~RunAssertions() = default;
 
 Task<> RunAssertions::begin() {
-  if (is_virtual_ && environment_.powers().launching != nullptr) {
-    const asio::any_io_executor executor = co_await asio::this_coro::executor;
-    std::vector<std::filesystem::path> directories;
-    directories.emplace_back(directory_of_virtual_assertions());
-    directories.emplace_back(environment_.powers().launching->directory(kClients));
-    watch_ = std::make_unique<AssertionWatch>(executor, environment_.clock(),
-                                              std::move(directories), log_);
+  const LaunchingPower* const launching = environment_.powers().launching;
+  if (launching == nullptr) co_return;
+  std::vector<AssertionWatch::Directory> directories;
+  directories.push_back({"clients", path_of_clients(*launching)});
+  const auto* const local = dynamic_cast<const DirectoryPower*>(launching);
+  sees_nodes_ = is_virtual_ || local != nullptr;
+  for (NodeId node = 0; sees_nodes_ && node < environment_.size(); ++node) {
+    std::string path = is_virtual_ ? directory_of_virtual_assertions(launching->directory(node))
+                                   : local->path_of_directory(node);
+    directories.push_back({node_name(node), std::move(path)});
   }
+  const asio::any_io_executor executor = co_await asio::this_coro::executor;
+  watch_ = std::make_unique<AssertionWatch>(executor, environment_.clock(), std::move(directories),
+                                            log_);
   AssertionCopyingPower* const copying = copying_power(environment_);
   for (NodeId node = 0; copying != nullptr && node < environment_.size(); ++node) {
     const AssertionCopyingPower::Copies copies = co_await copying->copy_assertions(node);
     if (!copies.missing.empty()) log_.add_missing(node_name(node), copies.missing);
     for (const std::string& file : copies.files) {
-      std::ifstream in(file, std::ios::binary);
-      for (std::string line; std::getline(in, line);) log_.add_earlier(node_name(node), line);
+      read_assertion_file(file, node_name(node), log_, /*is_earlier=*/true);
     }
   }
 }
@@ -90,38 +94,40 @@ Task<std::vector<AssertionMark>> RunAssertions::finish() {
     log_.add_missing("'contents'", "its 'always' never ran, since no node answered within a second",
                      assertion_without_outcome("contents"));
   }
-  const Powers powers = environment_.powers();
-  if (watch_) {
-    watch_->finish();
-  } else if (powers.programs != nullptr && powers.launching != nullptr) {
-    for (NodeId host = kClients; host < environment_.size(); ++host) co_await ask(host);
+  if (watch_) watch_->finish();
+  if (watch_ && !sees_nodes_ && environment_.powers().programs != nullptr) {
+    for (NodeId node = 0; node < environment_.size(); ++node) co_await ask(node);
   }
   co_return log_.marks();
 }
 
-Task<> RunAssertions::ask(NodeId host) {
-  const std::string name = host == kClients ? "clients" : node_name(host);
+Task<> RunAssertions::ask(NodeId node) {
+  const std::string name = node_name(node);
   AssertionCopyingPower* const copying = copying_power(environment_);
-  if (host != kClients && copying != nullptr) {
-    const AssertionCopyingPower::Copies copies = co_await copying->copy_assertions(host);
+  if (copying != nullptr) {
+    const AssertionCopyingPower::Copies copies = co_await copying->copy_assertions(node);
     for (const std::string& file : copies.files) read_assertion_file(file, name, log_);
     if (!copies.missing.empty()) log_.add_missing(name, copies.missing);
     co_return;
   }
-  std::string unread;
+  AssertionReader file;
   CommandStreams streams;
-  streams.output = [this, &name, &unread](std::string_view bytes) {
-    unread += bytes;
-    if (bytes.find('\n') != std::string_view::npos) unread.erase(0, log_.add_lines(name, unread));
+  streams.output = [this, &name, &file](std::string_view bytes) {
+    for (;;) {
+      const std::size_t end = bytes.find(kEndOfAssertionFile);
+      for (const std::string& object : file.read(bytes.substr(0, end))) log_.add(name, object);
+      if (end == std::string_view::npos) return;
+      log_.end_file(name, std::exchange(file, {}));
+      bytes.remove_prefix(end + 1);
+    }
   };
-  ProgramStart start = printing_assertions(host);
+  ProgramStart start = printing_assertions(node);
   const Result<Finished> finished =
       co_await run_command(*environment_.powers().programs, environment_.clock(), std::move(start),
                            kPatienceWithHosts, std::move(streams));
-  constexpr int kFoundNone = 123;  // the status of xargs when grep has not found a line
   if (!finished) {
     log_.add_missing(name, finished.error().message);
-  } else if (finished->status != 0 && finished->status != kFoundNone) {
+  } else if (finished->status != 0) {
     log_.add_missing(name, finished->errors.empty() ? describe_exit_status(finished->status)
                                                     : printable(finished->errors));
   }

@@ -18,7 +18,7 @@ class InvariantPower;
 
 class RunAssertions {
  public:
-  // `is_virtual`: the environment is `virtual`, where each assertion gets its time.
+  // `is_virtual`: the environment is `virtual`.
   RunAssertions(Environment& environment, Target& target, bool is_virtual);
   ~RunAssertions();
   RunAssertions(const RunAssertions&) = delete;
@@ -33,7 +33,7 @@ class RunAssertions {
 
  private:
   Task<> check_contents();
-  Task<> ask(NodeId host);
+  Task<> ask(NodeId node);
 
   Environment& environment_;
   Target& target_;
@@ -42,6 +42,7 @@ class RunAssertions {
   std::unique_ptr<AssertionWatch> watch_;
   std::unique_ptr<ContentsPower> contents_;
   InvariantPower* invariant_ = nullptr;  // it is contents_
+  bool sees_nodes_ = false;              // the watch has their directories, too
   bool is_checking_ = false;
   bool has_checked_ = false;
   bool is_finished_ = false;

@@ -57,6 +57,22 @@ Result<Reseed> parse_reseed(std::string_view text) {
   return Error{"expected TIME:SEED, such as 12.345678:99"};
 }
 
+std::string to_string(const LostMessage& message) {
+  return fmt::format("{}:{}:{}", exact_seconds(message.time), message.from, message.to);
+}
+
+Result<LostMessage> parse_lost_message(std::string_view text) {
+  const std::size_t first = std::min(text.find(':'), text.size());
+  const std::size_t second = std::min(text.find(':', first + 1), text.size());
+  LostMessage message;
+  if (second >= text.size() || !read_time(text.substr(0, first), message.time)) {
+    return Error{"expected TIME:FROM:TO, such as 12.345678:n1:n2"};
+  }
+  message.from = text.substr(first + 1, second - first - 1);
+  message.to = text.substr(second + 1);
+  return message;
+}
+
 Result<Branch> parse_branch(std::string_view text) {
   const std::size_t first = std::min(text.find(':'), text.size());
   const std::size_t second = std::min(text.find(':', first + 1), text.size());

@@ -32,4 +32,16 @@ struct Reseed {
 std::string to_string(const Reseed& reseed);  // "12.345678:99"
 Result<Reseed> parse_reseed(std::string_view text);
 
+// In virtual time, the first message that one node sends to another from a moment on is lost. TCP
+// sends it again later.
+struct LostMessage {
+  Time time = 0;
+  std::string from;  // the name of a node
+  std::string to;
+  friend bool operator==(const LostMessage&, const LostMessage&) = default;
+};
+
+std::string to_string(const LostMessage& message);  // "12.345678:n1:n2"
+Result<LostMessage> parse_lost_message(std::string_view text);
+
 }  // namespace faultline

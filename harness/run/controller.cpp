@@ -27,6 +27,7 @@
 #include "harness/run/interpreter.hpp"
 #include "harness/run/machine_watch.hpp"
 #include "harness/run/mark_writer.hpp"
+#include "harness/run/quiet_periods.hpp"
 
 namespace faultline {
 namespace {
@@ -58,6 +59,7 @@ class RunningTest {
 
   Task<> run() {
     co_await assertions_.begin();
+    quiet_.begin();
     Result<void> started;
     if (hooks_.prepare) started = co_await hooks_.prepare();
     const Time begin = parts_.environment->clock().now();
@@ -88,6 +90,7 @@ class RunningTest {
       co_await await_nodes();
       watch_.stop();
       machine_watch_.stop();
+      quiet_.stop();
       if (watch_failure_) std::rethrow_exception(watch_failure_);
       watch_.look_for_deaths();
       if (is_watched()) machine_watch_.look();
@@ -186,6 +189,7 @@ class RunningTest {
     const bool begins = op.type == OpType::invoke;
     if (parts_.uses_tcp) nemesis_ops_.push_back(op);
     marks_.set_busy(begins);
+    quiet_.see(op);
     // A node that is started next would leave no trace of how it ended before.
     if (begins && is_watched()) watch_.look_for_deaths();
     if (!begins && is_watched()) watch_.see(op);
@@ -256,7 +260,8 @@ class RunningTest {
     Gen ops = plan_.rate == 0 ? gen::sleep(plan_.time_limit)
                               : gen::stagger(kSecond / plan_.rate, parts_.workload->generator());
     if (parts_.chains != nullptr && is_watched()) ops = slower_while_failing(std::move(ops));
-    return gen::time_limit(plan_.time_limit, gen::clients(std::move(ops), faults_.generator()));
+    Gen faults = quiet_.around(faults_.generator());
+    return gen::time_limit(plan_.time_limit, gen::clients(std::move(ops), std::move(faults)));
   }
 
   Gen healing() const {
@@ -310,6 +315,9 @@ class RunningTest {
   MachineWatch machine_watch_;
   RunAssertions assertions_;
   std::optional<Interpreter> interpreter_;  // from when the target is up
+  QuietPeriods quiet_{parts_, [this] {
+                        if (interpreter_) interpreter_->wake();
+                      }};
   Result<void> result_;
 };
 

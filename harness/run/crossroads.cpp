@@ -2,11 +2,14 @@
 
 #include <algorithm>
 
+#include "harness/core/node_numbering.hpp"
+
 namespace faultline {
 
 Crossroads::Crossroads(const TestPlan& plan, Environment& environment, const RunHooks& hooks,
                        const Schedule* schedule)
     : plan_(plan),
+      environment_(environment),
       clock_(environment.clock()),
       hooks_(hooks),
       power_(dynamic_cast<CheckpointPower*>(environment.powers().processes)) {
@@ -26,14 +29,13 @@ void Crossroads::pass_start() {
     next_checkpoint_ = power_->offer_checkpoint().next;
     follow(hooks_.adopt(true));
   }
-  if (plan_.start_seed.value_or(plan_.seed) != plan_.seed) power_->reseed(plan_.seed);
+  if (plan_.start_seed.value_or(plan_.seed) != plan_.seed) environment_.reseed(plan_.seed);
 }
 
 void Crossroads::begin_main_phase(Interpreter& interpreter) {
-  if (power_ == nullptr) return;
   interpreter_ = &interpreter;
   is_in_main_phase_ = true;
-  await_reseeds();
+  await_turns();
   await_checkpoint();
 }
 
@@ -45,26 +47,51 @@ void Crossroads::await_checkpoint() {
     next_checkpoint_ = crossing.next;
     if (crossing.is_other_run) {
       follow(hooks_.adopt(false));
-      await_reseeds();
+      await_turns();
       if (schedule_ != nullptr) interpreter_->wake();
     }
     await_checkpoint();
   });
 }
 
+void Crossroads::await_turns() {
+  for (const Reseed& reseed : plan_.reseeds) await_turn(reseed.time);
+  for (const LostMessage& message : plan_.lost_messages) await_turn(message.time);
+}
+
 // A timer cannot be taken back, so it looks into the plan of the run in which it rings.
-void Crossroads::await_reseeds() {
-  for (const Reseed& wanted : plan_.reseeds) {
-    if (std::ranges::count(awaited_, wanted.time) > 0) continue;
-    awaited_.push_back(wanted.time);
-    clock_.call_at(wanted.time, [this, time = wanted.time] {
-      for (const Reseed& reseed : plan_.reseeds) {
-        if (reseed.time != time) continue;
-        power_->reseed(reseed.seed);
-        interpreter_->draw_from(Rng(reseed.seed).split("ops"));
-      }
-    });
+void Crossroads::await_turn(Time time) {
+  if (std::ranges::count(awaited_, time) > 0) return;
+  awaited_.push_back(time);
+  clock_.call_at(time, [this, time] {
+    for (const Reseed& reseed : plan_.reseeds) {
+      if (reseed.time != time) continue;
+      environment_.reseed(reseed.seed);
+      interpreter_->draw_from(Rng(reseed.seed).split("ops"));
+    }
+    for (const LostMessage& message : plan_.lost_messages) {
+      if (message.time != time) continue;
+      const auto from = node_named(message.from);
+      const auto to = node_named(message.to);
+      if (from && to) environment_.powers().network->lose_next(*from, *to);
+      if (message.from == kAllEnds) black_out(time + kBlackout);
+    }
+  });
+}
+
+// The nemesis `packet` ends the blackout when it heals its own fault, so it is renewed often.
+void Crossroads::black_out(Time end) {
+  constexpr Duration kRenewal = 20 * kMillisecond;
+  NetworkPower& network = *environment_.powers().network;
+  if (clock_.now() >= end) return network.impair({}, {});
+  Links links;
+  for (NodeId from = kClients; from < environment_.size(); ++from) {
+    for (NodeId to = kClients; to < environment_.size(); ++to) {
+      if (from != to) links.emplace_back(from, to);
+    }
   }
+  network.impair(links, {.loss_chance = 10'000});
+  clock_.call_at(clock_.now() + kRenewal, [this, end] { black_out(end); });
 }
 
 }  // namespace faultline

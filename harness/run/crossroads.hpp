@@ -1,6 +1,6 @@
 // Crossroads: the moments at which a run in virtual time may take another way. At a checkpoint it
-// may become another run with the same past, and at a reseed it gets other random choices. In other
-// environments nothing happens here. On the run's event loop.
+// may become another run with the same past, and at a reseed it gets other random choices. A
+// message may be lost, too. In real time nothing happens here. On the run's event loop.
 #pragma once
 
 #include <memory>
@@ -11,6 +11,11 @@
 #include "harness/run/interpreter.hpp"
 
 namespace faultline {
+
+// A LostMessage from and to this name stands for a blackout: all that nodes and clients send is
+// lost for a while.
+inline constexpr const char* kAllEnds = "all";
+inline constexpr Duration kBlackout = 2 * kSecond;
 
 class Crossroads {
  public:
@@ -29,9 +34,12 @@ class Crossroads {
  private:
   void follow(const Schedule* schedule);
   void await_checkpoint();
-  void await_reseeds();
+  void await_turns();
+  void await_turn(Time time);
+  void black_out(Time end);
 
   const TestPlan& plan_;
+  Environment& environment_;
   Clock& clock_;
   const RunHooks& hooks_;
   CheckpointPower* const power_;  // null: the environment has none
@@ -40,7 +48,7 @@ class Crossroads {
   Interpreter* interpreter_ = nullptr;
   bool is_in_main_phase_ = false;
   Time next_checkpoint_ = kNever;
-  std::vector<Time> awaited_;  // A timer for reseeds is set for each of these.
+  std::vector<Time> awaited_;  // A timer for reseeds and lost messages is set for each of these.
 };
 
 }  // namespace faultline

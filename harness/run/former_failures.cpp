@@ -10,11 +10,13 @@
 namespace faultline {
 namespace {
 
-// Returns the pattern without how often it was found: "not serializable: G1c (3 times)".
+// Returns the pattern without what some runs add in brackets: "not serializable: G1c (3 times)".
 std::string pattern_in_line(std::string_view reason) {
-  constexpr std::string_view kTimes = " (# times)";
   std::string pattern = pattern_of(printable(reason));
-  if (pattern.ends_with(kTimes)) pattern.resize(pattern.size() - kTimes.size());
+  for (const std::string_view end :
+       {" (# times)", " (# elements were lost)", " (an earlier change failed and yet wrote)"}) {
+    if (pattern.ends_with(end)) pattern.resize(pattern.size() - end.size());
+  }
   return std::string(trimmed(pattern));
 }
 

@@ -1,27 +1,18 @@
 #include "harness/run/op_nodes.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
+
+#include "harness/core/node_numbering.hpp"
 
 namespace faultline {
 namespace {
 
 bool is_of_name(char c) {
   return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-';
-}
-
-// "n3": 2. Nothing: it is no node's name.
-std::optional<NodeId> node_of(std::string_view name) {
-  if (!name.starts_with('n')) return std::nullopt;
-  NodeId number = 0;
-  const char* end = name.data() + name.size();
-  const auto read = std::from_chars(name.data() + 1, end, number);
-  if (read.ec != std::errc() || read.ptr != end || number < 1) return std::nullopt;
-  return number - 1;
 }
 
 // Calls visit(piece) for the names in a text, and for what is between them.
@@ -43,7 +34,7 @@ void for_each_node(const Value& value, const Visit& visit) {
   }
   if (!value.is_text()) return;
   for_each_piece(value.text(), [&visit](std::string_view piece) {
-    if (const auto node = node_of(piece)) visit(*node);
+    if (const auto node = node_named(piece)) visit(*node);
   });
 }
 
@@ -52,7 +43,7 @@ std::optional<std::string> renamed_word(std::string_view word, const Renaming& r
   std::string text;
   bool whole = true;
   for_each_piece(word, [&](std::string_view piece) {
-    const auto node = node_of(piece);
+    const auto node = node_named(piece);
     const auto other = node ? renaming(*node) : std::nullopt;
     whole = whole && (!node || other);
     text += other ? node_name(*other) : std::string(piece);

@@ -53,6 +53,7 @@ void for_each_field(Visit visit) {
   visit("branches", "--branches", &TestPlan::branches);
   visit("start-seed", "--start-seed", &TestPlan::start_seed);
   visit("reseeds", "--reseed", &TestPlan::reseeds);
+  visit("lost-messages", "--lose", &TestPlan::lost_messages);
   visit("preferred", "--prefer", &TestPlan::preferred);
   visit("fail-fast", "--no-fail-fast", &TestPlan::fail_fast);
   visit("all-lead", "--all-lead", &TestPlan::all_lead);
@@ -79,7 +80,7 @@ std::string argument(const std::string& text) {
 std::string argument(const std::vector<std::string>& list) {
   return list.empty() ? "none" : fmt::format("{}", fmt::join(list, ","));
 }
-template <class Turn>  // a Branch or a Reseed
+template <class Turn>  // a Branch, a Reseed or a LostMessage
 std::string argument(const std::vector<Turn>& turns) {
   std::vector<std::string> texts;
   texts.reserve(turns.size());
@@ -141,15 +142,25 @@ std::string read(const nlohmann::ordered_json& json, std::vector<Branch>& branch
   return {};
 }
 
-std::string read(const nlohmann::ordered_json& json, std::vector<Reseed>& reseeds) {
+template <class Turn>
+std::string read_turns(const nlohmann::ordered_json& json, std::vector<Turn>& turns,
+                       Result<Turn> (*parse)(std::string_view)) {
   std::vector<std::string> texts;
   if (std::string expected = read(json, texts); !expected.empty()) return expected;
   for (const std::string& text : texts) {
-    const auto reseed = parse_reseed(text);
-    if (!reseed) return "has a wrong entry: " + reseed.error().message;
-    reseeds.push_back(*reseed);
+    const auto turn = parse(text);
+    if (!turn) return "has a wrong entry: " + turn.error().message;
+    turns.push_back(*turn);
   }
   return {};
+}
+
+std::string read(const nlohmann::ordered_json& json, std::vector<Reseed>& reseeds) {
+  return read_turns(json, reseeds, parse_reseed);
+}
+
+std::string read(const nlohmann::ordered_json& json, std::vector<LostMessage>& messages) {
+  return read_turns(json, messages, parse_lost_message);
 }
 
 std::string read(const nlohmann::ordered_json& json, bool& flag) {
@@ -192,6 +203,9 @@ static void to_json(nlohmann::ordered_json& json, const Branch& branch) {
 }
 static void to_json(nlohmann::ordered_json& json, const Reseed& reseed) {
   json = to_string(reseed);
+}
+static void to_json(nlohmann::ordered_json& json, const LostMessage& message) {
+  json = to_string(message);
 }
 
 TestPlan plan_of_start(TestPlan plan) {
@@ -240,7 +254,7 @@ nlohmann::ordered_json to_json(const TestPlan& plan) {
 
 bool is_optional_field(std::string_view name) {
   return name == "versions" || name == "data" || name == "keep-data" || name == "preferred" ||
-         name == "start-seed" || name == "reseeds";
+         name == "start-seed" || name == "reseeds" || name == "lost-messages";
 }
 
 Result<TestPlan> plan_from_json(const nlohmann::ordered_json& json) {

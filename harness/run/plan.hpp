@@ -66,6 +66,7 @@ struct TestPlan {
   // The cluster starts as it does with this seed, so that many runs can share one start.
   std::optional<std::uint64_t> start_seed = {};
   std::vector<Reseed> reseeds = {};
+  std::vector<LostMessage> lost_messages = {};
 
   bool is_in_virtual_time() const;                              // see environment_traits.hpp
   std::string name() const { return target + "-" + workload; }  // of the folder under results/

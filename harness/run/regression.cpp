@@ -49,6 +49,7 @@ void delay(ScheduledPhase& phase, Duration by) {
 void forget_other_seeds(TestPlan& plan) {
   plan.start_seed.reset();
   plan.reseeds.clear();
+  plan.lost_messages.clear();
 }
 
 }  // namespace

@@ -1,13 +1,20 @@
 # What `faultline test` needs in the simulator is built first: see harness/cli/CMakeLists.txt.
 faultline_library(faultline_session COLD SOURCES
+  bug_matches.cpp
   checkpoints.cpp
+  event_log.cpp
+  events/log_lines.cpp
+  events/trace_messages.cpp
   facts/drawable_history.cpp
   facts/old_results.cpp
   facts/readable_facts.cpp
   facts/run_diagram.cpp
+  facts/run_cause.cpp
   facts/run_facts.cpp
+  facts/run_focus.cpp
   facts/run_report.cpp
   full_paths.cpp
+  halt.cpp
   interruption.cpp
   judge.cpp
   client_nodes.cpp
@@ -44,8 +51,22 @@ faultline_library(faultline_recordings COLD SOURCES
   shrink_beginnings.cpp
   shrink_oracle.cpp
   shrink_search.cpp
+  traced_run.cpp
   virtual_stop.cpp
   worker_pool.cpp
   ${virtual}
-  LINK faultline_session faultline_import faultline_environments
+  LINK faultline_session faultline_full_registry faultline_import faultline_environments
     $<TARGET_NAME_IF_EXISTS:faultline_virtual>)
+
+faultline_library(faultline_explain COLD SOURCES
+  explain/cast.cpp
+  explain/causes.cpp
+  explain/curve_search.cpp
+  explain/explain.cpp
+  explain/laboratory.cpp
+  explain/odds.cpp
+  explain/original.cpp
+  explain/passing_run.cpp
+  explain/rarity.cpp
+  explain/story.cpp
+  LINK faultline_recordings)

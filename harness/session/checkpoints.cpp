@@ -37,6 +37,7 @@ TestPlan deciding_the_start(const TestPlan& whole) {
   plan.preferred.clear();
   plan.branches.clear();
   plan.reseeds.clear();
+  plan.lost_messages.clear();
   return plan;
 }
 
@@ -105,6 +106,7 @@ std::string key_of_past(const TestPlan& plan, const Schedule* schedule, Time mom
   if (schedule != nullptr && schedule->main.end <= moment) return {};
   TestPlan past = plan;
   std::erase_if(past.reseeds, [moment](const Reseed& one) { return one.time > moment; });
+  std::erase_if(past.lost_messages, [moment](const LostMessage& one) { return one.time > moment; });
   if (past.start_seed == past.seed) past.start_seed.reset();
   std::string text = to_json(past).dump();
   if (schedule != nullptr) {

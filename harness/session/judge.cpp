@@ -8,8 +8,11 @@
 
 #include "checkers/labels.hpp"
 #include "harness/core/tools/own_command.hpp"
+#include "harness/core/tools/utf8.hpp"
 #include "harness/registry/registry.hpp"
 #include "harness/report/results.hpp"
+#include "harness/run/environment_traits.hpp"
+#include "harness/run/node_naming.hpp"
 #include "harness/session/client_nodes.hpp"
 #include "harness/session/facts/readable_facts.hpp"
 #include "harness/session/facts/run_facts.hpp"
@@ -99,6 +102,19 @@ std::string verdict_line(Verdict verdict, const std::string& reason) {
 
 namespace {
 
+// A run that repeats exactly can be looked into, and tried in other ways.
+void print_next_steps(const Report& report, const TestPlan& plan, const RunDirectory& run) {
+  if (!plan.is_in_virtual_time()) return;
+  const std::string place = shell_word(run.path().string());
+  const Time at = report.findings.empty() ? 0 : report.findings.front().time.value_or(0);
+  if (at > 0 && traits_of(plan.environment).emulates_kernel) {
+    const double seconds = to_seconds(at - at % kMicrosecond);
+    fmt::print("  debug    {}\n",
+               own_command(fmt::format("replay {} --stop-at {:.6f}", place, seconds)));
+  }
+  fmt::print("  explain  {}\n", own_command("explain " + place));
+}
+
 // `arguments` of the program, which keeps its runs where `run` is.
 std::string command_beside(const std::string& arguments, const RunDirectory& run) {
   const std::string root = run.path().parent_path().parent_path().string();
@@ -138,6 +154,7 @@ void save_report(const Judgement& judgement, const TestPlan& plan, const RunDire
 
 Result<Judgement> judge(const TestPlan& plan, const RunDirectory& run, RecordedHistory history,
                         const Watch& watch) {
+  name_nodes_as_in(plan);
   const Labels labels{.nodes = nodes_with_clients(plan, run)};
   auto checked =
       check_run(plan, history.ops, &run, {watch.should_stop, watch.progress, &labels}, Notes::all);
@@ -148,7 +165,13 @@ Result<Judgement> judge(const TestPlan& plan, const RunDirectory& run, RecordedH
   std::ranges::move(checked->notes, std::back_inserter(judgement.notes));
   judgement.report = std::move(checked->report);
   judgement.last_strikes = last_strikes(history.ops, judgement.report);
-  add_to_evidence(judgement.last_strikes, judgement.report);
+  add_to_evidence("faults", last_faults(history.ops, judgement.report), judgement.report);
+  add_to_evidence("faults at points", judgement.last_strikes, judgement.report);
+  if (auto bugs = match_known_bugs(plan, target_version(run), history.ops, judgement.report)) {
+    judgement.known_bugs = std::move(*bugs);
+  } else {
+    judgement.notes.push_back(bugs.error().message);
+  }
   judgement.idle_faults = std::move(checked->idle_faults);
   judgement.proved = std::any_of(judgement.report.parts.begin(), judgement.report.parts.end(),
                                  [&](const Report& part) {
@@ -196,6 +219,7 @@ Json results_json(const Judgement& judgement, const TestPlan& plan, const RunDir
   if (const RunFailures failures = failures_of(plan, judgement.report); !failures.all.empty()) {
     json["failures"] = failures.former_lines();
   }
+  for (const BugMatch& bug : judgement.known_bugs) json["known_bugs"].push_back(to_json(bug));
   json["notes"] = judgement.notes;
   json["repeat"] = repeat_command(plan, run);
   json["checks"] = to_json(judgement.report).value("parts", Json::array());
@@ -230,6 +254,12 @@ void print_judgement(const Judgement& judgement, const TestPlan& plan, const Run
   }
   const std::string why = report.verdict == Verdict::invalid ? caution(plan) : "";
   if (!why.empty()) fmt::print("  {}\n", why);
+  for (const BugMatch& bug : judgement.known_bugs) {
+    const bool is_other = report.findings.empty() || bug.kind != report.findings.front().kind;
+    fmt::print("  bug      {}{}\n           {}{}\n",
+               is_other ? fmt::format("the finding {} ", bug.kind) : "", bug.headline(),
+               bug.versions(), bug.link.empty() ? "" : " " + printable(bug.link));
+  }
   fmt::print("  history  {}\n", run.file(kHistoryFile).string());
   if (judgement.unsaved.empty()) {
     fmt::print("  results  {}\n", run.file(kResultsFile).string());
@@ -241,6 +271,7 @@ void print_judgement(const Judgement& judgement, const TestPlan& plan, const Run
   fmt::print("  repeat   {}\n", repeat_command(plan, run));
   if (judgement.proved)
     fmt::print("  verify   {}\n", own_command("verify " + shell_word(run.path().string())));
+  if (report.verdict == Verdict::invalid) print_next_steps(report, plan, run);
 }
 
 }  // namespace faultline

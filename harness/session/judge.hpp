@@ -11,6 +11,7 @@
 #include "harness/core/checker.hpp"
 #include "harness/report/results.hpp"
 #include "harness/run/plan.hpp"
+#include "harness/session/bug_matches.hpp"
 #include "harness/session/performance.hpp"
 #include "harness/store/recorded_history.hpp"
 #include "harness/store/run_directory.hpp"
@@ -28,6 +29,7 @@ struct Judgement {
   std::map<std::string, std::int64_t> idle_faults;  // that did nothing, by kind
   bool proved = false;  // there is evidence for the verdict
   std::string unsaved;  // why the results could not be written; empty if they were
+  std::vector<BugMatch> known_bugs;  // of the target, that its findings fit
   Performance performance;
   std::vector<RequirementResult> requirements;  // those of the plan
 

@@ -112,7 +112,7 @@ Task<> pack_data(Environment& environment, NodeId node, fs::path archive) {
   const Time deadline = clock.now() + kArchiveTimeout;
   ProgramStart tar;
   tar.host = node;
-  tar.argv = {"tar", "--exclude=./.assertions.*", "-czf", "-", "."};
+  tar.argv = {"tar", "--exclude=./.assertions.*", "--exclude=./sdk.jsonl", "-czf", "-", "."};
   const auto program = require(environment.powers().programs->start(tar));
   program->close_input();
   const std::string unfinished = archive.string() + ".part";

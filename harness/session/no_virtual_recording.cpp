@@ -15,6 +15,10 @@ std::string missing_features(const RunDirectory& /*run*/) {
   return {};
 }
 
+std::string why_unrepeatable(const RunDirectory& /*run*/) {
+  return {};
+}
+
 local::Finding look_at_virtual_time() {
   return {"virtual time", false, kWhyNot, "use --env local", false};
 }

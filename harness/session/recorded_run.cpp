@@ -11,6 +11,7 @@
 #include "harness/core/tools/utf8.hpp"
 #include "harness/import/history_reader.hpp"
 #include "harness/registry/registry.hpp"
+#include "harness/run/node_naming.hpp"
 #include "harness/session/full_paths.hpp"
 #include "harness/store/source.hpp"
 
@@ -42,6 +43,7 @@ RecordedRun open_recorded(const std::string& command, const std::string& results
   if (!plan) {
     throw UsageError(fmt::format("{}: {}", run.file(kTestFile).string(), plan.error().message));
   }
+  name_nodes_as_in(*plan);
   // From another directory than that of the run its paths lead nowhere.
   const TestPlan as_written = *plan;
   use_full_paths(stored, *plan);

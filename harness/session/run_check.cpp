@@ -4,6 +4,9 @@
 #include <system_error>
 
 #include "harness/registry/registry.hpp"
+#include "harness/run/node_naming.hpp"
+#include "harness/session/events/log_lines.hpp"
+#include "harness/session/halt.hpp"
 #include "harness/session/kept_data.hpp"
 #include "harness/session/schedule_file.hpp"
 #include "harness/session/stored_target.hpp"
@@ -17,7 +20,11 @@ void add_stored_run(const RunDirectory& run, CheckedRun& checked) {
   checked.directory = run.path();
   checked.has_schedule = std::filesystem::exists(run.file(kScheduleFile), ignored);
   if (!checked.has_programs()) return;
+  if (const auto halt = stored_halt(run)) checked.why_halted = halt->reason;
   checked.check_earlier_data = [&] { return check_earlier_data(checked.plan, run, checked.watch); };
+  checked.time_of_line = [&](const std::string& node, std::size_t line) {
+    return time_of_log_line(run, node + ".log", line);
+  };
   if (const auto file = target_file_of(run)) {
     checked.rules = rules_in(*file);
     return;
@@ -36,6 +43,7 @@ void add_stored_run(const RunDirectory& run, CheckedRun& checked) {
 
 Result<RunVerdict> check_run(const TestPlan& plan, const History& history, const RunDirectory* run,
                              const Watch& watch, Notes notes) {
+  name_nodes_as_in(plan);
   const auto workload = checker_of(plan);
   if (!workload) return workload.error();
   CheckedRun checked{.plan = plan, .history = history, .workload = workload->get(), .watch = watch};

@@ -30,6 +30,17 @@ std::string text_of(const Value& value) {
   return text;
 }
 
+std::string text_of_mark(const Op& op) {
+  std::string what =
+      op.f == f::kLeader ? printable(LeaderMark::of(op.value).text()) : text_of(op.value);
+  if (const auto down = DownMark::of(op)) what = printable(down->node);
+  if (const auto term = FallenTermMark::of(op)) {
+    what = fmt::format("{}, from {} to {}", printable(term->node), term->from, term->to);
+  }
+  if (!op.error.empty()) what += (what.empty() ? "" : ": ") + printable(op.error.name());
+  return what;
+}
+
 // A strike begins with its completion: until then the nemesis has only waited for the point.
 RunPage::Fault band_of(const Strike& strike, Time at, Time healed) {
   const Time end = strikes_node(strike.fault.effect) ? healed : at + strike.delay;
@@ -101,6 +112,14 @@ struct Going {
 
 }  // namespace
 
+std::string nemesis_text(const Op& op) {
+  if (const auto strike = Strike::of(op)) return printable(strike->sentence());
+  if (const auto lost = LostWritesMark::of(op)) return printable(lost->text());
+  if (auto links = told_by_links(op)) return *links;
+  const std::string what = text_of_mark(op);
+  return printable(op.f.name()) + (what.empty() ? "" : " ") + what;
+}
+
 std::vector<RunPage::Fault> faults_of(const History& history) {
   const std::vector<FaultPeriod> periods = fault_periods(history);
   auto period = periods.begin();
@@ -140,14 +159,7 @@ std::vector<RunPage::Mark> marks_of(const History& history) {
     // There may be a mark of starvation each second, and clients that were late because of it say
     // so themselves. Lost writes are shown with their fault.
     if (op.f == kStarved || op.f == kLostWrites) continue;
-    std::string what =
-        op.f == f::kLeader ? printable(LeaderMark::of(op.value).text()) : text_of(op.value);
-    if (const auto down = DownMark::of(op)) what = printable(down->node);
-    if (const auto term = FallenTermMark::of(op)) {
-      what = fmt::format("{}, from {} to {}", printable(term->node), term->from, term->to);
-    }
-    if (!op.error.empty()) what += (what.empty() ? "" : ": ") + printable(op.error.name());
-    marks.push_back({op.time, op.f.name(), std::move(what)});
+    marks.push_back({op.time, op.f.name(), text_of_mark(op)});
   }
   return marks;
 }

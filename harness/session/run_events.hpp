@@ -10,6 +10,9 @@
 
 namespace faultline {
 
+// Returns a fault, a cure or a mark in words, given its completion: "kill n1", "leader n2, term 3".
+std::string nemesis_text(const Op& op);
+
 // In the order in which they began. What is over at once (a restart) ends when it begins.
 std::vector<RunPage::Fault> faults_of(const History& history);
 std::vector<Cure> cures_of(const History& history);

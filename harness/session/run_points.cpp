@@ -1,4 +1,6 @@
 #include "harness/session/run_points.hpp"
+#include "checkers/kinds.hpp"
+#include "checkers/linearizability/faults_until.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -69,18 +71,39 @@ std::vector<std::string> last_strikes(const History& history, const Report& repo
   return shown;
 }
 
-void add_to_evidence(const std::vector<std::string>& strikes, Report& report) {
+std::vector<std::string> last_faults(const History& history, const Report& report) {
+  constexpr std::size_t kMaxFaults = 8;
+  std::vector<std::string> lines;
+  if (report.verdict != Verdict::invalid || report.findings.empty() || history.empty())
+    return lines;
+  const Finding& finding = report.findings.front();
+  const bool is_drawn = std::ranges::any_of(finding.events, [&](std::size_t event) {
+    return event < history.size() && !history[event].is_nemesis();
+  });
+  if (is_drawn && std::ranges::count(kinds::kOfCheckers, finding.kind) > 0) return lines;
+  const Time end = time_of_finding(finding, history);
+  for (const CounterexampleView::Fault& fault : faults_until(history, history.size() - 1)) {
+    const bool is_at_point = !fault.node.empty() || history[fault.position].f == kRecover;
+    if (fault.at > end || fault.is_mark || is_at_point) continue;
+    lines.push_back(fmt::format("{:.3f} s  {}{}", to_seconds(fault.at), fault.text,
+                                fault.lost.empty() ? "" : " (" + fault.lost + ")"));
+  }
+  if (lines.size() > kMaxFaults) lines.erase(lines.begin(), lines.end() - kMaxFaults);
+  return lines;
+}
+
+void add_to_evidence(std::string_view what, const std::vector<std::string>& lines, Report& report) {
   const std::string shown = brief_evidence(report);
   const auto is_shown = [&shown](const std::string& line) {
     return shown.find(line) != std::string::npos;
   };
   const auto part = std::ranges::find(report.parts.rbegin(), report.parts.rend(), Verdict::invalid,
                                       &Report::verdict);
-  if (part == report.parts.rend() || std::ranges::all_of(strikes, is_shown)) return;
+  if (part == report.parts.rend() || std::ranges::all_of(lines, is_shown)) return;
   const bool needs_gap = !shown.empty() && !shown.ends_with("\n\n");
   part->text.insert(without_details(part->text).size(),
-                    fmt::format("{}The last faults at points before the violation:\n\n  {}\n",
-                                needs_gap ? "\n" : "", fmt::join(strikes, "\n  ")));
+                    fmt::format("{}The last {} before the violation:\n\n  {}\n",
+                                needs_gap ? "\n" : "", what, fmt::join(lines, "\n  ")));
 }
 
 }  // namespace faultline

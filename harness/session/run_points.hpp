@@ -1,8 +1,9 @@
-// Says what a run did at points: which of them it reached, and which strikes came before its
+// Says what a run did at points: which of them it reached, and which faults came before its
 // violation. Nothing here changes a verdict.
 #pragma once
 
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "harness/core/checker.hpp"
@@ -19,7 +20,12 @@ PointCoverage stored_points(const RunDirectory& run);
 // "12.301 s  n2 was killed before it renamed `snapshot.new`".
 std::vector<std::string> last_strikes(const History& history, const Report& report);
 
-// Adds those lines to the evidence of the last check that is invalid, unless it has them all.
-void add_to_evidence(const std::vector<std::string>& strikes, Report& report);
+// Returns the last few other faults in the same way, unless a checker has drawn the violation with
+// its faults.
+std::vector<std::string> last_faults(const History& history, const Report& report);
+
+// Adds such lines to the evidence of the last check that is invalid, unless it has them all. `what`
+// names them in their heading.
+void add_to_evidence(std::string_view what, const std::vector<std::string>& lines, Report& report);
 
 }  // namespace faultline

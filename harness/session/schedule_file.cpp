@@ -251,8 +251,8 @@ std::string fault_of(const Op& op, const Known& known) {
   if (!op.is_nemesis()) return fault_of_call(op, known.parts.workload->object());
   for (const NodeId node : nodes_named(op)) {
     if (node < known.nodes) continue;
-    return fmt::format("expected nodes that the plan has, n1 to n{}; found {}", known.nodes,
-                       node_name(node));
+    return fmt::format("expected nodes that the plan has, {} to {}; found {}", node_name(0),
+                       node_name(known.nodes - 1), node_name(node));
   }
   const std::string objection = known.parts.nemesis->objection(op);
   return objection.empty() ? "" : fmt::format("{} cannot be done: {}", op.f.name(), objection);

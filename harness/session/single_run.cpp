@@ -18,9 +18,12 @@
 #include "harness/registry/registry.hpp"
 #include "harness/registry/upgrade_plans.hpp"
 #include "harness/run/environment_traits.hpp"
+#include "harness/run/node_naming.hpp"
 #include "harness/run/point_memory.hpp"
 #include "harness/session/checkpoints.hpp"
+#include "harness/session/explaining_nemesis.hpp"
 #include "harness/session/full_paths.hpp"
+#include "harness/session/halt.hpp"
 #include "harness/session/interruption.hpp"
 #include "harness/session/kept_data.hpp"
 #include "harness/session/recorded_run.hpp"
@@ -78,34 +81,6 @@ class LookOut {
   Time settled_ = 0;
 };
 
-// Turns an error of the nemesis into one that names the operation of the schedule, which may have
-// been written by hand.
-class Explaining final : public Nemesis {
- public:
-  explicit Explaining(std::unique_ptr<Nemesis> nemesis) : nemesis_(std::move(nemesis)) {}
-
-  std::vector<Symbol> functions() const override { return nemesis_->functions(); }
-  std::string objection(const Op& op) const override { return nemesis_->objection(op); }
-  std::optional<Op> propose(Rng& rng) const override { return nemesis_->propose(rng); }
-  std::vector<Op> healing() const override { return nemesis_->healing(); }
-
-  Task<Op> invoke(Op op) override {
-    std::string reason;
-    try {
-      Op done = co_await nemesis_->invoke(op);
-      co_return done;
-    } catch (const EnvironmentLost&) {
-      throw;
-    } catch (const std::exception& e) {
-      reason = e.what();
-    }
-    throw UsageError(fmt::format("schedule: [{}] cannot be done: {}", to_string(op), reason));
-  }
-
- private:
-  std::unique_ptr<Nemesis> nemesis_;
-};
-
 // A test with its parts. In virtual time it may become another one at a checkpoint.
 struct AssembledTest {
   AssembledTest(TestPlan its_plan, const Schedule* its_schedule)
@@ -125,7 +100,8 @@ struct AssembledTest {
   }
 
   void explain_nemesis() {
-    if (schedule != nullptr) parts.nemesis = std::make_unique<Explaining>(std::move(parts.nemesis));
+    if (schedule != nullptr)
+      parts.nemesis = std::make_unique<ExplainingNemesis>(std::move(parts.nemesis));
   }
 
   TestPlan plan;
@@ -183,8 +159,15 @@ Tally record_run(const TestPlan& plan, const Schedule* schedule, const RunDirect
   Journal journal = require(Journal::create(run.file(kHistoryFile)));
   require(parts.environment->prepare(run.path().string()));
   std::optional<JournalFlusher> flusher;
-  if (traits_of(plan.environment).runs_programs)
-    flusher.emplace(parts.environment->clock(), journal);
+  std::optional<FlushOnHalt> last_flush;
+  const EnvironmentTraits traits = traits_of(plan.environment);
+  if (traits.runs_programs) flusher.emplace(parts.environment->clock(), journal);
+  if (traits.emulates_kernel) last_flush.emplace(journal);
+  // Elsewhere a fault would outlast the run, so it is healed however long that takes.
+  if (!traits.has_virtual_time && !traits.is_remote && !traits.has_own_nodes) {
+    watch_signals();
+    halt_after_interruption(parts.environment->clock());
+  }
   RunProgress progress;
   const auto keep_what_there_is = [&] {
     require(journal.flush());
@@ -199,6 +182,8 @@ Tally record_run(const TestPlan& plan, const Schedule* schedule, const RunDirect
     if (!done) throw SystemError(with_place_of_logs(done.error().message, run));
     if (done->runs > 0) require(run.write_json(kPointsFile, to_json(*done)));
     if (!done->arrivals.empty()) require(run.write_text(kArrivalsFile, arrivals_text(*done)));
+  } catch (const Halted&) {
+    store_halt(run, Halt::by_interruption());
   } catch (...) {
     keep_what_there_is();
     throw;
@@ -229,11 +214,13 @@ class Follower {
   void look() {
     const auto now = std::chrono::steady_clock::now();
     if (now < next_) return;
-    next_ = now + std::chrono::seconds(1);
     try {
       take();
     } catch (const SystemError&) {  // there is nothing whole yet
     }
+    // Each look reads the whole history, and all of them may take a hundredth of the time.
+    const auto took = std::chrono::steady_clock::now() - now;
+    next_ = now + std::max<std::chrono::nanoseconds>(std::chrono::seconds(1), 100 * took);
   }
   const Tally& end() {
     take();
@@ -283,6 +270,7 @@ std::string folder_name(TestPlan plan) {
 
 // Its directory, with what is to be run.
 RunDirectory begin_run(const TestPlan& plan, const std::string& results, const Schedule* schedule) {
+  name_nodes_as_in(plan);
   const std::string versions = require<UsageError>(prepare_versions(plan));
   const auto earlier = plan.data.empty() ? std::nullopt : std::optional(run_with_data(plan));
   RunDirectory run =
@@ -336,6 +324,13 @@ StoredRun run_stored(const TestPlan& plan, const std::string& results, const Sch
   progress.clear();
   const std::chrono::duration<double> wall = std::chrono::steady_clock::now() - begin;
   return {std::move(run), std::move(judgement), tally, wall.count()};
+}
+
+RunDirectory record_stored(const TestPlan& plan, const std::string& results,
+                           const Schedule* schedule) {
+  RunDirectory run = begin_run(plan, results, schedule);
+  record(plan, schedule, run);
+  return run;
 }
 
 StoredRun confirm_from_start(const TestPlan& plan, const std::string& results,

@@ -31,6 +31,10 @@ struct StoredRun {
 StoredRun run_stored(const TestPlan& plan, const std::string& results,
                      const Schedule* schedule = nullptr);
 
+// Like run_stored(), but the history is not judged.
+RunDirectory record_stored(const TestPlan& plan, const std::string& results,
+                           const Schedule* schedule = nullptr);
+
 // Like run_stored(), but a run for which the machine was too busy is done once more, and the first
 // one stays where it is. A violation in a run with checkpoints is confirmed without them.
 StoredRun run_patiently(const TestPlan& plan, const std::string& results,

@@ -1,10 +1,12 @@
 #include "harness/session/virtual_recording.hpp"
 
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <boost/algorithm/string/replace.hpp>
 #include <cmath>
+#include <csignal>
 #include <cstdio>
 #include <cstdlib>
 #include <memory>
@@ -14,9 +16,12 @@
 
 #include "harness/core/errors.hpp"
 #include "harness/core/point.hpp"
+#include "harness/core/tools/utf8.hpp"
 #include "harness/environments/virtual/virtual_environment.hpp"
 #include "harness/environments/virtual/virtual_run.hpp"
+#include "harness/registry/target_access.hpp"
 #include "harness/session/checkpoints.hpp"
+#include "harness/session/halt.hpp"
 #include "harness/session/installed_before.hpp"
 #include "harness/session/interruption.hpp"
 #include "harness/session/recorded_run.hpp"
@@ -29,6 +34,7 @@ namespace {
 
 // In the run's directory: how the virtual world went.
 constexpr const char* kVirtualFile = "virtual.json";
+constexpr const char* kWhyForced = "why_forced";
 
 std::unique_ptr<Environment> make_virtual(const TestPlan& plan) {
   return std::make_unique<virtual_time::VirtualEnvironment>(plan.nodes, plan.seed);
@@ -50,16 +56,23 @@ bool breaks_disks(const TestPlan& plan) {
   });
 }
 
-void print_notes(const virtual_time::VirtualEnd& end) {
-  if (end.forced > 0) {
-    fmt::print(
-        stderr,
-        "note: threads that went on for seconds without a system call were interrupted {} times by "
-        "the real clock: the same seed may give another run\n",
-        end.forced);
-  }
-  const std::string slowness = virtual_time::explain_slowness(end);
-  if (!slowness.empty()) fmt::print(stderr, "note: {}\n", slowness);
+void print_note(const std::string& note) {
+  const bool clears_progress = ::isatty(STDERR_FILENO) != 0;
+  if (!note.empty()) fmt::print(stderr, "{}note: {}\n", clears_progress ? "\r\x1b[K" : "", note);
+}
+
+// Returns whether the run was halted. Until the target is up, SIGTERM ends the controller at once.
+bool keep_end(const virtual_time::VirtualEnd& end, const RunDirectory& run) {
+  Json told{{"fingerprint", end.fingerprint},
+            {"stops", end.stops},
+            {"forced", end.forced},
+            {"processor", features()},
+            {"refused", end.refusals}};
+  if (!end.why_forced.empty()) told[kWhyForced] = end.why_forced;
+  require(run.write_json(kVirtualFile, told));
+  if (!end.is_halted && (!interrupted() || end.status != 128 + SIGTERM)) return false;
+  store_halt(run, end.stall.empty() ? Halt::by_interruption() : Halt{end.stall});
+  return true;
 }
 
 virtual_time::Sharing sharing_of(const TestPlan& plan, const std::string& directory) {
@@ -98,9 +111,12 @@ Result<void> record_virtually(const TestPlan& plan, const std::string& directory
             was_stopped = true;
             show_standstill(directory, guardian);
           },
+      .note = print_note,
       .directory = directory,
       .arguments = {"record", virtual_time::kRunDirectory},
-      .sharing = sharing_of(plan, directory)};
+      .sharing = sharing_of(plan, directory),
+      .folders = host_folders_of(plan),
+      .history = std::string(kHistoryFile)};
   const auto ended = run_in_virtual_time(run, [&] {
     look();
     return interrupted();
@@ -110,14 +126,8 @@ Result<void> record_virtually(const TestPlan& plan, const std::string& directory
     fmt::print(stderr, "note: the run ended before {} s, and was not stopped\n",
                to_seconds(virtual_stop()));
   }
-  const Json told{{"fingerprint", ended->fingerprint},
-                  {"stops", ended->stops},
-                  {"forced", ended->forced},
-                  {"processor", features()},
-                  {"refused", ended->refusals}};
-  const RunDirectory stored = require(RunDirectory::open("", directory));
-  require(stored.write_json(kVirtualFile, told));
-  print_notes(*ended);
+  if (keep_end(*ended, require(RunDirectory::open("", directory)))) return {};
+  print_note(virtual_time::explain_slowness(*ended));
   if (ended->status == 0) return {};
   std::string why = ended->said.empty() ? fmt::format("the controller ended with {}", ended->status)
                                         : ended->said;
@@ -159,6 +169,14 @@ std::string missing_features(const RunDirectory& run) {
       missing += (missing.empty() ? "" : ", ") + name;
   }
   return missing;
+}
+
+std::string why_unrepeatable(const RunDirectory& run) {
+  const auto told = run.read_json(kVirtualFile);
+  if (!told || !told->is_object() || told->value("forced", Json(0)) == 0) return {};
+  const Json why = told->value(kWhyForced, Json());
+  return why.is_string() ? printable(why.get<std::string>())
+                         : "a thread was interrupted by the real clock";
 }
 
 local::Finding look_at_virtual_time() {

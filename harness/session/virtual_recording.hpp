@@ -19,4 +19,7 @@ local::Finding look_at_virtual_time();
 // if such a run depends on them.
 std::string missing_features(const RunDirectory& run);
 
+// Returns why the seed of the stored run may give another run, or an empty text.
+std::string why_unrepeatable(const RunDirectory& run);
+
 }  // namespace faultline

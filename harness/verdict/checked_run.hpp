@@ -42,7 +42,10 @@ struct CheckedRun {
   // These make the checks that only the session can. Null: there are none.
   std::function<std::vector<Report>()> check_target = nullptr;
   std::function<std::optional<Report>()> check_earlier_data = nullptr;
+  // Returns when a node printed the line of its log with that number, if that is known.
+  std::function<std::optional<Time>(const std::string& node, std::size_t)> time_of_line = nullptr;
   Watch watch = {};
+  std::string why_halted = {};  // why the history breaks off, if that is known
 
   bool has_programs() const { return traits_of(plan.environment).runs_programs; }
   std::string log_of(const std::string& node) const {

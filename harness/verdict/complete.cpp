@@ -38,9 +38,10 @@ std::string did_not_lead(const History& history) {
                      printable(node), printable(why));
 }
 
-std::optional<Doubt> why_incomplete(const History& history) {
+std::optional<Doubt> why_incomplete(const History& history, const std::string& why_halted) {
   const bool whole = !history.empty() && history.back().is_nemesis() &&
                      history.back().f == f::kFinished && history.back().type == OpType::info;
+  if (!whole && !why_halted.empty()) return Doubt{DoubtKind::incomplete, printable(why_halted)};
   if (!whole) {
     return Doubt{DoubtKind::incomplete,
                  fmt::format("the history breaks off after {:.3f} s",
@@ -67,8 +68,8 @@ std::optional<Doubt> why_incomplete(const History& history) {
 
 }  // namespace
 
-Report check_completeness(const History& history) {
-  const std::optional<Doubt> doubt = why_incomplete(history);
+Report check_completeness(const History& history, const std::string& why_halted) {
+  const std::optional<Doubt> doubt = why_incomplete(history, why_halted);
   return doubt ? conclude("complete", {}, {*doubt}) : conclude("complete", {});
 }
 

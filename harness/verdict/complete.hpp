@@ -3,13 +3,16 @@
 // to lead at the end (kHandOver) and did not. Pure functions.
 #pragma once
 
+#include <string>
+
 #include "harness/core/checker.hpp"
 
 namespace faultline {
 
 // The report is valid if the history ends with the controller's mark f::kFinished and all went as
-// planned before that. Otherwise it is unknown.
-Report check_completeness(const History& history);
+// planned before that. Otherwise it is unknown. `why_halted` is the reason if the history breaks
+// off.
+Report check_completeness(const History& history, const std::string& why_halted = "");
 
 // Returns why a fault could not be healed at the end of the run. It is empty if all were healed.
 Symbol error_of_healing(const History& history);

@@ -79,6 +79,12 @@ void add_checks_of_target(Checking& checking) {
                                     checking.parts[i].verdict == verdict);
   }
   for (Report& part : checking.run.check_target()) {
+    // A schedule has operations of its own, and often too few for each kind to succeed.
+    const bool wants_more = part.verdict == Verdict::unknown &&
+                            std::ranges::all_of(part.doubts, [](const Doubt& doubt) {
+                              return doubt.kind == DoubtKind::too_little_tested;
+                            });
+    if (wants_more && checking.run.has_schedule) continue;
     const bool is_suspect = part.verdict == Verdict::valid && !part.findings.empty();
     if (is_suspect && is_explained) {
       part.findings.clear();
@@ -100,7 +106,8 @@ struct RunCheck {
 // A cause that stands later knows more than one before it: a node that never comes back says more
 // than its crash, and a failed upgrade more than both.
 constexpr std::array kRunChecks{
-    RunCheck{CheckRole::symptom, [](Checking& c) { c.add(check_completeness(c.run.history)); }},
+    RunCheck{CheckRole::symptom,
+             [](Checking& c) { c.add(check_completeness(c.run.history, c.run.why_halted)); }},
     RunCheck{CheckRole::symptom,
              [](Checking& c) { c.add(check_safely(*make_stats(), c.run.history)); }},
     RunCheck{CheckRole::observation, add_workload},

@@ -57,6 +57,7 @@ std::string Tellings::requests() {
   std::string text;
   for (Watch& watch : watches_) {
     watch.is_created = false;
+    watch.may_begin_early = false;
     const std::string start =
         watch.from == 0 ? "" : fmt::format(R"(,"start_revision":"{}")", watch.last + 1);
     text += fmt::format(R"({{"create_request":{{{}{}{}}}}})", range_fields(store_, 0, kMaxKey),
@@ -80,13 +81,16 @@ bool Tellings::take(const json& result) {
     if (watch.from == 0) {
       watch.from = now + 1;
       watch.last = now;
+      watch.may_begin_early = true;
     }
     return true;
   }
   if (number == -1) {
     // It answers the question for progress: all that happened until now has been told.
     for (Watch& watch : watches_) {
-      if (watch.is_created && !watch.is_canceled) watch.last = std::max(watch.last, now);
+      if (!watch.is_created || watch.is_canceled) continue;
+      watch.last = std::max(watch.last, now);
+      watch.may_begin_early = false;
     }
     return true;
   }
@@ -105,6 +109,8 @@ void Tellings::take_events(const json& result, Watch& watch) const {
   for (const json& event : events) {
     Value told = event_in(event, store_, has_previous_);
     const std::int64_t revision = revision_of(told);
+    if (watch.may_begin_early && revision < watch.from) continue;
+    watch.may_begin_early = false;
     const std::int64_t before =
         watch.events.empty() ? watch.from : revision_of(watch.events.back());
     if (revision < before) watch.is_ordered = false;

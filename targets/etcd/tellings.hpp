@@ -49,6 +49,9 @@ class Tellings {
     std::int64_t from = 0;     // the first revision that is not told of yet; 0: not known
     std::int64_t last = 0;     // everything up to it has come
     Value::List events = {};   // that are not told of yet
+    // A watch from the present may get events that are not newer than its `created` answer, since
+    // etcd reads that revision after it has registered the watch. They are left out.
+    bool may_begin_early = false;
   };
 
   void take_events(const nlohmann::json& result, Watch& watch) const;

@@ -4,6 +4,7 @@
 #include <memory>
 #include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "harness/core/version_power.hpp"
@@ -24,5 +25,7 @@ Result<std::vector<EtcdVersion>> find_etcd_images(std::span<const std::string> w
 // Replaces nodes with `options.versions`. The environment must
 // launch programs; it and the options must outlive the result.
 std::unique_ptr<VersionPower> make_versions(Environment& environment, const EtcdOptions& options);
+
+extern const std::string_view kKnownBugs;  // the text of known-bugs.json
 
 }  // namespace faultline::etcd

@@ -17,6 +17,10 @@ namespace {
 
 using CommandRole = test_commands::Role;
 
+// Both streams go to the log. The trial of `doctor` has no faults, and no program that stops them.
+constexpr const char* kRunCommand =
+    R"([ ! -x "$1" ] || export ANTITHESIS_STOP_FAULTS="$1"; exec "$0" >&2)";
+
 class CommandClient final : public Client {
  public:
   CommandClient(Environment& environment, NodeId node, Process process,
@@ -66,12 +70,13 @@ class CommandClient final : public Client {
     co_return completion(op, OpType::ok);
   }
 
-  // Both of its streams go to the log.
   ProgramStart start_of(const std::string& name, Duration timeout) const {
     ProgramStart start;
-    start.argv = {"sh", "-c", R"(exec "$0" >&2)", runs_->folder + "/" + name};
+    const std::string directory = environment_.powers().launching->directory(kClients);
+    start.argv = {"sh", "-c", kRunCommand, runs_->folder + "/" + name,
+                  directory + "/" + test_commands::kStopFaults};
     start.environment = client_variables(environment_, node_, process_, runs_->workload, timeout);
-    start.environment.push_back(assertion_file_of_client(process_, runs_->starts++));
+    start.environment.push_back(assertion_file_of_client(directory, process_, runs_->starts++));
     start.log = "clients.log";
     start.label = fmt::format("{} {}", process_, name);
     return start;

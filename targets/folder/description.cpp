@@ -64,6 +64,15 @@ Timeouts read_timeouts(const Place& place, const DescriptionParts& parts) {
   return timeouts;
 }
 
+std::vector<Template> read_shared(const Place& place, const DescriptionParts& parts) {
+  std::vector<Template> folders;
+  for (const Place& folder : place.items(R"(a list of folders, such as ["{target}/out"])")) {
+    folders.push_back(
+        parts.text(folder, folder.text("the path of a folder").value_or(""), {"target"}));
+  }
+  return folders;
+}
+
 Members read_members(const Place& place, const DescriptionParts& parts) {
   const Names names = with(names_of_nodes(), {"member", "member_index", "member_address"});
   Members members;
@@ -126,6 +135,7 @@ TargetDescription read_target(const Place& all, const std::filesystem::path& fol
   DescriptionParts parts(folder, target.settings, install.has_value());
   read_lists(fields, parts, target);
   if (install) target.install = parts.command(*install, names_of_nodes());
+  if (const auto shared = fields.find("shared")) target.shared = read_shared(*shared, parts);
   if (const auto restart = fields.find("restart")) {
     target.restart = restart->flag().value_or(false);
   }

@@ -206,6 +206,7 @@ struct TargetDescription : NodeDescription {
   std::map<std::string, NodeList> lists;
   std::vector<Role> roles;  // There is at least one. Those with clients come first.
   Command install;
+  std::vector<Template> shared;  // folders of this machine that nodes and clients may change
   Settable<bool> sync;  // All disks are synced when the cluster is up.
   Timeouts timeouts;
   bool keeps_clients = false;  // A client's program lives on after an info.

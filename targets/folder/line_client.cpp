@@ -34,6 +34,7 @@ struct Conversation {
   std::unique_ptr<RunningProgram> program;
   asio::posix::stream_descriptor output;
   std::string unread;  // said already
+  bool is_in_banner = false;
   std::array<char, 1 << 16> buffer{};
   int answers = 0;         // that were taken as such
   Time begun = kNever;     // when it had read its first question
@@ -71,6 +72,20 @@ std::string describe(const RunningProgram::End& end) {
   return text;
 }
 
+// When the SDK of Antithesis for Python is imported, it prints a line with the path of its file,
+// and then an empty line. Neither is an answer.
+void drop_banner(Conversation& talk) {
+  std::string& text = talk.unread;
+  const std::size_t end = text.starts_with('{') ? std::string::npos : text.find('\n');
+  if (end != std::string::npos && text.rfind(kAssertionFilePrefix, end) != std::string::npos) {
+    text.erase(0, end + 1);
+    talk.is_in_banner = true;
+  }
+  if (!talk.is_in_banner || text.empty()) return;
+  if (text.starts_with('\n')) text.erase(0, 1);
+  talk.is_in_banner = false;
+}
+
 // Reads what is there by now. False: and then its output ended.
 bool take_unasked(Conversation& talk) {
   auto& buffer = talk.buffer;
@@ -79,6 +94,7 @@ bool take_unasked(Conversation& talk) {
          (size = ::read(talk.program->output(), buffer.data(), buffer.size())) > 0) {
     talk.unread.append(buffer.data(), static_cast<std::size_t>(size));
   }
+  drop_banner(talk);
   return size != 0;
 }
 
@@ -116,11 +132,12 @@ class LineClient final : public Client {
       : clock_(environment.clock()),
         programs_(*environment.powers().programs),
         options_(std::move(options)),
+        directory_(environment.powers().launching->directory(kClients)),
         process_(process) {
     start_.argv = options_.argv;
     start_.environment =
         client_variables(environment, node, process, options_.object, options_.timeout);
-    start_.environment.push_back(assertion_file_of_client(process, 0));
+    start_.environment.push_back(assertion_file_of_client(directory_, process, 0));
     start_.log = options_.log;
     start_.label = std::to_string(process);
   }
@@ -168,7 +185,7 @@ class LineClient final : public Client {
   // Empty, or why it cannot be started.
   Task<std::string> begin() {
     const asio::any_io_executor executor = co_await asio::this_coro::executor;
-    start_.environment.back() = assertion_file_of_client(process_, starts_++);
+    start_.environment.back() = assertion_file_of_client(directory_, process_, starts_++);
     auto program = programs_.start(start_);
     if (!program) co_return "the client cannot be started: " + program.error().message;
     talk_ = std::make_shared<Conversation>(std::move(*program), executor);
@@ -287,6 +304,7 @@ class LineClient final : public Client {
       if (end != std::string::npos) {
         Line line{talk.unread.substr(0, end), ""};
         talk.unread.erase(0, end + 1);
+        drop_banner(talk);
         co_return line;
       }
       if (talk.unread.size() >= kMostOfALine) {
@@ -298,6 +316,8 @@ class LineClient final : public Client {
       const std::size_t size =
           co_await talk.output.async_read_some(asio::buffer(talk.buffer), token);
       talk.unread.append(talk.buffer.data(), size);
+      if (!talk.unread.starts_with('{')) searched = 0;
+      drop_banner(talk);
       if (error == asio::error::operation_aborted) {
         // A busy machine does that, too.
         options_.first_answer->faults = 0;
@@ -330,6 +350,7 @@ class LineClient final : public Client {
   Clock& clock_;
   ProgramPower& programs_;
   LineClientOptions options_;  // without the functions that the system turned out to lack
+  const std::string directory_;  // of the clients
   const Process process_;
   ProgramStart start_;  // the last variable is that of the assertions
   int starts_ = 0;
@@ -345,6 +366,7 @@ std::vector<std::pair<std::string, std::string>> client_variables(Environment& e
                                                                   const std::string& object,
                                                                   Duration timeout) {
   return {{"PYTHONUNBUFFERED", "1"},
+          {kOutputDirectoryVariable, environment.powers().launching->directory(kClients)},
           {"FAULTLINE_NODE", node_name(node)},
           {"FAULTLINE_ADDRESS", environment.powers().launching->address(node)},
           {"FAULTLINE_ADDRESSES", fmt::format("{}", fmt::join(addresses_of(environment), ","))},

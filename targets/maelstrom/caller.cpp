@@ -16,7 +16,22 @@ struct Caller::Waiting {
     go_on(std::move(answer));
   }
 
+  // A timer for each request would wake the controller twice as often. So there is one, which is
+  // set again if it rings before the present request's deadline.
+  static void watch(const std::shared_ptr<Waiting>& self, Clock& clock) {
+    if (self->rings <= self->deadline) return;
+    self->rings = self->deadline;
+    clock.call_at(self->rings, [self, &clock] {
+      self->rings = kNever;
+      if (!self->resume) return;
+      if (clock.now() < self->deadline) return watch(self, clock);
+      self->end(self->id, std::nullopt);
+    });
+  }
+
   std::int64_t id = 0;
+  Time deadline = 0;
+  Time rings = kNever;
   Resume resume;
 };
 
@@ -43,7 +58,8 @@ Task<std::optional<Message>> Caller::call(std::string node, Json body, Duration 
   auto start = [this, waiting, id, deadline, &node, &body](Waiting::Resume resume) {
     waiting->id = id;
     waiting->resume = std::move(resume);
-    clock_.call_at(deadline, [waiting, id] { waiting->end(id, std::nullopt); });
+    waiting->deadline = deadline;
+    Waiting::watch(waiting, clock_);
     network_->send(make_message(name_, node, std::move(body)));
   };
   std::optional<Message> answer = co_await suspend<std::optional<Message>>(start);

@@ -15,6 +15,11 @@ Result<void> EnclosedEnvironment::prepare(const std::string& directory) {
   return prepared ? network_->keep_in(directory) : prepared;
 }
 
+void EnclosedEnvironment::reseed(std::uint64_t seed) {
+  environment_->reseed(seed);
+  network_->draw_from(Rng(seed).split("latency"));
+}
+
 void EnclosedEnvironment::run(Task<> main) {
   environment_->run(std::move(main));
   const Result<void> finished = network_->finish();

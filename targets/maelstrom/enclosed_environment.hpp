@@ -36,6 +36,7 @@ class EnclosedEnvironment final : public Environment {
   std::optional<Duration> take_processor_waits() override {
     return environment_->take_processor_waits();
   }
+  void reseed(std::uint64_t seed) override;
   void run(Task<> main) override;
   std::vector<std::string> node_log(NodeId node) override { return environment_->node_log(node); }
 

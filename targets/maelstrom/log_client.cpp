@@ -1,11 +1,12 @@
 #include "targets/maelstrom/log_client.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <charconv>
 #include <optional>
 #include <utility>
 
-#include "harness/core/op_error.hpp"
 #include "targets/maelstrom/requests.hpp"
 
 namespace faultline::maelstrom {
@@ -15,7 +16,10 @@ const Symbol kSend = Symbol::of("send");
 const Symbol kPoll = Symbol::of("poll");
 const Symbol kRewind = Symbol::of("rewind");
 
-using Offsets = std::map<std::int64_t, std::int64_t>;  // by log
+// As in Maelstrom.
+constexpr Duration kLogTimeout = 5 * kSecond;
+constexpr Duration kTimeToCatchUp = 10 * kSecond;
+constexpr Duration kPollAgainAfter = 200 * kMillisecond;
 
 // In messages logs have texts as names.
 Json to_json(const Offsets& offsets) {
@@ -38,41 +42,56 @@ std::optional<Value> entries_in(const Json& messages) {
   for (const auto& [name, entries] : messages.items()) {
     const auto log = log_named(name);
     const Value value = value_of(entries);
-    if (!log || !entries.is_array()) return std::nullopt;
-    const Value::List all = value.items();
-    if (!std::ranges::all_of(all, &Value::is_pair)) return std::nullopt;
-    if (!all.empty()) by_log[*log] = value;
+    if (!log || !is_list(entries)) return std::nullopt;
+    if (entries.empty()) continue;
+    if (!std::ranges::all_of(value.items(), &Value::is_pair)) return std::nullopt;
+    by_log[*log] = value;
   }
   Value::List logs;
   for (auto& [log, entries] : by_log) logs.emplace_back(Value::List{log, std::move(entries)});
   return Value(std::move(logs));
 }
 
-std::optional<Offsets> offsets_in(const Json& json) {
-  if (!json.is_object()) return std::nullopt;
-  Offsets offsets;
-  for (const auto& [name, offset] : json.items()) {
-    const auto log = log_named(name);
-    if (!log || !offset.is_number_integer()) return std::nullopt;
-    offsets[*log] = offset.get<std::int64_t>();
-  }
-  return offsets;
-}
+// The result that an answer must have.
+struct Expected {
+  const char* field = nullptr;  // null: it has none
+  bool (*fits)(const Json&) = nullptr;
+  const char* what = "";
+};
+
+constexpr Expected kOffset{"offset", [](const Json& json) { return json.is_number_integer(); },
+                           "an integer"};
+constexpr Expected kEntries{"msgs", [](const Json& json) { return entries_in(json).has_value(); },
+                            "a list of [offset, message] pairs for each key"};
+constexpr Expected kCommitted{"offsets",
+                              [](const Json& json) {
+                                return json.is_object() &&
+                                       std::all_of(json.begin(), json.end(), [](const Json& one) {
+                                         return one.is_number_integer();
+                                       });
+                              },
+                              "an integer for each key"};
 
 class LogClient final : public Client {
  public:
-  LogClient(std::shared_ptr<Network> network, Clock& clock, LogClientOptions options)
-      : caller_(std::move(network), clock), options_(std::move(options)) {}
+  LogClient(std::shared_ptr<Network> network, Clock& clock, NodeId node,
+            std::shared_ptr<Offsets> last)
+      : network_(network),
+        clock_(clock),
+        caller_(std::move(network), clock),
+        node_(node),
+        last_(std::move(last)) {}
 
   Task<Op> invoke(Op op) override {
     Op done;
     if (op.f == kSend) {
       done = co_await send(op);
     } else if (op.f == kPoll) {
-      done = co_await poll(op);
+      done = co_await poll_until_caught_up(op);
     } else if (op.f == kRewind) {
       next_.clear();
       for (const Value& log : op.value.items()) next_[log.integer()] = 0;
+      catches_up_until_ = clock_.now() + kTimeToCatchUp;
       done = completion(op, OpType::ok);
     } else {
       done = co_await assign(op);
@@ -82,110 +101,115 @@ class LogClient final : public Client {
 
  private:
   struct Reply {
-    Op completion;  // if it failed
-    Json body;      // null: it did
+    Op completion;
+    Json result = {};  // if that is ok
   };
 
-  // An answer of another type than the request's, with "_ok", is a failure.
-  Task<Reply> ask(Op op, Json request) {
-    std::string node = options_.node;
-    const Json asked = request;
-    const std::optional<Message> answer =
-        co_await caller_.call(std::move(node), std::move(request), options_.timeout);
-    Reply reply;
-    if (!answer) {
-      reply.completion = unanswered(op);
-    } else if (type_of(answer->body) == "error") {
+  Task<Reply> ask(Op op, Json request, Expected expected) {
+    std::string name = network_->name_of(node_);
+    std::optional<Message> answer = co_await caller_.call(std::move(name), request, kLogTimeout);
+    Reply reply{unanswered(op)};
+    std::string fault;
+    if (answer && type_of(answer->body) == "error") {
       reply.completion = completion_of_error(op, answer->body);
-    } else if (type_of(answer->body) != type_of(asked) + "_ok") {
-      reply.completion = misunderstood(op, asked, *answer, "expected another type");
-    } else {
-      reply.body = answer->body;
+    } else if (answer) {
+      fault = fault_of_fields(answer->body, type_of(request), expected.field);
+      if (fault.empty() && expected.field != nullptr) {
+        reply.result = std::move(answer->body[expected.field]);
+        if (!expected.fits(reply.result)) {
+          fault = fmt::format("expected '{}' with {}", expected.field, expected.what);
+        }
+      }
+      reply.completion = fault.empty() ? completion(op, OpType::ok) : misunderstood(op, fault);
     }
-    last_ = answer;
+    network_->count_request(node_, request, answer, reply.completion.type == OpType::ok, fault);
     co_return reply;
   }
 
-  Op misunderstood(const Op& op, const Json& asked, const Message& answer,
-                   const std::string& fault) const {
-    options_.complain(asked, answer, fault);
-    return completion(op, OpType::info, malformed_message(fault));
+  void see(std::int64_t log, std::int64_t offset) {
+    std::int64_t& last = (*last_)[log];
+    last = std::max(last, offset);
   }
 
   Task<Op> send(Op op) {
     const Json request{{"type", "send"},
                        {"key", std::to_string(op.key.integer())},
                        {"msg", faultline::to_json(op.value)}};
-    const Reply reply = co_await ask(op, request);
-    if (reply.body.is_null()) co_return reply.completion;
-    const auto offset = number_in(reply.body, "offset");
-    if (!offset) co_return misunderstood(op, request, *last_, "expected an integer as 'offset'");
-    Op done = completion(op, OpType::ok);
-    done.value = Value(*offset, op.value.integer());
-    co_return done;
+    Reply reply = co_await ask(op, request, kOffset);
+    if (reply.completion.type != OpType::ok) co_return reply.completion;
+    const auto offset = reply.result.get<std::int64_t>();
+    see(op.key.integer(), offset);
+    reply.completion.value = Value(offset, op.value.integer());
+    co_return reply.completion;
   }
 
   Task<Op> poll(Op op) {
     const Json request{{"type", "poll"}, {"offsets", to_json(next_)}};
-    const Reply reply = co_await ask(op, request);
-    if (reply.body.is_null()) co_return reply.completion;
-    const auto messages = reply.body.find("msgs");
-    const auto entries = messages == reply.body.end() ? std::nullopt : entries_in(*messages);
-    if (!entries) {
-      co_return misunderstood(op, request, *last_, "expected 'msgs' with [offset, message] pairs");
-    }
+    Reply reply = co_await ask(op, request, kEntries);
+    if (reply.completion.type != OpType::ok) co_return reply.completion;
+    reply.completion.value = entries_in(reply.result).value_or(Value());
     Offsets seen;
-    for (const Value& of_log : entries->items()) {
+    for (const Value& of_log : reply.completion.value.items()) {
       const Value::List parts = of_log.items();
-      std::int64_t& last = seen[parts[0].integer()];
+      const std::int64_t log = parts[0].integer();
+      std::int64_t& last = seen[log];
       for (const Value& entry : parts[1].items()) last = std::max(last, entry.pair().first);
-      std::int64_t& next = next_[parts[0].integer()];
-      next = std::max(next, last + 1);
+      next_[log] = std::max(next_[log], last + 1);
+      see(log, last);
     }
     // What was polled stays polled, whatever becomes of this.
     const Json commit{{"type", "commit_offsets"}, {"offsets", to_json(seen)}};
-    if (!seen.empty()) co_await ask(op, commit);
-    Op done = completion(op, OpType::ok);
-    done.value = *entries;
-    co_return done;
+    const Expected nothing;
+    if (!seen.empty()) co_await ask(op, commit, nothing);
+    co_return reply.completion;
   }
 
-  // Goes on where it was in a log, or where somebody has committed, or at the beginning.
+  bool is_behind() const {
+    return std::ranges::any_of(next_, [&](const auto& next) {
+      const auto last = last_->find(next.first);
+      return last != last_->end() && next.second <= last->second;
+    });
+  }
+
+  // A node that reads its logs from seq-kv may answer with nothing now, and with more later.
+  Task<Op> poll_until_caught_up(Op op) {
+    for (;;) {
+      Op done = co_await poll(op);
+      const bool is_empty = done.type == OpType::ok && done.value.items().empty();
+      if (!is_empty || clock_.now() >= catches_up_until_ || !is_behind()) co_return done;
+      co_await sleep_until(clock_, clock_.now() + kPollAgainAfter);
+    }
+  }
+
+  // Goes on where it was in a log, or else at its beginning. Maelstrom's client, too, asks for the
+  // committed offsets and does not use them, and the messages per operation depend on that.
   Task<Op> assign(Op op) {
     Json names = Json::array();
     for (const Value& log : op.value.items()) names.push_back(std::to_string(log.integer()));
     const Json request{{"type", "list_committed_offsets"}, {"keys", names}};
-    const Reply reply = co_await ask(op, request);
-    if (reply.body.is_null()) co_return reply.completion;
-    const auto found = reply.body.find("offsets");
-    const auto committed = found == reply.body.end() ? std::nullopt : offsets_in(*found);
-    if (!committed) {
-      co_return misunderstood(op, request, *last_, "expected 'offsets' with an integer for a key");
-    }
+    const Reply reply = co_await ask(op, request, kCommitted);
+    if (reply.completion.type != OpType::ok) co_return reply.completion;
     Offsets next;
-    for (const Value& log : op.value.items()) {
-      const std::int64_t name = log.integer();
-      const auto own = next_.find(name);
-      const auto theirs = committed->find(name);
-      next[name] = own != next_.end()           ? own->second
-                   : theirs != committed->end() ? theirs->second
-                                                : 0;
-    }
+    for (const Value& log : op.value.items()) next[log.integer()] = next_[log.integer()];
     next_ = std::move(next);
-    co_return completion(op, OpType::ok);
+    catches_up_until_ = 0;
+    co_return reply.completion;
   }
 
+  const std::shared_ptr<Network> network_;
+  Clock& clock_;
   Caller caller_;
-  const LogClientOptions options_;
+  const NodeId node_;
+  const std::shared_ptr<Offsets> last_;
   Offsets next_;  // of the assigned logs: what to poll next
-  std::optional<Message> last_;
+  Time catches_up_until_ = 0;
 };
 
 }  // namespace
 
-std::unique_ptr<Client> make_log_client(std::shared_ptr<Network> network, Clock& clock,
-                                        LogClientOptions options) {
-  return std::make_unique<LogClient>(std::move(network), clock, std::move(options));
+std::unique_ptr<Client> make_log_client(std::shared_ptr<Network> network, Clock& clock, NodeId node,
+                                        std::shared_ptr<Offsets> last) {
+  return std::make_unique<LogClient>(std::move(network), clock, node, std::move(last));
 }
 
 }  // namespace faultline::maelstrom

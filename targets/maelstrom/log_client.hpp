@@ -3,24 +3,20 @@
 // the event loop.
 #pragma once
 
-#include <functional>
+#include <cstdint>
 #include <map>
 #include <memory>
-#include <string>
 
 #include "harness/core/client.hpp"
 #include "targets/maelstrom/caller.hpp"
 
 namespace faultline::maelstrom {
 
-struct LogClientOptions {
-  std::string node;  // that it asks, by the name that nodes have for it
-  Duration timeout = 5 * kSecond;
-  // Told of an answer that is none the protocol has: what was asked, and what is wrong.
-  std::function<void(const Json& asked, const Message& answer, const std::string& fault)> complain;
-};
+using Offsets = std::map<std::int64_t, std::int64_t>;  // by log
 
-std::unique_ptr<Client> make_log_client(std::shared_ptr<Network> network, Clock& clock,
-                                        LogClientOptions options);
+// All clients of a run share `last`, the highest offsets that any of them has seen. For 10 s after
+// a rewind, a poll that finds nothing though the client has not reached these is repeated.
+std::unique_ptr<Client> make_log_client(std::shared_ptr<Network> network, Clock& clock, NodeId node,
+                                        std::shared_ptr<Offsets> last);
 
 }  // namespace faultline::maelstrom

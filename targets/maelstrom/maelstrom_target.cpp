@@ -6,6 +6,7 @@
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/detached.hpp>
 #include <boost/asio/this_coro.hpp>
+#include <fstream>
 #include <map>
 #include <optional>
 #include <utility>
@@ -25,8 +26,7 @@ namespace faultline::maelstrom {
 namespace {
 
 constexpr Duration kInitPatience = 10 * kSecond;
-constexpr Duration kStartPatience = 60 * kSecond;  // until a node's program is there
-constexpr Duration kLookAgain = 2 * kMillisecond;
+constexpr Duration kStartPatience = 60 * kSecond;  // for a node that is started again
 // How long the kernel may take to tell how a program ended whose output is at its end.
 constexpr Duration kDeathNotice = 100 * kMillisecond;
 
@@ -50,16 +50,20 @@ Task<std::optional<Message>> ask(const std::shared_ptr<Cluster>& cluster, NodeId
 
 // Tells a node who it is. Returns what went wrong; empty: nothing.
 Task<std::string> initialize(std::shared_ptr<Cluster> cluster, NodeId node, Duration patience) {
-  const Network& network = *cluster->network;
+  Network& network = *cluster->network;
   std::vector<Json> questions{
       {{"type", "init"}, {"node_id", network.name_of(node)}, {"node_ids", network.names()}}};
   if (!cluster->topology.is_null()) {
     questions.push_back({{"type", "topology"}, {"topology", cluster->topology}});
   }
-  for (Json& question : questions) {
+  for (const Json& question : questions) {
     const std::string type = type_of(question);
-    const std::optional<Message> answer =
-        co_await ask(cluster, node, std::move(question), patience);
+    const std::optional<Message> answer = co_await ask(cluster, node, question, patience);
+    if (answer && type == "topology" && type_of(answer->body) == "topology_ok") {
+      const std::string fault =
+          fault_of_fields(answer->body, type, nullptr);  // init_ok may have any
+      network.count_request(node, question, answer, fault.empty(), fault);
+    }
     if (answer && type_of(answer->body) == type + "_ok") continue;
     const std::string came =
         answer ? "answered " + printable(answer->line)
@@ -75,10 +79,13 @@ Task<std::string> initialize(std::shared_ptr<Cluster> cluster, NodeId node, Dura
   co_return "";
 }
 
-std::string misfit(NodeId node, const std::string& asked, const Message& answer,
-                   const std::string& fault) {
-  return fmt::format("{} was asked {} and printed {}: {}", node_name(node), asked,
-                     printable(answer.line), fault);
+// A shell starts a script: it runs one without #!, as Java does, and says if the interpreter is
+// missing.
+std::vector<std::string> command_of_node(std::vector<std::string> program) {
+  std::string magic(4, '\0');
+  std::ifstream(program.front()).read(magic.data(), std::ssize(magic));
+  if (magic != "\177ELF") program.insert(program.begin(), {"sh", "-c", R"(exec "$0" "$@")"});
+  return program;
 }
 
 class MaelstromClient final : public Client {
@@ -92,16 +99,14 @@ class MaelstromClient final : public Client {
         timeout_(timeout) {}
 
   Task<Op> invoke(Op op) override {
-    Json request = request_of(object_, op);
-    const std::string asked = brief(request);
+    const Json request = request_of(object_, op);
     std::string name = network_->name_of(node_);
-    const std::optional<Message> answer =
-        co_await caller_.call(std::move(name), std::move(request), timeout_);
-    if (!answer) co_return unanswered(op);
-    Understood understood = understand(object_, op, answer->body);
-    if (!understood.fault.empty()) {
-      network_->complain(misfit(node_, asked, *answer, understood.fault));
-    }
+    std::optional<Message> answer = co_await caller_.call(std::move(name), request, timeout_);
+    if (answer && object_ == "ids") answer->body = body_with_exact_numbers(*answer);
+    Understood understood =
+        answer ? understand(object_, op, answer->body) : Understood{unanswered(op), ""};
+    network_->count_request(node_, request, answer, understood.completion.type == OpType::ok,
+                            understood.fault);
     co_return std::move(understood.completion);
   }
 
@@ -127,14 +132,17 @@ class MaelstromTarget final : public Target {
 
   Task<Result<void>> start(Environment& environment) override {
     cluster_->environment = &environment;
-    Result<void> result = co_await launch(environment);
+    const asio::any_io_executor executor = co_await asio::this_coro::executor;
+    Result<void> result = launch(environment, executor);
     if (result) result = co_await initialize_all(environment);
     is_up_ = true;
     co_return result;
   }
 
   std::unique_ptr<Client> connect(Environment& environment, NodeId node, Process) override {
-    if (options_.object == "log") return connect_to_logs(environment, node);
+    if (options_.object == "log") {
+      return make_log_client(cluster_->network, environment.clock(), node, last_offsets_);
+    }
     const bool is_register = options_.object == "register";
     const Duration timeout =
         is_register ? std::max(10 * options_.options.latency.mean, kSecond) : 5 * kSecond;
@@ -146,42 +154,19 @@ class MaelstromTarget final : public Target {
   bool has_leader() const override { return false; }
 
  private:
-  std::unique_ptr<Client> connect_to_logs(Environment& environment, NodeId node) const {
-    const auto complain = [network = cluster_->network, node](
-                              const Json& asked, const Message& answer, const std::string& fault) {
-      network->complain(misfit(node, brief(asked), answer, fault));
-    };
-    return make_log_client(cluster_->network, environment.clock(),
-                           {.node = cluster_->network->name_of(node), .complain = complain});
-  }
-
-  // Returns when all programs run.
-  Task<Result<void>> launch(Environment& environment) {
-    LaunchingPower* const launching = environment.powers().launching;
-    if (launching == nullptr || launching->has_own_programs()) {
-      co_return Error{"--target maelstrom: its nodes run in --env virtual or local"};
+  Result<void> launch(Environment& environment, const asio::any_io_executor& executor) {
+    const Powers powers = environment.powers();
+    auto* const streams = dynamic_cast<local::StreamPower*>(powers.processes);
+    if (streams == nullptr) {
+      return Error{"--target maelstrom: its nodes run in --env virtual or local"};
     }
-    const asio::any_io_executor executor = co_await asio::this_coro::executor;
-    auto links = NodeLinks::listen(environment, executor, listener(executor));
-    if (!links) co_return links.error();
-    links_ = std::move(*links);
+    links_ = std::make_unique<NodeLinks>(*streams, executor, listener(executor));
     for (NodeId node = 0; node < environment.size(); ++node) {
-      const auto launched = launching->launch(node, NodeLinks::command(options_.options.program));
-      if (!launched) co_return launched.error();
+      const auto launched =
+          powers.launching->launch(node, command_of_node(options_.options.program));
+      if (!launched) return launched.error();
     }
-    Clock& clock = environment.clock();
-    const Time deadline = clock.now() + kStartPatience;
-    for (NodeId node = 0; node < environment.size();) {
-      if (links_->is_there(node)) {
-        ++node;
-        continue;
-      }
-      if (auto death = early_death(environment, "maelstrom")) co_return std::move(*death);
-      if (clock.now() > deadline) co_return Error{node_name(node) + " does not start"};
-      co_await sleep_until(clock, clock.now() + kLookAgain);
-    }
-    Result<void> done;  // named: g++ 12 takes the temporary for uninitialized
-    co_return done;
+    return {};
   }
 
   Task<Result<void>> initialize_all(Environment& environment) {
@@ -211,15 +196,30 @@ class MaelstromTarget final : public Target {
         [this](NodeId node) { leave(node); }};
   }
 
-  // A node that is started again begins anew, as all did. On a busy machine its program may take
-  // long to start, and it must still be told everything.
+  // A node that is started again gets init again. On a busy machine its program may take long to
+  // start. As at its first start, no request of a client reaches it before it has answered.
   void join(const asio::any_io_executor& executor, NodeId node) {
-    cluster_->network->add(cluster_->network->name_of(node), [this, node](const Message& message) {
-      links_->send(node, message.line);
-    });
+    using Held = std::optional<std::vector<std::string>>;
+    const auto held = std::make_shared<Held>();
+    cluster_->network->add(cluster_->network->name_of(node),
+                           [this, node, held](const Message& message) {
+                             std::string line = line_with_id(message, delivered_++);
+                             if (*held && message.src.starts_with('c') && !is_setup(message)) {
+                               (*held)->push_back(std::move(line));
+                             } else {
+                               links_->send(node, line);
+                             }
+                           });
     if (!is_up_) return;
-    asio::co_spawn(executor, initialize(cluster_, node, kStartPatience),
-                   [](const std::exception_ptr&, const std::string&) {});
+    held->emplace();
+    asio::co_spawn(
+        executor, initialize(cluster_, node, kStartPatience),
+        [this, node, life = std::weak_ptr(held)](const std::exception_ptr&, const std::string&) {
+          const auto lines = life.lock();
+          if (!lines) return;
+          for (const std::string& line : **lines) links_->send(node, line);
+          lines->reset();
+        });
   }
 
   void leave(NodeId node) {
@@ -231,6 +231,8 @@ class MaelstromTarget final : public Target {
   const TargetOptions options_;
   const std::shared_ptr<Cluster> cluster_ = std::make_shared<Cluster>();
   std::unique_ptr<NodeLinks> links_;
+  const std::shared_ptr<Offsets> last_offsets_ = std::make_shared<Offsets>();
+  std::int64_t delivered_ = 0;  // messages, to all nodes
   bool is_up_ = false;
 };
 

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <charconv>
 #include <fstream>
 #include <utility>
@@ -28,14 +27,6 @@ std::optional<std::int64_t> number_behind(char letter, std::string_view name) {
   return number;
 }
 
-// Whether we tell a node who it is, or the node answers that. A node that misses this never works,
-// so no fault strikes it.
-bool is_setup(const Message& message) {
-  static constexpr std::array<std::string_view, 4> kTypes{"init", "init_ok", "topology",
-                                                          "topology_ok"};
-  return std::ranges::find(kTypes, type_of(message.body)) != kTypes.end();
-}
-
 std::string shown(std::string_view line) {
   constexpr std::size_t kMost = 200;
   return fmt::format("'{}{}'", printable(line.substr(0, kMost)), line.size() > kMost ? "..." : "");
@@ -56,8 +47,7 @@ void Network::add_services(const Rng& rng) {
   for (const NamedService& named : services_) {
     add(named.name, [this, name = named.name, service = named.service.get()](const Message& asked) {
       Json body = service->handle(asked.src, asked.body);
-      const auto id = number_in(asked.body, "msg_id");
-      if (id) body["in_reply_to"] = *id;
+      if (asked.body.contains("msg_id")) body["in_reply_to"] = asked.body["msg_id"];
       send(make_message(name, asked.src, std::move(body)));
     });
   }
@@ -116,6 +106,18 @@ void Network::complain(std::string what) {
   if (complaints_.size() < kMostComplaints) complaints_.push_back(std::move(what));
 }
 
+void Network::count_request(NodeId node, const Json& request, const std::optional<Message>& answer,
+                            bool succeeded, const std::string& fault) {
+  Requests& requests = requests_[type_of(request)];
+  ++requests.sent;
+  if (succeeded) ++requests.succeeded;
+  if (fault.empty() || !answer) return;
+  std::string what = fmt::format("{} was asked {} and printed {}: {}", node_name(node),
+                                 brief(request), shown(answer->line), fault);
+  if (requests.first_complaint.empty()) requests.first_complaint = what;
+  complain(std::move(what));
+}
+
 Network::Count& Network::count_of(const Envelope& envelope) {
   const bool is_of_client =
       envelope.from.kind == End::Kind::client || envelope.to.kind == End::Kind::client;
@@ -128,8 +130,10 @@ void Network::send(Message message) {
   if (!from || !to) return;  // of our own messages: a node that is no node asked a service
   auto envelope = std::make_shared<Envelope>(Envelope{std::move(message), *from, *to});
   if (trace_) {
+    constexpr std::size_t kRoomOfLabel = 200;  // enough for all fields of Raft's messages
     envelope->traced =
-        trace_->sent(from->place, to->place, brief(envelope->message.body), envelope->message.line);
+        trace_->sent(from->place, to->place, brief(envelope->message.body, kRoomOfLabel),
+                     envelope->message.line);
   }
   ++count_of(*envelope).sent;
   const std::vector<Duration> after = delays(*envelope);
@@ -139,10 +143,17 @@ void Network::send(Message message) {
       deliver(*envelope);
       continue;
     }
-    clock_.call_at(clock_.now() + delay, [weak = weak_from_this(), envelope] {
+    clock_.call_at(arrival(delay), [weak = weak_from_this(), envelope] {
       if (const auto network = weak.lock()) network->deliver(*envelope);
     });
   }
+}
+
+// Messages that arrive within a hundredth of the mean latency arrive together: a node that sends to
+// 24 others then wakes the controller once, and not 24 times.
+Time Network::arrival(Duration delay) const {
+  const Duration step = std::clamp<Duration>(options_.latency.mean / 100, 1, kMillisecond);
+  return (clock_.now() + delay + step - 1) / step * step;
 }
 
 std::vector<Duration> Network::delays(const Envelope& envelope) {
@@ -202,9 +213,15 @@ Result<void> Network::finish() {
     return Json{{"sent", count.sent}, {"received", count.received}};
   };
   const std::string path = directory_ + "/" + kMessagesFile;
+  Json requests = Json::object();
+  for (const auto& [type, its] : requests_) {
+    requests[type] = {
+        {"sent", its.sent}, {"succeeded", its.succeeded}, {"complaint", its.first_complaint}};
+  }
   std::ofstream file(path, std::ios::trunc);
   file << Json{{"clients", told(of_clients_)},
                {"servers", told(of_servers_)},
+               {"requests", requests},
                {"complaints", complaints_},
                {"complained", complained_}}
               .dump()

@@ -25,7 +25,7 @@
 
 namespace faultline::maelstrom {
 
-// In the run's directory: how many messages there were, and what was no message.
+// In the run's directory: how many messages and requests there were, and what was no message.
 inline constexpr const char* kMessagesFile = "messages.json";
 
 struct NetworkOptions {
@@ -58,6 +58,11 @@ class Network final : public NetworkPower, public std::enable_shared_from_this<N
   void complain(std::string what);
   const std::vector<std::string>& complaints() const { return complaints_; }  // the first few
 
+  // Counts a request of a client. `fault` says why the protocol does not allow the node's answer,
+  // and is empty if it does, or if there was none.
+  void count_request(NodeId node, const Json& request, const std::optional<Message>& answer,
+                     bool succeeded, const std::string& fault);
+
   // Traces all messages into this directory.
   Result<void> keep_in(const std::string& directory);
   // Writes kMessagesFile, and the end of the trace.
@@ -66,11 +71,18 @@ class Network final : public NetworkPower, public std::enable_shared_from_this<N
   void cut(const Grudge& links) override { links_.cut(links); }
   void heal() override { links_.heal(); }
   void impair(const Links& links, const LinkFault& fault) override { links_.impair(links, fault); }
+  void lose_next(NodeId from, NodeId to) override { links_.lose_next(from, to); }
+  void draw_from(const Rng& rng) { rng_ = rng; }  // for latencies
 
  private:
   struct Count {
     std::int64_t sent = 0;
     std::int64_t received = 0;
+  };
+  struct Requests {  // of one type
+    std::int64_t sent = 0;
+    std::int64_t succeeded = 0;
+    std::string first_complaint;
   };
   // One end of a message. Services have no links: they can always be reached.
   struct End {
@@ -88,6 +100,7 @@ class Network final : public NetworkPower, public std::enable_shared_from_this<N
   void add_services(const Rng& rng);
   // Whether faults of links can strike the message.
   static bool has_link(const Envelope& envelope);
+  Time arrival(Duration delay) const;
   std::vector<Duration> delays(const Envelope& envelope);
   void deliver(const Envelope& envelope);
   void lose(const Envelope& envelope, std::string_view why);
@@ -104,6 +117,7 @@ class Network final : public NetworkPower, public std::enable_shared_from_this<N
   std::string directory_;
   Count of_clients_;
   Count of_servers_;
+  std::map<std::string, Requests> requests_;
   std::vector<std::string> complaints_;
   std::int64_t complained_ = 0;
 };

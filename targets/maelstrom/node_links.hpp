@@ -1,47 +1,46 @@
-// NodeLinks: the standard input and output of nodes. A node's program is started with a connection
-// to us in their place, so that it can run in any environment, and be killed and started again
-// there: then it connects anew.
+// NodeLinks: the standard input and output of nodes, which are two pipes, as in Maelstrom. A node
+// that is killed and started again gets new ones.
 //
 // On the event loop. The listener is called from there, and never again once this object is gone.
 #pragma once
 
+#include <csignal>
 #include <functional>
+#include <map>
 #include <memory>
-#include <string>
 #include <string_view>
-#include <vector>
 
-#include "harness/core/environment.hpp"
+#include "harness/core/clock.hpp"
+#include "harness/environments/local/stream_power.hpp"
 
 namespace faultline::maelstrom {
 
 class NodeLinks {
  public:
   struct Listener {
-    std::function<void(NodeId)> joined;                       // its program has begun
+    std::function<void(NodeId)> joined;                       // its program has been started
     std::function<void(NodeId, std::string_view line)> said;  // without the end of the line
     std::function<void(NodeId)> left;                         // its output has ended
   };
 
-  // Error: nobody could connect. The environment must outlive it.
-  static Result<std::unique_ptr<NodeLinks>> listen(Environment& environment,
-                                                   const asio::any_io_executor& executor,
-                                                   Listener listener);
+  // Connects the nodes that are started from now on. `streams` must outlive it.
+  NodeLinks(local::StreamPower& streams, asio::any_io_executor executor, Listener listener);
   ~NodeLinks();
   NodeLinks(const NodeLinks&) = delete;
   NodeLinks& operator=(const NodeLinks&) = delete;
 
-  // How the program of a node is to be started, so that it is connected.
-  static std::vector<std::string> command(const std::vector<std::string>& program);
-
-  bool is_there(NodeId node) const;
   void send(NodeId node, std::string_view line);  // to its standard input, if it is there
 
  private:
-  class Door;
-  explicit NodeLinks(std::shared_ptr<Door> door) : door_(std::move(door)) {}
+  class Link;
 
-  std::shared_ptr<Door> door_;
+  void connect(NodeId node, FileDescriptor input, FileDescriptor output);
+
+  local::StreamPower& streams_;
+  const asio::any_io_executor executor_;
+  const Listener listener_;
+  const sighandler_t on_broken_pipe_;  // as it was before
+  std::map<NodeId, std::shared_ptr<Link>> links_;
 };
 
 }  // namespace faultline::maelstrom

@@ -43,6 +43,9 @@ Result<void> read(std::string_view name, std::string_view value, Options& option
     const auto known = topology(value, {});
     if (!known) return known.error();
     options.topology = value;
+  } else if (name == "first-name") {
+    if (value != "n0") return Error{"expected n0, not '" + printable(value) + "'"};
+    options.first_number = 0;
   } else if (name == "first-node") {
     const auto number = parse_number(value, 1);
     if (!number) return number.error();
@@ -83,9 +86,7 @@ std::vector<std::string> to_settings(const Options& options) {
         fmt::format("latency-dist={}", kShapes[static_cast<std::size_t>(options.latency.shape)]));
   }
   if (options.topology != usual.topology) settings.push_back("topology=" + options.topology);
-  if (options.first_number != usual.first_number) {
-    settings.push_back(fmt::format("first-node={}", options.first_number));
-  }
+  if (options.first_number == 0) settings.emplace_back("first-name=n0");
   if (!options.availability.empty()) settings.push_back("availability=" + options.availability);
   return settings;
 }

@@ -26,8 +26,9 @@ struct Options {
 // Of Options::availability. Nothing: it is neither.
 std::optional<double> least_share(std::string_view availability);
 
-// bin, arg (as often as there are), latency (in milliseconds), latency-dist, topology, first-node,
-// availability.
+// bin, arg (as often as there are), latency (in milliseconds), latency-dist, topology, first-name,
+// availability. Runs of older versions have first-node=0 in place of first-name=n0: their nodes
+// call themselves n0, n1, ..., but their histories, schedules and files say n1, n2, ...
 std::vector<std::string> to_settings(const Options& options);
 // Error: names the setting, and what was expected.
 Result<Options> parse_options(std::span<const std::string> settings);

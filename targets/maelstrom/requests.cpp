@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <array>
-#include <cmath>
 #include <optional>
 #include <utility>
 
@@ -17,6 +16,7 @@ namespace {
 
 const Symbol kEcho = Symbol::of("echo");
 const Symbol kBroadcast = Symbol::of("broadcast");
+const Symbol kAssignment = Symbol::of("assign");
 const Symbol kTransaction = Symbol::of("txn");
 
 enum class Shape : std::uint8_t { nothing, any, id, integer, list, transaction };
@@ -58,7 +58,7 @@ const Request& find(std::string_view object, Symbol f) {
 
 // A timeout or an error of one of these leaves nothing open.
 bool only_reads(const Op& op) {
-  return op.f == f::kRead;
+  return op.f == f::kRead || op.f == kAssignment;
 }
 
 // The same steps on the same keys, with what was read filled in.
@@ -76,10 +76,10 @@ bool fits_transaction(const Value& asked, const Value& said) {
 bool fits(Shape shape, const Op& op, const Json& json, const Value& value) {
   switch (shape) {
     case Shape::nothing:
-    case Shape::any: return true;
-    case Shape::id: return !json.is_null();
+    case Shape::any:
+    case Shape::id: return true;
     case Shape::integer: return value.is_integer();
-    case Shape::list: return json.is_array();
+    case Shape::list: return is_list(json);
     case Shape::transaction: return json.is_array() && fits_transaction(op.value, value);
   }
   return false;
@@ -94,9 +94,10 @@ const char* expected(Shape shape) {
   }
 }
 
+// The order in which an object has its fields makes no difference.
 std::string text_of(const Json& json) {
   if (json.is_string()) return json.get<std::string>();
-  return json.dump(-1, ' ', false, Json::error_handler_t::replace);
+  return nlohmann::json(json).dump(-1, ' ', false, Json::error_handler_t::replace);
 }
 
 }  // namespace
@@ -105,7 +106,7 @@ Op completion_of_error(const Op& op, const Json& answer) {
   const auto code = number_in(answer, "code");
   const ErrorCode error = error_of(code.value_or(-1));
   const bool is_missing = error.code == kKeyDoesNotExist && error.name != "unknown";
-  if (op.f == f::kRead && is_missing) {  // that is what it read
+  if (op.f == f::kRead && is_missing && !op.key.is_nothing()) {  // that is what it read
     Op done = completion(op, OpType::ok);
     done.value = {};
     return done;
@@ -141,10 +142,6 @@ Value value_of(const Json& json) {
     for (const Json& item : json) items.push_back(value_of(item));
     return items;
   }
-  if (json.is_number_float() && std::abs(json.get<double>()) < 1e15 &&
-      std::trunc(json.get<double>()) == json.get<double>()) {
-    return static_cast<std::int64_t>(json.get<double>());
-  }
   if (auto value = to_value(json)) return std::move(*value);
   return text_of(json);
 }
@@ -162,27 +159,43 @@ Json request_of(std::string_view object, const Op& op) {
   return body;
 }
 
+bool is_list(const Json& json) {
+  return json.is_array() || json.is_null();
+}
+
+std::string fault_of_fields(const Json& answer, const std::string& asked, const char* result) {
+  if (type_of(answer) != asked + "_ok") return fmt::format("expected the type {}_ok", asked);
+  if (result != nullptr && !answer.contains(result)) {
+    return fmt::format("expected the field '{}'", result);
+  }
+  for (const auto& [name, value] : answer.items()) {
+    if (name == "type" || name == "in_reply_to" || (result != nullptr && name == result)) continue;
+    if (name != "msg_id") return fmt::format("{}_ok has no field '{}'", asked, printable(name));
+    if (!value.is_number_integer()) return "expected 'msg_id' with an integer, or none";
+  }
+  return "";
+}
+
 Understood understand(std::string_view object, const Op& op, const Json& answer) {
   const Request& request = find(object, op.f);
-  const std::string type = type_of(answer);
-  if (type == "error") return {completion_of_error(op, answer), ""};
-  const std::string right_type = op.f.name() + "_ok";
-  std::string fault;
+  if (type_of(answer) == "error") return {completion_of_error(op, answer), ""};
+  std::string fault = fault_of_fields(answer, op.f.name(), request.result);
   Op done = completion(op, OpType::ok);
-  if (type != right_type) {
-    fault = fmt::format("expected the type {}", right_type);
-  } else if (request.result != nullptr) {
-    const auto result = answer.find(request.result);
-    if (result != answer.end()) done.value = value_of(*result);
-    const bool is_structured_id = request.shape == Shape::id && !done.value.is_integer();
-    if (result != answer.end() && is_structured_id) done.value = text_of(*result);
-    if (result == answer.end() || !fits(request.shape, op, *result, done.value)) {
+  if (fault.empty() && request.result != nullptr) {
+    const Json& result = answer[request.result];
+    const bool is_empty = request.shape == Shape::list && result.is_null();
+    done.value = is_empty ? Value(Value::List()) : value_of(result);
+    if (request.shape == Shape::id && !done.value.is_integer()) done.value = text_of(result);
+    if (!fits(request.shape, op, result, done.value)) {
       fault = fmt::format("expected '{}' with {}", request.result, expected(request.shape));
     }
   }
   if (fault.empty()) return {std::move(done), ""};
-  const Symbol malformed = malformed_message(fault);
-  return {completion(op, only_reads(op) ? OpType::fail : OpType::info, malformed), fault};
+  return {misunderstood(op, fault), fault};
+}
+
+Op misunderstood(const Op& op, const std::string& fault) {
+  return completion(op, only_reads(op) ? OpType::fail : OpType::info, malformed_message(fault));
 }
 
 Op unanswered(const Op& op) {

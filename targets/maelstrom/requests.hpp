@@ -25,6 +25,14 @@ struct Understood {
 
 Understood understand(std::string_view object, const Op& op, const Json& answer);
 
+// Returns why Maelstrom's schema refuses the type or the fields of an answer to a request of the
+// type `asked`, or "" if it does not. `result` is the answer's own field, or null if it has none.
+std::string fault_of_fields(const Json& answer, const std::string& asked, const char* result);
+// Maelstrom takes null for an empty list, and Go writes it so.
+bool is_list(const Json& json);
+
+// The completion by an answer with that fault.
+Op misunderstood(const Op& op, const std::string& fault);
 // The completion by an answer of the type error.
 Op completion_of_error(const Op& op, const Json& answer);
 // The completion of an operation that was not answered in time.

@@ -13,7 +13,10 @@ namespace faultline::maelstrom {
 namespace {
 
 Json answer(const char* type) {
-  return {{"type", type}};
+  Json body = Json::object();
+  body.get_ref<Json::object_t&>().reserve(3);  // for a value and in_reply_to
+  body["type"] = type;
+  return body;
 }
 
 Json field(const Json& request, const char* name) {
@@ -27,8 +30,11 @@ bool are_equal(const Json& a, const Json& b) {
          (a.is_structured() && b.is_structured() && nlohmann::json(a) == nlohmann::json(b));
 }
 
-// A key may be any JSON; in the table it is its text.
+// A key may be any JSON; in the table it is its text. That of a string only needs to begin like
+// none other.
 std::string key_in(const Json& request) {
+  const auto key = request.find("key");
+  if (key != request.end() && key->is_string()) return '"' + key->get_ref<const std::string&>();
   return nlohmann::json(field(request, "key")).dump();
 }
 
@@ -46,10 +52,14 @@ Outcome carry_out(const Json& request, const Json* value) {
     return {error_body(kNotSupported, "the service knows read, write and cas, not " + type)};
   }
   const Json create = field(request, "create_if_not_exists");
-  const bool creates = type == "cas" && create.is_boolean() && create.get<bool>();
+  const bool creates = type == "cas" && !create.is_null() && create != false;
   if (value == nullptr && creates) return {answer("cas_ok"), true, field(request, "to")};
   if (value == nullptr) return {error_body(kKeyDoesNotExist, "key does not exist")};
-  if (type == "read") return {{{"type", "read_ok"}, {"value", *value}}};
+  if (type == "read") {
+    Outcome outcome{answer("read_ok")};
+    outcome.reply["value"] = *value;
+    return outcome;
+  }
   const Json from = field(request, "from");
   if (are_equal(from, *value)) return {answer("cas_ok"), true, field(request, "to")};
   return {

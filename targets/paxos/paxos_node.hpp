@@ -46,6 +46,7 @@ class PaxosNode : public Node {
   void request(RequestId id, std::string_view request, Time now, Effects& out) override;
   void tick(Time now, Effects& out) override;
   NodeStatus status() const override;
+  void draw_from(const Rng& rng) override { rng_ = rng; }
   std::string describe(std::string_view message) const override;
 
   Role role() const { return role_; }

@@ -43,6 +43,7 @@ class RaftNode : public Node {
   void request(RequestId id, std::string_view request, Time now, Effects& out) override;
   void tick(Time now, Effects& out) override;
   NodeStatus status() const override { return {role_ == Role::leader, log_.term(), commit_}; }
+  void draw_from(const Rng& rng) override { rng_ = rng; }
   std::string describe(std::string_view message) const override;
 
   Role role() const { return role_; }

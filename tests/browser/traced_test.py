@@ -36,7 +36,6 @@ class Traced(ReportTest):
         self.assertEqual(sum(end == "the end" for _, end, _, _ in shown), 1)
         bars = self.js("return document.querySelectorAll('#leaders-charts .leader').length")
         self.assertEqual(bars, len(shown))
-        self.assertEqual(self.text("#leaders-note"), "")
 
     def test_a_leader_that_stands_still_does_not_lead_and_is_no_other_afterwards(self):
         run = runs.test("--nemesis", "pause", "--seed", "3", "--time-limit", "20", "--trace")
@@ -56,16 +55,17 @@ class Traced(ReportTest):
 
     def test_its_messages_are_around_the_failure(self):
         self.open_report(runs.traced())
-        self.assertEqual(self.text("#space-time-title"), "Messages around the failure")
-        links = self.js("return [...document.querySelectorAll('#contents a')].map("
-                        "(each) => each.textContent)")
-        self.assertIn("Messages around the failure", links)
-        drawn = self.js("""return document.getElementById('space-time-figure').shadowRoot
-            .querySelectorAll('svg .m').length""")
-        self.assertGreater(drawn, 20)
+        self.assertEqual(self.text("#space-time-title"), "Around the failure")
+        self.assertIn("Around the failure", self.text("#contents"))
+        self.assertGreater(len(self.browser.find_all("#space-time .arrow")), 5)
+        self.assertTrue(self.browser.find_all(".event.is-message.marked"), "the stale answer")
+        self.assert_no_sideways_scrolling()
+        self.assert_readable()
+        self.browser.keep("trace-1280")
 
-    def test_without_a_trace_it_says_how_to_get_one(self):
+    def test_without_a_trace_it_has_the_other_events_and_says_how_to_get_one(self):
         self.open_report(runs.invalid())
-        self.assertIn("--trace", self.text("#leaders-note"))
-        self.assertTrue(self.browser.find("#leaders").is_displayed())
-        self.assertFalse(self.browser.find("#space-time").is_displayed())
+        self.assertIn(" diagram ", " ".join(self.text("#space-time code").split()))
+        self.assertTrue(self.browser.find_all(".event.is-operation.marked"))
+        self.assertFalse(self.browser.find_all("#space-time .arrow"))
+        self.assertFalse(self.browser.find("#leaders").is_displayed(), "an empty chart")

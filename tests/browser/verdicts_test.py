@@ -197,29 +197,6 @@ class Unknown(ReportTest):
         self.assertEqual(self.pairs("#history-panel dl")["returned"], "never")
 
 
-class Trace(ReportTest):
-    def test_messages_around_the_failure_are_drawn(self):
-        self.open_report(runs.traced())
-        self.assertTrue(self.browser.find("#space-time").is_displayed())
-        arrows, seen = self.js("""
-            const root = document.getElementById('space-time-figure').shadowRoot;
-            const drawn = [...root.querySelectorAll('path, line')];
-            return [drawn.length, root.querySelector('svg').getBoundingClientRect().width]""")
-        self.assertGreater(arrows, 20)
-        self.assertGreater(seen, 300)
-        self.assert_no_sideways_scrolling()
-        self.assert_readable()
-        self.js("document.getElementById('space-time').scrollIntoView()")
-        self.browser.keep("trace-1280", whole=False)
-        self.browser.appear(390, 844, mobile=True)
-        self.browser.drawn()
-        self.assert_no_sideways_scrolling()
-
-    def test_is_not_there_without_a_trace(self):
-        self.open_report(runs.invalid())
-        self.assertFalse(self.browser.find("#space-time").is_displayed())
-
-
 class Large(ReportTest):
     def test_filter_zoom_and_choose(self):
         run = large()

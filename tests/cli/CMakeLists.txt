@@ -88,6 +88,9 @@ python_test(whole_operations whole_operations_test.py -v $<TARGET_FILE:faultline
 python_test(notations notations_test.py -v $<TARGET_FILE:faultline>)
 set_tests_properties(accounting notations whole_operations
   PROPERTIES LABELS integration TIMEOUT 600 COST 30)
+# The real SDKs of Antithesis, its files of assertions, and its quiet periods.
+python_test(sdk sdk_test.py -v $<TARGET_FILE:faultline>)
+set_tests_properties(sdk PROPERTIES LABELS integration TIMEOUT 900 COST 100)
 # The nemesis stop, and the faults of a folder's own.
 python_test(faults faults_test.py -v $<TARGET_FILE:faultline>)
 set_tests_properties(faults PROPERTIES LABELS integration TIMEOUT 600 COST 200)
@@ -101,6 +104,9 @@ set_tests_properties(seeds cut_leader PROPERTIES LABELS integration TIMEOUT 600 
 # The checkers of workloads on files: those of Jepsen and Maelstrom, and copies of our own runs.
 python_test(check_workloads check_workloads_test.py -v $<TARGET_FILE:faultline>)
 set_tests_properties(check_workloads PROPERTIES LABELS integration TIMEOUT 600 COST 20)
+# What Maelstrom passes and fails, the pipes of its nodes, and their names.
+python_test(maelstrom_rules maelstrom_rules_test.py -v $<TARGET_FILE:faultline>)
+set_tests_properties(maelstrom_rules PROPERTIES LABELS integration TIMEOUT 600 COST 20)
 # Transactions that are recorded in unusual ways, and the weak isolation levels.
 python_test(isolation isolation_test.py -v $<TARGET_FILE:faultline>)
 set_tests_properties(isolation PROPERTIES LABELS integration TIMEOUT 120)
@@ -110,15 +116,28 @@ set_tests_properties(points PROPERTIES LABELS integration TIMEOUT 600 COST 40)
 # What runs and campaigns remember and show of points.
 python_test(point_search point_search_test.py -v $<TARGET_FILE:faultline>)
 set_tests_properties(point_search PROPERTIES LABELS integration TIMEOUT 600 COST 40)
+# Runs leave the machine's files alone, and repeat whatever caches and addresses it has.
+python_test(host_files host_files_test.py -v $<TARGET_FILE:faultline>)
+set_tests_properties(host_files PROPERTIES LABELS integration TIMEOUT 300 COST 10)
+# Programs that never wait, runs without progress, and Ctrl-C.
+python_test(spinning spinning_test.py -v $<TARGET_FILE:faultline>)
+set_tests_properties(spinning PROPERTIES LABELS integration TIMEOUT 600 COST 60)
 # Runs that share a start, and the search as a tree.
 python_test(tree tree_test.py -v $<TARGET_FILE:faultline>)
 set_tests_properties(tree PROPERTIES LABELS integration TIMEOUT 600 COST 40)
 # `shrink` of real programs, and schedules that leave out the last steps of a run.
 python_test(shrink_programs shrink_programs_test.py -v $<TARGET_FILE:faultline>)
 set_tests_properties(shrink_programs PROPERTIES LABELS integration TIMEOUT 600 COST 60)
+# `explain`, in the simulator and in virtual time.
+python_test(explain explain_test.py -v $<TARGET_FILE:faultline>)
+set_tests_properties(explain PROPERTIES LABELS integration TIMEOUT 600 COST 15)
 # Faults at points in the simulator, and the bugs that only they find.
 python_test(sim_points sim_points_test.py -v $<TARGET_FILE:faultline>)
 set_tests_properties(sim_points PROPERTIES LABELS integration TIMEOUT 600 COST 30)
+# The command `messages`, the exact times of crashes, known bugs, and the text of findings.
+python_test(messages messages_test.py -v $<TARGET_FILE:faultline>)
+python_test(finding_words finding_words_test.py -v $<TARGET_FILE:faultline>)
+set_tests_properties(messages finding_words PROPERTIES LABELS integration TIMEOUT 300 COST 10)
 # The field `programs` and its installers, and the trial of `doctor --target`.
 python_test(programs programs_test.py -v $<TARGET_FILE:faultline>)
 python_test(trial trial_test.py -v $<TARGET_FILE:faultline>)

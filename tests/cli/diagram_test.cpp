@@ -22,7 +22,7 @@ TEST(Diagram, ShowsTheMessagesAroundAViolation) {
   const std::string svg = slurp(program.latest("space-time.svg"));
   EXPECT_THAT(svg, StartsWith("<svg "));
   EXPECT_THAT(svg, HasSubstr("leads, term "));
-  EXPECT_THAT(svg, HasSubstr(">client ")) << "the lane of an operation of the counterexample";
+  EXPECT_THAT(svg, HasSubstr(R"(class="marked")")) << "the operations of the counterexample";
   EXPECT_THAT(svg, HasSubstr("AppendEntries"));
   EXPECT_THAT(slurp(program.latest("report.html")), HasSubstr("AppendEntries"))
       << "now that there is a trace, the report has the messages, too";
@@ -39,18 +39,18 @@ TEST(Diagram, ShowsAViolationThatLeavesNoEvidence) {
   ASSERT_EQ(program.run("test --target dynamo --bug overwrite-siblings --test-count 20").code, 1);
   const Ended ended = program.run("diagram");
   ASSERT_EQ(ended.code, 0) << ended.err;
-  EXPECT_THAT(slurp(program.latest("space-time.svg")), HasSubstr(">client "));
+  EXPECT_THAT(slurp(program.latest("space-time.svg")), HasSubstr(R"(class="marked")"));
   const Ended unproved = program.run("verify");
   EXPECT_EQ(unproved.code, 254);
   EXPECT_THAT(unproved.err, HasSubstr("none of this run's checks leaves any"));
 }
 
-TEST(Diagram, OfAValidRunNeedsAStretchOfTime) {
+TEST(Diagram, OfAValidRunShowsItsLastFaultOrTheWindowThatIsChosen) {
   const Program program;
   ASSERT_EQ(program.run("test --seed 1 --time-limit 3").code, 0);
-  const Ended refused = program.run("diagram");
-  EXPECT_EQ(refused.code, 254);
-  EXPECT_THAT(refused.err, HasSubstr("no counterexample to draw; give --from"));
+  ASSERT_EQ(program.run("diagram").code, 0);
+  EXPECT_THAT(slurp(program.latest("space-time.svg")), HasSubstr(R"(class="fault")"));
+  EXPECT_THAT(program.run("diagram --from 100").out, HasSubstr(": 100.000 s to "));
   EXPECT_EQ(program.run("diagram --from 1 --to 0.5").code, 254);
   const Ended ended = program.run("diagram --from 1 --to 1.2");
   ASSERT_EQ(ended.code, 0) << ended.err;

@@ -103,6 +103,11 @@ class Isolation(ScratchTarget):
         self.assertIn("read x = 0", self.check("--initial 0", 1))
         self.check("--initial 0 --consistency serializable", 0)
 
+    def test_no_level_allows_to_read_what_nobody_wrote(self) -> None:
+        self.record(event(0, [["append", "k", 1]], "fail"), event(0, [["append", "k", 2]]),
+                    event(1, [["r", "k", [1, 7, 2]]]))
+        self.assertIn("unwritten-read", self.check("--consistency read-uncommitted", 1))
+
     def test_a_key_with_an_initial_value_is_never_nil(self) -> None:
         self.record(operation(0, [["r", "x", None], ["w", "y", 1]], 1, 2))
         self.assertIn("unwritten-read", self.check("--initial 0", 1))

@@ -150,6 +150,7 @@ TEST_F(MachineTest, TheOutputAboutAStoredRunFitsTheSchema) {
       {"diagram", "diagram --json " + run},
       {"report-file", "report --json " + run},
       {"convert", "convert --json " + run + "/history.jsonl run.edn"},
+      {"explain", "explain --json " + run},
       {"shrink", "shrink --json " + run}};
   for (const auto& [what, arguments] : commands) {
     const Ended ended = program.run(arguments);
@@ -170,22 +171,12 @@ TEST_F(MachineTest, TheOutputOfListFitsTheSchema) {
 }
 
 TEST_F(MachineTest, AnErrorIsTheLastLine) {
-  const std::vector<std::string> bad = {"test --seed x",
-                                        "campaign --seeds x",
-                                        "campaign merge none",
-                                        "check",
-                                        "analyze none",
-                                        "replay none",
-                                        "shrink none",
-                                        "diagram none",
-                                        "report none",
-                                        "convert none out.edn",
-                                        "convert none - --to edn",
-                                        "verify none",
-                                        "list none",
-                                        "doctor --results=",
-                                        "list --markdown",
-                                        "test --nonsense"};
+  const std::vector<std::string> bad = {
+      "test --seed x",  "campaign --seeds x", "campaign merge none",  "check",
+      "analyze none",   "replay none",        "shrink none",          "diagram none",
+      "messages none",  "report none",        "convert none out.edn", "convert none - --to edn",
+      "verify none",    "list none",          "doctor --results=",    "list --markdown",
+      "test --nonsense"};
   std::string errors;
   for (const std::string& arguments : bad) {
     SCOPED_TRACE(arguments);

@@ -33,8 +33,8 @@ TEST(ReportInput, ADamagedVerdictIsNamed) {
 
 TEST(ReportInput, OnlyFilesOfTheRunAreLogs) {
   const Program program;
-  ASSERT_EQ(program.run("test --seed 1 --time-limit 3").code, 0);
-  put(program.path("secret"), "kept to myself");
+  ASSERT_EQ(program.run("test --bug stale-read --seed 3").code, 1);
+  put(program.path("secret"), "1.900000 kept to myself");  // at the time of the failure
   fs::create_symlink(program.path("secret"), program.latest("linked.log"));
   ASSERT_EQ(::mkfifo(program.latest("pipe.log").c_str(), 0600), 0);
   ASSERT_EQ(::mkfifo(program.latest("trace.jsonl").c_str(), 0600), 0);

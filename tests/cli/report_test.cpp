@@ -139,8 +139,7 @@ TEST(Report, OfATracedRunHasItsMessagesAndLeaders) {
   const std::string history = slurp(program.latest("history.jsonl"));
   json run = run_in(slurp(program.latest("report.html")));
   EXPECT_EQ(run["leaders"], json::array());
-  EXPECT_THAT(run["leaders_note"].get<std::string>(), HasSubstr("--trace"));
-  EXPECT_EQ(run["space_time"], json::parse(R"({"title":"","note":""})"));
+  EXPECT_THAT(run["space_time"]["command"].get<std::string>(), HasSubstr(" diagram "));
 
   ASSERT_EQ(program.run("test --bug stale-read --seed 1 --trace").code, 1);
   EXPECT_EQ(slurp(program.latest("history.jsonl")), history);
@@ -148,28 +147,30 @@ TEST(Report, OfATracedRunHasItsMessagesAndLeaders) {
   EXPECT_FALSE(fs::exists(program.latest("space-time.svg")));
   const std::string html = slurp(program.latest("report.html"));
   EXPECT_THAT(html, HasSubstr("leads, term "));
-  EXPECT_THAT(html, HasSubstr(">client ")) << "the lane of an operation of the counterexample";
   run = run_in(html);
-  EXPECT_EQ(run["space_time"]["title"], "Messages around the failure");
+  EXPECT_EQ(run["space_time"]["title"], "Around the failure");
   ASSERT_FALSE(run["leaders"].empty());
   EXPECT_EQ(run["leaders"][0]["term"], 1);
-  EXPECT_EQ(run["leaders_note"], "");
+  EXPECT_EQ(run["space_time"]["command"], "");
 
   ASSERT_EQ(program.run("report").code, 0);
   EXPECT_EQ(slurp(program.latest("report.html")), html);
-  ASSERT_EQ(program.run("diagram").code, 0);
-  EXPECT_THAT(html, HasSubstr(slurp(program.latest("space-time.svg")))) << "it is the same";
+  const json drawn = json::parse(program.run("diagram --json").out);
+  const json& shown = run["space_time"]["diagram"];
+  EXPECT_EQ(drawn["events"], shown["rows"].size());
+  EXPECT_NEAR(drawn["to-seconds"].get<double>(), shown["window"][1].get<double>() / 1e9, 1e-6);
 }
 
 TEST(Report, OfAValidTracedRunShowsItsLastFault) {
   const Program program;
   ASSERT_EQ(program.run("test --seed 1 --time-limit 3 --trace").code, 0);
   const std::string html = slurp(program.latest("report.html"));
-  EXPECT_EQ(run_in(html)["space_time"]["title"], "Messages around the last fault");
-  EXPECT_THAT(html, HasSubstr("<clipPath id=\"window\">"));
+  EXPECT_EQ(run_in(html)["space_time"]["title"], "Around the last fault");
+  EXPECT_THAT(html, HasSubstr("AppendEntries"));
   EXPECT_LT(html.size(), 1'500'000U);
   ASSERT_EQ(program.run("test --seed 1 --time-limit 3 --trace --nemesis none").code, 0);
-  EXPECT_EQ(run_in(slurp(program.latest("report.html")))["space_time"]["title"], "");
+  EXPECT_EQ(run_in(slurp(program.latest("report.html")))["space_time"]["title"],
+            "The beginning of the run");
 }
 
 TEST(Report, OfATraceThatIsBrokenSaysSo) {
@@ -179,7 +180,6 @@ TEST(Report, OfATraceThatIsBrokenSaysSo) {
   ASSERT_EQ(program.run("report").code, 0);
   const json run = run_in(slurp(program.latest("report.html")));
   EXPECT_THAT(run["space_time"]["note"].get<std::string>(), HasSubstr("trace.jsonl:1:1: expected"));
-  EXPECT_THAT(run["leaders_note"].get<std::string>(), HasSubstr("trace.jsonl:1:1: expected"));
 }
 
 constexpr const char* kTimeless =

@@ -34,7 +34,7 @@ struct ShrinkReport : testing::Test {
 while read -r _; do echo "{\"type\": \"ok\", \"value\": $value}"; done)");
     program.write("store/target.json", R"({"nodes": 1, "start": ["sh", "-c", "echo up; sleep 999"],
       "ready": {"log": "up"}, "client": ["sh", "{target}/client.sh"],
-      "workloads": ["rw-register"]})");
+      "workloads": ["rw-register"], "shared": ["."]})");
     program.write("wrong.jsonl", R"({"faultline":"schedule","target":"./store","nodes":1,)"
                                  R"("workload":"rw-register","concurrency":1,"threads-per-key":1,)"
                                  R"("nemeses":["none"],"environment":")" +

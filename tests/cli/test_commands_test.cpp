@@ -79,9 +79,10 @@ TEST_F(TestCommands, EachRunsAtItsTime) {
   EXPECT_THAT(timeline.beside.at("parallel_driver_buy"),
               ElementsAre("anytime_look", "parallel_driver_buy"));
   EXPECT_THAT(timeline.beside.at("serial_driver_count"), ElementsAre("anytime_look"));
-  EXPECT_THAT(timeline.after_healing,
-              ElementsAre("nodes-ready", "eventually_serves", "finally_adds_up"));
+  EXPECT_THAT(timeline.after_healing, ElementsAre("nodes-ready", "finally_adds_up"));
   EXPECT_THAT(program.run("replay").out, HasSubstr("the same history byte for byte"));
+  ASSERT_EQ(test("--nemesis none --seed 2").code, 0);
+  EXPECT_THAT(Timeline(program).after_healing, ElementsAre("nodes-ready", "eventually_serves"));
 }
 
 TEST_F(TestCommands, ASingletonIsTheOnlyDriverOfItsRun) {
@@ -127,9 +128,6 @@ TEST_F(TestCommands, AFinalCommandWithoutAnOutcomeLeavesTheVerdictOpen) {
   add("parallel_driver_buy", "sleep 1");
   add("eventually_serves", "exec sleep 1000");
   EXPECT_THAT(test().out, HasSubstr("UNKNOWN: eventually_serves: not finished after 60 s"));
-  add("eventually_serves", "sleep 30");
-  add("finally_adds_up", "exit 1");
-  EXPECT_THAT(test().out, HasSubstr("UNKNOWN: there was no time left for finally_adds_up"));
 }
 
 TEST_F(TestCommands, MistakesInTheFolderAreNamed) {

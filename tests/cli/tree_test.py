@@ -102,7 +102,7 @@ class Tree(Search):
         self.serve(CARELESS)
         self.run_program(f"test {TEST}")
         ended = self.run_program(f"test {TEST} --tree 50", 1)
-        self.assertRegex(ended.stdout, r"n1 (was killed|lost power|got|found) [^\n]*`state`")
+        self.assertRegex(ended.stdout, r"n1 (was killed|lost power|got|found|had) [^\n]*`state`")
         leaf = self.history()
         [repeat] = re.findall(r"repeat +\S+ (test --schedule .*)", ended.stdout)
         self.run_program(repeat, 1)

@@ -73,7 +73,8 @@ TEST_F(VirtualTest, AnInterruptedRunIsReplayedToTheMicrosecond) {
   ASSERT_EQ(cut.code, 2) << cut.out << cut.err;
   const Ended replayed = program.run("replay");
   EXPECT_EQ(replayed.code, 2) << replayed.out << replayed.err;
-  EXPECT_THAT(replayed.out, HasSubstr("byte for byte, but that it was not interrupted"));
+  EXPECT_THAT(replayed.out, HasSubstr("the same history byte for byte"));
+  EXPECT_THAT(replayed.out, HasSubstr("the run was interrupted there"));
 }
 
 // The target takes a while to build, and does so once.

@@ -18,8 +18,8 @@
 #include "checkers/transactions/levels.hpp"
 #include "harness/cli/command_line.hpp"
 #include "harness/cli/commands.hpp"
+#include "harness/cli/event_output.hpp"
 #include "harness/cli/flag_values.hpp"
-#include "harness/cli/message_log.hpp"
 #include "harness/cli/plan_options.hpp"
 #include "harness/cli/run_line.hpp"
 #include "harness/core/errors.hpp"
@@ -228,7 +228,6 @@ class MaelstromRuns {
                plan_.is_in_virtual_time() ? " of virtual time" : " of real time");
     fmt::print("Maelstrom's store/latest is {}/latest here, with the logs of the nodes\n",
                given_.results);
-    if (given_.node_count) fmt::print("below, node n0 is called n1, and so on\n");
     flush_output();
   }
 

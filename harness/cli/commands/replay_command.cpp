@@ -18,6 +18,7 @@
 #include "harness/core/tools/utf8.hpp"
 #include "harness/registry/registry.hpp"
 #include "harness/run/environment_traits.hpp"
+#include "harness/session/halt.hpp"
 #include "harness/session/interruption.hpp"
 #include "harness/session/judge.hpp"
 #include "harness/session/recorded_run.hpp"
@@ -161,7 +162,13 @@ std::string what_changed(const RunDirectory& recorded, const RunDirectory& repla
   return changed;
 }
 
-std::string why_it_differs(const RunDirectory& replayed) {
+std::string why_it_differs(const RunDirectory& recorded, const RunDirectory& replayed) {
+  for (const RunDirectory* run : {&recorded, &replayed}) {
+    const std::string why = why_unrepeatable(*run);
+    if (why.empty()) continue;
+    return fmt::format("In the {}, {}. Such a run need not repeat",
+                       run == &recorded ? "recorded run" : "replay", why);
+  }
   const std::string folder = require(replayed.read_json(kTestFile)).value(kTargetFolder, "");
   return fmt::format("Another version of faultline{} makes another run, or its history was changed",
                      folder.empty() ? "" : ", of the target's programs or of their libraries");
@@ -282,7 +289,8 @@ Verdict replay_exactly(const RecordedRun& recorded, const ReplayOptions& options
                     recorded.run.path().string(), missing));
   }
   const History history = history_of(recorded).ops;
-  const bool interrupted_then = stop_reason(history) == kInterrupted;
+  const bool interrupted_then = stop_reason(history) == kInterrupted ||
+                                stored_halt(recorded.run).value_or(Halt()).is_interruption;
   const bool by_schedule = options.from_schedule || interrupted_then;
   std::optional<Schedule> schedule = recorded.schedule;
   if (by_schedule) schedule = schedule_of(history, Aims::as_given);
@@ -304,7 +312,7 @@ Verdict replay_exactly(const RecordedRun& recorded, const ReplayOptions& options
     throw SystemError(fmt::format(
         "{}:{}: the replay differs: recorded was {}, now it is {}; the replay is in {}. {}",
         recorded.run.file(kHistoryFile).string(), difference->line, difference->recorded,
-        difference->replayed, done.run.path().string(), why_it_differs(done.run)));
+        difference->replayed, done.run.path().string(), why_it_differs(recorded.run, done.run)));
   }
   const std::string same = fmt::format(
       "{}, replayed from {}: the same history byte for byte{}", counted(history.size(), "event"),

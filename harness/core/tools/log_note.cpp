@@ -3,12 +3,14 @@
 #include <fmt/format.h>
 
 #include <charconv>
+#include <cmath>
 
 #include "harness/core/tools/exit_status.hpp"
 
 namespace faultline {
 namespace {
 
+constexpr std::size_t kExactDigits = 6;
 constexpr std::string_view kOwnLine = "-- faultline";
 constexpr std::string_view kNoteBegins = "-- faultline, at ";
 constexpr std::string_view kCutOff = "-- faultline: cut off here";
@@ -32,12 +34,15 @@ std::optional<LogNote> LogNote::of(std::string_view line) {
   const std::string_view rest(stop, static_cast<std::size_t>(end - stop));
   const bool is_time = error == std::errc() && seconds >= 0 && seconds < kMaxSeconds;
   if (!is_time || !rest.starts_with(kNoteUnit)) return std::nullopt;
-  return LogNote{static_cast<Time>(seconds * static_cast<double>(kSecond)),
-                 std::string(rest.substr(kNoteUnit.size()))};
+  const bool is_exact = line.find('.') + 1 + kExactDigits == line.size() - rest.size();
+  return LogNote{std::llround(seconds * static_cast<double>(kSecond)),
+                 std::string(rest.substr(kNoteUnit.size())), is_exact};
 }
 
 std::string LogNote::line() const {
-  return fmt::format("{}{:.3f}{}{}", kNoteBegins, to_seconds(at), kNoteUnit, what);
+  const Time shown = is_exact ? at - at % kMicrosecond : at;  // never later than the event
+  return fmt::format("{}{:.{}f}{}{}", kNoteBegins, to_seconds(shown), is_exact ? kExactDigits : 3,
+                     kNoteUnit, what);
 }
 
 LogNote::Kind LogNote::kind() const {

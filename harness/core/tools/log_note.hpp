@@ -24,6 +24,9 @@ struct LogNote {
 
   Time at = 0;
   std::string what;
+  // `at` is the very microsecond of the event, and not when it was noticed. The line has six
+  // digits.
+  bool is_exact = false;
 
   // Returns nullopt if the line is no note.
   static std::optional<LogNote> of(std::string_view line);

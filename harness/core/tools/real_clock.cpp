@@ -26,7 +26,11 @@ void RealClock::arm() {
   // A century is as good as never, and does not overflow steady_clock.
   constexpr Time kFarthest = Time{1} << 62;
   const Time when = std::min(callbacks_.begin()->first.first, kFarthest);
-  timer_.expires_at(begin_ + std::chrono::nanoseconds(when));
+  // Asio rounds a wait down to microseconds, and would wake us twice.
+  const Time time = now();
+  const auto wait =
+      std::chrono::ceil<std::chrono::microseconds>(std::chrono::nanoseconds(when - time));
+  timer_.expires_at(begin_ + std::chrono::nanoseconds(time) + wait);
   timer_.async_wait([alive = std::weak_ptr(alive_)](const boost::system::error_code& error) {
     if (error) return;  // armed anew
     if (const auto clock = alive.lock()) (*clock)->run_due();

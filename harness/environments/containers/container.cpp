@@ -1,5 +1,7 @@
 #include "harness/environments/containers/container.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <array>
 #include <cctype>
@@ -59,6 +61,14 @@ std::vector<std::string> compose_files(const json& labels) {
   return files;
 }
 
+// Before version 28 Docker gives 172.18.0.2 the address 02:42:ac:12:00:02.
+std::string derived_mac_address(const std::string& ipv4) {
+  std::string mac = "02:42";
+  std::istringstream bytes(ipv4);
+  for (int byte = 0; bytes >> byte; bytes.ignore()) mac += fmt::format(":{:02x}", byte);
+  return mac;
+}
+
 Attachment attachment(const std::string& network, const json& value) {
   Attachment made{network,
                   text_at(value, {"IPAddress"}),
@@ -69,11 +79,17 @@ Attachment attachment(const std::string& network, const json& value) {
   for (const json& alias : at(value, {"Aliases"})) {
     if (alias.is_string()) made.aliases.push_back(alias);
   }
+  for (const json& link : at(value, {"Links"})) {
+    if (link.is_string()) made.links.push_back(link);
+  }
+  made.mac_address = text_at(value, {"MacAddress"});
+  if (made.mac_address == derived_mac_address(made.address)) made.mac_address.clear();
   return made;
 }
 
-std::string assertion_file(const json& value) {
-  const std::string begin = std::string(kAssertionVariable) + "=";
+// Returns the full path that a variable of the container names, or an empty text.
+std::string path_in_variable(const json& value, const std::string& variable) {
+  const std::string begin = variable + "=";
   for (const json& entry : at(value, {"Config", "Env"})) {
     const std::string text = entry.is_string() ? entry.get<std::string>() : "";
     if (!text.starts_with(begin) || text == begin) continue;
@@ -81,6 +97,12 @@ std::string assertion_file(const json& value) {
     return root / text_at(value, {"Config", "WorkingDir"}) / text.substr(begin.size());
   }
   return "";
+}
+
+std::string assertion_file(const json& value) {
+  const std::string own = path_in_variable(value, kAssertionVariable);
+  const std::filesystem::path directory = path_in_variable(value, kOutputDirectoryVariable);
+  return !own.empty() || directory.empty() ? own : (directory / kSharedAssertionFile).string();
 }
 
 Container container(const json& value) {
@@ -118,7 +140,7 @@ Container container(const json& value) {
   for (const json& mount : at(value, {"Mounts"})) {
     made.mounts.push_back({text_at(mount, {"Type"}), text_at(mount, {"Name"}),
                            text_at(mount, {"Source"}), text_at(mount, {"Destination"}),
-                           flag_at(mount, {"RW"})});
+                           flag_at(mount, {"RW"}), text_at(mount, {"Mode"})});
   }
   made.is_read_only = flag_at(value, {"HostConfig", "ReadonlyRootfs"});
   made.is_restarting = flag_at(value, {"State", "Restarting"});

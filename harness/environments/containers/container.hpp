@@ -19,6 +19,8 @@ struct Attachment {
   std::string fixed_address;  // that it was given; empty: any
   std::string fixed_ipv6;     // as above
   std::vector<std::string> aliases;
+  std::vector<std::string> links = {};  // "db-1:db": by which names it knows other containers
+  std::string mac_address = {};         // empty if Docker has derived it from the IPv4 address
 };
 
 struct Mount {
@@ -27,6 +29,7 @@ struct Mount {
   std::string source;       // the path on the host
   std::string destination;  // the path in the container
   bool is_writable = false;
+  std::string options = {};  // as they follow the destination in --volume: "ro,z,rslave"
 };
 
 // The label of a container that we made (copy.hpp). Its value is the id of the original.
@@ -52,7 +55,7 @@ struct Container {
   bool removes_itself = false;   // when it ends: --rm
   std::string borrowed_network;  // "host", "container:..."; empty: it has one of its own
   std::vector<Attachment> attachments;
-  std::string assertion_file;  // that its ANTITHESIS_SDK_LOCAL_OUTPUT names; empty: none
+  std::string assertion_file;  // that its variables name; empty: none
   std::string image_id;
   std::vector<Mount> mounts;
   bool is_read_only = false;   // its own file system

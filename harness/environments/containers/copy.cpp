@@ -1,6 +1,7 @@
 #include "harness/environments/containers/copy.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>
@@ -94,6 +95,19 @@ json config_of(const CopyOrder& order) {
   return config;
 }
 
+// Returns the mount as --volume has it. One that came by --volumes-from may be read-only though its
+// options do not say so.
+std::string bind_of(const Mount& mount) {
+  std::vector<std::string> options;
+  if (!mount.is_writable) options.emplace_back("ro");
+  std::istringstream given(mount.options);
+  for (std::string option; std::getline(given, option, ',');) {
+    if (option != "ro" && option != "rw") options.push_back(option);
+  }
+  return fmt::format("{}:{}{}{}", source_of(mount), mount.destination, options.empty() ? "" : ":",
+                     fmt::join(options, ","));
+}
+
 void set_mounts(const CopyOrder& order, json& host) {
   json mounts = json::array();
   json binds = json::array();
@@ -112,8 +126,7 @@ void set_mounts(const CopyOrder& order, json& host) {
     } else if (same != given.end()) {
       mounts.push_back(*same);
     } else if (mount.type != "tmpfs") {
-      binds.push_back(source_of(mount) + ":" + mount.destination +
-                      (mount.is_writable ? "" : ":ro"));
+      binds.push_back(bind_of(mount));
     }
   }
   host["Mounts"] = std::move(mounts);
@@ -131,6 +144,8 @@ json request_of(const CopyOrder& order) {
     if (each.network != order.network) continue;
     json& end = request["NetworkingConfig"]["EndpointsConfig"][each.network];
     end["Aliases"] = each.aliases;
+    if (!each.links.empty()) end["Links"] = each.links;
+    if (!each.mac_address.empty()) end["MacAddress"] = each.mac_address;
     if (!each.fixed_address.empty()) end["IPAMConfig"]["IPv4Address"] = each.fixed_address;
     if (!each.fixed_ipv6.empty()) end["IPAMConfig"]["IPv6Address"] = each.fixed_ipv6;
   }

@@ -27,7 +27,8 @@ json to_json(const Container& container) {
     networks.push_back({{"name", each.network},
                         {"address", each.fixed_address},
                         {"ipv6", each.fixed_ipv6},
-                        {"aliases", each.aliases}});
+                        {"aliases", each.aliases},
+                        {"links", each.links}});
   }
   return {{"id", container.id},
           {"name", container.name},
@@ -48,6 +49,7 @@ Container from_json(const json& value) {
     attachment.fixed_address = network.at("address");
     attachment.fixed_ipv6 = network.at("ipv6");
     attachment.aliases = network.at("aliases").get<std::vector<std::string>>();
+    attachment.links = network.value("links", attachment.links);
     container.attachments.push_back(std::move(attachment));
   }
   return container;
@@ -216,6 +218,8 @@ std::vector<std::string> connecting(const Attachment& attachment, const std::str
   for (const std::string& alias : attachment.aliases) {
     arguments.insert(arguments.end(), {"--alias", alias});
   }
+  for (const std::string& link : attachment.links)
+    arguments.insert(arguments.end(), {"--link", link});
   arguments.insert(arguments.end(), {attachment.network, container});
   return arguments;
 }

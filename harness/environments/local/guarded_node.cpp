@@ -13,13 +13,16 @@
 
 namespace faultline::local {
 
-Result<void> GuardedNode::start(const std::vector<std::string>& argv, int log) {
+Result<void> GuardedNode::start(const std::vector<std::string>& argv, int log,
+                                NodeStreams streams) {
   if (is_running()) return Error{"it runs already"};
   ProcessStart start;
   start.net_namespace = net_namespace_;
   start.directory = directory_;
   start.argv = argv;
-  start.output = start.errors = log;
+  start.input = streams.input;
+  start.output = streams.output < 0 ? log : streams.output;
+  start.errors = log;
   const Result<pid_t> started = start_process(start);
   if (!started) return started.error();
   pid_ = *started;

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "harness/core/result.hpp"
+#include "harness/environments/local/stream_power.hpp"
 
 namespace faultline::local {
 
@@ -19,7 +20,7 @@ class GuardedNode {
       : net_namespace_(net_namespace), directory_(std::move(directory)) {}
 
   // Error: it runs already, or cannot be started.
-  Result<void> start(const std::vector<std::string>& argv, int log);
+  Result<void> start(const std::vector<std::string>& argv, int log, NodeStreams streams = {});
   // The whole process group (what leaves it, as a daemon does, ends with the guardian only). True
   // if that changed anything.
   bool kill();  // and waits until it is gone

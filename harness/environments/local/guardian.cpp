@@ -13,6 +13,7 @@
 #include <thread>
 
 #include "harness/core/errors.hpp"
+#include "harness/core/node_numbering.hpp"
 #include "harness/environments/local/find_program.hpp"
 #include "harness/environments/local/pipe.hpp"
 
@@ -48,7 +49,8 @@ Attempt<std::unique_ptr<Guardian>> Guardian::launch(const std::string& program,
     ::fcntl(theirs, F_SETFD, 0);
     for (const FileDescriptor& file : kept) ::fcntl(file.get(), F_SETFD, 0);
   };
-  std::vector<std::string> argv = {"guardian", "--channel", std::to_string(theirs)};
+  std::vector<std::string> argv = {"guardian", "--channel", std::to_string(theirs), "--first-node",
+                                   std::to_string(first_node_number())};
   argv.insert(argv.end(), arguments.begin(), arguments.end());
   auto process = std::make_unique<Process>();
   std::error_code failed;
@@ -118,8 +120,17 @@ Attempt<std::vector<Port>> Guardian::open_ports(const std::vector<std::string>& 
   return ports;
 }
 
-Result<void> Guardian::start(NodeId node, const std::vector<std::string>& argv, int log) {
-  auto answer = request({{"do", "start"}, {"node", node}, {"argv", argv}}, {log});
+Result<void> Guardian::enter_view(const HostFolders& folders) {
+  auto answer = request({{"do", "view"}, {"sources", folders.sources}, {"shared", folders.shared}});
+  if (!answer) return answer.error();
+  return {};
+}
+
+Result<void> Guardian::start(NodeId node, const std::vector<std::string>& argv, int log,
+                             NodeStreams streams) {
+  std::vector<int> files{log};
+  if (streams.input >= 0) files.insert(files.end(), {streams.input, streams.output});
+  auto answer = request({{"do", "start"}, {"node", node}, {"argv", argv}}, files);
   if (!answer) return answer.error();
   return {};
 }
@@ -160,6 +171,13 @@ Result<FileDescriptor> Guardian::open_socket() {
   auto answer = request({{"do", "socket"}});
   if (!answer) return answer.error();
   if (answer->files.size() != 1) return Error{"the guardian sent no socket"};
+  return std::move(answer->files.front());
+}
+
+Result<FileDescriptor> Guardian::open_data() {
+  auto answer = request({{"do", "data"}});
+  if (!answer) return answer.error();
+  if (answer->files.size() != 1) return Error{"the guardian sent no directory"};
   return std::move(answer->files.front());
 }
 

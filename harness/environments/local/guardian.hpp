@@ -19,8 +19,10 @@
 #include "harness/core/environment.hpp"
 #include "harness/core/result.hpp"
 #include "harness/environments/local/channel.hpp"
+#include "harness/environments/local/host_folders.hpp"
 #include "harness/environments/local/network_namespace.hpp"
 #include "harness/environments/local/obstacle.hpp"
+#include "harness/environments/local/stream_power.hpp"
 
 namespace faultline::local {
 
@@ -51,8 +53,11 @@ class Guardian {
   // Makes the network: a port for each address, of nodes 0, 1, ... and, the last, of the clients.
   // The namespaces stay with the guardian, the devices are the caller's.
   Attempt<std::vector<Port>> open_ports(const std::vector<std::string>& addresses, PortKind kind);
+  // All programs that are started from now on have a FileView. An error is a note for the user.
+  Result<void> enter_view(const HostFolders& folders);
   // Starts a node's program in its namespace and directory; what it prints is appended to `log`.
-  Result<void> start(NodeId node, const std::vector<std::string>& argv, int log);
+  Result<void> start(NodeId node, const std::vector<std::string>& argv, int log,
+                     NodeStreams streams = {});
   bool kill(NodeId node);  // these: whether it changed anything
   bool pause(NodeId node);
   bool resume(NodeId node);
@@ -63,6 +68,7 @@ class Guardian {
   // started.
   std::string death_of(NodeId node);
   Result<FileDescriptor> open_socket();  // TCP, non-blocking, in the clients' network
+  Result<FileDescriptor> open_data();    // the directory that has those of all hosts
   // Starts a program beside the nodes' own, without waiting for that; `log` may be none (-1). It
   // ends when the channel is closed. Error: there is no such program.
   struct ProgramEnds {

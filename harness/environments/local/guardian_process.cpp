@@ -18,6 +18,7 @@
 #include <cstring>
 #include <map>
 
+#include "harness/environments/local/file_view.hpp"
 #include "harness/environments/local/guarded_node.hpp"
 #include "harness/environments/local/guarded_programs.hpp"
 #include "harness/environments/local/guardian.hpp"
@@ -145,7 +146,9 @@ class Service {
       return Reply{};
     }
     if (what == "ports") return open_ports(message.body);
+    if (what == "view") return enter_view(message.body);
     if (what == "socket") return open_socket();
+    if (what == "data") return open_data();
     const NodeId id = message.body.at("node");
     const auto found = nodes_.find(id);
     if (found == nodes_.end()) return Error{fmt::format("there is no node {}", id)};
@@ -159,8 +162,17 @@ class Service {
     if (what == "resume") return Reply{{{"changed", node.resume()}}, {}, {}};
     if (what != "start") return Error{fmt::format("the guardian cannot '{}'", what)};
     const std::vector<std::string> argv = message.body.at("argv");
-    const auto started = node.start(argv, message.files.at(0).get());
+    NodeStreams streams;
+    if (message.files.size() == 3) streams = {message.files[1].get(), message.files[2].get()};
+    const auto started = node.start(argv, message.files.at(0).get(), streams);
     if (!started) return started.error();
+    return Reply{};
+  }
+
+  Attempt<Reply> enter_view(const json& body) const {
+    if (is_on_host()) return Error{"the guardian has no mounts of its own"};
+    const auto entered = FileView().enter({body.at("sources"), body.at("shared")}, false);
+    if (!entered) return entered.error();
     return Reply{};
   }
 
@@ -240,6 +252,15 @@ class Service {
     Reply reply;
     reply.files.push_back(socket.get());
     reply.owned.push_back(std::move(socket));
+    return reply;
+  }
+
+  static Attempt<Reply> open_data() {
+    FileDescriptor data(::open(kDataDirectory, O_PATH | O_DIRECTORY | O_CLOEXEC));
+    if (!data.is_open()) return system_failure(kDataDirectory);
+    Reply reply;
+    reply.files.push_back(data.get());
+    reply.owned.push_back(std::move(data));
     return reply;
   }
 

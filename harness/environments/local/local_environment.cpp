@@ -8,6 +8,7 @@
 #include <fstream>
 #include <nlohmann/json.hpp>
 #include <stdexcept>
+#include <utility>
 
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/log_note.hpp"
@@ -49,6 +50,9 @@ Result<void> LocalEnvironment::prepare(const std::string& directory) {
   programs_.emplace(*guardian_, clock_, directory);
   auto ports = open_ports();
   if (!ports) return ports.error();
+  auto data = guardian_->open_data();
+  if (!data) return data.error();
+  data_ = std::move(*data);
   std::unique_ptr<Capture> capture;
   if (options_.capture) {
     auto opened = Capture::create(fmt::format("{}/{}", directory, kCaptureFile));
@@ -161,15 +165,30 @@ bool LocalEnvironment::resume(NodeId node) {
   return true;
 }
 
+void LocalEnvironment::protect_machine() {
+  const auto entered = guardian_->enter_view(options_.folders ? options_.folders() : HostFolders());
+  if (!entered) fmt::print(stderr, "note: {}\n", entered.error().message);
+}
+
 Result<void> LocalEnvironment::launch(NodeId node, std::vector<std::string> argv) {
+  if (!std::exchange(has_launched_, true)) protect_machine();
   note(node, LogNote::starting(fmt::format(" {}", fmt::join(argv, " "))));
   at(node).death.clear();  // so that the same end is noted again
-  const auto started = guardian_->start(node, argv, logs_->fd(node));
+  const auto started = start_with_streams(node, [&](NodeStreams streams) -> Result<bool> {
+    const auto done = guardian_->start(node, argv, logs_->fd(node), streams);
+    if (!done) return done.error();
+    return true;
+  });
   if (!started) {
     return Error{fmt::format("{} cannot be started: {}", node_name(node), started.error().message)};
   }
   at(node).argv = std::move(argv);
   return {};
+}
+
+std::string LocalEnvironment::path_of_directory(NodeId host) const {
+  const std::string path = directory(host);
+  return fmt::format("/proc/self/fd/{}{}", data_.get(), path.substr(path.rfind('/')));
 }
 
 Result<int> LocalEnvironment::open_socket() {

@@ -1,7 +1,8 @@
 // LocalEnvironment: nodes as processes of this machine, each in a network namespace of its own,
 // joined by a switch that lives in this program; real time, real sockets, real kernels. Needs no
 // root where users may make namespaces. Nothing of it outlives the program, kill -9 included: see
-// guardian.hpp. Nodes keep their data in memory.
+// guardian.hpp. Nodes keep their data in memory. From the launch of the first node on, no program
+// can change the files of this machine (file_view.hpp); what a target installs before that can.
 //
 // On one event loop and thread, the one that prepare() was called on, which must outlive it; the
 // switch has a thread of its own.
@@ -10,11 +11,13 @@
 #include <unistd.h>
 
 #include <boost/asio/io_context.hpp>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "harness/core/directory_power.hpp"
 #include "harness/core/environment.hpp"
 #include "harness/core/rng.hpp"
 #include "harness/core/termination_power.hpp"
@@ -24,6 +27,7 @@
 #include "harness/environments/local/own_nodes.hpp"
 #include "harness/environments/local/processor_waits.hpp"
 #include "harness/environments/local/program_starter.hpp"
+#include "harness/environments/local/stream_power.hpp"
 #include "harness/environments/local/switch.hpp"
 
 namespace faultline::local {
@@ -35,12 +39,15 @@ struct LocalOptions {
   int nodes = 5;
   std::uint64_t seed = 1;  // of our own nodes
   bool capture = false;    // of all packets delivered, in kCaptureFile
+  // It is asked once, when the first node is launched. Null: no folder is shared.
+  std::function<HostFolders()> folders = nullptr;
 };
 
 class LocalEnvironment final : public Environment,
+                               public StreamPower,
+                               public ProcessPower,  // by which that is found
                                private NetworkPower,
-                               private ProcessPower,
-                               private LaunchingPower,
+                               private DirectoryPower,
                                private ProgramPower,
                                private TerminationPower {
  public:
@@ -77,6 +84,7 @@ class LocalEnvironment final : public Environment,
   std::string death(NodeId node) override;
   std::string address(NodeId node) const override;
   std::string directory(NodeId node) const override { return node_directory(node); }
+  std::string path_of_directory(NodeId host) const override;
   Result<int> open_socket() override;
 
   Result<std::unique_ptr<RunningProgram>> start(const ProgramStart& start) override {
@@ -90,6 +98,7 @@ class LocalEnvironment final : public Environment,
 
   Result<std::vector<Port>> open_ports();
   void note(NodeId node, std::string_view what) const { logs_->note(node, clock_, what); }
+  void protect_machine();
   bool write_counters() const;
   Host& at(NodeId node) { return hosts_[static_cast<std::size_t>(node)]; }
 
@@ -99,12 +108,14 @@ class LocalEnvironment final : public Environment,
   asio::io_context loop_;
   RealClock clock_;
   std::unique_ptr<Guardian> guardian_;
+  FileDescriptor data_;  // the directory, in the guardian's namespace, that has those of all hosts
   std::unique_ptr<Switch> switch_;
   std::vector<Host> hosts_;  // by node
   std::optional<ProgramStarter> programs_;
   std::optional<NodeLogs> logs_;
   OwnNodes own_nodes_;
   ProcessorWaits waits_;
+  bool has_launched_ = false;
 };
 
 }  // namespace faultline::local

@@ -31,7 +31,11 @@ std::string NodeLogs::path(NodeId node) const {
 }
 
 void NodeLogs::note(NodeId node, const Clock& clock, std::string_view what) const {
-  const std::string line = LogNote{clock.now(), std::string(what)}.line() + "\n";
+  note(node, {clock.now(), std::string(what)});
+}
+
+void NodeLogs::note(NodeId node, const LogNote& note) const {
+  const std::string line = note.line() + "\n";
   // A log on a full disk goes without it.
   files_[static_cast<std::size_t>(node)].write(line);
 }

@@ -11,6 +11,7 @@
 #include "harness/core/clock.hpp"
 #include "harness/core/environment.hpp"
 #include "harness/core/result.hpp"
+#include "harness/core/tools/log_note.hpp"
 #include "harness/environments/local/file_descriptor.hpp"
 
 namespace faultline::local {
@@ -22,6 +23,7 @@ class NodeLogs {
   std::string path(NodeId node) const;
   int fd(NodeId node) const { return files_[static_cast<std::size_t>(node)].get(); }
   void note(NodeId node, const Clock& clock, std::string_view what) const;  // with the time
+  void note(NodeId node, const LogNote& note) const;
   std::vector<std::string> lines(NodeId node) const;                        // so far
   std::vector<LogLine> take_lines();  // of all nodes, since the last call
 

@@ -14,6 +14,7 @@ class Disk {
  public:
   explicit Disk(Rng rng) : rng_(rng) {}
 
+  void draw_from(const Rng& rng) { rng_ = rng; }
   void write(Bytes record) { records_.push_back(std::move(record)); }
   bool is_dirty() const { return synced_ < records_.size(); }
   Duration sync_latency();                    // how long the next sync takes

@@ -26,6 +26,12 @@ std::string kind_of_message(const Node& program, std::string_view message) {
 HostedNode::HostedNode(NodeId id, Clock& clock, Outlet& outlet, const Rng& rng)
     : id_(id), clock_(clock), outlet_(outlet), disk_(rng.split("disk")), rng_(rng.split("ticks")) {}
 
+void HostedNode::draw_from(const Rng& rng) {
+  disk_.draw_from(rng.split("disk"));
+  rng_ = rng.split("ticks");
+  if (is_up()) program_->draw_from(rng.split("program"));
+}
+
 Time HostedNode::local_now() const {
   return local_at_change_ + (clock_.now() - rate_since_) * clock_rate_ / 1000;
 }

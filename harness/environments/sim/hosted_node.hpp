@@ -48,6 +48,8 @@ class HostedNode {
   bool pause();   // false: it was not running
   bool resume();  // false: it was not paused
 
+  void draw_from(const Rng& rng);  // for its disk, its ticks and the program that runs now
+
   void set_clock_rate(int permille);  // of the node's clock; survives kills
 
   bool is_up() const { return program_ != nullptr; }

@@ -24,6 +24,7 @@ Network::Network(int nodes, const LinkBehaviour& behaviour, const Rng& rng)
     }
   }
   cut_.resize(links_.size(), false);
+  loses_next_.resize(links_.size(), false);
   spared_.resize(links_.size(), 0);
 }
 
@@ -58,6 +59,10 @@ Network::Delays Network::delays(NodeId from, NodeId to, Time now, std::size_t by
     const Duration held_back = copy.at - now;
     delays.push_back(held_back + draw_delay(rng));
     if (happens(rng, behaviour_.duplicate_chance)) delays.push_back(held_back + draw_delay(rng));
+  }
+  if (loses_next_[index(from, to)]) {
+    loses_next_[index(from, to)] = false;
+    delays.clear();
   }
   return delays;
 }

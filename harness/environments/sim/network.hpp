@@ -56,6 +56,8 @@ class Network {
   }
   // No later cut takes the messages that the node has sent so far over links that are whole now.
   void let_arrive(NodeId from);
+  // The next message between these nodes is lost. It draws its random numbers all the same.
+  void lose_next(NodeId from, NodeId to) { loses_next_[index(from, to)] = true; }
   void cut(const Grudge& links);  // these, and only these
   void heal();
   void impair(const Links& links, const LinkFault& fault);  // these, and only these
@@ -75,6 +77,7 @@ class Network {
   Rng client_rng_;
   std::vector<ImpairedLink> links_;  // by index(from, to)
   std::vector<bool> cut_;            // by index(from, to)
+  std::vector<bool> loses_next_;     // by index(from, to)
   std::vector<std::uint64_t> spared_;  // by index(from, to): messages up to this number
   std::uint64_t messages_ = 0;
 };

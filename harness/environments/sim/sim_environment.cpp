@@ -55,6 +55,12 @@ Result<void> SimEnvironment::prepare(const std::string& directory) {
   return {};
 }
 
+void SimEnvironment::reseed(std::uint64_t seed) {
+  rng_ = Rng(seed).split("reseeded");
+  network_.renew_chance(rng_.split("network"));
+  for (NodeId id = 0; id < size(); ++id) at(id).draw_from(rng_.split(node_name(id)));
+}
+
 void SimEnvironment::run(Task<> main) {
   io_.restart();  // an earlier run() has left it stopped
   const auto work = asio::make_work_guard(io_);

@@ -41,6 +41,7 @@ class SimEnvironment final : public Environment,
   Clock& clock() override { return clock_; }
   Powers powers() override { return {this, this, this, this, nullptr}; }
   Result<void> prepare(const std::string& directory) override;
+  void reseed(std::uint64_t seed) override;
   void run(Task<> main) override;
   std::vector<std::string> node_log(NodeId node) override;
   std::vector<BrokenPromise> take_broken_promises() override { return witness_.take(); }
@@ -53,6 +54,7 @@ class SimEnvironment final : public Environment,
   void impair(const Links& links, const LinkFault& fault) override {
     network_.impair(links, fault);
   }
+  void lose_next(NodeId from, NodeId to) override { network_.lose_next(from, to); }
 
   bool kill(NodeId node) override;
   bool start(NodeId node) override;

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <fmt/ostream.h>
 
+#include <algorithm>
 #include <nlohmann/json.hpp>
 
 namespace faultline::sim {
@@ -10,6 +11,8 @@ namespace {
 
 // As JSON; what is no UTF-8 becomes U+FFFD.
 std::string quoted(std::string_view text) {
+  const auto is_plain = [](char c) { return c >= ' ' && c <= '~' && c != '"' && c != '\\'; };
+  if (std::ranges::all_of(text, is_plain)) return fmt::format("\"{}\"", text);
   return nlohmann::json(text).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
 }
 
@@ -25,10 +28,9 @@ Result<std::unique_ptr<Trace>> Trace::create(const std::string& path, const Cloc
 
 Trace::Trace(const std::string& path, const Clock& clock, int nodes,
              const std::vector<std::string>& services)
-    : path_(path),
-      clock_(clock),
-      file_(path, std::ios::binary | std::ios::trunc),
-      last_(static_cast<std::size_t>(nodes)) {
+    : path_(path), clock_(clock), last_(static_cast<std::size_t>(nodes)) {
+  file_.rdbuf()->pubsetbuf(buffer_.data(), std::ssize(buffer_));
+  file_.open(path, std::ios::binary | std::ios::trunc);
   const std::string others =
       services.empty() ? "" : ",\"services\":" + nlohmann::json(services).dump();
   fmt::print(file_, "{{\"faultline-trace\":1,\"nodes\":{}{}}}\n", nodes, others);

@@ -5,7 +5,7 @@
 //   {"faultline-trace":1,"nodes":5}
 //   {"at":1,"sent":7,"from":0,"to":1,"text":"AppendEntries 12..14"}   message 7; -1: the clients
 //   {"at":2,"arrived":7}                                   maybe twice: it was duplicated
-//   {"at":2,"lost":7,"why":"the link is cut"}
+//   {"at":2,"lost":7,"why":"the link is cut"}              TCP may still send it again
 //   {"at":3,"node":0,"is":"up"}                            or down, paused, resumed
 //   {"at":4,"node":0,"leader":true,"term":3,"commit":17}   whenever one of them changed
 //
@@ -57,6 +57,7 @@ class Trace {
 
   const std::string path_;
   const Clock& clock_;
+  std::vector<char> buffer_ = std::vector<char>(1 << 16);  // In virtual time each write is a stop.
   std::ofstream file_;
   MessageId next_message_ = 1;
   std::vector<NodeStatus> last_;  // by node

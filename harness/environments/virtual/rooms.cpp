@@ -10,7 +10,9 @@ Loading::Loading(const WorldOptions& options)
 Network::Network(const WorldOptions& options, World& world)
     : links(options.nodes, sim::LinkBehaviour::of_latency(options.latency),
             Rng(options.seed).split("network")),
-      exchange(world, links, options.nodes) {}
+      exchange(world, links, options.nodes) {
+  exchange.latency = options.latency;
+}
 
 Files::Files(const WorldOptions& options, World& world)
     : disks_fail(options.disks_fail),
@@ -21,6 +23,11 @@ void Files::move(dev_t from, dev_t to) {
   disk.move(from, to);
   times.move(from, to);
   move_keys(named_pipes, from, to);
+}
+
+void Files::renumber(dev_t device, ino_t from, ino_t to) {
+  numbers.renumber(device, from, to);
+  times.renumber(device, from, to);
 }
 
 Processes::Processes(const WorldOptions& options, World& world, KnownAnswers& answers)

@@ -15,8 +15,10 @@
 #include <utility>
 #include <vector>
 
+#include "harness/environments/local/file_view.hpp"
 #include "harness/environments/sim/network.hpp"
 #include "harness/environments/virtual/calls/futexes.hpp"
+#include "harness/environments/virtual/debugging/log_times.hpp"
 #include "harness/environments/virtual/disk/corruption.hpp"
 #include "harness/environments/virtual/disk/disk.hpp"
 #include "harness/environments/virtual/files/file_numbers.hpp"
@@ -44,6 +46,7 @@ struct WorldOptions {
   std::string directory;       // in memory, ours alone
   std::string trace;           // a file for the messages between hosts; empty: none
   std::string calls;           // the same for every system call that stopped
+  std::string history;         // the file in which the controller records the run
 };
 
 struct Loading {
@@ -52,6 +55,7 @@ struct Loading {
   ClockPages pages;
   KnownCode known_code;
   std::uint64_t count = 0;  // of the programs that were loaded
+  std::uint64_t memories = 0;  // the address spaces that were made
 };
 
 struct Network {
@@ -65,8 +69,11 @@ struct Files {
   Files(const WorldOptions& options, World& world);
   // The files of a device were copied to another one, with their inode numbers.
   void move(dev_t from, dev_t to);
+  // A file of the view has got another number.
+  void renumber(dev_t device, ino_t from, ino_t to);
 
   const bool disks_fail;
+  local::FileView view;  // of the machine's files
   FileNumbers numbers;
   FileTimes times;
   Disk disk;
@@ -95,6 +102,7 @@ struct Debugging {
   std::unique_ptr<sim::Trace> trace;  // null: none was asked for
   std::ofstream calls;                // open if they were asked for
   std::function<void()> stopped;      // All stands still until it returns.
+  LogTimes log_times;
 };
 
 // A program has asked for something that the world does not have.
@@ -108,6 +116,7 @@ struct Tally {
   std::uint64_t fingerprint = 0;  // of all registers at each stop, and the time
   std::uint64_t stops = 0;
   std::uint64_t forced = 0;  // threads that were interrupted by the real clock: not repeatable
+  std::string why_forced;    // a sentence about the first of them
   std::set<Refusal> refusals;
   // The real time that each program took, with our answers to its calls: "etcd on n1". It is
   // sampled by the real clock, so nothing in the run may depend on it.

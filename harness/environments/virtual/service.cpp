@@ -16,6 +16,7 @@
 #include "harness/environments/local/guardian.hpp"
 #include "harness/environments/local/start_process.hpp"
 #include "harness/environments/virtual/disk/lasting_damage.hpp"
+#include "harness/environments/virtual/files/node_streams.hpp"
 #include "harness/environments/virtual/files/pipes.hpp"
 #include "harness/environments/virtual/points/point_requests.hpp"
 #include "harness/environments/virtual/virtual_run.hpp"
@@ -104,6 +105,10 @@ json Service::carry_out(const json& request) {
     supervisor_.network.links.cut(links_of(request.at("links")));
     return json::object();
   }
+  if (what == "lose") {
+    supervisor_.network.links.lose_next(request.at("from"), request.at("to"));
+    return json::object();
+  }
   if (what == "impair") {
     const auto fault = parse_link_fault(request.at("fault"));
     if (!fault) return failure(fault.error().message);
@@ -146,7 +151,7 @@ json Service::on_node(NodeId node, const std::string& what, const json& request)
   if (what == "wipe") return wipe(node);
   if (what == "repair") return {{"reads", supervisor_.files.corruption.end(node)}};
   if (what == "skew" || what == "step" || what == "ahead") return clock(node, what, request);
-  if (what == "death") return {{"how", death(node)}};
+  if (what == "death") return {{"how", death(node)}, {"at", time_of_death(node)}};
   if (what == "terminate" || what == "terminated" || what == "finish-termination") {
     return terminate(node, what);
   }
@@ -182,9 +187,16 @@ json Service::launch(NodeId node, const json& request) {
   program.environment = environment_with(json::array());
   program.temporary = temporary_directory(node);
   program.output = program.errors = log.get();
+  supervisor_.debugging.log_times.watch(node, path);
+  supervisor_.debugging.log_times.look_at(node, supervisor_.run_time());
+  if (const auto streams = request.find("streams"); streams != request.end()) {
+    program.files = node_streams(supervisor_, node, controller_->file(streams->at(0)),
+                                 controller_->file(streams->at(1)), log.get());
+  }
   const auto started = supervisor_.start(program);
   if (!started) return failure(started.error().message);
   known = *started;
+  if (!program.files.empty()) let_go_poll_its_input(*known);
   delay_start(supervisor_, *known);
   if (supervisor_.points) supervisor_.points->launched(node, *known);
   terminated_.erase(node);
@@ -215,6 +227,23 @@ std::string Service::death(NodeId node) {
   const bool is_ours =
       found->second.is_forced || ProgramEnd::of(how).value_or(ProgramEnd{1}).is_shutdown();
   return is_ours ? "" : how;
+}
+
+// A shell hands on the status of a child that has crashed, and then the child's end counts. SIGKILL
+// ends a process without a stop, perhaps long after it last ran.
+Time Service::time_of_death(NodeId node) {
+  const Process* const program = nodes_[node];
+  if (program == nullptr || !program->ended) return kNever;
+  const Process* last = program;
+  for (const auto& process : supervisor_.processes.all) {
+    const bool has_crashed =
+        process->program == program && process->ended && WIFSIGNALED(process->status);
+    if (has_crashed && shell_status(process->status) == shell_status(program->status)) {
+      last = process.get();
+    }
+  }
+  const bool was_killed = WIFSIGNALED(last->status) && WTERMSIG(last->status) == SIGKILL;
+  return was_killed ? kNever : last->last_ran;
 }
 
 // The disk is left alone: the node's unsynced writes stay in its page cache.
@@ -320,8 +349,12 @@ json Service::start(const json& request) {
   ProgramToStart program{.host = host, .directory = local::node_directory(host), .argv = *argv};
   program.environment = environment_with(request.at("environment"));
   program.temporary = temporary_directory(host);
-  auto errors = std::make_shared<Sink>(
-      [stream = helper.errors.get()](std::string_view bytes) { stream->add(bytes); });
+  if (!path.empty()) supervisor_.debugging.log_times.watch(host, path);
+  auto errors =
+      std::make_shared<Sink>([this, host, stream = helper.errors.get()](std::string_view bytes) {
+        stream->add(bytes);
+        supervisor_.debugging.log_times.look_at(host, supervisor_.run_time());
+      });
   program.files = {controller_->file(request.at("input")), controller_->file(request.at("output")),
                    std::move(errors)};
   const auto started = supervisor_.start(program);

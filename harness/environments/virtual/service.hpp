@@ -49,6 +49,7 @@ class Service {
   nlohmann::json wipe(NodeId node);
   nlohmann::json terminate(NodeId node, const std::string& step);
   std::string death(NodeId node);                        // see LaunchingPower
+  Time time_of_death(NodeId node);                       // kNever: it is not known
   void note(NodeId node, std::string_view state) const;  // in the trace
   nlohmann::json start(const nlohmann::json& request);
   nlohmann::json look_at(int number);

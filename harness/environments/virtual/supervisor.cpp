@@ -27,6 +27,18 @@ HostClock draw_clock(Rng rng) {
   return HostClock::with_uptime(kMinUptime + rng.between(0, kDay / kMicrosecond) * kMicrosecond);
 }
 
+// Returns whether the call with which the thread goes on may write to a log.
+bool writes_to_kernel(const Thread& thread) {
+  const long call = thread.tracee.call();
+  return (call == SYS_write || call == SYS_writev) &&
+         thread.process->file(static_cast<int>(thread.tracee.argument(0))) == nullptr;
+}
+
+// The controller writes its notes into the logs of all hosts.
+void note_logs(LogTimes& times, const Process& writer, Time at) {
+  writer.is_timeless ? times.look_at_all(at) : times.look_at(writer.host->node, at);
+}
+
 }  // namespace
 
 Supervisor::Supervisor(const WorldOptions& options)
@@ -35,6 +47,7 @@ Supervisor::Supervisor(const WorldOptions& options)
       network(options, world),
       files(options, world),
       processes(options, world, loading.pages.answers()),
+      watchdog(*this, options.history),
       directory_(options.directory),
       stops_after_(options.stop_at),
       chance_(Rng(options.seed).split("world")) {
@@ -55,33 +68,65 @@ Supervisor::Supervisor(const WorldOptions& options)
     network.exchange.inject = [this](const Transmission& one) { return points->fate_of(one); };
   }
   if (!options.calls.empty()) debugging.calls.open(options.calls);
-  watch_for_loops();
+  watchdog.start();
 }
 
 Supervisor::~Supervisor() {
   end_all([](const Process& /*process*/) { return true; });
 }
 
-Result<void> Supervisor::run(const Process& process, const std::function<void()>& look) {
-  constexpr std::uint64_t kLookInterval = 4096;  // in turns
+Result<void> Supervisor::run(Process& process, std::function<Wish()> ask) {
+  constexpr std::uint64_t kReconsiderInterval = 4096;  // in turns
+  ask_ = std::move(ask);
+  bool is_stopping = false;
   for (std::uint64_t turn = 1; !process.ended; ++turn) {
-    if (turn % kLookInterval == 0) {
-      look();
-      processor_.reconsider();
+    if (is_to_halt()) {
+      halt(process);
+      break;
     }
-    if (world.now() >= stop_at_) {
-      stop_at_ = kNever;
-      debugging.stopped();
-    }
+    if (wish_ == Wish::stop && !std::exchange(is_stopping, true)) signal(process, SIGTERM);
+    if (turn % kReconsiderInterval == 0) processor_.reconsider();
+    stop_if_due(world.now());
     run_due();
     if (process.ended) break;
     if (Thread* const thread = processes.scheduler.next()) {
       run(*thread);
-    } else if (!world.skip_to_next()) {
+      watchdog.check();
+    } else if (world.skip_to_next()) {
+      watchdog.note_idle();
+    } else {
       return Error{"every program waits, and nothing is left that could wake one"};
     }
   }
   return {};
+}
+
+void Supervisor::stop_if_due(Time now) {
+  if (now < stop_at_) return;
+  stop_at_ = kNever;
+  debugging.stopped();
+}
+
+// A stop at the last of these moments shows a process just before it ends.
+void Supervisor::note_running(Process& process, Duration ahead) {
+  if (process.is_timeless) return;
+  process.last_ran = run_time() + ahead;
+  stop_if_due(world.now() + ahead);
+}
+
+// The controller's state is consistent only while it waits for events.
+void Supervisor::halt(Process& controller) {
+  is_halted_ = true;
+  if (!controller.is_timeless || controller.threads.empty()) return;
+  Thread& thread = *controller.threads.front();
+  const long call = thread.tracee.call();
+  if (!thread.in_call || (call != SYS_epoll_wait && call != SYS_epoll_pwait)) return;
+  KnownAnswers& answers = loading.pages.answers();
+  answers.request_count = answers.is_asked = 0;  // A thread may have been ended in its turn.
+  signal(controller, SIGUSR1);
+  const World::Standstill standstill(world, world.now());
+  thread.yields = false;
+  run(thread);
 }
 
 // Who is timeless sees each thing at its own time, however long another's call took.
@@ -107,12 +152,17 @@ void Supervisor::run(Thread& thread) {
   std::int64_t calls_left =
       is_timeless ? kUnlimited
                   : 1 + static_cast<std::int64_t>(world.chance().below(std::uint64_t{2} * kSlice));
+  if (thread.polling.rests) calls_left = 1;
   std::uint64_t steps_left = draw_steps(thread);
   for (;;) {
-    answers.begin(thread.process->index, thread.process->loaded);
+    answers.begin(thread.process->index, thread.process->memory);
     if (points) points->note_running(*thread.process);
     if (thread.in_call && !finish_call(thread)) return;
-    if (std::exchange(thread.yields, false)) return processes.scheduler.add(thread);
+    if (std::exchange(thread.yields, false)) return spinning.give_way(thread);
+    if (!is_timeless && thread.is_compiler != true && processes.scheduler.has_compiler()) {
+      return processes.scheduler.add(thread);
+    }
+    spinning.prepare(thread);
     world.allow_readings(kReadings);
     if (std::exchange(thread.processor, processor_.number()) != processor_.number()) {
       processor_.hold(thread.tracee.tid());
@@ -123,6 +173,8 @@ void Supervisor::run(Thread& thread) {
     answers.calls_left = calls_left;
     answers.cost = is_timeless ? 0 : kStop;
     const Time begun = world.now();
+    const Time begun_in_run = run_time();
+    note_running(*thread.process, 0);
     if (const std::uint64_t steps = std::exchange(steps_left, 0); steps == 0) {
       thread.tracee.resume();
     } else if (go_steps(thread, steps)) {
@@ -133,14 +185,20 @@ void Supervisor::run(Thread& thread) {
     if ((call == SYS_execve || call == SYS_execveat) && thread.process->threads.size() > 1) {
       end_others(thread);
     }
-    if (!run_to_stop(thread)) return;
+    const bool may_log = writes_to_kernel(thread);
+    const bool has_stopped = run_to_stop(thread);
+    if (may_log) note_logs(debugging.log_times, *thread.process, begun_in_run);
+    if (!has_stopped) return;
     if (thread.process->is_timeless) continue;
+    thread.process->program->load.calls +=
+        static_cast<std::uint64_t>(1 + calls_left - std::max<std::int64_t>(answers.calls_left, 1));
     calls_left = answers.calls_left - 1;
     world.advance(kStop);
     thread.worked += world.now() - begun;
     thread.process->worked += world.now() - begun;
     run_due();
     if (thread.ended) return;
+    spinning.pause_if_computing(*thread.process);
     if (thread.process->pauses != 0) {
       // Other threads may run before its call is answered, so the value of a futex that it showed
       // when it asked must be read again.
@@ -151,43 +209,11 @@ void Supervisor::run(Thread& thread) {
   }
 }
 
-// Does what the calls that were answered inside the program since its last stop still have to do.
-void Supervisor::carry_out_requests(Process& process) {
-  KnownAnswers& answers = loading.pages.answers();
-  const std::uint64_t count = std::exchange(answers.request_count, 0);
-  answers.told_count = 0;
-  answers.is_unknown = 0;
-  answers.after_timer = 0;
-  for (std::size_t i = 0; i < count; ++i) {
-    using Request = KnownAnswers::Request;
-    const Request request = answers.requests.at(i);
-    const char* const data = answers.buffers.at(i).data();
-    if (request.kind == Request::wake) {
-      processes.futexes.wake(*this, process, request.where, 1);
-      continue;
-    }
-    const auto descriptor = static_cast<int>(request.where);
-    const auto file = process.file(descriptor);
-    if (request.kind == Request::take_events) {
-      take_events(*this, process, descriptor, static_cast<int>(request.size));
-      continue;
-    }
-    std::string bytes;
-    if (request.kind == Request::read) file->read(bytes, request.size);
-    if (request.kind == Request::write) file->write({data, request.size});
-    if (request.kind == Request::set_timer) {
-      itimerspec setting{};
-      std::memcpy(&setting, data, sizeof setting);
-      set_timer(*file, request.size, setting);
-      continue;
-    }
-    answers.note(descriptor, *file);
-  }
-}
-
 bool Supervisor::finish_call(Thread& thread) {
   const Reply reply = points ? points->answer_call(thread) : answer(*this, thread);
   if (debugging.calls.is_open()) note_call(thread, reply);
+  spinning.note_reply(thread, reply);
+  note_transfer(thread, reply);
   if (reply.kind() == Reply::Kind::waits) {
     wake_monitor_for(*this, thread);
     if (std::exchange(thread.signalled, false)) processes.scheduler.wake(thread, Woken::by_signal);
@@ -251,6 +277,8 @@ void Supervisor::begin_anew(Process& controller) {
   files.numbers = {};
   tally.fingerprint = 0;
   tally.stops = 0;
+  watchdog.note_idle();
+  watchdog.start();
   controller.is_timeless = true;
   for (Thread* thread : controller.threads) thread->yields = true;
 }
@@ -269,9 +297,13 @@ void Supervisor::stop_counting_points() {
 }
 
 void Supervisor::go_on_in_fork() {
-  watch_for_loops();
+  watchdog.start();
+  wish_ = Wish::go_on;
   processor_.choose();
-  for (const auto& thread : processes.threads) thread->processor = processor_.number();
+  for (const auto& thread : processes.threads) {
+    thread->processor = processor_.number();
+    thread->breakpoints = {};
+  }
   tally.busy.clear();
 }
 

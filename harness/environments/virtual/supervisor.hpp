@@ -15,7 +15,9 @@
 #include "harness/core/result.hpp"
 #include "harness/environments/virtual/points/points.hpp"
 #include "harness/environments/virtual/processes/shared_processor.hpp"
+#include "harness/environments/virtual/processes/spinning.hpp"
 #include "harness/environments/virtual/rooms.hpp"
+#include "harness/environments/virtual/watchdog.hpp"
 
 namespace faultline::virtual_time {
 
@@ -44,8 +46,15 @@ class Supervisor {
   Result<Process*> start(const ProgramToStart& program);
   void kill(Process& program);  // and all that it started, as pause()
   void pause(Process& program, bool pauses);
-  // Until the process has ended. `look` is called now and then. Error: nothing can happen any more.
-  Result<void> run(const Process& process, const std::function<void()>& look);
+  enum class Wish : std::uint8_t {
+    go_on,
+    stop,  // The process gets SIGTERM, once.
+    halt,  // All ends where it is. The process gets SIGUSR1, to store what it has.
+  };
+  // Runs until the process has ended or the world is halted, by `ask` or by the watchdog. `ask` is
+  // called many times in a second of real time. Error: nothing can happen any more.
+  Result<void> run(Process& process, std::function<Wish()> ask);
+  bool is_halted() const { return is_halted_; }
   void signal(Process& process, int signal);
   // To the thread, if there is one.
   void signal(Process& process, Thread* thread, siginfo_t told);
@@ -84,33 +93,37 @@ class Supervisor {
   Processes processes;
   Debugging debugging;
   Tally tally;
+  Spinning spinning{*this};
+  Watchdog watchdog;
+  // Gives the user a note at once.
+  std::function<void(const std::string&)> say = [](const std::string& /*note*/) {};
   std::unique_ptr<Points> points;                        // null: they are not counted
   std::function<std::string(std::string_view)> service;  // answers requests of the controller
   // Ends a restored run that is about to differ from one without checkpoints. It does not return.
   std::function<void(const std::string& why)> give_up;
 
  private:
-  static void watch_for_loops();  // the real clock rings now and then: a thread may never stop
+  bool is_to_halt() const { return wish_ == Wish::halt || !watchdog.reason().empty(); }
+  void halt(Process& controller);
   void run(Thread& thread);
   void run_due();                    // what is to happen by now, and who is timeless
+  void stop_if_due(Time now);        // for `replay --stop-at`
+  void note_running(Process& process, Duration ahead);
   bool finish_call(Thread& thread);  // false: it waits
-  void carry_out_requests(Process& process);
+  // transfers.cpp
+  void carry_out_requests(Thread& thread);
+  void note_transfer(const Thread& thread, const Reply& reply);
+  void note_transfer(Process& process, const File* file, bool is_write, long bytes);
   // interruption.cpp
   std::uint64_t draw_steps(Thread& thread);  // instructions until it is interrupted; 0: it is not
   bool go_steps(Thread& thread, std::uint64_t count);
-  // A thread spins if its registers come back to the same values: it waits for another thread.
-  enum class Spin : std::uint8_t { yes, no, has_stopped };
-  Spin step_through_spin(Thread& thread);
+  // stops.cpp
   bool run_to_stop(Thread& thread);  // false: it has ended, or cannot go on yet
-  struct Loop {                      // what is known of a thread that does not stop
-    std::int64_t first_ticks = -1;   // on a processor, when first seen
-    std::int64_t ticks = -1;         // and when last seen
-    int idle = 0;                    // so often it had none since
-  };
-  bool take_call(Thread& thread);  // false: it was answered silently, and the thread goes on
-  void look_for_loop(Thread& thread, Loop& loop);
-  bool ends_turn(Thread& thread, const Loop& loop);
-  void note_busy(const Process& process);
+  struct LongRun;                    // of a thread that does not stop
+  void take_ring(const Thread& thread);
+  bool watch_long_run(Thread& thread, LongRun& run);
+  bool take_call(Thread& thread, LongRun& run);  // false: it was answered silently, and goes on
+  bool ends_turn(Thread& thread, Spinning::Outcome outcome);
   void add_child(Thread& parent, int event);
   void after_exec(Thread& thread);
   void release_parent(Thread& thread);
@@ -147,7 +160,9 @@ class Supervisor {
   RunClock run_clock_{world};
   std::vector<Host> hosts_;  // the clients' first
   std::unique_ptr<Points> former_points_;  // A call of theirs may still be under way.
-  bool has_interrupted_work_ = false;  // The real clock has interrupted a thread that did not spin.
+  std::function<Wish()> ask_;
+  Wish wish_ = Wish::go_on;
+  bool is_halted_ = false;
 };
 
 }  // namespace faultline::virtual_time

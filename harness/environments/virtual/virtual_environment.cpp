@@ -140,6 +140,10 @@ void VirtualEnvironment::cut(const Grudge& links) {
   require_answer({{"do", "cut"}, {"links", pairs_of(links)}});
 }
 
+void VirtualEnvironment::lose_next(NodeId from, NodeId to) {
+  require_answer({{"do", "lose"}, {"from", from}, {"to", to}});
+}
+
 void VirtualEnvironment::impair(const Links& links, const LinkFault& fault) {
   require_answer({{"do", "impair"}, {"links", pairs_of(links)}, {"fault", describe(fault)}});
 }
@@ -186,16 +190,25 @@ std::vector<std::string> VirtualEnvironment::files_with_lost_writes(NodeId node)
   return found == lost_files_.end() ? std::vector<std::string>() : found->second;
 }
 
+Result<bool> VirtualEnvironment::start_program(NodeId node, const std::vector<std::string>& argv) {
+  return start_with_streams(node, [&](local::NodeStreams streams) -> Result<bool> {
+    json request{{"do", "launch"}, {"node", node}, {"argv", argv}, {"log", logs_->path(node)}};
+    if (streams.input >= 0) request["streams"] = {streams.input, streams.output};
+    const auto launched = ask(request);
+    if (!launched) return launched.error();
+    return launched->at("changed").get<bool>();
+  });
+}
+
 bool VirtualEnvironment::start(NodeId node) {
   const auto known = launched_.find(node);
   if (known == launched_.end()) return false;
-  const auto launched =
-      ask({{"do", "launch"}, {"node", node}, {"argv", known->second}, {"log", logs_->path(node)}});
+  const auto launched = start_program(node, known->second);
   // A launch that fails is our failure: the system must not be blamed for a node that stays down.
   if (!launched) {
     throw EnvironmentLost(fmt::format("{}: {}", node_name(node), launched.error().message));
   }
-  if (!launched->at("changed")) return false;
+  if (!*launched) return false;
   note(node, LogNote::started());
   deaths_.erase(node);  // so that the same end is noted again
   return true;
@@ -296,8 +309,7 @@ bool VirtualEnvironment::kill_processes(NodeId node) {
 
 Result<void> VirtualEnvironment::launch(NodeId node, std::vector<std::string> argv) {
   note(node, LogNote::starting(fmt::format(" {}", fmt::join(argv, " "))));
-  const auto launched =
-      ask({{"do", "launch"}, {"node", node}, {"argv", argv}, {"log", logs_->path(node)}});
+  const auto launched = start_program(node, argv);
   if (!launched) {
     return Error{
         fmt::format("{} cannot be started: {}", node_name(node), launched.error().message)};
@@ -307,8 +319,13 @@ Result<void> VirtualEnvironment::launch(NodeId node, std::vector<std::string> ar
 }
 
 std::string VirtualEnvironment::death(NodeId node) {
-  std::string how = require_answer({{"do", "death"}, {"node", node}}).at("how");
-  if (!how.empty() && deaths_[node] != how) note(node, LogNote::ended(how));
+  const auto answer = require_answer({{"do", "death"}, {"node", node}});
+  std::string how = answer.at("how");
+  if (!how.empty() && deaths_[node] != how) {
+    const Time at = answer.at("at");
+    const bool is_exact = at != kNever;
+    logs_->note(node, {is_exact ? at : clock_.now(), LogNote::ended(how), is_exact});
+  }
   deaths_[node] = how;
   return how;
 }

@@ -26,6 +26,7 @@
 #include "harness/core/tools/real_clock.hpp"
 #include "harness/environments/local/node_logs.hpp"
 #include "harness/environments/local/own_nodes.hpp"
+#include "harness/environments/local/stream_power.hpp"
 
 namespace faultline::virtual_time {
 
@@ -36,6 +37,7 @@ class VirtualEnvironment final : public Environment,
                                  public DamagePower,
                                  public ThreadPower,
                                  public PointPower,
+                                 public local::StreamPower,
                                  public ProcessPower,  // by which those above are found
                                  private NetworkPower,
                                  private ClockPower,
@@ -49,6 +51,7 @@ class VirtualEnvironment final : public Environment,
   Clock& clock() override { return clock_; }
   Powers powers() override { return {this, this, this, &own_nodes_, this, this, this}; }
   Result<void> prepare(const std::string& directory) override;
+  void reseed(std::uint64_t seed) override;
   void run(Task<> main) override;
   std::vector<std::string> node_log(NodeId node) override { return logs_->lines(node); }
   std::map<NodeId, std::uint64_t> take_lost_writes() override { return std::exchange(lost_, {}); }
@@ -59,6 +62,7 @@ class VirtualEnvironment final : public Environment,
   void cut(const Grudge& links) override;
   void heal() override { cut({}); }
   void impair(const Links& links, const LinkFault& fault) override;
+  void lose_next(NodeId from, NodeId to) override;
 
   bool kill(NodeId node) override;
   bool start(NodeId node) override;
@@ -85,7 +89,6 @@ class VirtualEnvironment final : public Environment,
   void interrupt_threads(bool are_interrupted) override;
 
   Crossing offer_checkpoint() override;
-  void reseed(std::uint64_t seed) override;
 
   std::vector<PointCount> points() override;
   std::vector<Arrival> arrivals() override;
@@ -101,6 +104,7 @@ class VirtualEnvironment final : public Environment,
 
   Result<std::unique_ptr<RunningProgram>> start(const ProgramStart& start) override;
 
+  Result<bool> start_program(NodeId node, const std::vector<std::string>& argv);  // false: it runs
   bool change(NodeId node, const char* what, const char* note);
   void note(NodeId node, std::string_view what) const { logs_->note(node, clock_, what); }
 

@@ -45,9 +45,10 @@ class Attempt {
       return begun.error();
     }
     const std::optional<local::Message> end = await_end(channels->first);
+    if (!end && told_) return VirtualEnd{.is_halted = true};
     if (!end) {
       const char* const why = "the supervisor of the virtual world was ended";
-      if (lost_.empty() && !world_.checkpoints.empty() && !told_) lost_ = why;
+      if (lost_.empty() && !world_.checkpoints.empty() && !loop_) lost_ = why;
       return Error{why};
     }
     const json& told = end->body;
@@ -62,11 +63,15 @@ class Attempt {
     return VirtualEnd{told["status"],      read_extent(said, {0, length_of(said)}),
                       told["fingerprint"], told["stops"],
                       told["forced"],      told["refusals"],
-                      told["run time"],    told["busy"]};
+                      told["run time"],    told["busy"],
+                      told["why forced"],  told["halted"],
+                      told["stall"]};
   }
 
   // Returns why the run has to be done again without checkpoints, or an empty text.
   const std::string& lost() const { return lost_; }
+  // Returns the loop because of which the run has to begin again.
+  const std::optional<CountingLoop>& loop() const { return loop_; }
 
  private:
   using SteadyClock = std::chrono::steady_clock;
@@ -103,11 +108,14 @@ class Attempt {
     return saves;
   }
 
-  // A run that is told to stop has a while for it.
+  // A run that is to stop has a second to end in order. Then its world is halted, and if even that
+  // takes too long, it is left.
   std::optional<local::Message> await_end(local::Channel& channel) {
     constexpr int kIntervalMs = 10;
-    constexpr std::chrono::seconds kPatience(60);
-    while (lost_.empty()) {
+    constexpr std::chrono::milliseconds kHaltAfter(1000);
+    constexpr std::chrono::milliseconds kLeaveAfter(1400);
+    bool is_halting = false;
+    while (lost_.empty() && !loop_) {
       pollfd asked{channel.fd(), POLLIN, 0};
       if (::poll(&asked, 1, kIntervalMs) == 1) {
         auto message = channel.receive();
@@ -115,7 +123,11 @@ class Attempt {
         if (message->body.at("is") == "ended") return std::move(*message);
         take(*message, channel);
       } else if (told_) {
-        if (SteadyClock::now() > *told_ + kPatience) break;
+        const auto waited = SteadyClock::now() - *told_;
+        if (waited > kLeaveAfter && is_halting) break;
+        if (waited > kHaltAfter && !std::exchange(is_halting, true)) {
+          (void)channel.send({{"is", "halt"}});
+        }
       } else if (should_stop_()) {
         (void)channel.send({{"is", "stop"}});
         told_ = SteadyClock::now();
@@ -130,6 +142,11 @@ class Attempt {
     if (is == "still") {
       run_.stopped(world_.guardian);
       (void)channel.send({{"is", "go on"}});
+    } else if (is == "note") {
+      if (run_.note) run_.note(body.at("text"));
+    } else if (is == "loop") {
+      const std::vector<char> path = body.at("executable");  // It need not be UTF-8.
+      loop_ = {body.at("since"), {path.begin(), path.end()}, body.at("address"), body.at("length")};
     } else if (is == "lost") {
       lost_ = body.at("why");
     } else if (is == "refused") {
@@ -153,6 +170,7 @@ class Attempt {
   bool is_resumed_ = false;
   std::optional<SteadyClock::time_point> told_;  // to stop
   std::string lost_;
+  std::optional<CountingLoop> loop_;
 };
 
 }  // namespace
@@ -161,23 +179,26 @@ Result<VirtualEnd> run_in_virtual_time(const VirtualRun& run,
                                        const std::function<bool()>& should_stop) {
   Shelf* const shelf = run.sharing.shelf;
   if (shelf != nullptr) ++shelf->counts().runs;
-  if (shelf != nullptr && !shelf->has_given_up(run.sharing.family)) {
-    const std::vector<std::string> given = names_in(run.directory);
+  const std::vector<std::string> given = names_in(run.directory);
+  VirtualRun next = run;
+  if (shelf == nullptr || shelf->has_given_up(run.sharing.family)) next.sharing = {};
+  for (;; next.sharing = {}) {
+    std::optional<CountingLoop> loop;
     {
-      Attempt attempt(run, should_stop);
+      Attempt attempt(next, should_stop);
       Result<VirtualEnd> end = attempt.carry_out(given);
-      if (attempt.lost().empty()) return end;
-      shelf->note_obstacle(attempt.lost(), run.sharing.family);
+      loop = attempt.loop();
+      const bool is_lost = next.sharing.shelf != nullptr && !attempt.lost().empty();
+      if (is_lost) shelf->note_obstacle(attempt.lost(), run.sharing.family);
+      if ((!is_lost && !loop) || (end && end->is_halted)) return end;
     }
+    if (loop) next.counting_loops.push_back(std::move(*loop));
     for (const std::string& name : names_in(run.directory)) {
       if (std::ranges::count(given, name) == 0) {
         std::filesystem::remove_all(std::filesystem::path(run.directory) / name);
       }
     }
   }
-  VirtualRun alone = run;
-  alone.sharing = {};
-  return Attempt(alone, should_stop).carry_out({});
 }
 
 std::string explain_slowness(const VirtualEnd& end) {

@@ -14,8 +14,10 @@
 #include "harness/core/node.hpp"
 #include "harness/core/result.hpp"
 #include "harness/core/time.hpp"
+#include "harness/environments/local/host_folders.hpp"
 #include "harness/environments/virtual/checkpoints/shelf.hpp"
 #include "harness/environments/virtual/disk/power_failure.hpp"
+#include "harness/environments/virtual/processes/counting_loop.hpp"
 
 namespace faultline::virtual_time {
 
@@ -49,9 +51,14 @@ struct VirtualRun {
   // Called outside of the world, with the number of a process that sees its files. What is in it is
   // told by the files in `stopped`, in the run's directory (standstill_files.hpp).
   std::function<void(pid_t guardian)> stopped;
+  // Gets sentences that the user should read at once. Null: nobody reads them.
+  std::function<void(const std::string&)> note = nullptr;
   std::string directory;               // of the run
   std::vector<std::string> arguments;  // of this program, as the controller
   Sharing sharing = {};
+  local::HostFolders folders = {};
+  std::string history = {};  // the name of the file in which the controller records the run
+  std::vector<CountingLoop> counting_loops = {};
 };
 
 // How it went.
@@ -64,14 +71,18 @@ struct VirtualEnd {
   std::vector<std::string> refusals;  // "redis-server: io_uring"
   Duration run_time = 0;              // the virtual time that passed
   std::map<std::string, Duration> busy = {};  // the real time that each program took: "etcd on n1"
+  std::string why_forced = {};                // a sentence, if `forced` is not 0
+  bool is_halted = false;  // The world was ended where it was, and `status` means nothing.
+  std::string stall = {};  // why the watchdog halted it; empty if `should_stop` did
 };
 
 // Returns a sentence that names the programs which kept the processor busy, if the run took at
 // least ten seconds and was slower than real time. Otherwise it returns an empty text.
 std::string explain_slowness(const VirtualEnd& end);
 
-// `should_stop` is asked now and then; the controller is told once. Error: the world cannot be made
-// here, or everything in it came to a standstill.
+// `should_stop` is asked now and then. The controller then gets SIGTERM, and has a second to end
+// before the world is halted. Error: the world cannot be made here, or everything in it came to a
+// standstill.
 Result<VirtualEnd> run_in_virtual_time(const VirtualRun& run,
                                        const std::function<bool()>& should_stop);
 

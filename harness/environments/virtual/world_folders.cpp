@@ -11,6 +11,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstdlib>
+#include <filesystem>
 #include <fstream>
 #include <map>
 #include <utility>
@@ -73,16 +74,26 @@ bool show_folder(const FileDescriptor& folder, const char* place, mode_t mode) {
          ::mount(source.c_str(), place, nullptr, MS_BIND | MS_REC, nullptr) == 0;
 }
 
+std::string home_on_machine() {
+  const char* const home = std::getenv("HOME");
+  std::error_code ignored;
+  return std::filesystem::weakly_canonical(home == nullptr ? "" : home, ignored);
+}
+
+bool is_hidden_by_world(const std::string& path) {
+  return (path + "/").starts_with(std::string(local::kDataDirectory) + "/");
+}
+
 // The host's folders are opened first, since they may be below its own /mnt.
 Result<void> with_folders_of_host(const std::string& directory,
                                   const std::function<Result<void>()>& mount_ours) {
   const FileDescriptor of_run = hold_folder(directory);
   if (!of_run.is_open()) return local::system_failure(directory);
-  const char* const home = std::getenv("HOME");
-  const FileDescriptor own_home = hold_folder(home == nullptr ? "" : home);
+  const std::string home = home_on_machine();
+  const FileDescriptor own_home = hold_folder(is_hidden_by_world(home) ? home : "");
   if (auto done = mount_ours(); !done) return done;
   if (!show_folder(of_run, kRunDirectory, 0700)) return local::system_failure(kRunDirectory);
-  (void)show_folder(own_home, kHome, 0700);  // without one it is empty
+  (void)show_folder(own_home, kHome, 0700);  // It is empty otherwise, until show_home().
   return {};
 }
 
@@ -100,18 +111,14 @@ Result<void> mount_new(int nodes) {
     return local::system_failure(kScratch);
   }
   for (NodeId host = kClients; host < nodes; ++host) {
-    for (const std::string& folder : {local::node_directory(host), temporary_directory(host)}) {
+    const std::string data = local::node_directory(host);
+    const std::string assertions = kScratch + data.substr(data.rfind('/'));
+    for (const std::string& folder : {data, temporary_directory(host), assertions}) {
       if (::mkdir(folder.c_str(), 0700) != 0) return local::system_failure(folder);
     }
     ::chmod(temporary_directory(host).c_str(), 01777);
   }
   return {};
-}
-
-void unmount_ours() {
-  for (const char* place : {local::kDataDirectory, kSharedMemory}) {
-    must(::umount2(place, MNT_DETACH), kNotMounted);
-  }
 }
 
 // The place of a process among mounts. Entering a namespace changes the root and the directory.
@@ -132,19 +139,28 @@ struct MountView {
   const FileDescriptor directory;
 };
 
-void attach_mount(const FileDescriptor& mount, const char* place) {
-  constexpr unsigned kFromDescriptor = 4;  // MOVE_MOUNT_F_EMPTY_PATH
-  must(::syscall(SYS_move_mount, mount.get(), "", AT_FDCWD, place, kFromDescriptor), kNotMounted);
-}
-
 }  // namespace
 
 std::string temporary_directory(NodeId host) {
   return local::node_directory(host) + ".tmp";
 }
 
-Result<void> make_folders(int nodes, const std::string& directory) {
-  return with_folders_of_host(directory, [nodes] { return mount_new(nodes); });
+Result<local::FileView> make_folders(int nodes, const std::string& directory,
+                                     local::HostFolders folders) {
+  const auto mounted = with_folders_of_host(directory, [nodes] { return mount_new(nodes); });
+  if (!mounted) return mounted.error();
+  folders.shared.insert(folders.shared.end(), {kScratch, kSharedMemory, kRunDirectory});
+  local::FileView view;
+  if (const auto entered = view.enter(folders, true); !entered) {
+    fmt::print(stderr, "note: {}\n", entered.error().message);
+  }
+  show_home();
+  return view;
+}
+
+void show_home() {
+  const std::string home = home_on_machine();
+  if (!is_hidden_by_world(home)) (void)show_folder(hold_folder(home), kHome, 0700);
 }
 
 bool mount_temporary(const OwnTemporary& temporary) {
@@ -164,7 +180,9 @@ FileDescriptor clone_mount(const std::string& path, bool with_those_below) {
 }
 
 void replace_file_systems(const std::string& directory, const std::function<void()>& mount_others) {
-  unmount_ours();
+  for (const char* place : {local::kDataDirectory, kSharedMemory}) {
+    must(::umount2(place, MNT_DETACH), kNotMounted);
+  }
   require(with_folders_of_host(directory, [&] {
     mount_others();
     return Result<void>();
@@ -172,17 +190,11 @@ void replace_file_systems(const std::string& directory, const std::function<void
 }
 
 void show_file_systems_to(pid_t process, const OwnTemporary& temporary) {
-  const FileDescriptor data = clone_mount(local::kDataDirectory, true);
-  const FileDescriptor shared = clone_mount(kSharedMemory, false);
+  const FileDescriptor view = clone_mount("/", true);
   const MountView ours("/proc/self");
   MountView(fmt::format("/proc/{}", process)).enter();
-  unmount_ours();
-  attach_mount(data, local::kDataDirectory);
-  attach_mount(shared, kSharedMemory);
-  if (!temporary.kept.contains("/tmp/")) {  // That one hides the program's own.
-    must(::umount2("/tmp", MNT_DETACH), kNotMounted);
-    must(mount_temporary(temporary) ? 0 : -1, kNotMounted);
-  }
+  require(local::replace_root(view));
+  must(mount_temporary(temporary) ? 0 : -1, kNotMounted);
   ours.enter();
 }
 

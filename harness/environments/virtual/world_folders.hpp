@@ -9,6 +9,7 @@
 
 #include "harness/core/result.hpp"
 #include "harness/core/tools/file_descriptor.hpp"
+#include "harness/environments/local/file_view.hpp"
 #include "harness/environments/local/own_namespaces.hpp"
 #include "harness/environments/virtual/processes/process.hpp"
 
@@ -18,11 +19,13 @@ inline constexpr const char* kHome = "/mnt/home";        // everybody's: program
 inline constexpr const char* kScratch = "/mnt/scratch";  // keeps its files when power fails
 inline constexpr const char* kSharedMemory = "/dev/shm";
 // Each is a tmpfs of the world's own.
-inline constexpr std::array<const char*, 3> kFileSystems{local::kDataDirectory, kScratch,
-                                                         kSharedMemory};
+inline constexpr std::array<const char*, 4> kFileSystems{local::kDataDirectory, kScratch,
+                                                         kSharedMemory, local::kLayersDirectory};
 
-// Mounts all that a new world needs. `directory` is the run's.
-Result<void> make_folders(int nodes, const std::string& directory);
+// Mounts all that a new world needs, and enters its view of the machine's files, if there can be
+// one. `directory` is the run's.
+Result<local::FileView> make_folders(int nodes, const std::string& directory,
+                                     local::HostFolders folders);
 
 // Gives the calling process this /tmp. It must have a mount namespace of its own.
 bool mount_temporary(const OwnTemporary& temporary);
@@ -32,8 +35,10 @@ bool mount_temporary(const OwnTemporary& temporary);
 // Returns a second mount of the same files, which is attached nowhere.
 FileDescriptor clone_mount(const std::string& path, bool with_those_below);
 // Unmounts kFileSystems, has `mount_others` replace them, and shows this directory as the run's.
+// Call it among the machine's own mounts, and show_home() when the view is there again.
 void replace_file_systems(const std::string& directory, const std::function<void()>& mount_others);
-// Repeats that in the mount namespace of the process.
+void show_home();
+// Gives the mount namespace of the process a copy of our view, with its own /tmp.
 void show_file_systems_to(pid_t process, const OwnTemporary& temporary);
 
 }  // namespace faultline::virtual_time

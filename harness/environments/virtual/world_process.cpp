@@ -18,6 +18,7 @@
 #include "harness/environments/local/start_process.hpp"
 #include "harness/environments/local/system_failure.hpp"
 #include "harness/environments/virtual/debugging/standstill_files.hpp"
+#include "harness/environments/virtual/files/python_caches.hpp"
 #include "harness/environments/virtual/service.hpp"
 #include "harness/environments/virtual/world_folders.hpp"
 
@@ -34,9 +35,6 @@ std::vector<std::string> environment_of_programs() {
   path.resize(std::max(path.size(), kLength), '/');  // of any length: it means the same
   std::vector<std::string> environment{"LANG=C.UTF-8", "TZ=UTC", fmt::format("HOME={}", kHome),
                                        std::move(path),
-                                       // All files seem to be of one age: by what Python keeps
-                                       // beside them, what was edited would be run as it was.
-                                       fmt::format("PYTHONPYCACHEPREFIX={}/python", kScratch),
                                        fmt::format("FAULTLINE_SCRATCH={}", kScratch)};
   for (const char* name : {"PYTHONPATH", "JAVA_HOME", "CLASSPATH", "NODE_PATH", "GEM_HOME",
                            "LD_LIBRARY_PATH", "FAULTLINE_TARGETS", "XDG_CACHE_HOME"}) {
@@ -53,9 +51,26 @@ std::string file_if(bool wanted, const char* name) {
 // Returns whether the message lets the world go on after a standstill.
 bool take_message(OrderedRun& ordered) {
   const auto message = ordered.channel.receive();
-  const bool stops = !message || message->body.at("is") == "stop";
-  ordered.is_stopping = ordered.is_stopping || stops;
-  return !message || !stops;
+  const std::string is = message ? message->body.at("is") : "halt";
+  if (is == "stop") ordered.wish = Supervisor::Wish::stop;
+  if (is == "halt") ordered.wish = Supervisor::Wish::halt;
+  return is != "stop";
+}
+
+// Lets the supervisor talk to the process that has ordered the run.
+void connect_supervisor(Supervisor& supervisor, OrderedRun& ordered) {
+  supervisor.say = [&](const std::string& note) {
+    (void)ordered.channel.send({{"is", "note"}, {"text", note}});
+  };
+  supervisor.spinning.begin_again = [&](const CountingLoop& loop) {
+    (void)ordered.channel.send(
+        {{"is", "loop"},
+         {"since", loop.since},
+         {"executable", std::vector<char>(loop.executable.begin(), loop.executable.end())},
+         {"address", loop.address},
+         {"length", loop.length}});
+    ::_exit(EXIT_SUCCESS);
+  };
 }
 
 void stand_still(const Supervisor& supervisor, OrderedRun& ordered) {
@@ -77,13 +92,16 @@ json result_of(const Supervisor& supervisor, const Process& controller) {
           {"forced", tally.forced},
           {"refusals", refusals},
           {"run time", supervisor.run_time()},
-          {"busy", tally.busy}};
+          {"busy", tally.busy},
+          {"why forced", tally.why_forced},
+          {"halted", supervisor.is_halted()},
+          {"stall", supervisor.watchdog.reason()}};
 }
 
 // It returns once in each process that ends a run of this world.
 json supervise(const VirtualRun& run, OrderedRun& ordered, const FileDescriptor& said) {
   const std::string directory = std::filesystem::current_path();
-  const auto made = make_folders(run.nodes, run.directory);
+  auto made = make_folders(run.nodes, run.directory, run.folders);
   if (!made) return {{"error", made.error().message}};
   local::allow_many_files();  // of which the disk keeps some open
   Supervisor supervisor({.nodes = run.nodes,
@@ -96,7 +114,13 @@ json supervise(const VirtualRun& run, OrderedRun& ordered, const FileDescriptor&
                          .stop_at = run.stop_at,
                          .directory = local::kDataDirectory,
                          .trace = file_if(run.trace, sim::kTraceFile),
-                         .calls = file_if(run.calls, "calls.txt")});
+                         .calls = file_if(run.calls, "calls.txt"),
+                         .history = file_if(!run.history.empty(), run.history.c_str())});
+  supervisor.spinning.counting_loops = run.counting_loops;
+  connect_supervisor(supervisor, ordered);
+  supervisor.files.view = std::move(*made);
+  for (const std::string& folder : run.folders.sources)
+    hide_python_caches(supervisor.files, folder);
   supervisor.debugging.stopped = [&] { stand_still(supervisor, ordered); };
   Keeper keeper(supervisor, ordered);
   supervisor.give_up = [&](const std::string& why) { keeper.give_up(why); };
@@ -110,11 +134,10 @@ json supervise(const VirtualRun& run, OrderedRun& ordered, const FileDescriptor&
   if (!started) return {{"error", started.error().message}};
   Process& process = **started;
   service.serve(process);
-  bool is_told = false;
   const auto ended = supervisor.run(process, [&] {
     pollfd asked{ordered.channel.fd(), POLLIN, 0};
-    if (!ordered.is_stopping && ::poll(&asked, 1, 0) == 1) take_message(ordered);
-    if (ordered.is_stopping && !std::exchange(is_told, true)) supervisor.signal(process, SIGTERM);
+    if (::poll(&asked, 1, 0) == 1) take_message(ordered);
+    return ordered.wish;
   });
   json result = result_of(supervisor, process);
   if (!ended) result["error"] = ended.error().message;

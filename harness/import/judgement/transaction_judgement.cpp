@@ -168,7 +168,8 @@ RecordedJudgement judge_transactions(const std::string& file, RecordedHistory& h
     throw UsageError(
         fmt::format("{}: --model {}: these are transactions of {}", file, *how.model, model));
   }
-  Report report = transactions::judge(judged, level, how.limits, how.make_watch());
+  Report report = transactions::judge(judged, level, how.limits, how.make_watch(),
+                                      history.transactions ? nullptr : &history.ops);
   if (report.evidence) report.evidence->initial = initial;
   if (!how.initial && judged.object == Transactions::Object::registers) {
     note_initial_value(report, history);

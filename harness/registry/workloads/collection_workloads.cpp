@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "harness/registry/maelstrom_nodes.hpp"
 #include "harness/registry/workloads/read_write_workloads.hpp"
 #include "workloads/bank.hpp"
 #include "workloads/counter.hpp"
@@ -82,6 +83,7 @@ Result<std::unique_ptr<Workload>> make_grow_only_set(const TestPlan& plan) {
 
 Result<std::unique_ptr<Workload>> make_logs(const TestPlan& plan) {
   LogOptions options;
+  options.assigns_few = plan.target == kMaelstrom;
   if (plan.key_count > 0) options.logs = plan.key_count;
   if (plan.max_writes_per_key > 0) options.messages_per_log = plan.max_writes_per_key;
   return if_nodes_can_agree(plan, make_log_workload(options));

@@ -115,13 +115,18 @@ class Charts {
     root.append('g').attr('class', 'axis time')
       .attr('transform', 'translate(0,' + (height - kMargin.bottom) + ')')
       .call(d3.axisBottom(chart.x).tickSizeOuter(0).tickSize(4));
-    if (this.run.failure) {
-      root.append('line').attr('class', 'failure').attr('x1', chart.x(this.run.failure.at))
-        .attr('x2', chart.x(this.run.failure.at)).attr('y1', kMargin.top - 6)
-        .attr('y2', height - kMargin.bottom);
+    if (this.run.failed_at !== null) {
+      const x = this.within(chart, this.run.failed_at);
+      root.append('line').attr('class', 'failure').attr('x1', x).attr('x2', x)
+        .attr('y1', kMargin.top - 6).attr('y2', height - kMargin.bottom);
     }
     chart.cross = root.append('line').attr('class', 'cross').attr('y1', kMargin.top - 6)
       .attr('y2', height - kMargin.bottom).attr('visibility', 'hidden');
+  }
+
+  // Returns where a time is. Nodes may fail before the first operation, where the axis begins.
+  within(chart, t) {
+    return chart.x(Math.min(this.run.end, Math.max(this.run.begin, t)));
   }
 
   // Bands narrower than a pixel that follow one another are one.
@@ -161,11 +166,6 @@ class Charts {
     const known = points.filter(([, y]) => y !== null);
     chart.root.append('g').attr('class', 'dots ' + kind).selectAll('circle').data(known)
       .join('circle').attr('cx', ([x]) => x).attr('cy', ([, y]) => y).attr('r', 1.6);
-  }
-
-  empty(chart, text) {
-    chart.root.append('text').attr('class', 'none').attr('x', kMargin.left + 8)
-      .attr('y', chart.height / 2).text(text);
   }
 
   timeAt(chart, event) {

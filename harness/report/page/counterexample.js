@@ -19,36 +19,55 @@ function shadowOf(host) {
   return root;
 }
 
+// A drawing is an SVG image, or text if it is of transactions.
 function figureOf(id) {
   const host = byId(id + '-figure');
   const root = shadowOf(host);
+  const isDrawn = root.childElementCount > 0;
+  const style = element('style');
+  style.textContent = kFigureStyle;
+  root.append(style);
   const svg = root.querySelector('svg');
-  byId(id).hidden = !svg;
-  if (svg) {
-    const style = element('style');
-    style.textContent = kFigureStyle;
-    root.append(style);
-    host.style.setProperty('--drawn', svg.getAttribute('width') + 'px');
+  if (svg) host.style.setProperty('--drawn', svg.getAttribute('width') + 'px');
+  return {host, root, isDrawn};
+}
+
+// Each check that found something says so at the top, unless its finding is drawn there.
+function showFindings(run) {
+  byId('counterexample').hidden = run.verdict !== 'invalid';
+  const list = byId('findings');
+  if (run.counterexample_note) list.append(element('p', {}, fromRun(run.counterexample_note)));
+  for (const {check, kind, reason} of run.findings) {
+    const text = run.checks.find((each) => each.checker === check)?.text?.trim();
+    list.append(element('p', {}, element('span', {class: 'kind'}, visible(kind)), ' ',
+      fromRun(reason)), text ? element('pre', {tabindex: '0', dir: 'ltr'}, visibleLines(text)) : '');
   }
-  return {host, root, svg};
+}
+
+function showKnownBugs(run) {
+  for (const bug of run.known_bugs) {
+    const fixed = [].concat(bug?.fixed_in ?? []).join(' and ');
+    const link = String(bug?.link).startsWith('https://')
+      ? element('a', {href: bug.link, rel: 'noreferrer'}, fromRun(bug.link)) : null;
+    byId('caution').before(element('p', {class: 'known-bug'},
+      bug?.fit === 'matches' ? 'This matches ' : 'This may be ',
+      fromRun(`${bug?.name}: ${bug?.about}. ` +
+        (fixed ? `It is fixed in ${fixed}. ` : 'No release is known to fix it. ')), link));
+  }
 }
 
 class Counterexample {
-  // id: of the section, whose figure and panel are named after it; note: why there is no drawing.
-  constructor(run, id, note) {
+  // The figure and the panel are named after `id`; the element `frame` holds both.
+  constructor(run, id, frame) {
     this.run = run;
     this.ops = null;
     this.showInHistory = null;  // set by whoever draws the history
-    const {host, root, svg} = figureOf(id);
-    this.marks = svg ? [...root.querySelectorAll('.op[data-op]')] : [];
+    const {host, root, isDrawn} = figureOf(id);
+    this.marks = [...root.querySelectorAll('.op[data-op]')];
     this.chosen = -1;
     this.panel = byId(id + '-panel');
-    if (!svg) {
-      byId(id).hidden = !note;
-      host.hidden = true;
-      this.panel.replaceChildren(fromRun(note || ''));
-      return;
-    }
+    byId(frame).hidden = !isDrawn;
+    if (!this.marks.length) return;
     this.marks.forEach((mark, i) => this.listen(mark, i));
     const failing = this.marks.findIndex((mark) => run.failure && this.op(mark) === run.failure.op);
     this.choose(failing >= 0 ? failing : this.marks.length - 1);
@@ -68,7 +87,7 @@ class Counterexample {
 
   listen(mark, i) {
     mark.setAttribute('tabindex', '-1');  // one stop for Tab; arrows go on from there
-    mark.setAttribute('role', 'img');
+    mark.setAttribute('role', mark.ownerSVGElement ? 'img' : 'group');
     mark.addEventListener('pointerenter', () => this.choose(i));
     mark.addEventListener('click', () => { this.choose(i); mark.focus(); });
     mark.addEventListener('focus', () => this.choose(i));

@@ -3,14 +3,14 @@
 const kOutcomes = ['ok', 'fail', 'info'];
 const kListsOfRun = ['facts', 'about', 'commands', 'processes', 'functions', 'keys', 'values',
   'errors', 'faults', 'marks', 'recoveries', 'leaders', 'clocks', 'ops_by_outcome', 'checks',
-  'logs', 'points'];
+  'logs', 'points', 'findings', 'known_bugs'];
 
 // Whatever an older or a cut-short run does not say is empty.
 function readRun(text) {
   const run = JSON.parse(text);
   for (const name of kListsOfRun) run[name] = Array.isArray(run[name]) ? run[name] : [];
   for (const name of ['latency', 'rate']) run[name] = run[name] || {bin: 0, series: []};
-  for (const name of ['leaders_note', 'file']) run[name] = String(run[name] || '');
+  run.file = String(run.file || '');
   run.space_time = run.space_time || {};
   setTimeless(run.timed === false);
   run.begin = Number(run.begin) || 0;
@@ -19,6 +19,7 @@ function readRun(text) {
   run.verdict = run.verdict || 'unknown';
   run.environment = run.environment || {};
   run.failure = run.failure || null;
+  run.failed_at = run.failure ? run.failure.at : run.failed_at ?? null;
   return run;
 }
 

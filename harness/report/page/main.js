@@ -130,8 +130,10 @@ async function main() {
   showVerdict(run);
   showFacts(run);
   showCommands(run);
-  const drawings = [new Counterexample(run, 'counterexample', run.counterexample_note),
-    new Counterexample(run, 'linearization')];
+  const drawings = [new Counterexample(run, 'counterexample', 'counterexample-drawing'),
+    new Counterexample(run, 'linearization', 'linearization')];
+  showFindings(run);
+  showKnownBugs(run);
   showOperations(run);
   showPoints(run.points);
   showStrikes(run.faults);
@@ -140,6 +142,7 @@ async function main() {
   showEnvironment(run);
   showSpaceTime(run);
   const charts = showMeasures(run);
+  showExplanation(run, charts);
   showContents();
   let history = null;
   try {

@@ -20,14 +20,15 @@ class Latency {
     this.run = run;
     this.charts = charts;
     this.host = byId('latency-charts');
-    const {series} = run.latency;
-    byId('latency').hidden = timeless || !series.length;
+    // At latency 0 every operation takes no time, and there is nothing to chart.
+    this.series = run.latency.series.filter((s) => (s.max || []).some((micros) => micros > 0));
+    byId('latency').hidden = timeless || !this.series.length;
     if (byId('latency').hidden) return;
-    const present = [0, 1, 2].map((o) => series.some((s) => s.outcome === o));
-    this.outcome = Math.max(0, present.indexOf(true));
-    const names = kOutcomes.map((o) => kOutcomeSigns[o] + ' ' + o);
-    byId('latency-tools').append(picker('outcome', 'latency-outcome', names, this.outcome, (o) => {
-      this.outcome = o;
+    const present = [0, 1, 2].filter((o) => this.series.some((s) => s.outcome === o));
+    this.outcome = present[0];
+    const names = present.map((o) => kOutcomeSigns[kOutcomes[o]] + ' ' + kOutcomes[o]);
+    byId('latency-tools').append(picker('outcome', 'latency-outcome', names, 0, (i) => {
+      this.outcome = present[i];
       this.fill();
       this.charts.render();
     }), ...kQuantiles.map((q) => sample(q, q)));
@@ -36,22 +37,17 @@ class Latency {
 
   fill() {
     this.charts.clear(this.host);
-    const shown = this.run.latency.series.filter((s) => s.outcome === this.outcome);
-    for (const series of shown) {
+    for (const series of this.series.filter((s) => s.outcome === this.outcome)) {
       const f = this.run.functions[series.f] ?? '?';
       this.charts.add(this.host, {
         title: fromRun(f), label: 'Latency of ' + visible(f) + ' over time',
         draw: (chart) => this.draw(chart, series), read: (t) => this.read(series, t),
       });
     }
-    if (!shown.length) {
-      this.host.append(element('p', {class: 'none'}, 'No operation had this outcome.'));
-    }
   }
 
   draw(chart, series) {
     const known = kQuantiles.flatMap((q) => series[q] || []).filter((v) => v !== null);
-    if (!known.length) return this.charts.empty(chart, 'no operations');
     const least = known.reduce((a, b) => Math.min(a, b));
     const most = known.reduce((a, b) => Math.max(a, b));
     const y = logScale(Math.max(0.001, least), Math.max(0.001, most), chart.height,
@@ -133,8 +129,7 @@ class Rate {
 
 class Leaders {
   constructor(run, charts) {
-    byId('leaders').hidden = !run.leaders.length && !run.leaders_note;
-    byId('leaders-note').append(fromRun(run.leaders_note));
+    byId('leaders').hidden = !run.leaders.length;
     if (!run.leaders.length) return;
     this.run = run;
     this.nodes = [...new Set(run.leaders.map((l) => l.node))].sort((a, b) =>

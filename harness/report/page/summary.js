@@ -38,6 +38,8 @@ function showFacts(run) {
     if (run.failure.fault) first.push(['last fault', run.failure.fault]);
     if (key !== undefined && run.failure.key > 0) first.unshift(['failing key', key]);
     facts.unshift(...first);
+  } else if (Number.isFinite(run.failed_at)) {
+    facts.unshift(['at', moment(run.failed_at, 1e6)]);
   }
   if (run.verdict === 'valid' && run.checks?.length) facts.push(['checked', promisesChecked(run)]);
   byId('facts').append(...terms(facts));

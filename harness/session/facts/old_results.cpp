@@ -5,6 +5,7 @@
 #include <sstream>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace faultline {
 namespace {
@@ -25,12 +26,16 @@ std::vector<std::size_t> events_in_old_text(const std::string& text) {
 
 }  // namespace
 
-std::vector<std::vector<std::size_t>> events_in_old_results(const Json& results) {
-  std::vector<std::vector<std::size_t>> all;
+Json findings_in_old_results(const Json& results) {
+  Json all = Json::array();
   for (const Json& check : results.value("checks", Json())) {
     if (!check.is_object() || check.value("verdict", Json()) != "invalid") continue;
     const Json text = check.value("text", Json());
-    if (text.is_string()) all.push_back(events_in_old_text(text.get<std::string>()));
+    auto events = events_in_old_text(text.is_string() ? text.get<std::string>() : "");
+    const Json failing = check.value("failing_op", Json());
+    all.push_back({{"check", check.value("checker", Json())},
+                   {"reason", check.value("reason", Json())},
+                   {"events", events.empty() ? Json::array({failing}) : Json(events)}});
   }
   return all;
 }

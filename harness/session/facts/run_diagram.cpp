@@ -3,159 +3,256 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <filesystem>
+#include <set>
 #include <utility>
 
-#include "harness/core/errors.hpp"
 #include "harness/core/node.hpp"
 #include "harness/core/tools/utf8.hpp"
-#include "harness/session/facts/old_results.hpp"
+#include "harness/environments/sim/trace.hpp"
+#include "harness/session/event_log.hpp"
 #include "harness/session/run_events.hpp"
 
 namespace faultline {
 namespace {
 
-constexpr Duration kMost = 300 * kMillisecond;
-constexpr Duration kMargin = 10 * kMillisecond;
+constexpr std::size_t kMaxRowText = 600;    // in bytes
+constexpr std::size_t kBriefRowText = 160;  // for an operation that is not marked
 
-// "cas [1 2], key 3: ok"
-std::string text_of(const Op& invoked, const Op* completed) {
-  const Op& op = completed != nullptr && completed->type == OpType::ok ? *completed : invoked;
-  std::string text = printable(op.f.name());
-  if (!op.value.is_nothing() || op.f == f::kRead) text += " " + op.value.to_string();
-  if (!op.key.is_nothing()) text += ", key " + op.key.to_string();
-  return text + ": " + (completed != nullptr ? to_string(completed->type) : "no end");
+// The end of a long text stays, since it has the outcome of an operation.
+std::string without_middle(std::string text, std::size_t room) {
+  if (text.size() <= room) return text;
+  const auto next_character = [&](std::size_t at) {
+    while (at < text.size() && utf8_length(std::string_view(text).substr(at)) == 0) ++at;
+    return at;
+  };
+  return text.substr(0, next_character(room * 2 / 3)) + " … " +
+         text.substr(next_character(text.size() - room / 4));
 }
 
-// Returns the events of each finding in results.json.
-std::vector<std::vector<std::size_t>> events_of_findings(const Json& results) {
-  if (!results.is_object()) return {};
-  if (!results.contains("findings")) return events_in_old_results(results);
-  std::vector<std::vector<std::size_t>> all;
-  for (const Json& finding : results.at("findings")) {
-    std::vector<std::size_t>& events = all.emplace_back();
-    for (const Json& event : finding.is_object() ? finding.value("events", Json()) : Json()) {
-      if (event.is_number_integer()) events.push_back(event.get<std::size_t>());
+// Makes the rows. It refers to its arguments, which must outlive it.
+class DiagramRows {
+ public:
+  using Kind = SpaceTime::Kind;
+
+  DiagramRows(const History& history, const Focus& focus, SpaceTime& diagram)
+      : history_(history), focus_(focus), diagram_(diagram), clients_(node_name(kClients)) {
+    for (const std::size_t event : focus.events) {
+      const Op& op = history[event];
+      if (op.is_nemesis()) continue;
+      (op.type == OpType::invoke ? calls_ : returns_).insert(op.time);
+      keys_.push_back(op.key);
+    }
+    for (const Finding& finding : focus.findings) {
+      for (const std::string& node : finding.nodes) suspects_.insert(lane_of(node));
+    }
+    suspects_.erase(SpaceTime::kNoLane);
+  }
+
+  // Adds the last fault before the window, and those that are not healed when it begins.
+  void add_earlier_faults() {
+    std::vector<RunPage::Fault> faults = faults_of(history_);
+    std::erase_if(faults, [&](const auto& fault) { return fault.from >= focus_.window.from; });
+    for (const RunPage::Fault& fault : faults) {
+      if (fault.to < focus_.window.from && &fault != &faults.back()) continue;
+      std::string note = fault.to == kNever ? "it was never healed"
+                                            : fmt::format("until {:.3f} s", to_seconds(fault.to));
+      add({Kind::fault, fault.from, "fault", fault.text(), std::move(note)});
     }
   }
-  return all;
+
+  void add_events(std::vector<RunEvent> events) {
+    // If several clients send or receive in one instant, nothing says which message is whose.
+    std::set<Time> requests;
+    std::set<Time> answers;
+    for (const RunEvent& event : events) {
+      if (event.kind != RunEvent::Kind::message) continue;
+      if (event.from == clients_ && !requests.insert(event.at).second) calls_.erase(event.at);
+      if (event.to == clients_ && !answers.insert(event.ended).second) returns_.erase(event.ended);
+    }
+    for (RunEvent& event : events) add_event(std::move(event));
+  }
+
+  void add_states(const NodeStates& states) {
+    for (const NodeStates::Stretch& stretch : states.stretches) {
+      if (stretch.begin > focus_.window.to || stretch.end < focus_.window.from) continue;
+      diagram_.stretches.push_back(stretch);
+      if (stretch.phase != NodeStates::Phase::leader) continue;
+      add({Kind::state, stretch.begin, node_name(stretch.node),
+           fmt::format("leads, term {}", stretch.term), "", stretch.node});
+    }
+    for (const NodeStates::Commit& commit : states.commits) {
+      if (!is_in_window(commit.at)) continue;
+      add({Kind::commit, commit.at, node_name(commit.node),
+           fmt::format("commits up to {}", commit.index), "", commit.node});
+    }
+  }
+
+  void add_conclusions() {
+    for (const Explanation::Line& line : focus_.story) {
+      if (line.kind != "turn" || !is_in_window(line.at)) continue;
+      add({.kind = Kind::state,
+           .at = line.at,
+           .who = "explain",
+           .text = line.text,
+           .marked = true});
+    }
+    for (const Finding& finding : focus_.findings) {
+      if (!finding.time || !is_in_window(*finding.time)) continue;
+      add({.kind = Kind::finding,
+           .at = *finding.time,
+           .who = "finding",
+           .text = printable(finding.reason),
+           .lane = finding.nodes.size() == 1 ? lane_of(finding.nodes[0]) : SpaceTime::kNoLane,
+           .marked = true});
+    }
+  }
+
+ private:
+  int lane_of(const std::string& name) const {
+    const auto found = std::ranges::find(diagram_.lanes, name);
+    if (found == diagram_.lanes.end()) return SpaceTime::kNoLane;
+    return static_cast<int>(found - diagram_.lanes.begin());
+  }
+
+  bool is_in_window(Time at) const { return focus_.window.from <= at && at <= focus_.window.to; }
+
+  void add_event(RunEvent event) {
+    if (event.position && std::ranges::count(focus_.records, *event.position) > 0) return;
+    SpaceTime::Row row{.at = event.at, .who = event.actor()};
+    row.marked = is_marked(event);
+    switch (event.kind) {
+      case RunEvent::Kind::message: describe_message(event, row); break;
+      case RunEvent::Kind::log:
+        row.kind = Kind::log;
+        row.lane = lane_of(event.from);
+        break;
+      case RunEvent::Kind::operation:
+        row.kind = Kind::operation;
+        row.lane = lane_of(clients_);
+        row.is_bystander = !keys_.empty() && event.position &&
+                           std::ranges::find(keys_, history_[*event.position].key) == keys_.end();
+        break;
+      case RunEvent::Kind::fault: row.kind = Kind::fault; break;
+      case RunEvent::Kind::mark: row.kind = Kind::state; break;
+    }
+    row.is_in_story = std::ranges::any_of(
+        focus_.story, [&](const Explanation::Line& line) { return is_about(line, event); });
+    row.text = std::move(event.text);
+    add(std::move(row));
+  }
+
+  void add(SpaceTime::Row row) {
+    const bool is_brief = row.kind == Kind::operation && !row.marked;
+    row.text = without_middle(std::move(row.text), is_brief ? kBriefRowText : kMaxRowText);
+    if (!suspects_.empty() && row.lane != SpaceTime::kNoLane) {
+      row.is_bystander |= !suspects_.contains(row.lane) && !suspects_.contains(row.sender);
+    }
+    diagram_.rows.push_back(std::move(row));
+  }
+
+  // A client sends its request when it invokes an operation, and completes that with the answer.
+  bool is_marked(const RunEvent& event) const {
+    if (event.position && std::ranges::binary_search(focus_.events, *event.position)) return true;
+    if (event.kind == RunEvent::Kind::message) {
+      if (event.from == clients_ && calls_.contains(event.at)) return true;
+      if (event.to == clients_ && returns_.contains(event.ended)) return true;
+    }
+    return std::ranges::any_of(focus_.story, [&](const Explanation::Line& line) {
+      return !line.evidence.empty() && is_about(line, event);
+    });
+  }
+
+  static bool is_about(const Explanation::Line& line, const RunEvent& event) {
+    return line.at == event.at && line.actor == event.actor();
+  }
+
+  // A message that is still under way when the window ends has its row where it was sent.
+  void describe_message(const RunEvent& event, SpaceTime::Row& row) const {
+    row.kind = event.lost.empty() && event.ended != kNever ? Kind::message : Kind::lost;
+    row.who = event.from + " → " + event.to;
+    row.sender = lane_of(event.from);
+    row.lane = lane_of(event.to);
+    row.sent = event.at;
+    if (event.ended > focus_.window.to || event.ended == kNever) {
+      row.note = event.fate();
+      return;
+    }
+    row.at = event.ended;
+    if (!event.lost.empty()) {
+      row.note = "lost: " + event.lost;
+    } else if (event.ended > event.at) {
+      row.note = fmt::format("took {:.2f} ms", 1000 * to_seconds(event.ended - event.at));
+    }
+    if (event.copies > 1) {
+      row.note += fmt::format("{}arrived {} times", row.note.empty() ? "" : ", ", event.copies);
+    }
+  }
+
+  const History& history_;
+  const Focus& focus_;
+  SpaceTime& diagram_;
+  const std::string clients_;
+  std::set<Time> calls_;  // of the marked operations
+  std::set<Time> returns_;
+  std::vector<Value> keys_;
+  std::set<int> suspects_;  // the lanes of the nodes that the findings name
+};
+
+// Returns the nodes, the services that are used in the window, and the clients.
+std::vector<std::string> lanes_of(const TestPlan& plan, const EventLog& log) {
+  std::vector<std::string> lanes;
+  for (NodeId node = 0; node < plan.nodes; ++node) lanes.push_back(node_name(node));
+  for (const std::string& name : log.names) {
+    const bool is_used = std::ranges::any_of(
+        log.events, [&](const RunEvent& event) { return event.from == name || event.to == name; });
+    if (is_used && name != node_name(kClients) && std::ranges::find(lanes, name) == lanes.end()) {
+      lanes.push_back(name);
+    }
+  }
+  lanes.push_back(node_name(kClients));
+  return lanes;
 }
 
 }  // namespace
 
-std::optional<std::size_t> failing_op_in(const Json& results, const History& history) {
-  const Json checks = results.is_object() ? results.value("checks", Json()) : Json();
-  for (const Json& check : checks) {
-    const Json op = check.is_object() ? check.value("failing_op", Json()) : Json();
-    if (!op.is_number_integer()) continue;
-    const auto position = op.get<std::size_t>();
-    if (position < history.size() && history[position].type == OpType::invoke) return position;
-  }
-  return std::nullopt;
+Result<NodeStates> node_states_of(const RunDirectory& run) {
+  if (!has_trace(run)) return NodeStates{};
+  const Result<Source> trace = Source::open(run.file(sim::kTraceFile));
+  if (!trace) return trace.error();
+  return read_node_states(*trace);
 }
 
-std::vector<std::size_t> shown_events(const Json& results, const History& history) {
-  for (std::vector<std::size_t>& events : events_of_findings(results)) {
-    std::erase_if(events, [&](std::size_t event) {
-      return event >= history.size() || history[event].is_nemesis();
-    });
-    if (!events.empty()) return std::move(events);
+void widen_if_small(const RunDirectory& run, const History& history, Focus& focus) {
+  if (focus.is_of_cause || history.empty() || history.size() > kDiagramRows) return;
+  constexpr std::uintmax_t kMaxTraceBytes = 1 << 20;  // A larger one is not worth reading.
+  std::error_code ignored;
+  if (has_trace(run) &&
+      std::filesystem::file_size(run.file(sim::kTraceFile), ignored) > kMaxTraceBytes) {
+    return;
   }
-  return {};
+  const Result<EventLog> log = read_event_log(run, history);
+  if (!log || log->events.empty() || log->events.size() > kDiagramRows) return;
+  if (focus.findings.empty()) focus.title = "Event by event";
+  focus.window = {0, std::max(history.back().time, log->events.back().at)};
 }
 
-std::vector<SpaceTime::Operation> shown_operations(const Json& results, const History& history) {
-  std::vector<SpaceTime::Operation> operations;
-  for (const std::size_t event : shown_events(results, history)) {
-    const Op& op = history[event];
-    if (op.type == OpType::invoke && !op.is_nemesis()) {
-      operations.push_back(operation_at(history, event));
-    }
-  }
-  const auto failing = failing_op_in(results, history);
-  if (operations.empty() && failing) operations.push_back(operation_at(history, *failing));
-  return operations;
-}
-
-SpaceTime::Operation operation_at(const History& history, std::size_t position) {
-  const Op& invoked = history[position];
-  const Op* completed = completion_of(history, position);
-  const bool is_known = completed != nullptr && completed->type != OpType::info;
-  return {invoked.process, invoked.time, is_known ? completed->time : kNever,
-          text_of(invoked, completed)};
-}
-
-std::vector<SpaceTime::Operation> violating_operations(const History& history,
-                                                       const Evidence& evidence,
-                                                       const std::string& where) {
-  std::vector<SpaceTime::Operation> operations;
-  for (const Evidence::Part& part : evidence.parts) {
-    if (part.verdict != Verdict::invalid || !part.core) continue;
-    for (const std::size_t op : part.core->ops) {
-      if (op >= history.size()) {
-        throw UsageError(
-            fmt::format("{}: names events that the history has not: it is of another run", where));
-      }
-      operations.push_back(operation_at(history, op));
-    }
-    break;
-  }
-  return operations;
-}
-
-std::optional<SpaceTime::Window> window_around(
-    const std::vector<SpaceTime::Operation>& operations) {
-  if (operations.empty()) return std::nullopt;
-  // If only reads long afterwards show a loss, the drawing is about the moment of the loss.
-  constexpr Duration kLongAfter = 4 * kSecond;
-  const auto first = std::ranges::min(operations, {}, &SpaceTime::Operation::invoked);
-  const Time lost = first.completed != kNever ? first.completed : first.invoked;
-  const bool shows_late = std::ranges::all_of(operations, [&](const SpaceTime::Operation& op) {
-    return op.invoked == first.invoked || op.invoked >= lost + kLongAfter;
-  });
-  if (shows_late && operations.size() > 1) {
-    return SpaceTime::Window{std::max<Time>(0, first.invoked - kMargin), lost + kMost};
-  }
-  SpaceTime::Window window{kNever, 0};
-  for (const SpaceTime::Operation& op : operations) {
-    window.from = std::min(window.from, op.invoked);
-    window.to = std::max(window.to, op.completed != kNever ? op.completed : op.invoked);
-  }
-  window.from = std::max<Time>(0, std::max(window.from, window.to - kMost) - kMargin);
-  window.to += kMargin;
-  return window;
-}
-
-std::optional<SpaceTime::Window> window_around(const std::vector<RunPage::Fault>& faults) {
-  if (faults.empty()) return std::nullopt;
-  const auto last = std::max_element(faults.begin(), faults.end(),
-                                     [](const auto& a, const auto& b) { return a.from < b.from; });
-  return SpaceTime::Window{std::max<Time>(0, last->from - kMargin), last->from + kMost};
-}
-
-Result<SpaceTime> run_diagram(const Source& trace, const TestPlan& plan, const History& history,
-                              std::vector<SpaceTime::Operation> operations,
-                              const SpaceTime::Window& window) {
-  auto diagram = read_trace(trace, window);
-  if (!diagram) return diagram;
-  diagram->title = fmt::format("{} on {} nodes, seed {}", plan.name(), plan.nodes, plan.seed);
-  std::erase_if(operations, [&](const auto& op) { return op.invoked > window.to; });
-  diagram->operations = std::move(operations);
-  for (const RunPage::Fault& fault : faults_of(history)) {
-    if (fault.from > window.to || fault.to < window.from) continue;
-    diagram->faults.push_back(
-        {fault.from, fault.to, fault.node.empty() ? fault.name + " " + fault.what : fault.what});
-  }
+Result<SpaceTime> run_diagram(const TestPlan& plan, const RunDirectory& run, const History& history,
+                              const NodeStates& states, const Focus& focus, std::size_t max_rows) {
+  Result<EventLog> log = read_event_log(run, history, {focus.window.from, focus.window.to});
+  if (!log) return log.error();
+  SpaceTime diagram;
+  diagram.title = fmt::format("{} on {} node{}, seed {}", plan.name(), plan.nodes,
+                              plan.nodes == 1 ? "" : "s", plan.seed);
+  diagram.window = focus.window;
+  diagram.lanes = lanes_of(plan, *log);
+  DiagramRows rows(history, focus, diagram);
+  rows.add_earlier_faults();
+  rows.add_events(std::move(log->events));
+  rows.add_states(states);
+  rows.add_conclusions();
+  arrange(diagram, focus.moments, max_rows);
   return diagram;
-}
-
-Result<std::vector<RunPage::Leader>> leaders_in(const Source& trace) {
-  const auto stretches = read_leaders(trace);
-  if (!stretches) return stretches.error();
-  std::vector<RunPage::Leader> leaders;
-  for (const SpaceTime::Stretch& led : *stretches) {
-    leaders.push_back({led.begin, led.end, node_name(led.node), led.term});
-  }
-  return leaders;
 }
 
 }  // namespace faultline

@@ -13,16 +13,15 @@
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/own_command.hpp"
 #include "harness/core/tools/utf8.hpp"
-#include "harness/environments/sim/trace.hpp"
 #include "harness/report/counterexample_svg.hpp"
 #include "harness/report/run_page.hpp"
 #include "harness/report/transaction_svg.hpp"
-#include "harness/run/environment_traits.hpp"
 #include "harness/session/client_nodes.hpp"
 #include "harness/session/facts/drawable_history.hpp"
 #include "harness/session/facts/readable_facts.hpp"
-#include "harness/session/facts/run_diagram.hpp"
+#include "harness/session/facts/run_cause.hpp"
 #include "harness/session/facts/run_facts.hpp"
+#include "harness/session/facts/run_focus.hpp"
 #include "harness/session/judge.hpp"
 #include "harness/session/report_json.hpp"
 #include "harness/session/run_events.hpp"
@@ -140,62 +139,6 @@ RunPage page_of(const JudgedRun& judged) {
   return page;
 }
 
-// The end of the violation, or the last fault. Bounded: it stands in the page. It is drawn here and
-// not read from the run's directory, where anybody may have put a picture that is more than that.
-void add_space_time(const JudgedRun& judged, const Source* trace, RunPage& page) {
-  constexpr std::size_t kMostMessages = 2000;
-  if (trace == nullptr) return;
-  std::vector<SpaceTime::Operation> operations;
-  if (page.verdict == Verdict::invalid && judged.evidence != nullptr) {
-    operations = violating_operations(judged.history, *judged.evidence,
-                                      judged.run.file(kEvidenceFile).string());
-  }
-  if (operations.empty() && page.failure) {
-    operations = shown_operations(judged.results, judged.history);
-  }
-  const auto around = operations.empty() ? window_around(page.faults) : window_around(operations);
-  if (!around) return;
-  page.space_time_title =
-      operations.empty() ? "Messages around the last fault" : "Messages around the failure";
-  auto diagram = run_diagram(*trace, judged.plan, judged.history, std::move(operations), *around);
-  if (!diagram) {
-    page.space_time_note = diagram.error().message;
-    return;
-  }
-  narrow(*diagram, kMostMessages);
-  page.space_time = space_time_svg(*diagram);
-}
-
-// Only a trace tells who led in virtual time; in real time marks in the history do.
-void add_leaders(const JudgedRun& judged, const Source* trace, RunPage& page) {
-  if (traits_of(judged.plan.environment).runs_programs) return;
-  if (trace == nullptr) {
-    std::error_code error;
-    const bool scheduled = fs::exists(judged.run.file(kScheduleFile), error);
-    page.leaders_note = "Whether a node led was not recorded. ";
-    page.leaders_note +=
-        scheduled
-            ? "With \"trace\": true in the plan of its schedule it is."
-            : "With --trace it is: " + judged.results.value("repeat", std::string()) + " --trace";
-    return;
-  }
-  auto leaders = leaders_in(*trace);
-  if (leaders) {
-    page.leaders = std::move(*leaders);
-    if (page.leaders.empty()) page.leaders_note = "No node ever led.";
-  } else {
-    page.leaders_note = leaders.error().message;
-  }
-}
-
-void add_trace(const JudgedRun& judged, RunPage& page) {
-  const fs::path path = judged.run.file(sim::kTraceFile);
-  const auto opened = is_file(path) ? std::optional(Source::open(path)) : std::nullopt;
-  const Source* trace = opened && *opened ? &**opened : nullptr;
-  add_space_time(judged, trace, page);
-  add_leaders(judged, trace, page);
-}
-
 // Where `position` is that of an invocation.
 void add_failure(std::size_t position, std::string sentence, RunPage& page) {
   const auto& rows = page.operations.rows;
@@ -246,7 +189,9 @@ std::string add_drawing(const CounterexampleView& view, RunPage& page) {
 // again. Returns the drawing as a file of its own, or nothing.
 std::string add_counterexample(const History& history, const Evidence& evidence, RunPage& page) {
   for (const Evidence::Part& part : evidence.parts) {
-    if (part.anomaly) return page.counterexample = transaction_svg(*part.anomaly, page.operations);
+    if (!part.anomaly) continue;
+    page.counterexample = transaction_html(*part.anomaly, page.operations);
+    return transaction_svg(*part.anomaly, page.operations);
   }
   Limits limits;
   limits.time = std::chrono::seconds(10);
@@ -303,11 +248,13 @@ std::string report_of(const JudgedFile& judged) {
   }
   add_events(history.ops(), page);
   const Json results{{"reason", judged.report.reason},
+                     {"findings", findings_json(judged.report, "")},
                      {"checks", to_json(judged.report).value("parts", Json::array())}};
   add_checks(results, page);
   add_violation(judged.history.ops, evidence_in(judged.report), results,
                 events_shown_by(judged.report), page);
   add_failing_op(results, judged.history.ops, page);
+  add_findings(results, judged.history.ops, page);
   add_last_fault(page);
   return report_html(page);
 }
@@ -337,7 +284,8 @@ void write_report(const JudgedRun& judged) {
   add_failing_op(judged.results, judged.history, page);
   add_last_fault(page);
   add_last_strike(judged.results, page);
-  add_trace(judged, page);
+  add_findings(judged.results, judged.history, page);
+  add_cause(judged, page);
   if (!drawing.empty()) {
     require(judged.run.write_text(kDrawingFile, drawing));
   } else if (page.counterexample_note.empty()) {

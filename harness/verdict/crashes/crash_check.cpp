@@ -125,10 +125,11 @@ class CrashJudge {
     if (!crash.is_memory_error && excuses_.had_disk_errors(node, crash.after)) return;
     if (crash.may_be_giving_up && excuses_.may_give_up(crash.after, crash.before)) return;
     Incident incident;
-    incident.finding = {
-        run_kind::kNodeCrashed, "", identity_of(crash.report), {}, {node}, crash.after};
-    incident.what =
-        fmt::format("{} reported a failure after {:.1f} s", node, to_seconds(crash.after));
+    const auto exact = run_.time_of_line ? run_.time_of_line(node, crash.line) : std::nullopt;
+    const Time at = exact.value_or(crash.after);
+    incident.finding = {run_kind::kNodeCrashed, "", identity_of(crash.report), {}, {node}, at};
+    incident.what = fmt::format("{} reported a failure {} {:.{}f} s", node, exact ? "at" : "after",
+                                to_seconds(at), exact ? 6 : 1);
     incident.headline = printable(headline_of(crash.report));
     incident.variant = printable(place_of(crash.report));
     incident.line = crash.line;
@@ -145,9 +146,9 @@ class CrashJudge {
                         death.identity(),
                         {death.event},
                         {death.mark.node},
-                        death.at};
-    incident.what = fmt::format("{} {} at {:.1f} s", printable(death.mark.node), death.how(),
-                                to_seconds(death.at));
+                        death.moment()};
+    incident.what =
+        fmt::format("{} {} at {}", printable(death.mark.node), death.how(), death.when());
     incident.headline = death.headline();
     incident.variant = death.variant();
     incident.line = logged.crash != 0 ? logged.crash : logged.line;

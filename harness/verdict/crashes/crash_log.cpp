@@ -143,6 +143,7 @@ class Reader {
   void add_end(const LogNote& note) {
     LoggedEnd end;
     end.noted = note.at;
+    end.is_exact = note.is_exact;
     end.line = number_;
     const std::vector<std::string> last(last_.begin(), last_.end());
     // An ignored text may belong to an older failure, which the program survived.

@@ -38,6 +38,7 @@ struct LoggedEnd {
   bool may_be_giving_up = false;    // the failure is one of connections
   bool ignored = false;             // it follows a failure that is to be ignored
   bool is_memory_error = false;     // as in CrashForm
+  bool is_exact = false;            // `noted` is the moment at which it ended
 };
 
 struct CrashLog {

@@ -40,6 +40,10 @@ std::string NodeDeath::how() const {
   return printable(mark.how) + (name.empty() ? "" : fmt::format(" ({})", name));
 }
 
+std::string NodeDeath::when() const {
+  return fmt::format("{:.{}f} s", to_seconds(moment()), logged.is_exact ? 6 : 1);
+}
+
 std::string NodeDeath::headline() const {
   return logged.explains ? printable(headline_of(logged.report)) : "";
 }

@@ -17,7 +17,7 @@ namespace faultline {
 struct NodeDeath {
   DeathMark mark;
   std::size_t event = 0;  // the position of the mark in the history
-  Time at = 0;
+  Time at = 0;            // when it was noticed
   LoggedEnd logged;  // empty if the log does not have this end
 
   // Returns the signal that ended it, or 0. A shell that ran it exits with 128 and the signal.
@@ -25,6 +25,9 @@ struct NodeDeath {
   // Returns whether it ended by a signal or with the report of a failure.
   bool is_crash() const;
   std::string how() const;       // "was ended by signal 11 (SIGSEGV)"
+  // These return when it ended: in virtual time exactly, else when that was noticed. "3.1 s"
+  Time moment() const { return logged.is_exact ? logged.noted : at; }
+  std::string when() const;
   std::string headline() const;  // of the report in its log; empty if there is none
   std::string identity() const;  // see Finding
   // Returns the place of its crash; for a plain exit its last line, without the parts that vary.

@@ -56,6 +56,15 @@ class Phenomena {
     });
   }
 
+  bool has_unwritten_read() const {
+    return any_read([&](std::size_t /*reader*/, const SmallStep& read) {
+      return std::ranges::any_of(read.value, [&](int value) {
+        return std::ranges::none_of(
+            small_.all, [&](const SmallTransaction& some) { return wrote(some, read.key, value); });
+      });
+    });
+  }
+
   // Some read cannot be of what was committed, whatever the order is.
   bool has_dirty_read() const {
     return disagree() || any_read([&](std::size_t reader, const SmallStep& read) {
@@ -294,7 +303,8 @@ class Phenomena {
 
 bool is_read_uncommitted(const History& history, Respects respects) {
   Phenomena found(history, respects, false);
-  return !found.has_repeated_elements() && found.has_order(false, nullptr);
+  return !found.has_repeated_elements() && !found.has_unwritten_read() &&
+         found.has_order(false, nullptr);
 }
 
 bool is_read_committed(const History& history, Respects respects) {

@@ -92,6 +92,7 @@ const std::vector<RandomOption>& common_options() {
       {"--branches", {"none", "12.345678:17:99,20:30:7"}},
       {"--start-seed", {"none", "0", "17"}},
       {"--reseed", {"none", "12.345678:99,20:7"}},
+      {"--lose", {"none", "1.5:n1:n2,20:n2:n1"}},
       {"--swarm"},
       {"--no-swarm"},
       {"--all-lead"},

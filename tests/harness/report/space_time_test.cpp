@@ -6,39 +6,37 @@
 
 #include <boost/property_tree/ptree.hpp>
 #include <boost/property_tree/xml_parser.hpp>
-#include <regex>
 #include <sstream>
 
-#include "harness/core/rng.hpp"
 #include "harness/report/label_room.hpp"
 
 namespace faultline::space_time_test {
 namespace {
 
 using boost::property_tree::ptree;
+using testing::Contains;
+using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::Not;
+using Kind = SpaceTime::Kind;
 
-constexpr Duration kWindow = 300 * kMillisecond;
+SpaceTime::Row message(std::string text, Time sent, Time arrived, int from = 0, int to = 1) {
+  return {.at = arrived, .text = std::move(text), .lane = to, .sender = from, .sent = sent};
+}
 
-// Of five nodes, a message every millisecond, each with a text of its own.
-SpaceTime example() {
-  SpaceTime diagram;
-  diagram.title = "an example";
-  diagram.window = {kSecond, kSecond + kWindow};
-  diagram.nodes = 5;
-  Rng rng(1);
-  for (int i = 0; i < 300; ++i) {
-    SpaceTime::Message message;
-    message.from = static_cast<NodeId>(rng.below(5));
-    message.to = static_cast<NodeId>((message.from + 1 + static_cast<NodeId>(rng.below(4))) % 5);
-    message.sent = diagram.window.from + i * kMillisecond;
-    message.ended = message.sent + rng.between(kMillisecond / 2, 3 * kMillisecond);
-    message.lost = rng.chance(1, 10);
-    message.text = fmt::format("Message number {}", i);
-    diagram.messages.push_back(message);
+// Returns messages "0", "1", ... at latency 0, one in each millisecond.
+SpaceTime example(int messages) {
+  SpaceTime diagram{.title = "an example", .lanes = {"n1", "n2", "n3", "clients"}};
+  for (int i = 0; i < messages; ++i) {
+    diagram.rows.push_back(message(std::to_string(i), i * kMillisecond, i * kMillisecond));
   }
   return diagram;
+}
+
+std::vector<std::string> texts(const SpaceTime& diagram) {
+  std::vector<std::string> texts;
+  for (const SpaceTime::Row& row : diagram.rows) texts.push_back(row.text);
+  return texts;
 }
 
 ptree parsed(const std::string& svg) {
@@ -48,141 +46,148 @@ ptree parsed(const std::string& svg) {
   return tree;
 }
 
-// Every text of `name` below `tree`.
-void collect(const ptree& tree, const std::string& name, std::vector<std::string>& found) {
-  for (const auto& [child_name, child] : tree) {
-    if (child_name == name) found.push_back(child.data());
-    collect(child, name, found);
+// Collects the elements of a class below `tree`.
+void collect(const ptree& tree, const std::string& css, std::vector<ptree>& found) {
+  for (const auto& [name, child] : tree) {
+    if (child.get("<xmlattr>.class", "") == css) found.push_back(child);
+    collect(child, css, found);
   }
 }
 
-std::vector<std::string> all(const std::string& svg, const std::string& name) {
-  std::vector<std::string> found;
-  collect(parsed(svg), name, found);
+std::vector<ptree> all(const std::string& svg, const std::string& css) {
+  std::vector<ptree> found;
+  collect(parsed(svg), css, found);
   return found;
 }
 
-TEST(SpaceTime, EveryMessageIsThere) {
-  const SpaceTime diagram = example();
-  const std::vector<std::string> titles = all(space_time_svg(diagram), "title");
-  for (const auto& message : diagram.messages) {
-    EXPECT_THAT(titles, testing::Contains(HasSubstr(fmt::format(
-                            "{} → {}: {}\nsent {:.6f} s", node_name(message.from),
-                            node_name(message.to), message.text, to_seconds(message.sent)))));
+// Returns the heights at which each arrow begins and ends.
+std::vector<std::pair<double, double>> arrows(const std::string& svg) {
+  std::vector<std::pair<double, double>> found;
+  for (const ptree& arrow : all(svg, "arrow")) {
+    std::istringstream path(arrow.get<std::string>("<xmlattr>.d"));
+    char command = 0;
+    double x = 0;
+    auto& [from, to] = found.emplace_back();
+    path >> command >> x >> from >> command >> x >> to;
+  }
+  return found;
+}
+
+TEST(SpaceTime, MessagesOfOneInstantHaveARowEach) {
+  SpaceTime diagram = example(0);
+  for (int i = 0; i < 20; ++i) diagram.rows.push_back(message(std::to_string(i), 5, 5));
+  arrange(diagram, {}, 100);
+  const std::string svg = space_time_svg(diagram);
+  const auto labels = all(svg, "label");
+  const auto heights = arrows(svg);
+  ASSERT_EQ(labels.size(), 20U);
+  ASSERT_EQ(heights.size(), 20U);
+  for (std::size_t i = 1; i < labels.size(); ++i) {
+    EXPECT_EQ(labels[i].data(), std::to_string(i));
+    EXPECT_EQ(heights[i].first, heights[i].second);
+    EXPECT_GE(heights[i].first - heights[i - 1].first, LabelRoom::kLine);
   }
 }
 
-struct Label {
-  double x, y;
-  std::string text;
-};
-
-std::vector<Label> labels(const std::string& svg) {
-  static const std::regex kLabel(
-      R"re(<text class="label" x="([-0-9.]+)" y="([-0-9.]+)">([^<]*)</text>)re");
-  std::vector<Label> labels;
-  for (std::sregex_iterator i(svg.begin(), svg.end(), kLabel), end; i != end; ++i) {
-    labels.push_back({std::stod((*i)[1]), std::stod((*i)[2]), (*i)[3]});
-  }
-  return labels;
+TEST(SpaceTime, AMessageThatIsOvertakenCrossesTheOtherOne) {
+  SpaceTime diagram = example(0);
+  diagram.rows = {{.kind = Kind::log, .at = 1, .text = "begins", .lane = 0},
+                  message("slow", 1, 9),
+                  message("fast", 2, 3),
+                  {.kind = Kind::log, .at = 9, .text = "got it", .lane = 1}};
+  std::swap(diagram.rows[1], diagram.rows[3]);  // The cause still comes before its effect.
+  arrange(diagram, {}, 100);
+  EXPECT_THAT(texts(diagram), ElementsAre("begins", "fast", "slow", "got it"));
+  const auto heights = arrows(space_time_svg(diagram));
+  ASSERT_EQ(heights.size(), 2U);
+  EXPECT_LT(heights[1].first, heights[0].second);
+  EXPECT_GT(heights[1].second, heights[0].second);
 }
 
-TEST(SpaceTime, NoTwoLabelsOverlap) {
-  SpaceTime diagram = example();
-  for (NodeId node = 0; node < 5; ++node) {
-    diagram.stretches.push_back({node, SpaceTime::Phase::leader, 0, kNever, 7});
-    diagram.stretches.push_back(
-        {node, SpaceTime::Phase::paused, kSecond + kMillisecond, kNever, 0});
+TEST(SpaceTime, ALongLabelIsWrappedAndStaysInTheImage) {
+  SpaceTime diagram = example(1);
+  diagram.rows[0].text = "append_entries entries=" + std::string(300, 'x') + " term=7";
+  const std::string svg = space_time_svg(diagram);
+  std::string whole;
+  for (const ptree& label : all(svg, "label")) {
+    whole += label.data();
+    EXPECT_LE(label.get<double>("<xmlattr>.x") + 1.1 * LabelRoom::width(label.data()),
+              parsed(svg).get<double>("svg.<xmlattr>.width"));
   }
-  for (int i = 0; i < 10; ++i) {
-    diagram.operations.push_back({3, kSecond + i, kSecond + i + 1, fmt::format("read {}", i)});
-  }
-  const std::vector<Label> found = labels(space_time_svg(diagram));
-  ASSERT_GT(found.size(), 150U) << "most have one";
-  for (std::size_t i = 0; i < found.size(); ++i) {
-    for (std::size_t j = 0; j < i; ++j) {
-      const bool beside = found[i].x + LabelRoom::width(found[i].text) <= found[j].x + 0.2 ||
-                          found[j].x + LabelRoom::width(found[j].text) <= found[i].x + 0.2;
-      const bool below = std::abs(found[i].y - found[j].y) >= LabelRoom::kLine - 0.2;
-      EXPECT_TRUE(beside || below) << found[i].text << " and " << found[j].text;
-    }
-  }
+  EXPECT_EQ(whole, diagram.rows[0].text);
+}
+
+TEST(SpaceTime, OfManyRowsThoseNearTheMarksAndMomentsStay) {
+  SpaceTime diagram = example(100'000);
+  diagram.rows[500].marked = true;
+  diagram.rows[100].kind = Kind::fault;
+  diagram.rows[7000].is_in_story = true;
+  arrange(diagram, {90 * kSecond}, 40);
+  ASSERT_EQ(diagram.rows.size(), 40U);
+  EXPECT_EQ(diagram.left_out(), 100'000U - 40);
+  EXPECT_EQ(diagram.rows[0].left_out, 100U);
+  EXPECT_THAT(texts(diagram),
+              testing::IsSupersetOf({"100", "490", "500", "501", "7000", "89990", "90000"}));
+  EXPECT_THAT(texts(diagram), Not(Contains("510"))) << "more is shown before a mark than after it";
+  EXPECT_THAT(space_time_svg(diagram), HasSubstr("40 of 100000 events"));
+}
+
+TEST(SpaceTime, AMessageThatWasSentAtAMarkStaysHoweverLateItEnds) {
+  SpaceTime diagram = example(1000);
+  diagram.rows[100].marked = true;
+  diagram.rows[900].sent = diagram.rows[100].at;
+  arrange(diagram, {}, 5);
+  EXPECT_THAT(texts(diagram), Contains("900"));
+}
+
+TEST(SpaceTime, RepeatedMessagesAndBystandersGoFirst) {
+  SpaceTime diagram = example(0);
+  diagram.rows = {message("beat", 1, 1), message("vote", 2, 2), message("vote", 3, 3),
+                  message("other", 4, 4, 2, 3), message("crash", 5, 5)};
+  diagram.rows[3].is_bystander = true;
+  diagram.rows[4].marked = true;
+  SpaceTime fewer = diagram;
+  arrange(diagram, {}, 4);
+  EXPECT_THAT(texts(diagram), ElementsAre("beat", "vote", "other", "crash"));
+  arrange(fewer, {}, 2);
+  EXPECT_THAT(texts(fewer), ElementsAre("vote", "crash"));
+  EXPECT_EQ(fewer.rows[0].at, 2);
+}
+
+TEST(SpaceTime, AStretchCoversTheRowsOfItsTime) {
+  SpaceTime diagram = example(10);
+  diagram.stretches = {{1, NodeStates::Phase::paused, 2 * kMillisecond, 5 * kMillisecond}};
+  const std::string svg = space_time_svg(diagram);
+  const auto heights = arrows(svg);
+  ASSERT_EQ(all(svg, "paused").size(), 1U);
+  EXPECT_THAT(all(svg, "paused")[0].get<std::string>("<xmlattr>.d"),
+              testing::MatchesRegex(
+                  fmt::format("M.* {:.1f}L.* {:.1f}", heights[2].first, heights[5].first)));
 }
 
 TEST(SpaceTime, NothingIsTakenForMarkup) {
   const std::string hostile = "</text><script>alert(\"1\" & '2')</script>\x01\xff";
-  SpaceTime diagram = example();
-  diagram.title = hostile;
-  diagram.messages[7].text = hostile;
-  diagram.messages[8].lost = true;
-  diagram.messages[8].why = hostile;
-  diagram.operations.push_back({1, kSecond, kSecond + kMillisecond, hostile});
-  diagram.faults.push_back({kSecond, kNever, hostile});
+  SpaceTime diagram = example(1);
+  diagram.title = diagram.lanes[0] = hostile;
+  diagram.rows[0].who = diagram.rows[0].text = diagram.rows[0].note = hostile;
   const std::string svg = space_time_svg(diagram);
   EXPECT_THAT(svg, Not(HasSubstr("<script")));
   EXPECT_THAT(svg, Not(HasSubstr("\x01")));
   EXPECT_THAT(svg, Not(HasSubstr("\xff")));
-  EXPECT_THAT(all(svg, "text"), testing::Contains(HasSubstr("<script>alert(\"1\" & '2')")));
-  EXPECT_TRUE(all(svg, "script").empty());
+  EXPECT_THAT(all(svg, "label").at(0).data(), HasSubstr("<script>alert(\"1\" & '2')"));
 }
 
 TEST(SpaceTime, NeedsNoOtherFile) {
-  const std::string svg = space_time_svg(example());
+  const std::string svg = space_time_svg(example(3));
   EXPECT_THAT(svg, Not(HasSubstr("href")));
   EXPECT_THAT(svg, Not(HasSubstr("@import")));
   EXPECT_THAT(svg, Not(HasSubstr("url(http")));
 }
 
-TEST(SpaceTime, WhatIsSaidAgainIsFaint) {
-  SpaceTime diagram = example();
-  diagram.messages.resize(3);
-  for (auto& message : diagram.messages) {
-    message = {0, 1, message.sent, message.ended, false, "", "Heartbeat"};
-  }
-  diagram.messages[1].text = "Append";
-  EXPECT_THAT(space_time_svg(diagram), Not(HasSubstr(" faint\"")));
-  diagram.messages[1].text = "Heartbeat";
-  EXPECT_THAT(space_time_svg(diagram), HasSubstr(" faint\""));
-}
-
-TEST(SpaceTime, StatesOfNodes) {
-  SpaceTime diagram = example();
-  diagram.messages.clear();
-  diagram.stretches = {{0, SpaceTime::Phase::leader, 0, kNever, 12},
-                       {1, SpaceTime::Phase::down, kSecond + 1, kNever, 0},
-                       {2, SpaceTime::Phase::down, 0, kNever, 0},
-                       {3, SpaceTime::Phase::paused, kSecond, kSecond + kMillisecond, 0}};
-  diagram.commits = {{4, kSecond + 5, 33}};
-  const std::string svg = space_time_svg(diagram);
-  std::vector<std::string> texts;
-  for (const Label& label : labels(svg)) texts.push_back(label.text);
-  EXPECT_THAT(texts, testing::UnorderedElementsAre("leads, term 12", "killed", "down", "paused"));
-  EXPECT_THAT(all(svg, "title"), testing::Contains("n5 commits up to 33 at 1.000000 s"));
-}
-
-// The client of an operation sends its request when it is invoked; told of another leader, it goes
-// there.
-TEST(SpaceTime, MessagesOfAnOperationLeadToItsLane) {
-  SpaceTime diagram = example();
-  const Time start = kSecond + 10 * kMillisecond;
-  const auto at = [start](int ms) { return start + ms * kMillisecond; };
-  diagram.operations = {{7, at(0), at(4), "read"}};
-  diagram.messages = {{kClients, 0, at(0), at(1), false, "", "request 1"},
-                      {kClients, 3, at(0) + 1, at(1), false, "", "request 9"},
-                      {0, kClients, at(1), at(2), false, "", "answer 1"},
-                      {kClients, 1, at(2), at(3), false, "", "request 2"},
-                      {1, kClients, at(3), at(4), false, "", "answer 2"},
-                      {kClients, 2, at(4), at(5), false, "", "request 3"}};
-  std::vector<std::string> found;
-  for (const std::string& title : all(space_time_svg(diagram), "title")) {
-    const auto colon = title.find(": ");
-    if (title.find("client →") == 0 || title.find("→ client") != std::string::npos) {
-      found.push_back(title.substr(colon + 2, title.find('\n') - colon - 2));
-    }
-  }
-  EXPECT_THAT(found,
-              testing::UnorderedElementsAre("request 1", "answer 1", "request 2", "answer 2"))
-      << "9 is another's, and 3 came when the operation was over";
+TEST(LabelRoom, BreaksALongWordBetweenCharacters) {
+  std::string arrows;
+  for (int i = 0; i < 6; ++i) arrows += "→";
+  EXPECT_THAT(LabelRoom::wrapped(arrows + arrows, 20, 1), ElementsAre(arrows, arrows));
 }
 
 TEST(LabelRoom, CountsCharactersNotBytes) {

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/core/rng.hpp"
 #include "harness/run/guide.hpp"
 
 namespace faultline::assertion_log_test {
@@ -100,14 +101,76 @@ TEST(AssertionLog, AViolationOfAnEarlierRunOnlyLeavesADoubt) {
   EXPECT_THAT(log.marks(), SizeIs(2));
 }
 
-TEST(AssertionLog, WaitsForTheEndOfALineAndSurvivesDeepDetails) {
+TEST(AssertionLog, SurvivesDeepDetails) {
   AssertionLog log;
-  const std::string line = always("m", true);
-  EXPECT_EQ(log.add_lines("n1", line + "\n" + line.substr(0, 30)), line.size() + 1);
   const std::string deep = std::string(200'000, '[') + std::string(200'000, ']');
   log.add("n1", R"({"antithesis_assert":{"details":)" + deep +
                     R"(,"assert_type":"unreachable","message":"deep"}})");
-  EXPECT_THAT(log.marks(), SizeIs(2));
+  EXPECT_THAT(log.marks(), SizeIs(1));
+}
+
+TEST(AssertionLine, AConditionFromAnSdkCountsAsInPython) {
+  const auto line = [](const std::string& condition) {
+    return R"({"antithesis_assert":{"display_type":"Always","message":"m","condition":)" +
+           condition + "}}";
+  };
+  for (const char* condition : {"3", "-0.5", R"("text")", "[0]", R"({"a":null})"}) {
+    EXPECT_EQ(mistake_in_assertion(line(condition)), "");
+    EXPECT_FALSE(parse_assertion(line(condition)).value().breaks()) << condition;
+  }
+  for (const char* condition : {"0", "0.0", R"("")", "[]", "{}", "null"}) {
+    EXPECT_TRUE(parse_assertion(line(condition)).value().breaks()) << condition;
+  }
+  EXPECT_NE(mistake_in_assertion(line(R"("false")")), "");
+}
+
+TEST(AssertionLog, AFileThatWasNotFlushedIsMissing) {
+  const auto marks_of = [](const std::vector<std::string>& files) {
+    AssertionLog log;
+    for (const std::string& file : files) {
+      AssertionReader reader;
+      for (const std::string& object : reader.read(file)) log.add("n1", object);
+      log.end_file("n1", reader);
+    }
+    return log.marks();
+  };
+  const auto unflushed = Field(&AssertionMark::missing, HasSubstr("not flushed"));
+  const std::string header = R"({"antithesis_sdk":{}})";
+  const std::string long_file = header + always(std::string(5'000, 'x'), false);
+  EXPECT_THAT(marks_of({""}), ElementsAre(unflushed));
+  EXPECT_THAT(marks_of({long_file.substr(0, 4'096)}), ElementsAre(unflushed));
+  EXPECT_THAT(marks_of({"", header}), IsEmpty()) << "the first life ended before its first line";
+}
+
+TEST(AssertionReader, RepairsWhatSdksWrite) {
+  using Objects = std::vector<std::string>;
+  const auto read = [](const std::string& file) { return AssertionReader().read(file); };
+  EXPECT_EQ(read("{\"a\":\"}\\\"\"}{\"b\":{}}\n\n"), Objects({R"({"a":"}\""})", R"({"b":{}})"}));
+  EXPECT_EQ(read(R"({"a":[NaN,-inf,1e-3,"nan"],"b":-Infinity})"),
+            Objects({R"({"a":["NaN","-inf",1e-3,"nan"],"b":"-Infinity"})"}));
+  EXPECT_EQ(read("{\n\"a\":\"1\n2\"}"), Objects({R"({ "a":"1\u000a2"})"}));
+}
+
+// Whatever came before, and in whatever pieces the file comes.
+TEST(AssertionReader, NeverMissesAWholeAssertion) {
+  const std::string wanted = always("m", false);
+  const std::string other = R"({"antithesis_assert":{"details":{"a":"\"{\\","b":[nan]}}})";
+  Rng rng(1);
+  for (int round = 0; round < 20'000; ++round) {
+    std::string file;
+    for (std::uint64_t i = rng.below(4); i > 0; --i) {
+      const std::size_t begin = rng.chance(1, 2) ? 0 : rng.below(other.size());
+      file += other.substr(begin, rng.below(other.size()));
+      file += std::string(rng.below(2), rng.chance(1, 2) ? '\n' : '\0');
+    }
+    file += wanted;
+    AssertionReader reader;
+    const std::size_t cut = rng.below(file.size());
+    reader.read(file.substr(0, cut));
+    const std::vector<std::string> objects = reader.read(file.substr(cut));
+    ASSERT_FALSE(objects.empty()) << file;
+    ASSERT_EQ(objects.back(), wanted) << file;
+  }
 }
 
 TEST(Guidance, RunsGoOnFromTheClosestOnes) {

@@ -1,8 +1,9 @@
 faultline_test(session_test LABEL unit SOURCES
+  explain_test.cpp
   performance_test.cpp
   progress_test.cpp
   run_events_test.cpp
-  run_diagram_test.cpp
+  run_focus_test.cpp
   shrink_oracle_test.cpp
   shrink_trials_test.cpp
   stored_target_test.cpp

@@ -64,6 +64,17 @@ TEST(Tellings, FromThePresentBeginsAfterWhatThereWas) {
       << "on the next connection it goes on";
 }
 
+TEST(Tellings, AWatchFromThePresentMayBeginBeforeItsCreatedAnswer) {
+  Tellings tellings(0, plan_of(1), 0);
+  tellings.requests();
+  tellings.take(created(0, 7));
+  tellings.take(events(0, {6}));
+  tellings.take(events(0, {7, 8}));
+  EXPECT_EQ(tellings.told(true), telling(8, 8, {8}));
+  tellings.take(events(0, {7}));
+  EXPECT_EQ(tellings.told(true), telling(9, 8, {7})) << "a later event must not be that old";
+}
+
 TEST(Tellings, ProgressPromisesThatAllWasTold) {
   Tellings tellings(0, plan_of(2), 5);
   tellings.requests();

@@ -107,7 +107,7 @@ TEST_F(NetworkTest, KeepsATraceAndCounts) {
   EXPECT_THAT(slurp(directory / sim::kTraceFile), HasSubstr(std::string("\"message\":") + kHello));
   EXPECT_EQ(slurp(directory / kMessagesFile),
             "{\"clients\":{\"sent\":0,\"received\":0},\"servers\":{\"sent\":1,\"received\":1},"
-            "\"complaints\":[],\"complained\":0}\n");
+            "\"requests\":{},\"complaints\":[],\"complained\":0}\n");
 }
 
 }  // namespace

@@ -2,10 +2,12 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
+#include <linux/audit.h>
 #include <linux/filter.h>
 #include <linux/seccomp.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
+#include <sys/ptrace.h>
 #include <sys/syscall.h>
 #include <sys/uio.h>
 #include <unistd.h>
@@ -139,6 +141,9 @@ const std::unordered_map<long, const char*>& known_gaps() {
   return kGaps;
 }
 
+// The filter marks the SIGSYS of a 32-bit call with this number.
+constexpr int kForeignCall = 0x386;
+
 using Answers = std::unordered_map<long, Reply (*)(Supervisor&, Thread&)>;
 
 const Answers& answers() {
@@ -182,6 +187,18 @@ Reply answer(Supervisor& supervisor, Thread& thread) {
   return -ENOSYS;
 }
 
+bool refuse_foreign_call(Supervisor& supervisor, Thread& thread) {
+  Tracee& tracee = thread.tracee;
+  siginfo_t signal{};
+  ::ptrace(PTRACE_GETSIGINFO, tracee.tid(), 0, &signal);
+  if (signal.si_code <= 0 || signal.si_errno != kForeignCall) return false;
+  supervisor.refuse(thread, "a 32-bit system call");
+  tracee.load();
+  tracee.regs.rax = static_cast<std::uint64_t>(-ENOSYS);
+  tracee.store();
+  return true;
+}
+
 bool install_filter(bool reads_stop) {
   constexpr auto load = [](std::size_t offset) {
     return sock_filter{BPF_LD | BPF_W | BPF_ABS, 0, 0, static_cast<std::uint32_t>(offset)};
@@ -193,6 +210,10 @@ bool install_filter(bool reads_stop) {
     return sock_filter{BPF_RET | BPF_K, 0, 0, what};
   };
   std::vector<sock_filter> filter{
+      // The calls of `int $0x80` have other numbers. Those of x32 are above all that we know.
+      load(offsetof(seccomp_data, arch)),
+      if_equal(static_cast<int>(AUDIT_ARCH_X86_64), 1, 0),
+      verdict(SECCOMP_RET_TRAP | kForeignCall),
       load(offsetof(seccomp_data, nr)),
       if_equal(kAskCall, 0, 1),
       verdict(SECCOMP_RET_TRACE),
@@ -206,9 +227,11 @@ bool install_filter(bool reads_stop) {
       {BPF_JMP | BPF_JSET | BPF_K, 0, 1, MAP_SHARED},
       verdict(SECCOMP_RET_TRACE),
       verdict(SECCOMP_RET_ALLOW),
-      // Also trap a prctl that installs another seccomp filter.
-      if_equal(SYS_prctl, 0, 4),
+      // Also trap a prctl that installs another seccomp filter, or is about the timer slack.
+      if_equal(SYS_prctl, 0, 6),
       load(offsetof(seccomp_data, args[0])),
+      if_equal(PR_SET_TIMERSLACK, 2, 0),
+      if_equal(PR_GET_TIMERSLACK, 1, 0),
       if_equal(PR_SET_SECCOMP, 0, 1),
       verdict(SECCOMP_RET_TRACE),
       verdict(SECCOMP_RET_ALLOW),

@@ -32,6 +32,9 @@ std::span<const Call> machine_calls();
 Reply answer(Supervisor& supervisor, Thread& thread);
 // Answers the call if it is one of those in silent.cpp, and returns whether it was.
 bool answer_silently(Supervisor& supervisor, Thread& thread);
+// For a thread that has stopped with SIGSYS: if our filter has sent that because of a 32-bit system
+// call, makes the call fail and returns true.
+bool refuse_foreign_call(Supervisor& supervisor, Thread& thread);
 
 // By which the controller asks for what happens to its world: (request, its length, room for the
 // answer, its length); returns the length of the answer. No kernel has it.

@@ -117,8 +117,22 @@ Reply write_at(Supervisor& supervisor, Thread& thread) {
   return begun != 0 ? Reply(begun) : Reply::kernel();
 }
 
+// Returns false if the call will fail or has nothing to write, as for a pipe or a closed
+// descriptor.
+bool reaches_disk(const Thread& thread) {
+  const long call = thread.tracee.call();
+  if (call == SYS_sync) return true;
+  if (call == SYS_msync)
+    return thread.tracee.argument(2) == MS_SYNC ||
+           thread.tracee.argument(2) == (MS_SYNC | MS_INVALIDATE);
+  struct stat about {};
+  return ::stat(our_descriptor(thread, descriptor_of(thread)).c_str(), &about) == 0 &&
+         (S_ISREG(about.st_mode) || S_ISDIR(about.st_mode) || call == SYS_syncfs);
+}
+
 // The disk takes its time.
 Reply sync(Supervisor& supervisor, Thread& thread) {
+  if (thread.woken == Woken::not_yet && !reaches_disk(thread)) return Reply::kernel();
   if (thread.process->is_timeless) return 0;
   constexpr Duration kLeast = 200 * kMicrosecond;
   constexpr Duration kMore = 800 * kMicrosecond;
@@ -137,7 +151,11 @@ Reply sync(Supervisor& supervisor, Thread& thread) {
     return Reply::waits();
   }
   const long call = thread.tracee.call();
-  if (call == SYS_msync && (thread.tracee.argument(2) & MS_SYNC) == 0) return 0;
+  if (call == SYS_msync) {  // Without MS_SYNC the kernel only checks the addresses.
+    const long checked = thread.tracee.carry_out(
+        call, {thread.tracee.argument(0), thread.tracee.argument(1), MS_ASYNC});
+    if (checked != 0) return checked;
+  }
   if (call == SYS_fsync || call == SYS_fdatasync) {
     supervisor.files.disk.begin_sync(thread, descriptor_of(thread), call == SYS_fdatasync);
     note_sync(supervisor, thread, descriptor_of(thread));

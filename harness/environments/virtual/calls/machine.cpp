@@ -18,6 +18,7 @@
 #include "harness/environments/virtual/calls/times.hpp"
 #include "harness/environments/virtual/files/host_files.hpp"
 #include "harness/environments/virtual/files/pipes.hpp"
+#include "harness/environments/virtual/files/python_caches.hpp"
 
 namespace faultline::virtual_time {
 namespace {
@@ -135,54 +136,68 @@ Reply getcpu(Supervisor& /*supervisor*/, Thread& thread) {
   return put(thread, thread.tracee.argument(1), 0U);
 }
 
-// Devices' numbers of files are not the same in every run, nor are those of what stands in the
-// place of files of ours.
+// The parts of a file's status that the kernel would not give twice.
+struct Identity {
+  dev_t device = 0;
+  std::uint64_t number = 0;
+  timespec changed{};
+};
 
-// The kernel numbers what is there on and on.
-bool is_in_proc(const Thread& thread, int argument) {
-  return thread.tracee.text(thread.tracee.argument(argument)).starts_with("/proc/");
+// Returns what the thread is told of the file that it has named by a descriptor and a path.
+Identity reported_identity(Supervisor& supervisor, const Thread& thread, Identity real,
+                           int descriptor, const std::string& path) {
+  Files& files = supervisor.files;
+  if (!path.empty()) date_python_source(files, our_path(thread, descriptor, path));
+  Identity told{files.numbers.device(real.device), real.number,
+                timespec_of(files.times.changed(real.device, real.number))};
+  if ((path.empty() && thread.process->file(descriptor)) || path.starts_with("/proc/")) {
+    told.number = files.numbers.stand_in(real.number);
+  } else if (files.view.keeps_changes_on(real.device) && !thread.process->is_timeless) {
+    told.number = files.numbers.in_overlay(real.device, real.number);
+  }
+  return told;
 }
 
 Reply stat(Supervisor& supervisor, Thread& thread) {
   const Tracee& tracee = thread.tracee;
-  const std::uint64_t to = tracee.argument(tracee.call() == SYS_newfstatat ? 2 : 1);
+  const bool has_both = tracee.call() == SYS_newfstatat;
+  const std::uint64_t to = tracee.argument(has_both ? 2 : 1);
   const long result = thread.tracee.carry_out();
   if (result != 0) return result;
   auto found = tracee.value<struct stat>(to);
-  const bool by_descriptor = tracee.call() == SYS_fstat || tracee.call() == SYS_newfstatat;
-  const auto file =
-      by_descriptor ? thread.process->file(static_cast<int>(tracee.argument(0))) : nullptr;
-  if (file) found.st_mode = file->mode();
-  const int path = tracee.call() == SYS_newfstatat ? 1 : 0;
   const bool is_by_name = tracee.call() != SYS_fstat;
-  if (file || (is_by_name && is_in_proc(thread, path))) {
-    found.st_ino = supervisor.files.numbers.stand_in(found.st_ino);
+  const int descriptor = is_by_name && !has_both ? AT_FDCWD : static_cast<int>(tracee.argument(0));
+  const std::string path = is_by_name ? tracee.text(tracee.argument(has_both ? 1 : 0)) : "";
+  if (const auto file = thread.process->file(descriptor); file && path.empty()) {
+    found.st_mode = file->mode();
   }
-  const Time changed = supervisor.files.times.changed(found.st_dev, found.st_ino);
-  found.st_atim = found.st_mtim = found.st_ctim = timespec_of(changed);
-  found.st_dev = supervisor.files.numbers.device(found.st_dev);
+  const Identity told =
+      reported_identity(supervisor, thread, {found.st_dev, found.st_ino}, descriptor, path);
+  found.st_dev = told.device;
+  found.st_ino = told.number;
+  found.st_atim = found.st_mtim = found.st_ctim = told.changed;
   return put(thread, to, found);
 }
 
 Reply statx(Supervisor& supervisor, Thread& thread) {
-  const std::uint64_t to = thread.tracee.argument(4);
+  const Tracee& tracee = thread.tracee;
+  const std::uint64_t to = tracee.argument(4);
   const long result = thread.tracee.carry_out();
   if (result != 0) return result;
-  auto found = thread.tracee.value<struct statx>(to);
-  const timespec changed = timespec_of(supervisor.files.times.changed(
-      ::makedev(found.stx_dev_major, found.stx_dev_minor), found.stx_ino));
-  const bool by_descriptor = (thread.tracee.argument(2) & AT_EMPTY_PATH) != 0;
-  const auto file =
-      by_descriptor ? thread.process->file(static_cast<int>(thread.tracee.argument(0))) : nullptr;
-  if (file) found.stx_mode = static_cast<std::uint16_t>(file->mode());
-  if (file || is_in_proc(thread, 1))
-    found.stx_ino = supervisor.files.numbers.stand_in(found.stx_ino);
-  found.stx_atime = found.stx_btime = found.stx_ctime =
-      found.stx_mtime = {changed.tv_sec, static_cast<std::uint32_t>(changed.tv_nsec), {}};
-  const std::uint64_t device =
-      supervisor.files.numbers.device(::makedev(found.stx_dev_major, found.stx_dev_minor));
+  auto found = tracee.value<struct statx>(to);
+  const auto descriptor = static_cast<int>(tracee.argument(0));
+  const std::string path = tracee.text(tracee.argument(1));
+  if (const auto file = thread.process->file(descriptor); file && path.empty()) {
+    found.stx_mode = static_cast<std::uint16_t>(file->mode());
+  }
+  const Identity real{::makedev(found.stx_dev_major, found.stx_dev_minor), found.stx_ino};
+  const Identity told = reported_identity(supervisor, thread, real, descriptor, path);
   found.stx_dev_major = 0;
-  found.stx_dev_minor = static_cast<std::uint32_t>(device);
+  found.stx_dev_minor = static_cast<std::uint32_t>(told.device);
+  found.stx_mnt_id = told.device;
+  found.stx_ino = told.number;
+  found.stx_atime = found.stx_btime = found.stx_ctime =
+      found.stx_mtime = {told.changed.tv_sec, static_cast<std::uint32_t>(told.changed.tv_nsec), {}};
   return put(thread, to, found);
 }
 

@@ -18,6 +18,7 @@
 #include "harness/environments/virtual/calls/calls.hpp"
 #include "harness/environments/virtual/calls/changes.hpp"
 #include "harness/environments/virtual/calls/times.hpp"
+#include "harness/environments/virtual/files/python_caches.hpp"
 
 namespace faultline::virtual_time {
 namespace {
@@ -53,6 +54,7 @@ template <bool kHasFolder>
 Reply make_folder(Supervisor& supervisor, Thread& thread) {
   const std::string path = path_at(thread, 0, kHasFolder);
   if (supervisor.files.disk.is_full_for(thread, path)) return -ENOSPC;
+  if (is_lasting_python_cache(supervisor.files, path)) return -EACCES;
   note_change_of_name(supervisor, thread, path);
   const long made = change_names(supervisor, thread, {path});
   if (made == 0) note_change(supervisor, thread, path);

@@ -18,6 +18,7 @@
 #include "harness/environments/virtual/files/host_files.hpp"
 #include "harness/environments/virtual/files/pipes.hpp"
 #include "harness/environments/virtual/files/process_files.hpp"
+#include "harness/environments/virtual/files/python_caches.hpp"
 #include "harness/environments/virtual/network/socket_table.hpp"
 
 namespace faultline::virtual_time {
@@ -148,6 +149,7 @@ Reply open_kernels(Supervisor& supervisor, Thread& thread, const Opening& openin
   const bool makes =
       (opening.flags & O_CREAT) != 0 && ::access(opening.found_at.c_str(), F_OK) != 0;
   if (makes && supervisor.files.disk.is_full_for(thread, opening.found_at)) return -ENOSPC;
+  if (makes && is_lasting_python_cache(supervisor.files, opening.found_at)) return -EACCES;
   if (!makes && !empties) return Reply::kernel();
   const long opened =
       makes ? change_names(supervisor, thread, {opening.found_at}) : thread.tracee.carry_out();

@@ -1,6 +1,7 @@
 // Calls about processes, threads and signals.
 #include <sys/inotify.h>
 #include <sys/mman.h>
+#include <sys/prctl.h>
 #include <sys/ptrace.h>
 #include <sys/signalfd.h>
 #include <sys/syscall.h>
@@ -185,8 +186,17 @@ Reply wait_for_child(Supervisor& supervisor, Thread& thread) {
   return Reply::waits();
 }
 
-// A filter of its own may forbid the program to ask by a call that no kernel has.
-Reply add_filter(Supervisor& /*supervisor*/, Thread& thread) {
+// Only these options of prctl() stop.
+Reply control_process(Supervisor& /*supervisor*/, Thread& thread) {
+  constexpr std::uint64_t kMaxSlack = 3600 * kSecond;
+  const auto option = static_cast<int>(thread.tracee.argument(0));
+  if (option == PR_GET_TIMERSLACK) return thread.timer_slack;
+  if (option == PR_SET_TIMERSLACK) {
+    const auto slack = static_cast<Duration>(std::min(thread.tracee.argument(1), kMaxSlack));
+    thread.timer_slack = slack == 0 ? thread.first_timer_slack : slack;
+    return 0;
+  }
+  // A filter of its own may forbid the program to ask by a call that no kernel has.
   thread.process->may_ask = false;
   return Reply::kernel();
 }
@@ -219,7 +229,7 @@ std::span<const Call> process_calls() {
       {SYS_execveat, leave_to_kernel},
       {SYS_exit, leave_to_kernel},
       {SYS_exit_group, leave_to_kernel},
-      {SYS_prctl, add_filter},
+      {SYS_prctl, control_process},
   };
   return kCalls;
 }

@@ -258,10 +258,12 @@ Reply get_option(Supervisor& /*supervisor*/, Thread& thread, Socket& socket) {
     const ucred& peer = stream->peer_credentials;
     value.assign(reinterpret_cast<const char*>(&peer), sizeof peer);
   }
+  if (level == IPPROTO_TCP && socket.transport() != Transport::tcp) return -EOPNOTSUPP;
+  if (level == IPPROTO_TCP && name == TCP_INFO && stream != nullptr) value = stream->info();
   value.resize(std::min<std::size_t>(value.size(), tracee.value<socklen_t>(tracee.argument(4))));
-  tracee.write(tracee.argument(3), value.data(), value.size());
-  tracee.put(tracee.argument(4), static_cast<socklen_t>(value.size()));
-  return 0;
+  const bool is_written = tracee.write(tracee.argument(3), value.data(), value.size()) &&
+                          tracee.put(tracee.argument(4), static_cast<socklen_t>(value.size()));
+  return is_written ? 0L : -EFAULT;
 }
 
 }  // namespace

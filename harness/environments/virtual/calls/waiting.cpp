@@ -199,6 +199,7 @@ bool is_monitor(Thread& thread) {
 
 bool stays_in_kernel(const Thread& thread) {
   const long call = thread.tracee.call();
+  if (thread.polling.rests) return true;  // The monitor has to preempt it.
   return thread.asleep && call != SYS_futex && call != SYS_epoll_pwait && call != SYS_nanosleep;
 }
 
@@ -206,6 +207,7 @@ bool stays_in_kernel(const Thread& thread) {
 // gives to others. As long as there is none it may sleep: see wake_monitor_for().
 Duration shortest_sleep(Thread& thread) {
   constexpr Duration kQuiet = 100 * kMillisecond;
+  if (thread.timer_slack != kUsualTimerSlack) return 0;  // It cares how long it sleeps.
   if (!is_monitor(thread)) return Supervisor::kShortestSleep;
   thread.process->monitor = &thread;
   const bool is_quiet = std::ranges::none_of(
@@ -221,7 +223,8 @@ Reply sleep(Supervisor& supervisor, Thread& thread) {
     const std::uint64_t rest = tracee.argument(is_plain ? 1 : 3);
     const bool is_relative = is_plain || (tracee.argument(1) & TIMER_ABSTIME) == 0;
     if (rest != 0 && is_relative) {
-      tracee.put(rest, timespec_of(thread.deadline - own_now(supervisor, thread)));
+      tracee.put(rest,
+                 timespec_of(std::max<Duration>(0, thread.deadline - own_now(supervisor, thread))));
     }
     return -EINTR;
   }
@@ -268,7 +271,8 @@ void wake_monitor_for(Supervisor& supervisor, Thread& thread) {
   if (thread.process->monitor == nullptr || !stays_in_kernel(thread)) return;
   supervisor.world.after(Supervisor::kShortestSleep, [&supervisor, &thread, wait = thread.wait] {
     Thread* const monitor = thread.process->monitor;
-    const bool still_waits = thread.asleep && thread.wait == wait && !thread.ended;
+    const bool still_waits =
+        ((thread.asleep && thread.wait == wait) || thread.polling.rests) && !thread.ended;
     if (!still_waits || monitor == nullptr || monitor->tracee.call() != SYS_nanosleep) return;
     supervisor.processes.scheduler.wake(*monitor, Woken::by_time);
   });

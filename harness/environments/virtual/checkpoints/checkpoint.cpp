@@ -31,7 +31,8 @@ void blaming(const Process& process, const std::function<void()>& step) {
 Checkpoint::Checkpoint(Supervisor& supervisor)
     : supervisor_(supervisor),
       last_number_(last_given_number()),
-      own_descriptors_(open_files_.look_at(nullptr)) {
+      own_descriptors_(open_files_.look_at(nullptr)),
+      files_(supervisor.files.view) {
   if (supervisor.processes.have_mounted) throw std::runtime_error("a program changes its mounts");
   if (last_number_ >= first_hidden_number()) throw std::runtime_error("no process ids are left");
   give_next(last_number_ + 1);  // This shows early whether the kernel allows it.
@@ -72,7 +73,11 @@ void Checkpoint::restore(const std::string& directory) {
   std::signal(SIGCHLD, SIG_DFL);
   supervisor_.go_on_in_fork();
   await_free_numbers();
-  for (const auto& [from, to] : files_.restore(directory)) supervisor_.files.move(from, to);
+  files_.restore(directory);
+  for (const auto& [from, to] : files_.moves().devices) supervisor_.files.move(from, to);
+  for (const auto& [from, to] : files_.moves().inodes) {
+    supervisor_.files.renumber(to.device, from.number, to.number);
+  }
   supervisor_.loading.pages.map_again();
   segments_.restore();
 

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <csignal>
 #include <cstdlib>
 #include <optional>
 #include <stdexcept>
@@ -23,6 +24,23 @@ Duration real_time() {
   return std::chrono::nanoseconds(std::chrono::steady_clock::now().time_since_epoch()).count();
 }
 
+// Holds back the watchdog's alarm, which would interrupt the copying of files.
+class HeldAlarm {
+ public:
+  HeldAlarm() {
+    sigset_t alarm;
+    ::sigemptyset(&alarm);
+    ::sigaddset(&alarm, SIGALRM);
+    ::sigprocmask(SIG_BLOCK, &alarm, &before_);
+  }
+  ~HeldAlarm() { ::sigprocmask(SIG_SETMASK, &before_, nullptr); }
+  HeldAlarm(const HeldAlarm&) = delete;
+  HeldAlarm& operator=(const HeldAlarm&) = delete;
+
+ private:
+  sigset_t before_{};
+};
+
 Order order_from(const nlohmann::json& json) {
   return {json.at("directory"), json.at("given"), json.at("points"), json.at("saves"),
           json.at("room")};
@@ -39,7 +57,8 @@ void to_json(nlohmann::json& json, const Order& order) {
 }
 
 CheckpointPower::Crossing Keeper::offer() {
-  const bool is_wanted = !run_.is_stopping && std::ranges::count(run_.order.saves, moment_) > 0;
+  const bool is_wanted =
+      run_.wish == Supervisor::Wish::go_on && std::ranges::count(run_.order.saves, moment_) > 0;
   const bool is_other_run = is_wanted && save();
   // A start that runs share counts its points, since any of them may need those.
   if (!run_.order.has_points) supervisor_.stop_counting_points();
@@ -50,6 +69,7 @@ CheckpointPower::Crossing Keeper::offer() {
 }
 
 bool Keeper::save() {
+  const HeldAlarm held;
   Time begin = real_time();
   std::optional<Checkpoint> checkpoint;
   std::uint64_t bytes = 0;

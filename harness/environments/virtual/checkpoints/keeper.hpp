@@ -31,12 +31,15 @@ void to_json(nlohmann::json& json, const Order& order);
 //   refused    why none was made; the run goes on
 //   lost       why the run cannot go on as it would without checkpoints
 //   still      all stands still, until the answer "go on"
+//   note       a sentence for the user
+//   loop       the run has to begin again, with a breakpoint in this CountingLoop
 //   ended      the result, with a file of what the controller said
 //   stop       (to the world) the controller is to stop
+//   halt       (to the world) all is to end at once
 struct OrderedRun {
   Order order;
   local::Channel channel;
-  bool is_stopping = false;
+  Supervisor::Wish wish = Supervisor::Wish::go_on;
 };
 
 class Checkpoint;

@@ -151,10 +151,12 @@ void OpenFiles::keep_in(SavedFiles& files) const {
       files.keep_open(file.inode, file.link());
       continue;
     }
+    const bool is_named = is_inode(file.in_proc("root") + file.path, file.inode);
+    if (files.is_in_view(file.inode.device) && is_named) continue;
     const bool is_locked = file.whole_lock != 0 || !file.locks.empty();
     if (is_locked || (file.flags & O_ACCMODE) != O_RDONLY) {
       throw std::runtime_error(
-          fmt::format("a program {} {}, which is outside of the nodes' folders",
+          fmt::format("a program {} {}, which is shared with the machine or was removed",
                       is_locked ? "locks" : "writes to", file.path));
     }
   }
@@ -188,7 +190,8 @@ FileDescriptor OpenFiles::open(const OpenFile& file, const SavedFiles& files) {
   if (file.path.starts_with("/proc/") && !files.covers(file.inode.device)) return open_at(own);
   if (is_of_run(file.path) && file.has_name) return open_surely(own);
   if (!files.covers(file.inode.device)) {
-    return open_surely(is_inode(own, file.inode) ? own : file.link());
+    if (file.holder == 0) return {};  // The supervisor holds the machine's own root.
+    return open_surely(is_inode(own, files.moves().of(file.inode)) ? own : file.link());
   }
   const std::string copy = files.path_of(file.inode);
   if (is_inode(own, files.copy_of(file.inode))) return open_surely(own);

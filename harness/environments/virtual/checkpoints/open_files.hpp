@@ -30,7 +30,8 @@ class OpenFiles {
   // Returns the descriptors of the process that must be replaced; null means the supervisor itself.
   // It only looks.
   std::vector<SavedDescriptor> look_at(const Process* process);
-  // Has `files` keep the contents. Throws if a file of the host is open for writing, or locked.
+  // Has `files` keep the contents. Throws if a file that is not saved is open for writing, or
+  // locked.
   void keep_in(SavedFiles& files) const;
   bool is_written(const Inode& inode) const;  // Returns whether it is open for writing.
 

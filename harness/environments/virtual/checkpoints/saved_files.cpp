@@ -63,7 +63,8 @@ void copy_region(const Region& region, pid_t process, Errands& errands, const Fi
 
 }  // namespace
 
-SavedFiles::SavedFiles() : memory_device_(about_open(new_memory()).st_dev) {
+SavedFiles::SavedFiles(local::FileView& view)
+    : view_(view), memory_device_(about_open(new_memory()).st_dev) {
   for (const char* mount_point : kFileSystems) trees_.emplace_back(mount_point);
 }
 
@@ -128,12 +129,13 @@ void SavedFiles::seal(const std::vector<std::string>& given) {
   }
 }
 
-std::map<dev_t, dev_t> SavedFiles::restore(const std::string& directory) {
+void SavedFiles::restore(const std::string& directory) {
   namespace fs = std::filesystem;
-  std::map<dev_t, dev_t> devices;
-  replace_file_systems(directory, [&] {
-    for (SavedTree& tree : trees_) devices[tree.device()] = tree.mount_copy();
-  });
+  const auto mount_copies = [&] {
+    for (SavedTree& tree : trees_) moves_.devices[tree.device()] = tree.mount_copy();
+  };
+  view_.restore([&] { replace_file_systems(directory, mount_copies); }, moves_);
+  show_home();
   fs::copy(saved_run(), kRunDirectory,
            fs::copy_options::recursive | fs::copy_options::copy_symlinks |
                fs::copy_options::skip_existing);
@@ -145,7 +147,6 @@ std::map<dev_t, dev_t> SavedFiles::restore(const std::string& directory) {
     });
     memory.contents = std::move(copy);
   }
-  return devices;
 }
 
 std::string SavedFiles::path_of(const Inode& inode) const {

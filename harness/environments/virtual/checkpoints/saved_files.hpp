@@ -12,17 +12,19 @@
 #include "harness/environments/virtual/checkpoints/errands.hpp"
 #include "harness/environments/virtual/checkpoints/regions.hpp"
 #include "harness/environments/virtual/checkpoints/saved_tree.hpp"
+#include "harness/environments/virtual/checkpoints/saved_view.hpp"
 
 namespace faultline::virtual_time {
 
 class SavedFiles {
  public:
-  SavedFiles();  // It only looks.
+  explicit SavedFiles(local::FileView& view);  // It only looks.
 
   std::uint64_t bytes() const;  // of the files that have names
   // Returns whether the files on that device are saved here, by their inodes.
   bool covers(dev_t device) const;
   bool has(const Inode& inode) const;  // in one of the file systems
+  bool is_in_view(dev_t device) const { return view_.has(device); }  // Its changes are saved.
   // Makes sure that a file is saved which is open behind this link in /proc.
   void keep_open(const Inode& inode, const std::string& link);
   // The same for a shared region of a process, after all open files.
@@ -31,8 +33,8 @@ class SavedFiles {
   void seal(const std::vector<std::string>& given);
 
   // Mounts the copies, and shows `directory` as the run's, with what the run has written so far.
-  // Returns the new device for each old one.
-  std::map<dev_t, dev_t> restore(const std::string& directory);
+  void restore(const std::string& directory);
+  const Moves& moves() const { return moves_; }
   // Returns a path of the copy, and its inode.
   std::string path_of(const Inode& inode) const;
   Inode copy_of(const Inode& inode) const;
@@ -50,6 +52,8 @@ class SavedFiles {
   const SavedTree* tree_of(dev_t device) const;
   std::string saved_run() const;
 
+  SavedView view_;
+  Moves moves_;
   std::vector<SavedTree> trees_;
   dev_t memory_device_ = 0;
   std::map<Inode, Memory> memories_;

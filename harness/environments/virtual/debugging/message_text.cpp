@@ -3,12 +3,15 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <charconv>
 #include <cstddef>
+
+#include "harness/environments/virtual/debugging/protobuf_text.hpp"
 
 namespace faultline::virtual_time {
 namespace {
 
-constexpr std::size_t kLongestSummary = 80;
+constexpr std::size_t kLongestSummary = 200;
 constexpr std::size_t kLongestMessage = 4096;
 
 bool is_printable_ascii(char c) {
@@ -38,22 +41,54 @@ std::string_view http_start_line(std::string_view bytes) {
   return is_http && std::ranges::all_of(line, is_printable_ascii) ? line : std::string_view();
 }
 
+// Returns the data of a chunk of HTTP/1.1, "5\r\nhello\r\n", and any other bytes as they are.
+std::string_view without_chunk(std::string_view bytes) {
+  std::size_t size = 0;
+  const auto read = std::from_chars(bytes.begin(), bytes.end(), size, 16);
+  const std::string_view rest(read.ptr, bytes.end());
+  const bool is_chunk = size > 0 && rest.size() > 4 && rest.size() - 4 == size &&
+                        rest.starts_with("\r\n") && rest.ends_with("\r\n");
+  return is_chunk ? rest.substr(2, size) : bytes;
+}
+
+// Most binary protocols have small numbers in wide fields, so a dot stands for each run of zeros.
+void append_hex(std::string& summary, std::string_view bytes) {
+  summary += ' ';
+  for (const char c : bytes) {
+    if (summary.size() > kLongestSummary) return;
+    if (c != 0) summary += fmt::format("{:02x}", static_cast<unsigned char>(c));
+    if (c == 0 && summary.back() != '.') summary += '.';
+  }
+}
+
+void append_binary(std::string& summary, std::string_view bytes) {
+  constexpr std::ptrdiff_t kShortestWord = 4;  // shorter runs occur in any binary data
+  constexpr std::size_t kMinHex = 4;
+  if (const auto fields = bytes.size() <= kLongestMessage ? protobuf_text(bytes) : std::nullopt) {
+    summary += " " + *fields;
+    return;
+  }
+  const std::size_t before = summary.size();
+  append_words(summary, bytes.substr(0, kLongestMessage), kShortestWord);
+  if (summary.size() == before && bytes.size() >= kMinHex) append_hex(summary, bytes);
+}
+
 }  // namespace
 
 std::string summarize_message(std::string_view bytes) {
   constexpr std::string_view kEndOfHeaders = "\r\n\r\n";
-  constexpr std::ptrdiff_t kShortestWord = 4;  // shorter runs occur in any binary data
+  constexpr std::size_t kShortestText = 80;    // Binary data may follow so much text.
   std::string summary(http_start_line(bytes));
   if (!summary.empty()) {
     const std::size_t end = bytes.find(kEndOfHeaders);
     bytes = end == std::string_view::npos ? "" : bytes.substr(end + kEndOfHeaders.size());
   }
   const std::string_view first = bytes.substr(0, kLongestMessage);
-  if (std::ranges::all_of(first.substr(0, kLongestSummary), is_ascii_text)) {
+  if (std::ranges::all_of(first.substr(0, kShortestText), is_ascii_text)) {
     append_words(summary, first, 1);
   } else {
     summary += fmt::format("{}{} bytes", summary.empty() ? "" : " ", bytes.size());
-    append_words(summary, first, kShortestWord);
+    append_binary(summary, without_chunk(bytes));
   }
   if (summary.empty()) return fmt::format("{} bytes", bytes.size());
   if (summary.size() > kLongestSummary) summary.replace(kLongestSummary - 3, summary.size(), "...");

@@ -1,13 +1,9 @@
 #include "harness/environments/virtual/disk/mapped_pages.hpp"
 
-#include <fmt/format.h>
-#include <sys/sysmacros.h>
-
 #include <algorithm>
-#include <cstdlib>
-#include <fstream>
-#include <sstream>
 #include <utility>
+
+#include "harness/environments/virtual/files/shared_mappings.hpp"
 
 namespace faultline::virtual_time {
 namespace {
@@ -73,23 +69,8 @@ void MappedPages::compare(const FileDescriptor& file, Extent extent,
 std::vector<FileExtent> files_mapped_at(pid_t process, std::uint64_t address, std::uint64_t size,
                                         dev_t device) {
   std::vector<FileExtent> found;
-  const std::string our_device = fmt::format("{:02x}:{:02x}", major(device), minor(device));
-  std::ifstream maps(fmt::format("/proc/{}/maps", process));
-  for (std::string line; std::getline(maps, line);) {
-    char* rest = nullptr;
-    const std::uint64_t begin = std::strtoull(line.c_str(), &rest, 16);
-    const std::uint64_t end = std::strtoull(rest + 1, &rest, 16);
-    if (begin >= address + size) break;
-    if (end <= address) continue;
-    std::string rights;
-    std::string its_device;
-    off_t offset = 0;
-    ino_t file = 0;
-    std::istringstream(rest) >> rights >> std::hex >> offset >> its_device >> std::dec >> file;
-    if (!rights.ends_with('s') || its_device != our_device) continue;
-    const auto in_file = [&](std::uint64_t at) { return offset + static_cast<off_t>(at - begin); };
-    found.push_back(
-        {file, {in_file(std::max(begin, address)), in_file(std::min(end, address + size))}});
+  for (const MappedBytes& part : shared_bytes_at(process, address, size)) {
+    if (part.device == device) found.push_back({part.file, {part.begin, part.end}});
   }
   return found;
 }

@@ -21,13 +21,20 @@ void move_keys(std::map<std::pair<dev_t, ino_t>, Value>& map, dev_t from, dev_t 
   }
 }
 
+template <class Value>
+void move_key(std::map<std::pair<dev_t, ino_t>, Value>& map, dev_t device, ino_t from, ino_t to) {
+  if (const auto entry = map.extract({device, from})) map[{device, to}] = entry.mapped();
+}
+
 class FileTimes {
  public:
   // Paths are ours. Nothing happens if there is no such file.
   void note(const std::string& path, Time changed);
   void note_folder_of(const std::string& path, Time changed);  // a name in it has changed
+  bool has(dev_t device, ino_t number) const { return changed_.contains({device, number}); }
   Time changed(dev_t device, ino_t number) const;  // all that the run found are of one age
   void move(dev_t from, dev_t to) { move_keys(changed_, from, to); }
+  void renumber(dev_t device, ino_t from, ino_t to) { move_key(changed_, device, from, to); }
 
  private:
   std::map<std::pair<dev_t, ino_t>, Time> changed_;

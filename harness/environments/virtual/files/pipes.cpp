@@ -63,6 +63,7 @@ std::size_t Pipe::room() const {
 }
 
 const File* Pipe::echo() const {
+  if (channel_->joins_programs) return nullptr;
   const auto reader =
       std::ranges::find_if(channel_->ends, [](const Pipe* end) { return end->reads_; });
   return reader == channel_->ends.end() ? nullptr : *reader;

@@ -22,6 +22,7 @@ class Pipe final : public File {  // one end of it, or both
     std::vector<Pipe*> ends;
     std::uint64_t readers = 0;  // that there ever were
     std::uint64_t writers = 0;
+    bool joins_programs = false;  // No process will ever have both of its ends.
   };
   struct Ends {
     std::shared_ptr<Pipe> reader;

@@ -286,6 +286,7 @@ template <class T>
 
 [[gnu::always_inline]] inline Outcome wake(Known& known) {
   const Known::Registers& its = known.registers;
+  if ((its.rsi & FUTEX_PRIVATE_FLAG) == 0 && known.shared_waiters != 0) return ask(known);
   std::uint64_t& waiting = known.futexes[Known::slot_at(known.first_futex, its.rdi)];
   if (waiting == 0) return pass(known) ? answer(known, 0) : ask(known);
   const bool is_one = static_cast<std::uint32_t>(its.rdx) == 1;
@@ -339,6 +340,10 @@ extern const char __stop_faultline_inside[];   // NOLINT(bugprone-reserved-ident
   if (call == SYS_read || call == SYS_write) {
     const Pieces piece{{at<void>(its.rsi), its.rdx}, &piece.one, 1};
     return call == SYS_read ? read(known, piece, false) : write(known, piece, Outcome::leaves);
+  }
+  if (call == SYS_readv && its.rsi != 0 && its.rdx <= UIO_MAXIOV) {
+    const Pieces pieces{{}, at<const iovec>(its.rsi), its.rdx};
+    return read(known, pieces, false);
   }
   if (call == SYS_recvfrom || call == SYS_sendto)
     return transfer_plain(known, call == SYS_recvfrom);

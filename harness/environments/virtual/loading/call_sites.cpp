@@ -14,9 +14,10 @@ constexpr std::uint8_t kGo[] = {0x48, 0x89, 0xfa, 0x48, 0x89, 0xce, 0x48, 0x89, 
 constexpr std::size_t kBeforeInGo = 9;  // bytes, before `syscall`,
 constexpr std::size_t kLengthInGo = 6;  // of which these are moved
 
-// mov $number, %eax; syscall. Go's runtime and the C library have these: read, write, futex,
+// mov $number, %eax; syscall. Go's runtime and the C library have these: read, write, readv,
+// futex,
 // epoll_wait, epoll_pwait; nanosleep; sendto, recvfrom, sendmsg, recvmsg; timerfd_settime.
-constexpr std::uint32_t kNumbers[] = {0, 1, 202, 232, 281, 35, 44, 45, 46, 47, 286};
+constexpr std::uint32_t kNumbers[] = {0, 1, 19, 202, 232, 281, 35, 44, 45, 46, 47, 286};
 constexpr std::size_t kLoadNumber = 5;  // bytes, which are moved
 
 bool is_plain(Code code) {

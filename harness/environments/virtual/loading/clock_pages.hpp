@@ -20,6 +20,11 @@ inline constexpr Duration kReading = 50;  // what it takes to read the time
 inline constexpr Time kTimeOfDay = 1'767'225'600 * kSecond;  // 2026-01-01, when the run begins
 inline constexpr Time kMinUptime = 100 * kSecond;            // of a host, when the run begins
 
+// Returns whether the address is in code of ours, which only one thread at a time may be in.
+constexpr bool is_our_code(std::uint64_t address) {
+  return address - kClockAddress < (1 << 24);
+}
+
 // Of the whole world. Whoever reads the time moves it on by `step`, so that loops that wait for it
 // to pass end; and must let others run when `readings_left` are used up.
 struct WorldClock {

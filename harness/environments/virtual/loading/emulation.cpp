@@ -27,7 +27,7 @@ bool Supervisor::emulate(Thread& thread) {
   if (found == image.trapped.end()) return false;
   const Unrepeatable& instruction = found->second;
   if (instruction.kind == Unrepeatable::Kind::pause) {
-    thread.yields = true;
+    Spinning::note_pause(thread, regs.rip);
   } else if (instruction.kind == Unrepeatable::Kind::random) {
     const std::array<unsigned long long*, 16> registers = {
         &regs.rax, &regs.rcx, &regs.rdx, &regs.rbx, &regs.rsp, &regs.rbp, &regs.rsi, &regs.rdi,
@@ -36,6 +36,7 @@ bool Supervisor::emulate(Thread& thread) {
     regs.eflags |= 1;  // carry: there was a number
   } else {
     world.advance(kReading);
+    Spinning::note_counter(thread);
     const auto ticks = static_cast<std::uint64_t>(thread.process->host->clock->own(world.now()));
     regs.rax = ticks & UINT32_MAX;
     regs.rdx = ticks >> 32;

@@ -5,73 +5,23 @@
 #include <fmt/format.h>
 #include <sys/auxv.h>
 #include <sys/mman.h>
-#include <sys/ptrace.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <algorithm>
-#include <csignal>
 #include <cstring>
-#include <fstream>
 #include <memory>
-#include <sstream>
 #include <stdexcept>
 
 #include "harness/environments/virtual/loading/answer_code.hpp"
+#include "harness/environments/virtual/loading/caller.hpp"
+#include "harness/environments/virtual/loading/layout.hpp"
 
 namespace faultline::virtual_time {
 namespace {
 
 constexpr std::uint16_t kNoInstruction = 0x0b0f;  // ud2: SIGILL
-
-// Has a thread that has just loaded a program make system calls, by code put where it stands.
-class Caller {
- public:
-  explicit Caller(Tracee& thread) : thread_(thread), before_(thread.regs) {
-    constexpr std::uint32_t kCallAndTrap = 0xcc050f;  // syscall; int3
-    thread_.read(before_.rip, code_.data(), code_.size());
-    thread_.patch(before_.rip, &kCallAndTrap, 3);
-  }
-  Caller(const Caller&) = delete;
-  ~Caller() {
-    thread_.patch(before_.rip, code_.data(), code_.size());
-    thread_.regs = before_;
-    thread_.regs.orig_rax = ~0ULL;
-    thread_.store();
-  }
-
-  std::uint64_t call(long number, const Tracee::Arguments& arguments) {
-    const long result = attempt(number, arguments);
-    if (result >= 0) return static_cast<std::uint64_t>(result);
-    throw std::runtime_error(fmt::format("call {} in a new program: error {}", number, -result));
-  }
-
-  long attempt(long number, const Tracee::Arguments& arguments) {
-    thread_.regs = before_;
-    user_regs_struct& regs = thread_.regs;
-    regs.orig_rax = ~0ULL;
-    regs.rax = static_cast<unsigned long long>(number);
-    thread_.set_arguments(arguments);
-    thread_.store();
-    int status = 0;
-    do {  // our own filter of system calls has a say in this, too
-      thread_.resume();
-      status = thread_.wait();
-    } while (status >> 8 == (SIGTRAP | PTRACE_EVENT_SECCOMP << 8));
-    thread_.load();
-    return WIFSTOPPED(status) ? static_cast<long>(regs.rax) : -ESRCH;
-  }
-
-  // Memory of the program that it does not need any more.
-  std::uint64_t scratch() const { return before_.rsp - 4096; }
-
- private:
-  Tracee& thread_;
-  user_regs_struct before_;
-  std::array<char, 3> code_{};
-};
 
 void map_clocks(Tracee& thread, const ClockPages& clocks, std::size_t host) {
   Caller caller(thread);
@@ -86,17 +36,6 @@ void map_clocks(Tracee& thread, const ClockPages& clocks, std::size_t host) {
                          PROT_READ | PROT_WRITE | PROT_EXEC, MAP_SHARED | MAP_FIXED, file,
                          clocks.offset_of_answers()});
   caller.call(SYS_close, {file});
-}
-
-// Where the kernel put what a program is to know of it.
-std::map<std::uint64_t, std::uint64_t> auxiliary_values(const Tracee& thread) {
-  std::uint64_t at = thread.regs.rsp + 8 * (2 + thread.value<std::uint64_t>(thread.regs.rsp));
-  while (thread.value<std::uint64_t>(at) != 0) at += 8;  // the environment
-  std::map<std::uint64_t, std::uint64_t> values;
-  for (at += 8; thread.value<std::uint64_t>(at) != AT_NULL; at += 16) {
-    values[thread.value<std::uint64_t>(at)] = thread.value<std::uint64_t>(at + 8);
-  }
-  return values;
 }
 
 // From the beginning of the vDSO; ours is the same as anybody's.
@@ -132,31 +71,6 @@ void redirect_clocks(const Tracee& thread, std::uint64_t vdso) {
     std::memcpy(jump.data() + 2, &function->address, 8);  // movabs $address, %rax; jmp *%rax
     thread.patch(vdso + offset, jump.data(), jump.size());
   }
-}
-
-struct Mapping {
-  std::uint64_t begin = 0;
-  std::uint64_t end = 0;
-  bool is_code = false;
-  std::string offset;
-  std::string file;
-};
-
-std::vector<Mapping> mappings_of(const Tracee& thread) {
-  std::vector<Mapping> all;
-  std::ifstream file(fmt::format("/proc/{}/maps", thread.tid()));
-  for (std::string line; std::getline(file, line);) {
-    std::istringstream words(line);
-    Mapping one;
-    char dash = 0;
-    std::string rights;
-    std::string ignored;
-    words >> std::hex >> one.begin >> dash >> one.end >> rights >> one.offset >> ignored >>
-        ignored >> one.file;
-    one.is_code = rights.starts_with("r-x") && one.file.starts_with('/');
-    all.push_back(std::move(one));
-  }
-  return all;
 }
 
 std::string place_of(const Mapping& mapping) {
@@ -272,7 +186,10 @@ const std::vector<Unrepeatable>& KnownCode::find(const std::string& place, Code 
 
 Image prepare_image(Tracee& thread, const ClockPages& clocks, std::size_t host, Rng& chance,
                     KnownCode& known) {
+  constexpr std::uint64_t kSegmentOf64Bits = 0x33;
+  if (thread.regs.cs != kSegmentOf64Bits) throw std::runtime_error("it is a 32-bit program");
   map_clocks(thread, clocks, host);
+  if (has_random_layout(thread)) fix_layout(thread);
   auto values = auxiliary_values(thread);
   if (const auto random = values.find(AT_RANDOM); random != values.end()) {
     const std::array<std::uint64_t, 2> ours = {chance.next(), chance.next()};
@@ -284,7 +201,7 @@ Image prepare_image(Tracee& thread, const ClockPages& clocks, std::size_t host, 
   Image image;
   const std::vector<Mapping> mappings = mappings_of(thread);
   for (const Mapping& mapping : mappings) {
-    if (!mapping.is_code) continue;
+    if (!mapping.is_code()) continue;
     trap(thread, mapping, image, known);
     redirect_calls(thread, mapping, known);
   }
@@ -299,7 +216,7 @@ Image prepare_image(Tracee& thread, const ClockPages& clocks, std::size_t host, 
 
 void trap_mapped(Tracee& thread, std::uint64_t begin, Image& image, KnownCode& known) {
   for (const Mapping& mapping : mappings_of(thread)) {
-    if (!mapping.is_code || mapping.begin != begin) continue;
+    if (!mapping.is_code() || mapping.begin != begin) continue;
     trap(thread, mapping, image, known);
     redirect_calls(thread, mapping, known);
   }

@@ -59,6 +59,21 @@ class Decoder {
     return whole ? at_ - begin_ : 0;
   }
 
+  Instruction parts() {
+    Instruction found{.length = length(),
+                      .opcode = opcode_,
+                      .rex = rex_,
+                      .has_short_operand = short_operand_,
+                      .is_thread_local = is_thread_local_};
+    if (found.length == 0 || modrm_at_ == 0) return found;
+    found.modrm = code_[modrm_at_];
+    const std::size_t displacement_at = address_end_ - displacement_size_;
+    if (displacement_at > modrm_at_ + 1) found.sib = code_[modrm_at_ + 1];
+    if (displacement_size_ == 1) found.displacement = (code_[displacement_at] ^ 0x80) - 0x80;
+    if (displacement_size_ == 4) std::memcpy(&found.displacement, &code_[displacement_at], 4);
+    return found;
+  }
+
  private:
   std::uint8_t next() { return at_ < code_.size() ? code_[at_++] : (++at_, 0); }
   std::uint8_t peek() const { return at_ < code_.size() ? code_[at_] : 0; }
@@ -68,18 +83,21 @@ class Decoder {
     for (; is_prefix(opcode); opcode = next()) {
       if (opcode == 0x66) short_operand_ = true;
       if (opcode == 0x67) short_address_ = true;
+      if (opcode == 0x64) is_thread_local_ = true;
     }
     if ((opcode & 0xf0) == 0x40) {
-      wide_ = (opcode & 8) != 0;
+      rex_ = opcode;
       opcode = next();
     }
     if (opcode == 0x0f) return two_bytes();
     if (opcode == 0xc5) return (next(), vector_instruction(1));
     if (opcode == 0xc4 || opcode == 0x62) {  // VEX of three bytes, EVEX of four
+      rex_ = static_cast<std::uint8_t>(~peek() >> 5 & 7);
       const int map = next() & (opcode == 0x62 ? 7 : 0x1f);
       at_ += opcode == 0x62 ? 2 : 1;
       return vector_instruction(map);
     }
+    opcode_ = opcode;
     return operands(kOneByte[opcode]);
   }
 
@@ -93,6 +111,7 @@ class Decoder {
     const std::uint8_t opcode = next();
     if (opcode == 0x38) return (next(), operands('m'));
     if (opcode == 0x3a) return (next(), operands('B'));
+    opcode_ = 0x100 + opcode;
     return operands(kTwoByte[opcode]);
   }
 
@@ -116,7 +135,7 @@ class Decoder {
       case 'e': at_ += 3; return true;
       case 'd': at_ += 4; return true;
       case 'z': at_ += word; return true;
-      case 'v': at_ += wide_ ? 8 : word; return true;
+      case 'v': at_ += (rex_ & 8) != 0 ? 8 : word; return true;
       case 'a': at_ += short_address_ ? 4 : 8; return true;
       default: return false;
     }
@@ -124,14 +143,17 @@ class Decoder {
 
   // ModRM, SIB and displacement, and `more` bytes behind them.
   bool address(std::size_t more = 0) {
+    modrm_at_ = at_;
     const std::uint8_t modrm = next();
     const int mode = modrm >> 6;
     const int base = modrm & 7;
     if (mode != 3) {
       const bool wide_displacement =
           mode == 2 || (mode == 0 && (base == 5 || (base == 4 && (peek() & 7) == 5)));
-      at_ += (base == 4 ? 1 : 0) + (mode == 1 ? 1 : 0) + (wide_displacement ? 4 : 0);
+      displacement_size_ = (mode == 1 ? 1 : 0) + (wide_displacement ? 4 : 0);
+      at_ += (base == 4 ? 1 : 0) + displacement_size_;
     }
+    address_end_ = at_;
     at_ += more;
     return true;
   }
@@ -141,7 +163,12 @@ class Decoder {
   std::size_t at_;
   bool short_operand_ = false;
   bool short_address_ = false;
-  bool wide_ = false;
+  bool is_thread_local_ = false;
+  std::uint8_t rex_ = 0;
+  int opcode_ = -1;
+  std::size_t modrm_at_ = 0;
+  std::size_t address_end_ = 0;
+  std::size_t displacement_size_ = 0;
 };
 
 // Whether decoding that begins some way before `at` comes by there, mostly.
@@ -210,6 +237,10 @@ std::size_t find_byte(Code code, std::uint8_t byte, std::size_t begin) {
 
 std::size_t instruction_length(Code code, std::size_t at) {
   return Decoder(code, at).length();
+}
+
+Instruction decode_instruction(Code code) {
+  return Decoder(code, 0).parts();
 }
 
 // Random numbers of 16 bits are left as they are: nobody asks for them.

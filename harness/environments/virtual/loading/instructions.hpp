@@ -5,6 +5,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <vector>
 
@@ -17,6 +18,21 @@ std::size_t find_byte(Code code, std::uint8_t byte, std::size_t begin);
 
 // The length of the instruction at `at`; 0 if there is none, or the code ends within it.
 std::size_t instruction_length(Code code, std::size_t at);
+
+struct Instruction {
+  std::size_t length = 0;  // as above
+  // Has 0x100 added if it follows 0F. It is -1 for longer opcodes and for those with VEX or EVEX.
+  int opcode = -1;
+  std::uint8_t rex = 0;
+  bool has_short_operand = false;  // the prefix 66
+  bool is_thread_local = false;    // the prefix 64: its address is relative to FS
+  std::optional<std::uint8_t> modrm;
+  std::uint8_t sib = 0;
+  std::int32_t displacement = 0;
+};
+
+// Returns the parts of the instruction with which the code begins.
+Instruction decode_instruction(Code code);
 
 struct Unrepeatable {
   enum class Kind : std::uint8_t { counter, counter_and_processor, random, pause };

@@ -92,6 +92,7 @@ struct KnownAnswers {
   std::uint64_t first_slot = 0;   // of the process
   std::uint64_t memory = 0;       // which it shares with others, in the upper 16 bits
   std::uint64_t first_futex = 0;  // slot
+  std::uint64_t shared_waiters = 0;  // threads that another process might wake
   std::uint64_t timer = kNone;    // a descriptor whose timer is set by who ignores its old setting
   std::uint64_t after_timer = 0;  // a state of `descriptors` that holds once the timer is set
   std::uint64_t request_count = 0;  // that are not carried out

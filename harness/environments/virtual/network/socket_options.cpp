@@ -55,6 +55,7 @@ std::string bytes_of(int number) {
 
 // Options that are structures have zeros as their default.
 std::string unset(int level, int name) {
+  if (level == IPPROTO_TCP && name == TCP_CONGESTION) return std::string("cubic").append(11, '\0');
   if (level != SOL_SOCKET) return bytes_of(0);
   if (name == SO_LINGER) return std::string(sizeof(linger), '\0');
   const bool is_time = name == SO_RCVTIMEO || name == SO_SNDTIMEO;

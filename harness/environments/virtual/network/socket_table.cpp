@@ -2,6 +2,7 @@
 
 #include <arpa/inet.h>
 #include <fmt/format.h>
+#include <netinet/tcp.h>
 #include <sys/stat.h>
 
 #include <algorithm>
@@ -37,14 +38,8 @@ std::string text_of(const Address& address, bool is_ipv6) {
 
 // The numbers of the kernel's states.
 int state_of(const Socket& socket) {
-  constexpr int kEstablished = 1;
-  constexpr int kConnecting = 2;
-  constexpr int kClosed = 7;
-  constexpr int kListening = 10;
   const auto* const stream = dynamic_cast<const Stream*>(&socket);
-  if (stream == nullptr) return kClosed;  // as of all sockets without a connection
-  if (stream->is_open()) return kListening;
-  return stream->is_connecting() ? kConnecting : kEstablished;
+  return stream == nullptr ? TCP_CLOSE : stream->tcp_state();
 }
 
 }  // namespace

@@ -45,6 +45,14 @@ sim::Trace::MessageId Exchange::note_sent(NodeId from, NodeId to, std::string_vi
   return trace->sent_bytes(from, to, summarize_message(bytes), escape_message(bytes));
 }
 
+void Exchange::note_lost(sim::Trace::MessageId message, std::string_view why) const {
+  if (message != 0) trace->lost(message, why);
+}
+
+const char* Exchange::why_lost(NodeId from, NodeId to) const {
+  return is_cut(from, to) || is_cut(to, from) ? "the link is cut" : "lost on its way";
+}
+
 void Exchange::note_arrived(sim::Trace::MessageId message) const {
   if (message != 0) trace->arrived(message);
 }
@@ -192,11 +200,11 @@ long Datagrams::send(const Message& message) {
   if (!receiver) return -ENETUNREACH;
   if (local_.port == 0) bind({});
   const Fate fate = exchange_.fate_of({PointCall::send, host_, *receiver, bytes});
-  if (fate.kind == Fate::Kind::dropped || fate.kind == Fate::Kind::reset) return std::ssize(bytes);
+  const bool is_dropped = fate.kind == Fate::Kind::dropped || fate.kind == Fate::Kind::reset;
   const auto traced = exchange_.note_sent(host_, *receiver, bytes);
-  const auto delay = exchange_.delay(host_, *receiver, bytes.size());
+  const auto delay = is_dropped ? std::nullopt : exchange_.delay(host_, *receiver, bytes.size());
   if (!delay) {
-    if (traced != 0) exchange_.trace->lost(traced, "lost on its way");
+    exchange_.note_lost(traced, exchange_.why_lost(host_, *receiver));
     return std::ssize(bytes);
   }
   Datagram datagram{local_, std::string(bytes)};
@@ -206,9 +214,12 @@ long Datagrams::send(const Message& message) {
   }
   const auto arrive = [&exchange = exchange_, weak = weak_from_this(), from = host_,
                        host = *receiver, address, traced, fate, datagram = std::move(datagram)] {
-    if (exchange.is_cut(from, host) && fate.kind != Fate::Kind::passes_cuts) return;
-    exchange.note_arrived(traced);
+    if (exchange.is_cut(from, host) && fate.kind != Fate::Kind::passes_cuts) {
+      return exchange.note_lost(traced, exchange.why_lost(from, host));
+    }
     Socket* const socket = exchange.find(host, Transport::udp, address, datagram.from);
+    socket != nullptr ? exchange.note_arrived(traced)
+                      : exchange.note_lost(traced, "no program has that port");
     if (socket != nullptr) return static_cast<Datagrams*>(socket)->arrive(datagram);
     const auto back = exchange.delay(host, from, datagram.bytes.size());
     if (!back) return;

@@ -99,9 +99,12 @@ class Exchange {
   // For the trace, if there is one; what stays within a host is not in it.
   sim::Trace::MessageId note_sent(NodeId from, NodeId to, std::string_view bytes) const;
   void note_arrived(sim::Trace::MessageId message) const;
+  void note_lost(sim::Trace::MessageId message, std::string_view why) const;
+  const char* why_lost(NodeId from, NodeId to) const;  // if a packet did not get through
 
   World& world;
   sim::Network& links;
+  Duration latency = 0;  // of a packet between hosts, on average
   sim::Trace* trace = nullptr;
   std::function<Fate(const Transmission&)> inject;  // It may be null.
   std::set<NodeId> offline;  // A host is taken out when it talks to another one.

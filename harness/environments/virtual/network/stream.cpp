@@ -288,6 +288,7 @@ void Stream::break_off(int error) {
   state_ = State::broken;
   error_ = error;
   other_.reset();
+  note_all_lost(error == ETIMEDOUT ? "the connection timed out" : "the connection was reset");
   under_way_.clear();
   changed();
 }

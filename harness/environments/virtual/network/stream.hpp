@@ -43,6 +43,8 @@ class Stream final : public Socket {
   ucred peer_credentials{0, ~0U, ~0U};
   void abort_at_close(bool abort) { aborts_ = abort; }  // SO_LINGER without patience
   void watch_silence();  // by keepalive, from now on, as `options` say
+  int tcp_state() const;     // such as TCP_ESTABLISHED
+  std::string info() const;  // the bytes of a tcp_info
 
  private:
   enum class State : std::uint8_t { fresh, listening, connecting, connected, broken };
@@ -86,6 +88,7 @@ class Stream final : public Socket {
   void hear();  // the other side sent something, which acknowledges what it has taken
   Duration user_timeout() const;  // 0: Linux's own limits hold
   Duration until_resent(Duration patience) const;
+  void note_all_lost(std::string_view why) const;  // in the trace; they may still be sent again
   bool gives_up();  // asked whenever something is to be sent again
   void probe();
   void end_silence();

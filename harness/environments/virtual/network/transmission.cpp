@@ -36,6 +36,11 @@ void Stream::send_segment(Segment segment, const Fate& fate) {
   if (!segment.bytes.empty()) {
     segment.traced = exchange_.note_sent(host_, other_host(), segment.bytes);
   }
+  if (resending_since_ != kNever) {
+    exchange_.note_lost(segment.traced, exchange_.is_cut(host_, other_host())
+                                            ? exchange_.why_lost(host_, other_host())
+                                            : "it waits until TCP resends earlier data");
+  }
   const bool is_near = other_host() == host_;
   under_way_.push_back(std::move(segment));
   if (fate.kind == Fate::Kind::passes_cuts) {
@@ -61,6 +66,7 @@ void Stream::deliver() {
 bool Stream::deliver_first() {
   Segment& first = under_way_.front();
   if (first.lost || (exchange_.is_cut(host_, other_host()) && !first.passes_cuts)) {
+    if (resending_since_ == kNever) note_all_lost(exchange_.why_lost(host_, other_host()));
     if (gives_up()) {
       break_off(ETIMEDOUT);
       return false;
@@ -119,6 +125,12 @@ void Stream::hear() {
 
 Duration Stream::user_timeout() const {
   return options.number(IPPROTO_TCP, TCP_USER_TIMEOUT) * kMillisecond;
+}
+
+void Stream::note_all_lost(std::string_view why) const {
+  for (const Segment& segment : under_way_) {
+    if (!segment.taken) exchange_.note_lost(segment.traced, why);
+  }
 }
 
 bool Stream::gives_up() {

@@ -14,7 +14,8 @@ void Supervisor::end(Thread& thread) {
   if (const auto pipe = std::exchange(thread.opening, nullptr)) pipe->end();
   std::erase(thread.process->threads, &thread);
   if (thread.cleared_at_exit != 0)
-    processes.futexes.wake(*this, *thread.process, thread.cleared_at_exit, 1);
+    processes.futexes.wake(*this, {thread.process, thread.cleared_at_exit}, 1);
+  processes.futexes.release_mutexes_of(*this, thread);
   release_parent(thread);
 }
 
@@ -33,11 +34,12 @@ void Supervisor::end(Process& process) {
     }
     return status;
   };
-  for (Thread* thread : std::vector(process.threads)) {
+  const std::vector<Thread*> threads = process.threads;
+  for (const Thread* thread : threads) {
     if (thread->tracee.tid() != process.number) wait(thread->tracee.tid());
-    end(*thread);
   }
   if (!process.first_has_ended) process.status = wait(process.number);
+  for (Thread* thread : threads) end(*thread);
   while (!process.files.empty()) process.close(process.files.begin()->first);
   if (process.as_file) process.as_file->has_ended();
   if (process.alarm) process.alarm->set_after(0, 0);

@@ -5,6 +5,7 @@
 #include <sys/socket.h>
 #include <sys/types.h>
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <map>
@@ -37,7 +38,12 @@ class Pipe;
 class ProcessFile;
 class Scheduler;
 
-enum class Pause : std::uint8_t { by_nemesis = 1, by_signal = 2, until_start = 128 };
+enum class Pause : std::uint8_t {
+  by_nemesis = 1,
+  by_signal = 2,
+  after_computing = 4,
+  until_start = 128
+};
 
 // What programs call a process or thread, which may have made a namespace of its own.
 struct OwnName {
@@ -58,6 +64,31 @@ struct OwnTemporary {
 // Why a system call is looked at: it has just been made, or its wait is over.
 enum class Woken : std::uint8_t { not_yet, by_event, by_time, by_signal };
 
+inline constexpr Duration kUsualTimerSlack = 50 * kMicrosecond;
+
+// A thread's turns since it last waited or achieved something. See Spinning.
+struct Polling {
+  Time since = kNever;         // the end of the first one
+  Duration worked_before = 0;  // Thread::worked then
+  std::uint64_t state = 0;     // a hash of its registers and stack at the end of an earlier turn
+  int misses = 0;              // turns since it was last in that state
+  int counter_readings = 0;
+  std::uint64_t pause = 0;  // the address of the last `pause` since its last call
+  bool is_endless = false;  // Only another thread can end its loop.
+  bool is_at_breakpoint = false;
+  bool was_forced = false;  // The real clock has ended this turn.
+  bool rests = false;       // between its turns
+};
+
+using Breakpoints = std::array<std::uint64_t, 4>;  // addresses, and then zeros
+
+// The work of a program and of all that it has started. See Watchdog.
+struct ProgramLoad {
+  std::uint64_t calls = 0;
+  std::uint64_t messages = 0;  // writes to sockets and pipes, by a process that also reads them
+  Duration real_time = 0;
+};
+
 struct Thread final : Sleeper {
   Thread(Scheduler& its_scheduler, Process& its_process, pid_t tid)
       : scheduler(its_scheduler), process(&its_process), tracee(tid) {}
@@ -77,6 +108,11 @@ struct Thread final : Sleeper {
   std::uint64_t cleared_at_exit = 0;  // an address
   Duration worked = 0;                // on a processor
   std::uint32_t turns = 0;            // that it had: the first few
+  Duration timer_slack = kUsualTimerSlack;  // Its timed waits end so much later.
+  Duration first_timer_slack = kUsualTimerSlack;
+  std::optional<bool> is_compiler;  // of a JVM; nullopt until it has waited at a futex
+  Polling polling;
+  Breakpoints breakpoints{};
 
   bool asleep = false;
   std::uint64_t wait = 0;  // the number of its present wait, or of the last one
@@ -109,7 +145,8 @@ struct Process {
   OwnTemporary temporary;        // of one that was started by us,
   std::uint64_t mounts = 0;      // and its mount namespace then
   bool first_has_ended = false;  // the thread whose number it has
-  std::uint64_t loaded = 0;      // number of its exec: who forked since may share memory
+  std::uint64_t loaded = 0;      // the number of its exec, which its forks keep
+  std::uint64_t memory = 0;      // the number of its address space
   std::map<int, std::shared_ptr<File>> files;  // that are ours, by descriptor
   Image image;
   std::vector<Thread*> threads;
@@ -121,10 +158,13 @@ struct Process {
   std::map<int, ProcessTimer> timers;
   std::shared_ptr<File> completions;     // of asynchronous calls; null: there were none
   Duration worked = 0;                   // all its threads, on a processor
+  Time last_ran = 0;                     // in the time of the run
   Duration children_worked = 0;          // that have ended
   std::shared_ptr<ProcessFile> as_file;  // a pidfd; null: nobody has one
   bool may_ask = true;                   // KnownAnswers; not if it has a filter that would object
   std::uint64_t own_timer = KnownAnswers::kNone;  // see KnownAnswers::timer
+  ProgramLoad load;                               // of one that was started by us
+  bool has_received = false;                      // from a socket or pipe
   bool ended = false;
   int status = 0;  // as waitpid() says
   // Its threads that wait for a child to end, with the numbers of those waits.

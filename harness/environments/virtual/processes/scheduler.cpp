@@ -1,18 +1,47 @@
 #include "harness/environments/virtual/processes/scheduler.hpp"
 
+#include <sys/syscall.h>
+
 #include <algorithm>
 #include <utility>
 
 namespace faultline::virtual_time {
+namespace {
+
+// Linux may end these calls up to the thread's timer slack late, and on a quiet machine it does.
+Duration slack_of(const Thread& thread) {
+  constexpr long kTimedWaits[] = {SYS_nanosleep,    SYS_clock_nanosleep, SYS_futex,
+                                  SYS_poll,         SYS_ppoll,           SYS_select,
+                                  SYS_pselect6,     SYS_epoll_wait,      SYS_epoll_pwait,
+                                  SYS_epoll_pwait2, SYS_rt_sigtimedwait};
+  const bool has_slack = std::ranges::count(kTimedWaits, thread.tracee.call()) > 0;
+  return has_slack && !thread.process->is_timeless ? thread.timer_slack : 0;
+}
+
+}  // namespace
 
 void Scheduler::add(Thread& thread) {
   if (thread.process->is_timeless) return timeless_.push_back(&thread);
+  if (thread.is_compiler == true) has_seen_compiler_ = true;
   (thread.process->pauses != 0 ? thread.process->held : ready_).push_back(&thread);
+}
+
+// One that polls may wait for another thread.
+std::vector<Thread*>::const_iterator Scheduler::compiler() const {
+  if (!has_seen_compiler_) return ready_.end();
+  return std::ranges::find_if(ready_, [](const Thread* thread) {
+    constexpr Duration kMaxPolling = kMillisecond;
+    const Polling& polling = thread->polling;
+    return thread->is_compiler == true &&
+           (polling.since == kNever || thread->worked - polling.worked_before < kMaxPolling);
+  });
 }
 
 Thread* Scheduler::next() {
   while (!ready_.empty()) {
-    const std::size_t i = world_.chance().below(ready_.size());
+    const auto first = compiler();
+    const std::size_t i = first == ready_.end() ? world_.chance().below(ready_.size())
+                                                : static_cast<std::size_t>(first - ready_.begin());
     Thread* const thread = std::exchange(ready_[i], ready_.back());
     ready_.pop_back();
     if (!thread->ended) return thread;
@@ -30,12 +59,9 @@ Thread* Scheduler::next_timeless() {
 }
 
 std::uint64_t Scheduler::sleep(Thread& thread, Time deadline, Dial dial) {
-  // Linux lets a wait end up to its timer slack late, so no wait of a few microseconds is that
-  // short.
-  constexpr Duration kTimerSlack = 50 * kMicrosecond;
   HostClock& clock = *thread.process->host->clock;
-  const Time now = alarms_.shown(clock, dial);
-  const Time end = deadline > now ? std::max(deadline, now + kTimerSlack) : deadline;
+  const bool waits = deadline != kNever && deadline > alarms_.shown(clock, dial);
+  const Time end = waits ? deadline + slack_of(thread) : deadline;
   thread.asleep = true;
   thread.alarm = alarms_.set(clock, dial, end, [this, &thread] { wake(thread, Woken::by_time); });
   thread.deadline = thread.alarm == 0 ? kNever : deadline;

@@ -61,9 +61,10 @@ constexpr std::string_view kTemporary = "/tmp/";
 
 // What of the host's /tmp a command names, itself or by its environment: "/tmp/job" of
 // "/tmp/job/run.sh".
-std::set<std::string> named_temporaries(const ProgramToStart& program) {
+std::set<std::string> named_temporaries(const ProgramToStart& program,
+                                        const std::vector<std::string>& shared) {
   std::set<std::string> found;
-  for (const auto* words : {&program.argv, &program.environment}) {
+  for (const auto* words : {&program.argv, &program.environment, &shared}) {
     for (const std::string& word : *words) {
       for (std::size_t at = 0; (at = word.find(kTemporary, at)) != std::string::npos;) {
         const std::size_t end = word.find_first_of("/: \t\n'\";,|&<>()", at + kTemporary.size());
@@ -75,9 +76,10 @@ std::set<std::string> named_temporaries(const ProgramToStart& program) {
   return found;
 }
 
-// Each host has a /tmp of its own, but for what the program is made of.
-OwnTemporary temporary_of(const ProgramToStart& program) {
-  OwnTemporary temporary{program.temporary, named_temporaries(program)};
+// Each host has a /tmp of its own, which also shows the shared folders and those that the program
+// is made of.
+OwnTemporary temporary_of(const ProgramToStart& program, const local::FileView& view) {
+  OwnTemporary temporary{program.temporary, named_temporaries(program, view.shared_folders())};
   std::erase_if(temporary.kept, [](const std::string& path) {
     std::error_code ignored;
     return !std::filesystem::is_directory(path, ignored);
@@ -109,7 +111,7 @@ OwnTemporary temporary_of(const ProgramToStart& program) {
   set_limit(RLIMIT_CORE, 0);
   set_limit(RLIMIT_STACK, kStack);
   set_limit(RLIMIT_NOFILE, kFiles);
-  ::personality(ADDR_NO_RANDOMIZE);
+  ::personality(ADDR_NO_RANDOMIZE);  // Where that is refused, fix_layout() makes up for it.
   if (!temporary.folder.empty() && (::unshare(CLONE_NEWNS) != 0 || !mount_temporary(temporary))) {
     ::_exit(kNotStarted);
   }
@@ -125,7 +127,7 @@ OwnTemporary temporary_of(const ProgramToStart& program) {
 }  // namespace
 
 Result<Process*> Supervisor::start(const ProgramToStart& program) {
-  const OwnTemporary temporary = temporary_of(program);
+  const OwnTemporary temporary = temporary_of(program, files.view);
   const auto go = local::open_pipe();
   if (!go) return go.error();
   const pid_t pid = ::fork();

@@ -3,7 +3,6 @@
 #include <linux/sched.h>
 #include <sys/ptrace.h>
 #include <sys/syscall.h>
-#include <sys/time.h>
 #include <sys/wait.h>
 
 #include <algorithm>
@@ -12,10 +11,12 @@
 #include <ctime>
 #include <filesystem>
 #include <fstream>
+#include <optional>
 #include <sstream>
 #include <stdexcept>
 #include <utility>
 
+#include "harness/core/tools/utf8.hpp"
 #include "harness/environments/virtual/calls/calls.hpp"
 #include "harness/environments/virtual/checkpoints/process_numbers.hpp"
 #include "harness/environments/virtual/loading/answer_code.hpp"
@@ -24,9 +25,12 @@
 namespace faultline::virtual_time {
 namespace {
 
+constexpr Duration kProcessorTick = 10 * kMillisecond;
+
 struct Standing {
   char state = ' ';        // Z: it has ended
-  std::int64_t ticks = 0;  // hundredths of a second on a processor
+  std::int64_t ticks = 0;  // hundredths of a second on a processor,
+  std::int64_t own_ticks = 0;  // and of these outside of the kernel
 };
 Standing look_at(pid_t tid) {
   std::ifstream file(fmt::format("/proc/{}/stat", tid));
@@ -38,8 +42,8 @@ Standing look_at(pid_t tid) {
   words >> found.state;
   for (int i = 0; i < 10; ++i) words >> ignored;
   std::int64_t in_kernel = 0;
-  words >> found.ticks >> in_kernel;
-  found.ticks += in_kernel;
+  words >> found.own_ticks >> in_kernel;
+  found.ticks = found.own_ticks + in_kernel;
   return found;
 }
 
@@ -49,28 +53,23 @@ std::uint64_t place_in_answer(Tracee& tracee) {
   return tracee.regs.rip - ClockPages::kCodeAddress;
 }
 
-// How often the alarm rang since the last stop; see watch_for_loops().
-volatile std::sig_atomic_t rings = 0;
-volatile std::sig_atomic_t is_sample_due = 0;  // see note_busy()
-constexpr Duration kRingInterval = 100 * kMillisecond;
-// A thread may run for this long without a stop, in hundredths of a second.
-constexpr std::int64_t kLongRun = 500;
-
-void on_alarm(int /*signal*/) {
-  rings = rings + 1;
-  is_sample_due = 1;
+// The stop is left for waitpid() to report.
+bool has_stopped(pid_t tid) {
+  siginfo_t stopped{};
+  return ::waitid(P_PID, static_cast<id_t>(tid), &stopped,
+                  WSTOPPED | WEXITED | WNOHANG | WNOWAIT | __WALL) == 0 &&
+         stopped.si_pid != 0;
 }
 
 }  // namespace
 
-void Supervisor::watch_for_loops() {
-  struct sigaction action {};
-  action.sa_handler = on_alarm;  // no SA_RESTART: waitpid() ends
-  ::sigaction(SIGALRM, &action, nullptr);
-  constexpr timeval kInterval{0, kRingInterval / kMicrosecond};
-  constexpr itimerval kOften{kInterval, kInterval};
-  ::setitimer(ITIMER_REAL, &kOften, nullptr);
-}
+struct Supervisor::LongRun {
+  std::optional<Standing> first;  // at the first ring of the alarm
+  std::int64_t ticks = -1;        // at the last one
+  int idle_rings = 0;             // in a row, at which it had not run
+  int silent_calls = 0;
+  Spinning::Stretch stretch;
+};
 
 Process& Supervisor::add_process(Host& host, Process* parent, pid_t number) {
   Process& process = *processes.all.emplace_back(std::make_unique<Process>());
@@ -96,41 +95,48 @@ Thread& Supervisor::add_thread(Process& process, pid_t tid) {
   return thread;
 }
 
-// The alarm rang while the thread ran. If it goes on and on without a stop, it waits for others,
-// who must get their turn; if it does not run at all, the machine has other things to do. When it
-// is interrupted is up to the real clock, so nobody is who may just have much to do, as compilers
-// and ciphers have; but once the run cannot be repeated anyway, there is no reason to wait long.
-void Supervisor::look_for_loop(Thread& thread, Loop& loop) {
-  constexpr int kInterval = 5;    // rings: half a second
-  constexpr int kMostIdle = 120;  // looks at a thread that does nothing: a minute
-  constexpr std::int64_t kLongAgain = 25;
-  if (rings < kInterval) return;
-  rings = 0;
-  const std::int64_t ticks = look_at(thread.tracee.tid()).ticks;
-  if (loop.first_ticks < 0) loop.first_ticks = ticks;
-  loop.idle = std::exchange(loop.ticks, ticks) == ticks ? loop.idle + 1 : 0;
-  if (loop.idle > kMostIdle) {
+void Supervisor::take_ring(const Thread& thread) {
+  if (!Watchdog::take_ring()) return;
+  watchdog.sample(*thread.process);
+  spinning.sample(*thread.process,
+                  [&] { return look_at(thread.tracee.tid()).ticks * kProcessorTick; });
+  if (ask_) wish_ = ask_();
+}
+
+// The alarm rang while the thread ran. Returns false if the thread is not to be waited for any
+// longer. Only one that runs its own code is interrupted: some calls of the kernel would end early.
+bool Supervisor::watch_long_run(Thread& thread, LongRun& run) {
+  constexpr int kMaxIdleRings = 60 * kSecond / Watchdog::kRingInterval;
+  constexpr std::int64_t kMinOwnTicks = 2;
+  if (has_died(thread)) return false;
+  if (is_to_halt() && !thread.process->is_timeless) {
+    ::kill(thread.process->number, SIGKILL);
+    return false;
+  }
+  const pid_t tid = thread.tracee.tid();
+  const Standing standing = look_at(tid);
+  if (!run.first) run.first = standing;
+  const bool has_run = std::exchange(run.ticks, standing.ticks) != standing.ticks;
+  run.idle_rings = has_run ? 0 : run.idle_rings + 1;
+  if (run.idle_rings > kMaxIdleRings) {
     throw std::runtime_error(fmt::format("{} does not come back from system call {}",
                                          program_of(thread), thread.tracee.call()));
   }
-  if (ticks - loop.first_ticks < (tally.forced == 0 ? kLongRun : kLongAgain)) return;
-  ::ptrace(PTRACE_INTERRUPT, thread.tracee.tid(), 0, 0);
+  run.stretch.length = (standing.ticks - run.first->ticks) * kProcessorTick;
+  if (standing.own_ticks - run.first->own_ticks >= kMinOwnTicks &&
+      spinning.is_inspection_due(thread, run.stretch) && !has_stopped(tid)) {
+    ::ptrace(PTRACE_INTERRUPT, tid, 0, 0);
+  }
+  return true;
 }
 
-// Returns whether an interrupted thread gives way, and otherwise lets it go on. One that spins
-// always gives way at the same instruction, so the run will probably repeat all the same. To keep
-// it so, threads that only compute still get their full time.
-bool Supervisor::ends_turn(Thread& thread, const Loop& loop) {
-  const Spin spin = step_through_spin(thread);
-  if (spin == Spin::has_stopped) return false;
-  if (spin == Spin::no) {
-    if (!has_interrupted_work_ && loop.ticks - loop.first_ticks < kLongRun) {
-      thread.tracee.resume();
-      return false;
-    }
-    has_interrupted_work_ = true;
-  }
-  ++tally.forced;
+// Returns whether the thread gives way, and otherwise lets it go on.
+bool Supervisor::ends_turn(Thread& thread, Spinning::Outcome outcome) {
+  if (outcome == Spinning::Outcome::goes_on) thread.tracee.resume();
+  if (outcome != Spinning::Outcome::gives_way) return false;
+  thread.tracee.load();
+  carry_out_requests(thread);
+  thread.yields = true;
   return true;
 }
 
@@ -139,23 +145,18 @@ std::string Supervisor::name_of(const Process& process) {
   std::getline(std::ifstream(fmt::format("/proc/{}/comm", process.number)), name);
   if (name == "exe") name = "faultline";  // it starts itself as /proc/self/exe
   const NodeId node = process.host->node;
-  return fmt::format("{} on {}", name, node == kClients ? "the clients' host" : node_name(node));
+  return fmt::format("{} on {}", printable(name),
+                     node == kClients ? "the clients' host" : node_name(node));
 }
 
-// Charges the time between two rings of the alarm to the program that has just run.
-void Supervisor::note_busy(const Process& process) {
-  is_sample_due = 0;
-  tally.busy[name_of(process)] += kRingInterval;
-}
-
-bool Supervisor::take_call(Thread& thread) {
+bool Supervisor::take_call(Thread& thread, LongRun& run) {
+  constexpr int kMaxSilentCalls = 256;  // A program may poll getppid().
   thread.tracee.enter_call(loading.pages.answers());
   if (answer_silently(*this, thread)) {
-    thread.tracee.resume();
-    return false;
+    const bool polls = thread.polling.since != kNever || ++run.silent_calls == kMaxSilentCalls;
+    return ends_turn(thread, polls ? Spinning::Outcome::gives_way : Spinning::Outcome::goes_on);
   }
-  rings = 0;
-  carry_out_requests(*thread.process);
+  carry_out_requests(thread);
   thread.in_call = true;
   thread.woken = Woken::not_yet;
   thread.signalled = false;
@@ -164,23 +165,24 @@ bool Supervisor::take_call(Thread& thread) {
 }
 
 bool Supervisor::run_to_stop(Thread& thread) {
-  for (Loop loop;;) {
+  for (LongRun run;;) {
     int status = 0;
     const pid_t waited = ::waitpid(thread.tracee.tid(), &status, __WALL);
     const bool has_rung = waited < 0 && errno == EINTR;
-    if (is_sample_due != 0 && (has_rung || WIFSTOPPED(status))) note_busy(*thread.process);
+    if (has_rung || WIFSTOPPED(status)) take_ring(thread);
     if (has_rung) {
-      if (has_died(thread)) return false;
-      look_for_loop(thread, loop);
+      if (!watch_long_run(thread, run)) return false;
       continue;
     }
     if (status >> 16 == PTRACE_EVENT_SECCOMP) {
-      if (take_call(thread)) return true;
-      look_for_loop(thread, loop);
+      if (take_call(thread, run)) return true;
       continue;
     }
-    rings = 0;
-    carry_out_requests(*thread.process);
+    if (status >> 16 == PTRACE_EVENT_STOP) {  // by the real clock, so it must leave no trace
+      if (ends_turn(thread, spinning.inspect(thread, run.stretch))) return true;
+      continue;
+    }
+    carry_out_requests(thread);
     if (waited < 0 || !WIFSTOPPED(status)) {
       Process& process = *thread.process;
       end(thread);
@@ -202,12 +204,6 @@ bool Supervisor::run_to_stop(Thread& thread) {
       add_child(thread, event);
     } else if (event == PTRACE_EVENT_EXEC) {
       after_exec(thread);
-    } else if (event == PTRACE_EVENT_STOP) {  // it was interrupted, and may wait for time to pass
-      if (!ends_turn(thread, loop)) continue;
-      constexpr Duration kTurn = 10 * kMillisecond;
-      world.advance(kTurn);
-      thread.yields = true;
-      return true;
     } else if (handle_signal(thread, signal)) {
       return true;
     } else {
@@ -240,6 +236,7 @@ void Supervisor::add_child(Thread& parent, int event) {
   if ((flags & CLONE_THREAD) == 0) {
     process = &add_process(*parent.process->host, parent.process, child);
     process->loaded = parent.process->loaded;
+    process->memory = (flags & CLONE_VM) != 0 ? parent.process->memory : ++loading.memories;
     process->image = parent.process->image;
     process->is_timeless = parent.process->is_timeless;
     process->restarting = parent.process->restarting;
@@ -251,6 +248,7 @@ void Supervisor::add_child(Thread& parent, int event) {
     }
   }
   Thread& thread = add_thread(*process, child);
+  thread.timer_slack = thread.first_timer_slack = parent.timer_slack;
   if ((flags & CLONE_CHILD_CLEARTID) != 0) thread.cleared_at_exit = cleared;
   if (event == PTRACE_EVENT_VFORK) thread.vfork_parent = &parent;
 }
@@ -260,20 +258,12 @@ void Supervisor::add_child(Thread& parent, int event) {
 void Supervisor::end_others(Thread& thread) {
   constexpr timespec kInterval{0, 100'000};
   const pid_t first = thread.process->number;
-  siginfo_t stopped{};
   for (;;) {
     for (Thread* other : std::vector(thread.process->threads)) {
       if (other == &thread || other->tracee.tid() == first) continue;
       int status = 0;
       if (::waitpid(other->tracee.tid(), &status, __WALL | WNOHANG) > 0) end(*other);
     }
-    // Seen, and left for run_to_stop().
-    const auto has_stopped = [&](pid_t tid) {
-      stopped.si_pid = 0;
-      return ::waitid(P_PID, static_cast<id_t>(tid), &stopped,
-                      WSTOPPED | WEXITED | WNOHANG | WNOWAIT | __WALL) == 0 &&
-             stopped.si_pid != 0;
-    };
     if (has_stopped(thread.tracee.tid())) return;
     if (thread.tracee.tid() != first && has_stopped(first)) break;
     ::nanosleep(&kInterval, nullptr);
@@ -302,7 +292,9 @@ void Supervisor::after_exec(Thread& thread) {
   release_parent(thread);
   thread.in_call = false;
   thread.cleared_at_exit = 0;
+  thread.breakpoints = {};
   process.loaded = ++loading.count;
+  process.memory = ++loading.memories;
   process.restarting = 0;
   process.timers.clear();
   process.monitor = nullptr;
@@ -311,6 +303,7 @@ void Supervisor::after_exec(Thread& thread) {
     process.image = prepare_image(thread.tracee, loading.pages, process.host->index,
                                   process.chance(), loading.known_code);
   } catch (const std::runtime_error& e) {  // it must not go on as it is
+    if (&process == processes.all.front().get()) throw;  // No other one would fare better.
     refuse(thread, fmt::format("to be run: {}", e.what()));
     ::kill(process.number, SIGKILL);
   }
@@ -341,6 +334,9 @@ bool Supervisor::leave_answer(Tracee& tracee, int signal) const {
 }
 
 bool Supervisor::handle_signal(Thread& thread, int signal) {
+  if (signal == SIGTRAP) {
+    if (const auto outcome = spinning.take_breakpoint(thread)) return ends_turn(thread, *outcome);
+  }
   if (signal != SIGILL && signal != SIGSEGV) processes.kinship.correct_sender(thread);
   if (leave_answer(thread.tracee, signal)) return false;
   if ((signal == SIGILL || signal == SIGSEGV) && emulate(thread)) {
@@ -348,7 +344,8 @@ bool Supervisor::handle_signal(Thread& thread, int signal) {
     thread.tracee.resume();
     return false;
   }
-  thread.tracee.resume(signal);
+  note_running(*thread.process, kMicrosecond);  // later than its last call, which may be just now
+  thread.tracee.resume(signal == SIGSYS && refuse_foreign_call(*this, thread) ? 0 : signal);
   return false;
 }
 

@@ -19,7 +19,7 @@ constexpr int kSyscallLength = 2;  // of the instruction
 }  // namespace
 
 int Tracee::wait() const {
-  constexpr int kPatience = 600;  // signals of an alarm that rings ten times a second
+  constexpr int kPatience = 3000;  // rings of the watchdog's alarm: a minute
   int status = 0;
   for (int rings = 0; ::waitpid(tid_, &status, __WALL) < 0; ++rings) {
     if (errno != EINTR) return 0;  // it is gone: ended, as far as we know
@@ -53,9 +53,22 @@ void Tracee::resume(int signal) {
   ::ptrace(PTRACE_CONT, tid_, 0, signal);
 }
 
-void Tracee::step() {
+bool Tracee::take_step() {
   leave_result();
   ::ptrace(PTRACE_SINGLESTEP, tid_, 0, 0);
+  siginfo_t seen{};
+  while (::waitid(P_PID, static_cast<id_t>(tid_), &seen, WEXITED | WSTOPPED | WNOWAIT | __WALL) !=
+         0) {
+    if (errno != EINTR) return false;
+  }
+  if (seen.si_code != CLD_TRAPPED || seen.si_status != SIGTRAP) return false;
+  (void)wait();
+  return true;
+}
+
+std::uint64_t Tracee::instruction() {
+  load();
+  return regs.rip;
 }
 
 void Tracee::enter_call(KnownAnswers& answers) {
@@ -167,7 +180,7 @@ long Tracee::carry_out_another(long call) {
     ::ptrace(PTRACE_SYSCALL, tid_, 0, 0);
     const int status = wait();
     if (!WIFSTOPPED(status)) return -ESRCH;
-    if (status >> 16 == 0) ++stops;  // else it is the filter's
+    if (status >> 8 == (SIGTRAP | 0x80)) ++stops;  // Others are the filter's, for example.
   }
   ::ptrace(PTRACE_SETSIGMASK, tid_, sizeof blocked, &blocked);
   load();

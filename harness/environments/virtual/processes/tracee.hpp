@@ -33,7 +33,10 @@ class Tracee {
   void load();       // the registers, after a stop
   void store();
   void resume(int signal = 0);
-  void step();  // by one instruction
+  // Carries out one instruction. Returns false if the thread has come to another stop instead,
+  // which waitpid() has yet to report.
+  bool take_step();
+  std::uint64_t instruction();  // Loads the registers, and returns the address of the next one.
 
   // Of the system call at whose entry it is.
   void enter_call(KnownAnswers& answers);  // it has stopped there, or asked for an answer

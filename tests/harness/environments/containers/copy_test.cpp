@@ -42,6 +42,25 @@ TEST_F(ContainerCopy, HasTheSettingsOfTheContainerButNotThoseOfItsImage) {
   EXPECT_EQ(end["IPAMConfig"]["IPv4Address"], "172.18.0.2");
 }
 
+TEST_F(ContainerCopy, KeepsLinksAnOwnMacAddressAndTheOptionsOfMounts) {
+  json inspected = json::parse(kOriginal);
+  inspected[0]["Mounts"][1]["Mode"] = "z,ro,rslave";
+  json& given = inspected[0]["NetworkSettings"]["Networks"]["kv"];
+  given.update({{"Links", {"db-1:db"}}, {"IPAddress", "172.18.0.2"}});
+  const auto request_with = [&](const char* mac_address) {
+    given["MacAddress"] = mac_address;
+    original = parse_containers(inspected.dump())->front();
+    return json::parse(copy_request(order()));
+  };
+  json request = request_with("02:00:00:00:00:07");
+  EXPECT_EQ(request["HostConfig"]["Binds"], json::array({"/srv/tls:/tls:ro,z,rslave"}));
+  json end = request["NetworkingConfig"]["EndpointsConfig"]["kv"];
+  EXPECT_EQ(end["Links"], json::array({"db-1:db"}));
+  EXPECT_EQ(end["MacAddress"], "02:00:00:00:00:07");
+  end = request_with("02:42:ac:12:00:02")["NetworkingConfig"]["EndpointsConfig"]["kv"];
+  EXPECT_FALSE(end.contains("MacAddress")) << "another container may get that IPv4 address";
+}
+
 TEST_F(ContainerCopy, SharesOnlyReadOnlyMountsWithTheOriginal) {
   json host = json::parse(copy_request(order()))["HostConfig"];
   EXPECT_EQ(host["Binds"], json::array({"/srv/tls:/tls:ro"}));

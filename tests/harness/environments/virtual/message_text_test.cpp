@@ -19,14 +19,25 @@ TEST(MessageText, HttpIsShownWithItsBodyAndWithoutItsHeaders) {
 
 TEST(MessageText, LinesAreJoinedAndLongTextsAreCut) {
   EXPECT_EQ(summarize_message("*2\r\n$3\r\nGET\r\n$1\r\nk\r\n"), "*2 $3 GET $1 k");
-  EXPECT_EQ(summarize_message(std::string(80, 'x')), std::string(80, 'x'));
-  EXPECT_EQ(summarize_message(std::string(100'000, 'x')), std::string(77, 'x') + "...");
+  EXPECT_EQ(summarize_message(std::string(200, 'x')), std::string(200, 'x'));
+  EXPECT_EQ(summarize_message(std::string(100'000, 'x')), std::string(197, 'x') + "...");
   EXPECT_EQ(summarize_message("\r\n"), "2 bytes");
   EXPECT_EQ(summarize_message(""), "0 bytes");
 }
 
 TEST(MessageText, BinaryDataIsShownByItsSizeAndItsWords) {
   EXPECT_EQ(summarize_message("\0\0ab\x03vote\xffnode-2"s), "16 bytes vote node-2");
+}
+
+TEST(MessageText, BinaryDataWithoutWordsIsShownInHexadecimal) {
+  EXPECT_EQ(summarize_message("\x03\0\0\0\x01\x02\0\0\xff"s), "9 bytes 03.0102.ff");
+}
+
+TEST(MessageText, AProtobufIsShownByTheNumbersOfItsFields) {
+  const std::string message = "\0\0\0\x0c\x08\x96\x01\x10\0\x1a\x05\x0a\x03key"s;
+  EXPECT_EQ(summarize_message(message), R"(16 bytes {1:150 3:{1:"key"}})");
+  EXPECT_EQ(summarize_message("10\r\n" + message + "\r\n"), R"(22 bytes {1:150 3:{1:"key"}})");
+  EXPECT_EQ(summarize_message("\0\0\0\x02\x1a\x7f"s), "6 bytes .021a7f") << "a field is too long";
 }
 
 TEST(MessageText, TheEscapedTextHasEveryByteUpToALimit) {

@@ -67,11 +67,11 @@ TEST_F(VirtualRunTest, WhoSpinsLetsOthersRun) {
   EXPECT_EQ(end->forced, 0U);
 }
 
-TEST_F(VirtualRunTest, WhoSpinsWithoutAWordIsInterruptedAndThatIsNoted) {
+TEST_F(VirtualRunTest, AThreadThatSpinsWithoutPauseIsInterruptedAtAPointThatRepeats) {
   const auto end = run("spin on");
   ASSERT_TRUE(end) << end.error().message;
   EXPECT_THAT(end->said, HasSubstr("done at "));
-  EXPECT_GT(end->forced, 0U);
+  EXPECT_EQ(end->forced, 0U);
   EXPECT_EQ(said("spin on"), end->said) << "it is interrupted at the same instruction";
 }
 

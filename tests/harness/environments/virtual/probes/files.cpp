@@ -237,5 +237,20 @@ VIRTUAL_PROBE(AReadAtAnOffsetTakesNoTimeIfDisksCannotFail) {
   HOLDS(now_ms() - begin < 2);
 }
 
+PROBE(OnlyOpenFilesAndMappedMemoryCanBeSynced) {
+  GIVES(::fsync(kClosed), -EBADF);
+  GIVES(::fdatasync(kClosed), -EBADF);
+  GIVES(::syncfs(kClosed), -EBADF);
+  GIVES(::fsync(make_pipe().out), -EINVAL);
+  GIVES(::fdatasync(make_pair(SOCK_STREAM).out), -EINVAL);
+  auto* const page =
+      static_cast<char*>(::mmap(nullptr, 1, PROT_READ, MAP_SHARED, make_file("file", "x"), 0));
+  GIVES(::msync(page, 1, MS_SYNC), 0);
+  GIVES(::msync(page + 1, 1, MS_SYNC), -EINVAL);
+  GIVES(::msync(page, 1, MS_SYNC | MS_ASYNC), -EINVAL);
+  ::munmap(page, 1);
+  GIVES(::msync(page, 1, MS_SYNC), -ENOMEM);
+}
+
 }  // namespace
 }  // namespace faultline::virtual_time::probes

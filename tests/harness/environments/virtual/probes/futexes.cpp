@@ -1,6 +1,7 @@
 // Futexes: waiting, waking, moving, and mutexes with priority inheritance.
 #include <linux/futex.h>
 #include <sys/mman.h>
+#include <sys/shm.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
@@ -113,13 +114,13 @@ PROBE(AFutexInSharedMemoryWakesAnotherProcess) {
 
 // A program wakes without a stop if the supervisor has told it who waits where.
 long wake_one(Word& word) {
-  return ask<SYS_futex>(reinterpret_cast<long>(&word), FUTEX_WAKE, 1);
+  return ask<SYS_futex>(reinterpret_cast<long>(&word), FUTEX_WAKE_PRIVATE, 1);
 }
 
 PROBE(AWaiterThatGaveUpIsNotWoken) {
   Word word = 0;
   const timespec moment{0, 1'000'000};
-  GIVES(futex(&word, FUTEX_WAIT, 0, &moment), -ETIMEDOUT);
+  GIVES(futex(&word, FUTEX_WAIT_PRIVATE, 0, &moment), -ETIMEDOUT);
   for (int i = 0; i < 20; ++i) GIVES(wake_one(word), 0);
 }
 
@@ -146,6 +147,76 @@ PROBE(AMutexInReadOnlyMemoryCannotBeHandedOver) {
   ::mprotect(word, 4, PROT_READ);
   GIVES(futex(word, FUTEX_UNLOCK_PI), -EFAULT);
   ::kill(waiter, SIGKILL);
+}
+
+Word* map_words(int file, int flags = MAP_SHARED) {
+  return static_cast<Word*>(::mmap(nullptr, 8192, PROT_READ | PROT_WRITE, flags, file, 0));
+}
+
+// Both are addresses of the same two pages.
+void wake_through(Word* waker, Word* waiter) {
+  const pid_t other = child([&] {
+    for (int i = 0; i < 3; ++i) GIVES(futex(waiter, FUTEX_WAIT), 0);
+  });
+  settle();
+  GIVES(futex(waker + 1024, FUTEX_WAKE, 1), 0);
+  GIVES(futex(waker, FUTEX_WAKE_PRIVATE, 1), 0);
+  GIVES(ask<SYS_futex>(reinterpret_cast<long>(waker), FUTEX_WAKE, 1), 1);
+  settle();
+  GIVES(futex_of_two(waker, FUTEX_CMP_REQUEUE, 0, 1, waker + 1, 0), 1);
+  GIVES(futex(waiter + 1, FUTEX_WAKE, 1), 1);
+  settle();
+  GIVES(futex_of_two(waker + 1, FUTEX_WAKE_OP, 1, 1, waker, 0), 1);
+  GIVES(end_of(other), 0);
+}
+
+PROBE(ASharedFutexIsKnownByItsPage) {
+  for (const int file : {make_file("words"), ::memfd_create("words", 0)}) {
+    GIVES(::ftruncate(file, 8192), 0);
+    wake_through(map_words(file), map_words(file));
+  }
+  const int segment = ::shmget(IPC_PRIVATE, 8192, 0600);
+  auto* const one = static_cast<Word*>(::shmat(segment, nullptr, 0));
+  auto* const other = static_cast<Word*>(::shmat(segment, nullptr, 0));
+  ::shmctl(segment, IPC_RMID, nullptr);
+  wake_through(one, other);
+}
+
+PROBE(AForkHasFutexesOfItsOwn) {
+  Word word = 0;
+  const pid_t waiter = child([&] { futex(&word, FUTEX_WAIT); });
+  settle();
+  GIVES(futex(&word, FUTEX_WAKE, 1), 0);
+  GIVES(wake_one(word), 0);
+  ::kill(waiter, SIGKILL);
+}
+
+PROBE(ARobustMutexOutlivesItsOwner) {
+  for (const int protocol : {PTHREAD_PRIO_NONE, PTHREAD_PRIO_INHERIT}) {
+    auto* const mutex =
+        reinterpret_cast<pthread_mutex_t*>(map_words(-1, MAP_SHARED | MAP_ANONYMOUS));
+    pthread_mutexattr_t kind{};
+    ::pthread_mutexattr_init(&kind);
+    ::pthread_mutexattr_setpshared(&kind, PTHREAD_PROCESS_SHARED);
+    ::pthread_mutexattr_setrobust(&kind, PTHREAD_MUTEX_ROBUST);
+    ::pthread_mutexattr_setprotocol(&kind, protocol);
+    GIVES(::pthread_mutex_init(mutex, &kind), 0);
+    const pid_t owner = child([&] { ::pthread_mutex_lock(mutex), ::pause(); });
+    settle();
+    GIVES_AFTER(::kill(owner, SIGKILL), ::pthread_mutex_lock(mutex), EOWNERDEAD);
+    GIVES(end_of(owner), 128 + SIGKILL);
+  }
+}
+
+PROBE(FutexCallsCheckTheirArguments) {
+  std::array<Word, 2> words{};
+  const timespec wrong{0, -1};
+  GIVES(futex(nowhere(), FUTEX_WAIT), -EFAULT);
+  GIVES(futex(reinterpret_cast<char*>(words.data()) + 1, FUTEX_WAIT), -EINVAL);
+  GIVES(futex(words.data(), FUTEX_WAIT, 0, &wrong), -EINVAL);
+  GIVES(futex(words.data(), FUTEX_WAIT_BITSET), -EINVAL);
+  GIVES(futex(words.data(), FUTEX_WAKE_BITSET, 1), -EINVAL);
+  GIVES(futex(words.data(), FUTEX_UNLOCK_PI), -EPERM);
 }
 
 }  // namespace

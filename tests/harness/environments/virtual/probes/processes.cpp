@@ -316,5 +316,17 @@ VIRTUAL_PROBE(ASignalThatArrivesAsACallBeginsEndsItsWait) {
   GIVES(::poll(nullptr, 0, 1000), -EINTR);
 }
 
+// The signals arrive while the child stands at its exec, or just before or after that.
+PROBE(ASignalThatIsPendingAtExecGoesToTheNewProgram) {
+  for (int i = 0; i < 20; ++i) {
+    const pid_t pid = child([] {
+      if (::fork() == 0) ::_exit(0);
+      ::execl("/bin/sh", "sh", "-c", "exit 7", nullptr);
+    });
+    for (int sent = 0; sent < 50; ++sent) ::kill(pid, SIGWINCH), ::sched_yield();
+    GIVES(end_of(pid), 7);
+  }
+}
+
 }  // namespace
 }  // namespace faultline::virtual_time::probes

@@ -267,5 +267,31 @@ VIRTUAL_PROBE(TheTablesInProcShowEachSocketOnce) {
   READS(text_at("tcp"), "no table");
 }
 
+PROBE(TcpInfoHasTheStateOfAConnection) {
+  const auto info = [](int socket) {
+    tcp_info about{};
+    socklen_t size = sizeof about;
+    GIVES(::getsockopt(socket, IPPROTO_TCP, TCP_INFO, &about, &size), 0);
+    GIVES(size, sizeof about);
+    return about;
+  };
+  const int door = bound_socket(SOCK_STREAM);
+  GIVES(info(door).tcpi_state, TCP_CLOSE);
+  ::listen(door, 5);
+  const int client = ::socket(AF_INET, SOCK_STREAM, 0);
+  GIVES(connect_to(client, Name::of(door)), 0);
+  settle();
+  GIVES(info(door).tcpi_state, TCP_LISTEN);
+  GIVES(info(door).tcpi_unacked, 1);
+  const tcp_info about = info(client);
+  GIVES(about.tcpi_state, TCP_ESTABLISHED);
+  HOLDS(about.tcpi_rtt > 0 && about.tcpi_rto >= 200'000 && about.tcpi_snd_mss > 0);
+  const int server = ::accept(door, nullptr, nullptr);
+  ::shutdown(client, SHUT_WR);
+  READS(take(server), "");
+  GIVES(info(server).tcpi_state, TCP_CLOSE_WAIT);
+  GIVES(option_of(make_pair(SOCK_STREAM).in, IPPROTO_TCP, TCP_INFO), -EOPNOTSUPP);
+}
+
 }  // namespace
 }  // namespace faultline::virtual_time::probes

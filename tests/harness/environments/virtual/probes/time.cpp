@@ -3,6 +3,7 @@
 #include <poll.h>
 #include <sched.h>
 #include <sys/epoll.h>
+#include <sys/prctl.h>
 #include <sys/random.h>
 #include <sys/syscall.h>
 #include <sys/time.h>
@@ -171,6 +172,31 @@ VIRTUAL_PROBE(TheProcessorsCounterShowsVirtualTime) {
   asm volatile("rdtscp" : "=a"(low), "=d"(high), "+c"(processor));
   GIVES(((high << 32 | low) - begin) / 1'000'000, 1000);
   GIVES(processor, 0);
+}
+
+PROBE(AThreadInheritsItsTimerSlack) {
+  GIVES(::prctl(PR_SET_TIMERSLACK, 7000), 0);
+  const auto reset = [] {
+    GIVES(::prctl(PR_SET_TIMERSLACK, 9), 0);
+    GIVES(::prctl(PR_GET_TIMERSLACK), 9);
+    GIVES(::prctl(PR_SET_TIMERSLACK, 0), 0);
+    GIVES(::prctl(PR_GET_TIMERSLACK), 7000);
+  };
+  GIVES(end_of(child(reset)), 0);
+}
+
+VIRTUAL_PROBE(AWaitEndsLateByTheTimerSlack) {
+  const auto slept_us = [] {
+    const timespec moment{0, 100'000};
+    const std::uint64_t begin = __builtin_ia32_rdtsc();
+    ::nanosleep(&moment, nullptr);
+    return (__builtin_ia32_rdtsc() - begin) / 1000;
+  };
+  for (const long slack_us : {1, 5000}) {
+    ::prctl(PR_SET_TIMERSLACK, slack_us * 1000);
+    const long late = static_cast<long>(slept_us()) - 100 - slack_us;
+    HOLDS(late >= 0 && late < 25);
+  }
 }
 
 }  // namespace

@@ -158,13 +158,20 @@ PROGRAM(AskForWhatIsNotThere) {
   GIVES(::syscall(999), -ENOSYS);
   GIVES(::syscall(SYS_rseq, 0, 0, 0, 0), -ENOSYS);
   GIVES(::syscall(SYS_futex, nowhere(), FUTEX_FD), -ENOSYS);
+  long result = 39;  // This is getpid() with 64 bits, which never stops, and mkdir() with 32.
+  asm volatile("int $0x80"
+               : "+a"(result)
+               : "b"(0), "c"(0)
+               : "memory");  // NOLINT(hicpp-no-assembler)
+  GIVES(result, -ENOSYS);
 }
 
 TEST_F(WorldTest, CallsAreListedOnRequestAndRefusalsAlways) {
   plan.calls = true;
   ASSERT_EQ(run("AskForWhatIsNotThere"), "done");
   EXPECT_THAT(slurp(folder / "calls.txt"), ContainsRegex(" 999\\([0-9a-f ]*\\) = -38\n"));
-  EXPECT_THAT(end.refusals, testing::ElementsAre("exe: a kind of futex", "exe: system call 999"));
+  EXPECT_THAT(end.refusals, testing::ElementsAre("exe: a 32-bit system call",
+                                                 "exe: a kind of futex", "exe: system call 999"));
 }
 
 PROGRAM(UseATimerAndAPipe) {
@@ -278,7 +285,7 @@ std::string supervise(Supervisor& supervisor, const std::string& temporary = "")
                         .argv = {"/proc/self/exe", "inside", "AskForAServiceThatNobodyOffers"},
                         .temporary = temporary});
   if (!started) return started.error().message;
-  return supervisor.run(**started, [] {}) && (*started)->status == 0 ? "" : "it failed";
+  return supervisor.run(**started, nullptr) && (*started)->status == 0 ? "" : "it failed";
 }
 
 TEST_F(WorldTest, TheSupervisorSaysWhyItCannotStartAProgram) {

@@ -1,0 +1,168 @@
+// faultline explain: finds out by experiments why a stored run failed.
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <chrono>
+#include <cstdio>
+#include <memory>
+#include <optional>
+#include <string>
+#include <thread>
+#include <utility>
+
+#include "harness/cli/checkpoint_options.hpp"
+#include "harness/cli/commands.hpp"
+#include "harness/cli/explain_output.hpp"
+#include "harness/cli/flag_values.hpp"
+#include "harness/core/environment.hpp"
+#include "harness/core/errors.hpp"
+#include "harness/run/environment_traits.hpp"
+#include "harness/session/explain/explain.hpp"
+#include "harness/session/facts/run_report.hpp"
+#include "harness/session/interruption.hpp"
+#include "harness/session/judge.hpp"
+#include "harness/session/run_check.hpp"
+#include "harness/session/standard_output.hpp"
+
+namespace faultline::cli {
+namespace {
+
+struct ExplainOptions {
+  std::optional<std::string> run;
+  std::optional<std::string> time_limit;
+  std::optional<std::string> jobs;
+  std::string results = kResultsRoot;
+  CheckpointOptions checkpoints;
+  bool json = false;
+};
+
+// The live line on a terminal, and a line now and then elsewhere.
+class ExplainProgress {
+ public:
+  using Clock = std::chrono::steady_clock;
+
+  explicit ExplainProgress(Duration limit) : limit_(limit) {}
+  ~ExplainProgress() { clear(); }
+
+  double seconds() const { return std::chrono::duration<double>(Clock::now() - begin_).count(); }
+
+  void show(std::string_view what, std::int64_t runs) {
+    if (Clock::now() < next_) return;
+    next_ = Clock::now() + std::chrono::milliseconds(is_terminal_ ? 100 : 5000);
+    clear();
+    fmt::print(stderr, "explaining: {:.0f} of {:.0f} s, {}; now: {}{}", seconds(),
+               to_seconds(limit_), counted(static_cast<std::size_t>(runs), "run"), what,
+               is_terminal_ ? "" : "\n");
+    std::fflush(stderr);
+  }
+  void clear() const {
+    if (is_terminal_) fmt::print(stderr, "\r\x1b[K");
+  }
+
+ private:
+  const Duration limit_;
+  const bool is_terminal_ = ::isatty(STDERR_FILENO) != 0;
+  const Clock::time_point begin_ = Clock::now();
+  Clock::time_point next_ = begin_ + std::chrono::seconds(is_terminal_ ? 0 : 5);
+};
+
+// Throws UsageError if the run was in real time, or is not invalid.
+FailedRun open_to_explain(const ExplainOptions& options) {
+  RecordedRun recorded = open_recorded("explain", options.results, options.run);
+  const std::string path = recorded.run.path().string();
+  if (!recorded.plan.is_in_virtual_time()) {
+    throw UsageError(
+        fmt::format("{}: experiments need a run that repeats exactly, and this one was in real "
+                    "time (--env {}); "
+                    "find the failure with --env virtual, or make it smaller with shrink",
+                    path, recorded.plan.environment));
+  }
+  require_target(recorded);
+  History history = history_of(recorded).ops;
+  Report report =
+      require<UsageError>(check_run(recorded.plan, history, &recorded.run, Watch())).report;
+  if (report.verdict != Verdict::invalid || history.empty()) {
+    throw UsageError(
+        fmt::format("{}: expected a run that is invalid; it is {}, so there is nothing to explain",
+                    path, to_string(report.verdict)));
+  }
+  SameFailure failure = SameFailure::of(report);
+  return {std::move(recorded), std::move(history), std::move(report), std::move(failure)};
+}
+
+void print_explanation(const Explanation& explanation, const RunDirectory& run, double seconds) {
+  fmt::print("{} in {:.1f} s\n\n{}\n", counted(static_cast<std::size_t>(explanation.runs), "run"),
+             seconds, explanation_text(explanation));
+  fmt::print("  report   {}\n", run.file(kReportFile).string());
+  if (const auto& passing = explanation.passing) {
+    fmt::print("  passing  {}\n  repeat   {}\n", passing->directory, passing->command);
+  }
+}
+
+void explain_stored_run(const ExplainOptions& options) {
+  constexpr std::uint64_t kMaxJobs = 256;
+  const auto begin = std::chrono::steady_clock::now();
+  explain::Budget budget;
+  budget.jobs = options.jobs ? parse_whole("--jobs", *options.jobs, 1, kMaxJobs)
+                             : std::clamp(std::thread::hardware_concurrency(), 1U, 4U);
+  budget.checkpoint_bytes = options.checkpoints.max_bytes();
+  Duration limit = options.time_limit ? parse_seconds("--time-limit", *options.time_limit) : 0;
+  const FailedRun failed = open_to_explain(options);
+  const RunDirectory& run = failed.recorded.run;
+  if (limit == 0) {
+    limit = (traits_of(failed.recorded.plan.environment).runs_programs ? 180 : 30) * kSecond;
+  }
+  budget.end = begin + std::chrono::nanoseconds(limit);
+  if (!options.json) fmt::print("explaining {}\n", run.path().string());
+  flush_output();
+
+  watch_signals();
+  ExplainProgress progress(limit);
+  const Explanation explanation = explain::explain_run(
+      failed, budget, [&](std::string_view what, std::int64_t runs) { progress.show(what, runs); });
+  progress.clear();
+  forget_interruption();
+  Json json = to_json(explanation);
+  require(run.write_json(kExplanationFile, json));
+  if (options.json) {
+    json["run"] = run.path().string();
+    fmt::print("{}\n", json.dump(-1, ' ', false, Json::error_handler_t::replace));
+  } else {
+    print_explanation(explanation, run, progress.seconds());
+  }
+  flush_output();
+  write_report(failed.recorded, failed.history);
+}
+
+}  // namespace
+
+void add_explain_command(Command& program) {
+  auto options = std::make_shared<ExplainOptions>();
+  Command& command = program.add_command(
+      "explain", "Find out by experiments when and why a run in virtual time failed");
+  command.examples = {{"explain", "explain the latest run"},
+                      {"explain --time-limit 10m", "give a slow system more time"}};
+  command.add_value("run", options->run, "RUN",
+                    "a run's directory or history.jsonl, or its name or time below results/ "
+                    "(default: the latest run)");
+  command.add_value("--time-limit", options->time_limit, "SECONDS",
+                    "for the whole command, which ends with what is known by then (default: 30; "
+                    "with --env virtual 180)");
+  command.add_value("--jobs", options->jobs, "N",
+                    "experiments at a time (default: one for each processor, at most 4)");
+  options->checkpoints.add_to(command);
+  command.add_value("--results", options->results, "DIR", "where runs are stored");
+  command.add_flag("--json", options->json, "print the result as one line of JSON").group =
+      kOutputOptions;
+  command.run = [options] {
+    try {
+      explain_stored_run(*options);
+    } catch (const EnvironmentLost& lost) {
+      throw SystemError(lost.what());
+    }
+    return 0;
+  };
+}
+
+}  // namespace faultline::cli

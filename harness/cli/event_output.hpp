@@ -1,0 +1,26 @@
+// Prints the events of a stored run on standard output, for `messages` and for the --log options of
+// `maelstrom test`.
+#pragma once
+
+#include "harness/session/event_log.hpp"
+#include "harness/store/run_directory.hpp"
+
+namespace faultline::cli {
+
+struct EventFormat {
+  bool full = false;  // whole messages in place of their summaries
+  bool json = false;
+};
+
+void print_event(const RunEvent& event, const EventFormat& format);
+
+struct MessageLogOptions {
+  bool errors = false;    // what the nodes printed
+  bool sent = false;      // every message
+  bool received = false;  // those that arrived
+};
+
+// Throws SystemError if the run's trace cannot be read.
+void print_messages(const RunDirectory& run, const MessageLogOptions& options);
+
+}  // namespace faultline::cli

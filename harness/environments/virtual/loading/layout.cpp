@@ -1,0 +1,230 @@
+#include "harness/environments/virtual/loading/layout.hpp"
+
+#include <elf.h>
+#include <fmt/format.h>
+#include <sys/mman.h>
+#include <sys/personality.h>
+#include <sys/prctl.h>
+#include <sys/syscall.h>
+
+#include <algorithm>
+#include <fstream>
+#include <optional>
+#include <sstream>
+#include <stdexcept>
+
+#include "harness/environments/virtual/loading/caller.hpp"
+#include "harness/environments/virtual/loading/clock_pages.hpp"
+
+namespace faultline::virtual_time {
+namespace {
+
+constexpr std::uint64_t kWord = sizeof(std::uint64_t);
+// Without randomness, the kernel has the stack and the other mappings below these.
+constexpr std::uint64_t kStackTop = 0x7fff'ffff'f000;
+constexpr std::uint64_t kMappingsTop = 0x7fff'f7ff'f000;
+constexpr std::uint64_t kProgramBase = 0x5500'0000'0000;  // Random places are all above it.
+
+// Returns the address of the auxiliary values, which follow the arguments and the environment.
+std::uint64_t auxiliary_address(const Tracee& thread) {
+  std::uint64_t at = thread.regs.rsp + kWord * (2 + thread.value<std::uint64_t>(thread.regs.rsp));
+  while (thread.value<std::uint64_t>(at) != 0) at += kWord;
+  return at + kWord;
+}
+
+// Returns an address below every random one from which the kernel may count mappings down. It is as
+// high as possible, since sanitizers expect libraries near the top.
+std::uint64_t below_random_mappings() {
+  int bits = 0;
+  if (!(std::ifstream("/proc/sys/vm/mmap_rnd_bits") >> bits)) bits = 32;  // Only root may read it.
+  constexpr std::uint64_t kRoomForStack = std::uint64_t{64} << 30;
+  return kStackTop + kPage - kRoomForStack - (kPage << bits);
+}
+
+// Says by how much each range of addresses has moved.
+class Shifts {
+ public:
+  void add(std::uint64_t begin, std::uint64_t end, std::uint64_t to) {
+    shifts_.push_back({begin, end, to - begin});
+  }
+  std::uint64_t moved(std::uint64_t address) const {
+    const auto found = std::ranges::find_if(
+        shifts_, [&](const Shift& one) { return one.begin <= address && address < one.end; });
+    return found == shifts_.end() ? address : address + found->by;
+  }
+
+ private:
+  struct Shift {
+    std::uint64_t begin;
+    std::uint64_t end;
+    std::uint64_t by;
+  };
+  std::vector<Shift> shifts_;
+};
+
+struct LoadedParts {
+  std::vector<Mapping> program;
+  std::vector<Mapping> loader;
+  std::vector<Mapping> vdso;
+  Mapping stack;
+};
+
+// A mapping without a name is the zeroed data of the file before it.
+LoadedParts parts_of(const Tracee& thread, std::uint64_t loader) {
+  LoadedParts parts;
+  std::vector<Mapping>* part = &parts.program;
+  for (const Mapping& mapping : mappings_of(thread)) {
+    const bool is_ours = mapping.begin >> 32 == kClockAddress >> 32;
+    if (is_ours || mapping.begin > kStackTop) continue;
+    if (mapping.file == "[stack]") {
+      parts.stack = mapping;
+    } else if (mapping.file.starts_with("[v")) {
+      parts.vdso.push_back(mapping);
+    } else {
+      if (mapping.begin == loader) part = &parts.loader;
+      part->push_back(mapping);
+    }
+  }
+  if (parts.program.empty()) throw std::runtime_error("the loader lies below the program");
+  return parts;
+}
+
+void move_part(Caller& caller, const std::vector<Mapping>& part, std::uint64_t to, Shifts& shifts) {
+  if (part.empty() || part.front().begin < kProgramBase) return;  // It is linked for that address.
+  shifts.add(part.front().begin, part.back().end + 1, to);
+  for (const Mapping& mapping : part) {
+    const std::uint64_t size = mapping.end - mapping.begin;
+    caller.call(SYS_mremap, {mapping.begin, size, size, MREMAP_MAYMOVE | MREMAP_FIXED,
+                             to + (mapping.begin - part.front().begin)});
+  }
+}
+
+// Returns what the kernel has noted of the program's memory, from /proc/PID/stat.
+prctl_mm_map noted_memory(const Tracee& thread) {
+  std::string line;
+  std::getline(std::ifstream(fmt::format("/proc/{}/stat", thread.tid())), line);
+  std::istringstream words(line.substr(line.rfind(')') + 1));
+  std::vector<std::string> fields(3);  // proc(5) counts them from 1.
+  for (std::string word; words >> word;) fields.push_back(word);
+  prctl_mm_map map{};
+  const std::pair<__u64*, std::size_t> wanted[] = {
+      {&map.start_code, 26}, {&map.end_code, 27}, {&map.start_data, 45}, {&map.end_data, 46},
+      {&map.arg_start, 48},  {&map.arg_end, 49},  {&map.env_start, 50},  {&map.env_end, 51}};
+  for (const auto& [value, number] : wanted) *value = std::stoull(fields.at(number));
+  return map;
+}
+
+// The stack has pointers and auxiliary values, then a gap of random length, and then the texts.
+struct FirstStack {
+  std::vector<std::uint64_t> words;
+  std::size_t first_auxiliary = 0;  // of the words
+  std::string texts;
+
+  void move_pointers(const Shifts& shifts) {
+    constexpr std::uint64_t kAddresses[] = {AT_PHDR,   AT_BASE,   AT_ENTRY,       AT_PLATFORM,
+                                            AT_RANDOM, AT_EXECFN, AT_SYSINFO_EHDR};
+    for (std::size_t i = 1; i < first_auxiliary; ++i) words[i] = shifts.moved(words[i]);
+    for (std::size_t i = first_auxiliary; words.at(i) != AT_NULL; i += 2) {
+      if (std::ranges::count(kAddresses, words[i]) > 0) words[i + 1] = shifts.moved(words[i + 1]);
+    }
+  }
+};
+
+void move_to_fixed_places(Tracee& thread) {
+  constexpr std::uint64_t kAlignment = 16;
+  constexpr std::uint64_t kFirstStackRoom = 128 << 10;
+  auto values = auxiliary_values(thread);
+  const LoadedParts parts = parts_of(thread, values[AT_BASE]);
+  prctl_mm_map map = noted_memory(thread);
+  user_regs_struct regs = thread.regs;
+  const std::uint64_t gap = (values[AT_PLATFORM] + kAlignment) / kAlignment * kAlignment;
+  FirstStack stack{std::vector<std::uint64_t>((gap - regs.rsp) / kWord),
+                   (auxiliary_address(thread) - regs.rsp) / kWord,
+                   std::string(parts.stack.end - map.arg_start, '\0')};
+  thread.read(regs.rsp, stack.words.data(), gap - regs.rsp);
+  thread.read(map.arg_start, stack.texts.data(), stack.texts.size());
+
+  Shifts shifts;
+  const std::uint64_t texts = kStackTop - stack.texts.size();
+  shifts.add(map.arg_start, parts.stack.end, texts);
+  shifts.add(regs.rsp, gap, texts / kAlignment * kAlignment - (gap - regs.rsp));
+  regs.rsp = shifts.moved(regs.rsp);
+  thread.regs.rip = kErrandAddress;  // It does not move.
+  std::optional<Caller> caller(std::in_place, thread);
+  const std::uint64_t top = below_random_mappings();
+  move_part(*caller, parts.program, kProgramBase, shifts);
+  move_part(*caller, parts.loader, top - (16 << 20), shifts);
+  move_part(*caller, parts.vdso, top - (1 << 20), shifts);
+  caller->call(SYS_munmap, {parts.stack.begin, parts.stack.end - parts.stack.begin});
+  // The kernel takes the highest free place below its random top, which is now always the same.
+  constexpr std::uint64_t kNew = MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED_NOREPLACE;
+  caller->call(SYS_mmap, {top, kMappingsTop - top, PROT_NONE, kNew | MAP_NORESERVE, ~0ULL, 0});
+  const std::uint64_t bottom = regs.rsp / kPage * kPage - kFirstStackRoom;
+  const std::uint64_t rights =
+      PROT_READ | PROT_WRITE | (parts.stack.rights.at(2) == 'x' ? PROT_EXEC : 0);
+  caller->call(SYS_mmap, {bottom, kStackTop - bottom, rights, kNew | MAP_GROWSDOWN, ~0ULL, 0});
+  stack.move_pointers(shifts);
+  thread.write(regs.rsp, stack.words.data(), stack.words.size() * kWord);
+  thread.write(texts, stack.texts.data(), stack.texts.size());
+
+  for (__u64* const address : {&map.start_code, &map.end_code, &map.start_data, &map.end_data,
+                               &map.arg_start, &map.arg_end, &map.env_start, &map.env_end}) {
+    *address = shifts.moved(*address);
+  }
+  map.start_brk = map.brk = shifts.moved(parts.program.back().end);
+  map.start_stack = regs.rsp;
+  // NOLINTNEXTLINE(performance-no-int-to-ptr): it is an address in the program
+  map.auxv = reinterpret_cast<__u64*>(regs.rsp + stack.first_auxiliary * kWord);
+  map.auxv_size = static_cast<__u32>((values.size() + 1) * 2 * kWord);
+  map.exe_fd = ~0U;
+  thread.put(bottom, map);
+  caller->call(SYS_prctl, {PR_SET_MM, PR_SET_MM_MAP, bottom, sizeof map});
+  caller.reset();
+  regs.rip = shifts.moved(regs.rip);
+  thread.regs = regs;
+  thread.store();
+}
+
+}  // namespace
+
+std::vector<Mapping> mappings_of(const Tracee& thread) {
+  std::vector<Mapping> all;
+  std::ifstream file(fmt::format("/proc/{}/maps", thread.tid()));
+  for (std::string line; std::getline(file, line);) {
+    std::istringstream words(line);
+    Mapping& one = all.emplace_back();
+    char dash = 0;
+    std::string ignored;
+    words >> std::hex >> one.begin >> dash >> one.end >> one.rights >> one.offset >> ignored >>
+        ignored >> one.file;
+  }
+  return all;
+}
+
+std::map<std::uint64_t, std::uint64_t> auxiliary_values(const Tracee& thread) {
+  std::map<std::uint64_t, std::uint64_t> values;
+  for (std::uint64_t at = auxiliary_address(thread); thread.value<std::uint64_t>(at) != AT_NULL;
+       at += 2 * kWord) {
+    values[thread.value<std::uint64_t>(at)] = thread.value<std::uint64_t>(at + kWord);
+  }
+  return values;
+}
+
+bool has_random_layout(const Tracee& thread) {
+  unsigned flags = 0;
+  std::ifstream file(fmt::format("/proc/{}/personality", thread.tid()));
+  return file >> std::hex >> flags && (flags & ADDR_NO_RANDOMIZE) == 0;
+}
+
+void fix_layout(Tracee& thread) {
+  try {
+    move_to_fixed_places(thread);
+  } catch (const std::exception& e) {
+    throw std::runtime_error(fmt::format(
+        "a seed would not repeat here, since programs get random addresses and cannot be moved "
+        "({}); allow personality(ADDR_NO_RANDOMIZE): docker run --security-opt seccomp=unconfined",
+        e.what()));
+  }
+}
+
+}  // namespace faultline::virtual_time

@@ -1,0 +1,204 @@
+#include "harness/session/bug_matches.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <fnmatch.h>
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+#include <set>
+#include <sstream>
+#include <utility>
+
+#include "harness/core/fault_kinds.hpp"
+#include "harness/core/nemesis_op.hpp"
+#include "harness/core/point.hpp"
+#include "harness/core/tools/utf8.hpp"
+#include "harness/registry/registry.hpp"
+#include "targets/known_bugs.hpp"
+
+namespace faultline {
+namespace {
+
+using NameSet = std::set<std::string>;
+
+// A strike at a point counts as the fault that it amounts to.
+const char* kind_of_strike(Effect effect) {
+  if (effect == Effect::kill || effect == Effect::power) return "kill";
+  if (effect == Effect::pause) return "pause";
+  if (effect == Effect::isolate) return "partition";
+  return is_disk_error(effect) ? "disk" : "point";
+}
+
+// Returns the faults, marks and operations that took effect until then, or may have.
+NameSet names_until(const History& history, Time end) {
+  NameSet names;
+  for (const Op& op : history) {
+    if (op.time > end) break;
+    if (op.type == OpType::invoke || op.type == OpType::fail) continue;
+    if (!op.is_nemesis() || is_mark(op.f)) {
+      names.insert(op.f.name());
+    } else if (const std::optional<Strike> strike = Strike::of(op)) {
+      names.insert(kind_of_strike(strike->fault.effect));
+    } else if (const FaultKind* const kind = fault_kind_of(op.f)) {
+      if (is_fault_or_cure(op) && !is_cure(op.f)) names.emplace(kind->name);
+    }
+  }
+  return names;
+}
+
+NameSet settings_in_force(const TestPlan& plan, const TargetEntry& target) {
+  NameSet all(plan.settings.begin(), plan.settings.end());
+  all.insert(plan.serializable ? "serializable=on" : "serializable=off");
+  for (const Setting& setting : target.settings) {
+    const std::string start = fmt::format("{}=", setting.name);
+    const auto is_it = [&](const std::string& given) { return given.starts_with(start); };
+    if (setting.values.empty() || std::ranges::any_of(plan.settings, is_it)) continue;
+    all.insert(start + std::string(setting.values.front()));
+  }
+  return all;
+}
+
+// All that signs can ask of a finding.
+class FindingTraits {
+ public:
+  FindingTraits(const TestPlan& plan, const TargetEntry& target, const History& history,
+                const Report& check, const Finding& finding)
+      : plan_(plan),
+        finding_(finding),
+        before_(names_until(history, finding.time.value_or(kNever))),
+        settings_(settings_in_force(plan, target)) {
+    for (const std::size_t event : finding.events) {
+      if (event >= history.size()) continue;
+      operations_.insert(history[event].f.name());
+      errors_.insert(history[event].error.name());
+    }
+    for (const auto& [name, value] : check.facts) facts_.insert(name);
+  }
+
+  bool fits_one_of(const std::vector<BugSigns>& all) const {
+    return std::ranges::any_of(all, [this](const BugSigns& signs) { return fits(signs); });
+  }
+
+ private:
+  static bool has_one(const NameSet& names, const std::vector<std::string>& wanted) {
+    const auto is_there = [&](const std::string& name) { return names.contains(name); };
+    return wanted.empty() || std::ranges::any_of(wanted, is_there);
+  }
+
+  static bool has_all(const NameSet& names, const std::vector<std::string>& wanted) {
+    return std::ranges::all_of(wanted, [&](const std::string& alternatives) {
+      std::istringstream stream(alternatives);
+      for (std::string name; std::getline(stream, name, '|');) {
+        if (names.contains(name)) return true;
+      }
+      return false;
+    });
+  }
+
+  bool fits(const BugSigns& signs) const {
+    const auto is_identity = [&](const std::string& pattern) {
+      return ::fnmatch(pattern.c_str(), finding_.identity.c_str(), 0) == 0;
+    };
+    return has_one({finding_.kind}, signs.kinds) && has_one({plan_.workload}, signs.workloads) &&
+           (signs.identities.empty() || std::ranges::any_of(signs.identities, is_identity)) &&
+           has_one(operations_, signs.operations) && has_one(errors_, signs.errors) &&
+           has_one(facts_, signs.facts) && has_all(before_, signs.after) &&
+           has_all(settings_, signs.settings) && plan_.nodes >= signs.min_nodes &&
+           plan_.nodes <= signs.max_nodes;
+  }
+
+  const TestPlan& plan_;
+  const Finding& finding_;
+  const NameSet before_;
+  const NameSet settings_;
+  NameSet operations_;
+  NameSet errors_;
+  NameSet facts_;
+};
+
+// An upgrade has several, with commas between them.
+std::vector<Release> releases_in(const std::string& version, const TestPlan& plan) {
+  std::vector<Release> all;
+  std::istringstream parts(version);
+  for (std::string part; std::getline(parts, part, plan.versions.size() > 1 ? ',' : '\0');) {
+    if (Release release = Release::in(part); !release.text.empty())
+      all.push_back(std::move(release));
+  }
+  return all;
+}
+
+// A match is certain only if every node is known to have had the bug.
+std::vector<BugMatch> matches_of(const KnownBugs& bugs, const std::vector<Release>& releases,
+                                 const FindingTraits& traits) {
+  std::vector<BugMatch> all;
+  for (const KnownBug& bug : bugs.all) {
+    const auto has_it = [&](const Release& release) { return bug.is_in(release); };
+    const auto affected = std::ranges::find_if(releases, has_it);
+    if (!releases.empty() && affected == releases.end()) continue;
+    const bool has_signs = traits.fits_one_of(bug.matches);
+    if (!has_signs && !traits.fits_one_of(bug.may_be)) continue;
+    BugMatch& match = all.emplace_back(BugMatch{bug.name, bug.about, bug.link, {}, "", ""});
+    for (const Release& fix : bug.fixed_in) match.fixed_in.push_back(fix.text);
+    if (releases.empty()) continue;
+    match.version = affected->text;
+    match.is_certain = has_signs && std::ranges::all_of(releases, has_it);
+  }
+  if (std::ranges::any_of(all, &BugMatch::is_certain)) {
+    std::erase_if(all, [](const BugMatch& match) { return !match.is_certain; });
+  }
+  return all;
+}
+
+}  // namespace
+
+std::string BugMatch::headline() const {
+  return printable(fmt::format("{} {}: {}", is_certain ? "matches" : "may be", name, about));
+}
+
+std::string BugMatch::versions() const {
+  return fmt::format(
+      "{}; {}.", version.empty() ? "The tested version is not known" : "This is " + version,
+      fixed_in.empty() ? "no release is known to fix it"
+                       : fmt::format("it is fixed in {}", fmt::join(fixed_in, " and ")));
+}
+
+Result<std::vector<BugMatch>> match_known_bugs(const TestPlan& plan, const std::string& version,
+                                               const History& history, const Report& report) {
+  std::vector<BugMatch> all;
+  if (report.verdict != Verdict::invalid) return all;
+  const Result<TargetEntry> target = find_target(plan.target);
+  if (!target || !target->known_bugs) return all;
+  const Result<KnownBugs> bugs = target->known_bugs();
+  if (!bugs) return bugs.error();
+  const std::vector<Release> releases = releases_in(version, plan);
+  for (const Report& check : report.parts) {
+    for (const Finding& finding : check.findings) {
+      const FindingTraits traits(plan, *target, history, check, finding);
+      for (BugMatch& match : matches_of(*bugs, releases, traits)) {
+        match.kind = finding.kind;
+        const auto known = std::ranges::find(all, match.name, &BugMatch::name);
+        if (known == all.end()) {
+          all.push_back(std::move(match));
+        } else if (match.is_certain && !known->is_certain) {
+          *known = std::move(match);
+        }
+      }
+    }
+  }
+  std::stable_partition(all.begin(), all.end(), [](const BugMatch& one) { return one.is_certain; });
+  return all;
+}
+
+Json to_json(const BugMatch& match) {
+  Json json{{"name", match.name},
+            {"about", match.about},
+            {"fit", match.is_certain ? "matches" : "may-be"},
+            {"kind", match.kind},
+            {"fixed_in", match.fixed_in}};
+  if (!match.link.empty()) json["link"] = match.link;
+  if (!match.version.empty()) json["version"] = match.version;
+  return json;
+}
+
+}  // namespace faultline

@@ -1,0 +1,35 @@
+// Finds the known bugs of a target (targets/known_bugs.hpp) that the findings of a run fit. It goes
+// by the data of findings and history, and changes no verdict. Pure functions.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "harness/core/checker.hpp"
+#include "harness/run/plan.hpp"
+#include "harness/store/json_value.hpp"
+
+namespace faultline {
+
+struct BugMatch {
+  std::string name;
+  std::string about;
+  std::string link;
+  std::vector<std::string> fixed_in;
+  std::string version;      // that was tested and has the bug; empty if it is not known
+  std::string kind;         // of the finding
+  bool is_certain = false;  // The finding has the signs that tell this bug from others.
+
+  // Returns "matches etcd #18667: what goes wrong", or "may be ...". Both are printable.
+  std::string headline() const;
+  std::string versions() const;  // "This is 3.4.23; it is fixed in 3.7.0."
+};
+
+// `version` is what the target said of itself. A finding that matches a bug is not said to be
+// possibly another one. Returns an error if the target's list of bugs cannot be read.
+Result<std::vector<BugMatch>> match_known_bugs(const TestPlan& plan, const std::string& version,
+                                               const History& history, const Report& report);
+
+Json to_json(const BugMatch& match);
+
+}  // namespace faultline

@@ -1,0 +1,182 @@
+#include "harness/session/explain/story.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+#include "harness/session/explain/cast.hpp"
+#include "harness/session/judge.hpp"
+
+namespace faultline::explain {
+namespace {
+
+using Line = Explanation::Line;
+using Window = Explanation::Window;
+
+// The bug itself often comes a little before the rise, which only marks that its effect can no
+// longer be undone, or a little after it, when a message arrives or a timer expires.
+Window window_around(const Rise& rise, const Original& original) {
+  const Duration room = std::max<Duration>(0, kLongestWindow - (rise.to - rise.from));
+  const Time to = std::clamp(just_after(original.visible), rise.to, rise.to + room / 3);
+  return {std::max<Time>(0, rise.from - room * 2 / 3), to};
+}
+
+// Returns the event that has an operation's result, or else the invocation.
+const RunEvent& with_result(const Original& original, const RunEvent& event) {
+  if (event.kind != RunEvent::Kind::operation) return event;
+  const History& history = original.history;
+  const Op* const done = completion_of(history, original.invocation_of(event.position.value_or(0)));
+  const RunEvent* const whole =
+      done == nullptr ? nullptr
+                      : event_at(original, static_cast<std::size_t>(done - history.data()));
+  return whole == nullptr ? event : *whole;
+}
+
+// An operation is shown once, at its invocation, with its result and the node that answered.
+Line whole_line_of(const Original& original, const RunEvent& event) {
+  const RunEvent& whole = with_result(original, event);
+  Line line = line_of(event);
+  if (&whole == &event) return line;
+  const auto answer = std::ranges::find_if(original.events, [&](const RunEvent& one) {
+    return one.to == node_name(kClients) && one.copies > 0 && one.ended == whole.at;
+  });
+  line.text = answer == original.events.end()
+                  ? fmt::format("{}  [ended at {}]", whole.text, moment_text(whole.at))
+                  : fmt::format("{}  [{} answered at {}]", whole.text, answer->from,
+                                moment_text(answer->at));
+  return line;
+}
+
+std::string evidence_of(const TriedEvent& tried) {
+  return fmt::format("needed: {} futures fail with it, {} {}", tried.with.text(),
+                     tried.without.text(),
+                     tried.event->kind == RunEvent::Kind::message ? "if it is lost" : "without it");
+}
+
+Line turn_of(const Rise& rise) {
+  return {rise.to, "turn", "",
+          fmt::format("the failure becomes more likely: {} futures fail from here on, {} until {}",
+                      rise.after.text(), rise.before.text(), moment_text(rise.from))};
+}
+
+Line damage_of(const Rise& rise) {
+  return {rise.to, "turn", "",
+          fmt::format("the damage is done: even after a blackout {} futures fail, {} until {}",
+                      rise.after.text(), rise.before.text(), moment_text(rise.from))};
+}
+
+std::string span_text(const Rise& rise) {
+  if (rise.to - rise.from <= 2 * kMicrosecond) return "at " + moment_text(rise.from);
+  return fmt::format("between {} and {}", moment_text(rise.from), moment_text(rise.to));
+}
+
+std::string summary_of(const Turns& turns, const Explanation& explanation, Time visible) {
+  const std::vector<Level> levels = levels_of(explanation.curve);
+  if (levels.empty()) return "No future was tried.";
+  if (!turns.first) {
+    return fmt::format(
+        "No moment stands out: {} futures fail that leave the run between {} and {}.",
+        levels[0].futures.text(), moment_text(levels[0].first), moment_text(levels[0].last));
+  }
+  std::string text = fmt::format(
+      "The failure became likely {}: of the futures without further faults and operations, {} fail "
+      "that begin before, and {} that begin after. ",
+      span_text(*turns.first), turns.first->before.text(), turns.first->after.text());
+  if (turns.damage) {
+    text += fmt::format(
+        "The damage was done {}: if they also begin with a blackout of the network, {} fail "
+        "before, "
+        "and {} after. ",
+        span_text(*turns.damage), turns.damage->before.text(), turns.damage->after.text());
+  } else if (!explanation.blackout_curve.empty()) {
+    text += fmt::format("If they also begin with a blackout of the network, {} fail. ",
+                        explanation.blackout_curve.front().futures.text());
+  }
+  return text + fmt::format("The failure was seen at {}.", moment_text(visible));
+}
+
+std::string note_on(const std::vector<TriedEvent>& tried) {
+  std::map<Need, std::size_t> counts;
+  for (const TriedEvent& one : tried) ++counts[one.need];
+  std::string note =
+      fmt::format("Experiments took away {}, one at a time: {} needed, {} not needed",
+                  counted(tried.size(), "event"), counts[Need::needed], counts[Need::not_needed]);
+  const std::size_t rest = counts[Need::unclear] + counts[Need::open];
+  if (rest > 0) note += fmt::format(", {} undecided", rest);
+  return note + ". A line without counts is context, and may or may not matter.";
+}
+
+Explanation::Cause cause_of(const Original& original, const TriedEvent& tried) {
+  const Line line = whole_line_of(original, *tried.event);
+  const bool is_fault = tried.event->kind == RunEvent::Kind::fault;
+  return {line.at, line.kind, is_fault ? line.text : line.actor + ": " + line.text, tried.with,
+          tried.without};
+}
+
+void add_surroundings(const Window& window, Time visible, Cast& cast) {
+  cast.add_faults(window);
+  cast.add_context(RunEvent::Kind::log, window, 12);
+  cast.add_context(RunEvent::Kind::message, window, 6);
+  cast.add_context(RunEvent::Kind::mark, window, 4);
+  cast.add_symptom();
+  cast.add_key_moment(visible);
+  cast.add_context(RunEvent::Kind::log, {std::max(window.to, visible - kLongestWindow), visible},
+                   3);
+}
+
+}  // namespace
+
+std::string moment_text(Time time) {
+  return fmt::format("{:.6f} s", to_seconds(time));
+}
+
+Line line_of(const RunEvent& event) {
+  const std::string fate = event.fate();
+  return {event.at, std::string(to_string(event.kind)), event.actor(),
+          fate.empty() ? event.text : fmt::format("{}  [{}]", event.text, fate)};
+}
+
+std::string phrase_of(const Original& original, const RunEvent& event) {
+  const std::string actor = event.kind == RunEvent::Kind::fault     ? ""
+                            : event.kind == RunEvent::Kind::message ? " " + event.actor()
+                                                                    : " of " + event.actor();
+  return fmt::format("the {}{} at {} ({})", to_string(event.kind), actor, moment_text(event.at),
+                     with_result(original, event).text);
+}
+
+void tell_story(const Original& original, const Rarity& rarity,
+                const std::vector<TriedEvent>& tried, Explanation& explanation) {
+  const Turns turns = turns_of(explanation.curve, explanation.blackout_curve);
+  explanation.summary = summary_of(turns, explanation, original.visible);
+  Window window{std::max<Time>(0, original.visible - kLongestWindow), original.visible};
+  Cast cast(original, rarity);
+  if (const std::optional<Rise>& rise = turns.main()) {
+    explanation.rise = Window{rise->from, rise->to};
+    explanation.window = window = window_around(*rise, original);
+  } else {
+    cast.add_key_moment(original.visible);
+  }
+  for (const TriedEvent& one : tried) {
+    if (one.need != Need::needed) continue;
+    explanation.causes.push_back(cause_of(original, one));
+    cast.add_cause(*one.event, evidence_of(one));
+  }
+  std::ranges::stable_sort(explanation.causes, {}, &Explanation::Cause::at);
+  for (const Rise& rise : turns.all()) cast.add_rise(rise);
+  add_surroundings(window, original.visible, cast);
+
+  std::vector<Line>& story = explanation.story;
+  for (const auto& [event, evidence] : cast.chosen()) {
+    story.push_back(whole_line_of(original, *event));
+    story.back().evidence = evidence;
+  }
+  for (const Rise& rise : turns.likely) story.push_back(turn_of(rise));
+  if (turns.damage) story.push_back(damage_of(*turns.damage));
+  story.push_back({original.visible, "finding", "", explanation.finding});
+  std::ranges::stable_sort(story, {}, &Line::at);
+  if (!tried.empty()) explanation.notes.push_back(note_on(tried));
+}
+
+}  // namespace faultline::explain

@@ -1,0 +1,66 @@
+#include "harness/session/traced_run.hpp"
+
+#include <fmt/format.h>
+
+#include <filesystem>
+#include <optional>
+#include <string_view>
+
+#include "harness/core/errors.hpp"
+#include "harness/environments/sim/trace.hpp"
+#include "harness/environments/virtual/debugging/log_times.hpp"
+#include "harness/session/interruption.hpp"
+#include "harness/session/scratch_folder.hpp"
+#include "harness/session/single_run.hpp"
+#include "harness/store/source.hpp"
+
+namespace faultline {
+namespace {
+
+std::string_view without_last_line(std::string_view text) {
+  return text.substr(0, text.rfind('\n', text.empty() ? 0 : text.size() - 2) + 1);
+}
+
+// The last line of a run that was cut short says so, or is not whole.
+bool has_same_history(const RunDirectory& first, const RunDirectory& second, bool was_cut_short) {
+  const Source before = require<UsageError>(Source::open(first.file(kHistoryFile)));
+  const Source now = require(Source::open(second.file(kHistoryFile)));
+  return was_cut_short ? now.text().starts_with(without_last_line(before.text()))
+                       : now.text() == before.text();
+}
+
+}  // namespace
+
+void ensure_trace(const RecordedRun& recorded, const History& history) {
+  namespace fs = std::filesystem;
+  const RunDirectory& run = recorded.run;
+  if (fs::exists(run.file(sim::kTraceFile))) return;
+  if (!recorded.plan.is_in_virtual_time()) {
+    throw UsageError(fmt::format(
+        "{}: only runs in virtual time have a trace of their messages; this one is of {}",
+        run.path().string(), recorded.plan.environment));
+  }
+  require_target(recorded);
+  const bool was_cut_short = stop_reason(history) == kInterrupted || !is_whole(history);
+  std::optional<Schedule> schedule = recorded.schedule;
+  if (was_cut_short) schedule = schedule_of(history, Aims::as_given);
+  TestPlan plan = recorded.plan;
+  plan.trace = true;
+  watch_signals();
+  const ScratchFolder scratch("again", run.path().string());
+  const RunDirectory again = record_stored(plan, scratch.path(), schedule ? &*schedule : nullptr);
+  if (interrupted()) throw SystemError("the run with a trace was interrupted");
+  if (!has_same_history(run, again, was_cut_short)) {
+    throw UsageError(
+        fmt::format("{}: the run goes differently when it is repeated, so its messages cannot be "
+                    "shown; was it made by another version of faultline?",
+                    run.path().string()));
+  }
+  const char* const times = virtual_time::kLogTimesFile;  // Older versions did not write it.
+  if (fs::exists(again.file(times)) && !fs::exists(run.file(times))) {
+    fs::rename(again.file(times), run.file(times));
+  }
+  fs::rename(again.file(sim::kTraceFile), run.file(sim::kTraceFile));
+}
+
+}  // namespace faultline

@@ -1,0 +1,157 @@
+"""Tests `explain`, and the options that its experiments use.
+
+usage: explain_test.py [TEST] PROGRAM
+"""
+import json
+import signal
+import subprocess
+from pathlib import Path
+from typing import Any
+
+from scratch_target import ScratchTarget, main
+
+SECOND = 1_000_000_000
+MILLISECOND = 1_000_000
+NEMESIS = ["nemesis", "invoke"]
+# A leader that is cut off answers a read. The pause long before has nothing to do with it.
+STALE_READ = [[SECOND, 0, "invoke", "write", 0, 1],
+              [1200 * MILLISECOND, *NEMESIS, "pause", None, "leader"],
+              [1201 * MILLISECOND, *NEMESIS, "resume"],
+              [2000 * MILLISECOND, *NEMESIS, "start-partition", None, "leader"],
+              [2160 * MILLISECOND, 1, "invoke", "write", 0, 2],
+              *([2190 * MILLISECOND, process, "invoke", "read", 0] for process in range(2, 7)),
+              [4 * SECOND, *NEMESIS, "stop-partition"]]
+# A register that acknowledges the value 9, but keeps 77.
+SERVER = """
+import socket
+value = "null"
+server = socket.create_server(("", 7000))
+print("up", flush=True)
+while True:
+    peer = server.accept()[0]
+    asked = peer.recv(99).decode()
+    if asked == "9":
+        print("the buffer is short", flush=True)
+    if asked != "null":
+        value = "77" if asked == "9" else asked
+    peer.sendall((value if asked == "null" else asked).encode())
+    peer.close()
+"""
+CLIENT = """
+import json, os, socket, sys
+for line in sys.stdin:
+    op = json.loads(line)
+    with socket.create_connection((os.environ["FAULTLINE_ADDRESS"], 7000)) as server:
+        server.sendall(json.dumps(op.get("value")).encode())
+        print(json.dumps({"type": "ok", "value": json.loads(server.recv(99))}), flush=True)
+"""
+
+
+class Explaining(ScratchTarget):
+    def fail_with(self, ops: list[Any], **plan: Any) -> Path:
+        lines = [{"faultline": "schedule"} | plan, *ops]
+        self.write("test.jsonl", "".join(json.dumps(line) + "\n" for line in lines))
+        self.run_program("test --schedule test.jsonl", 1)
+        return (self.here / "results/latest").resolve()
+
+    def explain(self, options: str = "") -> Any:
+        told = json.loads(self.run_program(f"explain --json --time-limit 10m {options}").stdout)
+        self.assertTrue(told["complete"])
+        return told
+
+    def latest(self, name: str) -> list[Any]:
+        lines = (self.here / "results/latest" / name).read_text().splitlines()
+        return [json.loads(line) for line in lines[1:]]
+
+
+class Simulator(Explaining):
+    def test_it_names_the_fault_that_is_needed_and_no_other(self) -> None:
+        run = self.fail_with(STALE_READ, bugs=["stale-read"])
+        told = self.explain()
+        self.assertLess(abs(told["rise"]["to"] - 2190 * MILLISECOND), 10 * MILLISECOND)
+        self.assertLessEqual(told["window"]["to"] - told["window"]["from"], SECOND)
+        faults = [cause for cause in told["causes"] if cause["kind"] == "fault"]
+        self.assertEqual([fault["time"] for fault in faults], [2 * SECOND])
+        self.assertEqual(faults[0]["without"]["failed"], 0)
+        self.assertTrue(any(line["kind"] == "log" and line["text"].endswith("leads")
+                            for line in told["story"]))
+        self.assertEqual((self.here / "results/latest").resolve(), run)
+        del told["run"]
+        self.assertEqual(json.loads((run / "explanation.json").read_text()), told)
+        self.run_program(told["passing"]["command"].split(maxsplit=1)[1])
+
+    def test_the_number_of_jobs_changes_nothing(self) -> None:
+        self.fail_with(STALE_READ, bugs=["stale-read"])
+        one, three = self.explain("--jobs 1"), self.explain("--jobs 3")
+        self.assertEqual((one["curve"], one["story"]), (three["curve"], three["story"]))
+
+    def test_a_valid_run_is_refused(self) -> None:
+        self.run_program("test --time-limit 2 --seed 1")
+        self.assertIn("nothing to explain", self.run_program("explain", 254).stderr)
+
+    def test_a_run_in_real_time_is_refused(self) -> None:
+        plan = self.fail_with(STALE_READ, bugs=["stale-read"]) / "test.json"
+        plan.write_text(json.dumps(json.loads(plan.read_text()) | {"environment": "local"}))
+        self.assertIn("was in real time", self.run_program("explain", 254).stderr)
+
+    def test_a_run_that_no_longer_fails_is_refused(self) -> None:
+        plan = self.fail_with(STALE_READ, bugs=["stale-read"], trace=True) / "test.json"
+        plan.write_text(json.dumps(json.loads(plan.read_text()) | {"bugs": []}))
+        self.assertIn("does not fail in the same way", self.run_program("explain", 254).stderr)
+
+    def test_after_ctrl_c_it_prints_what_it_knows(self) -> None:
+        self.run_program("test --bug old-leader --no-agreement --time-limit 10 --seed 73", 1)
+        with subprocess.Popen([self.program, "explain", "--time-limit", "10m", "--jobs", "1"],
+                              cwd=self.here, stdout=subprocess.PIPE, stderr=subprocess.PIPE,
+                              text=True) as explain:
+            assert explain.stdout is not None
+            explain.stdout.readline()
+            explain.send_signal(signal.SIGINT)
+            out, error = explain.communicate()
+        self.assertIn(explain.returncode, (0, 254), error)
+        self.assertRegex(out + error, "cut short|stopped before")
+
+
+class Turns(Explaining):
+    TEST = "test --seed 1 --time-limit 2 --nemesis none --trace"
+
+    def test_a_reseed_changes_only_what_follows(self) -> None:
+        self.run_program(self.TEST)
+        before = self.latest("history.jsonl")
+        self.run_program(f"{self.TEST} --reseed 1:7")
+        first = next(a for a, b in zip(before, self.latest("history.jsonl")) if a != b)
+        self.assertTrue(SECOND <= first[0] < SECOND + 100 * MILLISECOND, first)
+
+    def test_one_message_is_lost(self) -> None:
+        self.run_program(self.TEST)
+        before = self.latest("trace.jsonl")
+        sent = next(line for line in before
+                    if line["at"] > SECOND and min(line.get("from", -1), line.get("to", -1)) >= 0)
+        link = f"n{sent['from'] + 1}:n{sent['to'] + 1}"
+        self.run_program(f"{self.TEST} --lose 1:{link}")
+        first = next(b for a, b in zip(before, self.latest("trace.jsonl")) if a != b)
+        self.assertEqual(first.get("lost"), sent["sent"])
+
+    def test_a_link_that_does_not_exist_is_refused(self) -> None:
+        for link in ("n1:n1", "n1:n9", "clients:n1", "n1"):
+            self.assertIn("--lose", self.run_program(f"test --nodes 3 --lose 1:{link}", 254).stderr)
+
+
+class VirtualTime(Explaining):
+    def test_it_finds_the_write_that_did_the_damage_long_before_the_read(self) -> None:
+        self.write("kv/server.py", SERVER)
+        self.write("kv/client.py", CLIENT)
+        self.describe(start=["python3", "-S", "{target}/server.py"], workloads=["register"],
+                      client=["python3", "-S", "{target}/client.py"])
+        ops = [[SECOND, 0, "invoke", "write", 0, 1], [2 * SECOND, 0, "invoke", "write", 0, 9],
+               [3 * SECOND, 0, "invoke", "write", 1, 2], [9 * SECOND, 0, "invoke", "read", 0]]
+        self.fail_with(ops, target="./kv", environment="virtual", nodes=1, nemeses=["none"],
+                       concurrency=1, **{"threads-per-key": 1})
+        told = self.explain("--jobs 1")
+        self.assertEqual([cause["time"] for cause in told["causes"]], [2 * SECOND])
+        self.assertTrue(any("the buffer is short" in line["text"] for line in told["story"]))
+        self.assertEqual(told["passing"]["verdict"], "valid")
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,154 @@
+"""Tests what the terminal says about a finding, on runs whose histories are written here.
+
+usage: finding_words_test.py [TEST] PROGRAM
+"""
+import json
+from pathlib import Path
+from typing import Any
+
+from scratch_target import ScratchTarget, main
+
+MILLISECOND = 1_000_000
+TARGETS = Path(__file__).resolve().parents[2] / "targets"
+HALF_DONE = [[[1, 10]], [["put", 1, 11], ["past", 2, -3]], [["delete", 2]]]
+
+
+class FindingWords(ScratchTarget):
+    def setUp(self) -> None:
+        super().setUp()
+        self.ops: list[Any] = []
+        self.time = 0
+
+    def op(self, process: Any, f: str, value: Any = None, result: Any = None,
+           error: str | None = None, key: int | None = 0) -> None:
+        end = "info" if process == "nemesis" else "fail" if error else "ok"
+        for kind, shown, why in (("invoke", value, None),
+                                 (end, value if result is None else result, error)):
+            self.time += MILLISECOND
+            self.ops.append([self.time, process, kind, f, key, shown, why])
+
+    def fault(self, second: float, f: str, value: str | None = None) -> None:
+        self.time = int(second * 1000 - 2) * MILLISECOND
+        self.op("nemesis", f, value, key=None)
+
+    def analyze(self, workload: str, target: str = "raft", **plan: Any) -> str:
+        """Judges the history as that of a stored run, and returns the output in single blanks."""
+        if not (self.here / "results").exists():
+            self.run_program("test --nodes 3 --nemesis none --time-limit 1")
+        stored = self.here / "results/latest"
+        test = json.loads((stored / "test.json").read_text())
+        test |= {"target": target, "workload": workload, "settings": [], "agreement": False} | plan
+        (stored / "test.json").write_text(json.dumps(test))
+        heading = (stored / "history.jsonl").read_text().splitlines()[0]
+        (stored / "history.jsonl").write_text("\n".join([heading, *map(json.dumps, self.ops), ""]))
+        return " ".join(self.run_program("analyze", 1).stdout.split())
+
+    def store_with_a_failed_transaction(self) -> None:
+        self.op(0, "put", [1, 10], 2)
+        self.op(1, "txn", HALF_DONE, error="future")
+        self.op(0, "put", [2, 20], 4)
+        self.op(2, "delete", 3, [4, 1])
+
+    def etcd(self, version: str) -> str:
+        return self.analyze("store", "etcd", environment="local", **{"target-version": version})
+
+    def test_a_failed_transaction_that_wrote_is_shown_beside_the_bystanders(self) -> None:
+        self.store_with_a_failed_transaction()
+        self.op(0, "get", 1, [4, 11, 3])
+        output = self.etcd("3.5.16")
+        for words in ("process 1: txn if key 1 = 10 {put key 1 = 11, get key 2 as of 3 revisions "
+                      "ahead} else {delete key 2}: fail (future)", "|-txn failed-|",
+                      "process 2: delete key 3 -> deleted at revision 4",
+                      "failed and yet wrote: at 0.010 s process 0 saw that key 1 got 11",
+                      "matches etcd #18667", "it is fixed in 3.7.0"):
+            self.assertIn(words, output)
+        self.assertNotIn("explain", output)
+        self.assertNotIn("18667", self.etcd("3.7.0"))
+        self.assertIn("may be etcd #18667", self.etcd(""))
+
+    def test_it_is_only_a_suspect_if_nobody_saw_its_write(self) -> None:
+        self.store_with_a_failed_transaction()
+        output = self.etcd("3.5.16")
+        self.assertIn("It may have written on some members", output)
+        self.assertIn("may be etcd #18667", output)
+        self.assertNotIn("yet wrote", output)
+
+    def test_every_operation_of_a_store_has_words(self) -> None:
+        entries = [[1, 10, 2]]
+        said = [
+            ("put", [1, 10], 2, "put key 1 = 10 -> revision 2"),
+            ("register", [9, 90, 5], 3, "register key 9 = 90 with a lease of 5 s -> revision 3"),
+            ("renew", None, None, "renew: ok"),
+            ("get", 1, [3, 10, 2], "get key 1 -> 10 (since 2) at revision 3"),
+            ("get", 2, [None], "get key 2 -> absent"),
+            ("range", [0, 9, 1], [3, 2, entries],
+             "range keys 0 to 9 (at most 1) -> at revision 3: key 1 = 10 since 2 (of 2 keys)"),
+            ("past", [0, 9, 2], [1, 0, []],
+             "past keys 0 to 9 as of 2 revisions ago -> at revision 1: no keys"),
+            ("txn", [[[2, 7]], [], [["get", 1], ["delete", 5]]], [3, 0, [[10, 2], 0]],
+             "txn if key 2 = 7 {} else {get key 1, delete key 5} -> else branch, revision 3: "
+             "key 1 = 10 since 2, key 5 was absent"),
+            ("compact", 1, 2, "compact up to 1 revision ago -> revision 2"),
+            ("hash", None, [3, 2, 77], "hash -> 77 at revision 3, compacted at 2"),
+            ("watch", 0, [4, 5, [[4, 1, None, 10], [5, 1, 12]]], "watch from the newest revision "
+             "-> revisions 4 to 5: key 1 deleted (was 10) at 4, key 1 = 12 at 5")]
+        for f, value, result, _ in said:
+            self.op(0, f, value, result)
+        self.etcd("3.5.16")
+        lines = self.run_program("messages --only operations --json").stdout.splitlines()
+        self.assertEqual([json.loads(line)["text"] for line in lines[1::2]],
+                         [words for *_, words in said])
+
+    def lose_elements(self) -> None:
+        for element in range(5):
+            self.op(0, "add", element)
+        for second in range(1, 31):
+            self.fault(second, "restart", f"n{second % 3 + 1}")
+        self.op(1, "read", result=[0, 4])
+
+    def test_a_set_counts_its_losses_and_lists_the_nearest_faults(self) -> None:
+        self.lose_elements()
+        output = self.analyze("set-full")
+        self.assertIn("nor did anybody later (3 elements were lost)", output)
+        self.assertIn("5 were acknowledged. The lost ones were added from 0.003 s to 0.007", output)
+        self.assertIn("7.000 s restart n2 (16 others, from 8.000 s to 23.000 s) 24.000 s", output)
+        self.assertRegex(output, r" explain results/\S+$")
+        failures = json.loads((self.here / "results/latest/results.json").read_text())["failures"]
+        self.assertNotIn("were lost", failures[0], "older files of known failures have no count")
+
+    def test_transactions_are_drawn_in_time_with_nodes_and_faults(self) -> None:
+        self.op(0, "txn", [["append", 1, 5]], key=None)
+        self.fault(1, "kill", "n2")
+        self.op(4, "txn", [["r", 1, None]], [["r", 1, []]], key=None)
+        self.op(0, "txn", [["r", 1, None]], [["r", 1, [5]]], key=None)
+        output = self.analyze("append", "etcd", environment="local")
+        self.assertRegex(output, r"process 0 \(n1\) \|-T\d-\| process 4 \(n2\) \|=T\d=\| <== "
+                         r".*T2 began at 0.001 s and ended at 0.002 s .* 1.000 s kill n2")
+        events = self.run_program("messages --only operations").stdout
+        self.assertIn("begins txn read key 1\n", events)
+        self.assertIn("txn append 5 to key 1: ok\n", events)
+        self.assertIn("txn read key 1 = [5]: ok\n", events)
+
+    def test_a_crash_has_the_last_faults_before_it(self) -> None:
+        self.op(0, "write", 1)
+        self.fault(1, "pause", "n2")
+        self.op("nemesis", "died", ["n1", "was ended by signal 11"], key=None)
+        self.fault(2, "resume", "n2")
+        self.assertIn("The last faults before the violation: 1.000 s pause n2 note",
+                      self.analyze("register", "etcd", environment="local"))
+
+    def test_the_lists_of_known_bugs_that_come_with_the_program_can_be_read(self) -> None:
+        self.lose_elements()
+        folders = [path.parent for path in TARGETS.glob("*/known-bugs.json")
+                   if path.with_name("target.json").exists()]
+        self.assertGreater(len(folders), 3)
+        for folder in folders:
+            with self.subTest(folder.name):
+                output = self.analyze("set-full", str(folder), environment="local",
+                                      **{"target-version": "3.8.0"})
+                self.assertNotIn("known-bugs.json", output)
+                self.assertEqual("may be ZOOKEEPER-4643" in output, folder.name == "zookeeper")
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,125 @@
+"""Programs that never wait, runs without progress, and Ctrl-C. usage: spinning_test.py FAULTLINE"""
+import json
+import re
+import shutil
+import signal
+import subprocess
+from pathlib import Path
+from typing import Any
+
+from scratch_target import ScratchTarget, main
+
+JAVA = """
+public class Spin {
+  static volatile boolean done;
+  public static void main(String[] words) {
+    new Thread(() -> {
+      java.util.concurrent.locks.LockSupport.parkNanos(100_000_000);
+      done = true;
+    }).start();
+    while (!done) Thread.onSpinWait();
+    System.out.println("up");
+    for (;;) java.util.concurrent.locks.LockSupport.park();
+  }
+}
+"""
+
+
+class Spinning(ScratchTarget):
+    def setUp(self) -> None:
+        super().setUp()
+        self.latest = self.here / "results/latest"
+        subprocess.run(["cc", "-O1", "-pthread", "-o", self.here / "node",
+                        Path(__file__).with_name("spinning_node.c")], check=True)
+
+    @staticmethod
+    def echo(mode: str, nodes: int = 1, seconds: int = 1) -> str:
+        return (f"maelstrom test -w echo --bin ./node --node-count {nodes} --time-limit {seconds} "
+                f"--seed 1 -- {mode}")
+
+    def stored(self, name: str) -> Any:
+        return json.loads((self.latest / name).read_text())
+
+    def traces(self) -> list[str]:
+        return [(self.latest / name).read_text() for name in ("history.jsonl", "n0.log")]
+
+    def start(self, arguments: str) -> "subprocess.Popen[str]":
+        run = subprocess.Popen([self.program, *arguments.split()], cwd=self.here, text=True,
+                               env=self.variables, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
+                               preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL))
+        self.addCleanup(run.wait)
+        self.addCleanup(run.kill)
+        return run
+
+    def test_a_thread_that_polls_gives_way_at_points_that_repeat(self) -> None:
+        for mode in "plain count pause yield clock rdtsc epoll getpid getppid".split():
+            with self.subTest(mode):
+                said = self.run_program(self.echo(mode)).stderr
+                self.assertEqual("The run begins again" in said, mode == "count", said)
+                self.assertEqual(self.stored("virtual.json")["forced"], 0)
+                first = self.traces()
+                self.run_program("replay")
+                self.assertEqual(self.traces(), first)
+
+    def test_a_loop_that_yields_now_and_then_does_not_stop_at_each_pause(self) -> None:
+        self.run_program(self.echo("bounded"))
+        microseconds = int(re.findall(r"after (\d+)", self.traces()[1])[-1])
+        self.assertIn(microseconds, range(1, 1000))
+
+    def test_a_loop_in_java_repeats(self) -> None:
+        if not shutil.which("javac"):
+            self.skipTest("there is no javac")
+        self.write("kv/Spin.java", JAVA)
+        subprocess.run(["javac", self.here / "kv/Spin.java"], check=True)
+        self.describe(start=["java", "-cp", "{target}", "Spin"])
+        self.run_program("test --target ./kv --env virtual --nemesis none --time-limit 1 --rate 5")
+        self.assertEqual(self.stored("virtual.json")["forced"], 0)
+
+    def test_a_computation_without_end_is_blamed_if_the_replay_differs(self) -> None:
+        said = self.run_program(self.echo("compute")).stderr
+        self.assertRegex(said, "node on n0 computed for seconds .* may give another run")
+        self.assertNotIn("The run begins again", said)
+        history = self.latest / "history.jsonl"
+        history.write_text(history.read_text().replace("Please echo", "Please shout", 1))
+        said = self.run_program("replay", 255).stderr
+        self.assertIn("In the recorded run, node on n0 computed for seconds", said)
+        self.assertNotIn("Another version", said)
+
+    def test_nodes_that_answer_each_other_for_ever_are_named(self) -> None:
+        verdict = ("UNKNOWN: the run made no progress: node on n0 and node on n1 have exchanged "
+                   "100,000 messages in 0")
+        self.assertIn(verdict, self.run_program(self.echo("gossip", 2, 10), 2).stdout)
+        self.assertIn('"ok"', self.traces()[0], "the history was flushed")
+        self.assertIn(verdict, self.run_program("analyze", 2).stdout)
+
+    def test_a_storm_of_calls_is_named_and_can_be_interrupted(self) -> None:
+        run = self.start(self.echo("storm", 8, 10))
+        assert run.stdout
+        # On a very fast machine the verdict comes before the note.
+        line = next(line for line in run.stdout if line.startswith(("note:", "UNKNOWN:")))
+        self.assertRegex(line, r"node on n\d.* have made [\d,]+ system calls")
+        run.send_signal(signal.SIGINT)
+        said = run.communicate()[0]
+        self.assertEqual(run.returncode, 2, said)
+        self.assertTrue((self.latest / "report.html").exists())
+        if line.startswith("note:"):
+            self.assertRegex(said, "UNKNOWN: the run (was interrupted|made no progress)")
+
+    def test_a_cluster_that_never_gets_ready_leaves_a_report_after_an_interruption(self) -> None:
+        self.describe(start=["sh", "-c", "echo begun; while :; do /bin/true; done"],
+                      timeouts={"start": 1000})
+        for environment in ("local", "virtual"):
+            with self.subTest(environment):
+                shutil.rmtree(self.here / "results", ignore_errors=True)
+                run = self.start(f"test --target ./kv --env {environment}")
+                subprocess.run(["sh", "-c", 'until grep -qsx begun "$0"; do sleep 0.05; done',
+                                self.latest / "n1.log"], check=True, timeout=100)
+                run.send_signal(signal.SIGINT)
+                said = run.communicate()[0]
+                self.assertEqual(run.returncode, 2, said)
+                self.assertIn("UNKNOWN: the run was interrupted", said)
+                self.assertTrue((self.latest / "report.html").exists())
+
+
+if __name__ == "__main__":
+    main()
