@@ -230,6 +230,7 @@ class ValidatingEnvironment final : public Environment {
   std::optional<Duration> take_processor_waits() override {
     return environment_->take_processor_waits();
   }
+  void reseed(std::uint64_t seed) override { environment_->reseed(seed); }
 
   void run(Task<> main) override {
     struct Running {

@@ -122,6 +122,13 @@ class Turns(Explaining):
         first = next(a for a, b in zip(before, self.latest("history.jsonl")) if a != b)
         self.assertTrue(SECOND <= first[0] < SECOND + 100 * MILLISECOND, first)
 
+    def test_a_reseed_changes_latencies_even_if_no_operation_is_drawn(self) -> None:
+        self.run_program(f"{self.TEST} --rate 0")
+        before = self.latest("trace.jsonl")
+        self.run_program(f"{self.TEST} --rate 0 --reseed 1:7")
+        first = next(a for a, b in zip(before, self.latest("trace.jsonl")) if a != b)
+        self.assertTrue(SECOND <= first["at"] < SECOND + 200 * MILLISECOND, first)
+
     def test_one_message_is_lost(self) -> None:
         self.run_program(self.TEST)
         before = self.latest("trace.jsonl")
