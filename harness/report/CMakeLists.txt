@@ -25,10 +25,12 @@ set(FAULTLINE_PAGE_SCRIPTS
   main.js)
 list(TRANSFORM FAULTLINE_PAGE_SCRIPTS PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/page/)
 foreach(module d3-selection d3-axis)
-  find_file(FAULTLINE_${module} ${module}.min.js PATHS /usr/share/nodejs/${module}/dist
-    /usr/share/javascript/${module} NO_DEFAULT_PATH)
+  find_file(FAULTLINE_${module} ${module}.min.js NO_DEFAULT_PATH
+    PATHS ${CMAKE_PREFIX_PATH} ENV CMAKE_PREFIX_PATH /usr/local /usr
+    PATH_SUFFIXES share/nodejs/${module}/dist share/javascript/${module}
+      lib/node_modules/${module}/dist lib/node_modules/d3/node_modules/${module}/dist)
   if(NOT FAULTLINE_${module})
-    message(FATAL_ERROR "${module}.min.js is not in /usr/share/nodejs/${module}/dist; report.html "
+    message(FATAL_ERROR "${module}.min.js was not found; report.html "
       "draws its charts with it. On Debian: apt-get install node-${module}")
   endif()
   list(APPEND FAULTLINE_PAGE_D3 ${FAULTLINE_${module}})

@@ -1,18 +1,17 @@
 #include "tests/cli/program.hpp"
 
-#define BOOST_PROCESS_USE_STD_FS
-#include <boost/process.hpp>
 #include <cstdlib>
 #include <fstream>
 #include <sstream>
 #include <stdexcept>
 #include <thread>
 
+#include "harness/environments/local/boost_process.hpp"
+
 namespace faultline {
 namespace {
 
 namespace fs = std::filesystem;
-namespace bp = boost::process;
 
 std::vector<std::string> words(const std::string& text) {
   std::istringstream in(text);

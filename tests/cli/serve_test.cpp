@@ -1,5 +1,4 @@
 // faultline serve: the program as a user starts it, and a browser asks it.
-#define BOOST_PROCESS_USE_STD_FS
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -8,7 +7,6 @@
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/read.hpp>
 #include <boost/asio/write.hpp>
-#include <boost/process.hpp>
 #include <chrono>
 #include <csignal>
 #include <filesystem>
@@ -16,13 +14,13 @@
 #include <string>
 #include <thread>
 
+#include "harness/environments/local/boost_process.hpp"
 #include "tests/cli/program.hpp"
 
 namespace faultline {
 namespace {
 
 namespace asio = boost::asio;
-namespace bp = boost::process;
 using std::chrono::milliseconds;
 using ::testing::HasSubstr;
 using ::testing::StartsWith;

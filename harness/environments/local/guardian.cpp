@@ -3,23 +3,18 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 
-#include <boost/process/args.hpp>
-#include <boost/process/child.hpp>
-#include <boost/process/exe.hpp>
-#include <boost/process/extend.hpp>
-#include <boost/process/io.hpp>
 #include <chrono>
 #include <system_error>
 #include <thread>
 
 #include "harness/core/errors.hpp"
 #include "harness/core/node_numbering.hpp"
+#include "harness/environments/local/boost_process.hpp"
 #include "harness/environments/local/find_program.hpp"
 #include "harness/environments/local/pipe.hpp"
 
 namespace faultline::local {
 
-namespace bp = boost::process;
 using nlohmann::json;
 
 struct Guardian::Process {

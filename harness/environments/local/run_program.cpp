@@ -5,11 +5,6 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include <boost/process/args.hpp>
-#include <boost/process/child.hpp>
-#include <boost/process/exe.hpp>
-#include <boost/process/extend.hpp>
-#include <boost/process/io.hpp>
 #include <cassert>
 #include <cerrno>
 #include <csignal>
@@ -18,11 +13,10 @@
 #include <system_error>
 #include <thread>
 
+#include "harness/environments/local/boost_process.hpp"
 #include "harness/environments/local/find_program.hpp"
 
 namespace faultline::local {
-
-namespace bp = boost::process;
 
 namespace {
 

@@ -9,13 +9,6 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <boost/process/args.hpp>
-#include <boost/process/child.hpp>
-#include <boost/process/env.hpp>
-#include <boost/process/environment.hpp>
-#include <boost/process/exe.hpp>
-#include <boost/process/extend.hpp>
-#include <boost/process/posix.hpp>
 #include <cerrno>
 #include <csignal>
 #include <filesystem>
@@ -23,13 +16,12 @@
 #include <system_error>
 
 #include "harness/core/tools/exit_status.hpp"
+#include "harness/environments/local/boost_process.hpp"
 #include "harness/environments/local/file_descriptor.hpp"
 #include "harness/environments/local/find_program.hpp"
 
 namespace faultline::local {
 namespace {
-
-namespace bp = boost::process;
 
 constexpr rlim_t kOpenFiles = 8192;
 constexpr std::string_view kProxies[] = {"http_proxy", "HTTP_PROXY", "https_proxy", "HTTPS_PROXY",
