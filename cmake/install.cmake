@@ -44,6 +44,11 @@ set(share ${PROJECT_BINARY_DIR}/share/faultline)
 file(MAKE_DIRECTORY ${share})
 file(RELATIVE_PATH targets ${share} ${PROJECT_SOURCE_DIR}/targets)
 file(CREATE_LINK ${targets} ${share}/targets SYMBOLIC)
+# The manual is beside the targets, to which it links.
+install(DIRECTORY ${PROJECT_SOURCE_DIR}/docs DESTINATION ${CMAKE_INSTALL_DATADIR}/faultline
+  COMPONENT program)
+install(FILES ${PROJECT_SOURCE_DIR}/README.md DESTINATION ${CMAKE_INSTALL_DATADIR}/faultline
+  COMPONENT program)
 install(FILES ${PROJECT_SOURCE_DIR}/LICENSE RENAME copyright
   DESTINATION ${CMAKE_INSTALL_DOCDIR} COMPONENT program)
 

@@ -25,3 +25,12 @@ include(CPack)
 add_custom_target(package COMMAND ${CMAKE_CPACK_COMMAND} --config ${CPACK_OUTPUT_CONFIG_FILE}
   DEPENDS faultline faultline_checkers faultline_core WORKING_DIRECTORY ${PROJECT_BINARY_DIR}
   COMMENT "Making the Debian package" USES_TERMINAL VERBATIM)
+
+# The target `archive` makes one that runs on any Linux, from a second link of the same objects.
+if(NOT TARGET faultline-portable)
+  return()
+endif()
+add_custom_target(archive
+  COMMAND ${PROJECT_SOURCE_DIR}/packaging/make_archive.sh ${PROJECT_BINARY_DIR}
+    ${CPACK_PACKAGE_DIRECTORY}/faultline-${PROJECT_VERSION}-linux-x86_64.tar.gz
+  DEPENDS faultline faultline-portable COMMENT "Making the archive" VERBATIM)

@@ -84,3 +84,16 @@ add_custom_command(TARGET faultline POST_BUILD
   COMMAND faultline completion bash >${printed}/faultline.bash
   COMMAND faultline completion zsh >${printed}/faultline.zsh
   COMMAND faultline completion fish >${printed}/faultline.fish)
+
+# The program for the archive, which finds its loader and its libraries in ../lib/faultline. Unlike
+# a RUNPATH, an RPATH also holds for the libraries of libraries.
+if(CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64 AND NOT FAULTLINE_SANITIZE AND NOT FAULTLINE_COVERAGE)
+  add_executable(faultline-portable EXCLUDE_FROM_ALL main.cpp portable_entry.cpp)
+  target_link_libraries(faultline-portable PRIVATE faultline_cli faultline_options)
+  target_link_options(faultline-portable PRIVATE -pie
+    LINKER:--entry=faultline_entry,--no-dynamic-linker,--disable-new-dtags)
+  set_target_properties(faultline-portable PROPERTIES
+    BUILD_WITH_INSTALL_RPATH ON INSTALL_RPATH $ORIGIN/../lib/faultline)
+  set_source_files_properties(portable_entry.cpp PROPERTIES COMPILE_OPTIONS
+    "-O2;-fPIE;-fno-builtin;-fno-stack-protector;-U_GLIBCXX_ASSERTIONS")
+endif()

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <boost/system/result.hpp>
+#include <exception>
 #include <string>
 #include <utility>
 
@@ -11,6 +12,14 @@ namespace faultline {
 struct Error {
   std::string message;  // one line, for the user: the place, what was expected, what to do
 };
+
+// Since Boost 1.91, reading the value of a result that holds an error calls this function, in the
+// namespace of the error's type. Such a read is a bug of ours.
+template <class E>
+[[noreturn]] void throw_exception_from_error(const E& /*error*/,
+                                             const boost::source_location& /*place*/) {
+  std::terminate();
+}
 
 template <class T>
 using Result = boost::system::result<T, Error>;

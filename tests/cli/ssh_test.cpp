@@ -21,7 +21,7 @@ class SshTest : public ::testing::Test {
  protected:
   void SetUp() override {
     const Ended probe = program_.shell(
-        "[ -x /usr/sbin/sshd ] && PATH=$PATH:/usr/sbin && command -v nft ip && "
+        "PATH=$PATH:/usr/sbin && command -v sshd && command -v nft && command -v ip && "
         "unshare --net --mount --pid --fork true");
     if (probe.code != 0) {
       GTEST_SKIP() << "needs root, openssh-server, iproute2 and nftables: " << probe.err;

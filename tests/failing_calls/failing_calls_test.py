@@ -134,7 +134,7 @@ def check_machines(outcome: Outcome) -> list[str]:
 
 def enter_fleet() -> int:
     """Runs this script again on a private network with one machine."""
-    probe = ("[ -x /usr/sbin/sshd ] && PATH=$PATH:/usr/sbin && command -v nft ip && "
+    probe = ("PATH=$PATH:/usr/sbin && command -v sshd && command -v nft && command -v ip && "
              "unshare --net --mount --pid --fork true")
     if subprocess.run(["sh", "-c", probe], capture_output=True, check=False).returncode != 0:
         print("skipped: needs root, openssh-server, iproute2 and nftables")

@@ -26,5 +26,6 @@ struct Obstacle {
 // Holds a value, or the obstacle that kept us from getting it.
 template <class T>
 using Attempt = boost::system::result<T, Obstacle>;
+using faultline::throw_exception_from_error;
 
 }  // namespace faultline::local

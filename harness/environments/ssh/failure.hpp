@@ -28,5 +28,6 @@ struct Failure {
 
 template <class T>
 using RemoteResult = boost::system::result<T, Failure>;
+using faultline::throw_exception_from_error;
 
 }  // namespace faultline::ssh

@@ -1,7 +1,7 @@
 #!/bin/bash
 # fleet.sh NODES COMMAND...: runs COMMAND on a private network with that many machines, each with an
 # sshd, processes, packet rules and an empty /var/tmp of its own; all of it is gone with COMMAND. For
-# root, with iproute2 and openssh-server.
+# root, with iproute2 and an sshd in PATH.
 #
 # COMMAND finds in the folder $FLEET: `nodes` (for --nodes-file), the key `id`, `known` (for
 # --ssh-known-hosts). With USERS=1 there is also the user `deploy`, who may use sudo: on the first
@@ -29,7 +29,7 @@ machine() {  # NUMBER: pid 1 of its own namespaces
   mkdir /run/sshd
   [ -z "${USERS:-}" ] || add_user "$1"
   while :; do
-    /usr/sbin/sshd -D -e -f "$FLEET/config" 2>>"$FLEET/sshd-$1.log" &
+    "$(command -v sshd)" -D -e -f "$FLEET/config" 2>>"$FLEET/sshd-$1.log" &
     until [ -e "$FLEET/restart-$1" ]; do sleep 0.1; done
     kill -KILL -1
     wait
