@@ -33,6 +33,8 @@ struct BugSigns {
   // Each of these must hold. An entry may have alternatives: "kill|pause".
   std::vector<std::string> after;     // kinds of faults, marks or operations before the finding
   std::vector<std::string> settings;  // "sync=periodic"
+  std::vector<std::string> unless;    // the opposite of `after`: faults that explain it as well
+  std::int64_t within_seconds = 0;    // If not 0, `after` counts only so long before the finding.
   std::int64_t min_nodes = 1;
   std::int64_t max_nodes = INT64_MAX;
 };
@@ -44,7 +46,7 @@ struct KnownBug {
   Release since;                  // the first release that has it; empty: all old ones do
   std::vector<Release> fixed_in;  // the first release of each series with the fix
   std::vector<Release> not_in;    // single releases without it
-  std::vector<BugSigns> matches;  // any of these tells it from other bugs
+  std::vector<BugSigns> matches;  // any of these fits only this bug
   std::vector<BugSigns> may_be;   // any of these fits it, and other bugs as well
 
   bool is_in(const Release& release) const;

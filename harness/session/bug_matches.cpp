@@ -5,6 +5,7 @@
 #include <fnmatch.h>
 
 #include <algorithm>
+#include <map>
 #include <nlohmann/json.hpp>
 #include <set>
 #include <sstream>
@@ -30,21 +31,23 @@ const char* kind_of_strike(Effect effect) {
   return is_disk_error(effect) ? "disk" : "point";
 }
 
-// Returns the faults, marks and operations that took effect until then, or may have.
-NameSet names_until(const History& history, Time end) {
-  NameSet names;
+// Returns the faults, marks and operations that took effect until `end`, or may have, each with the
+// last time at which it did.
+std::map<std::string, Time> last_times(const History& history, Time end) {
+  std::map<std::string, Time> times;
   for (const Op& op : history) {
     if (op.time > end) break;
     if (op.type == OpType::invoke || op.type == OpType::fail) continue;
-    if (!op.is_nemesis() || is_mark(op.f)) {
-      names.insert(op.f.name());
-    } else if (const std::optional<Strike> strike = Strike::of(op)) {
-      names.insert(kind_of_strike(strike->fault.effect));
-    } else if (const FaultKind* const kind = fault_kind_of(op.f)) {
-      if (is_fault_or_cure(op) && !is_cure(op.f)) names.emplace(kind->name);
-    }
+    if (!op.is_nemesis() || is_mark(op.f)) times[op.f.name()] = op.time;
   }
-  return names;
+  for (const FaultPeriod& fault : fault_periods(history)) {
+    if (fault.from > end || fault.kind == nullptr) continue;
+    const auto strike = Strike::of(history[fault.completion.value_or(fault.invocation)]);
+    Time& last =
+        times[std::string(strike ? kind_of_strike(strike->fault.effect) : fault.kind->name)];
+    last = std::max(last, std::min(fault.to, end));
+  }
+  return times;
 }
 
 NameSet settings_in_force(const TestPlan& plan, const TargetEntry& target) {
@@ -66,7 +69,8 @@ class FindingTraits {
                 const Report& check, const Finding& finding)
       : plan_(plan),
         finding_(finding),
-        before_(names_until(history, finding.time.value_or(kNever))),
+        seen_(finding.time.value_or(history.empty() ? 0 : history.back().time)),
+        before_(last_times(history, seen_)),
         settings_(settings_in_force(plan, target)) {
     for (const std::size_t event : finding.events) {
       if (event >= history.size()) continue;
@@ -96,6 +100,17 @@ class FindingTraits {
     });
   }
 
+  bool fits_past(const BugSigns& signs) const {
+    NameSet recent;
+    for (const auto& [name, time] : before_) {
+      if (std::ranges::count(signs.unless, name) > 0) return false;
+      if (signs.within_seconds == 0 || seen_ - time <= signs.within_seconds * kSecond) {
+        recent.insert(name);
+      }
+    }
+    return has_all(recent, signs.after);
+  }
+
   bool fits(const BugSigns& signs) const {
     const auto is_identity = [&](const std::string& pattern) {
       return ::fnmatch(pattern.c_str(), finding_.identity.c_str(), 0) == 0;
@@ -103,14 +118,14 @@ class FindingTraits {
     return has_one({finding_.kind}, signs.kinds) && has_one({plan_.workload}, signs.workloads) &&
            (signs.identities.empty() || std::ranges::any_of(signs.identities, is_identity)) &&
            has_one(operations_, signs.operations) && has_one(errors_, signs.errors) &&
-           has_one(facts_, signs.facts) && has_all(before_, signs.after) &&
-           has_all(settings_, signs.settings) && plan_.nodes >= signs.min_nodes &&
-           plan_.nodes <= signs.max_nodes;
+           has_one(facts_, signs.facts) && fits_past(signs) && has_all(settings_, signs.settings) &&
+           plan_.nodes >= signs.min_nodes && plan_.nodes <= signs.max_nodes;
   }
 
   const TestPlan& plan_;
   const Finding& finding_;
-  const NameSet before_;
+  const Time seen_;
+  const std::map<std::string, Time> before_;
   const NameSet settings_;
   NameSet operations_;
   NameSet errors_;
@@ -122,8 +137,9 @@ std::vector<Release> releases_in(const std::string& version, const TestPlan& pla
   std::vector<Release> all;
   std::istringstream parts(version);
   for (std::string part; std::getline(parts, part, plan.versions.size() > 1 ? ',' : '\0');) {
-    if (Release release = Release::in(part); !release.text.empty())
+    if (Release release = Release::in(part); !release.text.empty()) {
       all.push_back(std::move(release));
+    }
   }
   return all;
 }

@@ -18,7 +18,7 @@ struct BugMatch {
   std::vector<std::string> fixed_in;
   std::string version;      // that was tested and has the bug; empty if it is not known
   std::string kind;         // of the finding
-  bool is_certain = false;  // The finding has the signs that tell this bug from others.
+  bool is_certain = false;  // The finding has signs that only this bug has.
 
   // Returns "matches etcd #18667: what goes wrong", or "may be ...". Both are printable.
   std::string headline() const;

@@ -23,13 +23,18 @@ Release read_release(const Place& place) {
 
 BugSigns read_signs(const Place& place) {
   constexpr std::int64_t kMaxNodes = 1'000;
+  constexpr std::int64_t kMaxSeconds = 1'000'000;
   Fields fields(place, "an object with the signs of the bug");
   const auto names = [&](const char* name) {
     const auto list = fields.find(name);
     return list ? list->texts("a list of names") : std::vector<std::string>();
   };
-  BugSigns signs{names("kinds"), names("identities"), names("operations"), names("errors"),
-                 names("facts"), names("workloads"),  names("after"),      names("settings")};
+  BugSigns signs{names("kinds"),  names("identities"), names("operations"),
+                 names("errors"), names("facts"),      names("workloads"),
+                 names("after"),  names("settings"),   names("unless")};
+  if (const auto within = fields.find("within")) {
+    signs.within_seconds = within->whole(1, kMaxSeconds).value_or(0);
+  }
   if (const auto min = fields.find("min-nodes"))
     signs.min_nodes = min->whole(1, kMaxNodes).value_or(1);
   if (const auto max = fields.find("max-nodes"))
