@@ -119,8 +119,7 @@ bool has_trace(const RunDirectory& run) {
 }
 
 Result<EventLog> read_event_log(const RunDirectory& run, const History& history,
-                                const EventWindow& window,
-                                const std::function<bool(const RunEvent&)>& keep) {
+                                const EventWindow& window, const EventTest& keep) {
   EventLog log;
   Events& events = log.events;
   add_faults(history, window, events);
@@ -131,16 +130,18 @@ Result<EventLog> read_event_log(const RunDirectory& run, const History& history,
   if (log.has_trace) {
     const Result<Source> trace = Source::open(run.file(sim::kTraceFile));
     if (!trace) return trace.error();
-    Result<TraceMessages> read = read_messages(*trace, window);
+    Result<TraceMessages> read = read_messages(*trace, window, keep);
     if (!read) return read.error();
     traced = std::move(*read);
   }
   log.names = std::move(traced.names);
+  log.is_torn = traced.is_torn;
   LogLines lines = read_log_lines(run, window, traced.instants);
   log.untimed_lines = lines.untimed;
   std::ranges::move(lines.events, std::back_inserter(events));
-  std::ranges::move(traced.messages, std::back_inserter(events));
   if (keep) std::erase_if(events, [&](const RunEvent& event) { return !keep(event); });
+  events.reserve(events.size() + traced.messages.size());
+  std::ranges::move(std::exchange(traced.messages, {}), std::back_inserter(events));
   sort_by_time(history, events);
   return log;
 }

@@ -67,11 +67,14 @@ struct EventWindow {
   bool contains(Time time) const { return from <= time && time <= to; }
 };
 
+using EventTest = std::function<bool(const RunEvent&)>;
+
 struct EventLog {
   // Those in the window. A message is in it if it was sent, arrived or was lost there.
   std::vector<RunEvent> events;
   std::vector<std::string> names;  // of the nodes, of their services, and "clients", by the trace
   bool has_trace = false;          // Without one there are no messages.
+  bool is_torn = false;            // The trace ends within a line, so later messages are missing.
   // How many log lines were left out since nothing says when they were printed.
   std::size_t untimed_lines = 0;
 };
@@ -82,7 +85,6 @@ bool has_trace(const RunDirectory& run);
 // Reads the events of `run`, whose history is `history`, and keeps those for which `keep` is true,
 // or all. Returns an error that names file and line if the trace cannot be understood.
 Result<EventLog> read_event_log(const RunDirectory& run, const History& history,
-                                const EventWindow& window = {},
-                                const std::function<bool(const RunEvent&)>& keep = nullptr);
+                                const EventWindow& window = {}, const EventTest& keep = nullptr);
 
 }  // namespace faultline

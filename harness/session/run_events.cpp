@@ -115,6 +115,9 @@ struct Going {
 std::string nemesis_text(const Op& op) {
   if (const auto strike = Strike::of(op)) return printable(strike->sentence());
   if (const auto lost = LostWritesMark::of(op)) return printable(lost->text());
+  if (const auto death = DeathMark::of(op)) {
+    return printable(fmt::format("{} is found dead: it {}", death->node, death->how));
+  }
   if (auto links = told_by_links(op)) return *links;
   const std::string what = text_of_mark(op);
   return printable(op.f.name()) + (what.empty() ? "" : " ") + what;

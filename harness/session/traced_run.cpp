@@ -8,7 +8,7 @@
 
 #include "harness/core/errors.hpp"
 #include "harness/environments/sim/trace.hpp"
-#include "harness/environments/virtual/debugging/log_times.hpp"
+#include "harness/session/event_log.hpp"
 #include "harness/session/interruption.hpp"
 #include "harness/session/scratch_folder.hpp"
 #include "harness/session/single_run.hpp"
@@ -32,9 +32,8 @@ bool has_same_history(const RunDirectory& first, const RunDirectory& second, boo
 }  // namespace
 
 void ensure_trace(const RecordedRun& recorded, const History& history) {
-  namespace fs = std::filesystem;
   const RunDirectory& run = recorded.run;
-  if (fs::exists(run.file(sim::kTraceFile))) return;
+  if (has_trace(run)) return;
   if (!recorded.plan.is_in_virtual_time()) {
     throw UsageError(fmt::format(
         "{}: only runs in virtual time have a trace of their messages; this one is of {}",
@@ -56,11 +55,7 @@ void ensure_trace(const RecordedRun& recorded, const History& history) {
                     "shown; was it made by another version of faultline?",
                     run.path().string()));
   }
-  const char* const times = virtual_time::kLogTimesFile;  // Older versions did not write it.
-  if (fs::exists(again.file(times)) && !fs::exists(run.file(times))) {
-    fs::rename(again.file(times), run.file(times));
-  }
-  fs::rename(again.file(sim::kTraceFile), run.file(sim::kTraceFile));
+  std::filesystem::rename(again.file(sim::kTraceFile), run.file(sim::kTraceFile));
 }
 
 }  // namespace faultline

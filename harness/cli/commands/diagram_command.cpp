@@ -62,11 +62,6 @@ void write_file(const std::filesystem::path& path, std::string_view text) {
 
 void draw(const DiagramOptions& options) {
   const RecordedRun recorded = open_recorded("diagram", options.results, options.run);
-  if (!recorded.plan.is_in_virtual_time()) {
-    throw UsageError(fmt::format(
-        "{}: only runs in virtual time have a trace of their messages; this one is of {}",
-        recorded.run.path().string(), recorded.plan.environment));
-  }
   const History history = history_of(recorded).ops;
   Focus focus = chosen_focus(options, recorded, history);
   ensure_trace(recorded, history);

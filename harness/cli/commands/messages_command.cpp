@@ -5,7 +5,6 @@
 
 #include <algorithm>
 #include <cstdio>
-#include <filesystem>
 #include <memory>
 #include <optional>
 #include <set>
@@ -18,7 +17,6 @@
 #include "harness/cli/flag_values.hpp"
 #include "harness/core/errors.hpp"
 #include "harness/core/node.hpp"
-#include "harness/environments/sim/trace.hpp"
 #include "harness/session/client_nodes.hpp"
 #include "harness/session/event_log.hpp"
 #include "harness/session/recorded_run.hpp"
@@ -142,7 +140,7 @@ class EventFilter {
 };
 
 void get_trace(const RecordedRun& recorded, const History& history) {
-  if (std::filesystem::exists(recorded.run.file(sim::kTraceFile))) return;
+  if (has_trace(recorded.run)) return;
   if (!recorded.plan.is_in_virtual_time()) {
     throw UsageError(fmt::format(
         "{}: this run was in real time (--env {}), so its messages were not recorded and it cannot "
@@ -170,6 +168,9 @@ void print_events_of_run(const MessagesOptions& options) {
   filter.require_names(log.names);
   for (const RunEvent& event : log.events) print_event(event, options.format);
   if (log.events.empty()) fmt::print(stderr, "Nothing in this run fits the options.\n");
+  if (log.is_torn && filter.wants(RunEvent::Kind::message)) {
+    fmt::print(stderr, "note: the trace breaks off, so later messages and arrivals are missing\n");
+  }
   if (log.untimed_lines > 0 && filter.wants(RunEvent::Kind::log)) {
     fmt::print(stderr, "note: {} lines of the logs in {} are left out: their times are not known\n",
                log.untimed_lines, recorded.run.path().string());

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <charconv>
 #include <cstdint>
+#include <memory>
 #include <nlohmann/json.hpp>
 #include <optional>
 #include <stdexcept>
@@ -39,7 +40,7 @@ std::string in_one_line(std::string_view bytes) {
 // Its methods throw a nlohmann::json::exception or std::out_of_range if a line is not as expected.
 class MessageReader {
  public:
-  explicit MessageReader(const EventWindow& window) : window_(window) {}
+  MessageReader(const EventWindow& window, const EventTest& keep) : window_(window), keep_(keep) {}
 
   void read_header(const Line& line) {
     constexpr int kMaxNodes = 10'000;
@@ -61,7 +62,7 @@ class MessageReader {
     if (const auto sent = take_number(rest, R"(,"sent":)")) {
       if (*at > window_.to) return;
       Known& known = known_[*sent] = {line, *at};
-      if (window_.contains(*at)) keep(known);
+      if (window_.contains(*at)) parse(known);
     } else if (const auto arrived = take_number(rest, R"(,"arrived":)")) {
       end(*arrived, *at, line, true);
     } else if (const auto lost = take_number(rest, R"(,"lost":)")) {
@@ -70,6 +71,12 @@ class MessageReader {
   }
 
   TraceMessages finish() && {
+    for (auto& [id, known] : known_) {
+      if (known.message && is_wanted(*known.message)) {
+        read_.messages.push_back(std::move(*known.message));
+      }
+      known.message.reset();
+    }
     std::ranges::sort(read_.messages, {}, &RunEvent::sent_line);
     std::ranges::sort(read_.instants);
     return std::move(read_);
@@ -79,9 +86,11 @@ class MessageReader {
   struct Known {
     Line line;
     Time sent = 0;
-    std::optional<std::size_t> kept = {};  // its index among the messages
+    std::unique_ptr<RunEvent> message = {};  // null as long as it is outside of the window
     std::optional<Line> loss = {};
   };
+
+  bool is_wanted(const RunEvent& message) const { return !keep_ || keep_(message); }
 
   // The first arrival counts, and without one the first loss. TCP sends a lost message again.
   void end(std::int64_t id, Time at, const Line& line, bool has_arrived) {
@@ -90,21 +99,24 @@ class MessageReader {
     Known& known = found->second;
     if (!has_arrived && known.loss) return;
     if (!has_arrived) known.loss = line;
-    if (!known.kept && !window_.contains(at)) {
+    if (!known.message && !window_.contains(at)) {
       if (has_arrived) known_.erase(found);
       return;
     }
-    RunEvent& message = read_.messages[known.kept ? *known.kept : keep(known)];
+    RunEvent& message = known.message ? *known.message : parse(known);
     if (message.copies == 0) {
       message.ended = at;
       message.ended_line = line.number;
       message.lost = known.loss ? printable(text_in(Json::parse(known.loss->text), "why")) : "";
       if (has_arrived) message.delayed = std::exchange(message.lost, {});
     }
-    if (has_arrived) ++message.copies;
+    if (!has_arrived) return;
+    ++message.copies;
+    // Its fate is settled, so a search of a long trace needs memory only for what it finds.
+    if (!is_wanted(message)) known_.erase(found);
   }
 
-  std::size_t keep(Known& known) {
+  RunEvent& parse(Known& known) const {
     const Json line = Json::parse(known.line.text);
     RunEvent message{.at = known.sent,
                      .from = name_of(line.at("from")),
@@ -115,8 +127,8 @@ class MessageReader {
       message.content =
           whole->is_string() ? in_one_line(text_in(line, "message")) : printable(whole->dump());
     }
-    read_.messages.push_back(std::move(message));
-    return known.kept.emplace(read_.messages.size() - 1);
+    known.message = std::make_unique<RunEvent>(std::move(message));
+    return *known.message;
   }
 
   static const std::string& text_in(const Json& line, const char* name) {
@@ -128,14 +140,16 @@ class MessageReader {
   }
 
   const EventWindow window_;
+  const EventTest& keep_;
   TraceMessages read_;
   std::unordered_map<std::int64_t, Known> known_;  // by the message's number
 };
 
 }  // namespace
 
-Result<TraceMessages> read_messages(const Source& trace, const EventWindow& window) {
-  MessageReader reader(window);
+Result<TraceMessages> read_messages(const Source& trace, const EventWindow& window,
+                                    const EventTest& keep) {
+  MessageReader reader(window, keep);
   Lines lines(trace.text());
   Line line;
   if (!lines.next(line)) return trace.error(0, "expected a trace, but it is empty");
@@ -143,7 +157,9 @@ Result<TraceMessages> read_messages(const Source& trace, const EventWindow& wind
     reader.read_header(line);
     // A run that was killed may have left half a line.
     while (lines.next(line) && line.terminated) reader.read_event(line);
-    return std::move(reader).finish();
+    TraceMessages read = std::move(reader).finish();
+    read.is_torn = !trace.text().ends_with('\n');
+    return read;
   } catch (const Json::exception&) {
     return trace.error(line.offset, "expected a line of a trace: " + excerpt(line.text));
   } catch (const std::out_of_range&) {
