@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
 
 #include "checkers/accesses.hpp"
 #include "checkers/linearizability/counterexample.hpp"
@@ -37,6 +36,10 @@ Shown operation_at(const History& history, const OpText& words, std::size_t invo
                   .process = history[invoked].process,
                   .label = words.label(history[invoked], done),
                   .begin = history[invoked].time};
+  if (words.is_of_store()) {
+    const bool has_failed = done != nullptr && done->type == OpType::fail;
+    operation.label = history[invoked].f.name() + (has_failed ? " failed" : "");
+  }
   if (done == nullptr || done->type == OpType::info) return operation;
   operation.returned = static_cast<std::size_t>(done - history.data());
   operation.end = done->time;
@@ -75,25 +78,14 @@ std::vector<std::size_t> invocations_of(const History& history,
   return invocations;
 }
 
-// Bars in a terminal have room for a few words only, and the operations of a store need more. So
-// its bars get the names of their functions, and the returned text has the rest.
-std::string move_words_below(const History& history, std::vector<Shown>& operations) {
-  constexpr std::size_t kMaxLength = 400;
+std::string legend_of(const std::vector<Shown>& operations) {
   constexpr std::size_t kIndent = 6;
-  const OpText words(history);
-  if (!words.is_of_store()) return "";
-  std::map<std::size_t, std::string> lines;
-  for (Shown& each : operations) {
-    const Op& invoked = history[each.invoked];
-    const Op* const done = completion_of(history, each.invoked);
-    const bool has_failed = done != nullptr && done->type == OpType::fail;
-    each.label = invoked.f.name() + (has_failed ? " failed" : "");
-    lines[each.invoked] =
-        fmt::format("  {:.3f} s  process {}: {}", to_seconds(each.begin), each.process,
-                    without_middle(words.whole(invoked, done), kMaxLength));
+  std::string text = operations.empty() ? "" : "\n";
+  for (const Shown& each : operations) {
+    const std::string line =
+        fmt::format("  {:.3f} s  process {}: {}", to_seconds(each.begin), each.process, each.label);
+    text += wrap_line(line, kIndent) + "\n";
   }
-  std::string text = "\n";
-  for (const auto& [position, line] : lines) text += wrap_line(line, kIndent) + "\n";
   return text;
 }
 
@@ -123,17 +115,30 @@ std::optional<CounterexampleView> view_witnesses(const History& history, const s
   return view;
 }
 
+std::vector<CounterexampleView::Operation> whole_operations(const History& history,
+                                                            const CounterexampleView& view) {
+  constexpr std::size_t kMaxLength = 400;
+  const OpText words(history);
+  if (!words.is_of_store()) return {};
+  std::vector<Shown> operations = view.around;
+  std::ranges::sort(operations, {}, &Shown::invoked);
+  for (Shown& each : operations) {
+    const Op* const done = completion_of(history, each.invoked);
+    each.label = without_middle(words.whole(history[each.invoked], done), kMaxLength);
+  }
+  return operations;
+}
+
 std::string tell_witnesses(const History& history, const std::string& heading,
                            const std::vector<std::uint32_t>& events,
                            std::optional<std::uint32_t> failing, const std::string& remark,
                            const Labels& labels) {
-  auto view = view_witnesses(
+  const auto view = view_witnesses(
       history, heading, std::vector<std::size_t>(events.begin(), events.end()),
       failing ? std::optional<std::size_t>(*failing) : std::nullopt, kRoomInTerminal);
   const bool is_drawn = view && view->timed;
   const std::string lines = event_lines(history, events, labels);
-  const std::string legend =
-      is_drawn && view->story ? move_words_below(history, view->story->operations) : "";
+  const std::string legend = is_drawn ? legend_of(whole_operations(history, *view)) : "";
   std::string text = heading + "\n\n" + (is_drawn ? draw_story(*view, labels, legend) : lines);
   if (!remark.empty()) text += "\n" + wrap_line(remark, 0) + "\n";
   return is_drawn ? text + std::string(kDetailsFollow) + lines : text;

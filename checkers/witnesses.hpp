@@ -22,6 +22,11 @@ std::optional<CounterexampleView> view_witnesses(const History& history, const s
                                                  std::optional<std::size_t> failing,
                                                  std::size_t room);
 
+// The operations of a store need more words than a bar has room for, so their bars only name them.
+// Returns them in order of time, with all their words as labels. Returns none for other workloads.
+std::vector<CounterexampleView::Operation> whole_operations(const History& history,
+                                                            const CounterexampleView& view);
+
 // `heading` and the drawing, `remark` if there is one, and behind kDetailsFollow the events line by
 // line. Of a history without times the lines alone: there is nothing to draw an axis of.
 std::string tell_witnesses(const History& history, const std::string& heading,

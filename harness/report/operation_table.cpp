@@ -79,8 +79,8 @@ std::vector<std::uint32_t> sort_names(const std::vector<T>& things, std::vector<
   return number;
 }
 
-// A cas has a pair of its own form, as in a counterexample. The values of a store are words
-// already.
+// A cas has a pair of its own form, as in a counterexample. The values of stores and of
+// transactions are words already.
 enum class Form : std::uint8_t { plain, cas, words };
 using Shown = std::pair<Value, Form>;
 
@@ -119,6 +119,10 @@ class Reader {
     const Shown shown{value, f == f::kCas && value.is_pair() ? Form::cas : Form::plain};
     return values_.number(shown, [&] { return show(shown); });
   }
+  bool has_words(const Op& op) const {
+    static const Symbol kTxn = Symbol::of("txn");
+    return text_.is_of_store() || op.f == kTxn;
+  }
   std::uint32_t words(const std::string& text) {
     const Shown shown{text, Form::words};
     return text.empty() ? 0 : values_.number(shown, [&] { return show(shown); });
@@ -138,7 +142,7 @@ class Reader {
     row.process = processes_.number(op.process, [&] { return std::to_string(op.process); });
     row.function = functions_.number(op.f.id(), [&] { return printable(op.f.name()); });
     row.key = key(op.key);
-    row.argument = text_.is_of_store() ? words(text_.argument(op)) : value(op.value, op.f);
+    row.argument = has_words(op) ? words(text_.argument(op)) : value(op.value, op.f);
     open_[op.process] = static_cast<std::uint32_t>(table_.rows.size());
     table_.rows.push_back(row);
   }
@@ -151,8 +155,10 @@ class Reader {
     row.outcome = op.type;
     row.error = error(op.error);
     if (op.type == OpType::ok) {
-      row.result = text_.is_of_store() ? words(text_.result(history[row.position], op))
-                                       : value(op.value, op.f);
+      row.result =
+          has_words(op) ? words(text_.result(history[row.position], op)) : value(op.value, op.f);
+      // The result of a transaction has all of its call in it.
+      if (has_words(op) && !text_.is_of_store()) row.argument = row.result;
     }
     open_.erase(open);
   }

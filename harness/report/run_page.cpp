@@ -174,6 +174,11 @@ void add_cause(Json& json, const RunPage& page) {
     json["findings"].push_back(
         {{"check", finding.check}, {"kind", finding.kind}, {"reason", finding.reason}});
   }
+  json["whole_operations"] = Json::array();
+  for (const CounterexampleView::Operation& each : page.whole_operations) {
+    json["whole_operations"].push_back(
+        {{"time", each.begin}, {"process", each.process}, {"text", each.label}});
+  }
   json["failed_at"] = time_or_null(page.failed_at.value_or(kNever));
   json["known_bugs"] = page.known_bugs;
   json["explanation"] = page.explanation ? to_json(*page.explanation) : Json();

@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "harness/core/counterexample_view.hpp"
 #include "harness/core/verdict.hpp"
 #include "harness/report/explanation.hpp"
 #include "harness/report/operation_table.hpp"
@@ -106,6 +107,8 @@ struct RunPage {
   std::string linearization;        // SVG, or empty: everything around it
   std::string counterexample_note;  // why there is none, if that needs to be said
   std::vector<Finding> findings;    // the first of each check, unless the counterexample shows it
+  // The operations of the counterexample in words, if its bars only name them.
+  std::vector<CounterexampleView::Operation> whole_operations;
   std::optional<Explanation> explanation;
   Hint unexplained;
   Json known_bugs;  // as in results.json, or null

@@ -26,6 +26,7 @@
 #include "harness/session/version.hpp"
 #include "harness/store/evidence_file.hpp"
 #include "harness/verdict/failures.hpp"
+#include "harness/verdict/kinds.hpp"
 
 namespace faultline {
 namespace {
@@ -106,7 +107,10 @@ namespace {
 void print_next_steps(const Report& report, const TestPlan& plan, const RunDirectory& run) {
   if (!plan.is_in_virtual_time()) return;
   const std::string place = shell_word(run.path().string());
-  const Time at = report.findings.empty() ? 0 : report.findings.front().time.value_or(0);
+  // A node that does not come back is found long after the crash that a debugger should see.
+  const auto crash = std::ranges::find(report.findings, run_kind::kNodeCrashed, &Finding::kind);
+  const auto shown = crash != report.findings.end() ? crash : report.findings.begin();
+  const Time at = report.findings.empty() ? 0 : shown->time.value_or(0);
   if (at > 0 && traits_of(plan.environment).emulates_kernel) {
     const double seconds = to_seconds(at - at % kMicrosecond);
     fmt::print("  debug    {}\n",

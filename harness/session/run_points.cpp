@@ -1,6 +1,4 @@
 #include "harness/session/run_points.hpp"
-#include "checkers/kinds.hpp"
-#include "checkers/linearizability/faults_until.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -11,25 +9,27 @@
 #include <optional>
 #include <utility>
 
+#include "checkers/kinds.hpp"
+#include "checkers/linearizability/faults_until.hpp"
 #include "harness/core/nemesis_op.hpp"
+#include "harness/core/node_marks.hpp"
 #include "harness/core/point.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/report/results.hpp"
 
 namespace faultline {
-namespace {
 
-// Returns the time at which the violation became visible, or kNever if the finding does not say.
-Time time_of_finding(const Finding& finding, const History& history) {
-  if (finding.time) return *finding.time;
-  if (finding.events.empty() || finding.events.back() >= history.size()) return kNever;
+Time onset_of(const Finding& finding, const History& history) {
+  const Time seen = finding.time.value_or(kNever);
+  if (finding.events.empty() || finding.events.back() >= history.size()) return seen;
+  const Op& first = history[std::ranges::min(finding.events)];
+  if (DeathMark::of(first)) return std::min(seen, first.time);
+  if (finding.time) return seen;
   const Op& last = history[finding.events.back()];
   if (last.type != OpType::invoke) return last.time;
   const Op* const done = completion_of(history, finding.events.back());
   return done == nullptr ? kNever : done->time;
 }
-
-}  // namespace
 
 PointCoverage stored_points(const RunDirectory& run) {
   const Result<Json> json = run.read_json(kPointsFile);
@@ -44,7 +44,7 @@ std::vector<std::string> last_strikes(const History& history, const Report& repo
   constexpr std::size_t kMaxStrikes = 5;
   std::vector<std::string> lines;
   if (report.verdict != Verdict::invalid || report.findings.empty()) return lines;
-  const Time end = time_of_finding(report.findings.front(), history);
+  const Time end = onset_of(report.findings.front(), history);
   // This has the line of each node's latest strike, until a fault of another kind comes.
   std::map<std::string, std::size_t> latest;
   // A call that failed may do its harm much later, so the last one of each kind is always named.
@@ -74,14 +74,15 @@ std::vector<std::string> last_strikes(const History& history, const Report& repo
 std::vector<std::string> last_faults(const History& history, const Report& report) {
   constexpr std::size_t kMaxFaults = 8;
   std::vector<std::string> lines;
-  if (report.verdict != Verdict::invalid || report.findings.empty() || history.empty())
+  if (report.verdict != Verdict::invalid || report.findings.empty() || history.empty()) {
     return lines;
+  }
   const Finding& finding = report.findings.front();
   const bool is_drawn = std::ranges::any_of(finding.events, [&](std::size_t event) {
     return event < history.size() && !history[event].is_nemesis();
   });
   if (is_drawn && std::ranges::count(kinds::kOfCheckers, finding.kind) > 0) return lines;
-  const Time end = time_of_finding(finding, history);
+  const Time end = onset_of(finding, history);
   for (const CounterexampleView::Fault& fault : faults_until(history, history.size() - 1)) {
     const bool is_at_point = !fault.node.empty() || history[fault.position].f == kRecover;
     if (fault.at > end || fault.is_mark || is_at_point) continue;

@@ -16,6 +16,10 @@ namespace faultline {
 // Returns what points.json and arrivals.json say. It is empty if the former is missing or damaged.
 PointCoverage stored_points(const RunDirectory& run);
 
+// Returns the time after which no fault can have caused the finding: when it became visible, or
+// when the node that it is about first died in that way. Returns kNever if that is not known.
+Time onset_of(const Finding& finding, const History& history);
+
 // Returns the last few strikes before the first violation of an invalid run, the earliest first:
 // "12.301 s  n2 was killed before it renamed `snapshot.new`".
 std::vector<std::string> last_strikes(const History& history, const Report& report);

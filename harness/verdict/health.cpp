@@ -27,7 +27,16 @@ struct DownNode {
   std::size_t event = 0;
   std::optional<NodeDeath> death;  // its last one, if its program keeps ending
   std::vector<std::string> lines;  // that it printed last
+  // An earlier death since which it has always ended in this way. The cause came before that.
+  std::optional<NodeDeath> first_death = {};
 };
+
+std::optional<NodeDeath> first_like(const NodeDeath& last, const std::vector<NodeDeath>& earlier) {
+  const auto other = std::find_if(earlier.rbegin(), earlier.rend(), [&](const NodeDeath& death) {
+    return death.identity() != last.identity() || death.variant() != last.variant();
+  });
+  return other == earlier.rbegin() ? std::nullopt : std::optional(*other.base());
+}
 
 // Returns the nodes whose programs keep ending first, since the others may only be waiting for
 // them.
@@ -40,6 +49,8 @@ std::vector<DownNode> down_nodes(const CheckedRun& run) {
     DownNode node{std::move(*mark), i, std::nullopt, std::move(record.log.last_lines)};
     if (node.mark.why.empty() && !record.deaths.empty()) {
       node.death = std::move(record.deaths.back());
+      record.deaths.pop_back();
+      node.first_death = first_like(*node.death, record.deaths);
       node.lines = node.death->logged.report;
     }
     nodes.push_back(std::move(node));
@@ -99,7 +110,8 @@ class HealthCheck {
       doubts_.push_back({doubt->kind, what + doubt->reason});
     } else {
       std::vector<std::size_t> events{node.event};
-      if (node.death) events.insert(events.begin(), node.death->event);
+      if (node.death) events.push_back(node.death->event);
+      if (node.first_death) events.push_back(node.first_death->event);
       std::ranges::sort(events);
       findings_.push_back({run_kind::kNodeDown,
                            std::move(what),
@@ -147,6 +159,9 @@ class HealthCheck {
                          printable(name), run_.log_of(name));
     for (const std::string& line : node.lines) text_ += "  " + shown_line(line) + "\n";
     if (node.lines.empty()) text_ += "  (it printed nothing since its last start)\n";
+    if (node.first_death) {
+      text_ += fmt::format("\nIt first ended in this way at {}.\n", node.first_death->when());
+    }
     if (!node.mark.lost_files.empty()) {
       text_ += "\nThese files lost writes that were not synced when its power failed:\n\n";
       for (const std::string& file : node.mark.lost_files) text_ += "  " + printable(file) + "\n";

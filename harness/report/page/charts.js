@@ -1,5 +1,5 @@
-// Charts over time. All share the axis of the history, shade its faults, and show one time under
-// the pointer together. A chart is drawn anew for each width: text keeps its size.
+// Charts over time. They have the axis of the history, shade its faults, and show one time under
+// the pointer together. A chart is drawn again for each width: text keeps its size.
 
 const kMargin = {left: 64, right: 20, top: 20, bottom: 22};
 
@@ -12,9 +12,9 @@ function scaleOf(domain, range, position, ticks, format) {
     tickFormat: () => format});
 }
 
-function timeScale(run, width) {
-  const {step, at} = niceTicks(run.begin, run.end, width / 110);
-  return scaleOf([run.begin, run.end], [kMargin.left, width - kMargin.right], (t) => t, () => at,
+function timeScale({begin, end}, width) {
+  const {step, at} = niceTicks(begin, end, width / 110);
+  return scaleOf([begin, end], [kMargin.left, width - kMargin.right], (t) => t, () => at,
     (t) => moment(t, step));
 }
 
@@ -69,20 +69,21 @@ class Charts {
   }
 
   // host: where; title; height; draw(chart) adds marks; read(t) says in words what is at a time.
-  add(host, {title, label, height = 150, draw, read}) {
+  // `span` has the begin and the end of the axis, if that is only a part of the run.
+  add(host, {title, label, height = 150, draw, read, span = this.run}) {
     const note = element('span', {class: 'reading', 'aria-live': 'off'});
     const svg = document.createElementNS('http://www.w3.org/2000/svg', 'svg');
     const figure = element('figure', {class: 'chart'},
       element('figcaption', {}, element('span', {class: 'name'}, title), note), svg);
     host.append(figure);
-    const chart = {host, svg, note, label, height, draw, read, width: 0};
+    const chart = {host, svg, note, label, height, draw, read, span, width: 0};
     svg.setAttribute('tabindex', '0');
     svg.setAttribute('role', 'img');
     svg.setAttribute('aria-label', label);
     svg.addEventListener('pointermove', (event) => this.point(chart, event));
     svg.addEventListener('pointerleave', () => this.show(null));
     svg.addEventListener('blur', () => this.show(null));
-    svg.addEventListener('keydown', (event) => this.key(event));
+    svg.addEventListener('keydown', (event) => this.key(chart, event));
     svg.addEventListener('click', (event) => {
       const t = this.timeAt(chart, event);
       if (this.onpick && t !== null) this.onpick(t);
@@ -105,7 +106,7 @@ class Charts {
 
   renderOne(chart) {
     const {svg, width, height} = chart;
-    chart.x = timeScale(this.run, width);
+    chart.x = timeScale(chart.span, width);
     const root = d3.select(svg).attr('width', width).attr('height', height)
       .attr('viewBox', '0 0 ' + width + ' ' + height);
     root.selectAll('*').remove();
@@ -126,16 +127,17 @@ class Charts {
 
   // Returns where a time is. Nodes may fail before the first operation, where the axis begins.
   within(chart, t) {
-    return chart.x(Math.min(this.run.end, Math.max(this.run.begin, t)));
+    return chart.x(Math.min(chart.span.end, Math.max(chart.span.begin, t)));
   }
 
   // Bands narrower than a pixel that follow one another are one.
   shade(chart) {
-    const {root, x, height} = chart;
+    const {root, height, span} = chart;
     const bands = [];
     for (const fault of this.run.faults) {
-      const x0 = x(fault.from);
-      const x1 = Math.max(x0 + 1, x(fault.to ?? this.run.end));
+      if (fault.from > span.end || (fault.to ?? span.end) < span.begin) continue;
+      const x0 = this.within(chart, fault.from);
+      const x1 = Math.max(x0 + 1, this.within(chart, fault.to ?? span.end));
       const last = bands[bands.length - 1];
       if (last && x0 <= last.x1 + 0.5) last.x1 = Math.max(last.x1, x1);
       else bands.push({x0, x1});
@@ -173,15 +175,15 @@ class Charts {
     const from = kMargin.left;
     const share = (event.clientX - box.left - from) / (chart.width - from - kMargin.right);
     if (share < 0 || share > 1) return null;
-    return this.run.begin + share * (this.run.end - this.run.begin);
+    return chart.span.begin + share * (chart.span.end - chart.span.begin);
   }
 
   point(chart, event) {
     this.show(this.timeAt(chart, event));
   }
 
-  key(event) {
-    const {begin, end} = this.run;
+  key(chart, event) {
+    const {begin, end} = chart.span;
     const now = this.now ?? (begin + end) / 2;
     const to = {ArrowLeft: now - (end - begin) / 100, ArrowRight: now + (end - begin) / 100,
       Home: begin, End: end}[event.key];
@@ -195,12 +197,13 @@ class Charts {
     this.now = t;
     for (const chart of this.all) {
       if (!chart.cross) continue;
-      chart.cross.attr('visibility', t === null ? 'hidden' : 'visible');
+      const {begin, end} = chart.span;
+      const isInside = t !== null && begin <= t && t <= end;
+      chart.cross.attr('visibility', isInside ? 'visible' : 'hidden');
       chart.note.textContent = '';
-      if (t === null) continue;
+      if (!isInside) continue;
       chart.cross.attr('x1', chart.x(t)).attr('x2', chart.x(t));
-      chart.note.textContent = moment(t, (this.run.end - this.run.begin) / 1e3) + '  ' +
-        chart.read(t);
+      chart.note.textContent = moment(t, (end - begin) / 1e3) + '  ' + chart.read(t);
     }
   }
 }

@@ -35,6 +35,8 @@ function figureOf(id) {
 // Each check that found something says so at the top, unless its finding is drawn there.
 function showFindings(run) {
   byId('counterexample').hidden = run.verdict !== 'invalid';
+  byId('whole-operations').append(...run.whole_operations.map(({time, process, text}) =>
+    storyLine({time, kind: 'operation', actor: 'process ' + process, text})));
   const list = byId('findings');
   if (run.counterexample_note) list.append(element('p', {}, fromRun(run.counterexample_note)));
   for (const {check, kind, reason} of run.findings) {

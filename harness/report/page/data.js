@@ -3,7 +3,7 @@
 const kOutcomes = ['ok', 'fail', 'info'];
 const kListsOfRun = ['facts', 'about', 'commands', 'processes', 'functions', 'keys', 'values',
   'errors', 'faults', 'marks', 'recoveries', 'leaders', 'clocks', 'ops_by_outcome', 'checks',
-  'logs', 'points', 'findings', 'known_bugs'];
+  'logs', 'points', 'findings', 'known_bugs', 'whole_operations'];
 
 // Whatever an older or a cut-short run does not say is empty.
 function readRun(text) {

@@ -26,6 +26,14 @@ function drawFutures(charts, chart, curves, rise) {
   }
 }
 
+// The axis has only the time in which futures were tried, and the finding.
+function spanOf(curves, failedAt) {
+  const times = curves.flatMap(({samples}) => samples.map(({time}) => time));
+  const [first, last] = [Math.min(...times), Math.max(...times, failedAt ?? 0)];
+  const margin = Math.max(1e6, (last - first) / 20);
+  return {begin: Math.max(0, first - margin), end: last + margin};
+}
+
 function showFutures(explanation, charts) {
   const curves = [['ok', 'without further faults', explanation.curve],
     ['info', 'with all messages lost for a while', explanation.blackout_curve ?? []]]
@@ -39,7 +47,7 @@ function showFutures(explanation, charts) {
     return `${failed} of ${tried} from ${moment(time, 1e6)}`;
   };
   charts.add(byId('futures'), {
-    title: 'futures that fail', height: 140,
+    title: 'futures that fail', height: 140, span: spanOf(curves, charts.run.failed_at),
     label: 'The share of other futures that fail, by the time at which they leave the run',
     draw: (chart) => drawFutures(charts, chart, curves, explanation.rise),
     read: (t) => curves.map((curve) => reading(curve, t)).join('; '),

@@ -19,15 +19,18 @@ namespace {
 constexpr std::size_t kMaxRowText = 600;    // in bytes
 constexpr std::size_t kBriefRowText = 160;  // for an operation that is not marked
 
-// The end of a long text stays, since it has the outcome of an operation.
+// The end of a long text stays, since it has the outcome of an operation. The cuts are between
+// words if a blank is near.
 std::string without_middle(std::string text, std::size_t room) {
+  constexpr std::size_t kMaxWord = 16;
   if (text.size() <= room) return text;
-  const auto next_character = [&](std::size_t at) {
+  const auto cut_after = [&](std::size_t at) {
+    if (const std::size_t blank = text.find(' ', at); blank < at + kMaxWord) return blank;
     while (at < text.size() && utf8_length(std::string_view(text).substr(at)) == 0) ++at;
     return at;
   };
-  return text.substr(0, next_character(room * 2 / 3)) + " … " +
-         text.substr(next_character(text.size() - room / 4));
+  const std::string end = text.substr(cut_after(text.size() - room / 4));
+  return text.substr(0, cut_after(room * 3 / 5)) + (end.starts_with(' ') ? " …" : " … ") + end;
 }
 
 // Makes the rows. It refers to its arguments, which must outlive it.

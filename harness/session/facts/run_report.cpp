@@ -156,11 +156,10 @@ void add_failing_op(const Json& results, const History& history, RunPage& page) 
 }
 
 // A violation such as a crash has no failing operation, beside which the last fault would stand.
-void add_last_strike(const Json& results, RunPage& page) {
+void add_last_strike(const Json& results, const History& history, RunPage& page) {
   if (page.failure || page.verdict != Verdict::invalid) return;
-  const Json::json_pointer path("/findings/0/time");
-  const bool has_time = results.contains(path) && results[path].is_number_integer();
-  const Time end = has_time ? results[path].get<Time>() : kNever;
+  const std::vector<StoredFinding> findings = findings_in(results, history);
+  const Time end = findings.empty() ? kNever : onset_of(findings.front().finding, history);
   const auto last = std::find_if(page.faults.rbegin(), page.faults.rend(), [end](const auto& each) {
     return !each.node.empty() && each.from <= end;
   });
@@ -178,6 +177,9 @@ std::string add_drawing(const CounterexampleView& view, RunPage& page) {
   }
   add_failure(view.failing.invoked, view.sentence, page);
   std::vector<std::string> more;
+  for (const CounterexampleView::Operation& each : page.whole_operations) {
+    more.push_back(fmt::format("process {}: {}", each.process, each.label));
+  }
   if (!page.caution.empty()) more.push_back(page.caution);
   if (!page.commands.empty() && !page.commands.front().second.empty()) {
     more.push_back("To see it again: " + page.commands.front().second);
@@ -214,7 +216,9 @@ std::string add_violation(const History& history, const Evidence* evidence, cons
   }
   const auto view = view_witnesses(history, results.value("reason", std::string()), events,
                                    failing_op_in(results, history), kRoomOfLabels);
-  return view ? add_drawing(*view, page) : "";
+  if (!view) return "";
+  page.whole_operations = whole_operations(history, *view);
+  return add_drawing(*view, page);
 }
 
 std::vector<std::size_t> events_shown_by(const Report& report) {
@@ -283,7 +287,7 @@ void write_report(const JudgedRun& judged) {
                                             shown_events(judged.results, judged.history), page);
   add_failing_op(judged.results, judged.history, page);
   add_last_fault(page);
-  add_last_strike(judged.results, page);
+  add_last_strike(judged.results, judged.history, page);
   add_findings(judged.results, judged.history, page);
   add_cause(judged, page);
   if (!drawing.empty()) {
