@@ -2,7 +2,7 @@
 """Does each system keep what it promises, whatever its clients do?
 
 Runs every target with every workload that its clients can carry out, with default faults, and
-prints the table of docs/targets.md. Exit codes: 0 all promises were kept, 1 one was not, 2
+prints a table of the verdicts. Exit codes: 0 all promises were kept, 1 one was not, 2
 something could not be run.
 """
 

@@ -26,13 +26,14 @@ PROGRAM = Path(sys.argv.pop()).resolve()
 CODES = {"VALID": 0, "INVALID": 1}  # of the verdict that the page shows
 CHANCE = re.compile(r"\d|(?:a )?\b(?:read|write|cas)\b")
 ATTEMPTS = 3  # to find a bug: real processes do not always fall into it
+MAX_WORDS = 37_000  # in docs/, as `wc -w` counts them: to add a page, shorten another
 
 SIMULATED = {"raft", "paxos", "dynamo"}
 # ./faultline does these, not the program.
 OF_THE_SCRIPT = {"package", "selftest", "bench", "mutate", "unpack"}
 FOREIGN = {"--auto-compaction-retention", "--cap-add", "--component", "--correct", "--dependency",
            "--device", "--with", "--most-runs", "--no-install", "--nodaemon", "--plain", "--prefix",
-           "--privileged", "--repetitions", "--rm", "--security-opt",
+           "--privileged", "--repetitions", "--rm", "--runs", "--security-opt",
            "--strict-reconfig-check"}  # options of other programs
 FENCE = re.compile(r"^```(\w*)\n(.*?)^```", re.DOTALL | re.MULTILINE)
 
@@ -116,6 +117,10 @@ class Links(unittest.TestCase):
     def test_readme_lists_every_page(self):
         text = (ROOT / "README.md").read_text()
         self.assertEqual([p.name for p in DOCS.glob("*.md") if f"(docs/{p.name})" not in text], [])
+
+    def test_the_manual_stays_short(self):
+        words = {file.name: len(file.read_text().split()) for file in DOCS.iterdir()}
+        self.assertLessEqual(sum(words.values()), MAX_WORDS, words)
 
     def test_pages_named_in_sources_exist(self):
         for file in files_of_the_house(".cpp", ".hpp", ".in", ".json", ".py", ".txt", ".yaml"):
