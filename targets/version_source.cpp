@@ -15,6 +15,7 @@
 #include <system_error>
 #include <utility>
 
+#include "harness/core/tools/shell_wrapper.hpp"
 #include "harness/core/tools/stable_hash.hpp"
 #include "harness/core/tools/trimmed.hpp"
 #include "harness/core/tools/utf8.hpp"
@@ -274,11 +275,9 @@ std::vector<std::string> with_version(const std::string& folder, std::vector<std
   // A shell extends the PATH, since on another machine it is that machine's.
   std::string script = R"(export FAULTLINE_VERSION_FOLDER="$0" PATH=")";
   for (const char* const place : kProgramFolders) script += fmt::format("$0{}:", place);
-  script += R"($PATH"; )";
-  if (has_installed_programs(folder)) script += fmt::format(R"(. "$0/{}"; )", kProgramVariables);
-  script += R"(exec "$@")";
-  command.insert(command.begin(), {"sh", "-c", script, folder});
-  return command;
+  script += R"($PATH")";
+  if (has_installed_programs(folder)) script += fmt::format(R"(; . "$0/{}")", kProgramVariables);
+  return wrap_in_shell(script, folder, std::move(command));
 }
 
 }  // namespace faultline

@@ -31,6 +31,7 @@ faultline_library(faultline_core SOURCES
   rng.cpp
   tools/run_command.cpp
   tools/run_loop.cpp
+  tools/shell_wrapper.cpp
   tools/store_words.cpp
   symbol.cpp
   tools/time_text.cpp

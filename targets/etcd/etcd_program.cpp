@@ -7,6 +7,7 @@
 
 #include "harness/core/tools/assertion_files.hpp"
 #include "harness/core/tools/own_command.hpp"
+#include "harness/core/tools/shell_wrapper.hpp"
 #include "harness/environments/local/find_program.hpp"
 #include "harness/environments/local/run_program.hpp"
 #include "harness/environments/local/start_process.hpp"
@@ -45,11 +46,9 @@ std::vector<std::string> without_settings() {
 
 // Returns the words to put before a command, so that the data of earlier members are deleted first:
 // they take 64 MB each.
-std::vector<std::string> without_earlier_data(const std::string& directory,
-                                              const std::string& data) {
-  constexpr const char* kScript =
-      R"(for old in "$1"/etcd*; do [ "$old" = "$2" ] || rm -rf "$old"; done; shift 2; exec "$@")";
-  return {"sh", "-c", kScript, "sh", directory, data};
+std::vector<std::string> without_earlier_data(const std::string& data) {
+  return wrap_in_shell(R"(for old in "${0%/*}"/etcd*; do [ "$old" = "$0" ] || rm -rf "$old"; done)",
+                       data, {});
 }
 
 }  // namespace
@@ -96,7 +95,7 @@ std::vector<std::string> command_line(const LaunchingPower& launching, NodeId no
   const std::string clients = url_of(launching, node, options.client.port);
   const std::string peers = url_of(launching, node, options.peer_port);
   std::vector<std::string> argv;
-  if (start.joins) argv = without_earlier_data(directory, data);
+  if (start.joins) argv = without_earlier_data(data);
   for (std::string& word : without_settings()) argv.push_back(std::move(word));
   const std::string path =
       options.versions.empty() ? program() : options.versions[start.version].program;

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "harness/core/tools/all_of.hpp"
+#include "harness/core/tools/shell_wrapper.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "targets/early_death.hpp"
 #include "targets/maelstrom/caller.hpp"
@@ -81,11 +82,10 @@ Task<std::string> initialize(std::shared_ptr<Cluster> cluster, NodeId node, Dura
 
 // A shell starts a script: it runs one without #!, as Java does, and says if the interpreter is
 // missing.
-std::vector<std::string> command_of_node(std::vector<std::string> program) {
+std::vector<std::string> command_of_node(const std::vector<std::string>& program) {
   std::string magic(4, '\0');
   std::ifstream(program.front()).read(magic.data(), std::ssize(magic));
-  if (magic != "\177ELF") program.insert(program.begin(), {"sh", "-c", R"(exec "$0" "$@")"});
-  return program;
+  return magic == "\177ELF" ? program : wrap_in_shell("", "sh", program);
 }
 
 class MaelstromClient final : public Client {

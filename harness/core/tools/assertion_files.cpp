@@ -3,7 +3,8 @@
 #include <fmt/format.h>
 
 #include <cstdlib>
-#include <iterator>
+
+#include "harness/core/tools/shell_wrapper.hpp"
 
 namespace faultline {
 namespace {
@@ -12,7 +13,7 @@ namespace {
 // there is no such variable, files are kept anyway.
 constexpr const char* kStart =
     R"(export ANTITHESIS_OUTPUT_DIR="${FAULTLINE_SCRATCH:-$PWD}${FAULTLINE_SCRATCH:+/${PWD##*/}}"; )"
-    R"(export ANTITHESIS_SDK_LOCAL_OUTPUT="$ANTITHESIS_OUTPUT_DIR/.assertions.$$"; exec "$@")";
+    R"(export ANTITHESIS_SDK_LOCAL_OUTPUT="$ANTITHESIS_OUTPUT_DIR/.assertions.$$")";
 constexpr const char* kPrint =
     R"(for file in .assertions.* sdk.jsonl; do )"
     R"([ ! -f "$file" ] || { cat "$file" && printf '\036'; } || exit; done)";
@@ -20,10 +21,7 @@ constexpr const char* kPrint =
 }  // namespace
 
 std::vector<std::string> with_assertion_file(std::vector<std::string> command) {
-  std::vector<std::string> words{"sh", "-c", kStart, "sh"};
-  words.insert(words.end(), std::make_move_iterator(command.begin()),
-               std::make_move_iterator(command.end()));
-  return words;
+  return wrap_in_shell(kStart, "sh", std::move(command));
 }
 
 std::pair<std::string, std::string> assertion_file_of_client(const std::string& directory,

@@ -1,7 +1,6 @@
 #include "harness/environments/local/local_environment.hpp"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <cerrno>
 #include <cstring>
@@ -13,6 +12,7 @@
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/log_note.hpp"
 #include "harness/core/tools/run_loop.hpp"
+#include "harness/core/tools/shell_wrapper.hpp"
 #include "harness/environments/local/addresses.hpp"
 
 namespace faultline::local {
@@ -172,7 +172,7 @@ void LocalEnvironment::protect_machine() {
 
 Result<void> LocalEnvironment::launch(NodeId node, std::vector<std::string> argv) {
   if (!std::exchange(has_launched_, true)) protect_machine();
-  note(node, LogNote::starting(fmt::format(" {}", fmt::join(argv, " "))));
+  note(node, LogNote::starting(" " + unwrapped_text(argv)));
   at(node).death.clear();  // so that the same end is noted again
   const auto started = start_with_streams(node, [&](NodeStreams streams) -> Result<bool> {
     const auto done = guardian_->start(node, argv, logs_->fd(node), streams);

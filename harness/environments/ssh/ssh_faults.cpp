@@ -1,6 +1,5 @@
 // SshEnvironment: the programs on the machines, and what machines do by themselves.
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <boost/asio/co_spawn.hpp>
@@ -14,6 +13,7 @@
 #include "harness/core/tools/exit_status.hpp"
 #include "harness/core/tools/log_note.hpp"
 #include "harness/core/tools/run_command.hpp"
+#include "harness/core/tools/shell_wrapper.hpp"
 #include "harness/environments/ssh/remote_program.hpp"
 #include "harness/environments/ssh/remote_words.hpp"
 #include "harness/environments/ssh/ssh_environment.hpp"
@@ -137,7 +137,7 @@ std::string SshEnvironment::told_there(std::string word) const {
 Result<void> SshEnvironment::launch(NodeId node, std::vector<std::string> argv) {
   Node& launched = at(node);
   for (std::string& word : argv) word = told_there(std::move(word));
-  note(node, LogNote::starting(fmt::format(" {}", fmt::join(argv, " "))));
+  note(node, LogNote::starting(" " + unwrapped_text(argv)));
   launched.argv = std::move(argv);
   launched.is_wanted_up = true;
   launched.is_paused = false;

@@ -2,7 +2,6 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 #include <sys/ioctl.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -18,6 +17,7 @@
 #include "harness/core/nemesis_op.hpp"
 #include "harness/core/tools/log_note.hpp"
 #include "harness/core/tools/run_loop.hpp"
+#include "harness/core/tools/shell_wrapper.hpp"
 #include "harness/environments/local/addresses.hpp"
 #include "harness/environments/local/guardian.hpp"
 #include "harness/environments/local/limited_log.hpp"
@@ -308,7 +308,7 @@ bool VirtualEnvironment::kill_processes(NodeId node) {
 }
 
 Result<void> VirtualEnvironment::launch(NodeId node, std::vector<std::string> argv) {
-  note(node, LogNote::starting(fmt::format(" {}", fmt::join(argv, " "))));
+  note(node, LogNote::starting(" " + unwrapped_text(argv)));
   const auto launched = start_program(node, argv);
   if (!launched) {
     return Error{

@@ -1,0 +1,33 @@
+#include "harness/core/tools/shell_wrapper.hpp"
+
+#include <cstddef>
+
+namespace faultline {
+namespace {
+
+// The comment distinguishes our wrappers from those that a target has itself.
+constexpr const char* kEndOfWrapper = R"(exec "$@" # faultline)";
+constexpr std::size_t kWordsOfWrapper = 4;
+
+}  // namespace
+
+std::vector<std::string> wrap_in_shell(const std::string& script, const std::string& argument,
+                                       std::vector<std::string> command) {
+  const std::string whole = script + (script.empty() ? "" : "; ") + kEndOfWrapper;
+  command.insert(command.begin(), {"sh", "-c", whole, argument});
+  return command;
+}
+
+std::string unwrapped_text(const std::vector<std::string>& command) {
+  std::string text;
+  for (std::size_t i = 0; i < command.size();) {
+    if (i + kWordsOfWrapper <= command.size() && command[i + 2].ends_with(kEndOfWrapper)) {
+      i += kWordsOfWrapper;
+    } else {
+      text += (text.empty() ? "" : " ") + command[i++];
+    }
+  }
+  return text;
+}
+
+}  // namespace faultline
