@@ -12,12 +12,13 @@ from scratch_target import ScratchTarget, main
 JAVA = """
 public class Spin {
   static volatile boolean done;
+  static long rounds;
   public static void main(String[] words) {
     new Thread(() -> {
       java.util.concurrent.locks.LockSupport.parkNanos(100_000_000);
       done = true;
     }).start();
-    while (!done) Thread.onSpinWait();
+    while (!done) ++rounds;
     System.out.println("up");
     for (;;) java.util.concurrent.locks.LockSupport.park();
   }
@@ -66,7 +67,7 @@ class Spinning(ScratchTarget):
         microseconds = int(re.findall(r"after (\d+)", self.traces()[1])[-1])
         self.assertIn(microseconds, range(1, 1000))
 
-    def test_a_loop_in_java_repeats(self) -> None:
+    def test_a_counting_loop_in_java_repeats(self) -> None:
         if not shutil.which("javac"):
             self.skipTest("there is no javac")
         self.write("kv/Spin.java", JAVA)
@@ -104,6 +105,26 @@ class Spinning(ScratchTarget):
         self.assertTrue((self.latest / "report.html").exists())
         if line.startswith("note:"):
             self.assertRegex(said, "UNKNOWN: the run (was interrupted|made no progress)")
+
+    def test_a_program_that_reads_new_data_gets_no_note(self) -> None:
+        self.describe(start=["sha256sum", "{target}/large"])
+        with open(self.here / "kv/large", "wb") as sparse:
+            sparse.truncate(1 << 40)
+        run = self.start("test --target ./kv --env virtual")
+        with self.assertRaises(subprocess.TimeoutExpired):
+            run.wait(7)
+        run.send_signal(signal.SIGINT)
+        self.assertNotIn("hardly passed", run.communicate()[0])
+
+    def test_a_log_begins_with_the_command_of_the_target(self) -> None:
+        start = ["sh", "-c", 'echo up; exec "$@"', "sh", "sleep", "999"]
+        self.describe(start=start)
+        for environment in ("local", "virtual"):
+            with self.subTest(environment):
+                self.run_program(f"test --target ./kv --env {environment} --nemesis none "
+                                 "--time-limit 0.5")
+                self.assertIn(f"s: starting {' '.join(start)}\n",
+                              (self.latest / "n1.log").read_text())
 
     def test_a_cluster_that_never_gets_ready_leaves_a_report_after_an_interruption(self) -> None:
         self.describe(start=["sh", "-c", "echo begun; while :; do /bin/true; done"],

@@ -159,7 +159,7 @@ void Supervisor::run(Thread& thread) {
     if (points) points->note_running(*thread.process);
     if (thread.in_call && !finish_call(thread)) return;
     if (std::exchange(thread.yields, false)) return spinning.give_way(thread);
-    if (!is_timeless && thread.is_compiler != true && processes.scheduler.has_compiler()) {
+    if (!is_timeless && !thread.is_compiler && processes.scheduler.has_compiler()) {
       return processes.scheduler.add(thread);
     }
     spinning.prepare(thread);

@@ -113,7 +113,7 @@ class Supervisor {
   // transfers.cpp
   void carry_out_requests(Thread& thread);
   void note_transfer(const Thread& thread, const Reply& reply);
-  void note_transfer(Process& process, const File* file, bool is_write, long bytes);
+  static void note_transfer(Process& process, const File& file, bool is_write, long bytes);
   // interruption.cpp
   std::uint64_t draw_steps(Thread& thread);  // instructions until it is interrupted; 0: it is not
   bool go_steps(Thread& thread, std::uint64_t count);

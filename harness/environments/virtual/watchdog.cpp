@@ -1,12 +1,14 @@
 #include "harness/environments/virtual/watchdog.hpp"
 
 #include <fmt/format.h>
+#include <sys/stat.h>
 #include <sys/time.h>
 
 #include <algorithm>
 #include <chrono>
 #include <csignal>
 #include <filesystem>
+#include <fstream>
 #include <utility>
 
 #include "harness/environments/virtual/supervisor.hpp"
@@ -70,11 +72,13 @@ void Watchdog::sample(const Process& running) {
   running.program->load.real_time += taken;
   stuck_for_ += taken;
   second_ += taken;
+  is_read_wanted_ = true;
   if (second_ < kSecond) return;
 
   slow_for_ += std::exchange(second_, 0);
   const Time time = supervisor_.world.now();
-  if (time - std::exchange(second_begun_, time) >= kMinProgress) {
+  const bool has_time_passed = time - std::exchange(second_begun_, time) >= kMinProgress;
+  if (std::exchange(has_read_further_, false) || has_time_passed) {
     slow_ = open_window();
     slow_for_ = stuck_for_ = 0;
   } else if (stuck_for_ >= kMaxStuck && reason_.empty()) {
@@ -90,10 +94,34 @@ void Watchdog::sample(const Process& running) {
 void Watchdog::note_idle() {
   next_check_ = supervisor_.world.now() + kCheckInterval;
   busy_.reset();
-  note_file_read();
+  note_progress();
 }
 
-void Watchdog::note_file_read() {
+void Watchdog::note_file_read(const Thread& thread, int descriptor) {
+  note_progress();
+  if (std::exchange(is_read_wanted_, false) && reads_further(thread, descriptor)) {
+    has_read_further_ = true;
+  }
+}
+
+// A program that starts, or packs files, keeps reading data that it has not read before. A loop
+// that polls a file, or starts the same command again and again, does not.
+bool Watchdog::reads_further(const Thread& thread, int descriptor) {
+  const pid_t tid = thread.tracee.tid();
+  struct stat file {};
+  if (::stat(fmt::format("/proc/{}/fd/{}", tid, descriptor).c_str(), &file) != 0) return false;
+  std::string label;  // "pos:"
+  std::int64_t offset = 0;
+  std::ifstream(fmt::format("/proc/{}/fdinfo/{}", tid, descriptor)) >> label >> offset;
+  if (offset >= file.st_size) return false;
+  const auto [furthest, is_new] =
+      offsets_.try_emplace({thread.process->program->index, file.st_dev, file.st_ino}, offset);
+  if (offset <= furthest->second) return is_new;
+  furthest->second = offset;
+  return true;
+}
+
+void Watchdog::note_progress() {
   ++progress_;
   stuck_.reset();
   stuck_for_ = 0;

@@ -5,6 +5,7 @@
 // decide when the run ends, so that its end repeats. One thread.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -30,9 +31,10 @@ class Watchdog {
   // Charges the real time since the last ring to the program that is running.
   void sample(const Process& running);
 
-  void note_idle();       // All programs wait.
-  void note_file_read();  // A program has read a block of a file, as one does that starts.
-  void check();           // To be called between two turns.
+  void note_idle();  // All programs wait.
+  // The thread is about to read a block of a file, as a program does that starts.
+  void note_file_read(const Thread& thread, int descriptor);
+  void check();  // To be called between two turns.
 
   // Returns a number that grows with each of the first two.
   std::uint64_t progress() const { return progress_; }
@@ -51,6 +53,8 @@ class Watchdog {
     ProgramLoad load;
   };
 
+  void note_progress();
+  bool reads_further(const Thread& thread, int descriptor);
   Window open_window() const;
   std::vector<Share> shares_in(const Window& window) const;
   bool is_stalled(std::optional<Window>& window, std::uint64_t max_calls,
@@ -69,11 +73,15 @@ class Watchdog {
   // The rest is measured by the real clock.
   Duration sampled_at_ = 0;
   Duration stuck_for_ = 0;
-  Window slow_;  // since virtual time last passed quickly
+  Window slow_;  // since virtual time last passed quickly, or a program read new data
   Duration slow_for_ = 0;
   Duration next_note_ = 0;
   Duration second_ = 0;    // so much of the present second has passed,
   Time second_begun_ = 0;  // which began at this virtual time
+  bool is_read_wanted_ = false;    // One read is inspected after each ring.
+  bool has_read_further_ = false;  // in the present second
+  // The furthest offset that was seen, by Process::index of the program, device and inode.
+  std::map<std::array<std::uint64_t, 3>, std::int64_t> offsets_;
 };
 
 }  // namespace faultline::virtual_time

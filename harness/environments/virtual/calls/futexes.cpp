@@ -135,12 +135,15 @@ void Futexes::add(Thread& thread, const Word& word) {
   waiting_[word.address % kPage].push_back({&thread, word, slot});
   if (!word.is_private) ++answers_.shared_waiters;
   std::uint64_t& known = answers_.futexes.at(slot);
-  if (!thread.is_compiler) {
+  constexpr int kWaitsUntilNamed =
+      6;  // A thread of a JVM waits for its parent before it has a name.
+  if (thread.futex_waits < kWaitsUntilNamed) {
+    ++thread.futex_waits;
     const std::string name = Supervisor::program_of(thread);
     thread.is_compiler = name == "C1 CompilerThre" || name == "C2 CompilerThre";
   }
   const bool is_alone = counts_.at(slot)++ == 0 || known == key;
-  known = is_alone && !*thread.is_compiler ? key : kSeveral;  // A compiler is to run at once.
+  known = is_alone && !thread.is_compiler ? key : kSeveral;  // A compiler is to run at once.
 }
 
 void Futexes::note_left(const Waiter& waiter) {

@@ -110,7 +110,8 @@ struct Thread final : Sleeper {
   std::uint32_t turns = 0;            // that it had: the first few
   Duration timer_slack = kUsualTimerSlack;  // Its timed waits end so much later.
   Duration first_timer_slack = kUsualTimerSlack;
-  std::optional<bool> is_compiler;  // of a JVM; nullopt until it has waited at a futex
+  bool is_compiler = false;      // of a JVM
+  std::uint8_t futex_waits = 0;  // the first few
   Polling polling;
   Breakpoints breakpoints{};
 

@@ -22,7 +22,7 @@ Duration slack_of(const Thread& thread) {
 
 void Scheduler::add(Thread& thread) {
   if (thread.process->is_timeless) return timeless_.push_back(&thread);
-  if (thread.is_compiler == true) has_seen_compiler_ = true;
+  if (thread.is_compiler) has_seen_compiler_ = true;
   (thread.process->pauses != 0 ? thread.process->held : ready_).push_back(&thread);
 }
 
@@ -32,7 +32,7 @@ std::vector<Thread*>::const_iterator Scheduler::compiler() const {
   return std::ranges::find_if(ready_, [](const Thread* thread) {
     constexpr Duration kMaxPolling = kMillisecond;
     const Polling& polling = thread->polling;
-    return thread->is_compiler == true &&
+    return thread->is_compiler &&
            (polling.since == kNever || thread->worked - polling.worked_before < kMaxPolling);
   });
 }

@@ -64,35 +64,36 @@ void Supervisor::carry_out_requests(Thread& thread) {
       continue;
     }
     answers.note(descriptor, *file);
-    note_transfer(process, file.get(), request.kind == Request::write, request.size);
+    note_transfer(process, *file, request.kind == Request::write, request.size);
   }
 }
 
-// `file` is null for one of the kernel's.
-void Supervisor::note_transfer(Process& process, const File* file, bool is_write, long bytes) {
-  constexpr long kBlock = 512;
+void Supervisor::note_transfer(Process& process, const File& file, bool is_write, long bytes) {
   constexpr long kWakeUp = 8;  // So few bytes only wake a thread, as in Erlang.
   if (process.is_timeless || bytes <= 0) return;
-  if (file == nullptr) {
-    if (!is_write && bytes >= kBlock) watchdog.note_file_read();
-  } else if (dynamic_cast<const Socket*>(file) != nullptr ||
-             dynamic_cast<const Pipe*>(file) != nullptr) {
-    const bool is_log = file == process.file(STDERR_FILENO).get();
-    if (is_write && process.has_received && !is_log && bytes > kWakeUp) {
-      ++process.program->load.messages;
-    }
-    if (!is_write) process.has_received = true;
+  if (dynamic_cast<const Socket*>(&file) == nullptr &&
+      dynamic_cast<const Pipe*>(&file) == nullptr) {
+    return;
   }
+  const bool is_log = &file == process.file(STDERR_FILENO).get();
+  if (is_write && process.has_received && !is_log && bytes > kWakeUp) {
+    ++process.program->load.messages;
+  }
+  if (!is_write) process.has_received = true;
 }
 
 void Supervisor::note_transfer(const Thread& thread, const Reply& reply) {
+  constexpr std::uint64_t kBlock = 512;
   const Tracee& tracee = thread.tracee;
   const std::optional<bool> is_write = direction_of(tracee.call());
-  if (!is_write) return;
-  // The kernel's result is not known, so the size that the program asks for has to do.
-  const bool is_kernel = reply.kind() == Reply::Kind::kernel;
-  note_transfer(*thread.process, thread.process->file(static_cast<int>(tracee.argument(0))).get(),
-                *is_write, is_kernel ? static_cast<long>(tracee.argument(2)) : reply.result());
+  if (!is_write || thread.process->is_timeless) return;
+  const auto descriptor = static_cast<int>(tracee.argument(0));
+  if (const auto file = thread.process->file(descriptor)) {
+    note_transfer(*thread.process, *file, *is_write, reply.result());
+  } else if (!*is_write && (tracee.call() == SYS_readv || tracee.argument(2) >= kBlock)) {
+    // The kernel's result is not known, so the size that the program asks for has to do.
+    watchdog.note_file_read(thread, descriptor);
+  }
 }
 
 }  // namespace faultline::virtual_time
