@@ -21,7 +21,7 @@ class EarlyEnd {
 
   // Returns whether the current phase is to end.
   bool should_stop() {
-    constexpr Duration kPatience = 3 * kSecond;
+    constexpr Duration kPatience = kSecond;
     if (!is_past_main_phase_) return !hooks_.should_stop().empty();
     if (clock_.now() - unserved_since_ < kPatience || !is_in_a_hurry()) return false;
     reason_ = kInterrupted;

@@ -6,8 +6,10 @@
 #include <cstdlib>
 #include <filesystem>
 #include <nlohmann/json.hpp>
+#include <utility>
 
 #include "harness/core/errors.hpp"
+#include "harness/core/tools/run_loop.hpp"
 #include "harness/session/interruption.hpp"
 
 namespace faultline {
@@ -22,11 +24,14 @@ void flush_and_exit(int /*signal*/) {
   ::_exit(EXIT_SUCCESS);
 }
 
-void look_for_interruption(Clock& clock, Time end) {
+void look_for_interruption(Clock& clock, std::function<bool()> may_halt, Time end) {
   constexpr Duration kInterval = 50 * kMillisecond;
+  if (!may_halt()) return;
   if (clock.now() >= end) throw Halted();
   if (end == kNever && interrupted()) end = clock.now() + kSecond;
-  clock.call_at(clock.now() + kInterval, [&clock, end] { look_for_interruption(clock, end); });
+  clock.call_at(clock.now() + kInterval, [&clock, may_halt = std::move(may_halt), end] {
+    look_for_interruption(clock, may_halt, end);
+  });
 }
 
 }  // namespace
@@ -53,8 +58,8 @@ std::optional<Halt> stored_halt(const RunDirectory& run) {
   return Halt{reason.get<std::string>(), stored->value("interrupted", Json()) == true};
 }
 
-void halt_after_interruption(Clock& clock) {
-  look_for_interruption(clock, kNever);
+void halt_after_interruption(Clock& clock, std::function<bool()> may_halt) {
+  look_for_interruption(clock, std::move(may_halt), kNever);
 }
 
 FlushOnHalt::FlushOnHalt(Journal& journal) {

@@ -2,6 +2,7 @@
 // not end in order within a second after Ctrl-C. Its history breaks off, and a file says why.
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <string>
 
@@ -22,9 +23,9 @@ struct Halt {
 void store_halt(const RunDirectory& run, const Halt& halt);
 std::optional<Halt> stored_halt(const RunDirectory& run);  // nullopt if the run was not halted
 
-// For a run in real time. The clock's event loop throws Halted a second after an interruption.
-struct Halted {};
-void halt_after_interruption(Clock& clock);
+// For a run in real time. The clock's event loop throws Halted a second after an interruption,
+// unless `may_halt` has returned false by then.
+void halt_after_interruption(Clock& clock, std::function<bool()> may_halt);
 
 // For the controller in virtual time. While this exists, SIGUSR1 flushes the journal and ends the
 // process. The supervisor sends it only while the controller waits for events.

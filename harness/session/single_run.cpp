@@ -15,6 +15,7 @@
 
 #include "harness/core/errors.hpp"
 #include "harness/core/point_power.hpp"
+#include "harness/core/tools/run_loop.hpp"
 #include "harness/registry/registry.hpp"
 #include "harness/registry/upgrade_plans.hpp"
 #include "harness/run/environment_traits.hpp"
@@ -163,10 +164,12 @@ Tally record_run(const TestPlan& plan, const Schedule* schedule, const RunDirect
   const EnvironmentTraits traits = traits_of(plan.environment);
   if (traits.runs_programs) flusher.emplace(parts.environment->clock(), journal);
   if (traits.emulates_kernel) last_flush.emplace(journal);
-  // Elsewhere a fault would outlast the run, so it is healed however long that takes.
-  if (!traits.has_virtual_time && !traits.is_remote && !traits.has_own_nodes) {
+  // On nodes that outlast the run, faults are healed however long that takes.
+  const auto may_halt = std::make_shared<bool>(true);
+  const bool do_nodes_outlast = traits.is_remote || traits.has_own_nodes;
+  if (!traits.has_virtual_time) {
     watch_signals();
-    halt_after_interruption(parts.environment->clock());
+    halt_after_interruption(parts.environment->clock(), [may_halt] { return *may_halt; });
   }
   RunProgress progress;
   const auto keep_what_there_is = [&] {
@@ -177,6 +180,7 @@ Tally record_run(const TestPlan& plan, const Schedule* schedule, const RunDirect
     const auto record = [&](const Op& op) {
       require(journal.append(op));
       progress.see(op);
+      if (do_nodes_outlast) *may_halt = false;
     };
     const auto done = carry_out(test, &run, record, reread);
     if (!done) throw SystemError(with_place_of_logs(done.error().message, run));

@@ -125,6 +125,17 @@ wait $!)");
   EXPECT_THAT(ended.err, Not(HasSubstr("could not be cleaned up")));
 }
 
+TEST_F(SshTest, ASignalWhileTheClusterStartsLeavesAReport) {
+  write_store("echo begun; exec sleep 1000");
+  const Ended ended = on_fleet(1, R"(
+$T --target ./store --nemesis none &
+until grep -qsx begun results/latest/n1.log; do kill -0 $! || exit; sleep 0.05; done
+kill -TERM $!
+wait $!)");
+  EXPECT_EQ(ended.code, 2) << ended.out << ended.err;
+  EXPECT_TRUE(std::filesystem::exists(program_.latest("report.html")));
+}
+
 TEST_F(SshTest, AMachineWithoutRoomSaysSoAndKeepsNothing) {
   const Ended ended = on_fleet(1, R"(
 on 1 mount -o remount,size=64k /var/tmp

@@ -239,7 +239,13 @@ Task<Result<void>> SshEnvironment::settled() {
 
 void SshEnvironment::run(Task<> main) {
   if (!links_) throw std::logic_error("the environment ssh was not prepared");
-  run_loop(loop_, run_and_end(std::move(main)));
+  try {
+    run_loop(loop_, run_and_end(std::move(main)));
+  } catch (const Halted&) {
+    has_ended_ = true;
+    fmt::print(stderr, "note: the machines clean up by themselves in {} s\n", kSilence / kSecond);
+    throw;
+  }
 }
 
 Task<> SshEnvironment::run_and_end(Task<> main) {
