@@ -147,9 +147,31 @@ class Findings(CauseTest):
                                    "--test-count", "20", code=1))
         self.assertGreater(self.js("return Math.max(...everything().filter((each) => each.matches("
                                    "'.anomaly .op')).map((each) => each.textContent.length))"), 80)
+        self.assertRegex(self.text("#counterexample-panel h3"), r"^\W*txn (append|read) [^\"]*$")
         self.assert_fits("transactions")
         self.assertTrue(self.js("const host = document.getElementById('counterexample-figure');"
                                 "return host.scrollWidth <= host.clientWidth"))
+
+    def test_the_operations_of_a_store_stand_below_their_bars_in_whole(self):
+        run = runs.test("--nemesis", "none", "--time-limit", "1")
+        plan = run.json("test.json") | {"target": "etcd", "environment": "local", "settings": [],
+                                        "workload": "store", "agreement": False}
+        (run.path / "test.json").write_text(json.dumps(plan), encoding="utf-8")
+        history = run.path / "history.jsonl"
+        lines = history.read_text(encoding="utf-8").splitlines()[:1]
+        for f, value, result in (("put", [1, 10], 2),
+                                 ("txn", [[], [["put", 1, 11], ["past", 2, -3]], []], None),
+                                 ("put", [2, 20], 4), ("get", 1, [4, 11, 3])):
+            end = ["ok", f, 0, result] if result else ["fail", f, 0, value, "future"]
+            for event in ["invoke", f, 0, value], end:
+                lines.append(json.dumps([len(lines) * 1_000_000, 0, *event]))
+        history.write_text("\n".join(lines) + "\n", encoding="utf-8")
+        runs.program("analyze", str(run.path), code=1)
+        self.open_report(run)
+        words = "txn {put key 1 = 11, get key 2 as of 3 revisions ahead}: fail (future)"
+        self.assertIn(words, [row[2] for row in self.rows("#whole-operations li")])
+        self.assertIn(">txn failed<", (run.path / "counterexample.svg").read_text(encoding="utf-8"))
+        self.assert_fits("store")
 
     def test_more_events_are_shown_on_request_and_can_be_searched(self):
         self.open_report(runs.traced())
@@ -190,6 +212,10 @@ class Explained(CauseTest):
                          [line["text"] + line["evidence"] for line in explanation["story"]])
         self.assertEqual(len(self.browser.find_all("#futures .samples.ok circle")),
                          len(explanation["curve"]))
+        self.assertGreater(self.js(
+            "const xs = [...document.querySelectorAll('#futures circle, #futures .failure')]"
+            ".map((each) => box(each).left); return (Math.max(...xs) - Math.min(...xs)) / "
+            "document.getElementById('futures').clientWidth"), 0.75, "the dots use the room")
         self.assertEqual(self.text("#space-time-title"), "Around the cause")
         window = explanation["window"]
         messages = [float(row[0].split()[0]) * 1e9 for row in self.rows(".event.is-message")]

@@ -137,6 +137,21 @@ class FindingWords(ScratchTarget):
         self.assertIn("The last faults before the violation: 1.000 s pause n2 note",
                       self.analyze("register", "etcd", environment="local"))
 
+    def test_a_known_bug_matches_only_if_its_fault_was_recent_and_alone(self) -> None:
+        for resumed, other, fit in ((19, "kill", "matches"), (10, "kill", "may be"),
+                                    (19, "skew-clock", "may be")):
+            with self.subTest(resumed=resumed, other=other):
+                self.ops = []
+                self.fault(1, "pause", "n1")
+                self.fault(2, other, "n2" if other == "kill" else "n2=1")
+                self.fault(3, "start" if other == "kill" else "restore-clock", "n2")
+                self.fault(resumed, "resume", "n1")
+                self.time = 20_000 * MILLISECOND
+                self.op(0, "register", [7, 2])
+                self.op(1, "discover", result=[])
+                self.assertIn(f"{fit} etcd #15247", self.analyze(
+                    "lease", "etcd", environment="local", **{"target-version": "3.5.16"}))
+
     def test_the_lists_of_known_bugs_that_come_with_the_program_can_be_read(self) -> None:
         self.lose_elements()
         folders = [path.parent for path in TARGETS.glob("*/known-bugs.json")

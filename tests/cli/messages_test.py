@@ -101,6 +101,16 @@ class Simulated(WithEvents):
                 self.assertEqual(kept, [message for message in every if fits(message)])
                 self.assertTrue(0 < len(kept) < len(every))
 
+    def test_a_torn_trace_is_noted_and_a_link_is_no_trace(self) -> None:
+        whole = self.run_program("messages").stdout
+        trace = self.here / "results/latest/trace.jsonl"
+        text = trace.read_text()
+        trace.write_text(text[:text.index("\n", len(text) // 2) - 3])
+        self.assertIn("the trace breaks off", self.run_program("messages").stderr)
+        trace.rename(self.here / "torn.jsonl")
+        trace.symlink_to(self.here / "torn.jsonl")
+        self.assertEqual(self.run_program("messages").stdout, whole)
+
     def test_bad_options_and_changed_runs_are_refused(self) -> None:
         history = self.here / "results/latest/history.jsonl"
         text = history.read_text()
@@ -133,6 +143,33 @@ class Programs(WithEvents):
         self.assertEqual((got["from"], got["text"]), ("n2", "got ping 2"))
         self.assertTrue(0 < message["time"] - sends["time"] < 100_000)
         self.assertTrue(0 <= got["time"] - message["arrived"] < 100_000)
+
+    def test_the_logs_of_an_older_version_do_not_get_the_times_of_other_logs(self) -> None:
+        self.run_nodes("lives")
+        self.assertEqual(self.events("--only logs --node n1")[0]["text"], "-- starting")
+        (self.here / "results/latest/log-times.txt").unlink()
+        log = self.here / "results/latest/n1.log"
+        log.write_text(log.read_text().replace("starting", "starting in other words"))
+        ended = self.run_program("messages --node n1")
+        self.assertIn("their times are not known", ended.stderr)
+        self.assertNotIn("sends", ended.stdout)
+
+    def test_a_node_that_stays_down_is_shown_from_its_first_crash(self) -> None:
+        self.describe(nodes=2, start=["sh", "-c", "test -e ran-{node} -a {node} = n2 && "
+                                      "kill -SEGV $$; : >ran-{node}; sync; echo up; exec sleep 99"])
+        lines = [{"faultline": "schedule", "target": "kv", "environment": "virtual", "nodes": 2,
+                  "workload": "unique-ids", "nemeses": ["kill"]},
+                 *([second * SECOND, "nemesis", "invoke", "restart", None,
+                    "n2" if second == 1 else "n1"] for second in range(1, 11)),
+                 [11 * SECOND, 0, "invoke", "generate"]]
+        self.write("schedule.jsonl", "".join(json.dumps(line) + "\n" for line in lines))
+        output = self.run_program("test --schedule schedule.jsonl", 1).stdout
+        self.assertIn("INVALID: n2 does not stay up", output)
+        first = re.findall(r"It first ended in this way at (1\.\d{6}) s", output)
+        self.assertIn(f"--stop-at {first[0]}\n", output)
+        self.assertRegex(output, r"before the violation:\n\n  1.000 s  restart n2.*\n\n")
+        self.assertIn("n2 is found dead: it was ended by signal 11",
+                      self.run_program("messages --only faults").stdout)
 
     def test_tcp_loses_messages_at_a_cut_and_delivers_them_after_it(self) -> None:
         self.write("kv/node.py", STREAM)
@@ -188,6 +225,7 @@ class Programs(WithEvents):
             ({"matches": [crash], "not-in": ["2.4.1"]}, None),
             *(({"matches": [crash | sign]}, None) for sign in (
                 {"kinds": ["lost-write"]}, {"identities": ["SIGABRT"]}, {"after": ["kill"]},
+                {"unless": ["generate"]},
                 {"settings": ["serializable=on"]}, {"min-nodes": 3}, {"workloads": ["set"]},
                 {"operations": ["read"]}, {"errors": ["future"]}, {"facts": ["lost"]}))]:
             with self.subTest(fields):
