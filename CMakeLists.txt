@@ -74,19 +74,42 @@ if(FAULTLINE_COVERAGE)
   target_link_options(faultline_options INTERFACE --coverage)
 endif()
 
-# One library per folder. faultline_library(name SOURCES... [HOT | COLD] [LINK other...] [HEADERS
-# installed...]). HOT: users wait for it, so it is optimised most. COLD: its own speed hardly
-# matters, so it is built sooner. Our own options are not for those who use a library; the headers
-# for them are listed, and it is known to them as faultline::<last word>.
+# The headers that nearly every file includes are compiled once. There are two sets of them, since
+# the templates of Asio and nlohmann/json cost time even in a file that uses none.
+set(FAULTLINE_LIGHT_HEADERS <algorithm> <charconv> <chrono> <cmath> <deque> <filesystem> <fstream>
+  <functional> <map> <memory> <numeric> <optional> <set> <span> <sstream> <string> <variant>
+  <vector> <boost/container/small_vector.hpp> <boost/system/result.hpp>
+  <boost/unordered/unordered_flat_map.hpp> <fmt/format.h> <fmt/ranges.h>)
+set(FAULTLINE_ALL_HEADERS ${FAULTLINE_LIGHT_HEADERS} <boost/asio/any_io_executor.hpp>
+  <boost/asio/awaitable.hpp> <boost/asio/co_spawn.hpp> <boost/asio/io_context.hpp>
+  <boost/asio/use_awaitable.hpp> <nlohmann/json.hpp>)
+function(faultline_precompiled name)
+  file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/nothing.cpp CONTENT "")
+  add_library(${name} OBJECT ${PROJECT_BINARY_DIR}/nothing.cpp)
+  target_link_libraries(${name} PRIVATE faultline_options)
+  target_precompile_headers(${name} PRIVATE ${ARGN})
+endfunction()
+if(FAULTLINE_PROGRAM AND FAULTLINE_UNITS)
+  faultline_precompiled(faultline_light_headers ${FAULTLINE_LIGHT_HEADERS})
+  faultline_precompiled(faultline_all_headers ${FAULTLINE_ALL_HEADERS})
+endif()
+
+# One library per folder. faultline_library(name SOURCES... [LIGHT] [COLD] [LINK other...] [HEADERS
+# installed...]). A LIGHT library hardly uses Asio or nlohmann/json. The speed of a COLD one hardly
+# matters, so it is optimised less and built sooner. Our own options are not for those who use a
+# library; the headers for them are listed, and it is known to them as faultline::<last word>.
 function(faultline_library name)
-  cmake_parse_arguments(ARG "HOT;COLD" "" "SOURCES;LINK;HEADERS" ${ARGN})
+  cmake_parse_arguments(ARG "LIGHT;COLD" "" "SOURCES;LINK;HEADERS" ${ARGN})
   add_library(${name} STATIC ${ARG_SOURCES})
   target_include_directories(${name} PUBLIC $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}>)
   target_link_libraries(${name} PRIVATE $<BUILD_INTERFACE:faultline_options> PUBLIC ${ARG_LINK})
   faultline_units(${name} 20)
-  if(ARG_HOT)
-    target_compile_options(${name} PRIVATE $<$<CONFIG:Release>:-O3>)
-  elseif(ARG_COLD)
+  if(TARGET faultline_all_headers AND ARG_LIGHT)
+    target_precompile_headers(${name} REUSE_FROM faultline_light_headers)
+  elseif(TARGET faultline_all_headers)
+    target_precompile_headers(${name} REUSE_FROM faultline_all_headers)
+  endif()
+  if(ARG_COLD)
     target_compile_options(${name} PRIVATE $<$<CONFIG:Release>:-O1>)
   endif()
   if(ARG_HEADERS)

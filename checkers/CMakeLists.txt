@@ -1,4 +1,4 @@
-faultline_library(faultline_checkers HOT SOURCES
+faultline_library(faultline_checkers LIGHT SOURCES
   accesses.cpp
   check.cpp
   linearizability/breadth_first.cpp
@@ -182,4 +182,4 @@ faultline_library(faultline_checkers HOT SOURCES
   LINK faultline_core)
 # The innermost loop of the search: among others less of it would be inlined.
 set_source_files_properties(linearizability/expansion.cpp
-  PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+  PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON COMPILE_OPTIONS $<$<CONFIG:Release>:-O3>)

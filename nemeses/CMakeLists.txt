@@ -1,4 +1,4 @@
-faultline_library(faultline_nemeses SOURCES
+faultline_library(faultline_nemeses COLD SOURCES
   aim.cpp
   clock.cpp
   compose.cpp

@@ -14,12 +14,9 @@ function(faultline_test_options name)
 endfunction()
 
 # What nearly all tests include is read once.
-file(WRITE ${CMAKE_CURRENT_BINARY_DIR}/nothing.cpp "")
-add_library(faultline_test_headers OBJECT ${CMAKE_CURRENT_BINARY_DIR}/nothing.cpp)
+faultline_precompiled(faultline_test_headers <gmock/gmock.h> <gtest/gtest.h> <random>
+  ${FAULTLINE_ALL_HEADERS})
 faultline_test_options(faultline_test_headers)
-target_precompile_headers(faultline_test_headers PRIVATE <gmock/gmock.h> <gtest/gtest.h>
-  <fmt/format.h> <algorithm> <filesystem> <functional> <map> <memory> <optional> <random> <set>
-  <sstream> <string> <vector>)
 
 add_library(faultline_test_registry OBJECT full_registry.cpp)
 faultline_test_options(faultline_test_registry)

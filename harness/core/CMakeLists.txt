@@ -51,4 +51,5 @@ faultline_library(faultline_core SOURCES
   value.hpp
   verdict.hpp
   LINK Threads::Threads Boost::headers fmt::fmt)
-set_source_files_properties(asio.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+set_source_files_properties(asio.cpp
+  PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON SKIP_PRECOMPILE_HEADERS ON)

@@ -181,7 +181,8 @@ faultline_library(faultline_virtual SOURCES
 # It runs inside other programs: without data, calls, and registers that it would have to keep.
 set(alone -O2 -U_GLIBCXX_ASSERTIONS -mno-sse -mno-mmx -fno-stack-protector -fno-jump-tables
   -fcf-protection=none -fno-sanitize=all -fno-profile-arcs -fno-test-coverage)
-set_source_files_properties(virtual/loading/answer_code.cpp PROPERTIES COMPILE_OPTIONS "${alone}")
+set_source_files_properties(virtual/loading/answer_code.cpp
+  PROPERTIES COMPILE_OPTIONS "${alone}" SKIP_PRECOMPILE_HEADERS ON)
 endif()
 
 # The only one that needs libssh.

@@ -1,5 +1,5 @@
 # Reads histories that others recorded.
-faultline_library(faultline_import HOT SOURCES
+faultline_library(faultline_import LIGHT SOURCES
   conventions/conventions.cpp
   conventions/function_names.cpp
   conventions/independent_keys.cpp

@@ -2,7 +2,7 @@ find_package(LibLZMA REQUIRED)
 find_package(ZLIB REQUIRED)
 find_package(zstd REQUIRED)
 
-faultline_library(faultline_store HOT SOURCES
+faultline_library(faultline_store LIGHT SOURCES
   atomic_file.cpp
   campaign_journal.cpp
   encoding.cpp
