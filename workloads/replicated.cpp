@@ -9,8 +9,10 @@
 
 #include "checkers/accesses.hpp"
 #include "checkers/final_sum.hpp"
+#include "checkers/kinds.hpp"
 #include "checkers/outcome.hpp"
 #include "checkers/set.hpp"
+#include "harness/core/tools/utf8.hpp"
 #include "harness/generators/generators.hpp"
 #include "workloads/independent_keys.hpp"
 
@@ -75,6 +77,21 @@ class AllAnswered final : public Checker {
   const int clients_;
 };
 
+// Returns a finding for the first read with an element that is not an integer, such as null.
+std::optional<Finding> first_foreign_element(const History& history) {
+  for (std::size_t i = 0; i < history.size(); ++i) {
+    const Op& op = history[i];
+    if (op.is_nemesis() || op.f != f::kRead || op.type != OpType::ok) continue;
+    for (const Value& item : op.value.items()) {
+      if (item.is_integer()) continue;
+      const std::string reason =
+          fmt::format("process {} read {}, which nobody added", op.process, item.to_string());
+      return finding_in(history, kinds::kUnwrittenValue, printable(reason), {i});
+    }
+  }
+  return std::nullopt;
+}
+
 // Makes a set of what a read returned, and returns whether it had an element twice. Only integers
 // are added, so a read of "1" or 1.0 lacks the element 1.
 bool make_set_of(Value& read) {
@@ -106,6 +123,8 @@ class NamedAdds final : public Checker {
     }
     Report report = checker_->check(renamed, watch);
     report.facts.emplace_back("reads_with_duplicates", repeating);
+    if (report.verdict == Verdict::invalid) return report;
+    if (auto finding = first_foreign_element(history)) set_invalid(report, {std::move(*finding)});
     if (report.verdict != Verdict::valid) return report;
     report.reason = told_latencies(report);
     if (repeating > 0) {

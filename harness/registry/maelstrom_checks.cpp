@@ -13,6 +13,7 @@
 #include "harness/core/tools/utf8.hpp"
 #include "harness/verdict/conclusion.hpp"
 #include "harness/verdict/kinds.hpp"
+#include "nemeses/grudge.hpp"
 #include "targets/maelstrom/network.hpp"
 #include "targets/maelstrom/options.hpp"
 
@@ -90,12 +91,26 @@ void add_types_without_success(const Json& requests, std::vector<Finding>& findi
   }
 }
 
-// Returns whether only Maelstrom's own faults may occur. These never come between a node and its
-// clients.
-bool leaves_clients_alone(const TestPlan& plan) {
-  return plan.lost_messages.empty() && std::ranges::all_of(plan.nemeses, [](const auto& name) {
-           return name == "none" || name == "partition";
+// A partition of a schedule may name any links: ["mine", "clients>n0"].
+bool cuts_off_clients(const Op& op, int nodes) {
+  if (!op.is_nemesis()) return false;
+  const Value::List parts = op.value.items();
+  if (parts.size() != 2 || !parts[1].is_text()) return false;
+  const Result<Grudge> links = parse_grudge(parts[1].text(), nodes);
+  return links && std::ranges::any_of(*links, [](const auto& link) {
+           return link.first == kClients || link.second == kClients;
          });
+}
+
+// Returns whether only Maelstrom's own faults have occurred. These never come between a node and
+// its clients.
+bool leaves_clients_alone(const TestPlan& plan, const History& history) {
+  const auto is_of_maelstrom = [](const auto& name) {
+    return name == "none" || name == "partition";
+  };
+  return plan.lost_messages.empty() && std::ranges::all_of(plan.nemeses, is_of_maelstrom) &&
+         std::ranges::none_of(history,
+                              [&](const Op& op) { return cuts_off_clients(op, plan.nodes); });
 }
 
 // An echo needs no other node, so each one must come back.
@@ -127,7 +142,7 @@ Report check_answers(const TestPlan& plan, const History& history, const Json& m
   std::vector<Finding> findings;
   std::vector<Doubt> doubts;
   add_types_without_success(messages.value("requests", Json::object()), findings, doubts);
-  if (plan.workload == "echo" && leaves_clients_alone(plan) && findings.empty()) {
+  if (plan.workload == "echo" && leaves_clients_alone(plan, history) && findings.empty()) {
     add_first_lost_echo(history, findings, doubts);
   }
   return conclude("answers", std::move(findings), std::move(doubts));

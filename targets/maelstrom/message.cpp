@@ -71,7 +71,9 @@ std::string shortened(std::string text, std::size_t most) {
 
 Result<Message> read_message(std::string_view line) {
   Json json = Json::parse(line, nullptr, false);
-  if (json.is_discarded()) return Error{"it is not JSON"};
+  // The parser skips a byte order mark, and stops at a zero byte.
+  const bool has_more = line.starts_with('\xEF') || line.find('\0') != std::string_view::npos;
+  if (json.is_discarded() || has_more) return Error{"it is not JSON"};
   if (!json.is_object()) return Error{"it is no JSON object"};
   for (const char* name : {"src", "dest"}) {
     const auto found = json.find(name);
@@ -82,8 +84,9 @@ Result<Message> read_message(std::string_view line) {
   if (body == json.end() || !body->is_object()) return Error{"it has no 'body' that is an object"};
   for (const auto& [name, value] : json.get_ref<const Json::object_t&>()) {
     if (name == "src" || name == "dest" || name == "body") continue;
-    if (name != "id")
+    if (name != "id") {
       return Error{"only src, dest, body and id are allowed, not '" + printable(name) + "'"};
+    }
     if (!value.is_number_integer()) return Error{"its 'id' is no integer"};
   }
   Message message{json["src"], json["dest"], std::move(*body), std::string(line),

@@ -99,6 +99,12 @@ class Schemas(WithNode):
     def test_a_message_has_nothing_beside_its_body(self) -> None:
         self.assertIn("not 'time'", self.run_node("echo", "reply['time'] = 1", 255))
 
+    def test_a_line_has_nothing_beside_its_json(self) -> None:
+        for form in ("'\\ufeff%s'", "'%s\\0more'"):
+            change = f"import json; print({form} % json.dumps(reply | {{'body': {{}}}}))"
+            self.assertIn("it is not JSON", self.run_node("echo", change, 0))
+            self.run_program("messages")
+
     def test_ids_are_compared_as_json(self) -> None:
         self.run_node("unique-ids", "if 'id' in answer: answer['id'] += 1 << 100", 0)
         twice = "if 'id' in answer and answer['id'] < 3: answer['id'] = dict({})".format(
@@ -115,17 +121,32 @@ class Verdicts(WithNode):
         change = "if kind == 'read': answer['messages'] = list(map(str, answer['messages']))"
         self.run_node("broadcast", change, 1)
 
+    def test_a_read_may_list_only_what_was_added(self) -> None:
+        said = self.run_node("broadcast", "if kind == 'read': answer['messages'] += ['x']", 1)
+        self.assertIn('read "x", which nobody added', said)
+
     def test_each_type_of_request_must_succeed(self) -> None:
         change = "if kind == 'commit_offsets': answer.update(type='error', code=10)"
         self.assertIn("no commit_offsets ever succeeded", self.run_node("kafka", change, 2))
 
-    def test_a_schedule_may_have_only_a_cas_that_fails(self) -> None:
+    def run_schedule(self, workload: str, nemesis: str, *ops: list[object]) -> None:
         plan = {"faultline": "schedule", "target": "maelstrom", "environment": "virtual",
-                "nodes": 1, "concurrency": 1, "threads-per-key": 1, "nemeses": ["none"],
-                "settings": [f"bin={NODE}", "arg=pass"]}
-        ops = [[0, 0, "invoke", "write", 0, 1], [9, 0, "invoke", "cas", 0, [2, 3]]]
+                "workload": workload, "nodes": 1, "concurrency": 1, "threads-per-key": 1,
+                "nemeses": [nemesis], "settings": [f"bin={NODE}", "arg=pass"]}
         self.write("own.jsonl", "".join(json.dumps(line) + "\n" for line in [plan, *ops]))
         self.run_program("test --schedule own.jsonl")
+
+    def test_a_schedule_may_have_only_a_cas_that_fails(self) -> None:
+        self.run_schedule("register", "none", [0, 0, "invoke", "write", 0, 1],
+                          [9, 0, "invoke", "cas", 0, [2, 3]])
+
+    def test_a_schedule_may_cut_off_the_clients_of_echo(self) -> None:
+        self.run_schedule("echo", "partition", [0, 0, "invoke", "echo", None, "answered"],
+                          [10**8, "nemesis", "invoke", "start-partition", None,
+                           ["mine", "clients>n1"]],
+                          [10**9, 0, "invoke", "echo", None, "lost"],
+                          [2 * 10**9, "nemesis", "invoke", "stop-partition"])
+        self.assertIn("timeout", next(self.here.glob("results/*/2*/history.jsonl")).read_text())
 
     def test_each_echo_must_come_back(self) -> None:
         change = "if body['msg_id'] == 3 and message['src'] == 'c1': answer = None"
