@@ -18,6 +18,7 @@ from containers_test import PROGRAM, Daemon, import_program
 
 SECOND = 1_000_000_000
 NAMES = ("kv-1", "kv-2")
+MAC_ADDRESSES = ("02:00:00:00:00:01", "02:00:00:00:00:02")
 # Each life appends its version to a file in a volume, in a folder of the host, and in its own file
 # system. The image says which version it is, and the container which node.
 # It also touches the files of its image, as `chown -R` would, and appends to one with an x bit.
@@ -68,10 +69,12 @@ def setUpModule():
     for version in ("1", "2", "broken"):
         import_version(daemon, version)
     daemon.docker("network", "create", "kv")
-    for name in NAMES:
+    (daemon.directory / "tls").mkdir()
+    for name, peer, mac_address in zip(NAMES, reversed(NAMES), MAC_ADDRESSES):
         daemon.docker("run", "--detach", "--name", name, "--network", "kv", "--env", f"NODE={name}",
                       "--volume", f"{daemon.directory}/{name}:/host", "--stop-signal", "KILL",
-                      "kv:1")
+                      "--volume", f"{daemon.directory}/tls:/tls:ro,z", "--link", f"{peer}:peer",
+                      "--mac-address", mac_address, "kv:1")
     (daemon.directory / "ready.sh").write_text(READY)
     write_target(daemon, "kv", {"run": ["sh", f"{daemon.directory}/ready.sh", "{address}"]})
 
@@ -156,7 +159,11 @@ class Upgrades(unittest.TestCase):
             time.sleep(0.05)
         copy = self.daemon.docker("ps", "--quiet", "--filter", "ancestor=kv:2")
         found = json.loads(self.daemon.docker("inspect", copy))[0]
-        self.assertIn("kv-1", found["NetworkSettings"]["Networks"]["kv"]["Aliases"])
+        network = found["NetworkSettings"]["Networks"]["kv"]
+        self.assertIn("kv-1", network["Aliases"])
+        self.assertEqual(network["Links"], ["kv-2:peer"])
+        self.assertEqual(network["MacAddress"], MAC_ADDRESSES[0])
+        self.assertIn(("/tls", "ro,z"), [(m["Destination"], m["Mode"]) for m in found["Mounts"]])
         rules = self.daemon.run("nsenter", f"--net=/proc/{found['State']['Pid']}/ns/net", "nft",
                                 "list", "tables")
         self.assertIn("faultline", rules.stdout)

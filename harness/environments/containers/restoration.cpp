@@ -218,8 +218,9 @@ std::vector<std::string> connecting(const Attachment& attachment, const std::str
   for (const std::string& alias : attachment.aliases) {
     arguments.insert(arguments.end(), {"--alias", alias});
   }
-  for (const std::string& link : attachment.links)
+  for (const std::string& link : attachment.links) {
     arguments.insert(arguments.end(), {"--link", link});
+  }
   arguments.insert(arguments.end(), {attachment.network, container});
   return arguments;
 }
