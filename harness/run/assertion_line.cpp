@@ -8,6 +8,9 @@
 #include <cstdint>
 #include <map>
 #include <nlohmann/json.hpp>
+#include <vector>
+
+#include "harness/run/assertion_reader.hpp"
 
 namespace faultline {
 namespace {
@@ -137,6 +140,18 @@ std::optional<AssertionLine> parse_assertion(std::string_view line) {
     read.details = details.dump(-1, ' ', false, Json::error_handler_t::replace);
   }
   return read;
+}
+
+std::string with_readable_details(std::string_view line) {
+  std::string changed(line);
+  const std::size_t begin = line.find('{', line.find(R"("details")"));
+  if (begin == std::string_view::npos || Json::accept(changed)) return changed;
+  const std::vector<std::string> objects = AssertionReader().read(line.substr(begin));
+  if (objects.empty()) return changed;
+  const std::string& details = objects.front();
+  changed.replace(begin, details.size(),
+                  Json(details).dump(-1, ' ', false, Json::error_handler_t::replace));
+  return Json::accept(changed) ? changed : std::string(line);
 }
 
 std::string mistake_in_assertion(std::string_view line) {

@@ -34,6 +34,10 @@ struct GuidanceLine {
 std::optional<AssertionLine> parse_assertion(std::string_view line);
 std::optional<GuidanceLine> parse_guidance(std::string_view line);
 
+// Returns the line with its details as a text if they keep it from being JSON, and otherwise as it
+// is. SDKs pass on bytes that are not UTF-8, half of a surrogate pair, or a number of 400 digits.
+std::string with_readable_details(std::string_view line);
+
 // Returns why a line that is meant as an assertion has no outcome, or an empty text. A line that a
 // kill has cut off is no mistake of the program.
 std::string mistake_in_assertion(std::string_view line);

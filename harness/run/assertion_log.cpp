@@ -22,15 +22,15 @@ bool AssertionLog::is_new(const std::string& host, std::string_view line) {
   return seen_.insert(stable_hash(line) ^ stable_hash(host)).second;
 }
 
-void AssertionLog::add(const std::string& host, std::string_view line, Time time) {
-  if (!is_new(host, line)) return;
-  writers_.insert(host);
+void AssertionLog::add(const std::string& host, std::string_view written, Time time) {
+  if (!is_new(host, written)) return;
+  const std::string line = with_readable_details(written);
   if (const std::string mistake = mistake_in_assertion(line); !mistake.empty()) {
     constexpr std::size_t kMostShown = 200;
     const std::string why = fmt::format("{}: {}", mistake, printable(line.substr(0, kMostShown)));
     return add_missing(host, why, assertion_without_outcome("a line that cannot be read"));
   }
-  AssertionMark mark{host, std::string(line), "", time};
+  AssertionMark mark{host, line, "", time};
   const std::optional<AssertionLine> read = parse_assertion(line);
   if (!read) {
     const auto guidance = time == kNever ? std::nullopt : parse_guidance(line);
@@ -48,8 +48,8 @@ void AssertionLog::add(const std::string& host, std::string_view line, Time time
   marks_.push_back(std::move(mark));
 }
 
-void AssertionLog::end_file(const std::string& host, const AssertionReader& file) {
-  if (file.size() == 0) with_empty_file_.insert(host);
+void AssertionLog::end_file(const std::string& host, const AssertionReader& file, bool is_shared) {
+  if (!is_shared) (file.size() == 0 ? with_empty_file_ : writers_).insert(host);
   if (file.ends_at_full_buffer()) {
     add_missing(host, kNotFlushed, assertion_without_outcome(kUnflushedAssertion));
   } else if (const std::string rest = file.rest(); !rest.empty()) {
@@ -58,7 +58,7 @@ void AssertionLog::end_file(const std::string& host, const AssertionReader& file
 }
 
 void AssertionLog::add_earlier(const std::string& host, std::string_view line) {
-  const std::optional<AssertionLine> read = parse_assertion(line);
+  const std::optional<AssertionLine> read = parse_assertion(with_readable_details(line));
   if (!read || !read->breaks()) return add(host, line);
   if (!is_new(host, line)) return;
   add_missing(host,
@@ -87,8 +87,8 @@ void AssertionLog::add_guidance(const GuidanceLine& guidance, AssertionMark mark
 
 std::vector<AssertionMark> AssertionLog::marks() const {
   std::vector<AssertionMark> all = marks_;
-  // Every SDK begins its file with a line about itself. If a host has written anything, its empty
-  // files are those of programs that were killed just then.
+  // Every SDK begins its file with a line about itself. If another start of the host's program
+  // has written to its file, the empty ones are those of programs that were killed just then.
   for (const std::string& host : with_empty_file_) {
     if (writers_.contains(host)) continue;
     all.push_back({host, assertion_without_outcome(kUnflushedAssertion), kNotFlushed});

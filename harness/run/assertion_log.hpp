@@ -27,10 +27,13 @@ class AssertionLog {
 
   // Takes a line; one that is neither an assertion nor guidance is dropped. So is guidance without
   // a time, since no later run could go on from it.
-  void add(const std::string& host, std::string_view line, Time time = kNever);
+  void add(const std::string& host, std::string_view written, Time time = kNever);
   // Takes the reader of a file that was read to its end, which may show that the program had not
-  // flushed it.
-  void end_file(const std::string& host, const AssertionReader& file);
+  // flushed it. `is_shared`: it is sdk.jsonl, which no SDK writes. That may well be empty, and a
+  // script's line in it does not show that the SDK flushes.
+  void end_file(const std::string& host, const AssertionReader& file, bool is_shared = false);
+  // Notes that a program's own file has had contents, which may be gone by its end.
+  void add_writer(const std::string& host) { writers_.insert(host); }
   // Takes a line that was there before the run. If it is a violation, then it is not one of this
   // run; but it may hide one, as an SDK reports each only once.
   void add_earlier(const std::string& host, std::string_view line);
@@ -50,7 +53,7 @@ class AssertionLog {
   std::unordered_set<std::uint64_t> seen_;  // hashes of lines; never iterated
   std::set<std::tuple<AssertionKind, std::string, bool, bool>> outcomes_;
   std::set<std::string> incomplete_;  // hosts
-  std::set<std::string> writers_;     // hosts that have written anything
+  std::set<std::string> writers_;     // hosts that have written to a file of their own
   std::set<std::string> with_empty_file_;
   std::vector<AssertionMark> marks_;
   std::size_t bytes_ = 0;

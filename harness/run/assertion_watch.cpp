@@ -14,6 +14,13 @@
 namespace faultline {
 namespace {
 
+// An SDK writes each outcome once, so its files are seldom longer.
+constexpr std::size_t kMaxComparedBytes = 1 << 16;
+
+bool is_shared_file(const std::filesystem::path& file) {
+  return file.string().ends_with(kSharedAssertionFile);
+}
+
 // Reads a file from where `reader` has stopped, and calls `add` with each object. Returns false if
 // the file cannot be read.
 template <class Add>
@@ -66,8 +73,17 @@ void AssertionWatch::read_on(const std::string& host, const std::filesystem::pat
   std::error_code error;
   const std::uintmax_t size = std::filesystem::file_size(file, error);
   if (error) return;
-  AssertionReader& reader = readers_[file.string()];
-  if (size < reader.size()) reader = {};  // another process has emptied it
+  Progress& progress = progress_[file.string()];
+  AssertionReader& reader = progress.reader;
+  // Another process may have emptied the file, and written as much again.
+  if (size < reader.size()) reader = {};
+  if (size <= kMaxComparedBytes) {
+    std::string contents(size, '\0');
+    std::ifstream(file, std::ios::binary).read(contents.data(), std::ssize(contents));
+    if (!contents.starts_with(progress.contents)) reader = {};
+    progress.contents = std::move(contents);
+  }
+  if (size > 0 && !is_shared_file(file)) log_.add_writer(host);
   const Time now = clock_.now();
   read_objects(file, reader, [&](const std::string& object) { log_.add(host, object, now); });
 }
@@ -94,7 +110,7 @@ void read_assertion_file(const std::filesystem::path& file, const std::string& h
     is_earlier ? log.add_earlier(host, object) : log.add(host, object);
   });
   if (!is_read) log.add_missing(host, "its file cannot be read");
-  if (is_read && !is_earlier) log.end_file(host, reader);
+  if (is_read && !is_earlier) log.end_file(host, reader, is_shared_file(file));
 }
 
 }  // namespace faultline

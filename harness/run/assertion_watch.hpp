@@ -33,6 +33,11 @@ class AssertionWatch {
   void finish();
 
  private:
+  struct Progress {
+    AssertionReader reader;
+    std::string contents;  // at the last look, as long as the file is short
+  };
+
   void wait();
   void see_changes(std::size_t size);
   void read_on(const std::string& host, const std::filesystem::path& file);
@@ -42,11 +47,12 @@ class AssertionWatch {
   AssertionLog& log_;
   asio::posix::stream_descriptor changes_;          // inotify
   std::map<int, Directory> watched_;                // by the kernel's number
-  std::map<std::string, AssertionReader> readers_;  // by file
+  std::map<std::string, Progress> progress_;        // by file
   std::array<char, 1 << 14> events_{};
 };
 
-// Adds a whole file of this machine to the log. `is_earlier`: see AssertionLog::add_earlier.
+// Adds a whole file of this machine to the log. If its name ends in sdk.jsonl, it counts as that
+// file. `is_earlier`: see AssertionLog::add_earlier.
 void read_assertion_file(const std::filesystem::path& file, const std::string& host,
                          AssertionLog& log, bool is_earlier = false);
 

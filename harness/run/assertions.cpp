@@ -111,13 +111,14 @@ Task<> RunAssertions::ask(NodeId node) {
     co_return;
   }
   AssertionReader file;
+  bool is_first = true;
   CommandStreams streams;
-  streams.output = [this, &name, &file](std::string_view bytes) {
+  streams.output = [this, &name, &file, &is_first](std::string_view bytes) {
     for (;;) {
       const std::size_t end = bytes.find(kEndOfAssertionFile);
       for (const std::string& object : file.read(bytes.substr(0, end))) log_.add(name, object);
       if (end == std::string_view::npos) return;
-      log_.end_file(name, std::exchange(file, {}));
+      log_.end_file(name, std::exchange(file, {}), /*is_shared=*/std::exchange(is_first, false));
       bytes.remove_prefix(end + 1);
     }
   };

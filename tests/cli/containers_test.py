@@ -235,10 +235,11 @@ class Containers(unittest.TestCase):
         import_program(self.daemon, "sh", "sleep")
         line = json.dumps({"antithesis_assert": {"assert_type": "unreachable", "message": "bug"}})
         script = (': > /out; : >> /lives; read lives < /lives; echo "x$lives" > /lives;'
-                  f"case $lives in x|xxx) echo '{line}' >> /out;; esac; echo up; exec sleep 1000")
+                  f"case $lives in x) echo '{line}' >> /out;; xxx) echo '{line}' >> /sdk.jsonl;;"
+                  "esac; echo up; exec sleep 1000")
         self.daemon.docker("run", "--detach", "--name", "asserting", "--network", "kv", "--env",
-                           "ANTITHESIS_SDK_LOCAL_OUTPUT=out", "sh:test", shutil.which("sh"), "-c",
-                           script)
+                           "ANTITHESIS_SDK_LOCAL_OUTPUT=out", "--env", "ANTITHESIS_OUTPUT_DIR=/",
+                           "sh:test", shutil.which("sh"), "-c", script)
         self.addCleanup(self.daemon.docker, "rm", "--force", "asserting")
         folder = self.daemon.directory / "asserting"
         folder.mkdir()
@@ -258,7 +259,7 @@ class Containers(unittest.TestCase):
             return self.faultline("test", "--schedule", folder / "lives.jsonl").stdout
 
         self.assertIn('INVALID: unreachable "bug" was reached on n1', restart(2))
-        self.daemon.docker("restart", "--time", "0", "asserting")  # its fourth life has it, too
+        self.daemon.docker("restart", "--time", "0", "asserting")  # its fourth life: in sdk.jsonl
         while self.daemon.docker("logs", "asserting").count("up") < 4:
             time.sleep(0.05)
         self.assertIn('UNKNOWN: not all assertions of n1 could be read: "bug" was', restart(0))

@@ -16,6 +16,7 @@ BROKEN = 'INVALID: always "the stock is not negative" was false on n1'
 PYTHON_NODE = """import sys, time
 from antithesis.assertions import always, sometimes
 always(3, "a length is true", {"ratio": float("nan")})
+always(True, "details may be odd", {"file": "caf\\udce9", "number": 10**400})
 sometimes(True, "it starts", {})
 always(int(sys.argv[1]), "the stock is not negative", {"stock": float("-inf")})
 print("up", flush=True)
@@ -128,11 +129,30 @@ class Files(ScratchTarget):
         self.assertIn("has not flushed its file",
                       self.run_node(': >"$ANTITHESIS_SDK_LOCAL_OUTPUT"', "virtual", 2))
 
+    def test_the_shared_file_says_nothing_about_flushing(self):
+        shared = '"$ANTITHESIS_OUTPUT_DIR/sdk.jsonl"'
+        self.run_node(f": >{shared}", "virtual", 0)
+        script = f"""echo '{{"antithesis_setup": {{}}}}' >{shared}
+            : >$ANTITHESIS_SDK_LOCAL_OUTPUT"""
+        self.assertIn("has not flushed its file", self.run_node(script, "virtual", 2))
+
+    def test_a_violation_is_seen_though_the_file_has_not_shrunk(self):
+        script = """out=$ANTITHESIS_SDK_LOCAL_OUTPUT; printf '{}%999s' >"$out"; sleep 1
+            echo "$line" 1<>"$out"; sleep 1; : >$out"""
+        self.assertIn(BROKEN, self.run_node(script, "virtual", 1))
+
+    def test_details_that_are_not_utf8_do_not_hide_a_violation(self):
+        script = r"""printf '%s, "details": {"key": "\377}"}}}' "${line%??}" \
+            >$ANTITHESIS_SDK_LOCAL_OUTPUT"""
+        self.assertIn(BROKEN, self.run_node(script, "virtual", 1))
+
 
 class QuietPeriods(ScratchTarget):
     def test_a_command_stops_the_faults_and_they_resume(self):
         self.write("kv/commands/singleton_driver_quiet", """#!/bin/sh
 ! "$ANTITHESIS_STOP_FAULTS" soon && sleep 3 && "$ANTITHESIS_STOP_FAULTS" 4""")
+        for name in ("first_quiet", "eventually_quiet"):
+            self.write(f"kv/commands/{name}", '#!/bin/sh\n"$ANTITHESIS_STOP_FAULTS" 0.1')
         self.write("kv/target.json", json.dumps({
             "nodes": 3, "start": ["sleep", "999"],
             "workloads": {"w": {"commands": "{target}/commands"}}}))

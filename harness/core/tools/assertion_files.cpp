@@ -15,7 +15,7 @@ constexpr const char* kStart =
     R"(export ANTITHESIS_OUTPUT_DIR="${FAULTLINE_SCRATCH:-$PWD}${FAULTLINE_SCRATCH:+/${PWD##*/}}"; )"
     R"(export ANTITHESIS_SDK_LOCAL_OUTPUT="$ANTITHESIS_OUTPUT_DIR/.assertions.$$")";
 constexpr const char* kPrint =
-    R"(for file in .assertions.* sdk.jsonl; do )"
+    R"([ ! -f sdk.jsonl ] || cat sdk.jsonl || exit; printf '\036'; for file in .assertions.*; do )"
     R"([ ! -f "$file" ] || { cat "$file" && printf '\036'; } || exit; done)";
 
 }  // namespace

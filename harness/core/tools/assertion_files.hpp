@@ -26,7 +26,8 @@ std::vector<std::string> with_assertion_file(std::vector<std::string> command);
 std::pair<std::string, std::string> assertion_file_of_client(const std::string& directory,
                                                              int process, int starts);
 
-// Returns the command that prints all files of a node, each followed by kEndOfAssertionFile.
+// Returns the command that prints all files of a node, each followed by kEndOfAssertionFile. The
+// first is sdk.jsonl, which is empty if it is missing.
 ProgramStart printing_assertions(NodeId node);
 inline constexpr char kEndOfAssertionFile = '\036';  // JSON cannot contain it
 

@@ -99,10 +99,13 @@ std::string path_in_variable(const json& value, const std::string& variable) {
   return "";
 }
 
-std::string assertion_file(const json& value) {
-  const std::string own = path_in_variable(value, kAssertionVariable);
+void set_assertion_files(const json& value, Container& container) {
+  container.assertion_file = path_in_variable(value, kAssertionVariable);
   const std::filesystem::path directory = path_in_variable(value, kOutputDirectoryVariable);
-  return !own.empty() || directory.empty() ? own : (directory / kSharedAssertionFile).string();
+  const std::filesystem::path shared = directory / kSharedAssertionFile;
+  if (!directory.empty() && shared != container.assertion_file) {
+    container.shared_assertion_file = shared.string();
+  }
 }
 
 Container container(const json& value) {
@@ -126,7 +129,7 @@ Container container(const json& value) {
   made.running = made.running || made.paused;
   made.exit_code = number_at(value, {"State", "ExitCode"});
   made.lacked_memory = flag_at(value, {"State", "OOMKilled"});
-  made.assertion_file = assertion_file(value);
+  set_assertion_files(value, made);
   made.removes_itself = flag_at(value, {"HostConfig", "AutoRemove"});
   const std::string mode = text_at(value, {"HostConfig", "NetworkMode"});
   if (mode == "host" || mode.starts_with("container:")) made.borrowed_network = mode;

@@ -55,7 +55,8 @@ struct Container {
   bool removes_itself = false;   // when it ends: --rm
   std::string borrowed_network;  // "host", "container:..."; empty: it has one of its own
   std::vector<Attachment> attachments;
-  std::string assertion_file;  // that its variables name; empty: none
+  std::string assertion_file;         // that its ANTITHESIS_SDK_LOCAL_OUTPUT names; empty: none
+  std::string shared_assertion_file;  // sdk.jsonl in its ANTITHESIS_OUTPUT_DIR; empty: none
   std::string image_id;
   std::vector<Mount> mounts;
   bool is_read_only = false;   // its own file system

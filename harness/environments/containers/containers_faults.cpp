@@ -5,6 +5,7 @@
 #include <csignal>
 #include <utility>
 
+#include "harness/core/tools/assertion_files.hpp"
 #include "harness/core/tools/exit_status.hpp"
 #include "harness/core/tools/log_note.hpp"
 #include "harness/core/tools/run_command.hpp"
@@ -62,7 +63,8 @@ bool ContainersEnvironment::start(NodeId node) {
   if (started.is_alive() && started.is_up) return false;  // else the last start failed
   started.is_wanted_up = true;
   started.death.clear();
-  if (!started.current.assertion_file.empty()) {  // an SDK empties the file when it starts
+  const Container& container = started.current;  // Its program may empty the files when it starts.
+  if (!container.assertion_file.empty() || !container.shared_assertion_file.empty()) {
     changes_->add(node, [this, node] { return keep_assertions(node); });
   }
   change(node, "start", LogNote::starting());
@@ -99,14 +101,19 @@ Task<Result<void>> ContainersEnvironment::unpause(NodeId node) {
 Task<Result<void>> ContainersEnvironment::keep_assertions(NodeId node) {
   Result<void> done;  // named: g++ 12 takes the temporary for uninitialized
   const Container& container = at(node).current;
-  if (container.assertion_file.empty()) co_return done;
-  const std::string copy = fmt::format("{}/.copied-assertions.{}", scratch_, ++copies_);
-  std::vector<std::string> arguments = {"cp", container.id + ":" + container.assertion_file, copy};
-  const Result<void> copied = co_await tell(std::move(arguments));
-  if (copied) {
-    at(node).assertions.files.push_back(copy);
-  } else if (!says_no_such_file(copied.error().message)) {
-    at(node).assertions.missing = copied.error().message;
+  const std::vector<std::string> files{container.assertion_file, container.shared_assertion_file};
+  const std::string id = container.id;
+  for (const std::string& file : files) {
+    if (file.empty()) continue;
+    const std::string copy = fmt::format("{}/.copied-assertions.{}.{}", scratch_, ++copies_,
+                                         &file == &files.back() ? kSharedAssertionFile : "own");
+    std::vector<std::string> arguments = {"cp", fmt::format("{}:{}", id, file), copy};
+    const Result<void> copied = co_await tell(std::move(arguments));
+    if (copied) {
+      at(node).assertions.files.push_back(copy);
+    } else if (!says_no_such_file(copied.error().message)) {
+      at(node).assertions.missing = copied.error().message;
+    }
   }
   co_return done;
 }
