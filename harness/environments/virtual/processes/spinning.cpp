@@ -151,6 +151,7 @@ void Spinning::give_way(Thread& thread) {
   const Duration rest = thread.process->is_timeless ? 0 : rest_of(thread);
   const bool has_rested = std::exchange(thread.polling.rests, rest > 0);
   if (rest == 0) return scheduler.add(thread);
+  efforts_[thread.process->index].has_rested = true;
   scheduler.sleep(thread, own_now(supervisor_, thread) + rest);
   if (!has_rested) wake_monitor_for(supervisor_, thread);
 }
@@ -254,14 +255,19 @@ Spinning::Outcome Spinning::inspect(Thread& thread, Stretch& stretch) {
 // then. A storm of calls is left to the watchdog, which counts them.
 void Spinning::sample(const Process& process, const std::function<Duration()>& used) {
   constexpr Duration kSlowCall = 500 * kMicrosecond;
+  constexpr Duration kMaxRests = 100 * kMillisecond;
   if (process.is_timeless) return;
   Effort& effort = efforts_[process.index];
   const std::uint64_t progress = supervisor_.watchdog.progress();
   const std::uint64_t calls = process.program->load.calls;
-  if (std::exchange(effort.progress, progress) != progress) {
+  const Time now = supervisor_.world.now();
+  // The world waits during a rest, too, but a few rests are no progress.
+  const bool only_rested =
+      std::exchange(effort.has_rested, false) && now - effort.begun < kMaxRests;
+  if (std::exchange(effort.progress, progress) != progress && !only_rested) {
     effort.used_before.reset();
   } else if (!effort.used_before) {
-    effort = {progress, used(), calls};
+    effort = {progress, used(), calls, now};
   } else if (const Duration taken = used() - *effort.used_before;
              taken >= longest_computation(process) &&
              taken > static_cast<Duration>(calls - effort.calls_before) * kSlowCall) {

@@ -84,6 +84,8 @@ class Spinning {
     std::uint64_t progress = 0;  // Watchdog::progress() then
     std::optional<Duration> used_before;
     std::uint64_t calls_before = 0;
+    Time begun = 0;
+    bool has_rested = false;  // since the last sample
   };
 
   Duration rest_of(Thread& thread);
