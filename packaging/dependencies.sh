@@ -12,6 +12,7 @@ esac
 # versions from conda-forge are fixed where a new one is likely to break the build.
 dependencies="\
 program compiler                    g++                gxx=15                g++ 12 or newer
+program bin/ar                      binutils           binutils              GNU binutils
 program cmake                       cmake              cmake                 CMake 3.25 or newer
 program bin/ninja                   ninja-build        ninja                 Ninja
 program boost                       $boost_package     libboost-headers=1.91 Boost 1.81 or newer

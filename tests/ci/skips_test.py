@@ -1,5 +1,6 @@
 """Tests the way of a skip from the output of a test, through ctest and tests/skips.py, to
 .ci/skips."""
+import os
 import subprocess
 import sys
 import tempfile
@@ -35,9 +36,10 @@ class SkipsTest(unittest.TestCase):
         return subprocess.check_output([sys.executable, ROOT / "tests/skips.py", "results.xml"],
                                        cwd=self.folder, text=True)
 
-    def is_allowed(self, log: str) -> bool:
+    def is_allowed(self, log: str, **variables: str) -> bool:
         (self.folder / "log").write_text(log)
-        ended = subprocess.run([ROOT / ".ci/skips", self.folder / "log"], capture_output=True)
+        ended = subprocess.run([ROOT / ".ci/skips", self.folder / "log"], capture_output=True,
+                               env=os.environ | variables)
         return ended.returncode == 0
 
     def test_every_kind_of_skip_is_listed(self) -> None:
@@ -58,10 +60,17 @@ class SkipsTest(unittest.TestCase):
             "  skipped silent: it gives no reason"])
 
     def test_ci_does_not_go_without_consul(self) -> None:
+        (self.folder / "micromamba").touch(0o755)
+        path = f"{self.folder}:{os.environ['PATH']}"
         for name, allowed in (("raft-go", True), ("consul", False)):
             report = self.report(
                 target_folders=f"echo 'skipped: the programs of {name} are not installed'; exit 77")
-            self.assertEqual(self.is_allowed(report), allowed, name)
+            self.assertEqual(self.is_allowed(report, PATH=path), allowed, name)
+
+    def test_only_a_fork_goes_without_the_recorded_histories(self) -> None:
+        report = self.report(golden="echo 'skipped: no recorded histories at data'; exit 77")
+        self.assertTrue(self.is_allowed(report, FAULTLINE_DATA=f"{self.folder}/none"))
+        self.assertFalse(self.is_allowed(report, FAULTLINE_DATA=str(self.folder)))
 
     def test_ci_allows_only_the_reasons_that_it_lists(self) -> None:
         allowed = "echo 'skipped: redis needs the package redis-server'"

@@ -13,7 +13,6 @@ namespace {
 
 namespace fs = std::filesystem;
 using nlohmann::json;
-using testing::HasSubstr;
 
 struct MachineTest : testing::Test {
   Program program;
@@ -244,29 +243,6 @@ TEST_F(MachineTest, AFieldThatIsMissingOrUnknownIsFound) {
     broken += more.dump() + "\n" + wrong.dump() + "\n";
     expect(what, broken, "--none");
   }
-}
-
-// The workflow that users copy: its scripts are scripts, and its campaign writes what the other
-// steps are about.
-TEST(Workflow, DoesWhatItSays) {
-  const Program program;
-  if (program.shell("/usr/bin/python3 -c 'import yaml'").code != 0) {
-    GTEST_SKIP() << "needs Debian's python3-yaml";
-  }
-  program.write("script.py",
-                "import sys, yaml\n"
-                "steps = yaml.safe_load(open(sys.argv[1]))['jobs']['campaign']['steps']\n"
-                "print(next(s['run'] for s in steps if s.get('name') == sys.argv[2]))\n");
-  const std::string file = FAULTLINE_SOURCE_DIR "/harness/report/github-actions.yaml";
-  const Ended ended = program.shell(
-      "set -e; for step in build campaign; do /usr/bin/python3 script.py " + file +
-      " $step > $step.sh; sh -n $step.sh; done\n"
-      "ln -s \"$P\" faultline; SEEDS=1-2 GITHUB_STEP_SUMMARY=page.md sh -e campaign.sh");
-  EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
-  EXPECT_THAT(slurp(program.path("build.sh")), HasSubstr("./faultline --version"));
-  EXPECT_THAT(slurp(program.path("page.md")), HasSubstr("## faultline campaign: ✅ valid"));
-  EXPECT_TRUE(fs::exists(program.path("campaign.xml")));
-  EXPECT_TRUE(fs::exists(program.path("campaign/campaign.jsonl")));
 }
 
 }  // namespace

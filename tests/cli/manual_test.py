@@ -315,22 +315,6 @@ class Tutorial(Manual):
         self.assertIn("INVALID", seen)
         self.assertIn("VALID", seen)
 
-    def test_the_workflow_finds_the_bug_and_keeps_the_report(self):
-        workflow = (DOCS / "github-actions.yaml").read_text()
-        script = re.search(r"- name: test\n +run: >-\n(.*?)\n\n", workflow, re.DOTALL)[1]
-        self.run_command("faultline new-target mystore", None)
-        server = Path("mystore/server.py")
-        right, wrong = '"value": found', '"value": None'  # a bug that the first reads show
-        self.assertIn(right, server.read_text())
-        server.write_text(server.read_text().replace(right, wrong))
-        values = {"TARGET": "./mystore", "SEEDS": "3", "GITHUB_STEP_SUMMARY": "page.md"}
-        ended = subprocess.run(["sh", "-ec", " ".join(script.split())], capture_output=True,
-                               env=self.environment | values, text=True)
-        self.assertEqual(ended.returncode, 1, ended.stdout + ended.stderr)
-        self.assertIn("invalid", Path("page.md").read_text())
-        self.assertIn("<failure", Path("faultline.xml").read_text())
-        self.assertTrue(list(Path("results").glob("mystore-register/*/report.html")))
-
 
 if __name__ == "__main__":
     unittest.main()

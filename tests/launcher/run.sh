@@ -12,6 +12,7 @@ cd "$folder"
 mkdir cmake harness checkers nemeses workloads targets tests
 cp "${1%/*}/CMakePresets.json" .
 cp "${1%/*}/tests/skips.py" tests
+cp -R "${1%/*}/packaging" .
 
 cat >CMakeLists.txt <<'END'
 cmake_minimum_required(VERSION 3.25)

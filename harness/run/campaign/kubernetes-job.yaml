@@ -31,7 +31,7 @@ spec:
       terminationGracePeriodSeconds: 30
       containers:
         - name: shard
-          image: faultline:0.1
+          image: faultline:0.1.0   # from the Dockerfile, in a registry that the cluster reaches
           # Jobs are given: a container sees all cores of its node, whatever its limit.
           command: ["sh", "-c"]
           args:

@@ -25,11 +25,16 @@ machine() {  # NUMBER: pid 1 of its own namespaces
   until ip link set eth0 up 2>/dev/null; do sleep 0.01; done
   ip link set lo up
   ip address add "$network.$1/24" dev eth0
-  for folder in /run /root /var/tmp; do mount -t tmpfs -o "size=${DISK:-1g}" none $folder; done
-  mkdir /run/sshd
+  mount -t tmpfs -o "size=${DISK:-1g}" none /run
+  mkdir /run/sshd /run/prefix
+  # An sshd that `./faultline selftest` has unpacked may be in a folder that is hidden next.
+  sshd=$(readlink -f "$(command -v sshd)")
+  mount --rbind "${sshd%/*/*}" /run/prefix
+  sshd=/run/prefix${sshd#"${sshd%/*/*}"}
+  for folder in /root /var/tmp; do mount -t tmpfs -o "size=${DISK:-1g}" none $folder; done
   [ -z "${USERS:-}" ] || add_user "$1"
   while :; do
-    "$(command -v sshd)" -D -e -f "$FLEET/config" 2>>"$FLEET/sshd-$1.log" &
+    "$sshd" -D -e -f "$FLEET/config" 2>>"$FLEET/sshd-$1.log" &
     until [ -e "$FLEET/restart-$1" ]; do sleep 0.1; done
     kill -KILL -1
     wait

@@ -1,0 +1,53 @@
+name: Faultline
+description: Test the consistency of a replicated system while faults are injected
+inputs:
+  args:
+    description: >-
+      A command of faultline, such as `test --target ./mystore`; the action adds --junit and
+      --summary. Without a command it only puts faultline into PATH.
+    default: ""
+  artifact:
+    description: The name of the artifact with the results; the jobs of a matrix need one each
+    default: faultline
+runs:
+  using: composite
+  steps:
+    # A release has the archive. For any other ref it is built once, and then kept in the cache.
+    - id: download
+      shell: bash
+      run: '"$GITHUB_ACTION_PATH/packaging/action.sh" download'
+      env:
+        REPOSITORY: ${{ github.action_repository }}
+        REF: ${{ github.action_ref }}
+
+    - id: cache
+      if: steps.download.outputs.key != ''
+      uses: actions/cache/restore@v6
+      with:
+        path: ${{ runner.temp }}/faultline/archive.tar.gz
+        key: ${{ steps.download.outputs.key }}
+
+    - shell: bash
+      run: '"$GITHUB_ACTION_PATH/packaging/action.sh" install'
+
+    # It is saved before the test, which may fail.
+    - if: steps.download.outputs.key != '' && steps.cache.outputs.cache-hit != 'true'
+      uses: actions/cache/save@v6
+      with:
+        path: ${{ runner.temp }}/faultline/archive.tar.gz
+        key: ${{ steps.download.outputs.key }}
+
+    - if: inputs.args != ''
+      shell: bash
+      run: '"$GITHUB_ACTION_PATH/packaging/action.sh" run'
+      env:
+        ARGS: ${{ inputs.args }}
+
+    - if: always() && inputs.args != ''
+      uses: actions/upload-artifact@v7
+      with:
+        name: ${{ inputs.artifact }}
+        path: |
+          faultline.xml
+          results
+          !results/**/latest

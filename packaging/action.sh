@@ -1,0 +1,51 @@
+#!/usr/bin/env bash
+# The steps of action.yml:  action.sh download | install | run
+set -euo pipefail
+root=$(cd "$(dirname "$0")/.." && pwd)
+folder=$RUNNER_TEMP/faultline
+archive=$folder/archive.tar.gz
+
+# Takes the archive from the release $REF of $REPOSITORY. If there is none, it sets the output `key`
+# to a name for the sources of the action.
+step_download() {
+  mkdir -p "$folder"
+  rm -f "$archive"
+  local release=$GITHUB_SERVER_URL/$REPOSITORY/releases/download/$REF
+  local name=faultline-${REF#v}-linux-x86_64.tar.gz
+  get() { curl --fail --silent --location --retry 3 --output "$folder/$1" "$release/$1"; }
+  if [[ $REF == v* ]] && get SHA256SUMS && get "$name"; then
+    (cd "$folder" && sha256sum --check --ignore-missing SHA256SUMS)
+    mv "$folder/$name" "$archive"
+    return
+  fi
+  local sum
+  sum=$(cd "$root" && find CMake* cmake packaging harness checkers nemeses workloads targets \
+    -type f -print0 | LC_ALL=C sort -z | xargs -0 sha256sum | sha256sum)
+  echo "key=faultline-${sum%% *}" >>"$GITHUB_OUTPUT"
+}
+
+step_install() {
+  if [ ! -f "$archive" ]; then
+    local built
+    built=$("$root/faultline" package --archive)
+    cp "$built" "$archive"
+  fi
+  tar -xzf "$archive" -C "$folder" --strip-components 1
+  echo "$folder/bin" >>"$GITHUB_PATH"
+  # Ubuntu lets only root use namespaces. A runner of GitHub's own is discarded after the job, so it
+  # may be changed.
+  local setting=kernel.apparmor_restrict_unprivileged_userns
+  if [ "${RUNNER_ENVIRONMENT:-}" = github-hosted ] && [ "$(id -u)" != 0 ] &&
+    [ "$(sysctl -n $setting 2>/dev/null)" = 1 ]; then
+    sudo sysctl $setting=0
+  fi
+}
+
+step_run() {
+  # xargs splits the words and removes quotes, but expands nothing.
+  xargs printf '%s\0' <<<"$ARGS" >"$folder/words"
+  mapfile -d '' words <"$folder/words"
+  exec faultline "${words[@]}" --junit faultline.xml --summary "$GITHUB_STEP_SUMMARY"
+}
+
+"step_$1"
