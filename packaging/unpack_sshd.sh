@@ -5,9 +5,7 @@
 #   unpack_sshd.sh FOLDER
 set -eu
 folder=$1
-if PATH=$PATH:/usr/sbin command -v sshd >/dev/null || "$folder/bin/sshd" -V 2>/dev/null; then
-  exit 0
-fi
+! (PATH=$PATH:/usr/sbin:$folder/bin && command -v sshd) || exit 0
 rm -rf "$folder"
 mkdir -p "$folder/packages" "$folder/bin"
 cd "$folder/packages"
@@ -43,4 +41,3 @@ exec "$@"
 END
 chmod +x bin/sshd.new
 mv bin/sshd.new bin/sshd
-bin/sshd -V
