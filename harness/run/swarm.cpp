@@ -66,6 +66,19 @@ std::vector<std::string> usual_faults(const std::vector<Pool::Nemesis>& pool) {
   return names;
 }
 
+// The first run that somebody makes shows what Faultline does: it has the usual faults beside those
+// that were drawn. The names stay in the order of the pool.
+void add_usual_faults(const std::vector<Pool::Nemesis>& pool, std::vector<std::string>& drawn) {
+  const std::vector<std::string> usual = usual_faults(pool);
+  std::vector<std::string> names;
+  for (const Pool::Nemesis& one : pool) {
+    if (std::ranges::count(drawn, one.name) + std::ranges::count(usual, one.name) > 0) {
+      names.push_back(one.name);
+    }
+  }
+  drawn = std::move(names);
+}
+
 // Draws one or two kinds of faults. Sometimes, or if there are none to draw, it gives the usual
 // ones.
 std::vector<std::string> draw_faults(Rng rng, const std::vector<Pool::Nemesis>& pool) {
@@ -167,6 +180,7 @@ void draw_defaults(const Fields& given, const Pool& pool, TestPlan& plan) {
   draw_processes(swarm, given, plan);
   if (!given.contains("--nemesis") && !pool.nemeses.empty()) {
     plan.nemeses = draw_nemeses(swarm.split("--nemesis"), pool.nemeses);
+    if (plan.seed == TestPlan().seed) add_usual_faults(pool.nemeses, plan.nemeses);
     draw_simulated_points(swarm.split("points"), pool, plan);
   }
   if (!given.contains("--set")) {

@@ -48,6 +48,15 @@ TEST(Swarm, WithoutItEverySeedHasTheSame) {
   EXPECT_EQ(local.threads_per_key, 3);
 }
 
+TEST(Swarm, TheFirstRunHasTheUsualFaults) {
+  const Pool rare{{{"partition", 1}, {"packet", 100}, {"kill", 1}, {"pause", 1}, {"clock", 0}}, {}};
+  TestPlan plan;
+  EXPECT_THAT(default_plan(plan, {}, rare).nemeses,
+              testing::ElementsAre("partition", "packet", "kill", "pause"));
+  plan.seed = 2;
+  EXPECT_THAT(default_plan(plan, {"--seed"}, rare).nemeses, testing::ElementsAre("packet"));
+}
+
 TEST(Swarm, DrawsWhatCanBeRun) {
   for (std::uint64_t seed = 0; seed < kSeeds; ++seed) {
     const TestPlan plan = drawn(seed);
