@@ -15,7 +15,7 @@ namespace faultline::cli {
 
 void add_known_failures_option(std::optional<std::string>& file, Command& command) {
   command.add_value("--known-failures", file, "FILE",
-                    "do not fail because of the failures in this file, one a line; each new "
+                    "accept the failures in this file, one per line; each new "
                     "failure is printed with the line that accepts it");
 }
 

@@ -7,7 +7,7 @@ namespace faultline::cli {
 
 void CheckpointOptions::add_to(Command& command) {
   command.add_value("--checkpoint-memory", memory, "MB",
-                    "memory for checkpoints in --env virtual; with 0 every run begins at the start "
+                    "memory for checkpoints in --env virtual; 0 turns checkpoints off "
                     "(default: half of what is free)");
 }
 

@@ -40,14 +40,14 @@ struct MachineOption {
 };
 constexpr MachineOption kOptions[] = {
     {"--nodes-file", "FILE",
-     "the machines that are the nodes: [user@]host[:port], one a line (implies --env ssh)"},
+     "the machines that are the nodes: [user@]host[:port], one per line (implies --env ssh)"},
     {"--ssh-user", "NAME",
-     "the user to log in as (default for this and the options below: what ssh would take, "
-     "from ~/.ssh/config, too)"},
+     "the user to log in as (this and the options below default to what ssh uses, including "
+     "~/.ssh/config)"},
     {"--ssh-port", "N", "the port of sshd"},
-    {"--ssh-key", "FILE", "a private key; without it the agent's and those in ~/.ssh"},
-    {"--ssh-jump", "HOST", "reach them through this machine: [user@]host[:port]"},
-    {"--ssh-known-hosts", "FILE", "where the keys of the machines are known; none: take any key"}};
+    {"--ssh-key", "FILE", "the private key (default: the keys of the agent, and those in ~/.ssh)"},
+    {"--ssh-jump", "HOST", "connect through this jump host: [user@]host[:port]"},
+    {"--ssh-known-hosts", "FILE", "the file of known host keys, or none to accept any key"}};
 
 }  // namespace
 

@@ -157,7 +157,7 @@ void PlanOptions::Adder::add_main() {
   text("--target", "NAME", "system to test: a name, or the folder of your own system").standard =
       standard_.target;
   text("--workload", "NAME",
-       "what clients do and what must hold (default: register; dynamo: what it promises)");
+       "what clients do and what must hold (default: the target's own, usually register)");
   text("--nemesis", "NAMES",
        "faults to inject, separated by commas, or none (default: random; with --no-swarm "
        "partition,kill,pause)",
@@ -178,7 +178,7 @@ void PlanOptions::Adder::add_main() {
 void PlanOptions::Adder::add_promises() {
   group_ = "What must hold";
   text("--consistency", "LEVEL",
-       "what must be guaranteed by systems that promise less than linearizability; see: "
+       "the consistency level to check, if the system promises less than linearizability; see: "
        "list consistency (implies --workload rw-register, or append for transactions)",
        word(&TestPlan::consistency));
   flag("--serializable", "read from any node: stale reads are allowed (etcd only)",
@@ -188,14 +188,18 @@ void PlanOptions::Adder::add_promises() {
        seconds(&TestPlan::recovery_bound))
       .standard = seconds_text(standard_.recovery_bound);
   list("--require", "LIMITS",
-       "how well it must serve: 'p99(read) < 1s, throughput > 9, errors < 1%, outage < 5s'",
+       "limits for latency, throughput, errors and outages: 'p99(read) < 1s, throughput > 9, "
+       "errors < 1%, outage < 5s'",
        &TestPlan::requirements, parse_requirements);
   flag("--no-fail-fast", "let a run go on after its first violation", &TestPlan::fail_fast, false);
-  flag("--all-lead", "read again in the end while each node leads, even if leaders must be stopped",
+  flag("--all-lead",
+       "repeat the final reads with each node as the leader, even if leaders must be stopped",
        &TestPlan::all_lead);
-  flag("--no-all-lead", "read once in the end, whoever leads");
-  flag("--no-compare", "do not ask each node in the end what it holds", &TestPlan::compare, false);
-  flag("--no-agreement", "judge by what clients see, without looking into nodes");
+  flag("--no-all-lead", "do the final reads only once, under the current leader");
+  flag("--no-compare", "do not compare the data of the nodes at the end", &TestPlan::compare,
+       false);
+  flag("--no-agreement",
+       "judge only by what clients see; do not check the internal state of simulated nodes");
 }
 
 void PlanOptions::Adder::add_upgrades() {
@@ -205,8 +209,10 @@ void PlanOptions::Adder::add_upgrades() {
       "start with the first version and upgrade to the others: names from target.json, "
       "releases of its first program, installed, folders, .deb files, or images such as image:kv:2",
       &TestPlan::versions);
-  flag("--keep-data", "store the nodes' data with the run, for a later one", &TestPlan::keep_data);
-  text("--data", "DIR", "start on the data that this run kept, and check that they are all there",
+  flag("--keep-data", "store the nodes' data with the run, so that --data can start from it",
+       &TestPlan::keep_data);
+  text("--data", "DIR",
+       "start from the data that the run in DIR kept, and check that none of it is lost",
        [](const char* name, const std::string& path, TestPlan& plan) {
          // A link such as results/latest leads elsewhere as soon as the new run begins.
          std::error_code error;
@@ -217,27 +223,29 @@ void PlanOptions::Adder::add_upgrades() {
 
 void PlanOptions::Adder::add_cluster() {
   group_ = "Cluster, load and faults";
-  flag("--swarm", "draw from the seed all that is not given below (default in sim)",
+  flag("--swarm", "let the seed choose each option below that is not given (default in sim)",
        &TestPlan::swarm);
   flag("--no-swarm", "use the same defaults for every seed (default in local)");
   list("--set", "NAME=VALUE", "a setting of the target, or none; see: list settings",
        &TestPlan::settings);
   text("--nodes", "N",
-       "number of nodes, or n1,n2,...; in ssh the machines: [user@]host[:port],... (default: "
-       "what target.json says; else random, or with --no-swarm 5)");
-  text("--latency", "SECONDS", "mean latency of messages, in virtual time (0.0015)",
+       "number of nodes, or their names: n1,n2,...; with --env ssh, the machines: "
+       "[user@]host[:port],... (default: from target.json, else random; 5 with --no-swarm)");
+  text("--latency", "SECONDS",
+       "mean latency of messages in sim and virtual (default: random; with --no-swarm 0.0015)",
        seconds(&TestPlan::latency));
   text("--power-failure", "WHAT",
-       "what a kill may lose of what was not synced: none, last, torn, any or posix (virtual only)",
+       "which unsynced writes a kill may lose: none, last, torn, any or posix (virtual only)",
        word(&TestPlan::power_failure));
   text("--concurrency", "N",
        "number of client processes; 2n: two for each node (default: random; with --no-swarm 2n)");
   text("--rate", "N",
-       "operations a second (default: random; with --no-swarm 500, sim 200, virtual 100)",
+       "operations per second (default: random; with --no-swarm 500, sim 200, virtual 100)",
        whole(&TestPlan::rate, kMostOps));
-  text("--threads-per-key", "N",
-       "clients of a key at a time (default: random; with --no-swarm as many as nodes)",
-       whole(&TestPlan::threads_per_key, kMostProcesses));
+  text(
+      "--threads-per-key", "N",
+      "clients that use the same key at a time (default: random; with --no-swarm as many as nodes)",
+      whole(&TestPlan::threads_per_key, kMostProcesses));
   text("--ops-per-key", "N", "operations on each key (default: random; with --no-swarm 400)",
        whole(&TestPlan::ops_per_key, kMostOps));
   text("--values", "N",
@@ -245,7 +253,8 @@ void PlanOptions::Adder::add_cluster() {
        whole(&TestPlan::values, kMostOps));
   text("--key-count", "N", "number of keys in use at a time (transactions only)",
        whole(&TestPlan::key_count, kMostKeys));
-  text("--max-txn-length", "N", "most steps of a transaction (transactions only; default: 4)",
+  text("--max-txn-length", "N",
+       "maximum number of steps in a transaction (transactions only; default: 4)",
        whole(&TestPlan::max_txn_length, kMostKeys));
   text("--max-writes-per-key", "N",
        "number of writes to a key before a new one replaces it (transactions only)",
@@ -253,21 +262,25 @@ void PlanOptions::Adder::add_cluster() {
   text("--nemesis-interval", "SECONDS",
        "mean time from one fault or heal to the next (default: random; with --no-swarm 1)",
        seconds(&TestPlan::nemesis_interval, kShortestInterval));
-  text("--branches", "TIME:FAULTS:SEED", "from then on another run (see --guided)",
+  text("--branches", "TIME:FAULTS:SEED",
+       "from TIME on, use other faults and another seed; campaign --guided prints this option",
        [](const char* flag, const std::string& branches, TestPlan& plan) {
          plan.branches =
              parse_turns(flag, branches, parse_branch, "TIME:FAULTS:SEED, such as 12.345678:17:99");
        });
-  text("--start-seed", "N", "start the cluster as this seed does (--env virtual; default: --seed)",
+  text("--start-seed", "N",
+       "seed for the start of the cluster (virtual only; default: the same as --seed)",
        [](const char* flag, const std::string& seed, TestPlan& plan) {
          if (seed != "none") plan.start_seed = parse_whole(flag, seed, 0, UINT64_MAX);
        });
-  text("--reseed", "TIME:SEED", "from then on, other random choices, in virtual time",
+  text("--reseed", "TIME:SEED",
+       "from TIME on, make random choices with SEED (sim and virtual only)",
        [](const char* flag, const std::string& reseeds, TestPlan& plan) {
          plan.reseeds = parse_turns(flag, reseeds, parse_reseed, "TIME:SEED, such as 12.345678:99");
        });
   text("--lose", "TIME:FROM:TO",
-       "lose the next message between two nodes (all:all: all for 2 s), in virtual time",
+       "lose the next message from FROM to TO after TIME; all:all loses all messages for 2 s (sim "
+       "and virtual only)",
        [](const char* flag, const std::string& messages, TestPlan& plan) {
          plan.lost_messages = parse_turns(flag, messages, parse_lost_message,
                                           "TIME:FROM:TO, such as 12.345678:n1:n2");

@@ -19,16 +19,17 @@ void ReadingOptions::add_to(Command& command) {
   add("--time-unit", time_unit_, "UNIT",
       "ns, us, ms or s; two, such as s,ms, if returns or durations have another unit than calls");
   add("--keys", keys_, "WHERE",
-      "in-values: like --independent; in-fields: no value is taken apart");
+      "where keys are: in-values (like --independent), or in-fields (values are never split)");
   add("--nil-reads", nil_reads_, "MEANING",
       "absent: a read of nil found nothing; ignored: it says nothing, as in Jepsen");
   add("--written-value", written_value_, "WHICH",
       "invoked or completed: the value that a write wrote, if its two events differ");
   add("--returned", returned_, "STATE",
-      "before or after: the state that increments, writes and deletes return; or ignored");
+      "which state increments, writes and deletes return: the one before, the one after, or "
+      "ignored");
   add("--unclear-ends", unclear_ends_, "MEANING",
-      "info: after an unknown error or a word such as ok:false, nobody knows how an operation "
-      "ended; answer: such a word is an answer, such as not found");
+      "what an unknown error or a field such as ok:false means: info (the outcome is unknown), or "
+      "answer (it is a result, such as not found)");
 }
 
 Schema ReadingOptions::given() const {

@@ -33,10 +33,11 @@ std::size_t leaves_of(const SearchOptions& options, const std::vector<TestPlan>&
 }  // namespace
 
 void SearchOptions::add_to(Command& command) {
-  command.add_value("--runs-per-start", runs_per_start, "N",
-                    fmt::format("so many runs in --env virtual share one start of their cluster "
-                                "(default: {})",
-                                kRunsPerStart));
+  command.add_value(
+      "--runs-per-start", runs_per_start, "N",
+      fmt::format("number of runs in --env virtual that share one start of the cluster "
+                  "(default: {})",
+                  kRunsPerStart));
   command.add_value("--tree", tree, "N",
                     "after each valid run in --env virtual, go back to its rare points and try N "
                     "other faults there (default: 0)");

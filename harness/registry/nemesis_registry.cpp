@@ -36,10 +36,11 @@ const std::vector<NemesisEntry>& nemeses() {
        "node, between halves, of the leader or the clients",
        make_packet, 25, 3},
       {"kill",
-       "kills nodes, and starts them again later or at once (restart); built-in targets lose what "
-       "they had not synced to disk, other programs only what they had not written",
+       "kills nodes, and restarts them at once or later; in the simulator and in virtual time "
+       "power fails, too, so unsynced writes may be lost; in real time only what the process had "
+       "not yet written is lost",
        make_kill, 50, 3},
-      {"stop", "shuts nodes down with SIGTERM, waits for their end, and starts them again later",
+      {"stop", "shuts nodes down with SIGTERM, waits until they exit, and restarts them later",
        make_stop, 0},
       {"pause", "pauses nodes and resumes them", make_pause, 33, 5},
       {"point",
@@ -56,10 +57,11 @@ const std::vector<NemesisEntry>& nemeses() {
        make_lag, 33, 4},
       {"clock",
        "makes the clocks of one node, a minority, a majority, all nodes or the leader run slow or "
-       "fast; of real programs the time of day also jumps",
+       "fast; for real programs, the time of day also jumps",
        make_clock, 15},
       {"disk",
-       "disks of one node, a minority, a majority or the leader fail: reads, writes or syncs give "
+       "makes the disks of one node, a minority, a majority or the leader fail: reads, writes or "
+       "syncs give "
        "errors, files cannot grow, or syncs take seconds",
        make_disk, 0},
       {"disk-corruption",
@@ -67,16 +69,17 @@ const std::vector<NemesisEntry>& nemeses() {
        "systems that promise to notice",
        make_disk_corruption, 0},
       {"file-damage",
-       "restarts a node with one file damaged for good: cut short, with a flipped bit, or with a "
+       "restarts a node with one file permanently damaged: cut short, with a flipped bit, or with "
+       "a "
        "block in the wrong place",
        make_file_damage, 0},
       {"wipe", "restarts a node with a disk that has only what was installed", make_wipe, 0},
       {"interrupt",
        "interrupts threads of the nodes between two instructions, so that races between them show",
        make_interrupt, 0},
-      {"compaction", "has the past thrown away, all of it or but for the last few changes",
-       make_compaction, 33, 2},
-      {"defragmentation", "has one node after the other, or the leader, defragment its data",
+      {"compaction", "compacts the history, fully or up to the last few revisions", make_compaction,
+       33, 2},
+      {"defragmentation", "defragments the data of the leader, or of one node after the other",
        make_defragmentation, 33, 2},
       {"membership",
        "removes and adds nodes, takes away their vote, or moves the leadership; sometimes two "

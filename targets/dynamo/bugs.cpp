@@ -86,23 +86,25 @@ constexpr std::array kVersionBugs{
                  "a hint is kept until its owner says that it has it", "DeCandia 2007, section 4.6",
                  "partition"},
                 &Bugs::drop_sent_hints},
-    BugOf<Bugs>{{"drop-newer-hint",
-                 "a hint is dropped when an older one for the same key has come home; switches on "
-                 "sloppy=on, w=1, versions=vector",
-                 "a hint is kept until its owner says that it has it", "DeCandia 2007, section 4.6",
-                 "partition"},
-                &Bugs::drop_newer_hint},
-    BugOf<Bugs>{{"first-hint-stays",
-                 "who keeps a hint for a key takes no newer one; switches on sloppy=on, w=1, "
-                 "versions=vector",
-                 "what is acknowledged is kept until its owner has it",
-                 "DeCandia 2007, section 4.6", "partition"},
-                &Bugs::first_hint_stays},
-    BugOf<Bugs>{{"digest-of-keys",
-                 "replicas that compare notes compare which keys they have, not what is in them",
-                 "replicas that differ find out, and are brought together",
-                 "DeCandia 2007, section 4.7; ferrosadb/ferrosa#47", "partition or kill"},
-                &Bugs::digest_of_keys},
+    BugOf<Bugs>{
+        {"drop-newer-hint",
+         "a hint is dropped when an older one for the same key has been delivered; switches on "
+         "sloppy=on, w=1, versions=vector",
+         "a hint is kept until its owner says that it has it", "DeCandia 2007, section 4.6",
+         "partition"},
+        &Bugs::drop_newer_hint},
+    BugOf<Bugs>{
+        {"first-hint-stays",
+         "a node that holds a hint for a key refuses a newer one; switches on sloppy=on, w=1, "
+         "versions=vector",
+         "what is acknowledged is kept until its owner has it", "DeCandia 2007, section 4.6",
+         "partition"},
+        &Bugs::first_hint_stays},
+    BugOf<Bugs>{
+        {"digest-of-keys", "anti-entropy compares only the keys of two replicas, not their values",
+         "replicas that differ find out, and are brought together",
+         "DeCandia 2007, section 4.7; ferrosadb/ferrosa#47", "partition or kill"},
+        &Bugs::digest_of_keys},
     BugOf<Bugs>{{"assume-seen",
                  "a write replaces whatever its coordinator has, also what its client never saw; "
                  "switches on versions=vector",

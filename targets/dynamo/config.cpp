@@ -15,11 +15,12 @@ const std::array kSettings{
             "whether other nodes stand in for replicas that do not answer, and count",
             {"off", "on"}},
     Setting{"versions",
-            "the newer of two versions: by a counter read first, by the coordinator's clock (last "
+            "how two versions are ordered: by a counter that is read first, by the coordinator's "
+            "clock (last "
             "writer wins), or by version vector (siblings)",
             {"counter", "clock", "vector"}},
     Setting{"repair",
-            "when a read stores what it saw at replicas that lack it, if seen from its answer",
+            "whether a read repairs stale replicas before it answers, after it answers, or never",
             {"before", "after", "off"}},
 };
 

@@ -43,7 +43,7 @@ const std::array kSettings{
             {"usual", "frequent"},
             true},
     Setting{"pre-vote",
-            "whether a node asks before it stands for election; by default it does from 3.5 on",
+            "whether a node asks for pre-votes before an election; by default it does from 3.5 on",
             {"default", "on", "off"},
             true},
 };

@@ -87,7 +87,7 @@ constexpr std::array kSlots{
          "Lamport 2001, section 2.3; github.com/Tencent/phxpaxos/issues/21", "partition or pause"},
         &Bugs::any_ballot},
     BugOf<Bugs>{
-        {"minority-quorum", "half of the acceptors, rounded down, are taken for a quorum",
+        {"minority-quorum", "half of the acceptors, rounded down, count as a quorum",
          "any two quorums have an acceptor in common", "Lamport 2001, section 2.2", "partition"},
         &Bugs::minority_quorum},
     BugOf<Bugs>{{"local-read", "a leader reads its own copy without asking if it was preempted",
@@ -97,12 +97,12 @@ constexpr std::array kSlots{
                  "partition or pause"},
                 &Bugs::local_read},
     BugOf<Bugs>{{"teach-accepted",
-                 "a node teaches those who lag what it accepted as if all of it were chosen",
+                 "a node sends lagging nodes what it has only accepted, as if it were chosen",
                  "what is learnt was chosen: accepted by a quorum", "Lamport 2001, section 2.3",
                  "partition or kill"},
                 &Bugs::teach_accepted},
     BugOf<Bugs>{{"snapshot-drops-accepted",
-                 "who is given a snapshot forgets what it accepted in later slots, too",
+                 "a node that receives a snapshot forgets what it accepted in later slots, too",
                  "an acceptor remembers what it accepted",
                  "Lamport 2001, section 2.2; "
                  "github.com/lerna-stack/akka-entity-replication/issues/167",

@@ -7,7 +7,7 @@ namespace {
 
 const std::array kSettings{
     Setting{"snapshot-every",
-            "the log is compacted when so many slots were applied; 0: never",
+            "the log is compacted after this many slots; 0: never",
             {"100", "20", "5", "500", "0"},
             true},
 };

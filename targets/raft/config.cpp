@@ -12,12 +12,12 @@ constexpr Duration kLeaseElectionTimeout = 600 * kMillisecond;
 std::span<const Setting> known_settings() {
   static const std::array kSettings{
       Setting{"snapshot-every",
-              "the log is compacted when so many entries were applied; 0: never",
+              "the log is compacted after this many entries; 0: never",
               {"100", "20", "5", "500", "0"},
               true},
       Setting{"reads",
-              "what shows a leader that it still leads: a round of heartbeats begun after the read "
-              "(index), or one not long ago (lease; for clocks of half to twice the true speed)",
+              "how a leader confirms that it still leads: by a round of heartbeats after the read "
+              "(index), or by a recent one (lease; for clocks of half to twice the true speed)",
               {"index", "lease"}},
       Setting{"version", "the format of the messages; --versions 1,2 mixes both", {"1", "2"}},
   };

@@ -56,6 +56,14 @@ std::set<int> failing_seeds(const std::vector<json>& runs) {
   return seeds;
 }
 
+TEST(CampaignCommand, IsStoredBelowTheGivenResults) {
+  const Program program;
+  const Ended ended = program.run("campaign --results elsewhere --seeds 1" + kSmall);
+  EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
+  EXPECT_TRUE(fs::exists(program.path("elsewhere/campaigns")));
+  EXPECT_FALSE(fs::exists(program.path("results")));
+}
+
 TEST(CampaignCommand, ValidRunsLeaveTheJournalAlone) {
   const Program program;
   const Ended ended = program.run("campaign --dir c --seeds 1-6 --jobs 2 --junit c.xml" + kSmall);

@@ -43,6 +43,7 @@ struct CampaignOptions {
   std::optional<std::string> jobs;
   std::string shard = "0/1";
   std::optional<std::string> directory;
+  std::string results = kResultsRoot;
   ResultFileOptions files;
   std::optional<std::string> run_limit;
   bool guided = false;
@@ -85,8 +86,8 @@ std::vector<TestPlan> plans_of(const Cells& cells, std::uint64_t seed) {
 
 RunnerOptions runner_options(const CampaignOptions& options) {
   RunnerOptions runner;
-  runner.directory = options.directory.value_or(
-      fmt::format("{}/campaigns/{}", kResultsRoot, format_time(std::chrono::system_clock::now())));
+  runner.directory = options.directory.value_or(fmt::format(
+      "{}/campaigns/{}", options.results, format_time(std::chrono::system_clock::now())));
   runner.keep_going = options.keep_going;
   runner.keep_all = options.keep_all;
   if (options.run_limit) {
@@ -315,21 +316,21 @@ void add_campaign_command(Command& program) {
   options->matrix.add_to(command);
   command.add_value("--seeds", options->seeds, "SEEDS",
                     "seeds for each combination: 1-1000, or 1-10,20");
-  command.add_value(
-      "--for", options->time, "TIME",
-      "begin runs until this time is up, such as 90s, 10m or 1h; without --seeds there "
-      "are seeds enough");
+  command.add_value("--for", options->time, "TIME",
+                    "keep starting runs for this long, such as 90s, 10m or 1h; without --seeds, "
+                    "the number of seeds is not limited");
   command.add_value("--jobs", options->jobs, "N",
                     "runs at a time (default: one per core; in real time one core per node)");
   command.add_value("--shard", options->shard, "I/N",
                     "do only part I of N, counted from 0, to share the work among machines");
   command.add_value("--dir", options->directory, "DIR",
-                    "where to store the campaign; one that is there already is continued (default: "
+                    "the campaign's directory; an existing campaign there is continued (default: "
                     "a new directory)");
-  command.add_flag(
-      "--guided", options->guided,
-      "follow the assertions of the nodes: repeat runs up to a rare outcome, or up to a moment "
-      "that is close to a goal, and go on from there in another way (virtual)");
+  command.add_value("--results", options->results, "DIR",
+                    "without --dir, the campaign is stored in a new directory in DIR/campaigns");
+  command.add_flag("--guided", options->guided,
+                   "guide the search by the nodes' assertions: repeat a run up to a rare outcome "
+                   "or a moment close to a goal, then continue it differently (virtual only)");
   command.add_value("--corpus", options->corpus, "DIR",
                     "where --guided keeps the runs that it learns from; campaigns may share it "
                     "(default: corpus in the campaign's directory)");
@@ -338,7 +339,7 @@ void add_campaign_command(Command& program) {
   add_known_failures_option(options->known_failures, command);
   command.add_value(
       "--run-limit", options->run_limit, "SECONDS",
-      "longest time for one run; one that takes longer is unknown (default: no limit)");
+      "time limit for each run; a run that exceeds it is unknown (default: no limit)");
   command.add_flag("--keep-going", options->keep_going, "do not stop at the first invalid run");
   command.add_flag("--keep-all", options->keep_all, "store valid runs, too");
   command.add_flag("--json", options->json, "print one line of JSON per run, then a summary")
@@ -360,7 +361,7 @@ void add_campaign_command(Command& program) {
       } else if (options->time && command.find_option("--seeds")->count == 0) {
         options->seeds = fmt::format("1-{}", SeedSet::kMost);
       }
-      const std::string given = command.given({"--dir", "--json"});
+      const std::string given = command.given({"--dir", "--results", "--json"});
       return CampaignCommand(*options, given).run(files);
     });
     return outcome.exit_code();

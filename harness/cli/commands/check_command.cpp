@@ -316,21 +316,21 @@ void add_check_command(Command& program) {
       {"check --model kv --html report.html operations.jsonl", "choose the model, write a report"}};
   command.add_value("files", options->files, "FILE",
                     "histories to judge; their format is detected");
-  command.add_value(
-      "--model", options->model, "NAME",
-      "what the object promises; see: list models (default: by the functions in the history)");
+  command.add_value("--model", options->model, "NAME",
+                    "the model to check against; see: list models (default: chosen by the "
+                    "functions in the history)");
   command.add_value("--workload", options->promised.workload, "NAME",
-                    "judge it as a test of this workload does; see: list workloads");
+                    "check the history with this workload's checker; see: list workloads");
   command.add_value("--initial", options->initial, "STATE",
                     "initial state of the object, or the total of a bank (default: the model's)");
   command.add_value(
       "--consistency", options->promised.consistency, "LEVEL",
-      "what transactions, registers, sets or counters are held to; see: list consistency");
+      "the consistency level for transactions, registers, sets or counters; see: list consistency");
   command.add_value(
       "--settle", options->settle, "SECONDS",
       "time that eventually consistent replicas have to agree (default: the workload's, 5 or 10)");
   command.add_value("--negative-balances", options->negative_balances, "WORD",
-                    "allowed or forbidden, in the history of a bank");
+                    "whether a bank's balances may be negative: allowed or forbidden");
   command.add_value("--evidence", options->evidence, "OUT",
                     "write the evidence for the verdict, for faultline verify");
   command.add_value("--html", options->html, "OUT",
@@ -338,8 +338,8 @@ void add_check_command(Command& program) {
   command.add_flag("--independent", options->independent,
                    "values are [key value] pairs of independent keys");
   command.add_flag("--all-keys", options->all_keys, "judge every key, even after a violation");
-  command.add_value("--time-limit", options->time_limit, "SECONDS", "longest time for a file");
-  command.add_value("--memory-limit", options->memory_limit, "MIB", "most memory for a file");
+  command.add_value("--time-limit", options->time_limit, "SECONDS", "time limit for each file");
+  command.add_value("--memory-limit", options->memory_limit, "MIB", "memory limit for each file");
   command.add_flag(
       "--details", options->details,
       "show more of a violation: the operations around it, and the longest linearization");

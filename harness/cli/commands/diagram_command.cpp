@@ -106,7 +106,7 @@ void add_diagram_command(Command& program) {
                     "a run's directory or history.jsonl, or its name or time below results/ "
                     "(default: the latest run)");
   command.add_value("--from", options->from, "SECONDS",
-                    "begin of the drawing (default: as in report.html)");
+                    "start of the drawing (default: as in report.html)");
   command.add_value("--to", options->to, "SECONDS",
                     "end of the drawing (default: as in report.html)");
   command.add_value("--output", options->output, "FILE",

@@ -365,7 +365,8 @@ void add_doctor_command(Command& program) {
   command.add_value("--results", options->results, "DIR",
                     "where runs would be stored, and a trial keeps its logs");
   command.footer =
-      "It changes nothing without --install, and keeps only the logs of --target.\nExit codes: 0 "
+      "Without --install it changes nothing, except that --target stores the logs of its "
+      "trial.\nExit codes: 0 "
       "all that "
       "--env local and the built-in targets need is there, 2 something is missing,\n254 bad usage, "
       "255 internal error, or --install could not do it.";

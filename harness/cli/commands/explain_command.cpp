@@ -147,7 +147,7 @@ void add_explain_command(Command& program) {
                     "a run's directory or history.jsonl, or its name or time below results/ "
                     "(default: the latest run)");
   command.add_value("--time-limit", options->time_limit, "SECONDS",
-                    "for the whole command, which ends with what is known by then (default: 30; "
+                    "stop after this time, with what is known so far (default: 30; "
                     "with --env virtual 180)");
   command.add_value("--jobs", options->jobs, "N",
                     "experiments at a time (default: one for each processor, at most 4)");

@@ -252,7 +252,7 @@ void add_load(MaelstromOptions& options, Command& command) {
   command.add_value("--node-count", options.node_count, "N", "number of nodes: n0, n1, ...");
   command.add_value("--nodes", options.nodes, "NAMES", "the nodes by their names");
   command.add_value("--time-limit", options.time_limit, "SECONDS", "how long clients run");
-  command.add_value("--rate", options.rate, "N", "requests a second, all clients together");
+  command.add_value("--rate", options.rate, "N", "requests per second of all clients together");
   command.add_value("--concurrency", options.concurrency, "N",
                     "number of clients; 4n: four for each node");
   command.add_value("--latency", options.latency, "MS", "mean latency between nodes");
@@ -279,7 +279,8 @@ void add_workload(MaelstromOptions& options, Command& command) {
                     "isolation that transactions must have; see: list consistency");
   command.add_value("--key-count", options.key_count, "N",
                     "keys that transactions use at a time (default: 10)");
-  command.add_value("--max-txn-length", options.max_txn_length, "N", "most steps of a transaction");
+  command.add_value("--max-txn-length", options.max_txn_length, "N",
+                    "maximum number of steps in a transaction");
   command.add_value("--max-writes-per-key", options.max_writes_per_key, "N",
                     "writes of transactions to a key before a new one replaces it");
 }
@@ -311,7 +312,7 @@ std::shared_ptr<const MaelstromOptions> add_maelstrom_test(Command& maelstrom) {
   add_workload(*options, command);
   add_output(*options, command);
   command.add_value("arguments", options->arguments, "WORD",
-                    "behind --: the arguments of the node's program");
+                    "the arguments of the node's program, after --");
   command.run = [options] {
     try {
       return exit_code(MaelstromRuns(*options).run());

@@ -364,10 +364,12 @@ void add_replay_command(Command& program) {
   command.add_flag("--from-schedule", options->from_schedule,
                    "repeat the recorded operations and faults, instead of starting from the seed "
                    "(sim, virtual)");
-  command.add_value("--attempts", options->attempts, "N",
-                    "how often to try, where a run cannot be repeated exactly (local; default: 5)");
-  command.add_value("--stop-at", options->stop_at, "SECONDS",
-                    "stand still then, to look into the nodes with gdb, and go on (virtual)");
+  command.add_value(
+      "--attempts", options->attempts, "N",
+      "number of attempts, if the run cannot be repeated exactly (local; default: 5)");
+  command.add_value(
+      "--stop-at", options->stop_at, "SECONDS",
+      "pause the run at this time, so that you can inspect nodes with gdb (virtual only)");
   command.add_value("--results", options->results, "DIR", "where runs are stored");
   command.add_flag("--json", options->json, "print one line of JSON per run, then a summary")
       .group = kOutputOptions;

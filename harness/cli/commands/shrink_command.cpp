@@ -361,7 +361,7 @@ void add_shrink_command(Command& program) {
       "how often to try each smaller test: in virtual time with other seeds, else with the same "
       "(default: 20; with --env virtual 4)");
   command.add_value("--time-limit", options->time_limit, "SECONDS",
-                    "for the whole command, which ends with the smallest test found by then");
+                    "stop after this time, with the smallest test found so far");
   options->checkpoints.add_to(command);
   command.add_value("--results", options->results, "DIR", "where runs are stored");
   command.add_flag("--json", options->json, "print the result as one line of JSON").group =

@@ -347,7 +347,7 @@ void add_test_command(Command& program) {
       "campaign --keep-going)");
   options->search.add_to(command);
   command.add_flag("--keep-all", options->keep_all,
-                   "of several runs store all valid ones, not only the newest (so does --json)");
+                   "store every valid run of a series, not only the newest (implied by --json)");
   command.add_value("--results", options->results, "DIR", "where runs are stored").group =
       kOutputOptions;
   command.add_flag("--json", options->json, "print one line of JSON per run").group =

@@ -69,8 +69,8 @@ constexpr WorkloadEntry kWorkloads[] = {
      make_monotonic},
     {"config", "as monotonic, on keys that live as long as the run", make_config},
     {"sequential",
-     "one process writes the keys of a group in order, others read them in reverse: who sees a "
-     "later key must see the earlier ones",
+     "one process writes the keys of a group in order, others read them in reverse; a reader that "
+     "sees a later key must see the earlier ones",
      make_sequential},
     {"lock", "acquires and releases of independent locks; no two processes may hold a lock at once",
      make_lock},
@@ -81,16 +81,22 @@ constexpr WorkloadEntry kWorkloads[] = {
      "leaders are elected and resign; at most one may lead, and all who observe must agree on it",
      make_election},
     {"membership",
-     "reads of the list of members; each node must soon know who died, and have all others in it",
+     "reads of the list of members; each node must soon drop the nodes that died, and list all "
+     "others",
      make_group_membership},
     {"long-fork",
      "transactions write single keys and read several; all must see the writes in the same order",
      make_long_fork},
     {"append", "transactions on lists that grow, isolated as --consistency says", make_append},
     {"wr", "transactions on registers, isolated as --consistency says", make_wr},
-    {"watch", "puts to keys that others follow; each change is told once, in order", make_watch},
-    {"lease", "services on leases are found while they live, then gone for good", make_lease},
-    {"store", "a store with revisions: one order of changes explains all", make_revisioned_store},
+    {"watch", "puts to keys that other clients watch; each change must be reported once, in order",
+     make_watch},
+    {"lease",
+     "services register with leases; each must be found while its lease lasts, and never after",
+     make_lease},
+    {"store",
+     "requests to a store with revisions; one order of the changes must explain all answers",
+     make_revisioned_store},
 };
 
 // After Maelstrom's.
@@ -101,12 +107,11 @@ constexpr WorkloadEntry kOfMessages[] = {
      make_broadcast},
     {"g-set", "as broadcast, for elements that are added to a set", make_grow_only_set},
     {"log",
-     "clients send messages to logs, as Kafka's are, and poll them; all must come in one order, "
-     "and "
-     "none may be lost",
+     "clients send messages to logs, as Kafka's are, and poll them; all clients must see the same "
+     "order, and no message may be lost",
      make_logs},
     {"g-counter",
-     "adds to one counter that nodes copy; 10 s after the last heal every node must have the sum",
+     "adds to one replicated counter; 10 s after the last heal every node must have the sum",
      make_g_counter},
     {"pn-counter", "as g-counter, with negative amounts, too", make_pn_counter},
 };
