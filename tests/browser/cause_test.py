@@ -165,12 +165,16 @@ class Findings(CauseTest):
             end = ["ok", f, 0, result] if result else ["fail", f, 0, value, "future"]
             for event in ["invoke", f, 0, value], end:
                 lines.append(json.dumps([len(lines) * 1_000_000, 0, *event]))
+        lines[1:1] = [json.dumps([0, "nemesis", kind, "leader", None, ["n2", 1]])
+                      for kind in ("invoke", "info")]
         history.write_text("\n".join(lines) + "\n", encoding="utf-8")
         runs.program("analyze", str(run.path), code=1)
         self.open_report(run)
         words = "txn {put key 1 = 11, get key 2 as of 3 revisions ahead}: fail (future)"
         self.assertIn(words, [row[2] for row in self.rows("#whole-operations li")])
         self.assertIn(">txn failed<", (run.path / "counterexample.svg").read_text(encoding="utf-8"))
+        self.assertIn("In real time", self.text("#space-time-note"))
+        self.assertEqual(len(self.browser.find_all("#space-time-rows .phase.leader")), 1)
         self.assert_fits("store")
 
     def test_more_events_are_shown_on_request_and_can_be_searched(self):

@@ -71,7 +71,11 @@ void add_cause(const JudgedRun& judged, RunPage& page) {
   if (!page.timed || (page.verdict != Verdict::invalid && !is_traced)) return;
   if (const Result<void> added = add_space_time(judged, page); !added) {
     page.space_time_hint = {added.error().message};
-  } else if (!is_traced && judged.plan.is_in_virtual_time()) {
+  } else if (!judged.plan.is_in_virtual_time()) {
+    page.space_time_hint = {
+        "In real time messages are not recorded, and log lines have no times: they stand under "
+        "Node logs."};
+  } else if (!is_traced) {
     page.space_time_hint = {
         "Messages were not recorded. This command repeats the run and adds them:",
         command_on("diagram", judged.run)};

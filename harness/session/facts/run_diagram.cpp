@@ -10,6 +10,7 @@
 #include "harness/core/node.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/environments/sim/trace.hpp"
+#include "harness/run/environment_traits.hpp"
 #include "harness/session/event_log.hpp"
 #include "harness/session/run_events.hpp"
 
@@ -88,6 +89,16 @@ class DiagramRows {
       if (!is_in_window(commit.at)) continue;
       add({Kind::commit, commit.at, node_name(commit.node),
            fmt::format("commits up to {}", commit.index), "", commit.node});
+    }
+  }
+
+  // The history says which real program leads, and its marks have rows already.
+  void add_marked_leaders() {
+    for (const RunPage::Leader& leader : leaders_of(history_)) {
+      const int lane = lane_of(leader.node);
+      if (lane == SpaceTime::kNoLane) continue;
+      if (leader.at > focus_.window.to || leader.until < focus_.window.from) continue;
+      diagram_.stretches.push_back({lane, NodeStates::Phase::leader, leader.at, leader.until});
     }
   }
 
@@ -253,6 +264,7 @@ Result<SpaceTime> run_diagram(const TestPlan& plan, const RunDirectory& run, con
   rows.add_earlier_faults();
   rows.add_events(std::move(log->events));
   rows.add_states(states);
+  if (traits_of(plan.environment).runs_programs) rows.add_marked_leaders();
   rows.add_conclusions();
   arrange(diagram, focus.moments, max_rows);
   return diagram;
