@@ -3,13 +3,19 @@
 usage: explanations.py PROGRAM DIRECTORY [--count N] [--skip N] [--time-limit SECONDS]
 
 It takes the bugs in the order of the catalogue. For each it searches for a run that fails without
-the look into the nodes, and repeats that run with the look, which says when each promise was first
-broken. A bug is passed over if no such run is found, or if no promise was broken in it. `explain`
-gets the run without the look, and one job, so its time limit is also a limit of its CPU time.
-DIRECTORY keeps the runs, so that a second measurement need not search again.
+the look into the nodes, and repeats that run with the look. The promise that is broken first is the
+bug's rule. Many bugs break it often, and mostly without harm, so a window counts if it contains any
+breach of that rule. Two columns say how easy that is: the share of the run's seconds that have a
+breach, and whether the second before the symptom has one.
+
+A bug is passed over if no such run is found, or if no promise was broken in it. `explain` gets the
+run without the look, and one job. A window that took more than 30 s of CPU does not count, so a
+busy machine may be given a larger time limit. DIRECTORY keeps the runs for the next measurement.
 """
 import argparse
 import json
+import os
+import re
 import resource
 import subprocess
 from pathlib import Path
@@ -17,6 +23,7 @@ from typing import Any
 
 SECOND = 1_000_000_000
 MAX_SEEDS = 20
+MAX_CPU_SECONDS = 30
 
 
 def run(program: Path, *arguments: str) -> list[Any]:
@@ -30,25 +37,35 @@ def history_of(folder: Path) -> list[Any]:
     return [json.loads(line) for line in (folder / "history.jsonl").read_text().splitlines()[1:]]
 
 
-def broken_promises(blind: list[Any], seen: list[Any]) -> list[int]:
-    """Returns the times of those that were broken while clients saw the same in both runs."""
+def breaches(program: Path, failing: Path, folder: Path) -> list[int]:
+    """Repeats the run with the look into the nodes, and returns when its rule was broken."""
+    blind = history_of(failing)
+    plan = json.loads((failing / "test.json").read_text())
+    plan |= {"faultline": "schedule", "agreement": True, "fail-fast": False}
+    del plan["build"]
+    schedule = folder / "seen.jsonl"
+    lines = [plan, *(op for op in blind if op[2] == "invoke")]
+    schedule.write_text("".join(json.dumps(line) + "\n" for line in lines))
+    command = [str(program), "test", "--schedule", str(schedule), "--results", f"{folder}/seen"]
+    printed = subprocess.run(command, env=os.environ | {"FAULTLINE_PRINT_BREACHES": "1"},
+                             capture_output=True, text=True).stderr
+    seen = history_of(folder / "seen/latest")
     of_clients = ([op for op in history if op[1] != "nemesis"] for history in (blind, seen))
     parting = next((max(a[0], b[0]) for a, b in zip(*of_clients) if a != b), blind[-1][0])
-    return [op[0] for op in seen if op[2:4] == ["invoke", "broken-promise"] and op[0] <= parting]
+    found = re.findall(r"^breach (\d+) (.*)", printed, re.MULTILINE)
+    return [int(time) for time, rule in found if rule == found[0][1] and int(time) <= parting]
 
 
 def find_case(program: Path, bug: dict[str, str], folder: Path) -> dict[str, Any]:
-    """Returns the failing run and the times at which promises were broken, or nothing."""
-    test = ["test", "--target", bug["target"], "--bug", bug["name"], "--json"]
-    lines = run(program, *test, "--no-agreement", "--seed", "1", "--test-count", str(MAX_SEEDS),
+    """Returns the failing run and the times at which its rule was broken, or nothing."""
+    lines = run(program, "test", "--target", bug["target"], "--bug", bug["name"], "--json",
+                "--no-agreement", "--seed", "1", "--test-count", str(MAX_SEEDS),
                 "--results", str(folder / "blind"))
     if not any(line.get("verdict") == "invalid" for line in lines):
         return {}
     failing = (folder / "blind/latest").resolve()
-    seed = json.loads((failing / "test.json").read_text())["seed"]
-    run(program, *test, "--no-fail-fast", "--seed", str(seed), "--results", str(folder / "seen"))
-    broken = broken_promises(history_of(failing), history_of(folder / "seen/latest"))
-    return {"run": str(failing), "seed": seed, "broken": broken} if broken else {}
+    broken = breaches(program, failing, folder)
+    return {"run": str(failing), "broken": broken} if broken else {}
 
 
 def case_of(program: Path, bug: dict[str, str], directory: Path) -> dict[str, Any]:
@@ -66,18 +83,22 @@ def cpu_seconds() -> float:
 
 
 def measure(program: Path, name: str, case: dict[str, Any], limit: str) -> tuple[bool, bool]:
-    """Returns whether the window has the first broken promise, and whether it has any."""
+    """Returns whether the window has a breach, and whether the second before the symptom has."""
     before = cpu_seconds()
-    [told] = run(program, "explain", case["run"], "--jobs", "1", "--time-limit", limit, "--json")
-    window = told.get("window") or {"from": 0, "to": -1}
-    is_short = window["to"] - window["from"] <= SECOND
-    hits = [is_short and window["from"] <= time <= window["to"] for time in case["broken"]]
-    broken = " ".join(f"{time / SECOND:.3f}" for time in case["broken"])
-    result = "first" if hits[0] else "later" if any(hits) else "missed"
-    print(f"| `{name}` | {case['seed']} | {window['from'] / SECOND:.3f} to "
-          f"{window['to'] / SECOND:.3f} | {broken} | {result} | {len(told.get('causes', []))} | "
-          f"{told.get('runs')} | {cpu_seconds() - before:.1f} |", flush=True)
-    return hits[0], any(hits)
+    [found] = run(program, "explain", case["run"], "--jobs", "1", "--time-limit", limit, "--json")
+    cpu = cpu_seconds() - before
+    window = found["window"] or {"from": 0, "to": -1}
+    [symptom] = [line["time"] for line in found["story"] if line["kind"] == "finding"]
+    broken = [time for time in case["broken"] if time <= symptom]
+    is_hit = (cpu <= MAX_CPU_SECONDS and window["to"] - window["from"] <= SECOND
+              and any(window["from"] <= time <= window["to"] for time in broken))
+    is_at_symptom = any(time >= symptom - SECOND for time in broken)
+    seconds = len({time // SECOND for time in broken})
+    print(f"| `{name}` | {window['from'] / SECOND:.3f} to {window['to'] / SECOND:.3f} | "
+          f"{'yes' if is_hit else 'no'} | {seconds} of {symptom // SECOND + 1} | "
+          f"{'yes' if is_at_symptom else 'no'} | {len(found['causes'])} | "
+          f"{'yes' if found['passing'] else 'no'} | {found['runs']} | {cpu:.1f} |", flush=True)
+    return is_hit, is_at_symptom
 
 
 def main() -> None:
@@ -88,8 +109,8 @@ def main() -> None:
     parser.add_argument("--skip", type=int, default=0, help="so many of them first")
     parser.add_argument("--time-limit", default="30")
     options = parser.parse_args()
-    print("| Bug | Seed | Window, s | Promises broken at, s | In it | Causes | Runs | CPU s |")
-    print("|---|---|---|---|---|---|---|---|")
+    print("| Bug | Window, s | It has a breach | Seconds with one | The last second has one "
+          "| Causes | A run passes | Runs | CPU s |\n" + "|---" * 9 + "|")
     results: list[tuple[bool, bool]] = []
     for bug in run(options.program, "list", "--json", "bugs")[0]["bugs"]:
         if len(results) == options.count:
@@ -99,8 +120,8 @@ def main() -> None:
             options.skip -= 1
         elif case:
             results.append(measure(options.program, bug["name"], case, options.time_limit))
-    print(f"Of {len(results)} windows, {sum(first for first, _ in results)} have the first broken "
-          f"promise, and {sum(some for _, some in results)} have any.")
+    print(f"Of {len(results)} windows, {sum(hit for hit, _ in results)} have a breach. The second "
+          f"before the symptom has one for {sum(hit for _, hit in results)}.")
 
 
 if __name__ == "__main__":

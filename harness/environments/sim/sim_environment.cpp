@@ -4,6 +4,7 @@
 
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/executor_work_guard.hpp>
+#include <cstdlib>
 #include <exception>
 #include <stdexcept>
 #include <system_error>
@@ -22,7 +23,8 @@ SimEnvironment::SimEnvironment(int nodes, const LinkBehaviour& behaviour, const 
     : io_(BOOST_ASIO_CONCURRENCY_HINT_UNSAFE),
       rng_(rng),
       wants_trace_(trace),
-      witness_(nodes),
+      // tests/bench/explanations.py asks for this.
+      witness_(nodes, std::getenv("FAULTLINE_PRINT_BREACHES") == nullptr ? nullptr : &clock_),
       network_(nodes, behaviour, rng.split("network")),
       points_(std::make_unique<Points>(clock_)) {
   Outlet& outlet = *this;

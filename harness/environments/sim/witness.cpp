@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstdio>
 #include <utility>
 
 namespace faultline::sim {
@@ -19,7 +20,7 @@ std::string names_of(const std::vector<NodeId>& nodes) {
 void Witness::hear(NodeId node, Claim claim) {
   using Kind = Promise::Kind;
   Record& record = record_of(*claim.promise);
-  if (record.broken) return;
+  if (record.broken && clock_ == nullptr) return;
   const Kind kind = claim.promise->kind;
   if (kind == Kind::on_quorum) return count(record, node, claim);
   if (kind == Kind::up_to_date) return look_back(record, node, claim);
@@ -78,7 +79,8 @@ void Witness::look_round(Record& record, NodeId node, const Claim& claim) {
 }
 
 void Witness::note(Record& record, std::string how) {
-  record.broken = true;
+  if (clock_ != nullptr) fmt::print(stderr, "breach {} {}\n", clock_->now(), record.promise->text);
+  if (std::exchange(record.broken, true)) return;
   broken_.push_back({std::string(record.promise->text), std::move(how)});
 }
 

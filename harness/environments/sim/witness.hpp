@@ -17,7 +17,9 @@ namespace faultline::sim {
 
 class Witness {
  public:
-  explicit Witness(int nodes) : nodes_(static_cast<std::size_t>(nodes)) {}
+  // With a clock it also prints every breach of a promise to standard error, with its time.
+  explicit Witness(int nodes, const Clock* clock = nullptr)
+      : nodes_(static_cast<std::size_t>(nodes)), clock_(clock) {}
 
   // `node` claims that, and others may rely on it by now.
   void hear(NodeId node, Claim claim);
@@ -52,6 +54,7 @@ class Witness {
   void note(Record& record, std::string how);
 
   const std::size_t nodes_;
+  const Clock* const clock_;
   std::deque<Record> records_;  // a handful; they stay where they are
   std::uint64_t decided_ = 0;
   std::unordered_map<RequestId, std::uint64_t> asked_;  // and what was decided then
