@@ -46,7 +46,7 @@ void Cast::add_cause(const RunEvent& event, std::string evidence) {
 
 void Cast::add_rise(const Rise& rise) {
   constexpr std::size_t kFew = 12;
-  add_key_moment(rise.to);
+  key_moments_.push_back({std::max(rise.from, rise.to - kLongestWindow), rise.to});
   std::vector<const RunEvent*> within;
   for (const RunEvent& event : original_.events) {
     const auto is_within = [&](Time time) { return rise.from <= time && time < rise.to; };
@@ -55,12 +55,12 @@ void Cast::add_rise(const Rise& rise) {
   }
   if (within.size() > kFew) return;
   for (const RunEvent* event : within) {
-    if (!has_twin(*event) && event->from != node_name(kClients)) add_with_neighbours(*event);
+    if (!has_twin(*event) && !is_of_clients(*event)) add_with_neighbours(*event);
   }
 }
 
 void Cast::add_faults(const Window& window) {
-  constexpr std::size_t kMaxFaults = 6;
+  constexpr std::size_t kMaxFaults = 4;
   for (const FaultPeriod& period : fault_periods(original_.history)) {
     if (period.from > window.to || period.to < window.from) continue;
     add(event_at(original_, period.completion.value_or(period.invocation)));
@@ -95,7 +95,9 @@ void Cast::add_context(RunEvent::Kind kind, const Window& window, int most) {
     if (count > kMaxAlike) continue;
     if (most-- == 0) return;
     add(event);
-    if (kind == RunEvent::Kind::log && count == 1 && triggers-- > 0) add_trigger(*event);
+    if (kind != RunEvent::Kind::log || count > 1 || triggers-- <= 0) continue;
+    add_trigger(*event);
+    add_sequel(*event);
   }
 }
 
@@ -119,6 +121,14 @@ void Cast::add_trigger(const RunEvent& event) {
   if (last != nullptr && !is_of_clients(*last) && event.at - last->ended < soon) add(last);
 }
 
+// Adds the next line of the same log, if it follows at once.
+void Cast::add_sequel(const RunEvent& line) {
+  const RunEvent* const end = original_.events.data() + original_.events.size();
+  for (const RunEvent* next = &line + 1; next != end && next->at < line.at + kMillisecond; ++next) {
+    if (next->kind == RunEvent::Kind::log && next->from == line.from) return add(next);
+  }
+}
+
 // Adds the next message that the receiver sends to the sender.
 void Cast::add_reaction(const RunEvent& message) {
   if (message.copies == 0 || is_of_clients(message)) return;
@@ -140,7 +150,9 @@ bool Cast::has_twin(const RunEvent& event) const {
 double Cast::dullness_of(const RunEvent& event) const {
   constexpr Duration kNear = 10 * kMillisecond;
   Duration distance = kNever - kSecond;
-  for (const Time time : key_moments_) distance = std::min(distance, std::abs(event.at - time));
+  for (const auto& [from, to] : key_moments_) {
+    distance = std::min(distance, std::abs(event.at - std::clamp(event.at, from, to)));
+  }
   return to_seconds(distance + kNear) * rarity_.count_like(event);
 }
 

@@ -25,14 +25,14 @@ class Cast {
   Cast(const Original& original, const Rarity& rarity);
 
   void add_cause(const RunEvent& event, std::string evidence);
-  // Adds what happened in a rise, if that is little, and makes its end a key moment.
+  // Adds what happened in a rise, if that is little, and makes it a key moment.
   void add_rise(const Rise& rise);
-  void add_key_moment(Time time) { key_moments_.push_back(time); }
+  void add_key_moment(Time time) { key_moments_.push_back({time, time}); }
   // Adds the faults that are in force in the window, the last few faults and heals until its end,
   // and the first one after it.
   void add_faults(const Window& window);
   // Adds up to `most` events of that kind, which are rare and near a key moment. A rare line of a
-  // log comes with the message that its node had just received.
+  // log comes with the message that its node had just received, and with the line that follows.
   void add_context(RunEvent::Kind kind, const Window& window, int most);
   // Adds the last few operations that the finding names, since those complete it.
   void add_symptom();
@@ -44,6 +44,7 @@ class Cast {
   void add(const RunEvent* event);
   void add_with_neighbours(const RunEvent& event);
   void add_trigger(const RunEvent& event);
+  void add_sequel(const RunEvent& line);
   void add_reaction(const RunEvent& message);
   bool has_twin(const RunEvent& event) const;
   double dullness_of(const RunEvent& event) const;
@@ -52,7 +53,7 @@ class Cast {
   const Rarity& rarity_;
   const std::set<const RunEvent*> echoes_;
   std::map<const RunEvent*, std::string> chosen_;
-  std::vector<Time> key_moments_;
+  std::vector<Window> key_moments_;
 };
 
 }  // namespace faultline::explain

@@ -55,8 +55,7 @@ void find_schedule(const FailedRun& failed, Laboratory& laboratory, Original& or
   }
   throw UsageError(fmt::format(
       "{}: the run does not fail in the same way when it is repeated, so experiments cannot "
-      "explain "
-      "it; {}",
+      "explain it; {}",
       run,
       laboratory.trouble().empty() ? "has the program under test or faultline changed since?"
                                    : printable(laboratory.trouble())));
@@ -108,7 +107,8 @@ Explanation explain_run(const FailedRun& failed, const Budget& budget,
   explanation.finding = printable(failed.failure.name.check + ": " + found.finding().reason);
   watcher("the run's messages", 0);
   ensure_trace(recorded, failed.history);
-  const EventLog log = require<UsageError>(read_event_log(recorded.run, failed.history));
+  EventLog log = require<UsageError>(read_event_log(recorded.run, failed.history));
+  date_faults_by_their_start(failed.history, log.events);
   const Rarity rarity(log.events);
   Original original{failed.history, log.events, {}};
   note_finding(found, original);

@@ -148,14 +148,22 @@ std::optional<Rise> main_rise(const std::vector<Level>& levels, Duration longest
   return best;
 }
 
+bool is_sure(const Rise& rise) {
+  constexpr double kMaxProbability = 0.02;
+  return chance_of_coincidence(rise.after, rise.before) <= kMaxProbability;
+}
+
 std::vector<Rise> notable_rises(const std::vector<Level>& levels) {
+  const auto is_notable = [](const Rise& rise) {
+    return height_of(rise) >= kNotableRise && is_sure(rise);
+  };
   std::vector<Rise> rises;
   std::size_t low = 0;
   for (std::size_t high = 1; high < levels.size(); ++high) {
     const Rise step = rise_between(levels[high - 1], levels[high]);
     const Rise joined = rise_between(levels[low], levels[high]);
-    if (height_of(joined) < kNotableRise) continue;
-    rises.push_back(height_of(step) < kNotableRise ? joined : step);
+    if (!is_notable(joined)) continue;
+    rises.push_back(is_notable(step) ? step : joined);
     low = high;
   }
   return rises;
@@ -171,7 +179,12 @@ Turns turns_of(const Curve& curve, const Curve& blackout_curve) {
   const std::vector<Level> levels = levels_of(curve);
   Turns turns{notable_rises(levels), main_rise(levels, kLongestWindow),
               main_rise(levels_of(blackout_curve), kLongestWindow)};
-  if (turns.likely.empty() && turns.first) turns.likely.push_back(*turns.first);
+  if (turns.first) {
+    const Rise first = *turns.first;
+    std::erase_if(turns.likely,
+                  [&](const Rise& rise) { return rise.to > first.from && rise.from < first.to; });
+    turns.likely.push_back(first);
+  }
   if (turns.damage && height_of(*turns.damage) < kLargeRise) turns.damage.reset();
   return turns;
 }
@@ -188,8 +201,8 @@ double chance_of_coincidence(const Futures& with, const Futures& without) {
 }
 
 Need need_of(const Futures& with, const Futures& without, int max_futures) {
-  constexpr double kMaxChance =
-      0.005;  // It is small, since many events are tried, each repeatedly.
+  // It is small, since many events are tried, each repeatedly.
+  constexpr double kMaxChance = 0.005;
   constexpr int kEnoughToGiveUp = 20;
   const bool is_far_rarer = 5 * share_of(without) <= share_of(with);
   if (is_far_rarer && chance_of_coincidence(with, without) <= kMaxChance) return Need::needed;

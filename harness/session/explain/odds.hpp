@@ -66,12 +66,14 @@ struct Rise {
 // Returns the largest rise from one level to the next, or over several within `longest`. Of two
 // that are about as large it prefers the shorter one. Returns nullopt if there is only one level.
 std::optional<Rise> main_rise(const std::vector<Level>& levels, Duration longest);
-// Returns the rises that a reader should know of. Small steps are joined.
+// Returns whether the counts of the rise are unlikely to be a coincidence.
+bool is_sure(const Rise& rise);
+// Returns the rises that are large and sure. Small steps are joined.
 std::vector<Rise> notable_rises(const std::vector<Level>& levels);
 
 // What the two curves of an explanation say.
 struct Turns {
-  std::vector<Rise> likely;    // the notable rises of the curve, or else its main one
+  std::vector<Rise> likely;    // the main rise of the curve, and the notable ones outside of it
   std::optional<Rise> first;   // the main rise of the curve
   std::optional<Rise> damage;  // that of the blackout curve, if it is large
 

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <boost/container_hash/hash.hpp>
+#include <map>
 #include <utility>
 
 #include "harness/core/fault_kinds.hpp"
@@ -23,6 +24,17 @@ void erase_invocation(const Op& invoked, ScheduledPhase& phase) {
   if (found != phase.ops.end()) phase.ops.erase(found);
 }
 
+// Returns when the faults that are in force at `time` are healed, or have lasted long enough. If
+// they were healed at once, a future would blame the operation that delays its final phase.
+Time end_of_faults(const History& history, Time time) {
+  constexpr Duration kMaxRest = 3 * kSecond;
+  Time end = time;
+  for (const FaultPeriod& period : fault_periods(history)) {
+    if (period.from <= time) end = std::max(end, std::min(period.to, time + kMaxRest));
+  }
+  return end;
+}
+
 }  // namespace
 
 Time just_before(Time time) {
@@ -37,8 +49,10 @@ ScheduledTest Original::ending_at(Time time) const {
   if (time > test.schedule.main.end && test.schedule.last) return test;
   ScheduledTest result{test.plan, {test.schedule.main, std::nullopt}};
   ScheduledPhase& main = result.schedule.main;
-  std::erase_if(main.ops, [time](const Op& op) { return op.time > time; });
-  main.end = std::min(main.end, time);
+  main.end = std::min(main.end, end_of_faults(history, time));
+  std::erase_if(main.ops, [&](const Op& op) {
+    return op.time > (op.is_nemesis() && is_cure(op.f) ? main.end : time);
+  });
   // A strike that still waits for its point would be a later fault, and a wait would delay the
   // heal.
   for (const NemesisOp& op : nemesis_ops(history)) {
@@ -85,6 +99,27 @@ std::size_t Original::invocation_of(std::size_t position) const {
     if (op.type == OpType::invoke && op.process == event.process && op.f == event.f) return i;
   }
   return position;
+}
+
+void date_faults_by_their_start(const History& history, std::vector<RunEvent>& events) {
+  constexpr Duration kLong = 100 * kMillisecond;
+  std::map<std::size_t, Time> starts;
+  for (const NemesisOp& op : nemesis_ops(history)) {
+    const Op& invoked = history[op.invocation];
+    if (op.completion && invoked.f != kStrike) starts[*op.completion] = invoked.time;
+  }
+  for (RunEvent& event : events) {
+    const auto start = starts.find(event.position.value_or(0));
+    if (event.kind != RunEvent::Kind::fault || start == starts.end()) continue;
+    if (event.at - start->second > kLong) {
+      event.text += fmt::format("  [ended at {:.6f} s]", to_seconds(event.at));
+    }
+    event.at = start->second;
+  }
+  // A fault comes before the lines and messages of its instant.
+  std::ranges::stable_sort(events, {}, [](const RunEvent& event) {
+    return std::pair(event.at, event.kind != RunEvent::Kind::fault);
+  });
 }
 
 void note_finding(const FoundFailure& found, Original& original) {

@@ -24,8 +24,9 @@ struct Original {
   std::vector<std::size_t> named = {};  // invocations of the operations that the finding is about
   Time visible = 0;                     // when the finding was complete
 
-  // Returns the run up to that time. After it no fault is injected and no operation is invoked; all
-  // is healed, and the workload's final phase follows. A time after the main phase changes nothing.
+  // Returns the run up to that time. After it no fault is injected and no operation is invoked. The
+  // faults in force are healed as in the run, within a few seconds, and the workload's final phase
+  // follows. A time after the main phase changes nothing.
   ScheduledTest ending_at(Time time) const;
 
   // Returns whether an experiment can take the event away: a fault, the invocation of an operation,
@@ -39,6 +40,10 @@ struct Original {
   // Returns the position of the invocation to which the event at this position belongs.
   std::size_t invocation_of(std::size_t position) const;
 };
+
+// Moves each fault to the time at which it began, since some take seconds. A strike stays at the
+// time of its hit.
+void date_faults_by_their_start(const History& history, std::vector<RunEvent>& events);
 
 // Fills in `named` and `visible`.
 void note_finding(const FoundFailure& found, Original& original);

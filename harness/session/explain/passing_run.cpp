@@ -39,7 +39,9 @@ std::vector<Change> changes_of(const Original& original, std::vector<TriedEvent>
     if (end < ends.back()) ends.push_back(end);
   }
   const auto ending = [whole](Time end) {
-    return end == whole ? "." : fmt::format(", and its main phase ends at {}.", moment_text(end));
+    return end == whole
+               ? "."
+               : fmt::format(", and has no new faults or operations after {}.", moment_text(end));
   };
   std::vector<Change> changes;
   for (const Time end : ends) {
@@ -138,7 +140,7 @@ std::optional<Explanation::PassingRun> store_passing_run(const Original& origina
 
 std::vector<Explanation::Difference> first_differences(const std::vector<RunEvent>& failing,
                                                        const std::vector<RunEvent>& passing) {
-  constexpr int kMaxOfKind = 3;
+  constexpr int kMaxOfKind = 2;
   std::multimap<Time, std::vector<Explanation::Difference>> first;
   for (const RunEvent::Kind kind : {RunEvent::Kind::message, RunEvent::Kind::log}) {
     const auto all = differences_of(streams_of(failing, kind), streams_of(passing, kind));
@@ -146,7 +148,11 @@ std::vector<Explanation::Difference> first_differences(const std::vector<RunEven
     first.insert(all.begin(), std::next(all.begin(), count));
   }
   std::vector<Explanation::Difference> lines;
-  for (const auto& [time, pair] : first) lines.insert(lines.end(), pair.begin(), pair.end());
+  for (const auto& [time, pair] : first) {
+    // A much later difference only says that the runs have drifted apart.
+    if (time - first.begin()->first > kSecond) break;
+    lines.insert(lines.end(), pair.begin(), pair.end());
+  }
   return lines;
 }
 

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <map>
+#include <string_view>
 #include <utility>
 
 #include "harness/session/explain/cast.hpp"
@@ -55,46 +56,51 @@ std::string evidence_of(const TriedEvent& tried) {
                      tried.event->kind == RunEvent::Kind::message ? "if it is lost" : "without it");
 }
 
-Line turn_of(const Rise& rise) {
-  return {rise.to, "turn", "",
-          fmt::format("the failure becomes more likely: {} futures fail from here on, {} until {}",
-                      rise.after.text(), rise.before.text(), moment_text(rise.from))};
+// A rise can end just after the finding, which must stay the last line.
+Line turn_of(const Rise& rise, std::string_view what, Time visible) {
+  const bool is_sharp = rise.to - rise.from <= 2 * kMicrosecond;
+  return {std::min(rise.to, visible), "turn", "",
+          fmt::format("{} {} futures fail from here on, and {} before{}{}", what, rise.after.text(),
+                      rise.before.text(), is_sharp ? "" : " " + moment_text(rise.from),
+                      is_sure(rise) ? "" : " (too few to be sure)")};
 }
 
-Line damage_of(const Rise& rise) {
-  return {rise.to, "turn", "",
-          fmt::format("the damage is done: even after a blackout {} futures fail, {} until {}",
-                      rise.after.text(), rise.before.text(), moment_text(rise.from))};
+// Returns when the rise was. If it is short and has one fault or call, that is named.
+std::string when(const Original& original, const Rise& rise) {
+  constexpr Duration kShort = kMillisecond;
+  if (rise.to - rise.from > kShort) {
+    return fmt::format("between {:.3f} s and {:.3f} s", to_seconds(rise.from), to_seconds(rise.to));
+  }
+  std::vector<const RunEvent*> within;
+  for (const RunEvent& event : original.events) {
+    const bool is_within = rise.from <= event.at && event.at < rise.to;
+    if (is_within && event.position && original.can_omit(event)) within.push_back(&event);
+  }
+  const std::string time = fmt::format("at {:.3f} s", to_seconds(rise.to));
+  if (within.size() != 1) return time;
+  return fmt::format("{}, with the {} \"{}\"", time, to_string(within[0]->kind),
+                     with_result(original, *within[0]).text);
 }
 
-std::string span_text(const Rise& rise) {
-  if (rise.to - rise.from <= 2 * kMicrosecond) return "at " + moment_text(rise.from);
-  return fmt::format("between {} and {}", moment_text(rise.from), moment_text(rise.to));
-}
-
-std::string summary_of(const Turns& turns, const Explanation& explanation, Time visible) {
-  const std::vector<Level> levels = levels_of(explanation.curve);
+std::string summary_of(const Original& original, const Turns& turns, const Curve& curve) {
+  const std::vector<Level> levels = levels_of(curve);
   if (levels.empty()) return "No future was tried.";
-  if (!turns.first) {
-    return fmt::format(
-        "No moment stands out: {} futures fail that leave the run between {} and {}.",
-        levels[0].futures.text(), moment_text(levels[0].first), moment_text(levels[0].last));
-  }
-  std::string text = fmt::format(
-      "The failure became likely {}: of the futures without further faults and operations, {} fail "
-      "that begin before, and {} that begin after. ",
-      span_text(*turns.first), turns.first->before.text(), turns.first->after.text());
+  std::string text =
+      turns.first
+          ? fmt::format("The failure {} likely {}. ",
+                        is_sure(*turns.first) ? "became" : "may have become",
+                        when(original, *turns.first))
+          : fmt::format("No moment stands out: {} futures fail that begin between {} and {}. ",
+                        levels[0].futures.text(), moment_text(levels[0].first),
+                        moment_text(levels[0].last));
   if (turns.damage) {
-    text += fmt::format(
-        "The damage was done {}: if they also begin with a blackout of the network, {} fail "
-        "before, "
-        "and {} after. ",
-        span_text(*turns.damage), turns.damage->before.text(), turns.damage->after.text());
-  } else if (!explanation.blackout_curve.empty()) {
-    text += fmt::format("If they also begin with a blackout of the network, {} fail. ",
-                        explanation.blackout_curve.front().futures.text());
+    text += fmt::format("The damage {} done {}. ", is_sure(*turns.damage) ? "was" : "may have been",
+                        when(original, *turns.damage));
   }
-  return text + fmt::format("The failure was seen at {}.", moment_text(visible));
+  return text + fmt::format(
+                    "The failure was seen at {:.3f} s. A future is the run until some moment, and "
+                    "then has other random choices, no new faults, and only the final reads.",
+                    to_seconds(original.visible));
 }
 
 std::string note_on(const std::vector<TriedEvent>& tried) {
@@ -115,11 +121,13 @@ Explanation::Cause cause_of(const Original& original, const TriedEvent& tried) {
           tried.without};
 }
 
-void add_surroundings(const Window& window, Time visible, Cast& cast) {
+// `first` is the earliest moment of interest, which may be long before the window.
+void add_surroundings(Time first, const Window& window, Time visible, Cast& cast) {
+  const Window all{std::min(first - kLongestWindow / 2, window.from), visible};
   cast.add_faults(window);
-  cast.add_context(RunEvent::Kind::log, window, 12);
-  cast.add_context(RunEvent::Kind::message, window, 6);
-  cast.add_context(RunEvent::Kind::mark, window, 4);
+  cast.add_context(RunEvent::Kind::log, all, 12);
+  cast.add_context(RunEvent::Kind::message, all, 4);
+  cast.add_context(RunEvent::Kind::mark, all, 3);
   cast.add_symptom();
   cast.add_key_moment(visible);
   cast.add_context(RunEvent::Kind::log, {std::max(window.to, visible - kLongestWindow), visible},
@@ -149,7 +157,7 @@ std::string phrase_of(const Original& original, const RunEvent& event) {
 void tell_story(const Original& original, const Rarity& rarity,
                 const std::vector<TriedEvent>& tried, Explanation& explanation) {
   const Turns turns = turns_of(explanation.curve, explanation.blackout_curve);
-  explanation.summary = summary_of(turns, explanation, original.visible);
+  explanation.summary = summary_of(original, turns, explanation.curve);
   Window window{std::max<Time>(0, original.visible - kLongestWindow), original.visible};
   Cast cast(original, rarity);
   if (const std::optional<Rise>& rise = turns.main()) {
@@ -164,16 +172,26 @@ void tell_story(const Original& original, const Rarity& rarity,
     cast.add_cause(*one.event, evidence_of(one));
   }
   std::ranges::stable_sort(explanation.causes, {}, &Explanation::Cause::at);
-  for (const Rise& rise : turns.all()) cast.add_rise(rise);
-  add_surroundings(window, original.visible, cast);
+  Time first = explanation.causes.empty() ? window.to : explanation.causes.front().at;
+  for (const Rise& rise : turns.all()) {
+    cast.add_rise(rise);
+    first = std::min(first, rise.to);
+  }
+  add_surroundings(first, window, original.visible, cast);
 
   std::vector<Line>& story = explanation.story;
   for (const auto& [event, evidence] : cast.chosen()) {
     story.push_back(whole_line_of(original, *event));
     story.back().evidence = evidence;
   }
-  for (const Rise& rise : turns.likely) story.push_back(turn_of(rise));
-  if (turns.damage) story.push_back(damage_of(*turns.damage));
+  for (const Rise& rise : turns.likely) {
+    story.push_back(turn_of(rise, "the failure becomes more likely:", original.visible));
+  }
+  if (turns.damage) {
+    story.push_back(turn_of(*turns.damage,
+                            "the damage is done: even if all messages are lost for 2 s,",
+                            original.visible));
+  }
   story.push_back({original.visible, "finding", "", explanation.finding});
   std::ranges::stable_sort(story, {}, &Line::at);
   if (!tried.empty()) explanation.notes.push_back(note_on(tried));

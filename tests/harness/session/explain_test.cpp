@@ -72,6 +72,12 @@ TEST(Odds, AFlatCurveHasNoRise) {
   EXPECT_FALSE(main_rise(levels_of({{0, {8, 8}}, {kSecond, {2, 2}}}), kSecond));
 }
 
+TEST(Odds, AStepThatMayBeNoiseIsNoTurn) {
+  const Turns turns = turns_of({{0, {0, 16}}, {kMillisecond, {12, 18}}, {9 * kSecond, {4, 4}}}, {});
+  ASSERT_EQ(turns.likely.size(), 1U);
+  EXPECT_EQ(turns.likely.front().to, kMillisecond);
+}
+
 TEST(Odds, FishersTestHasItsKnownValues) {
   EXPECT_NEAR(chance_of_coincidence({4, 4}, {0, 4}), 1.0 / 70, 1e-9);
   EXPECT_NEAR(chance_of_coincidence({3, 4}, {1, 4}), 17.0 / 70, 1e-9);
@@ -103,6 +109,39 @@ TEST(Original, AFutureHasNoLaterOperationAndNoStrikeThatStillWaits) {
   EXPECT_EQ(times_until(25), std::vector<Time>{10});
   EXPECT_EQ(times_until(45), (std::vector<Time>{10, 40}));
   EXPECT_EQ(times_until(55), (std::vector<Time>{10, 30, 40}));
+}
+
+History with_a_pause() {
+  const Symbol pause = Symbol::of("pause");
+  const Symbol resume = Symbol::of("resume");
+  return {{kSecond, kNemesis, pause, OpType::invoke},
+          {1200 * kMillisecond, kNemesis, pause, OpType::info},
+          {4 * kSecond, 0, f::kRead, OpType::invoke},
+          {5 * kSecond, kNemesis, resume, OpType::invoke},
+          {5 * kSecond, kNemesis, resume, OpType::info},
+          {9 * kSecond, 0, f::kRead, OpType::ok},
+          {9 * kSecond, 0, f::kRead, OpType::invoke}};
+}
+
+TEST(Original, AFaultInForceLastsInAFutureAsInTheRunButOnlyAFewSeconds) {
+  const History history = with_a_pause();
+  const std::vector<RunEvent> events;
+  const Original original{history, events, {{}, schedule_of(history, Aims::as_given)}};
+  const ScheduledPhase late = original.ending_at(3 * kSecond).schedule.main;
+  ASSERT_EQ(late.ops.size(), 2U);
+  EXPECT_EQ(late.ops.back().time, 5 * kSecond);
+  const ScheduledPhase early = original.ending_at(1500 * kMillisecond).schedule.main;
+  EXPECT_EQ(early.ops.size(), 1U);
+  EXPECT_EQ(early.end, 4500 * kMillisecond);
+}
+
+TEST(Original, AFaultThatTakesLongIsDatedByItsStart) {
+  using Kind = RunEvent::Kind;
+  std::vector<RunEvent> events{{.kind = Kind::log, .at = 1100 * kMillisecond},
+                               {.kind = Kind::fault, .at = 1200 * kMillisecond, .position = 1}};
+  date_faults_by_their_start(with_a_pause(), events);
+  EXPECT_EQ(events.front().kind, Kind::fault);
+  EXPECT_EQ(events.front().at, kSecond);
 }
 
 TEST(FirstDifferences, LeaveOutTimesAndTheNumbersOfLogs) {
