@@ -31,7 +31,7 @@ while True:
     peer = server.accept()[0]
     asked = peer.recv(99).decode()
     if asked == "9":
-        print("the buffer is short", flush=True)
+        print("\\x1b[2Jthe buffer is short", flush=True)
     if asked != "null":
         value = "77" if asked == "9" else asked
     peer.sendall((value if asked == "null" else asked).encode())
@@ -55,9 +55,9 @@ class Explaining(ScratchTarget):
         return (self.here / "results/latest").resolve()
 
     def explain(self, options: str = "") -> Any:
-        told = json.loads(self.run_program(f"explain --json --time-limit 10m {options}").stdout)
-        self.assertTrue(told["complete"])
-        return told
+        found = json.loads(self.run_program(f"explain --json --time-limit 10m {options}").stdout)
+        self.assertTrue(found["complete"])
+        return found
 
     def latest(self, name: str) -> list[Any]:
         lines = (self.here / "results/latest" / name).read_text().splitlines()
@@ -67,18 +67,18 @@ class Explaining(ScratchTarget):
 class Simulator(Explaining):
     def test_it_names_the_fault_that_is_needed_and_no_other(self) -> None:
         run = self.fail_with(STALE_READ, bugs=["stale-read"])
-        told = self.explain()
-        self.assertLess(abs(told["rise"]["to"] - 2190 * MILLISECOND), 10 * MILLISECOND)
-        self.assertLessEqual(told["window"]["to"] - told["window"]["from"], SECOND)
-        faults = [cause for cause in told["causes"] if cause["kind"] == "fault"]
+        found = self.explain()
+        self.assertLess(abs(found["rise"]["to"] - 2190 * MILLISECOND), 10 * MILLISECOND)
+        self.assertLessEqual(found["window"]["to"] - found["window"]["from"], SECOND)
+        faults = [cause for cause in found["causes"] if cause["kind"] == "fault"]
         self.assertEqual([fault["time"] for fault in faults], [2 * SECOND])
         self.assertEqual(faults[0]["without"]["failed"], 0)
         self.assertTrue(any(line["kind"] == "log" and line["text"].endswith("leads")
-                            for line in told["story"]))
+                            for line in found["story"]))
         self.assertEqual((self.here / "results/latest").resolve(), run)
-        del told["run"]
-        self.assertEqual(json.loads((run / "explanation.json").read_text()), told)
-        self.run_program(told["passing"]["command"].split(maxsplit=1)[1])
+        del found["run"]
+        self.assertEqual(json.loads((run / "explanation.json").read_text()), found)
+        self.run_program(found["passing"]["command"].split(maxsplit=1)[1])
 
     def test_the_number_of_jobs_changes_nothing(self) -> None:
         self.fail_with(STALE_READ, bugs=["stale-read"])
@@ -98,6 +98,10 @@ class Simulator(Explaining):
         plan = self.fail_with(STALE_READ, bugs=["stale-read"], trace=True) / "test.json"
         plan.write_text(json.dumps(json.loads(plan.read_text()) | {"bugs": []}))
         self.assertIn("does not fail in the same way", self.run_program("explain", 254).stderr)
+
+    def test_a_tiny_time_limit_is_named_as_the_reason(self) -> None:
+        self.fail_with(STALE_READ, bugs=["stale-read"])
+        self.assertIn("--time-limit", self.run_program("explain --time-limit 0.001", 254).stderr)
 
     def test_after_ctrl_c_it_prints_what_it_knows(self) -> None:
         self.run_program("test --bug old-leader --no-agreement --time-limit 10 --seed 73", 1)
@@ -154,10 +158,11 @@ class VirtualTime(Explaining):
                [3 * SECOND, 0, "invoke", "write", 1, 2], [9 * SECOND, 0, "invoke", "read", 0]]
         self.fail_with(ops, target="./kv", environment="virtual", nodes=1, nemeses=["none"],
                        concurrency=1, **{"threads-per-key": 1})
-        told = self.explain("--jobs 1")
-        self.assertEqual([cause["time"] for cause in told["causes"]], [2 * SECOND])
-        self.assertTrue(any("the buffer is short" in line["text"] for line in told["story"]))
-        self.assertEqual(told["passing"]["verdict"], "valid")
+        found = self.explain("--jobs 1")
+        self.assertEqual([cause["time"] for cause in found["causes"]], [2 * SECOND])
+        self.assertTrue(any("the buffer is short" in line["text"] for line in found["story"]))
+        self.assertNotIn(json.dumps("\x1b")[1:-1], json.dumps(found))
+        self.assertEqual(found["passing"]["verdict"], "valid")
 
 
 if __name__ == "__main__":

@@ -34,6 +34,26 @@ TestPlan plan_of_experiments(TestPlan plan) {
   return plan;
 }
 
+void refuse_if_stopped(const FailedRun& failed) {
+  if (!interrupted()) return;
+  throw UsageError(
+      fmt::format("{}: stopped before the run was repeated; it needs more time (--time-limit)",
+                  failed.recorded.run.path().string()));
+}
+
+// Gives the run a trace if it has none.
+std::vector<RunEvent> events_of(const FailedRun& failed) {
+  try {
+    ensure_trace(failed.recorded, failed.history);
+  } catch (const SystemError&) {
+    refuse_if_stopped(failed);
+    throw;
+  }
+  EventLog log = require<UsageError>(read_event_log(failed.recorded.run, failed.history));
+  date_faults_by_their_start(failed.history, log.events);
+  return std::move(log.events);
+}
+
 // Finds a schedule that repeats the run. Faults that name what they hit come first, since they stay
 // the same when something before them is changed.
 void find_schedule(const FailedRun& failed, Laboratory& laboratory, Original& original) {
@@ -48,15 +68,11 @@ void find_schedule(const FailedRun& failed, Laboratory& laboratory, Original& or
         outcome.fingerprint == fingerprint || (aims == Aims::as_given && !is_whole(failed.history));
     if (outcome.kind == Outcome::Kind::same_failure && is_same) return;
   }
-  const std::string run = failed.recorded.run.path().string();
-  if (interrupted()) {
-    throw UsageError(fmt::format(
-        "{}: stopped before the run was repeated once; it needs a larger --time-limit", run));
-  }
+  refuse_if_stopped(failed);
   throw UsageError(fmt::format(
       "{}: the run does not fail in the same way when it is repeated, so experiments cannot "
       "explain it; {}",
-      run,
+      failed.recorded.run.path().string(),
       laboratory.trouble().empty() ? "has the program under test or faultline changed since?"
                                    : printable(laboratory.trouble())));
 }
@@ -106,11 +122,9 @@ Explanation explain_run(const FailedRun& failed, const Budget& budget,
   Explanation explanation;
   explanation.finding = printable(failed.failure.name.check + ": " + found.finding().reason);
   watcher("the run's messages", 0);
-  ensure_trace(recorded, failed.history);
-  EventLog log = require<UsageError>(read_event_log(recorded.run, failed.history));
-  date_faults_by_their_start(failed.history, log.events);
-  const Rarity rarity(log.events);
-  Original original{failed.history, log.events, {}};
+  const std::vector<RunEvent> events = events_of(failed);
+  const Rarity rarity(events);
+  Original original{failed.history, events, {}};
   note_finding(found, original);
 
   Findings findings;

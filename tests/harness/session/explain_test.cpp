@@ -164,12 +164,18 @@ TEST(FirstDifferences, LeaveOutTimesAndTheNumbersOfLogs) {
 TEST(Explanation, ComesBackFromJsonAsItWas) {
   const Explanation::Line line{5, "fault", "fault", "kill n1", "needed"};
   const Explanation explanation{
-      "finding",     "summary",
-      {{3, {1, 2}}}, {{1, 2}},
-      {{0, 4}},      {{5, "fault", "kill n1", {5, 6}, {0, 7}}},
-      {line},        {{"change", "valid", "folder", "command", {{true, line}}}},
-      {"note"},      17,
-      false};
+      .finding = "finding",
+      .summary = "summary",
+      .curve = {{3, {1, 2}}},
+      .blackout_curve = {{4, {2, 3}}},
+      .rise = Explanation::Window{1, 2},
+      .window = Explanation::Window{0, 4},
+      .causes = {{5, "fault", "kill n1", {5, 6}, {0, 7}}},
+      .story = {line},
+      .passing = Explanation::PassingRun{"change", "valid", "folder", "command", {{true, line}}},
+      .notes = {"note"},
+      .runs = 17,
+      .is_complete = false};
   const Result<Explanation> read = explanation_from_json(to_json(explanation));
   EXPECT_TRUE(read && *read == explanation);
   EXPECT_FALSE(explanation_from_json(Json{{"finding", 3}}));
