@@ -72,7 +72,7 @@ class Archive(unittest.TestCase):
     def test_it_runs_in_a_root_with_only_busybox(self) -> None:
         if run("unshare", "-rm", "true", cwd=ROOT).returncode != 0:
             self.skipTest("no user namespaces here")
-        self.install_busybox()
+        self.install_busybox()  # Like BusyBox's image, this root has no /mnt.
         (self.here / "bin/faultline").symlink_to(f"/{self.unpack().name}/bin/faultline")
         # Unlike after chroot, a process may make user namespaces after pivot_root.
         enter = """mount --bind . . && cd "$PWD" && mount --rbind /proc proc &&
@@ -82,12 +82,19 @@ class Archive(unittest.TestCase):
                 ("list targets", 0, "zookeeper"),
                 ("test --bug stale-read --test-count 20", 1, "Not linearizable"),
                 ("check results/latest/history.jsonl", 1, "Not linearizable"),
-                (f"{SHORT} --env virtual", 0, "VALID"),
+                (f"{SHORT} --env virtual --test-count 2 --nodes 2", 0, "went on from a checkpoint"),
                 (f"{SHORT} --env local", 0, "VALID")):
             with self.subTest(arguments):
                 ended = run("unshare", "-rm", "sh", "-c", enter, arguments, cwd=self.here,
                             TMPDIR="/tmp", HOME="/", XDG_CACHE_HOME="/tmp/cache")
                 self.assert_ends(ended, code, text)
+
+    def test_below_mnt_virtual_time_says_what_is_wrong(self) -> None:
+        if run("unshare", "-rm", "test", "-d", "/mnt", cwd=ROOT).returncode != 0:
+            self.skipTest("no user namespaces here, or no /mnt")
+        script = f'mount --bind "$0" /mnt && /mnt/bin/faultline {SHORT} --env virtual'
+        ended = run("unshare", "-rm", "sh", "-c", script, self.unpack(), cwd=self.here)
+        self.assert_ends(ended, 255, "move it elsewhere")
 
     def test_it_takes_no_library_from_the_host(self) -> None:
         top = self.unpack()

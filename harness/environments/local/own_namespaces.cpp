@@ -4,17 +4,48 @@
 #include <fmt/format.h>
 #include <sched.h>
 #include <sys/mount.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <cerrno>
 #include <cstring>
 #include <fstream>
+#include <system_error>
 #include <utility>
 
 namespace faultline::local {
 namespace {
 
 constexpr const char* kSettings = "/proc/sys";
+
+// Some container images have no kDataDirectory, and we may not change their files. So we move to
+// a root in memory that has it, with a mount for each name of the old root. A mount on "/" does
+// not change what "/" means to us, but "/.." leads into it.
+bool enter_root_with_data_directory() {
+  namespace fs = std::filesystem;
+  const auto in_new_root = [](const fs::path& path) { return "/.." + path.string(); };
+  std::error_code failed;
+  const fs::path directory = fs::current_path(failed);
+  if (failed || ::mount("tmpfs", "/", "tmpfs", 0, "mode=0755") != 0) return false;
+  for (const fs::directory_entry& entry : fs::directory_iterator("/", failed)) {
+    const std::string place = in_new_root(entry.path());
+    std::error_code ignored;
+    if (entry.is_symlink(ignored)) {
+      fs::copy_symlink(entry.path(), place, ignored);
+      continue;
+    }
+    if (entry.is_directory(ignored)) {
+      ::mkdir(place.c_str(), 0700);
+    } else {
+      ::mknod(place.c_str(), S_IFREG | 0600, 0);
+    }
+    if (::mount(entry.path().c_str(), place.c_str(), nullptr, MS_BIND | MS_REC, nullptr) != 0) {
+      return false;
+    }
+  }
+  return !failed && ::mkdir(in_new_root(kDataDirectory).c_str(), 0755) == 0 &&
+         ::chroot(in_new_root("/").c_str()) == 0 && ::chdir(directory.c_str()) == 0;
+}
 
 Result<void> write_map(const char* path, const std::string& text) {
   std::ofstream file(path);
@@ -87,11 +118,14 @@ Attempt<bool> enter_namespaces() {
 }
 
 Attempt<void> mount_data() {
+  if (::access(kDataDirectory, F_OK) != 0 && !enter_root_with_data_directory()) {
+    return Obstacle(system_failure(fmt::format("{} cannot be made", kDataDirectory)).message,
+                    fmt::format("as root: mkdir {}", kDataDirectory));
+  }
   if (::mount("tmpfs", kDataDirectory, "tmpfs", MS_NOSUID | MS_NODEV, "mode=0755") == 0) return {};
-  const char* remedy = errno == ENOENT ? "as root: mkdir" : "allow mounts of tmpfs on";
   return Obstacle(
       system_failure(fmt::format("a tmpfs cannot be mounted on {}", kDataDirectory)).message,
-      fmt::format("{} {}", remedy, kDataDirectory));
+      fmt::format("allow mounts of tmpfs on {}", kDataDirectory));
 }
 
 Result<void> mount_proc() {

@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
+#include <link.h>
 #include <sched.h>
 #include <sys/mount.h>
 #include <sys/stat.h>
@@ -84,6 +85,14 @@ bool is_hidden_by_world(const std::string& path) {
   return (path + "/").starts_with(std::string(local::kDataDirectory) + "/");
 }
 
+// The world starts this program again, which then needs its libraries.
+bool are_own_libraries_hidden() {
+  const auto is_hidden = [](dl_phdr_info* library, std::size_t /*size*/, void* /*data*/) {
+    return is_hidden_by_world(library->dlpi_name) ? 1 : 0;
+  };
+  return ::dl_iterate_phdr(is_hidden, nullptr) != 0;
+}
+
 // The host's folders are opened first, since they may be below its own /mnt.
 Result<void> with_folders_of_host(const std::string& directory,
                                   const std::function<Result<void>()>& mount_ours) {
@@ -147,6 +156,11 @@ std::string temporary_directory(NodeId host) {
 
 Result<local::FileView> make_folders(int nodes, const std::string& directory,
                                      local::HostFolders folders) {
+  if (are_own_libraries_hidden()) {
+    return Error{
+        fmt::format("Faultline is below {}, which the nodes' data hides; move it elsewhere",
+                    local::kDataDirectory)};
+  }
   const auto mounted = with_folders_of_host(directory, [nodes] { return mount_new(nodes); });
   if (!mounted) return mounted.error();
   folders.shared.insert(folders.shared.end(), {kScratch, kSharedMemory, kRunDirectory});
