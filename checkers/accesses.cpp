@@ -22,9 +22,9 @@ OpResult<void> add_write(const History& history, const Operation& operation, Key
   }
   const std::int64_t value = op.value.integer();
   if (into.written.contains(value) || into.failed.contains(value)) {
-    return OpError{at, fmt::format("{0}s {1} for the second time: which {0} a read saw could "
-                                   "not be told",
-                                   op.f.name(), value)};
+    return OpError{
+        at, fmt::format("{0}s {1} for the second time: it would be ambiguous which {0} a read saw",
+                        op.f.name(), value)};
   }
   const bool open = operation.completion == Operation::kOpen;
   const OpType type = open ? OpType::info : history[operation.completion].type;

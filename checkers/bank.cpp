@@ -144,10 +144,10 @@ class Bank final : public Checker {
         right = &read;
       } else if (wrong.kind == kinds::kNegativeBalance && !rules_.may_be_negative) {
         right = &read;
-        findings.add_unknown(key, DoubtKind::ambiguous_input,
-                             "a read has " + wrong.what +
-                                 ": say whether that may be, by "
-                                 "--negative-balances allowed or forbidden");
+        findings.add_unknown(
+            key, DoubtKind::ambiguous_input,
+            "a read has " + wrong.what +
+                ": say whether that is allowed, with --negative-balances allowed or forbidden");
       } else if (!found) {
         found = true;
         const Process process = history[read.operation.completion].process;
@@ -156,8 +156,9 @@ class Bank final : public Checker {
       }
     }
     if (!rules_.total && totals.reads - reads_before == 1) {
-      findings.add_unknown(key, DoubtKind::too_little_tested,
-                           "only one read returned balances: say their total by --initial TOTAL");
+      findings.add_unknown(
+          key, DoubtKind::too_little_tested,
+          "only one read returned balances: give their total with --initial TOTAL");
     }
   }
 

@@ -54,9 +54,8 @@ std::string overlooked_false(const History& history, const Model& model) {
     }
     if (looks_at_result(model, {op.f, invoked->value, op.value, Outcome::ok})) continue;
     return fmt::format(
-        "op {}: {} returned false, which the model {} does not look at; if it then changed "
-        "nothing, "
-        "record it by attempt(), otherwise have the operation return void",
+        "op {}: {} returned false, which the model {} ignores; if it then changed nothing, record "
+        "it by attempt(), otherwise have the operation return void",
         i, op.f.name(), model.name);
   }
   return {};

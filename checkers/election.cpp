@@ -274,7 +274,8 @@ class ElectionChecker final : public Checker {
       observations += election.succeeded(kObserve);
     }
     if (campaigns == 0) {
-      findings.add_unknown({}, DoubtKind::too_little_tested, "no campaign succeeded: nobody led");
+      findings.add_unknown({}, DoubtKind::too_little_tested,
+                           "no campaign succeeded: no leader was elected");
     }
     report.facts.emplace_back("keys", static_cast<std::int64_t>(partitions->size()));
     report.facts.emplace_back("campaigns", campaigns);

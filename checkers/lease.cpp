@@ -193,8 +193,7 @@ class LeaseChecker final : public Checker {
     Findings findings;
     const bool has_times = !history.empty() && history.back().time > history.front().time;
     if (!has_times) {
-      findings.add_unknown({}, DoubtKind::undecided,
-                           "the history does not say when anything happened");
+      findings.add_unknown({}, DoubtKind::undecided, "the history has no times");
     }
     const std::optional<Time> healed = quiet_since(history, Symbol());
     const Starvation starvation(history);

@@ -119,10 +119,9 @@ OpResult<std::vector<LogStep>> read_log_steps(const History& history) {
       const std::uint32_t event = has_ended ? operation.completion : operation.invocation;
       const LogStep step{operation, invoked.process, invoked.f, outcome_of(history, operation)};
       if (!read_steps(invoked, history[event].value, is_jepsens, step, steps)) {
-        return OpError{event,
-                       "expected send, poll, assign or rewind as checkers/log.hpp has "
-                       "them, not " +
-                           to_string(history[event])};
+        return OpError{
+            event, "expected send, poll, assign or rewind as described in checkers/log.hpp, not " +
+                       to_string(history[event])};
       }
     }
   }

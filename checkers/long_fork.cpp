@@ -178,7 +178,7 @@ class LongFork final : public Checker {
     if (!have_order) {
       findings.add_unknown(
           {}, DoubtKind::too_little_tested,
-          "no read saw a part of the writes of its keys: there is no order to agree on");
+          "no read saw only some of the writes to its keys, so their order was not tested");
     }
     report.facts.emplace_back("reads", reads);
     report.facts.emplace_back("writes", static_cast<std::int64_t>(transactions->writes.size()));

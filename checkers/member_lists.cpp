@@ -166,10 +166,11 @@ class Lists {
     add_times("dead_noticed_ms", std::move(dead_noticed_), report);
     add_times("start_noticed_ms", std::move(start_noticed_), report);
     if (judged_ == 0) {
-      findings_.add_unknown({}, DoubtKind::too_little_tested,
-                            fmt::format("no list was asked for when nothing had been done to the "
-                                        "nodes for {:.0f} s",
-                                        to_seconds(bound_)));
+      findings_.add_unknown(
+          {}, DoubtKind::too_little_tested,
+          fmt::format(
+              "no list of members was read after the nodes had been free of faults for {:.0f} s",
+              to_seconds(bound_)));
     }
     std::move(findings_).tell(history_, watch, report);
   }

@@ -248,7 +248,7 @@ class Monotonic final : public Checker {
     if (!guarantee.empty()) report.facts.emplace_back("guarantee", Value(guarantee));
     if (!has_reads) {
       findings.add_unknown({}, DoubtKind::too_little_tested,
-                           "no read succeeded: nobody can tell what sessions see");
+                           "no read succeeded, so the session guarantees were not tested");
     }
     std::move(findings).tell(history, watch, report);
     return report;

@@ -38,8 +38,8 @@ OpResult<QueueHistory> read_queue(const History& history, const Partition& parti
     }
     if (!places.try_emplace(op.value, queue.elements.size()).second) {
       return OpError{operation.invocation,
-                     fmt::format("enqueues {} for the second time: which of them a dequeue "
-                                 "returned could not be told",
+                     fmt::format("enqueues {} for the second time: it would be ambiguous which of "
+                                 "them a dequeue returned",
                                  op.value.to_string())};
     }
     queue.elements.push_back({op.value, operation, outcome_of(history, operation), {}});

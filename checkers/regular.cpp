@@ -91,7 +91,7 @@ class Regular final : public Checker {
     }
     if (!tell_accesses(*keys, report)) {
       set_unknown(report, DoubtKind::too_little_tested,
-                  "no read succeeded: nobody can tell what reads return");
+                  "no read succeeded, so the register was not tested");
     }
     if (!invalid.empty()) {
       report.facts.emplace_back("invalid_keys", Value(std::move(invalid)));

@@ -118,9 +118,8 @@ class Sequential final : public Checker {
     std::int64_t obliged = 0;
     if (!findings.has_violation()) obliged = look(*keys, findings);
     if (obliged == 0) {
-      findings.add_unknown(
-          {}, DoubtKind::too_little_tested,
-          "nobody read a key that it had to see: nothing can be told of the order");
+      findings.add_unknown({}, DoubtKind::too_little_tested,
+                           "no process read a key that it had to see, so the order was not tested");
     }
     tell_accesses(*keys, report);
     report.facts.emplace_back("obliged_reads", obliged);

@@ -201,7 +201,7 @@ class SequentialRegister final : public Checker {
     const bool has_reads = tell_accesses(*keys, report);
     if (!has_reads) {
       findings.add_unknown({}, DoubtKind::too_little_tested,
-                           "no read succeeded: nobody can tell in which order writes are seen");
+                           "no read succeeded, so the order of writes was not tested");
     }
     std::move(findings).tell(history, watch, report);
     return report;

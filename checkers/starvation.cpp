@@ -29,8 +29,8 @@ std::string Starvation::excuse(Time from, Time to) const {
 
 std::string Starvation::told(Duration lost) {
   return fmt::format(
-      "; but the machine was too busy to say: for {:.1f} s of that time programs of this run "
-      "waited for a processor; run less beside it, or test with fewer --nodes",
+      "; but the machine was too busy for a verdict: for {:.1f} s of that time programs of this "
+      "run waited for a processor; run fewer other programs, or test with fewer --nodes",
       to_seconds(lost));
 }
 

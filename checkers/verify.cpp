@@ -100,7 +100,7 @@ std::string fault_of_linearization(const JudgedOps& attempts, const Model& model
   for (const std::size_t invoked : order) {
     const auto at = attempts.find(invoked);
     if (at == attempts.end()) return fmt::format("op {} does not belong to this key", invoked);
-    if (!done.insert(invoked).second) return fmt::format("op {} is there twice", invoked);
+    if (!done.insert(invoked).second) return fmt::format("op {} occurs twice", invoked);
     auto next = model.step(state, at->second.call);
     if (!next) {
       return fmt::format("op {} ({}) is not legal in the state {}", invoked,
@@ -151,12 +151,15 @@ class CoreVerifier {
 
   // Why it is none; empty if what it leaves out may be left out.
   std::string fault() {
-    if (core_.from > 0 && !has_effects_) return "it has no beginning, but states are no values";
+    if (core_.from > 0 && !has_effects_)
+      return "it starts inside the history, but the states of this model are not plain values";
     for (const std::size_t invoked : core_.ops) {
       const bool there =
           std::any_of(in_view_.begin(), in_view_.end(),
                       [&](const JudgedOp* attempt) { return attempt->invoked == invoked; });
-      if (!there) return fmt::format("op {} does not belong to this key, or not in view", invoked);
+      if (!there)
+        return fmt::format("op {} does not belong to this key, or is outside the range of the core",
+                           invoked);
     }
     for (const JudgedOp* attempt : in_view_) {
       if (!is_kept(*attempt) && !may_be_left_out(*attempt)) {
@@ -332,7 +335,7 @@ void verify_core(const JudgedOps& attempts, const Model& model, const Value& ini
     verification.what = "it is too large to be checked by brute force";
   } else if (*linearizable) {
     verification.proof = Proof::fails;
-    verification.what = "what it keeps is linearizable";
+    verification.what = "the operations of the core are linearizable";
   } else {
     verification.proof = Proof::holds;
   }
@@ -380,7 +383,7 @@ OpResult<std::vector<Verification>> verify(const History& history, const Model& 
       all.push_back(verify_part(attempts->second, model, evidence.initial, part, effort));
     } else {
       all.push_back({part.key, part.verdict, Proof::fails, 0,
-                     "the initial state that it names is none of the model"});
+                     "the initial state that it names is not a state of the model"});
     }
     keys->erase(attempts);
   }

@@ -91,7 +91,7 @@ class Group {
       for (const Value& event : done.value.items()) {
         const Value::List parts = event.items();
         if (parts.size() != 3 || !parts[0].is_integer()) {
-          return OpError{each->completion, fmt::format("tells of {}, expected [revision key value]",
+          return OpError{each->completion, fmt::format("reports {}, expected [revision key value]",
                                                        event.to_string())};
         }
         const Value what(Value::List{parts[1], parts[2]});
@@ -278,7 +278,7 @@ class WatchChecker final : public Checker {
       compacted += group.compacted();
     }
     if (changes == 0) {
-      findings.add_unknown({}, DoubtKind::too_little_tested, "nobody was told of a change");
+      findings.add_unknown({}, DoubtKind::too_little_tested, "no watch reported a change");
     }
     report.facts.emplace_back("keys", static_cast<std::int64_t>(partitions->size()));
     report.facts.emplace_back("changes", changes);

@@ -206,7 +206,7 @@ class Clocks final : public Nemesis {
 Result<std::unique_ptr<Nemesis>> make_clock(const NemesisContext& context) {
   if (context.environment->powers().clocks == nullptr) {
     return Error{
-        "clock: this environment has no power over clocks; --env virtual has, for any program"};
+        "clock: this environment cannot change clocks; --env virtual can, for any program"};
   }
   return std::unique_ptr<Nemesis>(std::make_unique<Clocks>(context));
 }

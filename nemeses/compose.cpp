@@ -42,7 +42,7 @@ class Composed final : public Nemesis {
   Task<Op> invoke(Op op) override {
     const auto found = by_function_.find(op.f.name());
     if (found == by_function_.end()) {
-      throw std::logic_error("no nemesis answers to " + op.f.name());
+      throw std::logic_error("no nemesis has the function " + op.f.name());
     }
     return found->second->invoke(std::move(op));
   }

@@ -73,7 +73,7 @@ class Disks final : public Nemesis {
     if (op.f == kRestore) return {};
     const auto failures = op.value.is_text() ? parse_failures(op.value.text()) : std::nullopt;
     if (!failures) {
-      return fmt::format("expected nodes and what their disks do, as in \"n1=full\"; known are {}",
+      return fmt::format("expected nodes and their disk faults, as in \"n1=full\"; known are {}",
                          fmt::join(kDiskFaults.begin() + 1, kDiskFaults.end(), ", "));
     }
     for (const Failure& failure : *failures) {
@@ -140,7 +140,7 @@ class Disks final : public Nemesis {
 Result<std::unique_ptr<Nemesis>> make_disk(const NemesisContext& context) {
   auto* const power = dynamic_cast<DiskPower*>(context.environment->powers().processes);
   if (power == nullptr) {
-    return Error{"disk: this environment has no power over disks; --env virtual has"};
+    return Error{"disk: this environment cannot inject disk faults; --env virtual can"};
   }
   return std::unique_ptr<Nemesis>(std::make_unique<Disks>(context, *power));
 }

@@ -108,7 +108,7 @@ class DiskCorruption final : public Nemesis {
 Result<std::unique_ptr<Nemesis>> make_disk_corruption(const NemesisContext& context) {
   auto* const power = dynamic_cast<CorruptionPower*>(context.environment->powers().processes);
   if (power == nullptr) {
-    return Error{"disk-corruption: this environment has no power over disks; --env virtual has"};
+    return Error{"disk-corruption: this environment cannot inject disk faults; --env virtual can"};
   }
   if (context.victims().size() < 3) {
     return Error{"disk-corruption: it needs three nodes, so that a majority keeps intact data"};

@@ -92,7 +92,7 @@ Result<std::unique_ptr<Nemesis>> make_lasting_damage(const NemesisContext& conte
   auto* const power = dynamic_cast<DamagePower*>(context.environment->powers().processes);
   if (power == nullptr) {
     return Error{
-        fmt::format("{}: this environment has no power over disks; --env virtual has", name)};
+        fmt::format("{}: this environment cannot inject disk faults; --env virtual can", name)};
   }
   if (context.victims().size() < 3) {
     return Error{

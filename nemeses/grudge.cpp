@@ -87,7 +87,7 @@ Result<Nodes> parse_nodes(const std::string& text, int size) {
 
 const std::string& names_in(const Op& fault) {
   if (fault.value.is_text()) return fault.value.text();
-  throw std::runtime_error(fmt::format(R"({}: expected a text that says whom it strikes, such as )"
+  throw std::runtime_error(fmt::format(R"({}: expected a string that names its target, such as )"
                                        R"("leader", found {})",
                                        fault.f.name(), fault.value.to_string()));
 }

@@ -36,7 +36,7 @@ class Interruptions final : public Nemesis {
 Result<std::unique_ptr<Nemesis>> make_interrupt(const NemesisContext& context) {
   auto* const power = dynamic_cast<ThreadPower*>(context.environment->powers().processes);
   if (power == nullptr) {
-    return Error{"interrupt: this environment has no power over threads; --env virtual has"};
+    return Error{"interrupt: this environment cannot interrupt threads; --env virtual can"};
   }
   return std::unique_ptr<Nemesis>(std::make_unique<Interruptions>(*power));
 }

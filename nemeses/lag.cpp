@@ -138,7 +138,7 @@ Result<std::unique_ptr<Nemesis>> make_lag(const NemesisContext& context) {
     return Error{"lag: this environment can neither pause a node nor cut it off"};
   }
   if (context.victims().size() < 3 || victims_of(context, kLag.name()).empty()) {
-    return Error{"lag: of fewer than three nodes none can be left behind"};
+    return Error{"lag: it needs three nodes, so that a majority goes on while one lags"};
   }
   return std::unique_ptr<Nemesis>(std::make_unique<Lag>(context, std::move(log)));
 }

@@ -30,7 +30,7 @@ class Compaction final : public Nemesis {
 
   Task<Op> invoke(Op op) override {
     if (!op.value.is_integer() || op.value.integer() < 0) {
-      throw std::runtime_error("expected how many changes are kept");
+      throw std::runtime_error("expected the number of changes to keep");
     }
     const Result<void> compacted = co_await power_->compact(op.value.integer());
     Op done = completion(op, OpType::info);
@@ -136,7 +136,7 @@ Result<std::unique_ptr<MaintenancePower>> power_of(const NemesisContext& context
         ": this target has no command for it; etcd has, and a folder can name one in 'faults'"};
   }
   if (victims_of(context, name).empty()) {
-    return Error{std::string(name) + ": faults spare all nodes of its role"};
+    return Error{std::string(name) + ": all nodes of its role are exempt from faults"};
   }
   return power;
 }

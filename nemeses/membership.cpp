@@ -178,7 +178,7 @@ class Members final : public Nemesis {
 
   std::vector<Wish> read(const Value::List& what) const {
     if (what.empty() || what.size() % 2 != 0) {
-      throw std::runtime_error("changes of members are [what, node, what, node, ...]");
+      throw std::runtime_error("expected changes of members as [what, node, what, node, ...]");
     }
     std::vector<Wish> wishes;
     for (std::size_t i = 0; i < what.size(); i += 2) {

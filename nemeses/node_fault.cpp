@@ -109,7 +109,7 @@ class NodeFault final : public Nemesis {
 Result<std::unique_ptr<Nemesis>> make(const char* name, const NemesisContext& context,
                                       const Fault& fault) {
   if (context.environment->powers().processes == nullptr) {
-    return Error{std::string(name) + ": this environment has no power over its processes"};
+    return Error{std::string(name) + ": this environment cannot control its processes"};
   }
   return std::unique_ptr<Nemesis>(std::make_unique<NodeFault>(context, fault));
 }

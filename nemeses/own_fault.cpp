@@ -176,10 +176,10 @@ Result<std::unique_ptr<Nemesis>> make_own_fault(const NemesisContext& context,
   std::optional<OwnFault> fault = own_fault_named(context, name);
   if (!fault) return Error{name + ": this environment cannot run commands on nodes"};
   if (victims_of(context, name).empty()) {
-    return Error{name + ": faults spare all nodes of its role"};
+    return Error{name + ": all nodes of its role are exempt from faults"};
   }
   if (fault->on == OwnFault::On::leader && !context.target->has_leader()) {
-    return Error{name + ": it strikes the leader, but target.json has no 'leader'"};
+    return Error{name + ": it targets the leader, but target.json has no 'leader'"};
   }
   return std::unique_ptr<Nemesis>(
       std::make_unique<OwnFaultNemesis>(context, std::move(*fault), own_fault_kind(name)));

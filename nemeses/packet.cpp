@@ -117,7 +117,7 @@ class Packet final : public Nemesis {
     if (op.f == kStop) return {};
     const Value::List what = op.value.items();
     if (what.size() < 2 || !what[0].is_text()) {
-      return R"(expected what becomes of packets, and whose, as in ["loss 20%","leader"])";
+      return R"(expected a packet fault and its target, as in ["loss 20%","leader"])";
     }
     const auto fault = parse_link_fault(what[0].text());
     return fault ? aim_.objection(Value::List(what.begin() + 1, what.end()))
@@ -182,7 +182,7 @@ LinkFault draw_link_fault(Rng& rng) {
 
 Result<std::unique_ptr<Nemesis>> make_packet(const NemesisContext& context) {
   NetworkPower* const network = context.environment->powers().network;
-  if (network == nullptr) return Error{"packet: this environment has no power over its network"};
+  if (network == nullptr) return Error{"packet: this environment cannot control its network"};
   const std::string reason = network->why_no_impairing();
   if (!reason.empty()) return Error{"packet: " + reason};
   return std::unique_ptr<Nemesis>(std::make_unique<Packet>(context));

@@ -86,7 +86,7 @@ class Partition final : public Nemesis {
 Result<std::unique_ptr<Nemesis>> make(const std::string& name, const NemesisContext& context,
                                       std::span<const Shape> blind, std::span<const Shape> led) {
   if (context.cuts == nullptr) {
-    return Error{name + ": this environment has no power over its network"};
+    return Error{name + ": this environment cannot control its network"};
   }
   const Aim aim(context, blind, led);
   return std::unique_ptr<Nemesis>(std::make_unique<Partition>(name, context, aim));

@@ -184,7 +184,7 @@ class Stall final : public Nemesis {
 Result<std::unique_ptr<Nemesis>> make_stall(const NemesisContext& context) {
   const Powers powers = context.environment->powers();
   if (powers.processes == nullptr || powers.network == nullptr) {
-    return Error{"stall: this environment needs power over both its processes and its network"};
+    return Error{"stall: it needs an environment that controls both its processes and its network"};
   }
   if (const std::string reason = powers.network->why_no_impairing(); !reason.empty()) {
     return Error{"stall: " + reason};

@@ -223,7 +223,7 @@ Result<std::unique_ptr<Nemesis>> make_upgrade(const NemesisContext& context) {
     return Error{"upgrade: it needs two versions of the target; give them with --versions OLD,NEW"};
   }
   if (context.environment->powers().processes == nullptr) {
-    return Error{"upgrade: this environment has no power over its processes"};
+    return Error{"upgrade: this environment cannot control its processes"};
   }
   return std::unique_ptr<Nemesis>(std::make_unique<Upgrade>(context, *power));
 }

@@ -100,7 +100,7 @@ std::optional<Error> early_death(Environment& environment, std::string_view targ
     if (death.empty()) continue;
     const bool left = ProgramEnd::of(death) == ProgramEnd();
     return Error{fmt::format("{}: {} {} as soon as it was started{}; {}", target, node_name(node),
-                             death, left ? ", but is to stay in the foreground" : "",
+                             death, left ? ", but must stay in the foreground" : "",
                              end_of_log(environment, node))};
   }
   return std::nullopt;

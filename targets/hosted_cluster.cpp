@@ -58,7 +58,7 @@ Task<Result<void>> start_hosted(Environment& environment, std::string name, Host
                                 Readiness readiness, Duration timeout) {
   HostingPower* hosting = environment.powers().hosting;
   if (hosting == nullptr) {
-    co_return Error{name + ": this environment cannot host nodes of our own"};
+    co_return Error{name + ": this environment cannot host built-in nodes"};
   }
   Result<void> installed = hosting->install(std::move(program));
   if (!installed) co_return installed;

@@ -110,7 +110,7 @@ Result<VersionSource> find_version(const std::string& word, std::span<const Vers
   }
   if (what != word) version.name = word.substr(0, word.find('='));
   const Result<void> named = check_version_name(version.name);
-  if (!named) return Error{named.error().message + "; give it another one: NAME=" + what};
+  if (!named) return Error{named.error().message + "; give it another name: NAME=" + what};
   if (!in_containers && !version.image.empty()) {
     if (const Result<void> pinned = pin_image(version); !pinned) return pinned.error();
   }
@@ -208,7 +208,8 @@ Result<void> check_version_name(const std::string& name) {
            std::string_view("._-+~").find(static_cast<char>(c)) != std::string_view::npos;
   };
   if (name.empty() || name.front() == '.' || !std::ranges::all_of(name, is_allowed)) {
-    return Error{"the name of a version has letters, digits and . _ - + ~, and no dot in front"};
+    return Error{
+        "the name of a version has letters, digits and . _ - + ~, and does not begin with a dot"};
   }
   // Shrinking renames the nodes that an operation names.
   const bool is_node = name.size() > 1 && name.front() == 'n' &&

@@ -163,7 +163,7 @@ class Text {
   std::string left_out() const {
     const std::size_t count = view_.story ? view_.story->operations.size() - drawn_.size() : 0;
     if (count == 0) return "";
-    return fmt::format("\n  Not drawn, for want of room: {} that began earlier.\n", count);
+    return fmt::format("\n  Not drawn, for lack of space: {} that began earlier.\n", count);
   }
 
   std::string cause() const {

@@ -141,9 +141,9 @@ class Race {
       }
     }
     report(*farthest, decision);
-    decision.reason = fmt::format("undecided after {} configurations, {} of {} ops in: {}",
-                                  decision.configurations, decision.linearization.size(),
-                                  problem_.ops.size(), what);
+    decision.reason = fmt::format(
+        "undecided after {} configurations, with {} of {} ops linearized: {}",
+        decision.configurations, decision.linearization.size(), problem_.ops.size(), what);
     decision.out_of_steps = spent_ >= limits_.steps && !limits_.stop.stop_requested();
     return decision;
   }

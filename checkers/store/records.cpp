@@ -85,9 +85,10 @@ class Reader {
       } catch (const WrongValue&) {
         const bool is_answer = outcome_of(history_, each) == OpType::ok;
         const std::uint32_t at = is_answer ? each.completion : each.invocation;
-        return OpError{at, fmt::format("is a {} of {}, which is no operation or answer of a store "
-                                       "with revisions",
-                                       printable(op.f.name()), history_[at].value.to_string())};
+        return OpError{
+            at, fmt::format(
+                    "is a {} of {}, which is not an operation or answer of a store with revisions",
+                    printable(op.f.name()), history_[at].value.to_string())};
       }
     }
     date_all();

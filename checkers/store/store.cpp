@@ -202,7 +202,7 @@ class StoreChecker final : public Checker {
     revisions::Explained explained = revisions::explain(history, found.records, watch);
     if (explained.violation && explained.gave_up) {
       found.doubt = {DoubtKind::limit_reached,
-                     "it was not found out whether a change of unknown outcome explains this: " +
+                     "it could not be decided whether a change of unknown outcome explains this: " +
                          explained.violation->what};
     } else if (explained.violation) {
       found.violation = std::move(explained.violation);

@@ -51,7 +51,7 @@ bool Budget::try_within(std::chrono::milliseconds most_time, std::uint64_t most_
 void Budget::look() {
   constexpr std::uint64_t kStepsBetweenLooks = 1'000'000;  // some milliseconds
   next_look_ = std::min(steps_ + kStepsBetweenLooks, most_steps_);
-  if (steps_ >= most_steps_) throw BudgetSpent("the steps were spent");
+  if (steps_ >= most_steps_) throw BudgetSpent("the step limit was reached");
   if (watch_.should_stop() || limits_.stop.stop_requested()) throw BudgetSpent("it was stopped");
   if (time_left().count() == 0) {
     throw BudgetSpent(fmt::format("{} ms were spent", limits_.time.count()));

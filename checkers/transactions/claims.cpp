@@ -303,15 +303,16 @@ std::string fault_of_anomaly(const RecordedTransactions& history,
     const ClaimedStep& step = anomaly.steps[i];
     const std::size_t next = (i + 1) % anomaly.steps.size();
     if (is_cycle && (step.from != i || step.to != next || !is_dependency(step.kind))) {
-      return "its steps are no cycle";
+      return "its steps do not form a cycle";
     }
     if (!claim_holds(history, *transactions[step.from], *transactions[step.to], step)) {
       return "this does not hold: " + step.why;
     }
   }
-  if (is_cycle && anomaly.steps.size() != transactions.size()) return "its steps are no cycle";
+  if (is_cycle && anomaly.steps.size() != transactions.size())
+    return "its steps do not form a cycle";
   const std::string name = is_cycle ? name_of_cycle(anomaly.steps) : anomaly.steps.front().kind;
-  return name == anomaly.name ? "" : "it is no " + anomaly.name + ", but a " + name;
+  return name == anomaly.name ? "" : "it is not a " + anomaly.name + ", but a " + name;
 }
 
 }  // namespace faultline::transactions

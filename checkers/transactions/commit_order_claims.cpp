@@ -60,7 +60,7 @@ class CommitReplay {
   std::string commit(const RecordedTransaction& next) {
     Client& client = clients_[next.process];
     if (must_see_.process && next.completed < client.last_turn) {
-      return " had ended before one in front of it began";
+      return " had ended before an earlier one in the order began";
     }
     client.last_turn = std::max(client.last_turn, next.turn);
     committed_.push_back({&next});

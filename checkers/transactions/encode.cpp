@@ -116,8 +116,7 @@ class OpEncoder {
     if (std::string fault = take_revision(micro_op); !fault.empty()) return fault;
     if (does == writes) {
       if (object_ == Object::registers && value.is_nothing()) {
-        return "expected a value, found a write of nil, which is what a key is before it is "
-               "written";
+        return "expected a value, found a write of nil, which is the value of an unwritten key";
       }
       ops_.push_back({key, encoder_.version(key, value), 0, MicroOp::Kind::write});
     } else if (!is_done || micro_op.list().size() < 3) {
@@ -140,7 +139,7 @@ class OpEncoder {
     Value revision = as_revision(micro_op.list()[3]);
     if (revision.is_nothing()) {
       return fmt::format(
-          "expected a revision behind the value, an integer or a list of integers, found {}",
+          "expected a revision after the value, an integer or a list of integers, found {}",
           micro_op.list()[3].to_string());
     }
     revisions_.resize(ops_.size());

@@ -126,11 +126,10 @@ class Judge {
       if (const auto isolation = isolation_of(level_)) decide_open_orders(*isolation);
     } catch (const BudgetSpent& spent) {
       if (visibility) return Doubt{DoubtKind::limit_reached, spent.what()};
-      return Doubt{
-          DoubtKind::limit_reached,
-          fmt::format("nothing speaks against it, but reads do not tell the order of all "
-                      "writes, and not all orders that they may have had could be tried: {}",
-                      spent.what())};
+      return Doubt{DoubtKind::limit_reached,
+                   fmt::format("no anomaly was found, but the reads do not determine the order of "
+                               "all writes, and not all possible orders could be tried: {}",
+                               spent.what())};
     }
     return std::nullopt;
   }
@@ -261,7 +260,7 @@ class Judge {
     };
     if (std::ranges::none_of(history_.micro_ops, is_read)) {
       return Doubt{DoubtKind::too_little_tested,
-                   "no transaction read anything, so that nothing tells what they did"};
+                   "no transaction read anything, so their effects cannot be checked"};
     }
     for (const Transactions::Version& version : history_.versions) {
       if (analysis_.writers.is_written[version.key] != 0) continue;
@@ -275,11 +274,10 @@ class Judge {
     }
     if (!analysis_.writers.repeated.empty()) {
       const Transactions::Version& twice = history_.versions[analysis_.writers.repeated.front()];
-      return Doubt{
-          DoubtKind::broken_client,
-          fmt::format("{} was written to {} more than once, so that nobody knows whose write was "
-                      "read; let every write of a key have a value of its own",
-                      twice.value.to_string(), history_.keys[twice.key].to_string())};
+      return Doubt{DoubtKind::broken_client,
+                   fmt::format("{} was written to {} more than once, so it is ambiguous which "
+                               "write was read; give every write of a key a unique value",
+                               twice.value.to_string(), history_.keys[twice.key].to_string())};
     }
     if (analysis_.unfinished.empty()) return std::nullopt;
     return Doubt{DoubtKind::limit_reached, analysis_.unfinished};
@@ -288,8 +286,8 @@ class Judge {
   std::string doubt_about_revisions(const Transactions::TwoRevisions& two) const {
     const Transactions::Version& version = history_.versions[two.version];
     return fmt::format(
-        "{} in {} was recorded with revision {} and{} with revision {}, so revisions do not tell "
-        "the order of writes; record with each value the revision of its write, or none",
+        "{} in {} was recorded with revision {} and{} with revision {}, so revisions do not "
+        "determine the order of writes; record with each value the revision of its write, or none",
         version.value.to_string(), history_.keys[version.key].to_string(),
         two.revisions[0].to_string(), two.line == 0 ? "" : fmt::format(", at line {},", two.line),
         two.revisions[1].to_string());

@@ -92,7 +92,7 @@ std::string fault_of_oversights(const RecordedTransactions& history, const MustS
     // A write that was missed needs no cycle.
     const bool goes_on = step.from == i && step.to == (i + 1) % anomaly.steps.size();
     if (step.kind == "missed" ? anomaly.steps.size() > 1 : !goes_on) {
-      return "its steps are no cycle";
+      return "its steps do not form a cycle";
     }
     const RecordedTransaction* from = history.find(anomaly.transactions.at(step.from).invoked);
     const RecordedTransaction* to = history.find(anomaly.transactions.at(step.to).invoked);

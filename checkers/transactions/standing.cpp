@@ -80,8 +80,9 @@ std::string Standing::text() const {
   const std::vector<std::string_view> kept = strongest_kept();
   const bool is_complete = undecided().empty();
   std::string text = kept.empty() && is_complete ? "no level holds; " : "";
-  if (!kept.empty()) text = fmt::format("nothing speaks against {}; ", fmt::join(kept, ", "));
-  text += fmt::format("ruled out: {}, and what is stronger", fmt::join(weakest_ruled_out(), ", "));
+  if (!kept.empty()) text = fmt::format("no anomaly rules out {}; ", fmt::join(kept, ", "));
+  text +=
+      fmt::format("ruled out: {}, and all stronger levels", fmt::join(weakest_ruled_out(), ", "));
   return is_complete ? text : text + "; other levels were not decided";
 }
 

@@ -162,7 +162,7 @@ std::string StepTeller::why(Mask mask, const Versions& versions, const std::stri
     return places[versions.later] == ListOrder::kUnread
                ? fmt::format("{} appended {} to {}, and it was read without {}, which {} appended",
                              a, earlier, key, later, b)
-               : fmt::format("{} appended {} to {}, and behind it came {}, which {} appended", a,
+               : fmt::format("{} appended {} to {}, and after it came {}, which {} appended", a,
                              earlier, key, later, b);
   }
   if (lists) return fmt::format("{} read {} without {}, which {} appended", a, key, later, b);
@@ -204,7 +204,7 @@ StepTeller::Step StepTeller::dependency(const Anomaly& cycle, std::size_t from,
   const std::uint32_t b = cycle.transactions[to];
   Step step{.kind = kind_of(mask), .from = from, .to = to};
   if (step.kind == "process") {
-    step.why = fmt::format("{} and {} are of one process, {}, in this order", name_at(from),
+    step.why = fmt::format("{} and {} belong to one process, {}, in this order", name_at(from),
                            name_at(to), history_.all[a].process);
     return step;
   }
@@ -235,7 +235,7 @@ std::string StepTeller::why(const Anomaly& anomaly) const {
     case Fault::duplicate_elements:
       return fmt::format("T1 read {} with {} in it twice, which was appended once", key, what);
     case Fault::incompatible_order:
-      return fmt::format("T1 and T2 read {} in two ways, of which neither goes on with the other",
+      return fmt::format("T1 and T2 read {} in two ways, neither of which is a prefix of the other",
                          key);
     case Fault::misordered_appends:
       return fmt::format("T1 appended {} to {}, but it is not there before what T1 appended next",
@@ -245,14 +245,14 @@ std::string StepTeller::why(const Anomaly& anomaly) const {
     case Fault::g1a:
       return fmt::format("T1 read {} in {}, which T2 wrote, and T2 failed", what, key);
     case Fault::dirty_update:
-      return fmt::format("T1 appended to {} behind {}, which T2 appended, and T2 failed", key,
-                         what);
+      return fmt::format("T1 appended to {} after {}, which T2 appended, and T2 failed", key, what);
     case Fault::g1b:
       return fmt::format("T1 read {} as {} left it, which T2 wrote before it wrote {} again", key,
                          what, key);
     case Fault::future_read: return fmt::format("T1 read {} in {} before it wrote it", what, key);
     case Fault::internal:
-      return fmt::format("T1 read {} as something else than it had read or written itself", key);
+      return fmt::format("T1 read {} as something other than what it had read or written itself",
+                         key);
     case Fault::lost_update:
       return fmt::format(
           "T1 and T2 both read {} = {}, and both wrote to it: one did not see the "

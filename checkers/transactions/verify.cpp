@@ -113,7 +113,8 @@ class Replay {
     const bool counts = promised_.real_time || promised_.processes;
     const std::size_t last =
         std::max(promised_.real_time ? last_begun_ : 0, last_begun_of_[next.process]);
-    if (counts && next.completed < last) return " had ended before one in front of it began";
+    if (counts && next.completed < last)
+      return " had ended before an earlier one in the order began";
     for (const RecordedTransaction::Step& step : next.steps) {
       if (!step.writes) continue;
       Key& key = keys_[step.key];

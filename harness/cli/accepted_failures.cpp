@@ -46,7 +46,7 @@ void AcceptedFailures::print_run(const RunFailures& failures, std::FILE* out) co
   if (!fresh.empty()) {
     print_new(fresh, out);
   } else if (!failures.undecided.empty()) {
-    fmt::print(out, "this run fails all the same, as another check could not decide: {}\n",
+    fmt::print(out, "this run still fails, because another check could not decide: {}\n",
                failures.undecided);
   }
 }

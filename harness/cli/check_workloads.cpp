@@ -236,8 +236,8 @@ WorkloadChoice::WorkloadChoice(std::string file, const RecordedHistory& history,
   if (plan) take(*plan, how);
   if (promised_.settle && !(how.level && how.level->settle)) {
     throw UsageError(file_ +
-                     ": --settle is for logs, broadcast and --consistency eventual, unless "
-                     "the history is that of a run, which says when it was healed");
+                     ": --settle is for logs, broadcast and --consistency eventual, unless the "
+                     "history comes from a run, which records when the faults were healed");
   }
   if (promised_.may_be_negative && !(how.level && how.level->object == "bank")) {
     throw UsageError(file_ + ": --negative-balances is for the history of a bank");
@@ -265,11 +265,13 @@ std::optional<TestPlan> WorkloadChoice::plan_of_copied_run(const History& histor
   }
   if (!invalid.empty() && !others.empty()) {
     question_ = fmt::format(
-        "it is the history of a run; say which it was, since it is invalid with {}, but not with "
-        "{}",
+        "this history comes from a run; name the workload of that run, since the history is "
+        "invalid with {}, but not with {}",
         fmt::join(invalid, ", "), fmt::join(others, ", "));
   } else if (is_open || !best) {
-    question_ = "it is the history of a run; say by --workload or --model what it promised";
+    question_ =
+        "this history comes from a run; give its --workload, or the --model that the system "
+        "promises";
   }
   return best;
 }
@@ -322,9 +324,8 @@ void WorkloadChoice::take(const TestPlan& plan, HowToJudge& how) {
   }
   if (!stored_ && is_among(checker.object, {"members", "service", "store"})) {
     question_ = fmt::format(
-        "the workload {} is judged by the nodes and the --recovery-bound of its run, which the "
-        "file "
-        "does not have; give it in the folder of that run",
+        "the workload {} needs the nodes and the --recovery-bound of its run, which the file does "
+        "not record; check the history in the folder of that run",
         plan.workload);
   }
   how.level = std::move(checker);
@@ -334,7 +335,7 @@ void WorkloadChoice::doubt_run(const History& history, RecordedJudgement& judgem
   if (judgement.report.verdict != Verdict::valid || (!stored_ && !is_free_)) return;
   // Nobody knows how the histories of others should end, but of ours something is missing.
   if (const Report whole = check_completeness(history); !whole.reason.empty()) {
-    return cast_doubt({DoubtKind::incomplete, whole.reason + "; what there is of it is valid"},
+    return cast_doubt({DoubtKind::incomplete, whole.reason + "; the recorded part is valid"},
                       judgement.report);
   }
   if (!is_free_) return;
@@ -353,9 +354,10 @@ void WorkloadChoice::doubt_run(const History& history, RecordedJudgement& judgem
     if (run.verdict == Verdict::invalid) other = run.reason;
   }
   if (other.empty()) return;
-  judgement.doubt_reading(fmt::format(
-      "the answers are valid, but the run may have failed in another way; {} judges all of it ({})",
-      own_command("analyze"), other));
+  judgement.doubt_reading(
+      fmt::format("the answers are valid, but the run may have failed in another way; {} judges "
+                  "the whole run ({})",
+                  own_command("analyze"), other));
 }
 
 void WorkloadChoice::cast_doubts(RecordedHistory& history, const HowToJudge& how,
@@ -367,12 +369,13 @@ void WorkloadChoice::cast_doubts(RecordedHistory& history, const HowToJudge& how
   }
   if (is_of_run_) doubt_run(history.ops, judgement);
   if (is_of_run_ && !stored_ && is_free_ && judgement.report.verdict == Verdict::valid) {
-    history.notes.emplace_back("it is the history of a run, without the logs of its nodes");
+    history.notes.emplace_back(
+        "this history comes from a run, but the logs of its nodes are missing");
   }
   if (stored_ && is_free_ && judgement.report.verdict != Verdict::valid) {
     const std::filesystem::path path(file_);
     history.notes.push_back(
-        "it is the history of a run; by what was promised there it is judged by: " +
+        "this history comes from a run; to judge it as that run was judged, use: " +
         own_command("analyze " +
                     shell_word(path.has_parent_path() ? path.parent_path().string() : ".")));
   }
@@ -388,9 +391,8 @@ void WorkloadChoice::cast_doubts(RecordedHistory& history, const HowToJudge& how
   WorkloadChoice(*this).take(*plan, eventually);
   if (verdict_on(file_, again, eventually) != Verdict::valid) return;
   judgement.doubt_reading(
-      fmt::format("its final reads are right: if earlier ones may be stale, say --consistency "
-                  "eventual; if not, "
-                  "--model {} ({})",
+      fmt::format("its final reads are correct: if earlier ones may be stale, use --consistency "
+                  "eventual; if not, --model {} ({})",
                   judgement.model, judgement.report.reason));
 }
 

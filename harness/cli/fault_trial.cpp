@@ -36,7 +36,7 @@ struct FaultTrial {
   Task<Result<void>> inject() {
     constexpr std::int64_t kFew = 10;
     const bool has_node = co_await choose_node();
-    if (!has_node) co_return Error{"no node that it may strike is known to lead"};
+    if (!has_node) co_return Error{"none of the nodes that it may target is a known leader"};
     Result<void> done;  // named: g++ 12 takes the temporary for uninitialized
     if (!has_built_in_nemesis(fault.name)) {
       done = co_await power.inject(fault.name, node);

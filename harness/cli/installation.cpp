@@ -127,13 +127,14 @@ void install_packages(const std::vector<std::string>& packages) {
   }
   const std::vector<std::string> removed = removals_in(plan.output);
   if (!removed.empty()) {
-    throw SystemError(fmt::format("not done, for it would remove {}. If that is all right, run: {}",
-                                  fmt::join(removed, ", "), by_hand));
+    throw SystemError(fmt::format(
+        "nothing was installed, because that would remove {}. If that is all right, run: {}",
+        fmt::join(removed, ", "), by_hand));
   }
   say(fmt::format("installing {} ...", fmt::join(packages, ", ")));
   const ProgramRun done = run_as_root({"/bin/sh", "-c", kScript, "sh"}, packages, by_hand);
   if (done.code != 0) {
-    throw SystemError(fmt::format("apt-get failed; to see all of it, run: {}\n{}", by_hand,
+    throw SystemError(fmt::format("apt-get failed; to see its full output, run: {}\n{}", by_hand,
                                   last_lines(done.output)));
   }
 }

@@ -71,13 +71,14 @@ void choose_machines(const TypedTexts& texts, TestPlan& plan) {
   const char* const flag = file ? "--nodes-file" : "--nodes";
   if (file) names = read_machines(*file);
   if (nodes && !is_number(*nodes)) {
-    if (file) throw UsageError("--nodes: with --nodes-file it is a number, of those to use");
+    if (file)
+      throw UsageError("--nodes: with --nodes-file it must be the number of machines to use");
     names = parse_names("--nodes", *nodes);
   } else if (nodes && file) {
     names.resize(parse_whole("--nodes", *nodes, 1, names.size()));
   }
   if (names.empty()) {
-    throw UsageError("--env ssh: which machines? Give --nodes HOST,HOST,... or --nodes-file FILE");
+    throw UsageError("--env ssh needs machines: give --nodes HOST,HOST,... or --nodes-file FILE");
   }
   if (names.size() > kMostMachines) {
     refuse(flag, fmt::format("{} machines", names.size()),
@@ -93,7 +94,7 @@ void choose_machines(const TypedTexts& texts, TestPlan& plan) {
     if (!login) throw UsageError(fmt::format("{} {}", flag, login.error().message));
     const std::string text = ssh::text_of(*login);
     if (std::ranges::find(plan.machines, text) != plan.machines.end()) {
-      throw UsageError(fmt::format("{}: {} is there twice", flag, text));
+      throw UsageError(fmt::format("{}: {} is listed twice", flag, text));
     }
     plan.machines.push_back(text);
   }

@@ -86,7 +86,7 @@ const auto& named(const char* flag, const std::string& name, const Entries& entr
 
 void check_bugs(const TestPlan& plan, const TargetEntry& target) {
   if (!plan.bugs.empty() && target.bugs.empty()) {
-    throw UsageError(fmt::format("--bug: {} has none that can be switched on", plan.target));
+    throw UsageError(fmt::format("--bug: {} has no bugs that can be switched on", plan.target));
   }
   for (const std::string& name : plan.bugs) {
     const auto has_it = [&name](const TargetEntry& entry) {
@@ -160,17 +160,18 @@ void PlanOptions::choose_environment(TestPlan& plan, const TargetEntry& target) 
   plan.environment =
       texts_.at("--env").value_or(names_machines ? "ssh" : default_environment(plan, target));
   if (names_containers && !traits_of(plan.environment).has_own_nodes) {
-    throw UsageError(fmt::format("{}: that is for --env containers, not {}",
+    throw UsageError(fmt::format("{}: this option is for --env containers, not {}",
                                  compose ? "--compose" : "--containers", plan.environment));
   }
   if (traits_of(plan.environment).has_own_nodes && target.program != nullptr) {
-    throw UsageError(fmt::format(
-        "--target {}: its nodes are ours, and none are in containers; say which system is: "
-        "--target etcd, or the folder that describes it",
-        plan.target));
+    throw UsageError(
+        fmt::format("--target {}: built-in targets do not run in containers; use --target etcd or "
+                    "a target folder",
+                    plan.target));
   }
   if (!for_ssh.empty() && !traits_of(plan.environment).is_remote) {
-    throw UsageError(fmt::format("{}: that is for --env ssh, not {}", for_ssh, plan.environment));
+    throw UsageError(
+        fmt::format("{}: this option is for --env ssh, not {}", for_ssh, plan.environment));
   }
 }
 
@@ -182,7 +183,7 @@ void PlanOptions::count_nodes(TestPlan& plan) const {
   const int count = require<UsageError>(environment->count(plan));
   const auto& nodes = texts_.at("--nodes");
   if (nodes && plan.nodes != count) {
-    refuse("--nodes", *nodes, fmt::format("{}, as many as there are, or nothing", count));
+    refuse("--nodes", *nodes, fmt::format("{} (the number of containers), or leave it out", count));
   }
   plan.nodes = count;
 }

@@ -62,7 +62,7 @@ ResultFiles::ResultFiles(std::string command, const ResultFileOptions& options)
     : command_(std::move(command)), options_(options) {
   if (options.junit && options.summary && same_place(*options.junit, *options.summary)) {
     throw UsageError(
-        fmt::format("--summary {}: --junit is the same file", printable(*options.summary)));
+        fmt::format("--summary {}: --junit names the same file", printable(*options.summary)));
   }
   const Results open = nothing_known(command_, "it did not finish");
   require_place("--junit", options.junit, junit_xml(open));

@@ -65,7 +65,8 @@ local::Finding finding_of(std::string_view workload, const Op& done) {
   } else if (!done.value.is_nothing()) {
     finding.detail += ": " + done.value.to_string();
   }
-  finding.remedy = "see what the client and the nodes say; an op that succeeds must be ok";
+  finding.remedy =
+      "check the logs of the client and the nodes; an op that succeeds must have the type ok";
   finding.needed = done.type != OpType::fail;
   return finding;
 }
@@ -75,8 +76,7 @@ local::Finding try_check(const Workload& workload, const History& history) {
   return {fmt::format("{} check", workload.object()), report.verdict == Verdict::valid,
           fmt::format("{}{}{}", to_string(report.verdict), report.reason.empty() ? "" : ": ",
                       report.reason),
-          "it should find a few operations valid that ran one after the other, without faults",
-          true};
+          "it must accept a few operations that ran one after the other, without faults", true};
 }
 
 // Carries out operations one after the other, and records them.

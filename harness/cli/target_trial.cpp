@@ -129,10 +129,11 @@ class Trial {
     if (!has_failed_ || end - up_since_ < kSecond) return;
     findings_.push_back(
         {"ready", false,
-         fmt::format("nothing says when a node is up, and {} {:.1f} s after it was taken for up",
-                     served_since_ ? "the first operation succeeded" : "none had succeeded",
-                     to_seconds(end - up_since_)),
-         "say it in 'ready' of target.json, or tests begin too early", false});
+         fmt::format(
+             "nothing says when a node is up, and {} {:.1f} s after it was assumed to be up",
+             served_since_ ? "the first operation succeeded" : "none had succeeded",
+             to_seconds(end - up_since_)),
+         "add 'ready' to target.json, or tests begin too early", false});
   }
 
   // Returns an error if a node has ended by itself although it seemed to be up.
@@ -159,7 +160,7 @@ class Trial {
     const bool is_only_some = !held && !answered.empty();
     findings_.push_back(
         step("contents", held.has_value(),
-             held ? node_name(answered.front()) + " says what it holds" : held.error().message,
+             held ? node_name(answered.front()) + " reports its contents" : held.error().message,
              is_only_some
                  ? fmt::format(R"({} does not answer; a role without data needs "contents": false)",
                                node_name(node))
@@ -169,7 +170,7 @@ class Trial {
     const std::optional<AssertionMark> mark = co_await invariant->check_invariant();
     const std::string fault = mark ? mark->missing : "no node answered within a second";
     findings_.push_back(step("always", fault.empty(), fault.empty() ? "it gave a verdict" : fault,
-                             "correct the program that 'always' of 'contents' names"));
+                             "correct the program in 'always' of 'contents'"));
   }
 
   // Not every system has one, or tells: then faults are aimed at random.
@@ -184,12 +185,13 @@ class Trial {
     const std::string why = parts_.target->why_no_leader();
     const std::string term =
         leader_ && leader_->term ? fmt::format(", in term {}", *leader_->term) : "";
-    findings_.push_back(
-        {"leader", leader_.has_value(),
-         leader_       ? node_name(leader_->node) + term
-         : why.empty() ? "nobody is known to lead"
-                       : why,
-         "if the system has a leader, say in 'leader' how to ask; faults are aimed at it", false});
+    findings_.push_back({"leader", leader_.has_value(),
+                         leader_       ? node_name(leader_->node) + term
+                         : why.empty() ? "no leader is known"
+                                       : why,
+                         "if the system has a leader, describe in 'leader' how to find it, so that "
+                         "faults can target it",
+                         false});
   }
 
   // One that does not lead goes, comes back, and leads.
@@ -324,15 +326,16 @@ class Trial {
   Finding judge_op(const std::string& object, const Op& op, const Op& done) const {
     const std::string name = fmt::format("{} {}", object, op.f.name());
     if (done.type != OpType::ok) {
-      return step(name, false, fmt::format("{}: {}", to_string(done.type), done.error.name()),
-                  "see what the client and the nodes say; an op that succeeds must be ok");
+      return step(
+          name, false, fmt::format("{}: {}", to_string(done.type), done.error.name()),
+          "check the logs of the client and the nodes; an op that succeeds must have the type ok");
     }
     const bool says_nothing = done.value.is_nothing() && op.f != f::kRead;
     const std::string said = says_nothing ? "ok" : "ok: " + done.value.to_string();
     const std::string missing = missing_in_answer(object, done, written_);
     if (missing.empty()) return step(name, true, said, "");
     return step(name, false, fmt::format("{}, but {}", said, missing),
-                "is the answer read from the right place, and of the right key?");
+                "is the answer read from the right place, and for the right key?");
   }
 
   const TargetEntry& entry_;

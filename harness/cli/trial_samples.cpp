@@ -58,7 +58,7 @@ std::string missing_in_answer(std::string_view object, const Op& done, const Val
     return "1 was registered just before";
   }
   if (object == "members" && (items.empty() || items.front() != Value(node_name(0)))) {
-    return node_name(0) + " was asked, which is to be the first";
+    return node_name(0) + " was asked, and must come first in the list";
   }
   return "";
 }

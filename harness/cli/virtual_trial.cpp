@@ -25,7 +25,7 @@ namespace {
 constexpr const char* kStepsFile = "/steps.json";
 
 std::vector<local::Finding> failed_world(const std::string& why) {
-  return {{"virtual world", false, why, "see what doctor says without --target", true}};
+  return {{"virtual world", false, why, "run doctor without --target", true}};
 }
 
 }  // namespace

@@ -183,7 +183,7 @@ Result<LinkFault> parse_link_fault(const std::string& text) {
     }
     const std::string_view kind = part.substr(0, part.find(' '));
     if (std::find(seen.begin(), seen.end(), kind) != seen.end()) {
-      return Error{fmt::format("'{}': a link has one {}, and here are two", part, kind)};
+      return Error{fmt::format("'{}': a link has one {}, but two are given", part, kind)};
     }
     seen.push_back(kind);
   }

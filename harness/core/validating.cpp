@@ -132,7 +132,7 @@ class ValidatingTarget final : public Target {
     Task<Result<void>> task = target_->start(environment);
     Result<void> result = co_await std::move(task);
     require(result || !result.error().message.empty(),
-            "the target did not start, and says not why");
+            "the target did not start, and gave no reason");
     co_return result;
   }
 
@@ -144,7 +144,7 @@ class ValidatingTarget final : public Target {
     require(started_, "process {} connects to a target that was not started", process);
     require(node >= 0 && node < environment.size(), "process {} connects to node {} of {}", process,
             node, environment.size());
-    require(process >= 0, "process {} is not a client's, but connects", process);
+    require(process >= 0, "process {} connects, but is not a client", process);
     auto client = target_->connect(environment, node, process);
     require(client != nullptr, "the target has no client for process {}", process);
     return validating(std::move(client));

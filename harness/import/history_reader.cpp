@@ -120,8 +120,8 @@ Result<RecordedHistory> read_headless(const Source& source, const HeadlessTable&
     }
   }
   return source.error(0,
-                      "this table lacks the line with the names of its columns; write one above "
-                      "it, or name them, as in --columns process,f,value,call,return");
+                      "this table has no header line; add one, or name the columns, as in "
+                      "--columns process,f,value,call,return");
 }
 
 // Returns whether the lines of a text can only be understood together, so that the prefixes of a
@@ -219,15 +219,15 @@ Result<RecordedHistory> read_together(const std::filesystem::path& path,
   Result<RecordedHistory> history = read_history(Source::joined(path.string(), sources), of_all);
   if (!history) return history;
   if (!is_order_known(*history)) {
-    return Error{fmt::format(
-        "{}: its files are of a client each, and nothing tells whose operations were first; give "
-        "every op its time",
-        path.string())};
+    return Error{
+        fmt::format("{}: it has one file for each client, and the order of their operations is "
+                    "unknown; give every op its time",
+                    path.string())};
   }
   history->has_file_of_each_client = true;
   history->notes.insert(history->notes.begin(),
-                        fmt::format("the files of {} clients are one history, whose lines are "
-                                    "counted through them{}{}",
+                        fmt::format("the files of {} clients were read as one history, with lines "
+                                    "numbered across the files{}{}",
                                     files.size(), places, files.size() > 5 ? ", ..." : ""));
   return history;
 }

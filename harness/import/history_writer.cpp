@@ -31,7 +31,7 @@ Result<void> write_ops(const RecordedHistory& history, const std::string& source
     if (i == cut) continue;
     const Op& op = history.ops[i];
     if (!is_within(op.key, kMaxDepth) || !is_within(op.value, kMaxDepth)) {
-      return Error{fmt::format("{}:{}: expected no more than {} lists inside each other", source,
+      return Error{fmt::format("{}:{}: expected no more than {} nested lists", source,
                                history.lines[i], kMaxDepth)};
     }
     encoder.append(text, op);

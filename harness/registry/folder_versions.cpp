@@ -53,7 +53,8 @@ Result<std::string> run_version_command(const DescribedFolder& target, const Tes
     return {boost::system::in_place_value, number.str()};
   std::string line = printable(said->output.substr(0, said->output.find('\n')));
   if (said->code != 0 || line.empty()) {
-    return Error{fmt::format("{}: its 'version' command says none: {}", target.name, line)};
+    return Error{
+        fmt::format("{}: its 'version' command printed no version: {}", target.name, line)};
   }
   return {boost::system::in_place_value, std::move(line)};
 }

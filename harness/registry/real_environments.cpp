@@ -33,8 +33,8 @@ std::unique_ptr<Environment> make_containers(const TestPlan& plan) {
 Result<int> count_containers(const TestPlan& plan) {
   if (plan.compose.empty() && plan.containers.empty()) {
     return Error{
-        "--env containers: which? Give --compose FILE, or --containers with their names or a "
-        "label"};
+        "--env containers needs containers: give --compose FILE, or --containers with their names "
+        "or a label"};
   }
   const auto found = containers::find_containers(selection_of(plan));
   if (!found) return found.error();

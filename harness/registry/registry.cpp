@@ -153,11 +153,11 @@ Result<std::unique_ptr<Nemesis>> make_nemeses(const TestPlan& plan, Parts& parts
     if (!entry && std::ranges::count(target.own_faults, name) == 0) return entry.error();
     if (entry && (*entry)->make == nullptr) continue;
     if (context.victims().empty()) {
-      return Error{fmt::format("{}: faults spare every role; use --nemesis none", name)};
+      return Error{fmt::format("{}: every role is exempt from faults; use --nemesis none", name)};
     }
     auto make = entry && !is_own_fault(target, name) ? (*entry)->make : nullptr;
     if (make == make_point && object_of(plan) == "members") {
-      return Error{"point: lists of members are judged under the other nemeses only"};
+      return Error{"point: lists of members can be judged only with the other nemeses"};
     }
     if (make == make_membership && std::ranges::count(plan.nemeses, "point") > 0) {
       make = make_membership_with_cuts;
@@ -226,9 +226,7 @@ TargetEntry given_target(const std::string& name) {
   static std::set<std::string> told;  // once is enough
   auto target = find_target(name);
   if (target && !target->hides.empty() && told.insert(name).second) {
-    fmt::print(stderr,
-               "note: --target {} is {}; that of the same name which comes with the "
-               "program is {}\n",
+    fmt::print(stderr, "note: --target {} is {}; the bundled target of the same name is {}\n",
                printable(name), target->folder, target->hides);
   }
   if (target) return std::move(*target);

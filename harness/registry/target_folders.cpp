@@ -122,8 +122,8 @@ Result<std::unique_ptr<Target>> make_target(const ReadFolder& read, const TestPl
   }
   options.tell = [](const std::string& what) { fmt::print(stderr, "{}\n", what); };
   if (client_for(options.description, options.workload, options.needs) == nullptr) {
-    return Error{
-        fmt::format("--workload {}: no client of {} can do all of it", plan.workload, read->name)};
+    return Error{fmt::format("--workload {}: no client of {} supports all of its functions",
+                             plan.workload, read->name)};
   }
   return make_folder_target(std::move(options));
 }
@@ -149,7 +149,8 @@ Result<std::string> default_workload(const ReadFolder& read) {
     });
     if (fits) return {boost::system::in_place_value, workload.name};
   }
-  return Error{fmt::format("{}: its client can do too little for any workload", read->name)};
+  return Error{
+      fmt::format("{}: its client supports too few functions for any workload", read->name)};
 }
 
 TargetEntry entry_of(const ReadFolder& read) {
@@ -202,7 +203,7 @@ Result<TargetEntry> parse_folder(const fs::path& path, const fs::path& full) {
   text << std::ifstream(path / kTargetFile, std::ios::binary).rdbuf();
   auto description = folder::read_description(text.str(), full, known_workloads());
   if (!description) {
-    return Error{fmt::format("{} is not as it must be\n{}", (path / kTargetFile).string(),
+    return Error{fmt::format("{} is invalid\n{}", (path / kTargetFile).string(),
                              description.error().message)};
   }
   const auto read = std::make_shared<Read>();
@@ -266,8 +267,9 @@ fs::path supplied_folder(const std::string& name) {
 Result<TargetEntry> read_target_folder(const std::string& name) {
   const std::string wanted = target_folder_name(name);
   if (is_ambiguous(wanted)) {
-    return Error{fmt::format("there are two: ./{0} and {1}; give the path of the one that you mean",
-                             wanted, (fs::path(kShelf) / wanted).string())};
+    return Error{
+        fmt::format("the name is ambiguous: ./{0} and {1}; give the path of the one that you mean",
+                    wanted, (fs::path(kShelf) / wanted).string())};
   }
   const fs::path path = folder_named(wanted);
   std::error_code ignored;

@@ -44,7 +44,7 @@ bool excludes_membership(const TestPlan& plan) {
 
 Result<void> check_plan_versions(const TestPlan& plan, const TargetEntry& target) {
   if (target.prepare_versions == nullptr) {
-    return Error{fmt::format("--versions: {} has only one", target.name)};
+    return Error{fmt::format("--versions: {} has only one version", target.name)};
   }
   if (excludes_membership(plan) && std::ranges::count(plan.nemeses, "membership") > 0) {
     return Error{
@@ -58,7 +58,7 @@ Result<void> check_plan_data(const TestPlan& plan, const TargetEntry& target) {
   const char* const flag = plan.data.empty() ? "--keep-data" : "--data";
   if (target.program != nullptr) {
     return Error{
-        fmt::format("{}: that is for real systems, and {} is built in", flag, target.name)};
+        fmt::format("{}: this option is for real systems, and {} is built in", flag, target.name)};
   }
   if (has_own_nodes(plan.environment)) {
     return Error{fmt::format("{}: containers keep their data themselves", flag)};
@@ -74,7 +74,7 @@ Result<void> check_plan_data(const TestPlan& plan, const TargetEntry& target) {
   }
   if (plan.keep_data && std::ranges::count(plan.nemeses, "membership") > 0) {
     return Error{
-        "--keep-data: a later run could not start nodes that were added anew; leave out "
+        "--keep-data: a later run could not start nodes that were added during this one; leave out "
         "the nemesis membership"};
   }
   return {};

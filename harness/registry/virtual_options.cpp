@@ -42,7 +42,7 @@ Result<void> check_options_of_virtual_time(const TestPlan& plan) {
   const bool asks_latency = plan.latency != TestPlan().latency;
   if (asks_latency && !plan.is_in_virtual_time()) {
     return Error{fmt::format(
-        "--latency: in {} messages take as long as they take; the nemesis packet delays them",
+        "--latency: in {} the latency cannot be set; use the nemesis packet to delay messages",
         plan.environment)};
   }
   if (!virtual_time::parse_power_failure(plan.power_failure)) {
@@ -51,20 +51,19 @@ Result<void> check_options_of_virtual_time(const TestPlan& plan) {
   }
   if (plan.power_failure != TestPlan().power_failure &&
       !traits_of(plan.environment).emulates_kernel) {
-    return Error{fmt::format("--power-failure: power fails only in virtual time, not in {}",
-                             plan.environment)};
+    return Error{fmt::format(
+        "--power-failure: power failures exist only in virtual time, not in {}", plan.environment)};
   }
   if (plan.trace && !plan.is_in_virtual_time()) {
     return Error{
-        fmt::format("--trace: only in virtual time are messages traced; in {} --capture has "
-                    "them",
+        fmt::format("--trace: messages are traced only in virtual time; in {} use --capture",
                     plan.environment)};
   }
   if (plan.start_seed && !can_reseed(plan)) {
-    return Error{"--start-seed: only a target in --env virtual can change its seed on the way"};
+    return Error{"--start-seed: only a target in --env virtual can change its seed during a run"};
   }
   if (!plan.reseeds.empty() && !plan.is_in_virtual_time()) {
-    return Error{"--reseed: only a run in virtual time can change its seed on the way"};
+    return Error{"--reseed: only a run in virtual time can change its seed during a run"};
   }
   return check_lost_messages(plan);
 }

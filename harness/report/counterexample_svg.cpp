@@ -252,14 +252,14 @@ class Drawing {
                           bar.is_open() ? "the end" : seconds(operation.end));
     }
     text += fmt::format("line {} of the history", line_of(bar));
-    if (bar.is_open()) text += "; what came of it is not known";
+    if (bar.is_open()) text += "; its outcome is not known";
     if (bar.failing) return text + "; it cannot be placed: " + view_.sentence;
     if (const auto* point = point_of(bar)) {
       const std::size_t number = view_.linearized - view_.path.size() + point->step + 1;
       text += fmt::format("; number {} of the linearization, state after it: {}", number,
                           view_.path[point->step].state);
     }
-    if (bar.in_core) text += "; one of the few that are enough";
+    if (bar.in_core) text += "; one of the few that show the violation";
     return text;
   }
 
@@ -331,7 +331,7 @@ class Drawing {
     if (!view_.unused.empty()) say(view_.unused);
     say(sign_of_nodes() +
         "Hatched red, ✗: it cannot be placed. Dashed: not part of the path. Thick border: one of "
-        "the few operations that are enough. Arrow: its outcome is not known. Hatched "
+        "the few operations that show the violation. Arrow: its outcome is not known. Hatched "
         "columns, ⚡: faults. The order of events is exact, distances are not.");
     return y;
   }

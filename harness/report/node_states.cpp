@@ -30,7 +30,7 @@ T field(const Json& line, const char* name) {
     }
   }
   throw Unexpected{fmt::format("expected a field '{}' that is {}", name,
-                               std::is_same_v<T, std::string> ? "a text"
+                               std::is_same_v<T, std::string> ? "a string"
                                : std::is_same_v<T, bool>      ? "true or false"
                                                               : "a whole number")};
 }

@@ -141,8 +141,8 @@ std::string markdown_block(std::string_view text, std::string_view language) {
   std::string block = fmt::format("{}{}\n{}{}{}\n\n", fence, language, shown,
                                   shown.ends_with('\n') ? "" : "\n", fence);
   if (shown.size() < whole.size()) {
-    block +=
-        fmt::format("It goes on: {} more bytes are not shown.\n\n", whole.size() - shown.size());
+    block += fmt::format("The text is cut: {} more bytes are not shown.\n\n",
+                         whole.size() - shown.size());
   }
   return block;
 }
@@ -199,7 +199,7 @@ void append_failures(std::string& text, const std::vector<RunResult>& runs) {
     text += body_of(run);
   }
   if (told < failed.size()) {
-    text += fmt::format("{} more that failed are not told in full.\n", failed.size() - told);
+    text += fmt::format("{} more that failed are not shown in full.\n", failed.size() - told);
   }
 }
 

@@ -32,7 +32,7 @@ class JsonFields {
   }
 
   void read(const char* name, std::string& text) {
-    if (const Json* field = find(name, &Json::is_string, "a text"))
+    if (const Json* field = find(name, &Json::is_string, "a string"))
       text = field->get<std::string>();
   }
   template <std::integral Number>
@@ -55,7 +55,7 @@ class JsonFields {
     if (std::ranges::all_of(*field, [](const Json& each) { return each.is_string(); })) {
       texts = field->get<std::vector<std::string>>();
     } else {
-      error_ = Error{fmt::format("field '{}' must be a list of texts", name)};
+      error_ = Error{fmt::format("field '{}' must be a list of strings", name)};
     }
   }
   bool has(const char* name) const { return !error_ && json_.contains(name); }

@@ -38,7 +38,7 @@ std::string text_of(const std::exception_ptr& failure) {
   } catch (const std::exception& e) {
     return e.what();
   } catch (...) {
-    return "an exception of no known kind";
+    return "an exception of unknown type";
   }
 }
 

@@ -66,10 +66,10 @@ Result<KnownFailures::Entry> KnownFailures::parse_line(std::string_view line) {
   for (const auto& [name, end] : names) {
     const std::size_t length = rest.find_first_of(" :");
     if (length == 0 || length == std::string_view::npos || rest[length] != end) {
-      return Error{fmt::format(
-          "'{}' is no failure; expected TARGET WORKLOAD CHECK: KIND, such as 'raft register "
-          "linearizable: stale-read'",
-          printable(line))};
+      return Error{
+          fmt::format("'{}' does not describe a failure; expected TARGET WORKLOAD CHECK: KIND, "
+                      "such as 'raft register linearizable: stale-read'",
+                      printable(line))};
     }
     *name = rest.substr(0, length);
     rest = trimmed(rest.substr(length + 1));

@@ -117,7 +117,7 @@ std::string option(const char* flag, const bool& on) {
 
 // Each reads a field, or says what it must be.
 std::string read(const nlohmann::ordered_json& json, std::string& text) {
-  if (!json.is_string()) return "must be a text";
+  if (!json.is_string()) return "must be a string";
   text = json.get<std::string>();
   return {};
 }
@@ -126,7 +126,7 @@ std::string read(const nlohmann::ordered_json& json, std::vector<std::string>& l
   const bool good = json.is_array() && std::all_of(json.begin(), json.end(), [](const auto& item) {
                       return item.is_string();
                     });
-  if (!good) return "must be a list of texts";
+  if (!good) return "must be a list of strings";
   list = json.get<std::vector<std::string>>();
   return {};
 }
@@ -136,7 +136,7 @@ std::string read(const nlohmann::ordered_json& json, std::vector<Branch>& branch
   if (std::string expected = read(json, texts); !expected.empty()) return expected;
   for (const std::string& text : texts) {
     const auto branch = parse_branch(text);
-    if (!branch) return "has something that is no branch: " + branch.error().message;
+    if (!branch) return "has an invalid branch: " + branch.error().message;
     branches.push_back(*branch);
   }
   return {};
@@ -149,7 +149,7 @@ std::string read_turns(const nlohmann::ordered_json& json, std::vector<Turn>& tu
   if (std::string expected = read(json, texts); !expected.empty()) return expected;
   for (const std::string& text : texts) {
     const auto turn = parse(text);
-    if (!turn) return "has a wrong entry: " + turn.error().message;
+    if (!turn) return "has an invalid entry: " + turn.error().message;
     turns.push_back(*turn);
   }
   return {};

@@ -184,11 +184,11 @@ Response Router::answer(const Request& request) {
                    "it answer to another name");
   }
   if (request.method != "GET" && request.method != "HEAD") {
-    Response response = refusal(405, "only GET and HEAD");
+    Response response = refusal(405, "only GET and HEAD are supported");
     response.headers.emplace_back("Allow", "GET, HEAD");
     return response;
   }
-  if (request.target.size() > kMostTarget) return refusal(414, "too long a path");
+  if (request.target.size() > kMostTarget) return refusal(414, "the path is too long");
   const auto target = parse_target(request.target);
   return target ? route(request, *target) : not_found();
 }

@@ -143,8 +143,8 @@ std::string why_cut_short(bool has_history, const Ending& ending) {
   if (!ending.finished) {
     return "it was killed, or could not go on; faultline analyze judges what was recorded";
   }
-  return "all of it was recorded, but it was ended while it was judged; faultline analyze does "
-         "that";
+  return "it was recorded completely, but was stopped before the verdict; faultline analyze judges "
+         "it";
 }
 
 Json describe(const ResultsTree& folder, const RunId& run) {

@@ -225,7 +225,7 @@ class Server::Impl {
     }
     const auto length = parser.content_length();
     if (parser.chunked() || (length && *length > 0)) {
-      co_await send(stream, plain(413, "a request has no body here\n"), {});
+      co_await send(stream, plain(413, "a request must not have a body\n"), {});
       co_return false;
     }
     const Request request = request_of(parser, stream.socket());

@@ -194,7 +194,7 @@ std::string why_data_do_not_fit(const RunDirectory& earlier, const TestPlan& pla
   const auto results = earlier.read_json(kResultsFile);
   const bool was_valid =
       results && results->is_object() && results->value("verdict", Json()) == "valid";
-  return was_valid ? "" : "that run was not valid, so nobody knows what its nodes should hold";
+  return was_valid ? "" : "that run was not valid, so it is not known what its nodes should hold";
 }
 
 }  // namespace

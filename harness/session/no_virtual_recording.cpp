@@ -7,7 +7,7 @@
 namespace faultline {
 namespace {
 
-constexpr const char* kWhyNot = "--env virtual needs a processor of x86-64; --env local does not";
+constexpr const char* kWhyNot = "--env virtual needs an x86-64 processor; --env local does not";
 
 }  // namespace
 

@@ -122,7 +122,7 @@ std::string progress_line(const Tally& tally, Time now, double rate,
 }
 
 void RunProgress::tell_that_it_stops() {
-  show(kClearLine + "stopping in order; another Ctrl-C ends it at once\n");
+  show(kClearLine + "stopping cleanly; another Ctrl-C ends it at once\n");
   line_open_ = false;
 }
 

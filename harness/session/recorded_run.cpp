@@ -67,7 +67,7 @@ void require_target(const RecordedRun& recorded) {
   if (folder.empty() || std::filesystem::exists(folder, ignored)) return;  // who reads it complains
   throw UsageError(
       fmt::format("--target {}: {}, neither here nor in ./targets, and the folder of this run, {}, "
-                  "is gone: go where it is now, or put it there again",
+                  "is gone: run this from where it is now, or restore it",
                   printable(stored.value("target", "")), kNoSuchName, printable(folder)));
 }
 

@@ -83,7 +83,7 @@ std::vector<std::string> strange_numbers(const TestPlan& plan) {
   const bool sane = plan.nodes >= 1 && plan.concurrency >= 1 && plan.rate >= 0 &&
                     plan.threads_per_key >= 1 && plan.ops_per_key >= 1 && plan.values >= 1 &&
                     plan.nemesis_interval >= 1;
-  if (!sane) strange.emplace_back("a number is 0 that must be 1 or more");
+  if (!sane) strange.emplace_back("a number that must be 1 or more is 0");
   constexpr int kMaxNodes = 199;  // a network of local processes has no addresses for more
   if (plan.nodes > kMaxNodes) {
     strange.push_back(fmt::format("expected at most {} nodes, found {}", kMaxNodes, plan.nodes));
@@ -262,15 +262,16 @@ std::string fault_of(const Op& op, const Known& known) {
 class MarkOrder {
  public:
   std::string fault_of(const Op& op) {
-    if (finished_) return "expected nothing behind finished";
+    if (finished_) return "expected nothing after the mark finished";
     if (!op.is_nemesis()) return {};
-    if (op.f == f::kHealed && std::exchange(healed_, true)) return "expected healed only once";
+    if (op.f == f::kHealed && std::exchange(healed_, true))
+      return "expected the mark healed only once";
     finished_ = op.f == f::kFinished;
     if (!finished_) return {};
     const auto ending = ending_named(op.value);
     if (!ending) return R"(expected no value for finished, or "at-once" or "after-reads")";
     const bool has_both = healed_ && ending == Schedule::Ending::at_once;
-    return has_both ? "expected no healed in a schedule that ends at once" : "";
+    return has_both ? "a schedule that ends at once must not have the mark healed" : "";
   }
 
  private:

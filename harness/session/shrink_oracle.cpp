@@ -299,7 +299,7 @@ class SamplingOracle final : public ShrinkOracle {
   std::string rule() const override {
     return fmt::format(
         "the recorded run fails in about {:.0f} % of its replays; a smaller test counts after {} "
-        "violations, and is dropped after {} without one (wrongly with a chance of {:.1f} %)",
+        "violations, and is dropped after {} without one (wrongly with a probability of {:.1f} %)",
         100 * rate_, kHits, counted(static_cast<std::size_t>(misses_), "run"),
         100 * wrong_rejection());
   }

@@ -197,7 +197,7 @@ local::Finding look_at_virtual_time() {
   const bool same = first->fingerprint == second->fingerprint;
   return {"virtual time", same,
           same ? "a program ran twice in the same way" : "a program ran twice, in different ways",
-          "nothing is known that helps", false};
+          "no remedy is known", false};
 }
 
 EnvironmentEntry virtual_environment() {

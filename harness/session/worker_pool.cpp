@@ -32,7 +32,8 @@ constexpr int kThrew = 1;  // what, is in the result
 constexpr auto kGrace = std::chrono::seconds(10);
 
 [[noreturn]] void no_process(const char* what) {
-  throw SystemError(fmt::format("no further process: {}: {}", what, std::strerror(errno)));
+  throw SystemError(
+      fmt::format("cannot start another process: {}: {}", what, std::strerror(errno)));
 }
 
 int file_in_memory(const char* name) {

@@ -92,7 +92,7 @@ Result<CampaignJournal> CampaignJournal::open(const fs::path& path) {
 
 Result<void> CampaignJournal::take() {
   if (!lock(file_.get())) {
-    return Error{fmt::format("{}: another campaign is at work there", path_.string())};
+    return Error{fmt::format("{}: another campaign is running there", path_.string())};
   }
   Result<Content> content = read_content(path_);
   if (!content) return content.error();

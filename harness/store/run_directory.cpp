@@ -104,7 +104,7 @@ Error no_latest(const fs::path& root) {
   std::error_code ignored;
   if (runs.empty()) {
     return Error{
-        fmt::format("{}: no run is stored there yet; expected its link latest", root.string())};
+        fmt::format("{}: no run is stored there yet (it has no link named latest)", root.string())};
   }
   const bool gone = fs::is_symlink(link, ignored);
   return Error{fmt::format("{} {}; name one: {}", link.string(),
@@ -123,7 +123,8 @@ Result<fs::path> run_of_time(const fs::path& root, std::string_view time) {
   }
   std::error_code ignored;
   if (fs::is_regular_file(time, ignored)) {
-    return Error{fmt::format("{}: a file, and no stored run; the command check judges one", time)};
+    return Error{
+        fmt::format("{}: it is a file, not a stored run; use the command check to judge it", time)};
   }
   return Error{
       fmt::format("{}: no stored run; expected a directory with {} or {} in it, here or "

@@ -115,7 +115,7 @@ std::string take_option(std::string_view option, std::string_view value, Schema&
   }
   if (option == "--columns") {
     schema.columns = split_at_commas(value);
-    return schema.columns.size() > 1 ? "" : "names with commas between them, such as f,call,return";
+    return schema.columns.size() > 1 ? "" : "names separated by commas, such as f,call,return";
   }
   if (option == "--time-unit") {
     return take_units(value, schema) ? "" : "ns, us, ms or s, or two of them, such as s,ms";
@@ -251,7 +251,7 @@ std::string misfit_of(const Schema& given, const Schema& used) {
     if (field.role == Role::ignored || (is_there && found->role != Role::unknown)) continue;
     const std::string option = typed_options({.fields = {field}});
     if (names.empty()) return option + ": the fields of this format have no names";
-    if (is_there) return option + ": beside the other fields, this role has no use";
+    if (is_there) return option + ": this role is not needed, given the other fields";
     return fmt::format("{}: there is no such field; there are: {}", option,
                        printable(fmt::to_string(fmt::join(names, ", "))));
   }
@@ -260,7 +260,7 @@ std::string misfit_of(const Schema& given, const Schema& used) {
   if (used.time_units.empty()) return "--time-unit: no field has times that are plain numbers";
   const bool has_two = given.time_units.front() != given.time_units.back();
   const bool is_used = !has_two || used.has(Role::duration) || used.time_units.size() == 2;
-  return is_used ? "" : "--time-unit: all its times count one unit";
+  return is_used ? "" : "--time-unit: all its times have the same unit";
 }
 
 Field& SeenFields::find(std::string_view name) {

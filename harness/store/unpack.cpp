@@ -117,19 +117,20 @@ Result<std::string> unpack_with(Decoder decoder, std::string_view packed, std::s
     const std::size_t made = piece.size() - room.size;
     text.append(piece.data(), made);
     if (step == Step::damaged) {
-      return Error{fmt::format("it is packed by {}, and damaged; pack it again", by)};
+      return Error{fmt::format("it is compressed with {}, and damaged; compress it again", by)};
     }
     if (text.size() > most) {
       return Error{
-          fmt::format("unpacked it has more than {} MiB, far more than a history that is "
-                      "packed so small; if it is one, unpack it first",
+          fmt::format("unpacked it has more than {} MiB, far more than is usual for a history of "
+                      "this compressed size; if it is a history, unpack it first",
                       most >> 20)};
     }
     if (step == Step::end) {
       return Result<std::string>(boost::system::in_place_value, std::move(text));
     }
     if (packed.size() == before && made == 0) {
-      return Error{fmt::format("it is packed by {}, and breaks off: a part of it is missing", by)};
+      return Error{
+          fmt::format("it is compressed with {}, and breaks off: a part of it is missing", by)};
     }
   }
 }

@@ -34,8 +34,8 @@ std::string did_not_lead(const History& history) {
   }
   if (left.empty()) return {};
   const auto& [node, why] = *left.begin();
-  return fmt::format("{} did not come to lead ({}), so that what it holds was not read",
-                     printable(node), printable(why));
+  return fmt::format("{} did not become leader ({}), so its data was not read", printable(node),
+                     printable(why));
 }
 
 std::optional<Doubt> why_incomplete(const History& history, const std::string& why_halted) {

@@ -94,7 +94,7 @@ class ContentsCheck {
   Report report(std::int64_t comparisons) && {
     if (comparisons == 0) {
       doubts_.push_back(
-          {DoubtKind::incomplete, "the run ended before nodes had said what they hold"});
+          {DoubtKind::incomplete, "the run ended before nodes had reported their data"});
     }
     if (!findings_.empty()) doubts_.clear();
     Report report = conclude("contents", std::move(findings_), std::move(doubts_));

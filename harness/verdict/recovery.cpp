@@ -201,9 +201,10 @@ class RecoveryCheck {
                            fmt::format("no {} succeeded after {}, but none had before either",
                                        functions, stretch.since)}};
     } else if (!misunderstood.empty()) {
-      recovered.doubts = {{DoubtKind::broken_client,
-                           fmt::format("after {} there were answers, but of another kind: {}",
-                                       stretch.since, printable(misunderstood.name()))}};
+      recovered.doubts = {
+          {DoubtKind::broken_client,
+           fmt::format("after {} there were answers, but the client did not understand them: {}",
+                       stretch.since, printable(misunderstood.name()))}};
     } else {
       judge_lateness(stretch, attempts, recovered);
     }
@@ -228,9 +229,9 @@ class RecoveryCheck {
         recovered.took ? "the cluster served again only" : "no operation succeeded in the",
         milliseconds(took), stretch.since, milliseconds(bound_));
     if (asked <= bound_) {
-      const std::string but =
-          fmt::format("; but it was asked for only {} of that time, and may have been ready",
-                      milliseconds(asked));
+      const std::string but = fmt::format(
+          "; but operations were sent for only {} of that time, and may have been ready",
+          milliseconds(asked));
       recovered.doubts = {{DoubtKind::too_little_tested, took > bound_ ? late + but : late}};
     } else if (asked - starved <= bound_) {
       recovered.doubts = {{DoubtKind::busy_machine, late + Starvation::told(starved)}};

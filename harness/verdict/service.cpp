@@ -136,8 +136,8 @@ std::optional<Report> check_service(const CheckedRun& run, const Excuses& excuse
   } else if (10 * without_fault >= lasted || (says_little && silence.is_mostly_starved())) {
     doubts.push_back({DoubtKind::busy_machine, what + Starvation::told(silence.starved)});
   } else if (says_little) {
-    doubts.push_back(
-        {DoubtKind::too_little_tested, what + ": that is too little to say that the system works"});
+    doubts.push_back({DoubtKind::too_little_tested,
+                      what + ": that is too little to show that the system works"});
   } else {
     return std::nullopt;
   }

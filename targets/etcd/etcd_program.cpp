@@ -71,7 +71,7 @@ local::Attempt<std::string> version_of_program(const std::string& path) {
   const std::size_t begin = said->output.find(kLabel);
   if (begin == std::string::npos) {
     return local::Obstacle("etcd: `etcd --version` does not say which version it is",
-                           "is it etcd's server?");
+                           "is it the etcd server?");
   }
   const std::size_t from = begin + kLabel.size();
   const std::size_t end = said->output.find('\n', from);

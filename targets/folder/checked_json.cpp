@@ -57,10 +57,10 @@ std::string_view likely_cause(std::string_view what) {
   const auto says = [&](std::string_view part) { return what.find(part) != what.npos; };
   if (says("unexpected end of input")) return "; is a bracket not closed?";
   if (says("/'")) return "; is a comment not closed?";
-  if (says("''")) return "; a text stands in \"double quotes\"";
+  if (says("''")) return "; a string must be in \"double quotes\"";
   if (says("; expected '}'") || says("; expected ']'")) return "; is a comma missing before it?";
   if (says("control character")) return "; is a quote not closed?";
-  if (says("object key - invalid literal")) return "; a name stands in \"double quotes\"";
+  if (says("object key - invalid literal")) return "; a name must be in \"double quotes\"";
   return "";
 }
 
@@ -224,7 +224,7 @@ std::vector<Place> Place::items(std::string_view expected) const {
 std::vector<std::string> Place::texts(std::string_view expected) const {
   std::vector<std::string> all;
   for (const Place& item : items(expected)) {
-    if (auto text = item.text("a text")) all.push_back(std::move(*text));
+    if (auto text = item.text("a string")) all.push_back(std::move(*text));
   }
   return all;
 }

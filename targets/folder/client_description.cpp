@@ -76,7 +76,7 @@ class ClientReader {
       serve_stated(own, target_.stated.back(), given ? add(*given) : shared_client(own));
     }
     if (shared && !client) {
-      shared->refuse("each of the 'workloads' has a client of its own: this one serves none");
+      shared->refuse("each of the 'workloads' has a client of its own: this one is never used");
     }
     if (served.value().empty()) served.refuse("expected at least one workload");
   }
@@ -146,7 +146,7 @@ class ClientReader {
     for (const Symbol function : wanted.functions) {
       if (!is_workload || needs_function(can, function)) continue;
       return place.refuse(
-          fmt::format("{} needs '{}', which its client has not", name, function.name()));
+          fmt::format("{} needs '{}', which its client lacks", name, function.name()));
     }
     if (can.functions.empty()) {
       return place.refuse(fmt::format("its client has no function of a {}", name));
@@ -167,8 +167,7 @@ class ClientReader {
     }
     if (place && place->value().is_object()) {
       place->refuse(
-          "with these functions it serves no workload on registers; name others in "
-          "'workloads'");
+          "with these functions it supports no register workload; name others in 'workloads'");
     }
   }
 

@@ -15,7 +15,7 @@ namespace {
 // {"quick": "100", "usual": "5000"}: each choice stands for a text.
 void read_choices(const Place& place, Choice& setting) {
   if (!place.value().is_object()) {
-    setting.values = place.texts("a list of texts, the default first");
+    setting.values = place.texts("a list of strings, the default first");
     return;
   }
   for (const auto& [choice, text] : Fields(place, "").all()) {
@@ -44,7 +44,8 @@ std::vector<Choice> read_settings(Fields& fields) {
       read_choices(*choices, setting);
     }
     for (const std::string& choice : setting.values) {
-      if (choice.find_first_of(", ") != choice.npos) value.refuse("a choice has no comma or blank");
+      if (choice.find_first_of(", ") != choice.npos)
+        value.refuse("a choice must not contain a comma or a space");
     }
     if (const auto drawn = field.find("drawn")) setting.drawn = drawn->flag().value_or(false);
     field.refuse_unknown();
@@ -77,7 +78,7 @@ Members read_members(const Place& place, const DescriptionParts& parts) {
   const Names names = with(names_of_nodes(), {"member", "member_index", "member_address"});
   Members members;
   Fields fields(place, R"({"list": {...}, "add": [...], "remove": [...]})");
-  if (const auto list = fields.need("list", "how a node tells who the members are")) {
+  if (const auto list = fields.need("list", "how to ask a node for the list of members")) {
     Fields asking(*list, R"({"http": URL, "json": POINTER} or {"run": [...]})");
     members.list = parts.question(*list, asking, names_of_nodes());
     if (const auto json = asking.find("json")) members.list.json = parts.pointer(*json);
@@ -87,8 +88,8 @@ Members read_members(const Place& place, const DescriptionParts& parts) {
     const auto found = fields.need(name, what);
     return found ? parts.command(*found, names) : Command();
   };
-  members.add = command("add", "the command that makes {member} one");
-  members.remove = command("remove", "the command after which {member} is none");
+  members.add = command("add", "the command that adds {member}");
+  members.remove = command("remove", "the command that removes {member}");
   if (const auto lead = fields.find("lead")) members.lead = parts.command(*lead, names);
   fields.refuse_unknown();
   return members;
@@ -114,7 +115,7 @@ FailureRules read_failures(const Place& place) {
   Fields fields(place, R"({"log": [TEXT, ...], "ignore": [TEXT, ...]})");
   const auto texts = [&](const char* name) {
     const auto found = fields.find(name);
-    return found ? found->texts("a list of texts, each a part of a line of the log")
+    return found ? found->texts("a list of strings, each a part of a line of the log")
                  : std::vector<std::string>();
   };
   rules.log = texts("log");

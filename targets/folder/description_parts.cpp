@@ -74,7 +74,7 @@ void check_name(const std::string& name, const Place& place) {
     return std::isalnum(c) != 0 || c == '-' || c == '_' || c == '.';
   };
   if (name.empty() || !std::ranges::all_of(name, is_allowed)) {
-    place.refuse("a name of letters, digits, '-', '_' and '.' is expected");
+    place.refuse("expected a name of letters, digits, '-', '_' and '.'");
   }
 }
 
@@ -125,7 +125,7 @@ std::string DescriptionParts::wrong_with(const Placeholder& placeholder, const N
   if (takes_port(name)) {
     return fmt::format("{}: expected a port, as in {{{}:7000}}", placeholder.text(), name);
   }
-  return fmt::format("{}: it is written {}", placeholder.text(), meant);
+  return fmt::format("{}: write it as {}", placeholder.text(), meant);
 }
 
 std::string DescriptionParts::wrong_with_role(const std::string& name) const {
@@ -180,7 +180,8 @@ Template DescriptionParts::text(const Place& place, const std::string& text, con
     const std::string wrong = wrong_with(placeholder, names);
     if (!wrong.empty()) place.refuse(wrong);
     if (is_list_of_words(placeholder)) {
-      place.refuse(placeholder.text() + " stands for words, so it must be a whole argument");
+      place.refuse(placeholder.text() +
+                   " expands to several words, so it must be a whole argument");
     }
   }
   return read;
@@ -216,7 +217,7 @@ Command DescriptionParts::command(const Place& place, const Names& names) const 
   }
   for (const Place& item : place.items(kExpected)) {
     if (!item.value().is_string()) {
-      item.refuse("expected a text");
+      item.refuse("expected a string");
       continue;
     }
     const std::string word = item.value().get<std::string>();
@@ -244,13 +245,12 @@ Url DescriptionParts::url(const Place& place, const Names& names) const {
     url.path = text(place, path.empty() ? "/" : path, names, Quoting::url);
   }
   if (url.port == 0) {
-    place.refuse(
-        fmt::format("expected a URL of the node, {}PORT/...: of https, or of any other "
-                    "host, nothing is asked",
-                    kUrlPrefix));
+    place.refuse(fmt::format(
+        "expected a URL of the node, {}PORT/...: https and other hosts are not supported",
+        kUrlPrefix));
   }
   if (given->find_first_of(" \t\r\n") != std::string::npos) {
-    place.refuse("a URL has no blanks; %20 stands for one");
+    place.refuse("a URL must not contain spaces; write %20");
   }
   return url;
 }

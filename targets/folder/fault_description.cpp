@@ -56,7 +56,8 @@ FaultDescription read_fault(const std::string& name, const Place& place,
   }
   if (const auto on = fields.find("on")) {
     fault.on = read_on(*on);
-    if (is_lag || name == "defragmentation") on->refuse("this built-in nemesis chooses its nodes");
+    if (is_lag || name == "defragmentation")
+      on->refuse("this built-in nemesis chooses its own nodes");
   }
   if (const auto role = fields.find("role")) fault.role = parts.role(*role);
   if (const auto drawn = fields.find("default")) fault.is_default = drawn->flag().value_or(false);

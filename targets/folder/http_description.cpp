@@ -94,8 +94,8 @@ BodyOutcomes read_body_outcomes(const Place& place, const DescriptionParts& part
   BodyOutcomes outcomes;
   Fields fields(place, R"({"ok": ["true"], "fail": {"false": "conflict"}})");
   if (const auto json = fields.find("json")) outcomes.json = pointer_or_whole(*json, parts);
-  if (const auto ok = fields.need("ok", "the bodies that mean that it happened")) {
-    const std::vector<std::string> texts = ok->texts(R"(a list of texts: ["true"])");
+  if (const auto ok = fields.need("ok", "the bodies that mean success")) {
+    const std::vector<std::string> texts = ok->texts(R"(a list of strings: ["true"])");
     outcomes.ok.insert(texts.begin(), texts.end());
   }
   if (const auto fail = fields.find("fail")) {
@@ -142,7 +142,8 @@ class CallReader {
     if (const auto ok = fields.find("ok")) call_.ok = statuses(*ok);
     if (const auto nothing = fields.find("nothing")) {
       call_.nothing = statuses(*nothing);
-      if (std::ranges::count(names_, "value") > 0) nothing->refuse("only for what returns a value");
+      if (std::ranges::count(names_, "value") > 0)
+        nothing->refuse("it is only for functions that return a value");
     }
     if (const auto fail = fields.find("fail")) read_fail(*fail);
     fields.refuse_unknown();
@@ -175,8 +176,8 @@ class CallReader {
     }
     if (const auto expect = fields.find("expect")) {
       for (const auto& [name, value] : Fields(*expect, R"({"value": "{old}"})").all()) {
-        if (!first.take.contains(name)) value.refuse("'take' has no value of this name");
-        first.expect[name] = parts_.text(value, value.text("a text").value_or(""), names_);
+        if (!first.take.contains(name)) value.refuse("'take' defines no value of this name");
+        first.expect[name] = parts_.text(value, value.text("a string").value_or(""), names_);
       }
     }
     if (const auto otherwise = fields.find("else")) {
@@ -199,12 +200,12 @@ class CallReader {
 
   void read_headers(const Place& place) {
     for (const auto& [name, value] : Fields(place, R"({"Accept": "text/plain"})").all()) {
-      const auto text = value.text("a text");
+      const auto text = value.text("a string");
       if (!text) continue;
       const auto is_control = [](unsigned char c) { return std::iscntrl(c) != 0; };
       if (name.empty() || name.find_first_of(": \t") != name.npos ||
           std::ranges::any_of(name + *text, is_control)) {
-        value.refuse("this is no header");
+        value.refuse("this is not a valid header");
         continue;
       }
       call_.headers.emplace_back(name, parts_.text(value, *text, names_, Quoting::url));

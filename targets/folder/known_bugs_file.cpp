@@ -58,7 +58,7 @@ std::vector<Item> read_each(Fields& fields, const char* name, Item (*read)(const
 KnownBug read_bug(const Place& place) {
   Fields fields(place, "an object that describes a bug");
   const auto text = [](const std::optional<Place>& field) {
-    return field ? field->text("a text").value_or("") : "";
+    return field ? field->text("a string").value_or("") : "";
   };
   KnownBug bug;
   bug.name = text(fields.need("name", "such as the number of its issue"));

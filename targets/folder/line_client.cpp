@@ -230,11 +230,11 @@ class LineClient final : public Client {
         fmt::format("a client ({}) ended by itself while it {}", fmt::join(options_.argv, " "),
                     leads ? "led" : "had a lock");
     talk_->program->note(what);
-    throw UntrustedClient(fmt::format(
-        "{}: if {} ended with it, others may {} rightly; a client of {} must go on until its "
-        "standard input ends",
-        what, leads ? "its leadership" : "the lock", leads ? "lead" : "have it",
-        leads ? "elections" : "locks"));
+    throw UntrustedClient(
+        fmt::format("{}: if {} ended with it, others may legitimately {}; a client of {} must go "
+                    "on until its standard input ends",
+                    what, leads ? "its leadership" : "the lock", leads ? "lead" : "have it",
+                    leads ? "elections" : "locks"));
   }
 
   // It said too much. If that is an answer, an earlier one may have been too much already, and each

@@ -21,7 +21,7 @@ NodeList read_list(const Place& place, const DescriptionParts& parts) {
   Fields fields(place, R"({"each": "{node}={address}:7000", "separator": ","})");
   if (const auto each = fields.need("each", "the text for one node")) {
     list.is_words = each->value().is_array();
-    constexpr const char* kExpected = "a text, or a list of words";
+    constexpr const char* kExpected = "a string, or a list of words";
     for (const Place& word : list.is_words ? each->items(kExpected) : std::vector{*each}) {
       list.each.push_back(parts.text(word, word.text(kExpected).value_or(""), names));
     }
@@ -30,7 +30,7 @@ NodeList read_list(const Place& place, const DescriptionParts& parts) {
     if (separator->value().is_string() && !list.is_words) {
       list.separator = separator->value().get<std::string>();
     } else {
-      separator->refuse(list.is_words ? "a list of words has no separator" : "expected a text");
+      separator->refuse(list.is_words ? "a list of words has no separator" : "expected a string");
     }
   }
   if (const auto role = fields.find("role")) list.role = parts.role(*role);
@@ -134,10 +134,10 @@ class NodeReader {
     for (const auto& [name, value] :
          Fields(place, R"(an object such as {"LEVEL": "debug"})").all()) {
       if (name.empty() || name.find('=') != std::string::npos) {
-        value.refuse("this is no variable's name");
+        value.refuse("this is not a valid variable name");
       }
       if (!value.value().is_string()) {
-        value.refuse("expected a text");
+        value.refuse("expected a string");
         continue;
       }
       put(node.environment, name, parts_.text(value, value.value().get<std::string>(), names_));
@@ -149,7 +149,8 @@ class NodeReader {
          Fields(place, R"(an object such as {"db.conf": "{target}/db.conf"})").all()) {
       if (!stays_in_directory(name)) source.refuse("expected a file within the node's directory");
       if (!Template(name).placeholders().empty()) {
-        source.refuse("the name of a file has no placeholders; its template goes after the colon");
+        source.refuse(
+            "the name of a file cannot have placeholders; its template goes after the colon");
       }
       put(node.files, name, parts_.text(source, read_template(source), names_));
     }
@@ -174,7 +175,7 @@ class NodeReader {
     std::ostringstream text;
     text << file.rdbuf();
     if (text.str().find('\0') == std::string::npos) return text.str();
-    place.refuse(name + " has zero bytes, as UTF-16 has; save it as UTF-8");
+    place.refuse(name + " contains zero bytes, like UTF-16; save it as UTF-8");
     return {};
   }
 
@@ -201,7 +202,7 @@ class NodeReader {
     if (const auto log = fields.find("log")) ready.log = log->text("a part of a line").value_or("");
     fields.refuse_unknown();
     if (place.value().is_object() && place.value().empty()) {
-      place.refuse("it does not say how to find out");
+      place.refuse("it does not say how to check that a node is ready");
     }
     return ready;
   }
@@ -232,7 +233,7 @@ class NodeReader {
     const Json& json = place.value();
     if (json.is_object() && !json.contains("run") && !json.contains("http") &&
         !json.contains("client")) {
-      place.refuse("it does not say whom to ask: 'run' or 'http', or 'client'");
+      place.refuse("it does not say how to ask: 'run' or 'http', or 'client'");
     }
     return question;
   }

@@ -138,7 +138,8 @@ Task<Listening> where_it_listens(Environment& environment, NodeId node) {
   if (found.open.empty() && found.closed.empty()) text += "no port";
   if (!found.closed.empty()) {
     text += fmt::format(
-        "{}{}, where nobody else reaches it: it must listen on {{address}}, here {}, or on 0.0.0.0",
+        "{}{}, where other nodes and clients cannot reach it: it must listen on {{address}}, here "
+        "{}, or on 0.0.0.0",
         found.open.empty() ? "" : " and on ", fmt::join(closed, ", "),
         environment.powers().launching->address(node));
   }

@@ -21,7 +21,7 @@ namespace {
 constexpr std::int64_t kMostWeight = 1'000'000;
 constexpr std::int64_t kMostNumber = std::int64_t{1} << 53;  // as far as all languages read it
 constexpr const char* kHowValues =
-    R"(a value is an integer, a text, null, a list, {"from": 1, "to": 5}, {"any": [...]} or )"
+    R"(a value is an integer, a string, null, a list, {"from": 1, "to": 5}, {"any": [...]} or )"
     R"({"unique": true})";
 
 DrawnValue read_value(const Place& place);
@@ -41,7 +41,7 @@ DrawnValue read_drawn(const Place& place) {
     if (drawn.parts.empty()) any->refuse("expected a list of values, of which one is chosen");
   } else if (const auto unique = fields.find("unique")) {
     drawn.kind = DrawnValue::Kind::unique;
-    if (unique->flag() == false) unique->refuse("leave it out, then");
+    if (unique->flag() == false) unique->refuse("expected true; otherwise leave it out");
   } else {
     drawn.kind = DrawnValue::Kind::range;
     const auto from = fields.need("from", "the smallest number");
@@ -97,11 +97,11 @@ std::string mistake_in_first_line(const std::filesystem::path& script) {
   std::ifstream(script, std::ios::binary).getline(head.data(), head.size());
   const std::string line = head.data();
   if (!line.starts_with("#!")) return "";
-  if (line.ends_with('\r')) return "its lines end as on Windows; save it with LF alone";
+  if (line.ends_with('\r')) return "it has Windows line endings; save it with LF alone";
   std::string interpreter;
   std::istringstream(line.substr(2)) >> interpreter;
   if (::access(interpreter.c_str(), X_OK) == 0) return "";
-  return fmt::format("its first line names {}, which is not there", printable(interpreter));
+  return fmt::format("its first line names {}, which does not exist", printable(interpreter));
 }
 
 // Returns the names of the test commands in the folder. Other files are their helpers, or what an
@@ -118,7 +118,7 @@ std::set<std::string> commands_in(const std::filesystem::path& folder, const Pla
     names.insert(name);
     const std::string mistake = ::access(entry.path().c_str(), X_OK) == 0
                                     ? mistake_in_first_line(entry.path())
-                                    : "chmod +x makes it a program";
+                                    : "chmod +x makes it executable";
     if (!mistake.empty()) {
       place.refuse(fmt::format("{} cannot be run; {}", printable(name), mistake));
     }

@@ -26,7 +26,8 @@ VersionDescription read_version(const std::string& name, const Place& place,
     if (!version.path.ends_with(".deb")) package->refuse("expected the path of a .deb file");
   }
   if (version.path.find('{') != std::string::npos) {
-    place.refuse("a path has no placeholders here; a relative one begins at the target's folder");
+    place.refuse(
+        "a path cannot have placeholders here; a relative one begins at the target's folder");
   }
   if (prepare) version.prepare = parts.command(*prepare, {"target", "version"});
   fields.refuse_unknown();
@@ -53,7 +54,7 @@ void read_upgrade_rules(const Place& place, TargetDescription& target) {
     if (!target.upgrade.leader_last && leader->value() != "any") {
       leader->refuse(R"(expected "any" or "last")");
     } else if (target.upgrade.leader_last && !asks_for(target, &Role::leader)) {
-      leader->refuse("the file has no 'leader' that says who leads");
+      leader->refuse("this needs a 'leader' in target.json");
     }
   }
   if (const auto skip = fields.find("skip")) target.skips_versions = skip->flag().value_or(true);

@@ -107,8 +107,8 @@ Result<Options> parse_options(std::span<const std::string> settings) {
   }
   if (!has_program) {
     return Error{
-        "--target maelstrom: which program is a node? Use the command `maelstrom test "
-        "--bin FILE`"};
+        "--target maelstrom needs the program of a node: use the command `maelstrom test --bin "
+        "FILE`"};
   }
   return {boost::system::in_place_value, std::move(options)};
 }

@@ -158,7 +158,7 @@ TEST(ElectionChecker, AnUnknownProclaimMayHappenLater) {
 
 TEST(ElectionChecker, WhatItCannotReadIsUnknown) {
   HistoryBuilder nobody;
-  EXPECT_EQ(check(observe(nobody, 7, {})).reason, "no campaign succeeded: nobody led");
+  EXPECT_EQ(check(observe(nobody, 7, {})).reason, "no campaign succeeded: no leader was elected");
   HistoryBuilder term = elected();
   EXPECT_THAT(check(campaign(term, 2, 20, "x")).reason, HasSubstr("expected a term"));
   HistoryBuilder seen = elected();

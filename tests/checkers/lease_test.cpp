@@ -130,7 +130,7 @@ TEST(LeaseChecker, WhatItCannotReadIsUnknown) {
   HistoryBuilder timeless;
   timeless.done(0, "register", Value(5, 3)).done(9, "discover", ids({}));
   EXPECT_EQ(check(timeless).verdict, Verdict::unknown);
-  EXPECT_EQ(check(timeless).reason, "the history does not say when anything happened");
+  EXPECT_EQ(check(timeless).reason, "the history has no times");
   HistoryBuilder again = registered();
   EXPECT_THAT(check(again.done(0, "register", Value(5, 3))).reason, HasSubstr("registers 5 again"));
   HistoryBuilder text = registered();

@@ -328,7 +328,7 @@ TEST(Counterexample, DrawsWhatIsWrongAndSaysWhatIsLeftOut) {
   EXPECT_THAT(text,
               HasSubstr("which no order of these 13 operations allows.\n\n  process 0  |-add 1-|"));
   EXPECT_THAT(text, HasSubstr("|=read 11=| <==\n"));
-  EXPECT_THAT(text, HasSubstr("\n\n  Not drawn, for want of room: 4 that began earlier.\n\n---"));
+  EXPECT_THAT(text, HasSubstr("\n\n  Not drawn, for lack of space: 4 that began earlier.\n\n---"));
 }
 
 // However much goes on around the failure, the picture stays readable.

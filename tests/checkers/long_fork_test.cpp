@@ -104,7 +104,7 @@ TEST(LongFork, NothingIsReadOutOfThinAir) {
 }
 
 TEST(LongFork, WhatItCannotJudge) {
-  EXPECT_THAT(check(two_written()).reason, HasSubstr("there is no order to agree on"));
+  EXPECT_THAT(check(two_written()).reason, HasSubstr("their order was not tested"));
   EXPECT_THAT(check(two_written().done(0, "txn", writing(1))).reason,
               HasSubstr("writes key 1 again"));
   EXPECT_THAT(check(HistoryBuilder().done(0, "read")).reason, HasSubstr("is a read, expected txn"));

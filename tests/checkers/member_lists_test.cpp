@@ -134,7 +134,7 @@ TEST_F(MemberLists, AListThatWasOnItsWayWhenSomethingWasDoneIsNotJudged) {
 TEST_F(MemberLists, WhoIsNoMemberHasNoList) {
   read(0, {});
   read(20 * kSecond, {});
-  EXPECT_THAT(checked().reason, HasSubstr("no list was asked for"));
+  EXPECT_THAT(checked().reason, HasSubstr("no list of members was read after the nodes"));
 }
 
 TEST_F(MemberLists, AnythingElseCannotBeChecked) {

@@ -65,7 +65,7 @@ TEST(Sequential, WritesThatFailedOrWhoseOutcomeIsUnknownObligeNobody) {
 }
 
 TEST(Sequential, WhatItCannotJudge) {
-  EXPECT_THAT(check(two_written()).reason, HasSubstr("nobody read a key that it had to see"));
+  EXPECT_THAT(check(two_written()).reason, HasSubstr("no process read a key that it had to see"));
   EXPECT_THAT(check(HistoryBuilder(two_written()).done(0, "write", 2)).reason,
               HasSubstr("writes key 1 again"));
   EXPECT_EQ(check(HistoryBuilder(two_written()).done(0, "read", 7)).verdict, Verdict::invalid);

@@ -29,7 +29,7 @@ TEST(StoreAnswers, MalformedOnesAreUnknown) {
         "txn [[] [] []] -> [3 2 []]", "txn [[] [] []] -> [3 1 [nil]]",
         "txn [[] [[past 1 0]] []] -> [3 1 [[3 10]]]",
         "txn [[] [[put 1 11] [delete 2]] []] -> [4 1 [nil one]]"}) {
-    expect_store({{std::string("1 ") + operation, unknown, "no operation or answer"}});
+    expect_store({{std::string("1 ") + operation, unknown, "not an operation or answer"}});
   }
   expect_store({{"1 put [3 10] -> 4", unknown, "puts 10 again"}});
 }
@@ -114,7 +114,7 @@ TEST(StoreAnswers, EachLostDeletionExplainsOneDisappearanceAtARevisionOfItsOwn) 
 TEST(StoreAnswers, ASearchThatWasStoppedIsUnknown) {
   const History history = parse_scenario(kTwoKeys + "2 delete 1 info; 1 get 1 -> [4]");
   expect_report(make_store(kSecond)->check(history, {.should_stop = [] { return true; }}), unknown,
-                "not found out whether");
+                "could not be decided whether");
 }
 
 TEST(StoreAnswers, OnlyARenewalThatSucceededKeepsAKeyAlive) {

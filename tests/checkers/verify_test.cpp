@@ -53,7 +53,7 @@ TEST(Verify, ALinearizationHasEachOperationOnceInALegalOrder) {
   const char* history = "0 write 1; 1 read -> 1; 1 read -> 1; nemesis kill n1";
   expect_proof("register", history, order({0, 2, 4}), "holds");
   expect_proof("register", history, order({0, 2, 4, 6}), "fails: op 6 does not belong");
-  expect_proof("register", history, order({0, 2, 2, 4}), "fails: op 2 is there twice");
+  expect_proof("register", history, order({0, 2, 2, 4}), "fails: op 2 occurs twice");
   expect_proof("register", history, order({2, 0, 4}), "fails: op 2|not legal");
   expect_proof("register", history, order({0, 2}), "fails: op 4|missing");
   expect_proof("register", history, order({0, 4, 2}), "fails: op 4 comes before");
@@ -70,10 +70,11 @@ TEST(Verify, OperationsAreReadAsTheCheckerReadsThem) {
 }
 
 TEST(Verify, ACoreOfARegisterAllowsForAllThatItLeavesOut) {
-  const char* fits = "fails: what it keeps is linearizable";
+  const char* fits = "fails: the operations of the core are linearizable";
   expect_proof("register", "0 write 1; 0 read -> 2", core({2}), "holds");
-  expect_proof("register", "0 write 1; 0 read -> 2", core({2, 7}), "fails: op 7|not in view");
-  expect_proof("register", "0 read -> 2; 1 read info", core({0, 2}), "fails: op 2|not in view");
+  expect_proof("register", "0 write 1; 0 read -> 2", core({2, 7}), "fails: op 7|outside the range");
+  expect_proof("register", "0 read -> 2; 1 read info", core({0, 2}),
+               "fails: op 2|outside the range");
   expect_proof("register", "0 write 1; 0 read -> 1", core({2}), fits);
   expect_proof("register", "0 write 1; 0 read -> 1", core({2}, 2), fits);
   expect_proof("cas-register", "0 write 1; 0 cas [nil 2] fail mismatch", core({2}, 2), fits);
@@ -83,10 +84,10 @@ TEST(Verify, ACoreOfACollectionLeavesOutOnlyWholeItems) {
   const char* twice = "0 enqueue 1; 0 enqueue 2; 0 dequeue -> 1; 0 dequeue -> 1";
   expect_proof("fifo-queue", twice, core({0, 4, 6}), "holds");
   expect_proof("fifo-queue", twice, core({4, 6}), "fails: op 0|must not be left out");
-  expect_proof("fifo-queue", twice, core({4, 6}, 4), "fails|no beginning");
+  expect_proof("fifo-queue", twice, core({4, 6}, 4), "fails|starts inside");
   expect_proof("fifo-queue", "0 dequeue -> 1; 0 dequeue -> 2", core({2}), "fails: op 0", "1,2");
   expect_proof("counter", "0 add 1; 0 read -> 1", core({2}), "fails: op 0|must not be left out");
-  expect_proof("set", "0 add 1; 0 add 2; 0 read -> [1 2]", core({0, 4}), "fails|is linearizable");
+  expect_proof("set", "0 add 1; 0 add 2; 0 read -> [1 2]", core({0, 4}), "fails|are linearizable");
 }
 
 TEST(Verify, ACrashedDequeueIsLeftOutOnlyIfNothingWasLeftForIt) {

@@ -163,12 +163,12 @@ TEST(WatchChecker, AfterACompactionAWatcherBeginsAnew) {
 TEST(WatchChecker, WhatItCannotReadIsUnknown) {
   const History nothing = three_changes();
   EXPECT_EQ(check(nothing).verdict, Verdict::unknown);
-  EXPECT_EQ(check(nothing).reason, "nobody was told of a change");
+  EXPECT_EQ(check(nothing).reason, "no watch reported a change");
   HistoryBuilder again = three_changes();
   EXPECT_THAT(check(again.done(0, "put", Value(0, 3))).reason, HasSubstr("puts [0 3] again"));
   HistoryBuilder shape = three_changes();
   EXPECT_THAT(check(watch(shape, 5, Value::List{Value(1)})).reason,
-              HasSubstr("tells of 1, expected [revision key value]"));
+              HasSubstr("reports 1, expected [revision key value]"));
   EXPECT_THAT(check(HistoryBuilder().done(0, "write", 3)).reason, HasSubstr("is a write"));
 }
 

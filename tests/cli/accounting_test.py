@@ -297,7 +297,7 @@ class Questions(Base):
         for ops in ([put("a"), put("b"), get("b", got_value="a")],
                     [put("a"), put("b", was="a"), put("c", was="a")],
                     [put(1), delete(existed=True), delete(existed=True)]):
-            self.expect("unknown", ops, said="is what came back, something is wrong")
+            self.expect("unknown", ops, said="is the result, the history has a violation")
         self.expect("valid", [put(1), put(2, why="slow"), get(2, generation=17)])
 
     def test_a_missing_result_is_no_answer(self) -> None:

@@ -18,7 +18,7 @@ TEST_F(AnswersTest, WhatSeveralObjectsMayHaveDoneIsNoFaultOfOne) {
                                  {1, "read", "nil", "[:a 1]"}});
   const Ended doubted = check(pairs);
   EXPECT_EQ(doubted.code, 2) << doubted.out << doubted.err;
-  EXPECT_THAT(doubted.out, HasSubstr("each key is valid: say so by --independent"));
+  EXPECT_THAT(doubted.out, HasSubstr("each key is valid: use --independent"));
   EXPECT_EQ(check(pairs, "--independent").code, 0);
   EXPECT_EQ(check(pairs, "--model register").code, 1);
 }
@@ -47,7 +47,8 @@ TEST_F(AnswersTest, AColumnWithoutANameMayBeOfNodes) {
   const std::string seen = "0,write,oslo,8,1000,2000\n1,read,rome,8,3000,4000\n";
   const Ended doubted = check(seen);
   EXPECT_EQ(doubted.code, 2) << doubted.out << doubted.err;
-  EXPECT_THAT(doubted.out, HasSubstr("if the third column does not name the object, all is valid"));
+  EXPECT_THAT(doubted.out,
+              HasSubstr("if the third column does not name the object, the history is valid"));
   EXPECT_EQ(check("process,f,key,value,call,return\n" + seen).code, 1);
   EXPECT_EQ(check(seen + "0,write,rome,9,5000,6000\n1,read,oslo,7,7000,8000\n").code, 1)
       << "whatever it is";
@@ -81,7 +82,8 @@ TEST_F(AnswersTest, WhatIsWrittenInTwoWaysIsNoFault) {
   EXPECT_EQ(arguments.code, 2) << arguments.out << arguments.err;
   const Ended nothing = check(operations({read("absent"), write, R"("f":"read","value":4)"}));
   EXPECT_EQ(nothing.code, 2) << nothing.out << nothing.err;
-  EXPECT_THAT(nothing.out, HasSubstr("if \"absent\" says that nothing was there, all is valid"));
+  EXPECT_THAT(nothing.out,
+              HasSubstr("if \"absent\" means that the key was absent, the history is valid"));
 }
 
 TEST_F(AnswersTest, AnObjectMayBeNamedByTwoFields) {
@@ -115,17 +117,16 @@ TEST_F(AnswersTest, ValuesMayMeanSomethingElse) {
   const auto read = [&](const char* value) { return op("read", value); };
   expect_doubt(
       {add(R"("value":1)"), add(R"("value":2)"), add(R"("value":3)"), read(R"("value":3)")},
-      "if the value of an add is the new total, all is valid: record what was added");
+      "if the value of an add is the new total, the history is valid: record what was added");
   expect_doubt({op("write", R"("value":7)"), read(R"("value":[7,1])")},
                "if it is a value in another form");
   expect_doubt({op("enqueue", R"("value":7)"), op("dequeue", R"("value":7)"),
                 op("dequeue", R"("value":-1)"), op("dequeue", R"("value":-1)")},
-               "if -1 says that nothing was there, all is valid: record null then");
+               "if -1 means that the key was absent, the history is valid: record null instead");
   const std::string missed = read(R"("type":"fail","error":"key not found")");
-  expect_doubt(
-      {op("write", R"("value":7)"), missed},
-      "if a read that failed with \"key not found\" saw that nothing was there, something is "
-      "wrong: record it as ok, with null");
+  expect_doubt({op("write", R"("value":7)"), missed},
+               "if a read that failed with \"key not found\" found the key absent, the history has "
+               "a violation: record it as ok, with null");
   EXPECT_EQ(check(operations({missed, op("write", R"("value":7)")})).code, 0);
   const std::string unreachable = read(R"("type":"fail","error":"getaddrinfo ENOTFOUND node-3")");
   EXPECT_EQ(check(operations({op("write", R"("value":7)"), unreachable})).code, 0);
@@ -143,18 +144,18 @@ TEST_F(AnswersTest, WhatIsNoValueIsNoFault) {
   };
   const std::string write = op("write", "7");
   expect_doubt({write, op("read", "\"ok\""), op("read", "7")},
-               "says how a read ended, and not what it returned, all is valid");
+               "says how a read ended, and not what it returned, the history is valid");
   EXPECT_EQ(check(operations({write, op("read", "\"TIMEOUT\""), op("read", "null")})).code, 1);
   const std::string text = op("write", "\"error 1\"");
   EXPECT_EQ(check(operations({text, op("read", "\"error 2\"")})).code, 1) << "values like these";
   expect_doubt({op("enqueue", "7"), op("dequeue", "7"), op("dequeue", "[]")},
-               "if [] says that nothing was there, all is valid");
+               "if [] means that the key was absent, the history is valid");
   expect_doubt({op("read", "{}"), write, op("read", "7")},
-               "if [] says that nothing was there, all is valid");
+               "if [] means that the key was absent, the history is valid");
   EXPECT_EQ(check(operations({op("add", "\"e\""), op("read", "[]")})).code, 1) << "an empty set";
   expect_doubt({op("add", "\"e\""), op("contains", "\"e\"") + R"(,"result":true)",
                 op("read", R"({"e":true})")},
-               "if a read returned a map whose names are the elements, all is valid");
+               "if a read returned a map whose names are the elements, the history is valid");
 }
 
 TEST_F(AnswersTest, AWriteThatTimedOutAndIsCalledAFailureIsPointedOut) {

@@ -121,7 +121,7 @@ TEST_F(CheckTest, WhatIsMalformedIsRefusedWithItsLine) {
       {"twice", "twice:2: process 0 invokes write while its write is open"},
       {"other", "other:2: process 0 completes a read, but it invoked a write"},
       {"--model register strange", "strange:2: the model register does not know shout; it knows"},
-      {"strange", "strange: no model knows the functions shout; call them as one"},
+      {"strange", "strange: no model knows the functions shout; use the names of a model"},
       {"nameless", "nameless:2: this op has no function"},
       {"argument", "argument:1: a cas must have the value [expected new], not 3"}};
   for (const auto& [arguments, message] : cases) {
@@ -172,7 +172,7 @@ TEST_F(CheckTest, OfSeveralFilesNotesAndReasonsAreShownToo) {
   EXPECT_EQ(ended.code, 2);
   EXPECT_EQ(ended.out,
             "noted: unknown: nothing succeeded: none of 1 ops is ok\n"
-            "  note: lines that are no ops, skipped: 1, the first is line 1\n"
+            "  note: lines that are not ops, skipped: 1, the first is line 1\n"
             "none: unknown: nothing succeeded: none of 0 ops is ok\n");
 }
 

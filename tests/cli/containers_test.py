@@ -266,13 +266,13 @@ class Containers(unittest.TestCase):
 
     def test_what_is_no_cluster_is_refused_with_the_reason(self):
         for arguments, reason in (
-                (["--env", "containers"], "Give --compose"),
-                (["--containers", "nobody"], "none of that name"),
-                (["--containers", "app=nobody"], "none with that label"),
+                (["--env", "containers"], "give --compose"),
+                (["--containers", "nobody"], "no container of that name"),
+                (["--containers", "app=nobody"], "no container with that label"),
                 (["--containers", "kv-n1-1,kv-n2-1,kv-n1-1"], "kv-n1-1 is named twice"),
                 (["--compose", "missing.yaml"], "No such file"),
                 (["--compose", "compose.yaml", "--containers", "n9"], "there are: n1, n2, n3"),
-                (["--compose", "compose.yaml", "--nodes", "5"], "3, as many as there are")):
+                (["--compose", "compose.yaml", "--nodes", "5"], "3 (the number of containers)")):
             run = self.faultline("test", "--target", "etcd", *arguments)
             self.assertEqual(run.returncode, 254, run.stderr)
             self.assertIn(reason, run.stderr)

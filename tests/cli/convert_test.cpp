@@ -120,8 +120,9 @@ TEST_F(ConvertTest, RefusesWhatItCannotDo) {
   const std::vector<std::pair<std::string, std::string>> cases = {
       {"convert", "convert needs two files"},
       {"convert h.edn", "convert needs two files"},
-      {"convert h.edn out", "out: its extension says no format; expected .jsonl or .edn, or --to"},
-      {"convert h.edn out.txt", "out.txt: its extension says no format"},
+      {"convert h.edn out",
+       "out: its extension names no known format; expected .jsonl or .edn, or --to"},
+      {"convert h.edn out.txt", "out.txt: its extension names no known format"},
       {"convert --to xml h.edn out", "--to"},
       {"convert missing out.edn", "missing: no such file"},
       {"convert h.edn a.edn b.edn", "convert does not take 'b.edn'"}};

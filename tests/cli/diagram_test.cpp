@@ -42,7 +42,7 @@ TEST(Diagram, ShowsAViolationThatLeavesNoEvidence) {
   EXPECT_THAT(slurp(program.latest("space-time.svg")), HasSubstr(R"(class="marked")"));
   const Ended unproved = program.run("verify");
   EXPECT_EQ(unproved.code, 254);
-  EXPECT_THAT(unproved.err, HasSubstr("none of this run's checks leaves any"));
+  EXPECT_THAT(unproved.err, HasSubstr("none of this run's checks produces any"));
 }
 
 TEST(Diagram, OfAValidRunShowsItsLastFaultOrTheWindowThatIsChosen) {

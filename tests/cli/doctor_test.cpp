@@ -88,7 +88,7 @@ TEST(Doctor, AnEtcdThatIsNoneOrCrashesIsSaidSo) {
   const Ended other = program.shell("echo 'echo hello' >etcd; sed -i '1i #!/bin/sh' etcd; " + run);
   EXPECT_EQ(other.code, 2) << other.err;
   EXPECT_THAT(finding(other, "etcd").at("detail"), HasSubstr("does not say which version it is"));
-  EXPECT_THAT(finding(other, "etcd").at("remedy"), HasSubstr("is it etcd's server?"));
+  EXPECT_THAT(finding(other, "etcd").at("remedy"), HasSubstr("is it the etcd server?"));
   const Ended crash = program.shell("printf '#!/bin/sh\\nkill -SEGV 0\\n' >etcd; " + run);
   EXPECT_EQ(crash.code, 2) << crash.err;
   EXPECT_THAT(finding(crash, "etcd").at("detail"), HasSubstr("signal 11"));
@@ -215,7 +215,7 @@ TEST(Doctor, LeavesNoFolderBehindWhenItIsKilled) {
 // Whether its program is there is another question.
 TEST(Doctor, DoesNotInstallWhatHasNoPackage) {
   EXPECT_THAT(Program().run("doctor --install --target raft").err,
-              HasSubstr("nothing is to be installed: there is no package for raft\n"));
+              HasSubstr("there is nothing to install: there is no package for raft\n"));
 }
 
 TEST(Doctor, RefusesWhatItDoesNotKnow) {

@@ -27,7 +27,7 @@ class DoubtfulEndsTest : public AnswersTest {
 TEST_F(DoubtfulEndsTest, APlainErrorIsNoValue) {
   for (const char* const said : {"\"TIMEOUT\"", "\"SocketException\"", "\"ERR no leader\""}) {
     expect_answer(0, {done("write", "7"), done("read", said), done("read", "7")},
-                  "what was read is an error, and no value");
+                  "reads returned an error instead of a value");
   }
   expect_answer(1, {done("write", "7"), done("read", "\"TIMEOUT\""), done("read", "8")}, "invalid");
 }
@@ -65,13 +65,13 @@ TEST_F(DoubtfulEndsTest, WhatFailedInAWordMayHaveHappened) {
     expect_answer(0, {done("enqueue", "3", fmt::format(R"(,"result":{})", said)), found}, "valid");
   }
   expect_answer(2, {done("enqueue", "3", R"(,"success":false)"), found},
-                R"("success":false on line 1 says that nobody knows)");
+                R"("success":false on line 1 means that the outcome)");
   expect_answer(1, {done("enqueue", "3", R"(,"type":"fail")"), found}, "recorded as failed");
   // Nothing came out of it, though it was there.
   expect_answer(2,
                 {done("enqueue", "3", R"(,"result":null)"), found,
                  done("enqueue", "4", R"(,"result":"?")"), done("dequeue", "null")},
-                "\"?\" on line 3 says that nobody knows");
+                "\"?\" on line 3 means that the outcome");
 }
 
 TEST_F(DoubtfulEndsTest, ADurationOfZeroMaySayThatNothingCameBack) {
@@ -84,7 +84,7 @@ TEST_F(DoubtfulEndsTest, ADurationOfZeroMaySayThatNothingCameBack) {
       timed("write", "7", 10, 35) + timed("read", "7", 20, 42) + timed("read", "null", 30, 0);
   const Ended doubted = check(lost);
   EXPECT_EQ(doubted.code, 2) << doubted.out << doubted.err;
-  EXPECT_THAT(doubted.out, HasSubstr("if a duration of 0 on line 3 says that nobody knows"));
+  EXPECT_THAT(doubted.out, HasSubstr("if a duration of 0 on line 3 means that the outcome"));
   const std::string fast = timed("read", "7", 15, 0) + timed("write", "8", 40, 29);
   EXPECT_EQ(check(lost + fast).code, 1) << "others returned as soon";
 }
@@ -103,7 +103,7 @@ TEST_F(DoubtfulEndsTest, ATotalTellsWhatWasAdded) {
   expect_answer(
       2,
       {done("increment", "4"), done("increment", "6"), done("increment", "11"), done("read", "11")},
-      "if the value of an add is the new total, all is valid");
+      "if the value of an add is the new total, the history is valid");
   expect_answer(
       1,
       {done("increment", "4"), done("increment", "6"), done("increment", "11"), done("read", "9")},
@@ -121,13 +121,15 @@ TEST_F(DoubtfulEndsTest, ATimeMayBeOfACallOrOfAnEnd) {
                             op(2, "read", 1, 2010, 5) + op(1, "write", 3, 3000, 50);
   const Ended began = check(calls);
   EXPECT_EQ(began.code, 2) << began.out << began.err;
-  EXPECT_THAT(began.out, HasSubstr("if \"ts_ms\" is when an operation began, all is valid"));
+  EXPECT_THAT(began.out,
+              HasSubstr("if \"ts_ms\" is when an operation began, the history is valid"));
   // One client's behind the other's, as others log nothing.
   const std::string ends = op(1, "write", 1, 9000, 5) + op(1, "write", 2, 10'000, 5) +
                            op(2, "read", 1, 9999, 50) + op(2, "read", 1, 10'010, 50);
   const Ended ended = check(ends);
   EXPECT_EQ(ended.code, 2) << ended.out << ended.err;
-  EXPECT_THAT(ended.out, HasSubstr("if \"ts_ms\" is when an operation ended, all is valid"));
+  EXPECT_THAT(ended.out,
+              HasSubstr("if \"ts_ms\" is when an operation ended, the history is valid"));
   EXPECT_EQ(check(calls + op(2, "read", 1, 4000, 5)).code, 1) << "whatever it is";
   const Ended table = check(
       "client,op,value,ts,latency_ms\n1,write,1,1000.000,5\n1,write,2,2000.000,50\n"
@@ -150,7 +152,9 @@ TEST_F(DoubtfulEndsTest, SteadyClocksOfTwoMachinesTellNoOrder) {
   for (int i = 1; i <= 4; ++i) writes += by_two_clocks("a", "write", "7", 10 + i, 900 + i);
   const Ended doubted = check(writes + by_two_clocks("b", "read", "null", 20, 890));
   EXPECT_EQ(doubted.code, 2) << doubted.out << doubted.err;
-  EXPECT_THAT(doubted.out, HasSubstr("by the time of day, which the file has, too, something is"));
+  EXPECT_THAT(
+      doubted.out,
+      HasSubstr("by the time of day, which the file also records, the history has a violation"));
   // The time of day was set back while both were at work.
   EXPECT_EQ(
       check(by_two_clocks("b", "read", "null", 9, 899) + writes +

@@ -320,7 +320,7 @@ TEST_F(FolderTargetTest, MembersComeAndGoByItsCommands) {
 TEST_F(FolderTargetTest, WhatIsWrongIsSaidBeforeAnythingStarts) {
   for (const auto& [arguments, what] :
        {std::pair("test --target store --env sim", "store is a real program: it needs --env local"),
-        std::pair("test --target store --bug x", "--bug: store has none that can be switched on"),
+        std::pair("test --target store --bug x", "--bug: store has no bugs"),
         std::pair("test --target store --set mode=odd", "one of right, wrong, broken"),
         std::pair("test --target stor", "there is none of that name"),
         std::pair("test --target raftt", "is it raft?"),
@@ -334,7 +334,7 @@ TEST_F(FolderTargetTest, WhatIsWrongIsSaidBeforeAnythingStarts) {
   program_.write("store/target.json", R"({"strat": ["a"], "client": ["b", "{nod}"]})");
   const Ended ended = program_.run("test --target store");
   EXPECT_EQ(ended.code, 254);
-  EXPECT_THAT(ended.err, HasSubstr("--target store: store/target.json is not as it must be\n"));
+  EXPECT_THAT(ended.err, HasSubstr("--target store: store/target.json is invalid\n"));
   EXPECT_THAT(ended.err, HasSubstr("\nline 1, /strat: there is no such name here; is it 'start'?"));
   EXPECT_THAT(ended.err, HasSubstr("\nline 1, /client/1: {nod} has no value here; is it {node}?"));
 }
@@ -364,7 +364,7 @@ TEST_F(FolderTargetTest, OfTwoOfOneNameNoneIsGuessed) {
   EXPECT_EQ(program_.shell("mkdir targets && cp -r store targets/store").code, 0);
   const Ended ended = program_.run("test --target store --env sim");
   EXPECT_EQ(ended.code, 254);
-  EXPECT_THAT(ended.err, HasSubstr("there are two: ./store and targets/store; give the path"));
+  EXPECT_THAT(ended.err, HasSubstr("is ambiguous: ./store and targets/store; give the path"));
   for (const char* path : {"./store", "store/", "store/target.json", "targets/store"}) {
     EXPECT_THAT(program_.run(std::string("test --env sim --target ") + path).err,
                 HasSubstr("store is a real program"))
@@ -383,8 +383,8 @@ TEST_F(FolderTargetTest, ANewTargetWorksAsItIsWritten) {
   EXPECT_EQ(::access(program_.path("mine/start.sh").c_str(), X_OK), 0);
   EXPECT_THAT(program_.run("new-target x --like raft").err, HasSubstr(", example, "));
   EXPECT_THAT(program_.run("new-target x --like zokeeper").err, HasSubstr("is it zookeeper?"));
-  EXPECT_THAT(program_.run("new-target raft").err, HasSubstr("is part of the program"));
-  EXPECT_THAT(program_.run("new-target redis/").err, HasSubstr("is part of the program"));
+  EXPECT_THAT(program_.run("new-target raft").err, HasSubstr("is built in"));
+  EXPECT_THAT(program_.run("new-target redis/").err, HasSubstr("is built in"));
   EXPECT_EQ(program_.shell("cp -r fresh raft && cp -r fresh redis").code, 0);
   EXPECT_THAT(program_.run("test --target redis --env sim").err,
               ContainsRegex("note: --target redis is /.*/redis; .* is /.*/targets/redis\n"));

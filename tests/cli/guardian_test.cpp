@@ -158,7 +158,7 @@ TEST_F(GuardianTest, AProgramThatIsNotThereIsNamed) {
 TEST_F(GuardianTest, TheNetworkIsMadeOnce) {
   const auto again = guardian_->open_ports(addresses_of(2), PortKind::packet);
   ASSERT_FALSE(again);
-  EXPECT_THAT(again.error().message, HasSubstr("there already"));
+  EXPECT_THAT(again.error().message, HasSubstr("already exists"));
 }
 
 }  // namespace

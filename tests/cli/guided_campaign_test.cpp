@@ -126,7 +126,7 @@ TEST(GuidedCampaign, TheSameSeedsGiveTheSameRuns) {
   const std::string command = kGuided + "--seeds 11-40 --jobs 1 --corpus corpus --dir ";
   const Ended ended = program.run(command + "a");
   EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
-  EXPECT_THAT(ended.out, HasSubstr("10 different things reached"));
+  EXPECT_THAT(ended.out, HasSubstr("10 distinct outcomes reached"));
   EXPECT_THAT(ended.err, HasSubstr("corpus/torn.json: left out: expected a run of a guided"));
   EXPECT_EQ(program.run(command + "b").code, 0);
   EXPECT_EQ(runs_in(program.path("a")), runs_in(program.path("b")));

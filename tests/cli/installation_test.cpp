@@ -84,7 +84,7 @@ TEST_F(InstallationTest, InstallsWhatIsMissingAndStartsNoService) {
   EXPECT_TRUE(std::filesystem::is_empty(program_.path("sbin"))) << policy();
   std::filesystem::remove(program_.path("calls"));
   const Ended again = install();
-  EXPECT_THAT(again.err, HasSubstr("nothing is to be installed"));
+  EXPECT_THAT(again.err, HasSubstr("there is nothing to install"));
   EXPECT_EQ(calls(), "");
 }
 
@@ -94,7 +94,7 @@ TEST_F(InstallationTest, AFailureIsSaidAndThePolicyPutBack) {
   program_.write("fails", "");
   const Ended ended = install();
   EXPECT_EQ(ended.code, 255) << ended.out;
-  EXPECT_THAT(ended.err, HasSubstr("apt-get failed; to see all of it, run: apt-get install"));
+  EXPECT_THAT(ended.err, HasSubstr("apt-get failed; to see its full output, run: apt-get install"));
   EXPECT_THAT(ended.err, HasSubstr("E: the disk is full"));
   EXPECT_THAT(calls(), HasSubstr("policy says 101\n"));
   EXPECT_THAT(calls(), HasSubstr("update\n")) << "its lists may have been old";
@@ -125,8 +125,10 @@ TEST_F(InstallationTest, RemovesNothing) {
   program_.write("plan", "Remv precious [1.0]\nInst etcd-server (3.4)\n");
   const Ended ended = install();
   EXPECT_EQ(ended.code, 255) << ended.out;
-  EXPECT_THAT(ended.err, HasSubstr("not done, for it would remove precious. If that is all right, "
-                                   "run: apt-get install etcd-server"));
+  EXPECT_THAT(
+      ended.err,
+      HasSubstr("nothing was installed, because that would remove precious. If that is all right, "
+                "run: apt-get install etcd-server"));
   EXPECT_THAT(calls(), Not(HasSubstr("policy"))) << "nothing was begun";
 }
 

@@ -83,15 +83,15 @@ class Isolation(ScratchTarget):
         self.record(operation(0, [["w", "x", 1], ["w", "y", 1]], 1, 5),
                     operation(1, [["w", "x", 2], ["w", "y", 2]], 1, 5),
                     operation(2, [["r", "x", 1], ["r", "y", 2]], 1, 5))
-        self.assertIn("nothing speaks against strong-read-committed, monotonic-atomic-view, "
-                      "cursor-stability; ruled out: read-atomic, consistent-view, and what",
+        self.assertIn("no anomaly rules out strong-read-committed, monotonic-atomic-view, "
+                      "cursor-stability; ruled out: read-atomic, consistent-view, and all",
                       self.check("", 1))
         self.assertIn("fractured-read", self.check("--consistency read-atomic", 1))
 
     def test_registers_may_have_initial_values(self) -> None:
         self.record(operation(0, [["r", "x", 5], ["w", "x", 6]], 1, 2),
                     operation(1, [["r", "x", 6], ["r", 7, 5], ["w", 7, 6]], 3, 4))
-        self.assertIn("say --initial 5", self.check("", 1))
+        self.assertIn("use --initial 5", self.check("", 1))
         self.check("--initial 5", 0)
         self.check("--initial x=5,7=5 --consistency causal", 0)
         self.check("--initial 4,7=5,x=5 --consistency serializable", 0)

@@ -173,11 +173,11 @@ TEST(Local, WhatDoesNotFitIsSaidAtOnce) {
   const Program program;
   for (const auto& [arguments, what] :
        {std::pair("test --env local --target etcd --bug stale-read",
-                  "--bug: etcd has none that can be switched on"),
+                  "--bug: etcd has no bugs that can be switched on"),
         std::pair("test --env sim --target etcd",
                   "etcd is a real program: it needs --env local, not sim"),
         std::pair("test --capture", "--capture: there are no packets in the environment sim"),
-        std::pair("test --env local --trace", "--trace: only in virtual time are messages traced"),
+        std::pair("test --env local --trace", "--trace: messages are traced only in virtual time"),
         std::pair("test --target dynamo --nodes 2",
                   "dynamo: n=3 replicas of a key need 3 nodes or more (--nodes); there are 2"),
         std::pair("test --serializable", "--serializable: raft has no such reads")}) {

@@ -37,7 +37,7 @@ TEST_F(AnswersTest, ValuesMayHaveTheirVersionsBeforeThem) {
                                   R"("f":"read","value":[2,8])"};
   const Ended versioned = check(operations(ops));
   EXPECT_EQ(versioned.code, 2) << versioned.out << versioned.err;
-  EXPECT_THAT(versioned.out, HasSubstr("say --model versioned-register"));
+  EXPECT_THAT(versioned.out, HasSubstr("use --model versioned-register"));
   ops.back() = R"("f":"read","value":[1,8])";
   EXPECT_EQ(check(operations(ops)).code, 1) << "a version with another value";
 }
@@ -66,7 +66,7 @@ TEST_F(AnswersTest, PutsAndGetsOfAKeyMayBeThoseOfAQueue) {
   for (int item = 2; item < 7; ++item) add("get", item);
   const Ended queue = check(operations(ops));
   EXPECT_EQ(queue.code, 2) << queue.out << queue.err;
-  EXPECT_THAT(queue.out, HasSubstr("if it is a queue, all is valid"));
+  EXPECT_THAT(queue.out, HasSubstr("if it is a queue, the history is valid"));
   add("get", 6);
   EXPECT_EQ(check(operations(ops)).code, 1) << "a queue gives an item once";
 }
@@ -85,14 +85,15 @@ TEST_F(AnswersTest, WhatOnlyTheChoiceOfAModelMakesAFaultIsNoVerdict) {
                                         {1, "dequeue", "nil", "31"}};
   const Ended queue = check(edn(disordered));
   EXPECT_EQ(queue.code, 2) << queue.out;
-  EXPECT_THAT(queue.out, HasSubstr("\nunknown: it is no fifo-queue, but a bag: say which"));
+  EXPECT_THAT(queue.out,
+              HasSubstr("\nunknown: it is not a valid fifo-queue, but a valid bag: say which"));
   expect(1, "fifo-queue", disordered, "--model fifo-queue");
   expect(0, "bag", disordered, "--model bag");
 
   const std::vector<Done> twice = {{3, "acquire", "nil", "nil"}, {3, "acquire", "nil", "nil"}};
   const Ended lock = check(edn(twice));
   EXPECT_EQ(lock.code, 2) << lock.out;
-  EXPECT_THAT(lock.out, HasSubstr("it is no mutex, but a reentrant-mutex"));
+  EXPECT_THAT(lock.out, HasSubstr("it is not a valid mutex, but a valid reentrant-mutex"));
   expect(1, "mutex", {{3, "acquire", "nil", "nil"}, {4, "acquire", "nil", "nil"}});
 }
 
@@ -114,7 +115,8 @@ TEST_F(AnswersTest, WhatIsPushedAndPoppedIsAStackOrAQueue) {
   for (const auto& items : {popped({"41", "42"}), popped({"41", "42", "43"})}) {
     const Ended unclear = check(edn(items));
     EXPECT_EQ(unclear.code, 2) << unclear.out;
-    EXPECT_THAT(unclear.out, HasSubstr("it is no stack, but a fifo-queue: say which"));
+    EXPECT_THAT(unclear.out,
+                HasSubstr("it is not a valid stack, but a valid fifo-queue: say which"));
   }
 }
 
@@ -152,7 +154,7 @@ TEST_F(AnswersTest, ALockMayHaveManyReaders) {
   expect(1, "read-write-lock", again, "--model read-write-lock");
   const Ended unclear = check(edn(again));
   EXPECT_EQ(unclear.code, 2) << unclear.out;
-  EXPECT_THAT(unclear.out, HasSubstr("may take it again"));
+  EXPECT_THAT(unclear.out, HasSubstr("may acquire it again"));
   expect(0, "read-write-lock",
          {{5, "acquire", ":shared", ":shared"}, {6, "acquire", ":shared", ":shared"}});
   expect(1, "read-write-lock",

@@ -40,9 +40,9 @@ TEST_F(OtherRecorders, AWriteMayReturnThePreviousValue) {
   const Done first = {0, "write", "20", "null"};
   const Done second = {0, "write", "30", "20"};
   expect(events({first, second, {1, "read", "null", "30"}}), 2,
-         "if a write returned something else than it wrote, all is valid");
+         "if a write returned something other than it wrote, the history is valid");
   expect(events({first, second, {1, "read", "null", "20"}}), 2,
-         "if a write returned something else than it wrote, something is wrong");
+         "if a write returned something other than it wrote, the history has a violation");
   expect(events({first, second, {1, "read", "null", "10"}}), 1);
 }
 
@@ -78,7 +78,7 @@ TEST_F(OtherRecorders, AnEmptyAnswerBesideOthersIsARefusal) {
   };
   const std::string write = R"("f":"write","value":5)";
   expect(operations({write, cas(6, R"({"done":true})"), cas(7, "{}"), R"("f":"read","output":6)"}),
-         0, "a result that is empty, beside others, was taken for a refusal");
+         0, "a result that is empty, among other results, was read as a refusal");
 }
 
 TEST_F(OtherRecorders, MarksOfTheTestAreNoOperations) {
@@ -86,7 +86,7 @@ TEST_F(OtherRecorders, MarksOfTheTestAreNoOperations) {
   const std::string ops = R"({"time":1,"process":3,"type":"invoke","f":"write","key":"k","value":4}
 {"time":2,"process":3,"type":"ok","f":"write","key":"k","value":4}
 )";
-  expect(mark + "\n" + ops, 0, "marks, and no ops: 1, the first is line 1");
+  expect(mark + "\n" + ops, 0, "marks, not ops: 1, the first is line 1");
 }
 
 TEST_F(OtherRecorders, AnEventWithOtherNamesIsNotDroppedAsAMark) {
@@ -109,11 +109,11 @@ TEST_F(OtherRecorders, MarksNeedNoType) {
   const std::string marks = R"({"phase":"warm-up"}
 {"type":"partition","nodes":["n1","n2"]}
 )";
-  const std::string said = "marks, and no ops: 4, the first is line 1";
+  const std::string said = "marks, not ops: 4, the first is line 1";
   expect(marks + operations({R"("f":"write","value":1)", R"("f":"read","value":2)"}) + marks, 1,
          said.c_str());
   expect(marks + events({{0, "write", "1", "1"}}) + marks, 0, said.c_str());
-  expect("{:phase :warm-up}\n" + edn({{0, "write", "1", "1"}}), 0, "marks, and no ops: 1");
+  expect("{:phase :warm-up}\n" + edn({{0, "write", "1", "1"}}), 0, "marks, not ops: 1");
   expect("process,f,value,call,return,note\n0,write,1,1,5,\n,,,7,,phase two\n", 0, "marks");
   expect(operations({R"("f":"write","value":1)", R"("did":"write","value":2)"}), 254, "a function");
 }

@@ -77,7 +77,7 @@ TEST_F(ReadAs, AGivenFieldReplacesTheOneOfThatName) {
 }
 
 TEST_F(ReadAs, ResultsUnderAnUnknownNameAreAskedFor) {
-  const std::string asked = "if \"saw\" is what they returned, say --field result=saw";
+  const std::string asked = "if \"saw\" is what they returned, use --field result=saw";
   const std::string write = R"("f":"write","value":1)";
   const std::string read = R"("f":"read","saw":2)";
   const std::string events = edn({{0, "write", "1", "1"}, {1, "read", "nil", "nil, :saw 2"}});
@@ -95,7 +95,7 @@ TEST_F(ReadAs, AnOutcomeAndThePartsOfACasMayHaveAnyName) {
   const std::string ops = operations({R"("f":"write","value":1,"how":"ok")",
                                       R"("f":"cas","a":1,"b":2,"how":"rejected")",
                                       R"("f":"read","value":2,"how":"ok")"});
-  expect(ops, "--field expected=a,new=b", 2, "say --field outcome=how");
+  expect(ops, "--field expected=a,new=b", 2, "use --field outcome=how");
   expect(ops, "--field expected=a,new=b,ignored=how", 0);
   expect(ops, "--field expected=a,new=b,outcome=how", 1);
 }
@@ -127,13 +127,13 @@ TEST_F(ReadAs, TheTimesThatCountMayBeGiven) {
       "process,f,value,start,end,mono_start_ns,mono_end_ns\n"
       "0,write,5,2025-03-01T08:00:00.520Z,2025-03-01T08:00:00.530Z,220000000,230000000\n"
       "1,read,5,2025-03-01T08:00:00.500Z,2025-03-01T08:00:00.510Z,240000000,250000000\n";
-  expect(rows, "", 2, "several machines, say --field ignored=mono_start_ns,ignored=mono_end_ns");
+  expect(rows, "", 2, "several machines, use --field ignored=mono_start_ns,ignored=mono_end_ns");
   expect(rows, "--field call=start,return=end", 1);
   expect(rows, "--field call=mono_start_ns,return=mono_end_ns", 0);
   const std::string logged = R"({"process":0,"f":"write","value":1,"ts":1.0,"took_ms":900}
 {"process":1,"f":"read","value":null,"ts":1.5,"took_ms":100}
 )";
-  expect(logged, "", 2, "say --field call=ts");
+  expect(logged, "", 2, "use --field call=ts");
   expect(logged, "--field call=ts", 0);
   expect(logged, "--field return=ts", 1);
 }
@@ -159,7 +159,7 @@ TEST_F(ReadAs, TheRulesOfJepsenAreAGuessOutsideOfItsNotation) {
     return event(begins, "write", "1") + event(ends, "write", "1") + event(begins, "read", "null") +
            event(ends, "read", "null");
   };
-  expect(stale("invoke", "ok"), "", 2, "say --nil-reads absent");
+  expect(stale("invoke", "ok"), "", 2, "use --nil-reads absent");
   expect(stale("invoke", "ok"), "--nil-reads absent", 1);
   expect(stale("invoke", "ok"), "--nil-reads ignored", 0);
   expect(stale("call", "return"), "", 1);
@@ -179,7 +179,7 @@ TEST_F(ReadAs, AnOptionThatDoesNotFitIsRefused) {
   const std::string ops = operations({R"("f":"write","value":1,"n":3)"});
   expect(ops, "--field key=shop", 254,
          "--field key=shop: there is no such field; there are: process");
-  expect(ops, "--field index=n", 254, "this role has no use");
+  expect(ops, "--field index=n", 254, "this role is not needed");
   expect(ops, "--field shop", 254, "expected ROLE=NAME");
   expect(ops, "--field key=n,value=n", 254, "one role for each name");
   expect(ops, "--columns f,call", 254, "it is not a table");
@@ -233,7 +233,7 @@ TEST_F(ReadAs, AViolationThatRestsOnAGuessIsNotDrawn) {
   const std::string ops = operations({R"("f":"increment","qty":7)", R"("f":"read","value":7)"});
   EXPECT_THAT(check(ops).out, Not(HasSubstr("Not linearizable")));
   EXPECT_THAT(check(ops, "--details").out, HasSubstr("Not linearizable"));
-  expect(ops, "", 2, "say --field value=value,value=qty");
+  expect(ops, "", 2, "use --field value=value,value=qty");
   expect(ops, "--field value=value,value=qty", 0);
 }
 

@@ -70,8 +70,10 @@ TEST(ReplayLocal, AViolationThatDoesNotComeBackIsUnknown) {
                 history);
   const Ended gone = program.run("replay " + run.string() + " --attempts 2");
   EXPECT_EQ(gone.code, 2) << gone.out << gone.err;
-  EXPECT_THAT(gone.out, HasSubstr("The violation came back in 0 of 2 attempts: that says nothing "
-                                  "about the bug being gone\n"));
+  EXPECT_THAT(
+      gone.out,
+      HasSubstr(
+          "The violation came back in 0 of 2 attempts: that does not show that the bug is gone\n"));
 }
 
 }  // namespace

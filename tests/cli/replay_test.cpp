@@ -71,7 +71,7 @@ TEST_F(ReplayTest, AnotherHistoryIsReported) {
   const Ended ended = program.run("replay");
   EXPECT_EQ(ended.code, 255) << ended.out;
   EXPECT_THAT(ended.err, HasSubstr("history.jsonl:"));
-  EXPECT_THAT(ended.err, HasSubstr("the replay differs: recorded was"));
+  EXPECT_THAT(ended.err, HasSubstr("the replay differs: the recording has"));
   EXPECT_THAT(ended.err, HasSubstr("info"));
 }
 
@@ -92,7 +92,7 @@ TEST_F(ReplayTest, AfterAnUpgradeWhatWasRecordedIsDoneAgain) {
                   earlier);
     const Ended ended = program.run("replay " + old);
     EXPECT_EQ(ended.code, 1) << ended.out << ended.err;
-    EXPECT_THAT(ended.out, HasSubstr(fmt::format("this is another run now: {}", told)));
+    EXPECT_THAT(ended.out, HasSubstr(fmt::format("the seed now gives a different run: {}", told)));
     EXPECT_THAT(ended.out, HasSubstr("The violation came back in 1 of 1 attempt"));
   }
 }
@@ -182,7 +182,7 @@ TEST_F(ReplayTest, WhatIsWrongWithAScheduleIsNamedByItsLine) {
       {"# nothing\n{\"target\":\"raft\"}\n", "own.jsonl:2:1: expected the plan of a schedule"},
       {"{\"faultline\":\"schedule\",\"version\":9}\n", "own.jsonl:1:1: expected version 1"},
       {"{\"faultline\":\"schedule\",\"target\":7}\n",
-       "own.jsonl:1:1: in the plan, field 'target' must be a text"},
+       "own.jsonl:1:1: in the plan, field 'target' must be a string"},
       {plan + write + "[5,0,\"invoke\"]\n", "own.jsonl:3:"},
       {plan + "# x\n" + write + "[5,0,\"invoke\",\"read\"", "own.jsonl:4:"},
       {plan + "[5,0,\"ok\",\"write\",7,3]\n", "own.jsonl:2: expected an invocation"},
@@ -201,7 +201,7 @@ TEST_F(ReplayTest, WhatIsWrongWithAScheduleIsNamedByItsLine) {
       {plan + "[5,\"nemesis\",\"invoke\",\"pause\",null,\"n2 n6\"]\n",
        "own.jsonl:2: expected nodes that the plan has, n1 to n5; found n6"},
       {plan + "[5,\"nemesis\",\"invoke\",\"finished\"]\n" + write,
-       "own.jsonl:3: expected nothing behind finished"},
+       "own.jsonl:3: expected nothing after the mark finished"},
       {plan + "[5,\"nemesis\",\"invoke\",\"start-partition\",null,[\"x\",\"n1-n2\"]]\n",
        "own.jsonl:2: start-partition cannot be done: 'n1-n2' is not a link"},
       {plan + "[5,\"nemesis\",\"invoke\",\"start-partition\",\"leader\"]\n",
@@ -271,7 +271,7 @@ TEST_F(ReplayTest, NumbersOfAPlanThatNoFlagCouldGiveAreRefused) {
   // At a rate of 0 clients do nothing.
   for (const char* field : {"nodes", "concurrency", "threads-per-key", "ops-per-key", "values",
                             "nemesis-interval-ns"}) {
-    EXPECT_THAT(refused(field, 0), HasSubstr("a number is 0 that must be 1 or more"));
+    EXPECT_THAT(refused(field, 0), HasSubstr("a number that must be 1 or more"));
   }
   EXPECT_THAT(refused("nodes", 200), HasSubstr("expected at most 199 nodes, found 200"));
   for (const char* field :
@@ -303,7 +303,7 @@ TEST_F(ReplayTest, WhatWasInterruptedIsUnknownAgain) {
   ASSERT_EQ(cut.code, 2) << cut.out << cut.err;
   const Ended ended = program.run("replay");
   EXPECT_EQ(ended.code, 2) << ended.out << ended.err;
-  EXPECT_THAT(ended.out, HasSubstr("byte for byte, but that it was not interrupted"));
+  EXPECT_THAT(ended.out, HasSubstr("byte for byte, except that it was not interrupted"));
   EXPECT_THAT(ended.out, HasSubstr("the run was interrupted there"));
 }
 
@@ -311,7 +311,7 @@ TEST_F(ReplayTest, FlagsOfAPlanAreRefusedBesideASchedule) {
   program.write("own.jsonl", plan_line());
   const Ended ended = program.run("test --schedule own.jsonl --seed 3");
   EXPECT_EQ(ended.code, 254);
-  EXPECT_THAT(ended.err, HasSubstr("--seed: with --schedule the plan is that of the file"));
+  EXPECT_THAT(ended.err, HasSubstr("--seed: with --schedule the plan comes from the file"));
   EXPECT_EQ(program.run("test --schedule none.jsonl").code, 254);
   EXPECT_EQ(program.run("replay --attempts 3").code, 254);
   EXPECT_EQ(program.run("replay none").code, 254);

@@ -79,8 +79,9 @@ TEST(Report, SaysThatNoOptionIsToBlame) {
       << "[3,1,\"invoke\",\"read\",0,null]\n[4,1,\"ok\",\"read\",0,null]\n";
   ASSERT_EQ(program.run("analyze").code, 1);
   const json run = run_in(slurp(program.latest("report.html")));
-  EXPECT_THAT(run["facts"].dump(),
-              HasSubstr(R"x(["options","--time-limit 1 (not to blame: the system is)"])x"));
+  EXPECT_THAT(
+      run["facts"].dump(),
+      HasSubstr(R"x(["options","--time-limit 1 (not the cause: the system is at fault)"])x"));
   EXPECT_EQ(run["caution"], "");
 }
 
@@ -236,7 +237,7 @@ TEST(ReportOfAFile, OverwritesNothingButAReport) {
   program.write("bad.edn", kTimeless);
   const Ended over = program.run("check bad.edn --html bad.edn");
   EXPECT_EQ(over.code, 254);
-  EXPECT_THAT(over.err, HasSubstr("--html bad.edn: it exists and is no report"));
+  EXPECT_THAT(over.err, HasSubstr("--html bad.edn: it exists and is not a report"));
   EXPECT_EQ(slurp(program.path("bad.edn")), kTimeless);
   program.write("mine.html", "<!doctype html>\n<html lang=\"en\">\n<head>\n");
   EXPECT_EQ(program.run("check bad.edn --html mine.html").code, 254) << "somebody else's";
@@ -257,7 +258,7 @@ TEST(ReportOfAFile, ABadPlaceIsFoundOutBefore) {
   EXPECT_EQ(program.shell("\"$P\" check bad.edn --html ''").code, 254);
   const Ended two = program.run("check bad.edn bad.edn --html out.html");
   EXPECT_EQ(two.code, 254);
-  EXPECT_THAT(two.err, HasSubstr("--html is for one history"));
+  EXPECT_THAT(two.err, HasSubstr("--html writes one file, so it needs exactly one history"));
   EXPECT_FALSE(fs::exists(program.path("out.html")));
 }
 

@@ -120,7 +120,7 @@ mkdir first 2>/dev/null || mkdir second 2>/dev/null || {
 until [ -e store/third ]; do kill -0 $shrink || exit; sleep 0.01; done
 kill $shrink; : >store/sent; wait $shrink
 echo "exit $?, stored $(ls -d results/store*/2* | wc -l).")");
-  EXPECT_THAT(ended.out, HasSubstr("first it is run again"));
+  EXPECT_THAT(ended.out, HasSubstr("repeating the run first"));
   EXPECT_THAT(ended.out, HasSubstr("\n1 run in "));
   EXPECT_THAT(ended.out, HasSubstr("exit 2, stored 2.")) << ended.err;
 }

@@ -66,7 +66,7 @@ TEST_F(StoredRunTest, APartOfItsHistoryIsNotValid) {
   const Ended ended = program.run(check);
   EXPECT_EQ(ended.code, 2) << ended.out << ended.err;
   EXPECT_THAT(ended.out, HasSubstr("unknown: the history breaks off after"));
-  EXPECT_THAT(ended.out, HasSubstr("what there is of it is valid"));
+  EXPECT_THAT(ended.out, HasSubstr("the recorded part is valid"));
 
   fs::create_directory(program.path("theirs"));  // nobody knows how that should end
   program.write("theirs/test.json", R"({"users":5})");
@@ -152,8 +152,8 @@ TEST_F(StoredRunTest, APlanOfTheWrongKindIsRefusedInOurWords) {
   ASSERT_EQ(program.run("test --time-limit 1").code, 0);
   const json plan = json::parse(slurp(program.latest("test.json")));
   const std::vector<std::pair<json, std::string>> cases = {
-      {{{"target", 3}}, "field 'target' must be a text"},
-      {{{"nemeses", "kill"}}, "field 'nemeses' must be a list of texts"},
+      {{{"target", 3}}, "field 'target' must be a string"},
+      {{{"nemeses", "kill"}}, "field 'nemeses' must be a list of strings"},
       {{{"seed", "one"}}, "field 'seed' must be a number"},
       {{{"rate", 1.5}}, "field 'rate' must be a whole number from 0 to 2147483647"},
       {{{"nodes", -1}}, "field 'nodes' must be a whole number from 0 to 2147483647"}};

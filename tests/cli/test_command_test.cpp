@@ -141,7 +141,7 @@ TEST(TestCommand, SomebodyAtATerminalIsToldThatItStops) {
       ">/dev/null & "
       "while ! test -s results/latest/history.jsonl; do sleep 0.05; done; "
       "sleep 0.2; kill -TERM $(cat pid); wait $!; cat said");
-  EXPECT_THAT(ended.out, HasSubstr("stopping in order; another Ctrl-C ends it at once"))
+  EXPECT_THAT(ended.out, HasSubstr("stopping cleanly; another Ctrl-C ends it at once"))
       << ended.err;
   EXPECT_THAT(ended.out, HasSubstr("the run was interrupted"));
 }

@@ -137,9 +137,9 @@ TEST_F(TestCommands, MistakesInTheFolderAreNamed) {
   EXPECT_THAT(test().err, HasSubstr("anytime_look cannot be run; chmod +x"));
   add("anytime_look", "true");
   program.write("commands/anytime_look", "#!/bin/sh\r\ntrue\r\n");
-  EXPECT_THAT(test().err, HasSubstr("its lines end as on Windows"));
+  EXPECT_THAT(test().err, HasSubstr("it has Windows line endings"));
   program.write("commands/anytime_look", "#! /usr/bin/pyton -u\n");
-  EXPECT_THAT(test().err, HasSubstr("names /usr/bin/pyton, which is not there"));
+  EXPECT_THAT(test().err, HasSubstr("names /usr/bin/pyton, which does not exist"));
   add("anytime_look", "true");
   const Ended ended = test();
   EXPECT_EQ(ended.code, 255);

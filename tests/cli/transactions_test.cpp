@@ -97,7 +97,7 @@ TEST_F(TransactionsTest, WhatATornLineDidIsNotKnown) {
   program.write("torn.jsonl", text + R"({"process":0,"f":"txn","value":[["append","x",2],["app)");
   const Ended torn = program.run("check torn.jsonl");
   EXPECT_EQ(torn.code, 2) << torn.out << torn.err;
-  EXPECT_THAT(torn.out, HasSubstr("what the last line did is not known"));
+  EXPECT_THAT(torn.out, HasSubstr("the last line is torn, so its effect is unknown"));
 }
 
 // Reads of registers do not tell the order of the writes: all that there may have been are tried.

@@ -48,14 +48,14 @@ TEST_F(UnknownFieldsTest, WhatWasWrittenMustBeRecorded) {
              op("put", R"("key":"x","sent":42)"), op("get", R"("key":"x","value":42)")});
   EXPECT_EQ(ended.code, 254) << ended.out;
   EXPECT_THAT(ended.err, HasSubstr("ops.jsonl:1: this put has no value"));
-  EXPECT_THAT(ended.err, HasSubstr("These were not used: sent"));
+  EXPECT_THAT(ended.err, HasSubstr("These fields were not used: sent"));
 }
 
 TEST_F(UnknownFieldsTest, AStoreNeedsKeys) {
   const Ended ended = check({op("PUT", R"("path":"/x","value":3)"), op("DELETE", R"("path":"/x")"),
                              op("GET", R"("path":"/x","value":null)")});
   EXPECT_EQ(ended.code, 254) << ended.out;
-  EXPECT_THAT(ended.err, HasSubstr("is it one of these names, which were not used: path"));
+  EXPECT_THAT(ended.err, HasSubstr("it may be one of these unused fields: path"));
 }
 
 TEST_F(UnknownFieldsTest, HowMuchWasAddedMayHaveAnotherName) {
@@ -65,7 +65,7 @@ TEST_F(UnknownFieldsTest, HowMuchWasAddedMayHaveAnotherName) {
     EXPECT_EQ(ended.code, code) << ended.out << ended.err;
     return ended.out;
   };
-  EXPECT_THAT(expect(11, 2), HasSubstr("if \"qty\" is how much was added, all is valid"));
+  EXPECT_THAT(expect(11, 2), HasSubstr("if \"qty\" is how much was added, the history is valid"));
   expect(7, 1);
 }
 
@@ -98,8 +98,10 @@ TEST_F(UnknownFieldsTest, WhatNothingIsCalled) {
   };
   const std::string number = op("write", R"("value":8)");
   const std::string text = op("write", R"("value":"h")");
-  expect_doubt({read("0"), number, read("8")}, "if 0 says that nothing was there, all is valid");
-  expect_doubt({read("\"None\""), text, read("\"h\"")}, "if \"None\" says that nothing was there");
+  expect_doubt({read("0"), number, read("8")},
+               "if 0 means that the key was absent, the history is valid");
+  expect_doubt({read("\"None\""), text, read("\"h\"")},
+               "if \"None\" means that the key was absent");
   EXPECT_EQ(check({number, read("0")}).code, 1) << "something was";
   EXPECT_EQ(check({read("\"g\""), text, read("\"h\"")}).code, 1) << "that is no word for it";
 }
@@ -118,7 +120,7 @@ TEST_F(UnknownFieldsTest, WhatWasPutMayExpire) {
 TEST_F(UnknownFieldsTest, APutMayBeThatOfAQueue) {
   const auto put = [](int value) { return op("put", fmt::format("\"item\":{}", value)); };
   const auto get = [](int value) { return op("get", fmt::format("\"item\":{}", value)); };
-  expect_doubt({put(1), put(2), get(1), get(2)}, "if it is a queue, all is valid");
+  expect_doubt({put(1), put(2), get(1), get(2)}, "if it is a queue, the history is valid");
   EXPECT_EQ(check({put(1), put(2), get(1), get(1)}).code, 1) << "a queue gives it once";
   EXPECT_EQ(check({put(1), put(2), get(2), get(2)}).code, 0);
 }

@@ -58,7 +58,7 @@ TEST(RaftUpgrade, OptionsThatDoNotFitAreRefused) {
       {"--versions 1,2 --nemesis kill", "without upgrade, no node would get version 2"},
       {"--versions 1 --nemesis upgrade", "it needs two versions"},
       {"--target paxos --versions 1,2", "paxos has only one"},
-      {"--keep-data", "that is for real systems"},
+      {"--keep-data", "this option is for real systems"},
       {"--data nowhere", "the directory of a run"}};
   for (const auto& [options, message] : cases) {
     const Ended ended = program.run(fmt::format("test {}", options));

@@ -64,7 +64,8 @@ INSTANTIATE_TEST_SUITE_P(
         Bad{"test --no-swarm --concurrency 10000n", "at most 10000 with 5 nodes"},
         Bad{"test --concurrency n", "--concurrency n"},
         Bad{"test --concurrency 99999999999999", "--concurrency"},
-        Bad{"test --seed 18446744073709551615 --test-count 2", "expected a seed that 1 more"},
+        Bad{"test --seed 18446744073709551615 --test-count 2",
+            "expected a seed that leaves room for 1 more"},
         Bad{"check --time-limit nan x", "--time-limit nan: expected seconds"},
         Bad{"check --time-limit 0.0001 x", "--time-limit"},
         Bad{"check --memory-limit 1e9 x", "--memory-limit"},
@@ -83,9 +84,10 @@ INSTANTIATE_TEST_SUITE_P(
         Bad{"test --target foo", "--target foo: "}, Bad{"test --env foo", "--env foo: "},
         Bad{"test --workload foo", "--workload foo: "},
         Bad{"test --consistency foo", "--consistency foo: "},
-        Bad{"test --workload register --consistency session", "can be held to several levels, not"},
+        Bad{"test --workload register --consistency session",
+            "can be checked against several levels, not"},
         Bad{"test --workload rw-register --consistency serializable",
-            "only the workloads append and wr, of transactions, are held to that; there are: "
+            "only the transaction workloads append and wr can be checked against it; there are: "
             "linear"},
         Bad{"test --nemesis kill,foo", "--nemesis foo: "}, Bad{"test --bug foo", "--bug foo: "},
         Bad{"test --bug stale-read,foo", "--bug foo: "},

@@ -52,7 +52,7 @@ TEST_F(VerifyTest, AHistoryThatWasChangedAfterwardsDoesNotFitItsEvidence) {
   program.write("h.txt", replaced(kStaleRead, ":ok\t:read\t1", ":ok\t:read\t2"));
   const Ended ended = program.run("verify e.jsonl");
   EXPECT_EQ(ended.code, 1);
-  EXPECT_THAT(ended.out, HasSubstr("evidence FAILS: what it keeps is linearizable"));
+  EXPECT_THAT(ended.out, HasSubstr("evidence FAILS: the operations of the core are linearizable"));
   EXPECT_THAT(ended.out, HasSubstr("REFUTED"));
 }
 
@@ -173,7 +173,7 @@ TEST_F(VerifyTest, EvidenceOverwritesNothingElse) {
     program.write("other", "precious");
     const Ended ended = program.run("check h.txt --model register --evidence " + out);
     EXPECT_EQ(ended.code, 254);
-    EXPECT_THAT(ended.err, HasSubstr("it exists and is no evidence"));
+    EXPECT_THAT(ended.err, HasSubstr("it exists and is not an evidence"));
   }
   EXPECT_EQ(slurp(program.path("h.txt")), kStaleRead);
   EXPECT_EQ(program.run("check h.txt --model register --evidence e.jsonl").code, 1);
@@ -206,7 +206,7 @@ TEST_F(VerifyTest, AnInitialStateThatIsNoneOfTheModelProvesNothing) {
     program.write("e.jsonl", changed);
     const Ended ended = program.run("verify e.jsonl");
     EXPECT_EQ(ended.code, 1) << other << ended.out << ended.err;
-    EXPECT_THAT(ended.out, HasSubstr("is none of the model")) << other;
+    EXPECT_THAT(ended.out, HasSubstr("is not a state of the model")) << other;
   }
 }
 

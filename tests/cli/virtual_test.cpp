@@ -144,7 +144,7 @@ TEST_F(VirtualTest, AReplayKnowsThatTheFolderLiesElsewhere) {
   std::filesystem::rename(program.path("b/store"), program.path("c/a/store"));
   const Ended moved = program.shell("cd c && exec \"$P\" replay ../results/latest");
   EXPECT_EQ(moved.code, 2) << moved.out << moved.err;
-  EXPECT_THAT(moved.out, HasSubstr("this is another run now: the target's folder was " +
+  EXPECT_THAT(moved.out, HasSubstr("the seed now gives a different run: the target's folder was " +
                                    program.path("a/store").string() + ", now it is " +
                                    program.path("c/a/store").string()));
   EXPECT_THAT(moved.out, HasSubstr("there was a violation in 0 of 1 attempt"));

@@ -30,8 +30,8 @@ void round_trip(const RecordedHistory& history, OutputFormat format) {
   });
   if (!written) {
     const std::string& message = written.error().message;
-    require(message.find("lists inside each other") != std::string::npos,
-            "only what is too deep is refused", message);
+    require(message.find("nested lists") != std::string::npos, "only what is too deep is refused",
+            message);
     return;
   }
   if (text.empty()) return;

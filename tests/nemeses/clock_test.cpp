@@ -143,7 +143,7 @@ TEST(Clock, NeedsPowerOverClocks) {
   LedTarget target;
   const auto made = make_clock(nemesis_context(*powerless, target));
   ASSERT_FALSE(made);
-  EXPECT_THAT(made.error().message, HasSubstr("no power over clocks; --env virtual has"));
+  EXPECT_THAT(made.error().message, HasSubstr("cannot change clocks; --env virtual can"));
 }
 
 }  // namespace

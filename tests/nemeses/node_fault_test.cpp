@@ -115,7 +115,7 @@ TEST_P(NodeFaultTest, ACureThatNamesNobodyIsForAllAndAFaultIsRefused) {
     carry_out(invocation(Symbol::of(GetParam().strike)));
     ADD_FAILURE() << "it struck nobody knows whom";
   } catch (const std::runtime_error& refusal) {
-    EXPECT_THAT(refusal.what(), HasSubstr("expected a text that says whom it strikes"));
+    EXPECT_THAT(refusal.what(), HasSubstr("expected a string that names its target"));
   }
 }
 

@@ -83,7 +83,7 @@ TEST_F(OwnFaults, StrikeOnlyTheVictimsOfTheirRole) {
   EXPECT_THAT(nemesis->functions(), ElementsAre(Symbol::of("run:mute")));
   EXPECT_THAT(nemesis->healing(), IsEmpty());
   target.fault.nodes = {0};
-  EXPECT_THAT(make().error().message, HasSubstr("spare all nodes of its role"));
+  EXPECT_THAT(make().error().message, HasSubstr("all nodes of its role are exempt"));
 }
 
 TEST_F(OwnFaults, ACommandThatFailsMayHaveActedAndIsHealed) {

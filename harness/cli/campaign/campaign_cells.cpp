@@ -142,7 +142,7 @@ class Used {
         if (used_[i][j]) continue;
         if (misfits_[i][j].has_unknown_name) throw UsageError(misfits_[i][j].why);
         throw UsageError(
-            fmt::format("{} {}: it cannot be combined with anything else that is named: {}",
+            fmt::format("{} {}: it cannot be combined with any of the other choices: {}",
                         axes_[i].flag, axes_[i].values[j], misfits_[i][j].why));
       }
     }

@@ -317,7 +317,7 @@ std::string campaign_page(const CampaignState& state, const fs::path& folder) {
 std::string write_campaign_page(const CampaignState& state, const fs::path& file) {
   std::error_code ignored;
   if (fs::exists(file, ignored) && !is_report(file)) {
-    return fmt::format("{}: it exists and is no report of faultline", printable(file.string()));
+    return fmt::format("{}: it exists and is not a Faultline report", printable(file.string()));
   }
   const auto written = replace_file(file, campaign_page(state, file.parent_path()));
   return written ? "" : written.error().message;

@@ -67,8 +67,7 @@ std::vector<RunRecord> records_of(const CampaignLines& lines, const Campaign& ca
 
 Campaign campaign_of(const CampaignLines& lines, const fs::path& file) {
   if (lines.header.is_null()) {
-    throw UsageError(
-        fmt::format("{}: it does not say yet which campaign it belongs to", file.string()));
+    throw UsageError(fmt::format("{}: it does not name its campaign yet", file.string()));
   }
   Result<Campaign> campaign = campaign_from_json(lines.header);
   if (campaign) return std::move(*campaign);
@@ -82,7 +81,7 @@ std::string other_campaign(const Campaign& now, const Campaign& begun) {
   if (now.shard != begun.shard) {
     return fmt::format("it is shard {}, not {}", to_string(begun.shard), to_string(now.shard));
   }
-  return now.build == begun.build ? "" : "it was begun by another build of the program";
+  return now.build == begun.build ? "" : "it was started by another build of the program";
 }
 
 }  // namespace

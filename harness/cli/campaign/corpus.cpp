@@ -50,7 +50,7 @@ Json parse_shallow(std::string_view text) {
 
 Result<Corpus::Entry> read_entry(const fs::path& file) {
   std::error_code error;
-  if (!fs::is_regular_file(file, error)) return Error{"it is no file"};  // some have no end
+  if (!fs::is_regular_file(file, error)) return Error{"it is not a file"};  // some have no end
   const std::uintmax_t size = fs::file_size(file, error);
   if (!error && size > Corpus::kLargestFile) return Error{"it is too large for a run"};
   const Result<Source> source = Source::open(file);
@@ -62,7 +62,8 @@ Result<Corpus::Entry> read_entry(const fs::path& file) {
   }
   const Json options = json.value("options", Json());
   const Json test = json.value("test", Json());
-  if (!options.is_string() || !test.is_string()) return Error{"expected texts: options and test"};
+  if (!options.is_string() || !test.is_string())
+    return Error{"expected the strings options and test"};
   auto reached = reached_from_json(json.value("reached", Json()));
   if (!reached) return reached.error();
   try {
@@ -85,7 +86,7 @@ Json reached_to_json(const std::vector<Reached>& reached) {
 
 Result<std::vector<Reached>> reached_from_json(const Json& json) {
   constexpr Time kLatest = 1'000'000'000 * kSecond;  // longer than any run
-  const Error expected{"expected under reached a list of [what, time, faults]"};
+  const Error expected{"expected 'reached' to be a list of [what, time, faults]"};
   if (!json.is_array()) return expected;
   std::vector<Reached> all;
   for (const Json& each : json) {
@@ -124,8 +125,8 @@ std::vector<Corpus::Entry> Corpus::take_new() {
   std::vector<Entry> entries;
   for (const std::string& name : names) {
     if (seen_.size() == kMostFiles) {
-      complaints_.push_back(fmt::format("{}: only {} files are read of those that are there",
-                                        folder_.string(), kMostFiles));
+      complaints_.push_back(
+          fmt::format("{}: only {} of its files are read", folder_.string(), kMostFiles));
       break;
     }
     seen_.insert(name);
@@ -149,7 +150,7 @@ void Corpus::add(const Entry& entry) {
   fs::create_directories(folder_, error);
   if (error) {
     throw SystemError(
-        fmt::format("{}: cannot make the folder: {}", folder_.string(), error.message()));
+        fmt::format("{}: cannot create the folder: {}", folder_.string(), error.message()));
   }
   require(replace_file(folder_ / name, text));
 }

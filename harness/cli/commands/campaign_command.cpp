@@ -148,7 +148,7 @@ class CampaignCommand {
       guide_.emplace(guided_cells(), options.corpus.value_or(runner_options_.directory / "corpus"));
       runner_options_.guide = &*guide_;
     } else if (options.corpus) {
-      throw UsageError("--corpus: it is for --guided");
+      throw UsageError("--corpus: it needs --guided");
     }
   }
 
@@ -275,7 +275,7 @@ class CampaignCommand {
                spent, a_second, runner_options_.jobs);
     print_conclusion(summary);
     if (guide_) {
-      fmt::print("  guided   {} different things reached, {} kept in {}\n", guide_->known(),
+      fmt::print("  guided   {} distinct outcomes reached, {} kept in {}\n", guide_->known(),
                  counted(guide_->corpus().size(), "run"), guide_->corpus().folder().string());
       if (guide_->known() == 0)
         fmt::print("           no node stated an assertion that could guide it\n");

@@ -108,8 +108,8 @@ Checked check_file(const std::string& file, const CheckOptions& options) {
 void refuse_to_overwrite(const std::string& out) {
   std::error_code ignored;
   if (!std::filesystem::exists(out, ignored) || is_evidence(out)) return;
-  throw UsageError(fmt::format("--evidence {}: it exists and is no evidence; name another file",
-                               printable(out)));
+  throw UsageError(fmt::format(
+      "--evidence {}: it exists and is not an evidence file; name another file", printable(out)));
 }
 
 // Its history is named as seen from the folder that it is in.
@@ -280,11 +280,11 @@ void settle(CheckOptions& options) {
   options.files = histories_named(options.files, options.given);
   settle_level(options);
   if (options.evidence && options.files.size() > 1) {
-    throw UsageError("--evidence is for one history: there is one file to write");
+    throw UsageError("--evidence writes one file, so it needs exactly one history");
   }
   if (options.evidence) refuse_to_overwrite(*options.evidence);
   if (options.html && options.files.size() > 1) {
-    throw UsageError("--html is for one history: there is one file to write");
+    throw UsageError("--html writes one file, so it needs exactly one history");
   }
   if (options.html) require_place_of_report(*options.html);
   if (options.model && find_model(*options.model) == nullptr &&

@@ -53,8 +53,9 @@ OutputFormat chosen_format(const ConvertOptions& options) {
   const std::string extension = std::filesystem::path(options.out).extension().string();
   const auto format = output_format(std::string_view(extension).substr(extension.empty() ? 0 : 1));
   if (format) return *format;
-  throw UsageError(fmt::format("{}: its extension says no format; expected .jsonl or .edn, or --to",
-                               printable(options.out)));
+  throw UsageError(
+      fmt::format("{}: its extension names no known format; expected .jsonl or .edn, or --to",
+                  printable(options.out)));
 }
 
 // A sink's error stays what it is; any other is the input's.
@@ -150,16 +151,17 @@ RecordedHistory read_with_verdict(const ConvertOptions& options, OutputFormat fo
   } catch (const UsageError&) {
     return history;
   }
-  throw UsageError(fmt::format("{}: its verdict is unknown, but that of a copy would not be: {}",
-                               options.in, before.reason));
+  throw UsageError(
+      fmt::format("{}: its verdict is unknown, but the converted file would hide that: {}",
+                  options.in, before.reason));
 }
 
 void convert(const ConvertOptions& options) {
   if (options.in.empty() || options.out.empty()) {
-    throw UsageError("convert needs two files: the history, and what to write");
+    throw UsageError("convert needs two files: the history, and the output file");
   }
   if (options.json && options.to_standard_output()) {
-    throw UsageError("--json: standard output has the history then; write that to a file");
+    throw UsageError("--json: the history already goes to standard output; write it to a file");
   }
   const OutputFormat format = chosen_format(options);
   const RecordedHistory history = read_with_verdict(options, format);
@@ -169,8 +171,8 @@ void convert(const ConvertOptions& options) {
   }
   if (history.may_be_jepsens) {
     notes.emplace_back(
-        "reads of nil are taken to say nothing, as in Jepsen; if they found that "
-        "nothing was there, say --nil-reads absent");
+        "reads of nil are ignored, as in Jepsen; if nil means that the key was absent, use "
+        "--nil-reads absent");
   }
   const auto written = options.to_standard_output()
                            ? write_to_standard_output(history, options, format)

@@ -83,7 +83,7 @@ Finding look_at(const TargetEntry& target) {
     return local::not_possible(version.error(),
                                target.packages.empty()
                                    ? "try its 'version' command"
-                                   : fmt::format("is it the one of Debian's package {}?",
+                                   : fmt::format("does it come from Debian's package {}?",
                                                  fmt::join(target.packages, ", ")));
   });
   finding.needed = true;
@@ -107,7 +107,7 @@ Finding look_at_folder(const TargetEntry& target) {
     missing.name = target.name;
     return missing;
   }
-  Finding finding{target.name, true, "its program is there", "", false};
+  Finding finding{target.name, true, "its program is installed", "", false};
   if (target.install_programs) {
     finding.detail =
         "its programs are in " + folder_of_programs(require(description_of(target)).programs);
@@ -133,12 +133,12 @@ Diagnosis diagnose(const DoctorOptions& options) {
   const Finding veth = local::probe_network(kThisProgram, local::PortKind::packet);
   if (tun.works || veth.works) found.network = tun.works ? tun.name : veth.name;
   const std::string use = fmt::format("--env local uses {}", found.network);
-  found.machine.insert(found.machine.end(),
-                       {tun, veth,
-                        Finding{"network", !found.network.empty(),
-                                found.network.empty() ? "neither TUN nor veth" : use,
-                                "either of the two will do", true},
-                        local::probe_fuse(), local::probe_ptrace()});
+  found.machine.insert(
+      found.machine.end(),
+      {tun, veth,
+       Finding{"network", !found.network.empty(),
+               found.network.empty() ? "neither TUN nor veth" : use, "either one is enough", true},
+       local::probe_fuse(), local::probe_ptrace()});
   for (Finding& finding : local::look_at_resources(options.results)) {
     found.machine.push_back(std::move(finding));
   }
@@ -183,10 +183,10 @@ std::string readiness_line(const std::vector<std::string>& missing,
   for (const Finding& target : targets) {
     if (!target.works) others.push_back(target.name);
   }
-  if (others.empty()) return "All that --env local and the targets need is there.";
+  if (others.empty()) return "Everything that --env local and the targets need is installed.";
   return fmt::format(
-      "All that --env local needs is there. Targets that are not ready (what to do is said above): "
-      "{}.",
+      "Everything that --env local needs is installed. Targets that are not ready (see the advice "
+      "above): {}.",
       fmt::join(others, ", "));
 }
 
@@ -204,7 +204,7 @@ void print_text(const Diagnosis& found) {
   fmt::print("  virtual: {} ({})\n", found.virtual_time.works ? "yes" : "no",
              found.virtual_time.detail);
   if (!found.virtual_time.works) fmt::print("    -> {}\n", found.virtual_time.remedy);
-  fmt::print("  ssh: yes (libssh {}; the machines are looked at when a run begins)\n",
+  fmt::print("  ssh: yes (libssh {}; the machines are checked when a run begins)\n",
              ssh::library_version());
   for (const std::string& target : missing_in(found.targets)) missing.push_back(target);
   fmt::print("\n{}\n", readiness_line(missing, found.targets));
@@ -270,7 +270,7 @@ void install_missing(const std::optional<std::string>& name) {
   }
   const std::vector<std::string> packages = packages_for(name);
   if (packages.empty()) {
-    fmt::print(stderr, "faultline: nothing is to be installed: {}\n",
+    fmt::print(stderr, "faultline: there is nothing to install: {}\n",
                name ? "there is no package for " + *name : "no target lacks a package");
     return;
   }
@@ -330,8 +330,8 @@ int try_one(const DoctorOptions& options) {
     for (const std::string& setting : options.settings) test += " --set " + shell_word(setting);
     if (options.environment) test += " --env " + *options.environment;
     fmt::print("{} Next: {}\n",
-               others.empty() ? "All of it works."
-                              : fmt::format("All works but {}, which a test can do without.",
+               others.empty() ? "Everything works."
+                              : fmt::format("Everything works except {}, which tests do not need.",
                                             fmt::join(others, " and ")),
                own_command(test));
   } else {
@@ -373,9 +373,9 @@ void add_doctor_command(Command& program) {
   command.run = [options] {
     if (options->results.empty()) refuse("--results", "", "a directory");
     if (!options->settings.empty() && !options->target) {
-      throw UsageError("--set: it is for --target");
+      throw UsageError("--set: it needs --target");
     }
-    if (options->environment && !options->target) throw UsageError("--env: it is for --target");
+    if (options->environment && !options->target) throw UsageError("--env: it needs --target");
     if (options->environment &&
         std::ranges::count(kTrialEnvironments, *options->environment) == 0) {
       refuse("--env", *options->environment, "local or virtual");

@@ -35,24 +35,23 @@ TargetEntry pattern(const std::string& like) {
   const std::string own = like == kExample ? supplied_folder(like).string() : like;
   if (own.empty()) {
     throw SystemError(
-        "the example that comes with the program is not beside it: "
-        "share/faultline/targets/example is missing");
+        "the example target is not installed with the program: share/faultline/targets/example is "
+        "missing");
   }
   const auto found = find_target(own);
   if (!found) throw UsageError(fmt::format("--like {}: {}", like, found.error().message));
   if (!found->folder.empty()) return *found;
   std::vector<std::string> names;
   for (const TargetEntry& entry : targets_in_folders()) names.push_back(entry.name);
-  throw UsageError(
-      fmt::format("--like {}: it is a part of the program, and no folder; there are: {}", like,
-                  fmt::join(names, ", ")));
+  throw UsageError(fmt::format("--like {}: it is built in and has no folder to copy; there are: {}",
+                               like, fmt::join(names, ", ")));
 }
 
 // A folder that is there already is left alone.
 void write_copy(const TargetEntry& pattern, const std::string& name) {
   std::error_code error;
   if (fs::exists(name, error) && !fs::is_empty(name, error)) {
-    refuse("new-target", name, "the name of a folder that is not there yet");
+    refuse("new-target", name, "the name of a folder that does not exist yet");
   }
   fs::create_directories(name, error);
   for (const auto& file : fs::directory_iterator(pattern.folder)) {
@@ -102,7 +101,7 @@ void add_new_target_command(Command& program) {
     // Else the new one would be hidden, or hide a folder that comes with the program.
     if (is_built_in(*wanted->name) || !supplied_folder(*wanted->name).empty()) {
       refuse("new-target", *wanted->name,
-             "a name of your own, such as mystore; this one is part of the program");
+             "a name of your own, such as mystore; this one is built in");
     }
     const TargetEntry like = pattern(wanted->like);
     write_copy(like, *wanted->name);

@@ -133,7 +133,7 @@ Comparable comparable(const History& history, std::string_view recorded,
   if (stop_reason(history) == kInterrupted) {
     // The replay goes on to wait for its nodes before it writes the two events of `finished`.
     const std::string_view run = without_last_line(without_last_line(recorded));
-    return {run, replayed.substr(0, run.size()), ", but that it was not interrupted"};
+    return {run, replayed.substr(0, run.size()), ", except that it was not interrupted"};
   }
   return {recorded, replayed, ""};
 }
@@ -166,12 +166,13 @@ std::string why_it_differs(const RunDirectory& recorded, const RunDirectory& rep
   for (const RunDirectory* run : {&recorded, &replayed}) {
     const std::string why = why_unrepeatable(*run);
     if (why.empty()) continue;
-    return fmt::format("In the {}, {}. Such a run need not repeat",
+    return fmt::format("In the {}, {}. Such a run may not repeat exactly",
                        run == &recorded ? "recorded run" : "replay", why);
   }
   const std::string folder = require(replayed.read_json(kTestFile)).value(kTargetFolder, "");
-  return fmt::format("Another version of faultline{} makes another run, or its history was changed",
-                     folder.empty() ? "" : ", of the target's programs or of their libraries");
+  return fmt::format(
+      "Another version of faultline{} produces a different run, or its history was changed",
+      folder.empty() ? "" : ", of the target's programs or of their libraries");
 }
 
 // The reasons of the parts that are invalid.
@@ -234,9 +235,8 @@ Verdict conclude(const Attempts& attempts, Verdict recorded, Teller& teller) {
     meaning =
         fmt::format("The recorded run is {}; there was a violation in {}", to_string(recorded), of);
   } else {
-    meaning =
-        fmt::format("The violation came back in {}{}", of,
-                    attempts.violated > 0 ? "" : ": that says nothing about the bug being gone");
+    meaning = fmt::format("The violation came back in {}{}", of,
+                          attempts.violated > 0 ? "" : ": that does not show that the bug is gone");
   }
   const bool known = recorded == Verdict::valid && attempts.done == attempts.planned;
   const Verdict verdict = known ? attempts.verdict : worst(attempts.verdict, Verdict::unknown);
@@ -274,8 +274,10 @@ Verdict replay_often(const RecordedRun& recorded, const ReplayOptions& options, 
 // and the question is whether the violation comes back.
 Verdict follow(const RecordedRun& recorded, const ReplayOptions& options,
                const std::string& changed, Teller& teller) {
-  teller.say(fmt::format("{}: this is another run now: {}. So what was recorded is done again",
-                         teller.path_of_recorded(), changed));
+  teller.say(
+      fmt::format("{}: the seed now gives a different run: {}. The recorded operations and faults "
+                  "are repeated instead",
+                  teller.path_of_recorded(), changed));
   return replay_often(recorded, options, 1, teller);
 }
 
@@ -284,8 +286,8 @@ Verdict replay_exactly(const RecordedRun& recorded, const ReplayOptions& options
   const std::string missing = missing_features(recorded.run);
   if (!missing.empty()) {
     throw UsageError(
-        fmt::format("{}: it was recorded on a processor with {}, which this one lacks: "
-                    "the same seed is another run here",
+        fmt::format("{}: it was recorded on a processor with {}, which this one lacks: the same "
+                    "seed gives a different run here",
                     recorded.run.path().string(), missing));
   }
   const History history = history_of(recorded).ops;
@@ -310,7 +312,8 @@ Verdict replay_exactly(const RecordedRun& recorded, const ReplayOptions& options
     const std::string changed = what_changed(recorded.run, done.run);
     if (!changed.empty()) return follow(recorded, options, changed, teller);
     throw SystemError(fmt::format(
-        "{}:{}: the replay differs: recorded was {}, now it is {}; the replay is in {}. {}",
+        "{}:{}: the replay differs: the recording has {}, the replay has {}; the replay is in {}. "
+        "{}",
         recorded.run.file(kHistoryFile).string(), difference->line, difference->recorded,
         difference->replayed, done.run.path().string(), why_it_differs(recorded.run, done.run)));
   }
@@ -335,7 +338,7 @@ Verdict replay(const ReplayOptions& options, const ResultFiles& files) {
   require_target(recorded);
   const bool virtual_time = recorded.plan.is_in_virtual_time();
   if (virtual_time && options.attempts) {
-    throw UsageError("--attempts: in virtual time one replay is enough, it is exact");
+    throw UsageError("--attempts: in virtual time one replay is enough, since it is exact");
   }
   if (options.stop_at) {
     if (!traits_of(recorded.plan.environment).emulates_kernel) {

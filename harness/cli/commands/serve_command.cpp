@@ -53,7 +53,7 @@ void serve_runs(const ServeOptions& options) {
   // Whose own files are written to while we ask whether they are.
   std::signal(SIGIO, SIG_IGN);
   if (!server->is_loopback()) {
-    fmt::print(stderr, "faultline: warning: whoever can reach {} can read {}\n", options.address,
+    fmt::print(stderr, "faultline: warning: anyone who can reach {} can read {}\n", options.address,
                options.results);
   }
   fmt::print("{} shows the runs in {}; stop it with Ctrl-C\n", server->url(), options.results);

@@ -168,9 +168,9 @@ StoredRun run_once_more(const FailedRun& failed, const ShrinkOptions& options, i
   }
   if (!failure.is_in(last.judgement.report) && most_runs == 1 && !interrupted()) {
     throw UsageError(fmt::format(
-        "{}: what was left in the end ({}) does not fail when it is run once more, so "
-        "there is no schedule: the programs do not do the same in every run, or the "
-        "time was up before a smaller test had failed; that run is in {}",
+        "{}: the smallest test ({}) does not fail when it is run once more, so there is no "
+        "schedule: the programs do not behave the same in every run, or the time was up before a "
+        "smaller test had failed; that run is in {}",
         recorded.run.path().string(), extent_text(extent_of(test)), last.run.path().string()));
   }
   return last;
@@ -229,7 +229,7 @@ void write_schedules(const ShrinkResult& search, const StoredRun& last,
 Verdict conclude(const FailedRun& failed, const ShrinkResult& search, const ShrinkOptions& options,
                  const ShrinkTime& time, ShrinkEnd end) {
   const bool stopped = interrupted();
-  if (stopped) fmt::print(stderr, "stopped: what is left is run once more, to be kept\n");
+  if (stopped) fmt::print(stderr, "stopped: running the smallest test once more to store it\n");
   forget_interruption();
   const ScheduledTest& test = search.shrunk.test;
   const StoredRun last = run_once_more(failed, options, search.runs_to_fail, test, time);
@@ -269,7 +269,7 @@ std::unique_ptr<ShrinkOracle> sampling_oracle(const FailedRun& failed, ShrinkTri
                                               const Deadline& deadline) {
   const int attempts = attempts_for(options, failed.recorded.plan);
   if (!options.json) {
-    fmt::print("{}: first it is run again, to see how often it fails\n",
+    fmt::print("{}: repeating the run first, to see how often it fails\n",
                failed.recorded.run.path().string());
     flush_output();
   }

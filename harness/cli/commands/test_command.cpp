@@ -59,7 +59,7 @@ int parse_count(const TestOptions& options, const ScheduledTest& test) {
   const std::uint64_t more = count * static_cast<std::uint64_t>(test.runs) - 1;
   if (test.plan.seed > UINT64_MAX - more) {
     refuse("--seed", std::to_string(test.plan.seed),
-           fmt::format("a seed that {} more can follow", more));
+           fmt::format("a seed that leaves room for {} more", more));
   }
   return static_cast<int>(count);
 }
@@ -68,7 +68,7 @@ void refuse_plan_flags(const TestOptions& options, std::string_view with) {
   for (const Option* flag : options.plan_flags) {
     if (flag->count == 0) continue;
     throw UsageError(
-        fmt::format("{}: with {} the plan is that of the file: change it there", flag->name, with));
+        fmt::format("{}: with {} the plan comes from the file: change it there", flag->name, with));
   }
 }
 

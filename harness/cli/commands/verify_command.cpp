@@ -73,10 +73,11 @@ fs::path evidence_file(const VerifyOptions& options) {
   if (fs::exists(file, ignored)) return file;
   if (fs::exists(run->file(kResultsFile), ignored)) {
     throw UsageError(
-        fmt::format("{}: there is no evidence to be verified: none of this run's checks leaves any",
+        fmt::format("{}: there is no evidence to verify: none of this run's checks produces any",
                     run->path().string()));
   }
-  throw UsageError(fmt::format("{}: it has not been judged; do so with: {}", run->path().string(),
+  throw UsageError(fmt::format("{}: it has not been judged; judge it with: {}",
+                               run->path().string(),
                                own_command("analyze " + shell_word(run->path().string()))));
 }
 
@@ -185,10 +186,10 @@ Verified verify_file(const VerifyOptions& options) {
   restate(history->ops, history->lines, *model,
           {file->evidence.initial, file->evidence.nil_read_unconstrained});
   if (model->by_process) let_clients_own(*history);
-  outcome.about = fmt::format(
-      "history {}, model {}, initially {}{}", history_path.string(), model->name,
-      printable(file->evidence.initial.to_string()),
-      file->evidence.nil_read_unconstrained ? ", where a read of nil says nothing" : "");
+  outcome.about =
+      fmt::format("history {}, model {}, initially {}{}", history_path.string(), model->name,
+                  printable(file->evidence.initial.to_string()),
+                  file->evidence.nil_read_unconstrained ? ", ignoring reads of nil" : "");
   auto parts = verify_drained_queue(history->ops, *model, file->evidence);
   if (!parts) {
     throw UsageError(fmt::format("{}:{}: {}", history_path.string(),

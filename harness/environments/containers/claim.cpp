@@ -51,7 +51,7 @@ Result<std::vector<local::FileDescriptor>> claim(std::vector<std::string> ids,
       }
       if (Clock::now() >= begin + patience) {
         return Error{fmt::format(
-            "another run of Faultline has the container {}; wait for its end, or end it",
+            "another run of Faultline is using the container {}; wait until it ends, or stop it",
             id.substr(0, 12))};
       }
       std::this_thread::sleep_for(std::chrono::milliseconds(50));

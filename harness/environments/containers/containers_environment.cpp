@@ -88,17 +88,17 @@ Result<void> ContainersEnvironment::find_nodes() {
   network_ = shared_network(found->containers);
   for (const Container& each : found->containers) {
     if (!each.borrowed_network.empty()) {
-      return Error{fmt::format(
-          "the container {} has no network of its own (network_mode: {}): a cut would be one of "
-          "that, too; give it a network in the Compose file",
-          each.name, each.borrowed_network)};
+      return Error{
+          fmt::format("the container {} has no network of its own (network_mode: {}): a partition "
+                      "would cut that network, too; give it a network in the Compose file",
+                      each.name, each.borrowed_network)};
     }
     Node node;
     node.before = node.current = each;
     all_.push_back(std::move(node));
   }
   if (network_.empty()) {
-    return Error{"the containers have no network in common; are they those of one cluster?"};
+    return Error{"the containers have no network in common; do they belong to one cluster?"};
   }
   return {};
 }
@@ -116,8 +116,8 @@ Result<void> ContainersEnvironment::start_guardian(const std::string& directory)
   for (std::size_t i = 0; i < all_.size(); ++i) {
     all_[i].before = all_[i].current = before[i] = (*now)[i];
     if (!before[i].paused) continue;
-    return Error{
-        fmt::format("the container {0} is paused; first: {1} unpause {0}", before[i].name, tool_)};
+    return Error{fmt::format("the container {0} is paused; first run: {1} unpause {0}",
+                             before[i].name, tool_)};
   }
   std::string name = (std::filesystem::temp_directory_path() / "faultline-XXXXXX").string();
   if (::mkdtemp(name.data()) == nullptr) return local::system_failure(name);
@@ -168,7 +168,7 @@ Result<void> ContainersEnvironment::enter_networks() {
   if (!entrance) {
     fmt::print(stderr,
                "note: {}; so a partition takes containers out of their networks as a whole, "
-               "clients included; as root there are more faults\n",
+               "clients included; more faults are available as root\n",
                entrance.error().message);
     return {};
   }
@@ -194,8 +194,8 @@ Task<Result<void>> ContainersEnvironment::settled() {
   Result<void> done = co_await changes_->settled(clock_);
   if (is_lost_) {
     throw EnvironmentLost(
-        fmt::format("the process that watches over the containers has ended; it does so, and puts "
-                    "them right, when Faultline is stopped or hangs for {} s",
+        fmt::format("the process that watches over the containers has ended; it restores them and "
+                    "exits when Faultline is stopped or hangs for {} s",
                     local::kSilence.count()));
   }
   if (!copy_failure_.empty()) throw EnvironmentLost(copy_failure_);

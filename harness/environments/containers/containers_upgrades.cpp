@@ -121,7 +121,7 @@ Task<> ContainersEnvironment::check_image(NodeId node, std::string image) {
   const Container& original = at(node).before;
   const Result<Container> probe = co_await create(node, probe_request(order_for(node, image)));
   const std::string what =
-      fmt::format("--versions: the image {} cannot take the place of {}", image, original.image);
+      fmt::format("--versions: the image {} cannot replace {}", image, original.image);
   if (!probe) throw UsageError(what + ": " + probe.error().message);
   const std::vector<std::string> places = places_of_program(*probe);
   for (const std::string& place : places) {

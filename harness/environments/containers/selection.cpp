@@ -39,8 +39,8 @@ Result<std::vector<Container>> all_nodes(std::vector<Container> containers) {
     if (each.running) up.push_back(each.service.empty() ? each.name : each.service);
   }
   return Error{
-      fmt::format("{} does not run (it exited with status {}): start it; or, if it is not a node, "
-                  "name those that are: --containers {}",
+      fmt::format("{} is not running (it exited with status {}): start it; or, if it is not a "
+                  "node, name those that are: --containers {}",
                   down->name, down->exit_code, fmt::join(up, ","))};
 }
 
@@ -59,8 +59,8 @@ Result<std::vector<Container>> of_compose(const std::string& tool, const std::st
   sort_by_name(*all);
   if (all->empty()) {
     return Error{fmt::format(
-        "--compose {0}: {1} has no containers of it; start them: {1} compose -f {0} up -d", file,
-        tool)};
+        "--compose {0}: {1} has no containers for this file; start them: {1} compose -f {0} up -d",
+        file, tool)};
   }
   return all;
 }
@@ -85,16 +85,16 @@ Result<std::vector<Container>> find_with(const std::string& tool, const Selectio
     if (!all) return all;
     sort_by_name(*all);
     if (!all->empty()) return all_nodes(std::move(*all));
-    return Error{
-        fmt::format("--containers {}: {} has none with that label", selection.names.front(), tool)};
+    return Error{fmt::format("--containers {}: {} has no container with that label",
+                             selection.names.front(), tool)};
   }
   std::vector<Container> chosen;
   for (const std::string& name : selection.names) {
     const auto found = inspect(tool, {name});
     if (!found) return found.error();
     if (found->empty()) {
-      return Error{fmt::format("--containers {}: {} has none of that name; see: {} ps -a", name,
-                               tool, tool)};
+      return Error{fmt::format("--containers {}: {} has no container of that name; see: {} ps -a",
+                               name, tool, tool)};
     }
     chosen.push_back(found->front());
   }

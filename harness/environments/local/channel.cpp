@@ -88,7 +88,7 @@ Result<Message> Channel::receive() {
     return Error{"too many files are open; the limit can be raised: ulimit -n"};
   }
   const bool whole = (header.msg_flags & MSG_TRUNC) == 0;
-  if (!whole || !message.body.is_object()) return Error{"another process sent what is no message"};
+  if (!whole || !message.body.is_object()) return Error{"another process sent an invalid message"};
   return message;
 }
 

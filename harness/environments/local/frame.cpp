@@ -64,8 +64,8 @@ Result<std::optional<Frame>> FrameDecoder::next() {
   if (rest.size() < kLengthBytes) return std::optional<Frame>();
   const std::size_t length = endian::load_little_u32(as_unsigned(rest.data()));
   if (length < kLeastLength || length > kMostLength) {
-    return Error{fmt::format("no frame: {} bytes long, expected {} to {}", length, kLeastLength,
-                             kMostLength)};
+    return Error{fmt::format("invalid frame: {} bytes long, expected {} to {}", length,
+                             kLeastLength, kMostLength)};
   }
   if (rest.size() < kLengthBytes + length) return std::optional<Frame>();
   const std::uint32_t checksum = endian::load_little_u32(as_unsigned(rest.data() + kLengthBytes));
@@ -76,7 +76,7 @@ Result<std::optional<Frame>> FrameDecoder::next() {
   if (crc.checksum() != checksum) return Error{"a damaged frame: the checksum is wrong"};
   const auto kind = static_cast<std::uint8_t>(summed[0]);
   if (kind > static_cast<std::uint8_t>(FrameKind::status)) {
-    return Error{fmt::format("a frame of no known kind: {}", kind)};
+    return Error{fmt::format("a frame of unknown kind: {}", kind)};
   }
   read_ += kLengthBytes + length;
   return std::optional(Frame{static_cast<FrameKind>(kind),

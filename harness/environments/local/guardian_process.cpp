@@ -121,7 +121,7 @@ class Service {
 
   // False: the controller is gone.
   bool answer(Message& message) {
-    Attempt<Reply> reply = Error{"the guardian does not understand"};
+    Attempt<Reply> reply = Error{"the guardian received an invalid request"};
     try {
       if (message.body.at("do") == "start-program") {
         start_program(message);
@@ -129,9 +129,9 @@ class Service {
       }
       reply = carry_out(message);
     } catch (const json::exception& e) {
-      reply = Error{fmt::format("the guardian does not understand: {}", e.what())};
+      reply = Error{fmt::format("the guardian received an invalid request: {}", e.what())};
     } catch (const std::exception& e) {
-      reply = Error{fmt::format("the guardian has not the means (ulimit -u?): {}", e.what())};
+      reply = Error{fmt::format("the guardian is out of resources (ulimit -u?): {}", e.what())};
     }
     const auto sent = reply ? channel_.send(reply->body, reply->files)
                             : channel_.send(refusal_for(reply.error()));
@@ -177,7 +177,7 @@ class Service {
   }
 
   Attempt<Reply> open_ports(const json& body) {
-    if (!ports_.empty()) return Error{"the network is there already"};
+    if (!ports_.empty()) return Error{"the network already exists"};
     const std::vector<std::string> addresses = body.at("addresses");
     auto ports = local::open_ports(addresses, static_cast<PortKind>(body.at("kind").get<int>()));
     if (!ports) return ports.error();

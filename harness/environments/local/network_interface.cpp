@@ -39,7 +39,7 @@ Result<void> NetworkInterface::set_ipv4(unsigned long request_code, const std::s
   sockaddr_in socket_address{};
   socket_address.sin_family = AF_INET;
   if (::inet_pton(AF_INET, address.c_str(), &socket_address.sin_addr) != 1) {
-    return Error{fmt::format("interface {}: {} is no IPv4 address", name_, address)};
+    return Error{fmt::format("interface {}: {} is not an IPv4 address", name_, address)};
   }
   ifreq argument = request();
   std::memcpy(&argument.ifr_addr, &socket_address, sizeof socket_address);

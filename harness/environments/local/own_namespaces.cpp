@@ -111,7 +111,7 @@ Attempt<bool> enter_namespaces() {
   if (::mount("none", "/", nullptr, MS_REC | MS_PRIVATE, nullptr) != 0) {
     if (errno != EINVAL) return refused(system_failure("mounts cannot be made private").message);
     // Mounts of ours would be seen outside of it.
-    return Obstacle("namespaces cannot be made here (/ is no mount point, so this is a chroot)",
+    return Obstacle("namespaces cannot be made here (/ is not a mount point, so this is a chroot)",
                     "as root, before entering it: mount --bind DIR DIR");
   }
   return is_root;

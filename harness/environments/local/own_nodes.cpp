@@ -39,7 +39,7 @@ Result<void> OwnNodes::replace(NodeId node, const HostedProgram& program) {
 }
 
 Task<Answer> OwnNodes::request(NodeId node, Bytes request, Duration timeout) {
-  if (connections_.empty()) throw std::logic_error("no node of our own was installed");
+  if (connections_.empty()) throw std::logic_error("no built-in node was installed");
   NodeConnection& connection = *connections_[static_cast<std::size_t>(node)];
   Answer answer = co_await connection.request(std::move(request), timeout);
   co_return answer;

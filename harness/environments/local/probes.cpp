@@ -121,7 +121,7 @@ Finding probe_guardian(const std::string& program) {
     if (!guardian) return not_possible(guardian.error(), kSeeNamespaces);
     const double started = watch.milliseconds();
     guardian->reset();
-    return possible(fmt::format("pid 1 of a PID namespace: there in {:.1f} ms, gone in {:.1f} ms",
+    return possible(fmt::format("pid 1 of a PID namespace: started in {:.1f} ms, gone in {:.1f} ms",
                                 started, watch.milliseconds()));
   }));
 }

@@ -64,7 +64,7 @@ Finding cores() {
                         ? CPU_COUNT(&set)
                         : static_cast<int>(::sysconf(_SC_NPROCESSORS_ONLN));
   return {"cores", count >= 2, std::to_string(count),
-          "give it two or more: on one, nodes, switch and clients wait for one another", false};
+          "use two or more: with only one, nodes, switch and clients wait for one another", false};
 }
 
 Finding memory() {

@@ -23,7 +23,7 @@ using nlohmann::json;
 using Clock = std::chrono::steady_clock;
 
 Finding broken(const std::string& name, const std::string& detail) {
-  return {name, false, detail, "look into the kernel's messages (dmesg), and try again", false};
+  return {name, false, detail, "check the kernel's messages (dmesg), and try again", false};
 }
 
 [[noreturn]] void be_child(const std::string& name, const std::function<Finding()>& probe,

@@ -126,8 +126,8 @@ Result<std::uint64_t> recover(const std::string& path, std::string_view content,
     }
     if (block.state == BlockState::damaged || !read_records(block.body, recovered.records)) {
       return Error{
-          fmt::format("{}: damaged at byte {} of {}: what was safe is lost, so the node must not "
-                      "serve; remove its directory to begin anew",
+          fmt::format("{}: damaged at byte {} of {}: synced data is lost, so the node must not "
+                      "serve; remove its directory to start afresh",
                       path, place, content.size())};
     }
     place += kBlockHeadBytes + block.body.size();

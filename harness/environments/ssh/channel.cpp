@@ -55,7 +55,7 @@ std::optional<RemoteResult<int>> Channel::begin() {
   if (state_ == State::opening) {
     const int opened = ::ssh_channel_open_session(channel_);
     if (opened == SSH_ERROR) {
-      return Error{fmt::format("it takes no command: {}", fault_of(session_))};
+      return Error{fmt::format("it accepts no command: {}", fault_of(session_))};
     }
     if (opened == SSH_OK) state_ = State::asking;
   }

@@ -95,7 +95,7 @@ echo "$(id -u) $(uname -m) $SSH_CONNECTION")";
   int visitor_port = 0;
   words >> user >> facts_.architecture >> facts_.visitor >> visitor_port >> facts_.address >>
       facts_.port;
-  if (!words) done = Error{"its shell answers with what was not asked for: " + trimmed(*made)};
+  if (!words) done = Error{"its shell gave an unexpected answer: " + trimmed(*made)};
   if (!root_) root_.emplace(connection_, clock_, Rights{user != 0, options_.sudo_password});
   co_return done;
 }

@@ -83,9 +83,9 @@ std::string doubt_key(ssh_session session, const Login& login) {
       const std::string file =
           login.known_hosts.empty() ? "" : " -f " + shell_word(login.known_hosts);
       return fmt::format(
-          "its host key has CHANGED, to {}: it is another machine, somebody listens "
-          "in, or it was set up anew. Only if you know that it was, type: "
-          "ssh-keygen -R {}{}; {}",
+          "its host key has CHANGED, to {}: it is another machine, somebody intercepts the "
+          "connection, or it was reinstalled. Only if you know that it was, type: ssh-keygen -R "
+          "{}{}; {}",
           describe_key(session), shell_word(name), file, learn_key(session, login));
     }
     case SSH_KNOWN_HOSTS_ERROR: break;
@@ -107,9 +107,9 @@ class Entrance {
     if (::ssh_is_connected(session_) == 0) return fault_of(session_);
     lasting_ = true;
     return fmt::format(
-        "it does not let {} in: {}. Name the right key by --ssh-key or in ~/.ssh/config, or have "
-        "yours known there: ssh-copy-id -p {} {}@{}",
-        option(session_, SSH_OPTIONS_USER), tried_.empty() ? "it takes no key" : tried_,
+        "it does not let {} in: {}. Name the right key by --ssh-key or in ~/.ssh/config, or "
+        "install your key there: ssh-copy-id -p {} {}@{}",
+        option(session_, SSH_OPTIONS_USER), tried_.empty() ? "it accepts no keys" : tried_,
         used_port(session_), option(session_, SSH_OPTIONS_USER),
         option(session_, SSH_OPTIONS_HOST));
   }
@@ -222,7 +222,7 @@ std::string choose_way(ssh_session session, const Login& login, const OnSocket& 
     const auto jump = parse_login(login.jump);
     if (!jump) return "--ssh-jump " + jump.error().message;
     if (local::find_program("ssh").empty()) {
-      return "to go through another machine needs the program ssh; on Debian: apt-get install "
+      return "connecting through another machine needs the program ssh; on Debian: apt-get install "
              "openssh-client";
     }
     const std::string command = proxy_command(session, login, *jump);
@@ -254,7 +254,7 @@ std::string fault_of(ssh_session session) {
 
 Opening open_session(const Login& login, const OnSocket& on_socket) {
   Session session(::ssh_new());
-  if (!session) return failed("libssh has no memory");
+  if (!session) return failed("libssh ran out of memory");
   if (std::string fault = set_options(session.get(), login); !fault.empty()) {
     return failed(std::move(fault), true);
   }

@@ -142,7 +142,7 @@ Task<Result<void>> SshEnvironment::begin_all() {
     if (facts.firewall == first.firewall && facts.port == first.port) continue;
     done = Error{
         "the machines differ in the port of their sshd, or some have nft and others only iptables; "
-        "make them alike"};
+        "configure them alike"};
     co_return done;
   }
   links_.emplace(*changes_, static_cast<remote::NodeShell&>(*this), rules_, size());
@@ -182,8 +182,9 @@ Task<Result<void>> SshEnvironment::look_at(NodeId node) {
   } else if (!facts.why_no_root.empty()) {
     note(node, "no rights to cut links: " + facts.why_no_root);
     if (options_.cuts) {
-      done = Error{fmt::format("partitions need root there: {}; without: --nemesis kill,pause",
-                               facts.why_no_root)};
+      done = Error{
+          fmt::format("partitions need root there: {}; to test without them: --nemesis kill,pause",
+                      facts.why_no_root)};
     }
   } else if (!facts.firewall) {
     done = Error{"it has neither nft nor iptables; on Debian: apt-get install nftables"};
@@ -269,8 +270,8 @@ Task<> SshEnvironment::end_all() {
     const Result<void>& each = ended[static_cast<std::size_t>(node)];
     if (each) continue;
     fmt::print(stderr,
-               "note: {} could not be cleaned up ({}); it does that by itself, {} s after it last "
-               "heard of this program\n",
+               "note: {} could not be cleaned up ({}); it does that by itself, {} s after its last "
+               "contact with this program\n",
                name(node), each.error().message, kSilence / kSecond);
   }
 }

@@ -22,10 +22,9 @@ Result<int> Upload::begin() {
   if (!from_.is_open()) return Error{fmt::format("{}: {}", order_->file, std::strerror(errno))};
   sftp_.reset(::sftp_new(session_));
   if (!sftp_ || ::sftp_init(sftp_.get()) != SSH_OK) {
-    return Error{
-        fmt::format("it takes no files by SFTP ({}); let its sshd_config have: Subsystem "
-                    "sftp internal-sftp",
-                    fault_of(session_))};
+    return Error{fmt::format(
+        "it accepts no files by SFTP ({}); add to its sshd_config: Subsystem sftp internal-sftp",
+        fault_of(session_))};
   }
   to_.reset(::sftp_open(sftp_.get(), order_->path.c_str(), O_WRONLY | O_CREAT | O_TRUNC,
                         static_cast<mode_t>(order_->mode)));

@@ -151,7 +151,7 @@ Result<void> lift_keys(const std::string& file, RecordedHistory& history) {
     } else {
       return Error{
           fmt::format("{}:{}: {}: with independent keys its value must be [key value]; read the "
-                      "history without them if it has one object only",
+                      "history without independent keys if it has only one object",
                       file, history.lines[i], to_string(op))};
     }
     if (invoked ? are_micro_ops(op.value) : invocation != nullptr && invocation->f == txn)

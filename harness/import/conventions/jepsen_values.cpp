@@ -179,8 +179,8 @@ void take_completed_values(RecordedHistory& history, bool is_by_jepsen) {
   if (restated.empty()) return;
   if (are_acknowledgements(history.ops, restated, writes)) {
     history.notes.push_back(
-        fmt::format("all writes completed with {}, whatever they wrote: it is taken for an answer, "
-                    "and not for their value",
+        fmt::format("all writes completed with {}, whatever they wrote: this is read as a "
+                    "response, not as the value written",
                     history.ops[restated[0].completion].value.to_string()));
     return;
   }
@@ -189,10 +189,10 @@ void take_completed_values(RecordedHistory& history, bool is_by_jepsen) {
   for (const Restated& op : restated) {
     history.ops[op.invocation].value = history.ops[op.completion].value;
   }
-  history.notes.push_back(fmt::format(
-      "ops that completed with another value than they were invoked with: {}; that of the "
-      "completion counts, as in Jepsen",
-      restated.size()));
+  history.notes.push_back(
+      fmt::format("ops that completed with a different value than they were invoked with: {}; the "
+                  "completion's value counts, as in Jepsen",
+                  restated.size()));
 }
 
 }  // namespace faultline

@@ -87,10 +87,10 @@ void take_values_for_texts(RecordedHistory& history) {
   }
   if (!number || !has_texts) return;
   change_all(history.ops, &Op::value, as_text);
-  history.notes.push_back(fmt::format(
-      "some values are numbers, such as {}, and some texts, to which others are appended; all were "
-      "taken for texts",
-      *number));
+  history.notes.push_back(
+      fmt::format("some values are numbers, such as {}, and some are strings that are appended to; "
+                  "all were read as strings",
+                  *number));
 }
 
 struct BothWays {
@@ -167,9 +167,9 @@ void take_numbers_for_the_same(RecordedHistory& history) {
                                   ? fmt::format("\"{}\"", number->number)
                                   : fmt::format("{}.0", number->number);
     history.notes.push_back(fmt::format(
-        "some {} are numbers in one op and {} in another, such as {} and {}; they were "
-        "taken for the same",
-        name, (number->notations & kText) != 0 ? "texts" : "fractions", number->number, other));
+        "some {} are numbers in one op and {} in another, such as {} and {}; they were treated as "
+        "equal",
+        name, (number->notations & kText) != 0 ? "strings" : "fractions", number->number, other));
   }
 }
 

@@ -113,7 +113,7 @@ bool EdnReader::leave() {
 
 bool EdnReader::form(Edn& out, int depth) {
   if (depth > kMaxDepth) {
-    return fail(at_, fmt::format("expected no more than {} forms inside each other", kMaxDepth));
+    return fail(at_, fmt::format("expected no more than {} nested forms", kMaxDepth));
   }
   const std::size_t start = at_;
   out.items.clear();

@@ -254,9 +254,9 @@ std::vector<std::string> EtcdCalls::notes() const {
     if (count > 0) notes.push_back(fmt::format("{}: {}", what, count));
   };
   add(keyless_, "requests that concern no key (leases, compactions), skipped");
-  add(past_, "reads of a revision, not of now, skipped");
+  add(past_, "reads of a past revision, skipped");
   add(unanswered_, "lists without an answer, skipped");
-  add(leased_, "puts with a lease, which is taken not to expire by itself");
+  add(leased_, "puts with a lease, which is assumed not to expire by itself");
   add(unknown_conditions_, "conditions on a revision whose value is not known, left out");
   return notes;
 }

@@ -182,7 +182,7 @@ Result<RecordedHistory> read_history_txt(const Source& source) {
           ++continued;
         } else if (line.terminated) {
           return source.error(line.offset,
-                              "expected an op: process, :type, :f and value, apart by tabs");
+                              "expected an op: process, :type, :f and value, separated by tabs");
         } else {
           drop_torn_line(line.number, history);
         }

@@ -24,7 +24,8 @@ std::string_view advice_on(std::string_view operation) {
            "number, say what it means, as in --function get=0,put=1,append=2";
   }
   if (operation.find("\"WithPrefix\"") != kNone) {
-    return ". It is a report of etcd's tests as they were until 2023: run newer ones";
+    return ". This report has the format that etcd's tests used until 2023: run a newer version of "
+           "them";
   }
   return {};
 }
@@ -92,8 +93,8 @@ Result<RecordedHistory> read_operations_json(const Source& source) {
                     std::move(completed), line);
     }
     if (intervals.size() > kMostCalls) {
-      return source.error(0, fmt::format("expected no more than {} operations on keys, of which a "
-                                         "list has one for each key in it",
+      return source.error(0, fmt::format("expected no more than {} operations on keys, where a "
+                                         "list counts once for each of its keys",
                                          kMostCalls));
     }
   }
@@ -103,7 +104,7 @@ Result<RecordedHistory> read_operations_json(const Source& source) {
   std::move(intervals).finish(history);
   for (std::string& note : etcd.notes()) history.notes.push_back(std::move(note));
   history.notes.emplace_back(
-      "each key is judged for itself: its values, and not the revisions that etcd gave");
+      "each key is judged separately, by its values and not by etcd's revisions");
   return history;
 }
 

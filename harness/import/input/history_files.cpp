@@ -192,26 +192,26 @@ Result<std::vector<fs::path>> history_files(const fs::path& path, const Schema& 
     if (others.empty()) return files;
     return Error{fmt::format(
         "{}: it is a directory, and besides {} there are operations in {}; name the one that is "
-        "the history, or put them together if they are of one run, the oldest first (zcat -f)",
+        "the history, or concatenate them if they belong to one run, the oldest first (zcat -f)",
         path.string(), files.front().filename().string(), names_of(others))};
   }
   if (is_known || are_of_a_client_each(files, given)) return files;
   if (are_named_as_clients(files)) {
     if (!begin_with_several_shared(files, given)) return files;
-    return Error{fmt::format(
-        "{}: it is a directory, and some of its files have several clients, which others have, "
-        "too: {}; if each is a history, name one; if they are of one run, give each client a "
-        "\"process\" of its own",
-        path.string(), names_of(files))};
+    return Error{
+        fmt::format("{}: it is a directory, and some of its files have several clients that also "
+                    "occur in other files: {}; if each is a history, name one; if they belong to "
+                    "one run, give each client a \"process\" of its own",
+                    path.string(), names_of(files))};
   }
   if (!files.empty()) {
-    return Error{fmt::format(
-        "{}: it is a directory, and which of its files is the history is not clear: {}; name it, "
-        "or put them together if they are of one run (cat)",
-        path.string(), names_of(files))};
+    return Error{
+        fmt::format("{}: it is a directory, and it is not clear which of its files is the history: "
+                    "{}; name it, or concatenate them if they belong to one run (cat)",
+                    path.string(), names_of(files))};
   }
   return Error{fmt::format(
-      "{}: it is a directory, and no history is in it: no {}{}", path.string(),
+      "{}: it is a directory, and it contains no history: no {}{}", path.string(),
       fmt::join(kHistories, ", "),
       below.empty() ? ""
                     : fmt::format("; name one of those in it, as {}", fmt::join(below, ", ")))};

@@ -32,10 +32,11 @@ std::string_view advice_on_reformatted(std::string_view text) {
     return "it is a result of Faultline, not a history; name history.jsonl, or analyze its run";
   }
   if (is_ours && is_list) {
-    return "it is a history of Faultline, but in one list; make lines of it: jq -c '.[]' FILE";
+    return "it is a Faultline history, but in one JSON array; split it into lines: jq -c '.[]' "
+           "FILE";
   }
   if (is_ours && text.substr(at, name - at).find('\n') != std::string_view::npos) {
-    return "it is a history of Faultline, but in more lines than it has ops; mend it: jq -c . FILE";
+    return "it is a Faultline history, but its ops span several lines; reformat it: jq -c . FILE";
   }
   return {};
 }
@@ -145,7 +146,7 @@ std::optional<std::size_t> table_of_toml(std::string_view text) {
 std::string_view advice_on_file(std::string_view text) {
   constexpr std::size_t kTarMark = 257;
   if (text.starts_with("PK\x03\x04")) return "it is a zip archive; unpack it, and name its folder";
-  if (text.starts_with("BZh")) return "it is packed by bzip2; unpack it first";
+  if (text.starts_with("BZh")) return "it is compressed with bzip2; unpack it first";
   if (text.starts_with("JEPSEN")) return "it is Jepsen's own store; name history.edn beside it";
   if (text.size() > kTarMark && text.substr(kTarMark).starts_with("ustar")) {
     return "it is a tar archive; unpack it, and name its folder";
@@ -163,17 +164,18 @@ Error unknown_format(const Source& source, const Schema& given) {
   }
   if (!given.columns.empty()) {
     return source.error(
-        line.offset, fmt::format("--columns: expected a table with {} columns, among which are f "
-                                 "and call, or f and type",
-                                 given.columns.size()));
+        line.offset,
+        fmt::format(
+            "--columns: expected a table with {} columns, including f and call, or f and type",
+            given.columns.size()));
   }
   const std::string start = formats::letters_of(line.text.substr(0, 20));
   if (start.starts_with("<!doctypehtml") || start.starts_with("<html")) {
     return source.error(line.offset, "it is a web page, such as a report, and not a history");
   }
   if (is_list_of_lists(source.text())) {
-    return source.error(0,
-                        "it is a list of lists; make a line of each operation: jq -c '.[][]' FILE");
+    return source.error(
+        0, "it is a list of lists; put each operation on its own line: jq -c '.[][]' FILE");
   }
   // In a list, or behind what a log has before it.
   std::string_view object = first_json_object(source.text());
@@ -202,7 +204,7 @@ Error unknown_format(const Source& source, const Schema& given) {
 std::optional<Fault> foreign_notation(std::string_view text) {
   if (const auto table = table_of_toml(text)) {
     return Fault{*table,
-                 "it is TOML; make JSON of it first: python3 -c 'import json, sys, tomllib; "
+                 "it is TOML; convert it to JSON first: python3 -c 'import json, sys, tomllib; "
                  "print(json.dumps(tomllib.load(sys.stdin.buffer), default=str))' < FILE"};
   }
   constexpr std::size_t kMostLines = 30;
@@ -217,12 +219,11 @@ std::optional<Fault> foreign_notation(std::string_view text) {
     if (notation == Notation::none || notation_of_any(start, kOthers) != notation) continue;
     if (notation == Notation::arrows) {
       return Fault{line.offset,
-                   "this operation is written as Ruby shows a hash; write it as JSON, by to_json"};
+                   "this operation is written as a Ruby hash; write it as JSON, with to_json"};
     }
-    return Fault{
-        line.offset,
-        "this operation is written as programs show their own objects, with names that "
-        "have no quotes; write it as JSON, by JSON.stringify or json.Marshal for instance"};
+    return Fault{line.offset,
+                 "this operation is written as a printed object, with unquoted names; write it as "
+                 "JSON, with JSON.stringify or json.Marshal for instance"};
   }
   return std::nullopt;
 }

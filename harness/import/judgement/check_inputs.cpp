@@ -25,12 +25,12 @@ namespace {
 // Judged alone, one client's reads would be of values that nobody wrote.
 void refuse_clients_apart(const std::vector<std::string>& histories, const Schema& given) {
   if (!are_of_a_client_each({histories.begin(), histories.end()}, given)) return;
-  throw UsageError(fmt::format(
-      "{} has the operations of client {} only, and {} those of client {}: they are one history if "
-      "they are of one run; name the folder that they are in, or put them into one file. "
-      "If they are not, name one at a time",
-      histories[0], *only_client(histories[0], given), histories[1],
-      *only_client(histories[1], given)));
+  throw UsageError(
+      fmt::format("{} has the operations of client {} only, and {} those of client {}: if they "
+                  "belong to one run, they are one history; name the folder that they are in, or "
+                  "put them into one file. Otherwise, name one at a time",
+                  histories[0], *only_client(histories[0], given), histories[1],
+                  *only_client(histories[1], given)));
 }
 
 // ops.log.1 or ops.log-20260502 beside ops.log: the latter goes on where the other ends, or each is
@@ -45,8 +45,8 @@ void refuse_parts_of_a_log(const std::vector<std::string>& histories) {
       const std::string_view log = name.substr(0, at);
       if (!named.contains(log) || !std::filesystem::path(log).has_extension()) continue;
       throw UsageError(
-          fmt::format("{0} may be what was in {1} before; if both are of one run, put them "
-                      "together, the oldest first (zcat -f {0} {1}), if not, name one at a time",
+          fmt::format("{0} may be an older part of {1}; if both belong to one run, concatenate "
+                      "them, the oldest first (zcat -f {0} {1}); if not, name one at a time",
                       file, log));
     }
   }

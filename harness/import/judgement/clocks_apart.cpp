@@ -220,7 +220,7 @@ std::optional<OtherReading> clocks_apart(const RecordedHistory& history, std::st
   OtherReading other{history,
                      fmt::format("if the clocks of the clients are {:.3f} s apart",
                                  static_cast<double>(most - least) / kSecond),
-                     "take all times from one clock, or correct them by how far each is off"};
+                     "take all times from one clock, or correct them by the offset of each clock"};
   shift_clocks(all, *shifts, other.history);
   return other;
 }

@@ -79,10 +79,9 @@ void require_versions_of_objects(const std::string& file, const RecordedHistory&
     const std::int64_t most = updates[op.key];
     if (parts.size() != 2 || !parts[0].is_integer() || parts[0].integer() <= 2 * most) continue;
     throw UsageError(fmt::format(
-        "{}:{}: {} {}: this is version {} of an object that was changed {} times. If it "
-        "was there before, say so by --initial VERSION:VALUE; if these are no versions of the "
-        "object but of the whole store, leave them out; --model versioned-register judges them as "
-        "they are",
+        "{}:{}: {} {}: this is version {} of an object that was changed {} times. If it existed "
+        "before, use --initial VERSION:VALUE; if these are not versions of the object but of the "
+        "whole store, leave them out; --model versioned-register judges them as they are",
         file, history.lines[i], op.f.name(), op.value.to_string(), parts[0].integer(), most));
   }
 }
@@ -107,15 +106,15 @@ const Model& fitting_model(const std::string& file, const RecordedHistory& histo
     });
     const std::vector<std::string> unused = history.schema.names(Role::unknown);
     if (unknown.empty() && history.has_puts_without_key && !unused.empty()) {
-      throw UsageError(fmt::format(
-          "{}: no operation has a \"key\", which object it is about; is it one of these names, "
-          "which were not used: {}; --field key=NAME names it",
-          file, printable(fmt::to_string(fmt::join(unused, ", ")))));
+      throw UsageError(
+          fmt::format("{}: no operation has a \"key\" that names its object; it may be one of "
+                      "these unused fields: {}; --field key=NAME names it",
+                      file, printable(fmt::to_string(fmt::join(unused, ", ")))));
     }
     throw UsageError(fmt::format(
-        "{}: no model knows the functions {}{}; call them as one of the models does, such as read "
-        "and write, get and put, add and read, enqueue and dequeue, acquire and release, or txn; "
-        "see: list models",
+        "{}: no model knows the functions {}{}; use the names of a model, such as read and write, "
+        "get and put, add and read, enqueue and dequeue, acquire and release, or txn; see: list "
+        "models",
         file, printable(fmt::format("{}", fmt::join(unknown.empty() ? functions : unknown, ", "))),
         unknown.empty() ? " together" : ""));
   }

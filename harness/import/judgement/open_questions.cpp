@@ -61,11 +61,11 @@ RecordedJudgement judge_with_results(const std::string& file, RecordedHistory& h
   }
   if (judgement.report.verdict == Verdict::invalid && !history.results.are_certain) {
     judgement.doubt_reading(fmt::format(
-        "if the results of changes tell the state, something is wrong: say --returned before{}; "
-        "if they do not, --returned ignored ({})",
+        "if changes return the state, the history has a violation: use --returned before{}; if "
+        "they do not, --returned ignored ({})",
         history.results.meanings.size() > 1 ? " or after" : "", judgement.report.reason));
   } else if (judgement.report.verdict == Verdict::invalid && history.results.meanings.size() > 1) {
-    reading.notes.emplace_back("the results fit neither as the old totals nor as the new ones");
+    reading.notes.emplace_back("the results match neither the old totals nor the new ones");
   }
   history = std::move(reading);
   return std::move(judgement);
@@ -95,7 +95,7 @@ std::string_view meaning_of(Role role, std::string_view model) {
   switch (role) {
     case Role::key: return "names the object";
     case Role::process: return "names the client";
-    case Role::result: return "is what came back";
+    case Role::result: return "is the result";
     case Role::time: return "is the time of an event";
     case Role::value: return model == "counter" ? "is how much was added" : "is the argument";
     default: return "says how an operation ended";
@@ -119,7 +119,7 @@ Question about_fields(const std::vector<std::string>& names, Role role, const Sc
       fmt::format("{} \"{}\" {}", before.if_so.empty() ? "if" : ", and if",
                   printable(fmt::to_string(fmt::join(all, "\" and \""))),
                   all.size() > 1 ? "together name the object" : meaning_of(role, model));
-  question.then = fmt::format("say {} then; if not, {}", typed_options(question.stated),
+  question.then = fmt::format("use {} in that case; if not, {}", typed_options(question.stated),
                               typed_options(ignored));
   return question;
 }
@@ -154,29 +154,30 @@ std::vector<Question> questions_on(const RecordedHistory& history, const HowToJu
       steady.fields.push_back(field);
       ignored.fields.push_back({field.name, Role::ignored});
     }
-    all.push_back({ignored, "by the time of day, which the file has, too",
-                   fmt::format("if clients ran on several machines, say {}; if on one, {}",
+    all.push_back({ignored, "by the time of day, which the file also records",
+                   fmt::format("if clients ran on several machines, use {}; if on one, {}",
                                typed_options(ignored), typed_options(steady))});
   }
   if (is_invalid && !history.unclear_ends.empty()) {
     const auto first = std::ranges::min_element(history.unclear_ends, {},
                                                 [](const auto& entry) { return entry.second[0]; });
-    all.push_back({{.unclear_ends = UnclearEnds::info},
-                   fmt::format("if {} on line {} says that nobody knows how the operation ended",
-                               printable(first->first), first->second[0]),
-                   "say --unclear-ends info then; if it is an answer, --unclear-ends answer"});
+    all.push_back(
+        {{.unclear_ends = UnclearEnds::info},
+         fmt::format("if {} on line {} means that the outcome of the operation is unknown",
+                     printable(first->first), first->second[0]),
+         "use --unclear-ends info in that case; if it is an answer, --unclear-ends answer"});
   }
   if (!is_invalid && history.may_be_jepsens && !is_transaction_model(judgement.model) &&
       (how.level || has_late_nil_read(history))) {
-    all.push_back(
-        {{.nil_reads = NilReads::absent},
-         "if a read of nil found that nothing was there",
-         "say --nil-reads absent; if it says nothing, as in Jepsen, --nil-reads ignored"});
+    all.push_back({{.nil_reads = NilReads::absent},
+                   "if a read of nil means that the key was absent",
+                   "use --nil-reads absent; if it carries no information, as in Jepsen, "
+                   "--nil-reads ignored"});
   }
   if (history.may_return_other_values) {
     all.push_back({{.written_value = WrittenValue::invoked},
-                   "if a write returned something else than it wrote",
-                   "say which it wrote, by --written-value invoked or completed"});
+                   "if a write returned something other than it wrote",
+                   "say which value it wrote, with --written-value invoked or completed"});
   }
   for (const auto& [role, when] : {std::pair(Role::call, "began"), {Role::end, "ended"}}) {
     if (!is_invalid || history.unclear_time.empty()) break;
@@ -184,7 +185,7 @@ std::vector<Question> questions_on(const RecordedHistory& history, const HowToJu
     all.push_back(
         {stated,
          fmt::format("if \"{}\" is when an operation {}", printable(history.unclear_time), when),
-         fmt::format("say {} then", typed_options(stated))});
+         fmt::format("use {} in that case", typed_options(stated))});
   }
   std::vector<std::string> keys;
   for (const PossibleRole& possible : history.possible_roles) {
@@ -206,7 +207,7 @@ void ask_for_answers(const RecordedHistory& history, RecordedJudgement& judgemen
   const auto only = std::ranges::find(history.possible_roles, true, &PossibleRole::is_only_answer);
   if (only == history.possible_roles.end() || history.results.has_answers) return;
   judgement.doubt_reading(fmt::format(
-      "no read has a value; if \"{}\" is what they returned, say {}; if not, {}",
+      "no read has a value; if \"{}\" is what they returned, use {}; if not, {}",
       printable(only->name),
       typed_options(about_fields({only->name}, Role::result, history.schema, "").stated),
       typed_options({.fields = {{only->name, Role::ignored}}})));
@@ -238,12 +239,13 @@ void ask_open_questions(const std::string& file, const RecordedHistory& history,
         std::ranges::count(other->doubts, DoubtKind::limit_reached, &Doubt::kind) > 0;
     const bool is_of_ends = question.stated.unclear_ends && !question.stated.has(Role::key);
     if (is_lost && !is_late && !(is_invalid && is_of_ends)) continue;
-    const char* const all = question.stated.has(Role::key) ? "each is valid" : "all is valid";
+    const char* const all =
+        question.stated.has(Role::key) ? "each is valid" : "the history is valid";
     return judgement.doubt_reading(
         fmt::format("{}, {}: {}{}", question.if_so,
                     is_lost      ? "there is no verdict"
                     : is_invalid ? all
-                                 : "something is wrong",
+                                 : "the history has a violation",
                     question.then, is_invalid ? " (" + judgement.report.reason + ")" : ""));
   }
 }
@@ -263,7 +265,7 @@ void check_notation(const History& history, RecordedJudgement& judgement) {
   if (written.empty() || answers.size() < kSeveral) return;
   judgement.doubt_reading(fmt::format(
       "no read returned anything that was written, such as {}: is a client's file missing, or is "
-      "one thing written in two ways? Record what was put in and what came back alike ({})",
+      "one value recorded in two forms? Record arguments and results in the same form ({})",
       answers.begin()->to_string(), judgement.report.reason));
 }
 
@@ -279,9 +281,10 @@ void check_meaning_of_values(const std::string& file, const RecordedHistory& his
     if (reading->model) how_then.model = reading->model;
     if (verdict_on(file, reading->history, how_then) != another) continue;
     const bool is_excuse = another == Verdict::valid;
-    judgement.doubt_reading(fmt::format(
-        "{}, {}: {}{}", reading->if_so, is_excuse ? "all is valid" : "something is wrong",
-        reading->then, is_excuse ? fmt::format(" ({})", judgement.report.reason) : ""));
+    judgement.doubt_reading(
+        fmt::format("{}, {}: {}{}", reading->if_so,
+                    is_excuse ? "the history is valid" : "the history has a violation",
+                    reading->then, is_excuse ? fmt::format(" ({})", judgement.report.reason) : ""));
     return;
   }
 }
@@ -333,7 +336,7 @@ void check_for_statements(const std::string& file, const RecordedHistory& histor
   if (!again || !are_parts(*again)) return;
   judgement.doubt_reading(fmt::format(
       "operations with the same \"{}\" are parts of a transaction: record it as one operation, a "
-      "txn whose value lists what it read and wrote; if each stands for itself, say --model {}",
+      "txn whose value lists what it read and wrote; if they are independent, use --model {}",
       printable(*name), judgement.model));
 }
 

@@ -69,7 +69,7 @@ std::optional<OtherReading> versions_before_values(const RecordedHistory& histor
   const bool may_be = model == "register" || model == "cas-register";
   if (!may_be || std::ranges::any_of(history.ops, is_other)) return std::nullopt;
   return OtherReading{history, "if its values are [version value]",
-                      "say --model versioned-register", "versioned-register"};
+                      "use --model versioned-register", "versioned-register"};
 }
 
 // Returns whether this is a word that programs return for a missing value, and that nobody would
@@ -101,8 +101,8 @@ std::optional<OtherReading> a_word_for_nothing(const RecordedHistory& history,
   const bool writes_texts = std::ranges::any_of(written, &Value::is_text);
   const bool is_nothing = writes_texts ? is_word_for_nothing(*word) : word->is_text() || is_sign;
   if (!is_nothing) return std::nullopt;
-  OtherReading other{history, fmt::format("if {} says that nothing was there", word->to_string()),
-                     "record null then"};
+  OtherReading other{history, fmt::format("if {} means that the key was absent", word->to_string()),
+                     "record null instead"};
   for (Op& op : other.history.ops) {
     if (!op.is_nemesis() && returns_values(op.f) && op.value == *word) op.value = Value();
   }
@@ -155,7 +155,7 @@ std::optional<OtherReading> queue_of_puts(const RecordedHistory& history, std::s
     most = std::max(most, items.size());
   }
   if (most < (has_key ? kFewOfAKey : kFew)) return std::nullopt;
-  OtherReading other{history, "if it is a queue", "say --function enqueue=put,dequeue=get",
+  OtherReading other{history, "if it is a queue", "use --function enqueue=put,dequeue=get",
                      "fifo-queue"};
   for (Op& op : other.history.ops) {
     if (!op.is_nemesis()) op.f = returns_values(op.f) ? f::kDequeue : f::kEnqueue;
@@ -316,10 +316,10 @@ std::optional<OtherReading> absence_as_failure(const RecordedHistory& history, s
   };
   const auto first = std::ranges::find_if(history.ops, found_nothing);
   if (history.nil_read_unconstrained || first == history.ops.end()) return std::nullopt;
-  OtherReading other{history,
-                     fmt::format("if a read that failed with \"{}\" saw that nothing was there",
-                                 first->error.name()),
-                     "record it as ok, with null"};
+  OtherReading other{
+      history,
+      fmt::format("if a read that failed with \"{}\" found the key absent", first->error.name()),
+      "record it as ok, with null"};
   for (Op& op : other.history.ops) {
     if (!found_nothing(op)) continue;
     op.type = OpType::ok;
@@ -339,8 +339,8 @@ std::optional<OtherReading> locks_taken_again(const RecordedHistory& history,
     is_again[i] = holders[{op.process, op.key}].sees_again(op);
   }
   if (std::ranges::count(is_again, true) == 0) return std::nullopt;
-  OtherReading other{history, "if whoever has the lock to write may take it again",
-                     "if it may not, say --model read-write-lock"};
+  OtherReading other{history, "if the holder of the write lock may acquire it again",
+                     "if it may not, use --model read-write-lock"};
   forget_endings(other.history.ops, [&](std::size_t i) { return is_again[i]; });
   return other;
 }
@@ -373,9 +373,9 @@ std::string note_on_nil_reads(const RecordedHistory& history, bool begins_with_v
   }
   if (count == 0) return {};
   return fmt::format(
-      "reads that returned nil after a write had ended: {}, the first on line {}; as in Jepsen "
-      "they say nothing. If nil means that nothing was there, they missed it, and this {} invalid: "
-      "--nil-reads absent says so",
+      "reads that returned nil after a write had ended: {}, the first on line {}; they are "
+      "ignored, as in Jepsen. If nil means that the key was absent, they missed the write, and "
+      "this {} invalid: use --nil-reads absent",
       count, first, must_be_new ? "is" : "may be");
 }
 

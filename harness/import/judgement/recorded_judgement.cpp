@@ -51,11 +51,11 @@ void require_values(const std::string& file, const RecordedHistory& history) {
   if (found == history.ops.end()) return;
   const std::string others = fmt::to_string(fmt::join(unused, ", "));
   throw UsageError(fmt::format(
-      "{}:{}: this {} has no value, and neither has anything else that was written: are they under "
-      "another name than \"value\"?{}",
+      "{}:{}: this {} has no value, and neither has anything else that was written: does the field "
+      "have a name other than \"value\"?{}",
       file, history.lines[static_cast<std::size_t>(found - history.ops.begin())], found->f.name(),
       has_other_names
-          ? " These were not used: " + printable(others) + "; --field value=NAME names it"
+          ? " These fields were not used: " + printable(others) + "; --field value=NAME names it"
           : ""));
 }
 
@@ -102,9 +102,10 @@ void give_benefit_of_doubt(RecordedHistory recorded, const Model& other, const H
   if (other.by_process) let_clients_own(recorded);
   if (find_misfit(recorded.ops, other)) return;
   if (check(recorded, other, how).verdict != Verdict::valid) return;
-  judgement.doubt_reading(fmt::format(
-      "it is no {0}, but a {1}: say which it should be, by --model {0} or --model {1} ({2})",
-      judgement.model, other.name, judgement.report.reason));
+  judgement.doubt_reading(
+      fmt::format("it is not a valid {0}, but a valid {1}: say which it should be, with --model "
+                  "{0} or --model {1} ({2})",
+                  judgement.model, other.name, judgement.report.reason));
 }
 
 // Makes the verdict unknown if no single object explains the history, but several do: the values
@@ -113,10 +114,10 @@ void doubt_that_it_is_one(const std::string& file, RecordedHistory recorded, con
                           const HowToJudge& how, RecordedJudgement& judgement) {
   if (!lift_keys(file, recorded) || find_misfit(recorded.ops, model)) return;
   if (check(recorded, model, how).verdict != Verdict::valid) return;
-  judgement.doubt_reading(fmt::format(
-      "if its values are [key value], each key is valid: say so by --independent; if it is one "
-      "object that holds lists, say --model {} ({})",
-      judgement.model, judgement.report.reason));
+  judgement.doubt_reading(
+      fmt::format("if its values are [key value], each key is valid: use --independent; if it is "
+                  "one object that holds lists, use --model {} ({})",
+                  judgement.model, judgement.report.reason));
 }
 
 // A read that says nothing of the state is as good as one that did not return.
@@ -228,7 +229,7 @@ RecordedJudgement judge_clients(const std::string& file, RecordedHistory& histor
   }
   if (model.name == "fenced-mutex" && !tells_tokens(history.ops)) {
     history.notes.emplace_back(
-        "no acquire returned a fencing token, so that none was judged: record it as the "
+        "no acquire returned a fencing token, so no tokens were checked: record it as the "
         "\"result\"");
   }
   for (const Model* other : others) {

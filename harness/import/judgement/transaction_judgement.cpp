@@ -34,10 +34,9 @@ void doubt_torn_line(const RecordedHistory& history, Report& report) {
   const bool is_unwritten =
       !report.findings.empty() && report.findings.front().kind == kinds::kUnwrittenValue;
   if (!history.is_torn || !is_unwritten || report.verdict != Verdict::invalid) return;
-  cast_doubt(
-      {DoubtKind::incomplete,
-       fmt::format("what the last line did is not known, for it was torn ({})", report.reason)},
-      report);
+  cast_doubt({DoubtKind::incomplete,
+              fmt::format("the last line is torn, so its effect is unknown ({})", report.reason)},
+             report);
 }
 
 // Returns the question that the file leaves open about the order which the level needs, and the
@@ -73,18 +72,18 @@ void doubt_order(const RecordedHistory& recorded, const Transactions& history,
   if (!open || level.extent <= open->second) return;
   const transactions::Level& weaker = transactions::with_extent(level, open->second);
   if (transactions::judge(history, weaker, how.limits).verdict == Verdict::invalid) return;
-  cast_doubt({DoubtKind::ambiguous_input,
-              fmt::format("{}, so the order of the lines may mean nothing; record them, or say "
-                          "--consistency {} ({})",
-                          open->first, weaker.name, report.reason)},
-             report);
+  cast_doubt(
+      {DoubtKind::ambiguous_input, fmt::format("{}, so the order of the lines may mean nothing; "
+                                               "record them, or use --consistency {} ({})",
+                                               open->first, weaker.name, report.reason)},
+      report);
 }
 
 // Names --initial if the first read of the verdict found a value that nobody wrote.
 void note_initial_value(const Report& report, RecordedHistory& history) {
   if (report.findings.empty() || report.findings.front().kind != kinds::kUnwrittenValue) return;
   const Value& read = report.evidence->parts.front().anomaly->steps.front().earlier;
-  history.notes.push_back(fmt::format("if every key began with {}, say --initial {}",
+  history.notes.push_back(fmt::format("if every key began with {}, use --initial {}",
                                       read.to_string(), shell_word(read.to_string())));
 }
 
@@ -124,28 +123,30 @@ bool judges_transactions(const std::string& file, const RecordedHistory& history
   const bool are = history.transactions || transactions::are_transactions(history.ops);
   if (!are && (is_asked || !how.isolation.empty())) {
     throw UsageError(fmt::format(
-        "{}: {} is for transactions, whose values are such as [[append x 1] [r x [1 2]]] or "
-        "[[w x 1] [r y 2]]; this history has none",
+        "{}: {} is for transactions, whose values look like [[append x 1] [r x [1 2]]] or [[w x 1] "
+        "[r y 2]]; this history has none",
         file, is_asked ? "--model " + *how.model : fmt::format("--consistency {}", how.isolation)));
   }
   const bool is_isolation = is_asked || !how.isolation.empty();
   if (are && has_groups(history.ops)) {
     if (!is_isolation) return false;
     throw UsageError(file +
-                     ": each transaction has the key of a group of registers, which the "
-                     "levels do not tell apart; --model multi-register judges each group");
+                     ": each transaction has the key of a group of registers, which isolation "
+                     "levels do not distinguish; --model multi-register judges each group");
   }
   // A state such as x=0,y=0 alone asks for the model multi-register.
   const bool is_state = how.initial && find_model("multi-register")->parse_initial(*how.initial);
   if (!are || ((how.model || is_state) && !is_isolation)) return false;
   if (how.level) {
     throw UsageError(fmt::format(
-        "{}: --consistency {} is for registers; transactions are held to a level such as "
+        "{}: --consistency {} is for registers; transactions need an isolation level such as "
         "serializable, snapshot-isolation or read-committed; see: list consistency",
         file, how.level->name));
   }
   if (how.given.nil_reads == NilReads::ignored) {
-    throw UsageError(file + ": --nil-reads ignored: in a transaction, a read of nil found nothing");
+    throw UsageError(
+        file +
+        ": --nil-reads ignored: in a transaction, a read of nil means that the key was absent");
   }
   return true;
 }

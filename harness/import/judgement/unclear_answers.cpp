@@ -136,8 +136,8 @@ std::optional<OtherReading> told_errors(const RecordedHistory& history, std::str
   OtherReading other{history,
                      fmt::format("if {} says how a read ended, and not what it returned",
                                  history.ops[ends.front()].value.to_string()),
-                     "record it as the \"type\" or \"error\" then; if it is a value in another "
-                     "form, record what was put in and what came back alike"};
+                     "record it as the \"type\" or \"error\" instead; if it is a value in another "
+                     "form, record arguments and results in the same form"};
   forget_endings(other.history.ops,
                  [&](std::size_t i) { return std::ranges::binary_search(ends, i); });
   return other;
@@ -146,8 +146,9 @@ std::optional<OtherReading> told_errors(const RecordedHistory& history, std::str
 std::optional<OtherReading> refused_writes(const RecordedHistory& history, std::string_view) {
   const auto is_false = [](const Op& op) { return op.error == kReturnedFalse; };
   if (std::ranges::none_of(history.ops, is_false) || is_shown(history)) return std::nullopt;
-  OtherReading other{history, "if a write that returned false was refused",
-                     "give it the type \"info\" then, and \"ok\" if false is only what it returns"};
+  OtherReading other{
+      history, "if a write that returned false was refused",
+      "give it the type \"info\" in that case, or \"ok\" if false is only what it returns"};
   forget_endings(other.history.ops, [&](std::size_t i) { return returned_false(history, i); });
   return other;
 }

@@ -168,10 +168,10 @@ Report check_by_workload(const RecordedHistory& history, const WorkloadChecker& 
   report = check_flagged(ops, labels, workload);
   if (report.verdict != Verdict::invalid) return report;
   cast_doubt({DoubtKind::ambiguous_input,
-              fmt::format("nothing shows that the replicas had had the time to agree: say by "
-                          "--settle SECONDS how long they may take after the last write and the "
-                          "last op of the nemesis ({})",
-                          report.reason)},
+              fmt::format(
+                  "nothing shows that the replicas had time to converge: say with --settle SECONDS "
+                  "how long they may take after the last write and the last op of the nemesis ({})",
+                  report.reason)},
              report);
   return report;
 }

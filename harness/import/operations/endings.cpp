@@ -227,7 +227,7 @@ bool Endings::take_result(const Parts& parts, unsigned traits, Operation operati
     if (schema_.returned && schema_.returned != Returned::ignored) return true;
     if (parts[Role::type] == nullptr) later_.see_ignored(operation, result);
     if (!note_on_ignored_.empty()) return true;
-    note_on_ignored_ = fmt::format("what came back from {} is not judged, such as {}",
+    note_on_ignored_ = fmt::format("the results of {} are not judged, such as {}",
                                    excerpt(completed.f.name()), result.to_string());
   } else if (result == Value("false") && !form.is_map() && (traits & kMayRefuse) == 0) {
     if (parts[Role::type] != nullptr) return true;

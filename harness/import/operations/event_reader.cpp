@@ -211,7 +211,7 @@ class EventReader {
     if (parts.names(Role::index)) {
       const Edn* const index = parts[Role::index];
       const std::optional<std::int64_t> number = index == nullptr ? 0 : index->integer();
-      if (!number) return fail(*index, "expected a :index, an integer" + found(index));
+      if (!number) return fail(*index, "expected an :index, an integer" + found(index));
       indices_.push_back(*number);
     }
     op.key = finder_.key_of(parts, map);

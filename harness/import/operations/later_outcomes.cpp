@@ -103,10 +103,10 @@ void LaterOutcomes::fail_reads(History& ops, RecordedHistory& history) {
     ops[error.operation.completion].error = Symbol::of(error.said);
     history.words_for_errors.insert(error.said);
   }
-  history.notes.push_back(fmt::format(
-      "what was read is an error, and no value, such as \"{}\" on line {}: {}; if it is a value, "
-      "give the operation the \"type\" \"ok\"",
-      excerpt(errors_.front().said), errors_.front().operation.line, errors_.size()));
+  history.notes.push_back(
+      fmt::format("reads returned an error instead of a value, such as \"{}\" on line {}: {}; if "
+                  "it is a value, give the operation the \"type\" \"ok\"",
+                  excerpt(errors_.front().said), errors_.front().operation.line, errors_.size()));
 }
 
 void LaterOutcomes::see_answer(Operation operation, const Value& answer) {
@@ -132,7 +132,7 @@ std::optional<LaterOutcomes::Fault> LaterOutcomes::decide(bool has_http_codes, c
                                                           History& ops, RecordedHistory& history) {
   if (!false_.empty()) {
     history.notes.push_back(fmt::format(
-        "a result that is false was taken for what a write returns, and not for a refusal: {}, the "
+        "a result that is false was read as the return value of a write, not as a refusal: {}, the "
         "first is line {}; one that was refused needs the \"type\" \"fail\" or \"info\"",
         false_.size(), false_.front()));
   }
@@ -167,7 +167,7 @@ std::optional<LaterOutcomes::Fault> LaterOutcomes::take_refusals(History& ops,
       doubt(operation, fmt::format("a result that is {}", answer), OpType::fail);
     }
     history.notes.push_back(fmt::format(
-        "a result that is {}, beside others, was taken for a refusal: {}, the first is line {}",
+        "a result that is {}, among other results, was read as a refusal: {}, the first is line {}",
         answer, operations.size(), operations.front().line));
   };
   const bool has_success = has_one_ || has_number_ || has_done_;

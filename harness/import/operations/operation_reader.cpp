@@ -116,17 +116,16 @@ class OperationReader {
     if (!history_.clients_are_told) return {};
     const std::vector<std::uint32_t> repeated = intervals_.drop_repeated(records_.source().text());
     if (!repeated.empty()) {
-      history_.notes.push_back(fmt::format(
-          "lines that stand there twice, though their client did one thing at a time, count once: "
-          "{}, the first is line {}",
-          repeated.size(), repeated.front()));
+      history_.notes.push_back(
+          fmt::format("duplicate lines of a sequential client count once: {}, the first is line {}",
+                      repeated.size(), repeated.front()));
     }
     const auto second = intervals_.second_recording();
     if (!second) return {};
-    return Error{fmt::format(
-        "{}:{}: here the times of all go back, and clients would do two things at a time: is it "
-        "a second history? Put each into a file of its own",
-        records_.source().name(), *second)};
+    return Error{
+        fmt::format("{}:{}: all times go back here, so the operations of a client would overlap: "
+                    "is it a second history? Put each into a file of its own",
+                    records_.source().name(), *second)};
   }
 
   // Returns whether the record is a mark of the test, such as {"phase":"warm-up"}: it has no part

@@ -16,7 +16,7 @@ Result<void> put_in_order(const Source& source, const std::vector<std::int64_t>&
   }
   if (indices.size() < history.ops.size()) {
     history.notes.push_back(
-        fmt::format("{} of {} ops have an :index, so the order of the file was taken",
+        fmt::format("{} of {} ops have an :index, so the order of the file was used",
                     indices.size(), history.ops.size()));
     return order.settle(source, history);
   }

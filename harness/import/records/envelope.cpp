@@ -131,7 +131,7 @@ Error ambiguous(const Source& source, std::string_view text, const std::vector<L
                             advice);
   }
   return source.error(behind,
-                      "expected nothing behind the object with the list of ops; if more ops of the "
+                      "expected nothing after the object with the list of ops; if more ops of the "
                       "same history follow, put all into one list" +
                           advice);
 }

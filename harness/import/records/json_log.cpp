@@ -112,7 +112,7 @@ class JsonLog {
       if (parsed && !add(object, line)) {
         return Result<LogPayload>(source_.error(
             line.offset,
-            fmt::format("expected a text as {}; journalctl leaves out long ones without --all",
+            fmt::format("expected a string as {}; journalctl leaves out long ones without --all",
                         name_)));
       }
       if (!parsed) payload_.times.push_back(0);
@@ -232,9 +232,10 @@ std::optional<Result<LogPayload>> payload_of_json_log(const Source& log) {
   const std::size_t first = text.find_first_not_of(" \t\r\n");
   if (const auto name = list_of_entries(text.substr(std::min(first, text.size())))) {
     return Result<LogPayload>(log.error(
-        first, fmt::format("it is a list of the entries of a log; make a line of each: jq -c "
-                           "'.{}[]' FILE",
-                           *name)));
+        first,
+        fmt::format(
+            "it is a list of the entries of a log; put each on its own line: jq -c '.{}[]' FILE",
+            *name)));
   }
   if (first == std::string_view::npos || !text.substr(first).starts_with("{\"") ||
       std::min(text.find('\n', first), text.size()) - first > kLongestLine) {

@@ -45,7 +45,7 @@ class JsonRecordReader : public RecordReader {
 
   Result<void> finish(RecordedHistory& history) const override {
     if (!is_python_) return {};
-    history.notes.emplace_back("it was read as what Python prints of dictionaries");
+    history.notes.emplace_back("it was read as printed Python dictionaries");
     history.nil_read_unconstrained = false;
     return {};
   }
@@ -93,12 +93,12 @@ class JsonRecordReader : public RecordReader {
       return {record.offset,
               fmt::format("{}{}", kExpected,
                           is_cut(record.offset) ? " (the last line, which is cut off)"
-                                                : ", but this one lacks its end")};
+                                                : ", but this one is incomplete")};
     }
     if (text_[at_] == '[' || text_[at_] == '{') {
       const std::string_view before = text_.substr(record.offset, at_ - record.offset);
       if (std::ranges::count(before, text_[at_]) + 1 >= EdnReader::kMaxDepth) {
-        return {at_, fmt::format("{}, found too many lists in each other", kExpected)};
+        return {at_, fmt::format("{}, found too many nested lists", kExpected)};
       }
     }
     const std::size_t end = text_.find_first_of(" \t\r\n:,[]{}", at_);

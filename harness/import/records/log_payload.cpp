@@ -282,8 +282,8 @@ LogPayload payload_of_log(std::string_view log) {
       if (!payload.fault && holds_glued_words(text)) {
         payload.fault =
             Fault{line.offset,
-                  "expected an op at the beginning of a line or behind a blank, found one behind "
-                  "the text of another program; put a line break between them"};
+                  "expected an op at the beginning of a line or after a space, found one after the "
+                  "text of another program; put a line break between them"};
       }
     }
     payload.times.push_back(time);

@@ -112,7 +112,7 @@ std::string_view unclear_in(const std::vector<Pair>& pairs, const Schema& given)
     return pair.may_go_on && std::ranges::any_of(other_names(), is_judged);
   };
   return std::ranges::any_of(pairs, is_unclear)
-             ? "a value on this line may go on behind a blank; put it in quotes"
+             ? "a value on this line may continue after a space; put it in quotes"
              : "";
 }
 

@@ -178,10 +178,10 @@ class PrintedObject {
                         word.find_first_not_of("-0123456789") == word.size() - 1;
     if (is_big) word.remove_suffix(1);
     if (word.find(' ') != kNoSuchPlace && !time_of_text(word)) {
-      unclear_ = "a value in this object may go on behind a blank; write it as JSON";
+      unclear_ = "a value in this object may continue after a space; write it as JSON";
     }
     if (word.starts_with("0xc0")) {
-      unclear_ = "this object has the address of a value, and not the value; write it as JSON";
+      unclear_ = "this object has a pointer instead of a value; write it as JSON";
     }
     out = bare_value(word, record_);
     return true;

@@ -9,8 +9,7 @@
 namespace faultline {
 
 struct SkippedLines {
-  static constexpr const char* kMarks =
-      "lines without a process and a function are marks, and no ops";
+  static constexpr const char* kMarks = "lines without a process and a function are marks, not ops";
 
   std::size_t count = 0;
   std::uint32_t first = 0;
@@ -19,7 +18,7 @@ struct SkippedLines {
     if (count++ == 0) first = line;
   }
   void note_in(RecordedHistory& history,
-               const std::string& what = "lines that are no ops, skipped") const {
+               const std::string& what = "lines that are not ops, skipped") const {
     if (count == 0) return;
     history.notes.push_back(what + ": " + std::to_string(count) + ", the first is line " +
                             std::to_string(first));

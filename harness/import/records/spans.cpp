@@ -93,7 +93,7 @@ class SpanReader : public RecordReader {
   }
 
   Result<void> finish(RecordedHistory& history) const override {
-    history.notes.emplace_back("its spans were taken for operations");
+    history.notes.emplace_back("its spans were read as operations");
     return {};
   }
 

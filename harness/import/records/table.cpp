@@ -98,9 +98,9 @@ class TableReader : public RecordReader {
     for (const std::uint32_t line : headers_) {
       if (!begins_run(line, history)) continue;
       return Error{
-          fmt::format("{}:{}: here the header stands again, and all that is behind it was "
-                      "later: is it a second history? Put each into a file of its own, or "
-                      "take this line out if it is one",
+          fmt::format("{}:{}: the header is repeated here, and everything after it has later "
+                      "times: is it a second history? Put each into a file of its own, or remove "
+                      "this line if it is one history",
                       table_->source->name(), line)};
     }
     history.format = "csv";
@@ -143,9 +143,10 @@ class TableReader : public RecordReader {
       }
       std::optional<Edn> value = table_->cells.value(i, cells_[i], record);
       if (!value) {
-        return fail_in_row(fmt::format(
-            "{} was rounded, as spreadsheets do with long numbers; save the table as it was before",
-            excerpt(cells_[i])));
+        return fail_in_row(
+            fmt::format("{} was rounded, as spreadsheets do with long numbers; save the table with "
+                        "its original values",
+                        excerpt(cells_[i])));
       }
       record.add(names[i], std::move(*value));
     }

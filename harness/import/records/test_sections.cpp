@@ -216,7 +216,7 @@ void TestSections::claim(std::size_t test, const Line& op) {
   if (owner_ == kNone || holds(owner_, test)) owner_ = test;
   if (second_ || owner_ == test || holds(test, owner_)) return;
   second_ =
-      Fault{op.offset, fmt::format("expected the ops of one test, found one of {} (line {}) behind "
+      Fault{op.offset, fmt::format("expected the ops of one test, found one of {} (line {}) after "
                                    "those of {} (line {}): two tests are two histories; run one of "
                                    "them alone, or put the output of each into a file of its own",
                                    tests_[test].name, tests_[test].line, tests_[owner_].name,

@@ -13,7 +13,7 @@ namespace faultline::formats {
 namespace {
 
 constexpr std::string_view kBeyond =
-    "this YAML is more than a list of ops with plain values; make JSON of it first: python3 -c "
+    "this YAML is more than a list of ops with plain values; convert it to JSON first: python3 -c "
     "'import json, sys, yaml; print(json.dumps(yaml.safe_load(sys.stdin)))' < FILE";
 
 // What is behind a '#' that follows a blank, outside of quotes, is a comment.

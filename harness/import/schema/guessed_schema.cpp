@@ -382,11 +382,11 @@ std::string missing_members(const std::vector<Member>& members, const Schema& gi
   const Schema schema = guessed_schema(members, given);
   const bool lacks_f = std::ranges::count(members, schema.first(Role::f), &Member::name) == 0;
   if (lacks_f && std::ranges::count(members, "[{", &Member::value) > 0) {
-    return "found lists of objects; make a line of each operation: jq -c '.[][]' FILE";
+    return "found lists of objects; put each operation on its own line: jq -c '.[][]' FILE";
   }
   return fmt::format("it lacks {}, and has{}; --field {}",
-                     lacks_f ? "an \"f\", what was done"
-                             : "\"call\" and \"return\", when, or as in Jepsen a \"type\"",
+                     lacks_f ? "an \"f\" (the function)"
+                             : "\"call\" and \"return\" (the times), or a \"type\" as in Jepsen",
                      names.empty() ? " no names" : names,
                      lacks_f ? "f=NAME names it" : "call=NAME,return=NAME names them");
 }

@@ -146,7 +146,7 @@ std::optional<OneClock> with_one_clock(const std::vector<Member>& members, const
     one.schema.fields.push_back({member.name, Role::ignored});
     left_out += ' ' + excerpt(member.name);
   }
-  one.note = fmt::format("there are times by two clocks; those of the {} were left out:{}",
+  one.note = fmt::format("there are times from two clocks; those of the {} were left out:{}",
                          wanted == ClockWanted::steady ? "time of day" : "steady one", left_out);
   return one;
 }

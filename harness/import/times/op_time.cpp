@@ -20,16 +20,15 @@ constexpr unsigned kUnits = 4;
 constexpr unsigned kNanoseconds = 1U << 3U;
 
 constexpr const char* kUnclearTimes =
-    "some times are integers, nanoseconds, and some fractions, seconds, or texts, so their order "
-    "is "
-    "not known; write all in one way";
+    "some times are integers (nanoseconds) and some are fractions (seconds) or strings, so their "
+    "order is not known; write all in one format";
 constexpr const char* kUnitsDiffer =
-    "some times count other units since 1970 than the rest, such as milliseconds beside "
-    "nanoseconds, so their order is not known; write all in one way";
+    "the times since 1970 have different units, such as milliseconds and nanoseconds, so their "
+    "order is not known; write all in one unit";
 
 constexpr const char* kUnclearCommas =
-    "all times have a comma before three digits, which may be a decimal one or that of thousands; "
-    "write 12.250 for a fraction, and 12250 for a whole number";
+    "all times have a comma before three digits, which may be a decimal comma or a thousands "
+    "separator; write 12.250 for a fraction, and 12250 for a whole number";
 
 // What people count from 1970 on, besides nanoseconds. Milliseconds have the size of a clock of
 // nanoseconds that began with its machine, 23 to 41 minutes ago.
@@ -176,7 +175,7 @@ Result<TimeUnits> OpTimes::fitting_units() const {
   const double greatest = std::max(greatest_whole_, greatest_fraction_);
   if (units_.stated != TimeUnits::Stated::no) {
     if (greatest * static_cast<double>(units_.of_fractions) > kMostTime) {
-      if (is_users) return Error{"--time-unit: its times are too large to count this unit"};
+      if (is_users) return Error{"--time-unit: its times are too large for this unit"};
       return TimeUnits{};  // the names are wrong
     }
     if (are_commas_unclear()) return Error{kUnclearCommas};

@@ -91,8 +91,8 @@ Result<bool> OperationTimes::settle_units(bool has_read_all) {
 std::string OperationTimes::what_is_missing(const SeenFields& fields, bool has_ends) const {
   if (may_be_parts_ == true && whole_units_.empty()) {
     return fmt::format(
-        "the time of a call seems to be in two members, of which \"{}\" is one; write it as one "
-        "number",
+        "the time of a call seems to be split into two fields, of which \"{}\" is one; write it as "
+        "one number",
         excerpt(other_part_));
   }
   constexpr std::string_view kWords[] = {"time", "duration", "latency", "elapsed", "took", "ms"};
@@ -108,8 +108,8 @@ std::string OperationTimes::what_is_missing(const SeenFields& fields, bool has_e
     names += ' ' + excerpt(name);
   }
   if (has_ends || !may_tell) return {};
-  return "no operation has the time of its \"return\", by the same clock as that of its call; what "
-         "else they have is" +
+  return "no operation has the time of its \"return\", by the same clock as that of its call; "
+         "their other fields are" +
          names + "; --field return=NAME or duration=NAME names it";
 }
 

@@ -142,7 +142,7 @@ Result<Units> units_with_duration(const Sample& sample) {
                                 !layout_of(sample, *of_call, 1000 * *of_call).is_absurd(count);
     if (alike.is_absurd(count) || may_be_coarser) return unclear(sample.names);
     return Units{*of_call, *of_call,
-                 "durations were taken to count what the calls count; if they do not, give both "
+                 "durations were assumed to have the same unit as the calls; otherwise give both "
                  "units, as in --time-unit ns,ms"};
   }
   if (!of_call) of_call = unit_of_call(sample, call, *of_end);
@@ -153,8 +153,8 @@ Result<Units> units_with_duration(const Sample& sample) {
   return Units{*of_call, *of_end,
                fmt::format("{}{}",
                            sample.names.is_from_end
-                               ? "the time of a call is that of its end without the duration"
-                               : "the time of a return is that of its call and the duration",
+                               ? "the time of a call is its end time minus its duration"
+                               : "the time of a return is its call time plus its duration",
                            call.is_told ? "" : ", and calls count " + name_of_unit(*of_call))};
 }
 
@@ -180,8 +180,8 @@ std::optional<Units> units_by_layout(const Sample& sample) {
       const std::string_view finer = is_call ? sample.names.call : sample.names.end;
       const std::string_view coarser = is_call ? sample.names.end : sample.names.call;
       return Units{call, end,
-                   fmt::format("one in \"{}\" is {} in \"{}\", such as seconds and {}: only so do "
-                               "operations not overlap all",
+                   fmt::format("one in \"{}\" is {} in \"{}\", such as seconds and {}: otherwise "
+                               "all operations would overlap",
                                coarser, kSecond / other, finer, name_of_unit(other))};
     }
   }
@@ -202,7 +202,7 @@ std::optional<Result<Units>> units_of_both(const Sample& sample) {
                     "write it in both",
                     names.call, names.end)};
   }
-  if (are_told) return Units{1, 1, "times name what they count"};
+  if (are_told) return Units{1, 1, "the times name their units"};
   // A date can be compared with a number only if it has a zone, and the number counts from 1970.
   const bool has_date = call.is_dated || end.is_dated;
   if (names.unit_of_call && names.unit_of_end && !has_date) {
@@ -214,10 +214,10 @@ std::optional<Result<Units>> units_of_both(const Sample& sample) {
   if (call.unit && end.unit && call.unit != end.unit) {
     const bool is_coarse = call.unit == kSecond && !call.has_fraction;
     if (is_coarse && layout_of(sample, kSecond, *end.unit).unclear > 0) {
-      return Error{fmt::format(
-          "\"{}\" counts seconds, and \"{}\" {} since 1970: clients began several things in a "
-          "second, and nothing tells when; write both as exactly as the finer one",
-          names.call, names.end, name_of_unit(*end.unit))};
+      return Error{
+          fmt::format("\"{}\" counts seconds, and \"{}\" {} since 1970: clients began several "
+                      "operations within a second, at unknown times; record both in the finer unit",
+                      names.call, names.end, name_of_unit(*end.unit))};
     }
     return Units{*call.unit, *end.unit, note_on(names, *call.unit, *end.unit) + " since 1970"};
   }

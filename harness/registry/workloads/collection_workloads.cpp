@@ -20,10 +20,10 @@ namespace {
 Result<std::unique_ptr<Workload>> if_nodes_can_agree(const TestPlan& plan,
                                                      std::unique_ptr<Workload> workload) {
   if (plan.recovery_bound >= kReplicasAgree) return workload;
-  return Error{fmt::format(
-      "--workload {} reads every node {} s after the last heal: it needs a --recovery-bound of "
-      "that or more, not {}",
-      plan.workload, seconds_text(kReplicasAgree), seconds_text(plan.recovery_bound))};
+  return Error{
+      fmt::format("--workload {} reads every node {} s after the last heal: it needs a "
+                  "--recovery-bound at least that long, not {}",
+                  plan.workload, seconds_text(kReplicasAgree), seconds_text(plan.recovery_bound))};
 }
 
 }  // namespace
@@ -33,10 +33,10 @@ Result<std::unique_ptr<Workload>> make_set(const TestPlan& plan) {
   if (!keys) return keys.error();
   const SetPromise promise{.linearizable = false};
   if (plan.recovery_bound < promise.settle) {
-    return Error{fmt::format(
-        "--workload set reads every set {} s after the last heal: it needs a --recovery-bound of "
-        "that or more, not {}",
-        seconds_text(promise.settle), seconds_text(plan.recovery_bound))};
+    return Error{
+        fmt::format("--workload set reads every set {} s after the last heal: it needs a "
+                    "--recovery-bound at least that long, not {}",
+                    seconds_text(promise.settle), seconds_text(plan.recovery_bound))};
   }
   return make_set_workload(*keys, promise);
 }

@@ -22,8 +22,8 @@ Result<std::unique_ptr<Workload>> make_settled(const TestPlan& plan,
   if (!options) return options.error();
   if (plan.recovery_bound < promise.settle) {
     return Error{fmt::format(
-        "--workload {} reads every key {} s after the last heal: it needs a "
-        "--recovery-bound of that or more, not {}",
+        "--workload {} reads every key {} s after the last heal: it needs a --recovery-bound at "
+        "least that long, not {}",
         plan.workload, seconds_text(promise.settle), seconds_text(plan.recovery_bound))};
   }
   return make_eventual_workload(*options, promise);
@@ -91,10 +91,10 @@ Result<void> check_consistency(const TestPlan& plan) {
   if (is_of_transactions(plan.workload)) return check_isolation(plan.consistency);
   if (plan.consistency == TestPlan().consistency) return {};
   if (plan.workload != "rw-register") {
-    return Error{fmt::format(
-        "--consistency {}: only the workloads rw-register, append and wr can be held to several "
-        "levels, not {}",
-        plan.consistency, plan.workload)};
+    return Error{
+        fmt::format("--consistency {}: only the workloads rw-register, append and wr can be "
+                    "checked against several levels, not {}",
+                    plan.consistency, plan.workload)};
   }
   std::vector<std::string_view> names;
   for (const ConsistencyLevel& level : consistency_levels()) names.push_back(level.name);
@@ -102,7 +102,7 @@ Result<void> check_consistency(const TestPlan& plan) {
   return Error{
       fmt::format("--consistency {}: {}; there are: {}", plan.consistency,
                   check_isolation(plan.consistency)
-                      ? "only the workloads append and wr, of transactions, are held to that"
+                      ? "only the transaction workloads append and wr can be checked against it"
                       : "there is none of that name",
                   fmt::join(names, ", "))};
 }

@@ -27,7 +27,7 @@ Result<void> check_isolation(std::string_view level) {
   for (const transactions::Level& known : transactions::levels()) {
     names += fmt::format("{}{}", names.empty() ? "" : ", ", known.name);
   }
-  return Error{fmt::format("--consistency {}: no transactions are held to that; there are: {}",
+  return Error{fmt::format("--consistency {}: it does not apply to transactions; there are: {}",
                            level, names)};
 }
 

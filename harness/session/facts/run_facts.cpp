@@ -62,7 +62,7 @@ void add_facts(const JudgedRun& judged, RunPage& page) {
   if (options.empty()) options = "defaults";
   if (page.verdict == Verdict::invalid && page.caution.empty() && !changes_promise(plan, options)) {
     // The user's own client may be wrong, too.
-    options += fmt::format(" (not to blame: the system{} is)",
+    options += fmt::format(" (not the cause: the system{} is at fault)",
                            is_built_in(plan.target) ? "" : " or its client");
   }
   page.facts = {{"target", version.empty() ? plan.target : plan.target + " " + version},
@@ -107,7 +107,7 @@ void add_facts(const JudgedFile& judged, RunPage& page) {
   if (page.verdict == Verdict::invalid) {
     page.caution =
         "Either the system answered wrongly, or the recording is wrong: if a write that timed out "
-        "is called fail, if clients are missing, or if their clocks differ.";
+        "is recorded as fail, if clients are missing, or if their clocks differ.";
   }
   page.commands = {{"repeat", judged.repeat}};
 }
@@ -126,7 +126,7 @@ void add_last_fault(RunPage& page) {
   }
   std::string until;  // of one that lasted
   if (last->to >= page.failure->at) {
-    until = ", still on";
+    until = ", still active";
   } else if (last->to - last->from > kMillisecond) {
     until = fmt::format(", until {:.3f} s", to_seconds(last->to));
   }
@@ -145,7 +145,7 @@ std::string caution(const TestPlan& plan) {
   if (plan.serializable) {
     return fmt::format(
         "Reads were --serializable: any node may answer them from what it knows. Stale reads are "
-        "then allowed, and no bug of {}.",
+        "then allowed, and are not a bug of {}.",
         plan.target);
   }
   return "";

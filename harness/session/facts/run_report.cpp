@@ -98,8 +98,8 @@ void require_results(const Json& results, const std::string& file) {
   };
   if (!results.is_object() || !std::ranges::all_of(kTexts, is_text) || !has_checks()) {
     throw UsageError(
-        fmt::format("{}: expected an object in which {} are texts and \"checks\" is a list of "
-                    "objects; {} writes it anew",
+        fmt::format("{}: expected an object in which {} are strings and \"checks\" is a list of "
+                    "objects; {} rewrites it",
                     file, fmt::join(kTexts, ", "), own_command("analyze")));
   }
 }
@@ -248,7 +248,7 @@ std::string report_of(const JudgedFile& judged) {
   page.headline = verdict_line(page.verdict, judged.report.reason);
   add_facts(judged, page);
   if (history.has_far_times()) {
-    page.facts.emplace_back("note", "times of more than 73 years are drawn as if they were those");
+    page.facts.emplace_back("note", "times of more than 73 years are drawn as 73 years");
   }
   add_events(history.ops(), page);
   const Json results{{"reason", judged.report.reason},
@@ -275,7 +275,7 @@ void require_place_of_report(const std::string& out) {
   if (out.empty()) throw UsageError("--html '': expected a file to write");
   if (fs::exists(out, ignored) && !is_report(out)) {
     throw UsageError(
-        fmt::format("--html {}: it exists and is no report; name another file", printable(out)));
+        fmt::format("--html {}: it exists and is not a report; name another file", printable(out)));
   }
   const auto file = AtomicFile::create(out, AtomicFile::Existing::replace);
   if (!file) throw UsageError(fmt::format("--html {}", file.error().message));

@@ -136,7 +136,7 @@ bool JsonLine::word(std::string_view word, const char* expected) {
 }
 
 bool JsonLine::array(Value& value, int depth) {
-  if (depth >= kMaxDepth) return fail("no more than 256 arrays inside each other");
+  if (depth >= kMaxDepth) return fail("no more than 256 nested arrays");
   ++at_;  // the opening bracket
   Value::List items;
   if (at(']')) {

@@ -328,8 +328,8 @@ Result<void> EventOrder::settle(const Source& source, RecordedHistory& history,
   if (const auto order = order_instead(ops)) {
     reorder(history, *order);
     history.notes.emplace_back(
-        "in the order of the lines some ops would end before they begin, as where the newest come "
-        "first; they were put into the order of time");
+        "in the order of the lines some ops would end before they begin, as when the newest come "
+        "first; they were sorted by time");
     return {};
   }
   const Recorders recorders = recorders_of(ops);
@@ -338,7 +338,7 @@ Result<void> EventOrder::settle(const Source& source, RecordedHistory& history,
   if (known ? recorders.is_one && recorders.has_no_ends : recorders.is_under_way) {
     history.notes.emplace_back(
         "times go back while operations are under way, as if the clock had been set back; the "
-        "order of the lines was taken");
+        "order of the lines was used");
     return {};
   }
   if (!known) return known;
@@ -346,7 +346,7 @@ Result<void> EventOrder::settle(const Source& source, RecordedHistory& history,
   auto told = arrange_ties(source, history, order);
   if (!told && !take_for_intervals(history)) return told;
   if (told) reorder(history, order);
-  history.notes.emplace_back("the lines are not in the order of time; the ops were put into it");
+  history.notes.emplace_back("the lines are not in the order of time; the ops were sorted by time");
   return {};
 }
 
@@ -358,10 +358,10 @@ Result<void> require_known_order(const Source& source, const RecordedHistory& hi
   if (history.order_is_told || is_one_block(history.ops) || has_times(history.ops)) return {};
   const std::vector<Block> blocks = blocks_of(history.ops);
   if (blocks.size() < 2 || !are_clients_apart(blocks) || !share_an_object(history.ops)) return {};
-  return error_at(source, history, blocks[1].begin,
-                  "here the operations of other clients begin, as if their files had been put "
-                  "together, and nothing tells which were first; give every op its time, "
-                  "or its :index if this is their order");
+  return error_at(
+      source, history, blocks[1].begin,
+      "here the operations of other clients begin, as if their files had been concatenated, and "
+      "their order is unknown; give every op its time, or its :index if this is their order");
 }
 
 }  // namespace faultline

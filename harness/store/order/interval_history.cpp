@@ -277,7 +277,7 @@ void IntervalHistory::finish(RecordedHistory& history) && {
             [](const Event& a, const Event& b) { return a.key() < b.key(); });
   if (history.clients_are_told && let_clients_go_on(events)) {
     history.notes.emplace_back(
-        "what a client did at one moment, by its clock, was taken in the order of the lines");
+        "operations of a client that have the same time were kept in the order of the lines");
   }
   assert(history.ops.empty());
   history.lines.reserve(events.size());
@@ -303,10 +303,10 @@ void IntervalHistory::finish(RecordedHistory& history) && {
   history.ops = std::move(ops_);
   history.clients.merge(further_);
   if (!history.clients.empty() && fits) {
-    history.notes.push_back(fmt::format(
-        "processes from {0} on are further ones of the clients, which have one operation open at a "
-        "time: process {1} is one of client {2}, and so on",
-        clients_end_, 2 * clients_end_ - 1, clients_end_ - 1));
+    history.notes.push_back(
+        fmt::format("processes from {0} on were added because a process has only one operation "
+                    "open at a time: process {1} belongs to client {2}, and so on",
+                    clients_end_, 2 * clients_end_ - 1, clients_end_ - 1));
   }
 }
 

@@ -63,8 +63,8 @@ std::string note_on_doubtful_failures(const CheckedRun& run, const Report& repor
   const History other = with_unknown_outcomes(run.history, doubtful);
   if (!has_lost_a_violation(report, check_safely(*run.workload, other, run.watch))) return "";
   return fmt::format(
-      "a client said fail of {} operation{} that may have happened ({}{}). It must say info of "
-      "such, or there are false alarms: this may be one",
+      "a client reported fail for {} operation{} that may have happened ({}{}). It must report "
+      "info for these, or it causes false alarms: this may be one",
       doubtful.size(), doubtful.size() == 1 ? "" : "s", printable(*errors.begin()),
       errors.size() > 1 ? ", ..." : "");
 }

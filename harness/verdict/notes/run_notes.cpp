@@ -28,7 +28,7 @@ std::string note_on_client_faults(const CheckedRun& run) {
     if (note && ++count == 1) first = *note;
   }
   if (count == 0) return "";
-  return fmt::format("a client died, hung or said what is no answer {} {:.3f} s: {}; see {}",
+  return fmt::format("a client died, hung or gave a malformed answer {} {:.3f} s: {}; see {}",
                      count == 1 ? "once, at" : fmt::format("{} times, the first at", count),
                      to_seconds(first.at), printable(first.what), log);
 }
@@ -40,8 +40,8 @@ std::string note_on_unknown_leader(const CheckedRun& run) {
   const bool known = std::ranges::any_of(
       history, [](const Op& op) { return op.is_nemesis() && op.f == f::kLeader; });
   return known ? ""
-               : "nobody was ever known to lead, so no fault was aimed at a leader: does 'leader' "
-                 "of target.json ask as it should? doctor --target says what came back";
+               : "no leader was ever found, so no fault was aimed at a leader: is 'leader' in "
+                 "target.json correct? doctor --target shows the answers";
 }
 
 // If faults or waits of a schedule came to nothing, it may not have tested what it was written for.

@@ -34,8 +34,8 @@ std::string note_on_slow_start(const CheckedRun& run) {
   const Duration lasted = slow_start(run.history);
   if (lasted < kSecond / 2) return "";
   return fmt::format(
-      "in the first {:.1f} s most operations failed: were the nodes still starting? Say in "
-      "'ready' of target.json when one is up",
+      "in the first {:.1f} s most operations failed: were the nodes still starting? Use 'ready' in "
+      "target.json to say when a node is up",
       to_seconds(lasted));
 }
 
@@ -50,9 +50,8 @@ std::string note_on_late_clients(const CheckedRun& run) {
   const Duration took = answer->time - asked->time;
   if (2 * took < time_limit) return "";
   return fmt::format(
-      "for {:.1f} s no client said that an operation succeeded, or failed, in a run of {:.0f} s: "
-      "this run says little. Do clients start slowly, or is the machine too busy? --time-limit "
-      "gives more time",
+      "for {:.1f} s no operation succeeded or failed, in a run of {:.0f} s: this run tested "
+      "little. Do clients start slowly, or is the machine too busy? --time-limit gives more time",
       to_seconds(took), to_seconds(time_limit));
 }
 

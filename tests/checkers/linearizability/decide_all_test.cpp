@@ -167,7 +167,7 @@ TEST_F(DecideAll, ASearchThatIsStoppedForItsMemorySaysSo) {
     return find_model("set")->step(state, call);
   };
   const auto all = decide_all({object_of(hopeless(), model)}, model, {.memory_bytes = 16 << 20});
-  EXPECT_THAT(all.front().decision.reason, HasSubstr("ops in: 16 MB of memory were spent"));
+  EXPECT_THAT(all.front().decision.reason, HasSubstr("ops linearized: 16 MB of memory were spent"));
 }
 
 TEST_F(DecideAll, AStepThatThrowsIsUnknown) {

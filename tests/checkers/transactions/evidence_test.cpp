@@ -99,8 +99,8 @@ TEST(TransactionEvidence, ACycleIsClosedAndEachOfItsStepsHolds) {
   const Step back{"rw", 1, 0, "y", {}, 1, "back"};
   expect_proof(history, anomaly("G2-item", {0, 1}, {there, back}), "proved");
   expect_proof(history, anomaly("G2-item", {0, 1}), "fails|no step");
-  expect_proof(history, anomaly("G2-item", {0, 1}, {there, there}), "fails|no cycle");
-  expect_proof(history, anomaly("G2-item", {0, 1, 2}, {there, back}), "fails|no cycle");
+  expect_proof(history, anomaly("G2-item", {0, 1}, {there, there}), "fails|not form a cycle");
+  expect_proof(history, anomaly("G2-item", {0, 1, 2}, {there, back}), "fails|not form a cycle");
   expect_proof(history, anomaly("G2-item", {0, 1}, {there, {"rw", 1, 0, "y", {}, 7, "other"}}),
                "fails|not hold: other");
   expect_proof(lists().together({{"rx1", -1, OpType::fail}}),
@@ -158,16 +158,16 @@ TEST(TransactionEvidence, OfLargerHistoriesHolds) {
 
 TEST(TransactionReports, EachStepOfACycleIsExplained) {
   expect_judged(lists().together({{"ax1 ay1"}, {"ax2 ay2"}}).then("rx12 ry21"), invalid,
-                "and behind it came|Each came before itself");
+                "and after it came|Each came before itself");
   expect_judged(lists().then("ax1").then("rx_").then("rx1"), invalid, "had ended before");
-  expect_judged(lists().then("ax1", 0).then("rx_", 0).then("rx1"), invalid, "of one process, 0");
+  expect_judged(lists().then("ax1", 0).then("rx_", 0).then("rx1"), invalid, "to one process, 0");
 }
 
 TEST(TransactionReports, ASearchEndsAtItsLimitOfSteps) {
   const History history = registers().together({{"wx1"}, {"wx2"}}).then("rx1").then("rx2");
   const auto& level = *transactions::find_level("strict-serializable");
   expect_report(transactions::judge(*transactions::encode(history), level, {.steps = 0}), unknown,
-                "steps were spent");
+                "the step limit was reached");
 }
 
 TEST(TransactionReports, OtherAnomaliesFollowTheWorstOne) {
@@ -346,7 +346,7 @@ TEST(TransactionEvidence, IsLeftOutIfTheOrderDoesNotExplainAnAllowedAnomaly) {
 TEST(TransactionReports, AStepIsExplainedByAccessesThatProveIt) {
   expect_judged(
       lists().together({{"ax1 ay1 az2"}, {"ax2 ay2 az1"}, {"ax1"}}).then("rx12 ry12 rz12"), invalid,
-      "appended 1 to y, and behind it|!appended 1 to x, and behind it");
+      "appended 1 to y, and after it|!appended 1 to x, and after it");
   expect_judged(registers().together({{"wy5 ry_"}, {"wx5 rx_ rz1"}, {"wy1 wx1 wz1"}}), invalid,
                 "read x before anything|!read y before anything");
 }

@@ -130,7 +130,7 @@ TEST(WeakLevels, CausesAreFollowedThroughManyProcesses) {
   const Report report = judged(history_with({}), "causal");
   ASSERT_EQ(report.verdict, Verdict::invalid);
   EXPECT_EQ(report.evidence->parts.at(0).anomaly->transactions.size(), 100U);
-  EXPECT_THAT(report.text, HasSubstr("\nruled out: causal, and what is stronger; other levels"));
+  EXPECT_THAT(report.text, HasSubstr("\nruled out: causal, and all stronger levels; other levels"));
 }
 
 }  // namespace

@@ -58,7 +58,7 @@ TEST(NameValueLines, MayHaveLostTheirEnd) {
 }
 
 TEST(NameValueLines, AreNotGuessedAt) {
-  const char* const blank = "may go on behind a blank";
+  const char* const blank = "may continue after a space";
   EXPECT_THAT(bad("process=5 op=write value=a b start=30 end=40\n"), HasSubstr(blank));
   EXPECT_THAT(bad("Op{process=5, f=write, value=8 b, start=30, end=40}\n"), HasSubstr(blank));
   EXPECT_THAT(bad("process=5 op=write value=8 start=3 end=4  process=5 op=read value=8 start=5 "

@@ -68,7 +68,8 @@ TEST(EtcdLog, CountsTheLinesItSkips) {
       "INFO  jepsen.util - 0 :done :read nil\nINFO  jepsen.util - 0 :ok read nil\n"
       "INFO  jepsen.utils - 0 :ok :read nil\n");
   EXPECT_EQ(history.ops.size(), 1U);
-  EXPECT_THAT(history.notes, ElementsAre("lines that are no ops, skipped: 8, the first is line 2"));
+  EXPECT_THAT(history.notes,
+              ElementsAre("lines that are not ops, skipped: 8, the first is line 2"));
 }
 
 // Another program's output does not end its line, or none is between two ops.
@@ -136,7 +137,7 @@ TEST(LogPayload, OtherProgramsMayWriteBetweenTheOps) {
     EXPECT_EQ(history.ops[1].value, Value(8)) << noise;
   }
   EXPECT_THAT(good(invoked + "retrying ...\n" + done).notes,
-              ElementsAre(HasSubstr("lines that are no ops, skipped: 1, the first is line 2")));
+              ElementsAre(HasSubstr("lines that are not ops, skipped: 1, the first is line 2")));
   EXPECT_NE(bad(invoked + ":type :ok, :f :write}\n" + done), "no error") << "a part of an op";
 }
 
@@ -145,7 +146,7 @@ TEST(LogPayload, WordsGluedToATextAreNotLeftOut) {
   const std::string words = "5\t:invoke\t:write\t8\n";
   for (const char* before : {"", "up\n"}) {
     EXPECT_THAT(bad(before + words + "attempt 3waiting...5\t:ok\t:write\t8\n"),
-                HasSubstr("found one behind the text of another program"));
+                HasSubstr("found one after the text of another program"));
   }
   EXPECT_EQ(good("up\n" + words + "attempt 3 was :ok\n").ops.size(), 1U);
 }

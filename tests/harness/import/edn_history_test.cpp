@@ -95,7 +95,7 @@ TEST(EdnHistory, TheIndexIsTheOrder) {
   const RecordedHistory mixed = good(one + zero + bare);
   EXPECT_EQ(mixed.ops.at(0).type, OpType::ok);
   EXPECT_THAT(mixed.notes,
-              ElementsAre("2 of 3 ops have an :index, so the order of the file was taken"));
+              ElementsAre("2 of 3 ops have an :index, so the order of the file was used"));
   EXPECT_EQ(bad(one + zero + one),
             "h: expected each :index once, found 1 twice: is it two histories?");
 }

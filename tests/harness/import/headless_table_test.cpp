@@ -24,8 +24,7 @@ TEST(HeadlessTable, TheColumnsOfMostAreKnown) {
 TEST(HeadlessTable, OthersNeedAHeader) {
   for (const char* const text : {"write,2,7,4000,9000\nread,1,7,9500,9900\n",
                                  "2,write,3,7,4000,9000\n1,read,3,7,9500,9900\n"}) {
-    EXPECT_THAT(read_text(text).error().message,
-                HasSubstr("lacks the line with the names of its columns; write one above"));
+    EXPECT_THAT(read_text(text).error().message, HasSubstr("has no header line; add one"));
   }
 }
 

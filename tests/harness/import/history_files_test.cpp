@@ -53,7 +53,7 @@ TEST(HistoryFiles, TheOnlyFileOfAKindIsTheHistory) {
   save(scratch / "run/more.jsonl", kText);
   const auto files = history_files(scratch / "run");
   ASSERT_FALSE(files);
-  EXPECT_THAT(files.error().message, HasSubstr("which of its files is the history is not clear"));
+  EXPECT_THAT(files.error().message, HasSubstr("not clear which of its files is the history"));
 }
 
 // One of them alone may be half of the history.
@@ -94,7 +94,7 @@ TEST(HistoryFiles, AFolderWithAFileForEachClientIsOneHistory) {
   const auto history = read_history(scratch / "run");
   ASSERT_TRUE(history) << history.error().message;
   EXPECT_EQ(history->lines, (std::vector<std::uint32_t>{3, 3, 1, 1, 2, 2}));
-  EXPECT_THAT(history->notes.at(0), StartsWith("the files of 2 clients are one history"));
+  EXPECT_THAT(history->notes.at(0), StartsWith("the files of 2 clients were read as one history"));
   save(scratch / "run/b.jsonl", operation("\"west\"", 10) + operation("\"east\"", 20));
   EXPECT_FALSE(read_history(scratch / "run")) << "two histories, perhaps";
 }
@@ -131,7 +131,7 @@ TEST(HistoryFiles, FilesOfClientsWithoutTimesHaveNoOrder) {
   save(scratch / "run/b.txt", "6\t:invoke\t:write\t8\n6\t:ok\t:write\t8\n");
   const auto history = read_history(scratch / "run");
   ASSERT_FALSE(history) << "the write may have been first";
-  EXPECT_THAT(history.error().message, HasSubstr("nothing tells whose operations were first"));
+  EXPECT_THAT(history.error().message, HasSubstr("the order of their operations is unknown"));
 }
 
 TEST(HistoryFiles, AFolderOfRunsNamesThem) {
@@ -139,7 +139,7 @@ TEST(HistoryFiles, AFolderOfRunsNamesThem) {
   save(scratch / "store/etcd/0728/history.edn", kText);
   const auto files = history_files(scratch / "store");
   ASSERT_FALSE(files);
-  EXPECT_THAT(files.error().message, HasSubstr("no history is in it"));
+  EXPECT_THAT(files.error().message, HasSubstr("it contains no history"));
   EXPECT_THAT(files.error().message, HasSubstr("store/etcd/0728"));
 }
 
@@ -154,7 +154,8 @@ TEST(HistoryFiles, TheFilesOfClientsAreOneHistory) {
     ASSERT_EQ(history->ops.size(), 4U) << named;
     EXPECT_EQ(history->ops[0].process, 10);
     EXPECT_EQ(history->lines, (std::vector<std::uint32_t>{2, 2, 1, 1}));
-    EXPECT_THAT(history->notes.at(0), StartsWith("the files of 2 clients are one history"));
+    EXPECT_THAT(history->notes.at(0),
+                StartsWith("the files of 2 clients were read as one history"));
   }
   save(report / "client-10/operations.json", operation(10, 1, "x") + "\n{\"ClientId\":");
   const auto broken = read_history(report);

@@ -89,7 +89,7 @@ TEST(HistoryReader, NamesTheSignsOfWordProcessors) {
 TEST(HistoryReader, NamesTheNotationsOfPrograms) {
   for (const char* text :
        {"{:process=>4, :f=>\"write\", :value=>1}\n", "{\"f\" => \"write\", \"value\" => 1}\n"}) {
-    EXPECT_THAT(bad(text), StartsWith("h:1:1: this operation is written as Ruby shows a hash"));
+    EXPECT_THAT(bad(text), StartsWith("h:1:1: this operation is written as a Ruby hash"));
   }
   for (const char* text :
        {"{ process: 4, f: 'write', value: 1 }\n", "{Process:4 F:write Value:1}\n",
@@ -154,11 +154,11 @@ TEST(HistoryReader, ReadsALineOfTenMegabytesInEveryFormat) {
 
 TEST(HistoryReader, BoundsNestingInEveryFormat) {
   const std::string deep(1'000'000, '[');
-  EXPECT_THAT(bad(deep), HasSubstr("no more than 260 forms"));
-  EXPECT_THAT(bad("{:type :ok :value " + deep), HasSubstr("no more than 260 forms"));
+  EXPECT_THAT(bad(deep), HasSubstr("no more than 260 nested forms"));
+  EXPECT_THAT(bad("{:type :ok :value " + deep), HasSubstr("no more than 260 nested forms"));
   EXPECT_THAT(bad("INFO jepsen.util - 0 :ok :read " + deep + "\n"),
-              HasSubstr("no more than 260 forms"));
-  EXPECT_THAT(bad("0\t:ok\t:read\t" + deep + "\n"), HasSubstr("no more than 260 forms"));
+              HasSubstr("no more than 260 nested forms"));
+  EXPECT_THAT(bad("0\t:ok\t:read\t" + deep + "\n"), HasSubstr("no more than 260 nested forms"));
 }
 
 // Whatever is done to a good file, the reader answers: a history, or an error that names the file.

@@ -174,7 +174,7 @@ TEST(HistoryWriter, RefusesWhatNoReaderTakes) {
     const auto refused =
         write_history(nested(257), "in", format, [](std::string_view) { return Result<void>(); });
     ASSERT_FALSE(refused);
-    EXPECT_EQ(refused.error().message, "in:1: expected no more than 256 lists inside each other");
+    EXPECT_EQ(refused.error().message, "in:1: expected no more than 256 nested lists");
   }
 }
 

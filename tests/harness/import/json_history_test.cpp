@@ -121,7 +121,7 @@ TEST(Table, OfTwoRunsIsNoHistory) {
   const std::string header = "process,f,value,call,return\n";
   const std::string first = "4,write,7,10,20\n5,read,7,30,40\n";
   EXPECT_THAT(bad(header + first + header + "4,read,,50,60\n"),
-              StartsWith("h:4: here the header stands again"));
+              StartsWith("h:4: the header is repeated here"));
   good(header + first + header + "6,read,7,15,25\n");  // the files of two clients
   good(header + first + header + "6,read,7,50,60\n");
 }

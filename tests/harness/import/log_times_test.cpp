@@ -150,8 +150,7 @@ TEST(KnownOrder, ClientsThatShareNothingNeedNone) {
     return text;
   };
   EXPECT_EQ(good(client("1", "8") + client("2", "9")).ops.size(), 12U);
-  EXPECT_THAT(bad(client("1", "8") + client("2", "8")),
-              HasSubstr("nothing tells which were first"));
+  EXPECT_THAT(bad(client("1", "8") + client("2", "8")), HasSubstr("their order is unknown"));
 }
 
 }  // namespace

@@ -26,7 +26,8 @@ TEST(NumberTexts, AreNumbersWhereTheSameStandsAsOne) {
   EXPECT_EQ(history.ops[3].value, Value(30));
   EXPECT_EQ(history.ops[5].key, Value(7));
   EXPECT_EQ(history.ops[5].value, Value(Value::List{-8, "08", Value()}));
-  EXPECT_THAT(history.notes, Contains(HasSubstr("such as 6 and \"6\"; they were taken for the")));
+  EXPECT_THAT(history.notes,
+              Contains(HasSubstr("such as 6 and \"6\"; they were treated as equal")));
   EXPECT_THAT(history.notes, Contains(HasSubstr("such as 30 and \"30\"")));
 }
 
@@ -39,7 +40,8 @@ TEST(NumberTexts, MayBeFractionsWithoutAPart) {
       "{:process 1, :type :ok, :f :read, :value 30.5}\n");
   EXPECT_EQ(history.ops[3].value, Value(30));
   EXPECT_EQ(history.ops[4].value, Value("30.5"));
-  EXPECT_THAT(history.notes, Contains(HasSubstr("such as 30 and 30.0; they were taken for the")));
+  EXPECT_THAT(history.notes,
+              Contains(HasSubstr("such as 30 and 30.0; they were treated as equal")));
 }
 
 TEST(NumberTexts, OfACounterAreNumbers) {
@@ -95,7 +97,7 @@ TEST(NumberTexts, ToWhichOthersAreAppendedAreTexts) {
   EXPECT_EQ(history.ops[0].value, Value("6"));
   EXPECT_EQ(history.ops[5].value, Value("67"));
   EXPECT_EQ(history.ops[5].key, Value(5));
-  EXPECT_THAT(history.notes, Contains(HasSubstr("all were taken for texts")));
+  EXPECT_THAT(history.notes, Contains(HasSubstr("all were read as strings")));
   const RecordedHistory of_lists =
       good(line("append", "6", "1") + line("append", R"("x")", "2") + line("get", "[6]", "3"));
   EXPECT_EQ(of_lists.ops[0].value, Value(6));

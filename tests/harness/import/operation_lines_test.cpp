@@ -101,7 +101,7 @@ TEST(OperationLines, WhatIsNoneIsRefusedWithItsLineAndWhatWasExpected) {
 TEST(OperationLines, WhatLooksLikeThemIsToldApart) {
   const auto message = [](const std::string& text) { return read(text).error().message; };
   const std::string operation = R"({"f":"write","value":3,"call":1,"return":2})";
-  EXPECT_THAT(message(R"({"one":[)" + operation + "]}"), HasSubstr("found lists of objects; make"));
+  EXPECT_THAT(message(R"({"one":[)" + operation + "]}"), HasSubstr("found lists of objects; put"));
   EXPECT_THAT(message(R"({"f":{"0":"write"},"call":{"0":1}})"), HasSubstr("as pandas does"));
   EXPECT_THAT(message(R"({"f":7,"call":3})"), testing::Not(HasSubstr("cut off")));
   EXPECT_THAT(message(R"({"f":"write","value":3,"call":1,"elapsed_ticks":4})"),
@@ -155,7 +155,7 @@ TEST(OperationLines, WholeSecondsMayStandBesideFractions) {
   const auto mixed =
       read(first + R"({"f":"read","value":3,"call":3000000000,"return":4000000000})");
   ASSERT_FALSE(mixed);
-  EXPECT_THAT(mixed.error().message, HasSubstr("write all in one way"));
+  EXPECT_THAT(mixed.error().message, HasSubstr("write all in one format"));
 }
 
 TEST(OperationLines, TimesSince1970AreOfOneUnit) {
@@ -165,13 +165,13 @@ TEST(OperationLines, TimesSince1970AreOfOneUnit) {
   const auto mixed =
       read(exact + R"({"f":"read","value":3,"call":1930866240001,"return":1930866240002})");
   ASSERT_FALSE(mixed);
-  EXPECT_THAT(mixed.error().message, HasSubstr("milliseconds beside nanoseconds"));
+  EXPECT_THAT(mixed.error().message, HasSubstr("milliseconds and nanoseconds"));
   const auto fractions =
       read(R"({"f":"write","value":3,"call":1930866240.5,"return":1930866240501.5})"
            "\n"
            R"({"f":"read","value":3,"call":1930866240501.5,"return":1930866240502.5})");
   ASSERT_FALSE(fractions);
-  EXPECT_THAT(fractions.error().message, HasSubstr("other units since 1970"));
+  EXPECT_THAT(fractions.error().message, HasSubstr("since 1970 have different units"));
   EXPECT_TRUE(read(exact + exact));
 }
 
@@ -248,9 +248,9 @@ TEST(OperationLines, WhatIsNoJsonIsNamedWithItsPlace) {
            {R"({"f":"read","call":007})", "2:20: expected an operation, a JSON object, found 007"},
            {R"({"f":"re\ad","call":1})", "2:9: expected an operation, a JSON object, found \\ad\""},
            {R"({"f":"read","call":1,)",
-            "2:1: expected an operation, a JSON object, but this one lacks its end"},
+            "2:1: expected an operation, a JSON object, but this one is incomplete"},
            {R"({"f":"rea)",
-            "2:1: expected an operation, a JSON object, but this one lacks its end"}}) {
+            "2:1: expected an operation, a JSON object, but this one is incomplete"}}) {
     const auto history = read(good + line + "\n" + good);
     ASSERT_FALSE(history) << line;
     EXPECT_EQ(history.error().message, "ops:" + expected);
@@ -295,7 +295,7 @@ TEST(OperationLines, OfTwoRunsAreNoHistory) {
   }
   const auto twice = read(run + later);
   ASSERT_FALSE(twice);
-  EXPECT_THAT(twice.error().message, testing::StartsWith("ops:11: here the times of all go back"));
+  EXPECT_THAT(twice.error().message, testing::StartsWith("ops:11: all times go back"));
   std::string others;
   for (int call = 100; call < 600; call += 100) others += line(3, call);
   EXPECT_EQ(events(run + others).size(), 30U) << "the file of another client";

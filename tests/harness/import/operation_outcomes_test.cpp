@@ -204,7 +204,7 @@ TEST(OperationOutcomes, ATotalOrALengthIsNotJudged) {
     const RecordedHistory history = good(outcome_of(more));
     EXPECT_EQ(history.ops[1].type, OpType::ok);
     EXPECT_EQ(history.ops[1].value, history.ops[0].value) << more;
-    EXPECT_THAT(history.notes, testing::Contains(HasSubstr("is not judged, such as 70")));
+    EXPECT_THAT(history.notes, testing::Contains(HasSubstr("are not judged, such as 70")));
   }
 }
 

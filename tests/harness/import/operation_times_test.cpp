@@ -43,7 +43,7 @@ TEST(OperationTimes, MustBeInOneMember) {
   for (const auto& [seconds, beyond] : std::vector<std::pair<const char*, const char*>>{
            {"call", "call_nsec"}, {"start_s", "call"}}) {
     EXPECT_THAT(bad(in_two_members(seconds, beyond, 6, 100'000'000)),
-                HasSubstr("the time of a call seems to be in two members"))
+                HasSubstr("the time of a call seems to be split into two fields"))
         << seconds;
   }
   const std::string both = R"({"f":"write","value":6,"call":5900,"start_s":5,"return":5901})";

@@ -14,7 +14,7 @@ using testing::StartsWith;
 using List = Value::List;
 
 constexpr const char* kKeysAlone =
-    "each key is judged for itself: its values, and not the revisions that etcd gave";
+    "each key is judged separately, by its values and not by etcd's revisions";
 
 // One operation as Go's encoder writes it.
 std::string operation(int client, int call, int end, const std::string& input,
@@ -239,8 +239,8 @@ TEST(OperationsJson, WhatConcernsNoKeyIsSkippedWithANote) {
   EXPECT_THAT(
       history.notes,
       ElementsAre("requests that concern no key (leases, compactions), skipped: 2",
-                  "reads of a revision, not of now, skipped: 1",
-                  "puts with a lease, which is taken not to expire by itself: 1", kKeysAlone));
+                  "reads of a past revision, skipped: 1",
+                  "puts with a lease, which is assumed not to expire by itself: 1", kKeysAlone));
 }
 
 TEST(OperationsJson, ALongValueIsItsHashWhereverItStands) {
@@ -298,7 +298,7 @@ TEST(OperationsJson, NamesWhatOnlyLooksLikeIt) {
   EXPECT_THAT(
       bad(R"({"ClientId":4,"Input":{"Type":"txn","Txn":{"OperationsOnSuccess":[)"
           R"({"Type":"get","Key":"a","WithPrefix":true}]}},"Call":1,"Output":{},"Return":2})"),
-      HasSubstr("etcd's tests as they were until 2023"));
+      HasSubstr("etcd's tests used until 2023"));
 }
 
 }  // namespace

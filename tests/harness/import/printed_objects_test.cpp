@@ -84,9 +84,9 @@ TEST(PrintedObjects, ManyOnALine) {
 
 TEST(PrintedObjects, NothingIsGuessedOfAValue) {
   EXPECT_THAT(read_text("{Client:2 Op:write Value:the end Start:40 End:90}\n").error().message,
-              HasSubstr("may go on behind a blank"));
+              HasSubstr("may continue after a space"));
   EXPECT_THAT(read_text("{Client:2 Op:write Value:0xc0000140a8 Start:40 End:90}\n").error().message,
-              HasSubstr("the address of a value"));
+              HasSubstr("a pointer instead of a value"));
 }
 
 }  // namespace

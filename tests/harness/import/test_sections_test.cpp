@@ -77,7 +77,7 @@ TEST(TestSections, TheOpsOfTwoTestsAreNoHistory) {
   for (const Runner& runner : kRunners) {
     EXPECT_THAT(bad(output_of(runner, operation(1), operation(2))),
                 AllOf(HasSubstr(std::string("found one of ") + runner.second),
-                      HasSubstr(std::string("behind those of ") + runner.first)))
+                      HasSubstr(std::string("after those of ") + runner.first)))
         << runner.output;
   }
 }

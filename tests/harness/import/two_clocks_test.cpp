@@ -106,9 +106,9 @@ TEST(TwoClocks, ATimeThatGoesBackIsNotThatOfALog) {
                        *f == 'w' ? 1 : 2, f, ts);
   };
   EXPECT_THAT(good(op("write", "9.75") + op("read", "10.0")).notes,
-              Contains(HasSubstr("the time of a call is that of its end")));
+              Contains(HasSubstr("the time of a call is its end")));
   EXPECT_THAT(good(op("write", "10.0") + op("read", "9.75")).notes,
-              Contains(HasSubstr("the time of a return is that of its call")));
+              Contains(HasSubstr("the time of a return is its call")));
 }
 
 TEST(TwoClocks, ADurationOfZeroMayBeOfOneThatNeverReturned) {

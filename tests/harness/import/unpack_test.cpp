@@ -62,7 +62,7 @@ TEST(Unpack, WhatBreaksOffOrIsDamagedIsRefused) {
     EXPECT_THAT(bad(packed.substr(0, packed.size() - 9)), HasSubstr("breaks off"));
     std::string damaged = packed;
     for (std::size_t i = packed.size() / 2; i < packed.size(); ++i) damaged[i] ^= 0x55;
-    EXPECT_THAT(bad(damaged), HasSubstr("h: it is packed by"));
+    EXPECT_THAT(bad(damaged), HasSubstr("h: it is compressed with"));
   }
 }
 

@@ -66,7 +66,7 @@ TEST(Wrapping, NoOpsAreLeftOut) {
   const std::string west = R"({"site":"west","operations":[)" + kOperations + "]}\n";
   EXPECT_THAT(bad(east + west), testing::AllOf(testing::StartsWith("h:3:1: expected nothing"),
                                                HasSubstr("jq -c '.operations[]' FILE")));
-  EXPECT_THAT(bad(east + kOperations), HasSubstr("h:3:1: expected nothing behind the object"));
+  EXPECT_THAT(bad(east + kOperations), HasSubstr("h:3:1: expected nothing after the object"));
   EXPECT_THAT(bad(R"({"ops":[)" + kOperations + R"(],"last":[)" + kOperations + "]}"),
               HasSubstr("found a second; if they are one history, put them into one list: jq -c "
                         "'.ops[], .last[]' FILE"));
@@ -139,7 +139,7 @@ TEST(JsonLog, LinesWithoutATextAreCountedAndOpsAmongThemKept) {
   const RecordedHistory history = good(logged + "\n{\"level\":\"warn\"}\n{\"level\":\"warn\"}\n");
   EXPECT_EQ(history.ops.size(), 1U);
   EXPECT_THAT(history.notes,
-              Contains(HasSubstr("lines that are no ops, skipped: 2, the first is line 2")));
+              Contains(HasSubstr("lines that are not ops, skipped: 2, the first is line 2")));
   const std::string read = R"({"log":"{\"f\":\"read\",\"value\":8,\"call\":5,\"return\":6}"})";
   EXPECT_EQ(good(read + "\n" + kOperations).ops.size(), 4U);
 }
@@ -203,17 +203,18 @@ TEST(JsonLog, WhatWasLoggedMayBeAnObject) {
 }
 
 TEST(JsonLog, AListOfItsEntriesIsNamed) {
-  EXPECT_THAT(bad(R"([{"insertId":"a","textPayload":"5\t:invoke\t:read\tnil",)"
-                  R"("timestamp":"2031-03-09T10:00:00Z"}])"),
-              HasSubstr("h:1:1: it is a list of the entries of a log; make a line of each: jq -c "
-                        "'.[]' FILE"));
+  EXPECT_THAT(
+      bad(R"([{"insertId":"a","textPayload":"5\t:invoke\t:read\tnil",)"
+          R"("timestamp":"2031-03-09T10:00:00Z"}])"),
+      HasSubstr("h:1:1: it is a list of the entries of a log; put each on its own line: jq -c "
+                "'.[]' FILE"));
   EXPECT_THAT(bad(R"({"events":[{"timestamp":1930816240000,"message":"5 :invoke :read nil"}]})"),
               HasSubstr("jq -c '.events[]' FILE"));
 }
 
 TEST(JsonLog, WhatAJournalLeftOutIsMissed) {
   EXPECT_THAT(bad("{\"MESSAGE\":\"5 :invoke :read nil\"}\n{\"MESSAGE\":null}\n"),
-              HasSubstr("h:2:1: expected a text as MESSAGE"));
+              HasSubstr("h:2:1: expected a string as MESSAGE"));
   EXPECT_EQ(good("{\"MESSAGE\":[53,32,58,111,107,32,58,114,101,97,100,32,57]}\n").ops.at(0).value,
             Value(9));
 }

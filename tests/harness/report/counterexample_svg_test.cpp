@@ -139,7 +139,7 @@ TEST(CounterexampleSvg, HasABarForEachOperation) {
   EXPECT_THAT(tree.get<std::string>("svg.title"), HasSubstr(example().heading));
   EXPECT_THAT(svg, HasSubstr("process 7"));
   EXPECT_THAT(svg, HasSubstr("number 1 of the linearization, state after it: 2"));
-  EXPECT_THAT(svg, HasSubstr("what came of it is not known"));
+  EXPECT_THAT(svg, HasSubstr("its outcome is not known"));
   EXPECT_THAT(svg, HasSubstr("prefers-color-scheme:dark"));
   EXPECT_THAT(svg, Not(HasSubstr("href")));
 }

@@ -59,7 +59,7 @@ TEST(MarkdownBlock, IsShortenedAndSaysSo) {
   while (text.size() < 100'000) text += "a line of text\n";
   const std::string block = markdown_block(text);
   EXPECT_LT(block.size(), 41'000U);
-  EXPECT_THAT(block, HasSubstr("a line of text\n```\n\nIt goes on: 6"));
+  EXPECT_THAT(block, HasSubstr("a line of text\n```\n\nThe text is cut: 6"));
 }
 
 TEST(Summary, OfOneRunHasAllOfIt) {
@@ -96,7 +96,7 @@ TEST(Summary, StaysBelowAMegabyteWhateverIsInIt) {
   const std::string text = summary_markdown(results);
   EXPECT_LT(text.size(), 1U << 20);
   EXPECT_THAT(text, HasSubstr(" more runs are not shown."));
-  EXPECT_THAT(text, HasSubstr(" more that failed are not told in full."));
+  EXPECT_THAT(text, HasSubstr(" more that failed are not shown in full."));
 }
 
 TEST(ResultOf, TakesWhatDecidedAndItsFigures) {

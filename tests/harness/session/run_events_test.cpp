@@ -84,8 +84,8 @@ TEST(RunEvents, TheLastFaultIsToldOfAsInTheTerminal) {
     add_last_fault(page);
     return page.failure->fault;
   };
-  EXPECT_EQ(told(2 * kSecond), "pause n1 at 1.250 s, still on");
-  EXPECT_EQ(told(kSecond + 1), "pause n1 at 1.000 s, still on") << "it may have struck";
+  EXPECT_EQ(told(2 * kSecond), "pause n1 at 1.250 s, still active");
+  EXPECT_EQ(told(kSecond + 1), "pause n1 at 1.000 s, still active") << "it may have struck";
 }
 
 TEST(RunEvents, ANodeIsBrokenUntilItIsMendedItself) {

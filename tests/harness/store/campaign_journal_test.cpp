@@ -110,7 +110,7 @@ TEST(CampaignJournal, NobodyElseHasItAtTheSameTime) {
   }
   const auto other = CampaignJournal::open(scratch / "c");
   ASSERT_FALSE(other);
-  EXPECT_THAT(other.error().message, HasSubstr("another campaign is at work there"));
+  EXPECT_THAT(other.error().message, HasSubstr("another campaign is running there"));
   ::kill(worker, SIGKILL);
   ::waitpid(worker, nullptr, 0);
   EXPECT_TRUE(CampaignJournal::open(scratch / "c"));

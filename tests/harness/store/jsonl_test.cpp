@@ -179,7 +179,8 @@ TEST(Jsonl, BoundsNesting) {
            std::string(depth, ']') + "]\n";
   };
   EXPECT_EQ(good_jsonl(nested(256)).ops.size(), 1U);
-  EXPECT_THAT(bad_jsonl(nested(257)), StartsWith("h:2:279: expected no more than 256 arrays"));
+  EXPECT_THAT(bad_jsonl(nested(257)),
+              StartsWith("h:2:279: expected no more than 256 nested arrays"));
   EXPECT_THAT(bad_jsonl(nested(1'000'000)), HasSubstr("no more than 256"));
 }
 

@@ -168,7 +168,8 @@ TEST(RunDirectory, IsFoundByItsHistoryOrByItsTimeAlone) {
   EXPECT_THAT(found("20261123T092251.125Z"), HasSubstr("no stored run"));
   const std::string file = (scratch / "recorded.jsonl").string();
   std::ofstream(file) << "x";
-  EXPECT_EQ(found(file), file + ": a file, and no stored run; the command check judges one");
+  EXPECT_EQ(found(file),
+            file + ": it is a file, not a stored run; use the command check to judge it");
 }
 
 TEST(RunDirectory, ALatestThatLeadsNowhereNamesTheNewestRuns) {

@@ -55,7 +55,7 @@ TEST(Complete, ARunInWhichANodeCouldNotBeMadeToLeadIsUnknown) {
   EXPECT_EQ(check(history).verdict, Verdict::valid);
   history[history.size() - 3].error = Symbol::of("refused");
   EXPECT_EQ(check(history).verdict, Verdict::unknown);
-  EXPECT_THAT(check(history).reason, HasSubstr("n2 did not come to lead (refused)"));
+  EXPECT_THAT(check(history).reason, HasSubstr("n2 did not become leader (refused)"));
   history[history.size() - 3].error = Symbol::of("left out: refused");
   EXPECT_EQ(check(history).verdict, Verdict::valid) << "it was worth a try, no more";
   history[history.size() - 3].error = Symbol::of("refused");
@@ -84,7 +84,7 @@ TEST(Complete, AHandOverThatNeverEndsDoesNotMakeUpForOneThatFailed) {
   history.info(kNemesis, "hand-over", "n1", Symbol::of("refused"));
   history.invoke(kNemesis, "hand-over", "n2");
   history.invoke(kNemesis, "finished").info(kNemesis, "finished");
-  EXPECT_THAT(check(history).reason, HasSubstr("n2 did not come to lead (refused)"));
+  EXPECT_THAT(check(history).reason, HasSubstr("n2 did not become leader (refused)"));
 }
 
 TEST(Complete, ANodeThatFailedToLeadMayLeadWhenAnotherIsAsked) {

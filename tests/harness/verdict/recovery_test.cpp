@@ -104,7 +104,7 @@ TEST(Recovery, OnlyWhileItIsAskedCanTheClusterBeLate) {
   const Report report = check(idle);
   EXPECT_EQ(report.verdict, Verdict::unknown);
   EXPECT_THAT(report.reason, HasSubstr("served again only 30000.000 ms after the last heal"));
-  EXPECT_THAT(report.reason, HasSubstr("asked for only 1000.000 ms of that time"));
+  EXPECT_THAT(report.reason, HasSubstr("operations were sent for only 1000.000 ms of that time"));
   HistoryBuilder seldom = healed_at(kSecond);
   for (int i = 1; i < 20; ++i) {
     seldom.at(2 * i * kSecond, kMillisecond).invoke(0, "read").fail(0, "read");
@@ -223,7 +223,7 @@ TEST(Recovery, OperationsAfterTheFirstSuccessDoNotCountAsWaiting) {
   history.at(60 * kSecond, 10 * kMillisecond);
   for (int i = 0; i < 1000; ++i) history.done(0, "read");
   EXPECT_EQ(check(history).verdict, Verdict::unknown);
-  EXPECT_THAT(check(history).reason, HasSubstr("asked for only 10.000 ms"));
+  EXPECT_THAT(check(history).reason, HasSubstr("operations were sent for only 10.000 ms"));
 }
 
 }  // namespace

@@ -74,7 +74,7 @@ TEST_F(RunNotes, LateClientsAreNotedIfTheRunWasHalfOver) {
   EXPECT_EQ(note_on_late_clients(checked), "") << "it has no folder";
   checked.rules.is_folder = true;
   EXPECT_THAT(note_on_late_clients(checked),
-              StartsWith("for 15.0 s no client said that an operation succeeded, or failed, in a "
+              StartsWith("for 15.0 s no operation succeeded or failed, in a "
                          "run of 20 s: "));
   plan_.time_limit = 60 * kSecond;
   EXPECT_EQ(note_on_late_clients(checked), "");
@@ -86,7 +86,7 @@ TEST_F(RunNotes, FaultsOfClientsAreCountedAndTheFirstIsQuoted) {
   EXPECT_THAT(notes(), IsEmpty());
   log("clients", "7: oh no\n" + death);
   EXPECT_THAT(notes(), ElementsAre(StartsWith(
-                           "a client died, hung or said what is no answer once, at 2.921 s: "
+                           "a client died, hung or gave a malformed answer once, at 2.921 s: "
                            "7: 7 invoke read key 1 nil: exited; see ")));
   log("clients", death + death);
   EXPECT_THAT(notes(), ElementsAre(HasSubstr(" 2 times, the first at 2.921 s: ")));
@@ -107,7 +107,7 @@ TEST_F(RunNotes, AnUnknownLeaderIsNotedIfTheTargetSaysHowToAsk) {
   story_.does(9 * kSecond, "finished");
   EXPECT_THAT(notes(), IsEmpty());
   rules_.has_leader = true;
-  EXPECT_THAT(notes(), ElementsAre(StartsWith("nobody was ever known to lead")));
+  EXPECT_THAT(notes(), ElementsAre(StartsWith("no leader was ever found")));
   story_.does(kSecond, "leader", "n1");
   EXPECT_THAT(notes(), IsEmpty());
   story_ = Story().does(kSecond, "finished");
@@ -134,10 +134,11 @@ class DoubtfulFailures : public RunNotes {
 TEST_F(DoubtfulFailures, AreNotedByErrorOrStatus) {
   EXPECT_THAT(notes("599 Timed out", {1, 2}), IsEmpty()) << "its clients are ours";
   rules_ = {.is_folder = true, .doubtful_statuses = {{"no-leader", "503"}}};
-  EXPECT_THAT(notes("599 Timed out", {1, 2}),
-              ElementsAre("a client said fail of 1 operation that may have happened (599 Timed "
-                          "out). It must say info of such, or there are false alarms: this may be "
-                          "one"));
+  EXPECT_THAT(
+      notes("599 Timed out", {1, 2}),
+      ElementsAre("a client reported fail for 1 operation that may have happened (599 Timed "
+                  "out). It must report info for these, or it causes false alarms: this may be "
+                  "one"));
   EXPECT_THAT(notes("no-leader", {1, 2}), ElementsAre(HasSubstr(" (status 503). ")));
   for (const char* error : {"mismatch", "refused", "599 Could not connect: Connection refused"}) {
     EXPECT_THAT(notes(error, {1, 2}), IsEmpty()) << error;

@@ -52,7 +52,7 @@ TEST_F(ServiceTest, IsUnknownIfHardlyAnythingWorked) {
   }
   EXPECT_EQ(said(minute_without(2 * kSecond, 60 * kSecond, kills)),
             "unknown: 20 of 600 operations succeeded, and none for 58.0 s of 59.9 s, at most 58.0 "
-            "s on end: that is too little to say that the system works");
+            "s on end: that is too little to show that the system works");
   EXPECT_EQ(said(minute_without(8 * kSecond, 60 * kSecond, kills)), "nothing")
       << "a majority may have been dead for so long";
   kills.starves(0, 60 * kSecond, 900 * kMillisecond);

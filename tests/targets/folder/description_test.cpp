@@ -90,7 +90,7 @@ TEST_F(DescriptionTest, WhatIsNoJsonIsSaidWithLineColumnAndCause) {
         std::tuple("{\"start\": [\"a\"], /* open", "line 1, ", "is a comment not closed?"),
         std::tuple("{\"start\": [\"a\"", "line 1, ", "is a bracket not closed?"),
         std::tuple("{\"start\": ['a']}", "line 1, ", "\"double quotes\""),
-        std::tuple("{start: [\"a\"]}", "line 1, ", "a name stands in \"double quotes\""),
+        std::tuple("{start: [\"a\"]}", "line 1, ", "a name must be in \"double quotes\""),
         std::tuple("\xff\xfe{", "", "save it as UTF-8")}) {
     EXPECT_THAT(wrong(text), ElementsAre(AllOf(StartsWith(place), HasSubstr(cause)))) << text;
   }
@@ -100,7 +100,7 @@ TEST_F(DescriptionTest, WhatIsWrongHasItsLine) {
   const std::string text =
       "\xef\xbb\xbf// a store\r\n{\r\n  \"start\": [\r\n    \"a\",\r\n    7\r\n  ],\r\n"
       "  \"client\": [\"b\"],\r\n  \"ready\": {\"tcp\": 0},\r\n  \"client\": [\"c\"],\r\n}\r\n";
-  EXPECT_THAT(wrong(text), ElementsAre("line 5, /start/1: expected a text",
+  EXPECT_THAT(wrong(text), ElementsAre("line 5, /start/1: expected a string",
                                        "line 7, /client: it is given twice, again in line 9",
                                        StartsWith("line 8, /ready/tcp: expected a whole number")));
 }
@@ -157,10 +157,10 @@ TEST_F(DescriptionTest, PlaceholdersAreChecked) {
   EXPECT_THAT(wrong(with_client(R"("environment": {"A": "{peers:http}"})")),
               ElementsAre(HasSubstr("as in {peers:7000}")));
   for (const auto& [given, meant] :
-       {std::pair("{address:7000}", ": it is written {address}:7000"),
-        std::pair("{node:8080}", ": it is written {nodes:8080}"),
-        std::pair("{index:x}", ": it is written {index}"),
-        std::pair("{addresses:80}", ": it is written {nodes:80}"),
+       {std::pair("{address:7000}", ": write it as {address}:7000"),
+        std::pair("{node:8080}", ": write it as {nodes:8080}"),
+        std::pair("{index:x}", ": write it as {index}"),
+        std::pair("{addresses:80}", ": write it as {nodes:80}"),
         std::pair("{addres}", "is it {address}?"), std::pair("{addres:80}", "is it {address}:80?"),
         std::pair("{nod:80}", "is it {nodes:80}?"), std::pair("{peer:80}", "is it {peers:80}?")}) {
     EXPECT_THAT(wrong(with_client(fmt::format(R"("environment": {{"A": "{}"}})", given))),
@@ -241,7 +241,7 @@ TEST_F(DescriptionTest, WhatARequestCannotBeIsRefused) {
         {url + R"(, "fail": {"409": "x"}, "ok": [200, 409])", "409 has a meaning already"},
         {url + R"(, "fail": {"no": "x"})", "in quotes"},
         {url + R"(, "method": "put")", "one of GET, PUT"},
-        {url + R"(, "headers": {"A": "b\r\nC: d"})", "no header"},
+        {url + R"(, "headers": {"A": "b\r\nC: d"})", "not a valid header"},
         {url + R"(, "jsn": "/a")", "is it 'json'?"}}) {
     EXPECT_THAT(wrong(read(fields)), ElementsAre(HasSubstr(what))) << fields;
   }

@@ -296,7 +296,7 @@ TEST(HttpDescription, RefusesValuesThatNobodyTakes) {
       "outcomes": {"ok": ["x"], "fail": {"x": "no"}}})");
   ASSERT_FALSE(read);
   for (const char* wrong : {"cas/url: {taken:b} has no value", "first/url: {taken:a} has no value",
-                            "expect/c: 'take' has no value", "fail/x: this body is in 'ok'"}) {
+                            "expect/c: 'take' defines no value", "fail/x: this body is in 'ok'"}) {
     EXPECT_THAT(read.error().message, testing::HasSubstr(wrong));
   }
 }

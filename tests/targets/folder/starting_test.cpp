@@ -62,7 +62,8 @@ TEST_F(StartingTest, AServerThatOnlyItsNodeReachesIsToldWhereToListen) {
   const std::string told = start(server("127.0.0.1"), R"({"tcp": 7001})");
   EXPECT_THAT(told,
               HasSubstr("10.99.0.1:7001: Connection refused; it listens on 127.0.0.1:7001, where "
-                        "nobody else reaches it: it must listen on {address}, here 10.99.0.1, or "
+                        "other nodes and clients cannot reach it: it must listen on {address}, "
+                        "here 10.99.0.1, or "
                         "on 0.0.0.0; its log"));
 }
 
@@ -85,7 +86,7 @@ TEST_F(StartingTest, ACommandIsToldWithItsLastWords) {
 TEST_F(StartingTest, AProgramThatEndsIsNotWaitedFor) {
   options_.start_timeout = 3600 * kSecond;  // longer than this test may take
   EXPECT_THAT(start("echo to the background; sleep 1", R"({"tcp": 7000})"),
-              AllOf(HasSubstr("exited with status 0 as soon as it was started, but is to stay in "
+              AllOf(HasSubstr("exited with status 0 as soon as it was started, but must stay in "
                               "the foreground"),
                     HasSubstr("to the background")));
 }

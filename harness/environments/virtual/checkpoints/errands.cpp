@@ -85,7 +85,7 @@ std::uint64_t Errands::put_bytes(const void* bytes, std::size_t size) {
   const std::uint64_t address = kDesk + used_;
   used_ += (size + kAlignment - 1) / kAlignment * kAlignment;
   if (used_ > kDeskSize || !tracee_.write(address, bytes, size)) {
-    throw std::runtime_error("a program has no room for its errands");
+    throw std::runtime_error("a program has no room for injected system calls");
   }
   return address;
 }
@@ -98,7 +98,8 @@ long Errands::run() {
   const std::vector<Errand> asked = std::exchange(calls_, {});
   std::vector<Errand> done(asked.size());
   used_ = 0;
-  must(tracee_.read(table, done.data(), size) ? 0 : -1, "a program's errands cannot be read");
+  must(tracee_.read(table, done.data(), size) ? 0 : -1,
+       "the injected system calls of a program cannot be read");
   for (std::size_t i = 0; i < done.size(); ++i) {
     if (done[i].call >= 0) continue;
     throw std::system_error(static_cast<int>(-done[i].call), std::system_category(),
@@ -122,7 +123,7 @@ void Errands::go(std::uint64_t table) {
     const int status = tracee_.wait();
     const int event = status >> 16;
     if (!WIFSTOPPED(status) || (event == 0 && WSTOPSIG(status) != SIGSTOP)) {
-      throw std::runtime_error("a program has ended during an errand");
+      throw std::runtime_error("a program has ended during an injected system call");
     }
     if (event != PTRACE_EVENT_SECCOMP) continue;
     tracee_.load();

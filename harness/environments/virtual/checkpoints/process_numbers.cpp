@@ -64,7 +64,7 @@ void await_free_numbers() {
     if (std::ranges::none_of(numbers_in("/proc"), is_of_program)) return;
     ::nanosleep(&kInterval, nullptr);
   }
-  throw std::runtime_error("a program of the run before does not end");
+  throw std::runtime_error("a program of the previous run does not end");
 }
 
 }  // namespace faultline::virtual_time

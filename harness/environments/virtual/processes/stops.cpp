@@ -119,7 +119,7 @@ bool Supervisor::watch_long_run(Thread& thread, LongRun& run) {
   const bool has_run = std::exchange(run.ticks, standing.ticks) != standing.ticks;
   run.idle_rings = has_run ? 0 : run.idle_rings + 1;
   if (run.idle_rings > kMaxIdleRings) {
-    throw std::runtime_error(fmt::format("{} does not come back from system call {}",
+    throw std::runtime_error(fmt::format("{} does not return from system call {}",
                                          program_of(thread), thread.tracee.call()));
   }
   run.stretch.length = (standing.ticks - run.first->ticks) * kProcessorTick;

@@ -23,7 +23,7 @@ int Tracee::wait() const {
   int status = 0;
   for (int rings = 0; ::waitpid(tid_, &status, __WALL) < 0; ++rings) {
     if (errno != EINTR) return 0;  // it is gone: ended, as far as we know
-    if (rings > kPatience) throw std::runtime_error("a program does not come back from the kernel");
+    if (rings > kPatience) throw std::runtime_error("a program does not return from the kernel");
   }
   return status;
 }

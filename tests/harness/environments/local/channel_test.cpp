@@ -55,7 +55,7 @@ TEST_F(ChannelTest, RefusesWhatIsTooLargeAndWhatIsNoMessage) {
   EXPECT_THAT(here.send({{"text", std::string(200'000, 'x')}}).error().message,
               HasSubstr("too large"));
   ASSERT_EQ(::write(here.fd(), "{\"do\":", 6), 6);
-  EXPECT_THAT(there.receive().error().message, HasSubstr("no message"));
+  EXPECT_THAT(there.receive().error().message, HasSubstr("an invalid message"));
   ASSERT_EQ(::write(here.fd(), "[1]", 3), 3);
   EXPECT_FALSE(there.receive());
 }

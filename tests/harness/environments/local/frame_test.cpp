@@ -80,10 +80,10 @@ TEST(Frame, NoFlippedBitYieldsAFrame) {
 TEST(Frame, ALengthOutOfLimitsIsRefusedBeforeAnythingIsWaitedFor) {
   FrameDecoder decoder;
   decoder.feed("GET / HTTP/1.1\r\n");
-  EXPECT_THAT(drain(decoder), ElementsAre(HasSubstr("no frame: 542393671 bytes long")));
+  EXPECT_THAT(drain(decoder), ElementsAre(HasSubstr("invalid frame: 542393671 bytes long")));
   FrameDecoder empty;
   empty.feed(std::string(4, '\0'));
-  EXPECT_THAT(drain(empty), ElementsAre(HasSubstr("no frame: 0 bytes long")));
+  EXPECT_THAT(drain(empty), ElementsAre(HasSubstr("invalid frame: 0 bytes long")));
 }
 
 TEST(Frame, TheLargestPasses) {
@@ -98,7 +98,7 @@ TEST(Frame, TheLargestPasses) {
 TEST(Frame, AnUnknownKindIsRefused) {
   FrameDecoder decoder;
   decoder.feed(encoded(static_cast<FrameKind>(5), 1, "x"));
-  EXPECT_THAT(drain(decoder), ElementsAre("error: a frame of no known kind: 5"));
+  EXPECT_THAT(drain(decoder), ElementsAre("error: a frame of unknown kind: 5"));
 }
 
 TEST(Frame, GarbageIsNeverAFrame) {

@@ -245,7 +245,7 @@ TEST_F(ConnectionTest, ARefusedCommandWaitsForRoomAsLongAsOthersRun) {
 TEST_F(ConnectionTest, AMachineThatTakesNoCommandsIsNamedAsSuch) {
   server_.emplace(ServerOptions{"MaxSessions 0"});
   Connection connection(loop_, clock_, server_->login());
-  EXPECT_THAT(error_of(run(connection, {"true"}, 30 * kSecond)), HasSubstr("takes no command"));
+  EXPECT_THAT(error_of(run(connection, {"true"}, 30 * kSecond)), HasSubstr("accepts no command"));
 }
 
 // Its sshd has no descriptors for the pipes of another command.

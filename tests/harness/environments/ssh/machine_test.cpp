@@ -49,7 +49,7 @@ TEST_F(SshMachineTest, ABeginningThatFailsSaysWhyAndLeavesNothing) {
   EXPECT_EQ(begin(), "no setsid");
   EXPECT_FALSE(std::filesystem::exists(folder()));
   server_->fake("id", "echo nobody");
-  EXPECT_THAT(begin(), HasSubstr("not asked for: nobody"));
+  EXPECT_THAT(begin(), HasSubstr("gave an unexpected answer: nobody"));
   EXPECT_FALSE(std::filesystem::exists(folder()));
   server_->fake("cat", "echo no room >&2; exit 1");
   EXPECT_EQ(begin(), "no room");
