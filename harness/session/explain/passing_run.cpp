@@ -48,7 +48,8 @@ std::vector<Change> changes_of(const Original& original, std::vector<TriedEvent>
     for (const TriedEvent& cause : causes) {
       changes.push_back({{original.without(*cause.event, original.ending_at(end)),
                           just_before(original.fork_of(*cause.event))},
-                         sentence_of_omission(original, *cause.event) + ending(end)});
+                         sentence_of_omission(original, *cause.event) + ending(end),
+                         end == ends.back() ? 2 : 0});
     }
   }
   if (rise.from < whole) ends.push_back(rise.from);
@@ -56,7 +57,8 @@ std::vector<Change> changes_of(const Original& original, std::vector<TriedEvent>
     for (int number = 0; number < kReseeds; ++number) {
       changes.push_back({{future_of(original.ending_at(end), rise.from, number), rise.from},
                          fmt::format("It has other random choices from {} on{}",
-                                     moment_text(rise.from), ending(end))});
+                                     moment_text(rise.from), ending(end)),
+                         end == ends.back() ? 1 : 0});
     }
   }
   return changes;
@@ -108,8 +110,11 @@ std::multimap<Time, std::vector<Explanation::Difference>> differences_of(Streams
 std::optional<Change> find_passing_change(const Original& original, Laboratory& laboratory,
                                           const std::vector<TriedEvent>& tried, const Rise& rise,
                                           Time decided) {
-  for (Change& change : changes_of(original, tried, rise, decided)) {
-    if (laboratory.is_time_up()) break;
+  std::vector<Change> changes = changes_of(original, tried, rise, decided);
+  for (Change& change : changes) {
+    if (laboratory.is_time_up()) {
+      return *std::ranges::max_element(changes, {}, &Change::prospect);
+    }
     if (laboratory.run({change.experiment}).front().kind == Outcome::Kind::no_failure) {
       return std::move(change);
     }

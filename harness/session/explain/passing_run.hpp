@@ -14,11 +14,13 @@ namespace faultline::explain {
 struct Change {
   Experiment experiment;
   std::string sentence;
+  int prospect = 0;  // The higher it is, the more the experiments suggest that the run passes.
 };
 
-// Returns the first change that leaves no finding, or nullopt if there is none before the time is
-// up. It prefers to omit a cause, the latest first, and to keep the run as long as it was. `rise`
-// is where the failure became likely, and `decided` where the experiments on causes ended.
+// Returns the first change that leaves no finding, or nullopt if there is none. When the time is up
+// it returns the one with the best prospect, untried. It prefers to omit a cause, the latest first,
+// and to keep the run as long as it was. `rise` is where the failure became likely, and `decided`
+// where the experiments on causes ended.
 std::optional<Change> find_passing_change(const Original& original, Laboratory& laboratory,
                                           const std::vector<TriedEvent>& tried, const Rise& rise,
                                           Time decided);

@@ -31,9 +31,9 @@ std::set<const RunEvent*> echoes_of_faults(const std::vector<RunEvent>& events) 
   }
   std::set<const RunEvent*> echoes;
   for (const RunEvent& event : events) {
-    const bool is_word = std::ranges::count(event.text, ' ') == 0;
-    if (event.kind == RunEvent::Kind::log && is_word && faults.contains(event.at))
-      echoes.insert(&event);
+    if (event.kind != RunEvent::Kind::log || !faults.contains(event.at)) continue;
+    const std::string words = pattern_of(event);
+    if (words == event.text && std::ranges::count(words, ' ') <= 2) echoes.insert(&event);
   }
   return echoes;
 }

@@ -15,7 +15,7 @@ namespace faultline::explain {
 std::string pattern_of(const RunEvent& event);
 
 bool is_of_clients(const RunEvent& event);  // It is a message from or to a client.
-// Returns the log lines that only repeat a fault, such as "killed".
+// Returns the log lines that only repeat a fault, such as "killed" or "-- started again".
 std::set<const RunEvent*> echoes_of_faults(const std::vector<RunEvent>& events);
 
 class Rarity {

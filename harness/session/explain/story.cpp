@@ -1,6 +1,7 @@
 #include "harness/session/explain/story.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <map>
@@ -65,21 +66,22 @@ Line turn_of(const Rise& rise, std::string_view what, Time visible) {
                       is_sure(rise) ? "" : " (too few to be sure)")};
 }
 
-// Returns when the rise was. If it is short and has one fault or call, that is named.
+// Returns when the rise was. If it is short and has one or two faults or calls, they are named.
 std::string when(const Original& original, const Rise& rise) {
   constexpr Duration kShort = kMillisecond;
   if (rise.to - rise.from > kShort) {
     return fmt::format("between {:.3f} s and {:.3f} s", to_seconds(rise.from), to_seconds(rise.to));
   }
-  std::vector<const RunEvent*> within;
+  std::vector<std::string> within;
   for (const RunEvent& event : original.events) {
     const bool is_within = rise.from <= event.at && event.at < rise.to;
-    if (is_within && event.position && original.can_omit(event)) within.push_back(&event);
+    if (!is_within || !event.position || !original.can_omit(event)) continue;
+    within.push_back(
+        fmt::format("the {} \"{}\"", to_string(event.kind), with_result(original, event).text));
   }
   const std::string time = fmt::format("at {:.3f} s", to_seconds(rise.to));
-  if (within.size() != 1) return time;
-  return fmt::format("{}, with the {} \"{}\"", time, to_string(within[0]->kind),
-                     with_result(original, *within[0]).text);
+  if (within.empty() || within.size() > 2) return time;
+  return fmt::format("{}, with {}", time, fmt::join(within, " and "));
 }
 
 std::string summary_of(const Original& original, const Turns& turns, const Curve& curve) {
