@@ -26,6 +26,7 @@ add_custom_target(faultline DEPENDS step3
   COMMAND sh -c "mkdir -p bin && cp ${CMAKE_SOURCE_DIR}/harness/words bin/faultline" VERBATIM)
 add_custom_target(faultline-first
   COMMAND sh -c "mkdir -p bin && cp ${CMAKE_SOURCE_DIR}/harness/first bin/faultline-first" VERBATIM)
+add_custom_target(archive DEPENDS faultline COMMAND echo The archive is /a.tar.gz)
 enable_testing()
 foreach(name checkers workload_checkers transactions import verdict)
   add_custom_target(${name}_test COMMAND sh -c "echo '${FAULTLINE_SANITIZE}' >${name}" VERBATIM)
@@ -94,6 +95,10 @@ rm broken
 ./faultline selftest -R partly >out 2>&1 || fail "selftest: $(cat out)"
 [ "$(tail -n 1 out)" = '  skipped partly: a part' ] || fail "it did not list a skip: $(cat out)"
 ./faultline selftest -N >out 2>&1 || fail "selftest -N: $(cat out)"
+
+if [ "$(uname -m)" = x86_64 ] && command -v dpkg-query >/dev/null; then
+  [ "$(./faultline package --archive 2>err)" = /a.tar.gz ] || fail "the archive: $(cat err)"
+fi
 
 echo 'message(FATAL_ERROR "no such luck")' >>CMakeLists.txt
 code=0
