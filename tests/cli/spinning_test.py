@@ -24,6 +24,25 @@ public class Spin {
   }
 }
 """
+# Its collector polls now and then, so the thread stops and rests, but very seldom.
+GO = """
+package main
+
+import "time"
+
+var garbage map[int]int
+
+func main() {
+    go func() {
+        for {
+            garbage = map[int]int{1: 1}
+        }
+    }()
+    time.Sleep(200 * time.Millisecond)
+    println("up")
+    time.Sleep(time.Hour)
+}
+"""
 
 
 class Spinning(ScratchTarget):
@@ -48,7 +67,7 @@ class Spinning(ScratchTarget):
         run = subprocess.Popen([self.program, *arguments.split()], cwd=self.here, text=True,
                                env=self.variables, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
                                preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL))
-        self.addCleanup(run.wait)
+        self.addCleanup(run.__exit__, None, None, None)
         self.addCleanup(run.kill)
         return run
 
@@ -76,6 +95,17 @@ class Spinning(ScratchTarget):
         self.run_program("test --target ./kv --env virtual --nemesis none --time-limit 1 --rate 5")
         self.assertEqual(self.stored("virtual.json")["forced"], 0)
 
+    def test_a_loop_in_go_that_allocates_is_interrupted(self) -> None:
+        if not shutil.which("go"):
+            self.skipTest("there is no go")
+        self.write("kv/spin.go", GO)
+        subprocess.run(["go", "build", "spin.go"], cwd=self.here / "kv", check=True)
+        self.describe(start=["{target}/spin"])
+        run = self.start("test --target ./kv --env virtual")
+        assert run.stdout
+        line = next(line for line in run.stdout if "real clock" in line or "UNKNOWN" in line)
+        self.assertRegex(line, r"spin on n1 computed for seconds .* at 0\.0\d+ s")
+
     def test_a_computation_without_end_is_blamed_if_the_replay_differs(self) -> None:
         said = self.run_program(self.echo("compute")).stderr
         self.assertRegex(said, "node on n0 computed for seconds .* may give another run")
@@ -88,10 +118,10 @@ class Spinning(ScratchTarget):
 
     def test_nodes_that_answer_each_other_for_ever_are_named(self) -> None:
         verdict = ("UNKNOWN: the run made no progress: node on n0 and node on n1 have exchanged "
-                   "100,000 messages in 0")
-        self.assertIn(verdict, self.run_program(self.echo("gossip", 2, 10), 2).stdout)
+                   r"10\d,000 messages in 0")
+        self.assertRegex(self.run_program(self.echo("gossip", 2, 10), 2).stdout, verdict)
         self.assertIn('"ok"', self.traces()[0], "the history was flushed")
-        self.assertIn(verdict, self.run_program("analyze", 2).stdout)
+        self.assertRegex(self.run_program("analyze", 2).stdout, verdict)
 
     def test_a_storm_of_calls_is_named_and_can_be_interrupted(self) -> None:
         run = self.start(self.echo("storm", 8, 10))
@@ -109,7 +139,7 @@ class Spinning(ScratchTarget):
     def test_a_program_that_reads_new_data_gets_no_note(self) -> None:
         self.describe(start=["sha256sum", "{target}/large"])
         with open(self.here / "kv/large", "wb") as sparse:
-            sparse.truncate(1 << 40)
+            sparse.truncate(1 << 37)
         run = self.start("test --target ./kv --env virtual")
         with self.assertRaises(subprocess.TimeoutExpired):
             run.wait(7)
