@@ -135,6 +135,8 @@ class Spinning(ScratchTarget):
         self.assertTrue((self.latest / "report.html").exists())
         if line.startswith("note:"):
             self.assertRegex(said, "UNKNOWN: the run (was interrupted|made no progress)")
+        if "UNKNOWN: the run was interrupted" in said:
+            self.assertIn("This command draws its", (self.latest / "report.html").read_text())
 
     def test_a_program_that_reads_new_data_gets_no_note(self) -> None:
         self.describe(start=["sha256sum", "{target}/large"])

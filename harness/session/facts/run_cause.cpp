@@ -8,6 +8,7 @@
 #include "harness/session/event_log.hpp"
 #include "harness/session/facts/run_diagram.hpp"
 #include "harness/session/facts/run_focus.hpp"
+#include "harness/session/interruption.hpp"
 
 namespace faultline {
 namespace {
@@ -69,7 +70,10 @@ void add_cause(const JudgedRun& judged, RunPage& page) {
   add_explanation(judged, page);
   const bool is_traced = has_trace(judged.run);
   if (!page.timed || (page.verdict != Verdict::invalid && !is_traced)) return;
-  if (const Result<void> added = add_space_time(judged, page); !added) {
+  if (page.verdict != Verdict::invalid && interrupted()) {  // A long trace takes seconds to read.
+    page.space_time_hint = {"The run was interrupted. This command draws its messages:",
+                            command_on("diagram", judged.run)};
+  } else if (const Result<void> added = add_space_time(judged, page); !added) {
     page.space_time_hint = {added.error().message};
   } else if (!judged.plan.is_in_virtual_time()) {
     page.space_time_hint = {
