@@ -37,7 +37,7 @@ std::vector<std::string> environment_of_programs() {
                                        std::move(path),
                                        fmt::format("FAULTLINE_SCRATCH={}", kScratch)};
   for (const char* name : {"PYTHONPATH", "JAVA_HOME", "CLASSPATH", "NODE_PATH", "GEM_HOME",
-                           "LD_LIBRARY_PATH", "FAULTLINE_TARGETS", "XDG_CACHE_HOME"}) {
+                           "LD_LIBRARY_PATH", "XDG_CACHE_HOME"}) {
     const char* const value = std::getenv(name);
     if (value != nullptr) environment.push_back(fmt::format("{}={}", name, value));
   }
