@@ -26,7 +26,8 @@ def leaders(run):
 
 class Traced(ReportTest):
     def test_leaders_are_those_of_the_trace(self):
-        run = runs.traced()
+        run = runs.test("--nemesis", "partition,kill", "--seed", "3", "--time-limit", "10",
+                        "--trace")
         self.open_report(run)
         rows = self.js("""return [...document.querySelectorAll('#leaders-table tbody tr')].map(
             (row) => [...row.children].map((cell) => cell.textContent))""")
