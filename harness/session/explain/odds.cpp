@@ -185,7 +185,10 @@ Turns turns_of(const Curve& curve, const Curve& blackout_curve) {
                   [&](const Rise& rise) { return rise.to > first.from && rise.from < first.to; });
     turns.likely.push_back(first);
   }
-  if (turns.damage && height_of(*turns.damage) < kLargeRise) turns.damage.reset();
+  const auto is_vague = [](const Rise& rise) {
+    return height_of(rise) < kLargeRise || rise.to - rise.from > kLongestWindow;
+  };
+  if (turns.damage && is_vague(*turns.damage)) turns.damage.reset();
   return turns;
 }
 

@@ -75,7 +75,7 @@ std::vector<Rise> notable_rises(const std::vector<Level>& levels);
 struct Turns {
   std::vector<Rise> likely;    // the main rise of the curve, and the notable ones outside of it
   std::optional<Rise> first;   // the main rise of the curve
-  std::optional<Rise> damage;  // that of the blackout curve, if it is large
+  std::optional<Rise> damage;  // that of the blackout curve, if it is large and short
 
   const std::optional<Rise>& main() const { return damage ? damage : first; }
   std::vector<Rise> all() const;

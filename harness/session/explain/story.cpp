@@ -92,9 +92,8 @@ std::string summary_of(const Original& original, const Turns& turns, const Curve
           ? fmt::format("The failure {} likely {}. ",
                         is_sure(*turns.first) ? "became" : "may have become",
                         when(original, *turns.first))
-          : fmt::format("No moment stands out: {} futures fail that begin between {} and {}. ",
-                        levels[0].futures.text(), moment_text(levels[0].first),
-                        moment_text(levels[0].last));
+          : fmt::format("No moment stands out: {} futures fail that begin at {:.3f} s or later. ",
+                        levels[0].futures.text(), to_seconds(levels[0].first));
   if (turns.damage) {
     text += fmt::format("The damage {} done {}. ", is_sure(*turns.damage) ? "was" : "may have been",
                         when(original, *turns.damage));

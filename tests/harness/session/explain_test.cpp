@@ -78,6 +78,12 @@ TEST(Odds, AStepThatMayBeNoiseIsNoTurn) {
   EXPECT_EQ(turns.likely.front().to, kMillisecond);
 }
 
+TEST(Odds, DamageThatWasNotLocatedDoesNotWidenTheWindow) {
+  const Curve curve{{0, {0, 8}}, {kMillisecond, {8, 8}}};
+  const Turns turns = turns_of(curve, {{kMillisecond, {0, 8}}, {9 * kSecond, {8, 8}}});
+  EXPECT_EQ(turns.main().value().to, kMillisecond);
+}
+
 TEST(Odds, FishersTestHasItsKnownValues) {
   EXPECT_NEAR(chance_of_coincidence({4, 4}, {0, 4}), 1.0 / 70, 1e-9);
   EXPECT_NEAR(chance_of_coincidence({3, 4}, {1, 4}), 17.0 / 70, 1e-9);
