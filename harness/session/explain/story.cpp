@@ -8,6 +8,7 @@
 #include <string_view>
 #include <utility>
 
+#include "harness/core/node.hpp"
 #include "harness/session/explain/cast.hpp"
 #include "harness/session/judge.hpp"
 
