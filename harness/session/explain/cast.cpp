@@ -79,12 +79,15 @@ void Cast::add_faults(const Window& window) {
 
 void Cast::add_context(RunEvent::Kind kind, const Window& window, int most) {
   constexpr int kMaxAlike = 3;
+  constexpr Duration kNear = 10 * kMillisecond;
   std::vector<std::pair<double, const RunEvent*>> ranked;
   for (const RunEvent& event : original_.events) {
     if (event.kind != kind || event.at < window.from || event.at > window.to) continue;
-    if (!is_of_clients(event) && !echoes_.contains(&event)) {
-      ranked.emplace_back(dullness_of(event), &event);
-    }
+    if (is_of_clients(event) || echoes_.contains(&event)) continue;
+    const Duration distance = distance_from_key_moments(event);
+    const int count = rarity_.count_like(event);
+    if (distance > kLongestWindow && count > 1) continue;
+    ranked.emplace_back(to_seconds(distance + kNear) * count, &event);
   }
   std::ranges::sort(ranked);
   std::map<std::string, int> alike;
@@ -147,13 +150,12 @@ bool Cast::has_twin(const RunEvent& event) const {
   });
 }
 
-double Cast::dullness_of(const RunEvent& event) const {
-  constexpr Duration kNear = 10 * kMillisecond;
+Duration Cast::distance_from_key_moments(const RunEvent& event) const {
   Duration distance = kNever - kSecond;
   for (const auto& [from, to] : key_moments_) {
     distance = std::min(distance, std::abs(event.at - std::clamp(event.at, from, to)));
   }
-  return to_seconds(distance + kNear) * rarity_.count_like(event);
+  return distance;
 }
 
 }  // namespace faultline::explain

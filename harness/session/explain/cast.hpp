@@ -31,8 +31,9 @@ class Cast {
   // Adds the faults that are in force in the window, the last few faults and heals until its end,
   // and the first one after it.
   void add_faults(const Window& window);
-  // Adds up to `most` events of that kind, which are rare and near a key moment. A rare line of a
-  // log comes with the message that its node had just received, and with the line that follows.
+  // Adds up to `most` events of that kind, which are unique, or rare and near a key moment. A
+  // rare line of a log comes with the message that its node had just received, and with the line
+  // that follows.
   void add_context(RunEvent::Kind kind, const Window& window, int most);
   // Adds the last few operations that the finding names, since those complete it.
   void add_symptom();
@@ -47,7 +48,7 @@ class Cast {
   void add_sequel(const RunEvent& line);
   void add_reaction(const RunEvent& message);
   bool has_twin(const RunEvent& event) const;
-  double dullness_of(const RunEvent& event) const;
+  Duration distance_from_key_moments(const RunEvent& event) const;
 
   const Original& original_;
   const Rarity& rarity_;
