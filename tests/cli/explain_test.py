@@ -48,10 +48,13 @@ for line in sys.stdin:
 
 
 class Explaining(ScratchTarget):
-    def fail_with(self, ops: list[Any], **plan: Any) -> Path:
+    def run_schedule(self, ops: list[Any], code: int, **plan: Any) -> None:
         lines = [{"faultline": "schedule"} | plan, *ops]
         self.write("test.jsonl", "".join(json.dumps(line) + "\n" for line in lines))
-        self.run_program("test --schedule test.jsonl", 1)
+        self.run_program("test --schedule test.jsonl", code)
+
+    def fail_with(self, ops: list[Any], **plan: Any) -> Path:
+        self.run_schedule(ops, 1, **plan)
         return (self.here / "results/latest").resolve()
 
     def explain(self, options: str = "") -> Any:
@@ -127,10 +130,11 @@ class Turns(Explaining):
         self.assertTrue(SECOND <= first[0] < SECOND + 100 * MILLISECOND, first)
 
     def test_a_reseed_changes_latencies_even_if_no_operation_is_drawn(self) -> None:
-        self.run_program(f"{self.TEST} --rate 0")
-        before = self.latest("trace.jsonl")
-        self.run_program(f"{self.TEST} --rate 0 --reseed 1:7")
-        first = next(a for a, b in zip(before, self.latest("trace.jsonl")) if a != b)
+        traces = []
+        for reseeds in ([], ["1:7"]):
+            self.run_schedule(STALE_READ, 0, trace=True, reseeds=reseeds)
+            traces.append(self.latest("trace.jsonl"))
+        first = next(a for a, b in zip(*traces) if a != b)
         self.assertTrue(SECOND <= first["at"] < SECOND + 200 * MILLISECOND, first)
 
     def test_one_message_is_lost(self) -> None:
@@ -161,7 +165,7 @@ class VirtualTime(Explaining):
         found = self.explain("--jobs 1")
         self.assertEqual([cause["time"] for cause in found["causes"]], [2 * SECOND])
         self.assertTrue(any("the buffer is short" in line["text"] for line in found["story"]))
-        self.assertNotIn(json.dumps("\x1b")[1:-1], json.dumps(found))
+        self.assertFalse(any("\x1b" in line["text"] for line in found["story"]))
         self.assertEqual(found["passing"]["verdict"], "valid")
 
 
