@@ -1,6 +1,7 @@
 #include "harness/serve/router.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <charconv>

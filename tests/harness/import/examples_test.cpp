@@ -1,6 +1,7 @@
 // Runs the files in examples/: small inputs, each with what reading it must give. They are data,
 // so that a new one costs no compilation. examples/README.md describes their notation.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
