@@ -1,7 +1,7 @@
 # An image with Faultline, and with the tools for Python targets and for clusters in containers:
 #
 #   docker build -t faultline . && docker run --rm faultline test
-ARG BASE=debian:13-slim
+ARG BASE=debian:13
 
 FROM $BASE AS build
 # After an upgrade the mirror has the sources of all libraries that go into the archive.
