@@ -230,7 +230,8 @@ class RecoveryCheck {
         milliseconds(took), stretch.since, milliseconds(bound_));
     if (asked <= bound_) {
       const std::string but = fmt::format(
-          "; but operations were sent for only {} of that time, and may have been ready",
+          "; but operations were sent for only {} of that time, and the cluster may have been "
+          "ready",
           milliseconds(asked));
       recovered.doubts = {{DoubtKind::too_little_tested, took > bound_ ? late + but : late}};
     } else if (asked - starved <= bound_) {

@@ -183,9 +183,9 @@ std::string readiness_line(const std::vector<std::string>& missing,
   for (const Finding& target : targets) {
     if (!target.works) others.push_back(target.name);
   }
-  if (others.empty()) return "Everything that --env local and the targets need is installed.";
+  if (others.empty()) return "Everything that --env local and the targets need is available.";
   return fmt::format(
-      "Everything that --env local needs is installed. Targets that are not ready (see the advice "
+      "Everything that --env local needs is available. Targets that are not ready (see the advice "
       "above): {}.",
       fmt::join(others, ", "));
 }
