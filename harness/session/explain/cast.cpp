@@ -98,6 +98,7 @@ void Cast::add_context(RunEvent::Kind kind, const Window& window, int most) {
     if (count > kMaxAlike) continue;
     if (most-- == 0) return;
     add(event);
+    if (kind == RunEvent::Kind::log) add_faults_at(event->at);
     if (kind != RunEvent::Kind::log || count > 1 || triggers-- <= 0) continue;
     add_trigger(*event);
     add_sequel(*event);
@@ -105,10 +106,18 @@ void Cast::add_context(RunEvent::Kind kind, const Window& window, int most) {
 }
 
 void Cast::add_symptom() {
-  constexpr std::size_t kMaxNamed = 5;
+  constexpr std::size_t kMaxNamed = 8;
   const std::vector<std::size_t>& named = original_.named;
   for (std::size_t i = named.size() - std::min(named.size(), kMaxNamed); i < named.size(); ++i) {
     add(event_at(original_, named[i]));
+  }
+}
+
+// A line such as "starts with 183 entries" needs the fault that caused it.
+void Cast::add_faults_at(Time time) {
+  auto event = std::ranges::lower_bound(original_.events, time, {}, &RunEvent::at);
+  for (; event != original_.events.end() && event->at == time; ++event) {
+    if (event->kind == RunEvent::Kind::fault) add(&*event);
   }
 }
 

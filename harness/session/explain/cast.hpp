@@ -44,6 +44,7 @@ class Cast {
  private:
   void add(const RunEvent* event);
   void add_with_neighbours(const RunEvent& event);
+  void add_faults_at(Time time);
   void add_trigger(const RunEvent& event);
   void add_sequel(const RunEvent& line);
   void add_reaction(const RunEvent& message);
