@@ -96,7 +96,8 @@ def print_check(program: Path, name: str, store: Register | Transactions, count:
         file.writelines(json.dumps(operation, separators=(",", ":")) + "\n"
                         for operation in closed_loop(store, count))
         file.flush()
-        check = subprocess.Popen([program, "check", file.name], stdout=subprocess.DEVNULL)
+        check = subprocess.Popen([program, "check", "--time-limit", "600", file.name],
+                                 stdout=subprocess.DEVNULL)
         _, status, used = os.wait4(check.pid, 0)
         check.returncode = os.waitstatus_to_exitcode(status)
     verdict = {0: "valid", 1: "invalid", 2: "unknown"}.get(check.returncode, "error")
@@ -111,7 +112,7 @@ def histories(options: argparse.Namespace) -> bool:
     cases: list[tuple[str, Register | Transactions, int]] = [
         ("one register", Register(), count),
         ("transactions on lists", Transactions("append"), count // 10),
-        ("transactions on registers, with revisions", Transactions("w", True), count),
+        ("transactions on registers, with revisions", Transactions("w", True), count // 10),
         ("transactions on registers", Transactions("w"), count // 10),
         ("transactions on registers", Transactions("w"), count)]
     return all([print_check(options.program, *case) for case in cases])

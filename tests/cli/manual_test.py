@@ -31,10 +31,10 @@ MAX_WORDS = 37_000  # in docs/, as `wc -w` counts them: to add a page, shorten a
 SIMULATED = {"raft", "paxos", "dynamo"}
 # ./faultline does these, not the program.
 OF_THE_SCRIPT = {"package", "selftest", "bench", "mutate", "unpack"}
-FOREIGN = {"--auto-compaction-retention", "--cap-add", "--component", "--correct", "--dependency",
-           "--device", "--with", "--most-runs", "--no-install", "--nodaemon", "--plain", "--prefix",
-           "--privileged", "--repetitions", "--rm", "--runs", "--security-opt",
-           "--strict-reconfig-check"}  # options of other programs
+FOREIGN = {"--archive", "--auto-compaction-retention", "--cap-add", "--component", "--correct",
+           "--dependency", "--device", "--with", "--most-runs", "--no-install", "--nodaemon",
+           "--plain", "--prefix", "--privileged", "--repetitions", "--rm", "--runs",
+           "--security-opt", "--strict-reconfig-check"}  # options of other programs
 FENCE = re.compile(r"^```(\w*)\n(.*?)^```", re.DOTALL | re.MULTILINE)
 
 
