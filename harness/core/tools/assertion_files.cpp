@@ -12,7 +12,8 @@ namespace {
 // In FAULTLINE_SCRATCH each node has a directory that keeps its files when its power fails. Where
 // there is no such variable, files are kept anyway.
 constexpr const char* kStart =
-    R"(export ANTITHESIS_OUTPUT_DIR="${FAULTLINE_SCRATCH:-$PWD}${FAULTLINE_SCRATCH:+/${PWD##*/}}"; )"
+    R"(export ANTITHESIS_OUTPUT_DIR=)"
+    R"("${FAULTLINE_SCRATCH:-$PWD}${FAULTLINE_SCRATCH:+/${PWD##*/}}"; )"
     R"(export ANTITHESIS_SDK_LOCAL_OUTPUT="$ANTITHESIS_OUTPUT_DIR/.assertions.$$")";
 constexpr const char* kPrint =
     R"([ ! -f sdk.jsonl ] || cat sdk.jsonl || exit; printf '\036'; for file in .assertions.*; do )"
