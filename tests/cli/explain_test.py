@@ -83,6 +83,10 @@ class Simulator(Explaining):
         self.assertEqual(json.loads((run / "explanation.json").read_text()), found)
         self.run_program(found["passing"]["command"].split(maxsplit=1)[1])
 
+    def test_a_harmless_breach_of_a_promise_does_not_rule_out_a_passing_run(self) -> None:
+        self.run_program("test --bug stale-read --seed 3", 1)
+        self.assertEqual(self.explain()["passing"]["verdict"], "valid")
+
     def test_the_number_of_jobs_changes_nothing(self) -> None:
         self.fail_with(STALE_READ, bugs=["stale-read"])
         one, three = self.explain("--jobs 1"), self.explain("--jobs 3")

@@ -115,9 +115,16 @@ std::optional<Change> find_passing_change(const Original& original, Laboratory& 
     if (laboratory.is_time_up()) {
       return *std::ranges::max_element(changes, {}, &Change::prospect);
     }
-    if (laboratory.run({change.experiment}).front().kind == Outcome::Kind::no_failure) {
-      return std::move(change);
+    using enum Outcome::Kind;
+    Outcome::Kind kind = laboratory.run({change.experiment}).front().kind;
+    // Many bugs of the simulator break a promise in nearly every run, mostly without harm.
+    bool& looks_inside = change.experiment.test.plan.agreement;
+    if (looks_inside && (kind == known_failure || kind == new_failure)) {
+      looks_inside = false;
+      change.sentence += " It has --no-agreement, since nodes still break a promise in it.";
+      kind = laboratory.run({change.experiment}).front().kind;
     }
+    if (kind == no_failure) return std::move(change);
   }
   return std::nullopt;
 }
