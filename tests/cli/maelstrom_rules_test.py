@@ -53,6 +53,7 @@ class Streams(WithNode):
 
     def test_no_request_reaches_a_restarted_node_before_it_has_answered_init(self) -> None:
         change = ("import select, time\n"
+                  "if 'id' in answer: answer['id'] = [message['src'], body['msg_id']]\n"
                   "if kind == 'init': time.sleep(0.2); assert not select.select([0], [], [], 0)[0]")
         self.run_node("unique-ids", change, 0, "--nemesis kill --concurrency 99 --time-limit 3")
 
