@@ -43,6 +43,13 @@ func main() {
     time.Sleep(time.Hour)
 }
 """
+SCAN = """import os, time
+begun = time.monotonic()
+for i in range(1500): os.path.exists(f"/missing{i}")
+for i in range(1500): os.stat("/usr")
+print("up after", time.monotonic() - begun, flush=True)
+time.sleep(999)
+"""
 
 
 class Spinning(ScratchTarget):
@@ -85,6 +92,13 @@ class Spinning(ScratchTarget):
         self.run_program(self.echo("bounded"))
         microseconds = int(re.findall(r"after (\d+)", self.traces()[1])[-1])
         self.assertIn(microseconds, range(1, 1000))
+
+    def test_a_scan_of_files_is_not_taken_for_polling(self) -> None:
+        self.write("kv/scan.py", SCAN)
+        self.describe(start=["/usr/bin/python3", "-S", "{target}/scan.py"])
+        self.run_program("test --target ./kv --env virtual --nemesis none --time-limit 0.3")
+        log = (self.latest / "n1.log").read_text()
+        self.assertLess(float(re.findall(r"up after (\S+)", log)[0]), 0.05)
 
     def test_a_counting_loop_in_java_repeats(self) -> None:
         if not shutil.which("javac"):

@@ -92,15 +92,15 @@ std::string executable_of(const Thread& thread) {
   return saved.empty() ? std::filesystem::read_symlink(link, ignored).string() : saved;
 }
 
-// Returns whether the call has only found that nothing has happened.
+// Returns whether the call has only found that nothing has happened. A lookup of a file does not
+// count: a scan of a folder would look like a poll, and would rest after each file.
 bool finds_nothing(long call, long result) {
-  constexpr std::array<long, 24> kQuestions{
-      SYS_sched_yield, SYS_poll,         SYS_ppoll,   SYS_select, SYS_pselect6,      SYS_epoll_wait,
-      SYS_epoll_pwait, SYS_epoll_pwait2, SYS_wait4,   SYS_waitid, SYS_clock_gettime, SYS_getrusage,
-      SYS_futex,       SYS_read,         SYS_pread64, SYS_ioctl,  SYS_gettimeofday,  SYS_recvfrom,
-      SYS_stat,        SYS_newfstatat,   SYS_fstat,   SYS_statx,  SYS_recvmsg,       SYS_kill};
-  if (result == -EAGAIN || result == -ENOENT) return true;
-  return result == 0 && std::ranges::count(kQuestions, call) > 0;
+  constexpr std::array<long, 20> kQuestions{
+      SYS_sched_yield, SYS_poll,          SYS_ppoll,        SYS_select,       SYS_pselect6,
+      SYS_epoll_wait,  SYS_epoll_pwait,   SYS_epoll_pwait2, SYS_wait4,        SYS_waitid,
+      SYS_getrusage,   SYS_clock_gettime, SYS_futex,        SYS_read,         SYS_pread64,
+      SYS_ioctl,       SYS_recvfrom,      SYS_recvmsg,      SYS_gettimeofday, SYS_kill};
+  return result == -EAGAIN || (result == 0 && std::ranges::count(kQuestions, call) > 0);
 }
 
 // Notes whether registers and stack are as at an earlier poll. They are not in a loop that gives up
