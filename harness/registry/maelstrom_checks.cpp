@@ -22,6 +22,7 @@ namespace {
 
 struct Operations {
   std::int64_t invoked = 0;
+  std::int64_t ended = 0;  // A run that is halted leaves some open.
   std::int64_t ok = 0;
 };
 
@@ -29,7 +30,7 @@ Operations count(const History& history) {
   Operations operations;
   for (const Op& op : history) {
     if (op.is_nemesis()) continue;
-    if (op.type == OpType::invoke) ++operations.invoked;
+    ++(op.type == OpType::invoke ? operations.invoked : operations.ended);
     if (op.type == OpType::ok) ++operations.ok;
   }
   return operations;
@@ -171,11 +172,11 @@ Report check_messages(const Operations& operations, const Json& counts) {
 
 Report check_availability(const Operations& operations, const std::string& wanted) {
   const double least = maelstrom::least_share(wanted).value_or(0);
-  const double share = operations.invoked == 0 ? 1
-                                               : static_cast<double>(operations.ok) /
-                                                     static_cast<double>(operations.invoked);
+  const double share = operations.ended == 0 ? 1
+                                             : static_cast<double>(operations.ok) /
+                                                   static_cast<double>(operations.ended);
   const std::string what =
-      fmt::format("{} of {} operations succeeded", operations.ok, operations.invoked);
+      fmt::format("{} of {} operations succeeded", operations.ok, operations.ended);
   if (share >= least) return valid_with("availability", what);
   return conclude("availability",
                   {{run_kind::kLowAvailability, what + ", and --availability asks for " + wanted}});

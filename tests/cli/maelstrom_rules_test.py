@@ -44,6 +44,15 @@ class WithNode(ScratchTarget):
         return (self.here / "results/latest" / name).read_text()
 
 
+class Availability(WithNode):
+    def test_an_operation_that_a_halt_leaves_open_has_not_failed(self) -> None:
+        self.run_node("echo", "pass", 0, "--availability total")
+        lines = self.stored("history.jsonl").splitlines(keepends=True)
+        asked = [i for i, line in enumerate(lines) if '"invoke"' in line and '"echo"' in line]
+        (self.here / "results/latest/history.jsonl").write_text("".join(lines[:asked[5] + 1]))
+        self.assertIn("5 of 5 operations succeeded", self.run_program("analyze", 2).stdout)
+
+
 class Streams(WithNode):
     def test_they_are_pipes_also_after_a_kill(self) -> None:
         for environment in ("virtual", "local"):
