@@ -138,6 +138,14 @@ class ProtectionAsAnybody(Protection):
         subprocess.run(["chown", "-R", "65534:65534", self.here, *folders], check=True)
 
 
+class Links(HostFiles):
+    def test_a_target_may_be_reached_by_a_link_into_tmp(self) -> None:
+        (self.here / "linked").symlink_to(self.new_folder("/tmp"))
+        self.write("linked/kv/start.sh", "#!/bin/sh\necho up; exec sleep 999\n")
+        self.describe("linked/kv", start=["{target}/start.sh"])
+        self.run_program(f"{SHORT.replace('./kv', './linked/kv')} --env virtual")
+
+
 class Repetition(HostFiles):
     def test_python_uses_the_caches_of_libraries_and_ignores_those_of_the_target(self) -> None:
         self.write("library/far.py", "WORD = 'source'\n")

@@ -58,16 +58,35 @@ std::vector<std::string> evened(std::vector<std::string> environment) {
 }
 
 constexpr std::string_view kTemporary = "/tmp/";
+constexpr std::string_view kAroundPath = ": \t\n'\";,|&<>()";
 
-// What of the host's /tmp a command names, itself or by its environment: "/tmp/job" of
-// "/tmp/job/run.sh".
+// Returns where the paths in these words lead if their symbolic links are followed. The links of
+// /proc and /dev would lead to our own files, and not to the program's.
+std::vector<std::string> real_paths_in(const std::vector<std::string>& words) {
+  std::vector<std::string> paths;
+  for (const std::string& word : words) {
+    for (std::size_t at = 0, end = 0; (at = word.find('/', end)) != std::string::npos;) {
+      end = word.find_first_of(kAroundPath, at);
+      const std::string path = word.substr(at, end - at);
+      if (path.starts_with("/proc/") || path.starts_with("/dev/")) continue;
+      std::error_code ignored;
+      paths.push_back(std::filesystem::weakly_canonical(path, ignored));
+    }
+  }
+  return paths;
+}
+
+// Returns the folders of the host's /tmp that a command names, itself or by its environment:
+// "/tmp/job" for "/tmp/job/run.sh".
 std::set<std::string> named_temporaries(const ProgramToStart& program,
                                         const std::vector<std::string>& shared) {
+  const std::string after_name = fmt::format("/{}", kAroundPath);
+  const std::vector<std::string> linked = real_paths_in(program.argv);
   std::set<std::string> found;
-  for (const auto* words : {&program.argv, &program.environment, &shared}) {
+  for (const auto* words : {&program.argv, &program.environment, &shared, &linked}) {
     for (const std::string& word : *words) {
       for (std::size_t at = 0; (at = word.find(kTemporary, at)) != std::string::npos;) {
-        const std::size_t end = word.find_first_of("/: \t\n'\";,|&<>()", at + kTemporary.size());
+        const std::size_t end = word.find_first_of(after_name, at + kTemporary.size());
         found.insert(word.substr(at, end - at));
         at += kTemporary.size();
       }
