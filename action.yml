@@ -4,7 +4,7 @@ inputs:
   args:
     description: >-
       A command of faultline, such as `test --target ./mystore`; the action adds --junit and
-      --summary. Without a command it only puts faultline into PATH.
+      --summary if it has them. Without a command it only puts faultline into PATH.
     default: ""
   artifact:
     description: The name of the artifact with the results; the jobs of a matrix need one each

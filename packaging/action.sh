@@ -45,7 +45,11 @@ step_run() {
   # xargs splits the words and removes quotes, but expands nothing.
   xargs printf '%s\0' <<<"$ARGS" >"$folder/words"
   mapfile -d '' words <"$folder/words"
-  exec faultline "${words[@]}" --junit faultline.xml --summary "$GITHUB_STEP_SUMMARY"
+  # Some commands, such as maelstrom, write neither of these files.
+  if [[ $(faultline "${words[0]}" --help) == *--summary* ]]; then
+    words+=(--junit faultline.xml --summary "$GITHUB_STEP_SUMMARY")
+  fi
+  exec faultline "${words[@]}"
 }
 
 "step_$1"

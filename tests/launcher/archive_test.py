@@ -139,6 +139,7 @@ class Archive(unittest.TestCase):
         self.assertIn("invalid", (self.here / "STEP_SUMMARY").read_text())
         self.assertIn("<failure", (self.here / "faultline.xml").read_text())
         self.assertTrue(list(self.here.glob("results/*/*/report.html")))
+        self.assert_ends(self.action("run", ARGS="list targets", PATH=path), 0, "zookeeper")
 
     def test_the_action_refuses_a_damaged_archive(self) -> None:
         self.publish(b"other")
