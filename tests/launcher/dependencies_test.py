@@ -14,7 +14,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 TOOLS = ("cat chmod cp date dirname env find flock grep head mkdir mkfifo mv readlink rm sed sort "
          "tail tr uname").split()
-# As `create -y -p PREFIX ...`: it installs a cmake, and a ninja that makes the program.
+# As `create -y -p PREFIX ...`: it installs a cmake, and a ninja that makes its target.
 CONDA = r"""mkdir -p "$4/conda-meta" "$4/bin"
 cat >"$4/bin/cmake" <<'END'
 #!/bin/sh
@@ -23,8 +23,8 @@ END
 cat >"$4/bin/ninja" <<'END'
 #!/bin/sh
 mkdir -p "$2/bin"
-printf '#!/bin/sh\necho "program $* $PATH"\n' >"$2/bin/faultline"
-chmod +x "$2/bin/faultline"
+printf '#!/bin/sh\necho "program $* $PATH"\n' >"$2/bin/$5"
+chmod +x "$2/bin/$5"
 END
 chmod +x "$4"/bin/*
 """
@@ -81,7 +81,7 @@ class Dependencies(unittest.TestCase):
         for arguments in ("", "--help", "test -h", "selftest --help", "package --help"):
             self.assertIn("./faultline selftest", self.launch(arguments, 0))
         self.assertFalse((self.here / "build").exists())
-        self.launch("list", 0)
+        self.launch(self.launch("--help", 0).split()[-1], 0)  # It ends with a command that builds.
         (self.here / "build/release/.built").unlink()
         self.assertTrue(self.launch("test --help", 0).startswith("program test --help"))
 
