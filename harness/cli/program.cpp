@@ -78,8 +78,8 @@ void group_commands(Command& program) {
 
 // Those that decide nothing.
 void add_exit_codes(Command& program) {
-  constexpr std::array<std::string_view, 7> kWithoutVerdict{
-      "messages", "new-target", "convert", "diagram", "report", "list", "manual"};
+  constexpr std::array<std::string_view, 8> kWithoutVerdict{
+      "explain", "messages", "new-target", "convert", "diagram", "report", "list", "manual"};
   for (Command& command : program.commands) {
     if (std::ranges::find(kWithoutVerdict, command.name) == kWithoutVerdict.end()) continue;
     command.footer =
@@ -94,7 +94,7 @@ int run(int argc, char** argv, void (*add_commands)(Command& program)) {
       "cluster,\ninjects faults, records every operation, and decides whether the history is "
       "consistent.",
       "Exit codes: 0 valid, 1 invalid, 2 unknown, 3 a --require was not met, 254 bad usage, 255 "
-      "internal\nerror or a disk that cannot be written."};
+      "internal\nerror, nodes that do not start, or a disk that cannot be written."};
   add_commands(program);
   group_commands(program);
   add_exit_codes(program);

@@ -37,6 +37,12 @@ std::string text_of_mark(const Op& op) {
   if (const auto term = FallenTermMark::of(op)) {
     what = fmt::format("{}, from {} to {}", printable(term->node), term->from, term->to);
   }
+  if (const auto starved = StarvedMark::of(op)) {
+    what = fmt::format("(a program waited {:.3f} s for a processor)", to_seconds(starved->waited));
+  }
+  if (const Value::List parts = op.value.items(); op.f == kBrokenPromise && parts.size() == 2) {
+    what = fmt::format("({}): {}", text_of(parts[0]), text_of(parts[1]));
+  }
   if (!op.error.empty()) what += (what.empty() ? "" : ": ") + printable(op.error.name());
   return what;
 }

@@ -75,6 +75,11 @@ class Simulated(WithEvents):
         self.assertRegex(first.stdout, r"\d\.\d{6} s  n\d -> n\d +\w+.*\[arrived at \d\.\d{6} s\]")
         self.assertEqual(list(self.here.glob("results/latest/*again*")), [])
 
+    def test_a_broken_promise_is_set_apart_from_how_it_was_broken(self) -> None:
+        self.run_program("test --bug stale-read --seed 3", 1)
+        self.assertRegex(self.run_program("messages --only faults").stdout,
+                         r"broken-promise \(a read misses nothing .*\): n\d answers")
+
     def test_all_kinds_are_merged_by_time(self) -> None:
         events = self.events()
         self.assertEqual({event["kind"] for event in events},

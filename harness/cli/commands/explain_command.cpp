@@ -140,7 +140,7 @@ void explain_stored_run(const ExplainOptions& options) {
 void add_explain_command(Command& program) {
   auto options = std::make_shared<ExplainOptions>();
   Command& command = program.add_command(
-      "explain", "Find out by experiments when and why a run in virtual time failed");
+      "explain", "Find out by experiments when and why a run failed (sim, virtual)");
   command.examples = {{"explain", "explain the latest run"},
                       {"explain --time-limit 10m", "give a slow system more time"}};
   command.add_value("run", options->run, "RUN",
