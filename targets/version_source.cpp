@@ -278,7 +278,7 @@ std::vector<std::string> with_version(const std::string& folder, std::vector<std
   for (const char* const place : kProgramFolders) script += fmt::format("$0{}:", place);
   script += R"($PATH")";
   if (has_installed_programs(folder)) script += fmt::format(R"(; . "$0/{}")", kProgramVariables);
-  return wrap_in_shell(script, folder, std::move(command));
+  return wrap_with_programs(script, folder, std::move(command));
 }
 
 }  // namespace faultline

@@ -60,10 +60,12 @@ struct FaultTrial {
   Task<Result<void>> repeat(Task<Result<void>> (FaultTrial::*action)(), Duration patience) {
     Clock& clock = environment.clock();
     const Time deadline = clock.now() + patience;
-    Result<void> done = co_await (this->*action)();
+    // g++ 15.3 crashes on a co_await of a call through a pointer to a member.
+    const auto attempt = [this, action] { return (this->*action)(); };
+    Result<void> done = co_await attempt();
     while (!done && clock.now() < deadline) {
       co_await sleep_until(clock, clock.now() + kSecond);
-      done = co_await (this->*action)();
+      done = co_await attempt();
     }
     co_return done;
   }

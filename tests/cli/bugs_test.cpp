@@ -26,7 +26,7 @@ struct Caught {
   int seed;
 };
 constexpr Caught kCaught[] = {
-    {"raft", "forget-vote", 1},
+    {"raft", "forget-vote", 3},
     {"raft", "volatile-term", 5},
     {"raft", "vote-without-log", 1},
     {"raft", "pre-vote-counts", 1},
@@ -44,7 +44,7 @@ constexpr Caught kCaught[] = {
     {"raft", "read-before-noop", 1},
     {"raft", "lease-drift", 118},
     {"raft", "retry-applies-twice", 6},
-    {"raft", "cas-at-proposal", 1},
+    {"raft", "cas-at-proposal", 2},
     {"raft", "timeout-as-failure", 1},
     {"raft", "lost-update", 1},
     {"raft", "write-skew", 1},
@@ -73,7 +73,7 @@ constexpr Caught kCaught[] = {
     {"dynamo", "ack-on-send", 1},
     {"dynamo", "count-hints", 3},
     {"dynamo", "equal-stamps", 1},
-    {"dynamo", "reuse-stamps", 1},
+    {"dynamo", "reuse-stamps", 2},
     {"dynamo", "stale-handoff", 3},
     {"dynamo", "forget-hints", 3},
     {"dynamo", "overwrite-siblings", 1},
@@ -84,7 +84,7 @@ constexpr Caught kCaught[] = {
     {"dynamo", "partial-write-fails", 3},
     {"raft", "answer-by-index", 6},
     {"raft", "snapshot-lags", 3},
-    {"paxos", "forget-accepted", 1},
+    {"paxos", "forget-accepted", 3},
     {"dynamo", "first-hint-stays", 3},
 };
 

@@ -96,7 +96,7 @@ TEST(Manual, HasCommandsOptionsAndTheRegistries) {
 TEST(Manual, TextIsEscaped) {
   const Program program;
   std::istringstream page(program.run("manual").out);
-  const std::regex request("\\.(TH|SH|SS|TP|PP|EX|EE)( .*)?");
+  const std::regex request("\\.(TH|SH|SS|TP|PP|EX|EE|ad)( .*)?");
   for (std::string line; std::getline(page, line);) {
     if (line.starts_with('.')) {
       EXPECT_TRUE(std::regex_match(line, request)) << line;

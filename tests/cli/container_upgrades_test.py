@@ -71,10 +71,12 @@ def setUpModule():
     daemon.docker("network", "create", "kv")
     (daemon.directory / "tls").mkdir()
     for name, peer, mac_address in zip(NAMES, reversed(NAMES), MAC_ADDRESSES):
-        daemon.docker("run", "--detach", "--name", name, "--network", "kv", "--env", f"NODE={name}",
-                      "--volume", f"{daemon.directory}/{name}:/host", "--stop-signal", "KILL",
-                      "--volume", f"{daemon.directory}/tls:/tls:ro,z", "--link", f"{peer}:peer",
-                      "--mac-address", mac_address, "kv:1")
+        # A newer client refuses --mac-address for an older daemon, so prefer the system's own.
+        client = shutil.which("docker", path=os.defpath) or "docker"
+        daemon.run(client, "run", "--detach", "--name", name, "--network", "kv",
+                   "--env", f"NODE={name}", "--volume", f"{daemon.directory}/{name}:/host",
+                   "--stop-signal", "KILL", "--volume", f"{daemon.directory}/tls:/tls:ro,z",
+                   "--link", f"{peer}:peer", "--mac-address", mac_address, "kv:1")
     (daemon.directory / "ready.sh").write_text(READY)
     write_target(daemon, "kv", {"run": ["sh", f"{daemon.directory}/ready.sh", "{address}"]})
 

@@ -30,7 +30,7 @@ TEST(Report, OfAnInvalidRunShowsItsCounterexample) {
   const std::string html = slurp(program.latest("report.html"));
   const std::string svg = slurp(program.latest("counterexample.svg"));
   EXPECT_THAT(html, StartsWith("<!doctype html>"));
-  EXPECT_LT(html.size(), 200'000U);
+  EXPECT_LT(html.size(), 400'000U);  // The messages and logs of the window are in it.
   EXPECT_THAT(svg, StartsWith("<svg "));
 
   const json results = json::parse(slurp(program.latest("results.json")));

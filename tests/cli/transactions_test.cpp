@@ -58,7 +58,7 @@ TEST_F(TransactionsTest, ConvertedAndInReportsTheyAreTheSame) {
   const Ended ended = program.run("check --html h.html h.edn");
   EXPECT_EQ(ended.code, 1) << ended.err;
   EXPECT_THAT(slurp(program.path("h.html")),
-              HasSubstr("T1 read x without 2, which T2 appended</text>"));
+              HasSubstr("T1 read x without 2, which T2 appended</bdi>"));
 }
 
 TEST_F(TransactionsTest, OperationsTellWhatTheyReadAsTheirResult) {

@@ -309,7 +309,7 @@ TEST_F(VirtualUpgrade, KeptListsOfTransactionsAreCheckedThroughSeveralRuns) {
 TEST_F(FolderUpgrade, ItWorksInRealTime) {
   const Ended ended = test("--versions 1.0,kv/forgets --nemesis upgrade --json");
   if (lacks_local(ended)) GTEST_SKIP() << ended.err;
-  EXPECT_THAT(slurp(program.latest("n1.log")), HasSubstr("/kv/forgets kv-server")) << ended.err;
+  EXPECT_THAT(slurp(program.latest("n1.log")), HasSubstr("/kv/forgets)\n")) << ended.err;
   EXPECT_EQ(json::parse(slurp(program.latest("test.json")))["versions"],
             json::array({"1.0", "kv/forgets"}));
 }

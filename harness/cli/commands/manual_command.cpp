@@ -66,6 +66,7 @@ void print_section(const Section& section) {
 
 void print_manual(const Command& program) {
   fmt::print(".TH FAULTLINE 1 \"\" \"faultline {}\" \"User Commands\"\n", kVersion);
+  fmt::print(".ad l\n");  // A line with only a long link cannot be justified.
   fmt::print(".SH NAME\nfaultline \\- test the consistency of replicated systems\n");
   fmt::print(".SH SYNOPSIS\n\\fBfaultline\\fR \\fICOMMAND\\fR [\\fIOPTIONS\\fR]\n");
   fmt::print(".SH DESCRIPTION\n{}\n.SH COMMANDS\n", roff(program.doc));

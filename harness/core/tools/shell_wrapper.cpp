@@ -7,6 +7,7 @@ namespace {
 
 // The comment distinguishes our wrappers from those that a target has itself.
 constexpr const char* kEndOfWrapper = R"(exec "$@" # faultline)";
+constexpr const char* kEndOfShownFolder = R"(exec "$@" # folder of faultline)";
 constexpr std::size_t kWordsOfWrapper = 4;
 
 }  // namespace
@@ -18,16 +19,27 @@ std::vector<std::string> wrap_in_shell(const std::string& script, const std::str
   return command;
 }
 
+std::vector<std::string> wrap_with_programs(const std::string& script, const std::string& folder,
+                                            std::vector<std::string> command) {
+  command.insert(command.begin(), {"sh", "-c", script + "; " + kEndOfShownFolder, folder});
+  return command;
+}
+
 std::string unwrapped_text(const std::vector<std::string>& command) {
   std::string text;
+  std::string folders;
   for (std::size_t i = 0; i < command.size();) {
-    if (i + kWordsOfWrapper <= command.size() && command[i + 2].ends_with(kEndOfWrapper)) {
+    const bool may_be_wrapper = i + kWordsOfWrapper <= command.size();
+    if (may_be_wrapper && command[i + 2].ends_with(kEndOfWrapper)) {
+      i += kWordsOfWrapper;
+    } else if (may_be_wrapper && command[i + 2].ends_with(kEndOfShownFolder)) {
+      folders += " (programs from " + command[i + 3] + ")";
       i += kWordsOfWrapper;
     } else {
       text += (text.empty() ? "" : " ") + command[i++];
     }
   }
-  return text;
+  return text + folders;
 }
 
 }  // namespace faultline

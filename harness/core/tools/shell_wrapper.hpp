@@ -12,7 +12,12 @@ namespace faultline {
 std::vector<std::string> wrap_in_shell(const std::string& script, const std::string& argument,
                                        std::vector<std::string> command);
 
-// Returns the words of the command, separated by spaces, without those that wrap_in_shell() added.
+// The same for a script that takes programs from `folder`. The log names that folder, so that it
+// says which version starts.
+std::vector<std::string> wrap_with_programs(const std::string& script, const std::string& folder,
+                                            std::vector<std::string> command);
+
+// Returns the words of the command, separated by spaces, without the wrappers.
 std::string unwrapped_text(const std::vector<std::string>& command);
 
 }  // namespace faultline

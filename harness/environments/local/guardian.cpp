@@ -44,9 +44,12 @@ Attempt<std::unique_ptr<Guardian>> Guardian::launch(const std::string& program,
     ::fcntl(theirs, F_SETFD, 0);
     for (const FileDescriptor& file : kept) ::fcntl(file.get(), F_SETFD, 0);
   };
-  std::vector<std::string> argv = {"guardian", "--channel", std::to_string(theirs), "--first-node",
-                                   std::to_string(first_node_number())};
+  std::vector<std::string> argv = {"guardian", "--channel", std::to_string(theirs)};
   argv.insert(argv.end(), arguments.begin(), arguments.end());
+  // Programs with a main() of their own know only the arguments above.
+  if (first_node_number() != 1) {
+    argv.insert(argv.end(), {"--first-node", std::to_string(first_node_number())});
+  }
   auto process = std::make_unique<Process>();
   std::error_code failed;
   process->child =
