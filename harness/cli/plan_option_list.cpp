@@ -105,6 +105,7 @@ class PlanOptions::Adder {
     add_machine_options(
         [this](const char* flag, const char* value, const char* doc) { text(flag, value, doc); });
     add_cluster();
+    add_experiments();
     group_ = kOutputOptions;
     flag("--trace", "record messages between nodes, for report.html (sim and virtual only)",
          &TestPlan::trace);
@@ -117,6 +118,7 @@ class PlanOptions::Adder {
   void add_promises();
   void add_upgrades();
   void add_cluster();
+  void add_experiments();
 
   Option& text(const char* flag, const char* value, const char* doc, const Read& read = nullptr) {
     if (read) {
@@ -262,6 +264,10 @@ void PlanOptions::Adder::add_cluster() {
   text("--nemesis-interval", "SECONDS",
        "mean time from one fault or heal to the next (default: random; with --no-swarm 1)",
        seconds(&TestPlan::nemesis_interval, kShortestInterval));
+}
+
+// Campaigns and `explain` use these options to let a run go differently from some moment on.
+void PlanOptions::Adder::add_experiments() {
   text("--branches", "TIME:FAULTS:SEED",
        "from TIME on, use other faults and another seed; campaign --guided prints this option",
        [](const char* flag, const std::string& branches, TestPlan& plan) {

@@ -231,6 +231,12 @@ std::string packed_sketch(const OperationTable& table) {
   return is_soon_read ? base64_encode(encode_columns(drawn)) : "";
 }
 
+// A drawing may come as a whole SVG file, whose XML declaration has no place in a page.
+std::string_view without_declaration(std::string_view drawing) {
+  const std::size_t end = drawing.starts_with("<?xml") ? drawing.find("?>") : std::string::npos;
+  return end == std::string::npos ? drawing : drawing.substr(end + 2);
+}
+
 }  // namespace
 
 std::string script_json(const Json& json) {
@@ -287,7 +293,7 @@ std::string report_html(const RunPage& page) {
   const std::string title = xml_text(fmt::format("{}: {}", page.name, to_string(page.verdict)));
   return fill(page::kSkeleton, {{"@STYLE@", page::kStyle},
                                 {"@TITLE@", title},
-                                {"@COUNTEREXAMPLE@", page.counterexample},
+                                {"@COUNTEREXAMPLE@", without_declaration(page.counterexample)},
                                 {"@LINEARIZATION@", page.linearization},
                                 {"@RUN@", run},
                                 {"@SKETCH@", sketch},

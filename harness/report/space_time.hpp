@@ -32,7 +32,7 @@ struct SpaceTime {
     int lane = kNoLane;     // For a message this is its receiver.
     int sender = kNoLane;   // Only a message has a sender and the time `sent`.
     Time sent = 0;
-    bool marked = false;  // It shows the finding, or belongs to its cause.
+    bool marked = false;        // It shows the finding, or belongs to its cause.
     bool is_in_story = false;   // The explanation has it, at least as context.
     bool is_bystander = false;  // It is about other nodes or keys than the finding.
 

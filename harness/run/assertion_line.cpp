@@ -98,7 +98,8 @@ std::optional<bool> condition_of(const Json& told) {
 
 // The SDK for Go asserts that it was built with cgo, which only Antithesis's own machines need.
 bool is_about_the_sdk(const Json& told) {
-  return told.value("id", Json()) == "Go application under test compiled with CGO enabled";
+  static const std::vector<Json> kIds{"Go application under test compiled with CGO enabled"};
+  return std::ranges::count(kIds, told.value("id", Json())) > 0;
 }
 
 // Numeric guidance has two numbers, whose difference is to grow or to shrink. Boolean guidance has

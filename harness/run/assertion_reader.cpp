@@ -29,8 +29,8 @@ std::vector<std::string> AssertionReader::read(std::string_view bytes) {
   size_ += bytes.size();
   for (const char c : bytes) {
     if (c == '\0' || (depth_ == 0 && c != '{')) continue;
-    if (c == '{') last_brace_ = object_.size();
     take(c, objects);
+    if (c == '{') last_brace_ = object_.size() - 1;
     if (c == '"') restart_at_name(objects);
   }
   return objects;

@@ -45,9 +45,9 @@ class AssertionWatch {
   const Clock& clock_;
   const std::vector<Directory> directories_;
   AssertionLog& log_;
-  asio::posix::stream_descriptor changes_;          // inotify
-  std::map<int, Directory> watched_;                // by the kernel's number
-  std::map<std::string, Progress> progress_;        // by file
+  asio::posix::stream_descriptor changes_;    // inotify
+  std::map<int, Directory> watched_;          // by the kernel's number
+  std::map<std::string, Progress> progress_;  // by file
   std::array<char, 1 << 14> events_{};
 };
 

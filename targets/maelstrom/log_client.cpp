@@ -59,18 +59,21 @@ struct Expected {
   const char* what = "";
 };
 
-constexpr Expected kOffset{"offset", [](const Json& json) { return json.is_number_integer(); },
-                           "an integer"};
-constexpr Expected kEntries{"msgs", [](const Json& json) { return entries_in(json).has_value(); },
-                            "a list of [offset, message] pairs for each key"};
-constexpr Expected kCommitted{"offsets",
-                              [](const Json& json) {
-                                return json.is_object() &&
-                                       std::all_of(json.begin(), json.end(), [](const Json& one) {
-                                         return one.is_number_integer();
-                                       });
-                              },
-                              "an integer for each key"};
+bool is_offset(const Json& json) {
+  return json.is_number_integer();
+}
+
+bool has_entries(const Json& json) {
+  return entries_in(json).has_value();
+}
+
+bool has_offsets(const Json& json) {
+  return json.is_object() && std::all_of(json.begin(), json.end(), is_offset);
+}
+
+constexpr Expected kOffset{"offset", is_offset, "an integer"};
+constexpr Expected kEntries{"msgs", has_entries, "a list of [offset, message] pairs for each key"};
+constexpr Expected kCommitted{"offsets", has_offsets, "an integer for each key"};
 
 class LogClient final : public Client {
  public:

@@ -4,9 +4,9 @@ import re
 import shutil
 import signal
 import subprocess
-from pathlib import Path
 from typing import Any
 
+import spinning_node
 from scratch_target import ScratchTarget, main
 
 JAVA = """
@@ -56,8 +56,8 @@ class Spinning(ScratchTarget):
     def setUp(self) -> None:
         super().setUp()
         self.latest = self.here / "results/latest"
-        subprocess.run(["cc", "-O1", "-pthread", "-o", self.here / "node",
-                        Path(__file__).with_name("spinning_node.c")], check=True)
+        subprocess.run(["cc", "-O1", "-pthread", "-o", self.here / "node", "-x", "c", "-"],
+                       input=spinning_node.SOURCE, text=True, check=True)
 
     @staticmethod
     def echo(mode: str, nodes: int = 1, seconds: int = 1) -> str:

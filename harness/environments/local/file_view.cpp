@@ -257,7 +257,8 @@ bool FileView::mount_part(const std::string& place, Cover cover) {
   const std::string changes = fmt::format("{}/{}", kLayersDirectory, layers_.size());
   make_layer_root(changes, place);
   struct stat about {};
-  if (!(cover == Cover::skeleton ? bind_into_view(changes, place) : mount_overlay(place, changes)) ||
+  if (!(cover == Cover::skeleton ? bind_into_view(changes, place)
+                                 : mount_overlay(place, changes)) ||
       ::stat(in_view(place).c_str(), &about) != 0) {
     const int reason = errno;
     ::rmdir(changes.c_str());

@@ -76,8 +76,8 @@ class Watchdog {
   Window slow_;  // since virtual time last passed quickly, or a program read new data
   Duration slow_for_ = 0;
   Duration next_note_ = 0;
-  Duration second_ = 0;    // so much of the present second has passed,
-  Time second_begun_ = 0;  // which began at this virtual time
+  Duration second_ = 0;            // so much of the present second has passed,
+  Time second_begun_ = 0;          // which began at this virtual time
   bool is_read_wanted_ = false;    // One read is inspected after each ring.
   bool has_read_further_ = false;  // in the present second
   // The furthest offset that was seen, by Process::index of the program, device and inode.

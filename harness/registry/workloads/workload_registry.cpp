@@ -72,6 +72,10 @@ constexpr WorkloadEntry kWorkloads[] = {
      "one process writes the keys of a group in order, others read them in reverse; a reader that "
      "sees a later key must see the earlier ones",
      make_sequential},
+};
+
+// Workloads for locks, transactions, and the other services of a system such as etcd.
+constexpr WorkloadEntry kOfCoordination[] = {
     {"lock", "acquires and releases of independent locks; no two processes may hold a lock at once",
      make_lock},
     {"fenced-lock",
@@ -121,6 +125,7 @@ constexpr WorkloadEntry kOfMessages[] = {
 const std::vector<WorkloadEntry>& workloads() {
   static const std::vector<WorkloadEntry> list = [] {
     std::vector<WorkloadEntry> all(std::begin(kWorkloads), std::end(kWorkloads));
+    all.insert(all.end(), std::begin(kOfCoordination), std::end(kOfCoordination));
     all.insert(all.end(), std::begin(kOfMessages), std::end(kOfMessages));
     return all;
   }();

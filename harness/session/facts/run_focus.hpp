@@ -33,8 +33,8 @@ std::vector<std::size_t> shown_events(const Json& results, const History& histor
 struct Focus {
   std::string title;  // "Around the failure"
   SpaceTime::Window window;
-  std::vector<Time> moments;              // If events must be left out, those near to these stay.
-  std::vector<std::size_t> events;        // to be marked, as positions in the history, ascending
+  std::vector<Time> moments;        // If events must be left out, those near to these stay.
+  std::vector<std::size_t> events;  // to be marked, as positions in the history, ascending
   // The marks in the history that only record a finding, perhaps long after it happened.
   std::vector<std::size_t> records;
   // The first finding, and the first of each other check unless it came later.

@@ -124,8 +124,8 @@ TEST(ModelReports, TheFaultsThatWereInForceAreListed) {
        {"at 1; nemesis lost-writes [n1 3]" + read, invalid, "n1 lost 3"},
        {"at 1; nemesis kill n1; nemesis lost-writes [n1 3]; nemesis lost-writes [n1 4]" + read,
         invalid, "kill n1 (n1 lost 3 unsynced writes, n1 lost 4"},
-       {"at 1; 1 read ...;" + numbered(12, "nemesis kill n#;") + "1 -> 2", invalid,
-        "kill n4|... 4 more|!kill n5|kill n9"}});
+       {"at 1; 1 read ...;" + numbered(60, "nemesis kill n#;") + "1 -> 2", invalid,
+        "kill n1|others, from|!kill n30|kill n60"}});
 }
 
 TEST(ModelReports, ALargeCoreIsCutShort) {

@@ -7,6 +7,7 @@
 #include <cerrno>
 #include <ctime>
 #include <optional>
+#include <string_view>
 #include <vector>
 
 #include "harness/environments/virtual/calls/calls.hpp"
@@ -135,12 +136,13 @@ void Futexes::add(Thread& thread, const Word& word) {
   waiting_[word.address % kPage].push_back({&thread, word, slot});
   if (!word.is_private) ++answers_.shared_waiters;
   std::uint64_t& known = answers_.futexes.at(slot);
-  constexpr int kWaitsUntilNamed =
-      6;  // A thread of a JVM waits for its parent before it has a name.
+  // A thread of a JVM waits for its parent before it has a name.
+  constexpr int kWaitsUntilNamed = 6;
+  // HotSpot's names of its compiler threads, cut to the 15 bytes that Linux keeps.
+  constexpr std::array<std::string_view, 2> kCompilers{"C1 CompilerThre", "C2 CompilerThre"};
   if (thread.futex_waits < kWaitsUntilNamed) {
     ++thread.futex_waits;
-    const std::string name = Supervisor::program_of(thread);
-    thread.is_compiler = name == "C1 CompilerThre" || name == "C2 CompilerThre";
+    thread.is_compiler = std::ranges::count(kCompilers, Supervisor::program_of(thread)) > 0;
   }
   const bool is_alone = counts_.at(slot)++ == 0 || known == key;
   known = is_alone && !thread.is_compiler ? key : kSeveral;  // A compiler is to run at once.

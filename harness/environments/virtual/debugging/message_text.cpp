@@ -77,7 +77,7 @@ void append_binary(std::string& summary, std::string_view bytes) {
 
 std::string summarize_message(std::string_view bytes) {
   constexpr std::string_view kEndOfHeaders = "\r\n\r\n";
-  constexpr std::size_t kShortestText = 80;    // Binary data may follow so much text.
+  constexpr std::size_t kShortestText = 80;  // Binary data may follow so much text.
   std::string summary(http_start_line(bytes));
   if (!summary.empty()) {
     const std::size_t end = bytes.find(kEndOfHeaders);

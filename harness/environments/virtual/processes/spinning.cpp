@@ -22,7 +22,7 @@ constexpr std::size_t kMaxSample = 4096;                  // steps, of which eac
 constexpr Duration kFirstInspection = 20 * kMillisecond;  // of real time without a stop
 constexpr Duration kFullInspection = kSecond;
 constexpr Duration kAfterComputation = 50 * kMillisecond;  // a rest: about what it took really
-constexpr int kMaxMisses = 48;  // polls in a row whose state is new
+constexpr int kMaxMisses = 48;                             // polls in a row whose state is new
 
 // Takes single steps that leave no trace in the program.
 class Stepper {

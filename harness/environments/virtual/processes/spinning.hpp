@@ -95,10 +95,10 @@ class Spinning {
   void note_forced(const Process& process);
 
   Supervisor& supervisor_;
-  std::map<std::uint64_t, Code> code_;  // by Process::loaded
+  std::map<std::uint64_t, Code> code_;       // by Process::loaded
   std::map<std::uint32_t, Effort> efforts_;  // by Process::index
   const Process* computing_ = nullptr;       // It is to be paused at its next stop.
-  Time resumed_ = 0;                    // when the running thread went on
+  Time resumed_ = 0;                         // when the running thread went on
 };
 
 }  // namespace faultline::virtual_time

@@ -1,5 +1,8 @@
-// An echo node for Maelstrom, for spinning_test.py. Its argument says how a second thread waits for
-// each request.
+"""The C source of an echo node for Maelstrom, for spinning_test.py.
+
+Its argument says how a second thread waits for each request.
+"""
+SOURCE = r'''
 #include <pthread.h>
 #include <sched.h>
 #include <stdio.h>
@@ -95,3 +98,4 @@ int main(int argc, char** argv) {
     if (is("gossip")) puts("{\"src\":\"n0\",\"dest\":\"n1\",\"body\":{\"type\":\"gossip\"}}");
   }
 }
+'''
