@@ -114,10 +114,10 @@ void explain_stored_run(const ExplainOptions& options) {
     limit = (traits_of(failed.recorded.plan.environment).runs_programs ? 180 : 30) * kSecond;
   }
   budget.end = begin + std::chrono::nanoseconds(limit);
+  watch_signals();
   if (!options.json) fmt::print("explaining {}\n", run.path().string());
   flush_output();
 
-  watch_signals();
   ExplainProgress progress(limit);
   const Explanation explanation = explain::explain_run(
       failed, budget, [&](std::string_view what, std::int64_t runs) { progress.show(what, runs); });
