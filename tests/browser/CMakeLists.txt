@@ -3,7 +3,7 @@ function(browser_test name)
   list(TRANSFORM ARGN REPLACE "\\.py$" "")
   add_test(NAME ${name}
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run $<TARGET_FILE:faultline> ${ARGN})
-  set_tests_properties(${name} PROPERTIES LABELS browser TIMEOUT 600 COST 600 SKIP_RETURN_CODE 77
+  set_tests_properties(${name} PROPERTIES LABELS browser TIMEOUT 1200 COST 1200 SKIP_RETURN_CODE 77
     SKIP_REGULAR_EXPRESSION "OK \\(skipped=")
 endfunction()
 

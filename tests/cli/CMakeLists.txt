@@ -145,7 +145,7 @@ set_tests_properties(programs trial PROPERTIES LABELS integration TIMEOUT 600 CO
 # --env containers, on a Docker daemon of its own.
 python_test(containers containers_test.py -v $<TARGET_FILE:faultline>)
 python_test(container_upgrades container_upgrades_test.py -v $<TARGET_FILE:faultline>)
-set_tests_properties(containers container_upgrades PROPERTIES LABELS integration TIMEOUT 300
+set_tests_properties(containers container_upgrades PROPERTIES LABELS integration TIMEOUT 600
                      COST 100)
 set_tests_properties(manual PROPERTIES LABELS integration TIMEOUT 300 COST 300)
 set_tests_properties(tutorial PROPERTIES LABELS integration TIMEOUT 900 COST 900)

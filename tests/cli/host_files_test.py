@@ -7,6 +7,7 @@ import os
 import shutil
 import subprocess
 import tempfile
+import threading
 from pathlib import Path
 
 from scratch_target import ScratchTarget, main
@@ -136,6 +137,26 @@ class ProtectionAsAnybody(Protection):
                    f'--clear-groups {self.here}/program "$@"\n')
         self.program = str(self.here / "as-anybody")
         subprocess.run(["chown", "-R", "65534:65534", self.here, *folders], check=True)
+
+    def test_a_checkpoint_is_restored_while_other_programs_delete_their_files(self) -> None:
+        self.describe(start=["sh", "-c", DIARIST])
+        self.hand_over()
+        self.variables["FAULTLINE_SAVE_AT"] = "1 2.5"
+        is_done = threading.Event()
+
+        def use_tmp() -> None:
+            while not is_done.is_set():
+                with tempfile.NamedTemporaryFile(dir="/tmp"), \
+                        tempfile.TemporaryDirectory(dir="/tmp") as folder:
+                    os.chmod(folder, 0o777)
+                    is_done.wait(0.1)
+
+        other = threading.Thread(target=use_tmp)
+        other.start()
+        self.addCleanup(other.join)
+        self.addCleanup(is_done.set)
+        test = "test --target ./kv --env virtual --nemesis none --time-limit 3 --rate 2"
+        self.assertIn("3 restored", self.run_program(test).stderr)
 
 
 class Links(HostFiles):

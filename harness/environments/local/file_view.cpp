@@ -310,7 +310,12 @@ Result<void> FileView::renew(const std::function<void()>& replace_layers) {
   replace_layers();
   layers_.clear();
   for (const auto& [place, cover] : covers_) {
-    if (!mount_part(place, cover)) return system_failure(place + " cannot be mounted again");
+    // Another program may have deleted the place, as happens in /tmp. Our changes are left.
+    const bool is_gone = ::access(place.c_str(), F_OK) != 0 && errno == ENOENT;
+    if (is_gone && (cover == Cover::read_only || cover == Cover::shared)) continue;
+    if (!mount_part(place, is_gone ? Cover::skeleton : cover)) {
+      return system_failure(place + " cannot be mounted again");
+    }
   }
   const FileDescriptor new_root = hold_place(in_view("/"));
   if (!change_root(old_root)) return system_failure("chroot");
