@@ -9,6 +9,7 @@ import subprocess
 import tempfile
 import threading
 from pathlib import Path
+from typing import Any
 
 from scratch_target import ScratchTarget, main
 
@@ -141,15 +142,18 @@ class ProtectionAsAnybody(Protection):
     def test_a_checkpoint_is_restored_while_other_programs_delete_their_files(self) -> None:
         self.describe(start=["sh", "-c", DIARIST])
         self.hand_over()
+        # With a mount below it, /tmp can have no overlay, and each of its entries is mounted.
+        self.write("with-mount", "#!/bin/sh\nexec unshare --mount sh -c "
+                   f"""'mount -t tmpfs none "$0" && exec "$@"' {self.new_folder("/tmp")} """
+                   f'{self.program} "$@"\n')
+        self.program = str(self.here / "with-mount")
         self.variables["FAULTLINE_SAVE_AT"] = "1 2.5"
         is_done = threading.Event()
 
         def use_tmp() -> None:
-            while not is_done.is_set():
-                with tempfile.NamedTemporaryFile(dir="/tmp"), \
-                        tempfile.TemporaryDirectory(dir="/tmp") as folder:
-                    os.chmod(folder, 0o777)
-                    is_done.wait(0.1)
+            living: list[Any] = []
+            while not is_done.wait(0.01):
+                living = [*living[-10:], tempfile.NamedTemporaryFile(dir="/tmp")]
 
         other = threading.Thread(target=use_tmp)
         other.start()

@@ -80,13 +80,13 @@ std::string OpText::call(const Op& invoked) const {
 }
 
 std::string OpText::label(const Op& invoked, const Op* completed) const {
-  const std::string text = with_result(invoked, completed);
+  std::string text = with_result(invoked, completed);
   if (completed == nullptr || completed->type != OpType::fail) return text;
   return text + " failed" + (is_of_store_ ? error_in_brackets(*completed) : "");
 }
 
 std::string OpText::whole(const Op& invoked, const Op* completed) const {
-  const std::string text = with_result(invoked, completed) + key_of(invoked);
+  std::string text = with_result(invoked, completed) + key_of(invoked);
   if (completed == nullptr) return text + ": no end";
   if (is_of_store_ && completed->type == OpType::ok && !completed->value.is_nothing()) return text;
   return fmt::format("{}: {}{}", text, to_string(completed->type), error_in_brackets(*completed));
