@@ -93,7 +93,7 @@ std::optional<bool> condition_of(const Json& told) {
   if (found->is_boolean()) return found->get<bool>();
   if (!told.contains("display_type") || letters(*found) == "false") return std::nullopt;
   if (found->is_number()) return *found != 0;
-  return found->is_string() ? *found != "" : !found->empty();
+  return found->is_string() ? !found->get<std::string>().empty() : !found->empty();
 }
 
 // The SDK for Go asserts that it was built with cgo, which only Antithesis's own machines need.

@@ -44,7 +44,7 @@ std::vector<Choice> read_settings(Fields& fields) {
       read_choices(*choices, setting);
     }
     for (const std::string& choice : setting.values) {
-      if (choice.find_first_of(", ") != choice.npos)
+      if (choice.find_first_of(", ") != std::string::npos)
         value.refuse("a choice must not contain a comma or a space");
     }
     if (const auto drawn = field.find("drawn")) setting.drawn = drawn->flag().value_or(false);

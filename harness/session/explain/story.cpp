@@ -80,7 +80,7 @@ std::string when(const Original& original, const Rise& rise) {
     within.push_back(
         fmt::format("the {} \"{}\"", to_string(event.kind), with_result(original, event).text));
   }
-  const std::string time = fmt::format("at {:.3f} s", to_seconds(rise.to));
+  std::string time = fmt::format("at {:.3f} s", to_seconds(rise.to));
   if (within.empty() || within.size() > 2) return time;
   return fmt::format("{}, with {}", time, fmt::join(within, " and "));
 }

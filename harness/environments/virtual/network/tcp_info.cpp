@@ -34,7 +34,7 @@ std::string Stream::info() const {
   if (state_ == State::connected) {
     const Duration trip = other_host() == host_ ? 0 : 2 * exchange_.latency;
     const Duration timeout = std::max(under_way_.empty() ? 0 : patience_, kShortestTimeout);
-    const int doublings = std::bit_width(in(kShortestTimeout, timeout)) - 1;
+    const int doublings = static_cast<int>(std::bit_width(in(kShortestTimeout, timeout))) - 1;
     about.tcpi_retransmits = about.tcpi_backoff = static_cast<std::uint8_t>(doublings);
     about.tcpi_probes = static_cast<std::uint8_t>(probes_);
     about.tcpi_rto = in(kMicrosecond, timeout);

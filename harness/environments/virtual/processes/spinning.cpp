@@ -158,7 +158,7 @@ void Spinning::give_way(Thread& thread) {
 
 // A rest delays the end of a loop that gives up after so many rounds, and with it the program's
 // timers. So only a loop that seems endless gets long rests.
-Duration Spinning::rest_of(Thread& thread) {
+Duration Spinning::rest_of(Thread& thread) const {
   constexpr Duration kMinPolling = 400 * kMicrosecond;
   constexpr Duration kLongPolling = 10 * kMillisecond;
   constexpr Duration kShortRest = 100 * kMicrosecond;

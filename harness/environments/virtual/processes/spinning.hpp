@@ -88,7 +88,7 @@ class Spinning {
     bool has_rested = false;  // since the last sample
   };
 
-  Duration rest_of(Thread& thread);
+  Duration rest_of(Thread& thread) const;
   Duration longest_computation(const Process& process) const;
   static void watch(Code& code, const WatchedLoop& loop);
   void take_counting_loop(const Thread& thread, const WaitingLoop& loop);
