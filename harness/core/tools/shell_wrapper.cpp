@@ -6,7 +6,7 @@
 namespace faultline {
 namespace {
 
-// The comment distinguishes our wrappers from those that a target has itself.
+// Our scripts end in one of these shell comments, which a target's own `sh -c` does not have.
 constexpr const char* kHiddenWrapper = "#faultline";
 constexpr const char* kWrapperWithPrograms = "#faultline-programs";
 constexpr std::size_t kWordsOfWrapper = 4;

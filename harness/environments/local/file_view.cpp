@@ -310,7 +310,8 @@ Result<void> FileView::renew(const std::function<void()>& replace_layers) {
   replace_layers();
   layers_.clear();
   for (const auto& [place, cover] : covers_) {
-    // Another program may have deleted the place, as happens in /tmp. Our changes are left.
+    // Another program may have deleted the place, as happens in /tmp. If it had a layer, that is
+    // mounted alone: the run keeps what it wrote there, and the later layers keep their numbers.
     const bool is_gone = ::access(place.c_str(), F_OK) != 0 && errno == ENOENT;
     if (is_gone && (cover == Cover::read_only || cover == Cover::shared)) continue;
     if (!mount_part(place, is_gone ? Cover::skeleton : cover)) {
