@@ -108,7 +108,9 @@ class Archive(unittest.TestCase):
         for pattern in ("man/man1/faultline.1", "faultline/docs/tutorial.md", "*/*.schema.json",
                         "bash-completion/*/faultline", "doc/*/licences/common-licenses/LGPL-2.1",
                         "doc/*/licences/libc6", "doc/*/licences/libssh*", "doc/*/licences/*boost*",
-                        "doc/*/licences/node-d3-axis", "doc/*/licences/SOURCES"):
+                        "doc/*/licences/libarchive*", "doc/*/licences/libssl*",
+                        "doc/*/licences/libyaml*", "doc/*/licences/node-d3-axis",
+                        "doc/*/licences/SOURCES"):
             self.assertTrue(list(share.glob(pattern)), pattern)
 
     def test_a_copy_of_the_program_alone_says_what_is_wrong(self) -> None:
