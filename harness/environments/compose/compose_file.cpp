@@ -154,7 +154,10 @@ class ProjectReader {
   }
 
   bool has_active_profile(const std::vector<Layer>& layers) {
-    const std::vector<std::string> own = fields_.texts(last_value(layers, "profiles"));
+    std::vector<std::string> own;
+    for (const Layer& layer : layers) {
+      for (const std::string& name : fields_.texts((*layer.node)["profiles"])) own.push_back(name);
+    }
     const std::vector<std::string> active = split(variable("COMPOSE_PROFILES"), ',');
     return own.empty() || std::any_of(active.begin(), active.end(), [&](const std::string& name) {
              return name == "*" || std::find(own.begin(), own.end(), trimmed(name)) != own.end();

@@ -74,11 +74,18 @@ Result<Words> split_command(std::string_view text) {
       if (c == '>' && word[0] >= '0' && word[0] <= '9') has_word = false;  // the 2 of "2>log"
       continue;
     }
-    if (is_unquoted("()`")) return Error{"no shell runs this command; quote its ( ) and `"};
     has_word = true;
-    if (c == '\\' && quote != '\'') {
+    if (is_unquoted("()`")) {  // $(date +%s) and `date +%s` stay as they are, within one word.
+      const std::size_t end = text.find(c == '`' ? '`' : ')', i + 1);
+      if (end == std::string_view::npos || (c != '`' && (c == ')' || !word.ends_with('$')))) {
+        return Error{"no shell runs this command; quote its ( ) and `"};
+      }
+      word += text.substr(i, end + 1 - i);
+      i = end;
+    } else if (c == '\\' && quote != '\'') {
       if (++i == text.size()) return Error{"the command ends with a backslash"};
-      word += text[i];
+      const std::size_t control = std::string_view("nt").find(text[i]);
+      word += control == std::string_view::npos ? text[i] : "\n\t"[control];
     } else if (c == quote || is_unquoted("'\"")) {
       quote = c == quote ? '\0' : c;
     } else {
