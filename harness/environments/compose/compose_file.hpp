@@ -20,6 +20,7 @@ struct ComposeFile {
 
 // The variables take precedence over those of the file .env beside it. The error lists all that is
 // wrong or not supported, with one line for each.
-Result<ComposeFile> read_compose_file(const std::filesystem::path& file, const Variables& variables);
+Result<ComposeFile> read_compose_file(const std::filesystem::path& file,
+                                      const Variables& variables);
 
 }  // namespace faultline::compose

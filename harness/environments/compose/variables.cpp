@@ -148,7 +148,7 @@ Result<Variables> Interpolator::read_assignments(std::string_view text, Variable
     const auto at_line = [begin, here = text.data()](std::string_view problem) {
       return Error{fmt::format("line {}: {}", 1 + std::count(begin, here, '\n'), problem)};
     };
-    if (text.starts_with("export ") || text.starts_with("export\t")) take(text, 7);
+    if (text.starts_with("export") && trimmed(text.substr(6, 1)).empty()) take(text, 6);
     const std::string name(trimmed(take(text, text.find_first_of("=:\n"))));
     if (!is_assignable(name)) return at_line("expected NAME=VALUE");
     const bool has_value = take_if(text, '=') || take_if(text, ':');
