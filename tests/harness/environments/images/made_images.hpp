@@ -53,10 +53,11 @@ std::string index_of(const std::vector<nlohmann::json>& descriptors);
 std::map<std::string, std::string> tree_of(const std::filesystem::path& folder);
 
 class ImageFixture : public testing::Test {
- protected:
+ public:
   ImageFixture();
   ~ImageFixture() override;
 
+ protected:
   void add_archive(const std::string& name, const std::string& bytes);
   void add_folder(const std::string& name, const TarEntries& files);
   // Makes the stand-in print `id` for every name, and save `archive`.
