@@ -113,6 +113,7 @@ faultline_library(faultline_folder COLD
     folder/http_client.cpp
     folder/http_description.cpp
     folder/http_outcome.cpp
+    folder/image_description.cpp
     folder/known_bugs_file.cpp
     folder/leadership.cpp
     folder/line_client.cpp

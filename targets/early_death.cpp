@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/core/image_power.hpp"
 #include "harness/core/tools/exit_status.hpp"
 
 namespace faultline {
@@ -98,6 +99,9 @@ std::optional<Error> early_death(Environment& environment, std::string_view targ
   for (NodeId node = 0; node < environment.size(); ++node) {
     const std::string death = launching->death(node);
     if (death.empty()) continue;
+    if (has_restart_policy(environment, node) && environment.powers().processes->start(node)) {
+      continue;
+    }
     const bool left = ProgramEnd::of(death) == ProgramEnd();
     return Error{fmt::format("{}: {} {} as soon as it was started{}; {}", target, node_name(node),
                              death, left ? ", but must stay in the foreground" : "",

@@ -98,9 +98,10 @@ class PlanOptions::Adder {
     add_upgrades();
     group_ = "Containers";
     text("--compose", "FILE",
-         "test the running containers of this Compose file (implies --env containers)");
+         "test the running containers of this Compose file, or with --env virtual its images");
     text("--containers", "NAMES",
          "test these running containers, or those with a label: app=kv; with --compose: services");
+    add_images_option(command_, "Containers");
     group_ = "Machines reached over SSH";
     add_machine_options(
         [this](const char* flag, const char* value, const char* doc) { text(flag, value, doc); });

@@ -159,11 +159,12 @@ void PlanOptions::choose_environment(TestPlan& plan, const TargetEntry& target) 
   const bool names_machines = !names_containers && !for_ssh.empty();
   plan.environment =
       texts_.at("--env").value_or(names_machines ? "ssh" : default_environment(plan, target));
-  if (names_containers && !traits_of(plan.environment).has_own_nodes) {
-    throw UsageError(fmt::format("{}: this option is for --env containers, not {}",
-                                 compose ? "--compose" : "--containers", plan.environment));
+  if (names_containers && !has_own_programs(plan)) {
+    throw UsageError(fmt::format("{}: this option is for --env containers{}, not {}",
+                                 compose ? "--compose" : "--containers",
+                                 compose ? " or virtual" : "", plan.environment));
   }
-  if (traits_of(plan.environment).has_own_nodes && target.program != nullptr) {
+  if (has_own_programs(plan) && (target.program != nullptr || target.enclose != nullptr)) {
     throw UsageError(
         fmt::format("--target {}: built-in targets do not run in containers; use --target etcd or "
                     "a target folder",
@@ -181,6 +182,7 @@ void PlanOptions::count_nodes(TestPlan& plan) const {
       std::ranges::find(environments(), plan.environment, &EnvironmentEntry::name);
   if (environment == environments().end() || environment->count == nullptr) return;
   const int count = require<UsageError>(environment->count(plan));
+  if (count == 0) return;
   const auto& nodes = texts_.at("--nodes");
   if (nodes && plan.nodes != count) {
     refuse("--nodes", *nodes, fmt::format("{} (the number of containers), or leave it out", count));
@@ -197,6 +199,10 @@ TestPlan PlanOptions::given_values(std::uint64_t seed) const {
     throw UsageError("--all-lead: it cannot be given with --no-all-lead");
   }
   TestPlan plan;
+  // In virtual time a Compose file is a target by itself, if its images have test templates.
+  if (traits_of(texts_.at("--env").value_or("")).emulates_kernel) {
+    plan.target = texts_.at("--compose").value_or(plan.target);
+  }
   plan.target = target_name(texts_.at("--target").value_or(plan.target));
   const TargetEntry target = given_target(plan.target);
   choose_environment(plan, target);
@@ -220,7 +226,7 @@ TestPlan PlanOptions::given_values(std::uint64_t seed) const {
 TestPlan PlanOptions::plan(std::uint64_t seed) const {
   TestPlan plan = given_values(seed);
   Fields fields = given();
-  fields.insert({"--seed", "--env"});
+  fields.insert({"--seed", "--env", "--target"});
   if (const auto& concurrency = texts_.at("--concurrency")) {
     Fields others = fields;
     others.erase("--concurrency");
@@ -256,6 +262,13 @@ TestPlan plan_of(const std::string& arguments) {
   options.add_to(program.add_command("test", ""));
   read_arguments(program, shell_words(arguments));
   return options.plan();
+}
+
+void add_images_option(Command& command, const char* group) {
+  Option& option = command.add_value(
+      "--images", image_archives(), "PATH",
+      "take images from this archive of docker save, or OCI layout (virtual; may be repeated)");
+  if (group != nullptr) option.group = group;
 }
 
 void check_names(const TestPlan& plan) {

@@ -65,4 +65,7 @@ void check_names(const TestPlan& plan);
 // UsageError.
 TestPlan plan_of(const std::string& arguments);
 
+// Adds --images, which says where this machine has the images of runs in virtual time.
+void add_images_option(Command& command, const char* group = nullptr);
+
 }  // namespace faultline::cli

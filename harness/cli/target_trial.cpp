@@ -16,6 +16,7 @@
 #include "harness/core/assertion_powers.hpp"
 #include "harness/core/errors.hpp"
 #include "harness/core/validating.hpp"
+#include "harness/registry/service_stacks.hpp"
 #include "harness/registry/target_folders.hpp"
 #include "harness/session/stored_target.hpp"
 #include "targets/early_death.hpp"
@@ -364,6 +365,7 @@ TestPlan trial_plan(const std::string& name, const std::vector<std::string>& set
   plan.settings = settings;
   plan.environment = environment;
   plan.nodes = entry.nodes > 0 ? entry.nodes : kNodes;
+  if (const auto stack = require<UsageError>(stack_of(plan))) plan.nodes = stack->nodes;
   plan.nemeses.clear();
   if (entry.workload) plan.workload = require<UsageError>(entry.workload(plan));
   return plan;

@@ -14,6 +14,7 @@
 #include "harness/core/tools/trimmed.hpp"
 #include "harness/environments/virtual/virtual_run.hpp"
 #include "harness/json/json_value.hpp"
+#include "harness/registry/service_stacks.hpp"
 #include "harness/registry/target_access.hpp"
 #include "harness/session/installed_before.hpp"
 #include "harness/session/report_json.hpp"
@@ -41,7 +42,8 @@ std::vector<local::Finding> try_in_virtual_time(const TestPlan& plan,
                                .installed = installed_before(plan),
                                .directory = directory,
                                .arguments = {"trial", "--target=" + plan.target},
-                               .folders = host_folders_of(plan)};
+                               .folders = host_folders_of(plan),
+                               .stack = require<UsageError>(store_services(plan, directory))};
   for (const std::string& setting : plan.settings) run.arguments.push_back("--set=" + setting);
   const auto ended = run_in_virtual_time(run, [] { return false; });
   if (!ended) return failed_world(ended.error().message);
@@ -69,6 +71,7 @@ void add_trial_command(Command& program) {
   command.add_value("--set", given->settings, "NAME=VALUE", "a setting of that target");
   command.run = [given] {
     const std::string directory = virtual_time::kRunDirectory;
+    use_stored_services(*given, directory);
     const TestPlan plan = trial_plan(given->target, given->settings, "virtual");
     Json steps = Json::array();
     for (const local::Finding& step : try_target(plan, directory)) {

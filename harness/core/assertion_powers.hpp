@@ -8,12 +8,13 @@
 
 #include "harness/core/assertion_mark.hpp"
 #include "harness/core/environment.hpp"
+#include "harness/core/image_power.hpp"
 #include "harness/core/target.hpp"
 
 namespace faultline {
 
 // Launches nodes that others have set up, and can fetch the assertion files that they chose.
-class AssertionCopyingPower : public LaunchingPower {
+class AssertionCopyingPower : public ImagePower {
  public:
   struct Copies {
     std::vector<std::string> files;  // paths on this machine

@@ -75,6 +75,10 @@ faultline_library(faultline_environments COLD SOURCES
 target_compile_options(faultline_environments PRIVATE
   $<$<CXX_COMPILER_ID:GNU>:-Wno-mismatched-new-delete>)
 
+add_subdirectory(compose)
+add_subdirectory(images)
+add_subdirectory(stack)
+
 # It knows the registers and instructions of x86-64.
 if(CMAKE_SYSTEM_PROCESSOR MATCHES "x86_64|AMD64")
 faultline_library(faultline_virtual SOURCES
@@ -84,6 +88,7 @@ faultline_library(faultline_virtual SOURCES
   virtual/calls/copies.cpp
   virtual/calls/files.cpp
   virtual/calls/futexes.cpp
+  virtual/calls/listing.cpp
   virtual/calls/machine.cpp
   virtual/calls/messages.cpp
   virtual/calls/names.cpp
@@ -93,6 +98,7 @@ faultline_library(faultline_virtual SOURCES
   virtual/calls/socket_addresses.cpp
   virtual/calls/sockets.cpp
   virtual/calls/timers.cpp
+  virtual/calls/users.cpp
   virtual/calls/waiting.cpp
   virtual/checkpoints/checkpoint.cpp
   virtual/checkpoints/courier.cpp
@@ -131,6 +137,7 @@ faultline_library(faultline_virtual SOURCES
   virtual/files/python_caches.cpp
   virtual/files/shared_mappings.cpp
   virtual/files/signal_file.cpp
+  virtual/host_program.cpp
   virtual/loading/answer_code.cpp
   virtual/loading/call_sites.cpp
   virtual/loading/caller.cpp
@@ -168,8 +175,13 @@ faultline_library(faultline_virtual SOURCES
   virtual/processes/stops.cpp
   virtual/processes/tracee.cpp
   virtual/processes/transfers.cpp
+  virtual/requests.cpp
   virtual/rooms.cpp
+  virtual/roots/host_root.cpp
+  virtual/roots/host_roots.cpp
+  virtual/roots/user.cpp
   virtual/service.cpp
+  virtual/stack_launcher.cpp
   virtual/supervisor.cpp
   virtual/virtual_environment.cpp
   virtual/virtual_run.cpp
@@ -177,7 +189,7 @@ faultline_library(faultline_virtual SOURCES
   virtual/world.cpp
   virtual/world_folders.cpp
   virtual/world_process.cpp
-  LINK faultline_environments)
+  LINK faultline_environments faultline_stack)
 # It runs inside other programs: without data, calls, and registers that it would have to keep.
 set(alone -O2 -U_GLIBCXX_ASSERTIONS -mno-sse -mno-mmx -fno-stack-protector -fno-jump-tables
   -fcf-protection=none -fno-sanitize=all -fno-profile-arcs -fno-test-coverage)

@@ -23,8 +23,10 @@ faultline_library(faultline_full_registry COLD SOURCES
   maelstrom_checks.cpp
   maelstrom_nodes.cpp
   real_environments.cpp
+  service_stacks.cpp
   stated_workloads.cpp
   target_access.cpp
   target_folders.cpp
+  template_target.cpp
   LINK faultline_registry faultline_dynamo faultline_environments faultline_etcd faultline_folder
-       faultline_maelstrom faultline_paxos faultline_ssh faultline_verdict)
+       faultline_maelstrom faultline_paxos faultline_ssh faultline_stack faultline_verdict)

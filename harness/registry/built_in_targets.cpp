@@ -77,8 +77,8 @@ Result<std::unique_ptr<Target>> make_etcd(const TestPlan& plan) {
   if (rng_for(plan, "etcd-history").chance(3, 4)) options.history = 0;
   const auto known = etcd::apply_settings(plan.settings, options);
   if (!known) return known.error();
-  auto versions = has_own_nodes(plan.environment) ? etcd::find_etcd_images(plan.versions)
-                                                  : etcd::find_etcd_versions(plan.versions, false);
+  auto versions = has_own_programs(plan) ? etcd::find_etcd_images(plan.versions)
+                                         : etcd::find_etcd_versions(plan.versions, false);
   if (!versions) return versions.error();
   options.versions = std::move(*versions);
   return make_etcd_target(options);
@@ -93,7 +93,7 @@ Result<std::string> prepare_etcd_images(const TestPlan& plan) {
 }
 
 Result<std::string> prepare_etcd_versions(const TestPlan& plan) {
-  if (has_own_nodes(plan.environment)) return prepare_etcd_images(plan);
+  if (has_own_programs(plan)) return prepare_etcd_images(plan);
   const auto versions = etcd::find_etcd_versions(plan.versions, true);
   if (!versions) return versions.error();
   std::string numbers;

@@ -96,7 +96,7 @@ std::vector<VersionSource> described_versions(const DescribedFolder& target, con
 // the file with the same name takes precedence.
 std::vector<VersionSource> named_releases(const DescribedFolder& target, const TestPlan& plan) {
   const std::vector<PackagedProgram>& programs = target.description.programs;
-  if (programs.empty() || has_own_nodes(plan.environment)) return {};
+  if (programs.empty() || has_own_programs(plan)) return {};
   std::vector<VersionSource> releases{{"installed", folder_of_programs(programs)}};
   releases.front().programs = programs;
   for (const std::string& word : plan.versions) {
@@ -221,7 +221,7 @@ Result<std::vector<VersionSource>> versions_of(const DescribedFolder& target,
                                                const TestPlan& plan) {
   std::vector<VersionSource> known = described_versions(target, plan);
   for (VersionSource& release : named_releases(target, plan)) known.push_back(std::move(release));
-  auto versions = find_versions(plan.versions, known, has_own_nodes(plan.environment));
+  auto versions = find_versions(plan.versions, known, has_own_programs(plan));
   for (std::size_t i = 1; versions && i < versions->size(); ++i) {
     const auto allowed = check_version_order(target, (*versions)[i - 1].name, (*versions)[i].name);
     if (!allowed) return allowed.error();
@@ -232,7 +232,7 @@ Result<std::vector<VersionSource>> versions_of(const DescribedFolder& target,
 Result<std::string> prepare_versions_of(const DescribedFolder& target, const TestPlan& plan) {
   const auto versions = versions_of(target, plan);
   if (!versions) return versions.error();
-  if (has_own_nodes(plan.environment)) {
+  if (has_own_programs(plan)) {
     std::vector<std::string> images;
     for (const VersionSource& version : *versions) images.push_back(version.image);
     return prepare_images(plan, images);

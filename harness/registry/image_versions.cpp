@@ -7,10 +7,34 @@
 
 #include "harness/environments/containers/copy.hpp"
 #include "harness/environments/containers/selection.hpp"
+#include "harness/registry/service_stacks.hpp"
 
 namespace faultline {
+namespace {
+
+Result<std::string> name_images_of_stack(const TestPlan& plan,
+                                         std::span<const std::string> images) {
+  const auto stack = stack_of(plan);
+  if (!stack) return stack.error();
+  std::vector<std::string> described;
+  std::string before;
+  for (std::size_t i = 0; i < images.size(); ++i) {
+    const std::string& name = images[i].empty() ? (*stack)->hosts.front().service.image : images[i];
+    const std::string& digest = (*stack)->bundle.images.at(name).digest;
+    const std::string id = digest.substr(digest.find(':') + 1);
+    if (std::exchange(before, id) == id) {
+      return Error{fmt::format("--versions: {} and {} are the same image ({:.12})",
+                               plan.versions[i - 1], plan.versions[i], id)};
+    }
+    described.push_back(fmt::format("{} ({:.12})", name, id));
+  }
+  return {boost::system::in_place_value, fmt::format("{}", fmt::join(described, ", "))};
+}
+
+}  // namespace
 
 Result<std::string> prepare_images(const TestPlan& plan, std::span<const std::string> images) {
+  if (runs_images(plan)) return name_images_of_stack(plan, images);
   const auto found = containers::find_containers({plan.compose, plan.containers});
   if (!found) return found.error();
   if (found->containers.empty()) return {};  // the environment asks which are meant

@@ -65,6 +65,7 @@ std::string_view missing_field(const TestPlan& plan, const Fields& fields) {
 }  // namespace
 
 std::string default_environment(const TestPlan& plan, const TargetEntry& target) {
+  if (target.has_images) return "virtual";
   if (!plan.compose.empty() || !plan.containers.empty()) return "containers";
   return target.program != nullptr ? "sim" : "local";
 }
@@ -82,7 +83,8 @@ Result<TestPlan> complete_plan(const TestPlan& plan, Fields given) {
   }
   given.insert({"--env", "--versions", "--workload"});
   if (!given.contains("--nodes")) {
-    const int nodes = has_own_nodes(result.environment) ? plan.nodes : target.nodes;
+    const bool are_counted = has_own_nodes(result.environment) || has_compose_file(result, target);
+    const int nodes = are_counted ? plan.nodes : target.nodes;
     // The real pool depends on the nodes.
     const Pool pool{.has_points = target.enclose == nullptr && result.versions.size() < 2};
     result.nodes = nodes > 0 ? nodes : default_plan(result, given, pool).nodes;

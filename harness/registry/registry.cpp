@@ -95,6 +95,15 @@ Result<void> check_requirements(const TestPlan& plan, const Workload& workload) 
   return {};
 }
 
+Result<void> check_nodes(const TestPlan& plan, const EnvironmentEntry& environment,
+                         const TargetEntry& target) {
+  if (target.has_images && !runs_images(plan)) {
+    return Error{fmt::format("{} runs in images: it needs --env virtual, not {}", plan.target,
+                             plan.environment)};
+  }
+  return environment.check != nullptr ? environment.check(plan) : Result<void>();
+}
+
 // In the order of the registry: healing goes by it, and members can be healed only when everything
 // else is. A target's own faults come just before those, as their commands need nodes that run.
 std::vector<std::string> in_order(std::vector<std::string> names) {
@@ -253,13 +262,14 @@ Result<Parts> assemble(const TestPlan& plan) {
     return Error{fmt::format("--serializable: {} has no such reads", plan.target)};
   }
   if (const auto fits = check_upgrade_plan(plan, *target); !fits) return fits.error();
+  if (const auto fits = check_nodes(plan, **environment, *target); !fits) return fits.error();
   parts.environment = validating((*environment)->make(plan_of_start(plan)));
   const bool launches = parts.environment->powers().launching != nullptr;
   if (target->program == nullptr && !launches) {
     return Error{fmt::format("{} is a real program: it needs --env local, not {}", plan.target,
                              plan.environment)};
   }
-  const bool runs_installed = !has_own_nodes(plan.environment) && plan.versions.empty();
+  const bool runs_installed = !has_own_programs(plan) && plan.versions.empty();
   const auto& check = runs_installed ? target->check : target->check_clients;
   if (check != nullptr) {
     const auto there = check();

@@ -99,6 +99,8 @@ struct TargetEntry {
   std::function<local::Attempt<std::string>(const TestPlan& plan)> version_for = nullptr;
   // Reads the list of the system's known bugs. Null: it has none.
   std::function<Result<KnownBugs>()> known_bugs = nullptr;
+  bool has_images = false;   // Its nodes run only in images, and so only in virtual time.
+  std::string compose = {};  // the Compose file of a plan that names none
 };
 
 // Can its clients carry out the workload?
@@ -109,13 +111,17 @@ struct EnvironmentEntry {
   std::string_view doc;
   std::unique_ptr<Environment> (*make)(const TestPlan& plan);
   bool captures = false;  // packets, if asked to
-  // Where nodes are there already, each with its program: how many. Error: there are none, and why.
+  // Returns how many nodes there are, or 0 if the plan may choose. Error: there are none, and why.
   Result<int> (*count)(const TestPlan& plan) = nullptr;
   // Where not this process runs the test but one that the environment makes: into the run's
   // directory, which has the plan, by `faultline record`. `look` is called now and then. Error: why
   // that failed.
   Result<void> (*record)(const TestPlan& plan, const std::string& directory,
                          const std::function<void()>& look) = nullptr;
+  // Returns an error if the plan's nodes cannot be made.
+  Result<void> (*check)(const TestPlan& plan) = nullptr;
+  // Returns what test.json says about the services of a new run, or null.
+  Result<nlohmann::ordered_json> (*describe)(const TestPlan& plan) = nullptr;
 };
 
 struct WorkloadEntry {
@@ -165,6 +171,18 @@ const std::vector<EnvironmentEntry>& environments();
 inline bool has_own_nodes(std::string_view environment) {
   return traits_of(environment).has_own_nodes;
 }
+// Returns whether the plan's nodes are hosts with images in virtual time (service_stacks.hpp).
+bool runs_images(const TestPlan& plan);
+// Returns whether their programs come from images, there or in containers.
+inline bool has_own_programs(const TestPlan& plan) {
+  return has_own_nodes(plan.environment) || runs_images(plan);
+}
+inline bool has_compose_file(const TestPlan& plan, const TargetEntry& target) {
+  return !plan.compose.empty() || !target.compose.empty();
+}
+// The values of --images. They say where this machine has images, and so are no part of a plan.
+std::vector<std::string>& image_archives();
+
 const std::vector<WorkloadEntry>& workloads();
 const std::vector<NemesisEntry>& nemeses();
 

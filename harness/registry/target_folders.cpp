@@ -16,7 +16,9 @@
 #include "harness/core/tools/own_command.hpp"
 #include "harness/registry/folder_programs.hpp"
 #include "harness/registry/folder_versions.hpp"
+#include "harness/registry/service_stacks.hpp"
 #include "harness/registry/stated_workloads.hpp"
+#include "harness/registry/template_target.hpp"
 #include "harness/run/event_wait.hpp"
 #include "targets/folder/closest_name.hpp"
 #include "targets/folder/folder_target.hpp"
@@ -94,11 +96,14 @@ Duration recovery_bound_of(const Read& read, const TestPlan& plan) {
 Result<std::unique_ptr<Target>> make_target(const ReadFolder& read, const TestPlan& plan) {
   const auto settings = Settings::parse(read->name, read->settings, plan.settings);
   if (!settings) return settings.error();
-  const Result<void> fits = folder::check_size(read->description, plan.nodes);
+  folder::FolderOptions options;
+  options.description = read->description;
+  options.names_commands = plan.compose.empty() && read->description.compose.empty();
+  Result<void> fits = fit_to_services(plan, options.description);
+  if (fits) fits = folder::check_size(options.description, plan.nodes);
   if (!fits) return fits.error();
   auto versions = versions_of(read->described(), plan);
   if (!versions) return versions.error();
-  folder::FolderOptions options;
   if (!versions->empty() && !versions->front().programs.empty()) {
     options.programs = versions->front().folder;
   } else {
@@ -109,7 +114,6 @@ Result<std::unique_ptr<Target>> make_target(const ReadFolder& read, const TestPl
   options.name = read->name;
   options.folder = read->path.string();
   options.cache = cache_of(read->path).string();
-  options.description = read->description;
   options.settings = *settings;
   options.workload = plan.workload;
   options.seed = plan.seed;
@@ -178,8 +182,12 @@ TargetEntry entry_of(const ReadFolder& read) {
   };
   entry.known_bugs = [read] { return folder::read_known_bugs(read->path); };
   entry.packages = description.packages;
-  entry.check = [read] { return check_programs(read->described()); };
-  entry.check_clients = [read] { return check_client_programs(read->described()); };
+  entry.has_images = description.has_images();
+  entry.compose = description.compose;
+  if (!entry.has_images) entry.check = [read] { return check_programs(read->described()); };
+  if (description.client_service.empty() && description.client_image.empty()) {
+    entry.check_clients = [read] { return check_client_programs(read->described()); };
+  }
   entry.abilities = abilities_of(description);
   entry.workload = [read](const TestPlan&) { return default_workload(read); };
   entry.own_workloads =
@@ -198,7 +206,16 @@ TargetEntry entry_of(const ReadFolder& read) {
   return entry;
 }
 
-Result<TargetEntry> parse_folder(const fs::path& path, const fs::path& full) {
+Result<TargetEntry> read_templates(const std::string& file) {
+  auto description = describe_templates(file, known_workloads());
+  if (!description) return description.error();
+  TargetEntry entry = entry_of(
+      std::make_shared<Read>(Read{fs::path(file).filename(), {}, std::move(*description), {}}));
+  entry.known_bugs = nullptr;
+  return entry;
+}
+
+Result<TargetEntry> parse_folder(const fs::path& path, const fs::path& full, std::string name) {
   std::ostringstream text;
   text << std::ifstream(path / kTargetFile, std::ios::binary).rdbuf();
   auto description = folder::read_description(text.str(), full, known_workloads());
@@ -207,7 +224,7 @@ Result<TargetEntry> parse_folder(const fs::path& path, const fs::path& full) {
                              description.error().message)};
   }
   const auto read = std::make_shared<Read>();
-  read->name = full.filename().string();
+  read->name = std::move(name);
   read->path = full;
   read->description = std::move(*description);
   for (const folder::Choice& choice : read->description.settings) {
@@ -222,7 +239,7 @@ Result<TargetEntry> parse_folder(const fs::path& path, const fs::path& full) {
 }
 
 // Reads a folder once, and again only if its file has changed or was invalid.
-Result<TargetEntry> read_folder(const fs::path& path) {
+Result<TargetEntry> read_folder(const fs::path& path, const fs::path& name = {}) {
   // File times are coarse: a file that is newer than this may change again and keep its time.
   constexpr std::chrono::milliseconds kTick{20};
   using Stamp = std::pair<fs::file_time_type, std::uintmax_t>;
@@ -238,7 +255,7 @@ Result<TargetEntry> read_folder(const fs::path& path) {
   const std::lock_guard lock(mutex);
   const auto found = known.find(full);
   if (found != known.end() && found->second.first == stamp) return found->second.second;
-  Result<TargetEntry> entry = parse_folder(path, full);
+  Result<TargetEntry> entry = parse_folder(path, full, (name.empty() ? full : name).filename());
   if (entry && !is_new) known.insert_or_assign(full, std::pair(stamp, *entry));
   return entry;
 }
@@ -265,6 +282,9 @@ fs::path supplied_folder(const std::string& name) {
 }
 
 Result<TargetEntry> read_target_folder(const std::string& name) {
+  const std::optional<fs::path> stored = stored_target_folder(name);
+  if (stored && has_file(*stored)) return read_folder(*stored, name);
+  if (is_compose_file_name(name) && !has_file(name)) return read_templates(name);
   const std::string wanted = target_folder_name(name);
   if (is_ambiguous(wanted)) {
     return Error{

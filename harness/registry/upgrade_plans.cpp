@@ -60,6 +60,8 @@ Result<void> check_plan_data(const TestPlan& plan, const TargetEntry& target) {
     return Error{
         fmt::format("{}: this option is for real systems, and {} is built in", flag, target.name)};
   }
+  if (runs_images(plan))
+    return Error{fmt::format("{}: the volumes of images cannot be kept", flag)};
   if (has_own_nodes(plan.environment)) {
     return Error{fmt::format("{}: containers keep their data themselves", flag)};
   }

@@ -33,6 +33,18 @@ Result<void> check_lost_messages(const TestPlan& plan) {
 
 }  // namespace
 
+bool runs_images(const TestPlan& plan) {
+  if (!traits_of(plan.environment).emulates_kernel) return false;
+  if (!plan.compose.empty()) return true;
+  const auto target = find_target(plan.target);
+  return target && target->has_images;
+}
+
+std::vector<std::string>& image_archives() {
+  static std::vector<std::string> paths;
+  return paths;
+}
+
 bool can_reseed(const TestPlan& plan) {
   const auto target = find_target(plan.target);
   return traits_of(plan.environment).emulates_kernel && target && target->enclose == nullptr;

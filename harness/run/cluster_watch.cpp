@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "harness/core/fault_kinds.hpp"
+#include "harness/core/image_power.hpp"
 #include "harness/run/op_nodes.hpp"
 
 namespace faultline {
@@ -24,7 +25,7 @@ Task<> ClusterWatch::run() {
     if (leader) leader_ = leader;
     look_at_terms();
     look_for_deaths();
-    if (is_healed_ || target_.restarts_nodes()) start_dead_nodes();
+    start_dead_nodes();
     co_await sleep_until(clock, clock.now() + kInterval);
   }
 }
@@ -62,6 +63,10 @@ void ClusterWatch::see(const Op& completion) {
   }
 }
 
+bool ClusterWatch::restarts(NodeId node) const {
+  return target_.restarts_nodes() || has_restart_policy(environment_, node);
+}
+
 void ClusterWatch::start_dead_nodes() {
   constexpr int kMaxDoublings = 3;
   ProcessPower* processes = environment_.powers().processes;
@@ -70,9 +75,10 @@ void ClusterWatch::start_dead_nodes() {
   for (NodeId node = 0; node < std::ssize(nodes_); ++node) {
     Node& known = nodes_[static_cast<std::size_t>(node)];
     Life& life = known.life;
+    if (!life.is_dead || (!is_healed_ && !restarts(node))) continue;
     // Each try costs a start, so there are fewer of them where the target expects none.
-    const int doublings = target_.restarts_nodes() ? 0 : std::min(life.late_starts, kMaxDoublings);
-    if (!life.is_dead || now < life.changed + (kSecond << doublings)) continue;
+    const int doublings = restarts(node) ? 0 : std::min(life.late_starts, kMaxDoublings);
+    if (now < life.changed + (kSecond << doublings)) continue;
     if (!processes->start(node)) continue;
     known.how.clear();  // if it ends in the same way at once, that is reported again
     life = {false, true, now, now, life.late_starts + (is_healed_ ? 1 : 0)};

@@ -42,6 +42,7 @@ class ClusterWatch {
   // Takes each completion of the nemesis, to learn which nodes it may have started.
   void see(const Op& completion);
   void see_all_healed() { is_healed_ = true; }
+  bool restarts(NodeId node) const;  // Returns whether it is restarted under faults, too.
   Life life(NodeId node) const { return nodes_[static_cast<std::size_t>(node)].life; }
 
  private:

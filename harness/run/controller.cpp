@@ -148,7 +148,9 @@ class RunningTest {
     setup.concurrency = plan_.concurrency;
     const LaunchingPower* const launching = parts_.environment->powers().launching;
     first_key_ = hooks_.first_key;
-    if (launching != nullptr && launching->has_own_programs()) first_key_ = first_fresh_key();
+    const bool has_old_data =
+        launching != nullptr && launching->has_own_programs() && !plan_.is_in_virtual_time();
+    if (has_old_data) first_key_ = first_fresh_key();
     const ClusterLayout layout = parts_.target->layout(parts_.environment->size());
     if (layout.keeps_clients) setup.process_period = layout.nodes_with_clients;
     setup.connect = [this, layout](Process process) {

@@ -73,7 +73,7 @@ class HealthWaiter {
     if (life.is_dead || at(node).ready_life != life.started) return false;
     if (life.started == ClusterWatch::kFirstLife) return true;
     const bool is_watched_long =
-        (life.has_died || wait_.has_virtual_time) && !wait_.target.restarts_nodes();
+        (life.has_died || wait_.has_virtual_time) && !wait_.watch.restarts(node);
     return clock_.now() - life.started >= (is_watched_long ? wait_.recovery_bound : kTrial);
   }
 
@@ -83,7 +83,7 @@ class HealthWaiter {
     constexpr int kManyTries = 10;
     const ClusterWatch::Life life = wait_.watch.life(node);
     const Time now = clock_.now();
-    const Duration patience = wait_.target.restarts_nodes() ? timeout_ : wait_.recovery_bound;
+    const Duration patience = wait_.watch.restarts(node) ? timeout_ : wait_.recovery_bound;
     // While other nodes are slow to answer, one that keeps ending may never be seen dead here.
     const bool keeps_ending = life.is_dead
                                   ? life.late_starts >= kMinTries && now >= begin_ + patience

@@ -18,7 +18,7 @@ Json full_paths_of(const TestPlan& plan) {
   std::error_code ignored;
   for (const std::string& word : plan.versions) {
     const std::string path = without_version_name(word);
-    const bool is_name = path == "installed" || has_own_nodes(plan.environment) ||
+    const bool is_name = path == "installed" || has_own_programs(plan) ||
                          (target && std::ranges::count(target->versions, path) > 0);
     const bool is_path = path.ends_with(".deb") || std::filesystem::is_directory(path, ignored);
     if (is_path && !is_name) paths.push_back(path);

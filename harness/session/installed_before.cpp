@@ -82,7 +82,8 @@ bool install_now(TestPlan plan) {
 
 bool installed_before(const TestPlan& plan) {
   const auto target = find_target(plan.target);
-  if (!target || !target->installs || std::getenv("HOME") == nullptr) return false;
+  if (!target || !target->installs || runs_images(plan) || std::getenv("HOME") == nullptr)
+    return false;
   const Locked locked;
   const std::string before = known();
   const std::string name = fmt::format(" {} {} {}\n", target->folder, fmt::join(plan.settings, " "),

@@ -11,6 +11,7 @@
 #include "harness/core/tools/utf8.hpp"
 #include "harness/import/history_reader.hpp"
 #include "harness/registry/registry.hpp"
+#include "harness/registry/service_stacks.hpp"
 #include "harness/run/node_naming.hpp"
 #include "harness/session/full_paths.hpp"
 #include "harness/store/source.hpp"
@@ -46,7 +47,7 @@ RecordedRun open_recorded(const std::string& command, const std::string& results
   name_nodes_as_in(*plan);
   // From another directory than that of the run its paths lead nowhere.
   const TestPlan as_written = *plan;
-  use_full_paths(stored, *plan);
+  if (!use_stored_services(*plan, run.path())) use_full_paths(stored, *plan);
   if (!find_target(plan->target)) plan->target = stored.value(kTargetFolder, plan->target);
   RecordedRun recorded{std::move(run), std::move(*plan), {}};
   const std::filesystem::path schedule = recorded.run.file(kScheduleFile);

@@ -25,10 +25,10 @@ void add_stored_run(const RunDirectory& run, CheckedRun& checked) {
   checked.time_of_line = [&](const std::string& node, std::size_t line) {
     return time_of_log_line(run, node + ".log", line);
   };
-  if (const auto file = target_file_of(run)) {
-    checked.rules = rules_in(*file);
-    return;
-  }
+  const auto file = target_file_of(run);
+  if (file) checked.rules = rules_in(*file);
+  checked.rules.restarted_nodes = nodes_with_restart_policy(run);
+  if (file) return;
   const auto target = find_target(checked.plan.target);
   if (!target) return;
   checked.rules.uses_tcp = target->enclose == nullptr;

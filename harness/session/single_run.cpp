@@ -32,6 +32,7 @@
 #include "harness/session/run_points.hpp"
 #include "harness/session/schedule_file.hpp"
 #include "harness/session/scratch_folder.hpp"
+#include "harness/session/stored_target.hpp"
 #include "harness/session/version.hpp"
 #include "harness/store/journal.hpp"
 #include "harness/store/journal_flusher.hpp"
@@ -256,7 +257,7 @@ Tally record(const TestPlan& plan, const Schedule* schedule, const RunDirectory&
 void keep_target(const TestPlan& plan, const RunDirectory& run, Json& stored) {
   const auto target = find_target(plan.target);
   if (!target) throw UsageError(target.error().message);
-  if (target->version && plan.versions.empty() && !has_own_nodes(plan.environment)) {
+  if (target->version && plan.versions.empty() && !has_own_programs(plan)) {
     const auto version = target->version_for ? target->version_for(plan) : target->version();
     if (version) stored[kTargetVersion] = *version;
   }
@@ -277,10 +278,14 @@ RunDirectory begin_run(const TestPlan& plan, const std::string& results, const S
   name_nodes_as_in(plan);
   const std::string versions = require<UsageError>(prepare_versions(plan));
   const auto earlier = plan.data.empty() ? std::nullopt : std::optional(run_with_data(plan));
+  const EnvironmentEntry* const recorder = find_recorder(plan);
+  const bool describes = recorder != nullptr && recorder->describe != nullptr;
+  const Json services = describes ? require<UsageError>(recorder->describe(plan)) : Json();
   RunDirectory run =
       require(RunDirectory::create(results, folder_name(plan), std::chrono::system_clock::now()));
   Json stored{{"faultline", kVersion}, {kBuild, build_of_program()}};
   if (!versions.empty()) stored[kTargetVersion] = versions;
+  if (!services.is_null()) stored[kServices] = services;
   if (earlier) copy_earlier_data(*earlier, run);
   keep_target(plan, run, stored);
   if (Json paths = full_paths_of(plan); !paths.empty()) stored[kFullPaths] = std::move(paths);

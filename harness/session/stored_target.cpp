@@ -1,5 +1,6 @@
 #include "harness/session/stored_target.hpp"
 
+#include <fmt/format.h>
 #include <algorithm>
 #include <fstream>
 #include <sstream>
@@ -46,7 +47,43 @@ bool has_field(const Json& target, const char* field) {
   return has(target) || std::any_of(roles.begin(), roles.end(), has);
 }
 
+Json of_services(const RunDirectory& run, const char* field) {
+  const Result<Json> test = run.read_json(kTestFile);
+  const Json::json_pointer place = Json::json_pointer() / kServices / field;
+  return test && test->contains(place) ? test->at(place) : Json();
+}
+
 }  // namespace
+
+std::optional<int> nodes_with_clients_among_services(const RunDirectory& run) {
+  const Json count = of_services(run, "nodes-with-clients");
+  return count.is_number_unsigned() ? std::optional(count.get<int>()) : std::nullopt;
+}
+
+std::vector<std::string> nodes_with_restart_policy(const RunDirectory& run) {
+  std::vector<std::string> nodes;
+  const Json hosts = of_services(run, "hosts");
+  for (const auto& [name, host] : hosts.items()) {
+    if (host.contains("restarts") && host["restarts"] == true) nodes.push_back(name);
+  }
+  return nodes;
+}
+
+std::vector<std::pair<std::string, std::string>> services_of_hosts(const RunDirectory& run) {
+  const auto text = [](const Json& object, const std::string& name) {
+    const bool is_there = object.contains(name) && object[name].is_string();
+    return is_there ? object[name].get<std::string>() : "";
+  };
+  std::vector<std::pair<std::string, std::string>> all;
+  const Json hosts = of_services(run, "hosts");
+  const Json images = of_services(run, "images");
+  for (const auto& [name, host] : hosts.items()) {
+    const std::string image = text(host, "image");
+    all.emplace_back(name, fmt::format("{}, from {} ({:.19})", text(host, "service"), image,
+                                       text(images, image)));
+  }
+  return all;
+}
 
 int nodes_with_clients_in(const std::string& target_file, int nodes) {
   folder::Problems ignored;

@@ -10,6 +10,15 @@
 
 namespace faultline {
 
+// The field of test.json that says which services and images the hosts ran, if they ran any.
+inline constexpr const char* kServices = "services";
+
+// These return what that field says, or nothing.
+std::optional<int> nodes_with_clients_among_services(const RunDirectory& run);
+std::vector<std::string> nodes_with_restart_policy(const RunDirectory& run);
+// Returns the name of each host, and a text with its service and its image.
+std::vector<std::pair<std::string, std::string>> services_of_hosts(const RunDirectory& run);
+
 // Returns the text of that copy, or nullopt if the target is no folder.
 std::optional<std::string> target_file_of(const RunDirectory& run);
 

@@ -19,12 +19,13 @@
 #include "harness/core/tools/utf8.hpp"
 #include "harness/environments/virtual/virtual_environment.hpp"
 #include "harness/environments/virtual/virtual_run.hpp"
+#include "harness/registry/service_stacks.hpp"
 #include "harness/registry/target_access.hpp"
 #include "harness/session/checkpoints.hpp"
 #include "harness/session/halt.hpp"
 #include "harness/session/installed_before.hpp"
 #include "harness/session/interruption.hpp"
-#include "harness/session/recorded_run.hpp"
+#include "harness/session/schedule_file.hpp"
 #include "harness/session/scratch_folder.hpp"
 #include "harness/session/single_run.hpp"
 #include "harness/session/virtual_stop.hpp"
@@ -37,7 +38,25 @@ constexpr const char* kVirtualFile = "virtual.json";
 constexpr const char* kWhyForced = "why_forced";
 
 std::unique_ptr<Environment> make_virtual(const TestPlan& plan) {
-  return std::make_unique<virtual_time::VirtualEnvironment>(plan.nodes, plan.seed);
+  const auto stack = stack_of(plan);  // check_stack() reports an error
+  const bool fits = stack && *stack && (*stack)->nodes == plan.nodes;
+  return std::make_unique<virtual_time::VirtualEnvironment>(plan.nodes, plan.seed,
+                                                            fits ? *stack : nullptr);
+}
+
+Result<int> count_services(const TestPlan& plan) {
+  const auto target = find_target(plan.target);
+  if (!target || !has_compose_file(plan, *target)) return 0;
+  const auto stack = stack_of(plan);
+  if (!stack) return stack.error();
+  return (*stack)->nodes;
+}
+
+Result<void> check_stack(const TestPlan& plan) {
+  const auto stack = stack_of(plan);
+  if (!stack) return stack.error();
+  if (!*stack || (*stack)->nodes == plan.nodes) return {};
+  return Error{fmt::format("--nodes {}: the services make {} nodes", plan.nodes, (*stack)->nodes)};
 }
 
 // Returns the features of the processor that programs ask for, and then behave differently. Others,
@@ -80,7 +99,11 @@ virtual_time::Sharing sharing_of(const TestPlan& plan, const std::string& direct
   if (use == nullptr || use->shelf() == nullptr) return {};
   if (!may_have_checkpoints(plan) || virtual_stop() != kNever) return {};
   // The controller reads the schedule from the same file.
-  const auto key = [plan, schedule = open_recorded("record", "", directory).schedule](Time moment) {
+  std::optional<Schedule> schedule;
+  if (const auto file = std::filesystem::path(directory) / kScheduleFile; exists(file)) {
+    schedule = require<UsageError>(read_schedule(file)).schedule;
+  }
+  const auto key = [plan, schedule](Time moment) {
     return key_of_past(plan, schedule ? &*schedule : nullptr, moment);
   };
   return {use->shelf(), key, use->saves(), plan.name()};
@@ -90,6 +113,7 @@ Result<void> record_virtually(const TestPlan& plan, const std::string& directory
                               const std::function<void()>& look) {
   const auto failure = virtual_time::parse_power_failure(plan.power_failure);
   if (!failure) return Error{"the plan has no known --power-failure"};
+  const auto stack = require<UsageError>(store_services(plan, directory));
   const bool installed = installed_before(plan);
   watch_signals();  // that may take minutes, and until then a signal ends us at once
   bool was_stopped = virtual_stop() == kNever;
@@ -116,7 +140,8 @@ Result<void> record_virtually(const TestPlan& plan, const std::string& directory
       .arguments = {"record", virtual_time::kRunDirectory},
       .sharing = sharing_of(plan, directory),
       .folders = host_folders_of(plan),
-      .history = std::string(kHistoryFile)};
+      .history = std::string(kHistoryFile),
+      .stack = stack};
   const auto ended = run_in_virtual_time(run, [&] {
     look();
     return interrupted();
@@ -204,7 +229,10 @@ EnvironmentEntry virtual_environment() {
   return {.name = "virtual",
           .doc = "unmodified programs in virtual time: same seed, same history",
           .make = make_virtual,
-          .record = record_with_trial_saves};
+          .count = count_services,
+          .record = record_with_trial_saves,
+          .check = check_stack,
+          .describe = describe_services};
 }
 
 }  // namespace faultline

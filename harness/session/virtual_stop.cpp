@@ -56,6 +56,9 @@ void show_standstill(const std::string& directory, pid_t guardian) {
   for (const std::string& each : nodes) {
     fmt::print(stderr, "  files of {}: {}/mnt/{}\n", each, root, each);
   }
+  if (std::filesystem::exists(root + "/mnt/volumes")) {
+    fmt::print(stderr, "  volumes: {}/mnt/volumes\n", root);
+  }
   fmt::print(stderr, "  all sockets: {}/sockets.txt\n\nPress Enter to go on.\n", folder);
   wait_for_enter();
 }

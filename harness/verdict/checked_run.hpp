@@ -22,6 +22,7 @@ struct TargetRules {
   bool has_ready = false;  // its target.json has that field
   bool has_leader = false;
   bool restarts = false;  // a node whose program ends is started again
+  std::vector<std::string> restarted_nodes;  // These are, by the policy of their service.
   bool uses_tcp = true;   // between nodes, if they are real programs
   CrashPatterns patterns;
   // A node need not come back if one of these nemeses has hit it, or in any case.

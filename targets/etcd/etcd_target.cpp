@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "harness/environments/containers/image_power.hpp"
+#include "harness/core/image_power.hpp"
 #include "targets/early_death.hpp"
 #include "targets/etcd/contents.hpp"
 #include "targets/etcd/election_client.hpp"
@@ -60,8 +60,8 @@ class EtcdTarget : public Target {
     if (launching == nullptr) {
       co_return Error{"etcd: this environment cannot run programs; try --env local"};
     }
-    containers::ImagePower* const images = containers::image_power(environment);
-    if (images != nullptr && !options_.versions.empty()) {
+    ImagePower* const images = image_power(environment);
+    if (images != nullptr) {
       std::vector<std::string> names;
       for (const EtcdVersion& version : options_.versions) names.push_back(version.image);
       const Result<void> begun = co_await images->begin_with(std::move(names));

@@ -8,8 +8,8 @@
 #include <system_error>
 #include <utility>
 
+#include "harness/core/image_power.hpp"
 #include "harness/core/tools/utf8.hpp"
-#include "harness/environments/containers/image_power.hpp"
 #include "targets/etcd/etcd_program.hpp"
 #include "targets/etcd/etcd_status.hpp"
 #include "targets/version_source.hpp"
@@ -63,7 +63,7 @@ class EtcdVersions final : public VersionPower {
   }
 
   Result<void> launch(NodeId node, std::size_t version) override {
-    if (containers::ImagePower* const images = containers::image_power(environment_)) {
+    if (ImagePower* const images = image_power(environment_)) {
       images->replace(node, options_.versions[version].image);
       return {};
     }

@@ -3,9 +3,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <filesystem>
 #include <optional>
 #include <utility>
 
+#include "harness/core/image_power.hpp"
 #include "harness/core/test_commands.hpp"
 #include "harness/core/tools/assertion_files.hpp"
 #include "harness/core/tools/exit_status.hpp"
@@ -54,8 +56,11 @@ class CommandClient final : public Client {
     CommandStreams streams;
     streams.longest_pause = kLongestPause;
     ProgramStart start = start_of(op.f.name(), timeout);
-    const Result<Finished> finished = co_await run_command(
-        *environment_.powers().programs, clock, std::move(start), timeout, std::move(streams));
+    ServicePower* const services = service_power(environment_);
+    ProgramPower& programs =
+        services != nullptr ? services->test_commands() : *environment_.powers().programs;
+    const Result<Finished> finished =
+        co_await run_command(programs, clock, std::move(start), timeout, std::move(streams));
     if (finished) co_return outcome(op, *finished);
     op.value = {};
     if (clock.now() < begin + timeout) {
@@ -73,9 +78,14 @@ class CommandClient final : public Client {
   ProgramStart start_of(const std::string& name, Duration timeout) const {
     ProgramStart start;
     const std::string directory = environment_.powers().launching->directory(kClients);
-    start.argv = {"sh", "-c", kRunCommand, runs_->folder + "/" + name,
-                  directory + "/" + test_commands::kStopFaults};
+    const std::string stop_faults = directory + "/" + test_commands::kStopFaults;
+    start.argv = {runs_->folder + "/" + name};
     start.environment = client_variables(environment_, node_, process_, runs_->workload, timeout);
+    if (service_power(environment_) == nullptr) {
+      start.argv = {"sh", "-c", kRunCommand, start.argv.front(), stop_faults};
+    } else if (std::filesystem::exists(stop_faults)) {
+      start.environment.emplace_back("ANTITHESIS_STOP_FAULTS", stop_faults);
+    }
     start.environment.push_back(assertion_file_of_client(directory, process_, runs_->starts++));
     start.log = "clients.log";
     start.label = fmt::format("{} {}", process_, name);

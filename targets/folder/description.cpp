@@ -134,6 +134,7 @@ TargetDescription read_target(const Place& all, const std::filesystem::path& fol
   target.settings = read_settings(fields);
   const auto install = fields.find("install");
   DescriptionParts parts(folder, target.settings, install.has_value());
+  read_images(fields, parts, target);
   read_lists(fields, parts, target);
   if (install) target.install = parts.command(*install, names_of_nodes());
   if (const auto shared = fields.find("shared")) target.shared = read_shared(*shared, parts);
@@ -145,7 +146,9 @@ TargetDescription read_target(const Place& all, const std::filesystem::path& fol
   if (const auto allowed = fields.find("may_stay_down")) check_may_stay_down(*allowed, target);
   read_clients(fields, parts, workloads, target);
   read_nodes(fields, parts, target);
-  if (const auto sync = fields.find("sync")) target.sync = parts.flag(*sync);
+  const auto sync = fields.find("sync");
+  target.states_sync = sync.has_value();
+  if (sync) target.sync = parts.flag(*sync);
   if (const auto limits = fields.find("timeouts")) target.timeouts = read_timeouts(*limits, parts);
   if (const auto keeps = fields.find("keep_clients")) {
     target.keeps_clients = keeps->flag().value_or(false);
@@ -158,6 +161,7 @@ TargetDescription read_target(const Place& all, const std::filesystem::path& fol
   }
   read_versions(fields, parts, target);
   if (const auto members = fields.find("members")) target.members = read_members(*members, parts);
+  check_images(all, target);
   fields.refuse_unknown();
   return target;
 }

@@ -3,6 +3,7 @@
 // its schema.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <filesystem>
 #include <map>
@@ -95,6 +96,8 @@ struct NodeList {
 struct NodeDescription {
   std::vector<std::pair<std::string, Template>> environment;
   std::vector<std::pair<std::string, Template>> files;  // by their paths in the node's directory
+  std::string image;                                    // in which its programs run; empty: none
+  std::vector<std::string> node_services;  // of a Compose file, whose replicas are the nodes
   Command start;
   std::vector<Command> setup;
   Ready ready;
@@ -208,6 +211,7 @@ struct TargetDescription : NodeDescription {
   Command install;
   std::vector<Template> shared;  // folders of this machine that nodes and clients may change
   Settable<bool> sync;  // All disks are synced when the cluster is up.
+  bool states_sync = false;
   Timeouts timeouts;
   bool keeps_clients = false;  // A client's program lives on after an info.
   bool restart = false;  // a node whose program has ended is started again
@@ -219,6 +223,18 @@ struct TargetDescription : NodeDescription {
   std::vector<ClientDescription> clients;
   std::vector<Service> services;  // never empty; the first is the default
   std::vector<StatedDescription> stated;
+  std::string compose;         // the path of the Compose file of a run that names none
+  std::string client_service;  // In this service of the file the clients' programs run,
+  std::string client_image;    // or in this image.
+  bool awaits_setup = false;   // The test begins when a service reports setup_complete.
+
+  // Returns whether its nodes can only run in images.
+  bool has_images() const {
+    return !compose.empty() || !client_service.empty() ||
+           std::ranges::any_of(roles, [](const Role& role) {
+             return !role.image.empty() || !role.node_services.empty();
+           });
+  }
 };
 
 // Returns what {set:NAME} becomes.

@@ -28,6 +28,9 @@ class DescriptionParts {
   // Commands may name these roles, lists and files of the nodes from now on.
   void add_node_file(std::string name) { node_files_.push_back(std::move(name)); }
   void add_roles(Names roles) { roles_ = std::move(roles); }
+  // The programs that commands name are in images, so they are not looked for on this machine.
+  void expect_images() { has_images_ = true; }
+  bool has_images() const { return has_images_; }
   void add_lists(std::map<std::string, NodeList> lists) { lists_ = std::move(lists); }
 
   // Each refuses what it cannot read, and then returns what is empty.
@@ -56,6 +59,7 @@ class DescriptionParts {
   std::filesystem::path folder_;
   std::vector<Choice> settings_;
   bool installs_;
+  bool has_images_ = false;
   Names node_files_;
   Names roles_;
   std::map<std::string, NodeList> lists_;
@@ -82,6 +86,11 @@ StatedDescription read_commands(const std::string& name, const Place& place,
 
 // The fields 'programs', 'versions' and 'upgrade'. The description has its 'leader' already.
 void read_versions(Fields& fields, const DescriptionParts& parts, TargetDescription& description);
+
+// Reads 'compose', 'client_service' and 'client_image', before any command is read.
+void read_images(Fields& fields, DescriptionParts& parts, TargetDescription& description);
+// Refuses what does not fit with images. The description is complete.
+void check_images(const Place& all, const TargetDescription& description);
 
 // Reads the field 'faults'.
 std::vector<FaultDescription> read_faults(const Place& place, const DescriptionParts& parts);

@@ -8,9 +8,9 @@
 #include <utility>
 #include <vector>
 
+#include "harness/core/image_power.hpp"
 #include "harness/core/rng.hpp"
 #include "harness/core/test_commands.hpp"
-#include "harness/environments/containers/image_power.hpp"
 #include "targets/folder/asking.hpp"
 #include "targets/folder/command_client.hpp"
 #include "targets/folder/contents.hpp"
@@ -119,10 +119,9 @@ class FolderTarget final : public Target, private VersionPower {
   }
 
   std::unique_ptr<ReadinessPower> readiness(Environment& environment) override {
-    const bool says_when = std::ranges::any_of(
-        description_.roles, [](const Role& role) { return has_ready(role.ready); });
-    if (environment.powers().launching == nullptr || !says_when) return nullptr;
+    if (environment.powers().launching == nullptr) return nullptr;
     look_at(environment);
+    if (readiness_->nodes_that_say_when() == 0) return nullptr;
     return readiness_by([this](NodeId node) { return readiness_->why_down(node); },
                         options_.start_timeout);
   }
@@ -183,7 +182,7 @@ class FolderTarget final : public Target, private VersionPower {
 
   Result<void> launch(NodeId node, std::size_t version) override {
     replaced_at_ = environment_->clock().now();
-    if (containers::ImagePower* const images = containers::image_power(*environment_)) {
+    if (ImagePower* const images = image_power(*environment_)) {
       images->replace(node, options_.versions[version].image);
       replaced_at_ = kNever;  // the container is yet to be made
       return {};
@@ -210,11 +209,7 @@ class FolderTarget final : public Target, private VersionPower {
     }
     look_at(environment);
     if (powers.launching->has_own_programs()) {
-      containers::ImagePower* const images = containers::image_power(environment);
-      std::vector<std::string> names;
-      for (const VersionSource& version : options_.versions) names.push_back(version.image);
-      Result<void> there;
-      if (images != nullptr && !names.empty()) there = co_await images->begin_with(names);
+      Result<void> there = co_await start_images(environment);
       if (there) there = co_await bring_up(environment);
       co_return there;
     }
@@ -242,6 +237,26 @@ class FolderTarget final : public Target, private VersionPower {
     }
     Result<void> up = co_await bring_up(environment);
     co_return up;
+  }
+
+  Task<Result<void>> start_images(Environment& environment) {
+    Result<void> done;  // named: g++ 12 takes the temporary for uninitialized
+    ImagePower* const images = image_power(environment);
+    ServicePower* const services = service_power(environment);
+    if (services != nullptr && options_.names_commands) {
+      done = co_await write_files(options_, asked(environment, options_.command_timeout));
+      for (NodeId node = 0; node < environment.size(); ++node) {
+        services->set_command(
+            places_->on_node(places_->fill(places_->role_of(node).start, node), node));
+      }
+    }
+    std::vector<std::string> names;
+    for (const VersionSource& version : options_.versions) names.push_back(version.image);
+    if (done && images != nullptr) done = co_await images->begin_with(names);
+    if (done && services != nullptr && description_.awaits_setup) {
+      done = co_await services->await_setup();
+    }
+    co_return done;
   }
 
   // Takes the cluster from nodes that were just started to one that works.

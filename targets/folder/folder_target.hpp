@@ -21,6 +21,7 @@ struct FolderOptions {
   std::string cache;   // that of its {cache}, which is made if 'install' is to fill it
   std::string programs;  // the folder in which its programs are installed; empty: it names none
   TargetDescription description;
+  bool names_commands = false;  // The nodes run images, but no Compose file says how.
   Settings settings;
   std::vector<VersionSource> versions;  // prepared; nodes begin with the first
   std::string workload = "register";  // that clients serve,

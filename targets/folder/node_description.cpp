@@ -60,7 +60,10 @@ class NodeReader {
 
   void read_all(Fields& fields) {
     const auto roles = fields.find("roles");
-    if (!roles) (void)fields.need("start", "the command that runs a node");
+    if (!roles && !parts_.has_images()) {
+      (void)fields.need("start",
+                        "the command that runs a node, unless it has an 'image' or 'compose'");
+    }
     read_node(fields, target_);
     const auto nodes = fields.find("nodes");
     if (nodes) target_.nodes = static_cast<int>(nodes->whole(1, kMaxNodes).value_or(0));
@@ -108,8 +111,11 @@ class NodeReader {
     Role role = common_role();
     role.name = name;
     Fields fields(place, R"({"nodes": 3, "start": [...]})");
-    if (role.start.empty()) (void)fields.need("start", "the command that runs a node");
+    if (role.start.empty() && !parts_.has_images()) {
+      (void)fields.need("start", "the command that runs a node");
+    }
     read_node(fields, role);
+    if (parts_.has_images() && role.image.empty()) role.nodes = 1;  // until its services say more
     if (const auto nodes = fields.find("nodes")) {
       role.nodes = static_cast<int>(nodes->whole(1, kMaxNodes).value_or(1));
     }
@@ -122,6 +128,12 @@ class NodeReader {
   // Changes those parts of `node` that the fields name.
   void read_node(Fields& fields, NodeDescription& node) {
     if (const auto found = fields.find("start")) node.start = parts_.command(*found, names_);
+    if (const auto found = fields.find("image")) {
+      node.image = found->text("the name of an image, such as kv:2").value_or("");
+    }
+    if (const auto found = fields.find("services")) {
+      node.node_services = found->texts(R"(names of services: ["kv1", "kv2", "kv3"])");
+    }
     if (const auto found = fields.find("environment")) read_environment(*found, node);
     if (const auto found = fields.find("files")) read_files(*found, node);
     if (const auto found = fields.find("setup")) node.setup = read_setup(*found);

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cassert>
 
+#include "harness/core/image_power.hpp"
 #include "harness/core/tools/assertion_files.hpp"
 #include "targets/folder/roles.hpp"
 #include "targets/folder/value_text.hpp"
@@ -153,8 +154,10 @@ std::vector<std::string> Places::start_command(NodeId node) const {
 ProgramStart Places::on_node(std::vector<std::string> argv, NodeId node) const {
   ProgramStart start;
   start.host = node;
-  start.argv = programs_.empty() ? std::move(argv) : with_programs(std::move(argv), node);
-  if (roles_.empty()) return start;
+  const bool is_in_image = dynamic_cast<const ServicePower*>(&launching_) != nullptr;
+  start.argv =
+      programs_.empty() || is_in_image ? std::move(argv) : with_programs(std::move(argv), node);
+  if (roles_.empty() || (is_in_image && role_of(node).image.empty())) return start;
   for (const auto& [name, value] : role_of(node).environment) {
     start.environment.emplace_back(name, fill(value, node));
   }

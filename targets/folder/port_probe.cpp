@@ -126,7 +126,8 @@ Task<Listening> where_it_listens(Environment& environment, NodeId node) {
   start.argv = {"cat", "/proc/net/tcp", "/proc/net/tcp6"};
   const Result<Finished> read =
       co_await run_command(*environment.powers().programs, environment.clock(), start, kSecond);
-  const Sockets found = read ? read_listening(read->output) : Sockets();
+  if (!read) co_return Listening{"its ports are not known", {}};  // An image may have no cat.
+  const Sockets found = read_listening(read->output);
   Listening listening{"it listens on ", {}};
   std::string& text = listening.text;
   std::vector<std::string> closed;

@@ -4,11 +4,13 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <fstream>
 #include <system_error>
 #include <utility>
 #include <vector>
 
 #include "harness/core/disk_power.hpp"
+#include "harness/core/image_power.hpp"
 #include "harness/core/tools/all_of.hpp"
 #include "harness/core/tools/run_command.hpp"
 #include "targets/early_death.hpp"
@@ -118,6 +120,13 @@ Task<Result<void>> write_files(const FolderOptions& options, Asked asked) {
   for (NodeId node = 0; node < asked.environment->size(); ++node) {
     for (const auto& [name, text] : asked.places->role_of(node).files) {
       const std::string parent = std::filesystem::path(name).parent_path().string();
+      if (const ServicePower* const services = service_power(*asked.environment)) {
+        // An image may have no shell, but the controller sees the node's directory there.
+        const std::filesystem::path directory = services->directory(node);
+        std::filesystem::create_directories(directory / parent);
+        std::ofstream(directory / name) << asked.places->fill(text, node);
+        continue;
+      }
       ProgramStart start;
       start.host = node;
       start.argv = {"sh", "-c", kScript, "sh", parent, name, asked.places->fill(text, node)};
@@ -159,6 +168,10 @@ Task<Result<void>> sync_disks(const FolderOptions& options, Asked asked) {
       dynamic_cast<DiskPower*>(asked.environment->powers().processes) != nullptr;
   std::vector<Step> steps;
   for (NodeId node = 0; can_lose_power && node < asked.environment->size(); ++node) {
+    if (ServicePower* const services = service_power(*asked.environment)) {
+      services->sync(node);
+      continue;
+    }
     ProgramStart start;
     start.host = node;
     start.argv.emplace_back("sync");

@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "harness/core/image_power.hpp"
 #include "harness/core/tools/log_note.hpp"
 #include "targets/early_death.hpp"
 #include "targets/folder/asking.hpp"
@@ -44,10 +45,20 @@ bool has_ready(const Ready& ready) {
   return !ready.asked.empty() || ready.port != 0 || !ready.log.empty();
 }
 
+int Readiness::nodes_that_say_when() const {
+  const ServicePower* const services = service_power(environment_);
+  int count = 0;
+  for (NodeId node = 0; node < environment_.size(); ++node) {
+    if (has_ready(ready_of(node)) || (services != nullptr && services->has_health_check(node))) {
+      ++count;
+    }
+  }
+  return count;
+}
+
 Task<Result<void>> Readiness::wait_until(Stage stage, Time begin) const {
   Clock& clock = environment_.clock();
-  const bool all_say_when = std::ranges::all_of(
-      options_.description.roles, [](const Role& role) { return has_ready(role.ready); });
+  const bool all_say_when = nodes_that_say_when() == environment_.size();
   std::string told;
   Time next_news = std::min(clock.now() + options_.news_interval, begin + options_.start_timeout);
   bool was_out_of_reach = false;
@@ -84,7 +95,12 @@ Task<Result<void>> Readiness::wait_until(Stage stage, Time begin) const {
 
 Task<std::string> Readiness::why_down(NodeId node, Stage stage) const {
   const Ready& ready = ready_of(node);
-  const bool is_tail = environment_.powers().launching->has_own_programs();
+  ServicePower* const services = service_power(environment_);
+  if (services != nullptr && !has_ready(ready)) {
+    std::string why = co_await services->why_unhealthy(node);
+    co_return why;
+  }
+  const bool is_tail = environment_.powers().launching->has_own_programs() && services == nullptr;
   if (!ready.log.empty() && !has_printed(environment_.node_log(node), ready.log, is_tail)) {
     co_return fmt::format("it has not printed '{}'", ready.log);
   }

@@ -33,6 +33,9 @@ class Readiness {
   // Returns an empty text if all nodes are up. Those that ended by themselves are judged elsewhere.
   Task<std::string> why_any_down() const;
 
+  // Returns how many nodes have a 'ready', or a health check in its place.
+  int nodes_that_say_when() const;
+
  private:
   const Ready& ready_of(NodeId node) const { return asked_.places->role_of(node).ready; }
 

@@ -92,7 +92,7 @@ void read_program(const Place& place, const DescriptionParts& parts, StatedDescr
 
 // Returns why the kernel would not start a script, or an empty text. It would say only that the
 // script is not found.
-std::string mistake_in_first_line(const std::filesystem::path& script) {
+std::string mistake_in_first_line(const std::filesystem::path& script, bool is_in_image) {
   std::array<char, 256> head{};  // the kernel reads no more of that line
   std::ifstream(script, std::ios::binary).getline(head.data(), head.size());
   const std::string line = head.data();
@@ -100,13 +100,14 @@ std::string mistake_in_first_line(const std::filesystem::path& script) {
   if (line.ends_with('\r')) return "it has Windows line endings; save it with LF alone";
   std::string interpreter;
   std::istringstream(line.substr(2)) >> interpreter;
-  if (::access(interpreter.c_str(), X_OK) == 0) return "";
+  if (is_in_image || ::access(interpreter.c_str(), X_OK) == 0) return "";
   return fmt::format("its first line names {}, which does not exist", printable(interpreter));
 }
 
 // Returns the names of the test commands in the folder. Other files are their helpers, or what an
 // editor has left behind.
-std::set<std::string> commands_in(const std::filesystem::path& folder, const Place& place) {
+std::set<std::string> commands_in(const std::filesystem::path& folder, const Place& place,
+                                  bool is_in_image) {
   std::set<std::string> names;
   std::error_code error;
   for (const auto& entry : std::filesystem::directory_iterator(folder, error)) {
@@ -117,7 +118,7 @@ std::set<std::string> commands_in(const std::filesystem::path& folder, const Pla
     }
     names.insert(name);
     const std::string mistake = ::access(entry.path().c_str(), X_OK) == 0
-                                    ? mistake_in_first_line(entry.path())
+                                    ? mistake_in_first_line(entry.path(), is_in_image)
                                     : "chmod +x makes it executable";
     if (!mistake.empty()) {
       place.refuse(fmt::format("{} cannot be run; {}", printable(name), mistake));
@@ -139,7 +140,7 @@ StatedDescription read_commands(const std::string& name, const Place& place,
   if (path.starts_with(kOwnFolder)) path.replace(0, kOwnFolder.size(), parts.folder().string());
   stated.commands = (parts.folder() / path).string();
   bool has_work = false;
-  for (const std::string& command : commands_in(stated.commands, place)) {
+  for (const std::string& command : commands_in(stated.commands, place, parts.has_images())) {
     const auto role = test_commands::role_of(command);
     has_work = has_work || test_commands::is_driver(role) || role == test_commands::Role::anytime;
     stated.table.operations.push_back({Symbol::of(command)});

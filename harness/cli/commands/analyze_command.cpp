@@ -12,6 +12,8 @@
 #include "harness/cli/result_files.hpp"
 #include "harness/core/errors.hpp"
 #include "harness/import/history_reader.hpp"
+#include "harness/registry/service_stacks.hpp"
+#include "harness/registry/template_target.hpp"
 #include "harness/session/interruption.hpp"
 #include "harness/session/judge.hpp"
 #include "harness/session/progress.hpp"
@@ -49,6 +51,10 @@ Outcome analyze(const AnalyzeOptions& options, const ResultFiles& files) {
   const auto plan = plan_from_json(*stored);
   if (!plan) {
     throw UsageError(fmt::format("{}: {}", run->file(kTestFile).string(), plan.error().message));
+  }
+  // A target's folder comes first, since its check may have been changed.
+  if (is_compose_file_name(plan->target) || !find_target(plan->target)) {
+    use_stored_services(*plan, run->path());
   }
   const Judgement judgement = judge_again(*plan, *run);
   const Report& report = judgement.report;

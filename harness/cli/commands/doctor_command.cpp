@@ -16,6 +16,7 @@
 #include "harness/cli/commands.hpp"
 #include "harness/cli/flag_values.hpp"
 #include "harness/cli/installation.hpp"
+#include "harness/cli/plan_options.hpp"
 #include "harness/cli/target_trial.hpp"
 #include "harness/cli/virtual_trial.hpp"
 #include "harness/core/errors.hpp"
@@ -301,8 +302,9 @@ Finding try_again_virtually(TestPlan plan, const std::string& directory) {
 
 // Each command of a target once.
 int try_one(const DoctorOptions& options) {
+  const char* const usual = given_target(*options.target).has_images ? "virtual" : "local";
   const TestPlan plan =
-      trial_plan(*options.target, options.settings, options.environment.value_or("local"));
+      trial_plan(*options.target, options.settings, options.environment.value_or(usual));
   (void)require<UsageError>(assemble(plan));
   const std::string logs = directory_for_logs(options.results, plan);
   const std::string directory = logs + "/" + plan.environment;
@@ -362,6 +364,7 @@ void add_doctor_command(Command& program) {
       "also its programs");
   command.add_flag("--json", options->json, "print the result as one line of JSON").group =
       kOutputOptions;
+  add_images_option(command);
   command.add_value("--results", options->results, "DIR",
                     "where runs would be stored, and a trial keeps its logs");
   command.footer =

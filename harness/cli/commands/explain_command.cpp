@@ -15,6 +15,7 @@
 #include "harness/cli/commands.hpp"
 #include "harness/cli/explain_output.hpp"
 #include "harness/cli/flag_values.hpp"
+#include "harness/cli/plan_options.hpp"
 #include "harness/core/environment.hpp"
 #include "harness/core/errors.hpp"
 #include "harness/run/environment_traits.hpp"
@@ -152,6 +153,7 @@ void add_explain_command(Command& program) {
   command.add_value("--jobs", options->jobs, "N",
                     "experiments at a time (default: one for each processor, at most 4)");
   options->checkpoints.add_to(command);
+  add_images_option(command);
   command.add_value("--results", options->results, "DIR", "where runs are stored");
   command.add_flag("--json", options->json, "print the result as one line of JSON").group =
       kOutputOptions;

@@ -12,6 +12,7 @@
 
 #include "harness/cli/commands.hpp"
 #include "harness/cli/flag_values.hpp"
+#include "harness/cli/plan_options.hpp"
 #include "harness/cli/result_files.hpp"
 #include "harness/core/environment.hpp"
 #include "harness/core/errors.hpp"
@@ -373,6 +374,7 @@ void add_replay_command(Command& program) {
   command.add_value(
       "--stop-at", options->stop_at, "SECONDS",
       "pause the run at this time, so that you can inspect nodes with gdb (virtual only)");
+  add_images_option(command);
   command.add_value("--results", options->results, "DIR", "where runs are stored");
   command.add_flag("--json", options->json, "print one line of JSON per run, then a summary")
       .group = kOutputOptions;

@@ -14,6 +14,7 @@
 #include "harness/cli/checkpoint_options.hpp"
 #include "harness/cli/commands.hpp"
 #include "harness/cli/flag_values.hpp"
+#include "harness/cli/plan_options.hpp"
 #include "harness/cli/shrink_output.hpp"
 #include "harness/core/environment.hpp"
 #include "harness/core/errors.hpp"
@@ -363,6 +364,7 @@ void add_shrink_command(Command& program) {
   command.add_value("--time-limit", options->time_limit, "SECONDS",
                     "stop after this time, with the smallest test found so far");
   options->checkpoints.add_to(command);
+  add_images_option(command);
   command.add_value("--results", options->results, "DIR", "where runs are stored");
   command.add_flag("--json", options->json, "print the result as one line of JSON").group =
       kOutputOptions;

@@ -66,7 +66,7 @@ int parse_count(const TestOptions& options, const ScheduledTest& test) {
 
 void refuse_plan_flags(const TestOptions& options, std::string_view with) {
   for (const Option* flag : options.plan_flags) {
-    if (flag->count == 0) continue;
+    if (flag->count == 0 || flag->name == "--images") continue;
     throw UsageError(
         fmt::format("{}: with {} the plan comes from the file: change it there", flag->name, with));
   }

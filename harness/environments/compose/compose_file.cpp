@@ -10,7 +10,7 @@
 #include "harness/environments/compose/service_fields.hpp"
 #include "harness/environments/compose/texts.hpp"
 
-namespace faultline::compose {
+namespace faultline::compose_spec {
 namespace {
 
 constexpr int kMaxContainers = 99;
@@ -286,4 +286,4 @@ Result<ComposeFile> read_compose_file(const std::filesystem::path& file,
                            result.error().message)};
 }
 
-}  // namespace faultline::compose
+}  // namespace faultline::compose_spec

@@ -9,7 +9,7 @@
 #include "harness/core/result.hpp"
 #include "harness/environments/compose/service.hpp"
 
-namespace faultline::compose {
+namespace faultline::compose_spec {
 
 using Variables = std::map<std::string, std::string>;
 
@@ -23,4 +23,4 @@ struct ComposeFile {
 Result<ComposeFile> read_compose_file(const std::filesystem::path& file,
                                       const Variables& variables);
 
-}  // namespace faultline::compose
+}  // namespace faultline::compose_spec

@@ -9,7 +9,7 @@
 #include "harness/core/tools/utf8.hpp"
 #include "harness/environments/compose/texts.hpp"
 
-namespace faultline::compose {
+namespace faultline::compose_spec {
 
 bool is_among(std::string_view name, std::string_view names) {
   const std::vector<std::string> all = split(names, ' ');
@@ -141,4 +141,4 @@ std::vector<std::string> FieldReader::notes() const {
   return sentences;
 }
 
-}  // namespace faultline::compose
+}  // namespace faultline::compose_spec

@@ -14,7 +14,7 @@
 #include "harness/environments/compose/field_tables.hpp"
 #include "harness/environments/compose/yaml_node.hpp"
 
-namespace faultline::compose {
+namespace faultline::compose_spec {
 
 // Returns true iff `name` is among `names`, which have a blank between them.
 bool is_among(std::string_view name, std::string_view names);
@@ -55,4 +55,4 @@ class FieldReader {
   std::map<std::string, std::set<std::string>> services_by_note_;
 };
 
-}  // namespace faultline::compose
+}  // namespace faultline::compose_spec

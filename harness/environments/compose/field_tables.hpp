@@ -3,7 +3,7 @@
 
 #include <string_view>
 
-namespace faultline::compose {
+namespace faultline::compose_spec {
 
 // Each member has names with a blank between them. Names that begin with x- are always ignored, and
 // any other name is refused as unknown.
@@ -80,4 +80,4 @@ inline constexpr FieldTable kSecretFields = {
     .ignored = "external labels name",
     .refused = "content driver driver_opts environment template_driver"};
 
-}  // namespace faultline::compose
+}  // namespace faultline::compose_spec

@@ -5,7 +5,7 @@
 #include "harness/environments/compose/service_fields.hpp"
 #include "harness/environments/compose/texts.hpp"
 
-namespace faultline::compose {
+namespace faultline::compose_spec {
 namespace {
 
 namespace fs = std::filesystem;
@@ -188,4 +188,4 @@ void read_mounts(Reading& reading, const Layer& layer, Service& service) {
   read_grants(reading, layer, "configs", "/", service);
 }
 
-}  // namespace faultline::compose
+}  // namespace faultline::compose_spec

@@ -8,7 +8,7 @@
 #include "harness/environments/compose/service_fields.hpp"
 #include "harness/environments/compose/texts.hpp"
 
-namespace faultline::compose {
+namespace faultline::compose_spec {
 namespace {
 
 std::optional<std::uint32_t> parse_ipv4(const std::string& text) {
@@ -162,4 +162,4 @@ std::string read_subnet(Reading& reading) {
   return first;
 }
 
-}  // namespace faultline::compose
+}  // namespace faultline::compose_spec

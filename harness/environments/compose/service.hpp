@@ -9,7 +9,7 @@
 
 #include "harness/environments/images/image.hpp"
 
-namespace faultline::compose {
+namespace faultline::compose_spec {
 
 struct Mount {
   enum class Kind : std::uint8_t { volume, bind, memory };
@@ -51,4 +51,4 @@ struct Project {
   std::vector<Service> services;  // sorted by name, each with at least one replica
 };
 
-}  // namespace faultline::compose
+}  // namespace faultline::compose_spec

@@ -4,7 +4,7 @@
 
 #include "harness/environments/compose/texts.hpp"
 
-namespace faultline::compose {
+namespace faultline::compose_spec {
 namespace {
 
 using Command = std::optional<std::vector<std::string>>;
@@ -166,4 +166,4 @@ void read_service(Reading& reading, std::span<const Layer> layers, Service& serv
   read_networks(reading, layers, service);
 }
 
-}  // namespace faultline::compose
+}  // namespace faultline::compose_spec

@@ -11,7 +11,7 @@
 #include "harness/environments/compose/service.hpp"
 #include "harness/environments/compose/variables.hpp"
 
-namespace faultline::compose {
+namespace faultline::compose_spec {
 
 // What all services of a file share while they are read.
 struct Reading {
@@ -49,4 +49,4 @@ std::string read_subnet(Reading& reading);
 std::filesystem::path host_path(Reading& reading, const YamlNode& node, const std::string& path,
                                 const std::filesystem::path& folder);
 
-}  // namespace faultline::compose
+}  // namespace faultline::compose_spec

@@ -9,7 +9,7 @@
 
 #include "harness/core/tools/utf8.hpp"
 
-namespace faultline::compose {
+namespace faultline::compose_spec {
 
 bool is_text(std::string_view text) {
   while (!text.empty()) {
@@ -118,4 +118,4 @@ std::optional<Duration> parse_duration(std::string_view text) {
   return std::llround(sum);
 }
 
-}  // namespace faultline::compose
+}  // namespace faultline::compose_spec

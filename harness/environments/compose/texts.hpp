@@ -11,7 +11,7 @@
 #include "harness/core/result.hpp"
 #include "harness/core/time.hpp"
 
-namespace faultline::compose {
+namespace faultline::compose_spec {
 
 // Returns true iff `text` is UTF-8 without NUL.
 bool is_text(std::string_view text);
@@ -34,4 +34,4 @@ Result<Words> split_command(std::string_view text);
 // Reads Go's notation: "1m30s", "1.5h". Returns nullopt if it is invalid, negative or too long.
 std::optional<Duration> parse_duration(std::string_view text);
 
-}  // namespace faultline::compose
+}  // namespace faultline::compose_spec

@@ -8,7 +8,7 @@
 #include "harness/core/tools/utf8.hpp"
 #include "harness/environments/compose/texts.hpp"
 
-namespace faultline::compose {
+namespace faultline::compose_spec {
 namespace {
 
 constexpr int kMaxVariableDepth = 32;
@@ -160,4 +160,4 @@ Result<Variables> Interpolator::read_assignments(std::string_view text, Variable
   }
 }
 
-}  // namespace faultline::compose
+}  // namespace faultline::compose_spec

@@ -9,7 +9,7 @@
 #include "harness/core/result.hpp"
 #include "harness/environments/compose/compose_file.hpp"
 
-namespace faultline::compose {
+namespace faultline::compose_spec {
 
 class Interpolator {
  public:
@@ -32,4 +32,4 @@ class Interpolator {
   std::size_t inserted_bytes_ = 0;  // Each line of a file can double the length of a value.
 };
 
-}  // namespace faultline::compose
+}  // namespace faultline::compose_spec

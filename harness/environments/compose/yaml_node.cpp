@@ -11,7 +11,7 @@
 #include "harness/core/tools/utf8.hpp"
 #include "harness/environments/compose/texts.hpp"
 
-namespace faultline::compose {
+namespace faultline::compose_spec {
 namespace {
 
 constexpr int kMaxYamlDepth = 64;
@@ -171,4 +171,4 @@ Result<YamlNode> parse_yaml(const std::string& text) {
   return TreeBuilder(text).build();
 }
 
-}  // namespace faultline::compose
+}  // namespace faultline::compose_spec

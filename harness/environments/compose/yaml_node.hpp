@@ -9,7 +9,7 @@
 
 #include "harness/core/result.hpp"
 
-namespace faultline::compose {
+namespace faultline::compose_spec {
 
 struct YamlNode {
   enum class Kind : std::uint8_t { null, scalar, list, map };
@@ -33,4 +33,4 @@ struct YamlNode {
 // large. The error begins with a line number.
 Result<YamlNode> parse_yaml(const std::string& text);
 
-}  // namespace faultline::compose
+}  // namespace faultline::compose_spec

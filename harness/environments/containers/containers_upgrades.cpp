@@ -234,7 +234,7 @@ Task<> ContainersEnvironment::stop_originals() {
 
 Task<Result<void>> ContainersEnvironment::begin_with(std::vector<std::string> images) {
   Result<void> done = co_await settled();
-  if (!done) co_return done;
+  if (!done || images.empty()) co_return done;
   restoration_.has_copies = true;
   for (Node& node : all_) {
     std::vector<std::string> arguments = {"image", "inspect", "--format", "{{json .}}",

@@ -1,7 +1,6 @@
 #include "harness/environments/images/image_name.hpp"
 
 #include <algorithm>
-#include <set>
 
 #include "harness/environments/images/digest.hpp"
 
@@ -9,7 +8,7 @@ namespace faultline::images {
 
 namespace {
 
-enum class Likeness { none, tag, similar, same };
+enum class Likeness { none, similar, same };
 
 Likeness likeness_of(const std::string& wanted, const ListedImage& image,
                      const std::filesystem::path& archive) {
@@ -29,7 +28,7 @@ Likeness likeness_of(const std::string& wanted, const ListedImage& image,
     if (full_name(stem.string() + ":" + image.tag) == plain) return Likeness::similar;
     if (!stem.has_extension()) break;
   }
-  return wanted.ends_with(":" + image.tag) ? Likeness::tag : Likeness::none;
+  return Likeness::none;
 }
 
 }  // namespace
@@ -65,20 +64,16 @@ std::string full_name_without_localhost(std::string_view name) {
   return full_name(name.substr(name.starts_with(kLocalhost) ? kLocalhost.size() : 0));
 }
 
-NameMatch match_name(const std::string& name, const std::vector<ListedImage>& images,
-                     const std::filesystem::path& archive) {
-  std::set<std::string> ids;
-  for (const ListedImage& image : images) {
-    if (!image.id.empty()) ids.insert(image.id);
-  }
+const ListedImage* match_name(const std::string& name, const std::vector<ListedImage>& images,
+                              const std::filesystem::path& archive) {
   const std::string wanted = full_name(name);
-  NameMatch match;
+  const ListedImage* match = nullptr;
   std::pair best(Likeness::none, true);
   for (const ListedImage& image : images) {
     const std::pair rank(likeness_of(wanted, image, archive), !image.id.empty());
-    if (rank <= best || (rank.first == Likeness::tag && ids.size() > 1)) continue;
+    if (rank <= best) continue;
     best = rank;
-    match = {&image, rank.first == Likeness::tag};
+    match = &image;
   }
   return match;
 }

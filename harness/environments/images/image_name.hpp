@@ -21,13 +21,9 @@ std::string full_name(std::string_view name);
 // without it.
 std::string full_name_without_localhost(std::string_view name);
 
-struct NameMatch {
-  const ListedImage* image = nullptr;
-  bool is_by_tag = false;  // Only the tag matches, in a layout that has a single image.
-};
-
-// Returns the best match among the images of `archive`. A refused image is the last choice.
-NameMatch match_name(const std::string& name, const std::vector<ListedImage>& images,
-                     const std::filesystem::path& archive);
+// Returns the best match among the images of `archive`, or null. A refused image is the last
+// choice.
+const ListedImage* match_name(const std::string& name, const std::vector<ListedImage>& images,
+                              const std::filesystem::path& archive);
 
 }  // namespace faultline::images

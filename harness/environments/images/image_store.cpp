@@ -107,14 +107,12 @@ class ImageSearch {
 
   Lookup look_everywhere(const std::vector<std::filesystem::path>& archives) {
     if (std::optional<Image> image = cache_.find(full_name(wanted()))) return image;
-    for (const bool takes_tag : {false, true}) {
-      for (const std::filesystem::path& path : archives) {
-        const std::string shown = printable(path.string());
-        Lookup found = look_in_archive(path, takes_tag);
-        if (!found) return unreadable(shown, found.error());
-        if (found->has_value()) return found;
-        if (!takes_tag) places_.push_back(shown);
-      }
+    for (const std::filesystem::path& path : archives) {
+      const std::string shown = printable(path.string());
+      Lookup found = look_in_archive(path);
+      if (!found) return unreadable(shown, found.error());
+      if (found->has_value()) return found;
+      places_.push_back(shown);
     }
     for (const char* engine : {"docker", "podman"}) {
       Lookup found = look_in_engine(engine, wanted());
@@ -134,15 +132,15 @@ class ImageSearch {
     return Error{fmt::format("cannot be taken from {}: {}", source, cause.message)};
   }
 
-  Lookup look_in_archive(const std::filesystem::path& given, bool takes_tag) {
+  Lookup look_in_archive(const std::filesystem::path& given) {
     std::error_code ignored;
     std::filesystem::path path = std::filesystem::absolute(given, ignored).lexically_normal();
     if (!path.has_filename()) path = path.parent_path();
     const auto choose = [&](const std::vector<ListedImage>& images) {
-      const NameMatch match = match_name(wanted(), images, path);
-      const bool is_other = match.image != nullptr && !pin_.empty() && !match.image->id.empty() &&
-                            match.image->id != pin_;
-      return is_other || (match.is_by_tag && !takes_tag) ? nullptr : match.image;
+      const ListedImage* const match = match_name(wanted(), images, path);
+      const bool is_other =
+          match != nullptr && !pin_.empty() && !match->id.empty() && match->id != pin_;
+      return is_other ? nullptr : match;
     };
     const std::string key = "archive " + path.string();
     const std::string stamp = archive_stamp(given);
@@ -152,7 +150,7 @@ class ImageSearch {
       // If the image is not unpacked, another process may be doing that now.
       if (!cache_.find(listed->id)) cache_.lock();
       if (std::optional<Image> image = cache_.find(listed->id)) {
-        if (!takes_tag) remember_names(*listed);
+        remember_names(*listed);
         return image;
       }
     }
@@ -167,7 +165,7 @@ class ImageSearch {
     if (listed == nullptr) return std::optional<Image>();
     Result<Image> image = cache_.unpack(*archive, *listed);
     if (!image) return image.error();
-    if (!takes_tag) remember_names(*listed);
+    remember_names(*listed);
     return std::optional(std::move(*image));
   }
 

@@ -143,8 +143,7 @@ class SameDirectory {
 
 Result<void> FileView::enter(const HostFolders& folders, bool has_stable_numbers) {
   const SameDirectory directory;
-  options_ = fmt::format("index=off,xino={},{}", has_stable_numbers ? "on" : "off",
-                         has_all_users() ? "redirect_dir=on" : "userxattr");
+  options_ = fmt::format("index=off,xino={}", has_stable_numbers ? "on" : "off");
   covers_ = {{"/", Cover::overlay}};
   for (const auto& [place, type] : mount_points()) {
     const bool is_of_kernel = lies_below(place, "/proc") || lies_below(place, "/sys") ||
@@ -157,6 +156,11 @@ Result<void> FileView::enter(const HostFolders& folders, bool has_stable_numbers
     if (const std::string place = real_path(folder); !place.empty()) covers_[place] = Cover::shared;
   }
   if (!has_all_users()) add_writable_places(folders);
+  for (const auto& [place, folder] : added_) {
+    std::error_code ignored;  // It has no overlay then.
+    std::filesystem::create_directories(place, ignored);
+    covers_[place] = Cover::overlay;
+  }
 
   FileDescriptor machine_root = hold_place("/");
   Result<void> done = build();
@@ -270,11 +274,17 @@ bool FileView::mount_part(const std::string& place, Cover cover) {
 }
 
 bool FileView::mount_overlay(const std::string& place, const std::string& changes) {
-  const FileDescriptor lower = hold_place(place);  // Its path may have commas and colons.
+  const auto added = added_.find(place);
+  const bool is_added = added != added_.end();
+  const FileDescriptor lower =  // Its path may have commas and colons.
+      hold_place(is_added ? fmt::format("/proc/self/fd/{}", added->second.get()) : place);
+  // In an added folder root can rename no more than an ordinary user.
+  const char* const as_root = is_added ? "redirect_dir=off,metacopy=off" : "redirect_dir=on";
   const std::string work = changes + ".work";
   ::mkdir(work.c_str(), 0700);
-  const std::string options = fmt::format("lowerdir=/proc/self/fd/{},upperdir={},workdir={},{}",
-                                          lower.get(), changes, work, options_);
+  const std::string options =
+      fmt::format("lowerdir=/proc/self/fd/{},upperdir={},workdir={},{},{}", lower.get(), changes,
+                  work, options_, has_all_users() ? as_root : "userxattr");
   return lower.is_open() &&
          ::mount("overlay", in_view(place).c_str(), "overlay", 0, options.c_str()) == 0;
 }

@@ -38,6 +38,9 @@ class FileView {
   // kernel drops it from its cache. If this fails, the process still has the machine's own files,
   // and the error is a note for the user that says so.
   Result<void> enter(const HostFolders& folders, bool has_stable_numbers);
+
+  // Has enter() show other folders, too, each at its place below kDataDirectory, with an overlay.
+  void add_folders(std::map<std::string, FileDescriptor> by_place) { added_ = std::move(by_place); }
   bool is_entered() const { return machine_root_.is_open(); }
 
   // Replaces the view by a new one of the same shape, for all processes of this mount namespace.
@@ -70,6 +73,7 @@ class FileView {
   Covers covers_;
   std::vector<Layer> layers_;
   std::string options_;  // of each overlay
+  std::map<std::string, FileDescriptor> added_;
   FileDescriptor machine_root_;
 };
 

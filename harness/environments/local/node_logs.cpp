@@ -27,7 +27,9 @@ Result<NodeLogs> NodeLogs::open(const std::string& directory, int nodes) {
 }
 
 std::string NodeLogs::path(NodeId node) const {
-  return fmt::format("{}/{}.log", directory_, node_name(node));
+  // clients.log is for the programs that carry out operations.
+  return fmt::format("{}/{}.log", directory_,
+                     node == kClients ? "client-service" : node_name(node));
 }
 
 void NodeLogs::note(NodeId node, const Clock& clock, std::string_view what) const {
@@ -37,7 +39,11 @@ void NodeLogs::note(NodeId node, const Clock& clock, std::string_view what) cons
 void NodeLogs::note(NodeId node, const LogNote& note) const {
   const std::string line = note.line() + "\n";
   // A log on a full disk goes without it.
-  files_[static_cast<std::size_t>(node)].write(line);
+  if (node != kClients && node < std::ssize(files_)) {
+    files_[static_cast<std::size_t>(node)].write(line);
+  } else {
+    std::ofstream(path(node), std::ios::app) << line;
+  }
 }
 
 std::vector<std::string> NodeLogs::lines(NodeId node) const {

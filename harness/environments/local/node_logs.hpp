@@ -1,5 +1,5 @@
 // NodeLogs: a log for each node in the run's directory, n1.log and so on, to which its program
-// writes, and we what was done to it. One thread.
+// writes, and we what was done to it. Further hosts can have notes and lines, too. One thread.
 #pragma once
 
 #include <sys/types.h>

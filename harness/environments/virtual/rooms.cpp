@@ -1,17 +1,32 @@
 #include "harness/environments/virtual/rooms.hpp"
 
+#include "harness/environments/virtual/files/host_files.hpp"
+#include "harness/environments/virtual/world_folders.hpp"
+
 namespace faultline::virtual_time {
 
 Loading::Loading(const WorldOptions& options)
-    : pages(options.directory + "/.clock", static_cast<std::size_t>(options.nodes) + 1) {
-  known_code.redirects_calls = options.answers_inside;
+    : pages(options.directory + "/.clock", static_cast<std::size_t>(options.nodes) + 1),
+      answers_inside(options.answers_inside) {}
+
+KnownCode& Loading::known_code(const Process& process) {
+  KnownCode& code = known[process.root ? process.root->code : ""];
+  code.redirects_calls = answers_inside;
+  return code;
 }
 
 Network::Network(const WorldOptions& options, World& world)
     : links(options.nodes, sim::LinkBehaviour::of_latency(options.latency),
             Rng(options.seed).split("network")),
-      exchange(world, links, options.nodes) {
+      exchange(world, links, options.nodes),
+      hosts_file(names_of_hosts(options.nodes)) {
   exchange.latency = options.latency;
+  if (options.stack == nullptr) return;
+  hosts_file = stack::hosts_file(*options.stack, kClients);
+  exchange.prefix = options.stack->prefix;
+  exchange.set_ip(kClients, options.stack->clients_address);
+  for (const stack::ServiceHost& host : options.stack->hosts)
+    exchange.set_ip(host.id, host.address);
 }
 
 Files::Files(const WorldOptions& options, World& world)
@@ -28,6 +43,10 @@ void Files::move(dev_t from, dev_t to) {
 void Files::renumber(dev_t device, ino_t from, ino_t to) {
   numbers.renumber(device, from, to);
   times.renumber(device, from, to);
+}
+
+bool Files::is_of_world(dev_t device) const {
+  return view.keeps_changes_on(device) || is_in_memory_of_world(device);
 }
 
 Processes::Processes(const WorldOptions& options, World& world, KnownAnswers& answers)

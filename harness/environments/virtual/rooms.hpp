@@ -30,12 +30,13 @@
 #include "harness/environments/virtual/processes/kinship.hpp"
 #include "harness/environments/virtual/processes/process.hpp"
 #include "harness/environments/virtual/processes/scheduler.hpp"
+#include "harness/environments/virtual/roots/host_roots.hpp"
 #include "harness/environments/virtual/world.hpp"
 
 namespace faultline::virtual_time {
 
 struct WorldOptions {
-  int nodes = 3;
+  int nodes = 3;  // with the helpers of the stack
   std::uint64_t seed = 1;
   Duration latency = 1'500 * kMicrosecond;  // of a message between hosts, on average
   PowerFailure power_failure = PowerFailure::any;
@@ -47,13 +48,17 @@ struct WorldOptions {
   std::string trace;           // a file for the messages between hosts; empty: none
   std::string calls;           // the same for every system call that stopped
   std::string history;         // the file in which the controller records the run
+  const stack::Stack* stack = nullptr;  // null: no host runs an image
 };
 
 struct Loading {
   explicit Loading(const WorldOptions& options);
 
+  KnownCode& known_code(const Process& process);
+
   ClockPages pages;
-  KnownCode known_code;
+  const bool answers_inside;
+  std::map<std::string, KnownCode> known;  // by HostRoot::code; empty for the machine's files
   std::uint64_t count = 0;  // of the programs that were loaded
   std::uint64_t memories = 0;  // the address spaces that were made
 };
@@ -63,6 +68,7 @@ struct Network {
 
   sim::Network links;
   Exchange exchange;
+  std::string hosts_file;  // for the programs that have the machine's files
 };
 
 struct Files {
@@ -71,9 +77,13 @@ struct Files {
   void move(dev_t from, dev_t to);
   // A file of the view has got another number.
   void renumber(dev_t device, ino_t from, ino_t to);
+  // Returns whether the device is an overlay, or a file system in the world's memory.
+  bool is_of_world(dev_t device) const;
 
   const bool disks_fail;
   local::FileView view;  // of the machine's files
+  HostRoots roots;
+  std::set<NodeId> syncing_off_disk;  // These have synced a file that is on no volume.
   FileNumbers numbers;
   FileTimes times;
   Disk disk;

@@ -12,12 +12,12 @@
 
 #include "harness/core/tools/exit_status.hpp"
 #include "harness/core/tools/utf8.hpp"
-#include "harness/environments/local/find_program.hpp"
 #include "harness/environments/local/guardian.hpp"
 #include "harness/environments/local/start_process.hpp"
 #include "harness/environments/virtual/disk/lasting_damage.hpp"
 #include "harness/environments/virtual/files/node_streams.hpp"
 #include "harness/environments/virtual/files/pipes.hpp"
+#include "harness/environments/virtual/host_program.hpp"
 #include "harness/environments/virtual/points/point_requests.hpp"
 #include "harness/environments/virtual/virtual_run.hpp"
 
@@ -50,24 +50,10 @@ void delay_start(Supervisor& supervisor, Process& program) {
   });
 }
 
-std::vector<std::string> folders_of(NodeId node) {
-  return {local::node_directory(node), temporary_directory(node)};
-}
-
 Links links_of(const json& list) {
   Links links;
   for (const json& link : list) links.emplace_back(link.at(0), link.at(1));
   return links;
-}
-
-// With argv[0] as a path.
-Result<std::vector<std::string>> command_of(const json& words) {
-  std::vector<std::string> argv = words;
-  if (argv.empty()) return Error{"there is no program to start"};
-  const std::string found = local::find_program(argv[0]);
-  if (found.empty()) return Error{fmt::format("there is no program {} (in PATH)", argv[0])};
-  argv[0] = std::filesystem::absolute(found).string();
-  return argv;
 }
 
 }  // namespace
@@ -96,6 +82,10 @@ json Service::carry_out(const json& request) {
     has_offered_ = true;
     const CheckpointPower::Crossing crossing = keeper_.offer();
     return {{"other", crossing.is_other_run}, {"next", crossing.next}};
+  }
+  if (what == "say") {
+    supervisor_.say(request.at("text"));
+    return json::object();
   }
   if (what == "reseed") {
     supervisor_.reseed(request.at("seed"));
@@ -134,6 +124,14 @@ json Service::carry_out(const json& request) {
 
 json Service::on_node(NodeId node, const std::string& what, const json& request) {
   if (what == "launch") return launch(node, request);
+  if (what == "image") {
+    supervisor_.files.roots.use(node, request.at("image"), request.at("variables"));
+    return json::object();
+  }
+  if (what == "store") {
+    supervisor_.files.disk.store(node);
+    return json::object();
+  }
   if (what == "disk") {
     const auto fault = parse_disk_fault(request.at("fault").get<std::string>());
     if (!fault) return failure("no such fault of a disk");
@@ -158,19 +156,16 @@ json Service::on_node(NodeId node, const std::string& what, const json& request)
   return change(node, what);
 }
 
-std::vector<std::string> Service::environment_with(const json& more) const {
-  std::vector<std::string> all = environment_;
-  for (const json& entry : more) {
-    const std::string begin = entry.at(0).get<std::string>() + "=";
-    std::erase_if(all, [&](const std::string& one) { return one.starts_with(begin); });
-    all.push_back(begin + entry.at(1).get<std::string>());
-  }
-  return all;
+std::vector<std::string> Service::folders_of(NodeId node) const {
+  std::vector<std::string> folders = supervisor_.files.roots.own_volumes(node);
+  folders.insert(folders.begin(), {local::node_directory(node), temporary_directory(node)});
+  return folders;
 }
 
 json Service::launch(NodeId node, const json& request) {
-  const auto argv = command_of(request.at("argv"));
-  if (!argv) return failure(argv.error().message);
+  auto made = program_on(supervisor_, node, request, environment_);
+  if (!made) return failure(made.error().message);
+  ProgramToStart& program = *made;
   Process*& known = nodes_[node];
   if (known != nullptr && !known->ended) return {{"changed", false}};
   ended_offline_.erase(node);
@@ -178,14 +173,12 @@ json Service::launch(NodeId node, const json& request) {
   if (is_restart && supervisor_.points) supervisor_.network.exchange.offline.insert(node);
   // It was installed long ago.
   if (known == nullptr && with_cache_.erase(node) == 0) supervisor_.files.disk.store(node);
-  if (!backups_.empty() && backed_up_.insert(node).second) {
+  if (program.root) program.root->empty_memory();
+  if (!backups_.empty() && is_node(node) && backed_up_.insert(node).second) {
     for (const std::string& folder : folders_of(node)) replace_contents(backups_ + folder, folder);
   }
   const std::string path = request.at("log");
   const local::FileDescriptor log(::open(path.c_str(), O_WRONLY | O_APPEND | O_CREAT, 0644));
-  ProgramToStart program{.host = node, .directory = local::node_directory(node), .argv = *argv};
-  program.environment = environment_with(json::array());
-  program.temporary = temporary_directory(node);
   program.output = program.errors = log.get();
   supervisor_.debugging.log_times.watch(node, path);
   supervisor_.debugging.log_times.look_at(node, supervisor_.run_time());
@@ -193,19 +186,22 @@ json Service::launch(NodeId node, const json& request) {
     program.files = node_streams(supervisor_, node, controller_->file(streams->at(0)),
                                  controller_->file(streams->at(1)), log.get());
   }
+  // As in a container, what a program has started ends with it.
+  if (known != nullptr && known->root) supervisor_.kill(*known);
   const auto started = supervisor_.start(program);
   if (!started) return failure(started.error().message);
   known = *started;
   if (!program.files.empty()) let_go_poll_its_input(*known);
   delay_start(supervisor_, *known);
-  if (supervisor_.points) supervisor_.points->launched(node, *known);
+  if (supervisor_.points && is_node(node)) supervisor_.points->launched(node, *known);
   terminated_.erase(node);
   note(node, "up");
   return {{"changed", true}};
 }
 
 void Service::note(NodeId node, std::string_view state) const {
-  if (supervisor_.debugging.trace) supervisor_.debugging.trace->node_is(node, state);
+  if (supervisor_.debugging.trace && node != kClients)
+    supervisor_.debugging.trace->node_is(node, state);
 }
 
 std::string Service::death(NodeId node) {
@@ -279,12 +275,16 @@ json Service::change(NodeId node, const std::string& what) {
     } else {
       with_cache_.insert(node);
     }
+    std::vector<std::string> files;
+    for (const std::string& path : loss.files) {
+      files.push_back(program->root ? program->root->shown_path(path) : path);
+    }
     supervisor_.kill(*program);
     program = nullptr;
     note(node, "down");
     return {{"changed", true},
             {"lost", loss.writes},
-            {"files", loss.files},
+            {"files", files},
             {"power failed", supervisor_.files.disk.can_fail()}};
   }
   const bool pauses = what == "pause";
@@ -334,8 +334,10 @@ json Service::clock(NodeId node, const std::string& what, const json& request) {
 }
 
 json Service::start(const json& request) {
-  const auto argv = command_of(request.at("argv"));
-  if (!argv) return failure(argv.error().message);
+  const NodeId host = request.at("host");
+  auto made = program_on(supervisor_, host, request, environment_);
+  if (!made) return failure(made.error().message);
+  ProgramToStart& program = *made;
   const std::string path = request.at("log");
   local::FileDescriptor log;
   if (!path.empty()) {
@@ -345,10 +347,6 @@ json Service::start(const json& request) {
   Helper helper;
   helper.errors = std::make_unique<local::ErrorStream>(
       local::FileDescriptor(), local::LimitedLog(std::move(log)), request.at("label"));
-  const NodeId host = request.at("host");
-  ProgramToStart program{.host = host, .directory = local::node_directory(host), .argv = *argv};
-  program.environment = environment_with(request.at("environment"));
-  program.temporary = temporary_directory(host);
   if (!path.empty()) supervisor_.debugging.log_times.watch(host, path);
   auto errors =
       std::make_shared<Sink>([this, host, stream = helper.errors.get()](std::string_view bytes) {
@@ -356,7 +354,8 @@ json Service::start(const json& request) {
         supervisor_.debugging.log_times.look_at(host, supervisor_.run_time());
       });
   program.files = {controller_->file(request.at("input")), controller_->file(request.at("output")),
-                   std::move(errors)};
+                   errors};
+  if (request.at("logs output")) program.files[1] = std::move(errors);
   const auto started = supervisor_.start(program);
   if (!started) return failure(started.error().message);
   helper.process = *started;

@@ -22,10 +22,11 @@ class Service {
  public:
   // `environment`: of programs, NAME=VALUE. `installed`: LaunchingPower::is_installed().
   // `backups`: a folder for copies of what was installed on the nodes; empty if none is ever wiped.
-  Service(Supervisor& supervisor, Keeper& keeper, std::vector<std::string> environment,
+  Service(Supervisor& supervisor, Keeper& keeper, int nodes, std::vector<std::string> environment,
           bool installed, std::string backups)
       : supervisor_(supervisor),
         keeper_(keeper),
+        node_count_(nodes),
         environment_(std::move(environment)),
         installed_(installed),
         backups_(std::move(backups)) {}
@@ -50,13 +51,15 @@ class Service {
   nlohmann::json terminate(NodeId node, const std::string& step);
   std::string death(NodeId node);                        // see LaunchingPower
   Time time_of_death(NodeId node);                       // kNever: it is not known
+  bool is_node(NodeId host) const { return host != kClients && host < node_count_; }
   void note(NodeId node, std::string_view state) const;  // in the trace
   nlohmann::json start(const nlohmann::json& request);
   nlohmann::json look_at(int number);
-  std::vector<std::string> environment_with(const nlohmann::json& more) const;
+  std::vector<std::string> folders_of(NodeId node) const;  // on its disk
 
   Supervisor& supervisor_;
   Keeper& keeper_;
+  const int node_count_;  // The further hosts are helpers.
   const std::vector<std::string> environment_;
   const bool installed_;
   const std::string backups_;

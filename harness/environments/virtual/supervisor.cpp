@@ -13,6 +13,7 @@
 #include <stdexcept>
 
 #include "harness/environments/virtual/calls/calls.hpp"
+#include "harness/environments/virtual/world_folders.hpp"
 
 namespace faultline::virtual_time {
 namespace {
@@ -53,7 +54,12 @@ Supervisor::Supervisor(const WorldOptions& options)
       chance_(Rng(options.seed).split("world")) {
   for (NodeId node = kClients; node < options.nodes; ++node) {
     const std::size_t index = hosts_.size();
-    hosts_.push_back({.node = node, .index = index, .clock = &loading.pages.host(index)});
+    const stack::ServiceHost* const service =
+        options.stack != nullptr ? options.stack->find(node) : nullptr;
+    hosts_.push_back({.node = node,
+                      .index = index,
+                      .clock = &loading.pages.host(index),
+                      .name = service != nullptr ? service->hostname() : node_name(node)});
     if (node != kClients)
       loading.pages.host(index) = draw_clock(chance_.split("uptime").split(index));
   }
@@ -315,8 +321,8 @@ void Supervisor::pause(Process& program, bool pauses) {
   }
 }
 
-std::string Supervisor::write_scratch(const std::string& text) {
-  std::string path = directory_ + "/.text";
+std::string Supervisor::write_scratch(const std::string& text, const Process& reader) {
+  std::string path = (reader.root ? kScratch : directory_) + "/.text";
   std::ofstream(path) << text;
   ::chmod(path.c_str(), 0644);
   return path;

@@ -30,6 +30,8 @@ struct ProgramToStart {
   int output = -1;                       // descriptors of ours for what it prints
   int errors = -1;
   std::vector<std::shared_ptr<File>> files = {};  // its descriptors 0, 1, ..., where not null
+  // It replaces `directory` and `temporary`, and argv[0] is looked up in its PATH.
+  std::shared_ptr<const HostRoot> root = nullptr;
 };
 
 class Supervisor {
@@ -81,7 +83,8 @@ class Supervisor {
   // Those that kill() means by it.
   std::vector<Process*> find_group(pid_t target, const Thread& sender) const;
   void signalled_group(pid_t target, const Thread& sender, int signal);  // as kill() names them
-  std::string write_scratch(const std::string& text);  // a file that programs may read; its path
+  // Writes a file that the process may read, and returns its path.
+  std::string write_scratch(const std::string& text, const Process& reader);
   void refuse(const Thread& thread, std::string what);
   static std::string program_of(const Thread& thread);  // its name
   static std::string name_of(const Process& process);   // "etcd on n1"

@@ -23,8 +23,9 @@
 #include "harness/environments/local/limited_log.hpp"
 #include "harness/environments/local/pipe.hpp"
 #include "harness/environments/local/system_failure.hpp"
-#include "harness/environments/virtual/calls/calls.hpp"
 #include "harness/environments/virtual/points/point_requests.hpp"
+#include "harness/environments/virtual/requests.hpp"
+#include "harness/environments/virtual/stack_launcher.hpp"
 #include "harness/environments/virtual/virtual_run.hpp"
 
 namespace faultline::virtual_time {
@@ -33,23 +34,6 @@ namespace {
 using nlohmann::json;
 
 constexpr const char* kThisProgram = "/proc/self/exe";
-
-Result<json> ask(const json& request, std::size_t max_answer = 1 << 16) {
-  const std::string text = request.dump();
-  std::string answer(max_answer, '\0');
-  const long size = ::syscall(kServiceCall, text.data(), text.size(), answer.data(), answer.size());
-  if (size < 0) return local::system_failure("the virtual world does not answer");
-  answer.resize(static_cast<std::size_t>(size));
-  json said = json::parse(answer);
-  if (said.contains("error")) return Error{said["error"]};
-  return {boost::system::in_place_value, std::move(said)};
-}
-
-json require_answer(const json& request) {
-  auto answer = ask(request);
-  if (!answer) throw EnvironmentLost(answer.error().message);
-  return std::move(*answer);
-}
 
 // What the controller did before, such as to look for files, differs between machines and users.
 Result<bool> begin() {
@@ -114,13 +98,24 @@ class VirtualProgram final : public RunningProgram {
 
 }  // namespace
 
-VirtualEnvironment::VirtualEnvironment(int nodes, std::uint64_t seed)
+VirtualEnvironment::VirtualEnvironment(int nodes, std::uint64_t seed,
+                                       std::shared_ptr<const stack::Stack> stack)
     : nodes_(nodes),
+      stack_(std::move(stack)),
       begun_(begin()),
       loop_(1),
       clock_(loop_),
       own_nodes_({loop_, clock_, *this, nodes, seed,
-                  [] { return std::vector<std::string>{kThisProgram}; }}) {}
+                  [] { return std::vector<std::string>{kThisProgram}; }}) {
+  if (stack_) launcher_ = std::make_unique<StackLauncher>(*stack_, *this);
+}
+
+VirtualEnvironment::~VirtualEnvironment() = default;
+
+Powers VirtualEnvironment::powers() {
+  LaunchingPower* const own = this;
+  return {this, this, this, &own_nodes_, launcher_ ? launcher_.get() : own, this, this};
+}
 
 Result<void> VirtualEnvironment::prepare(const std::string& directory) {
   if (!begun_) return begun_.error();
@@ -331,7 +326,9 @@ std::string VirtualEnvironment::death(NodeId node) {
 }
 
 std::string VirtualEnvironment::address(NodeId node) const {
-  return local::address_of(node);
+  return stack_ ? stack::address_text(stack_->find(node) != nullptr ? stack_->find(node)->address
+                                                                    : stack_->clients_address)
+                : local::address_of(node);
 }
 
 std::string VirtualEnvironment::directory(NodeId node) const {
@@ -344,7 +341,8 @@ Result<int> VirtualEnvironment::open_socket() {
   return socket;
 }
 
-Result<std::unique_ptr<RunningProgram>> VirtualEnvironment::start(const ProgramStart& start) {
+Result<std::unique_ptr<RunningProgram>> VirtualEnvironment::start_beside(const ProgramStart& start,
+                                                                         bool logs_output) {
   auto input = local::open_pipe();
   auto output = local::open_pipe();
   if (!input) return input.error();
@@ -365,6 +363,7 @@ Result<std::unique_ptr<RunningProgram>> VirtualEnvironment::start(const ProgramS
                             {"environment", start.environment},
                             {"log", path},
                             {"label", start.label},
+                            {"logs output", logs_output},
                             {"input", input->from.get()},
                             {"output", output->to.get()}});
   if (!started) return started.error();

@@ -10,6 +10,7 @@
 #include <boost/asio/io_context.hpp>
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <nlohmann/json_fwd.hpp>
 #include <optional>
 #include <set>
@@ -28,7 +29,13 @@
 #include "harness/environments/local/own_nodes.hpp"
 #include "harness/environments/local/stream_power.hpp"
 
+namespace faultline::stack {
+struct Stack;
+}  // namespace faultline::stack
+
 namespace faultline::virtual_time {
+
+class StackLauncher;
 
 class VirtualEnvironment final : public Environment,
                                  public CheckpointPower,
@@ -45,11 +52,14 @@ class VirtualEnvironment final : public Environment,
                                  private ProgramPower,
                                  private TerminationPower {
  public:
-  VirtualEnvironment(int nodes, std::uint64_t seed);
+  // With a stack, programs run in its images.
+  VirtualEnvironment(int nodes, std::uint64_t seed,
+                     std::shared_ptr<const stack::Stack> stack = nullptr);
+  ~VirtualEnvironment() override;
 
   int size() const override { return nodes_; }
   Clock& clock() override { return clock_; }
-  Powers powers() override { return {this, this, this, &own_nodes_, this, this, this}; }
+  Powers powers() override;
   Result<void> prepare(const std::string& directory) override;
   void reseed(std::uint64_t seed) override;
   void run(Task<> main) override;
@@ -59,6 +69,8 @@ class VirtualEnvironment final : public Environment,
   std::vector<LogLine> take_log_lines() override { return logs_->take_lines(); }
 
  private:
+  friend class StackLauncher;
+
   void cut(const Grudge& links) override;
   void heal() override { cut({}); }
   void impair(const Links& links, const LinkFault& fault) override;
@@ -102,13 +114,17 @@ class VirtualEnvironment final : public Environment,
   bool is_installed() const override { return begun_ && *begun_; }
   Result<int> open_socket() override;
 
-  Result<std::unique_ptr<RunningProgram>> start(const ProgramStart& start) override;
+  Result<std::unique_ptr<RunningProgram>> start(const ProgramStart& start) override {
+    return start_beside(start, false);
+  }
+  Result<std::unique_ptr<RunningProgram>> start_beside(const ProgramStart& start, bool logs_output);
 
   Result<bool> start_program(NodeId node, const std::vector<std::string>& argv);  // false: it runs
   bool change(NodeId node, const char* what, const char* note);
   void note(NodeId node, std::string_view what) const { logs_->note(node, clock_, what); }
 
   const int nodes_;
+  const std::shared_ptr<const stack::Stack> stack_;
   // Whether the target is installed, or why there is no virtual time: asked before the clock is
   // made, which is to show the same in every run.
   const Result<bool> begun_;
@@ -122,6 +138,7 @@ class VirtualEnvironment final : public Environment,
   std::map<NodeId, std::vector<std::string>> lost_files_;
   std::set<NodeId> damaged_;
   local::OwnNodes own_nodes_;
+  std::unique_ptr<StackLauncher> launcher_;  // if there is a stack
 };
 
 }  // namespace faultline::virtual_time

@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -15,6 +16,7 @@
 #include "harness/core/result.hpp"
 #include "harness/core/time.hpp"
 #include "harness/environments/local/host_folders.hpp"
+#include "harness/environments/stack/stack.hpp"
 #include "harness/environments/virtual/checkpoints/shelf.hpp"
 #include "harness/environments/virtual/disk/power_failure.hpp"
 #include "harness/environments/virtual/processes/counting_loop.hpp"
@@ -59,6 +61,8 @@ struct VirtualRun {
   local::HostFolders folders = {};
   std::string history = {};  // the name of the file in which the controller records the run
   std::vector<CountingLoop> counting_loops = {};
+  // Its hosts run images. Its bundle is stored in the run, and has the folders of the images.
+  std::shared_ptr<const stack::Stack> stack = nullptr;
 };
 
 // How it went.

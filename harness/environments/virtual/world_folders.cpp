@@ -155,7 +155,8 @@ std::string temporary_directory(NodeId host) {
 }
 
 Result<local::FileView> make_folders(int nodes, const std::string& directory,
-                                     local::HostFolders folders) {
+                                     local::HostFolders folders,
+                                     std::map<std::string, FileDescriptor> images) {
   if (are_own_libraries_hidden()) {
     return Error{
         fmt::format("Faultline is below {}, which the nodes' data hides; move it elsewhere",
@@ -165,11 +166,19 @@ Result<local::FileView> make_folders(int nodes, const std::string& directory,
   if (!mounted) return mounted.error();
   folders.shared.insert(folders.shared.end(), {kScratch, kSharedMemory, kRunDirectory});
   local::FileView view;
+  view.add_folders(std::move(images));
   if (const auto entered = view.enter(folders, true); !entered) {
     fmt::print(stderr, "note: {}\n", entered.error().message);
   }
   show_home();
   return view;
+}
+
+bool is_in_memory_of_world(dev_t device) {
+  return std::ranges::any_of(kFileSystems, [device](const char* place) {
+    struct stat about {};
+    return ::stat(place, &about) == 0 && about.st_dev == device;
+  });
 }
 
 void show_home() {
@@ -203,12 +212,14 @@ void replace_file_systems(const std::string& directory, const std::function<void
   }));
 }
 
-void show_file_systems_to(pid_t process, const OwnTemporary& temporary) {
+void show_file_systems_to(const Process& process) {
+  const Process& program = *process.program;
   const FileDescriptor view = clone_mount("/", true);
   const MountView ours("/proc/self");
-  MountView(fmt::format("/proc/{}", process)).enter();
+  MountView(fmt::format("/proc/{}", process.number)).enter();
   require(local::replace_root(view));
-  must(mount_temporary(temporary) ? 0 : -1, kNotMounted);
+  const bool is_shown = program.root ? program.root->enter() : mount_temporary(program.temporary);
+  must(is_shown ? 0 : -1, kNotMounted);
   ours.enter();
 }
 

@@ -15,6 +15,8 @@
 #include <filesystem>
 #include <utility>
 
+#include "harness/core/errors.hpp"
+#include "harness/environments/local/guardian.hpp"
 #include "harness/environments/local/start_process.hpp"
 #include "harness/environments/local/system_failure.hpp"
 #include "harness/environments/virtual/debugging/standstill_files.hpp"
@@ -101,10 +103,11 @@ json result_of(const Supervisor& supervisor, const Process& controller) {
 // It returns once in each process that ends a run of this world.
 json supervise(const VirtualRun& run, OrderedRun& ordered, const FileDescriptor& said) {
   const std::string directory = std::filesystem::current_path();
-  auto made = make_folders(run.nodes, run.directory, run.folders);
+  const int hosts = run.stack ? run.stack->numbered_hosts() : run.nodes;
+  auto made = make_folders(hosts, run.directory, run.folders, open_images(run.stack.get()));
   if (!made) return {{"error", made.error().message}};
   local::allow_many_files();  // of which the disk keeps some open
-  Supervisor supervisor({.nodes = run.nodes,
+  Supervisor supervisor({.nodes = hosts,
                          .seed = run.seed,
                          .latency = run.latency,
                          .power_failure = run.power_failure,
@@ -115,16 +118,22 @@ json supervise(const VirtualRun& run, OrderedRun& ordered, const FileDescriptor&
                          .directory = local::kDataDirectory,
                          .trace = file_if(run.trace, sim::kTraceFile),
                          .calls = file_if(run.calls, "calls.txt"),
-                         .history = file_if(!run.history.empty(), run.history.c_str())});
+                         .history = file_if(!run.history.empty(), run.history.c_str()),
+                         .stack = run.stack.get()});
   supervisor.spinning.counting_loops = run.counting_loops;
   connect_supervisor(supervisor, ordered);
   supervisor.files.view = std::move(*made);
+  if (run.stack) {
+    supervisor.files.roots = require(HostRoots::make(
+        *run.stack, supervisor.files.view,
+        {supervisor.loading.pages.path(), kScratch, local::node_directory(kClients)}));
+  }
   for (const std::string& folder : run.folders.sources)
     hide_python_caches(supervisor.files, folder);
   supervisor.debugging.stopped = [&] { stand_still(supervisor, ordered); };
   Keeper keeper(supervisor, ordered);
   supervisor.give_up = [&](const std::string& why) { keeper.give_up(why); };
-  Service service(supervisor, keeper, environment_of_programs(), run.installed,
+  Service service(supervisor, keeper, run.nodes, environment_of_programs(), run.installed,
                   run.wipes_disks ? fmt::format("{}/.installed", kScratch) : "");
   ProgramToStart controller{.directory = directory, .argv = {"/proc/self/exe"}};
   controller.argv.insert(controller.argv.end(), run.arguments.begin(), run.arguments.end());

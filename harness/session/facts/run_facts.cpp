@@ -12,6 +12,7 @@
 #include "harness/report/label_room.hpp"
 #include "harness/session/facts/readable_facts.hpp"
 #include "harness/session/repeat_arguments.hpp"
+#include "harness/session/stored_target.hpp"
 #include "harness/session/version.hpp"
 
 namespace faultline {
@@ -82,6 +83,7 @@ void add_facts(const JudgedRun& judged, RunPage& page) {
                 {"settings", list(plan.settings)},
                 {"version", judged.results.value("faultline", std::string(kVersion))},
                 {"started", started(judged.run.path().filename().string())}};
+  for (auto& host : services_of_hosts(judged.run)) page.about.push_back(std::move(host));
 
   const std::string run = shell_word(judged.run.path().string());
   page.commands = {{"repeat", judged.results.value("repeat", std::string())}};

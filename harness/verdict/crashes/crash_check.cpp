@@ -120,10 +120,17 @@ class CrashJudge {
     }
   }
 
+  bool has_restart_policy(const std::string& node) const {
+    return std::ranges::count(run_.rules.restarted_nodes, node) > 0;
+  }
+
   // Adds a failure that the program survived, or with which it was killed.
   void add(const std::string& node, const LoggedCrash& crash) {
     if (!crash.is_memory_error && excuses_.had_disk_errors(node, crash.after)) return;
     if (crash.may_be_giving_up && excuses_.may_give_up(crash.after, crash.before)) return;
+    // Many services wait for others by failing and being restarted.
+    const bool is_before_test = !run_.history.empty() && crash.before <= run_.history.front().time;
+    if (is_before_test && !crash.is_memory_error && has_restart_policy(node)) return;
     Incident incident;
     const auto exact = run_.time_of_line ? run_.time_of_line(node, crash.line) : std::nullopt;
     const Time at = exact.value_or(crash.after);
@@ -188,7 +195,7 @@ class CrashJudge {
     }
     if (excuses_.had_disk_errors(node, death.at)) return ", as its disk failed";
     if (death.is_crash() || end->lacked_memory) return std::nullopt;
-    if (run_.rules.restarts) return "";
+    if (run_.rules.restarts || has_restart_policy(node)) return "";
     // The check "health" judges a node that does not start later, either.
     const bool has_failed_to_recover = end->was_offline && !down_.contains(node) &&
                                        !excuses_.may_stay_down(node) &&

@@ -124,3 +124,6 @@ faultline_test(virtual_differential_test LABEL integration TIMEOUT 120 SOURCES
 else()
   skipped_test(virtual_test "virtual time needs x86-64")
 endif()
+
+add_subdirectory(compose)
+add_subdirectory(images)

@@ -16,9 +16,11 @@
 #include <cerrno>
 #include <csignal>
 #include <cstddef>
+#include <filesystem>
 #include <iterator>
 #include <unordered_map>
 
+#include "harness/environments/images/rooted_path.hpp"
 #include "harness/environments/virtual/loading/answer_code.hpp"
 
 namespace faultline::virtual_time {
@@ -149,9 +151,10 @@ using Answers = std::unordered_map<long, Reply (*)(Supervisor&, Thread&)>;
 const Answers& answers() {
   static const Answers kAnswers = [] {
     Answers all;
-    for (const auto& family : {file_calls(), name_calls(), copy_calls(), opening_calls(),
-                               socket_calls(), message_calls(), waiting_calls(), timer_calls(),
-                               asynchronous_calls(), process_calls(), machine_calls()}) {
+    for (const auto& family :
+         {file_calls(), name_calls(), copy_calls(), opening_calls(), socket_calls(),
+          message_calls(), waiting_calls(), timer_calls(), asynchronous_calls(), process_calls(),
+          machine_calls(), user_calls(), listing_calls()}) {
       for (const Call& call : family) all.emplace(call.number, call.answer);
     }
     return all;
@@ -199,7 +202,7 @@ bool refuse_foreign_call(Supervisor& supervisor, Thread& thread) {
   return true;
 }
 
-bool install_filter(bool reads_stop) {
+bool install_filter(bool reads_stop, bool is_in_image) {
   constexpr auto load = [](std::size_t offset) {
     return sock_filter{BPF_LD | BPF_W | BPF_ABS, 0, 0, static_cast<std::uint32_t>(offset)};
   };
@@ -240,7 +243,9 @@ bool install_filter(bool reads_stop) {
     filter.push_back(if_equal(call, 0, 1));
     filter.push_back(verdict(SECCOMP_RET_ALLOW));
   };
-  std::ranges::for_each(kFree, allow);
+  for (const int call : kFree) {
+    if (!is_in_image || !answers().contains(call)) allow(call);
+  }
   if (!reads_stop) std::ranges::for_each(kReads, allow);
   // Errands are our own calls.
   constexpr std::uint64_t kBehindErrand = kErrandAddress + 2;
@@ -313,8 +318,22 @@ Time own_now(const Supervisor& supervisor, const Thread& thread) {
   return thread.process->host->clock->own(supervisor.world.now());
 }
 
-std::string our_path(const Thread& thread, int folder, const std::string& path) {
+std::string path_in_image(const Thread& thread, int folder, const std::string& path, bool follows) {
   const std::string process = fmt::format("/proc/{}/", thread.tracee.tid());
+  std::string base;
+  if (!path.starts_with('/')) {
+    std::error_code ignored;
+    base = std::filesystem::read_symlink(
+        process + (folder == AT_FDCWD ? "cwd" : fmt::format("fd/{}", folder)), ignored);
+  }
+  return images::resolve_in(process + "root", base + "/" + path,
+                            follows ? images::LastLink::followed : images::LastLink::kept);
+}
+
+// For us, an absolute link in an image would lead to the machine's files.
+std::string our_path(const Thread& thread, int folder, const std::string& path, bool follows) {
+  const std::string process = fmt::format("/proc/{}/", thread.tracee.tid());
+  if (thread.process->root) return process + "root" + path_in_image(thread, folder, path, follows);
   if (path.starts_with('/')) return process + "root" + path;
   return process + (folder == AT_FDCWD ? "cwd" : fmt::format("fd/{}", folder)) + "/" + path;
 }

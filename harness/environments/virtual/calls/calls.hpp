@@ -28,6 +28,8 @@ std::span<const Call> timer_calls();
 std::span<const Call> asynchronous_calls();
 std::span<const Call> process_calls();
 std::span<const Call> machine_calls();
+std::span<const Call> user_calls();  // These two families stop only in programs of images.
+std::span<const Call> listing_calls();
 
 Reply answer(Supervisor& supervisor, Thread& thread);
 // Answers the call if it is one of those in silent.cpp, and returns whether it was.
@@ -43,7 +45,7 @@ inline constexpr long kServiceCall = 1000;
 // Makes the calling process stop at its system calls, but for those whose effect depends on nothing
 // but the program and its files. For who is about to become a program. `reads_stop`: reads of the
 // kernel's files at an offset, too, since they may fail.
-bool install_filter(bool reads_stop);
+bool install_filter(bool reads_stop, bool is_in_image);
 
 // For the families.
 
@@ -76,7 +78,12 @@ Reply interrupted_with_mask(Thread& thread);
 Time own_now(const Supervisor& supervisor, const Thread& thread);  // by its host's clock
 
 // Where we find what the thread means by a path, from that folder if it is a relative one.
-std::string our_path(const Thread& thread, int folder, const std::string& path);
+// `follows` says whether the call follows a link at the end of the path.
+std::string our_path(const Thread& thread, int folder, const std::string& path,
+                     bool follows = false);
+// Returns that path as the thread would write it in full and without links. The thread must be in
+// an image.
+std::string path_in_image(const Thread& thread, int folder, const std::string& path, bool follows);
 
 // The socket that the call is about; null: it is none of ours.
 std::shared_ptr<Socket> socket_of(const Thread& thread);

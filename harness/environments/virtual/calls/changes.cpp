@@ -2,9 +2,12 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
+#include <sys/stat.h>
 
 #include <algorithm>
 #include <cerrno>
+
+#include "harness/core/tools/utf8.hpp"
 
 namespace faultline::virtual_time {
 namespace {
@@ -19,6 +22,25 @@ void keep_old_blocks(Supervisor& supervisor, const Thread& thread, int descripto
   supervisor.files.corruption.before_write({number, our_descriptor(thread, descriptor)},
                                            offset ? *offset : Disk::position_of(thread, descriptor),
                                            size);
+}
+
+// Otherwise a missing volume would hide every missing sync.
+void warn_if_off_disk(Supervisor& supervisor, const Thread& thread, int descriptor) {
+  const Host& host = *thread.process->host;
+  Files& files = supervisor.files;
+  if (!thread.process->root || !files.roots.is_node(host.node) || !files.disk.can_fail()) return;
+  const std::string link = our_descriptor(thread, descriptor);
+  struct stat about {};
+  if (files.syncing_off_disk.contains(host.node) || ::stat(link.c_str(), &about) != 0 ||
+      !S_ISREG(about.st_mode) || !files.view.keeps_changes_on(about.st_dev)) {
+    return;
+  }
+  std::error_code ignored;
+  const std::string path = std::filesystem::read_symlink(link, ignored);
+  if (path.starts_with("/run/") || path.starts_with("/var/run/")) return;  // locks and process ids
+  files.syncing_off_disk.insert(host.node);
+  supervisor.say(fmt::format("{} syncs {}, which is on no volume, so no power failure can harm it",
+                             host.name, printable(path)));
 }
 
 }  // namespace
@@ -52,6 +74,7 @@ bool fails_to_read(Supervisor& supervisor, const Thread& thread, int descriptor)
 }
 
 void note_sync(Supervisor& supervisor, const Thread& thread, int descriptor) {
+  warn_if_off_disk(supervisor, thread, descriptor);
   if (!supervisor.files.disks_fail) return;
   const ino_t number = supervisor.files.disk.number_of(thread, descriptor);
   if (number != 0) supervisor.files.corruption.note_sync(number);

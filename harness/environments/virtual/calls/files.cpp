@@ -175,7 +175,7 @@ Reply resize(Supervisor& supervisor, Thread& thread) {
   const Tracee& tracee = thread.tracee;
   const std::string path = tracee.call() == SYS_ftruncate
                                ? our_descriptor(thread, descriptor_of(thread))
-                               : our_path(thread, AT_FDCWD, tracee.text(tracee.argument(0)));
+                               : our_path(thread, AT_FDCWD, tracee.text(tracee.argument(0)), true);
   supervisor.files.disk.before_resize(thread, path, static_cast<off_t>(tracee.argument(1)));
   note_change(supervisor, thread, path);
   return Reply::kernel();
@@ -283,32 +283,31 @@ Reply control_file(Supervisor& supervisor, Thread& thread) {
 }
 
 // What any socket can be asked of its host's interfaces.
-Reply ask_interfaces(const Thread& thread) {
+Reply ask_interfaces(const Exchange& exchange, const Thread& thread) {
   const Tracee& tracee = thread.tracee;
-  const NodeId host = thread.process->host->node;
+  const Interfaces all = interfaces_of(exchange.ip_of(thread.process->host->node), exchange.prefix);
   const std::uint64_t at = tracee.argument(2);
   if (tracee.argument(1) != SIOCGIFCONF) {
     auto about = tracee.value<ifreq>(at);
-    const auto result = ask_interface(host, tracee.argument(1), about);
+    const auto result = ask_interface(all, tracee.argument(1), about);
     if (!result) return -ENOTTY;
     return tracee.put(at, about) ? *result : -EFAULT;
   }
   auto list = tracee.value<ifconf>(at);
   const auto room = static_cast<std::size_t>(std::max(list.ifc_len, 0)) / sizeof(ifreq);
   const auto to = reinterpret_cast<std::uint64_t>(list.ifc_req);
-  const auto all = interfaces_of(host);
   const std::size_t count = to == 0 ? all.size() : std::min(room, all.size());
   for (std::size_t i = 0; to != 0 && i < count; ++i) {
     ifreq about{};
     ::strncpy(about.ifr_name, all.at(i).name, IFNAMSIZ);
-    ask_interface(host, SIOCGIFADDR, about);
+    ask_interface(all, SIOCGIFADDR, about);
     if (!tracee.put(to + i * sizeof about, about)) return -EFAULT;
   }
   list.ifc_len = static_cast<int>(count * sizeof(ifreq));
   return tracee.put(at, list) ? 0L : -EFAULT;
 }
 
-Reply control_device(Supervisor& /*supervisor*/, Thread& thread) {
+Reply control_device(Supervisor& supervisor, Thread& thread) {
   const auto file = thread.process->file(descriptor_of(thread));
   if (!file) return Reply::kernel();
   const std::uint64_t at = thread.tracee.argument(2);
@@ -318,9 +317,10 @@ Reply control_device(Supervisor& /*supervisor*/, Thread& thread) {
       file->forget();
       return 0;
     case FIONREAD: return thread.tracee.put(at, static_cast<int>(file->unread())) ? 0L : -EFAULT;
+    case FIOASYNC: return 0;  // As with O_ASYNC, no signal is ever sent.
     case FIOCLEX:
     case FIONCLEX: return Reply::kernel();
-    default: return ask_interfaces(thread);
+    default: return ask_interfaces(supervisor.network.exchange, thread);
   }
 }
 

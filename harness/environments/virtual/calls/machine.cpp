@@ -16,6 +16,7 @@
 
 #include "harness/environments/virtual/calls/calls.hpp"
 #include "harness/environments/virtual/calls/times.hpp"
+#include "harness/environments/virtual/disk/inodes.hpp"
 #include "harness/environments/virtual/files/host_files.hpp"
 #include "harness/environments/virtual/files/pipes.hpp"
 #include "harness/environments/virtual/files/python_caches.hpp"
@@ -117,7 +118,7 @@ Reply sysinfo(Supervisor& supervisor, Thread& thread) {
 }
 
 Reply uname(Supervisor& /*supervisor*/, Thread& thread) {
-  return put(thread, thread.tracee.argument(0), system_of(thread.process->host->node));
+  return put(thread, thread.tracee.argument(0), system_of(thread.process->host->name));
 }
 
 Reply affinity(Supervisor& supervisor, Thread& thread) {
@@ -147,16 +148,33 @@ struct Identity {
 Identity reported_identity(Supervisor& supervisor, const Thread& thread, Identity real,
                            int descriptor, const std::string& path) {
   Files& files = supervisor.files;
-  if (!path.empty()) date_python_source(files, our_path(thread, descriptor, path));
+  if (path.ends_with(".py")) date_python_source(files, our_path(thread, descriptor, path, true));
   Identity told{files.numbers.device(real.device), real.number,
                 timespec_of(files.times.changed(real.device, real.number))};
   if ((path.empty() && thread.process->file(descriptor)) || path.starts_with("/proc/")) {
     told.number = files.numbers.stand_in(real.number);
+  } else if (thread.process->root) {  // Its logs and devices are files of the machine.
+    const bool is_ours = files.is_of_world(real.device);
+    told.number = is_ours ? files.numbers.in_overlay(real.device, real.number) : 1;
   } else if (files.view.keeps_changes_on(real.device) && !thread.process->is_timeless) {
     told.number = files.numbers.in_overlay(real.device, real.number);
   }
   return told;
 }
+
+// What a program of an image learns of a file's size must not depend on the machine's file system.
+struct Sizes {
+  static constexpr std::uint32_t kBlock = 4096;
+
+  Sizes(unsigned mode, std::uint64_t length, std::uint64_t names)
+      : bytes(S_ISDIR(mode) ? kBlock : length),
+        sectors((bytes + kBlock - 1) / kBlock * (kBlock / kSector)),
+        links(S_ISDIR(mode) ? 1 : static_cast<std::uint32_t>(names)) {}
+
+  std::uint64_t bytes;
+  std::uint64_t sectors;
+  std::uint32_t links;
+};
 
 Reply stat(Supervisor& supervisor, Thread& thread) {
   const Tracee& tracee = thread.tracee;
@@ -175,6 +193,15 @@ Reply stat(Supervisor& supervisor, Thread& thread) {
       reported_identity(supervisor, thread, {found.st_dev, found.st_ino}, descriptor, path);
   found.st_dev = told.device;
   found.st_ino = told.number;
+  if (thread.process->root) {
+    const Sizes sizes(found.st_mode, static_cast<std::uint64_t>(found.st_size), found.st_nlink);
+    found.st_size = static_cast<off_t>(sizes.bytes);
+    found.st_blocks = static_cast<blkcnt_t>(sizes.sectors);
+    found.st_nlink = sizes.links;
+    found.st_blksize = Sizes::kBlock;
+    found.st_uid = thread.process->user.user.effective;
+    found.st_gid = thread.process->user.group.effective;
+  }
   found.st_atim = found.st_mtim = found.st_ctim = told.changed;
   return put(thread, to, found);
 }
@@ -196,6 +223,17 @@ Reply statx(Supervisor& supervisor, Thread& thread) {
   found.stx_dev_minor = static_cast<std::uint32_t>(told.device);
   found.stx_mnt_id = told.device;
   found.stx_ino = told.number;
+  if (thread.process->root) {
+    const Sizes sizes(found.stx_mode, found.stx_size, found.stx_nlink);
+    found.stx_size = sizes.bytes;
+    found.stx_blocks = sizes.sectors;
+    found.stx_nlink = sizes.links;
+    found.stx_blksize = Sizes::kBlock;
+    found.stx_uid = thread.process->user.user.effective;
+    found.stx_gid = thread.process->user.group.effective;
+    found.stx_mask = STATX_BASIC_STATS;
+    found.stx_attributes = found.stx_attributes_mask = 0;
+  }
   found.stx_atime = found.stx_btime = found.stx_ctime =
       found.stx_mtime = {told.changed.tv_sec, static_cast<std::uint32_t>(told.changed.tv_nsec), {}};
   return put(thread, to, found);

@@ -24,10 +24,11 @@ namespace faultline::virtual_time {
 namespace {
 
 // The path in the given arguments: of a call that takes a folder, too, its descriptor and the path.
-std::string path_at(const Thread& thread, int argument, bool has_folder) {
+std::string path_at(const Thread& thread, int argument, bool has_folder, bool follows = false) {
   const Tracee& tracee = thread.tracee;
   const int folder = has_folder ? static_cast<int>(tracee.argument(argument)) : AT_FDCWD;
-  return our_path(thread, folder, tracee.text(tracee.argument(argument + (has_folder ? 1 : 0))));
+  return our_path(thread, folder, tracee.text(tracee.argument(argument + (has_folder ? 1 : 0))),
+                  follows);
 }
 
 Reply rename(Supervisor& supervisor, Thread& thread) {
@@ -110,7 +111,7 @@ Reply set_times(Supervisor& supervisor, Thread& thread) {
   const bool is_by_descriptor = has_folder && tracee.argument(1) == 0;
   const std::string path = is_by_descriptor
                                ? our_descriptor(thread, static_cast<int>(tracee.argument(0)))
-                               : path_at(thread, 0, has_folder);
+                               : path_at(thread, 0, has_folder, true);
   const auto changed = time_asked_for(supervisor, thread);
   const long result = thread.tracee.carry_out();
   if (result == 0 && changed) supervisor.files.times.note(path, *changed);

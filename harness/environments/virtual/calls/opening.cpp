@@ -20,6 +20,7 @@
 #include "harness/environments/virtual/files/process_files.hpp"
 #include "harness/environments/virtual/files/python_caches.hpp"
 #include "harness/environments/virtual/network/socket_table.hpp"
+#include "harness/environments/virtual/virtual_run.hpp"
 
 namespace faultline::virtual_time {
 namespace {
@@ -38,7 +39,7 @@ std::shared_ptr<File> random_name(Rng& chance) {
 // The program opens a file with that text instead. Its path stands for a moment where the stack
 // goes on, while nobody else runs.
 long open_text(Supervisor& supervisor, Thread& thread, const std::string& text) {
-  const std::string path = supervisor.write_scratch(text);
+  const std::string path = supervisor.write_scratch(text, *thread.process);
   Tracee& tracee = thread.tracee;
   const std::uint64_t place = tracee.regs.rsp - 256;
   std::string before(path.size() + 1, '\0');
@@ -67,7 +68,9 @@ Opening opening_of(const Thread& thread) {
   const int folder = has_folder ? static_cast<int>(tracee.argument(0)) : AT_FDCWD;
   const std::uint64_t flags = tracee.call() == SYS_creat ? O_WRONLY | O_CREAT | O_TRUNC
                                                          : tracee.argument(has_folder ? 2 : 1);
-  return {path, our_path(thread, folder, path), flags};
+  if (!thread.process->root) return {path, our_path(thread, folder, path), flags};
+  const std::string whole = path_in_image(thread, folder, path, (flags & O_NOFOLLOW) == 0);
+  return {whole, fmt::format("/proc/{}/root{}", tracee.tid(), whole), flags};
 }
 
 // The 3 of "/dev/fd/3" and "/proc/self/fd/3", the 0 of "/dev/stdin"; nothing: it is no such path.
@@ -108,10 +111,24 @@ std::shared_ptr<Pipe> end_of(const std::shared_ptr<Pipe::Channel>& channel,
   return end;
 }
 
+// In a container the standard streams are pipes, so `echo >/dev/stderr` must not empty a log.
+Reply open_log_again(Thread& thread, const Opening& opening, int descriptor) {
+  std::error_code ignored;
+  const std::string path =
+      std::filesystem::read_symlink(our_descriptor(thread, descriptor), ignored);
+  if (!path.starts_with(kRunDirectory)) return Reply::kernel();
+  Tracee::Arguments arguments = thread.tracee.arguments();
+  const bool has_folder = thread.tracee.call() == SYS_openat;
+  arguments.at(has_folder ? 2 : 1) = (opening.flags & ~std::uint64_t{O_TRUNC | O_CREAT}) | O_APPEND;
+  return thread.tracee.carry_out(has_folder ? SYS_openat : SYS_open, arguments);
+}
+
 // The same file once more, or the same pipe.
 Reply open_again(Thread& thread, const Opening& opening, int descriptor) {
   const auto file = thread.process->file(descriptor);
-  if (!file) return Reply::kernel();
+  if (!file) {
+    return thread.process->root ? open_log_again(thread, opening, descriptor) : Reply::kernel();
+  }
   const auto* const pipe = dynamic_cast<const Pipe*>(file.get());
   if (pipe != nullptr) return open_ours(thread, opening, end_of(pipe->channel(), opening));
   if (dynamic_cast<const Socket*>(file.get()) != nullptr) return -ENXIO;
@@ -167,6 +184,14 @@ bool lists_processes(std::string_view path, const struct stat& about) {
   return ::stat("/proc", &proc) == 0 && proc.st_dev == about.st_dev;
 }
 
+// An image has its own files in /etc, which its programs may change.
+std::optional<std::string> text_about_host(const Supervisor& supervisor, const Process& process,
+                                           const std::string& path) {
+  if (process.root && !path.starts_with("/proc/")) return std::nullopt;
+  auto text = told_of_host(path, process.host->name, supervisor.network.hosts_file);
+  return text || !process.root ? text : told_of_kernel(path);
+}
+
 Reply open_file(Supervisor& supervisor, Thread& thread) {
   const Opening opening = opening_of(thread);
   const std::string& path = opening.path;
@@ -177,8 +202,7 @@ Reply open_file(Supervisor& supervisor, Thread& thread) {
   if (const auto text = told_of_sockets(supervisor, path, *thread.process->host)) {
     return open_text(supervisor, thread, *text);
   }
-  const int nodes = supervisor.network.exchange.nodes();
-  if (const auto text = told_of_host(path, thread.process->host->node, nodes)) {
+  if (const auto text = text_about_host(supervisor, *thread.process, path)) {
     return open_text(supervisor, thread, *text);
   }
   if (const auto text =

@@ -30,7 +30,7 @@ Reply map_memory(Supervisor& supervisor, Thread& thread) {
   }
   if ((tracee.argument(2) & PROT_EXEC) != 0) {
     trap_mapped(thread.tracee, static_cast<std::uint64_t>(address), thread.process->image,
-                supervisor.loading.known_code);
+                supervisor.loading.known_code(*thread.process));
   }
   return address;
 }

@@ -1,8 +1,10 @@
 #include "harness/environments/virtual/calls/socket_addresses.hpp"
 
+#include "harness/environments/virtual/calls/calls.hpp"
 #include "harness/environments/virtual/network/netlink.hpp"
 
 #include <arpa/inet.h>
+#include <fcntl.h>
 #include <fmt/format.h>
 #include <netinet/in.h>
 #include <sys/socket.h>
@@ -21,6 +23,7 @@ namespace {
 // Of a Unix socket, whichever way a program writes it.
 std::string same_path(const Thread& thread, std::string_view path) {
   namespace fs = std::filesystem;
+  if (thread.process->root) return path_in_image(thread, AT_FDCWD, std::string(path), false);
   std::error_code ignored;
   const fs::path folder =
       fs::read_symlink(fmt::format("/proc/{}/cwd", thread.tracee.tid()), ignored);

@@ -88,9 +88,8 @@ void Checkpoint::restore(const std::string& directory) {
   for (const SavedProcess& saved : processes_) {
     saved.fork_again(kinship);
     const Process& program = *saved.process().program;
-    if (!program.temporary.folder.empty() && programs.insert(&program).second) {
-      show_file_systems_to(saved.process().number, program.temporary);
-    }
+    const bool has_own_mounts = program.root || !program.temporary.folder.empty();
+    if (has_own_mounts && programs.insert(&program).second) show_file_systems_to(saved.process());
   }
 
   const std::vector<FileDescriptor> opened = open_files_.open_again(files_);

@@ -117,7 +117,8 @@ std::vector<SavedDescriptor> OpenFiles::look_at(const Process* process) {
       file.path = std::filesystem::read_symlink(file.link());
       if (!file.path.starts_with('/') || S_ISCHR(about.st_mode)) continue;
       file.inode = {about.st_dev, about.st_ino};
-      file.is_folder = S_ISDIR(about.st_mode);
+      // The position that a program of an image has in a listing holds in any copy of the folder.
+      file.is_folder = S_ISDIR(about.st_mode) && (process == nullptr || !process->root);
       file.has_name = about.st_nlink > 0;
       if (file.path.ends_with(kDeleted)) file.path.resize(file.path.size() - kDeleted.size());
     }
@@ -188,7 +189,9 @@ FileDescriptor OpenFiles::open(const OpenFile& file, const SavedFiles& files) {
   };
   const std::string own = file.in_proc("root") + file.path;
   if (file.path.starts_with("/proc/") && !files.covers(file.inode.device)) return open_at(own);
-  if (is_of_run(file.path) && file.has_name) return open_surely(own);
+  if (is_of_run(file.path) && file.has_name) {  // An image has no folder of the run.
+    return open_surely(::access(own.c_str(), F_OK) == 0 ? own : file.path);
+  }
   if (!files.covers(file.inode.device)) {
     if (file.holder == 0) return {};  // The supervisor holds the machine's own root.
     return open_surely(is_inode(own, files.moves().of(file.inode)) ? own : file.link());

@@ -59,7 +59,8 @@ void write_standstill(const Supervisor& supervisor, const std::string& folder) {
     if (process->host->node == kClients) continue;
     const std::string core = fmt::format("{}-{}.core", node, process->number);
     if (!write_core(fmt::format("{}/{}", folder, core), *process)) continue;
-    programs << fmt::format("{}\t{}\t{}\t{}\n", node, process->number, program, core);
+    const std::string image = process->root ? process->root->image : "";
+    programs << fmt::format("{}\t{}\t{}\t{}\n", node, process->number, image + program, core);
   }
 }
 

@@ -10,6 +10,8 @@ namespace {
 constexpr std::string_view kRelease = "6.1.0";
 constexpr std::string_view kVersion = "#1 SMP PREEMPT_DYNAMIC";
 
+}  // namespace
+
 std::string names_of_hosts(int nodes) {
   std::string text = "127.0.0.1\tlocalhost\n::1\tlocalhost ip6-localhost ip6-loopback\n";
   for (NodeId node = kClients; node < nodes; ++node) {
@@ -18,13 +20,35 @@ std::string names_of_hosts(int nodes) {
   return text;
 }
 
-}  // namespace
-
-std::optional<std::string> told_of_host(std::string_view path, NodeId host, int nodes) {
-  if (path == "/etc/hosts") return names_of_hosts(nodes);
-  if (path == "/etc/hostname" || path == "/proc/sys/kernel/hostname") {
-    return node_name(host) + "\n";
+std::optional<std::string> told_of_kernel(std::string_view path) {
+  constexpr std::pair<std::string_view, const char*> kTexts[] = {
+      {"/proc/cpuinfo",
+       "processor\t: 0\nmodel name\t: x86-64\ncpu MHz\t\t: 1000.000\nphysical id\t: 0\n"
+       "core id\t\t: 0\nflags\t\t: fpu tsc sse sse2\n\n"
+       "processor\t: 1\nmodel name\t: x86-64\ncpu MHz\t\t: 1000.000\nphysical id\t: 0\n"
+       "core id\t\t: 1\nflags\t\t: fpu tsc sse sse2\n\n"},
+      {"/proc/cmdline", "root=/dev/vda1\n"},
+      {"/proc/cgroups", "#subsys_name\thierarchy\tnum_cgroups\tenabled\n"},
+      {"/proc/filesystems", "nodev\tproc\n\text4\n"},
+      {"/proc/swaps", "Filename\tType\tSize\tUsed\tPriority\n"},
+      {"/proc/sys/fs/file-max", "1048576\n"},
+      {"/proc/sys/fs/nr_open", "1048576\n"},
+      {"/proc/sys/kernel/pid_max", "32768\n"},
+      {"/proc/sys/kernel/threads-max", "32768\n"},
+      {"/proc/sys/net/core/somaxconn", "4096\n"},
+      {"/proc/sys/vm/max_map_count", "1048576\n"},
+      {"/proc/sys/vm/overcommit_memory", "1\n"},
+      {"/proc/sys/vm/swappiness", "1\n"}};
+  for (const auto& [name, text] : kTexts) {
+    if (name == path) return text;
   }
+  return {};
+}
+
+std::optional<std::string> told_of_host(std::string_view path, const std::string& name,
+                                        const std::string& hosts) {
+  if (path == "/etc/hosts") return hosts;
+  if (path == "/etc/hostname" || path == "/proc/sys/kernel/hostname") return name + "\n";
   if (path == "/etc/resolv.conf") return "# There is no name server.\n";
   if (path == "/proc/sys/kernel/osrelease") return fmt::format("{}\n", kRelease);
   if (path == "/proc/sys/kernel/version") return fmt::format("{}\n", kVersion);
@@ -44,11 +68,11 @@ std::optional<std::string> told_of_uptime(std::string_view path, const HostClock
       clock.wall / kSecond);
 }
 
-utsname system_of(NodeId host) {
+utsname system_of(const std::string& name) {
   utsname told{};
   const auto set = [](auto& field, std::string_view text) { text.copy(field, sizeof field - 1); };
   set(told.sysname, "Linux");
-  set(told.nodename, node_name(host));
+  set(told.nodename, name);
   set(told.release, kRelease);
   set(told.version, kVersion);
   set(told.machine, "x86_64");

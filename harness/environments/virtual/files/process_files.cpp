@@ -1,6 +1,7 @@
 #include "harness/environments/virtual/files/process_files.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>
@@ -71,6 +72,16 @@ std::string with_true_family(const std::string& line, pid_t process, const Kinsh
   return told == real ? line : fmt::format("{}\t{}", name, told);
 }
 
+// Corrects a line of `status` that names the user of a program of an image.
+std::string with_own_user(const std::string& line, const User& user) {
+  if (!line.starts_with("Uid:") && !line.starts_with("Gid:")) {
+    return line.starts_with("Groups:") ? fmt::format("Groups:\t{}", fmt::join(user.groups, " "))
+                                       : line;
+  }
+  const Ids& ids = line.starts_with("Uid:") ? user.user : user.group;
+  return fmt::format("{0:.4}\t{1}\t{2}\t{3}\t{2}", line, ids.real, ids.effective, ids.saved);
+}
+
 // Where the run's folder and what is mounted on the machine would show: a host with one disk.
 std::optional<std::string> told_of_mounts(std::string_view file) {
   constexpr std::array<std::pair<std::string_view, std::string_view>, 3> kTexts{{
@@ -113,6 +124,7 @@ std::optional<std::string> told_of_process(const std::string& path, const Proces
     if (line.starts_with("State:\tt")) line = "State:\tS (sleeping)";
     if (line.starts_with("TracerPid:")) line = "TracerPid:\t0";
     if (file == "status") line = with_true_family(line, std::stoi(process), kinship);
+    if (asking.root) line = with_own_user(line, asking.user);
     text += file == "stat"       ? without_times(line, kinship)
             : varies(file, line) ? with_any_numbers(line)
                                  : line;

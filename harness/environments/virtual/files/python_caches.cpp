@@ -21,11 +21,6 @@ dev_t device_at(const std::filesystem::path& path) {
   return ::stat(path.c_str(), &about) == 0 ? about.st_dev : 0;
 }
 
-bool is_in_memory_of_world(dev_t device) {
-  return std::ranges::any_of(kFileSystems,
-                             [&](const char* place) { return device_at(place) == device; });
-}
-
 }  // namespace
 
 // The folder may have much else below it, such as results. So the search follows only packages, and
@@ -51,7 +46,7 @@ void hide_python_caches(Files& files, const std::string& folder) {
 
 void date_python_source(Files& files, const std::string& path) {
   struct stat about {};
-  if (!path.ends_with(".py") || ::stat(path.c_str(), &about) != 0) return;
+  if (::stat(path.c_str(), &about) != 0) return;
   if (files.times.has(about.st_dev, about.st_ino) || is_in_memory_of_world(about.st_dev)) return;
   files.times.note(path, duration_of(about.st_mtim));
 }
@@ -59,8 +54,7 @@ void date_python_source(Files& files, const std::string& path) {
 bool is_lasting_python_cache(const Files& files, const std::string& path) {
   if (path.find(kPythonCache) == std::string::npos) return false;
   const dev_t device = device_at(std::filesystem::path(path).parent_path());
-  return device != 0 && device_at(path) == 0 && !files.view.keeps_changes_on(device) &&
-         !is_in_memory_of_world(device);
+  return device != 0 && device_at(path) == 0 && !files.is_of_world(device);
 }
 
 }  // namespace faultline::virtual_time

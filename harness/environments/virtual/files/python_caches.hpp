@@ -14,7 +14,7 @@ namespace faultline::virtual_time {
 // and go as their owner runs these scripts, and another checkout has none.
 void hide_python_caches(Files& files, const std::string& folder);
 
-// Lets the file show its real time of change, if it is a Python source of the machine.
+// Lets a Python source show its real time of change, if it is one of the machine or of an image.
 void date_python_source(Files& files, const std::string& path);
 
 // Returns whether making this file or folder would leave a cache on the machine for later runs.

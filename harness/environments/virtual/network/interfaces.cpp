@@ -10,7 +10,6 @@
 #include <cstring>
 #include <string_view>
 
-#include "harness/environments/local/addresses.hpp"
 
 namespace faultline::virtual_time {
 namespace {
@@ -50,23 +49,22 @@ bool tell(const Interface& interface, std::uint64_t request, ifreq& about) {
 
 }  // namespace
 
-std::array<Interface, 2> interfaces_of(NodeId host) {
+Interfaces interfaces_of(std::uint32_t address, int prefix) {
   constexpr unsigned kHasCarrier = 1 << 16;  // IFF_LOWER_UP
   constexpr unsigned kRuns = IFF_UP | IFF_RUNNING | kHasCarrier;
-  const std::uint8_t number = local::host_number(host);
+  const auto byte = [address](int shift) { return static_cast<std::uint8_t>(address >> shift); };
   return {Interface{"lo", 1, kRuns | IFF_LOOPBACK, ARPHRD_LOOPBACK, 65536, {}, INADDR_LOOPBACK, 8},
           Interface{"eth0",
                     2,
                     kRuns | IFF_BROADCAST | IFF_MULTICAST,
                     ARPHRD_ETHER,
                     1500,
-                    {2, 0, 10, 99, 0, number},
-                    local::kNetwork + number,
-                    24}};
+                    {2, 0, byte(24), byte(16), byte(8), byte(0)},
+                    address,
+                    prefix}};
 }
 
-std::optional<long> ask_interface(NodeId host, std::uint64_t request, ifreq& about) {
-  const auto all = interfaces_of(host);
+std::optional<long> ask_interface(const Interfaces& all, std::uint64_t request, ifreq& about) {
   const std::string_view name(about.ifr_name, ::strnlen(about.ifr_name, IFNAMSIZ));
   const auto* const found = std::ranges::find_if(all, [&](const Interface& one) {
     return request == SIOCGIFNAME ? one.index == about.ifr_ifindex : one.name == name;

@@ -8,7 +8,6 @@
 #include <cstdint>
 #include <optional>
 
-#include "harness/core/node.hpp"
 
 namespace faultline::virtual_time {
 
@@ -27,10 +26,11 @@ struct Interface {
   bool is_loopback() const { return (flags & IFF_LOOPBACK) != 0; }
 };
 
-std::array<Interface, 2> interfaces_of(NodeId host);
+using Interfaces = std::array<Interface, 2>;
+Interfaces interfaces_of(std::uint32_t address, int prefix);
 
 // Carries out an ioctl() that asks for something of one interface, such as SIOCGIFADDR. Returns an
 // error number below 0, or 0; nothing: it is no such request.
-std::optional<long> ask_interface(NodeId host, std::uint64_t request, ifreq& about);
+std::optional<long> ask_interface(const Interfaces& all, std::uint64_t request, ifreq& about);
 
 }  // namespace faultline::virtual_time

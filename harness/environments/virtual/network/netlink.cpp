@@ -9,7 +9,6 @@
 #include <cerrno>
 #include <cstring>
 
-#include "harness/environments/local/addresses.hpp"
 #include "harness/environments/virtual/network/interfaces.hpp"
 
 namespace faultline::virtual_time {
@@ -94,7 +93,6 @@ Part address_of(const Interface& interface) {
 
 // To the network of the interface, or by it to everywhere else.
 Part route_by(const Interface& interface, bool is_default) {
-  constexpr std::uint8_t kGateway = 254;
   rtmsg fixed{};
   fixed.rtm_family = AF_INET;
   fixed.rtm_dst_len = static_cast<std::uint8_t>(is_default ? 0 : interface.prefix);
@@ -105,7 +103,7 @@ Part route_by(const Interface& interface, bool is_default) {
   Part part(RTM_NEWROUTE, fixed);
   part.add(RTA_TABLE, std::uint32_t{RT_TABLE_MAIN});
   if (is_default) {
-    part.add(RTA_GATEWAY, htonl(local::kNetwork + kGateway));
+    part.add(RTA_GATEWAY, htonl(interface.broadcast() - 1));
   } else {
     part.add(RTA_DST, htonl(interface.address & interface.mask()))
         .add(RTA_PREFSRC, htonl(interface.address));
@@ -131,7 +129,7 @@ bool is_meant(const Interface& interface, std::string_view content) {
 std::string RouteSocket::answer(const nlmsghdr& request, std::string_view content) const {
   const bool wants_all = (request.nlmsg_flags & NLM_F_DUMP) == NLM_F_DUMP;
   const bool wants_ipv6 = !content.empty() && content[0] == AF_INET6;
-  const auto interfaces = interfaces_of(host());
+  const auto interfaces = interfaces_of(exchange_.ip_of(host()), exchange_.prefix);
   std::vector<Part> parts;
   for (const Interface& interface : interfaces) {
     if (request.nlmsg_type == RTM_GETLINK && (wants_all || is_meant(interface, content))) {

@@ -22,10 +22,6 @@ bool is_loopback(std::uint32_t ip) {
   return ip >> 24 == 127;
 }
 
-std::uint32_t ip_of(NodeId host) {
-  return local::kNetwork + local::host_number(host);
-}
-
 bool is_reached_by_ipv4(const Socket& socket, const Address& address) {
   return !address.is_ipv6 || (address.ip == 0 && !socket.only_ipv6);
 }
@@ -39,6 +35,13 @@ bool may_share(const Socket& one, const Socket& other) {
 }
 
 }  // namespace
+
+Exchange::Exchange(World& the_world, sim::Network& the_links, int nodes)
+    : world(the_world), links(the_links) {
+  for (NodeId host = kClients; host < nodes; ++host) {
+    ips_[host] = local::kNetwork + local::host_number(host);
+  }
+}
 
 sim::Trace::MessageId Exchange::note_sent(NodeId from, NodeId to, std::string_view bytes) const {
   if (trace == nullptr || from == to) return 0;
@@ -59,8 +62,8 @@ void Exchange::note_arrived(sim::Trace::MessageId message) const {
 
 std::optional<NodeId> Exchange::host_of(const Address& address, NodeId seen_from) const {
   if (!address.path.empty() || address.ip == 0 || is_loopback(address.ip)) return seen_from;
-  for (NodeId host = kClients; host < nodes_; ++host) {
-    if (ip_of(host) == address.ip) return host;
+  for (const auto& [host, ip] : ips_) {
+    if (ip == address.ip) return host;
   }
   return {};
 }
@@ -124,7 +127,7 @@ long Exchange::bind(Socket& socket, Address& address) {
   return 0;
 }
 
-std::uint32_t Exchange::ip_for(NodeId host, const Address& peer) {
+std::uint32_t Exchange::ip_for(NodeId host, const Address& peer) const {
   return peer.ip == 0 || is_loopback(peer.ip) ? kLoopback : ip_of(host);
 }
 
@@ -183,7 +186,7 @@ long Datagrams::connect(const Address& address) {
   if (!exchange_.host_of(address, host_)) return -ENETUNREACH;
   if (local_.port == 0) bind({});
   peer_ = address;
-  local_.ip = Exchange::ip_for(host_, address);
+  local_.ip = exchange_.ip_for(host_, address);
   local_.is_ipv6 = address.is_ipv6;
   return 0;
 }
@@ -209,7 +212,7 @@ long Datagrams::send(const Message& message) {
   }
   Datagram datagram{local_, std::string(bytes)};
   if (datagram.from.ip == 0) {
-    datagram.from.ip = Exchange::ip_for(host_, address);
+    datagram.from.ip = exchange_.ip_for(host_, address);
     datagram.from.is_ipv6 = address.is_ipv6;
   }
   const auto arrive = [&exchange = exchange_, weak = weak_from_this(), from = host_,

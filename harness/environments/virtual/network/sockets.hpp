@@ -78,10 +78,10 @@ struct Fate {
 // The hosts as sockets see them: who listens where.
 class Exchange {
  public:
-  Exchange(World& the_world, sim::Network& the_links, int nodes)
-      : world(the_world), links(the_links), nodes_(nodes) {}
+  Exchange(World& the_world, sim::Network& the_links, int nodes);
 
-  int nodes() const { return nodes_; }
+  std::uint32_t ip_of(NodeId host) const { return ips_.at(host); }
+  void set_ip(NodeId host, std::uint32_t ip) { ips_[host] = ip; }
   // The host that has the address, seen from another; nothing: it is nobody's.
   std::optional<NodeId> host_of(const Address& address, NodeId seen_from) const;
   // Returns the socket that receives what `sender` sends to that address of the host, or null. If
@@ -90,7 +90,7 @@ class Exchange {
                const Address& sender) const;
   long bind(Socket& socket, Address& address);  // gives a port if there is none
   // The host's address, as who is at `peer` sees it.
-  static std::uint32_t ip_for(NodeId host, const Address& peer);
+  std::uint32_t ip_for(NodeId host, const Address& peer) const;
   void release(Socket& socket);
   // How long a packet needs; nothing: it is lost, or the link is cut.
   std::optional<Duration> delay(NodeId from, NodeId to, std::size_t bytes);
@@ -105,6 +105,7 @@ class Exchange {
   World& world;
   sim::Network& links;
   Duration latency = 0;  // of a packet between hosts, on average
+  int prefix = 24;       // the length of the subnet's
   sim::Trace* trace = nullptr;
   std::function<Fate(const Transmission&)> inject;  // It may be null.
   std::set<NodeId> offline;  // A host is taken out when it talks to another one.
@@ -118,7 +119,7 @@ class Exchange {
   };
   bool is_taken(const Socket& socket, const Address& address) const;
 
-  int nodes_;
+  std::map<NodeId, std::uint32_t> ips_;
   std::int64_t round_ = -1;  // whose chance the links have
   std::map<Place, std::vector<Socket*>> bound_;
   std::map<NodeId, std::uint16_t> next_ports_;

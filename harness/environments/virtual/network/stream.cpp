@@ -86,7 +86,7 @@ long Stream::connect(const Address& address) {
     return 0;
   }
   if (local_.port == 0) bind({});
-  local_.ip = Exchange::ip_for(host_, address);
+  local_.ip = exchange_.ip_for(host_, address);
   local_.is_ipv6 = address.is_ipv6;
   if (peer_.ip == 0) peer_.ip = local_.ip;
   const Fate fate = exchange_.fate_of({PointCall::connect, host_, other_host()});

@@ -11,6 +11,7 @@
 #include <filesystem>
 
 #include "harness/environments/local/guardian.hpp"
+#include "harness/environments/virtual/calls/calls.hpp"
 #include "harness/environments/virtual/calls/changes.hpp"
 
 namespace faultline::virtual_time {
@@ -26,7 +27,11 @@ std::string target_of_link(const std::string& link) {
 
 std::optional<FileCall> on_node(const Thread& thread, PointCall call, const std::string& path) {
   const std::string folder = local::node_directory(thread.process->host->node) + "/";
-  if (!(path + "/").starts_with(folder)) return std::nullopt;
+  if (!(path + "/").starts_with(folder)) {
+    const HostRoot* const root = thread.process->root.get();
+    if (root == nullptr || !root->is_on_volume(path)) return std::nullopt;
+    return FileCall{call, path};
+  }
   return FileCall{call, path.size() > folder.size() ? path.substr(folder.size()) : "."};
 }
 
@@ -40,8 +45,9 @@ std::optional<FileCall> on_descriptor(const Thread& thread, PointCall call, std:
 std::string named_path(const Thread& thread, bool has_folder) {
   const Tracee& tracee = thread.tracee;
   std::filesystem::path path = tracee.text(tracee.argument(has_folder ? 1 : 0));
+  const int folder = has_folder ? static_cast<int>(tracee.argument(0)) : AT_FDCWD;
+  if (thread.process->root) return path_in_image(thread, folder, path, false);
   if (path.is_relative()) {
-    const int folder = has_folder ? static_cast<int>(tracee.argument(0)) : AT_FDCWD;
     const std::string link = folder == AT_FDCWD ? fmt::format("/proc/{}/cwd", tracee.tid())
                                                 : our_descriptor(thread, folder);
     path = target_of_link(link) / path;
@@ -58,7 +64,8 @@ std::optional<FileCall> on_name(const Thread& thread, bool has_folder,
   const std::string path = named_path(thread, has_folder);
   std::optional<FileCall> found = on_node(thread, PointCall::open, path);
   if (!found) return std::nullopt;
-  const std::optional<PointCall> call = ::access(path.c_str(), F_OK) == 0 ? if_there : if_not;
+  const bool is_there = ::access(our_path(thread, AT_FDCWD, path, true).c_str(), F_OK) == 0;
+  const std::optional<PointCall> call = is_there ? if_there : if_not;
   if (!call) return std::nullopt;
   found->call = *call;
   return found;

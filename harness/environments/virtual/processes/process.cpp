@@ -54,7 +54,9 @@ std::uint64_t namespace_of(pid_t number, const char* kind) {
 }
 
 ucred credentials_of(const Thread& thread) {
-  ucred found{thread.process->name.number, 0, 0};
+  const User& user = thread.process->user;
+  ucred found{thread.process->name.number, user.user.effective, user.group.effective};
+  if (thread.process->root) return found;
   std::ifstream file(fmt::format("/proc/{}/status", thread.tracee.tid()));
   std::string word;
   while (file >> word) {  // the real one, then the one that counts

@@ -23,6 +23,7 @@
 #include "harness/environments/virtual/loading/image.hpp"
 #include "harness/environments/virtual/processes/alarms.hpp"
 #include "harness/environments/virtual/processes/tracee.hpp"
+#include "harness/environments/virtual/roots/host_root.hpp"
 
 namespace faultline::virtual_time {
 
@@ -31,9 +32,11 @@ struct Host {
   std::uint64_t started = 0;  // programs, by us
   std::size_t index = 0;      // of its clock
   HostClock* clock = nullptr;
+  std::string name = {};  // as uname() has it
 };
 
 struct Process;
+struct Listing;
 class Pipe;
 class ProcessFile;
 class Scheduler;
@@ -143,6 +146,9 @@ struct Process {
   bool is_command = false;     // It was started beside the node's own program.
   pid_t number = 0;
   OwnName name;
+  std::shared_ptr<const HostRoot> root;  // null: it has the machine's files, and its real user
+  User user;
+  std::shared_ptr<Listing> listing;  // the rest of a folder that it is reading
   OwnTemporary temporary;        // of one that was started by us,
   std::uint64_t mounts = 0;      // and its mount namespace then
   bool first_has_ended = false;  // the thread whose number it has

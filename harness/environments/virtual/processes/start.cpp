@@ -15,8 +15,10 @@
 #include <csignal>
 #include <filesystem>
 #include <set>
+#include <sstream>
 #include <string_view>
 
+#include "harness/core/tools/utf8.hpp"
 #include "harness/environments/local/pipe.hpp"
 #include "harness/environments/local/system_failure.hpp"
 #include "harness/environments/virtual/calls/calls.hpp"
@@ -27,6 +29,8 @@ namespace faultline::virtual_time {
 namespace {
 
 constexpr int kNotStarted = 127;  // as a shell has it
+constexpr int kNoRoot = 125;      // These two are only for programs of images.
+constexpr int kNoProgram = 124;
 
 void set_limit(__rlimit_resource resource, rlim_t wanted) {
   rlimit now{};
@@ -106,6 +110,53 @@ OwnTemporary temporary_of(const ProgramToStart& program, const local::FileView& 
   return temporary;
 }
 
+// Returns the path of a program in the root that we have entered, or an empty text.
+std::string find_in_image(const ProgramToStart& program) {
+  const auto is_program = [](const std::string& path) {
+    std::error_code ignored;
+    return std::filesystem::is_regular_file(path, ignored) && ::access(path.c_str(), X_OK) == 0;
+  };
+  const std::string& name = program.argv[0];
+  if (name.find('/') != std::string::npos) return is_program(name) ? name : "";
+  constexpr std::string_view kPath = "PATH=";
+  for (const std::string& variable : program.environment) {
+    if (!variable.starts_with(kPath)) continue;
+    std::istringstream folders(variable.substr(kPath.size()));
+    for (std::string folder; std::getline(folders, folder, ':');) {
+      std::string path = std::filesystem::path(folder) / name;
+      if (is_program(path)) return path;
+    }
+  }
+  return "";
+}
+
+[[noreturn]] void become_in_image(const ProgramToStart& program, bool reads_stop) {
+  constexpr rlim_t kLockedMemory = 64 << 10;  // Every machine allows so much.
+  set_limit(RLIMIT_MEMLOCK, kLockedMemory);
+  const HostRoot& root = *program.root;
+  if (::unshare(CLONE_NEWNS) != 0 || !root.enter() || ::chdir(root.directory.c_str()) != 0) {
+    ::_exit(kNoRoot);
+  }
+  const std::string path = find_in_image(program);
+  if (path.empty()) ::_exit(kNoProgram);
+  drop_capabilities();
+  const std::vector<char*> argv = pointers(program.argv);
+  const std::vector<char*> environment = pointers(program.environment);
+  if (install_filter(reads_stop, true)) ::execve(path.c_str(), argv.data(), environment.data());
+  ::_exit(kNotStarted);
+}
+
+Error not_started(const ProgramToStart& program, int status) {
+  const std::string name = printable(program.argv[0]);
+  if (!program.root) return {name + " cannot be started"};
+  if (WEXITSTATUS(status) == kNoRoot) {
+    return {"its volumes or its working directory cannot be put into its image"};
+  }
+  if (WEXITSTATUS(status) == kNoProgram) return {"its image has no executable file " + name};
+  return {name + " cannot be started: it is no program for x86-64, or its image lacks the " +
+          "interpreter that it names"};
+}
+
 // In the new process, until it is the program. Whatever may differ between two runs, users or
 // shells is made the same.
 [[noreturn]] void become(const ProgramToStart& program, const OwnTemporary& temporary, int go,
@@ -131,13 +182,14 @@ OwnTemporary temporary_of(const ProgramToStart& program, const local::FileView& 
   set_limit(RLIMIT_STACK, kStack);
   set_limit(RLIMIT_NOFILE, kFiles);
   ::personality(ADDR_NO_RANDOMIZE);  // Where that is refused, fix_layout() makes up for it.
+  if (program.root) become_in_image(program, reads_stop);
   if (!temporary.folder.empty() && (::unshare(CLONE_NEWNS) != 0 || !mount_temporary(temporary))) {
     ::_exit(kNotStarted);
   }
   const std::vector<char*> argv = pointers(program.argv);
   const std::vector<std::string> variables = evened(program.environment);
   const std::vector<char*> environment = pointers(variables);
-  if (::chdir(program.directory.c_str()) == 0 && install_filter(reads_stop)) {
+  if (::chdir(program.directory.c_str()) == 0 && install_filter(reads_stop, false)) {
     ::execve(argv[0], argv.data(), environment.data());
   }
   ::_exit(kNotStarted);
@@ -146,7 +198,7 @@ OwnTemporary temporary_of(const ProgramToStart& program, const local::FileView& 
 }  // namespace
 
 Result<Process*> Supervisor::start(const ProgramToStart& program) {
-  const OwnTemporary temporary = temporary_of(program, files.view);
+  const OwnTemporary temporary = program.root ? OwnTemporary() : temporary_of(program, files.view);
   const auto go = local::open_pipe();
   if (!go) return go.error();
   const pid_t pid = ::fork();
@@ -162,12 +214,14 @@ Result<Process*> Supervisor::start(const ProgramToStart& program) {
   Tracee tracee(pid);
   int status = tracee.wait();
   while (status >> 8 != (SIGTRAP | PTRACE_EVENT_EXEC << 8)) {  // what comes before is ours
-    if (!WIFSTOPPED(status)) return Error{fmt::format("{} cannot be started", program.argv[0])};
+    if (!WIFSTOPPED(status)) return not_started(program, status);
     tracee.resume();
     status = tracee.wait();
   }
   Process& process = add_process(host(program.host), nullptr, pid);
   process.temporary = temporary;
+  process.root = program.root;
+  if (program.root) process.user = program.root->user;
   process.mounts = namespace_of(pid, "mnt");
   for (std::size_t i = 0; i < program.files.size(); ++i) {
     if (program.files[i]) process.open(static_cast<int>(i), program.files[i]);

@@ -238,6 +238,8 @@ void Supervisor::add_child(Thread& parent, int event) {
     process->loaded = parent.process->loaded;
     process->memory = (flags & CLONE_VM) != 0 ? parent.process->memory : ++loading.memories;
     process->image = parent.process->image;
+    process->root = parent.process->root;
+    process->user = parent.process->user;
     process->is_timeless = parent.process->is_timeless;
     process->restarting = parent.process->restarting;
     process->may_ask = parent.process->may_ask;
@@ -296,12 +298,13 @@ void Supervisor::after_exec(Thread& thread) {
   process.loaded = ++loading.count;
   process.memory = ++loading.memories;
   process.restarting = 0;
+  process.user.user.saved = process.user.user.effective;
   process.timers.clear();
   process.monitor = nullptr;
   thread.tracee.carry_out();  // to the end of execve
   try {
     process.image = prepare_image(thread.tracee, loading.pages, process.host->index,
-                                  process.chance(), loading.known_code);
+                                  process.chance(), loading.known_code(process));
   } catch (const std::runtime_error& e) {  // it must not go on as it is
     if (&process == processes.all.front().get()) throw;  // No other one would fare better.
     refuse(thread, fmt::format("to be run: {}", e.what()));

@@ -11,7 +11,7 @@
 #include "harness/environments/compose/texts.hpp"
 #include "tests/scratch_directory.hpp"
 
-namespace faultline::compose {
+namespace faultline::compose_spec {
 
 // What follows "#.env" in `bytes` is the file .env.
 inline Result<ComposeFile> read_bytes(const ScratchDirectory& folder, std::string_view bytes) {
@@ -62,4 +62,4 @@ inline std::string broken_promise(const Result<ComposeFile>& read) {
   return lines.size() > 1 ? "" : "an error without a reason";
 }
 
-}  // namespace faultline::compose
+}  // namespace faultline::compose_spec

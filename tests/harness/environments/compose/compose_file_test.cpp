@@ -7,7 +7,7 @@
 
 #include "tests/scratch_directory.hpp"
 
-namespace faultline::compose {
+namespace faultline::compose_spec {
 namespace {
 
 using ::testing::ElementsAre;
@@ -259,4 +259,4 @@ TEST_F(ComposeFileTest, RefusesWholeFiles) {
 }
 
 }  // namespace
-}  // namespace faultline::compose
+}  // namespace faultline::compose_spec

@@ -3,7 +3,7 @@
 #include "harness/core/rng.hpp"
 #include "tests/harness/environments/compose/any_input.hpp"
 
-namespace faultline::compose {
+namespace faultline::compose_spec {
 namespace {
 
 TEST(ComposeMutation, ADamagedFileGivesSoundServicesOrAnError) {
@@ -31,4 +31,4 @@ TEST(ComposeMutation, ADamagedFileGivesSoundServicesOrAnError) {
 }
 
 }  // namespace
-}  // namespace faultline::compose
+}  // namespace faultline::compose_spec

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-namespace faultline::compose {
+namespace faultline::compose_spec {
 namespace {
 
 TEST(ComposeTexts, SplitsCommandsAsComposeDoes) {
@@ -28,4 +28,4 @@ TEST(ComposeTexts, ReadsDurationsOfGo) {
 }
 
 }  // namespace
-}  // namespace faultline::compose
+}  // namespace faultline::compose_spec

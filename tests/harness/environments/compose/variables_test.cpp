@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-namespace faultline::compose {
+namespace faultline::compose_spec {
 namespace {
 
 Interpolator with_two_variables() {
@@ -61,4 +61,4 @@ TEST(ComposeVariables, LimitsDepthAndGrowth) {
 }
 
 }  // namespace
-}  // namespace faultline::compose
+}  // namespace faultline::compose_spec

@@ -122,7 +122,7 @@ TEST_F(ImageStore, MatchesLayoutsThatHaveOnlyTags) {
   add_archive("pair.tar.gz", compressed(tar_of(layout_with_tags({"v2", "v3"})), "gzip"));
   add_archive("named.tar", saved("named:v1", "named"));
   EXPECT_EQ(look_up("single:v1"), "v1");
-  EXPECT_EQ(look_up("any:v1"), "v1");
+  EXPECT_THAT(look_up("any:v1"), HasSubstr("not found"));
   EXPECT_EQ(look_up("named:v1"), "named");
   EXPECT_EQ(look_up("pair:v3"), "v3");
   EXPECT_THAT(look_up("any:v3"), HasSubstr("not found"));

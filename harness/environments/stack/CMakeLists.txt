@@ -1,0 +1,6 @@
+faultline_library(faultline_stack COLD SOURCES
+  bundle.cpp
+  bundle_file.cpp
+  copy_tree.cpp
+  stack.cpp
+  LINK faultline_compose faultline_images)

@@ -1,0 +1,68 @@
+// Stack: the hosts on which the services of a bundle run. Each replica is a host. The nodes come
+// first, and the helpers are numbered after them. The client service has the clients' host. Plain
+// values and pure functions.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "harness/core/node.hpp"
+#include "harness/environments/stack/bundle.hpp"
+
+namespace faultline::stack {
+
+struct ServiceHost {
+  NodeId id = kClients;
+  std::string name;  // that of its service, with a number if it has replicas: "api-2"
+  compose_spec::Service service;
+  std::uint32_t address = 0;
+  std::vector<std::string> images = {};  // Its own comes first, and then those of upgrades.
+
+  const std::string& hostname() const { return service.hostname.empty() ? name : service.hostname; }
+};
+
+struct Stack {
+  Bundle bundle;
+  int nodes = 0;
+  std::vector<ServiceHost> hosts = {};  // by id, except that the client is the last
+  std::uint32_t clients_address = 0;
+  int prefix = 0;  // the length of the subnet's
+
+  int numbered_hosts() const;                // nodes and helpers
+  const ServiceHost* find(NodeId id) const;  // null for the clients' host if it has no service
+};
+
+struct Roles {
+  std::vector<std::string> nodes = {};     // services, in order; empty: see lay_out()
+  std::string client = {};                 // a service, or empty
+  std::vector<std::string> upgrades = {};  // images of the bundle
+};
+
+// By default all services are nodes, except for the client, those whose end another one waits for,
+// and those with test commands. The first of the latter is the default client. Upgrades are for the
+// nodes that have the same image as the first one.
+Result<Stack> lay_out(Bundle bundle, const Roles& roles);
+
+std::string address_text(std::uint32_t address);
+
+// Returns the /etc/hosts of a host.
+std::string hosts_file(const Stack& stack, NodeId host);
+
+// These combine what the service and its image say, as Docker does.
+std::vector<std::string> command_of(const compose_spec::Service& service,
+                                    const images::Image& image);
+std::vector<compose_spec::Mount> mounts_of(const compose_spec::Service& service,
+                                           const images::Image& image);
+
+struct Health {
+  std::vector<std::string> command;  // empty: there is no check
+  Duration interval = 0;
+  Duration timeout = 0;
+  Duration start_period = 0;
+  Duration start_interval = 0;
+  int retries = 0;
+};
+Health health_of(const compose_spec::Service& service, const images::Image& image);
+
+}  // namespace faultline::stack

@@ -1,0 +1,47 @@
+// HostRoot: the files of a host that runs an image. Its root is an overlay on the image, and its
+// volumes are folders of the world's disk. A host has one root for each of its images.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "harness/environments/virtual/roots/user.hpp"
+
+namespace faultline::virtual_time {
+
+struct HostRoot {
+  struct Part {
+    enum class Kind : std::uint8_t { other, volume, memory };  // Memory is emptied at each start.
+    std::string source;                                        // as the supervisor sees it
+    std::string target;                                        // as programs do
+    Kind kind = Kind::other;
+    bool is_read_only = false;
+  };
+
+  std::string place;  // of the overlay
+  std::string image;  // the image's folder in the cache
+  // Where this text is equal, the same path leads to the same program.
+  std::string code;
+  std::vector<Part> parts;  // Each comes after those above it.
+  User user;
+  std::string directory;
+  std::vector<std::string> environment;  // NAME=VALUE
+
+  // Makes this the root of all processes of our mount namespace, which must not be the
+  // supervisor's. Returns false if that fails.
+  bool enter() const;
+
+  void empty_memory() const;
+
+  // Returns whether a file that programs know by this path, without links, is on a volume.
+  bool is_on_volume(const std::string& path) const;
+  // Returns the path by which programs know a file of a volume, given the supervisor's. Other paths
+  // stay as they are.
+  std::string shown_path(const std::string& path) const;
+};
+
+// Leaves the calling process, from its next exec on, only the capabilities that are as strong in a
+// user namespace as outside of one. So it makes no difference whether root runs the test.
+void drop_capabilities();
+
+}  // namespace faultline::virtual_time
