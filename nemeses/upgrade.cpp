@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <map>
 #include <stdexcept>
 
 #include "harness/core/tools/lossless_stop.hpp"
@@ -32,8 +33,11 @@ class Upgrade final : public Nemesis {
         environment_(*context.environment),
         power_(power),
         names_(power.names()),
-        rules_(power.rules()),
-        versions_(static_cast<std::size_t>(environment_.size())) {}
+        rules_(power.rules()) {
+    for (const NodeId node : all_nodes(environment_.size())) {
+      if (power.has_versions(node)) versions_[node] = 0;
+    }
+  }
 
   std::vector<Symbol> functions() const override { return {kUpgrade, kDowngrade, kAwaitUpgrade}; }
 
@@ -83,9 +87,15 @@ class Upgrade final : public Nemesis {
   }
 
  private:
-  std::size_t& version_of(NodeId node) { return versions_[static_cast<std::size_t>(node)]; }
-  std::size_t oldest() const { return std::ranges::min(versions_); }
-  std::size_t newest() const { return std::ranges::max(versions_); }
+  using Version = std::pair<const NodeId, std::size_t>;
+
+  std::size_t& version_of(NodeId node) { return versions_.at(node); }
+  std::size_t oldest() const {
+    return std::ranges::min_element(versions_, {}, &Version::second)->second;
+  }
+  std::size_t newest() const {
+    return std::ranges::max_element(versions_, {}, &Version::second)->second;
+  }
   bool is_mixed() const { return oldest() != newest(); }
 
   bool may_go_back() const {
@@ -99,9 +109,10 @@ class Upgrade final : public Nemesis {
   }
 
   Nodes nodes_with(std::size_t version) const {
-    Nodes nodes = all_nodes(environment_.size());
-    std::erase_if(
-        nodes, [&](NodeId node) { return versions_[static_cast<std::size_t>(node)] != version; });
+    Nodes nodes;
+    for (const auto& [node, its] : versions_) {
+      if (its == version) nodes.push_back(node);
+    }
     return nodes;
   }
 
@@ -118,6 +129,9 @@ class Upgrade final : public Nemesis {
 
   // Returns why the rules forbid it, or an empty text. A schedule may ask for anything.
   std::string why_forbidden(const Replacement& replacement, bool back) {
+    if (!versions_.contains(replacement.node)) {
+      return fmt::format("{} runs another program", node_name(replacement.node));
+    }
     const std::size_t from = version_of(replacement.node);
     if (back ? replacement.version + 1 != from : replacement.version != from + 1) {
       return fmt::format("{} has version {}", node_name(replacement.node), names_[from]);
@@ -208,7 +222,7 @@ class Upgrade final : public Nemesis {
   VersionPower& power_;
   const std::vector<std::string> names_;
   const UpgradeRules rules_;
-  std::vector<std::size_t> versions_;  // of each node
+  std::map<NodeId, std::size_t> versions_;
   bool goes_back_ = false;             // the direction of the last replacement
   std::optional<Time> began_;          // the first replacement since an upgrade was complete
   std::optional<NodeId> starting_;     // it was replaced last, and has not been seen up since

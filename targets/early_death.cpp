@@ -99,7 +99,8 @@ std::optional<Error> early_death(Environment& environment, std::string_view targ
   for (NodeId node = 0; node < environment.size(); ++node) {
     const std::string death = launching->death(node);
     if (death.empty()) continue;
-    if (has_restart_policy(environment, node) && environment.powers().processes->start(node)) {
+    if (has_restart_policy(environment, node)) {
+      if (const auto tried = service_power(environment)->retry(node); !tried) return tried.error();
       continue;
     }
     const bool left = ProgramEnd::of(death) == ProgramEnd();

@@ -164,6 +164,10 @@ void PlanOptions::choose_environment(TestPlan& plan, const TargetEntry& target) 
                                  compose ? "--compose" : "--containers",
                                  compose ? " or virtual" : "", plan.environment));
   }
+  if (!image_archives().empty() && !runs_images(plan)) {
+    throw UsageError(
+        "--images: this option needs --compose FILE --env virtual, or a target with images");
+  }
   if (has_own_programs(plan) && (target.program != nullptr || target.enclose != nullptr)) {
     throw UsageError(
         fmt::format("--target {}: built-in targets do not run in containers; use --target etcd or "

@@ -8,13 +8,12 @@
 
 #include "harness/core/assertion_mark.hpp"
 #include "harness/core/environment.hpp"
-#include "harness/core/image_power.hpp"
 #include "harness/core/target.hpp"
 
 namespace faultline {
 
 // Launches nodes that others have set up, and can fetch the assertion files that they chose.
-class AssertionCopyingPower : public ImagePower {
+class AssertionCopyingPower : public LaunchingPower {
  public:
   struct Copies {
     std::vector<std::string> files;  // paths on this machine

@@ -10,8 +10,10 @@
 namespace faultline {
 
 // An empty name stands for the node's own image.
-class ImagePower : public LaunchingPower {
+class ImagePower {
  public:
+  virtual ~ImagePower() = default;
+
   // Makes the nodes run the first of the run's images, or their own ones if there is none. Throws
   // UsageError, before a container is stopped, if one of the images lacks its program. Returns an
   // error if a node cannot be started.
@@ -24,11 +26,16 @@ class ImagePower : public LaunchingPower {
 
 // In virtual time there is no Compose, so the environment does its work. Commands on a node run in
 // its image, which may have no shell.
-class ServicePower : public ImagePower {
+class ServicePower : public LaunchingPower, public ImagePower {
  public:
   // Gives a node another command, if it is not empty, and further variables. Call it first.
   virtual void set_command(ProgramStart start) = 0;
-  virtual bool restarts(NodeId node) const = 0;  // Returns whether it has a restart policy.
+  // Returns whether its policy restarts it: after the end that it has now, or after a failure.
+  virtual bool restarts(NodeId node) const = 0;
+  // Before the test, this starts a node again that has ended, if its delay is over. Returns an
+  // error if the node has failed too often, or has accessed memory wrongly.
+  virtual Result<void> retry(NodeId node) = 0;
+  virtual bool is_upgraded(NodeId node) const = 0;  // Returns whether the versions are its images.
   virtual bool has_health_check(NodeId node) const = 0;
   // Makes that check once. Returns why the node fails it, or an empty text.
   virtual Task<std::string> why_unhealthy(NodeId node) = 0;

@@ -31,6 +31,8 @@ class VersionPower {
   // Returns the names of the run's versions, in the order in which they follow one another.
   virtual std::vector<std::string> names() const = 0;
   virtual UpgradeRules rules() const = 0;
+  // Returns false for a node that runs another program, which is never replaced.
+  virtual bool has_versions([[maybe_unused]] NodeId node) const { return true; }
   // Starts a node that is down with that version, on the data that it has. ProcessPower::start
   // starts the same version from then on. Returns an error if the program cannot be started.
   virtual Result<void> launch(NodeId node, std::size_t version) = 0;

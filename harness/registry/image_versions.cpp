@@ -16,10 +16,11 @@ Result<std::string> name_images_of_stack(const TestPlan& plan,
                                          std::span<const std::string> images) {
   const auto stack = stack_of(plan);
   if (!stack) return stack.error();
+  const auto upgraded = std::ranges::find_if((*stack)->hosts, &stack::ServiceHost::is_upgraded);
   std::vector<std::string> described;
   std::string before;
   for (std::size_t i = 0; i < images.size(); ++i) {
-    const std::string& name = images[i].empty() ? (*stack)->hosts.front().service.image : images[i];
+    const std::string& name = images[i].empty() ? upgraded->service.image : images[i];
     const std::string& digest = (*stack)->bundle.images.at(name).digest;
     const std::string id = digest.substr(digest.find(':') + 1);
     if (std::exchange(before, id) == id) {

@@ -12,6 +12,7 @@
 #include "harness/core/tools/utf8.hpp"
 #include "harness/core/validating.hpp"
 #include "harness/registry/simulated_raft.hpp"
+#include "harness/registry/template_target.hpp"
 #include "harness/registry/upgrade_plans.hpp"
 #include "harness/registry/virtual_options.hpp"
 #include "harness/registry/workloads/read_write_workloads.hpp"
@@ -239,6 +240,7 @@ TargetEntry given_target(const std::string& name) {
                printable(name), target->folder, target->hides);
   }
   if (target) return std::move(*target);
+  if (is_compose_file_name(name)) throw UsageError(target.error().message);
   throw UnknownName(fmt::format("--target {}: {}", name.empty() ? "''" : printable(name),
                                 target.error().message));
 }

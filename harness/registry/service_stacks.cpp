@@ -108,9 +108,8 @@ Result<std::vector<std::string>> add_upgrades(const TargetDescription& target, c
   if (!versions) return versions.error();
   std::vector<std::string> names;
   for (const VersionSource& version : *versions) {
-    if (version.image.empty()) continue;
     names.push_back(version.image);
-    if (bundle.images.contains(version.image)) continue;
+    if (version.image.empty() || bundle.images.contains(version.image)) continue;
     auto image = images::find_image(version.image, image_sources());
     if (!image) return Error{"--versions: " + image.error().message};
     bundle.images[version.image] = std::move(*image);
@@ -128,12 +127,15 @@ std::vector<std::string> services_of(const folder::Role& role, const Bundle& bun
 
 Result<stack::Roles> roles_in(const TargetDescription& target, const TestPlan& plan,
                               Bundle& bundle) {
-  stack::Roles roles{.client = target.client_service};
+  stack::Roles roles{.client = target.client_service, .runs_templates = target.awaits_setup};
   for (const folder::Role& role : target.roles) {
     const std::vector<std::string> names = services_of(role, bundle);
     if (names.empty() && (!roles.nodes.empty() || (target.has_images() && !role.name.empty()))) {
-      return Error{
-          fmt::format("no service is called {}; give that role its 'services'", role.name)};
+      std::vector<std::string> known;
+      for (const auto& service : bundle.project.services) known.push_back(service.name);
+      return Error{fmt::format(
+          "the role {} has no 'services', and there is no service of that name; there are: {}",
+          role.name, fmt::join(known, ", "))};
     }
     if (names.empty()) break;
     roles.nodes.insert(roles.nodes.end(), names.begin(), names.end());
@@ -165,7 +167,9 @@ void name_after_nodes(const TargetDescription& target, stack::Stack& stack) {
 void note_hosts(const stack::Stack& stack, const TargetDescription& target, bool is_of_file) {
   std::vector<std::string> hosts;
   for (const stack::ServiceHost& host : stack.hosts) {
-    const char* const remark = host.id >= stack.nodes ? ", a helper" : "";
+    const char* const remark = host.id >= stack.nodes ? ", a helper"
+                               : host.is_upgraded     ? ", with the --versions"
+                                                      : "";
     hosts.push_back(host.id == kClients
                         ? "clients run in " + host.name
                         : fmt::format("{} is {}{}", node_name(host.id), host.name, remark));
@@ -174,11 +178,31 @@ void note_hosts(const stack::Stack& stack, const TargetDescription& target, bool
   const bool has_programs =
       std::ranges::any_of(target.clients, [](const auto& one) { return !one.program.empty(); }) ||
       std::ranges::any_of(target.stated, [](const auto& one) { return !one.commands.empty(); });
-  if (has_programs && stack.find(kClients) == nullptr && stack.bundle.commands.empty()) {
+  if (has_programs && stack.find(kClients) == nullptr && !target.awaits_setup) {
     note_once(fmt::format(
         "the clients are programs of this machine, so a run may not repeat on another one; name a "
         "'{}' in target.json",
         is_of_file ? "client_service" : "client_image"));
+  }
+}
+
+void note_nested_binds(const compose_spec::Project& project) {
+  std::map<std::string, bool> folders;  // and whether a service can write to it
+  for (const compose_spec::Service& service : project.services) {
+    for (const compose_spec::Mount& mount : service.mounts) {
+      std::error_code ignored;
+      if (mount.kind != compose_spec::Mount::Kind::bind) continue;
+      if (!fs::is_regular_file(mount.source, ignored)) folders[mount.source] |= !mount.is_read_only;
+    }
+  }
+  for (const auto& [outer, is_written] : folders) {
+    for (const auto& [inner, is_inner_written] : folders) {
+      if (inner == outer || !inner.starts_with((fs::path(outer) / "").string())) continue;
+      if (!is_written && !is_inner_written) continue;
+      note_once(
+          fmt::format("{} and {} become separate copies, so a change in one is not in the other",
+                      printable(outer), printable(inner)));
+    }
   }
 }
 
@@ -218,6 +242,13 @@ Result<Bundle> bundle_of_file(const std::string& file) {
     auto read = compose_spec::read_compose_file(file, own_variables());
     if (!read) return read.error();
     for (const std::string& note : read->notes) note_once(note);
+    if (!read->given.empty()) {
+      note_once(
+          fmt::format("the services take {} from your environment; only `replay`, `shrink` and "
+                      "`explain` remember that",
+                      printable(fmt::format("{}", fmt::join(read->given, ", ")))));
+    }
+    note_nested_binds(read->project);
     bundle = stack::make_bundle(std::move(read->project), image_sources());
   }
   if (bundle) known.files[file] = *bundle;
@@ -289,7 +320,8 @@ Result<nlohmann::ordered_json> describe_services(const TestPlan& plan) {
     facts["hosts"][node_name(host.id)] = {
         {"service", host.name},
         {"image", host.service.image},
-        {"restarts", host.service.restart != compose_spec::Restart::never}};
+        {"restarts", host.service.restart != compose_spec::Restart::never},
+        {"upgraded", host.is_upgraded}};
   }
   for (const auto& [name, image] : bundle.images) facts["images"][name] = image.digest;
   return {boost::system::in_place_value, std::move(facts)};

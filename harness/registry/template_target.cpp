@@ -7,13 +7,10 @@
 #include <set>
 
 #include "harness/core/test_commands.hpp"
+#include "harness/core/tools/utf8.hpp"
 #include "harness/registry/service_stacks.hpp"
 
 namespace faultline {
-
-bool is_compose_file_name(const std::string& name) {
-  return name.ends_with(".yaml") || name.ends_with(".yml");
-}
 
 Result<folder::TargetDescription> describe_templates(const std::string& file,
                                                      std::span<const folder::KnownWorkload> known) {
@@ -50,9 +47,9 @@ Result<folder::TargetDescription> describe_templates(const std::string& file,
   }
   if (!target.services.empty()) return target;
   return Error{fmt::format(
-      "none of its images has a test template with a driver in {}; say with --target how clients "
+      "no image of {} has a test template with a driver in {}; say with --target how clients "
       "talk to the services",
-      stack::kTemplates)};
+      printable(file), stack::kTemplates)};
 }
 
 }  // namespace faultline

@@ -8,7 +8,9 @@
 
 namespace faultline {
 
-bool is_compose_file_name(const std::string& name);  // by its extension
+inline bool is_compose_file_name(const std::string& name) {
+  return name.ends_with(".yaml") || name.ends_with(".yml");
+}
 
 // Returns a description with a workload for each template.
 Result<folder::TargetDescription> describe_templates(const std::string& file,

@@ -47,8 +47,10 @@ RecordedRun open_recorded(const std::string& command, const std::string& results
   name_nodes_as_in(*plan);
   // From another directory than that of the run its paths lead nowhere.
   const TestPlan as_written = *plan;
-  if (!use_stored_services(*plan, run.path())) use_full_paths(stored, *plan);
-  if (!find_target(plan->target)) plan->target = stored.value(kTargetFolder, plan->target);
+  if (!use_stored_services(*plan, run.path())) {
+    use_full_paths(stored, *plan);
+    if (!find_target(plan->target)) plan->target = stored.value(kTargetFolder, plan->target);
+  }
   RecordedRun recorded{std::move(run), std::move(*plan), {}};
   const std::filesystem::path schedule = recorded.run.file(kScheduleFile);
   std::error_code error;

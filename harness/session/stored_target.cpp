@@ -60,11 +60,11 @@ std::optional<int> nodes_with_clients_among_services(const RunDirectory& run) {
   return count.is_number_unsigned() ? std::optional(count.get<int>()) : std::nullopt;
 }
 
-std::vector<std::string> nodes_with_restart_policy(const RunDirectory& run) {
+std::vector<std::string> hosts_with(const RunDirectory& run, const char* flag) {
   std::vector<std::string> nodes;
   const Json hosts = of_services(run, "hosts");
   for (const auto& [name, host] : hosts.items()) {
-    if (host.contains("restarts") && host["restarts"] == true) nodes.push_back(name);
+    if (host.contains(flag) && host[flag] == true) nodes.push_back(name);
   }
   return nodes;
 }

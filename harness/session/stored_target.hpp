@@ -15,7 +15,7 @@ inline constexpr const char* kServices = "services";
 
 // These return what that field says, or nothing.
 std::optional<int> nodes_with_clients_among_services(const RunDirectory& run);
-std::vector<std::string> nodes_with_restart_policy(const RunDirectory& run);
+std::vector<std::string> hosts_with(const RunDirectory& run, const char* flag);
 // Returns the name of each host, and a text with its service and its image.
 std::vector<std::pair<std::string, std::string>> services_of_hosts(const RunDirectory& run);
 

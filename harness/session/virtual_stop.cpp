@@ -7,7 +7,7 @@
 #include <cstdio>
 #include <filesystem>
 #include <fstream>
-#include <set>
+#include <map>
 
 #include "harness/core/tools/utf8.hpp"
 #include "harness/session/interruption.hpp"
@@ -42,23 +42,21 @@ void show_standstill(const std::string& directory, pid_t guardian) {
   const std::string root = fmt::format("/proc/{}/root", guardian);
   fmt::print(stderr, "\nAll programs stand still at {:.6f} s.\n\n", to_seconds(moment_to_stop));
   std::ifstream programs(folder + "/programs.txt");
-  std::set<std::string> nodes;
+  const bool has_images = std::filesystem::exists(root + "/mnt/volumes");
+  std::map<std::string, std::string> folders;  // of the hosts
   std::string node;
   std::string number;
   std::string program;
   std::string core;
   while (std::getline(programs, node, '\t') && std::getline(programs, number, '\t') &&
          std::getline(programs, program, '\t') && std::getline(programs, core)) {
-    nodes.insert(node);
+    folders.try_emplace(node, has_images ? fmt::format("{}/proc/{}/root", root, number)
+                                         : fmt::format("{}/mnt/{}", root, node));
     const std::string path = std::filesystem::exists(program) ? program : root + program;
     fmt::print(stderr, "  {}: gdb {} {}/{}\n", node, printable(path), folder, core);
   }
-  for (const std::string& each : nodes) {
-    fmt::print(stderr, "  files of {}: {}/mnt/{}\n", each, root, each);
-  }
-  if (std::filesystem::exists(root + "/mnt/volumes")) {
-    fmt::print(stderr, "  volumes: {}/mnt/volumes\n", root);
-  }
+  for (const auto& [host, files] : folders) fmt::print(stderr, "  files of {}: {}\n", host, files);
+  if (has_images) fmt::print(stderr, "  volumes: {}/mnt/volumes\n", root);
   fmt::print(stderr, "  all sockets: {}/sockets.txt\n\nPress Enter to go on.\n", folder);
   wait_for_enter();
 }

@@ -57,7 +57,7 @@ UpgradeEnd upgrade_end_of(const History& history) {
   return end;
 }
 
-std::string note_on_mixed_cluster(const TestPlan& plan, const History& history) {
+std::string note_on_mixed_cluster(std::int64_t nodes, const History& history) {
   std::map<std::string, int> steps;  // by node: how many versions it is past the first
   std::map<int, std::string> names;  // of those versions
   for (const NemesisOp& of : nemesis_ops(history)) {
@@ -76,9 +76,9 @@ std::string note_on_mixed_cluster(const TestPlan& plan, const History& history) 
   for (const auto& [node, step] : steps) {
     if (step == newest) ahead.push_back(printable(node));
   }
-  if (newest == 0 || std::ssize(ahead) >= plan.nodes) return "";
+  if (newest == 0 || std::ssize(ahead) >= nodes) return "";
   return fmt::format("the run ended with a mixed cluster: of {} nodes, only {} had version {}",
-                     plan.nodes, fmt::join(ahead, ", "), printable(names[newest]));
+                     nodes, fmt::join(ahead, ", "), printable(names[newest]));
 }
 
 // Returns a doubt whose reason is to follow the sentence about the failed upgrade.
@@ -109,7 +109,9 @@ Report too_few_upgrades(const char* what) {
 std::optional<Report> check_upgrades(const CheckedRun& run, std::vector<std::string>& notes) {
   const History& history = run.history;
   if (std::ranges::count(run.plan.nemeses, kUpgradeNemesis) == 0) return std::nullopt;
-  if (std::string note = note_on_mixed_cluster(run.plan, history); !note.empty()) {
+  const std::int64_t nodes =
+      run.rules.upgraded_nodes.empty() ? run.plan.nodes : std::ssize(run.rules.upgraded_nodes);
+  if (std::string note = note_on_mixed_cluster(nodes, history); !note.empty()) {
     notes.push_back(std::move(note));
   }
   const UpgradeEnd end = upgrade_end_of(history);

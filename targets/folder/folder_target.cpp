@@ -180,6 +180,11 @@ class FolderTarget final : public Target, private VersionPower {
 
   UpgradeRules rules() const override { return description_.upgrade; }
 
+  bool has_versions(NodeId node) const override {
+    const ServicePower* const services = service_power(*environment_);
+    return services == nullptr || services->is_upgraded(node);
+  }
+
   Result<void> launch(NodeId node, std::size_t version) override {
     replaced_at_ = environment_->clock().now();
     if (ImagePower* const images = image_power(*environment_)) {

@@ -49,6 +49,9 @@ void check_images(const Place& all, const TargetDescription& description) {
     refuse_field(name, "this is about the machine's files, and the nodes run in images");
   }
   if (!has_services) return;
+  if (!description.compose.empty()) {
+    refuse_field("environment", "the services get their variables from the Compose file");
+  }
   const auto starts_itself = [](const Role& one) {
     return !one.start.empty() || !one.files.empty();
   };

@@ -1,72 +1,14 @@
-"""Compose files and images in virtual time, with images of musl and BusyBox that are built here.
+"""What the services of a Compose file see in virtual time, and which mistakes are refused.
 
 usage: compose_test.py [TEST] PROGRAM
 """
 import json
 import os
 import shutil
-import subprocess
-import tempfile
-import unittest
-from pathlib import Path
 
-import counting_shop
-from built_images import Image, like_alpine, save, with_libraries
-from scratch_target import IDS, ScratchTarget, main
-
-UP = "echo up; exec sleep 9999"
-
-
-def setUpModule():
-    global BUILT, DIGESTS
-    if not shutil.which("musl-gcc") or not shutil.which("busybox"):
-        raise unittest.SkipTest("these images need the packages musl-tools and busybox")
-    scratch = tempfile.TemporaryDirectory()
-    unittest.addModuleCleanup(scratch.cleanup)
-    BUILT = Path(scratch.name)
-    base = like_alpine()
-    shops = {f"shop:{n}": Image([base, {"/usr/bin/shop": counting_shop.build(BUILT / n, f"-O{n}")}],
-                                {"Entrypoint": ["shop"]}) for n in "12"}
-    DIGESTS = save(BUILT / "images.tar", shops | {
-        "base:1": Image([base]),
-        "app:1": Image([base, {"/srv/seed/greeting": "hello\n", "/srv/conf": "of the image\n"}], {
-            "Entrypoint": ["sh", "-c", f'echo "$0 $* $A $B $PWD $(id -un)"; {UP}', "entry"],
-            "Cmd": ["usual"], "Env": ["A=image", "B=image"], "WorkingDir": "/srv", "User": "shop",
-            "Volumes": {"/srv/seed": {}}})})
-
-
-class WithImages(ScratchTarget):
-    def compose(self, services, target={}, **more):
-        """A service is BusyBox unless it names an image, and `run` is a script for its shell."""
-        for service in services.values():
-            service.setdefault("image", "base:1")
-            if "run" in service:
-                service["command"] = ["sh", "-c", service.pop("run").replace("$", "$$")]
-        self.write("compose.yaml", json.dumps({"services": services} | more))
-        self.write("kv/target.json", json.dumps(
-            {"compose": "../compose.yaml", "ready": {"log": "up"}, "client": IDS,
-             "workloads": ["unique-ids"]} | target))
-
-    def run_with_images(self, arguments, code=0):
-        return self.run_program(f"{arguments} --images {BUILT}/images.tar", code)
-
-    def short_test(self, more="--nemesis none", code=0):
-        return self.run_with_images(f"test --target kv --time-limit 5 --rate 3 {more}", code)
-
-    def stored(self, name):
-        return (self.here / "results/latest" / name).read_text()
-
-    def said(self, host="n1"):
-        lines = self.stored(f"{host}.log").splitlines()
-        return [line for line in lines if not line.startswith("-- faultline") and line != "up"]
-
-    def schedule(self, *faults, **plan):
-        head = {"faultline": "schedule", "target": "kv", "environment": "virtual", "nodes": 1,
-                "compose": "compose.yaml", "workload": "unique-ids", "nemeses": ["kill"]} | plan
-        lines = [head, [10**9, 0, "invoke", "generate"]]
-        lines += [[seconds * 10**9, "nemesis", "invoke", f, None, "n1"] for seconds, f in faults]
-        self.write("own.jsonl", "".join(json.dumps(line) + "\n" for line in lines))
-        return self.run_with_images("test --schedule own.jsonl")
+from built_images import Image, Link, like_alpine, save
+from scratch_target import main
+from with_images import UP, WithImages
 
 
 class Services(WithImages):
@@ -83,7 +25,7 @@ class Services(WithImages):
             ["entry usual image image /srv shop"], ["entry one dotenv file own /new/place root"],
             ["0 /home/shop"]])
         facts = json.loads(self.stored("test.json"))["services"]
-        self.assertEqual(facts["images"], {"app:1": DIGESTS["app:1"]})
+        self.assertEqual(facts["images"], {"app:1": self.digests["app:1"]})
 
     def test_programs_see_only_their_image_and_nothing_of_our_variables(self):
         self.variables["PYTHONPATH"] = "/secret"
@@ -95,11 +37,12 @@ class Services(WithImages):
         self.assertEqual((self.said()[2], self.said("n2")), ("0", ["root"]))
 
     def test_users_can_be_named_and_changed(self):
+        become = "start-stop-daemon -S -p /none -x /bin/sh -c"
         self.compose({
             "a": {"user": "shop", "run": f"id; touch /tmp/f; stat -c %u:%g /tmp/f; {UP}"},
             "b": {"user": "1234:50", "group_add": ["7"], "run": f"id -u; id -G; {UP}"},
-            "c": {"run": "chown -R shop /tmp && su shop -c 'id -u; su root -c id 2>&1 | wc -l';"
-                         + UP}})
+            "c": {"run": f"chown -R shop /tmp && {become} shop -- -c "
+                         f"'id -u; {become} root -- -c id 2>&1 | grep -c permitted'; {UP}"}})
         self.short_test()
         self.assertEqual([self.said(node) for node in ("n1", "n2", "n3")], [
             ["uid=70(shop) gid=71(shop) groups=71(shop),50(staff)", "70:71"], ["1234", "50 7"],
@@ -211,6 +154,94 @@ class Services(WithImages):
         self.run_with_images("doctor --target kv")
         self.assertIn("--env virtual", self.run_program("test --target kv --env local", 254).stderr)
 
+    def test_a_power_failure_spares_what_another_service_has_synced(self):
+        names = "for i in $(seq 30); do"
+        self.compose({
+            "a": {"volumes": ["v:/v"], "run": "[ -e /once ] && cat /v/* | wc -l; [ -e /once ] || "
+                  f"{{ >/once; echo up; sleep 1; {names} >/v/$i; done; }}; {UP}"},
+            "b": {"volumes": ["v:/v"], "run": f"sleep 1.5; {names} echo | "
+                  f"dd of=/v/$i conv=fsync 2>/dev/null; done; {UP}"}},
+            {"services": ["a"]}, volumes={"v": {}})
+        for seed in range(1, 5):
+            self.schedule((2, "kill"), (3, "start"), seed=seed)
+            self.assertEqual(self.said(), ["30"])
+
+    def test_a_power_failure_takes_writes_to_a_file_that_a_helper_has_made(self):
+        self.compose({
+            "a": {"volumes": ["v:/v"], "run": "[ -e /once ] && wc -l </v/f; [ -e /once ] || {"
+                  ">/once; echo up; sleep 1; for i in $(seq 200); do echo >>/v/f; done; };" + UP},
+            "b": {"volumes": ["v:/v"], "run": f"sleep 0.5; echo >/v/f; {UP}"}},
+            {"services": ["a"]}, volumes={"v": {}})
+        self.schedule((2, "kill"), (3, "start"))
+        self.assertIn(int(self.said()[0]), range(1, 201))
+
+    def test_wiping_a_node_spares_a_volume_that_a_helper_writes(self):
+        self.compose({"a": {"volumes": ["v:/v", "/own"],
+                            "run": f"ls /own /v | xargs; >/own/mine; sync; {UP}"},
+                      "b": {"volumes": ["v:/v"], "run": f"sleep 0.5; >/v/its; {UP}"},
+                      "c": {"run": UP, "scale": 2}}, {"services": ["a", "c"]}, volumes={"v": {}})
+        self.schedule((2, "wipe"), nemeses=["wipe"], nodes=3)
+        self.assertEqual(self.said(), ["/own: /v:", "/own: /v: its"])
+
+    def test_a_program_sees_neither_other_processes_nor_the_machine(self):
+        self.compose({"a": {"run": "sleep 1; ps -o comm | xargs; ulimit -u; cat /proc/1/cmdline "
+                                   f"/proc/interrupts 2>&1 | grep -c 'No such'; {UP}"},
+                      "b": {"run": "echo up; exec nc -l -p 1"}})
+        self.short_test()
+        self.assertEqual(self.said(), ["COMMAND sh ps xargs", "unlimited", "2"])
+
+    def test_the_crash_of_a_helper_is_noted_once_although_it_is_restarted(self):
+        self.compose({"a": {"run": UP},
+                      "b": {"run": "sleep 1; kill -SEGV $$", "restart": "always"}})
+        self.assertEqual(self.short_test("--nemesis none --containers a").stderr.count("signal 11"), 1)
+        self.assertGreater(self.stored("n2.log").count("the service b"), 2)
+
+    def test_on_failure_does_not_restart_a_node_that_succeeds(self):
+        self.compose({"a": {"restart": "on-failure", "run": "echo up; date +%s; [ -e /once ] && "
+                                                            "exec sleep 9999; >/once; sleep 1"}})
+        self.short_test()
+        first, second = map(int, self.said())
+        self.assertGreaterEqual(second - first, 5)
+
+    def test_a_link_may_lead_out_of_the_folder_of_the_target(self):
+        self.write("common/run.sh", f"echo linked; {UP}")
+        self.describe(image="base:1", nodes=1, start=["sh", "{target}/run.sh"])
+        (self.here / "kv/run.sh").symlink_to("../common/run.sh")
+        self.short_test()
+        self.assertEqual(self.said(), ["linked"])
+        shutil.rmtree(self.here / "common")
+        self.assertIn("byte for byte", self.run_program("replay").stdout)
+
+    def test_a_bind_mount_inside_another_is_named(self):
+        self.write("data/out/file", "")
+        self.compose({"a": {"run": UP, "volumes": ["./data:/d", "./data/out:/o"]}})
+        self.assertIn("data/out become separate copies", self.short_test().stderr)
+
+    def test_a_volume_is_filled_only_from_the_first_version(self):
+        self.compose({"a": {"run": f"ls /srv/seed | wc -l; {UP}", "entrypoint": [],
+                            "volumes": ["/srv/seed"]}})
+        self.short_test("--versions installed,app:1 --nemesis upgrade")
+        self.assertEqual(self.said()[0], "0")
+        self.short_test("--versions app:1,installed --nemesis upgrade")
+        self.assertEqual(self.said()[0], "1")
+
+    def test_only_the_nodes_whose_image_has_the_name_of_the_version_are_upgraded(self):
+        self.compose({"a": {"run": UP}, "b": {"run": UP, "image": "shop:1", "entrypoint": []}})
+        ended = self.short_test("--versions installed,shop:2 --nemesis upgrade --seed 2")
+        self.assertIn("n1 is a; n2 is b, with the --versions", ended.stderr)
+        self.assertNotIn("mixed", ended.stdout)
+        self.assertNotIn("killed", self.stored("n1.log"))
+        self.assertIn(self.digests["shop:2"], self.stored("n2.log"))
+
+    def test_what_another_test_would_not_repeat_is_named(self):
+        self.variables |= {"PASSED": "1", "INSERTED": "2"}
+        self.write(".env", "OF_FILE=3\n")
+        self.write("compose.override.yml", "services: {}")
+        self.compose({"a": {"run": UP, "environment": ["PASSED", "B=${INSERTED}${OF_FILE}"]}})
+        said = self.short_test().stderr
+        self.assertIn("take INSERTED, PASSED from your environment", said)
+        self.assertIn("compose.override.yml is not read", said)
+
 
 class Errors(WithImages):
     def refused(self, services, code=254, arguments="--nemesis none"):
@@ -221,10 +252,18 @@ class Errors(WithImages):
         return ended.stderr
 
     def test_a_missing_image(self):
-        self.assertRegex(self.refused({"a": {"image": "absent:7"}}), "service a: .*absent:7")
+        self.assertRegex(self.refused({"a": {"image": "absent:7"}}), "service a: .*absent:7.*it has shop:1")
+
+    def test_an_archive_without_a_compose_file(self):
+        self.assertIn("--compose", self.run_with_images("test --env virtual", 254).stderr)
+
+    def test_a_node_that_fails_again_and_again(self):
+        said = self.refused({"a": {"run": "echo no such option; exit 2", "restart": "always"}}, 255)
+        self.assertRegex(said, "(?s)status 2 again and again.*no such option")
+        self.assertEqual(self.said().count("no such option"), 11)
 
     def test_a_broken_archive(self):
-        (self.here / "torn.tar").write_bytes((BUILT / "images.tar").read_bytes()[:300_000])
+        (self.here / "torn.tar").write_bytes(self.archive.read_bytes()[:300_000])
         self.assertIn("torn.tar", self.refused({"a": {}}, arguments="--images torn.tar"))
 
     def test_a_layer_that_leads_out_of_its_root(self):
@@ -255,123 +294,18 @@ class Errors(WithImages):
                              "job": {"run": "echo no schema; exit 4"}}, 255)
         self.assertRegex(said, r"(?s)job \(n2\) exited with status 4.*no schema")
 
+    def test_a_restart_policy_does_not_hide_a_wrong_access_to_memory(self):
+        for delay in ("", "sleep 0.3;"):
+            run = f"[ -e /once ] || {{ >/once; {delay} kill -SEGV $$; }}; {UP}"
+            self.assertIn("signal 11", self.refused({"a": {"run": run, "restart": "always"}}, 255))
 
-def event(name, **fields):
-    return f"echo '{json.dumps({name: fields})}' >>$ANTITHESIS_OUTPUT_DIR/sdk.jsonl"
-
-
-class Antithesis(WithImages):
-    def harness(self, setup, last, code):
-        folder = "/opt/antithesis/test/v1/orders"
-        save(self.here / "harness.tar", {"tests:1": Image([like_alpine(), {
-            f"{folder}/parallel_driver_ask": "#!/bin/sh\ncat /tmp/set-up && nc db 7000 </dev/null",
-            f"{folder}/helper_words": "", f"{folder}/finally_check": f"#!/bin/sh\n{last}"}])})
-        self.compose({"db": {"run": "exec nc -ll -p 7000 -e echo served"}, "workload": {
-            "image": "tests:1", "run": f"sleep 5; echo $HOSTNAME >/tmp/set-up; {setup}; {UP}"}})
-        return self.run_with_images("test --compose compose.yaml --env virtual --time-limit 2 "
-                                    "--rate 3 --nemesis none --images harness.tar", code)
-
-    def test_templates_run_after_setup_complete_and_their_assertions_are_judged(self):
-        setup = event("antithesis_setup", status="complete")
-        self.harness(setup, "true", 0)
-        self.assertRegex(self.stored("clients.log"), "(?s)ask.*workload.*ask.*served")
-        broken = event("antithesis_assert", assert_type="always", message="sums", condition=False)
-        self.assertIn("sums", self.harness(setup, broken, 1).stdout)
-        (self.here / "compose.yaml").unlink()
-        self.assertIn("byte for byte", self.run_program("replay", 1).stdout)
-        self.run_program("analyze", 1)
-
-    def test_a_harness_that_never_completes_its_setup(self):
-        self.assertIn("setup_complete", self.harness("true", "true", 255).stderr)
-
-    def test_images_without_a_template_need_a_target(self):
-        self.compose({"a": {"run": UP}})
-        ended = self.run_with_images("test --compose compose.yaml --env virtual", 254)
-        self.assertIn("--target", ended.stderr)
-
-
-class Shop(WithImages):
-    def setUp(self):
-        super().setUp()
-        self.write("shop/compose.yaml", counting_shop.COMPOSE)
-        self.write("shop/target.json", json.dumps(counting_shop.TARGET))
-
-    def shop(self, more, code, seconds=4):
-        return self.run_with_images(f"test --target shop --time-limit {seconds} --rate 200 {more}",
-                                    code)
-
-    def test_a_lost_update_is_found_shrunk_and_explained(self):
-        self.shop("--nemesis pause --test-count 5", 1)
-        found = os.path.realpath(self.here / "results/latest")
-        shutil.rmtree(self.here / "shop")
-        self.run_program(f"shrink {found}", 1)
-        ops = [json.loads(line) for line in self.stored("history.jsonl").splitlines()[1:]]
-        asked = [op for op in ops if op[2:4] == ["invoke", "add"]]
-        self.assertIn(len(asked), range(2, 5))
-        self.assertIn("add", self.run_program("explain --time-limit 10").stdout)
-
-    def test_faults_at_points_find_the_missing_sync(self):
-        self.variables["ATOMIC"] = "1"
-        self.shop("--nemesis point --test-count 2", 0)
-        self.assertIn("sync /var/lib/shop/journal", self.stored("points.json"))
-        self.variables["LAZY"] = "1"
-        self.shop("--nemesis kill --nemesis-interval 0.3 --test-count 10", 1)
-
-    def test_checkpoints_change_nothing(self):
-        self.variables["ATOMIC"] = "1"
-        self.shop("--nemesis kill,partition", 0)
-        plain = [self.stored(name) for name in ("history.jsonl", "n3.log", "virtual.json")]
-        self.variables["FAULTLINE_SAVE_AT"] = "1.5 3"
-        self.assertIn("3 restored", self.shop("--nemesis kill,partition", 0).stderr)
-        self.assertEqual([self.stored(name) for name in ("history.jsonl", "n3.log", "virtual.json")],
-                         plain)
-
-    def test_nodes_are_upgraded_to_another_image_and_keep_their_volumes(self):
-        self.variables["ATOMIC"] = "1"
-        self.shop("--versions installed,shop:2 --nemesis upgrade", 0, seconds=15)
-        for node in ("n1", "n3"):
-            self.assertIn(DIGESTS["shop:2"], self.stored(f"{node}.log"))
-        self.assertIn("same image", self.shop("--versions installed,shop:1", 254).stderr)
-
-    def test_another_user_replays_it_elsewhere_from_the_run_and_the_images(self):
-        self.write("shop/compose.yaml", counting_shop.COMPOSE.replace(
-            "sleep 9999", "sh -c 'ls -f -i -l /bin /bound; id; ulimit -n 9999; sleep 9999'\n"
-                          "    volumes: [.:/bound]"))
-        self.shop("--nemesis kill,partition --test-count 5", 1)
-        there = Path(self.enterContext(tempfile.TemporaryDirectory(dir="/var/tmp")))
-        shutil.copytree(self.here / "results/latest", there / "run")
-        shutil.copy(BUILT / "images.tar", there)
-        shutil.copy(self.program, there / "faultline")
-        shutil.rmtree(self.here / "shop")
-        user = 65534 if os.geteuid() == 0 else None
-        there.chmod(0o777)
-
-        def replay(*more):
-            return subprocess.run(["./faultline", "replay", "run", *more], cwd=there, user=user,
-                                  group=user, env={"HOME": str(there), "PATH": "/nowhere"},
-                                  umask=0o077, capture_output=True, text=True)
-        self.assertIn(DIGESTS["shop:1"][7:19], replay().stderr)
-        ended = replay("--images", "images.tar")
-        self.assertIn("byte for byte", ended.stdout, ended.stderr)
-        for name in ("client-service.log", "n3.log"):
-            self.assertEqual((there / "results/latest" / name).read_text(), self.stored(name))
-
-
-class Etcd(WithImages):
-    def test_three_nodes_in_an_image_without_a_shell_repeat(self):
-        if not shutil.which("etcd"):
-            self.skipTest("etcd is not installed")
-        save(self.here / "etcd.tar", {"etcd:3": Image([with_libraries("etcd")], {"Cmd": ["etcd"]})})
-        cluster = ",".join(f"e{n}=http://e{n}:2380" for n in "123")
-        self.compose({f"e{n}": {"image": "etcd:3", "volumes": ["/data"], "environment": {
-            "ETCD_NAME": f"e{n}", "ETCD_DATA_DIR": "/data", "ETCD_INITIAL_CLUSTER": cluster,
-            "ETCD_LISTEN_PEER_URLS": "http://0.0.0.0:2380",
-            "ETCD_LISTEN_CLIENT_URLS": "http://0.0.0.0:2379",
-            "ETCD_INITIAL_ADVERTISE_PEER_URLS": f"http://e{n}:2380",
-            "ETCD_ADVERTISE_CLIENT_URLS": f"http://e{n}:2379"}} for n in "123"})
-        self.run_program("test --compose compose.yaml --env virtual --target etcd --images etcd.tar "
-                         "--nemesis kill,partition --time-limit 4 --rate 20")
-        self.assertIn("byte for byte", self.run_program("replay").stdout)
+    def test_a_link_through_proc_makes_nothing_on_the_machine(self):
+        links = {f"/w{n}": Link(f"/proc/1/fd/{n}{self.here}/escaped") for n in range(3, 12)}
+        save(self.here / "links.tar", {"links:1": Image([like_alpine(), links])})
+        for link in links:
+            said = self.refused({"a": {"image": "links:1", "run": UP, "working_dir": link}}, 255,
+                                "--images links.tar")
+            self.assertIn("working directory", said)
 
 
 if __name__ == "__main__":

@@ -313,7 +313,9 @@ int try_one(const DoctorOptions& options) {
                                    : try_target(plan, directory);
   if (const auto version = try_version(plan)) steps.push_back(*version);
   const bool works = missing_in(steps).empty();
-  if (works && !options.environment) steps.push_back(try_again_virtually(plan, logs + "/virtual"));
+  if (works && !options.environment && !runs_images(plan)) {
+    steps.push_back(try_again_virtually(plan, logs + "/virtual"));
+  }
   if (options.json) {
     fmt::print("{}\n", dump_line({{"target", *options.target},
                                   {"complete", works},

@@ -27,6 +27,11 @@ struct ProgramEnd {
   bool is_shutdown() const {
     return is_success() || signal == SIGTERM || of_shell(status).signal == SIGTERM;
   }
+  // Returns whether it accessed memory wrongly, or is a shell whose child did.
+  bool is_memory_fault() const {
+    const int cause = signal != 0 ? signal : of_shell(status).signal;
+    return cause == SIGSEGV || cause == SIGBUS;
+  }
   friend bool operator==(const ProgramEnd&, const ProgramEnd&) = default;
 };
 

@@ -38,6 +38,7 @@ class ProjectReader {
   // The error has one line for each problem.
   Result<ComposeFile> read() {
     Project project;
+    const Variables of_caller = reading_.interpolator.variables;
     read_dot_env();
     project.name = read_name();
     interpolate(reading_.root, "", "");
@@ -62,7 +63,11 @@ class ProjectReader {
     if (project.services.empty()) {
       return Error{"it has no service to start; check services, profiles and replicas"};
     }
-    return ComposeFile{std::move(project), fields_.notes()};
+    ComposeFile file{std::move(project), fields_.notes()};
+    for (const std::string& name : reading_.interpolator.used) {
+      if (of_caller.contains(name)) file.given.push_back(name);
+    }
+    return file;
   }
 
  private:
@@ -266,14 +271,22 @@ class ProjectReader {
 };
 
 Result<ComposeFile> read_project(const std::filesystem::path& file, const Variables& variables) {
+  std::error_code ignored;
+  if (is_directory(file, ignored)) return Error{"it is a folder; name the Compose file itself"};
   const auto text = read_text(file);
   if (!text) return Error{"it " + text.error().message};
   auto root = parse_yaml(*text);
   if (!root) return root.error();
   if (!root->is_map()) return Error{"expected a map with the key services"};
-  std::error_code ignored;
   const auto folder = std::filesystem::absolute(file, ignored).lexically_normal().parent_path();
-  return ProjectReader(std::move(*root), folder, variables).read();
+  Result<ComposeFile> read = ProjectReader(std::move(*root), folder, variables).read();
+  for (const char* ending : {".override.yaml", ".override.yml"}) {
+    const std::string other = file.stem().string() + ending;
+    if (!read || !exists(folder / other, ignored)) continue;
+    read->notes.push_back(printable(other) +
+                          " is not read; `docker compose config` prints both files as one");
+  }
+  return read;
 }
 
 }  // namespace

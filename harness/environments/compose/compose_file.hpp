@@ -16,6 +16,7 @@ using Variables = std::map<std::string, std::string>;
 struct ComposeFile {
   Project project;
   std::vector<std::string> notes;  // sentences about fields that have no effect in virtual time
+  std::vector<std::string> given = {};  // the names of the caller's variables that it uses
 };
 
 // The variables take precedence over those of the file .env beside it. The error lists all that is

@@ -52,6 +52,7 @@ void read_environment(Reading& reading, std::span<const Layer> layers, Service& 
         removed.insert(entry.key);
         continue;
       }
+      if (entry.is_null()) reading.interpolator.used.insert(entry.key);
       own[entry.key] = entry.is_null() ? variables[entry.key] : fields.text(entry);
       if (!is_text(own[entry.key])) fields.refuse(entry, "the variable is not valid UTF-8");
     }

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "harness/core/tools/trimmed.hpp"
 #include "harness/core/tools/utf8.hpp"
@@ -63,8 +64,9 @@ bool is_assignable(std::string_view name) {
 
 }  // namespace
 
-const std::string* Interpolator::find(const std::string& name, const Variables& fallback) const {
-  for (const Variables* source : {&variables, &fallback}) {
+const std::string* Interpolator::find(const std::string& name, const Variables& fallback) {
+  used.insert(name);
+  for (const Variables* source : {&std::as_const(variables), &fallback}) {
     if (const auto it = source->find(name); it != source->end()) return &it->second;
   }
   return nullptr;

@@ -15,6 +15,7 @@ class Interpolator {
  public:
   Variables variables;
   std::set<std::string> unset;  // names that were used with neither a value nor a default
+  std::set<std::string> used;   // names that were looked up
 
   // A name that is not among `variables` is looked up in `fallback`.
   Result<std::string> replace(std::string_view text, const Variables& fallback = {});
@@ -23,7 +24,7 @@ class Interpolator {
   Result<Variables> read_assignments(std::string_view text, Variables earlier);
 
  private:
-  const std::string* find(const std::string& name, const Variables& fallback) const;
+  const std::string* find(const std::string& name, const Variables& fallback);
   // The functions named take_ remove from `text` what they have read.
   Result<std::string> take_reference(std::string_view& text, const Variables& fallback);
   Result<std::string> take_value(std::string_view& text, const Variables& fallback);

@@ -17,6 +17,7 @@
 #include "harness/core/tools/real_clock.hpp"
 #include "harness/environments/containers/copy.hpp"
 #include "harness/environments/containers/entrance.hpp"
+#include "harness/environments/containers/image_power.hpp"
 #include "harness/environments/containers/restoration.hpp"
 #include "harness/environments/containers/selection.hpp"
 #include "harness/environments/containers/timed_log.hpp"
@@ -30,7 +31,7 @@ namespace faultline::containers {
 class ContainersEnvironment final : public Environment,
                                     private NetworkPower,
                                     private ProcessPower,
-                                    private AssertionCopyingPower,
+                                    public ImagePower,
                                     private ProgramPower,
                                     private remote::NodeShell {
  public:

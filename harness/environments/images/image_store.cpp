@@ -85,6 +85,19 @@ std::string complaint_of(const Result<local::ProgramRun>& run) {
   return last;
 }
 
+std::string describe_contents(const std::vector<ListedImage>& images) {
+  constexpr std::size_t kMaxShown = 5;
+  std::vector<std::string> names;
+  for (const ListedImage& image : images) {
+    if (names.size() == kMaxShown) names.emplace_back("...");
+    if (names.size() > kMaxShown) break;
+    const std::string unnamed =
+        "an image without a name" + (image.tag.empty() ? "" : ", tagged " + image.tag);
+    names.push_back(printable(image.names.empty() ? unnamed : image.names.front()));
+  }
+  return names.empty() ? "" : fmt::format(" (it has {})", fmt::join(names, ", "));
+}
+
 // One search for an image. `pin` is the digest that it must have, or is empty.
 class ImageSearch {
  public:
@@ -112,7 +125,7 @@ class ImageSearch {
       Lookup found = look_in_archive(path);
       if (!found) return unreadable(shown, found.error());
       if (found->has_value()) return found;
-      places_.push_back(shown);
+      places_.push_back(shown + contents_);
     }
     for (const char* engine : {"docker", "podman"}) {
       Lookup found = look_in_engine(engine, wanted());
@@ -125,7 +138,11 @@ class ImageSearch {
       places_.push_back(fmt::format("{} ({})", engine, absence_));
     }
     if (!pin_.empty()) return std::optional<Image>();
-    return cache_.find(cache_.note("name " + full_name_without_localhost(name_)));
+    return cache_.find(cache_.note(key_of_name(name_)));
+  }
+
+  static std::string key_of_name(const std::string& name) {
+    return "name:" + full_name_without_localhost(name);
   }
 
   static Error unreadable(const std::string& source, const Error& cause) {
@@ -137,6 +154,7 @@ class ImageSearch {
     std::filesystem::path path = std::filesystem::absolute(given, ignored).lexically_normal();
     if (!path.has_filename()) path = path.parent_path();
     const auto choose = [&](const std::vector<ListedImage>& images) {
+      contents_ = describe_contents(images);
       const ListedImage* const match = match_name(wanted(), images, path);
       const bool is_other =
           match != nullptr && !pin_.empty() && !match->id.empty() && match->id != pin_;
@@ -172,9 +190,9 @@ class ImageSearch {
   // The replay of an old run must not change what a name means.
   void remember_names(const ListedImage& listed) {
     if (!pin_.empty()) return;
-    cache_.set_note("name " + full_name_without_localhost(name_), listed.id);
+    cache_.set_note(key_of_name(name_), listed.id);
     for (const std::string& name : listed.names) {
-      cache_.set_note("name " + full_name_without_localhost(name), listed.id);
+      cache_.set_note(key_of_name(name), listed.id);
     }
   }
 
@@ -208,7 +226,8 @@ class ImageSearch {
     const Result<std::filesystem::path> scratch = cache_.lock();
     if (!scratch) return scratch.error();
     const std::filesystem::path file = *scratch / (engine + digits_of(id) + ".tar");
-    const Result<local::ProgramRun> run = local::run_program({engine, "save", "-o", file, id});
+    const Result<local::ProgramRun> run =
+        local::run_program({engine, "save", "-o", file, id}, {}, true);
     if (!run || run->code != 0) {
       return Error{fmt::format("`{} save` failed: {}", engine, complaint_of(run))};
     }
@@ -225,6 +244,7 @@ class ImageSearch {
   std::string name_;
   std::string pin_;
   std::vector<std::string> places_;  // where the image is not
+  std::string contents_;             // of the archive that was read last
   std::string absence_;              // why the engine that was asked last does not have it
 };
 

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+#include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -37,14 +38,15 @@ bool ends_within(pid_t pid, std::chrono::milliseconds limit) {
 }  // namespace
 
 Result<ProgramRun> run_program(const std::vector<std::string>& argv,
-                               std::optional<std::chrono::milliseconds> limit) {
+                               std::optional<std::chrono::milliseconds> limit, bool dies_with_us) {
   assert(!argv.empty());
   const std::unique_ptr<FILE, int (*)(FILE*)> output(std::tmpfile(), &std::fclose);
   if (!output) return Error{"there is no room for a temporary file in /tmp"};
   const std::string program = find_program(argv.front());
   if (program.empty()) return Error{fmt::format("there is no program {} (in PATH)", argv.front())};
   std::error_code failed;
-  const auto apart = [&limit](auto&) {
+  const auto apart = [&](auto&) {
+    if (dies_with_us) ::prctl(PR_SET_PDEATHSIG, SIGKILL);
     if (limit) ::setpgid(0, 0);
   };
   bp::child child(bp::exe = program,

@@ -161,7 +161,9 @@ Result<void> store_bundle(Bundle& bundle, const fs::path& target, const fs::path
   fs::remove_all(folder, ignored);
   fs::create_directory(folder, ignored);
   Result<void> done = store_binds(bundle.project, run);
-  if (done && !target.empty()) done = copy_tree(target, folder / kBundledTarget, rules_for(run));
+  CopyRules rules = rules_for(run);
+  rules.follows_outer_links = true;  // Those of a bind mount lead into the image, as in Docker.
+  if (done && !target.empty()) done = copy_tree(target, folder / kBundledTarget, rules);
   if (!done) return done;
   json stored = stored_form(bundle);
   stored["version"] = kBundleVersion;

@@ -21,6 +21,14 @@ struct CopiedEntry {
   fs::file_status status;
 };
 
+bool is_outer_link(const fs::path& path, const fs::path& tree) {
+  std::error_code dangles;
+  if (!fs::is_symlink(path) || !fs::exists(path, dangles)) return false;
+  const fs::path aim = fs::read_symlink(path);
+  const fs::path inside = (path.parent_path().lexically_relative(tree) / aim).lexically_normal();
+  return aim.is_absolute() || *inside.begin() == "..";
+}
+
 // Returns each folder before its contents.
 Result<std::vector<CopiedEntry>> list_tree(const fs::path& from, const fs::path& to,
                                            const CopyRules& rules) {
@@ -36,7 +44,8 @@ Result<std::vector<CopiedEntry>> list_tree(const fs::path& from, const fs::path&
     }
     if (!fs::is_directory(entry.status)) continue;
     for (const fs::path& path : std::set<fs::path>(fs::directory_iterator(entry.from), {})) {
-      const fs::file_status status = fs::symlink_status(path);
+      const bool follows = rules.follows_outer_links && is_outer_link(path, from);
+      const fs::file_status status = follows ? fs::status(path) : fs::symlink_status(path);
       if (fs::is_directory(status) && rules.is_left_out && rules.is_left_out(path)) continue;
       entries.push_back({path, entry.to / path.filename(), status});
     }

@@ -12,6 +12,8 @@ struct CopyRules {
   // Returns whether a folder is left out. Null: none is.
   std::function<bool(const std::filesystem::path&)> is_left_out = nullptr;
   bool is_limited = false;  // A large tree is refused before anything is copied.
+  bool follows_outer_links =
+      false;  // Where a link would lead elsewhere in the copy, its file is copied.
 };
 
 // Copies a file, or a folder into one that may exist. Names are made in their order, so the copy

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "harness/core/tools/utf8.hpp"
+#include "harness/environments/images/image_name.hpp"
 #include "harness/environments/local/addresses.hpp"
 
 namespace faultline::stack {
@@ -31,15 +32,18 @@ Roles with_defaults(const Bundle& bundle, Roles roles) {
       lasting.push_back(service.name);
     }
   }
+  const auto runs_commands = [&](const std::string& name) {
+    return roles.runs_templates && bundle.commands.contains(name);
+  };
   if (roles.nodes.empty()) {
     for (const std::string& name : lasting) {
-      if (!bundle.commands.contains(name)) roles.nodes.push_back(name);
+      if (!runs_commands(name)) roles.nodes.push_back(name);
     }
   }
   if (roles.nodes.empty()) roles.nodes = lasting;
   for (const std::string& name : lasting) {
     const bool is_node = std::ranges::count(roles.nodes, name) > 0;
-    if (roles.client.empty() && !is_node && bundle.commands.contains(name)) roles.client = name;
+    if (roles.client.empty() && !is_node && runs_commands(name)) roles.client = name;
   }
   return roles;
 }
@@ -114,7 +118,35 @@ void add_replicas(const Service& service, Stack& stack) {
         {.id = static_cast<NodeId>(stack.hosts.size()),
          .name = service.replicas == 1 ? service.name : fmt::format("{}-{}", service.name, replica),
          .service = service,
-         .images = {service.image}});
+         .images = {service.image},
+         .is_job = is_job(stack.bundle, service.name)});
+  }
+}
+
+// The stack has only its nodes so far.
+void add_upgrades(const Names& upgrades, Stack& stack) {
+  const auto digest_of = [&](const std::string& name) {
+    return stack.bundle.images.at(name).digest;
+  };
+  const auto without_tag = [](const std::string& name) {
+    const std::string full = images::full_name_without_localhost(name.substr(0, name.find('@')));
+    return full.substr(0, full.rfind(':'));
+  };
+  const auto meant = std::ranges::find_if(stack.hosts, [&](const ServiceHost& host) {
+    return std::ranges::any_of(upgrades, [&](const std::string& image) {
+      const std::string& own = host.service.image;
+      return !image.empty() &&
+             (digest_of(image) == digest_of(own) || without_tag(image) == without_tag(own));
+    });
+  });
+  const std::string digest =
+      digest_of((meant == stack.hosts.end() ? stack.hosts.front() : *meant).service.image);
+  for (ServiceHost& host : stack.hosts) {
+    if (digest_of(host.service.image) != digest) continue;
+    host.is_upgraded = true;
+    host.images = upgrades;
+    std::ranges::replace(host.images, "", host.service.image);
+    if (std::ranges::count(upgrades, "") == 0) host.images.push_back(host.service.image);
   }
 }
 
@@ -152,13 +184,7 @@ Result<Stack> lay_out(Bundle bundle, const Roles& given) {
   };
   for (const std::string& name : roles.nodes) add_replicas(named(name), stack);
   stack.nodes = static_cast<int>(stack.hosts.size());
-  const auto digest_of = [&](const ServiceHost& host) {
-    return stack.bundle.images.at(host.service.image).digest;
-  };
-  for (ServiceHost& host : stack.hosts) {
-    if (digest_of(host) != digest_of(stack.hosts.front())) continue;
-    host.images.insert(host.images.end(), roles.upgrades.begin(), roles.upgrades.end());
-  }
+  if (!roles.upgrades.empty()) add_upgrades(roles.upgrades, stack);
   for (const Service& service : services) {
     const bool is_node = std::ranges::count(roles.nodes, service.name) > 0;
     if (!is_node && service.name != roles.client) add_replicas(service, stack);

@@ -17,7 +17,9 @@ struct ServiceHost {
   std::string name;  // that of its service, with a number if it has replicas: "api-2"
   compose_spec::Service service;
   std::uint32_t address = 0;
-  std::vector<std::string> images = {};  // Its own comes first, and then those of upgrades.
+  std::vector<std::string> images = {};  // It begins with the first. Its own is among them.
+  bool is_upgraded = false;
+  bool is_job = false;  // Other services wait for its end.
 
   const std::string& hostname() const { return service.hostname.empty() ? name : service.hostname; }
 };
@@ -29,6 +31,7 @@ struct Stack {
   std::uint32_t clients_address = 0;
   int prefix = 0;  // the length of the subnet's
 
+  bool is_node(NodeId id) const { return id != kClients && id < nodes; }
   int numbered_hosts() const;                // nodes and helpers
   const ServiceHost* find(NodeId id) const;  // null for the clients' host if it has no service
 };
@@ -36,12 +39,13 @@ struct Stack {
 struct Roles {
   std::vector<std::string> nodes = {};     // services, in order; empty: see lay_out()
   std::string client = {};                 // a service, or empty
-  std::vector<std::string> upgrades = {};  // images of the bundle
+  std::vector<std::string> upgrades = {};  // images of the bundle; an empty name is a node's own
+  bool runs_templates = false;             // The test commands of the images are the workload.
 };
 
-// By default all services are nodes, except for the client, those whose end another one waits for,
-// and those with test commands. The first of the latter is the default client. Upgrades are for the
-// nodes that have the same image as the first one.
+// By default all services are nodes, except for the client, the jobs, and those whose test commands
+// are run. The first of the latter is the default client. Upgrades are for the nodes with one
+// image: the first that differs from an upgrade at most by its tag, or else that of the first node.
 Result<Stack> lay_out(Bundle bundle, const Roles& roles);
 
 std::string address_text(std::uint32_t address);

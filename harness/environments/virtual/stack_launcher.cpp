@@ -111,7 +111,8 @@ Result<void> StackLauncher::launch(NodeId node, std::vector<std::string> /*argv*
 void StackLauncher::replace(NodeId node, std::string image) {
   Member& member = at(node);
   const std::vector<std::string>& own = member.host->images;
-  member.image = std::ranges::count(own, image) > 0 ? std::move(image) : own.front();
+  if (std::ranges::count(own, image) == 0) image = member.host->service.image;
+  member.image = std::move(image);
   if (const Result<void> started = start_member(member); !started) {
     throw EnvironmentLost(started.error().message);
   }
@@ -146,17 +147,22 @@ bool StackLauncher::look_at_end(Member& member) {
 // Does what is due for one service while the stack comes up.
 Result<void> StackLauncher::keep_starting(Member& member) {
   constexpr Duration kFirstDelay = 100 * kMillisecond;  // It doubles, as in Docker.
+  constexpr int kMaxDoublings = 5;  // So all tries fit into the time that a target gives its start.
   if (member.started == kNever) return may_start(member) ? start_member(member) : Result<void>();
   look_at_end(member);
   if (member.ended == kNever) return {};
+  const bool is_node = stack_.is_node(member.host->id);
+  if (is_node && ProgramEnd::of(member.end).value_or(ProgramEnd()).is_memory_fault()) {
+    return failure_of(member, member.end + " while the services were started");
+  }
   if (member.is_restarted() && member.restarts < kMaxEarlyRestarts) {
-    if (environment_.clock().now() < member.ended + (kFirstDelay << member.restarts)) return {};
+    const Duration delay = kFirstDelay << std::min(member.restarts, kMaxDoublings);
+    if (environment_.clock().now() < member.ended + delay) return {};
     ++member.restarts;
     return start_member(member);
   }
   if (member.is_restarted()) return failure_of(member, member.end + " again and again");
-  const NodeId id = member.host->id;
-  if (member.has_completed() && (id == kClients || id >= stack_.nodes)) return {};
+  if (member.has_completed() && !is_node) return {};
   return failure_of(member, member.end + (member.has_completed()
                                               ? ", so it is no node; name those with --containers"
                                               : " while the services were started"));
@@ -181,13 +187,11 @@ Task<Result<void>> StackLauncher::check_health(Member& member) {
   co_return done;
 }
 
-Task<Result<void>> StackLauncher::begin_with(std::vector<std::string> images) {
+Task<Result<void>> StackLauncher::begin_with(std::vector<std::string> /*images*/) {
   Clock& clock = environment_.clock();
   const Time deadline = clock.now() + kMaxStart;
   Result<void> done;  // named: as above
   for (auto& [id, member] : members_) {
-    const bool has_it = !images.empty() && std::ranges::count(member.host->images, images[0]) > 0;
-    if (has_it) member.image = images[0];
     for (const auto& [other, its] : members_) {
       const auto need = member.host->service.depends_on.find(its.host->service.name);
       if (need == member.host->service.depends_on.end() || need->second != Condition::healthy ||
@@ -223,8 +227,8 @@ void StackLauncher::watch_helpers() {
   constexpr Duration kInterval = 250 * kMillisecond;
   Clock& clock = environment_.clock();
   for (auto& [id, member] : members_) {
-    if (id != kClients && id < stack_.nodes) continue;
-    if (look_at_end(member) && !member.has_completed() && !member.is_restarted()) {
+    if (stack_.is_node(id)) continue;
+    if (look_at_end(member) && !member.has_completed() && !std::exchange(member.has_failed, true)) {
       require_answer(
           {{"do", "say"},
            {"text", fmt::format("{} {} at {:.1f} s; it is no node, so that is not judged",
@@ -238,7 +242,9 @@ void StackLauncher::watch_helpers() {
 }
 
 bool StackLauncher::restarts(NodeId node) const {
-  return members_.at(node).host->service.restart != compose_spec::Restart::never;
+  const compose_spec::Restart policy = members_.at(node).host->service.restart;
+  if (policy != compose_spec::Restart::on_failure) return policy == compose_spec::Restart::always;
+  return !ProgramEnd::of(environment_.death(node)).value_or(ProgramEnd{1}).is_success();
 }
 
 bool StackLauncher::has_health_check(NodeId node) const {
@@ -298,10 +304,13 @@ Result<std::unique_ptr<RunningProgram>> StackLauncher::start(const ProgramStart&
     if (has_it) hosts.push_back(id);
   }
   // Faults spare the commands of the client and the helpers, so nodes come last.
-  const auto is_node = [this](NodeId id) { return id != kClients && id < stack_.nodes; };
+  const auto is_node = [this](NodeId id) { return stack_.is_node(id); };
   if (!std::ranges::all_of(hosts, is_node)) std::erase_if(hosts, is_node);
   ProgramStart placed = start;
   if (!hosts.empty()) placed.host = hosts[commands_++ % hosts.size()];
+  if (is_node(placed.host)) {  // There the folder of the clients would have the faults of its disk.
+    std::erase_if(placed.environment, [](auto& one) { return one.first == kAssertionVariable; });
+  }
   return environment_.start_beside(placed, true);
 }
 

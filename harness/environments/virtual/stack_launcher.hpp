@@ -29,6 +29,8 @@ class StackLauncher final : public ServicePower, private ProgramPower {
 
   void set_command(ProgramStart start) override { at(start.host).command = std::move(start); }
   bool restarts(NodeId node) const override;
+  Result<void> retry(NodeId node) override { return keep_starting(at(node)); }
+  bool is_upgraded(NodeId node) const override { return stack_.find(node)->is_upgraded; }
   bool has_health_check(NodeId node) const override;
   Task<std::string> why_unhealthy(NodeId node) override;
   Task<Result<void>> await_setup() override;
@@ -44,6 +46,7 @@ class StackLauncher final : public ServicePower, private ProgramPower {
     Time ended = kNever;  // when its end was seen
     std::string end = {};
     int restarts = 0;
+    bool has_failed = false;  // as a helper, during the test
     bool is_healthy = false;
     Time next_check = 0;
     int failed_checks = 0;

@@ -45,7 +45,11 @@ inline constexpr long kServiceCall = 1000;
 // Makes the calling process stop at its system calls, but for those whose effect depends on nothing
 // but the program and its files. For who is about to become a program. `reads_stop`: reads of the
 // kernel's files at an offset, too, since they may fail.
-bool install_filter(bool reads_stop, bool is_in_image);
+bool install_filter(bool reads_stop, bool is_in_image = false);
+
+// Returns whether a name in /proc is the number of a process or thread that a program of an image
+// must not see, since it belongs to another host or to us.
+bool is_foreign_process(const Supervisor& supervisor, const Process& asking, std::string_view name);
 
 // For the families.
 

@@ -5,8 +5,10 @@
 #include <sys/stat.h>
 #include <sys/syscall.h>
 
+#include <charconv>
 #include <cstring>
 #include <deque>
+#include <filesystem>
 #include <tuple>
 
 #include "harness/core/tools/stable_hash.hpp"
@@ -29,6 +31,10 @@ struct Listing {
 
 namespace {
 
+bool is_beside(const Process& process, const Process& asking) {
+  return process.host == asking.host && process.root;
+}
+
 off_t position_after(std::string_view name) {
   constexpr int kUnusedBits = 24;  // Every file system can seek to the rest.
   if (name == "." || name == "..") return std::ssize(name);
@@ -47,6 +53,18 @@ std::deque<Listing::Name> names_after(const std::string& folder, off_t position)
   return names;
 }
 
+// As in a container, /proc has only the processes of the host.
+std::deque<Listing::Name> processes_after(const Supervisor& supervisor, const Process& asking,
+                                          off_t position) {
+  std::deque<Listing::Name> names;
+  for (const auto& process : supervisor.processes.all) {
+    if (process->ended || !is_beside(*process, asking) || process->number <= position) continue;
+    names.push_back({process->number, std::to_string(process->number), 1, DT_DIR});
+  }
+  std::ranges::sort(names, {}, &Listing::Name::position);
+  return names;
+}
+
 Reply list_folder(Supervisor& supervisor, Thread& thread) {
   constexpr std::size_t kAlignment = 8;
   Tracee& tracee = thread.tracee;
@@ -55,8 +73,12 @@ Reply list_folder(Supervisor& supervisor, Thread& thread) {
   const auto room = static_cast<std::uint32_t>(tracee.argument(2));
   const std::string folder = our_descriptor(thread, descriptor);
   struct stat about {};
-  if (::stat(folder.c_str(), &about) != 0 || !S_ISDIR(about.st_mode) || about.st_nlink == 0 ||
-      !supervisor.files.is_of_world(about.st_dev)) {
+  if (::stat(folder.c_str(), &about) != 0 || !S_ISDIR(about.st_mode) || about.st_nlink == 0) {
+    return Reply::kernel();
+  }
+  const bool is_of_world = supervisor.files.is_of_world(about.st_dev);
+  std::error_code ignored;
+  if (!is_of_world && std::filesystem::read_symlink(folder, ignored) != "/proc") {
     return Reply::kernel();
   }
   std::string records;
@@ -66,7 +88,8 @@ Reply list_folder(Supervisor& supervisor, Thread& thread) {
   std::shared_ptr<Listing>& listing = thread.process->listing;
   if (position == 0 || !listing || listing->next_call != std::tuple(descriptor, number, position)) {
     listing = std::make_shared<Listing>();
-    listing->names = names_after(folder, position);
+    listing->names = is_of_world ? names_after(folder, position)
+                                 : processes_after(supervisor, *thread.process, position);
     for (auto& one : listing->names) one.number = numbers.in_overlay(about.st_dev, one.number);
   }
   for (; !listing->names.empty(); listing->names.pop_front()) {
@@ -93,6 +116,18 @@ Reply list_folder(Supervisor& supervisor, Thread& thread) {
 }
 
 }  // namespace
+
+bool is_foreign_process(const Supervisor& supervisor, const Process& asking,
+                        std::string_view name) {
+  pid_t number = 0;
+  if (std::from_chars(name.data(), name.data() + name.size(), number).ec != std::errc())
+    return false;
+  if (const Process* const process = supervisor.find(number, asking)) {
+    return !is_beside(*process, asking);
+  }
+  const Thread* const thread = supervisor.find_thread(number, asking);
+  return thread == nullptr || !is_beside(*thread->process, asking);
+}
 
 std::span<const Call> listing_calls() {
   static constexpr Call kCalls[] = {{SYS_getdents64, list_folder}};

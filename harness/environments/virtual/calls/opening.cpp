@@ -192,10 +192,27 @@ std::optional<std::string> text_about_host(const Supervisor& supervisor, const P
   return text || !process.root ? text : told_of_kernel(path);
 }
 
+// Returns the first name of the path below /proc, if a program of an image opens it there.
+std::string name_in_proc(const Process& process, const std::string& path) {
+  constexpr std::string_view kProc = "/proc/";
+  if (!process.root || !path.starts_with(kProc)) return "";
+  return path.substr(kProc.size(), path.find('/', kProc.size()) - kProc.size());
+}
+
+// Returns whether the kernel would say something about the machine, not about a process.
+bool is_about_machine(const std::string& name, const struct stat& about) {
+  if (name.empty() || name == "self" || name == "thread-self" || name == "net") return false;
+  struct stat proc {};
+  return name.find_first_not_of("0123456789") != std::string::npos && S_ISREG(about.st_mode) &&
+         ::stat("/proc", &proc) == 0 && proc.st_dev == about.st_dev;
+}
+
 Reply open_file(Supervisor& supervisor, Thread& thread) {
   const Opening opening = opening_of(thread);
   const std::string& path = opening.path;
   const Kinship& kinship = supervisor.processes.kinship;
+  const std::string in_proc = name_in_proc(*thread.process, path);
+  if (is_foreign_process(supervisor, *thread.process, in_proc)) return -ENOENT;
   if (const auto text = told_of_process(path, *thread.process, kinship)) {
     return open_text(supervisor, thread, *text);
   }
@@ -221,6 +238,7 @@ Reply open_file(Supervisor& supervisor, Thread& thread) {
     struct stat about {};
     const bool exists =
         (opening.flags & O_PATH) == 0 && ::stat(opening.found_at.c_str(), &about) == 0;
+    if (exists && is_about_machine(in_proc, about)) return -ENOENT;
     if (exists && kinship.is_restored() && lists_processes(path, about)) {
       supervisor.give_up(Supervisor::name_of(*thread.process) + " lists processes in /proc");
     }

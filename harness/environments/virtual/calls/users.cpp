@@ -1,4 +1,5 @@
 // Calls about users and groups. They stop only in programs of images; see roots/user.hpp.
+#include <sys/resource.h>
 #include <sys/syscall.h>
 
 #include "harness/environments/virtual/calls/calls.hpp"
@@ -98,6 +99,17 @@ Reply change_owner(Supervisor& /*supervisor*/, Thread& thread) {
   return thread.tracee.carry_out(thread.tracee.call(), arguments);
 }
 
+// The limits on a user's processes and signals follow the machine's memory. Docker has none.
+Reply user_limit(Supervisor& /*supervisor*/, Thread& thread) {
+  const Tracee& tracee = thread.tracee;
+  const bool names_process = tracee.call() == SYS_prlimit64;
+  const std::uint32_t resource = id_at(thread, names_process ? 1 : 0);
+  if (resource != RLIMIT_NPROC && resource != RLIMIT_SIGPENDING) return Reply::kernel();
+  const std::uint64_t to = tracee.argument(names_process ? 3 : 1);
+  if (to == 0 || tracee.call() == SYS_setrlimit) return 0;
+  return tracee.put(to, rlimit{RLIM_INFINITY, RLIM_INFINITY}) ? 0L : -EFAULT;
+}
+
 }  // namespace
 
 std::span<const Call> user_calls() {
@@ -116,6 +128,9 @@ std::span<const Call> user_calls() {
       {SYS_setresgid, set_three_ids<&User::group>},
       {SYS_getgroups, get_groups},
       {SYS_setgroups, set_groups},
+      {SYS_getrlimit, user_limit},
+      {SYS_setrlimit, user_limit},
+      {SYS_prlimit64, user_limit},
       {SYS_chown, change_owner},
       {SYS_lchown, change_owner},
       {SYS_fchown, change_owner},

@@ -87,6 +87,20 @@ Disk::Stored& Disk::open(NodeId host, const std::string& path, ino_t number) {
   return files_.emplace(number, Stored{host, CachedFile(std::move(file))}).first->second;
 }
 
+bool Disk::store_other_writers(const Thread& thread, const std::string& path) {
+  const HostRoot* const root = thread.process->root.get();
+  const auto is_shared = [](const HostRoot::Part& part) { return !part.other_writers.empty(); };
+  if (root == nullptr || std::ranges::none_of(root->parts, is_shared)) return false;
+  const std::string top = fmt::format("/proc/{}/root", thread.tracee.tid());
+  std::error_code ignored;  // Any other path is that of a descriptor.
+  const HostRoot::Part* const volume = root->volume_of(
+      path.starts_with(top) ? path.substr(top.size())
+                            : std::filesystem::read_symlink(path, ignored).string());
+  if (volume == nullptr) return false;
+  for (const NodeId other : volume->other_writers) store(other);
+  return is_shared(*volume);
+}
+
 // We keep a file open as long as it has changes that are not safe.
 void Disk::forget_removed(std::size_t least_count) {
   if (files_.size() < least_count) return;
@@ -152,6 +166,7 @@ bool Disk::grows(const Thread& thread, int descriptor, std::size_t size,
 void Disk::before_write(const Thread& thread, int descriptor, std::size_t size,
                         std::optional<off_t> offset, bool at_once) {
   if (!can_fail() || size == 0 || offset.value_or(0) < 0) return;
+  if (thread.process->root) store_other_writers(thread, path_of(thread, "fd", descriptor));
   const ino_t number = number_of(thread, descriptor);
   if (number == 0) return;
   const Opened opened = look_at(thread, descriptor);
@@ -166,6 +181,8 @@ void Disk::before_write(const Thread& thread, int descriptor, std::size_t size,
 }
 
 void Disk::before_map(const Thread& thread, int descriptor, Extent extent) {
+  // Nobody knows which host has written to a page that several can map.
+  if (store_other_writers(thread, path_of(thread, "fd", descriptor))) return;
   const ino_t number = loses_more_than_writes() ? number_of(thread, descriptor) : 0;
   if (number == 0 || (look_at(thread, descriptor).flags & O_ACCMODE) != O_RDWR) return;
   open(node_of(thread), path_of(thread, "fd", descriptor), number)
@@ -173,6 +190,7 @@ void Disk::before_map(const Thread& thread, int descriptor, Extent extent) {
 }
 
 void Disk::begin_sync(const Thread& thread, int descriptor, bool is_data_only) {
+  store_other_writers(thread, path_of(thread, "fd", descriptor));
   struct stat about {};
   const bool is_here =
       ::stat(path_of(thread, "fd", descriptor).c_str(), &about) == 0 && about.st_dev == device_;
@@ -184,6 +202,11 @@ void Disk::begin_sync_of_memory(const Thread& thread, std::uint64_t address, std
 }
 
 void Disk::begin_sync(const Thread& thread) {
+  if (const auto& root = thread.process->root) {
+    for (const HostRoot::Part& part : root->parts) {
+      for (const NodeId other : part.other_writers) store(other);
+    }
+  }
   Sync sync{.is_of_host = true};
   for (const auto& [number, stored] : files_) {
     if (stored.host == node_of(thread)) sync.parts.push_back({number});
@@ -238,6 +261,7 @@ void Disk::finish(NodeId host, const Sync& sync) {
 
 long Disk::change_names(const Thread& thread, const NameCall& call,
                         const std::function<long()>& carry_out) {
+  store_other_writers(thread, call.path);
   auto change = can_fail() ? NameChange::before(call, device_) : std::nullopt;
   const long result = carry_out();
   if (result < 0 || !change || !change->complete(call)) return result;
@@ -256,6 +280,7 @@ void Disk::flush(ino_t number) {
 
 void Disk::before_resize(const Thread& thread, const std::string& path, off_t size) {
   constexpr off_t kMaxRemembered = 4 << 20;  // If more is cut off, that is safe at once.
+  store_other_writers(thread, path);
   const ino_t number = can_fail() && size >= 0 ? number_of(path) : 0;
   if (number == 0) return;
   if (size == 0 && failure_ != PowerFailure::posix) emptied_.insert(number);

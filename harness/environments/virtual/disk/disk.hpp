@@ -116,6 +116,9 @@ class Disk {
   ino_t number_of(const std::string& path) const;
   HostDisk& disk_of(NodeId host);
   Stored& open(NodeId host, const std::string& path, ino_t number);
+  // Hosts that write to one volume lose power one by one, so none may lose what another has built
+  // upon. This stores the other writers of the file's volume, and returns whether there are any.
+  bool store_other_writers(const Thread& thread, const std::string& path);
   void forget_removed(std::size_t least_count = kManyFiles);
   void write_back_soon();
   void begin(const Thread& thread, Sync sync);

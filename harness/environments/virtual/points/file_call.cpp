@@ -29,7 +29,7 @@ std::optional<FileCall> on_node(const Thread& thread, PointCall call, const std:
   const std::string folder = local::node_directory(thread.process->host->node) + "/";
   if (!(path + "/").starts_with(folder)) {
     const HostRoot* const root = thread.process->root.get();
-    if (root == nullptr || !root->is_on_volume(path)) return std::nullopt;
+    if (root == nullptr || root->volume_of(path) == nullptr) return std::nullopt;
     return FileCall{call, path};
   }
   return FileCall{call, path.size() > folder.size() ? path.substr(folder.size()) : "."};

@@ -189,7 +189,7 @@ Error not_started(const ProgramToStart& program, int status) {
   const std::vector<char*> argv = pointers(program.argv);
   const std::vector<std::string> variables = evened(program.environment);
   const std::vector<char*> environment = pointers(variables);
-  if (::chdir(program.directory.c_str()) == 0 && install_filter(reads_stop, false)) {
+  if (::chdir(program.directory.c_str()) == 0 && install_filter(reads_stop)) {
     ::execve(argv[0], argv.data(), environment.data());
   }
   ::_exit(kNotStarted);

@@ -38,9 +38,16 @@ bool HostRoot::enter() const {
   const auto place_of = [this](const std::string& path) {
     return place + images::resolve_in(place, path, images::LastLink::followed);
   };
+  // Links in /proc lead to the machine's own files.
+  const auto stays_inside = [&](const std::string& path) {
+    const std::string found = place_of(path);
+    return found != place && !is_at_or_below(found, place + "/proc");
+  };
   for (const Part& part : parts) {
+    if (!is_at_or_below(part.source, "/proc") && !stays_inside(part.target)) return false;
     if (!bind_part(part.source, place_of(part.target))) return false;
   }
+  if (!stays_inside(directory)) return false;
   std::error_code ignored;  // The program cannot start then.
   std::filesystem::create_directories(place_of(directory), ignored);
   constexpr unsigned long kReadOnly = MS_REMOUNT | MS_BIND | MS_RDONLY | MS_NOSUID | MS_NODEV;
@@ -64,11 +71,12 @@ void HostRoot::empty_memory() const {
   }
 }
 
-bool HostRoot::is_on_volume(const std::string& path) const {
+const HostRoot::Part* HostRoot::volume_of(const std::string& path) const {
   const auto last = std::find_if(parts.rbegin(), parts.rend(), [&](const Part& part) {
     return is_at_or_below(path, part.target);
   });
-  return last != parts.rend() && last->kind == Part::Kind::volume && !last->is_read_only;
+  const bool is_volume = last != parts.rend() && last->kind == Part::Kind::volume;
+  return is_volume && !last->is_read_only ? &*last : nullptr;
 }
 
 std::string HostRoot::shown_path(const std::string& path) const {

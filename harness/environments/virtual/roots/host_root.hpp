@@ -2,9 +2,11 @@
 // volumes are folders of the world's disk. A host has one root for each of its images.
 #pragma once
 
+#include <set>
 #include <string>
 #include <vector>
 
+#include "harness/core/node.hpp"
 #include "harness/environments/virtual/roots/user.hpp"
 
 namespace faultline::virtual_time {
@@ -16,6 +18,7 @@ struct HostRoot {
     std::string target;                                        // as programs do
     Kind kind = Kind::other;
     bool is_read_only = false;
+    std::set<NodeId> other_writers = {};  // the other hosts that can write to a volume, except jobs
   };
 
   std::string place;  // of the overlay
@@ -33,8 +36,8 @@ struct HostRoot {
 
   void empty_memory() const;
 
-  // Returns whether a file that programs know by this path, without links, is on a volume.
-  bool is_on_volume(const std::string& path) const;
+  // Returns the volume of a file that programs know by this path, without links, or null.
+  const Part* volume_of(const std::string& path) const;
   // Returns the path by which programs know a file of a volume, given the supervisor's. Other paths
   // stay as they are.
   std::string shown_path(const std::string& path) const;

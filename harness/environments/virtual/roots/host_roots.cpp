@@ -91,7 +91,6 @@ Part make_part(const compose_spec::Mount& mount, NodeId host, const std::string&
     fs::create_directory(part.source);
     if (is_memory) fs::permissions(part.source, fs::perms::all | fs::perms::sticky_bit);
   }
-  if (mount.kind == Kind::volume && !mount.starts_empty) fill_from_image(part, root);
   return part;
 }
 
@@ -133,9 +132,12 @@ HostRoot make_root(const stack::Stack& stack, const stack::ServiceHost& host, st
   write_system_files(root.place, host.hostname(), stack::hosts_file(stack, host.id));
   root.parts = system_parts(host.id, root.place, world_files);
   root.parts.back().target = images::resolve_in(root.place, "/tmp", images::LastLink::followed);
-  fill_from_image(root.parts.back(), root.place);
+  if (version == 0) fill_from_image(root.parts.back(), root.place);
   for (const compose_spec::Mount& mount : stack::mounts_of(service, image)) {
     const Part& part = root.parts.emplace_back(make_part(mount, host.id, root.place));
+    if (version == 0 && mount.kind == compose_spec::Mount::Kind::volume && !mount.starts_empty) {
+      fill_from_image(part, root.place);
+    }
     const bool is_file = !fs::is_directory(part.source);
     if (fs::exists(root.place + part.target) &&
         fs::is_directory(root.place + part.target) == is_file) {
@@ -203,9 +205,26 @@ Result<HostRoots> HostRoots::make(const stack::Stack& stack, const local::FileVi
     } catch (const std::exception& e) {
       return Error{fmt::format("service {}: {}", host.service.name, e.what())};
     }
-    roots.use(host.id, host.images.front(), {});
   }
+  roots.find_other_writers(stack);
+  for (const stack::ServiceHost& host : stack.hosts) roots.use(host.id, host.images.front(), {});
   return roots;
+}
+
+void HostRoots::find_other_writers(const stack::Stack& stack) {
+  std::map<std::string, std::set<NodeId>> writers;
+  for (const auto& [key, root] : all_) {
+    for (const Part& part : root.parts) {
+      if (part.kind != Part::Kind::volume || part.is_read_only) continue;
+      if (!stack.find(key.first)->is_job) writers[part.source].insert(key.first);
+    }
+  }
+  for (auto& [key, root] : all_) {
+    for (Part& part : root.parts) {
+      part.other_writers = writers[part.source];
+      part.other_writers.erase(key.first);
+    }
+  }
 }
 
 void HostRoots::use(NodeId host, const std::string& image,
@@ -221,19 +240,14 @@ std::shared_ptr<const HostRoot> HostRoots::of(NodeId host) const {
 }
 
 std::vector<std::string> HostRoots::own_volumes(NodeId node) const {
-  std::map<std::string, std::set<NodeId>> writers;
+  std::set<std::string> folders;
   for (const auto& [key, root] : all_) {
     for (const Part& part : root.parts) {
-      const bool is_volume = part.kind == Part::Kind::volume;
-      if (is_volume && is_node(key.first) && !part.is_read_only)
-        writers[part.source].insert(key.first);
+      if (key.first != node || part.kind != Part::Kind::volume || part.is_read_only) continue;
+      if (part.other_writers.empty() && fs::is_directory(part.source)) folders.insert(part.source);
     }
   }
-  std::vector<std::string> folders;
-  for (const auto& [folder, nodes] : writers) {
-    if (nodes == std::set{node} && fs::is_directory(folder)) folders.push_back(folder);
-  }
-  return folders;
+  return {folders.begin(), folders.end()};
 }
 
 void set_variable(std::vector<std::string>& environment, const std::string& variable) {

@@ -30,10 +30,12 @@ class HostRoots {
   std::shared_ptr<const HostRoot> of(NodeId host) const;  // null: it has the machine's files
   bool is_node(NodeId host) const { return host != kClients && host < nodes_; }
 
-  // Returns the folders of the disk to which this node writes, and no other node.
+  // Returns the folders of the disk to which this node writes, and no other host.
   std::vector<std::string> own_volumes(NodeId node) const;
 
  private:
+  void find_other_writers(const stack::Stack& stack);
+
   int nodes_ = 0;
   std::map<std::pair<NodeId, std::string>, HostRoot> all_;
   std::map<NodeId, std::shared_ptr<const HostRoot>> in_use_;

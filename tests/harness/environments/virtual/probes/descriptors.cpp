@@ -59,6 +59,7 @@ PROBE(ReadersAndWritersOfAPipeWaitForEachOther) {
   GIVES_AFTER(put(pipe.out, "x"), ::read(pipe.in, &byte, 1), 1);
   int on = 1;
   GIVES(::ioctl(pipe.out, FIONBIO, &on), 0);
+  GIVES(::ioctl(pipe.out, FIOASYNC, &on), 0);  // nginx does not start without it.
   GIVES(::fcntl(pipe.out, F_GETFL) & O_NONBLOCK, O_NONBLOCK);
   GIVES(fill(pipe.out), -EAGAIN);
   GIVES(events_of(pipe.out), 0);
