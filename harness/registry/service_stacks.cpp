@@ -317,10 +317,16 @@ Result<nlohmann::ordered_json> describe_services(const TestPlan& plan) {
   if (!parts) return parts.error();
   Json facts{{"nodes-with-clients", parts->target->layout(plan.nodes).nodes_with_clients}};
   for (const stack::ServiceHost& host : (*stack)->hosts) {
+    const bool restarts = host.service.restart != compose_spec::Restart::never;
+    const auto is_awaited = [&](const stack::ServiceHost& other) {
+      return (*stack)->is_node(other.id) && other.service.image != host.service.image &&
+             host.service.depends_on.contains(other.service.name);
+    };
     facts["hosts"][node_name(host.id)] = {
         {"service", host.name},
         {"image", host.service.image},
-        {"restarts", host.service.restart != compose_spec::Restart::never},
+        {"restarts", restarts},
+        {"awaits-others", restarts && std::ranges::any_of((*stack)->hosts, is_awaited)},
         {"upgraded", host.is_upgraded}};
   }
   for (const auto& [name, image] : bundle.images) facts["images"][name] = image.digest;

@@ -28,6 +28,7 @@ void add_stored_run(const RunDirectory& run, CheckedRun& checked) {
   const auto file = target_file_of(run);
   if (file) checked.rules = rules_in(*file);
   checked.rules.restarted_nodes = hosts_with(run, "restarts");
+  checked.rules.awaiting_nodes = hosts_with(run, "awaits-others");
   checked.rules.upgraded_nodes = hosts_with(run, "upgraded");
   if (file) return;
   const auto target = find_target(checked.plan.target);

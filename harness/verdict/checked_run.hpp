@@ -23,7 +23,8 @@ struct TargetRules {
   bool has_leader = false;
   bool restarts = false;  // a node whose program ends is started again
   std::vector<std::string> restarted_nodes;  // These are, by the policy of their service.
-  std::vector<std::string> upgraded_nodes;   // If there are any, the others have no versions.
+  std::vector<std::string> awaiting_nodes;  // Those of them that depend on a node of another image.
+  std::vector<std::string> upgraded_nodes;  // If there are any, the others have no versions.
   bool uses_tcp = true;   // between nodes, if they are real programs
   CrashPatterns patterns;
   // A node need not come back if one of these nemeses has hit it, or in any case.

@@ -98,6 +98,21 @@ bool Excuses::may_give_up_offline(const std::string& node, Time at) const {
   });
 }
 
+bool Excuses::may_await_other_service(const std::string& node, Time at) const {
+  constexpr Duration kFirstSeconds = 5 * kSecond;
+  if (std::ranges::count(run_.rules.awaiting_nodes, node) == 0 || !may_give_up(at, at))
+    return false;
+  const auto is_recent = [at](Time start) { return start <= at && at - start <= kFirstSeconds; };
+  const auto starts_it = [&](const FaultPeriod& fault) {
+    return fault.kind != nullptr && fault.kind->starts_nodes && is_recent(fault.to) &&
+           names(fault, node);
+  };
+  const auto restarts_it = [&](const Op& op) {
+    return op.f == f::kRestarted && is_recent(op.time) && op.value == Value(node);
+  };
+  return std::ranges::any_of(faults_, starts_it) || std::ranges::any_of(run_.history, restarts_it);
+}
+
 bool Excuses::names(const FaultPeriod& fault, const std::string& node) const {
   const auto is_it = [&](NodeId named) { return node_name(named) == node; };
   return std::ranges::any_of(nodes_named(done(fault)), is_it);

@@ -25,6 +25,9 @@ class Excuses {
   // Returns whether a program may have exited then although it had not yet tried to reach anybody.
   // It must cope with what a crash has left on its disk, so the kill before its start is no excuse.
   bool may_give_up_offline(const std::string& node, Time at) const;
+  // Returns whether a service may have failed in its first seconds because a fault had taken away
+  // one that it depends on. With a restart policy, that is the usual way to wait.
+  bool may_await_other_service(const std::string& node, Time at) const;
   // Returns whether the node's disk gave errors at that time or just before, or has returned wrong
   // data. Many programs abort then by design. A disk that is only slow does not count.
   bool had_disk_errors(const std::string& node, Time at) const;

@@ -10,6 +10,8 @@ from built_images import Image, Link, like_alpine, save
 from scratch_target import main
 from with_images import UP, WithImages
 
+PANIC = r"printf 'panic: no database\n\ngoroutine 1 [running]:\nmain.main()\n'; exit 2"
+
 
 class Services(WithImages):
     def test_the_file_and_the_image_are_combined_as_docker_does(self):
@@ -111,13 +113,24 @@ class Services(WithImages):
         self.assertIn("n2 exited with status 3", self.short_test(code=1).stdout)
 
     def test_a_service_may_fail_until_another_is_there(self):
-        panic = r"printf 'panic: no database\n\ngoroutine 1 [running]:\nmain.main()\n'; exit 2"
         self.compose({"a": {"restart": "on-failure", "volumes": ["v:/v"],
-                            "run": f"[ -e /v/there ] || {{ {panic}; }}; {UP}"},
+                            "run": f"[ -e /v/there ] || {{ {PANIC}; }}; {UP}"},
                       "b": {"run": f"sleep 2; >/v/there; {UP}", "volumes": ["v:/v"]}},
                      volumes={"v": {}})
         self.short_test()
         self.assertGreater(self.said().count("panic: no database"), 1)
+
+    def test_under_faults_only_a_service_that_depends_on_another_may_fail_as_it_starts(self):
+        def run(code, delay, **fields):
+            fail = f"sleep {delay}; {PANIC}"
+            self.compose({"a": {"restart": "always", **fields, "run": "echo up; echo >>/starts;"
+                                f"[ $(wc -l </starts) = 2 ] && {{ {fail}; }}; exec sleep 9999"},
+                          "b": {"image": "app:1"}})
+            faults = (2, "kill"), (3, "start"), (12, "start")
+            return self.schedule(*faults, code=code, nodes=2).stdout
+        self.assertIn("that it depends on", run(0, 0.1, depends_on=["b"]))
+        self.assertIn("panic: no database", run(1, 0.1))
+        self.assertIn("panic: no database", run(1, 6, depends_on=["b"]))
 
     def test_what_the_first_start_wrote_is_safe(self):
         self.compose({"a": {"volumes": ["/data"], "run": "cat /data/* 2>/dev/null | wc -l;"
@@ -259,7 +272,7 @@ class Errors(WithImages):
 
     def test_a_node_that_fails_again_and_again(self):
         said = self.refused({"a": {"run": "echo no such option; exit 2", "restart": "always"}}, 255)
-        self.assertRegex(said, "(?s)status 2 again and again.*no such option")
+        self.assertRegex(said, "(?s)again and again.*status 2.*no such option")
         self.assertEqual(self.said().count("no such option"), 11)
 
     def test_a_broken_archive(self):

@@ -54,10 +54,10 @@ class WithImages(ScratchTarget):
         lines = self.stored(f"{host}.log").splitlines()
         return [line for line in lines if not line.startswith("-- faultline") and line != "up"]
 
-    def schedule(self, *faults, **plan):
+    def schedule(self, *faults, code=0, **plan):
         head = {"faultline": "schedule", "target": "kv", "environment": "virtual", "nodes": 1,
                 "compose": "compose.yaml", "workload": "unique-ids", "nemeses": ["kill"]} | plan
         lines = [head, [10**9, 0, "invoke", "generate"]]
         lines += [[seconds * 10**9, "nemesis", "invoke", f, None, "n1"] for seconds, f in faults]
         self.write("own.jsonl", "".join(json.dumps(line) + "\n" for line in lines))
-        return self.run_with_images("test --schedule own.jsonl")
+        return self.run_with_images("test --schedule own.jsonl", code)

@@ -161,7 +161,8 @@ Result<void> StackLauncher::keep_starting(Member& member) {
     ++member.restarts;
     return start_member(member);
   }
-  if (member.is_restarted()) return failure_of(member, member.end + " again and again");
+  if (member.is_restarted())
+    return failure_of(member, "ends again and again; the last time it " + member.end);
   if (member.has_completed() && !is_node) return {};
   return failure_of(member, member.end + (member.has_completed()
                                               ? ", so it is no node; name those with --containers"

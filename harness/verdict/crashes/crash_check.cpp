@@ -194,6 +194,9 @@ class CrashJudge {
       return ", after it had been removed from the cluster";
     }
     if (excuses_.had_disk_errors(node, death.at)) return ", as its disk failed";
+    if (death.signal() == 0 && excuses_.may_await_other_service(node, death.moment())) {
+      return ", as it started while a fault may have held up a service that it depends on";
+    }
     if (death.is_crash() || end->lacked_memory) return std::nullopt;
     if (run_.rules.restarts || has_restart_policy(node)) return "";
     // The check "health" judges a node that does not start later, either.
