@@ -198,7 +198,7 @@ void DescriptionParts::check_file(const Place& place, const std::string& word) c
     }
     place.refuse(fmt::format("there is no {} in {}", name, folder_.string()));
   } else if (!has_images_ && !word.starts_with('/') && !word.starts_with('-') &&
-             word.find('.') != word.npos &&
+             word.find('.') != std::string::npos &&
              std::ranges::count(node_files_,
                                 std::filesystem::path(word).lexically_normal().string()) == 0 &&
              std::filesystem::is_regular_file(folder_ / word, ignored)) {

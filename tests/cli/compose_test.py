@@ -206,7 +206,8 @@ class Services(WithImages):
     def test_the_crash_of_a_helper_is_noted_once_although_it_is_restarted(self):
         self.compose({"a": {"run": UP},
                       "b": {"run": "sleep 1; kill -SEGV $$", "restart": "always"}})
-        self.assertEqual(self.short_test("--nemesis none --containers a").stderr.count("signal 11"), 1)
+        ended = self.short_test("--nemesis none --containers a")
+        self.assertEqual(ended.stderr.count("signal 11"), 1)
         self.assertGreater(self.stored("n2.log").count("the service b"), 2)
 
     def test_on_failure_does_not_restart_a_node_that_succeeds(self):
@@ -265,7 +266,8 @@ class Errors(WithImages):
         return ended.stderr
 
     def test_a_missing_image(self):
-        self.assertRegex(self.refused({"a": {"image": "absent:7"}}), "service a: .*absent:7.*it has shop:1")
+        self.assertRegex(self.refused({"a": {"image": "absent:7"}}),
+                         "service a: .*absent:7.*it has shop:1")
 
     def test_an_archive_without_a_compose_file(self):
         self.assertIn("--compose", self.run_with_images("test --env virtual", 254).stderr)

@@ -14,6 +14,7 @@
 #include "harness/core/tools/utf8.hpp"
 #include "harness/environments/local/guardian.hpp"
 #include "harness/environments/local/start_process.hpp"
+#include "harness/environments/local/system_failure.hpp"
 #include "harness/environments/virtual/disk/lasting_damage.hpp"
 #include "harness/environments/virtual/files/node_streams.hpp"
 #include "harness/environments/virtual/files/pipes.hpp"
@@ -179,6 +180,7 @@ json Service::launch(NodeId node, const json& request) {
   }
   const std::string path = request.at("log");
   const local::FileDescriptor log(::open(path.c_str(), O_WRONLY | O_APPEND | O_CREAT, 0644));
+  if (!log.is_open()) return failure(local::system_failure("its log cannot be opened").message);
   program.output = program.errors = log.get();
   supervisor_.debugging.log_times.watch(node, path);
   supervisor_.debugging.log_times.look_at(node, supervisor_.run_time());

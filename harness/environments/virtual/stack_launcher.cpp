@@ -64,7 +64,7 @@ stack::Health StackLauncher::health_of(const Member& member) const {
   return stack::health_of(member.host->service, image_of(member));
 }
 
-std::string StackLauncher::name_of(const Member& member) const {
+std::string StackLauncher::name_of(const Member& member) {
   return fmt::format("the service {} ({})", member.host->name, node_name(member.host->id));
 }
 

@@ -60,7 +60,7 @@ class StackLauncher final : public ServicePower, private ProgramPower {
   Member& at(NodeId host) { return members_.at(host); }
   const images::Image& image_of(const Member& member) const;
   stack::Health health_of(const Member& member) const;
-  std::string name_of(const Member& member) const;
+  static std::string name_of(const Member& member);
   Error failure_of(const Member& member, const std::string& what);
 
   Result<void> start_member(Member& member);

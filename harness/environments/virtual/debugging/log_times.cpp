@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <string_view>
+#include <utility>
 
 namespace faultline::virtual_time {
 
@@ -25,7 +26,6 @@ void LogTimes::look_at_all(Time now) {
   for (Log& log : logs_) note_growth(log, now);
 }
 
-// On a full disk the lines go without their times.
 void LogTimes::note_growth(Log& log, Time now) {
   struct stat about {};
   if (::stat(log.path.c_str(), &about) != 0 || about.st_size == log.size) return;
@@ -35,7 +35,12 @@ void LogTimes::note_growth(Log& log, Time now) {
     const std::string path = log.path.substr(0, name) + kLogTimesFile;
     file_ = FileDescriptor(::open(path.c_str(), O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0644));
   }
-  file_.write(fmt::format("{} {} {}\n", now, log.size, std::string_view(log.path).substr(name)));
+  const int error = file_.write(
+      fmt::format("{} {} {}\n", now, log.size, std::string_view(log.path).substr(name)));
+  if (error != 0 && !std::exchange(has_warned_, true)) {
+    fmt::print(stderr, "faultline: {} cannot be written, so some lines of logs have no time\n",
+               kLogTimesFile);
+  }
 }
 
 }  // namespace faultline::virtual_time

@@ -34,6 +34,7 @@ class LogTimes {
   void note_growth(Log& log, Time now);
 
   std::vector<Log> logs_;
+  bool has_warned_ = false;
   FileDescriptor file_;  // A checkpoint opens it again, as all of the supervisor's.
 };
 
