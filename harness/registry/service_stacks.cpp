@@ -13,6 +13,7 @@
 #include "harness/environments/compose/compose_file.hpp"
 #include "harness/environments/local/guardian.hpp"
 #include "harness/registry/target_folders.hpp"
+#include "harness/registry/template_target.hpp"
 #include "targets/folder/roles.hpp"
 #include "targets/version_source.hpp"
 
@@ -127,7 +128,8 @@ std::vector<std::string> services_of(const folder::Role& role, const Bundle& bun
 
 Result<stack::Roles> roles_in(const TargetDescription& target, const TestPlan& plan,
                               Bundle& bundle) {
-  stack::Roles roles{.client = target.client_service, .runs_templates = target.awaits_setup};
+  stack::Roles roles{.client = target.client_service,
+                     .runs_templates = is_compose_file_name(plan.target)};
   for (const folder::Role& role : target.roles) {
     const std::vector<std::string> names = services_of(role, bundle);
     if (names.empty() && (!roles.nodes.empty() || (target.has_images() && !role.name.empty()))) {
@@ -178,7 +180,7 @@ void note_hosts(const stack::Stack& stack, const TargetDescription& target, bool
   const bool has_programs =
       std::ranges::any_of(target.clients, [](const auto& one) { return !one.program.empty(); }) ||
       std::ranges::any_of(target.stated, [](const auto& one) { return !one.commands.empty(); });
-  if (has_programs && stack.find(kClients) == nullptr && !target.awaits_setup) {
+  if (has_programs && stack.find(kClients) == nullptr) {
     note_once(fmt::format(
         "the clients are programs of this machine, so a run may not repeat on another one; name a "
         "'{}' in target.json",

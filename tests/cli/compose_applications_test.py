@@ -32,7 +32,7 @@ class Antithesis(WithImages):
 
     def test_templates_run_after_setup_complete_and_their_assertions_are_judged(self):
         setup = event("antithesis_setup", status="complete")
-        self.harness(setup, "true", 0)
+        self.assertIn("n1 is db; clients run in workload", self.harness(setup, "true", 0).stderr)
         self.assertRegex(self.stored("clients.log"), "(?s)ask.*workload.*ask.*served")
         broken = event("antithesis_assert", assert_type="always", message="sums", condition=False)
         self.assertIn("sums", self.harness(setup, broken, 1).stdout)
