@@ -80,7 +80,7 @@ void read_extra_hosts(FieldReader& fields, const YamlNode& node, Service& servic
       } else if (!parse_ipv4(text) && ::inet_pton(AF_INET6, text.c_str(), &ipv6) != 1) {
         fields.refuse(value, "expected an IP address");
       }
-      // Of several addresses for a name, the first one of IPv4 is kept.
+      // If a name has several addresses, the first one of IPv4 is kept.
       std::string& kept = service.extra_hosts[fields.checked_name(entry, entry.key)];
       if (!parse_ipv4(kept)) kept = text;
     }

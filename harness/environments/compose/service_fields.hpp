@@ -13,7 +13,7 @@
 
 namespace faultline::compose_spec {
 
-// What all services of a file share while they are read.
+// All services of a file share this while they are read.
 struct Reading {
   FieldReader fields;
   Interpolator interpolator;

@@ -162,7 +162,7 @@ Identity reported_identity(Supervisor& supervisor, const Thread& thread, Identit
   return told;
 }
 
-// What a program of an image learns of a file's size must not depend on the machine's file system.
+// The sizes that a program of an image sees must not depend on the machine's file system.
 struct Sizes {
   static constexpr std::uint32_t kBlock = 4096;
 

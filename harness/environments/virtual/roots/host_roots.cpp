@@ -48,7 +48,7 @@ void write_system_files(const std::string& root, const std::string& hostname,
       {"/sys/devices/system/cpu/present", "0-1\n"},
       {"/sys/devices/system/cpu/cpu0/online", "1\n"},
       {"/sys/devices/system/cpu/cpu1/online", "1\n"}};
-  // What an image has in these places could lead a mount to the machine's own files.
+  // An image's links in these places could lead a mount to the machine's own files.
   for (const char* folder : {"/proc", "/dev", "/sys"})
     fs::create_directory(free_name_in(root, folder));
   for (const auto& [path, text] : files) std::ofstream(free_name_in(root, path)) << text;

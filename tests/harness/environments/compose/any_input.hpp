@@ -1,4 +1,4 @@
-// What must hold for any bytes that are read as a Compose file. The fuzz target uses it too.
+// This checks what must hold for any bytes that are read as a Compose file, also for the fuzzer.
 #pragma once
 
 #include <algorithm>
@@ -13,7 +13,7 @@
 
 namespace faultline::compose_spec {
 
-// What follows "#.env" in `bytes` is the file .env.
+// The bytes after "#.env" are the file .env.
 inline Result<ComposeFile> read_bytes(const ScratchDirectory& folder, std::string_view bytes) {
   const std::size_t middle = std::min(bytes.find("#.env"), bytes.size());
   spill(folder / "compose.yaml", bytes.substr(0, middle));
