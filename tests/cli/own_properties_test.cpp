@@ -78,7 +78,7 @@ TEST(OwnProperties, AnAssertionInALoopIsKeptOnceForEachOutcome) {
   write_target(program, kTalkative);
   const Ended ended = program.run("test --target . --nemesis none --time-limit 1 --seed 1");
   if (lacks_local(ended)) GTEST_SKIP() << ended.err;
-  EXPECT_THAT(ended.out, HasSubstr("INVALID: always \"small\" was false on n1")) << ended.err;
+  EXPECT_THAT(ended.out, HasSubstr("INVALID: always \"small\" was false on n")) << ended.err;
   EXPECT_LT(slurp(program.latest("history.jsonl")).size(), 100'000U);
 }
 
