@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include <fstream>
+#include <set>
 #include <sstream>
 
 #include "tests/targets/etcd/loopback_environment.hpp"
@@ -109,30 +110,35 @@ TEST_F(HttpConnectionTest, TheTimeForAnAnswerHoldsForConnectingToo) {
   EXPECT_EQ(ask_once(connection, {3600 * kSecond, 50 * kMillisecond}).kind, Kind::refused);
 }
 
-// The sockets of this port in the kernel, in any state but listening.
-int sockets_in_kernel(std::uint16_t port) {
+// Returns the addresses of this port's sockets in the kernel, except for listeners and `earlier`.
+// The table repeats lines if it changes while it is read.
+std::set<std::string> sockets_in_kernel(std::uint16_t port,
+                                        const std::set<std::string>& earlier = {}) {
   std::ifstream table("/proc/net/tcp");
   std::ostringstream wanted;
   wanted << ':' << std::hex << std::uppercase << port << ' ';
-  int count = 0;
+  std::set<std::string> found;
   for (std::string line; std::getline(table, line);) {
     const bool listens = line.find(" 0A ") != std::string::npos;
-    if (line.find(wanted.str()) != std::string::npos && !listens) ++count;
+    if (line.find(wanted.str()) == std::string::npos || listens) continue;
+    const std::string ends = line.substr(line.find(':') + 2, sizeof "0100007F:1F90 0100007F:1F90");
+    if (!earlier.contains(ends)) found.insert(ends);
   }
-  return count;
+  return found;
 }
 
 // A socket that waits for a peer that is cut off would hold its network namespace for minutes.
 TEST_F(HttpConnectionTest, NothingOfItIsLeftInTheKernel) {
+  const std::set<std::string> earlier = sockets_in_kernel(port);  // Other tests have left them.
   {
     ScriptedServer server(environment.loop(), "127.0.0.1", port,
                           [](const auto& request) { return respond(200, request.body); });
     HttpConnection connection(environment, 0, port);
     EXPECT_EQ(ask_once(connection).kind, Kind::answered);
-    EXPECT_EQ(sockets_in_kernel(port), 2);
+    EXPECT_EQ(sockets_in_kernel(port, earlier).size(), 2U);
   }
   environment.run(sleep_until(environment.clock(), environment.clock().now() + kMillisecond));
-  EXPECT_EQ(sockets_in_kernel(port), 0) << "not even in TIME_WAIT";
+  EXPECT_EQ(sockets_in_kernel(port, earlier).size(), 0U) << "not even in TIME_WAIT";
 }
 
 TEST_F(HttpConnectionTest, WhatTimedOutMayBeReceivedAllTheSame) {
