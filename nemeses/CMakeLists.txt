@@ -10,6 +10,7 @@ faultline_library(faultline_nemeses COLD SOURCES
   disk_damage.cpp
   follow_up.cpp
   grudge.cpp
+  hold.cpp
   interrupt.cpp
   lag.cpp
   maintenance.cpp

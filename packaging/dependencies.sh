@@ -26,6 +26,7 @@ program include/zstd.h              libzstd-dev        zstd                  zst
 program include/archive.h           libarchive-dev     libarchive            libarchive
 program include/openssl/evp.h       libssl-dev         openssl               OpenSSL
 program include/yaml.h              libyaml-dev        yaml                  libyaml
+program include/elfutils/libdw.h    libdw-dev          elfutils              libdw
 program d3-axis                     node-d3-axis       d3=5                  d3-axis 1 (npm)
 program d3-selection                node-d3-selection  d3=5                  d3-selection 1 (npm)
 tests   bin/python3                 python3            python                Python 3

@@ -137,6 +137,13 @@ faultline_library(faultline_folder COLD
   LINK faultline_environments faultline_http faultline_json faultline_target_parts
        faultline_versions)
 
+# The command of `faultline run`.
+faultline_library(faultline_command COLD
+  SOURCES
+    command/command_target.cpp
+    command/failed_tests.cpp
+  LINK faultline_core)
+
 # Nodes that speak Maelstrom's protocol.
 faultline_library(faultline_maelstrom
   SOURCES

@@ -2,6 +2,7 @@ faultline_library(faultline_workloads SOURCES
   bank.cpp
   commands.cpp
   counter.cpp
+  tested_command.cpp
   echo.cpp
   election.cpp
   eventual.cpp

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "checkers/model.hpp"
+#include "harness/core/hold.hpp"
 #include "harness/core/nemesis_op.hpp"
 #include "harness/core/point.hpp"
 #include "harness/core/tools/fault_text.hpp"
@@ -65,7 +66,8 @@ std::vector<CounterexampleView::Fault> faults_until(const History& history, std:
       faults.push_back({at, op.time, strike->sentence(), false, "", strike->node});
       continue;
     }
-    if (!leads && !is_fault_or_cure(op)) continue;
+    // The holds that were carried out have a list of their own.
+    if ((!leads && !is_fault_or_cure(op)) || op.f == kHoldThread) continue;
     faults.push_back({at, history[at].time, text_of(op), leads});
   }
   std::ranges::sort(faults, {}, &CounterexampleView::Fault::position);

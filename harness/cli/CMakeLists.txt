@@ -52,6 +52,7 @@ faultline_library(faultline_cli COLD SOURCES
   commands/replay_command.cpp
   commands/report_command.cpp
   commands/restore_containers_command.cpp
+  commands/run_command.cpp
   commands/serve_command.cpp
   commands/shrink_command.cpp
   commands/verify_command.cpp
@@ -63,6 +64,8 @@ faultline_library(faultline_cli COLD SOURCES
   installation.cpp
   event_output.cpp
   reading_options.cpp
+  run/seed_groups.cpp
+  run/users_command.cpp
   shrink_output.cpp
   stated_trial.cpp
   target_trial.cpp

@@ -22,6 +22,7 @@ void add_export_command(Command& program);
 void add_verify_command(Command& program);
 void add_serve_command(Command& program);
 void add_list_command(Command& program);
+void add_run_command(Command& program);
 void add_maelstrom_command(Command& program);
 void add_manual_command(Command& program);
 void add_completion_command(Command& program);

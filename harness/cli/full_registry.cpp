@@ -1,6 +1,7 @@
 #include "harness/cli/full_registry.hpp"
 
 #include "harness/registry/built_in_targets.hpp"
+#include "harness/registry/command_plans.hpp"
 #include "harness/registry/maelstrom_nodes.hpp"
 #include "harness/registry/real_environments.hpp"
 #include "harness/registry/simulated_raft.hpp"
@@ -12,6 +13,7 @@ namespace faultline::cli {
 namespace {
 
 Result<TargetEntry> find_unlisted_target(const std::string& name) {
+  if (name == kCommandTarget) return {boost::system::in_place_value, command_target()};
   if (name != kMaelstrom) return read_target_folder(name);
   return {boost::system::in_place_value, maelstrom_nodes()};
 }

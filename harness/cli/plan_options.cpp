@@ -61,17 +61,6 @@ int parse_concurrency(const std::string& text, int nodes) {
                      kMostProcesses, nodes, nodes == 1 ? "" : "s"));
 }
 
-std::uint64_t parse_seed(const std::string& text) {
-  if (text == "random") {
-    std::random_device device;
-    const std::uint64_t high = device();
-    return (high << 32 | device()) >> 1;
-  }
-  if (text.empty() || !is_all_digits(text))
-    refuse("--seed", text, "a whole number from 0, or random");
-  return parse_whole("--seed", text, 0, UINT64_MAX);
-}
-
 // Refuses a name that is in no entry.
 template <class Entries>
 const auto& named(const char* flag, const std::string& name, const Entries& entries) {
@@ -132,6 +121,17 @@ void choose_versions(TestPlan& plan, const TargetEntry& target, const Fields& gi
 }
 
 }  // namespace
+
+std::uint64_t parse_seed(const std::string& text) {
+  if (text == "random") {
+    std::random_device device;
+    const std::uint64_t high = device();
+    return (high << 32 | device()) >> 1;
+  }
+  if (text.empty() || !is_all_digits(text))
+    refuse("--seed", text, "a whole number from 0, or random");
+  return parse_whole("--seed", text, 0, UINT64_MAX);
+}
 
 std::uint64_t PlanOptions::seed() const {
   const auto& text = texts_.at("--seed");

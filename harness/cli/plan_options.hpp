@@ -68,4 +68,7 @@ TestPlan plan_of(const std::string& arguments);
 // Adds --images, which says where this machine has the images of runs in virtual time.
 void add_images_option(Command& command, const char* group = nullptr);
 
+// Reads the value of --seed, which may be "random". Throws UsageError.
+std::uint64_t parse_seed(const std::string& text);
+
 }  // namespace faultline::cli

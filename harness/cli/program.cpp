@@ -56,14 +56,14 @@ struct Complainer {
 };
 
 bool wants_json(int argc, char** argv) {
-  return std::any_of(argv, argv + argc,
+  return std::any_of(argv, std::find(argv, argv + argc, std::string_view("--")),
                      [](const char* word) { return std::string_view(word) == "--json"; });
 }
 
 // The headings of --help: what most people do first, first.
 void group_commands(Command& program) {
   const std::pair<const char*, std::vector<std::string_view>> groups[] = {
-      {"Test a system", {"test", "campaign", "maelstrom", "new-target", "doctor"}},
+      {"Test a system", {"test", "run", "campaign", "maelstrom", "new-target", "doctor"}},
       {"Judge histories recorded by other tools", {"check", "convert"}},
       {"Look into stored runs",
        {"serve", "report", "explain", "shrink", "replay", "diagram", "messages", "analyze",

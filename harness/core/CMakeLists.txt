@@ -23,8 +23,10 @@ faultline_library(faultline_core SOURCES
   lost_change.cpp
   op.cpp
   op_error.cpp
+  hold.cpp
   point.cpp
   point_table.cpp
+  tested_command.cpp
   stated_operations.cpp
   tools/op_text.cpp
   tools/own_command.cpp

@@ -6,6 +6,7 @@
 #include <sstream>
 #include <utility>
 
+#include "harness/core/hold.hpp"
 #include "harness/core/nemesis_op.hpp"
 #include "harness/core/point.hpp"
 
@@ -42,7 +43,8 @@ class PeriodCollector {
       if (nodes.empty() && done != nullptr) heal(kind, {}, done->time);
       open_[kind->name].push_back({periods_.size(), std::move(nodes)});
     } else if (done != nullptr) {
-      period.to = done->time;
+      const Result<Hold> hold = invoked.f == kHoldThread ? Hold::parse(invoked.value) : Error{};
+      period.to = done->time + (hold ? hold->until + hold->length : 0);
     }
     periods_.push_back(period);
   }
@@ -99,6 +101,7 @@ std::span<const FaultKind> fault_kinds() {
       {"file-damage", "", "", {"file-damage"}, true, false, true},
       {"wipe", "", "", {"wipe"}, true, false, true},
       {"interrupt", "start-interrupt", "stop-interrupt", {}},
+      {"hold", "start-holds", "stop-holds", {"hold-thread"}, true},
       {"compaction", "", "", {"compact"}},
       {"defragmentation", "", "", {"defragment", "begin-defragment"}},
       {"membership",

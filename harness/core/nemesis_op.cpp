@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "harness/core/assertion_mark.hpp"
+#include "harness/core/hold.hpp"
 #include "harness/core/node_marks.hpp"
 #include "harness/core/op_error.hpp"
 #include "harness/core/ready_op.hpp"
@@ -16,7 +17,7 @@ namespace faultline {
 bool is_mark(Symbol f) {
   return f == f::kLeader || f == f::kDied || f == f::kRestarted || f == kBrokenPromise ||
          f == kLostWrites || f == f::kHealed || f == kAsked || f == kAsserted || f == kStarved ||
-         f == kNodeDown || f == kTermFell || f == f::kFinished;
+         f == kNodeDown || f == kTermFell || f == kThreadHeld || f == f::kFinished;
 }
 
 bool is_fault_or_cure(Symbol f) {

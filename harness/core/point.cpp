@@ -16,7 +16,7 @@ struct CallWords {
   std::string_view name;
   std::string_view past;
 };
-constexpr std::array<CallWords, 10> kCallWords{{{"open", "opened"},
+constexpr std::array<CallWords, 11> kCallWords{{{"open", "opened"},
                                                 {"create", "created"},
                                                 {"write", "wrote to"},
                                                 {"sync", "synced"},
@@ -25,7 +25,8 @@ constexpr std::array<CallWords, 10> kCallWords{{{"open", "opened"},
                                                 {"unlink", "removed"},
                                                 {"connect", "connected to"},
                                                 {"accept", "accepted a connection of"},
-                                                {"send", "sent a message to"}}};
+                                                {"send", "sent a message to"},
+                                                {"hold", "went on with"}}};
 constexpr std::array<std::string_view, 9> kEffectNames{
     "kill", "power", "pause", "isolate", "eio", "enospc", "short-write", "reset", "delay"};
 
@@ -169,6 +170,7 @@ std::optional<PointFault> PointFault::named(std::string_view name) {
 }
 
 bool PointFault::can_strike(PointCall call) const {
+  if (call == PointCall::hold) return strikes_node(effect) && !is_after;
   switch (effect) {
     case Effect::eio: return is_on_file(call);
     case Effect::enospc:
@@ -184,12 +186,14 @@ bool PointFault::can_strike(PointCall call) const {
 }
 
 Value Strike::value() const {
-  return Value::List{fault.name(), point, node, count, delay / kMillisecond, previous};
+  Value::List parts{fault.name(), point, node, count, delay / kMillisecond, previous};
+  if (!stack.empty()) parts.emplace_back(stack);
+  return parts;
 }
 
 Result<Strike> Strike::parse(const Value& value) {
   Value::List parts = value.items();
-  const Value::List defaults{"", "", "any", 1, kDefaultDelayMs, ""};
+  const Value::List defaults{"", "", "any", 1, kDefaultDelayMs, "", ""};
   if (parts.size() < 2 || parts.size() > defaults.size()) return wrong_strike();
   for (std::size_t i = 0; i < defaults.size(); ++i) {
     if (i == parts.size()) parts.push_back(defaults[i]);
@@ -220,7 +224,8 @@ Result<Strike> Strike::parse(const Value& value) {
     return Error{fmt::format("{} cannot strike at {}", fault->name(), name_of(*call))};
   }
   const Duration delay = fault->effect == Effect::delay ? delay_ms * kMillisecond : 0;
-  return Strike{*fault, point, parts[2].text(), parts[3].integer(), delay, parts[5].text()};
+  return Strike{*fault, point,           parts[2].text(), parts[3].integer(),
+                delay,  parts[5].text(), parts[6].text()};
 }
 
 std::optional<Strike> Strike::of(const Op& op) {
@@ -232,12 +237,18 @@ std::optional<Strike> Strike::of(const Op& op) {
 }
 
 std::string Strike::sentence() const {
+  const std::string where = stack.empty() ? "" : " in " + printable(stack);
+  if (call_of(point) == PointCall::hold) {
+    return fmt::format("{} {} while a thread was held{}", printable(node), what_happened(*this),
+                       where);
+  }
   std::string when = strikes_node(fault.effect) ? (fault.is_after ? "after" : "before") : "when";
   if (when == "before" && !previous.empty()) {
     when = fmt::format("after it {}, before", deed_at(previous));
   }
-  return fmt::format("{} {} {} it {}{}", printable(node), what_happened(*this), when,
-                     deed_at(point), is_while_starting(point) ? ", while it was starting" : "");
+  return fmt::format("{} {} {} it {}{}{}{}", printable(node), what_happened(*this), when,
+                     deed_at(point), is_while_starting(point) ? ", while it was starting" : "",
+                     where.empty() ? "" : ",", where);
 }
 
 std::optional<PointPair> PointPair::parse(std::string_view text) {
@@ -252,6 +263,7 @@ std::optional<PointPair> PointPair::parse(std::string_view text) {
 std::uint32_t weight_of(PointFault fault, std::string_view point, int nodes) {
   const std::optional<PointCall> call = call_of(point);
   if (!call || !fault.can_strike(*call)) return 0;
+  if (call == PointCall::hold) return 0;  // These have an aim of their own.
   // A request whose answer is lost may be sent again, and carried out twice.
   if (fault.effect == Effect::reset && matches_point("send node reply", point)) return 10;
   if (!is_on_file(*call)) return weight_on_connection(fault, *call, subject_of(point) == "client");

@@ -26,6 +26,11 @@ inline const Symbol kRecover = Symbol::of("recover");
 // The last word of the points that a node reaches before it first sends something to another host.
 inline constexpr std::string_view kStarting = "starting";
 
+// A thread reaches one of these points at the end of a hold (hold.hpp).
+inline constexpr std::string_view kShortHoldPoint = "hold thread short";
+inline constexpr std::string_view kLongHoldPoint = "hold thread long";
+inline constexpr Duration kLongHold = 50 * kMillisecond;
+
 enum class PointCall : std::uint8_t {
   open,
   create,
@@ -36,7 +41,8 @@ enum class PointCall : std::uint8_t {
   unlink,
   connect,
   accept,
-  send
+  send,
+  hold
 };
 std::string_view name_of(PointCall call);
 // Returns the call with which the name of a point begins, or nullopt if it begins with none.
@@ -92,6 +98,8 @@ struct Strike {
   std::int64_t count = 1;  // The node reaches the point so many times from the invocation on.
   Duration delay = 0;      // The length of Effect::delay.
   std::string previous;    // The point that the node had reached just before; it may be empty.
+  std::string stack =
+      {};  // The functions that made the call; it follows in the value if it is known.
 
   Value value() const;
   static Result<Strike> parse(const Value& value);

@@ -81,6 +81,8 @@ add_subdirectory(stack)
 
 # It knows the registers and instructions of x86-64.
 if(CMAKE_SYSTEM_PROCESSOR MATCHES "x86_64|AMD64")
+find_library(FAULTLINE_DW dw REQUIRED)
+find_library(FAULTLINE_ELF elf REQUIRED)
 faultline_library(faultline_virtual SOURCES
   virtual/calls/asynchronous.cpp
   virtual/calls/calls.cpp
@@ -117,6 +119,16 @@ faultline_library(faultline_virtual SOURCES
   virtual/checkpoints/saved_tree.cpp
   virtual/checkpoints/saved_view.cpp
   virtual/checkpoints/segments.cpp
+  virtual/code/code_files.cpp
+  virtual/code/debug_info.cpp
+  virtual/code/function_names.cpp
+  virtual/code/functions.cpp
+  virtual/code/go_table.cpp
+  virtual/code/places.cpp
+  virtual/code/program_file.cpp
+  virtual/command/command_requests.cpp
+  virtual/command/command_streams.cpp
+  virtual/command/running_command.cpp
   virtual/debugging/core_file.cpp
   virtual/debugging/log_times.cpp
   virtual/debugging/message_text.cpp
@@ -145,6 +157,10 @@ faultline_library(faultline_virtual SOURCES
   virtual/files/python_caches.cpp
   virtual/files/shared_mappings.cpp
   virtual/files/signal_file.cpp
+  virtual/holds/breakpoints.cpp
+  virtual/holds/hold_requests.cpp
+  virtual/holds/hold_search.cpp
+  virtual/holds/holds.cpp
   virtual/host_program.cpp
   virtual/loading/answer_code.cpp
   virtual/loading/call_sites.cpp
@@ -198,7 +214,7 @@ faultline_library(faultline_virtual SOURCES
   virtual/world.cpp
   virtual/world_folders.cpp
   virtual/world_process.cpp
-  LINK faultline_environments faultline_stack)
+  LINK faultline_environments faultline_stack ${FAULTLINE_DW} ${FAULTLINE_ELF})
 # It runs inside other programs: without data, calls, and registers that it would have to keep.
 set(alone -O2 -U_GLIBCXX_ASSERTIONS -mno-sse -mno-mmx -fno-stack-protector -fno-jump-tables
   -fcf-protection=none -fno-sanitize=all -fno-profile-arcs -fno-test-coverage)

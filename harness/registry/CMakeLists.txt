@@ -18,6 +18,7 @@ faultline_library(faultline_registry COLD SOURCES
 # The other targets and environments.
 faultline_library(faultline_full_registry COLD SOURCES
   built_in_targets.cpp
+  command_plans.cpp
   folder_programs.cpp
   folder_versions.cpp
   image_versions.cpp
@@ -30,4 +31,5 @@ faultline_library(faultline_full_registry COLD SOURCES
   target_folders.cpp
   template_target.cpp
   LINK faultline_registry faultline_dynamo faultline_environments faultline_etcd faultline_folder
-       faultline_maelstrom faultline_paxos faultline_ssh faultline_stack faultline_verdict)
+       faultline_maelstrom faultline_paxos faultline_ssh faultline_stack faultline_verdict
+       faultline_command)

@@ -6,6 +6,7 @@
 #include "nemeses/disk.hpp"
 #include "nemeses/disk_corruption.hpp"
 #include "nemeses/disk_damage.hpp"
+#include "nemeses/hold.hpp"
 #include "nemeses/interrupt.hpp"
 #include "nemeses/lag.hpp"
 #include "nemeses/maintenance.hpp"
@@ -78,6 +79,10 @@ const std::vector<NemesisEntry>& nemeses() {
       {"interrupt",
        "interrupts threads of the nodes between two instructions, so that races between them show",
        make_interrupt, 0},
+      {"hold",
+       "holds one thread of a node at a place in its code, such as after it has released a lock, "
+       "while the other threads go on",
+       make_hold, 0, 0, 1, kChangesStart},
       {"compaction", "compacts the history, fully or up to the last few revisions", make_compaction,
        33, 2, 1, kChangesStart, 30},
       {"defragmentation", "defragments the data of the leader, or of one node after the other",

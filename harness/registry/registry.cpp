@@ -9,6 +9,7 @@
 
 #include "harness/core/errors.hpp"
 #include "harness/core/fault_chains.hpp"
+#include "harness/core/hold.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/core/validating.hpp"
 #include "harness/registry/simulated_raft.hpp"
@@ -344,6 +345,11 @@ Pool pool_for(const TestPlan& plan) {
   const bool hangs_on_leases = object == "service" || object == "lock" || object == "election";
   for (const NemesisEntry& entry : nemeses()) {
     if (is_own_fault(*target_entry, entry.name)) continue;
+    // Test commands may ask for a time without faults, and holds last for the whole run.
+    if (entry.name == kHoldNemesis) {
+      pool.has_holds = workload != nullptr;
+      continue;
+    }
     if (entry.make == make_point) {
       // Nodes that Maelstrom's protocol drives have no connections. Lists of members are judged by
       // which nodes are dead or paused, which takes the usual faults.

@@ -8,6 +8,7 @@
 #include <system_error>
 
 #include "harness/core/errors.hpp"
+#include "harness/core/tested_command.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/registry/folder_versions.hpp"
 #include "harness/registry/target_folders.hpp"
@@ -17,6 +18,9 @@ namespace faultline {
 local::HostFolders host_folders_of(const TestPlan& plan) {
   namespace fs = std::filesystem;
   local::HostFolders folders;
+  if (const auto command =
+          plan.target == kCommandTarget ? TestedCommand::of(plan.settings) : Error{})
+    return {.shared = command->shared};
   const Result<TargetEntry> target = find_target(plan.target);
   if (!target) return folders;
   if (target->folder.empty()) {

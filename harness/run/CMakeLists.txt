@@ -24,6 +24,7 @@ faultline_library(faultline_run SOURCES
   fresh_keys.cpp
   handover.cpp
   health_wait.cpp
+  hold_ops.cpp
   idle_load.cpp
   interpreter.cpp
   key_reader.cpp

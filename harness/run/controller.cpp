@@ -11,6 +11,8 @@
 #include <set>
 
 #include "harness/core/disk_power.hpp"
+#include "harness/core/hold.hpp"
+#include "harness/core/tested_command.hpp"
 #include "harness/generators/generators.hpp"
 #include "harness/run/assertions.hpp"
 #include "harness/run/back_off_wait.hpp"
@@ -79,7 +81,7 @@ class RunningTest {
       crossroads_.end_main_phase();
       if (ending() != Schedule::Ending::whole) early_end_.cut_short();
       if (ending() != Schedule::Ending::at_once) {
-        co_await interpreter_->run(gen::nemesis(healing()));
+        co_await interpreter_->run(gen::nemesis(faults_.healing()));
         co_await mark_healed();
         early_end_.begin_final_phase();
         co_await run_final_phase();
@@ -212,10 +214,13 @@ class RunningTest {
       if (disks != nullptr) mark.changes = disks->take_lost_changes(node);
       marks_.add(kLostWrites, mark.value());
     }
+    if (holds_ == nullptr) return;
+    for (const Hold& hold : holds_->take_holds()) marks_.add(kThreadHeld, hold.value());
   }
 
   // In virtual time elections are too many, and of a seed: whoever wants them can see them.
-  bool is_watched() const { return traits_of(plan_.environment).runs_programs; }
+  bool is_watched() const { return traits_of(plan_.environment).runs_programs && has_cluster(); }
+  bool has_cluster() const { return plan_.target != kCommandTarget; }
   Task<> watch() {
     if (!is_watched()) co_return;
     const auto executor = co_await asio::this_coro::executor;
@@ -266,6 +271,7 @@ class RunningTest {
 
   Gen main_phase() const {
     if (schedule() != nullptr) return crossroads_.scheduled_main_phase();
+    if (!has_cluster()) return gen::clients(parts_.workload->generator(), faults_.generator());
     // With a rate of 0 clients do nothing for all that time.
     Gen ops = plan_.rate == 0 ? gen::sleep(plan_.time_limit)
                               : gen::stagger(kSecond / plan_.rate, parts_.workload->generator());
@@ -274,12 +280,6 @@ class RunningTest {
     if (plan_.rate > 0) ops = faults_.with_rests(bursts_.pace(std::move(ops)));
     Gen faults = quiet_.around(faults_.generator());
     return gen::time_limit(plan_.time_limit, gen::clients(std::move(ops), std::move(faults)));
-  }
-
-  Gen healing() const {
-    gen::Gens ops;
-    for (Op& op : parts_.nemesis->healing()) ops.push_back(gen::once(std::move(op)));
-    return gen::sequence(std::move(ops));
   }
 
   // Longer than the bound, so that a late recovery is seen as what it is.
@@ -313,6 +313,7 @@ class RunningTest {
   const TestPlan& plan_;
   Parts& parts_;
   const RunHooks& hooks_;
+  HoldPower* const holds_ = dynamic_cast<HoldPower*>(parts_.environment->powers().processes);
   Crossroads crossroads_;
   std::set<Value> keys_;        // that were used
   std::int64_t first_key_ = 0;  // of this run, if nodes keep what others have written

@@ -4,10 +4,13 @@
 #include <variant>
 
 #include "harness/core/avoided.hpp"
+#include "harness/core/hold.hpp"
 #include "harness/core/rng.hpp"
 
 namespace faultline {
 namespace {
+
+constexpr int kSteadyRate = 100;
 
 using Numbers = std::vector<std::int64_t>;  // A number that is repeated is drawn more often.
 
@@ -64,7 +67,6 @@ bool has_heavy_load(const TestPlan& plan) {
 // only by load, and a short run would have too few operations.
 void fit_load(const Fields& given, TestPlan& plan) {
   constexpr Duration kMinTimeForBursts = 12 * kSecond;
-  constexpr int kSteadyRate = 100;
   constexpr std::int64_t kMaxOpsTimesNodes = 9000;
   if (!given.contains("--burst") && (plan.nodes == 1 || plan.time_limit < kMinTimeForBursts)) {
     plan.burst = 0;
@@ -145,11 +147,35 @@ void draw_fault_mix(const Fields& given, const Pool& pool, TestPlan& plan) {
   if (has_points) plan.nemeses.emplace_back(kPointNemesis);
 }
 
+// Other threads must have work while one is held, so the load is steady, and the run short. Half of
+// these runs have only upkeep besides, since a restart may repair what a race did to the memory.
+void draw_holds(const Fields& given, const Pool& pool, TestPlan& plan) {
+  constexpr Duration kTimeLimit = 20 * kSecond;
+  Rng rng = stream_of(plan, kHoldNemesis);
+  if (!pool.has_holds || !plan.requirements.empty() || !rng.chance(1, plan.nodes == 1 ? 2 : 4))
+    return;
+  if (rng.chance(1, 2) && !given.contains("--sequences")) {
+    plan.sequences = 0;
+    std::erase_if(plan.nemeses, [&](const std::string& name) {
+      const auto found = std::ranges::find(pool.nemeses, name, &Pool::Nemesis::name);
+      return found == pool.nemeses.end() || !found->is_upkeep;
+    });
+  }
+  plan.nemeses.emplace_back(kHoldNemesis);
+  if (given.contains("--rate") || given.contains("--burst")) return;
+  if (!given.contains("--time-limit") && !pool.needs_time)
+    plan.time_limit = std::min(plan.time_limit, kTimeLimit);
+  plan.burst = 0;
+  plan.rate = std::max(plan.rate, kSteadyRate);
+  fit_load(given, plan);
+}
+
 }  // namespace
 
 void draw_dimensions(const Fields& given, const Pool& pool, TestPlan& plan) {
   draw_fault_mix(given, pool, plan);
   draw_table(given, pool, plan);
+  draw_holds(given, pool, plan);
 }
 
 // Each further node costs CPU time, and few bugs need more than three.

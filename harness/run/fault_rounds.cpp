@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "harness/core/fault_chains.hpp"
+#include "harness/core/hold.hpp"
 #include "harness/core/nemesis_op.hpp"
 #include "harness/core/quiet_comparison.hpp"
 #include "harness/core/ready_op.hpp"
@@ -27,6 +28,10 @@ constexpr int kHighRate = 100;
 constexpr int kLargeBurst = 10;
 // This is the pause before each step towards a failover, and between two looks at its progress.
 constexpr Duration kFailoverStep = 250 * kMillisecond;
+
+bool is_about_holds(Symbol f) {
+  return f == kStartHolds || f == kStopHolds || f == kHoldThread;
+}
 
 bool may_be_proposed(Symbol f) {
   return f != kHandOver && f != kCompare;
@@ -52,6 +57,10 @@ void FaultRounds::see(const Op& op) {
   if (op.type == OpType::ok) served_ = op.time;
   progress_.see(op);
   if (!op.is_nemesis()) return;
+  if (is_about_holds(op.f)) {
+    has_holds_ = op.f != kStopHolds;
+    return;
+  }
   if (sequence_end_ && op.type != OpType::invoke) sequences_->see(op);
   failovers_.see(op);
   if (op.type != OpType::invoke && is_fault_or_cure(op)) disturbed_ = op.time;
@@ -85,7 +94,17 @@ Gen FaultRounds::generator() const {
     if (failovers_.is_awaited(context.time)) return after_failover(i, waits);
     return any_round(context, i, waits);
   };
-  return gen::sequence({gen::sleep(plan_.nemesis_interval), gen::numbered(each)});
+  Gen rounds = gen::sequence({gen::sleep(plan_.nemesis_interval), gen::numbered(each)});
+  if (!has(kStartHolds)) return rounds;
+  return gen::sequence(
+      {gen::once(invocation(kStartHolds)), plan_.nemeses.size() > 1 ? std::move(rounds) : nullptr});
+}
+
+Gen FaultRounds::healing() const {
+  gen::Gens ops;
+  if (has_holds_) ops.push_back(gen::once(invocation(kStopHolds)));
+  for (Op& op : parts_.nemesis->healing()) ops.push_back(gen::once(std::move(op)));
+  return gen::sequence(std::move(ops));
 }
 
 Gen FaultRounds::with_rests(Gen ops) const {
@@ -118,7 +137,7 @@ Gen FaultRounds::any_round(const Context& context, std::int64_t i, bool waits) c
 bool FaultRounds::checks_progress() const {
   const bool has_chains = parts_.chains != nullptr && plan_.nodes > 1;
   return traits_of(plan_.environment).emulates_kernel && (has_chains || sequences_) &&
-         plan_.time_limit > plan_.recovery_bound;
+         plan_.time_limit > plan_.recovery_bound && !has_holds_;
 }
 
 // A node that has ended by itself may stay down until the end, and the cluster need not serve then.

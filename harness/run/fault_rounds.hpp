@@ -34,6 +34,8 @@ class FaultRounds {
 
   // Returns null if the nemesis has no faults. First the cluster is seen to work for a while.
   Gen generator() const;
+  // Gives the ops that end all faults.
+  Gen healing() const;
   // Gives the operations of clients, except while the nemesis needs them to rest.
   Gen with_rests(Gen ops) const;
 
@@ -66,6 +68,7 @@ class FaultRounds {
   mutable std::optional<std::int64_t> sequence_end_;  // From this round on its faults are healed.
   mutable std::int64_t sequence_begin_ = 0;
   bool has_seen_death_ = false;
+  bool has_holds_ = false;                    // Threads may be held now.
   Time well_until_ = 0;                       // nothing was broken before
   Time disturbed_ = 0;                        // when the latest fault or heal ended
   Time served_ = 0;                           // when the latest operation of a client succeeded

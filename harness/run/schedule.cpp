@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "harness/core/nemesis_op.hpp"
+#include "harness/run/hold_ops.hpp"
 
 namespace faultline {
 namespace {
@@ -149,6 +150,7 @@ Schedule schedule_of(const History& history, Aims aims) {
     }
     ops.push_back(std::move(op));
   }
+  if (aims == Aims::as_hit) ops = with_holds_as_hit(history, std::move(ops));
   Schedule schedule = schedule_from(std::move(ops));
   if (!history.empty() && history.back().error == kCutShort) {
     schedule.ending = schedule.last ? Schedule::Ending::after_reads : Schedule::Ending::at_once;

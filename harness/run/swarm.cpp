@@ -5,6 +5,7 @@
 #include <span>
 
 #include "harness/core/avoided.hpp"
+#include "harness/core/hold.hpp"
 #include "harness/core/point.hpp"
 #include "harness/core/rng.hpp"
 #include "harness/core/upgrade_op.hpp"
@@ -205,6 +206,7 @@ Pool without_avoided(Pool pool, const TestPlan& plan, const Fields& given) {
       std::erase_if(pool.nemeses, [&](const Pool::Nemesis& one) { return one.name == name; });
     }
     if (name == kPointNemesis) pool.has_points = false;
+    if (name == kHoldNemesis) pool.has_holds = false;
     if (name == kAvoidedLoss) pool.loses_writes = false;
     for (std::vector<std::string>& choices : pool.settings) {
       if (choices.size() > 1) std::erase(choices, name);

@@ -31,6 +31,8 @@ struct Pool {
   bool loses_writes = true;     // A kill in virtual time may lose what was not synced.
   bool has_transactions = false;
   bool needs_time = false;  // The system recovers slowly, or its workload runs commands.
+  bool has_holds =
+      false;  // The nemesis `hold` may be drawn in virtual time. It is not among `nemeses`.
 };
 
 // `plan` with its fields `given`, and the defaults of that environment and seed in all others. With

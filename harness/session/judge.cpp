@@ -171,6 +171,9 @@ Result<Judgement> judge_unsaved(const TestPlan& plan, const RunDirectory& run,
   judgement.last_strikes = last_strikes(history.ops, judgement.report);
   add_to_evidence("faults", last_faults(history.ops, judgement.report), judgement.report);
   add_to_evidence("faults at points", judgement.last_strikes, judgement.report);
+  const std::vector<std::string> holds = last_holds(history.ops, judgement.report);
+  add_to_evidence("related holds of threads", holds, judgement.report);
+  std::ranges::copy(holds, std::back_inserter(judgement.last_strikes));
   if (auto bugs = match_known_bugs(plan, target_version(run), history.ops, judgement.report)) {
     judgement.known_bugs = std::move(*bugs);
   } else {

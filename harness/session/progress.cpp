@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "harness/core/fault_kinds.hpp"
+#include "harness/core/hold.hpp"
 #include "harness/core/node_marks.hpp"
 #include "harness/core/point.hpp"
 #include "harness/session/interruption.hpp"
@@ -69,6 +70,7 @@ void Tally::add(const Op& op) {
       Property& known = properties.try_emplace(message, property).first->second;
       known.is_reached = known.is_reached || property.is_reached;
     }
+    if (op.f == kThreadHeld) ++injected[kHoldNemesis];
     if (!is_fault_or_cure(op)) return;
     if (const auto name = name_of_fault(op.f); !name.empty()) ++injected[std::string(name)];
     return;

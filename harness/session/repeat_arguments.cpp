@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <string_view>
 
+#include "harness/core/tested_command.hpp"
 #include "harness/registry/plan_defaults.hpp"
 
 namespace faultline {
@@ -12,6 +13,7 @@ std::string repeat_arguments(const TestPlan& plan) {
 }
 
 std::string unusual_options(const TestPlan& plan) {
+  if (plan.target == kCommandTarget) return "";  // It has none of the options of `test`.
   Fields fields = unusual_fields(plan);
   for (const char* shown : {"--target", "--env", "--workload", "--seed"}) fields.erase(shown);
   // Like the seed, these only say where the search went.

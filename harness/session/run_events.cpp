@@ -11,6 +11,7 @@
 #include <sstream>
 
 #include "harness/core/fault_kinds.hpp"
+#include "harness/core/hold.hpp"
 #include "harness/core/nemesis_op.hpp"
 #include "harness/core/node_marks.hpp"
 #include "harness/core/point.hpp"
@@ -59,6 +60,7 @@ RunPage::Fault band_of(const History& history, const FaultPeriod& period) {
   if (const auto strike = Strike::of(last)) return band_of(*strike, last.time, period.to);
   const std::string f = printable(invoked.f.name());
   RunPage::Fault fault{period.from, period.to, f, f, text_of(last.value)};
+  if (invoked.f == kHoldThread) fault.what = nemesis_text(last);
   fault.told = told_by_links(last).value_or("");
   if (period.kind != nullptr && period.kind->strike == f) fault.name = period.kind->name;
   std::string outcome = " (unknown: no completion)";
@@ -120,6 +122,9 @@ struct Going {
 
 std::string nemesis_text(const Op& op) {
   if (const auto strike = Strike::of(op)) return printable(strike->sentence());
+  if (const auto hold = Hold::of(op)) return hold->sentence();
+  if (const auto hold = op.f == kHoldThread ? Hold::parse(op.value) : Error{})
+    return hold->sentence("is to be held");
   if (const auto lost = LostWritesMark::of(op)) return printable(lost->text());
   if (const auto death = DeathMark::of(op)) {
     return printable(fmt::format("{} is found dead: it {}", death->node, death->how));
@@ -166,8 +171,8 @@ std::vector<RunPage::Mark> marks_of(const History& history) {
     if (!of.completion || !is_mark(history[*of.completion].f)) continue;
     const Op& op = history[*of.completion];
     // There may be a mark of starvation each second, and clients that were late because of it say
-    // so themselves. Lost writes are shown with their fault.
-    if (op.f == kStarved || op.f == kLostWrites) continue;
+    // so themselves. Lost writes are shown with their fault, and holds with the evidence.
+    if (op.f == kStarved || op.f == kThreadHeld || op.f == kLostWrites) continue;
     marks.push_back({op.time, op.f.name(), text_of_mark(op)});
   }
   return marks;

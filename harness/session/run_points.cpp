@@ -7,10 +7,12 @@
 #include <map>
 #include <nlohmann/json.hpp>
 #include <optional>
+#include <set>
 #include <utility>
 
 #include "checkers/kinds.hpp"
 #include "checkers/linearizability/faults_until.hpp"
+#include "harness/core/hold.hpp"
 #include "harness/core/nemesis_op.hpp"
 #include "harness/core/node_marks.hpp"
 #include "harness/core/point.hpp"
@@ -67,6 +69,42 @@ std::vector<std::string> last_strikes(const History& history, const Report& repo
     if (is_error || i + kMaxStrikes >= lines.size()) shown.push_back(std::move(lines[i]));
   }
   return shown;
+}
+
+std::vector<std::string> last_holds(const History& history, const Report& report) {
+  constexpr std::size_t kMaxHolds = 8;
+  constexpr int kMaxHoldsOfOne = 3;
+  if (report.verdict != Verdict::invalid || report.findings.empty()) return {};
+  std::vector<Hold> holds;
+  for (const Op& op : history) {
+    if (std::optional<Hold> hold = Hold::of(op)) holds.push_back(std::move(*hold));
+  }
+  std::set<std::size_t> shown;
+  const auto add_latest = [&](Time from, Time to) {
+    int count = 0;
+    for (std::size_t i = holds.size();
+         i-- > 0 && count < kMaxHoldsOfOne && shown.size() < kMaxHolds;) {
+      if (holds[i].until > to || holds[i].until + holds[i].length < from) continue;
+      shown.insert(i);
+      ++count;
+    }
+  };
+  const Finding& finding = report.findings.front();
+  for (std::size_t event : finding.events) {
+    if (holds.empty() || event >= history.size() || history[event].is_nemesis()) continue;
+    const Process process = history[event].process;
+    while (event > 0 &&
+           (history[event].type != OpType::invoke || history[event].process != process))
+      --event;
+    const Op* const done = completion_of(history, event);
+    add_latest(history[event].time, done != nullptr ? done->time : history[event].time);
+  }
+  if (shown.empty()) add_latest(0, onset_of(finding, history));
+  std::vector<std::string> lines;
+  lines.reserve(shown.size());
+  for (const std::size_t i : shown)
+    lines.push_back(fmt::format("{:.3f} s  {}", to_seconds(holds[i].until), holds[i].sentence()));
+  return lines;
 }
 
 std::vector<std::string> last_faults(const History& history, const Report& report) {

@@ -23,6 +23,9 @@ Time onset_of(const Finding& finding, const History& history);
 // Returns the last few strikes before the first violation of an invalid run, the earliest first:
 // "12.301 s  n2 was killed before it renamed `snapshot.new`".
 std::vector<std::string> last_strikes(const History& history, const Report& report);
+// Returns lines for the threads that were held during the operations of the first finding, or else
+// for the last ones before it.
+std::vector<std::string> last_holds(const History& history, const Report& report);
 
 // Returns the last few other faults in the same way, unless a checker has drawn the violation with
 // its faults.

@@ -15,6 +15,7 @@
 #include <utility>
 
 #include "harness/core/errors.hpp"
+#include "harness/core/hold.hpp"
 #include "harness/core/point.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/environments/virtual/virtual_environment.hpp"
@@ -145,7 +146,9 @@ Result<void> record_virtually(const TestPlan& plan, const std::string& directory
       .sharing = sharing_of(plan, directory),
       .folders = host_folders_of(plan),
       .history = std::string(kHistoryFile),
-      .stack = stack};
+      .stack = stack,
+      // With one processor, a held thread of Go would stop all goroutines.
+      .processors = std::ranges::count(plan.nemeses, kHoldNemesis) > 0 ? 2 : 0};
   const Duration counted = cpu_time_of_children();
   const auto ended = run_in_virtual_time(run, [&] {
     look();

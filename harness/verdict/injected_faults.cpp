@@ -7,6 +7,7 @@
 #include <set>
 
 #include "harness/core/fault_kinds.hpp"
+#include "harness/core/hold.hpp"
 #include "harness/core/nemesis_op.hpp"
 #include "harness/core/own_fault_power.hpp"
 #include "harness/core/tools/utf8.hpp"
@@ -15,7 +16,7 @@
 namespace faultline {
 
 std::string_view name_of_fault(Symbol f) {
-  if (is_cure(f)) return "";
+  if (is_cure(f) || f == kStartHolds || f == kHoldThread) return "";  // Their marks are counted.
   const FaultKind* const kind = fault_kind_of(f);
   const bool has_its_name = kind != nullptr && (kind->strike == f.name() || kind->is_own);
   return has_its_name ? kind->name : std::string_view(f.name());
@@ -24,6 +25,7 @@ std::string_view name_of_fault(Symbol f) {
 FaultCounts count_faults(const CheckedRun& run) {
   FaultCounts counts;
   for (const Op& op : run.history) {
+    if (Hold::of(op)) ++counts.injected[kHoldNemesis];
     if (!op.is_nemesis() || op.type == OpType::invoke || !is_fault_or_cure(op.f)) continue;
     const std::string name(name_of_fault(op.f));
     if (!name.empty()) ++(is_fault_or_cure(op) ? counts.injected : counts.idle)[name];

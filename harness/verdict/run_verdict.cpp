@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "checkers/stats.hpp"
+#include "harness/core/tested_command.hpp"
 #include "harness/run/schedule.hpp"
 #include "harness/verdict/agreement.hpp"
 #include "harness/verdict/assertions/assertion_check.hpp"
@@ -101,16 +102,18 @@ void add_checks_of_target(Checking& checking) {
 struct RunCheck {
   CheckRole role;
   void (*add)(Checking& checking);  // adds its parts, if it has something to say
+  bool needs_cluster = true;        // It does not apply to the command of `faultline run`.
 };
 
 // A cause that stands later knows more than one before it: a node that never comes back says more
 // than its crash, and a failed upgrade more than both.
 constexpr std::array kRunChecks{
     RunCheck{CheckRole::symptom,
-             [](Checking& c) { c.add(check_completeness(c.run.history, c.run.why_halted)); }},
+             [](Checking& c) { c.add(check_completeness(c.run.history, c.run.why_halted)); },
+             false},
     RunCheck{CheckRole::symptom,
              [](Checking& c) { c.add(check_safely(*make_stats(), c.run.history)); }},
-    RunCheck{CheckRole::observation, add_workload},
+    RunCheck{CheckRole::observation, add_workload, false},
     RunCheck{CheckRole::symptom, [](Checking& c) { c.add(check_recovery(c.run, c.excuses)); }},
     RunCheck{CheckRole::observation, [](Checking& c) { c.add(check_contents(c.run, c.excuses)); }},
     RunCheck{CheckRole::observation,
@@ -189,6 +192,7 @@ Report combine(Checking& checking) {
 RunVerdict decide(const CheckedRun& run) {
   Checking checking{run, Excuses(run)};
   for (const RunCheck& check : kRunChecks) {
+    if (check.needs_cluster && run.plan.target == kCommandTarget) continue;
     check.add(checking);
     checking.roles.resize(checking.parts.size(), check.role);
   }

@@ -286,6 +286,13 @@ Aims::Wait Aims::draw_catch_up(Rng& rng) const {
 }
 
 Aims::Wait Aims::draw(AimKind kind, Occasion occasion, Rng& rng) const {
+  // While a thread was held, the others may have stored what it had half done.
+  const bool has_holds = std::ranges::count(points_, kLongHoldPoint, &PointCount::name) > 0;
+  if (has_holds && (kind == AimKind::common || kind == AimKind::rare) && rng.chance(2, 3)) {
+    const Effect effect = rng.chance(1, 2) ? Effect::kill : Effect::power;
+    if (!avoids(avoided_name(effect)))
+      return {{.snares = {{std::string(kLongHoldPoint), {effect}}}}, setup_.election};
+  }
   Wait wait;
   if (kind == AimKind::leader || kind == AimKind::successor) {
     wait = draw_leading(kind, rng);

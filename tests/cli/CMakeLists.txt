@@ -110,6 +110,12 @@ set_tests_properties(maelstrom_rules PROPERTIES LABELS integration TIMEOUT 600 C
 # Transactions that are recorded in unusual ways, and the weak isolation levels.
 python_test(isolation isolation_test.py -v $<TARGET_FILE:faultline>)
 set_tests_properties(isolation PROPERTIES LABELS integration TIMEOUT 120)
+# Threads that are held inside the code.
+python_test(holds holds_test.py -v $<TARGET_FILE:faultline>)
+set_tests_properties(holds PROPERTIES LABELS integration TIMEOUT 900 COST 80)
+# A project's own tests in virtual time.
+python_test(own_tests run_test.py -v $<TARGET_FILE:faultline>)
+set_tests_properties(own_tests PROPERTIES LABELS integration TIMEOUT 600 COST 40)
 # Faults at points in virtual time.
 python_test(points points_test.py -v $<TARGET_FILE:faultline>)
 set_tests_properties(points PROPERTIES LABELS integration TIMEOUT 600 COST 40)

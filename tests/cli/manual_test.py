@@ -164,7 +164,7 @@ class Commands(Manual):
 
     def test_the_kinds_of_findings_are_those_in_the_code(self):
         sources = ["checkers/kinds.hpp", "harness/verdict/kinds.hpp", "harness/core/finding.cpp",
-                   "targets/folder/program_checker.cpp"]
+                   "targets/folder/program_checker.cpp", "workloads/tested_command.cpp"]
         code = {name: (ROOT / name).read_text() for name in sources}
         listed = set(re.findall(r"^\| `([\w-]+)` \|", (DOCS / "findings.md").read_text(), re.M))
         for name in sources[:3]:
@@ -194,7 +194,7 @@ class Commands(Manual):
     def is_simulated(command):
         words = shlex.split(command, comments=True)
         named = [word for flag, word in zip(words, words[1:]) if flag in ("--target", "--targets")]
-        others = OF_THE_SCRIPT | {"serve", "doctor", "maelstrom"}
+        others = OF_THE_SCRIPT | {"serve", "doctor", "maelstrom", "run"}
         return (words[1] not in others and "local" not in words
                 and SIMULATED.issuperset(",".join(named).split(",") if named else []))
 

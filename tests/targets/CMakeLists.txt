@@ -18,6 +18,7 @@ faultline_test(targets_test LABEL unit SOURCES
   dynamo/quorum_test.cpp
   dynamo/replica_test.cpp
   dynamo/version_test.cpp
+  failed_tests_test.cpp
   kv/command_test.cpp
   kv/kv_client_test.cpp
   kv/objects_test.cpp
@@ -44,7 +45,7 @@ faultline_test(targets_test LABEL unit SOURCES
   raft/wire_format_test.cpp
   setting_test.cpp
   LINK faultline_dynamo faultline_maelstrom faultline_paxos faultline_raft faultline_sim
-    faultline_target_tests)
+    faultline_command faultline_target_tests)
 faultline_test(target_runs_test LABEL property TIMEOUT 240 SOURCES
   dynamo/runs_test.cpp
   kv/runs_test.cpp

@@ -96,17 +96,36 @@ struct Difference {
   std::string replayed;
 };
 
+// A run of an earlier version has no call stack in the value of a strike.
+bool lacks_only_stack(std::string_view recorded, std::string_view replayed) {
+  constexpr std::size_t kPartsWithStack = 7;
+  Json op = Json::parse(replayed, nullptr, false);
+  if (!op.is_array() || op.size() != 6 || op[3] != "strike" || !op[5].is_array() ||
+      op[5].size() != kPartsWithStack)
+    return false;
+  op[5].erase(kPartsWithStack - 1);
+  return op == Json::parse(recorded, nullptr, false);
+}
+
 std::optional<Difference> compare(std::string_view recorded, std::string_view replayed) {
   if (recorded == replayed) return std::nullopt;
   Lines before(recorded);
   Lines now(replayed);
+  bool has_new_stacks = false;
   for (std::size_t number = 1;; ++number) {
     Line a;
     Line b;
     const bool more_before = before.next(a);
     const bool more_now = now.next(b);
-    if (!more_before && !more_now) return Difference{number, "no line feed", "no line feed"};
+    if (!more_before && !more_now) {
+      return has_new_stacks ? std::nullopt
+                            : std::optional(Difference{number, "no line feed", "no line feed"});
+    }
     if (more_before && more_now && a.text == b.text && a.terminated == b.terminated) continue;
+    if (more_before && more_now && lacks_only_stack(a.text, b.text)) {
+      has_new_stacks = true;
+      continue;
+    }
     return Difference{number, more_before ? excerpt(a.text) : "nothing",
                       more_now ? excerpt(b.text) : "nothing"};
   }

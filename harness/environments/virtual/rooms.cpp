@@ -53,6 +53,8 @@ Processes::Processes(const WorldOptions& options, World& world, KnownAnswers& an
     : alarms(world),
       scheduler(world, alarms),
       futexes(answers),
-      processors(1 + static_cast<int>(Rng(options.seed).split("processors").below(2))) {}
+      processors(options.processors > 0
+                     ? options.processors
+                     : 1 + static_cast<int>(Rng(options.seed).split("processors").below(2))) {}
 
 }  // namespace faultline::virtual_time

@@ -50,6 +50,7 @@ struct WorldOptions {
   std::string calls;           // the same for every system call that stopped
   std::string history;         // the file in which the controller records the run
   const stack::Stack* stack = nullptr;  // null: no host runs an image
+  int processors = 0;                   // See VirtualRun.
 };
 
 struct Loading {
@@ -86,6 +87,7 @@ struct Files {
   MachineFiles used;
   HostRoots roots;
   std::set<NodeId> syncing_off_disk;  // These have synced a file that is on no volume.
+  std::set<std::string> unlisted;     // The listing of a folder leaves out these paths.
   FileNumbers numbers;
   FileTimes times;
   Disk disk;

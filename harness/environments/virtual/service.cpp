@@ -16,9 +16,11 @@
 #include "harness/environments/local/guardian.hpp"
 #include "harness/environments/local/start_process.hpp"
 #include "harness/environments/local/system_failure.hpp"
+#include "harness/environments/virtual/command/command_requests.hpp"
 #include "harness/environments/virtual/disk/lasting_damage.hpp"
 #include "harness/environments/virtual/files/node_streams.hpp"
 #include "harness/environments/virtual/files/pipes.hpp"
+#include "harness/environments/virtual/holds/hold_requests.hpp"
 #include "harness/environments/virtual/host_program.hpp"
 #include "harness/environments/virtual/points/point_requests.hpp"
 #include "harness/environments/virtual/virtual_run.hpp"
@@ -112,6 +114,8 @@ json Service::carry_out(const json& request) {
     return json::object();
   }
   if (what == "points" || what == "trap" || what == "strike") return at_points(what, request);
+  if (what == "holds") return answer_about_holds(supervisor_, request);
+  if (what == "command") return answer_about_command(supervisor_, *controller_, request);
   if (what == "start") return start(request);
   if (what == "look") return look_at(request.at("program"));
   if (what == "end") {

@@ -102,11 +102,12 @@ Result<void> Supervisor::run(Process& process, std::function<Wish()> ask) {
     if (Thread* const thread = processes.scheduler.next()) {
       run(*thread);
       watchdog.check();
-    } else if (world.skip_to_next()) {
-      watchdog.note_idle();
-    } else {
-      return Error{"every program waits, and nothing is left that could wake one"};
+      continue;
     }
+    if (command && world.next_event() == kNever && command->note_standstill()) continue;
+    if (!world.skip_to_next())
+      return Error{"every program waits, and nothing is left that could wake one"};
+    watchdog.note_idle();
   }
   return {};
 }
@@ -172,6 +173,7 @@ void Supervisor::run(Thread& thread) {
       return processes.scheduler.add(thread);
     }
     spinning.prepare(thread);
+    if (holds) holds->prepare(thread);
     if (std::exchange(thread.processor, processor_.number()) != processor_.number()) {
       processor_.hold(thread.tracee.tid());
     }
@@ -204,6 +206,7 @@ void Supervisor::run(Thread& thread) {
     world.advance(kStop);
     spinning.note_turn(thread, world.now() - begun);
     ring_processor_timers(*this, thread);
+    if (thread.is_held) return;
     run_due();
     if (thread.ended) return;
     spinning.pause_if_computing(*thread.process);

@@ -13,6 +13,8 @@
 #include <vector>
 
 #include "harness/core/result.hpp"
+#include "harness/environments/virtual/command/running_command.hpp"
+#include "harness/environments/virtual/holds/holds.hpp"
 #include "harness/environments/virtual/points/points.hpp"
 #include "harness/environments/virtual/processes/shared_processor.hpp"
 #include "harness/environments/virtual/processes/spinning.hpp"
@@ -32,6 +34,7 @@ struct ProgramToStart {
   std::vector<std::shared_ptr<File>> files = {};  // its descriptors 0, 1, ..., where not null
   // It replaces `directory` and `temporary`, and argv[0] is looked up in its PATH.
   std::shared_ptr<const HostRoot> root = nullptr;
+  bool lists_through_us = false;  // We answer when it lists a folder, as we do in images.
 };
 
 class Supervisor {
@@ -99,6 +102,9 @@ class Supervisor {
   Processes processes;
   Debugging debugging;
   Tally tally;
+  CodeFiles code;
+  std::optional<Holds> holds;             // It is made when the controller first asks for one.
+  std::optional<RunningCommand> command;  // of `faultline run`
   Spinning spinning{*this};
   Watchdog watchdog;
   // Gives the user a note at once.

@@ -28,6 +28,8 @@
 #include "harness/environments/local/node_logs.hpp"
 #include "harness/environments/local/own_nodes.hpp"
 #include "harness/environments/local/stream_power.hpp"
+#include "harness/environments/virtual/command/command_requests.hpp"
+#include "harness/environments/virtual/holds/hold_requests.hpp"
 
 namespace faultline::stack {
 struct Stack;
@@ -44,6 +46,8 @@ class VirtualEnvironment final : public Environment,
                                  public DamagePower,
                                  public ThreadPower,
                                  public PointPower,
+                                 public RequestedHolds,
+                                 public RequestedCommand,
                                  public local::StreamPower,
                                  public ProcessPower,  // by which those above are found
                                  private NetworkPower,

@@ -63,6 +63,7 @@ struct VirtualRun {
   std::vector<CountingLoop> counting_loops = {};
   // Its hosts run images. Its bundle is stored in the run, and has the folders of the images.
   std::shared_ptr<const stack::Stack> stack = nullptr;
+  int processors = 0;  // Each host has so many. With 0 the seed chooses one or two.
 };
 
 // How it went.

@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "harness/core/pace.hpp"
 #include "harness/core/rng.hpp"
 #include "harness/environments/virtual/loading/clock_pages.hpp"
 
@@ -76,6 +77,10 @@ class World {
     all_chance_ = chance;
     round_ = -1;
   }
+  // Returns a random delay of up to that much. With 0 it draws no random number.
+  Duration delay_up_to(Duration most) { return most > 0 ? chance().between(0, most) : 0; }
+
+  Pace pace;
 
  private:
   struct Event {

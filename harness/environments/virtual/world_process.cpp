@@ -121,7 +121,8 @@ json supervise(const VirtualRun& run, OrderedRun& ordered, const FileDescriptor&
                          .trace = file_if(run.trace, sim::kTraceFile),
                          .calls = file_if(run.calls, "calls.txt"),
                          .history = file_if(!run.history.empty(), run.history.c_str()),
-                         .stack = run.stack.get()});
+                         .stack = run.stack.get(),
+                         .processors = run.processors});
   supervisor.spinning.counting_loops = run.counting_loops;
   connect_supervisor(supervisor, ordered);
   supervisor.files.view = std::move(*made);

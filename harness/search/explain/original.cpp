@@ -11,6 +11,8 @@
 #include "harness/core/nemesis_op.hpp"
 #include "harness/core/node_numbering.hpp"
 #include "harness/core/point.hpp"
+#include "harness/core/tested_command.hpp"
+#include "harness/run/hold_ops.hpp"
 #include "harness/search/shrink/shrink_beginnings.hpp"
 #include "harness/search/shrink/shrink_candidates.hpp"
 
@@ -30,7 +32,12 @@ Time end_of_faults(const History& history, Time time) {
   constexpr Duration kMaxRest = 3 * kSecond;
   Time end = time;
   for (const FaultPeriod& period : fault_periods(history)) {
+    if (period.kind != nullptr && period.kind->name == kHoldNemesis) continue;
     if (period.from <= time) end = std::max(end, std::min(period.to, time + kMaxRest));
+  }
+  for (const Op& op : history) {
+    const std::optional<Hold> hold = Hold::of(op);
+    if (hold && hold->until <= time) end = std::max(end, hold->until + hold->length + kMicrosecond);
   }
   return end;
 }
@@ -53,6 +60,9 @@ ScheduledTest Original::ending_at(Time time) const {
   std::erase_if(main.ops, [&](const Op& op) {
     return op.time > (op.is_nemesis() && is_cure(op.f) ? main.end : time);
   });
+  // A hold whose thread has not come yet would be a later fault.
+  std::erase_if(main.ops,
+                [&](const Op& op) { return aims == Aims::as_hit && time_of_hold(op) > time; });
   // A strike that still waits for its point would be a later fault, and a wait would delay the
   // heal.
   for (const NemesisOp& op : nemesis_ops(history)) {
@@ -72,12 +82,18 @@ bool Original::can_omit(const RunEvent& event) const {
   }
   if (!event.position || event.at > test.schedule.main.end) return false;
   const Op& op = history[*event.position];
-  if (event.kind == RunEvent::Kind::operation) return op.type == OpType::invoke;
+  if (event.kind == RunEvent::Kind::operation)
+    return op.type == OpType::invoke && op.f != kRunCommand;
+  if (op.f == kThreadHeld) return aims == Aims::as_hit;
+  if (op.f == kStartHolds || op.f == kHoldThread) return aims == Aims::as_given;
   return event.kind == RunEvent::Kind::fault && !is_cure(op.f);
 }
 
 ScheduledTest Original::without(const RunEvent& event, ScheduledTest from) const {
-  if (event.position) {
+  if (const auto hold = event.position ? Hold::of(history[*event.position]) : std::nullopt) {
+    std::erase_if(from.schedule.main.ops,
+                  [&](const Op& op) { return time_of_hold(op) == hold->until; });
+  } else if (event.position) {
     erase_invocation(history[invocation_of(*event.position)], from.schedule.main);
   } else {
     from.plan.lost_messages.push_back({just_before(event.at), event.from, event.to});
@@ -88,6 +104,7 @@ ScheduledTest Original::without(const RunEvent& event, ScheduledTest from) const
 Time Original::fork_of(const RunEvent& event) const {
   if (!event.position) return just_after(event.at);
   const Op& invoked = history[invocation_of(*event.position)];
+  if (invoked.f == kThreadHeld) return just_before(event.at);
   // Until a strike hits, it only waits. One that is not named by its hit may draw another point.
   return just_before(invoked.f == kStrike && aims == Aims::as_hit ? event.at : invoked.time);
 }
@@ -109,6 +126,11 @@ void date_faults_by_their_start(const History& history, std::vector<RunEvent>& e
     if (op.completion && invoked.f != kStrike) starts[*op.completion] = invoked.time;
   }
   for (RunEvent& event : events) {
+    if (const auto hold = event.position ? Hold::of(history[*event.position]) : std::nullopt) {
+      event.kind = RunEvent::Kind::fault;
+      event.at = hold->until;
+      continue;
+    }
     const auto start = starts.find(event.position.value_or(0));
     if (event.kind != RunEvent::Kind::fault || start == starts.end()) continue;
     if (event.at - start->second > kLong) {

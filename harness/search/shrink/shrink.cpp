@@ -233,6 +233,8 @@ class Shrinker {
   void strike_sooner() {
     for (std::size_t i = 0; i < best_.schedule.main.ops.size(); ++i) {
       if (auto sooner = with_first_visit(best_, i)) accept("strike sooner", std::move(*sooner));
+      if (auto patient = with_patient_hold(best_, i))
+        accept("wait longer for a thread", std::move(*patient));
     }
   }
 

@@ -5,6 +5,7 @@
 #include <optional>
 #include <utility>
 
+#include "harness/core/hold.hpp"
 #include "harness/core/point.hpp"
 #include "harness/run/op_nodes.hpp"
 
@@ -200,6 +201,16 @@ std::optional<ScheduledTest> with_first_visit(const ScheduledTest& test, std::si
   strike->count = 1;
   ScheduledTest result = test;
   result.schedule.main.ops[position].value = strike->value();
+  return result;
+}
+
+std::optional<ScheduledTest> with_patient_hold(const ScheduledTest& test, std::size_t position) {
+  const Op& op = test.schedule.main.ops[position];
+  Result<Hold> hold = op.is_nemesis() && op.f == kHoldThread ? Hold::parse(op.value) : Error{};
+  if (!hold || hold->until - hold->from >= Hold::kPatience) return std::nullopt;
+  hold->until = hold->from + Hold::kPatience;
+  ScheduledTest result = test;
+  result.schedule.main.ops[position].value = hold->value();
   return result;
 }
 

@@ -43,6 +43,10 @@ ScheduledTest with_nodes(const ScheduledTest& test, const std::set<NodeId>& kept
 // time that the node gets there. Returns nullopt if it does so already, or if the op is no strike.
 std::optional<ScheduledTest> with_first_visit(const ScheduledTest& test, std::size_t position);
 
+// Returns the test in which the hold at this position waits for its thread as long as usual.
+// Returns nullopt if it does so already, or if the op is not a hold.
+std::optional<ScheduledTest> with_patient_hold(const ScheduledTest& test, std::size_t position);
+
 // Between an op of the main phase and the one before it; before the first one: since 0.
 Duration gap_before(const ScheduledTest& test, std::size_t position);
 ScheduledTest with_gap(const ScheduledTest& test, std::size_t position, Duration gap);

@@ -9,6 +9,7 @@
 #include <optional>
 
 #include "harness/core/fault_kinds.hpp"
+#include "harness/core/hold.hpp"
 #include "harness/core/nemesis_op.hpp"
 #include "harness/core/op_error.hpp"
 #include "harness/core/tools/log_note.hpp"
@@ -112,6 +113,29 @@ std::string note_on_steady_leader(const CheckedRun& run) {
       printable(leader->node));
 }
 
+std::string note_on_missed_holds(const CheckedRun& run) {
+  std::vector<std::string> missed;
+  bool is_search_idle = false;
+  for (const Op& op : run.history) {
+    if (!op.is_nemesis() || op.type == OpType::invoke) continue;
+    if (op.f == kStartHolds) is_search_idle = true;
+    if (const auto asked = op.f == kHoldThread ? Hold::parse(op.value) : Error{})
+      missed.push_back(asked->place);
+    if (const std::optional<Hold> hold = Hold::of(op)) {
+      is_search_idle = false;
+      std::erase_if(missed,
+                    [&](const std::string& asked) { return matches_place(asked, hold->place); });
+    }
+  }
+  if (!missed.empty())
+    return fmt::format(
+        "no thread got to `{}` in time, so none was held there; does the program have that place?",
+        printable(missed.front()));
+  return is_search_idle ? "no thread was held; that needs a program with several threads, or with "
+                          "workers that it forks"
+                        : "";
+}
+
 std::string note_on_idle_nemeses(const CheckedRun& run) {
   std::vector<std::string> idle = run.plan.nemeses;
   std::erase(idle, "none");
@@ -128,7 +152,8 @@ std::string note_on_idle_nemeses(const CheckedRun& run) {
 std::vector<std::string> notes_on(const CheckedRun& run, const RunVerdict& verdict) {
   std::vector<std::string> notes{note_on_slow_start(run),     note_on_late_clients(run),
                                  note_on_client_faults(run),  note_on_busy_machine(run),
-                                 note_on_unknown_leader(run), note_on_missed_faults(run)};
+                                 note_on_unknown_leader(run), note_on_missed_faults(run),
+                                 note_on_missed_holds(run)};
   for (const auto& [fault, note] : failed_fault_commands(run.history)) {
     if (note != verdict.report.reason) notes.push_back(note);
   }

@@ -79,6 +79,7 @@ faultline_test(virtual_unit_test LABEL unit SOURCES
   virtual/delivery_test.cpp
   virtual/disk_mappings_test.cpp
   virtual/disk_names_test.cpp
+  virtual/code_test.cpp
   virtual/disk_test.cpp
   virtual/instructions_test.cpp
   virtual/known_answers_test.cpp

@@ -200,7 +200,7 @@ bool refuse_foreign_call(Supervisor& supervisor, Thread& thread) {
   return true;
 }
 
-bool install_filter(bool reads_stop, bool is_in_image) {
+bool install_filter(bool reads_stop, bool is_in_image, bool listings_stop) {
   constexpr auto load = [](std::size_t offset) {
     return sock_filter{BPF_LD | BPF_W | BPF_ABS, 0, 0, static_cast<std::uint32_t>(offset)};
   };
@@ -242,6 +242,7 @@ bool install_filter(bool reads_stop, bool is_in_image) {
     filter.push_back(verdict(SECCOMP_RET_ALLOW));
   };
   for (const int call : kFree) {
+    if (listings_stop && call == SYS_getdents64) continue;
     if (!is_in_image || !answers().contains(call)) allow(call);
   }
   if (!reads_stop) std::ranges::for_each(kReads, allow);

@@ -31,7 +31,7 @@ std::span<const Call> timer_calls();
 std::span<const Call> asynchronous_calls();
 std::span<const Call> process_calls();
 std::span<const Call> machine_calls();
-std::span<const Call> user_calls();  // These two families stop only in programs of images.
+std::span<const Call> user_calls();  // These stop only in programs of images.
 std::span<const Call> listing_calls();
 
 Reply answer(Supervisor& supervisor, Thread& thread);
@@ -48,7 +48,7 @@ inline constexpr long kServiceCall = 1000;
 // Makes the calling process stop at its system calls, but for those whose effect depends on nothing
 // but the program and its files. For who is about to become a program. `reads_stop`: reads of the
 // kernel's files at an offset, too, since they may fail.
-bool install_filter(bool reads_stop, bool is_in_image = false);
+bool install_filter(bool reads_stop, bool is_in_image = false, bool listings_stop = false);
 
 // Returns whether a name in /proc is the number of a process or thread that a program of an image
 // must not see, since it belongs to another host or to us.

@@ -1,6 +1,6 @@
-// The call that lists a folder. It stops only in programs of images, which must find the same order
-// on every machine. As in ext4, names are ordered by a hash, which is also the position in the
-// listing, so names that are removed meanwhile do not move the others.
+// The call that lists a folder. It stops only in images and in tested commands, which must find the
+// same order on every machine. As in ext4, names are ordered by a hash, which is also the position
+// in the listing, so names that are removed meanwhile do not move the others.
 #include <dirent.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
@@ -78,7 +78,8 @@ Reply list_folder(Supervisor& supervisor, Thread& thread) {
   }
   const bool is_of_world = supervisor.files.is_of_world(about.st_dev);
   std::error_code ignored;
-  if (!is_of_world && std::filesystem::read_symlink(folder, ignored) != "/proc") {
+  const std::filesystem::path path = std::filesystem::read_symlink(folder, ignored);
+  if (!is_of_world && (path != "/proc" || !thread.process->root)) {
     return Reply::kernel();
   }
   std::string records;
@@ -90,6 +91,9 @@ Reply list_folder(Supervisor& supervisor, Thread& thread) {
     listing = std::make_shared<Listing>();
     listing->names = is_of_world ? names_after(folder, position)
                                  : processes_after(supervisor, *thread.process, position);
+    std::erase_if(listing->names, [&](const Listing::Name& one) {
+      return supervisor.files.unlisted.contains(path / one.name);
+    });
     for (auto& one : listing->names) one.number = numbers.in_overlay(about.st_dev, one.number);
   }
   for (; !listing->names.empty(); listing->names.pop_front()) {

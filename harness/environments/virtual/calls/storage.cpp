@@ -64,7 +64,8 @@ Reply sync(Supervisor& supervisor, Thread& thread) {
   }
   const bool is_slow = disk.fault_of(*thread.process->host) == DiskFault::slow;
   const Duration taken =
-      kLeast + supervisor.world.chance().between(0, is_slow ? kMostOfSlow : kMore);
+      kLeast + supervisor.world.chance().between(
+                   0, is_slow ? kMostOfSlow : kMore + supervisor.world.pace.syncs);
   supervisor.processes.scheduler.sleep(thread, own_now(supervisor, thread) + taken);
   return Reply::waits();
 }

@@ -217,7 +217,7 @@ bool is_monitor(Thread& thread) {
 
 bool stays_in_kernel(const Thread& thread) {
   const long call = thread.tracee.call();
-  if (thread.polling.rests) return true;  // The monitor has to preempt it.
+  if (thread.polling.rests || thread.is_held) return true;  // The monitor has to preempt it.
   return thread.asleep && call != SYS_futex && call != SYS_epoll_pwait && call != SYS_nanosleep;
 }
 
@@ -290,7 +290,8 @@ void wake_monitor_for(Supervisor& supervisor, Thread& thread) {
   supervisor.world.after(Supervisor::kShortestSleep, [&supervisor, &thread, wait = thread.wait] {
     Thread* const monitor = thread.process->monitor;
     const bool still_waits =
-        ((thread.asleep && thread.wait == wait) || thread.polling.rests) && !thread.ended;
+        ((thread.asleep && thread.wait == wait) || thread.polling.rests || thread.is_held) &&
+        !thread.ended;
     if (!still_waits || monitor == nullptr || monitor->tracee.call() != SYS_nanosleep) return;
     supervisor.processes.scheduler.wake(*monitor, Woken::by_time);
   });

@@ -5,7 +5,6 @@
 #include <fmt/format.h>
 #include <sys/auxv.h>
 #include <sys/mman.h>
-#include <sys/stat.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
@@ -14,6 +13,7 @@
 #include <memory>
 #include <stdexcept>
 
+#include "harness/environments/virtual/code/program_file.hpp"
 #include "harness/environments/virtual/loading/answer_code.hpp"
 #include "harness/environments/virtual/loading/caller.hpp"
 #include "harness/environments/virtual/loading/layout.hpp"
@@ -77,30 +77,6 @@ std::string place_of(const Mapping& mapping) {
   return fmt::format("{} {} {}", mapping.file, mapping.offset, mapping.end - mapping.begin);
 }
 
-// The bytes of a file, which stay there as long as this does.
-class MappedFile {
- public:
-  explicit MappedFile(const std::string& path) {
-    const int file = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
-    struct stat about {};
-    if (file >= 0 && ::fstat(file, &about) == 0 && about.st_size > 0) {
-      const auto size = static_cast<std::size_t>(about.st_size);
-      void* const mapped = ::mmap(nullptr, size, PROT_READ, MAP_PRIVATE, file, 0);
-      if (mapped != MAP_FAILED) bytes_ = {static_cast<const char*>(mapped), size};
-    }
-    if (file >= 0) ::close(file);
-  }
-  MappedFile(const MappedFile&) = delete;
-  MappedFile& operator=(const MappedFile&) = delete;
-  ~MappedFile() {
-    if (!bytes_.empty()) ::munmap(const_cast<char*>(bytes_.data()), bytes_.size());
-  }
-  std::span<const char> bytes() const { return bytes_; }
-
- private:
-  std::span<const char> bytes_;
-};
-
 // Some linkers put constants into the segment of the code, and a table may contain any bytes. Fills
 // the sections that are not code with zeros in this copy, so that nothing is found in them.
 void blank_data(const Tracee& thread, const Mapping& mapping, std::span<std::uint8_t> copy) {
@@ -116,6 +92,7 @@ void blank_data(const Tracee& thread, const Mapping& mapping, std::span<std::uin
 }
 
 void trap(const Tracee& thread, const Mapping& mapping, Image& image, KnownCode& known) {
+  image.code.push_back(mapping);
   const std::string place = place_of(mapping);
   const std::size_t size = known.has(place) ? 0 : mapping.end - mapping.begin;
   const auto code = std::make_unique_for_overwrite<std::uint8_t[]>(size);

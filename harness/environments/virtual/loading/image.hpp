@@ -13,6 +13,7 @@
 #include "harness/environments/virtual/loading/clock_pages.hpp"
 #include "harness/environments/virtual/loading/go_functions.hpp"
 #include "harness/environments/virtual/loading/instructions.hpp"
+#include "harness/environments/virtual/loading/layout.hpp"
 #include "harness/environments/virtual/processes/tracee.hpp"
 
 namespace faultline::virtual_time {
@@ -26,6 +27,7 @@ struct Image {
   GoFunction monitor = {};
   // Is set when the process is saved: the kernel forgets the path once its mount is replaced.
   std::string path = {};
+  std::vector<Mapping> code = {};  // in the order in which it was loaded
 };
 
 // What was found in files that programs are loaded from, which do not change during a run.

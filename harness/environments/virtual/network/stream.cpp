@@ -64,7 +64,8 @@ std::size_t Stream::room() const {
 const File* Stream::echo() const {
   const auto other = other_.lock();
   const bool is_near = state_ == State::connected && other && other_host() == host_;
-  const bool is_seen_at_once = is_near && !is_corked_ && other->low_water_mark_ == 1;
+  const bool is_seen_at_once =
+      is_near && exchange_.world.pace.loopback == 0 && !is_corked_ && other->low_water_mark_ == 1;
   return is_seen_at_once && under_way_.empty() && corked_.empty() && !other->closed_ ? other.get()
                                                                                      : nullptr;
 }

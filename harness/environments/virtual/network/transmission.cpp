@@ -22,8 +22,10 @@ constexpr Duration kLongestResending = 924'600 * kMillisecond;
 
 void Stream::draw_arrival(Segment& segment) const {
   const NodeId other = other_host();
-  const auto delay =
-      other == host_ ? Duration{0} : exchange_.delay(host_, other, segment.bytes.size());
+  const auto delay = other == host_
+                         ? exchange_.world.delay_up_to(
+                               transport_ == Transport::tcp ? exchange_.world.pace.loopback : 0)
+                         : exchange_.delay(host_, other, segment.bytes.size());
   segment.lost = !delay;
   segment.arrival = exchange_.world.now() + (delay ? *delay : until_resent(patience_));
 }

@@ -34,12 +34,13 @@ void from_json(const nlohmann::json& json, Trap& trap) {
 }
 
 void to_json(nlohmann::json& json, const Strike& strike) {
-  json = {strike.point, strike.node,     strike.count,
-          strike.delay, strike.previous, strike.fault.name()};
+  json = {strike.point,    strike.node,  strike.count,       strike.delay,
+          strike.previous, strike.stack, strike.fault.name()};
 }
 
 void from_json(const nlohmann::json& json, Strike& strike) {
-  read_array(json, strike.point, strike.node, strike.count, strike.delay, strike.previous);
+  read_array(json, strike.point, strike.node, strike.count, strike.delay, strike.previous,
+             strike.stack);
   strike.fault = fault_at(json);
 }
 

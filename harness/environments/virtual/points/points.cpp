@@ -69,7 +69,9 @@ Reply Points::answer_call(Thread& thread) {
 }
 
 Reply Points::go_on(Thread& thread) {
+  calling_ = &thread;
   Reply reply = answer(supervisor_, thread);
+  calling_ = nullptr;
   if (finishing_ != &thread || reply.kind() == Reply::Kind::waits) return reply;
   if (reply.kind() == Reply::Kind::kernel) reply = thread.tracee.carry_out();
   finishing_ = nullptr;
@@ -95,6 +97,7 @@ Reply Points::begin_call(Thread& thread, const FileCall& call) {
 Reply Points::inject(Thread& thread, const FileCall& call, Strike strike) {
   constexpr Duration kRetries = 10 * kMillisecond;
   const Effect effect = strike.fault.effect;
+  strike.stack = supervisor_.code.call_stack(thread, true);
   if (strike.fault.is_after) {
     strike_ = std::move(strike);
     finishing_ = &thread;
@@ -141,6 +144,7 @@ Fate Points::fate_of(const Transmission& transmission) {
   }
   std::optional<Strike> strike = reach(node, std::move(point));
   if (!strike) return {};
+  if (calling_ != nullptr) strike->stack = supervisor_.code.call_stack(*calling_, true);
   const PointFault fault = strike->fault;
   Fate fate{.delay = strike->delay};
   if (fault.effect == Effect::reset) fate.kind = Fate::Kind::reset;
@@ -151,6 +155,14 @@ Fate Points::fate_of(const Transmission& transmission) {
   }
   snap(std::move(*strike));
   return fate;
+}
+
+void Points::end_hold(const Thread& thread, const Hold& hold) {
+  const std::string point(hold.length >= kLongHold ? kLongHoldPoint : kShortHoldPoint);
+  if (std::optional<Strike> strike = table_.reach(thread.process->host->node, point, supervisor_.run_time())) {
+    strike->stack = hold.stack;
+    snap(std::move(*strike));
+  }
 }
 
 void Points::snap(Strike strike) {

@@ -11,6 +11,7 @@
 #include <string>
 #include <string_view>
 
+#include "harness/core/hold.hpp"
 #include "harness/core/point_table.hpp"
 #include "harness/environments/virtual/network/sockets.hpp"
 #include "harness/environments/virtual/points/file_call.hpp"
@@ -29,6 +30,8 @@ class Points {
   void note_running(const Process& process) { running_ = &process; }
   // Says what becomes of an operation on a connection between two hosts.
   Fate fate_of(const Transmission& transmission);
+  // The thread is about to go on after a hold, which is a point, too.
+  void end_hold(const Thread& thread, const Hold& hold);
 
   // `ring` is called when the trap has snapped.
   void set_trap(Trap trap, std::function<void()> ring);
@@ -55,6 +58,7 @@ class Points {
 
   Supervisor& supervisor_;
   const Process* running_ = nullptr;
+  const Thread* calling_ = nullptr;  // Its call is being answered.
   PointTable table_;
   std::map<NodeId, Node> nodes_;
   std::map<std::uint64_t, std::string> executables_;  // by Process::loaded

@@ -129,6 +129,8 @@ struct Thread final : Sleeper {
   int slow_readings_left = 0;  // See Spinning.
   Progress progress;
   Breakpoints breakpoints{};
+  bool is_held = false;       // It neither sleeps nor can run; see Holds.
+  std::uint64_t held_at = 0;  // It was held at this address, and has not run since.
 
   bool asleep = false;
   std::uint64_t wait = 0;  // the number of its present wait, or of the last one

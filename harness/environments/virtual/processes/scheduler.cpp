@@ -9,13 +9,15 @@ namespace faultline::virtual_time {
 namespace {
 
 // Linux may end these calls up to the thread's timer slack late, and on a quiet machine it does.
-Duration slack_of(const Thread& thread) {
+Duration slack_of(const Thread& thread, World& world) {
   constexpr long kTimedWaits[] = {SYS_nanosleep,    SYS_clock_nanosleep, SYS_futex,
                                   SYS_poll,         SYS_ppoll,           SYS_select,
                                   SYS_pselect6,     SYS_epoll_wait,      SYS_epoll_pwait,
                                   SYS_epoll_pwait2, SYS_rt_sigtimedwait};
   const bool has_slack = std::ranges::count(kTimedWaits, thread.tracee.call()) > 0;
-  return has_slack && !thread.process->is_timeless ? thread.timer_slack : 0;
+  return has_slack && !thread.process->is_timeless
+             ? thread.timer_slack + world.delay_up_to(world.pace.timers)
+             : 0;
 }
 
 }  // namespace
@@ -61,7 +63,7 @@ Thread* Scheduler::next_timeless() {
 std::uint64_t Scheduler::sleep(Thread& thread, Time deadline, Dial dial) {
   HostClock& clock = *thread.process->host->clock;
   const bool waits = deadline != kNever && deadline > alarms_.shown(clock, dial);
-  const Time end = waits ? deadline + slack_of(thread) : deadline;
+  const Time end = waits ? deadline + slack_of(thread, world_) : deadline;
   thread.asleep = true;
   thread.alarm = alarms_.set(clock, dial, end, [this, &thread] { wake(thread, Woken::by_time); });
   thread.deadline = thread.alarm == 0 ? kNever : deadline;

@@ -189,7 +189,8 @@ Error not_started(const ProgramToStart& program, int status) {
   const std::vector<char*> argv = pointers(program.argv);
   const std::vector<std::string> variables = evened(program.environment);
   const std::vector<char*> environment = pointers(variables);
-  if (::chdir(program.directory.c_str()) == 0 && install_filter(reads_stop)) {
+  if (::chdir(program.directory.c_str()) == 0 &&
+      install_filter(reads_stop, false, program.lists_through_us)) {
     ::execve(argv[0], argv.data(), environment.data());
   }
   ::_exit(kNotStarted);

@@ -182,6 +182,15 @@ bool Supervisor::run_to_stop(Thread& thread) {
       if (ends_turn(thread, spinning.inspect(thread, run.stretch))) return true;
       continue;
     }
+    if (holds && WIFSTOPPED(status) && WSTOPSIG(status) == SIGILL &&
+        holds->take_breakpoint(thread)) {
+      if (!thread.is_held) {
+        thread.tracee.resume();
+        continue;
+      }
+      carry_out_requests(thread);
+      return true;
+    }
     carry_out_requests(thread);
     if (waited < 0 || !WIFSTOPPED(status)) {
       Process& process = *thread.process;

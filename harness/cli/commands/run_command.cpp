@@ -1,0 +1,176 @@
+// faultline run: runs a command, such as a project's own tests, in virtual time.
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <memory>
+#include <optional>
+
+#include "harness/cli/commands.hpp"
+#include "harness/cli/flag_values.hpp"
+#include "harness/cli/plan_options.hpp"
+#include "harness/cli/run/seed_groups.hpp"
+#include "harness/cli/run/users_command.hpp"
+#include "harness/core/errors.hpp"
+#include "harness/environments/virtual/command/command_streams.hpp"
+#include "harness/registry/command_plans.hpp"
+#include "harness/search/runner.hpp"
+#include "harness/session/judge.hpp"
+#include "targets/version_source.hpp"
+
+namespace faultline::cli {
+namespace {
+
+struct CommandOptions {
+  TestedCommand given;
+  std::string seed = "1";
+  std::optional<std::string> count;
+  std::optional<std::string> duration;
+  std::optional<std::string> jobs;
+  std::optional<std::string> time_limit;
+  std::optional<std::string> results;
+  bool json = false;
+};
+
+// Tests may run in a folder that cannot be written, such as Go's cache of modules.
+std::string results_of_command(const CommandOptions& options) {
+  if (options.results) return *options.results;
+  return ::access(".", W_OK) == 0 ? std::string(kResultsRoot)
+                                  : (user_cache() / kResultsRoot).string();
+}
+
+class CommandRuns {
+ public:
+  explicit CommandRuns(const CommandOptions& options)
+      : options_(options),
+        first_seed_(parse_seed(options.seed)),
+        time_limit_(options.time_limit ? parse_seconds("--time-limit", *options.time_limit)
+                                       : kUsualCommandLimit),
+        results_(results_of_command(options)),
+        command_(options.given, results_) {}
+
+  // Our own lines go to standard error, and only if the command has failed.
+  int run_once() {
+    virtual_time::pass_streams_through();
+    hide_progress();
+    FinishedTrial run{trial(0), {}};
+    run.trial.wants_history = true;
+    run.outcome = Runner({}).run_one(run.trial);
+    if (!is_result(run.outcome)) return 128 + SIGINT;
+    if (run.outcome.passes()) return 0;
+    command_.keep();
+    std::optional<CommandEnd> end;
+    for (const Op& op : run.outcome.history) end = end ? end : CommandEnd::of(op);
+    fmt::print(stderr, "faultline: seed {}: {}\n{}{}", first_seed_, run.outcome.report().reason,
+               end && end->how != CommandEnd::kExit ? end->text : "", next_steps_of(run));
+    return end ? end->status : exit_code(Verdict::unknown);
+  }
+
+  int run_seeds() {
+    constexpr std::uint64_t kMaxSeeds = 10'000'000;
+    const std::uint64_t count = options_.count
+                                    ? parse_whole("--test-count", *options_.count, 1, kMaxSeeds)
+                                : options_.duration ? kMaxSeeds
+                                                    : 1;
+    SeedGroups groups;
+    LiveLine progress;
+    RunnerOptions wanted = runner_options();
+    wanted.tick = [&] {
+      progress.show([&] {
+        return fmt::format("{} of {} failed after {:.0f} s", groups.failed(),
+                           counted(groups.seeds(), "seed"), progress.seconds());
+      });
+    };
+    Runner runner(wanted);
+    std::size_t begun = 0;
+    runner.run([&] { return begun < count ? std::optional(trial(begun++)) : std::nullopt; },
+               [&](FinishedTrial run) {
+                 if (is_result(run.outcome)) groups.add(std::move(run));
+                 if (groups.has_stored_runs()) command_.keep();
+               });
+    progress.clear();
+    options_.json ? groups.print_json() : groups.print();
+    runner.require_space(groups.verdict());
+    if (!has_seen_signal()) return exit_code(groups.verdict());
+    fmt::print(stderr, "faultline: the search was interrupted\n");
+    return exit_code(worst(groups.verdict(), Verdict::unknown));
+  }
+
+ private:
+  Trial trial(std::size_t number) const {
+    return {
+        .test = {plan_of_command(command_.command(), first_seed_ + number, time_limit_), {}, true},
+        .id = number,
+        .keep = Trial::Keep::failures,
+        .results = results_};
+  }
+
+  // Seeds that write to the same real files could make each other fail.
+  RunnerOptions runner_options() const {
+    constexpr std::uint64_t kMaxJobs = 1000;
+    RunnerOptions wanted{.jobs = command_.command().shared.empty() ? usable_cores() : 1};
+    if (options_.jobs) wanted.jobs = parse_whole("--jobs", *options_.jobs, 1, kMaxJobs);
+    if (options_.duration)
+      wanted.end = std::chrono::steady_clock::now() +
+                   std::chrono::nanoseconds(parse_seconds("--for", *options_.duration));
+    return wanted;
+  }
+
+  // Removes a run that was cut short or could not be done, and throws the error of the latter.
+  static bool is_result(TrialOutcome& outcome) {
+    const bool is_cut_short =
+        (outcome.was_cut_short || interrupted()) && outcome.verdict() == Verdict::unknown;
+    if (is_cut_short || outcome.trouble != TrialOutcome::Trouble::none) outcome.discard();
+    if (!is_cut_short) outcome.rethrow();
+    return !is_cut_short;
+  }
+
+  const CommandOptions& options_;
+  const std::uint64_t first_seed_;
+  const Duration time_limit_;
+  const std::string results_;
+  UsersCommand command_;
+};
+
+}  // namespace
+
+void add_run_command(Command& program) {
+  auto options = std::make_shared<CommandOptions>();
+  Command& command =
+      program.add_command("run", "Run a command, such as your own tests, in virtual time");
+  command.examples = {{"run -- sleep 3600", "waiting takes no real time"},
+                      {"run --test-count 100 -- pytest", "look for tests that depend on timing"}};
+  command.footer =
+      "Exit codes: that of the command, or 124 if it hangs. With --test-count, --for or --json: 0 "
+      "all\nseeds passed, 1 some failed, 2 unknown. Always: 254 bad usage, 255 internal error.";
+  command
+      .add_value("command", options->given.argv, "WORD", "the program and its arguments, after --")
+      .required = true;
+  command.add_value("--seed", options->seed, "N",
+                    "the first seed, or random; seed 1 delays nothing");
+  command.add_value("--test-count", options->count, "N",
+                    "try so many seeds, and group their failures");
+  command.add_value("--for", options->duration, "TIME", "try seeds for so long: 90s, 10m");
+  command.add_value("--jobs", options->jobs, "N",
+                    "seeds at a time (default: one per core; with --share, one)");
+  command.add_value("--time-limit", options->time_limit, "TIME",
+                    "a command fails if it takes more virtual time (default: 6h)");
+  command.add_value("--share", options->given.shared, "DIR",
+                    "the command changes your real files in this folder, such as reports");
+  command.add_value("--reports", options->given.reports, "FILE",
+                    "a file or folder with JUnit XML that names the command's failed tests");
+  command
+      .add_value("--results", options->results, "DIR",
+                 "where failed runs are stored (default: results)")
+      .group = kOutputOptions;
+  command
+      .add_flag("--json", options->json, "print a summary as JSON instead of the command's output")
+      .group = kOutputOptions;
+  command.run = [options] {
+    CommandRuns runs(*options);
+    watch_signals();
+    return options->count || options->duration || options->json ? runs.run_seeds()
+                                                                : runs.run_once();
+  };
+}
+
+}  // namespace faultline::cli

@@ -1,0 +1,143 @@
+#include "harness/cli/run/seed_groups.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+#include <span>
+#include <sstream>
+#include <tuple>
+
+#include "harness/core/errors.hpp"
+#include "harness/core/tools/own_command.hpp"
+#include "harness/report/results.hpp"
+#include "harness/session/judge.hpp"
+#include "harness/session/report_json.hpp"
+
+namespace faultline::cli {
+namespace {
+
+RunDirectory directory_of_seed(const FinishedTrial& run) {
+  return require(RunDirectory::open("", run.outcome.directory));
+}
+
+}  // namespace
+
+std::string next_steps_of(const FinishedTrial& run) {
+  const RunDirectory directory = directory_of_seed(run);
+  const std::string place = shell_word(std::filesystem::absolute(directory.path()));
+  std::string text =
+      fmt::format("  output   {}/n1.log\n  repeat   {}\n  replay   {}\n", place,
+                  repeat_command(run.trial.test.plan, directory), own_command("replay " + place));
+  if (run.outcome.verdict() != Verdict::invalid) return text;
+  return text + fmt::format("  shrink   {}\n  explain  {}\n", own_command("shrink " + place),
+                            own_command("explain " + place));
+}
+
+void SeedGroups::add(FinishedTrial run) {
+  const auto shared = std::make_shared<FinishedTrial>(std::move(run));
+  const Report& report = shared->outcome.report();
+  const std::uint64_t seed = shared->trial.test.plan.seed;
+  ++seeds_;
+  if (report.verdict == Verdict::invalid) ++failed_;
+  if (report.verdict == Verdict::unknown) {
+    ++undecided_;
+    add_to({}, {"undecided: " + report.reason, {seed}, shared});
+  }
+  for (const Finding& finding : report.findings) {
+    add_to({finding.kind, finding.identity},
+           {finding.reason, {seed}, shared, &finding == report.findings.data()});
+  }
+  if (shared.use_count() == 1) shared->outcome.discard();
+}
+
+// The best example has few holds, but some: they say where in the code the delay matters.
+void SeedGroups::add_to(const Key& key, Group one) {
+  const auto rank = [](const Group& group) {
+    const std::int64_t holds = group.example->outcome.tally.faults();
+    return std::tuple(!group.is_first_finding, holds == 0, holds, group.example->trial.id);
+  };
+  Group& group = groups_[key];
+  group.seeds.insert(std::ranges::lower_bound(group.seeds, one.seeds.front()), one.seeds.front());
+  if (group.example && rank(group) <= rank(one)) return;
+  if (group.example.use_count() == 1) group.example->outcome.discard();
+  one.seeds = std::move(group.seeds);
+  group = std::move(one);
+}
+
+Verdict SeedGroups::verdict() const {
+  if (failed_ > 0) return Verdict::invalid;
+  return undecided_ > 0 || seeds_ == 0 ? Verdict::unknown : Verdict::valid;
+}
+
+std::vector<const SeedGroups::Group*> SeedGroups::in_order() const {
+  std::vector<const Group*> all;
+  all.reserve(groups_.size());
+  for (const auto& [key, group] : groups_) all.push_back(&group);
+  std::ranges::stable_sort(all, std::greater(), [](const Group* group) {
+    return std::pair(group->example->outcome.verdict(), group->seeds.size());
+  });
+  if (!all.empty()) require(directory_of_seed(*all.front()->example).make_latest());
+  return all;
+}
+
+std::string SeedGroups::summary() const {
+  if (seeds_ == 0) return "no seed has ended";
+  std::string text = fmt::format("{} of {} failed", failed_, counted(seeds_, "seed"));
+  if (undecided_ > 0) text += fmt::format(", and {} had no result", undecided_);
+  const auto is_constant = [this](const auto& group) {
+    return group.second.seeds.size() == seeds_;
+  };
+  if (failed_ < seeds_ || seeds_ == 1) return text;
+  return text + (std::ranges::any_of(groups_, is_constant)
+                     ? ": the command fails under every seed, so it is not flaky; does it pass "
+                       "without faultline?"
+                     : ": the command fails under every seed, but in different ways");
+}
+
+void SeedGroups::print() const {
+  constexpr std::size_t kMaxSeeds = 8;
+  constexpr std::size_t kMaxDetailed = 3;
+  std::size_t shown = 0;
+  for (const Group* const group : in_order()) {
+    const std::span seeds = group->seeds;
+    const FinishedTrial& example = *group->example;
+    fmt::print("\n{} under {} ({}{})\n", group->what,
+               seeds.size() == seeds_ && seeds_ > 1
+                   ? "every seed"
+                   : fmt::format("{} of {}", seeds.size(), counted(seeds_, "seed")),
+               fmt::join(seeds.first(std::min(seeds.size(), kMaxSeeds)), ", "),
+               seeds.size() > kMaxSeeds ? ", ..." : "");
+    if (++shown > kMaxDetailed || !group->is_first_finding) {
+      fmt::print("  repeat   {}\n",
+                 repeat_command(example.trial.test.plan, directory_of_seed(example)));
+      fmt::print("  stored   {}\n", std::filesystem::absolute(example.outcome.directory).string());
+      continue;
+    }
+    // `go test` and others read our output, and must not take these lines for their own.
+    std::istringstream evidence(brief_evidence(example.outcome.report()));
+    for (std::string line; std::getline(evidence, line);) fmt::print("  | {}\n", line);
+    fmt::print("{}", next_steps_of(example));
+  }
+  fmt::print("\n{}\n", verdict_line(verdict(), summary()));
+}
+
+void SeedGroups::print_json() const {
+  Json groups = Json::array();
+  for (const Group* const group : in_order()) {
+    const FinishedTrial& example = *group->example;
+    groups.push_back(
+        {{"reason", group->what},
+         {"seeds", group->seeds},
+         {"run", example.outcome.directory},
+         {"repeat", repeat_command(example.trial.test.plan, directory_of_seed(example))}});
+  }
+  fmt::print("{}\n", dump_line({{"verdict", to_string(verdict())},
+                                {"reason", summary()},
+                                {"seeds", seeds_},
+                                {"failed", failed_},
+                                {"groups", groups}}));
+}
+
+}  // namespace faultline::cli

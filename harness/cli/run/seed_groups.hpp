@@ -1,0 +1,50 @@
+// SeedGroups: counts how the seeds of a command have ended, and groups them by the tests that
+// failed. Each group keeps one stored run as its example, and the other runs are removed.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <string>
+#include <utility>
+
+#include "harness/search/trial.hpp"
+
+namespace faultline::cli {
+
+class SeedGroups {
+ public:
+  void add(FinishedTrial run);
+
+  std::size_t seeds() const { return seeds_; }
+  std::size_t failed() const { return failed_; }
+  bool has_stored_runs() const { return !groups_.empty(); }
+  Verdict verdict() const;
+
+  // These also point the links named `latest` at the first example.
+  void print() const;
+  void print_json() const;
+
+ private:
+  struct Group {
+    std::string what;
+    std::vector<std::uint64_t> seeds;
+    std::shared_ptr<FinishedTrial> example;
+    bool is_first_finding = false;  // `shrink` and `explain` are about that one.
+  };
+  using Key = std::pair<std::string, std::string>;  // the kind and identity of a finding
+
+  void add_to(const Key& key, Group one);
+  std::vector<const Group*> in_order() const;
+  std::string summary() const;
+
+  std::map<Key, Group> groups_;
+  std::size_t seeds_ = 0;
+  std::size_t failed_ = 0;
+  std::size_t undecided_ = 0;
+};
+
+// Returns the lines that say where a stored run of a command is, and what can be done with it.
+std::string next_steps_of(const FinishedTrial& run);
+
+}  // namespace faultline::cli

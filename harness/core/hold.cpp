@@ -1,0 +1,59 @@
+#include "harness/core/hold.hpp"
+
+#include <fmt/format.h>
+
+#include "harness/core/tools/utf8.hpp"
+
+namespace faultline {
+
+bool matches_place(std::string_view pattern, std::string_view place) {
+  return place.starts_with(pattern) &&
+         (place.size() == pattern.size() || place[pattern.size()] == ' ');
+}
+
+Value Hold::value() const {
+  return Value::List{place, length / kMicrosecond, node, from / kMicrosecond, until / kMicrosecond,
+                     stack};
+}
+
+Result<Hold> Hold::parse(const Value& value) {
+  constexpr std::int64_t kMinLength = 10;
+  constexpr std::int64_t kMaxLength = 60'000'000;
+  constexpr std::int64_t kMaxTime = 1'000'000'000'000'000;
+  Value::List parts = value.items();
+  const Value::List defaults = Hold().value().items();
+  bool is_right = parts.size() >= 2 && parts.size() <= defaults.size();
+  for (std::size_t i = 0; is_right && i < defaults.size(); ++i) {
+    if (i == parts.size()) parts.push_back(defaults[i]);
+    is_right = defaults[i].is_text() ? parts[i].is_text() : parts[i].is_integer();
+  }
+  if (!is_right || parts[0].text().empty()) {
+    return Error{
+        "expected a place and microseconds, as in [\"compact entry\",40000], and perhaps a node"};
+  }
+  const std::int64_t length = parts[1].integer();
+  const std::int64_t from = parts[3].integer();
+  const std::int64_t until = parts[4].integer();
+  if (length < kMinLength || length > kMaxLength) {
+    return Error{fmt::format("a hold lasts {} to {} microseconds", kMinLength, kMaxLength)};
+  }
+  if (from < 0 || until < from || until > kMaxTime) {
+    return Error{fmt::format("a hold cannot wait from microsecond {} until {}", from, until)};
+  }
+  return Hold{parts[0].text(),     length * kMicrosecond, parts[2].text(),
+              from * kMicrosecond, until * kMicrosecond,  parts[5].text()};
+}
+
+std::optional<Hold> Hold::of(const Op& op) {
+  if (!op.is_nemesis() || op.f != kThreadHeld || op.type == OpType::invoke) return std::nullopt;
+  Result<Hold> hold = parse(op.value);
+  return hold ? std::optional(std::move(*hold)) : std::nullopt;
+}
+
+std::string Hold::sentence(std::string_view verb) const {
+  return printable(fmt::format("{} {} for {:g} ms {}", node == "any" ? "a thread" : node, verb,
+                               to_seconds(length) * 1000,
+                               stack.empty() ? fmt::format("at `{}`", place) : "in " + stack));
+}
+
+}  // namespace faultline

@@ -1,0 +1,50 @@
+// GoTable: the table from which Go's runtime makes its stack traces. Stripped programs have it,
+// too. It reads the format of Go 1.18 and later, and is empty for any other file.
+#pragma once
+
+#include <cstdint>
+#include <string_view>
+#include <vector>
+
+#include "harness/environments/virtual/code/program_file.hpp"
+
+namespace faultline::virtual_time {
+
+class GoTable {
+ public:
+  explicit GoTable(const ProgramFile& file);  // The file must outlive it.
+
+  std::uint64_t size() const { return size_; }  // the number of functions
+  std::string_view name(std::uint64_t function) const;
+  // Returns the address at which the function begins, and the one before it ends. If the table does
+  // not say where Go's code begins, this takes the beginning of all code for that.
+  std::uint64_t address(std::uint64_t function) const;
+
+  // These take the offset of an instruction within its function.
+
+  // Returns the bytes between the stack pointer and the return address.
+  std::int64_t frame_size(std::uint64_t function, std::uint64_t offset) const;
+  struct Line {
+    std::string_view file;
+    std::int64_t number = 0;
+  };
+  // For code that was inlined from another file, such as a mutex, this is the line before that
+  // code.
+  Line line(std::uint64_t function, std::uint64_t offset) const;
+
+ private:
+  struct Stretch {
+    std::uint64_t end = 0;
+    std::int64_t value = 0;
+  };
+  std::uint64_t word(std::uint64_t index) const;
+  std::uint32_t field(std::uint64_t function, std::uint64_t at) const;
+  std::vector<Stretch> stretches(std::uint32_t start, std::uint64_t offset) const;
+
+  const ProgramFile& file_;
+  std::uint64_t table_ = 0;
+  std::uint64_t size_ = 0;
+  std::uint64_t text_ = 0;
+};
+
+}  // namespace faultline::virtual_time

@@ -1,0 +1,82 @@
+#include "harness/environments/virtual/holds/hold_search.hpp"
+
+#include <algorithm>
+
+#include "harness/core/hold.hpp"
+
+namespace faultline::virtual_time {
+namespace {
+
+constexpr std::uint32_t kWeightOfSynchronization = 8;
+
+std::uint32_t weight_of_kind(const Place& place) {
+  if (place.kind == Place::Kind::synchronization) return kWeightOfSynchronization;
+  return place.kind == Place::Kind::call ? 2 : 1;
+}
+
+}  // namespace
+
+// Nobody knows how long the other threads need to do harm, so each run has a scale of its own.
+HoldSearch::HoldSearch(Rng rng, Time now, int nodes, const Pace& pace)
+    : begun_(now),
+      nodes_(nodes),
+      gaps_(std::max<std::int64_t>(pace.hold_gaps, 1)),
+      usual_length_(pace.holds > 0 ? pace.holds
+                                   : rng.pick(std::vector{5, 20, 20, 50, 50, 150}) * kMillisecond),
+      first_visits_per_hold_(rng.pick(std::vector{4U, 16U, 16U, 64U})),
+      next_(now) {}
+
+std::optional<Duration> HoldSearch::discover(const Place& place, Time now, Rng rng) {
+  rng = rng.split(known_.size());
+  numbers_[&place] = known_.size();
+  known_.push_back({&place, now - begun_});
+  // A large program has thousands of places on its way up, and must still get there.
+  const auto crowding = static_cast<std::uint32_t>(std::ssize(known_) / 50 * gaps_);
+  if (!rng.chance(weight_of_kind(place),
+                  kWeightOfSynchronization * (first_visits_per_hold_ + crowding)))
+    return std::nullopt;
+  return draw_length(rng);
+}
+
+void HoldSearch::note_visit(const Place& place, Duration waited) {
+  const auto number = numbers_.find(&place);
+  if (number == numbers_.end()) return;
+  known_[number->second].waited = waited;
+  known_[number->second].taken_until = 0;
+}
+
+std::uint32_t HoldSearch::weight_of(const KnownPlace& known) {
+  constexpr Duration kRare = 100 * kMillisecond;
+  constexpr std::uint32_t kUntried = 64;
+  const auto rarity = static_cast<std::uint32_t>(std::min<Duration>(known.waited / kRare, 3));
+  if (known.place->kind == Place::Kind::entry && rarity == 0) return 1;
+  return weight_of_kind(*known.place) * (1 + rarity) * (1 + kUntried / (1 + known.tries));
+}
+
+// Most are about usual. Some only let the next thread go first, and a few outlast time-outs.
+Duration HoldSearch::draw_length(Rng& rng) const {
+  const std::uint64_t drawn = rng.below(100);
+  if (drawn < 10) return rng.between(10, 1000) * kMicrosecond;
+  const Duration scale = (drawn < 98 ? 1 : 12) * usual_length_ / kMillisecond;
+  return rng.between(1 + scale / 4, 1 + 2 * scale) * kMillisecond;
+}
+
+// Each node has a held thread for at most half of the time.
+std::optional<HoldSearch::Choice> HoldSearch::draw(Time now, Rng& rng) {
+  constexpr Duration kMinGap = 5 * kMillisecond;
+  constexpr Duration kMaxArrears = 100 * kMillisecond;
+  const Duration length = draw_length(rng);
+  next_ = std::max(next_, now - kMaxArrears) + gaps_ * std::max(kMinGap, 2 * length / nodes_);
+  std::vector<std::uint32_t> weights;
+  weights.reserve(known_.size());
+  for (const KnownPlace& known : known_)
+    weights.push_back(known.taken_until > now ? 0 : weight_of(known));
+  if (std::ranges::max(weights) == 0) return std::nullopt;
+  KnownPlace& drawn = known_[rng.weighted(weights)];
+  ++drawn.tries;
+  drawn.waited = 0;  // If nobody comes, the place may never be reached again.
+  drawn.taken_until = now + Hold::kPatience;
+  return Choice{drawn.place, length};
+}
+
+}  // namespace faultline::virtual_time

@@ -1,0 +1,182 @@
+#include "harness/environments/virtual/holds/holds.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "harness/environments/virtual/calls/calls.hpp"
+#include "harness/environments/virtual/holds/breakpoints.hpp"
+#include "harness/environments/virtual/supervisor.hpp"
+
+namespace faultline::virtual_time {
+namespace {
+
+bool is_program_of(const std::vector<NodeId>& nodes, const Process& process) {
+  return !process.program->is_command && std::ranges::count(nodes, process.host->node) > 0;
+}
+
+// A server that forks its workers, as PostgreSQL does, may share memory with them.
+bool may_race(const Process& process) {
+  return process.threads.size() > 1 ||
+         (process.parent != nullptr && process.parent->loaded == process.loaded &&
+          process.has_received);
+}
+
+}  // namespace
+
+void Holds::add(Hold hold, std::vector<NodeId> nodes) {
+  const Time from = hold.from += supervisor_.run_time();
+  hold.until += supervisor_.run_time();
+  later_.emplace(from, Wanted{std::move(hold), std::move(nodes)});
+}
+
+void Holds::begin_search(std::vector<NodeId> nodes) {
+  searched_ = std::move(nodes);
+  search_.emplace(supervisor_.world.chance_of_round("search for holds"), supervisor_.run_time(),
+                  static_cast<int>(searched_.size()), supervisor_.world.pace);
+  memories_.clear();
+}
+
+void Holds::end() {
+  search_.reset();
+  searched_.clear();
+  later_.clear();
+  wanted_.clear();
+  for (const auto& thread : supervisor_.processes.threads) release(*thread);
+}
+
+std::vector<Hold> Holds::take_done(std::size_t max_count) {
+  const auto end = done_.begin() + static_cast<std::ptrdiff_t>(std::min(max_count, done_.size()));
+  std::vector<Hold> taken(done_.begin(), end);
+  done_.erase(done_.begin(), end);
+  return taken;
+}
+
+void Holds::prepare(Thread& thread) {
+  const Process& process = *thread.process;
+  if (process.host->node == kClients) return;
+  resumed_ = supervisor_.run_time() / kMicrosecond * kMicrosecond;
+  resumed_at_ = std::exchange(thread.held_at, 0);
+  if (search_ && search_->is_due(resumed_)) draw_holds();
+  while (!later_.empty() && later_.begin()->first <= resumed_) {
+    wanted_.emplace(next_wanted_++, std::move(later_.extract(later_.begin()).mapped()));
+  }
+  while (!wanted_.empty() && wanted_.begin()->second.hold.until < resumed_)
+    wanted_.erase(wanted_.begin());
+  Memory& memory = memories_[process.memory];
+  set_wanted_breakpoints(thread, memory);
+  if (may_race(process) && is_program_of(searched_, process))
+    set_unknown_breakpoints(thread, memory);
+}
+
+// A leader gets to most places first, so half of the holds wait for one node alone.
+void Holds::draw_holds() {
+  for (Rng rng = supervisor_.world.chance_of_round("holds"); search_->is_due(resumed_);) {
+    const std::optional<HoldSearch::Choice> choice = search_->draw(resumed_, rng);
+    if (!choice) continue;
+    Hold hold{.place = choice->place->name,
+              .length = choice->length,
+              .from = resumed_,
+              .until = resumed_ + Hold::kPatience};
+    std::vector<NodeId> nodes = rng.chance(1, 2) ? searched_ : std::vector{rng.pick(searched_)};
+    later_.emplace(resumed_, Wanted{std::move(hold), std::move(nodes), true});
+  }
+}
+
+void Holds::set_wanted_breakpoints(const Thread& thread, Memory& memory) {
+  const std::vector<Mapping>& code = thread.process->image.code;
+  const auto first_new = wanted_.lower_bound(std::exchange(memory.next_wanted, next_wanted_));
+  const std::size_t old_files = std::exchange(memory.files, code.size());
+  for (std::size_t i = first_new == wanted_.end() ? old_files : 0; i < code.size(); ++i) {
+    std::optional<LoadedFile> file;
+    std::vector<const Place*> places;
+    for (auto one = i < old_files ? first_new : wanted_.begin(); one != wanted_.end(); ++one) {
+      if (!is_program_of(one->second.nodes, *thread.process)) continue;
+      if (!file) file = supervisor_.code.of(thread, code[i]);
+      std::ranges::copy(file->code->places().named(one->second.hold.place),
+                        std::back_inserter(places));
+    }
+    if (file) set_breakpoints(thread.tracee, *file, places);
+  }
+}
+
+void Holds::set_unknown_breakpoints(const Thread& thread, Memory& memory) {
+  const std::vector<Mapping>& code = thread.process->image.code;
+  for (; memory.searched_files < code.size(); ++memory.searched_files) {
+    memory.searched_since = resumed_;
+    const LoadedFile file = supervisor_.code.of(thread, code[memory.searched_files]);
+    std::vector<const Place*> places;
+    for (const Place& place : file.code->places().all()) {
+      if (!search_->knows(place)) places.push_back(&place);
+    }
+    set_breakpoints(thread.tracee, file, places);
+  }
+}
+
+bool Holds::take_breakpoint(Thread& thread) {
+  const Process& process = *thread.process;
+  const std::uint64_t address = thread.tracee.instruction();
+  if (process.host->node == kClients || process.image.trapped.contains(address)) return false;
+  const std::optional<LoadedFile> file = supervisor_.code.at(thread, address);
+  const Place* const place = file ? file->code->places().at(address - file->shift) : nullptr;
+  if (place == nullptr || !remove_breakpoint(thread.tracee, *file, *place)) return false;
+
+  std::optional<Hold> wanted = take_wanted(thread, *place);
+  if (is_program_of(searched_, process) && !search_->knows(*place)) {
+    const auto length =
+        search_->discover(*place, resumed_, supervisor_.world.chance_of_round("places"));
+    const bool is_free = !wanted && busy_until_[process.host->node] <= resumed_;
+    if (length && is_free)
+      wanted = Hold{.length = *length,
+                    .from = std::min(resumed_, memories_[process.memory].searched_since)};
+  }
+  if (wanted) hold(thread, *place, std::move(*wanted));
+  return true;
+}
+
+// The other holds that wait for this place have lost their breakpoint, so they begin again.
+std::optional<Hold> Holds::take_wanted(const Thread& thread, const Place& place) {
+  const Time busy_until = busy_until_[thread.process->host->node];
+  std::optional<Hold> taken;
+  for (auto next = wanted_.begin(); next != wanted_.end();) {
+    const auto one = next++;
+    if (!matches_place(one->second.hold.place, place.name) ||
+        !is_program_of(one->second.nodes, *thread.process))
+      continue;
+    Wanted wanted = std::move(wanted_.extract(one).mapped());
+    if (wanted.hold.until < resumed_) continue;
+    const bool is_put_off = wanted.is_drawn && busy_until > resumed_;
+    if (taken || is_put_off || thread.tracee.regs.rip == resumed_at_) {
+      const Time again = wanted.hold.from = is_put_off ? busy_until : resumed_ + kMicrosecond;
+      later_.emplace(again, std::move(wanted));
+      continue;
+    }
+    if (search_) search_->note_visit(place, resumed_ - wanted.hold.from);
+    taken = std::move(wanted.hold);
+  }
+  return taken;
+}
+
+void Holds::hold(Thread& thread, const Place& place, Hold hold) {
+  const NodeId node = thread.process->host->node;
+  hold.place = place.name;
+  hold.node = node_name(node);
+  hold.until = supervisor_.run_time() / kMicrosecond * kMicrosecond;
+  hold.stack = supervisor_.code.call_stack(thread, place.is_after);
+  busy_until_[node] = hold.until + hold.length;
+  thread.is_held = true;
+  thread.held_at = thread.tracee.regs.rip;
+  thread.polling = {};
+  supervisor_.world.after(hold.length, [this, &thread, hold, wait = ++thread.wait] {
+    if (!thread.is_held || thread.wait != wait || thread.ended) return;
+    if (supervisor_.points) supervisor_.points->end_hold(thread, hold);
+    release(thread);
+  });
+  wake_monitor_for(supervisor_, thread);
+  done_.push_back(std::move(hold));
+}
+
+void Holds::release(Thread& thread) {
+  if (std::exchange(thread.is_held, false)) supervisor_.processes.scheduler.add(thread);
+}
+
+}  // namespace faultline::virtual_time

@@ -1,0 +1,19 @@
+// The target and the plans of `faultline run`.
+#pragma once
+
+#include <cstdint>
+
+#include "harness/core/tested_command.hpp"
+#include "harness/registry/registry.hpp"
+
+namespace faultline {
+
+inline constexpr Duration kUsualCommandLimit = kSecond * 6 * 3600;
+
+TargetEntry command_target();
+
+// Returns the plan of that seed. Seed 1 is a quiet machine. Most others hold threads, and some have
+// late timers, slow syncs or a slow loopback instead, so that a failure has one kind of cause.
+TestPlan plan_of_command(TestedCommand command, std::uint64_t seed, Duration time_limit);
+
+}  // namespace faultline

@@ -1,0 +1,168 @@
+"""Tests `faultline run`: a command in virtual time, with one seed or many.
+
+usage: run_test.py [TEST] PROGRAM
+"""
+import json
+import shlex
+import shutil
+import signal
+import subprocess
+
+from scratch_target import Ended, ScratchTarget, main
+
+# One seed in two fails TestCoin.
+COIN = """[ $(($(od -An -N1 -tu1 /dev/urandom) % 2)) = 0 ] && exit
+echo '--- FAIL: TestCoin (0.00s)'; exit 1"""
+DEADLOCK = """#include <pthread.h>
+pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
+void* take(void* unused) { pthread_mutex_lock(&lock); return unused; }
+int main(void) { pthread_t t; take(0); pthread_create(&t, 0, take, 0); pthread_join(t, 0); }
+"""
+GO_TEST = """package late
+import ("math/rand"; "testing"; "time")
+func TestSleeps(t *testing.T) { time.Sleep(time.Minute); t.Log(time.Now(), rand.Int()) }
+func TestHurries(t *testing.T) {
+    for i := 0; i < 20; i++ {
+        done := make(chan bool, 1)
+        go func() { done <- true }()
+        time.Sleep(3 * time.Millisecond)
+        if len(done) == 0 { t.Fatal("too late") }
+    }
+}
+"""
+# It fails if sleeps, syncs or messages over loopback are slow.
+DELAYS = """import os, socket, time
+server = socket.create_server(("127.0.0.1", 0))
+one = socket.create_connection(server.getsockname())
+other, file = server.accept()[0], os.open("file", os.O_CREAT | os.O_WRONLY)
+for name, step in (("timers", lambda: time.sleep(0.001)), ("syncs", lambda: os.fsync(file)),
+                   ("loopback", lambda: [one.send(b"x") and other.recv(1) for _ in range(20)])):
+    begin = time.monotonic()
+    for _ in range(10):
+        step()
+    if time.monotonic() - begin > 0.013:
+        exit(f"--- FAIL: {name} (0s)")
+"""
+
+
+class Run(ScratchTarget):
+    def setUp(self) -> None:
+        super().setUp()
+        self.need_virtual_time()
+        (self.here / "bin").mkdir()
+        (self.here / "bin/faultline").symlink_to(self.program)
+
+    def shell(self, command: str, code: int = 0) -> Ended:
+        ended = subprocess.run(command, shell=True, cwd=self.here, env=self.variables, text=True,
+                               capture_output=True, stdin=subprocess.DEVNULL)
+        self.assertEqual(ended.returncode, code, ended.stdout + ended.stderr)
+        return ended
+
+    def script(self, text: str, options: str = "", code: int = 0) -> Ended:
+        return self.shell(f"faultline run {options} -- sh -c {shlex.quote(text)}", code)
+
+
+class OneSeed(Run):
+    def test_it_has_our_folder_arguments_variables_and_streams(self) -> None:
+        self.write("file", "from a file\n")
+        script = """sh -c 'pwd; cat; echo "$0|$ZZ" >&2; echo more >/dev/stderr' '--a "b'"""
+        ended = self.shell(f"echo piped | ZZ='x y' faultline run -- {script}")
+        self.assertEqual(ended.stdout, f"{self.here}\npiped\n")
+        self.assertEqual(ended.stderr, '--a "b|x y\nmore\n')
+        self.assertEqual(self.shell("faultline run -- cat <file").stdout, "from a file\n")
+        self.assertFalse((self.here / "results").exists())
+
+    def test_time_is_virtual_and_a_seed_repeats(self) -> None:
+        script = "sleep 3600; date -u +%FT%H; od -N8 /dev/urandom"
+        said = [self.script(script, f"--seed {seed}").stdout for seed in (5, 5, 6)]
+        self.assertIn("2026-01-01T01", said[0])
+        self.assertEqual([one == said[0] for one in said], [True, True, False])
+
+    def test_it_changes_only_shared_files(self) -> None:
+        self.write("file", "old")
+        self.script("printf new >file; cp file out/; rm -r bin", "--share out")
+        self.assertEqual([(self.here / name).read_text() for name in ("file", "out/file")],
+                         ["old", "new"])
+        self.assertTrue((self.here / "bin").exists())
+
+    def test_a_failure_has_its_status_and_is_stored_without_secrets(self) -> None:
+        self.variables["DB_PASSWORD"] = "very-private"
+        self.script("kill -ABRT $$", code=134)
+        self.assertNotIn("results", self.script("ls; exit ${#DB_PASSWORD}", code=12).stdout)
+        self.script("true")
+        self.assertIn("status 12", self.shell("faultline replay", 1).stdout)
+        self.shell("grep -r very-private results", 1)
+
+    def test_a_deadlock_is_reported_with_stacks(self) -> None:
+        self.write("stuck.c", DEADLOCK)
+        said = self.shell("cc -g -pthread stuck.c && faultline run -- ./a.out", 124).stderr
+        self.assertIn("deadlock", said)
+        self.assertIn("waits for another thread in `take` (stuck.c:3)", said)
+        self.assertIn("waits for another thread in `main` (stuck.c:4)", said)
+
+    def test_it_ends_at_its_limit_with_its_program_and_when_nobody_reads(self) -> None:
+        self.assertIn("time limit", self.script("sleep 11", "--time-limit 10", 124).stderr)
+        self.script("sleep 99 & sleep 9", "--time-limit 10")
+        self.assertEqual(self.shell("faultline run -- yes | head -n 1").stdout, "y\n")
+
+    def test_an_interruption_is_no_success(self) -> None:
+        command = [self.program, "run", "--", "sh", "-c", "echo up; cat"]
+        with subprocess.Popen(command, cwd=self.here, stdin=subprocess.PIPE,
+                              stdout=subprocess.PIPE) as running:
+            assert running.stdout
+            running.stdout.readline()
+            running.send_signal(signal.SIGINT)
+            self.assertEqual(running.wait(), 130)
+            self.assertEqual(running.stdout.read(), b"")
+
+    def test_mistakes_are_named(self) -> None:
+        self.assertIn("no program nope", self.shell("faultline run -- nope", 254).stderr)
+        self.assertIn("needs command", self.shell("faultline run", 254).stderr)
+        self.assertIn("--test-count", self.script("true", "--test-count 0", 254).stderr)
+
+
+class ManySeeds(Run):
+    def test_failures_are_grouped_and_each_group_can_be_repeated(self) -> None:
+        summary = json.loads(self.script(COIN, "--test-count 20 --json", 1).stdout)
+        [group] = summary["groups"]
+        self.assertEqual((group["reason"], summary["seeds"]), ("TestCoin failed", 20))
+        self.assertEqual(summary["failed"], len(group["seeds"]))
+        self.assertIn("--- FAIL", self.shell(group["repeat"], 1).stdout)
+        self.script(COIN, f"--seed {min(set(range(1, 21)) - set(group['seeds']))}")
+
+    def test_a_constant_failure_is_not_called_flaky_and_keeps_one_run(self) -> None:
+        self.assertIn("it is not flaky", self.script("exit 3", "--test-count 5", 1).stdout)
+        self.assertEqual(len(list(self.here.glob("results/*/2*"))), 1)
+
+    def test_only_new_junit_reports_name_tests(self) -> None:
+        report = "<testsuite><testcase classname='A' name='%s'><error/></testcase></testsuite>"
+        self.write("target/surefire-reports/old.xml", report % "old")
+        script = f'echo "{report % "new"}" >target/surefire-reports/new.xml; exit 1'
+        summary = json.loads(self.script(script, "--json", 1).stdout)
+        self.assertEqual([group["reason"] for group in summary["groups"]], ["A.new failed"])
+
+    def test_seeds_slow_down_timers_syncs_and_loopback(self) -> None:
+        self.write("delays.py", DELAYS)
+        ended = self.shell("faultline run --test-count 40 --json -- /usr/bin/python3 -S delays.py", 1)
+        summary = json.loads(ended.stdout)
+        self.assertCountEqual([group["reason"] for group in summary["groups"]],
+                              ["timers failed", "syncs failed", "loopback failed"])
+        self.assertLess(summary["failed"], 20)
+
+    def test_go_test_repeats_and_its_failure_is_explained_after_its_program_is_gone(self) -> None:
+        if not shutil.which("go"):
+            self.skipTest("go is not installed")
+        self.variables["GOCACHE"] = subprocess.getoutput("go env GOCACHE")
+        self.write("late_test.go", GO_TEST)
+        test = "go test -vet=off late_test.go -exec"
+        once = f"{test} 'faultline run --' -v -run Sleeps | grep 2026-01-01"
+        self.assertEqual(self.shell(once).stdout, self.shell(once).stdout)
+        self.assertEqual(list(self.here.glob("cache/faultline/commands/*")), [])
+        said = self.shell(f"{test} 'faultline run --test-count 60 --' -run Hurries", 1).stdout
+        self.assertIn("TestHurries failed under", said)
+        self.assertRegex(self.shell("faultline explain").stdout,
+                         r"was held for [\d.]+ ms in `\S*TestHurries\S*` \(late_test.go:\d+\).*\n *needed")
+
+
+if __name__ == "__main__":
+    main()
