@@ -67,7 +67,8 @@ std::vector<CounterexampleView::Fault> faults_until(const History& history, std:
       continue;
     }
     // The holds that were carried out have a list of their own.
-    if ((!leads && !is_fault_or_cure(op)) || op.f == kHoldThread) continue;
+    if (is_about_holds(op.f)) continue;
+    if (!leads && !is_fault_or_cure(op)) continue;
     faults.push_back({at, history[at].time, text_of(op), leads});
   }
   std::ranges::sort(faults, {}, &CounterexampleView::Fault::position);

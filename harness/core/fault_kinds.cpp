@@ -49,6 +49,15 @@ class PeriodCollector {
     periods_.push_back(period);
   }
 
+  // Short holds only slow a node down. A long one may let a lease or a time-out expire.
+  void add_if_long(const NemesisOp& mark, const Hold& hold) {
+    constexpr Duration kMinDisturbing = 200 * kMillisecond;
+    static const FaultKind kDisturbing{kHoldNemesis, "", "", {}, true};
+    if (hold.length < kMinDisturbing) return;
+    periods_.push_back(
+        {&kDisturbing, mark.invocation, mark.completion, hold.until, hold.until + hold.length});
+  }
+
   std::vector<FaultPeriod> take() { return std::move(periods_); }
 
  private:
@@ -101,7 +110,7 @@ std::span<const FaultKind> fault_kinds() {
       {"file-damage", "", "", {"file-damage"}, true, false, true},
       {"wipe", "", "", {"wipe"}, true, false, true},
       {"interrupt", "start-interrupt", "stop-interrupt", {}},
-      {"hold", "start-holds", "stop-holds", {"hold-thread"}, true},
+      {"hold", "start-holds", "stop-holds", {"hold-thread"}},
       {"compaction", "", "", {"compact"}},
       {"defragmentation", "", "", {"defragment", "begin-defragment"}},
       {"membership",
@@ -152,6 +161,8 @@ bool is_cure(Symbol f) {
 std::vector<FaultPeriod> fault_periods(const History& history) {
   PeriodCollector periods(history);
   for (const NemesisOp& op : nemesis_ops(history)) {
+    if (const auto hold = Hold::of(history[op.completion.value_or(op.invocation)]))
+      periods.add_if_long(op, *hold);
     if (!is_fault_or_cure(history[op.invocation].f)) continue;
     if (!op.completion || is_fault_or_cure(history[*op.completion])) periods.add(op);
   }

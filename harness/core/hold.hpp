@@ -24,6 +24,10 @@ inline const Symbol kStopHolds = Symbol::of("stop-holds");    // until this ends
 inline const Symbol kHoldThread = Symbol::of("hold-thread");  // It asks for one, and ends at once.
 inline const Symbol kThreadHeld = Symbol::of("thread-held");  // the controller's mark
 
+inline bool is_about_holds(Symbol f) {
+  return f == kStartHolds || f == kStopHolds || f == kHoldThread;
+}
+
 // Returns whether the pattern is the name of the place, or its first words.
 bool matches_place(std::string_view pattern, std::string_view place);
 

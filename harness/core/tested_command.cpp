@@ -15,7 +15,7 @@ void for_each_setting(Command& command, const Visit& visit) {
   visit("argument", command.argv);
   visit("directory", command.directory);
   visit("input", command.input);
-  visit("hidden", command.hidden);
+  visit("results", command.results);
   visit("shared", command.shared);
   visit("report", command.reports);
   visit("timers-ns", command.pace.timers);
@@ -23,7 +23,7 @@ void for_each_setting(Command& command, const Visit& visit) {
   visit("loopback-ns", command.pace.loopback);
   visit("holds-ns", command.pace.holds);
   visit("hold-gaps", command.pace.hold_gaps);
-  visit("variable", command.variables);
+  visit("variables", command.variables);
 }
 
 std::vector<std::string> texts_of_setting(const std::vector<std::string>& list) {

@@ -20,10 +20,9 @@ inline const Symbol kRunCommand = Symbol::of("run-command");
 struct TestedCommand {
   std::vector<std::string> argv;  // The first is an absolute path.
   std::string directory;
-  // NAME=VALUE, or NAME alone if the value is not to be stored. It then comes from our environment.
-  std::vector<std::string> variables = {};
+  std::string variables = {};  // This file has them. If it is missing, the command gets ours.
   std::string input = {};                 // This file is its standard input, if there is one.
-  std::vector<std::string> hidden = {};   // These paths are left out when it lists a folder.
+  std::string results = {};  // Its runs are stored there, and its listings leave them out.
   std::vector<std::string> shared = {};   // It changes the machine's real files in these folders.
   std::vector<std::string> reports = {};  // It may write JUnit XML to these files or folders.
   Pace pace = {};

@@ -128,6 +128,7 @@ faultline_library(faultline_virtual SOURCES
   virtual/code/program_file.cpp
   virtual/command/command_requests.cpp
   virtual/command/command_streams.cpp
+  virtual/command/command_variables.cpp
   virtual/command/running_command.cpp
   virtual/debugging/core_file.cpp
   virtual/debugging/log_times.cpp

@@ -23,20 +23,10 @@ Result<std::unique_ptr<Workload>> make_command_workload(const TestPlan& plan) {
   return make_tested_command(command ? command->pace : Pace());
 }
 
-std::string arguments_of_command(const TestPlan& plan) {
-  std::string text = fmt::format("run --seed {}", plan.seed);
-  if (plan.recovery_bound != kUsualCommandLimit)
-    text += " --time-limit " + seconds_text(plan.recovery_bound);
-  const Result<TestedCommand> command = TestedCommand::of(plan.settings);
-  if (!command) return text;
-  for (const std::string& folder : command->shared) text += " --share " + shell_word(folder);
-  text += " --";
-  for (const std::string& word : command->argv) text += " " + shell_word(word);
-  return command->input.empty() ? text : text + " <" + shell_word(command->input);
-}
-
 // Most delays are such as any shared machine has, so that sound tests pass.
-Pace draw_pace(Rng rng) {
+Pace draw_pace(const TestPlan& plan) {
+  if (is_first_run(plan)) return {};
+  Rng rng = Rng(plan.seed).split("pace");
   const Duration delay = rng.pick(std::vector{1, 1, 2, 5, 5, 20, 100}) * kMillisecond;
   switch (rng.below(10)) {
     case 0: return {};
@@ -45,6 +35,19 @@ Pace draw_pace(Rng rng) {
     case 3: return {.loopback = delay / 4};
     default: return {.holds = delay, .hold_gaps = rng.pick(std::vector{1, 10, 100})};
   }
+}
+
+std::string arguments_of_command(const TestPlan& plan) {
+  std::string text = fmt::format("run --seed {}", plan.seed);
+  if (plan.recovery_bound != kUsualCommandLimit)
+    text += " --time-limit " + seconds_text(plan.recovery_bound);
+  const Result<TestedCommand> command = TestedCommand::of(plan.settings);
+  if (!command) return text;
+  if (command->pace != draw_pace(plan)) text += " --no-holds";
+  for (const std::string& folder : command->shared) text += " --share " + shell_word(folder);
+  text += " --";
+  for (const std::string& word : command->argv) text += " " + shell_word(word);
+  return command->input.empty() ? text : text + " <" + shell_word(command->input);
 }
 
 }  // namespace
@@ -60,10 +63,11 @@ TargetEntry command_target() {
           .arguments = arguments_of_command};
 }
 
-TestPlan plan_of_command(TestedCommand command, std::uint64_t seed, Duration time_limit) {
+TestPlan plan_of_command(TestedCommand command, std::uint64_t seed, Duration time_limit,
+                         bool may_hold) {
   TestPlan plan;
   plan.seed = seed;
-  if (!is_first_run(plan)) command.pace = draw_pace(Rng(seed).split("pace"));
+  if (const Pace pace = draw_pace(plan); may_hold || pace.holds == 0) command.pace = pace;
   plan.target = kCommandTarget;
   plan.environment = "virtual";
   plan.workload = kCommandWorkload;

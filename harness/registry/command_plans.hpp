@@ -14,6 +14,7 @@ TargetEntry command_target();
 
 // Returns the plan of that seed. Seed 1 is a quiet machine. Most others hold threads, and some have
 // late timers, slow syncs or a slow loopback instead, so that a failure has one kind of cause.
-TestPlan plan_of_command(TestedCommand command, std::uint64_t seed, Duration time_limit);
+TestPlan plan_of_command(TestedCommand command, std::uint64_t seed, Duration time_limit,
+                         bool may_hold);
 
 }  // namespace faultline

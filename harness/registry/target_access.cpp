@@ -19,8 +19,11 @@ local::HostFolders host_folders_of(const TestPlan& plan) {
   namespace fs = std::filesystem;
   local::HostFolders folders;
   if (const auto command =
-          plan.target == kCommandTarget ? TestedCommand::of(plan.settings) : Error{})
+          plan.target == kCommandTarget ? TestedCommand::of(plan.settings) : Error{}) {
+    std::error_code ignored;  // `go test` has removed its folder by the time of a replay.
+    for (const std::string& shared : command->shared) fs::create_directories(shared, ignored);
     return {.shared = command->shared};
+  }
   const Result<TargetEntry> target = find_target(plan.target);
   if (!target) return folders;
   if (target->folder.empty()) {

@@ -147,12 +147,13 @@ void draw_fault_mix(const Fields& given, const Pool& pool, TestPlan& plan) {
   if (has_points) plan.nemeses.emplace_back(kPointNemesis);
 }
 
-// Other threads must have work while one is held, so the load is steady, and the run short. Half of
-// these runs have only upkeep besides, since a restart may repair what a race did to the memory.
+// Seeds take turns, so that even a short search has holds. Other threads must have work while one
+// is held, so the load is steady, and the run short. Half of these runs have only upkeep besides,
+// since a restart may repair what a race did to the memory.
 void draw_holds(const Fields& given, const Pool& pool, TestPlan& plan) {
   constexpr Duration kTimeLimit = 20 * kSecond;
   Rng rng = stream_of(plan, kHoldNemesis);
-  if (!pool.has_holds || !plan.requirements.empty() || !rng.chance(1, plan.nodes == 1 ? 2 : 4))
+  if (!pool.has_holds || !plan.requirements.empty() || plan.seed % (plan.nodes == 1 ? 2 : 4) != 0)
     return;
   if (rng.chance(1, 2) && !given.contains("--sequences")) {
     plan.sequences = 0;

@@ -29,10 +29,6 @@ constexpr int kLargeBurst = 10;
 // This is the pause before each step towards a failover, and between two looks at its progress.
 constexpr Duration kFailoverStep = 250 * kMillisecond;
 
-bool is_about_holds(Symbol f) {
-  return f == kStartHolds || f == kStopHolds || f == kHoldThread;
-}
-
 bool may_be_proposed(Symbol f) {
   return f != kHandOver && f != kCompare;
 }

@@ -9,6 +9,8 @@
 #include <utility>
 
 #include "harness/core/errors.hpp"
+#include "harness/core/hold.hpp"
+#include "harness/core/tested_command.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/session/cpu_time.hpp"
 
@@ -113,6 +115,14 @@ TrialOutcome Runner::run_one(Trial trial) {
   }
 }
 
+// Commands that write to the same real files could make each other fail.
+bool Runner::has_room() const {
+  if (begun_.empty()) return true;
+  const TestPlan& plan = begun_.begin()->second.trial.test.plan;
+  const auto command = plan.target == kCommandTarget ? TestedCommand::of(plan.settings) : Error{};
+  return options_.jobs > 0 && !pool_.full() && (!command || command->shared.empty());
+}
+
 void Runner::start(Trial trial) {
   // Stored runs are named by this time, so their names are in the order of their trials.
   const auto now = std::chrono::system_clock::now();
@@ -177,7 +187,9 @@ FinishedTrial Runner::finish(std::size_t id, TrialOutcome outcome) {
     if (const auto run = RunDirectory::open("", outcome.directory)) (void)run->make_latest();
   }
   ++cost_.runs;
-  cost_.faults += outcome.tally.faults();
+  // A run has hundreds of holds, which would hide what the other faults cost.
+  for (const auto& [kind, count] : outcome.tally.injected)
+    cost_.faults += kind == kHoldNemesis ? 0 : count;
   return {std::move(begun_.extract(id).mapped().trial), std::move(outcome)};
 }
 

@@ -68,7 +68,7 @@ class Runner {
   TrialOutcome run_one(Trial trial);
 
   // These are the steps of run(), for a search that changes its mind about trials under way.
-  bool has_room() const { return options_.jobs == 0 ? begun_.empty() : !pool_.full(); }
+  bool has_room() const;
   void start(Trial trial);              // Call it only if has_room().
   std::optional<FinishedTrial> wait();  // Returns nullopt if none ends within a moment.
   void cancel(std::size_t id);          // The trial still has an outcome, which is cut short.

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "harness/core/nemesis_op.hpp"
+#include "harness/core/tested_command.hpp"
 #include "harness/core/tools/op_text.hpp"
 #include "harness/environments/sim/trace.hpp"
 #include "harness/session/events/log_lines.hpp"
@@ -30,10 +31,12 @@ void add_operations(const History& history, const EventWindow& window, Events& e
     if (begins) open[op.process] = i;
     const auto invocation = open.find(op.process);
     if (!window.contains(op.time) || invocation == open.end()) continue;
+    const std::optional<CommandEnd> end = CommandEnd::of(op);
     events.push_back({.kind = RunEvent::Kind::operation,
                       .at = op.time,
                       .from = fmt::format("process {}", op.process),
                       .text = begins ? "begins " + words.call(op)
+                              : end  ? fmt::format("the command ends with status {}", end->status)
                                      : words.whole(history[invocation->second], &op),
                       .position = i});
   }

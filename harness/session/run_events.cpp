@@ -58,6 +58,9 @@ RunPage::Fault band_of(const History& history, const FaultPeriod& period) {
   const Op& invoked = history[period.invocation];
   const Op& last = history[period.completion.value_or(period.invocation)];
   if (const auto strike = Strike::of(last)) return band_of(*strike, last.time, period.to);
+  if (const auto hold = Hold::of(last))
+    return {period.from,      period.to, kHoldNemesis, kThreadHeld.name(),
+            hold->sentence(), "",        period.from};
   const std::string f = printable(invoked.f.name());
   RunPage::Fault fault{period.from, period.to, f, f, text_of(last.value)};
   if (invoked.f == kHoldThread) fault.what = nemesis_text(last);

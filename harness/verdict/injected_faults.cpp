@@ -59,6 +59,9 @@ std::optional<Report> check_injected_faults(const CheckedRun& run) {
     return kind.second > 0 && !failed.contains(kind.first);
   };
   if (counts.injected.empty() || std::ranges::any_of(counts.injected, happened)) return {};
+  // A program with one thread has none to hold, which the seed cannot know. A note says so.
+  if (std::ranges::count(run.history, kStartHolds, &Op::f) > 0 && run.plan.nemeses.size() == 1)
+    return {};
   if (!failed.empty()) {
     return conclude("faults", {}, {{DoubtKind::too_little_tested, failed.begin()->second}});
   }

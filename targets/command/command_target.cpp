@@ -81,9 +81,12 @@ class CommandClient final : public Client {
     constexpr std::size_t kLinesAfterName = 10;
     const std::vector<std::string> lines = environment_.node_log(0);
     FailedTests failed = failed_tests_in(lines);
-    end.text = lines_until(
-        lines, failed.names.empty() ? lines.size()
-                                    : std::min(lines.size(), failed.first_line + kLinesAfterName));
+    std::size_t last = failed.names.empty()
+                           ? lines.size()
+                           : std::min(lines.size(), failed.first_line + kLinesAfterName);
+    while (last < lines.size() && lines[last].starts_with("    "))
+      ++last;  // Go indents a test's log, which ends with the reason.
+    end.text = lines_until(lines, last);
     if (failed.names.empty()) failed.names = failed_in_reports(command_, begun);
     if (failed.names.empty()) failed.names = failed_in_printed_report(lines);
     failed.names.resize(std::min(failed.names.size(), kMaxTests));

@@ -119,6 +119,12 @@ class Languages(Holds):
         self.compile("cc -O2 -static -pthread -DBUG=0 bank.c", IN_C)
         self.assertIn("0 of 40 seeds", self.run_program("run --test-count 40 -- ./bank").stdout)
 
+    def test_holds_that_never_happen_neither_excuse_an_exit_nor_spoil_the_verdict(self) -> None:
+        self.describe()
+        self.assertIn("no thread was held", self.run_program(SEARCH).stdout)
+        self.describe(start=["sh", "-c", "echo up; mkdir once || exec sleep 99; sleep 2; exit 3"])
+        self.assertIn("exited with status 3", self.run_program(SEARCH, 1).stdout)
+
     def test_a_fault_at_a_system_call_has_its_stack(self) -> None:
         self.compile("cc -g bank.c", """#include <fcntl.h>
             #include <unistd.h>
@@ -161,7 +167,7 @@ class StrippedGoServer(Holds):
     def schedule(self, faults: list[Any], code: int, bug: str = "check-then-act") -> str:
         lines = [{"faultline": "schedule", "target": "kv", "environment": "virtual", "nodes": 1,
                   "workload": "set", "nemeses": ["hold", "point"], "settings": [f"bug={bug}"]},
-                 *([10**9, "nemesis", "invoke", function, None, value] for function, value in faults),
+                 *([10**9, "nemesis", "invoke", name, None, value] for name, value in faults),
                  [10**9, 0, "invoke", "add", 0, 1], [1_100_000_000, 1, "invoke", "add", 0, 2],
                  [2 * 10**9, 1, "invoke", "read", 0]]
         self.write("test.jsonl", "".join(json.dumps(line) + "\n" for line in lines))

@@ -41,7 +41,7 @@ for name, step in (("timers", lambda: time.sleep(0.001)), ("syncs", lambda: os.f
     for _ in range(10):
         step()
     if time.monotonic() - begin > 0.013:
-        exit(f"--- FAIL: {name} (0s)")
+        raise SystemExit(f"--- FAIL: {name} (0s)")
 """
 
 
@@ -86,12 +86,22 @@ class OneSeed(Run):
         self.assertTrue((self.here / "bin").exists())
 
     def test_a_failure_has_its_status_and_is_stored_without_secrets(self) -> None:
-        self.variables["DB_PASSWORD"] = "very-private"
+        self.variables |= {"DB_PASSWORD": "very-private", "MORE": "rather-private"}
         self.script("kill -ABRT $$", code=134)
-        self.assertNotIn("results", self.script("ls; exit ${#DB_PASSWORD}", code=12).stdout)
+        script = "ls; exit $((${#DB_PASSWORD} + ${#MORE}))"
+        self.assertNotIn("results", self.script(script, code=26).stdout)
+        del self.variables["MORE"]
         self.script("true")
-        self.assertIn("status 12", self.shell("faultline replay", 1).stdout)
-        self.shell("grep -r very-private results", 1)
+        self.assertIn("status 26", self.shell("faultline replay", 1).stdout)
+        self.shell("grep -r -e -private results || grep -r very-private cache", 1)
+
+    def test_commands_in_one_folder_do_not_disturb_each_other(self) -> None:
+        self.shell("seq 12 | xargs -P 6 -I @ faultline run -- sh -c 'mkdir results && ls -d res*'")
+
+    def test_a_program_may_be_replaced_at_its_path(self) -> None:
+        self.write("a.c", 'int main(void) { __asm__(CODE ::: "rax", "rdx"); return 0; }')
+        self.shell("""cc -DCODE='"rdtsc"' a.c -o one && cc -DCODE='"mov $1, %%eax"' a.c -o two""")
+        self.script("cp one it && ./it && cp two it && ./it")
 
     def test_a_deadlock_is_reported_with_stacks(self) -> None:
         self.write("stuck.c", DEADLOCK)
@@ -143,7 +153,7 @@ class ManySeeds(Run):
 
     def test_seeds_slow_down_timers_syncs_and_loopback(self) -> None:
         self.write("delays.py", DELAYS)
-        ended = self.shell("faultline run --test-count 40 --json -- /usr/bin/python3 -S delays.py", 1)
+        ended = self.script("/usr/bin/python3 -S delays.py", "--test-count 40 --json", 1)
         summary = json.loads(ended.stdout)
         self.assertCountEqual([group["reason"] for group in summary["groups"]],
                               ["timers failed", "syncs failed", "loopback failed"])
@@ -161,7 +171,7 @@ class ManySeeds(Run):
         said = self.shell(f"{test} 'faultline run --test-count 60 --' -run Hurries", 1).stdout
         self.assertIn("TestHurries failed under", said)
         self.assertRegex(self.shell("faultline explain").stdout,
-                         r"was held for [\d.]+ ms in `\S*TestHurries\S*` \(late_test.go:\d+\).*\n *needed")
+                         r"held for [\d.]+ ms in `\S*Hurries\S*` \(late_test.go:\d+\).*\n *needed")
 
 
 if __name__ == "__main__":

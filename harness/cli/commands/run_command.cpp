@@ -15,6 +15,7 @@
 #include "harness/registry/command_plans.hpp"
 #include "harness/search/runner.hpp"
 #include "harness/session/judge.hpp"
+#include "harness/session/scratch_folder.hpp"
 #include "targets/version_source.hpp"
 
 namespace faultline::cli {
@@ -28,14 +29,17 @@ struct CommandOptions {
   std::optional<std::string> jobs;
   std::optional<std::string> time_limit;
   std::optional<std::string> results;
+  bool has_no_holds = false;
   bool json = false;
 };
 
 // Tests may run in a folder that cannot be written, such as Go's cache of modules.
-std::string results_of_command(const CommandOptions& options) {
-  if (options.results) return *options.results;
-  return ::access(".", W_OK) == 0 ? std::string(kResultsRoot)
-                                  : (user_cache() / kResultsRoot).string();
+TestedCommand with_results(const CommandOptions& options) {
+  TestedCommand command = options.given;
+  command.results =
+      options.results.value_or(::access(".", W_OK) == 0 ? std::string(kResultsRoot)
+                                                        : (user_cache() / kResultsRoot).string());
+  return command;
 }
 
 class CommandRuns {
@@ -45,8 +49,7 @@ class CommandRuns {
         first_seed_(parse_seed(options.seed)),
         time_limit_(options.time_limit ? parse_seconds("--time-limit", *options.time_limit)
                                        : kUsualCommandLimit),
-        results_(results_of_command(options)),
-        command_(options.given, results_) {}
+        command_(with_results(options)) {}
 
   // Our own lines go to standard error, and only if the command has failed.
   int run_once() {
@@ -57,7 +60,7 @@ class CommandRuns {
     run.outcome = Runner({}).run_one(run.trial);
     if (!is_result(run.outcome)) return 128 + SIGINT;
     if (run.outcome.passes()) return 0;
-    command_.keep();
+    command_.keep(run);
     std::optional<CommandEnd> end;
     for (const Op& op : run.outcome.history) end = end ? end : CommandEnd::of(op);
     fmt::print(stderr, "faultline: seed {}: {}\n{}{}", first_seed_, run.outcome.report().reason,
@@ -85,9 +88,9 @@ class CommandRuns {
     runner.run([&] { return begun < count ? std::optional(trial(begun++)) : std::nullopt; },
                [&](FinishedTrial run) {
                  if (is_result(run.outcome)) groups.add(std::move(run));
-                 if (groups.has_stored_runs()) command_.keep();
                });
     progress.clear();
+    for (FinishedTrial* const example : groups.examples()) command_.keep(*example);
     options_.json ? groups.print_json() : groups.print();
     runner.require_space(groups.verdict());
     if (!has_seen_signal()) return exit_code(groups.verdict());
@@ -97,17 +100,18 @@ class CommandRuns {
 
  private:
   Trial trial(std::size_t number) const {
-    return {
-        .test = {plan_of_command(command_.command(), first_seed_ + number, time_limit_), {}, true},
-        .id = number,
-        .keep = Trial::Keep::failures,
-        .results = results_};
+    return {.test = {plan_of_command(command_.command(), first_seed_ + number, time_limit_,
+                                     !options_.has_no_holds),
+                     {},
+                     true},
+            .id = number,
+            .keep = Trial::Keep::failures,
+            .results = scratch_.path()};
   }
 
-  // Seeds that write to the same real files could make each other fail.
   RunnerOptions runner_options() const {
     constexpr std::uint64_t kMaxJobs = 1000;
-    RunnerOptions wanted{.jobs = command_.command().shared.empty() ? usable_cores() : 1};
+    RunnerOptions wanted{.jobs = usable_cores()};
     if (options_.jobs) wanted.jobs = parse_whole("--jobs", *options_.jobs, 1, kMaxJobs);
     if (options_.duration)
       wanted.end = std::chrono::steady_clock::now() +
@@ -127,8 +131,8 @@ class CommandRuns {
   const CommandOptions& options_;
   const std::uint64_t first_seed_;
   const Duration time_limit_;
-  const std::string results_;
-  UsersCommand command_;
+  const UsersCommand command_;
+  const ScratchFolder scratch_{"seeds"};  // Only the runs that are kept touch the user's folder.
 };
 
 }  // namespace
@@ -151,7 +155,7 @@ void add_run_command(Command& program) {
                     "try so many seeds, and group their failures");
   command.add_value("--for", options->duration, "TIME", "try seeds for so long: 90s, 10m");
   command.add_value("--jobs", options->jobs, "N",
-                    "seeds at a time (default: one per core; with --share, one)");
+                    "seeds at a time (default: one per core); with --share it is always one");
   command.add_value("--time-limit", options->time_limit, "TIME",
                     "a command fails if it takes more virtual time (default: 6h)");
   command.add_value("--share", options->given.shared, "DIR",
@@ -165,6 +169,8 @@ void add_run_command(Command& program) {
   command
       .add_flag("--json", options->json, "print a summary as JSON instead of the command's output")
       .group = kOutputOptions;
+  command.add_flag("--no-holds", options->has_no_holds,
+                   "hold no threads, so that the code gets no breakpoints");
   command.run = [options] {
     CommandRuns runs(*options);
     watch_signals();

@@ -9,8 +9,9 @@
 #include <sstream>
 #include <tuple>
 
-#include "harness/core/errors.hpp"
 #include "harness/core/tools/own_command.hpp"
+#include "harness/core/tools/utf8.hpp"
+#include "harness/registry/command_plans.hpp"
 #include "harness/report/results.hpp"
 #include "harness/session/judge.hpp"
 #include "harness/session/report_json.hpp"
@@ -18,18 +19,19 @@
 namespace faultline::cli {
 namespace {
 
-RunDirectory directory_of_seed(const FinishedTrial& run) {
-  return require(RunDirectory::open("", run.outcome.directory));
+std::string repeat_of_seed(const FinishedTrial& run) {
+  return own_command(command_target().arguments(run.trial.test.plan));
 }
 
 }  // namespace
 
 std::string next_steps_of(const FinishedTrial& run) {
-  const RunDirectory directory = directory_of_seed(run);
-  const std::string place = shell_word(std::filesystem::absolute(directory.path()));
-  std::string text =
-      fmt::format("  output   {}/n1.log\n  repeat   {}\n  replay   {}\n", place,
-                  repeat_command(run.trial.test.plan, directory), own_command("replay " + place));
+  const std::string place = shell_word(run.outcome.directory);
+  std::string text = fmt::format(
+      "  output   {}/n1.log\n  repeat   {}\n           in {}, with the same variables\n  replay   "
+      "{}\n",
+      place, repeat_of_seed(run), printable(std::filesystem::current_path().string()),
+      own_command("replay " + place));
   if (run.outcome.verdict() != Verdict::invalid) return text;
   return text + fmt::format("  shrink   {}\n  explain  {}\n", own_command("shrink " + place),
                             own_command("explain " + place));
@@ -78,7 +80,15 @@ std::vector<const SeedGroups::Group*> SeedGroups::in_order() const {
   std::ranges::stable_sort(all, std::greater(), [](const Group* group) {
     return std::pair(group->example->outcome.verdict(), group->seeds.size());
   });
-  if (!all.empty()) require(directory_of_seed(*all.front()->example).make_latest());
+  return all;
+}
+
+std::vector<FinishedTrial*> SeedGroups::examples() const {
+  std::vector<FinishedTrial*> all;
+  for (const Group* const group : in_order()) {
+    if (std::ranges::count(all, group->example.get()) == 0)
+      all.insert(all.begin(), group->example.get());
+  }
   return all;
 }
 
@@ -110,9 +120,8 @@ void SeedGroups::print() const {
                fmt::join(seeds.first(std::min(seeds.size(), kMaxSeeds)), ", "),
                seeds.size() > kMaxSeeds ? ", ..." : "");
     if (++shown > kMaxDetailed || !group->is_first_finding) {
-      fmt::print("  repeat   {}\n",
-                 repeat_command(example.trial.test.plan, directory_of_seed(example)));
-      fmt::print("  stored   {}\n", std::filesystem::absolute(example.outcome.directory).string());
+      fmt::print("  repeat   {}\n", repeat_of_seed(example));
+      fmt::print("  stored   {}\n", example.outcome.directory);
       continue;
     }
     // `go test` and others read our output, and must not take these lines for their own.
@@ -127,11 +136,10 @@ void SeedGroups::print_json() const {
   Json groups = Json::array();
   for (const Group* const group : in_order()) {
     const FinishedTrial& example = *group->example;
-    groups.push_back(
-        {{"reason", group->what},
-         {"seeds", group->seeds},
-         {"run", example.outcome.directory},
-         {"repeat", repeat_command(example.trial.test.plan, directory_of_seed(example))}});
+    groups.push_back({{"reason", group->what},
+                      {"seeds", group->seeds},
+                      {"run", example.outcome.directory},
+                      {"repeat", repeat_of_seed(example)}});
   }
   fmt::print("{}\n", dump_line({{"verdict", to_string(verdict())},
                                 {"reason", summary()},

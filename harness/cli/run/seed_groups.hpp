@@ -18,10 +18,10 @@ class SeedGroups {
 
   std::size_t seeds() const { return seeds_; }
   std::size_t failed() const { return failed_; }
-  bool has_stored_runs() const { return !groups_.empty(); }
   Verdict verdict() const;
 
-  // These also point the links named `latest` at the first example.
+  // Returns each example once. That of the largest group comes last.
+  std::vector<FinishedTrial*> examples() const;
   void print() const;
   void print_json() const;
 

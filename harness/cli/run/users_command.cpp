@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <sys/file.h>
+#include <sys/stat.h>
 
 #include <algorithm>
 
@@ -10,8 +11,9 @@
 #include "harness/core/tools/stable_hash.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/environments/local/find_program.hpp"
-#include "harness/environments/stack/secrets.hpp"
 #include "harness/environments/virtual/code/program_file.hpp"
+#include "harness/environments/virtual/command/command_variables.hpp"
+#include "harness/session/judge.hpp"
 #include "targets/version_source.hpp"
 
 namespace faultline::cli {
@@ -26,21 +28,36 @@ bool is_all_utf8(std::string_view text) {
   return text.empty();
 }
 
-// A shell changes some variables from one command to the next, which would change the run.
-std::vector<std::string> our_variables() {
-  std::vector<std::string> all;
-  for (char** entry = environ; *entry != nullptr; ++entry) {
-    const std::string variable = *entry;
-    const std::string name = variable.substr(0, variable.find('='));
-    const bool is_left_out =
-        name == "_" || name == "OLDPWD" || name == "SHLVL" || name == "FAULTLINE_COMMAND";
-    if (is_left_out || name == variable || !is_all_utf8(name)) continue;
-    const bool is_secret =
-        name != "PWD" && stack::has_secret(name, variable.substr(name.size() + 1));
-    all.push_back(is_secret || !is_all_utf8(variable) ? name : variable);
+fs::path cached_path_of(std::string_view bytes) {
+  return user_cache() / "commands" / fmt::format("{:016x}", stable_hash(bytes));
+}
+
+// Others may read the file at any time, so it appears in one step.
+void write_private_file(const fs::path& path, std::string_view bytes, mode_t mode) {
+  const std::string part = fmt::format("{}.{}", path.string(), ::getpid());
+  std::error_code failed;
+  fs::create_directories(path.parent_path(), failed);
+  const int error =
+      FileDescriptor(::open(part.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, mode))
+          .write(bytes);
+  if (error == 0 && ::rename(part.c_str(), path.c_str()) == 0) return;
+  fs::remove(part, failed);
+  throw SystemError(
+      fmt::format("{} cannot be written; XDG_CACHE_HOME says where the cache is", path.string()));
+}
+
+// Another process may remove the folder until we have its lock.
+FileDescriptor lock_folder(const fs::path& folder) {
+  constexpr int kMaxTries = 10;
+  for (int tries = 0; tries < kMaxTries; ++tries) {
+    std::error_code ignored;
+    fs::create_directories(folder, ignored);
+    FileDescriptor lock(::open(folder.c_str(), O_RDONLY | O_CLOEXEC));
+    struct stat about {};
+    if (::flock(lock.get(), LOCK_SH) == 0 && ::fstat(lock.get(), &about) == 0 && about.st_nlink > 0)
+      return lock;
   }
-  std::ranges::sort(all);
-  return all;
+  return {};
 }
 
 // Only a file can be read again by each seed, and by a replay.
@@ -63,16 +80,14 @@ void add_usual_reports(TestedCommand& command) {
 
 }  // namespace
 
-UsersCommand::UsersCommand(TestedCommand given, const fs::path& results)
-    : command_(std::move(given)),
-      results_(fs::weakly_canonical(fs::absolute(results) / "x").parent_path()),
-      runs_(results_ / fmt::format("{}-{}", kCommandTarget, kCommandWorkload)) {
+UsersCommand::UsersCommand(TestedCommand given) : command_(std::move(given)) {
   const std::string program = local::find_program(command_.argv.front());
   if (program.empty())
     throw UsageError(fmt::format("run: there is no program {}", printable(command_.argv.front())));
   command_.argv.front() = fs::absolute(program.starts_with("./") ? program.substr(2) : program);
   command_.directory = fs::current_path();
-  command_.variables = our_variables();
+  command_.variables = cached_path_of(virtual_time::variables_to_store());
+  command_.results = fs::weakly_canonical(fs::absolute(command_.results) / "name").parent_path();
   command_.input = file_of_our_input();
   for (std::string& folder : command_.shared) {
     std::error_code failed;
@@ -82,28 +97,12 @@ UsersCommand::UsersCommand(TestedCommand given, const fs::path& results)
     folder = fs::canonical(folder);
   }
   add_usual_reports(command_);
-  hide_results();
   for (const std::string& setting : command_.settings()) {
     if (!is_all_utf8(setting))
       throw UsageError(
           fmt::format("run: a run can store only UTF-8, and not {}", printable(setting)));
   }
   copy_temporary_program();
-}
-
-// A command that looks through its folder, as pytest does, must not find the runs of other seeds.
-void UsersCommand::hide_results() {
-  std::error_code ignored;
-  had_results_ = fs::exists(results_, ignored);
-  const std::vector<fs::path> ours{runs_, results_ / "latest"};
-  const bool has_others =
-      std::ranges::any_of(fs::directory_iterator(results_, ignored), [&](const fs::path& path) {
-        return std::ranges::count(ours, path) == 0 && !path.filename().string().starts_with('.');
-      });
-  command_.hidden = {ours.begin(), ours.end()};
-  if (!has_others) command_.hidden.push_back(results_);
-  for (const fs::path& folder : {runs_, results_})
-    former_latest_.push_back(fs::read_symlink(folder / "latest", ignored));
 }
 
 // `go test` builds its program in a folder with a random name, which it removes afterwards. A copy
@@ -118,38 +117,38 @@ void UsersCommand::copy_temporary_program() {
   if (std::ranges::count_if(command_.argv, names_it) > 1)
     command_.shared.push_back(built);  // for coverage
   const virtual_time::MappedFile file(program);
-  copy_ = user_cache() / "commands" /
-          fmt::format("{:016x}", stable_hash({file.bytes().data(), file.bytes().size()}));
-  fs::create_directories(copy_);
-  copy_lock_ = FileDescriptor(::open(copy_.c_str(), O_RDONLY | O_CLOEXEC));
-  ::flock(copy_lock_.get(), LOCK_SH);
+  const std::string_view bytes(file.bytes().data(), file.bytes().size());
+  copy_ = cached_path_of(bytes);
+  copy_lock_ = lock_folder(copy_);
   command_.argv.front() = copy_ / program.filename();
-  if (fs::exists(command_.argv.front())) return;
-  const fs::path part = copy_ / fmt::format(".{}", ::getpid());
-  fs::copy_file(program, part, fs::copy_options::overwrite_existing);
-  fs::rename(part, command_.argv.front());
+  if (!fs::exists(command_.argv.front())) write_private_file(command_.argv.front(), bytes, 0700);
 }
 
-void UsersCommand::keep() {
-  is_kept_ = true;
-  std::error_code ignored;
-  if (!copy_.empty()) fs::create_directory(copy_ / kKeptMark, ignored);
+// The results and the report name the run's folder, so they are written again.
+void UsersCommand::keep(FinishedTrial& run) const {
+  const TestPlan& plan = run.trial.test.plan;
+  const RunDirectory kept = require(
+      RunDirectory::create(command_.results, plan.name(), std::chrono::system_clock::now()));
+  std::error_code failed;
+  fs::copy(run.outcome.directory, kept.path(), fs::copy_options::recursive, failed);
+  if (failed) throw SystemError(fmt::format("{}: {}", kept.path().string(), failed.message()));
+  run.outcome.directory = kept.path();
+  save_judgement(run.outcome.judgement, plan, kept);
+  save_report(run.outcome.judgement, plan, kept, read_history(kept).ops);
+  if (!copy_.empty()) fs::create_directory(copy_ / kKeptMark, failed);
+  try {
+    write_private_file(command_.variables, virtual_time::variables_to_store(), 0600);
+  } catch (const SystemError& e) {
+    fmt::print(stderr, "note: a replay will have the variables of its own shell, since {}\n",
+               e.what());
+  }
 }
 
 UsersCommand::~UsersCommand() {
-  if (is_kept_) return;
   std::error_code ignored;
   const bool is_last_user =
       copy_lock_.is_open() && ::flock(copy_lock_.get(), LOCK_EX | LOCK_NB) == 0;
   if (is_last_user && !fs::exists(copy_ / kKeptMark, ignored)) fs::remove_all(copy_, ignored);
-  for (const auto& [folder, former] :
-       {std::pair(runs_, former_latest_[0]), std::pair(results_, former_latest_[1])}) {
-    const fs::path link = folder / "latest";
-    if (!fs::exists(link, ignored) && fs::remove(link, ignored) && !former.empty())
-      fs::create_symlink(former, link, ignored);
-  }
-  ::rmdir(runs_.c_str());
-  if (!had_results_) ::rmdir(results_.c_str());
 }
 
 }  // namespace faultline::cli

@@ -7,34 +7,29 @@
 
 #include "harness/core/tested_command.hpp"
 #include "harness/core/tools/file_descriptor.hpp"
+#include "harness/search/trial.hpp"
 
 namespace faultline::cli {
 
 class UsersCommand {
  public:
-  // `given` has the arguments, shared folders and reports as the user typed them. Its runs are
-  // stored below `results`. Throws UsageError if it cannot be run.
-  UsersCommand(TestedCommand given, const std::filesystem::path& results);
-  // Unless keep() was called, it removes what was made for the runs.
+  // `given` has the arguments and folders as the user typed them. Throws UsageError if it cannot be
+  // run.
+  explicit UsersCommand(TestedCommand given);
   ~UsersCommand();
   UsersCommand(const UsersCommand&) = delete;
   UsersCommand& operator=(const UsersCommand&) = delete;
 
   const TestedCommand& command() const { return command_; }
-  void keep();  // A run was stored, and must stay repeatable.
+  // Copies a run to the results, and keeps what a replay needs. The outcome then names the copy.
+  void keep(FinishedTrial& run) const;
 
  private:
   void copy_temporary_program();
-  void hide_results();
 
   TestedCommand command_;
-  const std::filesystem::path results_;
-  const std::filesystem::path runs_;
-  std::vector<std::filesystem::path> former_latest_;  // where the links named `latest` led
-  bool had_results_ = false;
   std::filesystem::path copy_;  // the folder with a copy of the program
   FileDescriptor copy_lock_;
-  bool is_kept_ = false;
 };
 
 }  // namespace faultline::cli

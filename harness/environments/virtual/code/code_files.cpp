@@ -59,8 +59,9 @@ const std::vector<std::string>& CodeFile::frames_at(std::uint64_t address) {
 LoadedFile CodeFiles::of(const Thread& thread, const Mapping& mapping) {
   const Process& process = *thread.process;
   const std::string path = fmt::format("/proc/{}/root{}", thread.tracee.tid(), mapping.file);
-  CodeFile& code = files_.try_emplace({process.root ? process.root->code : "", mapping.file}, path)
-                       .first->second;
+  CodeFile& code =
+      files_.try_emplace({process.root ? process.root->code : "", mapping.version}, path)
+          .first->second;
   return {&code,
           mapping.begin - code.file().address_of_page(std::stoull(mapping.offset, nullptr, 16))};
 }

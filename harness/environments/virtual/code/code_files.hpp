@@ -54,7 +54,7 @@ class CodeFiles {
   std::string call_stack(const Thread& thread, bool is_after);
 
  private:
-  std::map<std::pair<std::string, std::string>, CodeFile> files_;  // by HostRoot::code and path
+  std::map<std::pair<std::string, std::string>, CodeFile> files_;  // by HostRoot::code and version
 };
 
 }  // namespace faultline::virtual_time

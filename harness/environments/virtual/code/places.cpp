@@ -56,6 +56,7 @@ class PlaceFinder {
   void add_places(std::size_t index, std::vector<Place>& places) const {
     const Function& function = functions_[index];
     const std::string& name = own_[index].name;
+    if (name.starts_with("Builtins_")) return;  // V8 copies these, and would copy a breakpoint.
     const auto add = [&](Place place) {
       if (places.empty() || places.back().address < place.address) {
         places.push_back(std::move(place));

@@ -12,7 +12,7 @@
 
 namespace faultline::virtual_time {
 
-// Holds a private copy of a file in memory. It is empty if the file cannot be read.
+// Maps a file into memory. It is empty if the file cannot be read.
 class MappedFile {
  public:
   explicit MappedFile(const std::string& path);

@@ -5,29 +5,30 @@
 #include <sys/syscall.h>
 #include <sys/wait.h>
 
-#include <cstdlib>
 #include <filesystem>
 #include <utility>
 
 #include "harness/core/tools/utf8.hpp"
 #include "harness/environments/local/system_failure.hpp"
 #include "harness/environments/virtual/command/command_streams.hpp"
+#include "harness/environments/virtual/command/command_variables.hpp"
 #include "harness/environments/virtual/supervisor.hpp"
 
 namespace faultline::virtual_time {
 namespace {
 
-std::vector<std::string> variables_of(const TestedCommand& command) {
-  std::vector<std::string> all;
-  for (const std::string& variable : command.variables) {
-    if (variable.find('=') != std::string::npos) {
-      all.push_back(variable);
-    } else if (const char* const value = std::getenv(variable.c_str())) {
-      all.push_back(variable + "=" + value);
-    }
+// A command that looks through its folder, as pytest does, must find the same in a replay.
+std::set<std::string> paths_of_stored_runs(const std::filesystem::path& results) {
+  std::set<std::string> paths{results / fmt::format("{}-{}", kCommandTarget, kCommandWorkload),
+                              results / "latest"};
+  bool has_runs = false;
+  std::error_code ignored;
+  for (const auto& entry : std::filesystem::directory_iterator(results, ignored)) {
+    if (!paths.contains(entry.path())) return paths;
+    has_runs = true;
   }
-  all.emplace_back("FAULTLINE_FILLER=");  // The last variable is padded.
-  return all;
+  if (has_runs) paths.insert(results);
+  return paths;
 }
 
 std::string_view activity_of(const Thread& thread) {
@@ -62,15 +63,19 @@ Result<void> RunningCommand::start(const TestedCommand& command, Duration time_l
         fmt::format("the command's folder {} is missing; virtual time hides all that is below /mnt",
                     printable(command.directory))};
   }
+  if (!supervisor_.files.view.is_entered())
+    return Error{
+        "the command was not run, since it could change your files: no overlay can be mounted "
+        "here"};
   FileDescriptor file(::open(log.c_str(), O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0644));
   if (!file.is_open()) return local::system_failure("the command's log cannot be opened");
   supervisor_.debugging.log_times.watch(0, log);
-  supervisor_.files.unlisted = {command.hidden.begin(), command.hidden.end()};
+  supervisor_.files.unlisted = paths_of_stored_runs(command.results);
   const auto started =
       supervisor_.start({.host = 0,
                          .directory = command.directory,
                          .argv = command.argv,
-                         .environment = variables_of(command),
+                         .environment = variables_from(command.variables),
                          .files = command_streams(supervisor_, command.input, std::move(file)),
                          .lists_through_us = true});
   if (!started) return started.error();

@@ -65,6 +65,8 @@ Duration HoldSearch::draw_length(Rng& rng) const {
 std::optional<HoldSearch::Choice> HoldSearch::draw(Time now, Rng& rng) {
   constexpr Duration kMinGap = 5 * kMillisecond;
   constexpr Duration kMaxArrears = 100 * kMillisecond;
+  constexpr int kDrawsPerDoubling = 2000;  // A run of hours must not be filled with holds.
+  if (++draws_ % kDrawsPerDoubling == 0) gaps_ *= 2;
   const Duration length = draw_length(rng);
   next_ = std::max(next_, now - kMaxArrears) + gaps_ * std::max(kMinGap, 2 * length / nodes_);
   std::vector<std::uint32_t> weights;

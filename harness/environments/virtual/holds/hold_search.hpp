@@ -46,10 +46,11 @@ class HoldSearch {
 
   const Time begun_;
   const int nodes_;
-  const std::int64_t gaps_;
+  std::int64_t gaps_;
   const Duration usual_length_;
   const std::uint32_t first_visits_per_hold_;
   Time next_;
+  int draws_ = 0;
   std::vector<KnownPlace> known_;
   std::unordered_map<const Place*, std::size_t> numbers_;
 };

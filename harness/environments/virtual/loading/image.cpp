@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 #include <sys/auxv.h>
 #include <sys/mman.h>
+#include <sys/stat.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
@@ -73,8 +74,17 @@ void redirect_clocks(const Tracee& thread, std::uint64_t vdso) {
   }
 }
 
+// A test may build one program after the other at the same path.
+Mapping with_version(const Tracee& thread, Mapping mapping) {
+  struct stat about {};
+  ::stat(fmt::format("/proc/{}/root{}", thread.tid(), mapping.file).c_str(), &about);
+  mapping.version = fmt::format("{} {} {}.{}", mapping.file, about.st_size, about.st_mtim.tv_sec,
+                                about.st_mtim.tv_nsec);
+  return mapping;
+}
+
 std::string place_of(const Mapping& mapping) {
-  return fmt::format("{} {} {}", mapping.file, mapping.offset, mapping.end - mapping.begin);
+  return fmt::format("{} {} {}", mapping.version, mapping.offset, mapping.end - mapping.begin);
 }
 
 // Some linkers put constants into the segment of the code, and a table may contain any bytes. Fills
@@ -92,7 +102,6 @@ void blank_data(const Tracee& thread, const Mapping& mapping, std::span<std::uin
 }
 
 void trap(const Tracee& thread, const Mapping& mapping, Image& image, KnownCode& known) {
-  image.code.push_back(mapping);
   const std::string place = place_of(mapping);
   const std::size_t size = known.has(place) ? 0 : mapping.end - mapping.begin;
   const auto code = std::make_unique_for_overwrite<std::uint8_t[]>(size);
@@ -126,9 +135,15 @@ void redirect_calls(Tracee& thread, const Mapping& mapping, KnownCode& known) {
   thread.write(memory, moved.data(), moved.size());
 }
 
+void prepare_code(Tracee& thread, const Mapping& mapping, Image& image, KnownCode& known) {
+  const Mapping& code = image.code.emplace_back(with_version(thread, mapping));
+  trap(thread, code, image, known);
+  redirect_calls(thread, code, known);
+}
+
 void find_go_runtime(const Tracee& thread, const Mapping& program, Image& image, KnownCode& known) {
   constexpr std::uint32_t kFirstInstruction = 0x10663b49;  // cmp 16(%r14), %rsp
-  const auto [found, is_new] = known.runtimes.try_emplace(program.file);
+  const auto [found, is_new] = known.runtimes.try_emplace(with_version(thread, program).version);
   KnownCode::GoRuntime& runtime = found->second;
   if (is_new) {
     const MappedFile file(fmt::format("/proc/{}/exe", thread.tid()));
@@ -179,8 +194,7 @@ Image prepare_image(Tracee& thread, const ClockPages& clocks, std::size_t host, 
   const std::vector<Mapping> mappings = mappings_of(thread);
   for (const Mapping& mapping : mappings) {
     if (!mapping.is_code()) continue;
-    trap(thread, mapping, image, known);
-    redirect_calls(thread, mapping, known);
+    prepare_code(thread, mapping, image, known);
   }
   // The program's headers are in its first mapping, which may lie above or below our clocks.
   const std::uint64_t headers = values[AT_PHDR];
@@ -194,8 +208,7 @@ Image prepare_image(Tracee& thread, const ClockPages& clocks, std::size_t host, 
 void trap_mapped(Tracee& thread, std::uint64_t begin, Image& image, KnownCode& known) {
   for (const Mapping& mapping : mappings_of(thread)) {
     if (!mapping.is_code() || mapping.begin != begin) continue;
-    trap(thread, mapping, image, known);
-    redirect_calls(thread, mapping, known);
+    prepare_code(thread, mapping, image, known);
   }
 }
 

@@ -30,7 +30,7 @@ struct Image {
   std::vector<Mapping> code = {};  // in the order in which it was loaded
 };
 
-// What was found in files that programs are loaded from, which do not change during a run.
+// What was found in files that programs are loaded from.
 class KnownCode {
  public:
   bool has(const std::string& place) const { return found_.contains(place); }
@@ -39,7 +39,7 @@ class KnownCode {
     std::uint64_t sweeper = 0;
     GoFunction monitor = {};
   };
-  std::map<std::string, GoRuntime> runtimes;  // by the path of a program
+  std::map<std::string, GoRuntime> runtimes;  // by Mapping::version
   std::map<std::string, std::vector<CallSite>> call_sites;
   bool redirects_calls = true;  // to KnownAnswers
 

@@ -17,6 +17,7 @@ struct Mapping {
   std::string rights;  // "r-xp"
   std::string offset;
   std::string file;  // or "[stack]", or empty
+  std::string version = {};  // In an Image it tells the file from earlier ones at its path.
 
   bool is_code() const { return rights.starts_with("r-x") && file.starts_with('/'); }
 };
