@@ -32,13 +32,14 @@ void add_operations(const History& history, const EventWindow& window, Events& e
     const auto invocation = open.find(op.process);
     if (!window.contains(op.time) || invocation == open.end()) continue;
     const std::optional<CommandEnd> end = CommandEnd::of(op);
-    events.push_back({.kind = RunEvent::Kind::operation,
-                      .at = op.time,
-                      .from = fmt::format("process {}", op.process),
-                      .text = begins ? "begins " + words.call(op)
-                              : end  ? fmt::format("the command ends with status {}", end->status)
-                                     : words.whole(history[invocation->second], &op),
-                      .position = i});
+    events.push_back(
+        {.kind = RunEvent::Kind::operation,
+         .at = op.time,
+         .from = fmt::format("process {}", op.process),
+         .text = begins ? "begins " + words.call(op)
+                 : end  ? fmt::format("the command runs, and ends with status {}", end->status)
+                        : words.whole(history[invocation->second], &op),
+         .position = i});
   }
 }
 

@@ -55,6 +55,7 @@ std::string lines_until(const std::vector<std::string>& lines, std::size_t end) 
   std::string text;
   for (std::size_t i = end - std::min(end, kMaxLines); i < end; ++i) {
     std::string line = lines[i].substr(0, kMaxWidth);
+    std::erase(line, '\x16');
     std::ranges::replace(line, '\t', ' ');
     text += printable(line) + "\n";
   }

@@ -63,6 +63,9 @@ FailedTests failed_tests_in(const std::vector<std::string>& lines) {
   std::set<std::string> seen;
   for (std::size_t i = 0; i < lines.size(); ++i) {
     std::string name(test_named_by(without_colours(lines[i].substr(0, kMaxLine))));
+    // After its time-out, Go lists the tests that hang as "\t\tTestVote (10m0s)".
+    if (i > 0 && lines[i - 1].ends_with("running tests:") && lines[i].starts_with("\t\t"))
+      name = lines[i].substr(2, lines[i].find(' ') - 2);
     if (name.empty() || !seen.insert(name).second) continue;
     if (failed.names.empty()) failed.first_line = i;
     failed.names.push_back(std::move(name));

@@ -3,6 +3,7 @@
 usage: run_test.py [TEST] PROGRAM
 """
 import json
+import os
 import shlex
 import shutil
 import signal
@@ -102,6 +103,15 @@ class OneSeed(Run):
         self.write("a.c", 'int main(void) { __asm__(CODE ::: "rax", "rdx"); return 0; }')
         self.shell("""cc -DCODE='"rdtsc"' a.c -o one && cc -DCODE='"mov $1, %%eax"' a.c -o two""")
         self.script("cp one it && ./it && cp two it && ./it")
+
+    def test_an_ordinary_user_has_no_more_rights_than_outside(self) -> None:
+        shutil.copy(self.program, self.here / "copy")
+        user = os.getuid() or 1234
+        os.chown(self.here, user, -1 if os.getuid() else user)
+        change = "" if os.getuid() else f"setpriv --reuid={user} --regid={user} --clear-groups"
+        script = "id -u; echo a >f; chmod 0 f; cat f || echo refused"
+        ended = self.shell(f"HOME=$PWD {change} ./copy run -- sh -c '{script}'")
+        self.assertEqual(ended.stdout, f"{user}\nrefused\n")
 
     def test_a_deadlock_is_reported_with_stacks(self) -> None:
         self.write("stuck.c", DEADLOCK)

@@ -31,6 +31,11 @@ TEST(FailedTests, EachFormatNamesItsTestOnce) {
   }
 }
 
+TEST(FailedTests, GoNamesTheTestThatHangs) {
+  EXPECT_THAT(failed_tests_in({"\trunning tests:", "\t\tTestVote (10m0s)"}).names,
+              ElementsAre("TestVote"));
+}
+
 TEST(FailedTests, SummariesAndLogsNameNone) {
   EXPECT_THAT(failed_tests_in({"--- PASS: TestVote (0.25s)", "FAILED (failures=1)", "test a ... ok",
                                "[  FAILED  ] 2 tests, listed below:", "ERROR: no leader (term 3)",

@@ -56,7 +56,6 @@ class CommandRuns {
     virtual_time::pass_streams_through();
     hide_progress();
     FinishedTrial run{trial(0), {}};
-    run.trial.wants_history = true;
     run.outcome = Runner({}).run_one(run.trial);
     if (!is_result(run.outcome)) return 128 + SIGINT;
     if (run.outcome.passes()) return 0;
@@ -87,6 +86,7 @@ class CommandRuns {
     std::size_t begun = 0;
     runner.run([&] { return begun < count ? std::optional(trial(begun++)) : std::nullopt; },
                [&](FinishedTrial run) {
+                 if (run.outcome.passes()) fit_time_limit(run.outcome.history.back().time);
                  if (is_result(run.outcome)) groups.add(std::move(run));
                });
     progress.clear();
@@ -106,7 +106,18 @@ class CommandRuns {
                      true},
             .id = number,
             .keep = Trial::Keep::failures,
-            .results = scratch_.path()};
+            .results = scratch_.path(),
+            .wants_history = true};
+  }
+
+  // A test that hangs while its servers keep ticking would cost minutes until the usual limit. The
+  // least limit lets the time-out of `go test` come first, which names the test.
+  void fit_time_limit(Duration passed_after) {
+    constexpr Duration kMinLimit = kSecond * 11 * 60;
+    longest_pass_ = std::max(longest_pass_, passed_after);
+    if (!options_.time_limit)
+      time_limit_ =
+          std::clamp(longest_pass_ / kSecond * kSecond * 20, kMinLimit, kUsualCommandLimit);
   }
 
   RunnerOptions runner_options() const {
@@ -130,7 +141,8 @@ class CommandRuns {
 
   const CommandOptions& options_;
   const std::uint64_t first_seed_;
-  const Duration time_limit_;
+  Duration time_limit_;
+  Duration longest_pass_ = 0;
   const UsersCommand command_;
   const ScratchFolder scratch_{"seeds"};  // Only the runs that are kept touch the user's folder.
 };
@@ -157,7 +169,8 @@ void add_run_command(Command& program) {
   command.add_value("--jobs", options->jobs, "N",
                     "seeds at a time (default: one per core); with --share it is always one");
   command.add_value("--time-limit", options->time_limit, "TIME",
-                    "a command fails if it takes more virtual time (default: 6h)");
+                    "a command fails if it takes more virtual time (default: 6h; once seeds have "
+                    "passed, 20 times the longest of them, but at least 11m)");
   command.add_value("--share", options->given.shared, "DIR",
                     "the command changes your real files in this folder, such as reports");
   command.add_value("--reports", options->given.reports, "FILE",

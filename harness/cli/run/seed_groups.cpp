@@ -54,11 +54,13 @@ void SeedGroups::add(FinishedTrial run) {
   if (shared.use_count() == 1) shared->outcome.discard();
 }
 
-// The best example has few holds, but some: they say where in the code the delay matters.
+// The best example is seed 1, which delays nothing. The next best has few holds, but some: they say
+// where in the code the delay matters.
 void SeedGroups::add_to(const Key& key, Group one) {
   const auto rank = [](const Group& group) {
     const std::int64_t holds = group.example->outcome.tally.faults();
-    return std::tuple(!group.is_first_finding, holds == 0, holds, group.example->trial.id);
+    return std::tuple(!group.is_first_finding, !is_first_run(group.example->trial.test.plan),
+                      holds == 0, holds, group.example->trial.id);
   };
   Group& group = groups_[key];
   group.seeds.insert(std::ranges::lower_bound(group.seeds, one.seeds.front()), one.seeds.front());

@@ -83,7 +83,8 @@ void add_usual_reports(TestedCommand& command) {
 UsersCommand::UsersCommand(TestedCommand given) : command_(std::move(given)) {
   const std::string program = local::find_program(command_.argv.front());
   if (program.empty())
-    throw UsageError(fmt::format("run: there is no program {}", printable(command_.argv.front())));
+    throw UsageError(fmt::format("run: there is no program {} that can be executed",
+                                 printable(command_.argv.front())));
   command_.argv.front() = fs::absolute(program.starts_with("./") ? program.substr(2) : program);
   command_.directory = fs::current_path();
   command_.variables = cached_path_of(virtual_time::variables_to_store());
@@ -111,11 +112,12 @@ void UsersCommand::copy_temporary_program() {
   const fs::path program = command_.argv.front();
   if (!program.parent_path().parent_path().filename().string().starts_with("go-build")) return;
   const std::string built = program.parent_path();
-  const auto names_it = [&](const std::string& word) {
-    return word.find(built) != std::string::npos;
-  };
-  if (std::ranges::count_if(command_.argv, names_it) > 1)
-    command_.shared.push_back(built);  // for coverage
+  for (const std::string& word : command_.argv) {  // Go expects its coverage files there.
+    const std::size_t at = word.find("=" + built);
+    if (at == std::string::npos) continue;
+    const fs::path path = word.substr(at + 1);
+    command_.shared.push_back(fs::is_directory(path) ? path : path.parent_path());
+  }
   const virtual_time::MappedFile file(program);
   const std::string_view bytes(file.bytes().data(), file.bytes().size());
   copy_ = cached_path_of(bytes);

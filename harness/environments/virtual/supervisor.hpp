@@ -34,7 +34,8 @@ struct ProgramToStart {
   std::vector<std::shared_ptr<File>> files = {};  // its descriptors 0, 1, ..., where not null
   // It replaces `directory` and `temporary`, and argv[0] is looked up in its PATH.
   std::shared_ptr<const HostRoot> root = nullptr;
-  bool lists_through_us = false;  // We answer when it lists a folder, as we do in images.
+  // It has the rights of the user who started us, and we answer when it lists a folder.
+  bool is_tested_command = false;
 };
 
 class Supervisor {

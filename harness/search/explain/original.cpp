@@ -170,12 +170,12 @@ ScheduledTest future_of(const ScheduledTest& test, Time time, int number) {
   return reseeded(test, {time, seed % 1'000'000'000});
 }
 
+// A schedule may give the events of one instant in another order, so their order does not count.
 std::string fingerprint_of(const History& history) {
   std::size_t hash = 0;
   for (const Op& op : history) {
     if (op.is_nemesis()) continue;
-    boost::hash_combine(hash, op.time);
-    boost::hash_combine(hash, to_string(op));
+    hash += boost::hash_value(std::pair(op.time, to_string(op)));
   }
   return fmt::format("{:016x}", hash);
 }

@@ -79,6 +79,12 @@ std::vector<Function> find_functions(const ProgramFile& file) {
   if (all.empty() && file.section(".gopclntab").sh_size > 0) return all;
   add_symbols(file, all);
   add_unwind_entries(file, all);
+  for (const char* name :
+       {".plt", ".plt.sec", ".plt.got"}) {  // These have only the linker's stubs.
+    const Elf64_Shdr stubs = file.section(name);
+    std::erase_if(all,
+                  [&](const Function& one) { return one.begin - stubs.sh_addr < stubs.sh_size; });
+  }
   std::ranges::stable_sort(all, {}, &Function::begin);
   std::vector<Function> kept;
   for (const Function& function : all) {

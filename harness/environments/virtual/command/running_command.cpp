@@ -77,7 +77,7 @@ Result<void> RunningCommand::start(const TestedCommand& command, Duration time_l
                          .argv = command.argv,
                          .environment = variables_from(command.variables),
                          .files = command_streams(supervisor_, command.input, std::move(file)),
-                         .lists_through_us = true});
+                         .is_tested_command = true});
   if (!started) return started.error();
   program_ = *started;
   ring_ = std::move(ring);

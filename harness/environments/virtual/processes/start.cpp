@@ -14,6 +14,7 @@
 #include <cerrno>
 #include <csignal>
 #include <filesystem>
+#include <fstream>
 #include <set>
 #include <sstream>
 #include <string_view>
@@ -157,6 +158,24 @@ Error not_started(const ProgramToStart& program, int status) {
           "interpreter that it names"};
 }
 
+// An ordinary user is root in our namespace. A further one gives the user's own ids and rights
+// back.
+bool become_ordinary_user() {
+  const auto outer_id = [](const char* map) {
+    std::uint64_t id = 0;
+    std::uint64_t count = 0;
+    std::ifstream(map) >> id >> id >> count;
+    return count == 1 ? id : 0;
+  };
+  const std::uint64_t user = outer_id("/proc/self/uid_map");
+  const std::uint64_t group = outer_id("/proc/self/gid_map");
+  const auto map = [](const char* file, std::uint64_t id) {
+    return FileDescriptor(::open(file, O_WRONLY | O_CLOEXEC)).write(fmt::format("{} 0 1", id)) == 0;
+  };
+  return user == 0 || (::unshare(CLONE_NEWUSER) == 0 && map("/proc/self/uid_map", user) &&
+                       map("/proc/self/gid_map", group));
+}
+
 // In the new process, until it is the program. Whatever may differ between two runs, users or
 // shells is made the same.
 [[noreturn]] void become(const ProgramToStart& program, const OwnTemporary& temporary, int go,
@@ -183,6 +202,7 @@ Error not_started(const ProgramToStart& program, int status) {
   set_limit(RLIMIT_NOFILE, kFiles);
   ::personality(ADDR_NO_RANDOMIZE);  // Where that is refused, fix_layout() makes up for it.
   if (program.root) become_in_image(program, reads_stop);
+  if (program.is_tested_command && !become_ordinary_user()) ::_exit(kNotStarted);
   if (!temporary.folder.empty() && (::unshare(CLONE_NEWNS) != 0 || !mount_temporary(temporary))) {
     ::_exit(kNotStarted);
   }
@@ -190,7 +210,7 @@ Error not_started(const ProgramToStart& program, int status) {
   const std::vector<std::string> variables = evened(program.environment);
   const std::vector<char*> environment = pointers(variables);
   if (::chdir(program.directory.c_str()) == 0 &&
-      install_filter(reads_stop, false, program.lists_through_us)) {
+      install_filter(reads_stop, false, program.is_tested_command)) {
     ::execve(argv[0], argv.data(), environment.data());
   }
   ::_exit(kNotStarted);
