@@ -57,6 +57,9 @@ class PlaceFinder {
     const Function& function = functions_[index];
     const std::string& name = own_[index].name;
     if (name.starts_with("Builtins_")) return;  // V8 copies these, and would copy a breakpoint.
+    const bool is_initializer =
+        function.in_go_table && (name + ".").find(".init.") == name.find('.');
+    if (is_initializer) return;  // It runs before the program has goroutines.
     const auto add = [&](Place place) {
       if (places.empty() || places.back().address < place.address) {
         places.push_back(std::move(place));

@@ -24,12 +24,14 @@ HoldSearch::HoldSearch(Rng rng, Time now, int nodes, const Pace& pace)
       usual_length_(pace.holds > 0 ? pace.holds
                                    : rng.pick(std::vector{5, 20, 20, 50, 50, 150}) * kMillisecond),
       first_visits_per_hold_(rng.pick(std::vector{4U, 16U, 16U, 64U})),
+      prefers_rare_(rng.chance(1, 2)),
       next_(now) {}
 
-std::optional<Duration> HoldSearch::discover(const Place& place, Time now, Rng rng) {
+std::optional<Duration> HoldSearch::discover(const Place& place, Time now, bool is_starting,
+                                             Rng rng) {
   rng = rng.split(known_.size());
   numbers_[&place] = known_.size();
-  known_.push_back({&place, now - begun_});
+  known_.push_back({&place, now - begun_, is_starting});
   // A large program has thousands of places on its way up, and must still get there.
   const auto crowding = static_cast<std::uint32_t>(std::ssize(known_) / 50 * gaps_);
   if (!rng.chance(weight_of_kind(place),
@@ -38,19 +40,26 @@ std::optional<Duration> HoldSearch::discover(const Place& place, Time now, Rng r
   return draw_length(rng);
 }
 
-void HoldSearch::note_visit(const Place& place, Duration waited) {
+void HoldSearch::note_visit(const Place& place, Duration waited, bool is_starting) {
   const auto number = numbers_.find(&place);
   if (number == numbers_.end()) return;
-  known_[number->second].waited = waited;
-  known_[number->second].taken_until = 0;
+  KnownPlace& known = known_[number->second];
+  known.waited = waited;
+  known.is_of_start = known.is_of_start && is_starting;
+  known.taken_until = 0;
 }
 
-std::uint32_t HoldSearch::weight_of(const KnownPlace& known) {
+// Most rare places of a large server belong to its start and to its timers. So those of the start
+// count little, and half of the runs go for the code that serves requests instead.
+std::uint32_t HoldSearch::weight_of(const KnownPlace& known) const {
   constexpr Duration kRare = 100 * kMillisecond;
   constexpr std::uint32_t kUntried = 64;
-  const auto rarity = static_cast<std::uint32_t>(std::min<Duration>(known.waited / kRare, 3));
-  if (known.place->kind == Place::Kind::entry && rarity == 0) return 1;
-  return weight_of_kind(*known.place) * (1 + rarity) * (1 + kUntried / (1 + known.tries));
+  constexpr std::uint32_t kPreferred = 6;
+  const bool is_rare = known.waited >= kRare;
+  if (known.place->kind == Place::Kind::entry && !is_rare) return 1;
+  if (known.is_of_start) return weight_of_kind(*known.place);
+  return weight_of_kind(*known.place) * (is_rare == prefers_rare_ ? kPreferred : 1) *
+         (1 + kUntried / (1 + known.tries));
 }
 
 // Most are about usual. Some only let the next thread go first, and a few outlast time-outs.
@@ -76,7 +85,6 @@ std::optional<HoldSearch::Choice> HoldSearch::draw(Time now, Rng& rng) {
   if (std::ranges::max(weights) == 0) return std::nullopt;
   KnownPlace& drawn = known_[rng.weighted(weights)];
   ++drawn.tries;
-  drawn.waited = 0;  // If nobody comes, the place may never be reached again.
   drawn.taken_until = now + Hold::kPatience;
   return Choice{drawn.place, length};
 }

@@ -22,9 +22,9 @@ class HoldSearch {
   bool knows(const Place& place) const { return numbers_.contains(&place); }
   // Takes a place that a thread has reached for the first time. Some code runs only once, so this
   // sometimes returns how long the thread is to be held right now.
-  std::optional<Duration> discover(const Place& place, Time now, Rng rng);
+  std::optional<Duration> discover(const Place& place, Time now, bool is_starting, Rng rng);
   // A thread has come to the place after a hold had waited there for so long.
-  void note_visit(const Place& place, Duration waited);
+  void note_visit(const Place& place, Duration waited, bool is_starting);
 
   struct Choice {
     const Place* place = nullptr;
@@ -38,10 +38,11 @@ class HoldSearch {
   struct KnownPlace {
     const Place* place = nullptr;
     Duration waited = 0;  // for its latest visit
+    bool is_of_start = false;  // So far, only a process that was starting has been there.
     std::uint32_t tries = 0;
     Time taken_until = 0;  // A hold waits there until then.
   };
-  static std::uint32_t weight_of(const KnownPlace& known);
+  std::uint32_t weight_of(const KnownPlace& known) const;
   Duration draw_length(Rng& rng) const;
 
   const Time begun_;
@@ -49,6 +50,7 @@ class HoldSearch {
   std::int64_t gaps_;
   const Duration usual_length_;
   const std::uint32_t first_visits_per_hold_;
+  const bool prefers_rare_;
   Time next_;
   int draws_ = 0;
   std::vector<KnownPlace> known_;

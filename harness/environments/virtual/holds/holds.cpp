@@ -56,6 +56,7 @@ void Holds::prepare(Thread& thread) {
   if (process.host->node == kClients) return;
   resumed_ = supervisor_.run_time() / kMicrosecond * kMicrosecond;
   resumed_at_ = std::exchange(thread.held_at, 0);
+  if (process.program->worked == 0) starts_.emplace(process.program, resumed_);
   if (search_ && search_->is_due(resumed_)) draw_holds();
   while (!later_.empty() && later_.begin()->first <= resumed_) {
     wanted_.emplace(next_wanted_++, std::move(later_.extract(later_.begin()).mapped()));
@@ -66,6 +67,13 @@ void Holds::prepare(Thread& thread) {
   set_wanted_breakpoints(thread, memory);
   if (may_race(process) && is_program_of(searched_, process))
     set_unknown_breakpoints(thread, memory);
+}
+
+// All that a tested command does may happen within its first moments.
+bool Holds::is_starting(const Process& process) const {
+  constexpr Duration kStart = 2 * kSecond;
+  const auto start = starts_.find(process.program);
+  return !supervisor_.command && start != starts_.end() && resumed_ - start->second < kStart;
 }
 
 // A leader gets to most places first, so half of the holds wait for one node alone.
@@ -122,8 +130,8 @@ bool Holds::take_breakpoint(Thread& thread) {
 
   std::optional<Hold> wanted = take_wanted(thread, *place);
   if (is_program_of(searched_, process) && !search_->knows(*place)) {
-    const auto length =
-        search_->discover(*place, resumed_, supervisor_.world.chance_of_round("places"));
+    const auto length = search_->discover(*place, resumed_, is_starting(process),
+                                          supervisor_.world.chance_of_round("places"));
     const bool is_free = !wanted && busy_until_[process.host->node] <= resumed_;
     if (length && is_free)
       wanted = Hold{.length = *length,
@@ -150,7 +158,8 @@ std::optional<Hold> Holds::take_wanted(const Thread& thread, const Place& place)
       later_.emplace(again, std::move(wanted));
       continue;
     }
-    if (search_) search_->note_visit(place, resumed_ - wanted.hold.from);
+    if (search_)
+      search_->note_visit(place, resumed_ - wanted.hold.from, is_starting(*thread.process));
     taken = std::move(wanted.hold);
   }
   return taken;

@@ -48,6 +48,7 @@ class Holds {
     Time searched_since = kNever;
   };
 
+  bool is_starting(const Process& process) const;
   void draw_holds();
   void set_wanted_breakpoints(const Thread& thread, Memory& memory);
   void set_unknown_breakpoints(const Thread& thread, Memory& memory);
@@ -62,6 +63,7 @@ class Holds {
   std::map<std::uint64_t, Memory> memories_;  // by Process::memory
   std::optional<HoldSearch> search_;
   std::vector<NodeId> searched_;
+  std::map<const Process*, Time> starts_;  // of the programs that began during the search
   std::map<NodeId, Time> busy_until_;  // The search holds one thread of a node at a time.
   std::vector<Hold> done_;
   Time resumed_ = 0;              // The running thread went on then,

@@ -1,7 +1,6 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
-#include <map>
 
 #include "harness/environments/virtual/code/code_files.hpp"
 #include "harness/environments/virtual/code/function_names.hpp"
@@ -72,23 +71,36 @@ TEST(Places, LieInTheCodeOfADamagedFile) {
   EXPECT_GT(found, 0U);
 }
 
-TEST(HoldSearch, PrefersRarePlacesAndTriesAll) {
+// Returns how often each of 20 places is drawn. The first is rare, and the second is of the start.
+std::vector<int> holds_by_place(Rng rng) {
   const std::vector<Place> places(20, {.kind = Place::Kind::synchronization});
-  Rng rng(1);
   HoldSearch search(rng, 0, 1, {});
-  for (const Place& place : places) search.discover(place, 0, rng);
-  std::map<const Place*, int> holds;
+  for (const Place& place : places) search.discover(place, 0, &place == &places[1], rng);
+  std::vector<int> holds(places.size());
   Duration held = 0;
-  for (Time now = 0; now < 1000 * kSecond; now += kMillisecond) {
+  Time now = 0;
+  for (int draws = 0; draws < 400; now += kMillisecond) {
     if (!search.is_due(now)) continue;
+    EXPECT_LE(2 * held, now);
     const HoldSearch::Choice choice = search.draw(now, rng).value();
-    search.note_visit(*choice.place, choice.place == places.data() ? kSecond : 0);
-    ++holds[choice.place];
+    const auto number = static_cast<std::size_t>(choice.place - places.data());
+    search.note_visit(*choice.place, number == 0 ? kSecond : 0, number == 1);
+    ++holds[number];
+    ++draws;
     held += choice.length;
   }
-  EXPECT_EQ(holds.size(), places.size());
-  EXPECT_GT(holds[places.data()], 2 * holds[&places[1]]);
-  EXPECT_LT(held, 510 * kSecond);
+  return holds;
+}
+
+TEST(HoldSearch, SomeRunsPreferRarePlacesAndNoneThoseOfTheStart) {
+  int for_rare = 0;
+  for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+    const std::vector<int> holds = holds_by_place(Rng(seed));
+    EXPECT_LT(holds[1], holds[2]);
+    if (holds[0] > 2 * holds[2]) ++for_rare;
+  }
+  EXPECT_GE(for_rare, 4);
+  EXPECT_LE(for_rare, 16);
 }
 
 }  // namespace
