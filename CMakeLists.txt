@@ -36,6 +36,8 @@ find_package(fmt REQUIRED)
 if(FAULTLINE_PROGRAM)
   find_package(nlohmann_json REQUIRED)
   find_package(simdjson REQUIRED)
+  find_path(FAULTLINE_YAML_INCLUDE_DIR yaml.h REQUIRED)
+  find_library(FAULTLINE_YAML_LIBRARY yaml REQUIRED)
 endif()
 
 # What every target of ours is compiled with. -ffp-contract=off: the same arithmetic on every CPU,

@@ -3,6 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <charconv>
+#include <cmath>
+#include <map>
+#include <set>
 
 #include "checkers/findings.hpp"
 
@@ -10,6 +14,56 @@ namespace faultline {
 namespace {
 
 constexpr std::size_t kShownTransfers = 12;
+
+// A bank with cents is counted in this many parts of its currency, so that sums are exact.
+constexpr std::int64_t kParts = 10'000;
+
+// Returns nullopt if the amount has more decimal places than rounding errors explain.
+std::optional<std::int64_t> in_parts(double amount) {
+  constexpr double kMaxAmount = 1e9;
+  const double parts = amount * kParts;
+  const bool fits = std::abs(amount) < kMaxAmount &&
+                    std::abs(parts - std::round(parts)) < 1e-5 + 1e-15 * std::abs(parts);
+  return fits ? std::optional(std::llround(parts)) : std::nullopt;
+}
+
+// Readers keep a fraction as a text: "9.75", or Clojure's "9.75M".
+std::optional<std::int64_t> amount_in(const Value& balance, bool has_cents) {
+  if (balance.is_integer())
+    return has_cents ? in_parts(static_cast<double>(balance.integer())) : balance.integer();
+  if (!has_cents || !balance.is_text()) return std::nullopt;
+  const std::string& text = balance.text();
+  const char* const end = text.data() + text.size() - (text.ends_with('M') ? 1 : 0);
+  double amount = 0;
+  const auto read = std::from_chars(text.data(), end, amount);
+  return read.ec == std::errc() && read.ptr == end ? in_parts(amount) : std::nullopt;
+}
+
+bool reads_cents(const Op& op) {
+  const auto is_text = [](const Value& item) {
+    return !item.items().empty() && item.items().back().is_text();
+  };
+  return op.f == f::kRead && op.type == OpType::ok &&
+         std::ranges::any_of(op.value.items(), is_text);
+}
+
+// JSON names the account 7 as "7" in a map.
+std::string name_of_account(const Value& account) {
+  return account.is_text() ? account.text() : account.to_string();
+}
+
+// Returns the accounts in transfers such as {:from 0, :to 1, :amount 5} and [0 1 5].
+std::set<std::string> accounts_in_transfers(const History& history) {
+  std::set<std::string> named;
+  for (const Op& op : history) {
+    if (op.f != f::kTransfer) continue;
+    for (const Value& part : op.value.items()) {
+      const Value::List member = part.items();
+      if (!member.empty() && member[0] != "amount") named.insert(name_of_account(member.back()));
+    }
+  }
+  return named;
+}
 
 struct BankRead {
   Operation operation;
@@ -19,7 +73,8 @@ struct BankRead {
   Value::List without_one = {};  // the accounts whose balance is nil
 };
 
-OpResult<BankRead> read_balances(const History& history, const Operation& operation) {
+OpResult<BankRead> read_balances(const History& history, const Operation& operation,
+                                 bool has_cents) {
   const Value& value = history[operation.completion].value;
   BankRead read{operation, {}};
   for (const Value& item : value.items()) {
@@ -31,15 +86,14 @@ OpResult<BankRead> read_balances(const History& history, const Operation& operat
       read.without_one.push_back(account);
       continue;
     }
-    const bool fits =
-        balance.is_integer() && !__builtin_add_overflow(read.total, balance.integer(), &read.total);
-    if (!fits) {
+    const std::optional<std::int64_t> amount = amount_in(balance, has_cents);
+    if (!amount || __builtin_add_overflow(read.total, *amount, &read.total)) {
       return OpError{operation.completion, fmt::format("reads {}, expected the balances of all "
                                                        "accounts",
                                                        value.to_string())};
     }
     read.accounts.push_back(account);
-    read.balances.push_back(balance.integer());
+    read.balances.push_back(*amount);
   }
   return read;
 }
@@ -57,7 +111,8 @@ struct BankHistory {
   }
 };
 
-OpResult<BankHistory> read_bank(const History& history, const Partition& partition) {
+OpResult<BankHistory> read_bank(const History& history, const Partition& partition,
+                                bool has_cents) {
   BankHistory bank;
   for (const Operation& operation : partition.operations) {
     const Symbol f = history[operation.invocation].f;
@@ -71,7 +126,7 @@ OpResult<BankHistory> read_bank(const History& history, const Partition& partiti
       return OpError{operation.invocation, fmt::format("is {}, expected a transfer or a read",
                                                        to_string(history[operation.invocation]))};
     } else if (outcome == OpType::ok) {
-      auto read = read_balances(history, operation);
+      auto read = read_balances(history, operation, has_cents);
       if (!read) return read.error();
       if (!read->balances.empty()) bank.opened = std::min(bank.opened, operation.completion);
       bank.reads.push_back(std::move(*read));
@@ -79,6 +134,26 @@ OpResult<BankHistory> read_bank(const History& history, const Partition& partiti
   }
   std::ranges::sort(bank.reads, {}, [](const BankRead& read) { return read.operation.completion; });
   return bank;
+}
+
+// The file does not list the accounts, but only a transfer can open or empty one. The transfers
+// may spell them differently, so an account that comes or goes without one is only a doubt.
+void doubt_accounts(const Value& key, const BankHistory& bank, const std::set<std::string>& named,
+                    Findings& findings) {
+  std::map<Value, std::size_t> sightings;
+  std::size_t reads = 0;
+  for (const BankRead& read : bank.reads) {
+    reads += read.accounts.empty() ? 0 : 1;
+    for (const Value& account : read.accounts) ++sightings[account];
+  }
+  for (const auto& [account, count] : sightings) {
+    if (count == reads || named.contains(name_of_account(account))) continue;
+    return findings.add_unknown(
+        key, DoubtKind::ambiguous_input,
+        fmt::format("account {} is in only {} of {} reads, and no transfer names it: that is a "
+                    "violation, unless transfers are missing from the file",
+                    account.to_string(), count, reads));
+  }
 }
 
 class Bank final : public Checker {
@@ -93,11 +168,20 @@ class Bank final : public Checker {
     const auto keys = split_by_key(history);
     if (!keys) return unreadable(std::move(report), keys.error());
     Totals totals;
+    totals.has_cents =
+        !rules_.accounts && (rules_.fractional_total || std::ranges::any_of(history, reads_cents));
+    if (rules_.total) totals.given = amount_in(*rules_.total, totals.has_cents);
+    if (rules_.fractional_total) totals.given = in_parts(*rules_.fractional_total);
+    const auto named = rules_.accounts ? std::set<std::string>() : accounts_in_transfers(history);
     Findings findings;
     for (const Partition& partition : *keys) {
-      const auto bank = read_bank(history, partition);
+      const auto bank = read_bank(history, partition, totals.has_cents);
       if (!bank) return unreadable(std::move(report), bank.error());
       judge(history, partition.key, *bank, totals, findings);
+      if (!rules_.accounts) doubt_accounts(partition.key, *bank, named, findings);
+    }
+    if ((rules_.total || rules_.fractional_total) && !totals.given) {
+      findings.add_unknown({}, DoubtKind::ambiguous_input, "the total has too many digits");
     }
     if (totals.reads == 0) {
       findings.add_unknown({}, DoubtKind::too_little_tested, "no read returned balances");
@@ -108,8 +192,8 @@ class Bank final : public Checker {
     report.facts.emplace_back("negative", totals.negative);
     report.facts.emplace_back("incomplete", totals.incomplete);
     if (totals.reads > 0) {
-      report.facts.emplace_back("lowest", totals.lowest);
-      report.facts.emplace_back("highest", totals.highest);
+      report.facts.emplace_back("lowest", totals.shown(totals.lowest));
+      report.facts.emplace_back("highest", totals.shown(totals.highest));
     }
     std::move(findings).tell(history, watch, report);
     return report;
@@ -124,6 +208,14 @@ class Bank final : public Checker {
     std::int64_t incomplete = 0;
     std::int64_t lowest = INT64_MAX;
     std::int64_t highest = INT64_MIN;
+    bool has_cents = false;
+    std::optional<std::int64_t> given;  // the total that the rules state
+
+    std::string text(std::int64_t amount) const {
+      return has_cents ? fmt::to_string(static_cast<double>(amount) / kParts)
+                       : fmt::to_string(amount);
+    }
+    Value shown(std::int64_t amount) const { return has_cents ? Value(text(amount)) : amount; }
   };
 
   void judge(const History& history, const Value& key, const BankHistory& bank, Totals& totals,
@@ -131,7 +223,7 @@ class Bank final : public Checker {
     totals.transfers += bank.acknowledged;
     const BankRead* right = nullptr;  // the last one
     bool found = false;
-    std::optional<std::int64_t> total = rules_.total;
+    std::optional<std::int64_t> total = totals.given;
     const std::int64_t reads_before = totals.reads;
     for (const BankRead& read : bank.reads) {
       if (bank.may_have_been_closed(read)) continue;
@@ -155,7 +247,7 @@ class Bank final : public Checker {
         findings.add_violation(key, told(std::move(wrong), bank, right, read));
       }
     }
-    if (!rules_.total && totals.reads - reads_before == 1) {
+    if (!totals.given && totals.reads - reads_before == 1) {
       findings.add_unknown(
           key, DoubtKind::too_little_tested,
           "only one read returned balances: give their total with --initial TOTAL");
@@ -178,14 +270,15 @@ class Bank final : public Checker {
       return {kinds::kWrongTotal, "no balance in account " + read.without_one.front().to_string()};
     }
     if (read.total != total) {
-      return {kinds::kWrongTotal,
-              fmt::format("a total of {}; {} {}", read.total,
-                          rules_.total ? "it is always" : "the first read had", total)};
+      return {kinds::kWrongTotal, fmt::format("a total of {}; {} {}", totals.text(read.total),
+                                              totals.given ? "it is always" : "the first read had",
+                                              totals.text(total))};
     }
     if (!negative || rules_.may_be_negative.value_or(false)) return {};
     const auto account = static_cast<std::size_t>(lowest - read.balances.begin());
-    return {kinds::kNegativeBalance, fmt::format("a balance of {} in account {}", *lowest,
-                                                 read.accounts[account].to_string())};
+    return {kinds::kNegativeBalance,
+            fmt::format("a balance of {} in account {}", totals.text(*lowest),
+                        read.accounts[account].to_string())};
   }
 
   // With the transfers that may have happened since the last right read began: the last ones.

@@ -30,9 +30,12 @@ struct BankRules {
   std::optional<std::int64_t> total = {};    // if it is not known, all reads must agree on one
   std::optional<bool> may_be_negative = {};  // if it is not known, such a balance casts a doubt
   std::optional<std::size_t> accounts = {};  // if it is not known, a read may omit empty accounts
+  std::optional<double> fractional_total = {};  // instead of `total`, such as 20.5
 };
 
 // The same by these rules. A read returns a list of balances, or a map from accounts to balances.
+// Balances may have up to four decimal places. An account that no transfer names must be in all
+// reads or in none.
 std::unique_ptr<Checker> make_bank_with(const BankRules& rules);
 
 }  // namespace faultline

@@ -5,6 +5,7 @@
 #include <boost/unordered/unordered_flat_set.hpp>
 #include <utility>
 
+#include "checkers/models/models.hpp"
 #include "checkers/split_drains.hpp"
 
 namespace faultline {
@@ -101,6 +102,26 @@ void name_as_known(History& history, const Model& model) {
   }
 }
 
+// Returns how many subkeys each read lists, or 0 if the history has another form.
+std::size_t count_subkeys(const History& history) {
+  std::size_t count = 0;
+  for (const Op& op : history) {
+    if (op.is_nemesis()) continue;
+    const Value::List parts = op.value.items();
+    if (op.f != f::kRead && (op.f != f::kWrite || parts.size() > 1)) return 0;
+    if (op.f != f::kRead || op.type != OpType::ok) continue;
+    if (parts.size() != 2 || !parts[1].is_list()) return 0;
+    const Value::List& found = parts[1].list();
+    if (count != 0 && count != found.size()) return 0;
+    count = found.size();
+    const std::string key = parts[0].is_text() ? parts[0].text() : parts[0].to_string();
+    for (std::size_t i = 0; i < count; ++i) {
+      if (!found[i].is_nothing() && found[i] != key + '_' + std::to_string(count - 1 - i)) return 0;
+    }
+  }
+  return count;
+}
+
 }  // namespace
 
 void restate(History& history, std::vector<std::uint32_t>& lines, const Model& model,
@@ -114,6 +135,53 @@ void restate(History& history, std::vector<std::uint32_t>& lines, const Model& m
     take_drains_apart(history, lines, model, circumstances.initial);
   }
   if (model.by_process && !name_owners(history)) let_processes_own(history);
+}
+
+void restate_final_drains(History& history, std::vector<std::uint32_t>& lines) {
+  const auto first = std::ranges::find(history, kDrain, &Op::f);
+  if (first == history.end()) return;
+  Op mark = invocation(f::kHealed);
+  mark.process = kNemesis;
+  mark.time = first->time;
+  const auto line = lines.begin() + (first - history.begin());
+  lines.insert(line, 2, std::uint32_t{*line});
+  history.insert(first, {mark, completion(mark, OpType::info)});
+  // A dequeue that failed may have given up waiting, so only a drain shows an empty queue.
+  for (Op& op : history) {
+    if (op.type == OpType::fail && op.error == kEmpty) op.error = {};
+  }
+  restate(history, lines, *find_model("bag"));
+}
+
+bool take_subkeys_apart(History& history, std::vector<std::uint32_t>& lines) {
+  const std::size_t count = count_subkeys(history);
+  if (count == 0) return false;
+  const std::vector<std::size_t> completions = completions_in(history);
+  const History whole = std::exchange(history, {});
+  const std::vector<std::uint32_t> whole_lines = std::exchange(lines, {});
+  Process spare = std::ranges::max(whole, {}, &Op::process).process;
+  for (std::size_t i = 0; i < whole.size(); ++i) {
+    Op step = whole[i];
+    const bool writes = step.f == f::kWrite;
+    if (step.is_nemesis() || step.type != (writes ? OpType::invoke : OpType::ok)) continue;
+    // A write that did not succeed may have inserted some subkeys, but its process need not see
+    // them.
+    if (writes && (completions[i] == SIZE_MAX || whole[completions[i]].type != OpType::ok))
+      step.process = ++spare;
+    const Value key = writes ? step.value : step.value.list()[0];
+    for (std::size_t n = 0; n < count; ++n) {
+      step.type = OpType::invoke;
+      step.key = (key.is_text() ? key.text() : key.to_string()) + '_' +
+                 std::to_string(writes ? n : count - 1 - n);
+      step.value = writes ? 1 : Value();
+      history.push_back(step);
+      step.type = OpType::ok;
+      if (!writes && !whole[i].value.list()[1].list()[n].is_nothing()) step.value = 1;
+      history.push_back(step);
+      lines.insert(lines.end(), 2, whole_lines[i]);
+    }
+  }
+  return true;
 }
 
 }  // namespace faultline

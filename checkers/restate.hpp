@@ -28,4 +28,13 @@ struct Circumstances {
 void restate(History& history, std::vector<std::uint32_t>& lines, const Model& model,
              const Circumstances& circumstances = {});
 
+// Prepares a history that ends with drains for the checker of queue.hpp: they become dequeues, and
+// all faults count as healed when the first one begins.
+void restate_final_drains(History& history, std::vector<std::uint32_t>& lines);
+
+// In Jepsen's workload "sequential", a write of 4 inserts the subkeys 4_0, 4_1, ..., and a read
+// looks for them from the last to the first: [4 ("4_2" nil "4_0")]. Makes an operation of each
+// step, for the checker of sequential.hpp. Returns false, and changes nothing, for other histories.
+bool take_subkeys_apart(History& history, std::vector<std::uint32_t>& lines);
+
 }  // namespace faultline

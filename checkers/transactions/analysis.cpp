@@ -54,6 +54,7 @@ bool keeps_processes(const Transactions& history, const Writers& writers,
 void find_cycles(const Transactions& history, const Edges& edges, Budget& budget,
                  Analysis& analysis) {
   budget.spend(edges.all.size());
+  budget.require_memory(2 * edges.all.size() * sizeof(Edges::Edge));
   const Graph graph = graph_of(history, analysis.writers, edges);
   SerialOrder serial = order_serially(history, analysis.writers.is_committed, graph);
   if (serial.is_complete) {

@@ -9,6 +9,13 @@
 #include "checkers/memory_use.hpp"
 
 namespace faultline::transactions {
+namespace {
+
+BudgetSpent memory_spent(const Limits& limits) {
+  return BudgetSpent(fmt::format("{} MB of memory were spent", limits.memory_bytes >> 20));
+}
+
+}  // namespace
 
 Budget::Budget(const Limits& limits, const Watch& watch)
     : limits_(limits),
@@ -56,8 +63,13 @@ void Budget::look() {
   if (time_left().count() == 0) {
     throw BudgetSpent(fmt::format("{} ms were spent", limits_.time.count()));
   }
-  if (resident_bytes() > memory_before_ + limits_.memory_bytes) {
-    throw BudgetSpent(fmt::format("{} MB of memory were spent", limits_.memory_bytes >> 20));
+  if (resident_bytes() > memory_before_ + limits_.memory_bytes) throw memory_spent(limits_);
+}
+
+void Budget::require_memory(std::size_t bytes) const {
+  constexpr std::size_t kLittle = 1 << 20;  // the next look is soon enough
+  if (bytes > kLittle && resident_bytes() + bytes > memory_before_ + limits_.memory_bytes) {
+    throw memory_spent(limits_);
   }
 }
 

@@ -31,6 +31,9 @@ class Budget {
     if (steps_ >= next_look_) look();
   }
 
+  // Throws BudgetSpent unless so many more bytes fit. Call it before a large allocation.
+  void require_memory(std::size_t bytes) const;
+
   std::chrono::milliseconds time_left() const;
 
   // Runs a search that may be left unfinished, with half of the time and of the steps that are

@@ -51,7 +51,8 @@ class RegisterOrdering {
   // A wrong choice is mostly not long ago: after some steps back it jumps back further, and chooses
   // in another order from there.
   std::optional<std::vector<std::uint32_t>> run() {
-    constexpr std::size_t kMostJumps = 100;  // without getting any further
+    // The longer a history is, the harder is its hardest place, and the more the full search costs.
+    const std::size_t most_jumps = 100 + to_place_ / 20;  // without getting any further
     constexpr std::size_t kPatience = 100;
     std::size_t steps_back = 0;
     std::size_t jumps = 0;
@@ -69,7 +70,7 @@ class RegisterOrdering {
         return std::nullopt;
       } else if (!order_.empty() && steps_back++ < kPatience) {
         after = take_back();
-      } else if (jumps++ < kMostJumps) {
+      } else if (jumps++ < most_jumps) {
         ++salt_;
         steps_back = 0;
         for (std::size_t i = 4 + jumps % 100; i > 0 && !order_.empty(); --i) take_back();

@@ -113,6 +113,10 @@ std::optional<Schedule> try_likely(const WriteOrders& writes, const Nodes& nodes
 
 Schedule find_schedule(const Transactions& history, const Analysis& analysis, Isolation isolation,
                        Extent extent, Budget& budget) {
+  // These are estimates for the graphs and for the search.
+  constexpr std::size_t kBytesPerStep = 200;
+  constexpr std::size_t kBytesPerOutcome = 50;
+  budget.require_memory(kBytesPerStep * history.micro_ops.size());
   const WriteOrders writes(history, analysis, extent, budget);
   const Nodes nodes(history, writes, isolation);
   const bool is_view = isolation == Isolation::view;
@@ -130,7 +134,10 @@ Schedule find_schedule(const Transactions& history, const Analysis& analysis, Is
   DynamicOrder order(nodes.of(writes.certain().all), nodes.ranks(), budget);
   if (!order.is_possible()) return {};
   const WriteOrders::Choices choices = writes.choices();
+  budget.require_memory(kBytesPerOutcome * choices.begins.size() +
+                        sizeof(Arc) * choices.edges.size());
   std::vector<Arc> arcs;
+  arcs.reserve(choices.edges.size());
   std::vector<std::uint32_t> begins{0};
   for (std::size_t outcome = 0; outcome + 1 < choices.begins.size(); ++outcome) {
     for (std::uint32_t i = choices.begins[outcome]; i < choices.begins[outcome + 1]; ++i) {

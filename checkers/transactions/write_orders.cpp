@@ -191,6 +191,9 @@ WriteOrders::Choices WriteOrders::choices() const {
     for (std::size_t b = a + 1; b < rows_.size() && rows_[b].key == rows_[a].key; ++b) {
       budget_.spend();
       if (older(rows_[a], rows_[b]) || older(rows_[b], rows_[a])) continue;
+      // A vector that grows needs its old and its new memory at once.
+      if (made.begins.size() % (1 << 16) == 1)
+        budget_.require_memory(made.edges.size() * sizeof(Edges::Edge));
       for (const auto& [first, second] : {std::pair(a, b), std::pair(b, a)}) {
         add_in_front(rows_[first], rows_[second], made.edges);
         made.begins.push_back(static_cast<std::uint32_t>(made.edges.size()));

@@ -178,8 +178,9 @@ std::string_view model_of(const Checker& checker) {
   return name == "set-full" ? "set" : "";
 }
 
-std::int64_t parse_total(const std::string& text) {
-  std::int64_t total = 0;
+template <class Number>
+Number parse_total(const std::string& text) {
+  Number total = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), total);
   if (error != std::errc() || end != text.data() + text.size()) {
     refuse("--initial", text, "the total of all accounts, such as 100");
@@ -309,7 +310,11 @@ void WorkloadChoice::take(const TestPlan& plan, HowToJudge& how) {
   if (promised_.settle) options_ += " --settle " + seconds_text(*promised_.settle);
   if (checker.object == "bank" && (!is_of_run_ || how.initial || promised_.may_be_negative)) {
     BankRules rules{.may_be_negative = promised_.may_be_negative};
-    if (how.initial) rules.total = parse_total(*how.initial);
+    if (how.initial && how.initial->find('.') != std::string::npos) {
+      rules.fractional_total = parse_total<double>(*how.initial);
+    } else if (how.initial) {
+      rules.total = parse_total<std::int64_t>(*how.initial);
+    }
     checker.make_checker = [rules] { return make_bank_with(rules); };
     if (rules.may_be_negative) {
       options_ += *rules.may_be_negative ? " --negative-balances allowed"

@@ -22,6 +22,7 @@ faultline_library(faultline_import LIGHT SOURCES
   input/history_files.cpp
   input/only_client.cpp
   input/unknown_format.cpp
+  operations/answers.cpp
   operations/endings.cpp
   operations/event_reader.cpp
   operations/later_outcomes.cpp
@@ -62,10 +63,12 @@ faultline_library(faultline_import LIGHT SOURCES
   times/time_literal.cpp
   times/time_stamp.cpp
   times/time_units.cpp
-  LINK faultline_store)
+  LINK faultline_store ${FAULTLINE_YAML_LIBRARY})
+target_include_directories(faultline_import SYSTEM PRIVATE ${FAULTLINE_YAML_INCLUDE_DIR})
 
 # Judges them.
 faultline_library(faultline_import_judgement COLD SOURCES
+  judgement/accounting.cpp
   judgement/check_inputs.cpp
   judgement/clocks_apart.cpp
   judgement/model_choice.cpp
@@ -73,6 +76,5 @@ faultline_library(faultline_import_judgement COLD SOURCES
   judgement/other_readings.cpp
   judgement/recorded_judgement.cpp
   judgement/transaction_judgement.cpp
-  judgement/unclear_answers.cpp
   judgement/workload_judgement.cpp
   LINK faultline_checkers faultline_import faultline_verdict)

@@ -24,9 +24,19 @@ inline const Symbol kReturnedFalse = Symbol::of("returned-false");
 struct PossibleRole {
   std::string name;
   Role role = Role::unknown;
-  bool may_excuse = false;      // it may make an invalid history valid
-  bool may_accuse = false;      // it may make a valid one invalid
-  bool is_only_answer = false;  // only reads have the field, and they have no other result
+};
+
+// Says how much of a history the unknown meaning of a field can change.
+enum class FieldReach : std::uint8_t {
+  none,         // it is known to be harmless
+  own_outcome,  // it may say that its operation does not count, as a "reason" may
+  own_answer,   // only reads have it, and it may say what they must return
+  everything,   // it may say what a change does, as a condition or an expiry does
+};
+
+struct UnusedField {
+  FieldReach reach = FieldReach::everything;
+  std::vector<std::uint32_t> lines;  // of the records that have it, in ascending order
 };
 
 struct RecordedHistory {
@@ -36,6 +46,11 @@ struct RecordedHistory {
   std::vector<std::string> notes;    // what was left out, for the user: one sentence each
   Schema schema;  // how the file was understood, as far as that matters for its ops
   std::vector<PossibleRole> possible_roles;
+  // By name. An unknown field of the schema that is missing here can change everything.
+  std::map<std::string, UnusedField> unused_fields;
+  // The results of changes that count as ok, though others of their function returned "ok" instead.
+  // Each has its lines, as in `unclear_ends`.
+  std::map<std::string, std::vector<std::uint32_t>> possible_refusals;
   struct Results {
     bool has_answers = false;        // some read has a value
     bool are_there = false;          // some change returned more than that it was done

@@ -1,5 +1,3 @@
-find_path(FAULTLINE_YAML_INCLUDE_DIR yaml.h REQUIRED)
-find_library(FAULTLINE_YAML_LIBRARY yaml REQUIRED)
 faultline_library(faultline_compose COLD SOURCES
   compose_file.cpp
   field_reader.cpp

@@ -6,11 +6,13 @@
 #include <string_view>
 #include <vector>
 
+#include "harness/core/returned.hpp"
 #include "harness/import/conventions/function_names.hpp"
 #include "harness/import/conventions/independent_keys.hpp"
 #include "harness/import/conventions/jepsen_values.hpp"
 #include "harness/import/conventions/number_texts.hpp"
 #include "harness/import/conventions/results.hpp"
+#include "harness/import/schema/other_names.hpp"
 #include "harness/store/order/event_order.hpp"
 
 namespace faultline {
@@ -56,6 +58,66 @@ void note_unused_functions(const Schema& given, const Contents& found, RecordedH
   }
 }
 
+// Tests of concurrent sets call their elements keys: {"op":"add","key":5,"result":true}. Returns
+// whether the history is like that.
+bool take_keys_for_elements(History& ops) {
+  const auto is_flag = [](const Value& value) { return value == "true" || value == "false"; };
+  const auto fits = [&](const Op& op) {
+    if (op.is_nemesis() || op.type != OpType::invoke) return true;
+    if (op.f == f::kRead) return op.key.is_nothing();
+    return is_one_of(op.f.name(), {"add", "remove", "contains"}) &&
+           (op.value.is_nothing() || is_flag(op.value));
+  };
+  if (!std::ranges::all_of(ops, fits)) return false;
+  for (Op& op : ops) {
+    if (op.is_nemesis() || op.f == f::kRead) continue;
+    const Value element = std::exchange(op.key, Value());
+    if (op.type == OpType::invoke || op.value.is_nothing()) op.value = element;
+  }
+  return true;
+}
+
+// Makes each append to a list, and each read of one, a transaction of one step.
+void take_lists_for_transactions(History& ops) {
+  const auto reads = [](const Op& op) { return is_one_of(op.f.name(), {"read", "get"}); };
+  const auto reads_list = [&](const Op& op) {
+    return reads(op) && op.type == OpType::ok && (op.value.is_list() || op.value.is_pair());
+  };
+  const auto fits = [&](const Op& op) {
+    if (op.is_nemesis()) return true;
+    return op.f == kAppend ? !op.value.is_list() && !op.value.is_pair()
+                           : reads(op) && std::ranges::none_of(op.value.items(), &Value::is_list);
+  };
+  if (std::ranges::none_of(ops, reads_list) || !std::ranges::all_of(ops, fits)) return;
+  for_each_completion(ops, [&](std::size_t from, std::size_t at) {
+    if (ops[at].f == kAppend && !ops[from].value.is_nothing()) ops[at].value = ops[from].value;
+  });
+  for (Op& op : ops) {
+    if (op.is_nemesis()) continue;
+    const Value key = op.key.is_nothing() ? "list" : std::exchange(op.key, Value());
+    op.value = Value::List(1, Value(Value::List{reads(op) ? "r" : "append", key, op.value}));
+    op.f = Symbol::of("txn");
+  }
+}
+
+// A counter that was not found has counted nothing.
+void take_absent_counters(const Contents& found, RecordedHistory& history) {
+  const auto is_read = [](const Op& op) { return op.f == f::kRead && op.type == OpType::ok; };
+  const auto is_total = [&](const Op& op) {
+    return is_read(op) ? op.value.is_integer()
+                       : returned::in(op.value, returned::kAfter) != nullptr ||
+                             returned::in(op.value, returned::kBefore) != nullptr;
+  };
+  if (history.schema.nil_reads != NilReads::absent ||
+      !found.has_any({"add", "increment", "decrement"}) ||
+      std::ranges::none_of(history.ops, is_total))
+    return;
+  for (Op& op : history.ops) {
+    if (is_read(op) && op.value.is_nothing()) op.value = 0;
+  }
+  history.notes.emplace_back("a read that did not find the counter counts as a read of 0");
+}
+
 void settle_nil_reads(Dialect dialect, const Schema& given, RecordedHistory& history) {
   if (given.nil_reads) history.nil_read_unconstrained = given.nil_reads == NilReads::ignored;
   if (dialect == Dialect::faultline && !history.nil_read_unconstrained) return;
@@ -97,6 +159,9 @@ Result<void> apply_conventions(const Source& source, Dialect dialect, const Read
     }
   }
   if (found.has_number_texts || found.has(kAppend)) take_numbers_for_the_same(history);
+  if (found.has_keys && found.has(f::kAdd) && take_keys_for_elements(history.ops)) {
+    history.notes.emplace_back("the keys were read as the elements of one set");
+  }
   if (!is_told && found.has_keys && found.has_keyless) {
     const Result<void> named = name_objects(source.name(), history);
     if (!named) return named.error();
@@ -123,7 +188,9 @@ Result<void> apply_conventions(const Source& source, Dialect dialect, const Read
     take_completed_values(history, is_jepsens || written);
   }
   if (written) history.schema.written_value = written;
+  if (found.has(kAppend)) take_lists_for_transactions(history.ops);
   settle_nil_reads(dialect, options.given, history);
+  take_absent_counters(found, history);
   // Only a guess can be doubted.
   const Role stated = options.given.role_of(history.unclear_time);
   if (stated == Role::call || stated == Role::end) history.unclear_time.clear();

@@ -1,6 +1,7 @@
 #include "harness/import/conventions/function_names.hpp"
 
 #include <algorithm>
+#include <boost/algorithm/string/case_conv.hpp>
 #include <boost/unordered/unordered_flat_map.hpp>
 #include <cstdint>
 #include <span>
@@ -9,56 +10,36 @@
 #include <utility>
 
 #include "harness/import/schema/other_names.hpp"
+#include "harness/store/jsonl/op_words.hpp"
 #include "harness/store/source.hpp"
 
 namespace faultline {
 namespace {
 
-char in_small(char c) {
-  return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-}
-
 // Without what stands between words or behind them, as in compareAndSet, cas! and try_lock.
 std::string plain_letters(std::string_view name) {
-  std::string letters;
-  for (const char c : name) {
-    if (c != '-' && c != '_' && c != '!' && c != ' ') letters += in_small(c);
-  }
+  std::string letters = formats::letters_of(name);
+  std::erase(letters, '!');
   return letters;
 }
 
+// Each function of the models has its other names, between blanks.
 constexpr std::pair<std::string_view, std::string_view> kFunctionNames[] = {
-    {"lock", "acquire"},
-    {"unlock", "release"},
-    {"trylock", "try-acquire"},
-    {"tryacquire", "try-acquire"},
-    {"cas", "cas"},
-    {"compareandset", "cas"},
-    {"compareandswap", "cas"},
-    {"inc", "increment"},
-    {"incr", "increment"},
-    {"dec", "decrement"},
-    {"decr", "decrement"},
-    {"finalread", "read"},
-    {"del", "delete"},
-    {"load", "read"},
-    {"store", "write"},
-    {"sadd", "add"},
-    {"srem", "remove"},
-    {"smembers", "read"},
-    {"sismember", "contains"},
-    {"incrby", "increment"},
-    {"decrby", "decrement"},
-    {"fetchadd", "increment"},
-    {"fetchandadd", "increment"},
-    {"addandget", "increment"},
-    {"getandadd", "increment"},
-    {"fetchsub", "decrement"},
-    {"fetchandsub", "decrement"},
-    {"incrementandget", "increment"},
-    {"getandincrement", "increment"},
-    {"decrementandget", "decrement"},
-    {"getanddecrement", "decrement"}};
+    {"acquire", " lock "},
+    {"release", " unlock "},
+    {"try-acquire", " trylock tryacquire "},
+    {"cas", " cas compareandset compareandswap "},
+    {"increment",
+     " inc incr incrby fetchadd fetchandadd addandget getandadd incrementandget getandincrement "},
+    {"decrement", " dec decr decrby fetchsub fetchandsub decrementandget getanddecrement "},
+    {"read", " finalread load smembers "},
+    {"write", " store "},
+    {"delete", " del "},
+    {"add", " sadd "},
+    {"remove", " srem "},
+    {"contains", " sismember "},
+    {"enqueue", " enq "},
+    {"dequeue", " deq "}};
 
 // What puts an item in and what takes one out, where a file has both: a `put` alone may be
 // anything.
@@ -120,9 +101,15 @@ Place place_of_value(const History& ops, const std::vector<Symbol>& functions, b
     if (letters == "get") gets.push_back(function);
     if (letters == "put" || letters == "set") puts.push_back(function);
   }
-  if (gets.empty() && puts.empty()) return Place::other;
-  const bool has_reads = std::ranges::count(functions, f::kRead) > 0;
-  if (has_keys) return gets.empty() && has_reads ? Place::other : Place::keyed;
+  const auto has = [&](std::initializer_list<std::string_view> names) {
+    return std::ranges::any_of(functions,
+                               [&](Symbol f) { return is_one_of(plain_letters(f.name()), names); });
+  };
+  // Registers cannot be deleted or appended to, so reads and writes beside these are of keys.
+  const bool deletes = has({"write", "store"}) && has({"delete", "del", "remove", "erase"});
+  if (gets.empty() && puts.empty() && !(has_keys && (deletes || has({"append"}))))
+    return Place::other;
+  if (has_keys) return Place::keyed;
   const auto may_name_key = [&](const Op& op) {
     if (op.is_nemesis() || op.type != OpType::invoke || op.value.is_nothing()) return false;
     return std::ranges::count(gets, op.f) > 0 ||
@@ -198,12 +185,15 @@ std::string known_name(const std::string& name, const FunctionsSeen& seen) {
   if (place == Place::keyed && letters == "set") return "put";
   if (place == Place::single && letters == "get") return "read";
   if (place == Place::single && (letters == "put" || letters == "set")) return "write";
-  const auto known = std::ranges::find(kFunctionNames, letters,
-                                       &std::pair<std::string_view, std::string_view>::first);
-  if (known != std::end(kFunctionNames)) return std::string(known->second);
+  if (place == Place::keyed && !seen.reads_all && is_one_of(letters, {"read", "load"}))
+    return "get";
+  if (place == Place::keyed && is_one_of(letters, {"write", "store"})) return "put";
+  for (const auto& [known, others] : kFunctionNames) {
+    if (others.find(' ' + letters + ' ') != std::string_view::npos) return std::string(known);
+  }
   const std::size_t begin = std::min(name.find_first_not_of(' '), name.size());
   std::string small = name.substr(begin, name.find_last_not_of(' ') + 1 - begin);
-  std::ranges::transform(small, small.begin(), in_small);
+  boost::algorithm::to_lower(small);
   return small;
 }
 
@@ -274,6 +264,7 @@ void take_known_names(RecordedHistory& history, std::vector<Symbol>& functions, 
     const std::string known = known_name(function.name(), all);
     const bool is_given = std::ranges::count(given, function.name(), &FunctionName::known) > 0;
     if (known == function.name() || is_given) continue;
+    if (known == "get") history.nil_read_unconstrained = false;
     names.push_back({known, function.name()});
     const std::uint16_t id = std::exchange(function, Symbol::of(known)).id();
     others.emplace(id, function);

@@ -102,6 +102,9 @@ std::optional<std::int64_t> Edn::integer() const {
 }
 
 Value Edn::value() const {
+  // Millions of transactions share these texts.
+  static const Value kSteps[] = {"r", "w"};
+  if (source.size() <= 3 && (name() == "r" || name() == "w")) return kSteps[name() == "w" ? 1 : 0];
   switch (kind) {
     case Kind::nil: return {};
     case Kind::string:

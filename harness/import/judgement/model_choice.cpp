@@ -114,7 +114,7 @@ const Model& fitting_model(const std::string& file, const RecordedHistory& histo
     throw UsageError(fmt::format(
         "{}: no model knows the functions {}{}; use the names of a model, such as read and write, "
         "get and put, add and read, enqueue and dequeue, acquire and release, or txn; see: list "
-        "models",
+        "models. --function gives a function such a name, as in --function read=fetch",
         file, printable(fmt::format("{}", fmt::join(unknown.empty() ? functions : unknown, ", "))),
         unknown.empty() ? " together" : ""));
   }

@@ -4,7 +4,6 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <boost/unordered/unordered_flat_map.hpp>
 #include <filesystem>
 #include <optional>
 #include <set>
@@ -102,10 +101,10 @@ std::string_view meaning_of(Role role, std::string_view model) {
   }
 }
 
-// The fields join those that have the role already. The question includes the one `before`.
+// The fields join those that have the role already.
 Question about_fields(const std::vector<std::string>& names, Role role, const Schema& used,
-                      std::string_view model, const Question& before = {}) {
-  Question question = before;
+                      std::string_view model) {
+  Question question;
   Schema ignored;
   for (const std::string& name : used.names(role)) question.stated.fields.push_back({name, role});
   for (const std::string& name : names) {
@@ -115,29 +114,12 @@ Question about_fields(const std::vector<std::string>& names, Role role, const Sc
   if (role == Role::outcome || role == Role::error)
     question.stated.unclear_ends = UnclearEnds::info;
   const std::vector<std::string> all = role == Role::key ? question.stated.names(role) : names;
-  question.if_so +=
-      fmt::format("{} \"{}\" {}", before.if_so.empty() ? "if" : ", and if",
-                  printable(fmt::to_string(fmt::join(all, "\" and \""))),
+  question.if_so =
+      fmt::format("if \"{}\" {}", printable(fmt::to_string(fmt::join(all, "\" and \""))),
                   all.size() > 1 ? "together name the object" : meaning_of(role, model));
   question.then = fmt::format("use {} in that case; if not, {}", typed_options(question.stated),
                               typed_options(ignored));
   return question;
-}
-
-// A false alarm may have two causes, such as a key called "path" and a "reason":"timeout". Asks
-// each question about the ends of operations again, with each field that may be the key.
-void add_pairs(const std::vector<std::string>& keys, const Schema& used,
-               std::vector<Question>& all) {
-  constexpr std::size_t kMaxPairs = 12;  // the file is read again for each
-  const std::vector<Question> singles = all;
-  for (const Question& end : singles) {
-    for (const std::string& key : keys) {
-      const bool is_taken = std::ranges::count(end.stated.fields, key, &Field::name) > 0;
-      if (!end.stated.unclear_ends || is_taken || all.size() == singles.size() + kMaxPairs)
-        continue;
-      all.push_back(about_fields({key}, Role::key, used, "", end));
-    }
-  }
 }
 
 // Returns the questions whose answer may turn the verdict.
@@ -189,7 +171,7 @@ std::vector<Question> questions_on(const RecordedHistory& history, const HowToJu
   }
   std::vector<std::string> keys;
   for (const PossibleRole& possible : history.possible_roles) {
-    if (!(is_invalid ? possible.may_excuse : possible.may_accuse)) continue;
+    if (names_transactions(possible.name)) continue;
     if (possible.role == Role::key &&
         (is_transaction_model(judgement.model) || history.schema.keys == Keys::in_values))
       continue;
@@ -197,27 +179,13 @@ std::vector<Question> questions_on(const RecordedHistory& history, const HowToJu
     all.push_back(about_fields({possible.name}, possible.role, history.schema, judgement.model));
   }
   if (keys.size() > 1) all.push_back(about_fields(keys, Role::key, history.schema, ""));
-  if (is_invalid) add_pairs(keys, history.schema, all);
   return all;
-}
-
-// No read has a value, and reads alone have a field that is not known. Any verdict would be one on
-// reads that returned nothing, so there is none.
-void ask_for_answers(const RecordedHistory& history, RecordedJudgement& judgement) {
-  const auto only = std::ranges::find(history.possible_roles, true, &PossibleRole::is_only_answer);
-  if (only == history.possible_roles.end() || history.results.has_answers) return;
-  judgement.doubt_reading(fmt::format(
-      "no read has a value; if \"{}\" is what they returned, use {}; if not, {}",
-      printable(only->name),
-      typed_options(about_fields({only->name}, Role::result, history.schema, "").stated),
-      typed_options({.fields = {{only->name, Role::ignored}}})));
 }
 
 // Makes the verdict unknown if other options for reading the file give another one.
 void ask_open_questions(const std::string& file, const RecordedHistory& history,
                         const HowToJudge& how, RecordedJudgement& judgement) {
   const Verdict verdict = judgement.report.verdict;
-  ask_for_answers(history, judgement);
   if (judgement.report.verdict == Verdict::unknown) return;
   HowToJudge how_then = how;
   // Another name for a field does not change who recorded the file.
@@ -303,43 +271,6 @@ void check_unread_counter(const History& history, RecordedJudgement& judgement) 
              judgement.report);
 }
 
-// Returns whether the operations look like the statements of transactions, with the transaction's
-// id read as their key: several share an id, and all of them are of one client.
-bool are_parts(const RecordedHistory& history) {
-  boost::unordered_flat_map<Value, Process> clients;
-  bool is_shared = false;
-  bool has_reads = false;
-  bool has_writes = false;
-  for (const Op& op : history.ops) {
-    if (op.is_nemesis() || op.type != OpType::invoke) continue;
-    has_reads = has_reads || returns_values(op.f);
-    has_writes = has_writes || leaves_values(op.f);
-    if (op.key.is_nothing()) continue;
-    const Process client = history.client_of(op.process);
-    const auto [known, is_new] = clients.emplace(op.key, client);
-    if (history.clients_are_told && known->second != client) return false;
-    is_shared = is_shared || !is_new;
-  }
-  return is_shared && clients.size() > 1 && has_reads && has_writes;
-}
-
-// Checks whether each operation is a single statement of a transaction. The verdict on single
-// objects then says nothing about the transactions.
-void check_for_statements(const std::string& file, const RecordedHistory& history, HowToJudge how,
-                          RecordedJudgement& judgement) {
-  const std::vector<std::string> unused = history.schema.names(Role::unknown);
-  const auto name = std::ranges::find_if(unused, names_transactions);
-  if (name == unused.end()) return;
-  std::erase_if(how.given.fields, [](const Field& field) { return field.role == Role::key; });
-  how.given = how.given.with(*name, Role::key);
-  const auto again = read_again(file, how);
-  if (!again || !are_parts(*again)) return;
-  judgement.doubt_reading(fmt::format(
-      "operations with the same \"{}\" are parts of a transaction: record it as one operation, a "
-      "txn whose value lists what it read and wrote; if they are independent, use --model {}",
-      printable(*name), judgement.model));
-}
-
 void check_guesses(const std::string& file, const RecordedHistory& history, HowToJudge how,
                    RecordedJudgement& judgement) {
   constexpr int kShares = 8;  // of the time limit, one for each other reading
@@ -348,7 +279,6 @@ void check_guesses(const std::string& file, const RecordedHistory& history, HowT
   if (is(Verdict::invalid)) {
     check_meaning_of_values(file, history, how, excuses_of_any_model(), Verdict::valid, judgement);
   }
-  if (has_model && !how.model) check_for_statements(file, history, how, judgement);
   ask_open_questions(file, history, how, judgement);
   if (!has_model) return;
   how.limits.time /= kShares;
@@ -380,6 +310,7 @@ RecordedJudgement judge_file(const std::string& file, RecordedHistory& history,
   const auto judge = [&](RecordedHistory& reading, const HowToJudge& how_then) {
     RecordedJudgement judgement = judge_but_cut_end(file, reading, how_then);
     check_guesses(file, reading, how_then, judgement);
+    account_for_everything(file, reading, how_then, judgement);
     return judgement;
   };
   return judge_with_results(file, history, how, judge);

@@ -12,7 +12,7 @@
 
 #include "harness/core/tools/utf8.hpp"
 #include "harness/import/conventions/number_texts.hpp"
-#include "harness/store/jsonl/op_words.hpp"
+#include "harness/import/operations/outcomes.hpp"
 
 namespace faultline {
 namespace {
@@ -21,17 +21,6 @@ using ValueSet = boost::unordered_flat_set<Value>;
 
 bool adds_to_a_number(const Op& op) {
   return !op.is_nemesis() && is_one_of(op.f.name(), {"add", "increment"});
-}
-
-// Returns whether the error says that the value was not found, and not the server: "getaddrinfo
-// ENOTFOUND" and "no leader: not found" are about the server.
-bool tells_of_absence(std::string_view error) {
-  constexpr std::string_view kWords[] = {"notfound", "nosuchkey", "doesnotexist",
-                                         "keyerror", "nokey",     "missing"};
-  constexpr std::string_view kOthers[] = {"host", "addr", "node", "leader", "server", "service"};
-  const std::string letters = formats::letters_of(error);
-  const auto names = [&](std::string_view word) { return letters.find(word) != std::string::npos; };
-  return std::ranges::any_of(kWords, names) && std::ranges::none_of(kOthers, names);
 }
 
 // Go's atomic.AddInt64 returns 7, and that is recorded: add 7. Then each total comes once, and what
@@ -72,15 +61,6 @@ std::optional<OtherReading> versions_before_values(const RecordedHistory& histor
                       "use --model versioned-register", "versioned-register"};
 }
 
-// Returns whether this is a word that programs return for a missing value, and that nobody would
-// write.
-bool is_word_for_nothing(const Value& word) {
-  if (!word.is_text()) return word.is_list();
-  return word == Value("-1") || tells_of_absence(word.text()) ||
-         is_one_of(formats::letters_of(word.text()),
-                   {"", "none", "null", "nil", "(nil)", "undefined", "empty"});
-}
-
 // "NA" or 0 where only other numbers were written, or -1 from a queue into which nobody put it.
 std::optional<OtherReading> a_word_for_nothing(const RecordedHistory& history,
                                                std::string_view model) {
@@ -99,37 +79,15 @@ std::optional<OtherReading> a_word_for_nothing(const RecordedHistory& history,
   if (!word) return std::nullopt;
   const bool is_sign = *word == Value(0) || *word == Value(-1) || word->is_list();
   const bool writes_texts = std::ranges::any_of(written, &Value::is_text);
-  const bool is_nothing = writes_texts ? is_word_for_nothing(*word) : word->is_text() || is_sign;
+  const bool is_nothing = writes_texts
+                              ? word->is_list() || *word == "" || *word == "-1" ||
+                                    (word->is_text() && formats::tells_of_absence(word->text()))
+                              : word->is_text() || is_sign;
   if (!is_nothing) return std::nullopt;
   OtherReading other{history, fmt::format("if {} means that the key was absent", word->to_string()),
                      "record null instead"};
   for (Op& op : other.history.ops) {
     if (!op.is_nemesis() && returns_values(op.f) && op.value == *word) op.value = Value();
-  }
-  return other;
-}
-
-bool tells_of_expiry(const std::string& member) {
-  const std::string letters = formats::letters_of(member);
-  return letters.starts_with("ttl") || letters.starts_with("expir") ||
-         is_one_of(letters, {"ex", "px", "exat", "pxat", "maxage"});
-}
-
-// A value that was written with a time to live may be gone.
-std::optional<OtherReading> expired_values(const RecordedHistory& history, std::string_view) {
-  const std::vector<std::string> unused = history.schema.names(Role::unknown);
-  const auto name = std::ranges::find_if(unused, tells_of_expiry);
-  const auto finds_nothing = [](const Op& op) {
-    return is_reported_result(op) && op.value.is_nothing();
-  };
-  if (name == unused.end() || std::ranges::none_of(history.ops, finds_nothing)) {
-    return std::nullopt;
-  }
-  OtherReading other{history,
-                     fmt::format("if what was not found had expired ({})", printable(*name)),
-                     "record what expires as deleted, or let it live as long as the test"};
-  for (Op& op : other.history.ops) {
-    if (finds_nothing(op)) op.type = OpType::info;
   }
   return other;
 }
@@ -238,6 +196,24 @@ struct Holder {
   }
 };
 
+// The holder of a write lock may take it again, as in Java.
+std::optional<OtherReading> locks_taken_again(const RecordedHistory& history,
+                                              std::string_view model) {
+  if (model != "read-write-lock" || !history.clients_are_told) return std::nullopt;
+  std::map<std::pair<Process, Value>, Holder> holders;
+  std::vector<bool> is_again(history.ops.size());
+  for (std::size_t i = 0; i < history.ops.size(); ++i) {
+    const Op& op = history.ops[i];
+    if (op.is_nemesis() || op.type != OpType::ok) continue;
+    is_again[i] = holders[{op.process, op.key}].sees_again(op);
+  }
+  if (std::ranges::count(is_again, true) == 0) return std::nullopt;
+  OtherReading other{history, "if the holder of the write lock may acquire it again",
+                     "if it may not, use --model read-write-lock"};
+  forget_endings(other.history.ops, [&](std::size_t i) { return is_again[i]; });
+  return other;
+}
+
 // Returns whether the operation leaves a value other than nil.
 bool leaves_a_value(const Op& op) {
   if (op.f == f::kWrite) return !op.value.is_nothing();
@@ -270,10 +246,6 @@ void forget_endings(History& ops, const std::function<bool(std::size_t)>& is_mea
   }
 }
 
-bool is_one_of(std::string_view name, std::initializer_list<std::string_view> all) {
-  return std::ranges::find(all, name) != all.end();
-}
-
 bool returns_values(Symbol f) {
   return is_one_of(f.name(), {"read", "get", "dequeue"});
 }
@@ -298,21 +270,21 @@ ValueSet written_values(const History& history) {
 }
 
 const std::vector<MakeReading>& excuses() {
-  static const std::vector<MakeReading> kAll{
-      totals_of_additions, versions_before_values, a_word_for_nothing, told_errors,
-      queue_of_puts,       set_as_a_map,           expired_values,     locks_taken_again};
+  static const std::vector<MakeReading> kAll{totals_of_additions, versions_before_values,
+                                             a_word_for_nothing,  queue_of_puts,
+                                             set_as_a_map,        locks_taken_again};
   return kAll;
 }
 
 const std::vector<MakeReading>& excuses_of_any_model() {
-  static const std::vector<MakeReading> kAll{refused_writes, torn_write, clocks_apart, one_object};
+  static const std::vector<MakeReading> kAll{torn_write, clocks_apart, one_object};
   return kAll;
 }
 
 std::optional<OtherReading> absence_as_failure(const RecordedHistory& history, std::string_view) {
   const auto found_nothing = [](const Op& op) {
     return op.type == OpType::fail && !op.is_nemesis() && returns_values(op.f) &&
-           tells_of_absence(op.error.name());
+           formats::tells_of_absence(op.error.name());
   };
   const auto first = std::ranges::find_if(history.ops, found_nothing);
   if (history.nil_read_unconstrained || first == history.ops.end()) return std::nullopt;
@@ -325,23 +297,6 @@ std::optional<OtherReading> absence_as_failure(const RecordedHistory& history, s
     op.type = OpType::ok;
     op.value = Value();
   }
-  return other;
-}
-
-std::optional<OtherReading> locks_taken_again(const RecordedHistory& history,
-                                              std::string_view model) {
-  if (model != "read-write-lock" || !history.clients_are_told) return std::nullopt;
-  std::map<std::pair<Process, Value>, Holder> holders;
-  std::vector<bool> is_again(history.ops.size());
-  for (std::size_t i = 0; i < history.ops.size(); ++i) {
-    const Op& op = history.ops[i];
-    if (op.is_nemesis() || op.type != OpType::ok) continue;
-    is_again[i] = holders[{op.process, op.key}].sees_again(op);
-  }
-  if (std::ranges::count(is_again, true) == 0) return std::nullopt;
-  OtherReading other{history, "if the holder of the write lock may acquire it again",
-                     "if it may not, use --model read-write-lock"};
-  forget_endings(other.history.ops, [&](std::size_t i) { return is_again[i]; });
   return other;
 }
 

@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include "harness/import/schema/other_names.hpp"
 #include "harness/store/recorded_history.hpp"
 
 namespace faultline {
@@ -34,18 +35,9 @@ std::optional<OtherReading> absence_as_failure(const RecordedHistory& history,
 
 // The clocks of the clients differ by a constant time:
 std::optional<OtherReading> clocks_apart(const RecordedHistory& history, std::string_view model);
-// The holder of a write lock may take it again, as in Java:
-std::optional<OtherReading> locks_taken_again(const RecordedHistory& history,
-                                              std::string_view model);
-// A write that returned false was refused, unless the file shows that writes only return that:
-std::optional<OtherReading> refused_writes(const RecordedHistory& history, std::string_view model);
-// An answer that is unlike all written values, such as "?" or [7 1] among numbers, is no value:
-std::optional<OtherReading> told_errors(const RecordedHistory& history, std::string_view model);
 
 // Nobody knows how those ops ended of whose completion `is_meant` is true, by its position.
 void forget_endings(History& ops, const std::function<bool(std::size_t)>& is_meant);
-
-bool is_one_of(std::string_view name, std::initializer_list<std::string_view> all);
 
 // Returns whether the function reads or takes a value, or whether it leaves one.
 bool returns_values(Symbol f);

@@ -10,6 +10,7 @@
 
 #include "checkers/drained_queue.hpp"
 #include "checkers/linearizable.hpp"
+#include "checkers/memory_use.hpp"
 #include "checkers/models/models.hpp"
 #include "checkers/restate.hpp"
 #include "checkers/stats.hpp"
@@ -153,6 +154,8 @@ RecordedJudgement judge_by_level(const std::string& file, RecordedHistory& histo
     return {level.name, check_by_workload(history, level)};
   }
   take_keys_for_registers(history.ops);
+  if (level.name == "sequential" && take_subkeys_apart(history.ops, history.lines))
+    history.nil_read_unconstrained = false;
   restate_for(file, *find_model("cas-register"), Value(), history);
   if (level.of_clients && !history.clients_are_told) {
     throw UsageError(fmt::format(
@@ -251,7 +254,9 @@ void RecordedJudgement::doubt_reading(std::string reason) {
 
 RecordedJudgement judge_recorded(const std::string& file, RecordedHistory& history,
                                  const HowToJudge& how) {
-  RecordedJudgement judgement = judge_clients(file, history, how);
+  HowToJudge within = how;
+  within.limits.memory_bytes = memory_left(how.limits.memory_bytes);
+  RecordedJudgement judgement = judge_clients(file, history, within);
   add_broken_promises(history.ops, judgement.report);
   std::string clients = note_on_told_clients(history, judgement);
   if (!clients.empty()) history.notes.push_back(std::move(clients));

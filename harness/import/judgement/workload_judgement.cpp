@@ -10,6 +10,7 @@
 
 #include "checkers/labels.hpp"
 #include "checkers/log.hpp"
+#include "checkers/restate.hpp"
 #include "checkers/stats.hpp"
 #include "harness/core/invocation_flags.hpp"
 #include "harness/verdict/conclusion.hpp"
@@ -137,6 +138,7 @@ bool flag_final_reads(History& history, Duration settle, bool is_healed) {
 
 void restate_for_workload(const WorkloadChecker& workload, RecordedHistory& history) {
   if (workload.object.ends_with("set") || workload.object == "broadcast") number_elements(history);
+  if (workload.object.ends_with("queue")) restate_final_drains(history.ops, history.lines);
   if (workload.object == "bank" || workload.object == "ids") add_invocations(history);
   for (Op& op : history.ops) {
     if (op.is_nemesis()) continue;

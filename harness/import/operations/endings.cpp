@@ -8,6 +8,7 @@
 #include "harness/core/returned.hpp"
 #include "harness/import/conventions/results.hpp"
 #include "harness/import/formats/edn_ops.hpp"
+#include "harness/import/operations/answers.hpp"
 #include "harness/store/jsonl/op_words.hpp"
 
 namespace faultline::formats {
@@ -20,19 +21,6 @@ std::string may_mean_either(std::string_view said) {
       said);
 }
 
-// Many programs write an error where there is none.
-bool says_nothing(const Value& error) {
-  return error == Value("") || error == Value("false") || (error.is_list() && error.list().empty());
-}
-
-// The Raft labs of universities have the error "OK". Go prints a nil error as <nil>, and Python as
-// None.
-bool is_no_error(const Value& error) {
-  const bool is_ok = error.is_text() && error != Value("true") && outcome_in(error) == Outcome::ok;
-  const bool is_nil = error.is_nothing() || error == Value("<nil>") || error == Value("None");
-  return is_nil || error == Value(0) || says_nothing(error) || is_ok;
-}
-
 bool has_error(const Parts& parts) {
   return parts[Role::error] != nullptr && !is_no_error(parts[Role::error]->value());
 }
@@ -41,51 +29,14 @@ bool is_told(const Parts& parts) {
   return parts[Role::type] != nullptr || parts.outcome_field != nullptr;
 }
 
-// Returns what an object that came back says of an error: {"error":"timeout"}.
-std::optional<Outcome> error_in(const Edn& result, const Schema& schema) {
-  for (std::size_t i = 0; result.is_map() && i + 1 < result.items.size(); i += 2) {
-    const std::string_view name = result.items[i].name();
-    const std::string word = letters_of(name);
-    const Value error = result.items[i + 1].value();
-    // Porcupine's own tests say so that a call timed out.
-    if (word == "unknown" && error == Value("true")) return Outcome::info;
-    if (error == Value("true") && is_flag_of_trouble(name) &&
-        outcome_in(error, name) != Outcome::ok) {
-      return outcome_in(error, name);
-    }
-    const bool is_usual = word == "err" || word == "error" || word == "exception";
-    if (!is_usual && !schema.is_name_of(Role::error, name)) continue;
-    if (is_no_error(error)) continue;
-    const Outcome outcome = outcome_in(error);
-    const bool is_good = outcome == Outcome::ok || outcome == Outcome::zero;
-    return is_good || outcome == Outcome::other ? Outcome::broken : outcome;
-  }
-  return std::nullopt;
-}
-
-// Returns what came back, which many put into an object: {"found":true,"value":4}, {"ok":false}.
-Value answer_in(const Edn& result, unsigned traits, const Schema& schema) {
-  const bool is_of_read = (traits & kOnlyReturns) != 0;
-  if (!result.is_map()) return argument_in(result, schema);
-  std::optional<Value> answer;
-  for (std::size_t i = 0; i + 1 < result.items.size(); i += 2) {
-    const std::string name = letters_of(result.items[i].name());
-    const bool says_found = name == "found" || name == "exists" || name == "ok";
-    if (is_of_read && says_found && result.items[i + 1].spelling() == "false") return {};
-    const bool is_flag = result.items[i + 1].kind == Edn::Kind::boolean;
-    // The only member may have any name, {"previous":4}, unless that decides whether it was done.
-    const bool is_alone = result.items.size() == 2 && (traits & (kSwaps | kGrants)) == 0 &&
-                          (!is_flag || (traits & kDeletes) != 0);
-    const bool says_done = is_outcome_name(name) && outcome_in("true", name) == Outcome::ok;
-    const bool is_answer =
-        is_of_read ? name == "value" || schema.is_name_of(Role::value, result.items[i].name())
-                   : says_done || is_alone;
-    if (is_answer && !answer) answer = result.items[i + 1].value();
-  }
-  return answer ? *answer : result.value();
-}
-
 }  // namespace
+
+Endings::Endings(const Schema& schema, PartFinder& finder, const std::vector<Member>& sample)
+    : schema_(schema), finder_(finder) {
+  for (const Member& member : sample) {
+    has_documents_ |= member.value == "{" && schema.is_name_of(Role::value, member.name);
+  }
+}
 
 bool Endings::fail(std::string expected) {
   expected_ = std::move(expected);
@@ -116,6 +67,10 @@ bool Endings::decide_strictly(const Parts& parts, unsigned traits, Operation ope
     if (found_nothing || (value.is_text() && value.text() == "(nil)")) completed.value = Value();
   }
   if (has_returned && !take_error(parts, traits, completed)) return false;
+  // Java's remove(key, value) deletes the key only if it has that value.
+  if ((traits & kDeletes) != 0 && parts.names(Role::call) && !is_blank(parts[Role::value]) &&
+      parts[Role::value]->kind != Edn::Kind::boolean)
+    doubt(operation, "the value of a delete");
   if (completed.type == OpType::ok) see_for_later(parts, traits, operation, completed);
   return true;
 }
@@ -196,19 +151,53 @@ void Endings::take_mismatch(const Parts& parts, Operation operation, Op& complet
 bool Endings::take_result(const Parts& parts, unsigned traits, Operation operation, Op& completed) {
   const Edn& form = *parts[Role::result];
   const bool is_of_read = (traits & kOnlyReturns) != 0;
-  Value result = answer_in(form, traits, schema_);
-  if (const auto error = result.is_text() && !form.is_map() ? error_told_in(result.text())
-                                                            : error_in(form, schema_)) {
-    completed.type = type_of(*error, traits).value_or(OpType::info);
-    if (is_of_read && error == Outcome::absent) completed.value = Value();
+  Answer answer = completed.f.name() == "echo" && find_keyword(form, "echo") != nullptr
+                      ? Answer{form.value()}
+                      : answer_in(form, traits, schema_, has_documents_);
+  answer_ = std::move(answer.value);
+  if ((traits & kDeletes) != 0 && answer.trouble.value_or(outcome_in(answer_)) == Outcome::absent &&
+      !answer_.is_integer()) {
+    answer_ = "false";
+  } else if (answer.trouble) {
+    completed.type = type_of(*answer.trouble, traits).value_or(OpType::info);
+    if (completed.type == OpType::ok) completed.value = Value();  // it found nothing
+    if (completed.type == OpType::fail && completed.error.empty()) completed.error = answer.tag;
+    // A "rejected" promise of JavaScript, for instance, may have timed out.
+    if (completed.type == OpType::fail && !answer.unused.empty()) doubt(operation, form.quoted());
     return true;
   }
-  const Outcome outcome = result.is_integer() ? Outcome::other : outcome_in(result);
+  for (const Edn* const name : answer.unused) finder_.add_unused(Role::result, *name);
   if (is_of_read) {
-    const bool says_done = outcome == Outcome::ok && result.text() != "true";
-    if (parts[Role::value] == nullptr || !says_done) completed.value = std::move(result);
+    if (answer.is_unclear) doubt(operation, form.quoted());
+    take_answer_of_read(parts, operation, completed);
     return true;
   }
+  const bool has_steps = is_one_of(completed.f.name(), {"echo", "txn", "send"}) &&
+                         is_judged(completed.f, traits, answer_);
+  if (answer.is_unclear) {
+    later_.see_result(operation, completed.f, form.value());
+  } else if (parts[Role::type] == nullptr && !has_steps) {
+    later_.see_result(operation, completed.f, answer_, answer.tag);
+  }
+  return take_answer_of_change(parts, traits, operation, completed);
+}
+
+void Endings::take_answer_of_read(const Parts& parts, Operation operation, Op& completed) {
+  const bool is_word = answer_.is_text() && !is_token(answer_.text());
+  if (is_word && parts[Role::value] != nullptr && answer_ != completed.value) {
+    if (answer_ != "true" && outcome_in(answer_) == Outcome::ok) return later_.see_done();
+    if (!is_blank(parts[Role::value]) && !parts.is_given) doubt(operation, answer_.to_string());
+  }
+  if (is_word && (tells_of_absence(answer_.text()) || outcome_in(answer_) == Outcome::ok))
+    later_.see_absent(operation);
+  completed.value = answer_;
+}
+
+bool Endings::take_answer_of_change(const Parts& parts, unsigned traits, Operation operation,
+                                    Op& completed) {
+  const Edn& form = *parts[Role::result];
+  const Value& result = answer_;
+  const Outcome outcome = result.is_integer() ? Outcome::other : outcome_in(result);
   const bool is_token = (traits & kReturnsToken) != 0 && outcome == Outcome::other;
   if (is_judged(completed.f, traits, result) || is_token) {
     // Formats that have no result of its own repeat the owner there.
@@ -219,13 +208,12 @@ bool Endings::take_result(const Parts& parts, unsigned traits, Operation operati
     if (result == Value(0)) completed.type = OpType::fail;
     if (result == Value(0) && !has_error(parts)) completed.error = kMismatch;
     later_.doubt(operation, "the result " + result.to_string());
-  } else if (outcome == Outcome::other && !says_nothing(result)) {
+  } else if (outcome == Outcome::other && result != "" && !result.items().empty()) {
     if ((traits & kSwaps) != 0)
       return fail(R"(true or false as the "result" of a cas)" + found(&form));
     completed.value = returned::as(kUnexplained, result);
     results_.are_there = true;
     if (schema_.returned && schema_.returned != Returned::ignored) return true;
-    if (parts[Role::type] == nullptr) later_.see_ignored(operation, result);
     if (!note_on_ignored_.empty()) return true;
     note_on_ignored_ = fmt::format("the results of {} are not judged, such as {}",
                                    excerpt(completed.f.name()), result.to_string());
@@ -288,6 +276,8 @@ void Endings::see_fields(const Parts& parts, unsigned traits, Operation operatio
 void Endings::see_for_later(const Parts& parts, unsigned traits, Operation operation,
                             const Op& completed) {
   if (parts[Role::type] != nullptr) return;
+  if (parts.names(Role::result) && parts[Role::result] == nullptr && (traits & kOnlyReturns) == 0)
+    later_.see_result(operation, completed.f, {});
   if (parts.outcome == Outcome::zero) later_.see_zero_code(operation);
   if (is_told(parts)) return;
   if (!parts.null_outcome.empty()) {
@@ -295,8 +285,7 @@ void Endings::see_for_later(const Parts& parts, unsigned traits, Operation opera
   }
   if ((traits & kOnlyReturns) != 0) later_.see_read(operation, traits, completed);
   if ((traits & (kReturnsToken | kSwaps)) == 0 || !parts.names(Role::result)) return;
-  const Edn* const result = parts[Role::result];
-  later_.see_answer(operation, result == nullptr ? Value() : answer_in(*result, traits, schema_));
+  later_.see_answer(operation, parts[Role::result] == nullptr ? Value() : answer_);
 }
 
 Result<void> Endings::settle(const Source& source, History& ops, RecordedHistory& history) {

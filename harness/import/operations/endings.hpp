@@ -8,6 +8,7 @@
 
 #include "harness/import/operations/later_outcomes.hpp"
 #include "harness/import/operations/parts.hpp"
+#include "harness/import/records/members.hpp"
 #include "harness/store/recorded_history.hpp"
 #include "harness/store/source.hpp"
 
@@ -17,7 +18,7 @@ class Endings {
  public:
   using Operation = LaterOutcomes::Operation;
 
-  Endings(const Schema& schema, const PartFinder& finder) : schema_(schema), finder_(finder) {}
+  Endings(const Schema& schema, PartFinder& finder, const std::vector<Member>& sample);
 
   // `completed` is ok if the operation returned and info if it did not, and has its function and
   // its value. It gets its true type, and the result as its value. Returns false if the record
@@ -41,11 +42,16 @@ class Endings {
   bool take_type(const Parts& parts, unsigned traits, Operation operation, Op& completed);
   void take_mismatch(const Parts& parts, Operation operation, Op& completed);
   bool take_result(const Parts& parts, unsigned traits, Operation operation, Op& completed);
+  void take_answer_of_read(const Parts& parts, Operation operation, Op& completed);
+  bool take_answer_of_change(const Parts& parts, unsigned traits, Operation operation,
+                             Op& completed);
   bool take_error(const Parts& parts, unsigned traits, Op& completed);
   void see_for_later(const Parts& parts, unsigned traits, Operation operation, const Op& completed);
 
   const Schema& schema_;
-  const PartFinder& finder_;
+  PartFinder& finder_;
+  bool has_documents_ = false;  // see answer_in()
+  Value answer_;                // of the current operation
   LaterOutcomes later_;
   RecordedHistory::Results results_;
   std::string note_on_ignored_;

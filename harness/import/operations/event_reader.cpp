@@ -51,13 +51,13 @@ bool is_mark_among_events(const Parts& parts, const Edn& map) {
   return has_text && (parts.has_unknown || (parts.names(Role::type) && parts.names(Role::time)));
 }
 
-// Returns the function that the process called, for a completion that does not repeat it.
-Symbol function_called(Process process, const History& before) {
+// Returns the last invocation of the process, or an empty op.
+Op call_of(Process process, const History& before) {
   constexpr std::size_t kMost = 10'000;
   const auto last = before.size() > kMost ? before.rbegin() + kMost : before.rend();
   const auto call =
       std::find_if(before.rbegin(), last, [&](const Op& op) { return op.process == process; });
-  return call == last ? Symbol() : call->f;
+  return call == last ? Op() : *call;
 }
 
 const Symbol kFinalReadFunction = Symbol::of("final-read");
@@ -182,7 +182,9 @@ class EventReader {
   void see_fields(Parts& parts, const Op& op) {
     const unsigned traits = op.f.empty() ? unsigned{kOnlyReturns} : traits_.of(op.f);
     const bool is_call = op.type == OpType::invoke;
-    finder_.unused().end(is_call ? UnusedFields::kCall : UnusedFields::kEnd, parts, op, traits);
+    if (is_call) finder_.add_unused_arguments(parts, op.f, traits);
+    finder_.unused().end(is_call ? UnusedFields::kCall : UnusedFields::kEnd, parts, op, traits,
+                         record_->line);
     if (records_.is_table) parts.named |= bit(Role::value);
     endings_.see_fields(parts, traits, this_operation(), op);
   }
@@ -264,10 +266,17 @@ class EventReader {
 
   bool take_end(Parts& parts, const Edn& map, Op& op) {
     const Endings::Operation operation = this_operation();
-    if (op.f.empty() && !op.is_nemesis()) op.f = function_called(op.process, history_.ops);
+    if (op.f.empty() && !op.is_nemesis()) op.f = call_of(op.process, history_.ops).f;
     const unsigned traits = op.f.empty() ? unsigned{kOnlyReturns} : traits_.of(op.f);
     if ((traits & kOnlyReturns) != 0) take_result_of_read(parts, map, op);
     if (!record_->unclear.empty()) endings_.doubt(operation, record_->unclear);
+    // Without a type, the value with which a change returns may say how it ended.
+    const bool is_word = op.value.is_list() || (op.value.is_text() && op.value != "false" &&
+                                                outcome_in(op.value) != Outcome::ok);
+    if (is_word && parts[Role::type] == nullptr && (traits & kOnlyReturns) == 0 &&
+        !is_one_of(op.f.name(), {"txn", "send", "echo"}) &&
+        op.value != call_of(op.process, history_.ops).value)
+      endings_.doubt(operation, op.value.to_string());
     // The tests of Jepsen give their ops all kinds of other fields, so its :ok stands.
     const bool is_certain =
         is_by_jepsen_ && parts[Role::type] != nullptr && type_in(*parts[Role::type]) == OpType::ok;
@@ -335,7 +344,7 @@ class EventReader {
       if (names_of_results_.contains(field.name)) field.role = Role::result;
       history_.schema.fields.push_back(std::move(field));
     }
-    history_.possible_roles = finder_.unused().possible_roles(history_.schema);
+    finder_.unused().finish(history_);
   }
 
   const Records& records_;
@@ -344,7 +353,7 @@ class EventReader {
   Records::Pass pass_;
   const Record* record_ = nullptr;
   PartFinder finder_;
-  Endings endings_{schema_, finder_};
+  Endings endings_{schema_, finder_, records_.members()};
   RecordedHistory history_;
   std::vector<std::int64_t> indices_;
   EventOrder order_;

@@ -4,8 +4,10 @@
 
 #include <algorithm>
 
+#include "harness/core/returned.hpp"
 #include "harness/core/tools/lost_answer.hpp"
 #include "harness/import/operations/outcomes.hpp"
+#include "harness/import/schema/other_names.hpp"
 #include "harness/store/jsonl/op_words.hpp"
 #include "harness/store/source.hpp"
 
@@ -40,21 +42,15 @@ void LaterOutcomes::Gaps::see(Operation operation, Symbol f, bool has_field) {
   if (f.id() >= functions_.size()) functions_.resize(f.id() + 1U);
   Function& function = functions_[f.id()];
   function.has_field = function.has_field || has_field;
-  if (has_field) return;
-  if (function.first_gap == 0) function.first_gap = operation.line;
-  if (operation.completion >= lacks_.size())
-    lacks_.resize(2 * (operation.completion + std::size_t{1}));
-  lacks_[operation.completion] = true;
+  if (!has_field) function.gaps.push_back(operation);
 }
 
-std::vector<LaterOutcomes::Operation> LaterOutcomes::Gaps::in(const History& ops) const {
-  const auto has_gaps = [](const Function& f) { return f.has_field && f.first_gap != 0; };
+std::vector<LaterOutcomes::Operation> LaterOutcomes::Gaps::all() const {
   std::vector<Operation> gaps;
-  if (std::ranges::none_of(functions_, has_gaps)) return gaps;
-  for (std::uint32_t i = 0; i < std::min(lacks_.size(), ops.size()); ++i) {
-    if (!lacks_[i] || !functions_[ops[i].f.id()].has_field) continue;
-    gaps.push_back({i, functions_[ops[i].f.id()].first_gap});
+  for (const Function& f : functions_) {
+    if (f.has_field) gaps.insert(gaps.end(), f.gaps.begin(), f.gaps.end());
   }
+  std::ranges::sort(gaps, {}, &Operation::completion);
   return gaps;
 }
 
@@ -63,19 +59,75 @@ void LaterOutcomes::see_read(Operation operation, unsigned traits, const Op& com
   errors_.push_back({operation, (traits & kChanges) != 0, completed.value.text()});
 }
 
-void LaterOutcomes::see_ignored(Operation operation, const Value& result) {
-  const bool is_status = result.is_integer() && is_status_without_answer(result.integer());
-  returns_numbers_ = returns_numbers_ || (result.is_integer() && !is_status);
-  if (is_status) statuses_[result.to_string()].push_back(operation);
-  if (result.is_text()) words_[result.to_string()].push_back(operation);
+// The results of one function are accounted for if they say "done", or all are data of one shape,
+// such as revisions. Any other may be a refusal: "not leader", null beside "OK", 0 beside 1.
+void LaterOutcomes::doubt_odd_results(const std::vector<Reply>& replies, Symbol f,
+                                      const boost::unordered_flat_set<Value>& written) {
+  enum class Shape : std::uint8_t { done, nothing, zero, datum, words };
+  const auto any = [&](const auto& holds) {
+    return std::ranges::any_of(replies, holds, &Reply::result);
+  };
+  const bool counts = is_one_of(Beside::amounts, f.name()) ||
+                      (traits_of(f.name()) & (kDeletes | kGrants | kReturnsMore)) != 0;
+  const bool has_previous =
+      any([&](const Value& r) { return r != 0 && r != 1 && written.contains(r); });
+  const bool are_codes = !counts && !has_previous && !any([](const Value& r) {
+    return r.is_integer() && (r < 200 || r >= 600);
+  });
+  const auto shape_of = [&](const Value& result) {
+    if (result == "" || result.items().empty()) return has_previous ? Shape::datum : Shape::nothing;
+    if (result.is_integer()) {
+      if (are_codes) return result < 300 ? Shape::datum : Shape::words;
+      if (result == 0 && !counts && !has_previous) return Shape::zero;
+      return result < 0 && !written.contains(result) ? Shape::words : Shape::datum;
+    }
+    if (result == "false" || outcome_in(result) == Outcome::ok) return Shape::done;
+    const bool is_datum = result.is_pair() || written.contains(result) ||
+                          returned::in(result, "token") != nullptr ||
+                          (result.is_text() && !has_previous && is_token(result.text()));
+    return is_datum ? Shape::datum : Shape::words;
+  };
+  std::set<std::pair<Shape, std::uint16_t>> shapes;
+  for (const auto& [operation, tag, result] : replies) {
+    if (const Shape shape = shape_of(result); shape != Shape::words)
+      shapes.emplace(shape, tag.id());
+  }
+  const bool has_done = !shapes.empty() && shapes.begin()->first == Shape::done;
+  returns_outcomes_ = returns_outcomes_ || has_done;
+  for (const auto& [operation, tag, result] : replies) {
+    const Shape shape = shape_of(result);
+    if (shape == Shape::done || (shape != Shape::words && shapes.size() == 1)) continue;
+    const std::string said =
+        shape == Shape::words ? result.to_string() : "the result " + result.to_string();
+    doubt(operation, said);
+    if (has_done || (shape == Shape::words && !shapes.empty() && !counts))
+      refusals_[said].push_back(operation);
+  }
 }
 
-// Errors are few words, and what was there before is many.
 void LaterOutcomes::note_doubts(std::optional<UnclearEnds> meaning, History& ops,
                                 RecordedHistory& history) {
-  constexpr std::size_t kMostWords = 3;
-  if (!returns_numbers_) unclear_.merge(statuses_);
-  if (words_.size() <= kMostWords) unclear_.merge(words_);
+  boost::unordered_flat_set<Value> written;
+  for (const Op& op : ops) {
+    if (returned_.empty() && absent_.empty()) break;
+    if (op.type != OpType::invoke || op.value.items().empty()) continue;
+    written.insert(op.f == f::kCas ? op.value.items().back() : op.value);
+  }
+  for (auto& [f, replies] : returned_) {
+    std::erase_if(replies, [&](const Reply& reply) {
+      return ops[reply.operation.completion].type != OpType::ok;
+    });
+    if (!replies.empty())
+      doubt_odd_results(replies, ops[replies[0].operation.completion].f, written);
+  }
+  for (const Operation& read : absent_) {
+    Value& answer = ops[read.completion].value;
+    if (returns_outcomes_ && answer != "true" && !written.contains(answer)) answer = Value();
+  }
+  for (const auto& [word, operations] : meaning ? OperationsByWord() : refusals_) {
+    for (const Operation& operation : operations)
+      history.possible_refusals[word].push_back(operation.line);
+  }
   for (const auto& [word, operations] : unclear_) {
     for (const Operation& operation : operations) {
       if (!meaning) history.unclear_ends[word].push_back(operation.line);
@@ -137,13 +189,14 @@ std::optional<LaterOutcomes::Fault> LaterOutcomes::decide(bool has_http_codes, c
         false_.size(), false_.front()));
   }
   fail_reads(ops, history);
-  for (const Operation& gap : flags.in(ops)) doubt(gap, "a missing outcome");
-  for (const Operation& gap : results.in(ops)) {
+  for (const Operation& gap : flags.all()) doubt(gap, "a missing outcome");
+  for (const Operation& gap : results.all()) {
     const unsigned traits = traits_of(ops[gap.completion].f.name());
     if ((traits & kSwaps) != 0) nothing_.push_back(gap);  // Go leaves out what is false
     if ((traits & (kOnlyReturns | kSwaps | kGrants)) != 0) {
       doubt(gap, "a missing result");
     } else {
+      see_result(gap, ops[gap.completion].f, {});
       history.results.are_some_missing = true;
     }
   }

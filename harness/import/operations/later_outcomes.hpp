@@ -2,6 +2,7 @@
 // that returned nothing where others returned "OK", a status 0 among codes of HTTP. One thread.
 #pragma once
 
+#include <boost/unordered/unordered_flat_set.hpp>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -37,8 +38,14 @@ class LaterOutcomes {
 
   // It returned what may be an error, and nothing else says that it was ok.
   void see_read(Operation operation, unsigned traits, const Op& completed);
-  // It changed something, and what came back is not judged.
-  void see_ignored(Operation operation, const Value& result);
+  // It changed something and returned this, in a variant with the name `tag` or in none.
+  void see_result(Operation operation, Symbol f, const Value& result, Symbol tag = {}) {
+    returned_[f.id()].push_back({operation, tag, result});
+  }
+  // A read returned "ok" beside its value, so results may be outcomes.
+  void see_done() { returns_outcomes_ = true; }
+  // A read returned a word such as "not_found", and no value.
+  void see_absent(Operation operation) { absent_.push_back(operation); }
   // A word in it may mean that it ended as it seems, or that it ended `otherwise`, with no answer.
   void doubt(Operation operation, std::string_view word, OpType otherwise = OpType::info) {
     operation.otherwise = otherwise;
@@ -49,16 +56,14 @@ class LaterOutcomes {
   class Gaps {
    public:
     void see(Operation operation, Symbol f, bool has_field);
-    // Returns them, each with the line of the first one of its function.
-    std::vector<Operation> in(const History& ops) const;
+    std::vector<Operation> all() const;
 
    private:
     struct Function {
       bool has_field = false;
-      std::uint32_t first_gap = 0;
+      std::vector<Operation> gaps;
     };
     std::vector<Function> functions_;  // by the id of the name
-    std::vector<bool> lacks_;          // by completion
   };
   Gaps results;
   Gaps flags;  // such as "ok":true, which Go leaves out if it is false
@@ -71,6 +76,14 @@ class LaterOutcomes {
  private:
   using OperationsByWord = std::map<std::string, std::vector<Operation>>;
 
+  struct Reply {
+    Operation operation;
+    Symbol tag;
+    Value result;
+  };
+
+  void doubt_odd_results(const std::vector<Reply>& replies, Symbol f,
+                         const boost::unordered_flat_set<Value>& written);
   void note_doubts(std::optional<UnclearEnds> meaning, History& ops, RecordedHistory& history);
   void fail_reads(History& ops, RecordedHistory& history);
   std::optional<Fault> take_refusals(History& ops, RecordedHistory& history);
@@ -88,9 +101,10 @@ class LaterOutcomes {
   };
   std::vector<ReadError> errors_;
   OperationsByWord unclear_;
-  OperationsByWord words_;  // results that are not judged
-  OperationsByWord statuses_;
-  bool returns_numbers_ = false;
+  OperationsByWord refusals_;                             // see RecordedHistory::possible_refusals
+  std::map<std::uint16_t, std::vector<Reply>> returned_;  // by the id of the function
+  std::vector<Operation> absent_;
+  bool returns_outcomes_ = false;
   bool has_one_ = false;
   bool has_number_ = false;  // a token
   bool has_done_ = false;

@@ -95,7 +95,7 @@ class OperationReader {
     history_.order_is_told = true;
     std::move(intervals_).finish(history_);
     history_.schema.fields.assign(finder_.fields().all().begin(), finder_.fields().all().end());
-    history_.possible_roles = finder_.unused().possible_roles(history_.schema);
+    finder_.unused().finish(history_);
     times_.finish(history_);
     processes_.finish(history_);
     if (const auto finished = pass_.finish(history_); !finished) return finished.error();
@@ -209,7 +209,8 @@ class OperationReader {
     if (completed.time < invoked.time)
       return fail_at_time("a \"return\" that is not before the \"call\"");
     if ((traits & kOnlyReturns) != 0) invoked.value = Value();
-    finder_.unused().end(UnusedFields::kOperation, parts, invoked, traits);
+    finder_.add_unused_arguments(parts, invoked.f, traits);
+    finder_.unused().end(UnusedFields::kOperation, parts, completed, traits, record_->line);
     history_.clients_are_told = history_.clients_are_told && client != nullptr;
     intervals_.add(process, std::move(invoked), std::move(completed), record_->line);
     return true;
@@ -256,7 +257,7 @@ class OperationReader {
   Records::Pass pass_;
   const Record* record_ = nullptr;
   PartFinder finder_;
-  Endings endings_{schema_, finder_};
+  Endings endings_{schema_, finder_, records_.members()};
   RecordedHistory history_;
   IntervalHistory intervals_;
   ProcessNames processes_;

@@ -4,6 +4,7 @@
 #include <string>
 
 #include "harness/core/tools/lost_answer.hpp"
+#include "harness/import/schema/other_names.hpp"
 #include "harness/store/jsonl/op_words.hpp"
 
 namespace faultline::formats {
@@ -36,7 +37,10 @@ constexpr OutcomeWord kOutcomeWords[] = {
     {"granted", Outcome::ok},      {"busy", Outcome::no},
     {"denied", Outcome::no},       {"notacquired", Outcome::no},
     {"wouldblock", Outcome::no},   {"2xx", Outcome::ok},
-    {"4xx", Outcome::fail},        {"5xx", Outcome::info}};
+    {"4xx", Outcome::fail},        {"5xx", Outcome::info},
+    {"found", Outcome::ok},        {"hit", Outcome::ok},
+    {"created", Outcome::ok},      {"updated", Outcome::ok},
+    {"written", Outcome::ok},      {"deleted", Outcome::ok}};
 
 // The codes of gRPC, of stores and of the Raft labs of universities that are none of these.
 constexpr OutcomeWord kStatusCodes[] = {
@@ -47,7 +51,7 @@ constexpr OutcomeWord kStatusCodes[] = {
     {"resourceexhausted", Outcome::broken}, {"dataloss", Outcome::broken},
     {"errnokey", Outcome::absent},          {"nosuchkey", Outcome::absent},
     {"keynotfound", Outcome::absent},       {"errmaybe", Outcome::info},
-    {"preconditionfailed", Outcome::fail}};
+    {"preconditionfailed", Outcome::fail},  {"empty", Outcome::absent}};
 
 // What a longer word tells of trouble: ETIMEDOUT, java.net.ConnectException.
 std::optional<Outcome> trouble_in(std::string_view letters) {
@@ -99,50 +103,19 @@ constexpr Flag kFlags[] = {
     {"cancelled", "true", Outcome::broken},  {"canceled", "true", Outcome::broken},
     {"timeout", "true", Outcome::info},      {"crashed", "true", Outcome::info}};
 
-struct KnownFunction {
-  std::string_view letters;
-  unsigned traits;
-};
-
-constexpr KnownFunction kFunctions[] = {
-    {"read", kOnlyReturns},
-    {"get", kOnlyReturns},
-    {"peek", kOnlyReturns},
-    {"finalread", kOnlyReturns},
-    {"dequeue", kOnlyReturns | kChanges},
-    {"pop", kOnlyReturns | kChanges},
-    {"drain", kOnlyReturns | kChanges},
-    {"poll", kOnlyReturns | kChanges},
-    {"take", kOnlyReturns | kChanges},
-    {"recv", kOnlyReturns | kChanges},
-    {"receive", kOnlyReturns | kChanges},
-    {"consume", kOnlyReturns | kChanges},
-    {"popfront", kOnlyReturns | kChanges},
-    {"popback", kOnlyReturns | kChanges},
-    {"lpop", kOnlyReturns | kChanges},
-    {"rpop", kOnlyReturns | kChanges},
-    {"generate", kOnlyReturns | kChanges},
-    {"echo", kReturnsMore | kChanges},
-    {"load", kOnlyReturns},
-    {"smembers", kOnlyReturns},
-    {"sismember", kReturnsMore},
-    {"offer", kChanges | kMayRefuse},
-    {"contains", kReturnsMore},
-    {"txn", kReturnsMore | kChanges},
-    {"add", kReturnsMore | kChanges},
-    {"remove", kReturnsMore | kChanges | kMayRefuse},
-    {"tryacquire", kReturnsMore | kChanges | kMayRefuse | kGrants},
-    {"trylock", kReturnsMore | kChanges | kMayRefuse | kGrants},
-    {"acquire", kReturnsToken | kChanges | kMayRefuse | kGrants},
-    {"lock", kReturnsToken | kChanges | kMayRefuse | kGrants},
-    {"release", kChanges | kMayRefuse},
-    {"unlock", kChanges | kMayRefuse},
-    {"cas", kChanges | kMayRefuse | kSwaps},
-    {"compareandset", kChanges | kMayRefuse | kSwaps},
-    {"compareandswap", kChanges | kMayRefuse | kSwaps},
-    {"enqueue", kChanges | kMayRefuse},
-    {"delete", kChanges | kMayRefuse | kDeletes},
-    {"del", kChanges | kMayRefuse | kDeletes}};
+// Each entry has the letters of some functions, between blanks.
+constexpr std::pair<std::string_view, unsigned> kFunctions[] = {
+    {" read get peek finalread load smembers ", kOnlyReturns},
+    {" dequeue deq pop drain poll take recv receive consume popfront popback lpop rpop generate ",
+     kOnlyReturns | kChanges},
+    {" contains sismember ", kReturnsMore},
+    {" echo txn add ", kReturnsMore | kChanges},
+    {" remove ", kReturnsMore | kChanges | kMayRefuse},
+    {" tryacquire trylock ", kReturnsMore | kChanges | kMayRefuse | kGrants},
+    {" acquire lock ", kReturnsToken | kChanges | kMayRefuse | kGrants},
+    {" enqueue enq offer release unlock ", kChanges | kMayRefuse},
+    {" cas compareandset compareandswap ", kChanges | kMayRefuse | kSwaps},
+    {" delete del ", kChanges | kMayRefuse | kDeletes}};
 
 }  // namespace
 
@@ -207,16 +180,33 @@ std::optional<Outcome> error_told_in(std::string_view text) {
   return tells_of_lost_answer(text) ? Outcome::info : Outcome::broken;
 }
 
+bool tells_of_absence(std::string_view text) {
+  constexpr std::string_view kWords[] = {"notfound", "nosuchkey", "notexist",
+                                         "keyerror", "nokey",     "missing"};
+  constexpr std::string_view kOthers[] = {"host", "addr", "node", "leader", "server", "service"};
+  const std::string letters = letters_of(text);
+  const auto names = [&](std::string_view word) { return letters.find(word) != std::string::npos; };
+  return (std::ranges::any_of(kWords, names) && std::ranges::none_of(kOthers, names)) ||
+         is_one_of(letters, {"none", "null", "nil", "(nil)", "undefined", "empty", "absent", "miss",
+                             "enoent", "nonode"});
+}
+
+bool is_token(std::string_view text) {
+  return text.find_first_of("0123456789") < text.size() && text.find(' ') == std::string_view::npos;
+}
+
 unsigned traits_of(std::string_view f) {
   std::string letters = letters_of(f);
   std::erase(letters, '!');
-  const auto known = std::ranges::find(kFunctions, letters, &KnownFunction::letters);
-  return known == std::end(kFunctions) ? unsigned{kChanges} : known->traits;
+  for (const auto& [names, traits] : kFunctions) {
+    if (names.find(' ' + letters + ' ') != std::string_view::npos) return traits;
+  }
+  return kChanges;
 }
 
 bool is_judged(Symbol f, unsigned traits, const Value& result) {
   const bool is_total = f == f::kAdd && result.is_integer();
-  const Outcome said = f.name() == "echo" && result.is_text() ? outcome_in(result) : Outcome::ok;
+  const Outcome said = result.is_text() && result != "false" ? outcome_in(result) : Outcome::ok;
   const bool is_trouble = said != Outcome::ok && said != Outcome::other;
   const bool is_word = is_trouble || (f.name() == "txn" && !result.is_list());
   // The send of a log returns its steps, [["send", key, [offset, message]]].

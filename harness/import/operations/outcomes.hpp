@@ -39,6 +39,12 @@ bool says_it_of_some(std::string_view member);
 // What such a member says. Numbers are codes, as of HTTP, unless the name asks yes or no.
 Outcome outcome_in(const Value& said, std::string_view member = {});
 
+// Returns whether the text says that a value was not found: "nil", "no such key". "getaddrinfo
+// ENOTFOUND" and "no leader: not found" are about the server.
+bool tells_of_absence(std::string_view text);
+// Returns whether the text looks like an id or a value, and not like words: "a8f3", "v1".
+bool is_token(std::string_view text);
+
 // What is known of a function by its name: bits.
 enum FunctionTraits : unsigned {
   kOnlyReturns = 1,   // its value is what it returned; it is called without one

@@ -87,11 +87,10 @@ Parts PartFinder::parts_of(const Edn& map) {
 }
 
 void PartFinder::see_other(Field& field, const Edn& value, Parts& parts) {
+  if (field.role == Role::expected && !schema_.has(field.role) && !value.is_nil())
+    unused_.add(field, value);
   if (field.role != Role::unknown && field.role != Role::outcome) return;
-  if (field.role == Role::unknown) {
-    parts.has_unknown = true;
-    if (!value.is_nil()) unused_.add(field, value);
-  }
+  parts.has_unknown = parts.has_unknown || field.role == Role::unknown;
   const auto [known, is_new] = outcome_names_.try_emplace(&field);
   if (is_new) {
     const bool is_of_some = says_it_of_some(field.name);
@@ -99,8 +98,14 @@ void PartFinder::see_other(Field& field, const Edn& value, Parts& parts) {
     if (!is_of_some) known->second = name_as_outcome(field);
   }
   const std::string_view name = known->second;
-  if (name.empty()) return;
   if (value.is_text() && value.name().empty()) return;
+  // A "timeout" that is a number says nothing about the outcome.
+  const bool is_outcome =
+      !name.empty() &&
+      (value.kind == Edn::Kind::boolean ||
+       (!is_flag_of_trouble(name) && outcome_in(value.value(), name) != Outcome::other));
+  if (field.role == Role::unknown && !value.is_nil() && !is_outcome) unused_.add(field, value);
+  if (name.empty()) return;
   if (value.is_nil()) {
     if (asks_yes_or_no(name)) parts.null_outcome = name;
     return;
@@ -117,6 +122,28 @@ void PartFinder::see_other(Field& field, const Edn& value, Parts& parts) {
   parts.outcome_field = &field;
   parts.outcome = outcome;
   parts.said = &value;
+}
+
+void PartFinder::add_unused(Role object, const Edn& name) {
+  const Field& field = fields_.see(fmt::format("{}.{}", name_of(object), name.spelling()));
+  const Edn& value = *(&name + 1);
+  if (field.role == Role::unknown && !value.is_nil() && !value.spelling().empty())
+    unused_.add(field, value);
+}
+
+void PartFinder::add_unused_arguments(const Parts& parts, Symbol f, unsigned traits) {
+  const Role role = parts[Role::args] != nullptr ? Role::args : Role::value;
+  const Edn* const object = parts[role];
+  if (object == nullptr || !object->is_map() || (traits & kSwaps) != 0) return;
+  // Any other object is the value as a whole.
+  const bool has_key = parts[Role::key] == nullptr && parts.names(Role::result) &&
+                       find_keyword(*object, "key") != nullptr;
+  if (role != Role::args && f != f::kTransfer && (traits & kGrants) == 0 && !has_key) return;
+  for (std::size_t i = 0; i + 1 < object->items.size(); i += 2) {
+    const std::string_view name = object->items[i].name();
+    if (!schema_.is_name_of(Role::key, name) && !schema_.is_name_of(Role::value, name))
+      add_unused(role, object->items[i]);
+  }
 }
 
 void PartFinder::take_outcome_of_function(const Edn& map, unsigned traits, Parts& parts) {
@@ -223,6 +250,7 @@ Value argument_in(const Edn& value, const Schema& schema) {
   if (value.is_sequence() &&
       std::ranges::any_of(value.items, [](const Edn& item) { return !item.items.empty(); })) {
     Value::List items;
+    items.reserve(value.items.size());
     for (const Edn& item : value.items) items.push_back(argument_in(item, schema));
     return Value(std::move(items));
   }

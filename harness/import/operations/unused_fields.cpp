@@ -1,163 +1,163 @@
 #include "harness/import/operations/unused_fields.hpp"
 
 #include <algorithm>
+#include <boost/container_hash/hash.hpp>
 #include <charconv>
-#include <functional>
 #include <string_view>
 
 #include "harness/import/operations/parts.hpp"
-#include "harness/import/schema/other_names.hpp"
 #include "harness/import/times/time_stamp.hpp"
 
 namespace faultline::formats {
-namespace {
 
-// If so many reads follow a change with another value of a field, and one object explains them all,
-// that is no coincidence: the field does not name the object.
-constexpr std::size_t kManyCrossings = 10;
-
-bool is_refusal(Outcome outcome) {
-  return outcome == Outcome::fail || outcome == Outcome::failed || outcome == Outcome::absent;
-}
-
-}  // namespace
-
-// Returns whether the value is new. Beyond the first few thousand, none counts as new.
-bool UnusedFields::see_value(const Edn& value, Kind kind, std::size_t hash, Usage& usage) {
-  constexpr std::size_t kMostSampled = 4096;
-  usage.are_numbers = usage.are_numbers && value.is_number();
-  const std::optional<std::int64_t> whole = value.kind == Edn::Kind::number ? value.integer() : 0;
-  auto number = static_cast<double>(whole.value_or(0));
-  if (usage.are_numbers && (value.kind == Edn::Kind::decimal || !whole)) {
-    (void)std::from_chars(value.source.data(), value.source.data() + value.source.size(), number);
+void UnusedFields::Usage::see_value(const Edn& value, Kind kind, std::size_t hash) {
+  constexpr std::size_t kMaxSampled = 4096;
+  const std::string_view text = value.spelling();
+  double number = 0;
+  are_numbers = are_numbers && value.is_number();
+  if (are_numbers) (void)std::from_chars(text.data(), text.data() + text.size(), number);
+  ascends = ascends && number >= std::exchange(last, number);
+  are_labels = are_labels && !has_dates && (!value.name().empty() || is_blank(&value));
+  if ((hash & mask) != 0) return;
+  const std::uint8_t kinds = std::exchange(sample[hash], sample[hash] | kind);
+  repeats = repeats || (kinds & kind) != 0;
+  if (sample.size() > kMaxSampled) {
+    mask = 2 * mask + 1;
+    erase_if(sample, [&](const auto& entry) { return (entry.first & mask) != 0; });
   }
-  usage.ascends = usage.ascends && number >= std::exchange(usage.last, number);
-  usage.are_codes = usage.are_codes && usage.are_numbers && number >= 200 && number < 600;
-  if ((hash & usage.mask) != 0) return false;
-  const std::uint8_t kinds = std::exchange(usage.sample[hash], usage.sample[hash] | kind);
-  usage.repeats = usage.repeats || (kinds & kind) != 0;
-  if (usage.sample.size() > kMostSampled) {
-    usage.mask = 2 * usage.mask + 1;
-    erase_if(usage.sample, [&](const auto& entry) { return (entry.first & usage.mask) != 0; });
-  }
-  return kinds == 0 && usage.mask == 0;
+  if (kinds != 0) return;
+  has_words = has_words || !value.items.empty() || !is_token(text);
+  are_codes = are_codes && number >= 200 && number < 600;
+  const Outcome said = are_numbers && !are_codes ? Outcome::other : outcome_in(value.value());
+  has_trouble = has_trouble || (said != Outcome::ok && said != Outcome::other);
 }
 
-void UnusedFields::see_end(const Edn& value, const Parts& parts, unsigned traits, Usage& usage) {
-  const bool is_read = (traits & kOnlyReturns) != 0;
-  const bool has_answer =
-      !is_blank(parts[Role::result]) || (is_read && !is_blank(parts[Role::value]));
-  (has_answer ? usage.doubles_result : usage.fills_result) = true;
-  usage.doubles_value = usage.doubles_value || (is_read && has_answer);
-  usage.is_only_answer = usage.is_only_answer && is_read && !parts.names(Role::result) &&
-                         parts[Role::value] == nullptr;
-  if (value.kind != Edn::Kind::boolean) return;
-  usage.has_flags = true;
-  const bool may_refuse = (traits & kMayRefuse) != 0 || (is_read && !has_answer);
-  usage.has_refusal = usage.has_refusal || (may_refuse && is_blank(&value));
+// A store gives each change of a key a new version. A version that a client sends, or that two
+// changes or two values share, may be the condition of a change instead.
+void UnusedFields::Usage::see_version(const Op& op, std::size_t hash, bool changes) {
+  if (op.type == OpType::invoke) meaning = Meaning::condition;
+  if (op.type != OpType::ok) return;
+  boost::hash_combine(hash, op.key);
+  const Value value =
+      op.f == f::kCas && op.value.items().size() == 2 ? op.value.items()[1] : op.value;
+  auto& [known, is_made] = versions.try_emplace(hash, value, false).first->second;
+  const bool holds_value = op.f == f::kCas || is_one_of(op.f.name(), {"put", "write", "set"});
+  if (changes && !holds_value) known = Value();
+  const bool differs = !known.is_nothing() && !value.is_nothing() && !value.is_list() &&
+                       !known.is_list() && known != value;
+  if (differs || (changes && std::exchange(is_made, true))) meaning = Meaning::condition;
 }
 
-void UnusedFields::end(Kind kind, const Parts& parts, const Op& op, unsigned traits) {
+void UnusedFields::end(Kind kind, const Parts& parts, const Op& op, unsigned traits,
+                       std::uint32_t line) {
   const bool is_call = (kind & kCall) != 0;
   const bool is_end = (kind & kEnd) != 0;
   const bool is_read = (traits & kOnlyReturns) != 0;
-  if (op.f.id() >= ends_.size()) ends_.resize(op.f.id() + 1U);
+  const bool changes = (traits & kChanges) != 0;
+  const std::uint64_t function = std::uint64_t{1} << op.f.id() % 64;
   calls_ += is_call ? 1 : 0;
-  all_ends_ += is_end ? 1 : 0;
-  ends_[op.f.id()] += is_end ? 1 : 0;
-  has_untyped_ = has_untyped_ || (is_end && parts[Role::type] == nullptr);
+  ends_ += is_end ? 1 : 0;
+  functions_ |= function;
+  has_reads_ = has_reads_ || is_read || !changes || op.f.name() == "txn";
   for (const auto& [field, value] : current_) {
+    if (field->role == Role::expected && ((traits & kSwaps) != 0 || is_blank(value))) continue;
     const auto [known, is_first] = usages_.try_emplace(field);
     Usage& usage = known->second;
     const std::string_view text = value->spelling();
-    if (is_first) usage.is_incidental = is_incidental(field->name);
+    if (is_first) usage.meaning = meaning_of_name(field->name, op.f);
     if (is_first) usage.has_dates = value->is_text() && time_of_text(text);
-    if (usage.is_incidental) continue;
+    usage.functions |= function;
+    if (usage.meaning == Meaning::incidental || usage.meaning == Meaning::moment) continue;
     const std::size_t hash =
         value->items.empty() ? std::hash<std::string_view>()(text) : value->value().hash();
-    if (see_value(*value, kind, hash, usage) && value->kind != Edn::Kind::boolean) {
-      usage.has_words = usage.has_words || !value->items.empty() ||
-                        text.find_first_of("0123456789") == std::string_view::npos;
-      const Outcome said =
-          value->is_number() && !usage.are_codes ? Outcome::other : outcome_in(value->value());
-      usage.has_trouble = usage.has_trouble || (said != Outcome::ok && said != Outcome::other);
-      usage.has_refusal = usage.has_refusal || is_refusal(said) || text == kEmpty.name();
-    }
+    usage.see_value(*value, kind, hash);
+    if (usage.meaning == Meaning::version) usage.see_version(op, hash, changes);
     usage.calls += is_call ? 1 : 0;
     usage.ends += is_end ? 1 : 0;
-    if (is_call && !is_read) {
-      (parts[Role::value] != nullptr ? usage.doubles_value : usage.fills_value) = true;
+    const bool is_remark = usage.meaning == Meaning::remark;
+    if (usage.is_uniform && (is_end || !is_remark)) {
+      std::string words(text);
+      if (is_remark) std::erase_if(words, [](char c) { return c >= '0' && c <= '9'; });
+      const Value seen = value->items.empty() ? Value(words) : value->value();
+      usage.is_uniform =
+          usage.firsts.emplace(is_remark ? Value(op.f.id()) : op.key, seen).first->second == seen;
     }
-    usage.is_of_reads = usage.is_of_reads && is_read && kind == kOperation && value->items.empty();
-    if (is_end) see_end(*value, parts, traits, usage);
-    if (!is_end) usage.is_only_answer = false;
-    if (is_end && !is_blank(value)) ++usage.remarks[op.f.id()];
-    if (!is_call || usage.crossings >= kManyCrossings) continue;
-    if (!is_read) {
-      usage.last_change[op.key] = hash;
-    } else if (const auto last = usage.last_change.find(op.key);
-               last != usage.last_change.end() && last->second != hash) {
-      ++usage.crossings;
-      usage.last_change.erase(last);
-    }
+    const bool has_answer =
+        !is_blank(parts[Role::result]) || (is_read && !is_blank(parts[Role::value]));
+    if (is_end && changes && has_answer) usage.doubles_result = true;
+    if (is_read ? is_end && has_answer : is_call && parts[Role::value] != nullptr)
+      usage.doubles_value = true;
+    // An operation that did not succeed may say why in any field.
+    if (op.type == OpType::fail || (op.type == OpType::info && !(is_call && changes))) continue;
+    usage.is_of_changes = usage.is_of_changes || changes;
+    const bool is_settled = !is_end || parts[Role::type] != nullptr;
+    if (!is_remark || !is_settled) usage.lines.push_back(line);
   }
 }
 
-// Trouble shows as a word for it, or as a remark that only some operations of a function have.
-bool UnusedFields::may_tell_trouble(const Usage& usage) const {
-  if (usage.has_trouble && (usage.are_codes || !usage.are_numbers)) return true;
-  return std::ranges::any_of(usage.remarks,
-                             [&](const auto& entry) {
-                               const auto [function, remarks] = entry;
-                               const std::size_t all = ends_[function];
-                               if (usage.are_numbers) return 2 * remarks <= all;
-                               return remarks < all || (all == 1 && usage.ends == 1);
-                             }) ||
-         (usage.has_flags && (usage.sample.size() > 1 || usage.ends == 1));
+// Returns whether the values show that the field describes the test or the record, and not the
+// operation: every operation has it, and it is a time stamp, an id, or the same for each key.
+bool UnusedFields::is_label(const Usage& usage) const {
+  constexpr double kSecondsSince1970 = 1e9;
+  if ((usage.calls != calls_ || calls_ == 0) && usage.ends != ends_) return false;
+  if (usage.meaning == Meaning::remark) return usage.is_uniform && !usage.has_trouble;
+  // A number on every acquire may be its lease, but a read has no use for such an argument.
+  if (!usage.are_labels && (usage.meaning == Meaning::condition || !has_reads_)) return false;
+  if (usage.meaning == Meaning::condition)
+    return usage.sample.size() == 1 && !usage.has_words && !usage.are_numbers && has_reads_;
+  return usage.is_uniform || usage.has_dates ||
+         (usage.are_numbers && usage.ascends && usage.last > kSecondsSince1970) ||
+         (!usage.repeats && !usage.has_words && !usage.are_codes);
 }
 
-std::vector<PossibleRole> UnusedFields::possible_roles(const Schema& used) const {
-  constexpr double kSecondsSince1970 = 1e9;
-  std::vector<PossibleRole> all;
-  for (const std::string& name : used.names(Role::unknown)) {
-    const auto found = std::ranges::find(usages_, name, [](auto& one) { return one.first->name; });
-    if (found == usages_.end() || found->second.is_incidental) continue;
+FieldReach UnusedFields::reach_of(const Usage& usage) const {
+  if (usage.meaning == Meaning::moment) {
+    return usage.functions == functions_ ? FieldReach::none : FieldReach::everything;
+  }
+  if (usage.lines.empty() || is_label(usage)) return FieldReach::none;
+  if (usage.meaning == Meaning::id && !usage.repeats) return FieldReach::none;
+  if (usage.meaning == Meaning::remark) return FieldReach::own_outcome;
+  if (usage.meaning == Meaning::version) {
+    return usage.is_of_changes ? FieldReach::none : FieldReach::own_outcome;
+  }
+  return usage.is_of_changes ? FieldReach::everything : FieldReach::own_answer;
+}
+
+void UnusedFields::finish(RecordedHistory& history) const {
+  const Schema& used = history.schema;
+  for (const Field& field : used.fields) {
+    if (field.role != Role::unknown && field.role != Role::expected) continue;
+    const auto found =
+        std::ranges::find(usages_, field.name, [](auto& one) { return one.first->name; });
+    UnusedField& unused = history.unused_fields[field.name];
+    unused.reach = found == usages_.end() ? FieldReach::none : reach_of(found->second);
+    if (found == usages_.end() || found->second.sample.empty()) continue;
     const Usage& usage = found->second;
-    const auto add = [&](Role role, bool may_excuse, bool may_accuse) {
-      const bool is_only_answer = role == Role::result && usage.is_only_answer;
-      if (may_excuse || may_accuse)
-        all.push_back({name, role, may_excuse, may_accuse, is_only_answer});
+    if (unused.reach != FieldReach::none) unused.lines = usage.lines;
+    const auto add = [&](Role role, bool is_possible) {
+      if (is_possible) history.possible_roles.push_back({field.name, role});
     };
-    const bool is_in_all_calls = usage.calls == calls_;
-    const bool is_everywhere = is_in_all_calls && usage.ends == all_ends_;
     // The two events of an operation share its id, but seldom their time.
     const auto shared = std::ranges::count_if(
         usage.sample, [](const auto& entry) { return entry.second == kOperation; });
-    const bool may_be_time = is_everywhere && !used.has(Role::time) && !used.has(Role::call) &&
-                             2 * static_cast<std::size_t>(shared) < usage.sample.size() &&
-                             (usage.has_dates || usage.are_numbers);
-    add(Role::time, may_be_time && (usage.repeats || !usage.ascends || usage.has_dates),
-        may_be_time && (!usage.ascends || usage.has_dates));
-    const bool is_stamp =
-        usage.has_dates || (usage.are_numbers && usage.ascends && usage.last > kSecondsSince1970);
-    const bool is_id = !usage.repeats && !usage.has_words && !usage.are_codes;
-    const bool is_constant = usage.sample.size() == 1 && usage.mask == 0;
-    if (is_in_all_calls && (is_stamp || is_id || is_constant)) continue;
-    // The first question that turns the verdict is asked, so the likeliest role comes first.
-    const bool is_result =
-        (usage.fills_result && !usage.doubles_result) || (usage.is_of_reads && !usage.has_flags);
-    const bool is_word = usage.has_trouble && !usage.are_numbers;
-    if (is_result && !is_word) add(Role::result, true, true);
-    if (usage.fills_value && !usage.doubles_value) add(Role::value, true, true);
-    const bool is_trouble = has_untyped_ && may_tell_trouble(usage);
-    add(Role::outcome, is_trouble, has_untyped_ && usage.has_refusal);
-    add(Role::error, is_trouble, usage.has_refusal && !usage.has_flags);
-    if (is_result && is_word) add(Role::result, true, true);
-    const bool may_name = is_in_all_calls && !is_remark(name);
-    add(Role::key, may_name, may_name && usage.crossings < kManyCrossings);
-    if (may_name && !used.has(Role::process)) add(Role::process, true, true);
+    add(Role::time,
+        usage.calls + usage.ends == calls_ + ends_ && !used.has(Role::time) &&
+            !used.has(Role::call) && 2 * shared < std::ssize(usage.sample) &&
+            (usage.has_dates || (usage.are_numbers && (usage.repeats || !usage.ascends))));
+    if (is_label(usage) || usage.meaning == Meaning::condition || usage.meaning == Meaning::version)
+      continue;
+    // The first role that turns the verdict is suggested, so the likeliest comes first.
+    const bool may_name = usage.calls == calls_ && usage.meaning != Meaning::remark;
+    const bool may_end = usage.has_trouble || (usage.has_words && !may_name);
+    const bool may_return = usage.ends > 0 && !usage.doubles_result && !may_name;
+    add(Role::result, may_return && !may_end);
+    add(Role::value, usage.is_of_changes && usage.calls > 0 && !usage.doubles_value);
+    add(Role::outcome, may_end && !usage.lines.empty());
+    add(Role::error, usage.has_trouble);
+    add(Role::result, may_return && may_end && !usage.lines.empty());
+    add(Role::key, may_name);
+    add(Role::process, may_name && !used.has(Role::process));
   }
-  return all;
 }
 
 }  // namespace faultline::formats

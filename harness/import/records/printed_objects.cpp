@@ -31,14 +31,13 @@ bool goes_on(char c) {
 }
 
 bool is_printed_op(const Edn& map, const Schema& given) {
-  constexpr std::string_view kOtherFunctions[] = {"type", "kind", "action", "cmd", "command"};
   bool has_function = false;
   bool has_more = false;
   for (std::size_t i = 0; i < map.items.size(); i += 2) {
     const std::string_view name = map.items[i].name();
     has_more = has_more || is_name_beside_function(name, given);
     has_function = has_function || is_name_of_function(name, given) ||
-                   std::ranges::count(kOtherFunctions, letters_of(name)) > 0;
+                   std::ranges::count(kNamesOfFunction, letters_of(name)) > 0;
   }
   return has_function && has_more;
 }

@@ -1,12 +1,11 @@
-#include <algorithm>
+#include <yaml.h>
+
 #include <memory>
-#include <string>
-#include <string_view>
-#include <utility>
+#include <new>
 
 #include "harness/import/records/bare_words.hpp"
-#include "harness/import/records/brackets.hpp"
 #include "harness/import/records/records.hpp"
+#include "harness/import/schema/other_names.hpp"
 #include "harness/store/jsonl/op_words.hpp"
 
 namespace faultline::formats {
@@ -16,100 +15,49 @@ constexpr std::string_view kBeyond =
     "this YAML is more than a list of ops with plain values; convert it to JSON first: python3 -c "
     "'import json, sys, yaml; print(json.dumps(yaml.safe_load(sys.stdin)))' < FILE";
 
-// What is behind a '#' that follows a blank, outside of quotes, is a comment.
-std::string_view without_comment(std::string_view line) {
-  char quote = '\0';
-  for (std::size_t at = 0; at < line.size(); ++at) {
-    const char c = line[at];
-    if (quote != '\0') {
-      if (c == '\\' && quote == '"') ++at;
-      if (c == quote) quote = '\0';
-    } else if ((c == '"' || c == '\'') && (at == 0 || line[at - 1] == ' ' || line[at - 1] == '[')) {
-      quote = c;
-    } else if (c == '#' && (at == 0 || line[at - 1] == ' ' || line[at - 1] == '\t')) {
-      return line.substr(0, at);
-    }
-  }
-  return line;
-}
-
-// name: value. False: the line is something else.
-bool split_member(std::string_view text, std::string_view& name, std::string_view& value) {
-  std::size_t colon = text.find(": ");
-  if (colon == std::string_view::npos && text.ends_with(':')) colon = text.size() - 1;
-  if (colon == std::string_view::npos || colon == 0) return false;
-  name = without_blanks(text.substr(0, colon));
-  value = without_blanks(text.substr(colon + 1));
-  const bool is_quoted = name.size() > 2 && name.front() == name.back() &&
-                         (name.front() == '"' || name.front() == '\'');
-  if (is_quoted) name = name.substr(1, name.size() - 2);
-  return name.find_first_of(" \t\"'{}[],=(") == std::string_view::npos;
-}
-
-// 0x10, 010, 1_000, +1, .5, yes: what a reader of YAML may take for another value.
+// Returns whether the versions of YAML disagree on a value, such as 0x10, 010, 1_000, +1 or yes.
 bool is_taken_in_many_ways(std::string_view value) {
-  constexpr std::string_view kWords[] = {"yes", "no", "on", "off"};
-  constexpr std::string_view kDigits = "0123456789_";
-  if (std::ranges::count(kWords, letters_of(value)) > 0) return true;
-  if (value.starts_with('+') || value.starts_with('.')) return true;
+  if (is_one_of(letters_of(value), {"yes", "no", "on", "off"})) return true;
   if (value.starts_with('-')) value.remove_prefix(1);
-  if (value.starts_with("0x") || value.starts_with("0o") || value.starts_with("0b")) return true;
-  const bool is_number =
-      !value.empty() && value.find_first_not_of(kDigits) == std::string_view::npos;
-  const bool has_zeros = value.size() > 1 && value.front() == '0';
-  return is_number && value.front() != '_' &&
-         (has_zeros || value.find('_') != std::string_view::npos);
+  if (value.find_first_of("+.") == 0 || is_one_of(value.substr(0, 2), {"0x", "0o", "0b"}))
+    return true;
+  return value.size() > 1 && value.find_first_not_of("0123456789_") == std::string_view::npos &&
+         value[0] != '_' && (value[0] == '0' || value.find('_') != std::string_view::npos);
 }
 
-// Texts over several lines, anchors, tags, and maps in maps.
-bool is_plain(std::string_view value) {
-  if (value.empty()) return true;
-  if (value.front() == '"') return string_end(value, 0) == value.size();
-  if (value.front() == '\'') return value.size() > 1 && value.find('\'', 1) == value.size() - 1;
-  if (value.front() == '[') {
-    return value.back() == ']' && value.find_first_of("[{\"'", 1) == std::string_view::npos;
-  }
-  return std::string_view("|>&*!{%@`").find(value.front()) == std::string_view::npos &&
-         value.find(": ") == std::string_view::npos && !is_taken_in_many_ways(value);
-}
-
-// Returns whether the text may be all that is left of a last line: a part of a name, or a dash.
-bool is_beginning_of_field(std::string_view text) {
-  return text.find(':') == std::string_view::npos && !text.starts_with("- ");
-}
-
+// Reads the events of libyaml, so that only one record is in memory at a time.
 class YamlReader : public RecordReader {
  public:
-  // `are_documents` says that each op is a document, and not the item of a list.
-  YamlReader(std::string_view text, bool are_documents)
-      : lines_(text), are_documents_(are_documents) {}
-
-  bool next(Record& record) override {
-    is_open_ = false;
-    while (std::exchange(is_line_pending_, false) || lines_.next(line_)) {
-      const std::string_view text = without_comment(line_.text);
-      const std::string_view plain = without_blanks(text);
-      const bool is_end = plain == "---" || plain == "...";
-      const std::size_t indent = text.find_first_not_of(' ');
-      if (is_open_ && (is_end || (plain.starts_with("- ") && indent == list_indent_))) {
-        is_line_pending_ = true;
-        return true;
-      }
-      if (is_end || plain.empty() || take(plain, indent, record)) continue;
-      if (is_open_ && has_fields_ && !line_.terminated && is_beginning_of_field(plain)) break;
-      return has_fields_ && fail({line_.offset, std::string(kBeyond)});
-    }
-    record.may_be_cut = !line_.terminated;
-    return is_open_;
+  explicit YamlReader(std::string_view text) : text_(text), lines_(text) {
+    if (yaml_parser_initialize(&parser_) == 0) throw std::bad_alloc();
+    yaml_parser_set_input_string(&parser_, reinterpret_cast<const unsigned char*>(text.data()),
+                                 text.size());
+  }
+  YamlReader(const YamlReader&) = delete;
+  YamlReader& operator=(const YamlReader&) = delete;
+  ~YamlReader() override {
+    yaml_event_delete(&event_);
+    yaml_parser_delete(&parser_);
   }
 
-  bool skip_to(std::size_t offset, Record& record) override {
-    lines_.skip_to(offset);
-    is_line_pending_ = false;
-    while (!is_line_pending_ && lines_.next(line_)) {
-      is_line_pending_ = without_blanks(line_.text).starts_with('-');
+  bool next(Record& record) override {
+    while (!is_over_ && step() != YAML_STREAM_END_EVENT) {
+      const yaml_event_type_t type = event_.type;
+      const bool is_map = type == YAML_MAPPING_START_EVENT;
+      const bool is_value = is_map || type == YAML_SCALAR_EVENT || type == YAML_ALIAS_EVENT;
+      if (type == (is_in_list_ ? YAML_SEQUENCE_END_EVENT : YAML_SEQUENCE_START_EVENT)) {
+        is_in_list_ = !is_in_list_;
+      } else if (is_in_list_ || type == YAML_NO_EVENT || (is_value && has_fields_)) {
+        if (!is_in_list_ && type == YAML_SCALAR_EVENT && event_.data.scalar.length == 0) continue;
+        return take(record);
+      } else if (is_map && std::exchange(is_in_map_, true)) {
+        return false;  // only values such as "seed: 7" may stand before the list
+      } else if (is_map && text_.find("\n---", line_.offset) != std::string_view::npos) {
+        return take(record);  // each document is a record
+      }
     }
-    return next(record);
+    is_over_ = true;
+    return false;
   }
 
   Result<void> finish(RecordedHistory& history) const override {
@@ -118,87 +66,74 @@ class YamlReader : public RecordReader {
   }
 
  private:
-  void open(std::size_t indent, Record& record) {
+  // Returns the type of the next event, or YAML_NO_EVENT if the text is not YAML.
+  yaml_event_type_t step() {
+    yaml_event_delete(&event_);
+    const yaml_mark_t& at =
+        yaml_parser_parse(&parser_, &event_) != 0 ? event_.start_mark : parser_.problem_mark;
+    while (line_.number <= at.line && lines_.next(line_)) {
+    }
+    return event_.type;
+  }
+
+  bool take(Record& record) {
     record.begin(line_.offset, line_.number);
-    is_open_ = true;
-    indent_ = indent;
+    const bool is_whole = event_.type == YAML_MAPPING_START_EVENT && read(record.tree, record, 0);
+    has_fields_ = has_fields_ || record.tree.items.size() > 1;
+    record.may_be_cut = value_line_ == line_.number && !line_.terminated;
+    if (is_whole) return true;
+    is_over_ = true;
+    // A quote that is never closed also ends at the last line, but hides all records after it.
+    const bool is_early =
+        parser_.error == YAML_SCANNER_ERROR && parser_.context_mark.line + 1 < line_.number;
+    if (line_.terminated || is_early)
+      return has_fields_ && fail({line_.offset, std::string(kBeyond)});
+    record.tear();
+    return has_fields_;
   }
 
-  bool take(std::string_view text, std::size_t indent, Record& record) {
-    if (text.starts_with("- ")) {
-      if (is_open_ || list_indent_.value_or(indent) != indent) return false;
-      list_indent_ = indent;
-      const std::size_t begin = std::min(text.find_first_not_of(' ', 1), text.size());
-      text.remove_prefix(begin);
-      indent += begin;
-      open(indent, record);
-      if (text.starts_with('{')) return take_flow(text, record);
-    } else if (!is_open_ && are_documents_ && !list_indent_) {
-      open(indent, record);
-    } else if (!is_open_) {
-      std::string_view name;
-      std::string_view value;
-      return !has_fields_ && split_member(text, name, value);  // ops: and the list below
+  // Reads the node that begins with the current event. Returns false at an alias or a tag.
+  bool read(Edn& out, Record& record, int depth) {
+    if (event_.type == YAML_SCALAR_EVENT) {
+      const auto& scalar = event_.data.scalar;
+      value_line_ = line_.number;
+      out = record.keep({reinterpret_cast<const char*>(scalar.value), scalar.length});
+      if (scalar.plain_implicit == 0) return scalar.tag == nullptr;
+      out = bare_value(out.source, record);
+      return !is_taken_in_many_ways(out.source);
     }
-    return indent == indent_ && add(text, record);
-  }
-
-  bool take_flow(std::string_view text, Record& record) {
-    if (!text.ends_with('}')) return false;
-    text = text.substr(1, text.size() - 2);
-    while (!text.empty()) {
-      std::size_t end = 0;
-      while (end < text.size() && text[end] != ',') {
-        const char c = text[end];
-        end = c == '"'   ? string_end(text, end)
-              : c == '[' ? form_end(text, end)
-              : c == '{' ? std::string_view::npos
-                         : end + 1;
-        if (end == std::string_view::npos) return false;
-      }
-      if (!add(without_blanks(text.substr(0, end)), record)) return false;
-      text.remove_prefix(std::min(end + 1, text.size()));
+    const bool is_map = event_.type == YAML_MAPPING_START_EVENT;
+    if ((!is_map && event_.type != YAML_SEQUENCE_START_EVENT) || depth > EdnReader::kMaxDepth ||
+        (is_map ? event_.data.mapping_start.tag : event_.data.sequence_start.tag) != nullptr) {
+      return false;
     }
-    indent_ = std::string_view::npos;  // no line goes on with it
+    out.kind = is_map ? Edn::Kind::map : Edn::Kind::vector;
+    out.source = is_map ? "{...}" : "[...]";
+    while (step() != (is_map ? YAML_MAPPING_END_EVENT : YAML_SEQUENCE_END_EVENT)) {
+      if (!read(out.items.emplace_back(), record, depth + 1)) return false;
+    }
     return true;
   }
 
-  bool add(std::string_view field, Record& record) {
-    std::string_view name;
-    std::string_view value;
-    if (!split_member(field, name, value) || !is_plain(value)) return false;
-    record.add(name, bare_value(value, record));
-    has_fields_ = true;
-    return true;
-  }
-
+  std::string_view text_;
+  yaml_parser_t parser_{};
+  yaml_event_t event_{};
   Lines lines_;
-  Line line_;
-  bool is_line_pending_ = false;  // it has ended a record, and may begin the next
-  bool are_documents_;
-  std::optional<std::size_t> list_indent_;
-  std::size_t indent_ = 0;  // of the fields of the open record
-  bool is_open_ = false;
-  bool has_fields_ = false;  // any record had one, so that the text is YAML
+  Line line_;                     // of the current event
+  std::uint32_t value_line_ = 0;  // of the last scalar
+  bool is_in_list_ = false;
+  bool is_in_map_ = false;
+  bool is_over_ = false;
+  bool has_fields_ = false;  // some record had one, so the text is YAML
 };
 
 }  // namespace
 
 std::optional<Records> yaml_records(const Source& source, const Schema& given) {
   const std::string_view text = source.text();
-  Lines lines(text);
-  for (Line line; lines.next(line);) {
-    const std::string_view plain = without_blanks(without_comment(line.text));
-    if (plain.empty() || plain == "---") continue;
-    std::string_view name;
-    std::string_view value;
-    if (!plain.starts_with("- ") && !split_member(plain, name, value)) return std::nullopt;
-    const bool are_documents = text.find("\n---", line.offset) != std::string_view::npos;
-    return records_if_any(source, given, [text, are_documents] {
-      return std::make_unique<YamlReader>(text, are_documents);
-    });
-  }
-  return std::nullopt;
+  // JSON and printed objects are nearly YAML, but have their own readers.
+  if (text.find_first_not_of(" \t\r\n") == text.find_first_of("{[")) return std::nullopt;
+  return records_if_any(source, given, [text] { return std::make_unique<YamlReader>(text); });
 }
 
 }  // namespace faultline::formats

@@ -154,11 +154,8 @@ class Naming {
   }
 
   bool name_function() {
-    // The last but one as in {"type": "read", "start": 1, "end": 2}.
-    constexpr std::string_view kNames[] = {"f",      "op",     "operation", "function", "func",
-                                           "method", "action", "command",   "type",     "kind"};
     if (const auto f = free_member("f")) take(*f, Role::f);
-    for (const std::string_view name : kNames) {
+    for (const std::string_view name : kNamesOfFunction) {
       for (std::size_t i = 0; i < members_.size() && !schema_.has(Role::f); ++i) {
         const bool is_named = formats::letters_of(members_[i].name) == name;
         const bool is_stated = given_.function(members_[i].value) != members_[i].value;

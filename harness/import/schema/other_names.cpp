@@ -33,6 +33,7 @@ const std::vector<OtherNames>& other_names() {
         {"input"},
         {"item"},
         {"element"},
+        {"member"},
         {"permits", Beside::locks, true},
         {"mode", Beside::locks},
         {"locktype", Beside::locks},
@@ -80,6 +81,10 @@ const std::vector<OtherNames>& other_names() {
   return names;
 }
 
+bool is_one_of(std::string_view name, std::initializer_list<std::string_view> all) {
+  return std::ranges::find(all, name) != all.end();
+}
+
 bool is_one_of(Beside functions, std::string_view function) {
   constexpr std::string_view kOfAmounts[] = {"inc", "dec", "add", "sub", "fetchadd", "fetchandadd"};
   const std::string letters = formats::letters_of(function);
@@ -99,9 +104,8 @@ bool is_one_of(Beside functions, std::string_view function) {
 
 bool is_name_of_function(std::string_view name, const Schema& given) {
   if (given.has(Role::f)) return name == given.first(Role::f);
-  constexpr std::string_view kNames[] = {"f",        "op",     "operation", "func",
-                                         "function", "method", "optype"};
-  return std::ranges::count(kNames, formats::letters_of(name)) > 0;
+  return std::ranges::find(kNamesOfFunction, formats::letters_of(name)) <
+         std::ranges::find(kNamesOfFunction, "action");
 }
 
 bool is_name_beside_function(std::string_view name, const Schema& given) {
@@ -113,29 +117,46 @@ bool is_name_beside_function(std::string_view name, const Schema& given) {
   return std::ranges::count(kNames, formats::letters_of(name)) > 0;
 }
 
-bool is_incidental(std::string_view name) {
-  constexpr std::string_view kWords =
+Meaning meaning_of_name(std::string_view name, Symbol f) {
+  constexpr std::string_view kIncidental =
       " node host hostname server replica address addr endpoint via peer leader coordinator ip port"
-      " zone region pod attempt attempts retry retries tries level severity logger caller pid trace"
-      " span seq sequence term epoch revision rev version etag index size bytes ttl final? ";
-  constexpr std::string_view kAdditions = " id name count no num number log raft mod is ms s ";
-  const auto is_among = [](std::string_view words, const std::string& word) {
-    return words.find(' ' + word + ' ') != std::string_view::npos;
+      " zone region dc pod attempt attempts retry retries tries level severity logger caller pid "
+      "tid"
+      " trace span seq sequence term epoch index size bytes final? run test seed stamp rtt latency"
+      " elapsed conn connection thread worker client process goroutine correlation ";
+  constexpr std::string_view kConditions =
+      " if unless only when cond condition expect expected match nx xx ex px ttl expire expires"
+      " expiry expiration lease until delay priority stale overwrite ";
+  constexpr std::string_view kAdditions =
+      " id name count no num number log raft mod new commit is ms us ns s  ";
+  const std::string_view own = name.substr(name.rfind('.') + 1);
+  std::vector<std::string> words =
+      words_in(name.starts_with("result.") || f == f::kTransfer ? own : name);
+  for (std::string& word : words) word.erase(word.find_last_not_of("0123456789") + 1);
+  const auto among = [](std::string_view all) {
+    return [=](const std::string& word) { return all.find(' ' + word + ' ') != std::string::npos; };
   };
-  const TimeName time = time_name(name);
-  if (time.role == TimeRole::duration || (time.role != TimeRole::none && !time.clock.empty()))
-    return true;
-  if (is_among(" opid reqid requestid ", formats::letters_of(name))) return true;
-  std::vector<std::string> words = words_in(name);
-  std::erase_if(words, [&](const std::string& word) { return is_among(kAdditions, word); });
-  return !words.empty() && std::ranges::all_of(words, [&](const std::string& word) {
-    return is_among(kWords, word);
-  });
-}
-
-bool is_remark(std::string_view name) {
-  constexpr std::string_view kNames[] = {"msg", "message", "note", "comment", "event", "phase"};
-  return std::ranges::count(kNames, formats::letters_of(name)) > 0 || names_transactions(name);
+  const bool is_of_lock = (formats::traits_of(f.name()) & formats::kGrants) != 0;
+  if (std::ranges::any_of(words, among(kConditions))) return Meaning::condition;
+  if (is_of_lock && std::ranges::any_of(words, among(" duration "))) return Meaning::id;
+  const TimeName time = time_name(own);
+  if (time.role == TimeRole::moment) return Meaning::moment;
+  if (time.role == TimeRole::duration || (time.role != TimeRole::none && !time.clock.empty()) ||
+      is_one_of(formats::letters_of(own), {"opid", "reqid", "requestid", "msgid", "inreplyto"}))
+    return Meaning::incidental;
+  std::erase_if(words, among(kAdditions));
+  if (is_one_of(formats::letters_of(own), {"id", "uuid", "offset"})) return Meaning::id;
+  const auto are = [&](std::string_view all) {
+    return !words.empty() && std::ranges::all_of(words, among(all));
+  };
+  // A bank is judged by its totals, so it does not matter what was moved.
+  if (are(kIncidental) || (is_of_lock && name == "result.token") ||
+      (f == f::kTransfer && are(" from to src dst source dest account amount ")))
+    return Meaning::incidental;
+  if (are(" version ver revision rev etag generation zxid ")) return Meaning::version;
+  const bool is_remark =
+      are(" msg message note comment event phase reason why detail details debug ");
+  return is_remark ? Meaning::remark : Meaning::other;
 }
 
 bool names_transactions(std::string_view name) {

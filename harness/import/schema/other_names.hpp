@@ -3,9 +3,11 @@
 #pragma once
 
 #include <cstdint>
+#include <initializer_list>
 #include <string_view>
 #include <vector>
 
+#include "harness/core/op.hpp"
 #include "harness/store/schema.hpp"
 
 namespace faultline {
@@ -27,6 +29,12 @@ struct OtherNames {
 // The first entry is that of the process, and the last one that of the result.
 const std::vector<OtherNames>& other_names();
 
+// The names of the function, the best first. The last ones have other uses, too.
+inline constexpr std::string_view kNamesOfFunction[] = {
+    "f",       "op",     "operation", "function",      "func",          "method", "optype",
+    "opname",  "opkind", "opcode",    "operationtype", "operationname", "fn",     "action",
+    "command", "cmd",    "verb",      "type",          "kind"};
+
 // The names that the time and the result of an event may have in EDN, too; the best first.
 inline constexpr std::string_view kTimesOfEvents[] = {"time_ns", "time-ns",    "timestamp",
                                                       "ts",      "@timestamp", "at"};
@@ -36,6 +44,7 @@ inline constexpr std::string_view kResultsOfEvents[] = {
 // The name of the field that says from which file of a folder a record is.
 inline constexpr std::string_view kClientFile = "client-file";
 
+bool is_one_of(std::string_view name, std::initializer_list<std::string_view> all);
 // Is this function one of those?
 bool is_one_of(Beside functions, std::string_view function);
 
@@ -44,11 +53,18 @@ bool is_one_of(Beside functions, std::string_view function);
 bool is_name_of_function(std::string_view name, const Schema& given);
 bool is_name_beside_function(std::string_view name, const Schema& given);
 
-// Returns whether a field of this name tells where, when or at which attempt something happened,
-// and nothing that a model judges: node, retry_count, logged_at.
-bool is_incidental(std::string_view name);
-// Returns whether it holds a text for people, which names neither an object nor a client.
-bool is_remark(std::string_view name);
+// What the name of a field without a role says about it.
+enum class Meaning : std::uint8_t {
+  other,
+  incidental,  // where or at which attempt something happened: node, retry_count, latency_ms
+  moment,      // logged_at; if only writes have it, the store may order them by it
+  id,          // of a record, unless it repeats
+  remark,      // a text for people
+  version,     // that the store reported, unless its values show that it is a condition
+  condition,   // or an expiry; it counts even if it is the same in all records
+};
+// `f` is the function of an operation that has the field.
+Meaning meaning_of_name(std::string_view name, Symbol f = {});
 bool names_transactions(std::string_view name);
 
 // "read" or "write" for the way in which a lock was taken, in small letters; empty if it is none.

@@ -1,0 +1,23 @@
+// Takes the result of an operation out of the object that a program has put around it: {"Ok":4},
+// {"type":"timeout"}, {"found":true,"value":4}. Pure functions.
+#pragma once
+
+#include "harness/import/operations/parts.hpp"
+
+namespace faultline::formats {
+
+struct Answer {
+  Value value = {};
+  std::optional<Outcome> trouble = {};  // is set if the result says that there is no value
+  Symbol tag = {};                      // the name of the variant, or the error
+  bool is_unclear = false;              // the tag may mean anything
+  std::vector<const Edn*> unused = {};  // the names of the other members; each precedes its value
+};
+
+// `has_documents` says that objects are written, so that a "status" may be a part of what was read.
+Answer answer_in(const Edn& result, unsigned traits, const Schema& schema, bool has_documents);
+
+// Returns whether programs write this error when there is none: "", "OK", or Go's <nil>.
+bool is_no_error(const Value& error);
+
+}  // namespace faultline::formats
