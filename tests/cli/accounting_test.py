@@ -290,8 +290,8 @@ class Questions(Base):
     def test_a_field_that_cannot_change_the_verdict_raises_none(self) -> None:
         self.expect("invalid", [put(1), put(2), put(3, why="slow"), get(1)])
         crossed = [op for i in range(12) for op in (put(i, lane="x"), get(i, lane="y"))]
-        self.expect("valid", crossed)
-        self.expect("unknown", crossed[:4], said="lane")
+        self.expect("valid", crossed, "--field", "ignored=lane")
+        self.expect("unknown", crossed, said="lane")
 
     def test_a_result_may_have_any_name(self) -> None:
         for ops in ([put("a"), put("b"), get("b", got_value="a")],

@@ -75,6 +75,15 @@ class Bank(Files):
         self.expect(self.bank().read(0, "{0 10, 1 nil}"), INVALID, "no balance in account 1")
         self.expect(self.bank().read(0, "[4 6]"), VALID)
 
+    def test_balances_may_have_cents(self) -> None:
+        self.expect(self.bank().read(0, "{0 0.30000000000000004, 1 9.70M}"), VALID)
+        self.expect(self.bank().read(0, "{0 0.3, 1 9.69}"), INVALID, "a total of 9.99")
+        self.expect(self.bank().read(0, "{0 3.333333, 1 6.666666}"), UNKNOWN)
+        self.expect(self.bank(), INVALID, "it is always 10.5", "--initial 10.50")
+
+    def test_only_a_transfer_opens_an_account(self) -> None:
+        self.expect(self.bank().read(0, "{0 6, 9 4}"), UNKNOWN, "account 9")
+
     def test_the_total_can_be_given(self) -> None:
         self.expect(self.bank(), UNKNOWN, "--initial TOTAL")
         self.expect(self.bank(), VALID, options="--initial 10")
@@ -165,6 +174,21 @@ class Log(Files):
         self.write("h.json", json.dumps([{"process": 0, "type": kind, "f": f, "value": value}
                                          for kind, f, value in events]))
         self.run_program("check h.json", VALID)
+
+
+class QueuesAndSubkeys(Files):
+    def test_a_queue_ends_with_a_drain(self) -> None:
+        for items, end, code in (("[3 2]", "ok", VALID), ("[3]", "ok", INVALID),
+                                 ("[2 3 3]", "ok", INVALID), ("nil", "info", UNKNOWN)):
+            history = History().op(0, "enqueue", 1).op(0, "enqueue", 2).op(0, "enqueue", 3)
+            history.op(1, "dequeue", result=1).op(1, "drain", result=items, end=end)
+            self.expect(history, code, options="--workload queue")
+
+    def test_subkeys_appear_in_their_order(self) -> None:
+        for end in ("ok", "info", "fail"):
+            for found, code in (('nil "7_1" "7_0"', VALID), ('nil "7_1" nil', INVALID)):
+                history = History().op(0, "write", 7, end=end).op(1, "read", 7, f"[7 ({found})]")
+                self.expect(history, code, options="--workload sequential")
 
 
 class Answers(Files):

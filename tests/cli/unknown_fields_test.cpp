@@ -66,7 +66,7 @@ TEST_F(UnknownFieldsTest, HowMuchWasAddedMayHaveAnotherName) {
     return ended.out;
   };
   EXPECT_THAT(expect(11, 2), HasSubstr("if \"qty\" is how much was added, the history is valid"));
-  expect(7, 1);
+  EXPECT_THAT(expect(7, 2), HasSubstr("--field ignored=qty"));
 }
 
 TEST_F(UnknownFieldsTest, WhatComesThroughAPipeIsDoubtedLikeAFile) {
@@ -113,8 +113,8 @@ TEST_F(UnknownFieldsTest, WhatWasPutMayExpire) {
   const auto get = [](const char* value) {
     return op("get", fmt::format(R"("key":"x","value":{})", value));
   };
-  expect_doubt({put(1), get("1"), get("null")}, "if what was not found had expired (ttl_ms)");
-  EXPECT_EQ(check({put(1), put(2), get("2"), get("1")}).code, 1) << "that did not";
+  expect_doubt({put(1), get("1"), get("null")}, "--field ignored=ttl_ms");
+  EXPECT_EQ(check({put(1), put(2), get("2"), get("1")}, "--field ignored=ttl_ms").code, 1);
 }
 
 TEST_F(UnknownFieldsTest, APutMayBeThatOfAQueue) {

@@ -17,9 +17,11 @@ class WholeOperations(Base):
         lost = {"f": "write", "path": "/a", "value": 3, "reason": "timeout"}
         ops = [*writes, lost, {"f": "read", "path": "/a", "value": 1}]
         options = "--field key=path,outcome=reason --unclear-ends info"
-        self.expect("unknown", ops, said=options)
+        self.expect("unknown", ops, said='"path"')
+        self.expect("unknown", ops, "--field", "key=path", said="outcome=reason")
         self.expect("valid", ops, *options.split())
-        self.expect("invalid", [*writes, lost, {"f": "read", "path": "/a", "value": None}])
+        self.expect("invalid", [*writes, lost, {"f": "read", "path": "/a", "value": None}],
+                    "--field", "key=path")
 
     def test_the_result_of_an_echo(self) -> None:
         for result, verdict in (("hi", "valid"), ("bye", "invalid"), ("timeout", "valid")):

@@ -152,6 +152,7 @@ Result<void> apply_conventions(const Source& source, Dialect dialect, const Read
     history.schema.keys = Keys::in_values;
     const Result<void> lifted = lift_keys(source.name(), history);
     if (!lifted) return lifted.error();
+    if (!is_told && found.has_any({"delete"})) take_known_names(history, found.functions, true);
     if (!is_told) {
       history.notes.emplace_back(
           "values are [key value], as reads of [key nil] or a cas of [key [old new]] show: "

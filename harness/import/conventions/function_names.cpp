@@ -67,24 +67,12 @@ constexpr Ends kPutsAndTakes[] = {{"offer", "poll"},
 // rlock, lockShared and acquire_read as acquire-read; empty if it is no name of a lock's that is
 // read or written.
 std::string function_of_read_write_lock(std::string_view letters) {
-  constexpr std::string_view kReading[] = {"read", "shared", "rd", "r"};
-  constexpr std::string_view kWriting[] = {"write", "exclusive", "wr", "w"};
-  constexpr std::string_view kReleasing[] = {"unlock", "release"};
-  constexpr std::string_view kAcquiring[] = {"lock", "acquire"};
-  const auto is_made_of = [&](std::string_view way, std::string_view verb) {
-    const std::string first = std::string(way) + std::string(verb);
-    const std::string last = std::string(verb) + std::string(way);
-    return letters == first || letters == last || letters == first + "lock" ||
-           letters == last + "lock";
-  };
-  for (const bool reads : {true, false}) {
-    for (const std::string_view way : reads ? std::span(kReading) : std::span(kWriting)) {
-      for (const bool acquires : {true, false}) {
-        for (const std::string_view verb : acquires ? kAcquiring : kReleasing) {
-          if (!is_made_of(way, verb)) continue;
-          return std::string(acquires ? "acquire" : "release") + (reads ? "-read" : "-write");
-        }
-      }
+  for (const std::string way : {"read", "shared", "rd", "r", "write", "exclusive", "wr", "w"}) {
+    for (const std::string verb : {"lock", "acquire", "unlock", "release"}) {
+      if (!is_one_of(letters, {way + verb, verb + way, way + verb + "lock", verb + way + "lock"}))
+        continue;
+      const std::string function = is_one_of(verb, {"lock", "acquire"}) ? "acquire" : "release";
+      return function + (way[0] == 'r' || way == "shared" ? "-read" : "-write");
     }
   }
   return {};

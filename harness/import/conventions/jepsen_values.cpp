@@ -40,8 +40,7 @@ bool is_list(const Value& value) {
 bool is_acknowledgement(const Value& value) {
   if (value.is_list()) return value.list().empty();
   if (!value.is_text()) return value.is_nothing();
-  constexpr std::string_view kWords[] = {"true", "false", "ok", "OK"};
-  return std::find(std::begin(kWords), std::end(kWords), value.text()) != std::end(kWords);
+  return is_one_of(value.text(), {"true", "false", "ok", "OK"});
 }
 
 // The functions that leave the value behind that they have. What others return is something else:
@@ -82,26 +81,23 @@ bool are_acknowledgements(const History& ops, const std::vector<Restated>& resta
 // [["new" 2] ["old" 1]], as a map is read.
 std::optional<Value> cas_of_named_parts(const Value& value) {
   if (!value.is_list() || value.list().size() != 2) return std::nullopt;
-  formats::NamedSwap swap;
+  std::vector<std::string_view> names;
   for (const Value& part : value.list()) {
     if (!part.is_list() || part.list().size() != 2 || !part.list()[0].is_text()) return {};
-    swap.see(part.list()[0].text(), part.list()[1]);
+    names.push_back(part.list()[0].text());
   }
-  return swap.take();
+  const auto at = formats::parts_of_swap(names);
+  if (!at) return std::nullopt;
+  return Value::List{value.list()[at->first].list()[1], value.list()[at->second].list()[1]};
 }
 
 }  // namespace
 
 bool is_of_keys(const History& ops) {
-  constexpr std::string_view kFunctions[] = {"get", "put", "append", "delete", "cas"};
-  const auto is_client = [](const Op& op) { return !op.is_nemesis(); };
-  const auto is_of_key = [&](const Op& op) {
-    return !op.key.is_nothing() && std::find(std::begin(kFunctions), std::end(kFunctions),
-                                             op.f.name()) != std::end(kFunctions);
-  };
-  return std::any_of(ops.begin(), ops.end(), is_client) &&
-         std::all_of(ops.begin(), ops.end(),
-                     [&](const Op& op) { return !is_client(op) || is_of_key(op); });
+  return !std::ranges::all_of(ops, &Op::is_nemesis) && std::ranges::all_of(ops, [](const Op& op) {
+    return op.is_nemesis() || (!op.key.is_nothing() &&
+                               is_one_of(op.f.name(), {"get", "put", "append", "delete", "cas"}));
+  });
 }
 
 void take_named_cas(History& ops) {

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <regex>
 #include <span>
 #include <string>
 #include <vector>
@@ -99,31 +100,6 @@ bool is_list_of_lists(std::string_view text) {
   return begin.starts_with("[[{\"");
 }
 
-enum class Notation { none, arrows, bare_names };
-
-// How `name` and its value are put together: :f=>"read", f: 'read'. As JSON and EDN do it is
-// neither.
-Notation notation_of(std::string_view line, std::string_view name) {
-  constexpr std::string_view kBefore = " \t{([,:\"";
-  for (std::size_t at = 0; (at = line.find(name, at)) != std::string_view::npos; ++at) {
-    if (at > 0 && kBefore.find(line[at - 1]) == std::string_view::npos) continue;
-    std::string_view rest = line.substr(at + name.size());
-    const bool is_quoted = rest.starts_with('"');
-    if (is_quoted) rest.remove_prefix(1);
-    if (rest.starts_with("=>") || rest.starts_with(" =>")) return Notation::arrows;
-    if (!is_quoted && rest.starts_with(':')) return Notation::bare_names;
-  }
-  return Notation::none;
-}
-
-Notation notation_of_any(std::string_view line, std::span<const std::string_view> names) {
-  for (const std::string_view name : names) {
-    const Notation found = notation_of(line, name);
-    if (found != Notation::none) return found;
-  }
-  return Notation::none;
-}
-
 // Where a list of tables begins: [[ops]], and behind it f = "read".
 std::optional<std::size_t> table_of_toml(std::string_view text) {
   std::optional<std::size_t> table;
@@ -209,18 +185,21 @@ std::optional<Fault> foreign_notation(std::string_view text) {
   }
   constexpr std::size_t kMostLines = 30;
   constexpr std::size_t kLongest = 1000;
-  constexpr std::string_view kFunctions[] = {"f", "F", "op", "Op", "operation", "Operation"};
-  constexpr std::string_view kOthers[] = {"process", "Process", "client", "Client",
-                                          "value",   "Value",   "type",   "Type"};
+  const auto has_op = [](const std::string& line, const std::string& sign) {
+    return std::ranges::all_of(
+        std::array{"f|op|operation", "process|client|value|type"}, [&](const std::string& names) {
+          return std::regex_search(
+              line, std::regex("(^|[ \t{(\\[,:\"])(" + names + ')' + sign, std::regex::icase));
+        });
+  };
   Lines lines(text);
   for (Line line; lines.next(line) && line.number <= kMostLines;) {
-    const std::string_view start = line.text.substr(0, kLongest);
-    const Notation notation = notation_of_any(start, kFunctions);
-    if (notation == Notation::none || notation_of_any(start, kOthers) != notation) continue;
-    if (notation == Notation::arrows) {
+    const std::string start(line.text.substr(0, kLongest));
+    if (has_op(start, "\"? ?=>")) {
       return Fault{line.offset,
                    "this operation is written as a Ruby hash; write it as JSON, with to_json"};
     }
+    if (!has_op(start, ":")) continue;
     return Fault{line.offset,
                  "this operation is written as a printed object, with unquoted names; write it as "
                  "JSON, with JSON.stringify or json.Marshal for instance"};

@@ -44,6 +44,8 @@ RecordedJudgement judge_with_results(const std::string& file, RecordedHistory& h
     if (how.model == "register") how_then.model = "cas-register";
     if (how.model == "kv-append") how_then.model = "kv";
     RecordedHistory again = require<UsageError>(read_again(file, how_then));
+    // A violation that rests on uncertain results is doubted below, with the better question.
+    if (!history.results.are_certain) again.unclear_ends.clear();
     try {
       RecordedJudgement judgement = judge(again, how_then);
       if (best && best->second.report.verdict <= judgement.report.verdict) continue;
@@ -186,7 +188,13 @@ std::vector<Question> questions_on(const RecordedHistory& history, const HowToJu
 void ask_open_questions(const std::string& file, const RecordedHistory& history,
                         const HowToJudge& how, RecordedJudgement& judgement) {
   const Verdict verdict = judgement.report.verdict;
-  if (judgement.report.verdict == Verdict::unknown) return;
+  for (const auto& [name, field] : history.unused_fields) {
+    if (field.reach != FieldReach::own_answer || history.results.has_answers) continue;
+    return judgement.doubt_reading(
+        fmt::format("no read has a value; if \"{}\" is what they returned, {}", printable(name),
+                    about_fields({name}, Role::result, history.schema, "").then));
+  }
+  if (verdict == Verdict::unknown) return;
   HowToJudge how_then = how;
   // Another name for a field does not change who recorded the file.
   if (!is_transaction_model(judgement.model)) {

@@ -121,26 +121,6 @@ std::optional<OtherReading> queue_of_puts(const RecordedHistory& history, std::s
   return other;
 }
 
-// A set of Go is a map, {"4":true}.
-std::optional<OtherReading> set_as_a_map(const RecordedHistory& history, std::string_view model) {
-  const auto is_map = [](const Value& read) {
-    const Value::List members = read.items();
-    return std::ranges::all_of(members, [](const Value& m) { return m.items().size() == 2; });
-  };
-  const auto reads_all = [](const Op& op) { return is_reported_result(op) && op.f == f::kRead; };
-  const auto is_strange = [&](const Op& op) { return reads_all(op) && !is_map(op.value); };
-  if (model != "set" || std::ranges::any_of(history.ops, is_strange)) return std::nullopt;
-  OtherReading other{history, "if a read returned a map whose names are the elements",
-                     "record the list of its names"};
-  for (Op& op : other.history.ops) {
-    if (!reads_all(op)) continue;
-    Value::List names;
-    for (const Value& member : op.value.items()) names.push_back(member.items()[0]);
-    op.value = Value(std::move(names));
-  }
-  return other;
-}
-
 // The member that was read as the key may name the node that was asked.
 std::optional<OtherReading> one_object(const RecordedHistory& history, std::string_view) {
   if (!history.has_guessed_keys) return std::nullopt;
@@ -271,8 +251,7 @@ ValueSet written_values(const History& history) {
 
 const std::vector<MakeReading>& excuses() {
   static const std::vector<MakeReading> kAll{totals_of_additions, versions_before_values,
-                                             a_word_for_nothing,  queue_of_puts,
-                                             set_as_a_map,        locks_taken_again};
+                                             a_word_for_nothing, queue_of_puts, locks_taken_again};
   return kAll;
 }
 

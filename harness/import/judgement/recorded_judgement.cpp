@@ -38,13 +38,14 @@ Value initial_state(const std::optional<std::string>& given, const Model& model)
 // Where things were written, but nothing ever was, values have another name than those of ops have.
 // What was read may have that all the same, unless there is no other name.
 void require_values(const std::string& file, const RecordedHistory& history) {
-  static constexpr std::string_view kWriting[] = {"write", "put", "enqueue"};
   const auto writes = [](const Op& op) {
-    return !op.is_nemesis() && std::ranges::find(kWriting, op.f.name()) != std::end(kWriting);
+    return !op.is_nemesis() && (is_one_of(op.f.name(), {"write", "put", "enqueue", "contains"}) ||
+                                (op.f == f::kAdd && op.value.is_text()));
   };
   const std::vector<std::string> unused = history.schema.names(Role::unknown);
   const bool has_other_names = !unused.empty();
   const auto has_value = [&](const Op& op) {
+    if (op.type != OpType::invoke && (op.value == "true" || op.value == "false")) return false;
     return !op.is_nemesis() && !op.value.is_nothing() && !(has_other_names && returns_values(op.f));
   };
   if (std::ranges::any_of(history.ops, has_value)) return;

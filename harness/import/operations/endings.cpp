@@ -176,8 +176,9 @@ bool Endings::take_result(const Parts& parts, unsigned traits, Operation operati
                          is_judged(completed.f, traits, answer_);
   if (answer.is_unclear) {
     later_.see_result(operation, completed.f, form.value());
-  } else if (parts[Role::type] == nullptr && !has_steps) {
-    later_.see_result(operation, completed.f, answer_, answer.tag);
+  } else if (parts[Role::type] == nullptr) {
+    static const Value kDone("ok");
+    later_.see_result(operation, completed.f, has_steps ? kDone : answer_, answer.tag);
   }
   return take_answer_of_change(parts, traits, operation, completed);
 }

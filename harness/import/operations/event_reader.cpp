@@ -40,12 +40,12 @@ bool is_mark_among_events(const Parts& parts, const Edn& map) {
   if ((parts.named & (bit(Role::result) | bit(Role::error) | bit(Role::index))) != 0) return false;
   // It must say something in words, in fields that have names. With a word such as "invoke" it is
   // an operation whose fields have other names.
-  constexpr std::string_view kOfOperations[] = {"invoke", "call", "return", "ok", "fail"};
   bool has_text = false;
   for (std::size_t i = 0; i + 1 < map.items.size(); i += 2) {
     const Edn& value = map.items[i + 1];
     if (map.items[i].name().empty() || may_hold_ops(value)) return false;
-    if (std::ranges::count(kOfOperations, letters_of(value.name())) > 0) return false;
+    if (is_one_of(letters_of(value.name()), {"invoke", "call", "return", "ok", "fail"}))
+      return false;
     has_text = has_text || !value.name().empty();
   }
   return has_text && (parts.has_unknown || (parts.names(Role::type) && parts.names(Role::time)));

@@ -61,19 +61,21 @@ void LaterOutcomes::see_read(Operation operation, unsigned traits, const Op& com
 
 // The results of one function are accounted for if they say "done", or all are data of one shape,
 // such as revisions. Any other may be a refusal: "not leader", null beside "OK", 0 beside 1.
-void LaterOutcomes::doubt_odd_results(const std::vector<Reply>& replies, Symbol f,
+// Returns whether there is any.
+bool LaterOutcomes::doubt_odd_results(const std::vector<Reply>& replies, Symbol f,
                                       const boost::unordered_flat_set<Value>& written) {
   enum class Shape : std::uint8_t { done, nothing, zero, datum, words };
   const auto any = [&](const auto& holds) {
     return std::ranges::any_of(replies, holds, &Reply::result);
   };
-  const bool counts = is_one_of(Beside::amounts, f.name()) ||
-                      (traits_of(f.name()) & (kDeletes | kGrants | kReturnsMore)) != 0;
+  const auto is_total = [](const Value& r) { return r.is_integer() && r > 1; };
+  const bool adds = is_one_of(Beside::amounts, f.name());
+  const bool counts =
+      adds ? any(is_total) : (traits_of(f.name()) & (kDeletes | kGrants | kReturnsMore)) != 0;
   const bool has_previous =
-      any([&](const Value& r) { return r != 0 && r != 1 && written.contains(r); });
-  const bool are_codes = !counts && !has_previous && !any([](const Value& r) {
-    return r.is_integer() && (r < 200 || r >= 600);
-  });
+      !adds && any([&](const Value& r) { return r != 0 && r != 1 && written.contains(r); });
+  const bool are_codes =
+      !has_previous && !any([](const Value& r) { return r.is_integer() && (r < 200 || r >= 600); });
   const auto shape_of = [&](const Value& result) {
     if (result == "" || result.items().empty()) return has_previous ? Shape::datum : Shape::nothing;
     if (result.is_integer()) {
@@ -94,15 +96,18 @@ void LaterOutcomes::doubt_odd_results(const std::vector<Reply>& replies, Symbol 
   }
   const bool has_done = !shapes.empty() && shapes.begin()->first == Shape::done;
   returns_outcomes_ = returns_outcomes_ || has_done;
+  bool has_odd = false;
   for (const auto& [operation, tag, result] : replies) {
     const Shape shape = shape_of(result);
     if (shape == Shape::done || (shape != Shape::words && shapes.size() == 1)) continue;
     const std::string said =
         shape == Shape::words ? result.to_string() : "the result " + result.to_string();
     doubt(operation, said);
+    has_odd = true;
     if (has_done || (shape == Shape::words && !shapes.empty() && !counts))
       refusals_[said].push_back(operation);
   }
+  return has_odd;
 }
 
 void LaterOutcomes::note_doubts(std::optional<UnclearEnds> meaning, History& ops,
@@ -117,12 +122,18 @@ void LaterOutcomes::note_doubts(std::optional<UnclearEnds> meaning, History& ops
     std::erase_if(replies, [&](const Reply& reply) {
       return ops[reply.operation.completion].type != OpType::ok;
     });
-    if (!replies.empty())
-      doubt_odd_results(replies, ops[replies[0].operation.completion].f, written);
+    if (replies.empty()) continue;
+    const Symbol function = ops[replies[0].operation.completion].f;
+    history.results.are_some_missing |= doubt_odd_results(replies, function, written);
   }
   for (const Operation& read : absent_) {
     Value& answer = ops[read.completion].value;
-    if (returns_outcomes_ && answer != "true" && !written.contains(answer)) answer = Value();
+    if (!returns_outcomes_ || !answer.is_text() || answer == "true" || written.contains(answer))
+      continue;
+    // An object may have held a word such as "empty" or "done" before the test.
+    if (!tells_of_absence(answer.text()) || answer == "empty" || answer == "none")
+      doubt(read, answer.to_string());
+    answer = Value();
   }
   for (const auto& [word, operations] : meaning ? OperationsByWord() : refusals_) {
     for (const Operation& operation : operations)

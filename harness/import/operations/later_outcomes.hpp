@@ -82,7 +82,7 @@ class LaterOutcomes {
     Value result;
   };
 
-  void doubt_odd_results(const std::vector<Reply>& replies, Symbol f,
+  bool doubt_odd_results(const std::vector<Reply>& replies, Symbol f,
                          const boost::unordered_flat_set<Value>& written);
   void note_doubts(std::optional<UnclearEnds> meaning, History& ops, RecordedHistory& history);
   void fail_reads(History& ops, RecordedHistory& history);

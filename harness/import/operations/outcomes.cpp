@@ -1,57 +1,42 @@
 #include "harness/import/operations/outcomes.hpp"
 
 #include <algorithm>
+#include <map>
 #include <string>
 
 #include "harness/core/tools/lost_answer.hpp"
 #include "harness/import/schema/other_names.hpp"
+#include "harness/import/schema/time_names.hpp"
 #include "harness/store/jsonl/op_words.hpp"
 
 namespace faultline::formats {
 namespace {
 
-struct OutcomeWord {
-  std::string_view word;
-  Outcome outcome;
-};
+// The words for each outcome include the codes of gRPC, of stores, and of the Raft labs of
+// universities.
+constexpr std::pair<Outcome, std::string_view> kOutcomeWords[] = {
+    {Outcome::ok,
+     "ok true success successful succeeded okay done complete completed committed applied stored "
+     "acquired granted 2xx found hit created updated written deleted"},
+    {Outcome::fail,
+     "fail rejected refused conflict mismatch 4xx failedprecondition invalidargument alreadyexists "
+     "permissiondenied unauthenticated unimplemented preconditionfailed"},
+    {Outcome::info, "info timeout timedout unknown indeterminate pending crashed 5xx errmaybe"},
+    {Outcome::no, "false busy denied notacquired wouldblock"},
+    {Outcome::failed, "failed failure unsuccessful"},
+    {Outcome::broken,
+     "error err errored exception aborted cancelled canceled internal resourceexhausted dataloss"},
+    {Outcome::absent, "notfound errnokey nosuchkey keynotfound empty"}};
 
-constexpr OutcomeWord kOutcomeWords[] = {
-    {"ok", Outcome::ok},           {"true", Outcome::ok},
-    {"success", Outcome::ok},      {"successful", Outcome::ok},
-    {"succeeded", Outcome::ok},    {"okay", Outcome::ok},
-    {"done", Outcome::ok},         {"complete", Outcome::ok},
-    {"completed", Outcome::ok},    {"committed", Outcome::ok},
-    {"applied", Outcome::ok},      {"stored", Outcome::ok},
-    {"fail", Outcome::fail},       {"rejected", Outcome::fail},
-    {"refused", Outcome::fail},    {"conflict", Outcome::fail},
-    {"mismatch", Outcome::fail},   {"info", Outcome::info},
-    {"timeout", Outcome::info},    {"timedout", Outcome::info},
-    {"unknown", Outcome::info},    {"indeterminate", Outcome::info},
-    {"pending", Outcome::info},    {"crashed", Outcome::info},
-    {"false", Outcome::no},        {"failed", Outcome::failed},
-    {"failure", Outcome::failed},  {"unsuccessful", Outcome::failed},
-    {"error", Outcome::broken},    {"err", Outcome::broken},
-    {"errored", Outcome::broken},  {"exception", Outcome::broken},
-    {"aborted", Outcome::broken},  {"cancelled", Outcome::broken},
-    {"canceled", Outcome::broken}, {"acquired", Outcome::ok},
-    {"granted", Outcome::ok},      {"busy", Outcome::no},
-    {"denied", Outcome::no},       {"notacquired", Outcome::no},
-    {"wouldblock", Outcome::no},   {"2xx", Outcome::ok},
-    {"4xx", Outcome::fail},        {"5xx", Outcome::info},
-    {"found", Outcome::ok},        {"hit", Outcome::ok},
-    {"created", Outcome::ok},      {"updated", Outcome::ok},
-    {"written", Outcome::ok},      {"deleted", Outcome::ok}};
-
-// The codes of gRPC, of stores and of the Raft labs of universities that are none of these.
-constexpr OutcomeWord kStatusCodes[] = {
-    {"failedprecondition", Outcome::fail},  {"invalidargument", Outcome::fail},
-    {"alreadyexists", Outcome::fail},       {"permissiondenied", Outcome::fail},
-    {"unauthenticated", Outcome::fail},     {"unimplemented", Outcome::fail},
-    {"notfound", Outcome::absent},          {"internal", Outcome::broken},
-    {"resourceexhausted", Outcome::broken}, {"dataloss", Outcome::broken},
-    {"errnokey", Outcome::absent},          {"nosuchkey", Outcome::absent},
-    {"keynotfound", Outcome::absent},       {"errmaybe", Outcome::info},
-    {"preconditionfailed", Outcome::fail},  {"empty", Outcome::absent}};
+// Makes a table for lookups, in which each of the words has the meaning of its entry.
+template <class Meant, std::size_t kCount>
+auto by_word(const std::pair<Meant, std::string_view> (&entries)[kCount]) {
+  std::map<std::string, Meant> table;
+  for (const auto& [meant, words] : entries) {
+    for (const std::string& word : words_in(words)) table.emplace(word, meant);
+  }
+  return table;
+}
 
 // What a longer word tells of trouble: ETIMEDOUT, java.net.ConnectException.
 std::optional<Outcome> trouble_in(std::string_view letters) {
@@ -103,19 +88,18 @@ constexpr Flag kFlags[] = {
     {"cancelled", "true", Outcome::broken},  {"canceled", "true", Outcome::broken},
     {"timeout", "true", Outcome::info},      {"crashed", "true", Outcome::info}};
 
-// Each entry has the letters of some functions, between blanks.
-constexpr std::pair<std::string_view, unsigned> kFunctions[] = {
-    {" read get peek finalread load smembers ", kOnlyReturns},
-    {" dequeue deq pop drain poll take recv receive consume popfront popback lpop rpop generate ",
-     kOnlyReturns | kChanges},
-    {" contains sismember ", kReturnsMore},
-    {" echo txn add ", kReturnsMore | kChanges},
-    {" remove ", kReturnsMore | kChanges | kMayRefuse},
-    {" tryacquire trylock ", kReturnsMore | kChanges | kMayRefuse | kGrants},
-    {" acquire lock ", kReturnsToken | kChanges | kMayRefuse | kGrants},
-    {" enqueue enq offer release unlock ", kChanges | kMayRefuse},
-    {" cas compareandset compareandswap ", kChanges | kMayRefuse | kSwaps},
-    {" delete del ", kChanges | kMayRefuse | kDeletes}};
+constexpr std::pair<unsigned, std::string_view> kFunctions[] = {
+    {kOnlyReturns, "read get peek finalread load smembers"},
+    {kOnlyReturns | kChanges,
+     "dequeue deq pop drain poll take recv receive consume popfront popback lpop rpop generate"},
+    {kReturnsMore, "contains sismember"},
+    {kReturnsMore | kChanges, "echo txn add"},
+    {kReturnsMore | kChanges | kMayRefuse, "remove"},
+    {kReturnsMore | kChanges | kMayRefuse | kGrants, "tryacquire trylock"},
+    {kReturnsToken | kChanges | kMayRefuse | kGrants, "acquire lock"},
+    {kChanges | kMayRefuse, "enqueue enq offer release unlock"},
+    {kChanges | kMayRefuse | kSwaps, "cas compareandset compareandswap"},
+    {kChanges | kMayRefuse | kDeletes, "delete del"}};
 
 }  // namespace
 
@@ -125,12 +109,11 @@ bool is_flag_of_trouble(std::string_view member) {
 }
 
 bool is_outcome_name(std::string_view member) {
-  constexpr std::string_view kNames[] = {
-      "ok",         "isok",       "success",    "succeeded", "status",    "outcome", "state",
-      "successful", "statuscode", "httpstatus", "httpcode",  "code",      "rc",      "exitcode",
-      "timedout",   "retcode",    "returncode", "grpccode",  "grpcstatus"};
-  return std::ranges::count(kNames, letters_of(member)) > 0 || says_it_of_some(member) ||
-         is_flag_of_trouble(member);
+  return is_one_of(letters_of(member),
+                   {"ok", "isok", "success", "succeeded", "status", "outcome", "state",
+                    "successful", "statuscode", "httpstatus", "httpcode", "code", "rc", "exitcode",
+                    "timedout", "retcode", "returncode", "grpccode", "grpcstatus"}) ||
+         says_it_of_some(member) || is_flag_of_trouble(member);
 }
 
 std::string_view name_as_outcome(const Field& field) {
@@ -145,8 +128,7 @@ bool asks_yes_or_no(std::string_view member) {
 }
 
 bool says_it_of_some(std::string_view member) {
-  constexpr std::string_view kNames[] = {"granted", "acquired", "locked", "found", "exists"};
-  return std::ranges::count(kNames, letters_of(member)) > 0;
+  return is_one_of(letters_of(member), {"granted", "acquired", "locked", "found", "exists"});
 }
 
 Outcome outcome_in(const Value& said, std::string_view member) {
@@ -166,10 +148,8 @@ Outcome outcome_in(const Value& said, std::string_view member) {
   }
   if (!said.is_text()) return Outcome::other;
   const std::string letters = letters_of(said.text());
-  const auto known = std::ranges::find(kOutcomeWords, letters, &OutcomeWord::word);
-  if (known != std::end(kOutcomeWords)) return known->outcome;
-  const auto code = std::ranges::find(kStatusCodes, letters, &OutcomeWord::word);
-  if (code != std::end(kStatusCodes)) return code->outcome;
+  static const auto kKnown = by_word(kOutcomeWords);
+  if (const auto known = kKnown.find(letters); known != kKnown.end()) return known->second;
   return trouble_in(letters).value_or(error_told_in(said.text()).value_or(Outcome::other));
 }
 
@@ -198,10 +178,8 @@ bool is_token(std::string_view text) {
 unsigned traits_of(std::string_view f) {
   std::string letters = letters_of(f);
   std::erase(letters, '!');
-  for (const auto& [names, traits] : kFunctions) {
-    if (names.find(' ' + letters + ' ') != std::string_view::npos) return traits;
-  }
-  return kChanges;
+  static const auto kKnown = by_word(kFunctions);
+  return kKnown.contains(letters) ? kKnown.at(letters) : unsigned{kChanges};
 }
 
 bool is_judged(Symbol f, unsigned traits, const Value& result) {

@@ -28,10 +28,9 @@ bool is_of_something_else(const Value& said, std::string_view name) {
 
 // get("x") and put("x", 4) have one argument more than these functions have without a key.
 bool begins_with_key(std::string_view f, std::size_t arguments) {
-  constexpr std::string_view kWrites[] = {"write", "put", "set", "store"};
   const unsigned traits = traits_of(f);
   if ((traits & kOnlyReturns) != 0 && (traits & kChanges) == 0) return arguments == 1;
-  return arguments == 2 && std::ranges::count(kWrites, letters_of(f)) > 0;
+  return arguments == 2 && is_one_of(letters_of(f), {"write", "put", "set", "store"});
 }
 
 // The best first: the last ones may be what was there, or came back.
@@ -41,12 +40,6 @@ constexpr std::string_view kExpectedNames[] = {"expected", "expect",   "expected
 constexpr std::string_view kMadeNames[] = {"new",     "newvalue", "to",          "next",
                                            "desired", "update",   "updated",     "swap",
                                            "set",     "after",    "replacement", "value"};
-
-// Its place among these, or how many there are.
-std::size_t place_among(std::string_view name, std::span<const std::string_view> names) {
-  const auto found = std::ranges::find(names, letters_of(name));
-  return static_cast<std::size_t>(found - names.begin());
-}
 
 // Returns the name by which the field competes with others; empty if it has another use.
 std::string_view name_as_part(const Field& field) {
@@ -101,7 +94,7 @@ void PartFinder::see_other(Field& field, const Edn& value, Parts& parts) {
   if (value.is_text() && value.name().empty()) return;
   // A "timeout" that is a number says nothing about the outcome.
   const bool is_outcome =
-      !name.empty() &&
+      field.role == Role::unknown && !name.empty() &&
       (value.kind == Edn::Kind::boolean ||
        (!is_flag_of_trouble(name) && outcome_in(value.value(), name) != Outcome::other));
   if (field.role == Role::unknown && !value.is_nil() && !is_outcome) unused_.add(field, value);
@@ -217,13 +210,18 @@ Value PartFinder::key_of(const Parts& parts, const Edn& map) const {
 
 void PartFinder::take_swap(const Edn& map, Value& value) {
   if (value.is_list() || value.is_pair()) return;
-  NamedSwap swap;
+  std::vector<std::string_view> names;
   for (std::size_t i = 0; i + 1 < map.items.size(); i += 2) {
-    if (map.items[i].name().starts_with(kMarkPrefix)) continue;
-    Field& field = fields_.see(map.items[i].name());
-    if (NamedSwap::may_be(field)) swap.see(field, map.items[i + 1].value());
+    const std::string_view name = map.items[i].name();
+    names.push_back(name.starts_with(kMarkPrefix) ? "" : name_as_part(fields_.see(name)));
   }
-  if (auto whole = swap.take()) value = std::move(*whole);
+  const auto take = [&](std::size_t place, Role role) {
+    Field& field = fields_.see(map.items[2 * place].name());
+    if (field.role != Role::value) field.role = role;
+    return map.items[2 * place + 1].value();
+  };
+  if (const auto at = parts_of_swap(names))
+    value = Value::List{take(at->first, Role::expected), take(at->second, Role::replacement)};
 }
 
 std::string_view PartFinder::function_of(const Parts& parts) {
@@ -274,41 +272,15 @@ std::string found(const Edn* form) {
   return form == nullptr ? "" : ", found " + form->quoted();
 }
 
-bool NamedSwap::may_be(const Field& field) {
-  const std::string_view name = name_as_part(field);
-  return place_among(name, kExpectedNames) < std::size(kExpectedNames) ||
-         place_among(name, kMadeNames) < std::size(kMadeNames);
-}
-
-// Returns the part that a field of this name is from now on, or null if a better one was seen.
-NamedSwap::Part* NamedSwap::part_for(std::string_view name) {
-  const std::size_t expected = place_among(name, kExpectedNames);
-  const std::size_t made = place_among(name, kMadeNames);
-  if (expected < expected_.place && expected < std::size(kExpectedNames)) {
-    expected_.place = expected;
-    return &expected_;
-  }
-  if (made >= made_.place || made == std::size(kMadeNames)) return nullptr;
-  made_.place = made;
-  return &made_;
-}
-
-void NamedSwap::see(std::string_view name, Value value) {
-  if (Part* const part = part_for(name)) part->value = std::move(value);
-}
-
-void NamedSwap::see(Field& field, Value value) {
-  if (Part* const part = part_for(name_as_part(field)))
-    *part = {part->place, std::move(value), &field};
-}
-
-std::optional<Value> NamedSwap::take() {
-  if (expected_.place == SIZE_MAX || made_.place == SIZE_MAX) return std::nullopt;
-  if (expected_.field != nullptr) expected_.field->role = Role::expected;
-  if (made_.field != nullptr && made_.field->role != Role::value) {
-    made_.field->role = Role::replacement;
-  }
-  return Value(Value::List{expected_.value, made_.value});
+std::optional<std::pair<std::size_t, std::size_t>> parts_of_swap(
+    const std::vector<std::string_view>& names) {
+  std::vector<std::string> letters(names.size());
+  std::ranges::transform(names, letters.begin(), letters_of);
+  const auto* const expected = std::ranges::find_first_of(kExpectedNames, letters);
+  const auto* const made = std::ranges::find_first_of(kMadeNames, letters);
+  if (expected == std::end(kExpectedNames) || made == std::end(kMadeNames)) return std::nullopt;
+  return std::pair(std::ranges::find(letters, *expected) - letters.begin(),
+                   std::ranges::find(letters, *made) - letters.begin());
 }
 
 }  // namespace faultline::formats

@@ -96,29 +96,9 @@ std::string as_field(std::string_view name, const Edn& value);
 // Returns what stands there instead of what was expected, or an empty text if nothing does.
 std::string found(const Edn* form);
 
-// Makes the value [1 2] of what a cas was given in fields of their own, {"expected":1,"new":2}.
-class NamedSwap {
- public:
-  // Returns whether the field may be a part, by its role or by its name.
-  static bool may_be(const Field& field);
-  // If two fields could be the same part of an operation, the better match is used.
-  void see(std::string_view name, Value value);
-  void see(Field& field, Value value);
-
-  // Returns the value, and gives the fields that it is made of their roles. Returns nullopt if a
-  // part is missing.
-  std::optional<Value> take();
-
- private:
-  struct Part {
-    std::size_t place = SIZE_MAX;  // the best is the first
-    Value value;
-    Field* field = nullptr;
-  };
-  Part* part_for(std::string_view name);
-
-  Part expected_;
-  Part made_;
-};
+// Returns the places of the best names for what a cas expects and for what it writes, such as "old"
+// and "new". Returns nullopt if one of them is missing.
+std::optional<std::pair<std::size_t, std::size_t>> parts_of_swap(
+    const std::vector<std::string_view>& names);
 
 }  // namespace faultline::formats

@@ -102,9 +102,11 @@ bool UnusedFields::is_label(const Usage& usage) const {
   if ((usage.calls != calls_ || calls_ == 0) && usage.ends != ends_) return false;
   if (usage.meaning == Meaning::remark) return usage.is_uniform && !usage.has_trouble;
   // A number on every acquire may be its lease, but a read has no use for such an argument.
-  if (!usage.are_labels && (usage.meaning == Meaning::condition || !has_reads_)) return false;
+  if (!usage.are_labels && !has_reads_) return false;
+  // Of the possible conditions, only the version of a program is a label: "version":"1.2".
   if (usage.meaning == Meaning::condition)
-    return usage.sample.size() == 1 && !usage.has_words && !usage.are_numbers && has_reads_;
+    return usage.are_labels && !usage.are_numbers && usage.sample.size() == 1 && !usage.has_words &&
+           has_reads_;
   return usage.is_uniform || usage.has_dates ||
          (usage.are_numbers && usage.ascends && usage.last > kSecondsSince1970) ||
          (!usage.repeats && !usage.has_words && !usage.are_codes);

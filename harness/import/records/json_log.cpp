@@ -3,9 +3,10 @@
 #include <simdjson.h>
 
 #include <algorithm>
+#include <array>
 #include <utility>
 
-#include "harness/import/records/brackets.hpp"
+#include "harness/import/records/json_parser.hpp"
 #include "harness/import/records/log_payload.hpp"
 #include "harness/import/records/test_sections.hpp"
 #include "harness/import/schema/time_names.hpp"
@@ -187,41 +188,25 @@ class JsonLog {
   std::size_t owed_ = 0;
 };
 
-// As a search of a log exports them.
-bool is_list_of_entries(std::string_view text, std::size_t list) {
-  const std::size_t begin = text.find_first_not_of(" \t\r\n", list + 1);
-  if (begin == std::string_view::npos || text[begin] != '{') return false;
-  const std::size_t quote = text.find_first_not_of(" \t\r\n", begin + 1);
-  if (quote == std::string_view::npos || text[quote] != '"') return false;
-  const std::size_t end = std::min(form_end(text, begin), text.size());
+// A search of a log exports its entries as a list. Returns the name of such a list that `text`
+// begins with, as in {"events": [..., or an empty text if it has none.
+std::optional<std::string> list_of_entries(std::string_view text) {
+  formats::Record start;
+  std::size_t at = 0;
+  formats::JsonParser(text.substr(0, 1 << 16)).parse(at, start.tree, start);  // as far as it goes
+  const bool is_named = start.tree.is_map() && start.tree.items.size() > 1;
+  const formats::Edn& list = is_named ? start.tree.items[1] : start.tree;
+  if (!list.is_sequence() || list.items.empty() || !list.items[0].is_map()) return std::nullopt;
   simdjson::dom::parser parser;
+  const simdjson::padded_string first(list.items[0].source);
   Object entry;
-  if (parser.parse(text.data() + begin, end - begin, false).get(entry) != simdjson::SUCCESS) {
-    return false;
-  }
-  constexpr const char* kOfOps[] = {"process", "client", "op", "operation", "call", "start"};
-  return name_of_text(entry) != nullptr && !time_in(entry).empty() &&
-         std::none_of(std::begin(kOfOps), std::end(kOfOps),
-                      [&](const char* name) { return has(entry, name); });
-}
-
-// The name of such a list that `text` begins with: {"events": [...; of one without, nothing.
-std::optional<std::string_view> list_of_entries(std::string_view text) {
-  constexpr std::string_view kBlanks = " \t\r\n";
-  std::string_view name;
-  std::size_t list = 0;
-  if (text.starts_with('{')) {
-    const std::size_t quote = text.find_first_not_of(kBlanks, 1);
-    if (quote == std::string_view::npos || text[quote] != '"') return std::nullopt;
-    const std::size_t end = string_end(text, quote);
-    if (end == std::string_view::npos) return std::nullopt;
-    name = text.substr(quote + 1, end - quote - 2);
-    list = text.find_first_not_of(" \t\r\n:", end);
-  }
-  if (list >= text.size() || text[list] != '[' || !is_list_of_entries(text, list)) {
+  const auto is_there = [&](const char* name) { return has(entry, name); };
+  if (parser.parse(first).get(entry) != simdjson::SUCCESS || name_of_text(entry) == nullptr ||
+      time_in(entry).empty() ||
+      std::ranges::any_of(std::array{"process", "client", "op", "operation", "call", "start"},
+                          is_there))
     return std::nullopt;
-  }
-  return name;
+  return is_named ? start.tree.items[0].text() : "";
 }
 
 }  // namespace

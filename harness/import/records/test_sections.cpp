@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <regex>
 #include <utility>
 
 namespace faultline {
@@ -28,13 +29,6 @@ using MarkKind = TestMark::Kind;
 std::string_view first_word(std::string_view text) {
   text.remove_prefix(std::min(text.find_first_not_of(" \t"), text.size()));
   return text.substr(0, text.find_first_of(" \t\r"));
-}
-
-// What stands between the two; empty if `text` does not begin and end so.
-std::string_view between(std::string_view text, std::string_view begin, std::string_view end) {
-  if (text.size() <= begin.size() + end.size()) return {};
-  if (!text.starts_with(begin) || !text.ends_with(end)) return {};
-  return text.substr(begin.size(), text.size() - begin.size() - end.size());
 }
 
 // Without the time that a CI system puts before each line, and blanks at the end.
@@ -75,82 +69,51 @@ TestMark mark_with_sign(std::string_view line) {
   return {};
 }
 
-// tests/map_test.py::test_get[2 nodes], ____ test_get ____, test_get (map_test.Map) ...
-TestMark mark_of_python(std::string_view text) {
-  if (text.starts_with("___")) {
-    const std::size_t begin = text.find_first_not_of('_');
-    const std::string_view name = text.substr(std::min(begin, text.size()));
-    if (name.starts_with(' ') && name.ends_with("___")) {
-      return {MarkKind::goes_on, first_word(name)};
-    }
-  }
-  const std::string_view word = first_word(text);
-  if (word.find(".py::") != kNotThere) {
-    const bool is_open = word.find('[') != kNotThere && !word.ends_with(']');
-    const std::size_t end = is_open ? text.find(']') : kNotThere;
-    return {MarkKind::begins, end == kNotThere ? word : text.substr(0, end + 1)};
-  }
-  const std::size_t end = text.find(") ...");
-  if (word.starts_with("test") && end != kNotThere && text.substr(word.size()).starts_with(" (")) {
-    return {MarkKind::begins, text.substr(0, end + 1)};
+// Finds the marks of other runners. `cargo_tests` is how many tests cargo has announced, and
+// `has_plan` says that the output is TAP.
+TestMark mark_by_pattern(std::string_view line, std::size_t cargo_tests, bool has_plan) {
+  struct Pattern {
+    std::string_view sign;  // spares most lines the slower expression
+    MarkKind kind;
+    std::regex start;  // its group is the name of the test
+  };
+  static const Pattern kPatterns[] = {
+      // pytest and unittest: ___ test_get ___, map_test.py::test_get[2 nodes], test_get (a.Map) ...
+      {"___", MarkKind::goes_on, std::regex(R"(_{3,} +(\S+) .*___$)")},
+      {".py::", MarkKind::begins, std::regex(R"(\s*(\S*\.py::[^\s\[]*(?:\[[^\]]*\])?\S*))")},
+      {") ...", MarkKind::begins, std::regex(R"((test\S* \(.*?\)) \.\.\.)")},
+      // Gradle and Maven: MapTest > get() STANDARD_OUT, Running org.example.MapTest
+      {"Gradle Test ", MarkKind::none, std::regex("()")},
+      {" STANDARD_", MarkKind::goes_on,
+       std::regex(R"((?:\S* )*?(\S+(?: > .*)?) STANDARD_(?:OUT|ERROR)$)")},
+      {"Running ", MarkKind::goes_on,
+       std::regex(
+           R"((?:\[INFO\] )?Running ((?:\S*\.)?(?:Test|IT)[^. ]*|\S*(?:Tests?|TestCase|IT))$)")},
+      // cargo and nextest: ---- map::get stdout ----, FAIL [ 0.012s] map::get, test map::get ... ok
+      {"---- ", MarkKind::goes_on, std::regex("---- (.+) std(?:out|err) ----$")},
+      {"s] ", MarkKind::goes_on, std::regex(R"( *(?:PASS|FAIL) \[.*?s\] (.*))")},
+      {"test ", MarkKind::ended, std::regex(R"(test (.*?) \.\.\.\s*(?:ok|FAILED|ignored)(?!\S))")},
+      {"test ", MarkKind::begins, std::regex(R"(test (.*?) \.\.\.)")},
+      // TAP: ok 2 - gets what was put
+      {"ok ", MarkKind::ended, std::regex(R"((?:not )?ok (\d.*))")}};
+  for (const auto& [sign, kind, start] : kPatterns) {
+    std::cmatch found;
+    if (line.find(sign) == kNotThere || (sign == "ok " && !has_plan) ||
+        (sign == "test " && cargo_tests == 0) ||
+        !std::regex_search(line.begin(), line.end(), found, start,
+                           std::regex_constants::match_continuous))
+      continue;
+    // If several tests of cargo run at once, their output is mixed.
+    if (sign == "test " && kind == MarkKind::ended && cargo_tests > 1) break;
+    return {kind, {found[1].first, found[1].second}};
   }
   return {};
 }
 
-// MapTest > get() STANDARD_OUT, and Running org.example.MapTest
-TestMark mark_of_java(std::string_view text) {
-  for (const std::string_view stream : {" STANDARD_OUT", " STANDARD_ERROR"}) {
-    if (!text.ends_with(stream) || text.find("Gradle Test ") != kNotThere) continue;
-    text.remove_suffix(stream.size());
-    const std::size_t of_class = std::min(text.find(" > "), text.size());
-    const std::size_t blank = text.substr(0, of_class).rfind(' ');
-    return {MarkKind::goes_on, text.substr(blank == kNotThere ? 0 : blank + 1)};
-  }
-  if (text.starts_with("[INFO] ")) text.remove_prefix(std::string_view("[INFO] ").size());
-  const std::string_view suite = between(text, "Running ", "");
-  if (suite.empty() || suite.find(' ') != kNotThere) return {};
-  // The names of those that Maven takes for tests.
-  const std::string_view name = suite.substr(suite.rfind('.') + 1);
-  const bool is_test = name.starts_with("Test") || name.starts_with("IT") ||
-                       name.ends_with("Test") || name.ends_with("Tests") ||
-                       name.ends_with("TestCase") || name.ends_with("IT");
-  return {is_test ? MarkKind::goes_on : MarkKind::none, suite};
-}
-
-// ---- map::get stdout ----, and without capture: test map::get ... what it prints
-TestMark mark_of_cargo(std::string_view text, std::size_t tests) {
-  for (const std::string_view end : {" stdout ----", " stderr ----"}) {
-    const std::string_view test = between(text, "---- ", end);
-    if (!test.empty()) return {MarkKind::goes_on, test};
-  }
-  // cargo nextest:   FAIL [   0.012s] map map::get
-  const std::string_view status = text.substr(std::min(text.find_first_not_of(' '), text.size()));
-  const std::size_t time = status.find("s] ");
-  if ((status.starts_with("PASS [") || status.starts_with("FAIL [")) && time != kNotThere) {
-    return {MarkKind::goes_on, status.substr(time + 3)};
-  }
-  constexpr std::string_view kTest = "test ";
-  const std::size_t end = text.find(" ...");
-  if (tests == 0 || !text.starts_with(kTest) || end == kNotThere) return {};
-  const std::string_view test = text.substr(kTest.size(), end - kTest.size());
-  const std::string_view result = first_word(text.substr(end + 4));
-  const bool is_over = result == "ok" || result == "FAILED" || result == "ignored";
-  // Several run at once, and their output is mixed.
-  if (is_over && tests > 1) return {};
-  return {is_over ? MarkKind::ended : MarkKind::begins, test};
-}
-
-// ok 2 - gets what was put
-TestMark mark_of_tap(std::string_view text) {
-  if (text.starts_with("not ")) text.remove_prefix(std::string_view("not ").size());
-  const std::string_view test = between(text, "ok ", "");
-  const bool is_numbered = !test.empty() && test.front() >= '0' && test.front() <= '9';
-  return {is_numbered ? MarkKind::ended : MarkKind::none, test};
-}
-
-std::size_t number_at_start(std::string_view text) {
+std::size_t number_after(std::string_view start, std::string_view text) {
   std::size_t number = 0;
-  std::from_chars(text.data(), text.data() + text.size(), number);
+  if (text.starts_with(start))
+    std::from_chars(text.data() + start.size(), text.data() + text.size(), number);
   return number;
 }
 
@@ -159,16 +122,13 @@ std::size_t number_at_start(std::string_view text) {
 void TestSections::see_text(std::string_view text, const Line& line) {
   constexpr std::size_t kLongest = 1000;
   text = without_stamp(text.substr(0, kLongest));
-  if (const std::size_t tests = number_at_start(between(text, "running ", "")); tests > 0) {
+  if (const std::size_t tests = number_after("running ", text); tests > 0) {
     cargo_tests_ = tests;
     return;
   }
-  has_plan_ = has_plan_ || number_at_start(between(text, "1..", "")) > 0;
+  has_plan_ = has_plan_ || number_after("1..", text) > 0;
   TestMark mark = mark_with_sign(text);
-  if (mark.kind == MarkKind::none) mark = mark_of_python(text);
-  if (mark.kind == MarkKind::none) mark = mark_of_java(text);
-  if (mark.kind == MarkKind::none) mark = mark_of_cargo(text, cargo_tests_);
-  if (mark.kind == MarkKind::none && has_plan_) mark = mark_of_tap(text);
+  if (mark.kind == MarkKind::none) mark = mark_by_pattern(text, cargo_tests_, has_plan_);
   if (mark.kind == MarkKind::none || mark.test.empty()) return;
   if (mark.kind == MarkKind::ended || (mark.kind == MarkKind::reported && unclaimed_)) {
     leave(mark.test, line);

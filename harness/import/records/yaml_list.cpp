@@ -79,7 +79,8 @@ class YamlReader : public RecordReader {
   bool take(Record& record) {
     record.begin(line_.offset, line_.number);
     const bool is_whole = event_.type == YAML_MAPPING_START_EVENT && read(record.tree, record, 0);
-    has_fields_ = has_fields_ || record.tree.items.size() > 1;
+    has_fields_ = has_fields_ || record.tree.items.size() > 1 ||
+                  (is_in_list_ && parser_.error == YAML_SCANNER_ERROR && parser_.flow_level > 0);
     record.may_be_cut = value_line_ == line_.number && !line_.terminated;
     if (is_whole) return true;
     is_over_ = true;

@@ -222,11 +222,11 @@ class Naming {
 
   // {"event": "invoke", "op": "read"}
   void name_type() {
-    constexpr std::string_view kNames[] = {"event", "kind", "action", "phase", "stage"};
     for (std::size_t i = 0; i < members_.size() && !has(Role::type); ++i) {
       const std::string letters = formats::letters_of(members_[i].name);
       const bool has_type = type_of_member(members_[i]) || tells_invocation(members_[i]);
-      if (std::ranges::count(kNames, letters) > 0 && has_type) take(i, Role::type);
+      if (is_one_of(letters, {"event", "kind", "action", "phase", "stage"}) && has_type)
+        take(i, Role::type);
     }
   }
 

@@ -10,74 +10,42 @@
 namespace faultline {
 
 const std::vector<OtherNames>& other_names() {
+  const auto named = [](Role role, std::string_view anywhere,
+                        const std::vector<OtherName>& more = {}) {
+    OtherNames all{role, {}};
+    for (std::string& letters : words_in(anywhere)) all.others.push_back({std::move(letters)});
+    all.others.insert(all.others.end(), more.begin(), more.end());
+    return all;
+  };
   static const std::vector<OtherNames> names = {
-      {Role::process,
-       {{"process"},
-        {"processid"},
-        {"client"},
-        {"clientid"},
-        {"worker"},
-        {"workerid"},
-        {"thread"},
-        {"threadid"},
-        {"threadname"},
-        {"goroutine"},
-        {"session"}}},
-      {Role::key, {{"key"}, {"k"}, {"object"}, {"register"}}},
-      {Role::value,
-       {{"value"},
-        {"val"},
-        {"v"},
-        {"arg"},
-        {"argument"},
-        {"input"},
-        {"item"},
-        {"element"},
-        {"member"},
-        {"permits", Beside::locks, true},
-        {"mode", Beside::locks},
-        {"locktype", Beside::locks},
-        {"amount", Beside::amounts, true},
-        {"delta", Beside::amounts, true},
-        {"by", Beside::amounts, true},
-        {"n", Beside::amounts, true},
-        {"step", Beside::amounts, true}}},
-      {Role::args, {{"args"}, {"arguments"}}},  // in a list, each of them
-      {Role::type, {{"type"}}},
-      {Role::time, {{"time"}}},
-      {Role::index, {{"index"}}},
-      {Role::error,
-       {{"error"},
-        {"err"},
-        {"exception"},
-        {"exc"},
-        {"errmsg"},
-        {"errormsg"},
-        {"errormessage"},
-        {"errorcode"},
-        {"errno"},
-        {"errors"},
-        {"failure"},
-        {"traceback"}}},
-      {Role::result,
-       {{"result"},
-        {"output"},
-        {"out"},
-        {"response"},
-        {"resp"},
-        {"res"},
-        {"ret"},
-        {"returned"},
-        {"answer"},
-        {"reply"},
-        {"returnvalue"},
-        {"got"},
-        {"data", Beside::reads},
-        {"total", Beside::reads},
-        {"elements", Beside::reads},
-        {"items", Beside::reads},
-        {"found", Beside::reads},
-        {"token", Beside::locks, true}}}};
+      named(Role::process,
+            "process processid client clientid worker workerid thread threadid threadname "
+            "goroutine session"),
+      named(Role::key, "key k object register"),
+      named(Role::value, "value val v arg argument input item element",
+            {{"permits", Beside::locks, true},
+             {"mode", Beside::locks},
+             {"locktype", Beside::locks},
+             {"amount", Beside::amounts, true},
+             {"delta", Beside::amounts, true},
+             {"by", Beside::amounts, true},
+             {"n", Beside::amounts, true},
+             {"step", Beside::amounts, true}}),
+      named(Role::args, "args arguments"),  // in a list, each of them
+      named(Role::type, "type"),
+      named(Role::time, "time"),
+      named(Role::index, "index"),
+      named(Role::error,
+            "error err exception exc errmsg errormsg errormessage errorcode errno errors failure "
+            "traceback"),
+      named(Role::result,
+            "result output out response resp res ret returned answer reply returnvalue got",
+            {{"data", Beside::reads},
+             {"total", Beside::reads},
+             {"elements", Beside::reads},
+             {"items", Beside::reads},
+             {"found", Beside::reads},
+             {"token", Beside::locks, true}})};
   return names;
 }
 
@@ -112,9 +80,8 @@ bool is_name_beside_function(std::string_view name, const Schema& given) {
   if (given.first(Role::process) == kClientFile) return !is_name_of_function(name, given);
   const auto field = std::ranges::find(given.fields, name, &Field::name);
   if (field != given.fields.end()) return field->role != Role::f && field->role != Role::ignored;
-  constexpr std::string_view kNames[] = {"process", "client", "clientid", "thread",
-                                         "worker",  "value",  "start",    "call"};
-  return std::ranges::count(kNames, formats::letters_of(name)) > 0;
+  return is_one_of(formats::letters_of(name),
+                   {"process", "client", "clientid", "thread", "worker", "value", "start", "call"});
 }
 
 Meaning meaning_of_name(std::string_view name, Symbol f) {
@@ -126,7 +93,7 @@ Meaning meaning_of_name(std::string_view name, Symbol f) {
       " elapsed conn connection thread worker client process goroutine correlation ";
   constexpr std::string_view kConditions =
       " if unless only when cond condition expect expected match nx xx ex px ttl expire expires"
-      " expiry expiration lease until delay priority stale overwrite ";
+      " expiry expiration lease until delay priority stale overwrite consistency ";
   constexpr std::string_view kAdditions =
       " id name count no num number log raft mod new commit is ms us ns s  ";
   const std::string_view own = name.substr(name.rfind('.') + 1);
@@ -160,9 +127,8 @@ Meaning meaning_of_name(std::string_view name, Symbol f) {
 }
 
 bool names_transactions(std::string_view name) {
-  constexpr std::string_view kNames[] = {"txn",   "txnid", "tx",          "txid",         "trx",
-                                         "trxid", "xid",   "transaction", "transactionid"};
-  return std::ranges::count(kNames, formats::letters_of(name)) > 0;
+  return is_one_of(formats::letters_of(name), {"txn", "txnid", "tx", "txid", "trx", "trxid", "xid",
+                                               "transaction", "transactionid"});
 }
 
 std::string_view way_of_lock(std::string_view letters) {

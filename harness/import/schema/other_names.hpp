@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <initializer_list>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -16,7 +17,7 @@ namespace faultline {
 enum class Beside : std::uint8_t { all, reads, amounts, locks };
 
 struct OtherName {
-  std::string_view letters;  // small ones, without '_' and '-'
+  std::string letters;  // small ones, without '_' and '-'
   Beside beside = Beside::all;
   bool is_number = false;
 };

@@ -4,6 +4,8 @@
 #include <initializer_list>
 #include <utility>
 
+#include "harness/import/schema/other_names.hpp"
+
 namespace faultline {
 namespace {
 
@@ -12,45 +14,37 @@ bool is_upper(char c) {
 }
 
 bool is_moment_word(std::string_view word) {
-  constexpr std::string_view kWords[] = {"time",  "timestamp", "ts",    "t",    "at",
-                                         "stamp", "datetime",  "clock", "mono", "monotonic"};
-  return std::ranges::count(kWords, word) > 0;
+  return is_one_of(word, {"time", "timestamp", "ts", "t", "at", "stamp", "datetime", "clock",
+                          "mono", "monotonic"});
 }
 
 // Which clock it is.
 bool is_clock_word(std::string_view word) {
-  constexpr std::string_view kWords[] = {"wall",     "real",     "unix",  "utc", "event",
-                                         "log",      "logged",   "rel",   "abs", "local",
-                                         "relative", "recorded", "system"};
-  return std::ranges::count(kWords, word) > 0 || unit_named(word);
+  return is_one_of(word, {"wall", "real", "unix", "utc", "event", "log", "logged", "rel", "abs",
+                          "local", "relative", "recorded", "system"}) ||
+         unit_named(word);
 }
 
 bool is_duration_word(std::string_view word) {
-  constexpr std::string_view kWords[] = {"duration", "dur",   "elapsed", "latency",
-                                         "took",     "taken", "lasted"};
-  return std::ranges::count(kWords, word) > 0;
+  return is_one_of(word, {"duration", "dur", "elapsed", "latency", "took", "taken", "lasted"});
 }
 
 bool is_call_word(std::string_view word) {
-  constexpr std::string_view kWords[] = {
-      "call",      "called",     "start",     "started", "begin", "began", "invoke",
-      "invoked",   "invocation", "inv",       "request", "req",   "sent",  "issued",
-      "submitted", "t0",         "requested", "tcall",   "tstart"};
-  return std::ranges::count(kWords, word) > 0;
+  return is_one_of(word, {"call", "called", "start", "started", "begin", "began", "invoke",
+                          "invoked", "invocation", "inv", "request", "req", "sent", "issued",
+                          "submitted", "t0", "requested", "tcall", "tstart"});
 }
 
 bool is_answer_word(std::string_view word) {
-  constexpr std::string_view kWords[] = {"response", "resp",     "res",  "reply", "ret",
-                                         "returned", "received", "recv", "ack"};
-  return std::ranges::count(kWords, word) > 0;
+  return is_one_of(
+      word, {"response", "resp", "res", "reply", "ret", "returned", "received", "recv", "ack"});
 }
 
 bool is_end_word(std::string_view word) {
-  constexpr std::string_view kWords[] = {
-      "return",    "end",        "ended", "finish",  "finished", "complete",
-      "completed", "completion", "stop",  "stopped", "done",     "t1",
-      "tend",      "treturn",    "acked", "replied", "responded"};
-  return std::ranges::count(kWords, word) > 0 || is_answer_word(word);
+  return is_one_of(word, {"return", "end", "ended", "finish", "finished", "complete", "completed",
+                          "completion", "stop", "stopped", "done", "t1", "tend", "treturn", "acked",
+                          "replied", "responded"}) ||
+         is_answer_word(word);
 }
 
 bool is_known_word(std::string_view word) {
@@ -75,14 +69,11 @@ void add_word(std::string word, std::vector<std::string>& words) {
 }  // namespace
 
 std::optional<Duration> unit_named(std::string_view word) {
-  const auto is = [&](std::initializer_list<std::string_view> names) {
-    return std::ranges::count(names, word) > 0;
-  };
-  if (is({"ns", "nano", "nanos", "nsec", "nanoseconds"})) return 1;
-  if (is({"us", "\u00b5s", "\u03bcs", "micro", "micros", "usec", "microseconds"}))
+  if (is_one_of(word, {"ns", "nano", "nanos", "nsec", "nanoseconds"})) return 1;
+  if (is_one_of(word, {"us", "\u00b5s", "\u03bcs", "micro", "micros", "usec", "microseconds"}))
     return kMicrosecond;
-  if (is({"ms", "milli", "millis", "msec", "milliseconds"})) return kMillisecond;
-  return is({"s", "sec", "secs", "seconds"}) ? std::optional(kSecond) : std::nullopt;
+  if (is_one_of(word, {"ms", "milli", "millis", "msec", "milliseconds"})) return kMillisecond;
+  return is_one_of(word, {"s", "sec", "secs", "seconds"}) ? std::optional(kSecond) : std::nullopt;
 }
 
 std::vector<std::string> words_in(std::string_view name) {

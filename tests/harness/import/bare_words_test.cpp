@@ -87,8 +87,7 @@ TEST(YamlList, IsReadIfItsValuesArePlain) {
 }
 
 TEST(YamlList, OfMoreThanThatIsRefused) {
-  for (const char* value : {"\n    of: 8", "|\n    8", "*last", "!!int 8", "{of: 8}", "[[8]]",
-                            "0x10", "010", "1_000", "+8", "Yes"}) {
+  for (const char* value : {"*last", "!!int 8", "!!set {8}", "0x10", "010", "1_000", "+8", "Yes"}) {
     const std::string text = std::string("- process: 5\n  op: write\n  value: ") + value + "\n";
     EXPECT_THAT(bad(text), HasSubstr("this YAML is more than a list of ops")) << text;
   }

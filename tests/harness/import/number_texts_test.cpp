@@ -100,7 +100,7 @@ TEST(NumberTexts, ToWhichOthersAreAppendedAreTexts) {
   EXPECT_THAT(history.notes, Contains(HasSubstr("all were read as strings")));
   const RecordedHistory of_lists =
       good(line("append", "6", "1") + line("append", R"("x")", "2") + line("get", "[6]", "3"));
-  EXPECT_EQ(of_lists.ops[0].value, Value(6));
+  EXPECT_EQ(of_lists.ops[0].value.to_string(), R"([["append" 5 6]])");
 }
 
 }  // namespace
