@@ -19,7 +19,7 @@ std::size_t resident_bytes() {
 }
 
 std::size_t memory_left(std::size_t limit) {
-  constexpr std::size_t kSmall = std::size_t{64} << 20;
+  constexpr std::size_t kSmall = std::size_t{32} << 20;
   if (resident_bytes() < kSmall) return limit;
 #ifdef __GLIBC__
   ::malloc_trim(0);  // the memory of an earlier check must not count

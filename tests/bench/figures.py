@@ -69,20 +69,21 @@ class Transactions:
         return {"f": "txn", "value": asked, "result": steps}
 
 
-def closed_loop(store: Register | Transactions, count: int) -> Iterator[Operation]:
+def closed_loop(store: Register | Transactions, count: int,
+                clients: int = CLIENTS) -> Iterator[Operation]:
     """Yields a correct history: each operation takes effect between its call and its return."""
     rng = random.Random(1)
-    processes = list(range(CLIENTS))
+    processes = list(range(clients))
     pending: list[Operation] = [{} for _ in processes]
     time = begun = 0
     while count > begun or any(pending):
         time += 1000
-        client = rng.randrange(CLIENTS)
+        client = rng.randrange(clients)
         operation = pending[client]
         if "f" in operation:
             yield operation | {"return": time}
             pending[client] = {}
-            processes[client] += CLIENTS if operation.get("type") == "info" else 0
+            processes[client] += clients if operation.get("type") == "info" else 0
         elif operation:
             operation |= store.apply(rng)
         elif begun < count:

@@ -95,15 +95,17 @@ def condition(rng: Rng, is_valid: bool) -> list[Record]:
 
 
 def version(rng: Rng, is_valid: bool) -> list[Record]:
-    name = name_among(rng, "version rev etag if_match prevIndex expected cas")
+    name = name_among(rng, "version rev etag if_match prevIndex index expected cas")
     count = rng.randint(2, 5)
     ops = [{"f": "put", "key": "a", "value": f"v{n}", name: min(n, count - 1)}
            for n in range(count + 1)]
+    for op in ops[:rng.choice([0, count])]:
+        del op[name]
     return ops + [{"f": "get", "key": "a", "result": f"v{count - is_valid}"}]
 
 
 def expiry(rng: Rng, is_valid: bool) -> list[Record]:
-    more = {name_among(rng, "ttl lease_ms px timeout keep_for"): 2}
+    more = {name_among(rng, "ttl lease_ms px timeout keep_for"): rng.choice([2, "2ns"])}
     return rng.choice([
         [{"f": "put", "key": "a", "value": "v1", **more},
          {"f": "get", "key": "a", "result": None if is_valid else "v1"}],
@@ -262,7 +264,7 @@ class Examples(Base):
                              {"f": "write", "value": 2, "result": "over quota"},
                              {"f": "read", "value": 2}]
         self.expect("unknown", ops, said="over quota")
-        self.expect("valid", ops, "--unclear-ends", "answer")
+        self.expect("valid", ops, "--unclear-ends", "answer", "--returned", "ignored")
 
     def test_reported_revisions_are_harmless(self) -> None:
         writes = [{"f": "write", "value": n, "revision": 10 + n} for n in (1, 2)]
@@ -272,6 +274,13 @@ class Examples(Base):
     def test_only_a_cas_uses_what_is_expected(self) -> None:
         self.expect("unknown", [{"f": "write", "value": 1}, {"f": "cas", "expected": 1, "new": 2},
                                 {"f": "write", "value": 3, "expected": 1}], said='"expected"')
+
+    def test_what_stands_beside_a_value_counts(self) -> None:
+        first: Record = {"f": "write", "value": 1}
+        self.expect("unknown", [first, {"f": "write", "value": 2, "args": ["NX"]},
+                                {"f": "read", "value": 1}], said="args.beside-value")
+        events = as_events(timed([first, {"f": "read", "value": 1, "result": 2}]))
+        self.assertEqual(self.verdict(as_json(events)), "unknown")
 
     def test_an_answer_is_no_element(self) -> None:
         self.expect("refused", [{"f": "add", "x": 5, "result": True},

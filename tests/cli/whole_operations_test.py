@@ -2,6 +2,7 @@
 
     whole_operations_test.py [unittest's options] PROGRAM
 """
+import runpy
 import sys
 import unittest
 from pathlib import Path
@@ -22,6 +23,12 @@ class WholeOperations(Base):
         self.expect("valid", ops, *options.split())
         self.expect("invalid", [*writes, lost, {"f": "read", "path": "/a", "value": None}],
                     "--field", "key=path")
+
+    def test_many_transactions_on_registers_need_little_memory(self) -> None:
+        figures = runpy.run_path(str(Path(__file__).parent.parent / "bench" / "figures.py"))
+        ops = figures["closed_loop"](figures["Transactions"]("w"), 40_000, 32)
+        text = accounting_test.as_json(list(ops))
+        self.assertEqual(self.verdict(text, "--memory-limit", "150"), "valid")
 
     def test_the_result_of_an_echo(self) -> None:
         for result, verdict in (("hi", "valid"), ("bye", "invalid"), ("timeout", "valid")):

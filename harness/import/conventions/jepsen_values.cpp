@@ -25,11 +25,8 @@ bool is_word(const Value& value, std::string_view word) {
 
 // Maelstrom's nodes answer a cas with precondition-failed.
 bool tells_of_mismatch(Symbol error) {
-  constexpr std::string_view kWords[] = {"mismatch", "precondition", "comparefailed", "casfailed"};
-  if (error.empty()) return false;
-  const std::string letters = formats::letters_of(error.name());
-  return std::ranges::any_of(
-      kWords, [&](std::string_view word) { return letters.find(word) != std::string::npos; });
+  return contains_any(formats::letters_of(error.name()),
+                      {"mismatch", "precondition", "comparefailed", "casfailed"});
 }
 
 bool is_list(const Value& value) {

@@ -14,6 +14,7 @@
 #include "harness/import/formats/formats.hpp"
 #include "harness/import/formats/log_line.hpp"
 #include "harness/import/records/log_payload.hpp"
+#include "harness/import/schema/other_names.hpp"
 #include "harness/store/jsonl/op_words.hpp"
 
 namespace faultline::formats {
@@ -62,11 +63,8 @@ std::optional<Entry> find_entry(std::string_view line, std::size_t from) {
 
 // A test begins, or is over: an op behind it is of another one.
 bool is_between_tests(std::string_view line) {
-  constexpr std::string_view kSigns[] = {"lein test", "Running test", "Run complete, writing",
-                                         "Everything looks good!", "Analysis invalid!"};
-  return std::any_of(std::begin(kSigns), std::end(kSigns), [&](std::string_view sign) {
-    return line.find(sign) != std::string_view::npos;
-  });
+  return contains_any(line, {"lein test", "Running test", "Run complete, writing",
+                             "Everything looks good!", "Analysis invalid!"});
 }
 
 // Says why an op failed or is unknown, and gives it back the value that an etcd log has no room

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <cstddef>
 #include <regex>
-#include <span>
 #include <string>
 #include <vector>
 
@@ -100,23 +99,6 @@ bool is_list_of_lists(std::string_view text) {
   return begin.starts_with("[[{\"");
 }
 
-// Where a list of tables begins: [[ops]], and behind it f = "read".
-std::optional<std::size_t> table_of_toml(std::string_view text) {
-  std::optional<std::size_t> table;
-  Lines lines(text);
-  for (Line line; lines.next(line);) {
-    if (line.is_blank() || line.text.starts_with('#')) continue;
-    const std::size_t last = line.text.find_last_not_of(" \r");
-    const std::string_view plain = line.text.substr(0, last + 1);
-    if (table) return plain.find(" = ") == std::string_view::npos ? std::nullopt : table;
-    const bool is_table = plain.starts_with("[[") && plain.ends_with("]]") &&
-                          plain.find_first_of("\"{ ,") == std::string_view::npos;
-    if (!is_table && plain.find(" = ") == std::string_view::npos) return std::nullopt;
-    if (is_table) table = line.offset;
-  }
-  return std::nullopt;
-}
-
 }  // namespace
 
 std::string_view advice_on_file(std::string_view text) {
@@ -178,8 +160,12 @@ Error unknown_format(const Source& source, const Schema& given) {
 }
 
 std::optional<Fault> foreign_notation(std::string_view text) {
-  if (const auto table = table_of_toml(text)) {
-    return Fault{*table,
+  // TOML has a list of tables, [[ops]], and after that f = "read".
+  const std::string_view first = text.substr(0, 2000);
+  std::cmatch table;
+  if (std::regex_search(first.begin(), first.end(), table,
+                        std::regex(R"((?:^|\n)(\[\[[\w.-]+\]\])\s+\S+ = )"))) {
+    return Fault{static_cast<std::size_t>(table.position(1)),
                  "it is TOML; convert it to JSON first: python3 -c 'import json, sys, tomllib; "
                  "print(json.dumps(tomllib.load(sys.stdin.buffer), default=str))' < FILE"};
   }

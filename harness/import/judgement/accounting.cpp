@@ -66,7 +66,7 @@ std::vector<std::size_t> odd_reads(const History& ops, std::string_view model) {
 // Returns the writes that returned false, unless that only says what a map's put says: the first
 // one to each key replaced nothing, or the others created nothing. A read must have seen one, too.
 std::vector<std::size_t> writes_that_may_be_refused(const History& ops) {
-  constexpr unsigned kAsked = formats::kOnlyReturns | formats::kReturnsMore | formats::kMayRefuse;
+  constexpr unsigned kAsked = formats::kOnlyReturns | formats::kMayRefuse;
   if (std::ranges::count(ops, kReturnedFalse, &Op::error) == 0) return {};
   std::vector<std::size_t> refused;
   boost::unordered_flat_set<Value> keys;

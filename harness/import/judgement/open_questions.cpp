@@ -45,7 +45,7 @@ RecordedJudgement judge_with_results(const std::string& file, RecordedHistory& h
     if (how.model == "kv-append") how_then.model = "kv";
     RecordedHistory again = require<UsageError>(read_again(file, how_then));
     // A violation that rests on uncertain results is doubted below, with the better question.
-    if (!history.results.are_certain) again.unclear_ends.clear();
+    if (history.results.are_some_missing) again.unclear_ends.clear();
     try {
       RecordedJudgement judgement = judge(again, how_then);
       if (best && best->second.report.verdict <= judgement.report.verdict) continue;

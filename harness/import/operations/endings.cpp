@@ -52,6 +52,8 @@ bool Endings::decide(const Parts& parts, unsigned traits, Operation operation, O
 
 bool Endings::decide_strictly(const Parts& parts, unsigned traits, Operation operation,
                               Op& completed) {
+  has_documents_ |=
+      traits == kChanges && parts[Role::value] != nullptr && parts[Role::value]->is_map();
   const bool has_returned = completed.type == OpType::ok;
   if (!take_type(parts, traits, operation, completed)) return false;
   const bool has_result = parts[Role::result] != nullptr;
@@ -166,7 +168,8 @@ bool Endings::take_result(const Parts& parts, unsigned traits, Operation operati
     if (completed.type == OpType::fail && !answer.unused.empty()) doubt(operation, form.quoted());
     return true;
   }
-  for (const Edn* const name : answer.unused) finder_.add_unused(Role::result, *name);
+  for (const Edn* const name : answer.unused)
+    finder_.add_unused(fmt::format("result.{}", name->spelling()), name[1]);
   if (is_of_read) {
     if (answer.is_unclear) doubt(operation, form.quoted());
     take_answer_of_read(parts, operation, completed);

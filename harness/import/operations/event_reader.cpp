@@ -296,7 +296,13 @@ class EventReader {
         names_of_results_.insert(name);
       }
     }
-    if (!op.value.is_nothing()) parts.set(Role::result, nullptr);
+    if (const Edn* const result = parts[Role::result];
+        result != nullptr && !op.value.is_nothing()) {
+      const Value said = result->value();
+      if (said != op.value && outcome_in(said) != Outcome::ok)
+        finder_.add_unused("result.beside-value", *result);
+      parts.set(Role::result, nullptr);
+    }
     // Jepsen has it in the value.
     nil_is_absent_ |= parts.names(Role::result) && op.value.is_nothing() && !op.is_nemesis();
   }

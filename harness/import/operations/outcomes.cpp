@@ -40,13 +40,10 @@ auto by_word(const std::pair<Meant, std::string_view> (&entries)[kCount]) {
 
 // What a longer word tells of trouble: ETIMEDOUT, java.net.ConnectException.
 std::optional<Outcome> trouble_in(std::string_view letters) {
-  constexpr std::string_view kErrors[] = {"error", "exception", "refused"};
-  const auto has = [&](std::string_view word) {
-    return letters.find(word) != std::string_view::npos;
-  };
   if (letters.starts_with("no")) return std::nullopt;  // NOERROR
   if (tells_of_lost_answer(letters)) return Outcome::info;
-  return std::ranges::any_of(kErrors, has) ? std::optional(Outcome::broken) : std::nullopt;
+  if (contains_any(letters, {"error", "exception", "refused"})) return Outcome::broken;
+  return std::nullopt;
 }
 
 bool is_exit_code(std::string_view letters) {
@@ -70,23 +67,13 @@ Outcome outcome_of_code(std::int64_t code) {
 
 // These say something only if they are as here. A number is something else, such as an index or how
 // long to wait.
-struct Flag {
-  std::string_view letters;
-  std::string_view trouble;
-  Outcome outcome;
-};
-
-constexpr Flag kFlags[] = {
-    {"ack", "false", Outcome::broken},       {"done", "false", Outcome::broken},
-    {"acked", "false", Outcome::broken},     {"acknowledged", "false", Outcome::broken},
-    {"committed", "false", Outcome::broken}, {"completed", "false", Outcome::broken},
-    {"finished", "false", Outcome::broken},  {"applied", "false", Outcome::no},
-    {"accepted", "false", Outcome::no},      {"swapped", "false", Outcome::no},
-    {"failed", "true", Outcome::broken},     {"errored", "true", Outcome::broken},
-    {"iserror", "true", Outcome::broken},    {"haserror", "true", Outcome::broken},
-    {"aborted", "true", Outcome::broken},    {"rolledback", "true", Outcome::broken},
-    {"cancelled", "true", Outcome::broken},  {"canceled", "true", Outcome::broken},
-    {"timeout", "true", Outcome::info},      {"crashed", "true", Outcome::info}};
+constexpr std::pair<std::pair<std::string_view, Outcome>, std::string_view> kFlagWords[] = {
+    {{"false", Outcome::broken}, "ack done acked acknowledged committed completed finished"},
+    {{"false", Outcome::no}, "applied accepted swapped"},
+    {{"true", Outcome::broken},
+     "failed errored iserror haserror aborted rolledback cancelled canceled"},
+    {{"true", Outcome::info}, "timeout crashed"}};
+const auto kFlags = by_word(kFlagWords);
 
 constexpr std::pair<unsigned, std::string_view> kFunctions[] = {
     {kOnlyReturns, "read get peek finalread load smembers"},
@@ -105,7 +92,7 @@ constexpr std::pair<unsigned, std::string_view> kFunctions[] = {
 
 bool is_flag_of_trouble(std::string_view member) {
   const std::string letters = letters_of(member);
-  return letters == "timedout" || std::ranges::count(kFlags, letters, &Flag::letters) > 0;
+  return letters == "timedout" || kFlags.contains(letters);
 }
 
 bool is_outcome_name(std::string_view member) {
@@ -134,8 +121,8 @@ bool says_it_of_some(std::string_view member) {
 Outcome outcome_in(const Value& said, std::string_view member) {
   const std::string name = letters_of(member);
   const bool is_flag = asks_yes_or_no(name) || says_it_of_some(name);
-  if (const auto flag = std::ranges::find(kFlags, name, &Flag::letters); flag != std::end(kFlags)) {
-    return said == Value(flag->trouble) ? flag->outcome : Outcome::ok;
+  if (const auto flag = kFlags.find(name); flag != kFlags.end()) {
+    return said == flag->second.first ? flag->second.second : Outcome::ok;
   }
   if (name == "timedout") {
     return said == Value("true") || said == Value(1) ? Outcome::info : Outcome::ok;
@@ -161,13 +148,10 @@ std::optional<Outcome> error_told_in(std::string_view text) {
 }
 
 bool tells_of_absence(std::string_view text) {
-  constexpr std::string_view kWords[] = {"notfound", "nosuchkey", "notexist",
-                                         "keyerror", "nokey",     "missing"};
-  constexpr std::string_view kOthers[] = {"host", "addr", "node", "leader", "server", "service"};
   const std::string letters = letters_of(text);
-  const auto names = [&](std::string_view word) { return letters.find(word) != std::string::npos; };
-  return (std::ranges::any_of(kWords, names) && std::ranges::none_of(kOthers, names)) ||
-         is_one_of(letters, {"none", "null", "nil", "(nil)", "undefined", "empty", "absent", "miss",
+  if (contains_any(letters, {"notfound", "nosuchkey", "notexist", "keyerror", "nokey", "missing"}))
+    return !contains_any(letters, {"host", "addr", "node", "leader", "server", "service"});
+  return is_one_of(letters, {"none", "null", "nil", "(nil)", "undefined", "empty", "absent", "miss",
                              "enoent", "nonode"});
 }
 

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <iterator>
-#include <span>
 #include <string>
 #include <utility>
 
@@ -117,9 +116,8 @@ void PartFinder::see_other(Field& field, const Edn& value, Parts& parts) {
   parts.said = &value;
 }
 
-void PartFinder::add_unused(Role object, const Edn& name) {
-  const Field& field = fields_.see(fmt::format("{}.{}", name_of(object), name.spelling()));
-  const Edn& value = *(&name + 1);
+void PartFinder::add_unused(const std::string& name, const Edn& value) {
+  const Field& field = fields_.see(name);
   if (field.role == Role::unknown && !value.is_nil() && !value.spelling().empty())
     unused_.add(field, value);
 }
@@ -127,6 +125,10 @@ void PartFinder::add_unused(Role object, const Edn& name) {
 void PartFinder::add_unused_arguments(const Parts& parts, Symbol f, unsigned traits) {
   const Role role = parts[Role::args] != nullptr ? Role::args : Role::value;
   const Edn* const object = parts[role];
+  if (role == Role::args && !parts.is_given && !object->is_map() &&
+      !object->value().items().empty() && (traits & kOnlyReturns) == 0 &&
+      object->value().items().back() != parts[Role::value]->value())
+    add_unused("args.beside-value", *object);
   if (object == nullptr || !object->is_map() || (traits & kSwaps) != 0) return;
   // Any other object is the value as a whole.
   const bool has_key = parts[Role::key] == nullptr && parts.names(Role::result) &&
@@ -135,7 +137,7 @@ void PartFinder::add_unused_arguments(const Parts& parts, Symbol f, unsigned tra
   for (std::size_t i = 0; i + 1 < object->items.size(); i += 2) {
     const std::string_view name = object->items[i].name();
     if (!schema_.is_name_of(Role::key, name) && !schema_.is_name_of(Role::value, name))
-      add_unused(role, object->items[i]);
+      add_unused(fmt::format("{}.{}", name_of(role), name), object->items[i + 1]);
   }
 }
 

@@ -47,9 +47,8 @@ class PartFinder {
   PartFinder(const Schema& schema, std::vector<Role> usable);
 
   Parts parts_of(const Edn& map);
-  // Counts a member of a nested object as an unused field, such as "result.stale". Its value must
-  // follow `name` in the object.
-  void add_unused(Role object, const Edn& name);
+  // Counts a part of a field as an unused field, under a name such as "result.stale".
+  void add_unused(const std::string& name, const Edn& value);
   // Does so for the members of the arguments that are neither the key nor the value.
   void add_unused_arguments(const Parts& parts, Symbol f, unsigned traits);
   // Takes the key and the value of an operation from its arguments: ["x", 4] or {"key":"x"}.

@@ -1,12 +1,13 @@
 #include "harness/import/operations/unused_fields.hpp"
 
 #include <algorithm>
+#include <bit>
 #include <boost/container_hash/hash.hpp>
 #include <charconv>
 #include <string_view>
 
 #include "harness/import/operations/parts.hpp"
-#include "harness/import/times/time_stamp.hpp"
+#include "harness/import/times/time_literal.hpp"
 
 namespace faultline::formats {
 
@@ -26,6 +27,8 @@ void UnusedFields::Usage::see_value(const Edn& value, Kind kind, std::size_t has
     erase_if(sample, [&](const auto& entry) { return (entry.first & mask) != 0; });
   }
   if (kinds != 0) return;
+  has_texts = has_texts || !value.name().empty();
+  if (value.is_text() && told_duration(value).value_or(ToldTime()).has_unit()) are_labels = false;
   has_words = has_words || !value.items.empty() || !is_token(text);
   are_codes = are_codes && number >= 200 && number < 600;
   const Outcome said = are_numbers && !are_codes ? Outcome::other : outcome_in(value.value());
@@ -34,7 +37,7 @@ void UnusedFields::Usage::see_value(const Edn& value, Kind kind, std::size_t has
 
 // A store gives each change of a key a new version. A version that a client sends, or that two
 // changes or two values share, may be the condition of a change instead.
-void UnusedFields::Usage::see_version(const Op& op, std::size_t hash, bool changes) {
+void UnusedFields::Usage::see_version(const Op& op, std::size_t hash, bool is_change) {
   if (op.type == OpType::invoke) meaning = Meaning::condition;
   if (op.type != OpType::ok) return;
   boost::hash_combine(hash, op.key);
@@ -42,10 +45,10 @@ void UnusedFields::Usage::see_version(const Op& op, std::size_t hash, bool chang
       op.f == f::kCas && op.value.items().size() == 2 ? op.value.items()[1] : op.value;
   auto& [known, is_made] = versions.try_emplace(hash, value, false).first->second;
   const bool holds_value = op.f == f::kCas || is_one_of(op.f.name(), {"put", "write", "set"});
-  if (changes && !holds_value) known = Value();
+  if (is_change && !holds_value) known = Value();
   const bool differs = !known.is_nothing() && !value.is_nothing() && !value.is_list() &&
                        !known.is_list() && known != value;
-  if (differs || (changes && std::exchange(is_made, true))) meaning = Meaning::condition;
+  if (differs || (is_change && std::exchange(is_made, true))) meaning = Meaning::condition;
 }
 
 void UnusedFields::end(Kind kind, const Parts& parts, const Op& op, unsigned traits,
@@ -58,6 +61,8 @@ void UnusedFields::end(Kind kind, const Parts& parts, const Op& op, unsigned tra
   calls_ += is_call ? 1 : 0;
   ends_ += is_end ? 1 : 0;
   functions_ |= function;
+  const bool has_changed = changes && !is_read && op.type == OpType::ok;
+  changes_[op.f.id() % 64] += has_changed ? 1 : 0;
   has_reads_ = has_reads_ || is_read || !changes || op.f.name() == "txn";
   for (const auto& [field, value] : current_) {
     if (field->role == Role::expected && ((traits & kSwaps) != 0 || is_blank(value))) continue;
@@ -72,6 +77,7 @@ void UnusedFields::end(Kind kind, const Parts& parts, const Op& op, unsigned tra
         value->items.empty() ? std::hash<std::string_view>()(text) : value->value().hash();
     usage.see_value(*value, kind, hash);
     if (usage.meaning == Meaning::version) usage.see_version(op, hash, changes);
+    usage.changes[op.f.id() % 64] += has_changed ? 1 : 0;
     usage.calls += is_call ? 1 : 0;
     usage.ends += is_end ? 1 : 0;
     const bool is_remark = usage.meaning == Meaning::remark;
@@ -102,7 +108,8 @@ bool UnusedFields::is_label(const Usage& usage) const {
   if ((usage.calls != calls_ || calls_ == 0) && usage.ends != ends_) return false;
   if (usage.meaning == Meaning::remark) return usage.is_uniform && !usage.has_trouble;
   // A number on every acquire may be its lease, but a read has no use for such an argument.
-  if (!usage.are_labels && !has_reads_) return false;
+  const bool may_be_mode = usage.has_texts && usage.has_words && std::has_single_bit(functions_);
+  if ((!usage.are_labels || may_be_mode) && !has_reads_) return false;
   // Of the possible conditions, only the version of a program is a label: "version":"1.2".
   if (usage.meaning == Meaning::condition)
     return usage.are_labels && !usage.are_numbers && usage.sample.size() == 1 && !usage.has_words &&
@@ -120,6 +127,11 @@ FieldReach UnusedFields::reach_of(const Usage& usage) const {
   if (usage.meaning == Meaning::id && !usage.repeats) return FieldReach::none;
   if (usage.meaning == Meaning::remark) return FieldReach::own_outcome;
   if (usage.meaning == Meaning::version) {
+    // A store reports the version of every change, but only some changes may have a condition.
+    const auto is_whole = [](std::size_t some, std::size_t all) {
+      return some == 0 || some == all;
+    };
+    if (!std::ranges::equal(usage.changes, changes_, is_whole)) return FieldReach::everything;
     return usage.is_of_changes ? FieldReach::none : FieldReach::own_outcome;
   }
   return usage.is_of_changes ? FieldReach::everything : FieldReach::own_answer;

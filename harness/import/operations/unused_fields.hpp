@@ -2,6 +2,7 @@
 // are harmless. judgement/accounting.cpp decides what follows for the others. One thread.
 #pragma once
 
+#include <array>
 #include <boost/unordered/unordered_flat_map.hpp>
 #include <cstddef>
 #include <cstdint>
@@ -35,19 +36,21 @@ class UnusedFields {
  private:
   struct Usage {
     void see_value(const Edn& value, Kind kind, std::size_t hash);
-    void see_version(const Op& op, std::size_t hash, bool changes);
+    void see_version(const Op& op, std::size_t hash, bool is_change);
 
     Meaning meaning = Meaning::other;
     std::size_t calls = 0;  // records that have it
     std::size_t ends = 0;
-    std::uint64_t functions = 0;       // a bit for each
-    std::vector<std::uint32_t> lines;  // of the records in which it may matter
+    std::array<std::size_t, 64> changes{};  // as `changes_`
+    std::uint64_t functions = 0;            // a bit for each
+    std::vector<std::uint32_t> lines;       // of the records in which it may matter
     // A sample of its values: those whose hash has no bit of the mask, with the kinds of records.
     boost::unordered_flat_map<std::size_t, std::uint8_t> sample;
     std::size_t mask = 0;
     double last = 0;
     bool repeats = false;
     bool has_words = false;  // so it is not an id
+    bool has_texts = false;
     bool has_dates = false;
     bool has_trouble = false;
     bool are_labels = true;  // texts, or blank
@@ -71,6 +74,7 @@ class UnusedFields {
   std::size_t calls_ = 0;
   std::size_t ends_ = 0;
   std::uint64_t functions_ = 0;
+  std::array<std::size_t, 64> changes_{};  // that succeeded, by the bit of their function
   bool has_reads_ = false;
 };
 

@@ -7,6 +7,7 @@
 
 #include "harness/import/records/brackets.hpp"
 #include "harness/import/records/test_sections.hpp"
+#include "harness/import/schema/other_names.hpp"
 #include "harness/import/times/time_stamp.hpp"
 
 namespace faultline {
@@ -40,11 +41,7 @@ bool is_columns(std::string_view text) {
 
 // {'f': 'read', ...}, as Python prints a dictionary; other programs print some, too.
 bool is_dictionary_of_op(std::string_view text) {
-  constexpr std::string_view kNames[] = {"'f': ", "'op': ", "'operation': "};
-  return text.starts_with("{'") &&
-         std::any_of(std::begin(kNames), std::end(kNames), [&](std::string_view name) {
-           return text.find(name) != std::string_view::npos;
-         });
+  return text.starts_with("{'") && contains_any(text, {"'f': ", "'op': ", "'operation': "});
 }
 
 bool begins_op(std::string_view text) {
@@ -58,10 +55,7 @@ bool begins_op(std::string_view text) {
 }
 
 bool is_map_of_op(std::string_view text) {
-  constexpr std::string_view kNames[] = {":f ", "\"f\""};
-  return begins_op(text) && std::any_of(std::begin(kNames), std::end(kNames), [&](auto name) {
-           return text.find(name) != std::string_view::npos;
-         });
+  return begins_op(text) && contains_any(text, {":f ", "\"f\""});
 }
 
 // What is no part of another program's message.
@@ -73,14 +67,10 @@ bool is_surely_op(std::string_view text) {
 // Whether a line that begins no op is some program's message: several words, none of which may have
 // been a part of an op.
 bool is_message(std::string_view text) {
-  constexpr std::string_view kSigns[] = {"{",       "}",   "[",     "]",    "\"",
-                                         ":invoke", ":ok", ":fail", ":info"};
   std::string_view rest = text.substr(std::min(text.find_first_not_of(kSpaceOrTab), text.size()));
   take_word(rest);
   return !rest.empty() &&
-         std::none_of(std::begin(kSigns), std::end(kSigns), [&](std::string_view sign) {
-           return text.find(sign) != std::string_view::npos;
-         });
+         !contains_any(text, {"{", "}", "[", "]", "\"", ":invoke", ":ok", ":fail", ":info"});
 }
 
 // The part of the line that is an op: it begins at one of its first words, or behind the name or

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <charconv>
 #include <regex>
-#include <utility>
 
 namespace faultline {
 namespace {

@@ -53,6 +53,10 @@ bool is_one_of(std::string_view name, std::initializer_list<std::string_view> al
   return std::ranges::find(all, name) != all.end();
 }
 
+bool contains_any(std::string_view text, std::initializer_list<std::string_view> parts) {
+  return std::ranges::any_of(parts, [&](auto part) { return text.find(part) < text.size(); });
+}
+
 bool is_one_of(Beside functions, std::string_view function) {
   constexpr std::string_view kOfAmounts[] = {"inc", "dec", "add", "sub", "fetchadd", "fetchandadd"};
   const std::string letters = formats::letters_of(function);
@@ -87,10 +91,9 @@ bool is_name_beside_function(std::string_view name, const Schema& given) {
 Meaning meaning_of_name(std::string_view name, Symbol f) {
   constexpr std::string_view kIncidental =
       " node host hostname server replica address addr endpoint via peer leader coordinator ip port"
-      " zone region dc pod attempt attempts retry retries tries level severity logger caller pid "
-      "tid"
-      " trace span seq sequence term epoch index size bytes final? run test seed stamp rtt latency"
-      " elapsed conn connection thread worker client process goroutine correlation ";
+      " zone region dc pod attempt attempts retry retries tries severity logger caller pid tid rtt"
+      " trace span seq sequence term epoch size bytes final? run test suite seed stamp latency conn"
+      " elapsed connection thread worker client process goroutine correlation ";
   constexpr std::string_view kConditions =
       " if unless only when cond condition expect expected match nx xx ex px ttl expire expires"
       " expiry expiration lease until delay priority stale overwrite consistency ";
@@ -107,7 +110,9 @@ Meaning meaning_of_name(std::string_view name, Symbol f) {
   if (std::ranges::any_of(words, among(kConditions))) return Meaning::condition;
   if (is_of_lock && std::ranges::any_of(words, among(" duration "))) return Meaning::id;
   const TimeName time = time_name(own);
-  if (time.role == TimeRole::moment) return Meaning::moment;
+  // A logger gives every line a level, but only reads have a level of consistency.
+  if (time.role == TimeRole::moment || formats::letters_of(own).ends_with("level"))
+    return Meaning::moment;
   if (time.role == TimeRole::duration || (time.role != TimeRole::none && !time.clock.empty()) ||
       is_one_of(formats::letters_of(own), {"opid", "reqid", "requestid", "msgid", "inreplyto"}))
     return Meaning::incidental;
@@ -117,10 +122,11 @@ Meaning meaning_of_name(std::string_view name, Symbol f) {
     return !words.empty() && std::ranges::all_of(words, among(all));
   };
   // A bank is judged by its totals, so it does not matter what was moved.
-  if (are(kIncidental) || (is_of_lock && name == "result.token") ||
+  const bool is_place = !words.empty() && among(kIncidental)(words[0]) && words.back() == "index";
+  if (are(kIncidental) || is_place || (is_of_lock && name == "result.token") ||
       (f == f::kTransfer && are(" from to src dst source dest account amount ")))
     return Meaning::incidental;
-  if (are(" version ver revision rev etag generation zxid ")) return Meaning::version;
+  if (are(" version ver revision rev etag generation zxid index ")) return Meaning::version;
   const bool is_remark =
       are(" msg message note comment event phase reason why detail details debug ");
   return is_remark ? Meaning::remark : Meaning::other;

@@ -46,6 +46,7 @@ inline constexpr std::string_view kResultsOfEvents[] = {
 inline constexpr std::string_view kClientFile = "client-file";
 
 bool is_one_of(std::string_view name, std::initializer_list<std::string_view> all);
+bool contains_any(std::string_view text, std::initializer_list<std::string_view> parts);
 // Is this function one of those?
 bool is_one_of(Beside functions, std::string_view function);
 

@@ -155,6 +155,14 @@ TEST_F(TransactionGraphs, ChoicesAreMadeSoThatNoObjectionRemains) {
   }
 }
 
+TEST(TransactionBudget, RefusesAnAllocationBeforeItIsMade) {
+  const Limits limits{.memory_bytes = std::size_t{64} << 20};
+  const Watch watch;
+  const Budget budget(limits, watch);
+  EXPECT_NO_THROW(budget.require_memory(limits.memory_bytes / 4));
+  EXPECT_THROW(budget.require_memory(2 * limits.memory_bytes), BudgetSpent);
+}
+
 TEST(TransactionBudget, EndsASearchThatTakesTooMuchMemory) {
   constexpr std::size_t kBytes = std::size_t{16} << 20;
   const Limits limits{.memory_bytes = std::size_t{1} << 20};
