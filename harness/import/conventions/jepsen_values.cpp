@@ -19,10 +19,6 @@ const Symbol kRelease = Symbol::of("release");
 const Symbol kPutValue = Symbol::of("put");
 const Symbol kContains = Symbol::of("contains");
 
-bool is_word(const Value& value, std::string_view word) {
-  return value.is_text() && value.text() == word;
-}
-
 // Maelstrom's nodes answer a cas with precondition-failed.
 bool tells_of_mismatch(Symbol error) {
   return contains_any(formats::letters_of(error.name()),
@@ -119,10 +115,9 @@ void fail_refused(RecordedHistory& history, std::optional<UnclearEnds> meaning) 
       completed.error = kMismatch;
     }
     // Where an operation has but one value, that is what came back.
-    const bool is_answer =
-        is_of_lock && (is_word(invoked.value, "true") || is_word(invoked.value, "false"));
+    const bool is_answer = is_of_lock && (invoked.value == "true" || invoked.value == "false");
     const Value answer = is_answer ? std::exchange(invoked.value, Value()) : completed.value;
-    if (completed.type != OpType::ok || !is_word(answer, "false") || answer == invoked.value) {
+    if (completed.type != OpType::ok || answer == invoked.value || answer != "false") {
       return;
     }
     completed.type = OpType::fail;

@@ -62,7 +62,9 @@ Fit fit_of_totals(const Changes& additions, const RecordedHistory& history) {
   if (std::ranges::any_of(history.ops, is_of_set)) return Fit::none;
   if (are_constant(additions)) {
     if (formats::outcome_in(additions[0].result) == formats::Outcome::ok) return Fit::none;  // 200
-    return additions.size() == 2 && !are_echoes(additions) ? Fit::certain : Fit::possible;
+    // A 1 may be the number of rows that were changed.
+    const bool may_be_done = are_echoes(additions) || additions[0].result == 1;
+    return additions.size() == 2 && !may_be_done ? Fit::certain : Fit::possible;
   }
   return additions[0].invoked->f == f::kAdd && may_be_revisions(additions) ? Fit::possible
                                                                            : Fit::certain;

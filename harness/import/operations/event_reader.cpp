@@ -185,6 +185,7 @@ class EventReader {
     if (is_call) finder_.add_unused_arguments(parts, op.f, traits);
     finder_.unused().end(is_call ? UnusedFields::kCall : UnusedFields::kEnd, parts, op, traits,
                          record_->line);
+    has_indexed_reads_ |= parts.names(Role::index) && (traits & (kOnlyReturns | kReturnsMore)) != 0;
     if (records_.is_table) parts.named |= bit(Role::value);
     endings_.see_fields(parts, traits, this_operation(), op);
   }
@@ -351,6 +352,9 @@ class EventReader {
       history_.schema.fields.push_back(std::move(field));
     }
     finder_.unused().finish(history_);
+    // An index that only changes have does not order them, and may be a condition.
+    if (indices_.empty() || has_indexed_reads_ || indices_.size() == history_.ops.size()) return;
+    std::ranges::find(history_.schema.fields, Role::index, &Field::role)->role = Role::unknown;
   }
 
   const Records& records_;
@@ -371,6 +375,7 @@ class EventReader {
   std::optional<std::string_view> name_of_time_;  // in the first op that has one
   std::set<std::string_view> names_of_results_;   // of kResultsOfEvents, as far as they were used
   std::set<std::string_view> names_of_flags_;     // of kFlagFields, in the same way
+  bool has_indexed_reads_ = false;
   bool nil_is_absent_ = false;
   std::optional<Error> error_;
 };

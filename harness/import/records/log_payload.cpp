@@ -24,13 +24,11 @@ std::string_view take_word(std::string_view& text) {
 
 // 0 :invoke :read nil
 bool is_words(std::string_view text) {
-  constexpr std::string_view kTypes[] = {":invoke", ":ok", ":fail", ":info"};
   const std::string_view process = take_word(text);
   const std::string_view type = take_word(text);
   const bool named =
       process == ":nemesis" || process.find_first_not_of("0123456789") == std::string_view::npos;
-  return named && text.starts_with(':') &&
-         std::find(std::begin(kTypes), std::end(kTypes), type) != std::end(kTypes);
+  return named && text.starts_with(':') && is_one_of(type, {":invoke", ":ok", ":fail", ":info"});
 }
 
 // [14532933,0,"invoke","read"]; a time in brackets has no comma there.
@@ -148,12 +146,11 @@ LoggedOp op_in(std::string_view line, std::string& scratch) {
 // Another program's output did not end its line, and where it ends cannot be seen:
 // waiting...5 :ok :read 3
 bool holds_glued_words(std::string_view text) {
-  constexpr std::string_view kTypes[] = {":invoke", ":ok", ":fail", ":info"};
   text = text.substr(0, text.find_first_of("\"{[("));
   std::string_view before;
   while (!text.empty()) {
     const std::string_view word = take_word(text);
-    const bool is_type = std::find(std::begin(kTypes), std::end(kTypes), word) != std::end(kTypes);
+    const bool is_type = is_one_of(word, {":invoke", ":ok", ":fail", ":info"});
     const bool is_process = !before.empty() && ((before.back() >= '0' && before.back() <= '9') ||
                                                 before.ends_with(":nemesis"));
     if (is_type && is_process && text.starts_with(':')) return true;

@@ -39,10 +39,6 @@ std::optional<OpType> type_of_word(std::string_view word) {
   return std::nullopt;
 }
 
-std::optional<OpType> type_of_member(const Member& member) {
-  return type_of_word(member.value);
-}
-
 bool tells_invocation(const Member& member) {
   const auto is_invocation = [](const std::pair<std::string, std::uint64_t>& word) {
     return type_of_word(word.first) == OpType::invoke;
@@ -55,7 +51,7 @@ bool may_name_function(const Member& member) {
   const std::string_view word = member.value;
   const bool is_word =
       word.empty() || std::string_view("-0123456789{[").find(word[0]) == std::string_view::npos;
-  return is_word && word != "true" && word != "false" && !type_of_member(member);
+  return is_word && word != "true" && word != "false" && !type_of_word(member.value);
 }
 
 bool may_be_number(std::string_view text) {
@@ -224,7 +220,7 @@ class Naming {
   void name_type() {
     for (std::size_t i = 0; i < members_.size() && !has(Role::type); ++i) {
       const std::string letters = formats::letters_of(members_[i].name);
-      const bool has_type = type_of_member(members_[i]) || tells_invocation(members_[i]);
+      const bool has_type = type_of_word(members_[i].value) || tells_invocation(members_[i]);
       if (is_one_of(letters, {"event", "kind", "action", "phase", "stage"}) && has_type)
         take(i, Role::type);
     }

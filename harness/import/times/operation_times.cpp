@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "harness/import/formats/edn_ops.hpp"
+#include "harness/import/schema/other_names.hpp"
 #include "harness/import/schema/time_names.hpp"
 #include "harness/store/jsonl/op_words.hpp"
 
@@ -95,16 +96,13 @@ std::string OperationTimes::what_is_missing(const SeenFields& fields, bool has_e
         "one number",
         excerpt(other_part_));
   }
-  constexpr std::string_view kWords[] = {"time", "duration", "latency", "elapsed", "took", "ms"};
   std::string names;
   bool may_tell = false;
   for (const auto& [name, role] : fields.all()) {
     if (role == Role::outcome) return {};
     if (role != Role::unknown) continue;
-    const std::string letters = letters_of(name);
-    may_tell = may_tell || std::ranges::any_of(kWords, [&](std::string_view word) {
-                 return letters.find(word) != std::string::npos;
-               });
+    may_tell |=
+        contains_any(letters_of(name), {"time", "duration", "latency", "elapsed", "took", "ms"});
     names += ' ' + excerpt(name);
   }
   if (has_ends || !may_tell) return {};
