@@ -310,11 +310,9 @@ void WorkloadChoice::take(const TestPlan& plan, HowToJudge& how) {
   if (promised_.settle) options_ += " --settle " + seconds_text(*promised_.settle);
   if (checker.object == "bank" && (!is_of_run_ || how.initial || promised_.may_be_negative)) {
     BankRules rules{.may_be_negative = promised_.may_be_negative};
-    if (how.initial && how.initial->find('.') != std::string::npos) {
-      rules.fractional_total = parse_total<double>(*how.initial);
-    } else if (how.initial) {
-      rules.total = parse_total<std::int64_t>(*how.initial);
-    }
+    const bool has_cents = how.initial && how.initial->find('.') != std::string::npos;
+    if (has_cents) rules.fractional_total = parse_total<double>(*how.initial);
+    if (how.initial && !has_cents) rules.total = parse_total<std::int64_t>(*how.initial);
     checker.make_checker = [rules] { return make_bank_with(rules); };
     if (rules.may_be_negative) {
       options_ += *rules.may_be_negative ? " --negative-balances allowed"

@@ -206,7 +206,9 @@ TEST_F(AnswersTest, AModeIsNoOwner) {
 {{"process":2,"f":"acquire","mode":"{0}","call":3,"return":4}}
 )",
                     mode);
-    EXPECT_EQ(check(twice).code, 1) << twice;
+    // An unknown mode may be a shared one.
+    EXPECT_EQ(check(twice).code, std::string(mode) == "X" ? 2 : 1) << twice;
+    EXPECT_EQ(check(twice, "--field ignored=mode").code, 1) << twice;
   }
   const char* const refused = R"({"process":1,"type":"invoke","f":"acquire","value":"exclusive"}
 {"process":1,"type":"ok","f":"acquire","value":"exclusive"}

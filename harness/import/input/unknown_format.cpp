@@ -163,8 +163,9 @@ std::optional<Fault> foreign_notation(std::string_view text) {
   // TOML has a list of tables, [[ops]], and after that f = "read".
   const std::string_view first = text.substr(0, 2000);
   std::cmatch table;
-  if (std::regex_search(first.begin(), first.end(), table,
-                        std::regex(R"((?:^|\n)(\[\[[\w.-]+\]\])\s+\S+ = )"))) {
+  if (std::regex_search(
+          first.begin(), first.end(), table,
+          std::regex(R"(^(?:(?:#.*|[\w.-]+ = .*| *)\r?\n)*(\[\[[\w.-]+\]\])\s+\S+ = )"))) {
     return Fault{static_cast<std::size_t>(table.position(1)),
                  "it is TOML; convert it to JSON first: python3 -c 'import json, sys, tomllib; "
                  "print(json.dumps(tomllib.load(sys.stdin.buffer), default=str))' < FILE"};
