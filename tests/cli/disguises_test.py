@@ -271,6 +271,31 @@ class Examples(Base):
         for n, verdict in ((2, "valid"), (1, "invalid")):
             self.expect(verdict, [*writes, {"f": "read", "value": n, "revision": 10 + n}])
 
+    def test_a_version_in_a_result_was_reported(self) -> None:
+        writes = [{"f": "write", "value": n, "result": {"revision": 10 + n}} for n in (1, 2)]
+        self.expect("invalid", [*writes, {"f": "read", "result": {"value": 1, "revision": 11}}])
+
+    def test_what_may_excuse_a_lost_write(self) -> None:
+        cases: list[tuple[str, Any, Any, str]] = [
+            ("version", 2, 1, "unknown"), ("version", 0, 5, "unknown"),
+            ("epoch", 2, 1, "unknown"), ("duration_ms", 1, 1, "unknown"),
+            ("result", "E101", "E102", "unknown"), ("result", "r1", "moved:n2", "unknown"),
+            ("result", {"WriteOk": None}, {"WriteNotOk": None}, "unknown"),
+            ("result", "9f3a", "07bb", "invalid"), ("result", "WriteOk", "ack", "invalid")]
+        for name, first, second, verdict in cases:
+            self.expect(verdict, [{"f": "write", "value": 1, name: first},
+                                  {"f": "write", "value": 2, name: second},
+                                  {"f": "read", "value": 1}])
+
+    def test_a_set_may_answer_with_counts_or_with_ok(self) -> None:
+        first: Record = {"f": "add", "value": 5, "result": 1}
+        for f, right, left in (("add", 0, [5]), ("remove", 1, [])):
+            for count, verdict in ((right, "valid"), (1 - right, "unknown")):
+                self.expect(verdict, [first, {"f": f, "value": 5, "result": count},
+                                      {"f": "read", "result": left}])
+        self.expect("unknown", [{"f": "add", "value": 5, "ok": True},
+                                {"f": "contains", "value": 5, "ok": False}])
+
     def test_only_a_cas_uses_what_is_expected(self) -> None:
         self.expect("unknown", [{"f": "write", "value": 1}, {"f": "cas", "expected": 1, "new": 2},
                                 {"f": "write", "value": 3, "expected": 1}], said='"expected"')

@@ -49,15 +49,6 @@ Contents contents_of(const History& ops) {
   return found;
 }
 
-// A short history need not have all functions, so this is no error.
-void note_unused_functions(const Schema& given, const Contents& found, RecordedHistory& history) {
-  for (const FunctionName& function : given.functions) {
-    if (found.has_any({function.known})) continue;
-    history.notes.push_back(typed_options({.functions = {function}}) +
-                            ": no operation has this name");
-  }
-}
-
 // Tests of concurrent sets call their elements keys: {"op":"add","key":5,"result":true}. Returns
 // whether the history is like that.
 bool take_keys_for_elements(History& ops) {
@@ -142,7 +133,10 @@ Result<void> apply_conventions(const Source& source, Dialect dialect, const Read
   if (history.schema.fields.empty()) take_given_names(history.ops, options.given);
   Contents found = dialect == Dialect::faultline ? Contents{} : contents_of(history.ops);
   if (std::erase(found.functions, Symbol()) > 0) name_completions(history.ops);
-  if (dialect != Dialect::faultline) note_unused_functions(options.given, found, history);
+  for (const FunctionName& name : options.given.functions) {  // a short history may lack some
+    if (dialect == Dialect::faultline || found.has_any({name.known})) continue;
+    history.notes.push_back(typed_options({.functions = {name}}) + ": no operation has this name");
+  }
   const std::optional<Keys> keys = options.given.keys;
   const bool is_told =
       keys ? keys == Keys::in_values : options.independent || history.keys_are_in_values;

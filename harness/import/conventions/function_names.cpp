@@ -4,7 +4,6 @@
 #include <boost/algorithm/string/case_conv.hpp>
 #include <boost/unordered/unordered_flat_map.hpp>
 #include <cstdint>
-#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -109,18 +108,14 @@ Place place_of_value(const History& ops, const std::vector<Symbol>& functions, b
 // Where things are added to what it is about, and nothing is put there, a get is of all of it: of a
 // counter, or a set.
 bool is_whole_read(const std::vector<Symbol>& functions) {
-  constexpr std::string_view kAdding[] = {"inc", "dec", "add", "fetchadd", "fetchandadd", "sadd"};
-  constexpr std::string_view kPutting[] = {"put",  "set",    "write", "store", "cas",
-                                           "take", "delete", "push",  "append"};
-  const auto is = [](std::span<const std::string_view> begins) {
-    return [=](Symbol function) {
-      const std::string letters = plain_letters(function.name());
-      return std::ranges::any_of(
-          begins, [&](std::string_view begin) { return letters.starts_with(begin); });
+  const auto has = [&](std::initializer_list<std::string_view> begins) {
+    const auto fits = [](Symbol f, auto begin) {
+      return plain_letters(f.name()).starts_with(begin);
     };
+    return std::ranges::find_first_of(functions, begins, fits) != functions.end();
   };
-  return std::ranges::any_of(functions, is(kAdding)) &&
-         std::ranges::none_of(functions, is(kPutting));
+  return has({"inc", "dec", "add", "fetchadd", "fetchandadd", "sadd"}) &&
+         !has({"put", "set", "write", "store", "cas", "take", "delete", "push", "append"});
 }
 
 // What else the functions of a history say of one of them.

@@ -14,11 +14,6 @@
 namespace faultline {
 namespace {
 
-const Symbol kAcquire = Symbol::of("acquire");
-const Symbol kRelease = Symbol::of("release");
-const Symbol kPutValue = Symbol::of("put");
-const Symbol kContains = Symbol::of("contains");
-
 // Maelstrom's nodes answer a cas with precondition-failed.
 bool tells_of_mismatch(Symbol error) {
   return contains_any(formats::letters_of(error.name()),
@@ -39,7 +34,7 @@ bool is_acknowledgement(const Value& value) {
 // The functions that leave the value behind that they have. What others return is something else:
 // an add the new total, an enqueue the length, an acquire a token.
 bool is_written(Symbol f) {
-  return f == f::kWrite || f == f::kCas || f == kPutValue;
+  return f == f::kWrite || f == f::kCas || f.name() == "put";
 }
 
 bool is_restated(const Op& invoked, const Op& completed) {
@@ -63,12 +58,12 @@ struct Restated {
 bool are_acknowledgements(const History& ops, const std::vector<Restated>& restated,
                           std::size_t writes) {
   if (restated.size() < writes || writes < 2) return false;
-  const auto asked = [&](const Restated& op) -> const Value& { return ops[op.invocation].value; };
-  const auto done = [&](const Restated& op) -> const Value& { return ops[op.completion].value; };
-  return std::ranges::all_of(restated,
-                             [&](const Restated& op) { return done(op) == done(restated[0]); }) &&
-         std::ranges::any_of(restated,
-                             [&](const Restated& op) { return asked(op) != asked(restated[0]); });
+  const auto vary = [&](std::size_t Restated::*event) {
+    const Value& first = ops[restated[0].*event].value;
+    return std::ranges::any_of(
+        restated, [&](auto at) { return ops[at].value != first; }, event);
+  };
+  return vary(&Restated::invocation) && !vary(&Restated::completion);
 }
 
 // [["new" 2] ["old" 1]], as a map is read.
@@ -106,7 +101,7 @@ void fail_refused(RecordedHistory& history, std::optional<UnclearEnds> meaning) 
   for_each_completion(history.ops, [&](std::size_t from, std::size_t at) {
     Op& invoked = history.ops[from];
     Op& completed = history.ops[at];
-    const bool is_of_lock = invoked.f == kAcquire || invoked.f == kRelease;
+    const bool is_of_lock = is_one_of(invoked.f.name(), {"acquire", "release"});
     if (!is_of_lock && invoked.f != f::kCas && invoked.f != f::kEnqueue) return;
     if (completed.type == OpType::fail && invoked.f == f::kCas && completed.error != kMismatch &&
         meaning != UnclearEnds::info && tells_of_mismatch(completed.error)) {
@@ -117,9 +112,7 @@ void fail_refused(RecordedHistory& history, std::optional<UnclearEnds> meaning) 
     // Where an operation has but one value, that is what came back.
     const bool is_answer = is_of_lock && (invoked.value == "true" || invoked.value == "false");
     const Value answer = is_answer ? std::exchange(invoked.value, Value()) : completed.value;
-    if (completed.type != OpType::ok || answer == invoked.value || answer != "false") {
-      return;
-    }
+    if (completed.type != OpType::ok || answer == invoked.value || answer != "false") return;
     completed.type = OpType::fail;
     completed.value = Value();
     if (invoked.f == f::kCas && completed.error.empty()) completed.error = kMismatch;
@@ -140,15 +133,13 @@ void take_numbers_for_found(History& ops) {
   bool are_numbers = true;
   bool is_answer = false;  // and not the element once more
   for_each_completion(ops, [&](std::size_t from, std::size_t at) {
-    if (ops[from].f != kContains || ops[at].type != OpType::ok) return;
+    if (ops[from].f.name() != "contains" || ops[at].type != OpType::ok) return;
     answers.push_back(at);
     are_numbers = are_numbers && (ops[at].value == Value(0) || ops[at].value == Value(1));
     is_answer = is_answer || ops[at].value != ops[from].value;
   });
   if (!are_numbers || !is_answer) return;
-  for (const std::size_t at : answers) {
-    ops[at].value = Value(ops[at].value == Value(1) ? "true" : "false");
-  }
+  for (const std::size_t at : answers) ops[at].value = ops[at].value == 1 ? "true" : "false";
 }
 
 void take_completed_values(RecordedHistory& history, bool is_by_jepsen) {

@@ -4,7 +4,6 @@
 #include <boost/unordered/unordered_flat_set.hpp>
 #include <cstddef>
 #include <cstdint>
-#include <functional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -28,8 +27,7 @@ using Changes = std::vector<Change>;
 enum class Fit : std::uint8_t { none, remote, possible, certain };
 
 bool all_return(const Changes& changes, const auto& holds) {
-  return std::ranges::all_of(
-      changes, [&](const Change& change) { return std::invoke(holds, change.result); });
+  return std::ranges::all_of(changes, holds, &Change::result);
 }
 
 bool are_constant(const Changes& changes) {
@@ -48,18 +46,27 @@ bool may_be_revisions(const Changes& changes) {
   });
 }
 
+bool is_yes_or_no(const Value& result) {
+  return result == "true" || result == "false" || result == 0 || result == 1;
+}
+
+bool is_of_set(const Op& op) {
+  return !op.is_nemesis() &&
+         (op.f == f::kRead ? op.value.is_list() || op.value.is_pair()
+                           : op.f.name() == "contains" || op.f.name() == "remove");
+}
+
 Fit fit_of_totals(const Changes& additions, const RecordedHistory& history) {
-  const auto is_of_set = [](const Op& op) {
-    return !op.is_nemesis() &&
-           (op.f == f::kRead ? op.value.is_list() || op.value.is_pair()
-                             : op.f.name() == "contains" || op.f.name() == "remove");
-  };
   if (additions.empty()) return Fit::none;
   // Some programs repeat the amount as the result, and every completion of Jepsen's does.
   if (are_echoes(additions) && !(history.results.are_there && are_constant(additions))) {
     return Fit::none;
   }
-  if (std::ranges::any_of(history.ops, is_of_set)) return Fit::none;
+  if (std::ranges::any_of(history.ops, is_of_set)) {
+    // A set may count the elements that it has added or removed, but a constant 0 means "done".
+    const bool are_done = are_constant(additions) && additions[0].result == 0;
+    return !are_done && all_return(additions, is_yes_or_no) ? Fit::possible : Fit::none;
+  }
   if (are_constant(additions)) {
     if (formats::outcome_in(additions[0].result) == formats::Outcome::ok) return Fit::none;  // 200
     // A 1 may be the number of rows that were changed.
@@ -77,11 +84,11 @@ Fit fit_of_previous(const Changes& changes, const boost::unordered_flat_set<Valu
   if (are_constant(changes) && !(changes.size() == 1 && written.contains(changes[0].result))) {
     return Fit::none;
   }
-  const bool has_absent = !all_return(changes, std::not_fn(is_absent));
+  const bool has_absent = std::ranges::any_of(changes, is_absent, &Change::result);
   const bool has_written =
       !all_return(changes, [&](const Value& r) { return !written.contains(r); });
   const auto is_known = [&](const Value& r) { return is_absent(r) || written.contains(r); };
-  const bool has_nil = !all_return(changes, std::not_fn(&Value::is_nothing));
+  const bool has_nil = std::ranges::any_of(changes, &Value::is_nothing, &Change::result);
   if (are_echoes(changes)) return Fit::none;
   if (all_return(changes, is_known)) {
     const bool are_texts = all_return(changes, &Value::is_text);
@@ -90,10 +97,6 @@ Fit fit_of_previous(const Changes& changes, const boost::unordered_flat_set<Valu
     return are_writes && may_be_revisions(changes) && !has_absent ? Fit::none : Fit::possible;
   }
   return has_nil || (has_written && !may_be_revisions(changes)) ? Fit::remote : Fit::none;
-}
-
-bool is_yes_or_no(const Value& result) {
-  return result == "true" || result == "false" || result == 0 || result == 1;
 }
 
 // A delete that returns false may have been refused, and one that returns true may only be done.
@@ -130,13 +133,13 @@ AllChanges take_changes(RecordedHistory& history, bool has_meaning) {
     const Value result = told != nullptr ? *told : is_ok ? completed.value : Value();
     if (told != nullptr) completed.value = invoked.value;
     const bool is_echo = told == nullptr && result == invoked.value;
-    if (f == "increment" || f == "decrement" || f == "add") {
+    if (f == "increment" || f == "decrement" || f == "add" || (f == "remove" && !is_echo)) {
       if (f != "add" && invoked.value.is_nothing() && !result.is_nothing() && told == nullptr) {
         invoked.value = Value(1);
       }
       // Only an operation with both of its events tells a result by the value of its completion.
-      const bool may_tell =
-          told != nullptr || (history.format != "operations" && !invoked.value.is_nothing());
+      const bool may_tell = told != nullptr || f == "remove" ||
+                            (history.format != "operations" && !invoked.value.is_nothing());
       const Value total = as_number(result);
       if (total.is_integer() && may_tell) all.additions.push_back({&invoked, &completed, total});
     } else if (f == "delete") {
@@ -204,10 +207,12 @@ void take_results(RecordedHistory& history, std::optional<Returned> meaning) {
   if (!has_meaning) return;
   // If no results fit, the user knows better.
   const auto is_meant = [&](Fit fit) { return fit != Fit::none || best == Fit::none; };
+  const bool is_set = totals != Fit::none && std::ranges::any_of(history.ops, is_of_set);
   for (const Change& change : is_meant(totals) ? all.additions : Changes()) {
     if (change.invoked->value.is_nothing()) change.invoked->value = Value(1);
     change.completed->value = returned::as(
         meaning == Returned::before ? returned::kBefore : returned::kAfter, change.result);
+    if (is_set) change.completed->value = change.result == 1 ? "true" : "false";
   }
   if (meaning != Returned::before || (all.writes.empty() && all.deletes.empty())) return;
   if (is_meant(writes)) take_previous(all.writes, all, false);

@@ -31,9 +31,7 @@ std::optional<OtherReading> totals_of_additions(const RecordedHistory& history,
   std::map<std::int64_t, std::int64_t> totals;  // and what was added
   for (const Op& op : history.ops) {
     if (!adds_to_a_number(op) || op.type != OpType::invoke) continue;
-    if (!op.value.is_integer() || !totals.emplace(op.value.integer(), 0).second) {
-      return std::nullopt;
-    }
+    if (!op.value.is_integer() || !totals.emplace(op.value.integer(), 0).second) return {};
   }
   if (model != "counter" || totals.size() < kFew || totals.begin()->first <= 0) return std::nullopt;
   std::int64_t before = 0;
@@ -65,8 +63,7 @@ std::optional<OtherReading> versions_before_values(const RecordedHistory& histor
 std::optional<OtherReading> a_word_for_nothing(const RecordedHistory& history,
                                                std::string_view model) {
   if (history.nil_read_unconstrained || model == "counter") return std::nullopt;
-  const auto is_append = [](const Op& op) { return op.f == kAppend; };
-  if (std::ranges::any_of(history.ops, is_append)) return std::nullopt;  // it was put together
+  if (std::ranges::count(history.ops, kAppend, &Op::f) > 0) return {};  // it was put together
   const ValueSet written = written_values(history.ops);
   const bool reads_all = model == "set" || model == "bag";
   std::optional<Value> word;
@@ -197,9 +194,7 @@ std::optional<OtherReading> locks_taken_again(const RecordedHistory& history,
 // Returns whether the operation leaves a value other than nil.
 bool leaves_a_value(const Op& op) {
   if (op.f == f::kWrite) return !op.value.is_nothing();
-  if (op.f != f::kCas) return false;
-  const Value::List pair = op.value.items();
-  return pair.size() == 2 && !pair[1].is_nothing();
+  return op.f == f::kCas && op.value.items().size() == 2 && !op.value.items()[1].is_nothing();
 }
 
 bool returned_nil(const Op& op) {
@@ -217,9 +212,7 @@ void forget_endings(History& ops, const std::function<bool(std::size_t)>& is_mea
     Op& op = ops[i];
     if (op.is_nemesis()) continue;
     const Process process = op.process;
-    if (const auto known = further.find(process); known != further.end()) {
-      op.process = known->second;
-    }
+    if (further.contains(process)) op.process = further.at(process);
     if (op.type == OpType::invoke || op.type == OpType::info || !is_meant(i)) continue;
     op.type = OpType::info;
     further[process] = next++;
@@ -320,8 +313,7 @@ bool has_late_nil_read(const RecordedHistory& history) {
     if (op.type == OpType::invoke) {
       is_late[op.process] = history.begins_with_value || with_value.contains(op.key);
     }
-    if (op.type == OpType::ok && !op.value.is_nothing()) with_value.insert(op.key);
-    if (op.type == OpType::ok && op.f != f::kRead) with_value.insert(op.key);
+    if (op.type == OpType::ok && !returned_nil(op)) with_value.insert(op.key);
     return returned_nil(op) && is_late[op.process];
   };
   return std::ranges::any_of(history.ops, is_late_nil);

@@ -10,7 +10,7 @@ Outcome outcome_of_tag(const Value& tag) {
   const std::string letters = tag.is_text() ? letters_of(tag.text()) : "";
   if (tag.is_text() && tells_of_absence(letters)) return Outcome::absent;
   const bool is_good = is_one_of(letters, {"some", "value", "right", "fulfilled"}) ||
-                       (letters.ends_with("ok") && !letters.starts_with('n'));
+                       (letters.ends_with("ok") && !contains_any(letters, {"nok", "notok"}));
   return is_good || tag == 0 ? Outcome::ok : outcome_in(tag);
 }
 

@@ -55,6 +55,7 @@ bool Endings::decide_strictly(const Parts& parts, unsigned traits, Operation ope
   has_documents_ |=
       traits == kChanges && parts[Role::value] != nullptr && parts[Role::value]->is_map();
   const bool has_returned = completed.type == OpType::ok;
+  if (parts[Role::type] != nullptr) operation.otherwise = OpType::ok;  // see doubt_odd_results()
   if (!take_type(parts, traits, operation, completed)) return false;
   const bool has_result = parts[Role::result] != nullptr;
   if (completed.type == OpType::ok && has_result &&
@@ -119,9 +120,11 @@ bool Endings::take_type(const Parts& parts, unsigned traits, Operation operation
     return true;
   }
   // Go's v, ok := Get(k) says so that nothing was there, and others that something went wrong.
-  if (word == nullptr && (traits & kOnlyReturns) != 0 && outcome == Outcome::no &&
-      is_blank(parts.said) && !has_error(parts) && is_blank(parts[Role::result]) &&
-      is_blank(parts[Role::value])) {
+  const bool is_contains = traits == kReturnsMore;
+  const bool may_miss = (traits & kOnlyReturns) != 0 ? is_blank(parts[Role::value]) : is_contains;
+  if (word == nullptr && may_miss && outcome == Outcome::no && is_blank(parts.said) &&
+      !has_error(parts) && is_blank(parts[Role::result])) {
+    if (is_contains) completed.value = "false";
     later_.doubt(operation, said());
     return true;
   }
@@ -179,7 +182,7 @@ bool Endings::take_result(const Parts& parts, unsigned traits, Operation operati
                          is_judged(completed.f, traits, answer_);
   if (answer.is_unclear) {
     later_.see_result(operation, completed.f, form.value());
-  } else if (parts[Role::type] == nullptr) {
+  } else {
     static const Value kDone("ok");
     later_.see_result(operation, completed.f, has_steps ? kDone : answer_, answer.tag);
   }
@@ -248,14 +251,13 @@ bool Endings::take_error(const Parts& parts, unsigned traits, Op& completed) {
   const Value error = parts[Role::error]->value();
   const bool has_parts = parts[Role::error]->is_map();  // {"code":"ETIMEDOUT"}
   const auto type = type_of_error(has_parts ? Value(parts[Role::error]->source) : error, traits);
-  if (!type && (traits & kOnlyReturns) != 0) {
-    return fail(R"(a "type" beside the "error": "ok" with the value null if it says that nothing )"
-                R"(was there, "fail" if the operation certainly did not happen, "info" if nobody )"
-                "knows");
-  }
   if (!type) {
-    return fail(R"(a "type" beside the "error": "fail" if the operation certainly did not happen, )"
-                R"("info" if nobody knows, "ok" if it did)");
+    const bool is_read = (traits & kOnlyReturns) != 0;
+    return fail(fmt::format(
+        R"(a "type" beside the "error": {}"fail" if the operation certainly did not happen, )"
+        R"("info" if nobody knows{})",
+        is_read ? R"("ok" with the value null if it says that nothing was there, )" : "",
+        is_read ? "" : R"(, "ok" if it did)"));
   }
   completed.type = *type;
   if (*type == OpType::ok) completed.value = Value();  // it found nothing
@@ -279,10 +281,10 @@ void Endings::see_fields(const Parts& parts, unsigned traits, Operation operatio
 // Notes what tells how an operation ended only beside the answers that others had.
 void Endings::see_for_later(const Parts& parts, unsigned traits, Operation operation,
                             const Op& completed) {
-  if (parts[Role::type] != nullptr) return;
   if (parts.names(Role::result) && parts[Role::result] == nullptr && (traits & kOnlyReturns) == 0)
     later_.see_result(operation, completed.f, {});
-  if (parts.outcome == Outcome::zero) later_.see_zero_code(operation);
+  if (parts[Role::type] == nullptr && parts.outcome == Outcome::zero)
+    later_.see_zero_code(operation);
   if (is_told(parts)) return;
   if (!parts.null_outcome.empty()) {
     later_.doubt(operation, fmt::format("\"{}\":null", excerpt(parts.null_outcome)));

@@ -62,10 +62,7 @@ Op call_of(Process process, const History& before) {
 
 const Symbol kFinalReadFunction = Symbol::of("final-read");
 const std::pair<std::string_view, Symbol> kFlagFields[] = {
-    {"final?", kFinalRead},
-    {"final", kFinalRead},
-    {"seek-to-beginning?", kFromBeginning},
-};
+    {"final?", kFinalRead}, {"final", kFinalRead}, {"seek-to-beginning?", kFromBeginning}};
 
 class EventReader {
  public:
@@ -259,7 +256,9 @@ class EventReader {
     }
     op.type = *type;
     if (op.type == OpType::invoke && op.f == f::kCas) finder_.take_swap(map, op.value);
-    const bool is_plain = is_jepsens_word && !parts.has_unknown && parts[Role::result] == nullptr &&
+    const bool answers =
+        parts.names(Role::result) && (op.f != f::kRead || parts[Role::result] != nullptr);
+    const bool is_plain = is_jepsens_word && !parts.has_unknown && !answers &&
                           parts.outcome_field == nullptr && record_->unclear.empty();
     const bool may_tell = op.type == OpType::ok || (op.type == OpType::fail && op.f == f::kCas);
     return !may_tell || is_plain || take_end(parts, map, op);

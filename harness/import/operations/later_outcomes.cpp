@@ -5,7 +5,6 @@
 #include <algorithm>
 
 #include "harness/core/returned.hpp"
-#include "harness/core/tools/lost_answer.hpp"
 #include "harness/import/operations/outcomes.hpp"
 #include "harness/import/schema/other_names.hpp"
 #include "harness/store/jsonl/op_words.hpp"
@@ -24,6 +23,11 @@ bool tells_trouble(const Value& value) {
   const Outcome outcome = outcome_in(value);
   return outcome == Outcome::info || outcome == Outcome::broken || outcome == Outcome::fail ||
          (outcome == Outcome::no && value.text() != "false");
+}
+
+// Returns whether the text looks like a revision or a hash, unlike "E101" and "redirect:n2".
+bool is_stamp(std::string_view text) {
+  return text.find_first_not_of("0123456789abcdefrv-.\"") == std::string_view::npos;
 }
 
 // Makes an operation that was read as ok one that did not happen, or of which nobody knows.
@@ -70,6 +74,7 @@ bool LaterOutcomes::doubt_odd_results(const std::vector<Reply>& replies, Symbol 
   };
   const auto is_total = [](const Value& r) { return r.is_integer() && r > 1; };
   const bool adds = is_one_of(Beside::amounts, f.name());
+  const bool grants = (traits_of(f.name()) & kGrants) != 0;
   const bool counts =
       adds ? any(is_total) : (traits_of(f.name()) & (kDeletes | kGrants | kReturnsMore)) != 0;
   const bool has_previous =
@@ -84,9 +89,11 @@ bool LaterOutcomes::doubt_odd_results(const std::vector<Reply>& replies, Symbol 
       return result < 0 && !written.contains(result) ? Shape::words : Shape::datum;
     }
     if (result == "false" || outcome_in(result) == Outcome::ok) return Shape::done;
+    const std::string_view text = result.is_text() ? result.text() : std::string_view();
+    if (is_one_of(letters_of(text), {"ack", letters_of(f.name()) + "ok"})) return Shape::done;
     const bool is_datum = result.is_pair() || written.contains(result) ||
                           returned::in(result, "token") != nullptr ||
-                          (result.is_text() && !has_previous && is_token(result.text()));
+                          (!has_previous && is_token(text) && (grants || is_stamp(text)));
     return is_datum ? Shape::datum : Shape::words;
   };
   std::set<std::pair<Shape, std::uint16_t>> shapes;
@@ -96,12 +103,14 @@ bool LaterOutcomes::doubt_odd_results(const std::vector<Reply>& replies, Symbol 
   }
   const bool has_done = !shapes.empty() && shapes.begin()->first == Shape::done;
   returns_outcomes_ = returns_outcomes_ || has_done;
+  // The type "ok" stands, unless other results show what success looks like.
+  const bool type_stands = shapes.empty() || any([](const Value& r) { return r == "false"; });
   bool has_odd = false;
   for (const auto& [operation, tag, result] : replies) {
     const Shape shape = shape_of(result);
     if (shape == Shape::done || (shape != Shape::words && shapes.size() == 1)) continue;
-    const std::string said =
-        shape == Shape::words ? result.to_string() : "the result " + result.to_string();
+    if (operation.otherwise == OpType::ok && type_stands) continue;
+    const std::string said = (shape == Shape::words ? "" : "the result ") + result.to_string();
     doubt(operation, said);
     has_odd = true;
     if (has_done || (shape == Shape::words && !shapes.empty() && !counts))

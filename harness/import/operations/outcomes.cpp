@@ -46,11 +46,6 @@ std::optional<Outcome> trouble_in(std::string_view letters) {
   return std::nullopt;
 }
 
-bool is_exit_code(std::string_view letters) {
-  return letters == "rc" || letters == "exitcode" || letters == "retcode" ||
-         letters == "returncode";
-}
-
 // Of a program: 28 is a timeout of curl, 124 one of timeout, and signals killed those above 128.
 Outcome outcome_of_exit(std::int64_t code) {
   if (code == 0) return Outcome::ok;
@@ -124,11 +119,10 @@ Outcome outcome_in(const Value& said, std::string_view member) {
   if (const auto flag = kFlags.find(name); flag != kFlags.end()) {
     return said == flag->second.first ? flag->second.second : Outcome::ok;
   }
-  if (name == "timedout") {
-    return said == Value("true") || said == Value(1) ? Outcome::info : Outcome::ok;
-  }
+  if (name == "timedout") return said == "true" || said == 1 ? Outcome::info : Outcome::ok;
   if (said.is_integer()) {
-    if (is_exit_code(name)) return outcome_of_exit(said.integer());
+    if (is_one_of(name, {"rc", "exitcode", "retcode", "returncode"}))
+      return outcome_of_exit(said.integer());
     if (name.starts_with("http") && said.integer() == 0) return Outcome::info;
     if (!is_flag) return outcome_of_code(said.integer());
     return said.integer() == 0 ? Outcome::no : Outcome::ok;

@@ -10,6 +10,19 @@
 #include "harness/import/times/time_literal.hpp"
 
 namespace faultline::formats {
+namespace {
+
+// Returns whether the version of a change is 0, or less than that of one which ended before it, so
+// that the client may have chosen it. `last` keeps the version and the end of the last change.
+bool goes_back(Value& last, const Edn& version, const Parts& parts) {
+  if (!version.integer() || parts[Role::call] == nullptr || parts[Role::end] == nullptr)
+    return false;
+  const Value now = version.value();
+  const auto was = std::exchange(last, Value::List{now, parts[Role::end]->value()}).items();
+  return now == 0 || (was.size() == 2 && now < was[0] && was[1] < parts[Role::call]->value());
+}
+
+}  // namespace
 
 void UnusedFields::Usage::see_value(const Edn& value, Kind kind, std::size_t hash) {
   constexpr std::size_t kMaxSampled = 4096;
@@ -76,7 +89,14 @@ void UnusedFields::end(Kind kind, const Parts& parts, const Op& op, unsigned tra
     const std::size_t hash =
         value->items.empty() ? std::hash<std::string_view>()(text) : value->value().hash();
     usage.see_value(*value, kind, hash);
-    if (usage.meaning == Meaning::version) usage.see_version(op, hash, changes);
+    if (usage.meaning == Meaning::version) {
+      usage.see_version(op, hash, changes);
+      if (field->name.starts_with("result.")) {
+        usage.is_of_changes = true;  // so the store reported it, and no read asked for it
+      } else if (has_changed && goes_back(usage.versions[op.key.hash()].first, *value, parts)) {
+        usage.meaning = Meaning::condition;
+      }
+    }
     usage.changes[op.f.id() % 64] += has_changed ? 1 : 0;
     usage.calls += is_call ? 1 : 0;
     usage.ends += is_end ? 1 : 0;

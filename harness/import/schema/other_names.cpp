@@ -92,13 +92,13 @@ Meaning meaning_of_name(std::string_view name, Symbol f) {
   constexpr std::string_view kIncidental =
       " node host hostname server replica address addr endpoint via peer leader coordinator ip port"
       " zone region dc pod attempt attempts retry retries tries severity logger caller pid tid rtt"
-      " trace span seq sequence term epoch size bytes final? run test suite seed stamp latency conn"
+      " trace span seq sequence term size bytes final? run test suite seed stamp latency conn"
       " elapsed connection thread worker client process goroutine correlation ";
   constexpr std::string_view kConditions =
       " if unless only when cond condition expect expected match nx xx ex px ttl expire expires"
       " expiry expiration lease until delay priority stale overwrite consistency ";
   constexpr std::string_view kAdditions =
-      " id name count no num number log raft mod new commit is ms us ns s  ";
+      " id name epoch count no num number log raft mod new commit is ms us ns s  ";
   const std::string_view own = name.substr(name.rfind('.') + 1);
   std::vector<std::string> words =
       words_in(name.starts_with("result.") || f == f::kTransfer ? own : name);
@@ -110,8 +110,10 @@ Meaning meaning_of_name(std::string_view name, Symbol f) {
   if (std::ranges::any_of(words, among(kConditions))) return Meaning::condition;
   if (is_of_lock && std::ranges::any_of(words, among(" duration "))) return Meaning::id;
   const TimeName time = time_name(own);
-  // A logger gives every line a level, but only reads have a level of consistency.
-  if (time.role == TimeRole::moment || formats::letters_of(own).ends_with("level"))
+  // A logger gives every line a level, but only reads have a level of consistency. An epoch or a
+  // duration that only changes have may be a fence or an expiry.
+  if (time.role == TimeRole::moment || formats::letters_of(own).ends_with("level") ||
+      (!words.empty() && among(" epoch duration ")(words.front())))
     return Meaning::moment;
   if (time.role == TimeRole::duration || (time.role != TimeRole::none && !time.clock.empty()) ||
       is_one_of(formats::letters_of(own), {"opid", "reqid", "requestid", "msgid", "inreplyto"}))
