@@ -8,7 +8,6 @@ namespace {
 
 void add_commands(Command& program) {
   add_test_command(program);
-  add_run_command(program);
   add_campaign_command(program);
   add_maelstrom_command(program);
   add_check_command(program);
@@ -24,6 +23,7 @@ void add_commands(Command& program) {
   add_verify_command(program);
   add_serve_command(program);
   add_list_command(program);
+  add_run_command(program);
   add_new_target_command(program);
   add_doctor_command(program);
   add_manual_command(program);

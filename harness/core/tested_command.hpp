@@ -21,8 +21,8 @@ struct TestedCommand {
   std::vector<std::string> argv;  // The first is an absolute path.
   std::string directory;
   std::string variables = {};  // This file has them. If it is missing, the command gets ours.
-  std::string input = {};                 // This file is its standard input, if there is one.
-  std::string results = {};  // Its runs are stored there, and its listings leave them out.
+  std::string input = {};      // This file is its standard input, if there is one.
+  std::string results = {};    // Its runs are stored there, and its listings leave them out.
   std::vector<std::string> shared = {};   // It changes the machine's real files in these folders.
   std::vector<std::string> reports = {};  // It may write JUnit XML to these files or folders.
   Pace pace = {};

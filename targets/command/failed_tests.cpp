@@ -11,17 +11,20 @@ namespace faultline::command {
 namespace {
 
 struct FailureLine {
-  std::string_view before;     // The line begins so,
-  std::string_view after;      // and this follows the name.
-  std::string_view mark = {};  // If the name has this, the line may also end with it.
+  std::string_view before;        // The line begins so,
+  std::string_view after;         // and this follows the name.
+  std::string_view mark = {};     // If the name has this, the line may also end with it.
+  std::string_view heading = {};  // It must be the line before, if it is not empty.
 };
 
-constexpr std::array<FailureLine, 8> kFailureLines{{
+constexpr std::array<FailureLine, 10> kFailureLines{{
     {"--- FAIL: ", " ("},       // --- FAIL: TestVote (0.25s)
     {"test ", " ... FAILED"},   // test log::appends ... FAILED
     {"---- ", " stdout ----"},  // Cargo has this line with --quiet, too.
     {"FAILED ", " - ", "::"},   // FAILED test_log.py::test_append - assert 1 == 2
     {"ERROR ", " - ", ".py::"},
+    {"\t\t", " (", "", "\trunning tests:"},  // Go names the test that hangs after its time-out.
+    {"[  FAILED  ] ", ", where "},
     {"[  FAILED  ] ", " (", "."},  // [  FAILED  ] Log.Appends (3 ms)
     {"FAIL: ", " ("},              // FAIL: test_append (test_log.LogTest.test_append)
     {"ERROR: ", " (", "test_"},
@@ -35,7 +38,7 @@ std::string without_colours(std::string line) {
   return line.erase(0, line.find_first_not_of('\x16'));  // `go test -json` marks its lines so.
 }
 
-std::string_view test_named_by(std::string_view line) {
+std::string_view test_named_by(std::string_view line, std::string_view previous) {
   // JUnit 4 writes "2) appends(org.example.LogTest)".
   const std::size_t number = std::min(line.find_first_not_of("0123456789"), line.size());
   if (number > 0 && line.substr(number).starts_with(") ") && line.ends_with(')') &&
@@ -43,9 +46,9 @@ std::string_view test_named_by(std::string_view line) {
     return line.substr(number + 2);
   }
   for (const FailureLine& form : kFailureLines) {
-    if (!line.starts_with(form.before)) continue;
+    if (!line.starts_with(form.before) || !previous.ends_with(form.heading)) continue;
     std::string_view name = line.substr(form.before.size());
-    const std::size_t end = std::min(name.find(form.after), name.find(", where "));
+    const std::size_t end = name.find(form.after);
     name = name.substr(0, end);
     const bool is_word = name.find(' ') >= name.find('[');  // Parameters may have spaces.
     const bool fits = form.mark.empty() ? end != std::string_view::npos
@@ -62,10 +65,8 @@ FailedTests failed_tests_in(const std::vector<std::string>& lines) {
   FailedTests failed;
   std::set<std::string> seen;
   for (std::size_t i = 0; i < lines.size(); ++i) {
-    std::string name(test_named_by(without_colours(lines[i].substr(0, kMaxLine))));
-    // After its time-out, Go lists the tests that hang as "\t\tTestVote (10m0s)".
-    if (i > 0 && lines[i - 1].ends_with("running tests:") && lines[i].starts_with("\t\t"))
-      name = lines[i].substr(2, lines[i].find(' ') - 2);
+    const std::string_view previous = lines[i > 0 ? i - 1 : 0];
+    std::string name(test_named_by(without_colours(lines[i].substr(0, kMaxLine)), previous));
     if (name.empty() || !seen.insert(name).second) continue;
     if (failed.names.empty()) failed.first_line = i;
     failed.names.push_back(std::move(name));

@@ -225,6 +225,7 @@ std::string shortened(const std::string& example) {
                            "--attempts", "| "}) {
     if (example.find(word) != std::string::npos) return example + " --help";
   }
+  if (example.starts_with("run ")) return example.substr(0, example.find(" -- ")) + " --help";
   if (example.starts_with("campaign")) return example + " --time-limit 1 --shard 0/100";
   return example.starts_with("test") ? example + " --time-limit 1" : example;
 }

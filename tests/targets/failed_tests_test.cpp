@@ -39,7 +39,9 @@ TEST(FailedTests, GoNamesTheTestThatHangs) {
 TEST(FailedTests, SummariesAndLogsNameNone) {
   EXPECT_THAT(failed_tests_in({"--- PASS: TestVote (0.25s)", "FAILED (failures=1)", "test a ... ok",
                                "[  FAILED  ] 2 tests, listed below:", "ERROR: no leader (term 3)",
-                               "test result: FAILED. 1 passed", "1) first of all (really)", "17"}).names, IsEmpty());
+                               "test result: FAILED. 1 passed", "1) first of all (really)", "17"})
+                  .names,
+              IsEmpty());
 }
 
 TEST(FailedTests, DamagedLinesGiveNoLongerNames) {
@@ -48,7 +50,8 @@ TEST(FailedTests, DamagedLinesGiveNoLongerNames) {
     std::string line = rng.pick(kNamingLines).first;
     const std::size_t at = rng.below(line.size());
     line.replace(at, rng.below(30), 1, static_cast<char>(i));
-    for (const std::string& name : failed_tests_in({line}).names) ASSERT_LT(name.size(), line.size());
+    for (const std::string& name : failed_tests_in({line}).names)
+      ASSERT_LT(name.size(), line.size());
   }
 }
 

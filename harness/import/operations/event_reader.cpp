@@ -62,7 +62,10 @@ Op call_of(Process process, const History& before) {
 
 const Symbol kFinalReadFunction = Symbol::of("final-read");
 const std::pair<std::string_view, Symbol> kFlagFields[] = {
-    {"final?", kFinalRead}, {"final", kFinalRead}, {"seek-to-beginning?", kFromBeginning}};
+    {"final?", kFinalRead},
+    {"final", kFinalRead},
+    {"seek-to-beginning?", kFromBeginning},
+};
 
 class EventReader {
  public:

@@ -107,7 +107,8 @@ class PlaceFinder {
 
   // Go and Rust take a mutex by cmpxchg, and release it by xadd or xchg.
   const Callee* callee_of(const Instruction& decoded, Code bytes, std::uint64_t address) {
-    const bool is_on_memory = decoded.modrm && *decoded.modrm < 0xc0;
+    const int operand = decoded.modrm.value_or(0xc0);
+    const bool is_on_memory = operand < 0xc0;
     switch (decoded.opcode) {
       case 0x1b0:
       case 0x1b1: return is_on_memory ? &comparison_ : nullptr;
@@ -118,8 +119,7 @@ class PlaceFinder {
       case 0xe8:
       case 0xe9: return callee_at(target_of(bytes, address));
       case 0xff:
-        return decoded.modrm == 0x15 || decoded.modrm == 0x25 ? callee_in(target_of(bytes, address))
-                                                              : nullptr;
+        return operand == 0x15 || operand == 0x25 ? callee_in(target_of(bytes, address)) : nullptr;
       default: return nullptr;
     }
   }

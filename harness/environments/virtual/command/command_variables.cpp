@@ -42,7 +42,7 @@ std::vector<std::string> variables_from(const std::string& file) {
     }
   }
   all.emplace_back("PYTHONFAULTHANDLER=1");  // Python then prints its stacks if it hangs.
-  all.emplace_back("FAULTLINE_FILLER=");  // The supervisor pads the last variable.
+  all.emplace_back("FAULTLINE_FILLER=");     // The supervisor pads the last variable.
   return all;
 }
 

@@ -37,7 +37,7 @@ class HoldSearch {
  private:
   struct KnownPlace {
     const Place* place = nullptr;
-    Duration waited = 0;  // for its latest visit
+    Duration waited = 0;       // for its latest visit
     bool is_of_start = false;  // So far, only a process that was starting has been there.
     std::uint32_t tries = 0;
     Time taken_until = 0;  // A hold waits there until then.

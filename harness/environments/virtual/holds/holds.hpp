@@ -64,7 +64,7 @@ class Holds {
   std::optional<HoldSearch> search_;
   std::vector<NodeId> searched_;
   std::map<const Process*, Time> starts_;  // of the programs that began during the search
-  std::map<NodeId, Time> busy_until_;  // The search holds one thread of a node at a time.
+  std::map<NodeId, Time> busy_until_;      // The search holds one thread of a node at a time.
   std::vector<Hold> done_;
   Time resumed_ = 0;              // The running thread went on then,
   std::uint64_t resumed_at_ = 0;  // and at this address if it had been held.

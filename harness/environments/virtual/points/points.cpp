@@ -159,7 +159,8 @@ Fate Points::fate_of(const Transmission& transmission) {
 
 void Points::end_hold(const Thread& thread, const Hold& hold) {
   const std::string point(hold.length >= kLongHold ? kLongHoldPoint : kShortHoldPoint);
-  if (std::optional<Strike> strike = table_.reach(thread.process->host->node, point, supervisor_.run_time())) {
+  if (std::optional<Strike> strike =
+          table_.reach(thread.process->host->node, point, supervisor_.run_time())) {
     strike->stack = hold.stack;
     snap(std::move(*strike));
   }

@@ -28,7 +28,8 @@ TEST(FunctionNames, AreOnePrintableWordWhateverTheSymbol) {
     std::string symbol = rng.pick(kSymbols).first;
     const std::size_t at = rng.below(symbol.size());
     symbol.replace(at, rng.below(4), 1, static_cast<char>(i));
-    for (const char c : plain_name(symbol) + plain_go_name(symbol)) ASSERT_TRUE(c > ' ' && c <= '~') << symbol;
+    for (const char c : plain_name(symbol) + plain_go_name(symbol))
+      ASSERT_TRUE(c > ' ' && c <= '~') << symbol;
   }
 }
 
@@ -36,7 +37,8 @@ TEST(FunctionNames, SayWhatACallMeans) {
   EXPECT_EQ(role_of("pthread_rwlock_rdlock"), CallRole::acquires);
   EXPECT_EQ(role_of("absl::Mutex::Unlock"), CallRole::releases);
   EXPECT_EQ(role_of("pthread_cond_clockwait"), CallRole::synchronizes);
-  for (const char* name : {"read_block", "clock", "pthread_cond_init", "putc_unlocked"}) EXPECT_EQ(role_of(name), CallRole::none) << name;
+  for (const char* name : {"read_block", "clock", "pthread_cond_init", "putc_unlocked"})
+    EXPECT_EQ(role_of(name), CallRole::none) << name;
   EXPECT_TRUE(is_go_library_function("net/http.(*conn).serve"));
   EXPECT_FALSE(is_go_library_function("go.etcd.io/bbolt.Open"));
 }
@@ -65,7 +67,8 @@ TEST(Places, LieInTheCodeOfADamagedFile) {
     }
     const ProgramFile file(bytes);
     const Places places(file, find_functions(file));
-    for (const Place& place : places.all()) ASSERT_EQ(file.code(place.address, place.address + 1).size(), 1U);
+    for (const Place& place : places.all())
+      ASSERT_EQ(file.code(place.address, place.address + 1).size(), 1U);
     found += places.all().size();
   }
   EXPECT_GT(found, 0U);
