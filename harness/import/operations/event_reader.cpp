@@ -34,9 +34,8 @@ bool is_mark_among_events(const Parts& parts, const Edn& map) {
   constexpr unsigned kOfOps = bit(Role::process) | bit(Role::f) | bit(Role::value) | bit(Role::key);
   if ((parts.named & kOfOps) != 0) return false;
   const std::string word = parts[Role::type] == nullptr ? "" : word_of(*parts[Role::type]);
-  if (op_type(word) || event_word(letters_of(word)) != EventWord::none) {
-    return op_type(word) == OpType::info;
-  }
+  if (op_type(word)) return op_type(word) == OpType::info;
+  if (event_word(letters_of(word)) != EventWord::none) return false;
   if ((parts.named & (bit(Role::result) | bit(Role::error) | bit(Role::index))) != 0) return false;
   // It must say something in words, in fields that have names. With a word such as "invoke" it is
   // an operation whose fields have other names.
