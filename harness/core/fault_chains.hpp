@@ -13,7 +13,7 @@ class FaultChains {
   struct Step {
     Duration gap = 0;  // since the latest op of the nemesis
     Op op;
-    bool needs_load = false;  // Its node is to miss many operations.
+    int writes = 0;  // The gap begins when clients have written so often, or cannot.
   };
 
   virtual ~FaultChains() = default;

@@ -45,23 +45,20 @@ void Bursts::see(const Op& op) {
   if (size_ == 0) return;
   if (op.is_nemesis()) {
     // A strike waits for its point, which nodes mostly reach by what clients make them do.
-    if (op.type == OpType::invoke && op.f == kStrike) begin_burst(false);
-    if (op.type != OpType::invoke && is_fault_or_cure(op)) {
-      begin_burst(std::exchange(is_next_long_, false));
-    }
+    if (op.type == OpType::invoke ? op.f == kStrike : is_fault_or_cure(op)) begin_burst();
   } else if (op.type == OpType::invoke) {
     left_ = std::max(left_ - 1, 0);
     latest_ = op.time;
   } else if (op.type == OpType::ok) {
-    if (op.time - served_ > 4 * kGapBetweenBursts) begin_burst(false);
+    if (op.time - served_ > 4 * kGapBetweenBursts) begin_burst();
     served_ = op.time;
   }
 }
 
 // Now and then a burst is long, so that logs grow and nodes take snapshots.
-void Bursts::begin_burst(bool is_long) {
+void Bursts::begin_burst() {
   constexpr int kLongBurst = 8;
-  left_ = std::max(left_, is_long || rng_.chance(1, 24) ? kLongBurst * size_ : size_);
+  left_ = std::max(left_, rng_.chance(1, 24) ? kLongBurst * size_ : size_);
 }
 
 Gen Bursts::pace(Gen ops) const {

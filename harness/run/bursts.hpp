@@ -20,8 +20,6 @@ class Bursts {
   void see(const Op& op);
   // Notes that a fault or heal is due at that time, so that it meets operations that are under way.
   void expect_fault(Time due) { due_ = due; }
-  // Makes the burst after the next fault a long one, so that the others get far ahead of its node.
-  void lengthen_next() { is_next_long_ = true; }
   // Keeps clients at their full rate for the next few operations.
   void keep_up() { left_ = std::max(left_, 4); }
 
@@ -31,7 +29,7 @@ class Bursts {
   Time earliest(Time wanted) const;
 
  private:
-  void begin_burst(bool is_long);
+  void begin_burst();
 
   int size_;
   Duration lead_;
@@ -40,7 +38,6 @@ class Bursts {
   Time latest_ = 0;  // The latest operation began then,
   Time served_ = 0;  // and one succeeded then.
   Time due_ = 0;
-  bool is_next_long_ = false;
 };
 
 }  // namespace faultline

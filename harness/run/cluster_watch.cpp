@@ -81,7 +81,7 @@ void ClusterWatch::start_dead_nodes() {
   for (NodeId node = 0; node < std::ssize(nodes_); ++node) {
     Node& known = nodes_[static_cast<std::size_t>(node)];
     Life& life = known.life;
-    if (!life.is_dead || (!is_healed_ && !restarts(node))) continue;
+    if (!life.is_dead || known.is_given_up || (!is_healed_ && !restarts(node))) continue;
     // Each try costs a start, so there are fewer of them where the target expects none.
     const int doublings = restarts(node) ? 0 : std::min(life.late_starts, kMaxDoublings);
     if (now < life.changed + (kSecond << doublings)) continue;

@@ -44,6 +44,8 @@ class ClusterWatch {
   // Takes each completion of the nemesis, to learn which nodes it may have started.
   void see(const Op& completion);
   void see_all_healed() { is_healed_ = true; }
+  // Stops starting the node again, since that can no longer change the verdict.
+  void give_up(NodeId node) { nodes_[static_cast<std::size_t>(node)].is_given_up = true; }
   bool restarts(NodeId node) const;  // Returns whether it is restarted under faults, too.
   Life life(NodeId node) const { return nodes_[static_cast<std::size_t>(node)].life; }
 
@@ -54,6 +56,7 @@ class ClusterWatch {
     std::optional<ReportedTerm> latest;   // that it may not have stored yet
     std::optional<ReportedTerm> durable;  // that it still had some time after it reported it
     Time confirmed = 0;                   // when it said so
+    bool is_given_up = false;
   };
 
   void start_dead_nodes();

@@ -148,19 +148,21 @@ void draw_fault_mix(const Fields& given, const Pool& pool, TestPlan& plan) {
 }
 
 // Seeds take turns, so that even a short search has holds. Other threads must have work while one
-// is held, so the load is steady, and the run short. Half of these runs have only upkeep besides,
-// since a restart may repair what a race did to the memory.
+// is held, so the load is steady, and the run short. Many of these runs have only upkeep besides,
+// since a restart may repair what a race did to the memory. As many kill nodes during holds.
 void draw_holds(const Fields& given, const Pool& pool, TestPlan& plan) {
   constexpr Duration kTimeLimit = 20 * kSecond;
   Rng rng = stream_of(plan, kHoldNemesis);
   if (!pool.has_holds || !plan.requirements.empty() || plan.seed % (plan.nodes == 1 ? 2 : 4) != 0)
     return;
-  if (rng.chance(1, 2) && !given.contains("--sequences")) {
+  const bool is_alone = rng.chance(plan.nodes == 1 ? 3 : 2, 6);
+  if ((is_alone || rng.chance(2, 3)) && !given.contains("--sequences")) {
     plan.sequences = 0;
     std::erase_if(plan.nemeses, [&](const std::string& name) {
       const auto found = std::ranges::find(pool.nemeses, name, &Pool::Nemesis::name);
       return found == pool.nemeses.end() || !found->is_upkeep;
     });
+    if (!is_alone && pool.has_points) plan.nemeses.emplace_back(kPointNemesis);
   }
   plan.nemeses.emplace_back(kHoldNemesis);
   if (given.contains("--rate") || given.contains("--burst")) return;

@@ -24,13 +24,16 @@ constexpr Duration kLongestChange = 50 * kMillisecond;
 constexpr int kLong = 4;
 // So many operations a second fill the log of a real program within seconds.
 constexpr int kHighRate = 100;
-// With at least this --burst, one long burst can fill that log, too.
-constexpr int kLargeBurst = 10;
 // This is the pause before each step towards a failover, and between two looks at its progress.
 constexpr Duration kFailoverStep = 250 * kMillisecond;
 
 bool may_be_proposed(Symbol f) {
   return f != kHandOver && f != kCompare;
+}
+
+// Returns how long a fault waits for the cluster.
+Duration patience_of(const TestPlan& plan) {
+  return std::min(plan.recovery_bound, plan.time_limit / 4);
 }
 
 }  // namespace
@@ -157,7 +160,7 @@ bool FaultRounds::is_turn_of_sequence(std::int64_t i) const {
 // Waits for the cluster last as long as it needs, so they fit slow systems and quick ones.
 Gen FaultRounds::wait_of(Sequences::When when, Rng& rng) const {
   using enum Sequences::When;
-  const Duration patience = std::min(plan_.recovery_bound, plan_.time_limit / 4);
+  const Duration patience = patience_of(plan_);
   if (when == after_writes) {
     // After many writes, a node that was out needs a snapshot.
     return progress_.until_written(rng.pick(std::vector{2, 2, 5, 5, 15, 60}), patience);
@@ -302,13 +305,11 @@ bool FaultRounds::is_turn_of_chains(std::int64_t i) const {
 Gen FaultRounds::chain_round(std::int64_t i) const {
   const Branch* const branch = branch_of(plan_.branches, i);
   Rng rng = rng_of_round(branch, i);
-  const bool is_under_load = traits_of(plan_.environment).runs_programs &&
-                             plan_.rate >= kHighRate &&
-                             (plan_.burst == 0 || plan_.burst >= kLargeBurst);
+  const bool is_under_load = traits_of(plan_.environment).runs_programs && plan_.rate >= kHighRate;
   const FaultChains::Step step = parts_.chains->next_step(rng, is_under_load);
-  if (step.needs_load) bursts_.lengthen_next();
   gen::Gens steps;
   if (branch != nullptr && branch->after == i) steps.push_back(wait_for_branch(plan_, *branch));
+  if (step.writes > 0) steps.push_back(progress_.until_written(step.writes, patience_of(plan_)));
   if (parts_.chains->is_in_chain() || change_is_under_way_) {
     steps.insert(steps.end(), {gen::sleep(step.gap), gen::once(step.op)});
     return gen::sequence(std::move(steps));

@@ -91,6 +91,7 @@ class HealthWaiter {
     const bool is_ready = !life.is_dead && at(node).ready_life == life.started;
     const bool is_late = !is_ready && now >= std::max(begin_, life.changed) + timeout_;
     if (!keeps_ending && !is_late) return std::nullopt;
+    wait_.watch.give_up(node);
     DownMark mark{node_name(node), life.is_dead || keeps_ending ? "" : at(node).why, begin_, {}};
     if (const auto* disks = dynamic_cast<DiskPower*>(wait_.environment.powers().processes)) {
       mark.lost_files = disks->files_with_lost_writes(node);

@@ -127,10 +127,15 @@ Sequences::Move Sequences::draw_move(Rng& rng) const {
                                 : is_starting || victims_.size() == 1 ? 6
                                                                       : 3;
   const std::uint32_t returns = has_majority() ? 4 : 48;
-  const std::array<std::uint32_t, 5> weights{
-      is_up ? (out_.empty() ? 6U : 4U) : 0, out_.empty() ? 0 : returns,
-      is_up && has(kRestartNode) ? 2U : 0, is_up && has(kStrike.name()) ? strikes : 0,
-      has_majority() ? 3U : 0};
+  // The next majority then has to rely on nodes that lag, or that were struck as they caught up.
+  const bool may_swap = !out_.empty() && has_leader();
+  const std::uint32_t swaps = last_ == What::strike ? 12 + returns / 2 : has_majority() ? 6 : 0;
+  const std::array<std::uint32_t, 6> weights{is_up ? (out_.empty() ? 6U : 4U) : 0,
+                                             out_.empty() ? 0 : returns,
+                                             is_up && has(kRestartNode) ? 2U : 0,
+                                             is_up && has(kStrike.name()) ? strikes : 0,
+                                             has_majority() ? 3U : 0,
+                                             may_swap ? swaps : 0};
   const auto what = static_cast<What>(rng.weighted(weights));
   return {what, draw_when(what, rng)};
 }
@@ -165,17 +170,18 @@ Op Sequences::draw_op(What what, Rng& rng) const {
     case What::restart:
       return invocation(Symbol::of(kRestartNode),
                         rng.chance(1, 2) ? names_of(up()) : node_name(draw_who(rng)));
+    case What::swap: return take_out(rng, true);
     case What::take_out: break;
   }
   return take_out(rng);
 }
 
-Op Sequences::take_out(Rng& rng) const {
+Op Sequences::take_out(Rng& rng, bool is_of_leader) const {
   std::vector<std::string_view> ways(kWaysOut.begin(), kWaysOut.end());
   std::erase_if(ways, [this](std::string_view way) { return !has(way); });
   if (ways.empty()) return strike(rng);
   const std::string_view way = rng.pick(ways);
-  const NodeId who = draw_who(rng);
+  const NodeId who = is_of_leader && has_leader() ? *leader_ : draw_who(rng);
   if (way == kIsolate) return isolation_of(who, victims_);
   if (!out_.empty() || rng.chance(2, 3)) return invocation(Symbol::of(way), node_name(who));
   return invocation(Symbol::of(way), names_of(rng.chance(1, 3) ? up() : followers()));

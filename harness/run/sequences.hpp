@@ -4,7 +4,8 @@
 //
 //   who    the leader, the former leader, a follower, the node that has been out for longest, the
 //          node of the move before, all followers, or all nodes
-//   what   take it out, bring it back, restart it, strike it at a point, or any other action
+//   what   take it out, bring it back, restart it, strike it at a point, swap it for the nodes that
+//          are out, or any other action
 //   when   at once, soon, later, after the next change of leader, or after clients have written
 //
 // A move is an ordinary operation of one of the run's nemeses, with the names of its nodes. So a
@@ -22,7 +23,7 @@ namespace faultline {
 
 class Sequences {
  public:
-  enum class What : std::uint8_t { take_out, bring_back, restart, strike, act };
+  enum class What : std::uint8_t { take_out, bring_back, restart, strike, act, swap };
   enum class When : std::uint8_t { at_once, soon, later, after_election, after_writes };
   struct Move {
     What what = What::take_out;
@@ -58,7 +59,7 @@ class Sequences {
   Nodes followers() const;
   When draw_when(What what, Rng& rng) const;
   NodeId draw_who(Rng& rng) const;
-  Op take_out(Rng& rng) const;
+  Op take_out(Rng& rng, bool is_of_leader = false) const;
   Op bring_back(Rng& rng) const;
   Op strike(Rng& rng) const;
   Op act(Rng& rng) const;

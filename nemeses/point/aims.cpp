@@ -285,10 +285,15 @@ Aims::Wait Aims::draw_catch_up(Rng& rng) const {
           4 * setup_.election};
 }
 
+bool Aims::has_holds() const {
+  return std::ranges::any_of(points_, [](const PointCount& point) {
+    return point.name == kLongHoldPoint || point.name == kShortHoldPoint;
+  });
+}
+
 Aims::Wait Aims::draw(AimKind kind, Occasion occasion, Rng& rng) const {
   // While a thread was held, the others may have stored what it had half done.
-  const bool has_holds = std::ranges::count(points_, kLongHoldPoint, &PointCount::name) > 0;
-  if (has_holds && (kind == AimKind::common || kind == AimKind::rare) && rng.chance(2, 3)) {
+  if (has_holds() && (kind == AimKind::common || kind == AimKind::rare) && rng.chance(7, 8)) {
     const Effect effect = rng.chance(1, 2) ? Effect::kill : Effect::power;
     if (!avoids(avoided_name(effect)))
       return {{.snares = {{std::string(kLongHoldPoint), {effect}}}}, setup_.election};

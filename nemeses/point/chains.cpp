@@ -45,6 +45,13 @@ Step recover_step(const StruckNode& struck, Duration gap) {
   return {gap, invocation(kRecover, node_name(struck.node))};
 }
 
+// Snapshots come after a number of writes, but often only when a timer looks at that number.
+Step return_step(const ChainState& state, Rng& rng) {
+  Step step = recover_step(state.struck.back(), rng.between(0, 2 * state.election));
+  step.writes = rng.pick(std::vector{15, 40, 40, 120});
+  return step;
+}
+
 // Too few nodes are left to go on, so one of them comes back.
 Step step_without_quorum(const ChainState& state, Rng& rng) {
   const StruckNode& first = state.struck.front();
@@ -59,6 +66,7 @@ Step step_without_quorum(const ChainState& state, Rng& rng) {
 std::optional<Step> step_after_recovery(const ChainState& state, Rng& rng) {
   const StruckNode& back = *state.recovered;
   if (back.stays_away) return strike_step(AimKind::catch_up, {back.node}, rng);
+  if (back.was_held) return {};
   const bool was_started = is_down(back) || is_disk_error(back.effect);
   if (was_started && rng.chance(1, 4)) return strike_step(AimKind::starting, {back.node}, rng);
   // A node that is alone has nothing to catch up with.
@@ -70,10 +78,12 @@ std::optional<Step> step_after_recovery(const ChainState& state, Rng& rng) {
 
 Step first_step(const ChainState& state, Rng& rng) {
   // A short run must not go by in the wait for a rare point.
-  if (!state.has_hit) return strike_step(AimKind::common, state.victims, rng);
+  if (!state.has_hit || state.has_holds) return strike_step(AimKind::common, state.victims, rng);
   if (state.victims.size() == 1) {
     // A rare point that has not come yet is nearer now, unless a restart puts it off.
-    const bool waits = state.last == ChainState::Last::missed || rng.chance(2, 3);
+    // But many programs have no such point, so only some runs wait.
+    const bool has_missed = state.last == ChainState::Last::missed;
+    const bool waits = state.is_patient ? has_missed || rng.chance(2, 3) : rng.chance(1, 8);
     return strike_step(waits ? AimKind::rare : AimKind::common, state.victims, rng);
   }
   const std::vector<AimKind> kinds{AimKind::rare,   AimKind::rare,   AimKind::common,
@@ -86,10 +96,7 @@ Step first_step(const ChainState& state, Rng& rng) {
 Step absence_step(const ChainState& state, Rng& rng) {
   const std::vector<Effect> effects{Effect::kill, Effect::kill, Effect::power, Effect::power,
                                     Effect::isolate};
-  Step step =
-      strike_step(AimKind::absentee, state.victims, rng, PointFault{rng.pick(effects), true});
-  step.needs_load = true;
-  return step;
+  return strike_step(AimKind::absentee, state.victims, rng, PointFault{rng.pick(effects), true});
 }
 
 std::optional<Step> following_step(const ChainState& state, Rng& rng) {
@@ -101,8 +108,9 @@ std::optional<Step> following_step(const ChainState& state, Rng& rng) {
   const auto out = static_cast<int>(std::ranges::count_if(state.struck, is_out));
   const StruckNode& last = state.struck.back();
   const bool is_fresh = state.last == ChainState::Last::hit;
-  if (last.stays_away)
-    return recover_step(last, rng.between(2 * state.election, 6 * state.election));
+  if (last.stays_away) return return_step(state, rng);
+  // What the thread had half done is on the disk by now, or never will be.
+  if (last.was_held) return recover_step(last, 0);
   if (is_fresh && last.waits_for_disk && rng.chance(4, 5)) {
     // The node answers too early, or it times out while it is busy with its files.
     const Effect effect = size > 1 && rng.chance(2, 3) ? Effect::isolate : Effect::power;

@@ -21,6 +21,7 @@ struct StruckNode {
   bool was_leader = false;
   bool waits_for_disk = false;  // A call on a file is delayed.
   bool stays_away = false;      // It is to miss so much that it needs a snapshot.
+  bool was_held = false;        // It was struck while one of its threads was held.
   Time busy_until = 0;          // the end of Effect::delay
 };
 
@@ -32,6 +33,8 @@ struct ChainState {
   std::vector<StruckNode> struck;  // These have not recovered; the earliest comes first.
   int strikes = 0;                 // in this chain, with those that missed
   bool has_hit = false;            // in this run
+  bool has_holds = false;          // Threads are being held, and those are the points to try.
+  bool is_patient = true;          // A single node is left alone until a rare point comes.
   Last last = Last::missed;
   std::optional<StruckNode> recovered;  // by the latest step
 };

@@ -70,11 +70,12 @@ class PointNemesis final : public Nemesis, public FaultChains {
   bool is_in_chain() const override { return next_.has_value(); }
   Step next_step(Rng& rng, bool is_under_load) const override {
     if (next_) return *next_;
-    if (is_under_load && state_.victims.size() >= 3 && rng.chance(1, 2)) {
+    if (state_.has_holds) return first_step(state_, rng);
+    if (is_under_load && state_.victims.size() >= 3 && rng.chance(1, 3)) {
       return absence_step(state_, rng);
     }
-    const bool begins_plot =
-        state_.victims.size() >= 3 && rng.split("plot").chance(1, kChainsPerPlot);
+    const bool begins_plot = state_.victims.size() >= 3 &&
+                             rng.split("plot").chance(1, kChainsPerPlot);
     return begins_plot ? Plot::first_step(state_, rng) : first_step(state_, rng);
   }
 
@@ -137,7 +138,9 @@ class PointNemesis final : public Nemesis, public FaultChains {
       if (!state_.has_hit && is_of_programs_ && state_.victims.size() > 1) {
         aims_.allow_disk_errors(search->seed % 2 == 0);
       }
+      if (!state_.has_hit && is_of_programs_) state_.is_patient = search->seed % 2 == 0;
       look();
+      state_.has_holds = aims_.has_holds();
       Aims::Wait wait = aims_.draw(search->kind, occasion(), rng_);
       wait.trap.nodes = *nodes_meant(search->nodes);
       const bool spares_leader =
@@ -192,6 +195,7 @@ class PointNemesis final : public Nemesis, public FaultChains {
          .was_leader = is_of_successor || (state_.strikes == 0 && aims_.leader() == node),
          .waits_for_disk = effect == Effect::delay && is_on_disk,
          .stays_away = aim == AimKind::absentee,
+         .was_held = hit.point == kLongHoldPoint,
          .busy_until = environment_.clock().now() + hit.delay});
     state_.has_hit = true;
     if (state_.strikes == 0 && aim == AimKind::follower) plot_ = Plot(state_, rng_);

@@ -8,6 +8,7 @@ namespace faultline::virtual_time {
 namespace {
 
 constexpr std::uint32_t kWeightOfSynchronization = 8;
+constexpr Duration kRare = 100 * kMillisecond;  // A place is rare if it takes so long to come.
 
 std::uint32_t weight_of_kind(const Place& place) {
   if (place.kind == Place::Kind::synchronization) return kWeightOfSynchronization;
@@ -52,7 +53,6 @@ void HoldSearch::note_visit(const Place& place, Duration waited, bool is_startin
 // Most rare places of a large server belong to its start and to its timers. So those of the start
 // count little, and half of the runs go for the code that serves requests instead.
 std::uint32_t HoldSearch::weight_of(const KnownPlace& known) const {
-  constexpr Duration kRare = 100 * kMillisecond;
   constexpr std::uint32_t kUntried = 64;
   constexpr std::uint32_t kPreferred = 6;
   const bool is_rare = known.waited >= kRare;
@@ -87,6 +87,22 @@ std::optional<HoldSearch::Choice> HoldSearch::draw(Time now, Rng& rng) {
   ++drawn.tries;
   drawn.taken_until = now + Hold::kPatience;
   return Choice{drawn.place, length};
+}
+
+// A kill costs a restart, so each one tries several places. Those must be reached soon, and the
+// holds must outlast the period with which other threads write to the disk.
+std::vector<HoldSearch::Choice> HoldSearch::draw_before_kill(Rng& rng) {
+  usual_length_ = 5 * kMillisecond;  // Other long holds would end first, and get the kill.
+  std::vector<std::uint32_t> weights;
+  weights.reserve(known_.size());
+  for (const KnownPlace& known : known_)
+    weights.push_back(known.waited < kRare ? weight_of_kind(*known.place) : 0);
+  std::vector<Choice> choices;
+  if (std::ranges::count(weights, 0U) == std::ssize(weights)) return choices;
+  const Duration length = rng.pick(std::vector{150, 150, 300, 600}) * kMillisecond;
+  for (std::int64_t left = rng.between(4, 24); left > 0; --left)
+    choices.push_back({known_[rng.weighted(weights)].place, length});
+  return choices;
 }
 
 }  // namespace faultline::virtual_time

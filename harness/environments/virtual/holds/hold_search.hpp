@@ -33,6 +33,8 @@ class HoldSearch {
   bool is_due(Time now) const { return now >= next_ && !known_.empty(); }
   // Returns the next hold, or nullopt if one waits at each place already.
   std::optional<Choice> draw(Time now, Rng& rng);
+  // Returns holds that are to end in a kill.
+  std::vector<Choice> draw_before_kill(Rng& rng);
 
  private:
   struct KnownPlace {
@@ -48,7 +50,7 @@ class HoldSearch {
   const Time begun_;
   const int nodes_;
   std::int64_t gaps_;
-  const Duration usual_length_;
+  Duration usual_length_;
   const std::uint32_t first_visits_per_hold_;
   const bool prefers_rare_;
   Time next_;

@@ -57,7 +57,10 @@ void Holds::prepare(Thread& thread) {
   resumed_ = supervisor_.run_time() / kMicrosecond * kMicrosecond;
   resumed_at_ = std::exchange(thread.held_at, 0);
   if (process.program->worked == 0) starts_.emplace(process.program, resumed_);
-  if (search_ && search_->is_due(resumed_)) draw_holds();
+  const bool awaited_kill = std::exchange(
+      awaits_kill_, search_ && supervisor_.points && supervisor_.points->awaits_hold());
+  if (awaits_kill_ && !awaited_kill) draw_holds_before_kill();
+  if (search_ && !awaits_kill_ && search_->is_due(resumed_)) draw_holds();
   while (!later_.empty() && later_.begin()->first <= resumed_) {
     wanted_.emplace(next_wanted_++, std::move(later_.extract(later_.begin()).mapped()));
   }
@@ -87,6 +90,14 @@ void Holds::draw_holds() {
               .until = resumed_ + Hold::kPatience};
     std::vector<NodeId> nodes = rng.chance(1, 2) ? searched_ : std::vector{rng.pick(searched_)};
     later_.emplace(resumed_, Wanted{std::move(hold), std::move(nodes), true});
+  }
+}
+
+void Holds::draw_holds_before_kill() {
+  Rng rng = supervisor_.world.chance_of_round("holds before a kill");
+  const std::vector nodes{rng.pick(searched_)};
+  for (const HoldSearch::Choice& choice : search_->draw_before_kill(rng)) {
+    add({.place = choice.place->name, .length = choice.length, .until = choice.length}, nodes);
   }
 }
 

@@ -50,6 +50,7 @@ class Holds {
 
   bool is_starting(const Process& process) const;
   void draw_holds();
+  void draw_holds_before_kill();
   void set_wanted_breakpoints(const Thread& thread, Memory& memory);
   void set_unknown_breakpoints(const Thread& thread, Memory& memory);
   std::optional<Hold> take_wanted(const Thread& thread, const Place& place);
@@ -68,6 +69,7 @@ class Holds {
   std::vector<Hold> done_;
   Time resumed_ = 0;              // The running thread went on then,
   std::uint64_t resumed_at_ = 0;  // and at this address if it had been held.
+  bool awaits_kill_ = false;      // The next long hold that ends gets a fault.
 };
 
 }  // namespace faultline::virtual_time

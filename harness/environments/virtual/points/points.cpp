@@ -172,11 +172,13 @@ void Points::snap(Strike strike) {
 }
 
 void Points::set_trap(Trap trap, std::function<void()> ring) {
+  awaits_hold_ = trap.snares.size() == 1 && trap.snares.front().pattern == kLongHoldPoint;
   table_.set_trap(std::move(trap));
   ring_ = std::move(ring);
 }
 
 std::optional<Strike> Points::take_strike() {
+  awaits_hold_ = false;
   table_.remove_trap();
   silenced_.reset();
   if (std::exchange(finishing_, nullptr) != nullptr) strike_.reset();  // Its call is not over.

@@ -32,6 +32,7 @@ class Points {
   Fate fate_of(const Transmission& transmission);
   // The thread is about to go on after a hold, which is a point, too.
   void end_hold(const Thread& thread, const Hold& hold);
+  bool awaits_hold() const { return awaits_hold_; }  // Returns whether the trap does.
 
   // `ring` is called when the trap has snapped.
   void set_trap(Trap trap, std::function<void()> ring);
@@ -68,6 +69,7 @@ class Points {
   std::optional<Strike> strike_;
   std::optional<NodeId> silenced_;  // It is about to be killed, and its messages go nowhere.
   std::function<void()> ring_;
+  bool awaits_hold_ = false;
 };
 
 }  // namespace faultline::virtual_time
