@@ -114,9 +114,11 @@ class Links(unittest.TestCase):
                     self.assertTrue(target.exists())
                     self.assertTrue(not anchor or anchor in anchors(target))
 
-    def test_readme_lists_every_page(self):
-        text = (ROOT / "README.md").read_text()
-        self.assertEqual([p.name for p in DOCS.glob("*.md") if f"(docs/{p.name})" not in text], [])
+    def test_the_index_lists_every_page(self):
+        self.assertIn("(docs/README.md)", (ROOT / "README.md").read_text())
+        text = (DOCS / "README.md").read_text()
+        pages = {page.name for page in DOCS.glob("*.md")} - {"README.md"}
+        self.assertEqual([page for page in pages if f"({page})" not in text], [])
 
     def test_the_manual_stays_short(self):
         words = {file.name: len(file.read_text().split()) for file in DOCS.iterdir()}
