@@ -79,7 +79,7 @@ target_compile_definitions(clusters_test
 
 # README.md and docs/: links, options and commands; and the tutorial, which starts real processes.
 python_test(manual manual_test.py -v Links Commands Recording $<TARGET_FILE:faultline>)
-python_test(tutorial manual_test.py -v Tutorial Maelstrom $<TARGET_FILE:faultline>)
+python_test(tutorial manual_test.py -v Tutorial Examples Maelstrom $<TARGET_FILE:faultline>)
 python_test(cluster_folder cluster_folder_test.py -v $<TARGET_FILE:faultline>)
 set_tests_properties(cluster_folder PROPERTIES LABELS integration TIMEOUT 600 COST 100)
 # A verdict on a file accounts for all of its fields, results and outcomes.

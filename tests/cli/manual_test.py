@@ -2,9 +2,9 @@
 commands are run as a new user would and print what the page says.
 
 Of tests with a seed, a line of a page is compared up to its first number or op: what follows
-depends on chance, or on what a seed means. "..." stands for any lines. Only the tutorial starts
-real processes; elsewhere such commands have their options checked. Long searches get fewer seeds;
-a test of real processes that finds no bug within its minute is repeated.
+depends on chance, or on what a seed means. "..." stands for any lines. Only the tutorial and the
+READMEs of its examples start clusters of real programs; elsewhere such commands have their options
+checked. Long searches get fewer seeds; a test in real time that finds no bug is repeated.
 
 usage: manual_test.py [TEST] PROGRAM
 """
@@ -92,12 +92,16 @@ class Manual(unittest.TestCase):
         if not shutil.which("go"):
             self.skipTest("go is not installed")
 
+    def skip_without_environment(self, name):
+        if f"  {name}: yes" not in self.shell("faultline doctor").stdout:
+            self.skipTest(f"this machine has no --env {name}")
+
     def assert_prints(self, lines, output, exactly=False):
         printed, last = iter(output.splitlines()), None
         for line in lines:
             certain = line if exactly else CHANCE.split(line)[0].rstrip()
             if exactly or certain != last:  # chance decides, too, how many processes are drawn
-                self.assertTrue(any(p.startswith(certain) for p in printed), line)
+                self.assertTrue(any(p.startswith(certain) for p in printed), f"{line}\n{output}")
             last = certain
 
 
@@ -267,8 +271,7 @@ class Maelstrom(Manual):
     PAGE = DOCS / "maelstrom.md"
 
     def assert_solves_the_first_challenge(self, program):
-        if "  virtual: yes" not in self.shell("faultline doctor").stdout:
-            self.skipTest("this machine has no virtual time")
+        self.skip_without_environment("virtual")
         command, lines = next(one for one in commands(self.PAGE) if "echo.py" in one[0])
         ended = self.shell(command.replace("./echo.py", program))
         self.assertEqual(ended.returncode, 0, ended.stdout + ended.stderr)
@@ -288,12 +291,35 @@ class Maelstrom(Manual):
 
 
 class Tutorial(Manual):
+    PAGE = DOCS / "tutorial.md"
+
+    def test_it_leads_from_an_empty_folder_to_a_regression_test(self):
+        self.skip_without_environment("virtual")
+        Path("test_worker.py").write_text(blocks(self.PAGE, "python")[0])
+        verdicts = {}
+        for command, lines in commands(self.PAGE):
+            # How much explain finds depends on the machine's speed, so only its story is checked.
+            ended = self.shell(re.sub(r"(explain --time-limit) \w+", r"\1 10", command))
+            verdict = verdict_in(lines)
+            self.assertEqual(ended.returncode, CODES.get(verdict, 0),
+                             f"{command}\n{ended.stdout}{ended.stderr}")
+            self.assert_prints(lines, ended.stdout)
+            if command.startswith("faultline explain"):
+                self.assertIn("== linearizable: key", ended.stdout)
+            verdicts.setdefault(command, []).append(verdict)
+        # The step for CI fails before the fix, and passes after it.
+        [arguments] = re.findall(r"args: (.*)", blocks(self.PAGE, "yaml")[0])
+        self.assertEqual(verdicts[f"faultline {arguments}"], ["INVALID", "VALID"])
+
+
+class Examples(Manual):
+    """The stores that new-target copies, in real time."""
+
     MORE = {"VALID": " --time-limit 6"}  # a few seconds are enough where the bug is fixed
 
     def setUp(self):
         super().setUp()
-        if "  local: yes" not in self.shell("faultline doctor").stdout:
-            self.skipTest("this machine has no --env local")
+        self.skip_without_environment("local")
 
     def run_command(self, command, verdict):
         self.assertEqual(shlex.split(command)[0], "faultline")
@@ -305,17 +331,22 @@ class Tutorial(Manual):
         self.assertEqual(ended.returncode, CODES.get(verdict, 0), ended.stdout + ended.stderr)
         return ended.stdout.replace(more, "")  # as it would be without: the page repeats the test
 
-    def test_the_tutorial_does_what_it_says(self):
+    def follow_readme(self, target):
         seen = []
-        for command, lines in commands(DOCS / "tutorial.md"):
+        for command, lines in commands(ROOT / "targets" / target / "README.md"):
             with self.subTest(command):
-                if "mystore-go" in command:
-                    self.skip_without_go()
                 verdict = verdict_in(lines)
                 self.assert_prints(lines, self.run_command(command, verdict))
                 seen.append(verdict)
         self.assertIn("INVALID", seen)
         self.assertIn("VALID", seen)
+
+    def test_the_store_in_python(self):
+        self.follow_readme("example")
+
+    def test_the_store_in_go(self):
+        self.skip_without_go()
+        self.follow_readme("example-go")
 
 
 if __name__ == "__main__":
