@@ -26,7 +26,7 @@ PROGRAM = Path(sys.argv.pop()).resolve()
 CODES = {"VALID": 0, "INVALID": 1}  # of the verdict that the page shows
 CHANCE = re.compile(r"\d|(?:a )?\b(?:read|write|cas)\b")
 ATTEMPTS = 3  # to find a bug: real processes do not always fall into it
-MAX_WORDS = 37_000  # in docs/, as `wc -w` counts them: to add a page, shorten another
+MAX_WORDS = 35_500  # in docs/, as `wc -w` counts them: to add a page, shorten another
 
 SIMULATED = {"raft", "paxos", "dynamo"}
 # ./faultline does these, not the program.
@@ -34,7 +34,7 @@ OF_THE_SCRIPT = {"package", "selftest", "bench", "mutate", "unpack"}
 FOREIGN = {"--archive", "--auto-compaction-retention", "--cap-add", "--component", "--correct",
            "--dependency", "--device", "--with", "--most-runs", "--no-install", "--nodaemon",
            "--plain", "--prefix", "--privileged", "--repetitions", "--rm", "--runs",
-           "--security-opt", "--strict-reconfig-check"}  # options of other programs
+           "--security-opt", "--strict-reconfig-check", "--wait"}  # options of other programs
 FENCE = re.compile(r"^```(\w*)\n(.*?)^```", re.DOTALL | re.MULTILINE)
 
 
@@ -282,8 +282,8 @@ class Maelstrom(Manual):
         Path("echo.py").chmod(0o755)
         self.assert_solves_the_first_challenge("./echo.py")
 
-    def test_its_node_in_go_works(self):
-        Path("echo.go").write_text(blocks(self.PAGE, "go")[0])
+    def test_the_same_node_in_go_works(self):
+        shutil.copy(ROOT / "tests/cli/maelstrom_echo.go", "echo.go")
         self.skip_without_go()
         built = self.shell('GOCACHE="$PWD/cache" go build -o echo echo.go')
         self.assertEqual(built.returncode, 0, built.stderr)
@@ -292,6 +292,12 @@ class Maelstrom(Manual):
 
 class Tutorial(Manual):
     PAGE = DOCS / "tutorial.md"
+
+    @staticmethod
+    def keep_clients():
+        """Halves the time of a run, which otherwise starts Python again after each time-out."""
+        file = Path("mystore/target.json")
+        file.write_text(file.read_text().replace("{", '{"keep_clients": true,', 1))
 
     def test_it_leads_from_an_empty_folder_to_a_regression_test(self):
         self.skip_without_environment("virtual")
@@ -304,6 +310,8 @@ class Tutorial(Manual):
             self.assertEqual(ended.returncode, CODES.get(verdict, 0),
                              f"{command}\n{ended.stdout}{ended.stderr}")
             self.assert_prints(lines, ended.stdout)
+            if command.startswith("faultline new-target"):
+                self.keep_clients()
             if command.startswith("faultline explain"):
                 self.assertIn("== linearizable: key", ended.stdout)
             verdicts.setdefault(command, []).append(verdict)
