@@ -2,9 +2,9 @@
 commands are run as a new user would and print what the page says.
 
 Of tests with a seed, a line of a page is compared up to its first number or op: what follows
-depends on chance, or on what a seed means. "..." stands for any lines. Only the tutorial starts
-real processes; elsewhere such commands have their options checked. Long searches get fewer seeds;
-a test of real processes that finds no bug within its minute is repeated.
+depends on chance, or on what a seed means. "..." stands for any lines. Only the tutorial and the
+READMEs of its examples start clusters of real programs; elsewhere such commands have their options
+checked. Long searches get fewer seeds; a test in real time that finds no bug is repeated.
 
 usage: manual_test.py [TEST] PROGRAM
 """
@@ -26,7 +26,7 @@ PROGRAM = Path(sys.argv.pop()).resolve()
 CODES = {"VALID": 0, "INVALID": 1}  # of the verdict that the page shows
 CHANCE = re.compile(r"\d|(?:a )?\b(?:read|write|cas)\b")
 ATTEMPTS = 3  # to find a bug: real processes do not always fall into it
-MAX_WORDS = 37_000  # in docs/, as `wc -w` counts them: to add a page, shorten another
+MAX_WORDS = 35_500  # in docs/, as `wc -w` counts them: to add a page, shorten another
 
 SIMULATED = {"raft", "paxos", "dynamo"}
 # ./faultline does these, not the program.
@@ -34,7 +34,7 @@ OF_THE_SCRIPT = {"package", "selftest", "bench", "mutate", "unpack"}
 FOREIGN = {"--archive", "--auto-compaction-retention", "--cap-add", "--component", "--correct",
            "--dependency", "--device", "--with", "--most-runs", "--no-install", "--nodaemon",
            "--plain", "--prefix", "--privileged", "--repetitions", "--rm", "--runs",
-           "--security-opt", "--strict-reconfig-check"}  # options of other programs
+           "--security-opt", "--strict-reconfig-check", "--wait"}  # options of other programs
 FENCE = re.compile(r"^```(\w*)\n(.*?)^```", re.DOTALL | re.MULTILINE)
 
 
@@ -92,12 +92,16 @@ class Manual(unittest.TestCase):
         if not shutil.which("go"):
             self.skipTest("go is not installed")
 
+    def skip_without_environment(self, name):
+        if f"  {name}: yes" not in self.shell("faultline doctor").stdout:
+            self.skipTest(f"this machine has no --env {name}")
+
     def assert_prints(self, lines, output, exactly=False):
         printed, last = iter(output.splitlines()), None
         for line in lines:
             certain = line if exactly else CHANCE.split(line)[0].rstrip()
             if exactly or certain != last:  # chance decides, too, how many processes are drawn
-                self.assertTrue(any(p.startswith(certain) for p in printed), line)
+                self.assertTrue(any(p.startswith(certain) for p in printed), f"{line}\n{output}")
             last = certain
 
 
@@ -114,9 +118,11 @@ class Links(unittest.TestCase):
                     self.assertTrue(target.exists())
                     self.assertTrue(not anchor or anchor in anchors(target))
 
-    def test_readme_lists_every_page(self):
-        text = (ROOT / "README.md").read_text()
-        self.assertEqual([p.name for p in DOCS.glob("*.md") if f"(docs/{p.name})" not in text], [])
+    def test_the_index_lists_every_page(self):
+        self.assertIn("(docs/README.md)", (ROOT / "README.md").read_text())
+        text = (DOCS / "README.md").read_text()
+        pages = {page.name for page in DOCS.glob("*.md")} - {"README.md"}
+        self.assertEqual([page for page in pages if f"({page})" not in text], [])
 
     def test_the_manual_stays_short(self):
         words = {file.name: len(file.read_text().split()) for file in DOCS.iterdir()}
@@ -265,8 +271,7 @@ class Maelstrom(Manual):
     PAGE = DOCS / "maelstrom.md"
 
     def assert_solves_the_first_challenge(self, program):
-        if "  virtual: yes" not in self.shell("faultline doctor").stdout:
-            self.skipTest("this machine has no virtual time")
+        self.skip_without_environment("virtual")
         command, lines = next(one for one in commands(self.PAGE) if "echo.py" in one[0])
         ended = self.shell(command.replace("./echo.py", program))
         self.assertEqual(ended.returncode, 0, ended.stdout + ended.stderr)
@@ -277,8 +282,8 @@ class Maelstrom(Manual):
         Path("echo.py").chmod(0o755)
         self.assert_solves_the_first_challenge("./echo.py")
 
-    def test_its_node_in_go_works(self):
-        Path("echo.go").write_text(blocks(self.PAGE, "go")[0])
+    def test_the_same_node_in_go_works(self):
+        shutil.copy(ROOT / "tests/cli/maelstrom_echo.go", "echo.go")
         self.skip_without_go()
         built = self.shell('GOCACHE="$PWD/cache" go build -o echo echo.go')
         self.assertEqual(built.returncode, 0, built.stderr)
@@ -286,12 +291,43 @@ class Maelstrom(Manual):
 
 
 class Tutorial(Manual):
+    PAGE = DOCS / "tutorial.md"
+
+    @staticmethod
+    def keep_clients():
+        """Halves the time of a run, which otherwise starts Python again after each time-out."""
+        file = Path("mystore/target.json")
+        file.write_text(file.read_text().replace("{", '{"keep_clients": true,', 1))
+
+    def test_it_leads_from_an_empty_folder_to_a_regression_test(self):
+        self.skip_without_environment("virtual")
+        Path("test_worker.py").write_text(blocks(self.PAGE, "python")[0])
+        verdicts = {}
+        for command, lines in commands(self.PAGE):
+            # How much explain finds depends on the machine's speed, so only its story is checked.
+            ended = self.shell(re.sub(r"(explain --time-limit) \w+", r"\1 10", command))
+            verdict = verdict_in(lines)
+            self.assertEqual(ended.returncode, CODES.get(verdict, 0),
+                             f"{command}\n{ended.stdout}{ended.stderr}")
+            self.assert_prints(lines, ended.stdout)
+            if command.startswith("faultline new-target"):
+                self.keep_clients()
+            if command.startswith("faultline explain"):
+                self.assertIn("== linearizable: key", ended.stdout)
+            verdicts.setdefault(command, []).append(verdict)
+        # The step for CI fails before the fix, and passes after it.
+        [arguments] = re.findall(r"args: (.*)", blocks(self.PAGE, "yaml")[0])
+        self.assertEqual(verdicts[f"faultline {arguments}"], ["INVALID", "VALID"])
+
+
+class Examples(Manual):
+    """The stores that new-target copies, in real time."""
+
     MORE = {"VALID": " --time-limit 6"}  # a few seconds are enough where the bug is fixed
 
     def setUp(self):
         super().setUp()
-        if "  local: yes" not in self.shell("faultline doctor").stdout:
-            self.skipTest("this machine has no --env local")
+        self.skip_without_environment("local")
 
     def run_command(self, command, verdict):
         self.assertEqual(shlex.split(command)[0], "faultline")
@@ -303,17 +339,22 @@ class Tutorial(Manual):
         self.assertEqual(ended.returncode, CODES.get(verdict, 0), ended.stdout + ended.stderr)
         return ended.stdout.replace(more, "")  # as it would be without: the page repeats the test
 
-    def test_the_tutorial_does_what_it_says(self):
+    def follow_readme(self, target):
         seen = []
-        for command, lines in commands(DOCS / "tutorial.md"):
+        for command, lines in commands(ROOT / "targets" / target / "README.md"):
             with self.subTest(command):
-                if "mystore-go" in command:
-                    self.skip_without_go()
                 verdict = verdict_in(lines)
                 self.assert_prints(lines, self.run_command(command, verdict))
                 seen.append(verdict)
         self.assertIn("INVALID", seen)
         self.assertIn("VALID", seen)
+
+    def test_the_store_in_python(self):
+        self.follow_readme("example")
+
+    def test_the_store_in_go(self):
+        self.skip_without_go()
+        self.follow_readme("example-go")
 
 
 if __name__ == "__main__":
