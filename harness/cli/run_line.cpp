@@ -22,10 +22,12 @@ std::string news(const StoredRun& done) {
   }
   if (tally.deaths > 0) {
     const auto deaths = static_cast<std::size_t>(tally.deaths);
-    const std::string what = deaths == 1
-                                 ? "1 node exited unexpectedly"
-                                 : fmt::format("nodes exited unexpectedly {} times", deaths);
-    text += fmt::format("{} (see {}), ", what, done.run.file(tally.dead_node + ".log").string());
+    text += deaths == 1 ? "1 node exited" : fmt::format("nodes exited {} times", deaths);
+    // The exits of a valid run are excused, and a series does not keep its logs.
+    text += done.judgement.report.verdict == Verdict::valid
+                ? " (excused), "
+                : fmt::format(" unexpectedly (see {}), ",
+                              done.run.file(tally.dead_node + ".log").string());
   }
   return text;
 }

@@ -87,7 +87,7 @@ const std::vector<NemesisEntry>& nemeses() {
        "removes and adds nodes, takes away their vote, or moves the leadership; sometimes two "
        "changes at once, often without waiting until that is done, or through a leader that was "
        "just cut off",
-       make_membership, 33, 1, 3, !kChangesStart, 25},
+       make_membership, 33, 1, 3, !kChangesStart, 35},
       {"upgrade", "replaces the nodes one by one with the next of --versions", make_upgrade, 33, 0,
        1, kChangesStart},
   };

@@ -98,9 +98,12 @@ void draw_table(Fields fixed, const Pool& pool, TestPlan& plan) {
     dimension.set(plan, rng.pick(is_heavy && !dimension.heavy.empty() ? dimension.heavy : drawn));
   }
   fit_load(fixed, plan);
-  if (is_heavy && !fixed.contains("--concurrency") && !fixed.contains("--threads-per-key")) {
-    plan.concurrency *= 2;
-    if (stream_of(plan, "threads-per-key").chance(1, 2)) plan.threads_per_key *= 2;
+  if (!fixed.contains("--concurrency") && !fixed.contains("--threads-per-key")) {
+    // A node that is cut off takes at most one operation from each of its clients.
+    const bool has_crowd =
+        plan.burst > 0 && !pool.needs_time && stream_of(plan, "concurrency").chance(1, 3);
+    plan.concurrency *= has_crowd ? 4 : is_heavy ? 2 : 1;
+    if (is_heavy && stream_of(plan, "threads-per-key").chance(1, 2)) plan.threads_per_key *= 2;
   }
   if (!fixed.contains("--power-failure") && stream_of(plan, "power-failure").chance(1, 3)) {
     plan.power_failure = "none";
@@ -130,7 +133,7 @@ void draw_fault_mix(const Fields& given, const Pool& pool, TestPlan& plan) {
   const Rng rng = stream_of(plan, "nemesis");
   // All that can go wrong on a single node happens between two of its calls.
   const bool has_points = pool.has_points && (plan.nodes == 1 || !rng.split("points").chance(1, 5));
-  const bool has_many_sequences = rng.split("sequences").below(6) < (plan.nodes == 1 ? 4U : 3U);
+  const bool has_many_sequences = rng.split("sequences").below(6) < 3;
   if (!given.contains("--sequences"))
     plan.sequences = has_many_sequences ? 70 : has_points ? 0 : 10;
   const std::int64_t count = rng.split("count").between(1, 2);

@@ -186,12 +186,14 @@ Gen FaultRounds::sequence_round(std::int64_t i) const {
   Gen wait = begins ? wait_for_branch(plan_, *branch) : wait_of(move.when, rng);
   const auto next = [this, heals, move, stream = rng](const Context& context) -> std::optional<Op> {
     Rng copy = stream;
-    if (!heals) {
+    // If the cluster has not served since the last move, a further fault would only waste time.
+    const std::vector<Op> cures = parts_.nemesis->healing();
+    const bool is_stalled = move.when == Sequences::When::after_writes && served_ <= disturbed_;
+    if (!heals && (!is_stalled || cures.empty())) {
       const Op op = sequences_->draw_op(move.what, copy);
       const bool is_put_off = slow_starts_ && slow_starts_->puts_off(op, context.time);
       return is_put_off ? invocation(kAwaitReady) : op;
     }
-    const std::vector<Op> cures = parts_.nemesis->healing();
     return cures.empty() ? std::nullopt : std::optional(cures.front());
   };
   return gen::sequence({std::move(wait), gen::limit(1, gen::each(next))});

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
 #include <string>
 #include <utility>
 
@@ -19,6 +20,7 @@ namespace {
 constexpr std::string_view kIsolate = "start-partition";
 constexpr std::string_view kReconnect = "stop-partition";
 constexpr std::string_view kRestartNode = "restart";
+constexpr std::string_view kBegin = "begin-";  // Such an action goes on in the background.
 constexpr std::array<std::string_view, 4> kWaysOut{"kill", "shut-down", "pause", kIsolate};
 
 bool takes_node_out(Symbol f) {
@@ -97,9 +99,12 @@ void Sequences::see_leader(NodeId node) {
 
 void Sequences::see(const Op& done) {
   last_.reset();
+  action_.reset();
+  if (done.f.name().starts_with(kBegin)) action_ = invocation(done.f, done.value);
   if (!is_fault_or_cure(done)) return;
   const std::set<NodeId> nodes = nodes_hit_by(done);
   if (nodes.size() == 1) latest_ = *nodes.begin();
+  if (nodes.empty() && !is_cure(done.f)) latest_ = leader_;  // It gave work to the whole cluster.
   // A partition takes the place of the one before it.
   const bool reconnects = done.f.name() == kIsolate || done.f.name() == kReconnect;
   std::erase_if(out_, [&](const Absence& one) {
@@ -127,15 +132,18 @@ Sequences::Move Sequences::draw_move(Rng& rng) const {
                                 : is_starting || victims_.size() == 1 ? 6
                                                                       : 3;
   const std::uint32_t returns = has_majority() ? 4 : 48;
+  const auto is_of_operator = [](Symbol f) { return f.name().starts_with(kBegin); };
+  const std::uint32_t actions = std::ranges::any_of(functions_, is_of_operator) ? 10 : 3;
   // The next majority then has to rely on nodes that lag, or that were struck as they caught up.
   const bool may_swap = !out_.empty() && has_leader();
   const std::uint32_t swaps = last_ == What::strike ? 12 + returns / 2 : has_majority() ? 6 : 0;
-  const std::array<std::uint32_t, 6> weights{is_up ? (out_.empty() ? 6U : 4U) : 0,
+  const std::array<std::uint32_t, 7> weights{is_up ? (out_.empty() ? 6U : 4U) : 0,
                                              out_.empty() ? 0 : returns,
                                              is_up && has(kRestartNode) ? 2U : 0,
                                              is_up && has(kStrike.name()) ? strikes : 0,
-                                             has_majority() ? 3U : 0,
-                                             may_swap ? swaps : 0};
+                                             has_majority() ? actions : 0,
+                                             may_swap ? swaps : 0,
+                                             action_ ? 12U : 0};
   const auto what = static_cast<What>(rng.weighted(weights));
   return {what, draw_when(what, rng)};
 }
@@ -143,6 +151,7 @@ Sequences::Move Sequences::draw_move(Rng& rng) const {
 // Nodes come to differ only by the writes between two moves, so most moves wait for some.
 Sequences::When Sequences::draw_when(What what, Rng& rng) const {
   if (what == What::strike && last_) return When::at_once;  // It waits for its point.
+  if (what == What::retry) return rng.chance(1, 3) ? When::soon : When::later;
   if (!has_majority()) return rng.pick(std::vector{When::at_once, When::soon, When::later});
   if (!last_) return When::after_writes;
   const bool is_under_way = last_ != What::take_out;
@@ -170,6 +179,7 @@ Op Sequences::draw_op(What what, Rng& rng) const {
     case What::restart:
       return invocation(Symbol::of(kRestartNode),
                         rng.chance(1, 2) ? names_of(up()) : node_name(draw_who(rng)));
+    case What::retry: return action_ ? *action_ : act(rng);
     case What::swap: return take_out(rng, true);
     case What::take_out: break;
   }
@@ -216,20 +226,28 @@ Op Sequences::strike(Rng& rng) const {
 }
 
 // An action that can go on in the background does, so that the next move comes in the middle of it.
+// Those are preferred, and so are handovers: they cost no restart, and keep the majority.
 Op Sequences::act(Rng& rng) const {
-  constexpr int kTries = 12;
+  constexpr int kTries = 48;
+  std::map<std::string, Op> light;  // one of each kind
+  std::optional<Op> other;
   for (int i = 0; i < kTries; ++i) {
     std::optional<Op> op = nemesis_.propose(rng);
     const FaultKind* const kind = op ? fault_kind_of(op->f) : nullptr;
     if (kind == nullptr || takes_node_out(Symbol::of(kind->strike))) continue;
+    const std::string begin = std::string(kBegin) + op->f.name();
     if (op->value.is_list() && std::ranges::count(op->value.list(), Value("lead")) > 0) {
       const NodeId heir = latest_ && latest_ != leader_ ? *latest_ : rng.pick(followers());
-      return invocation(kBeginChange, Value::List{"lead", node_name(heir)});
+      light["lead"] = invocation(kBeginChange, Value::List{"lead", node_name(heir)});
+    } else if (has(begin)) {
+      light[begin] = invocation(Symbol::of(begin), node_name(draw_who(rng)));
+    } else {
+      other = std::move(op);
     }
-    const std::string begin = "begin-" + op->f.name();
-    return has(begin) ? invocation(Symbol::of(begin), node_name(draw_who(rng))) : std::move(*op);
   }
-  return take_out(rng);
+  if (other && (light.empty() || rng.chance(1, 3))) return *other;
+  if (light.empty()) return take_out(rng);
+  return std::next(light.begin(), rng.between(0, std::ssize(light) - 1))->second;
 }
 
 }  // namespace faultline

@@ -5,7 +5,7 @@
 //   who    the leader, the former leader, a follower, the node that has been out for longest, the
 //          node of the move before, all followers, or all nodes
 //   what   take it out, bring it back, restart it, strike it at a point, swap it for the nodes that
-//          are out, or any other action
+//          are out, any other action, or that action once more
 //   when   at once, soon, later, after the next change of leader, or after clients have written
 //
 // A move is an ordinary operation of one of the run's nemeses, with the names of its nodes. So a
@@ -23,7 +23,7 @@ namespace faultline {
 
 class Sequences {
  public:
-  enum class What : std::uint8_t { take_out, bring_back, restart, strike, act, swap };
+  enum class What : std::uint8_t { take_out, bring_back, restart, strike, act, swap, retry };
   enum class When : std::uint8_t { at_once, soon, later, after_election, after_writes };
   struct Move {
     What what = What::take_out;
@@ -72,6 +72,7 @@ class Sequences {
   std::optional<NodeId> former_leader_;
   std::optional<NodeId> latest_;  // The latest move was about this node,
   std::optional<What> last_;      // and of this kind.
+  std::optional<Op> action_;      // An operator began this last.
 };
 
 }  // namespace faultline

@@ -46,6 +46,7 @@ faultline_library(faultline_explain COLD SOURCES
   explain/odds.cpp
   explain/original.cpp
   explain/passing_run.cpp
+  explain/race_search.cpp
   explain/rarity.cpp
   explain/story.cpp
   LINK faultline_searches)

@@ -17,6 +17,7 @@
 #include "harness/core/errors.hpp"
 #include "harness/core/hold.hpp"
 #include "harness/core/point.hpp"
+#include "harness/core/tested_command.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/environments/virtual/virtual_environment.hpp"
 #include "harness/environments/virtual/virtual_run.hpp"
@@ -147,8 +148,11 @@ Result<void> record_virtually(const TestPlan& plan, const std::string& directory
       .folders = host_folders_of(plan),
       .history = std::string(kHistoryFile),
       .stack = stack,
-      // With one processor, a held thread of Go would stop all goroutines.
-      .processors = std::ranges::count(plan.nemeses, kHoldNemesis) > 0 ? 2 : 0};
+      // With one processor, a held thread of Go would stop all goroutines. `explain` adds holds
+      // to the run of a command.
+      .processors =
+          plan.target == kCommandTarget || std::ranges::count(plan.nemeses, kHoldNemesis) > 0 ? 2
+                                                                                              : 0};
   const Duration counted = cpu_time_of_children();
   const auto ended = run_in_virtual_time(run, [&] {
     look();

@@ -285,6 +285,24 @@ Aims::Wait Aims::draw_catch_up(Rng& rng) const {
           4 * setup_.election};
 }
 
+// Draws a point of the steady load, or one of the start.
+Aims::Wait Aims::draw_current(bool is_start, Occasion occasion, Rng& rng) const {
+  Points points;
+  for (const PointCount& point : points_) {
+    const bool is_current = !is_rare(point) && now_ - last_time_of(point) <= setup_.election;
+    if (is_start ? is_while_starting(point.name) : is_current) points.push_back(&point);
+  }
+  // In the first moments nothing counts as rare yet, although much of it never comes again.
+  const auto is_seldom = [](const PointCount* point) { return point->times < 10; };
+  if (!is_start && !std::ranges::all_of(points, is_seldom)) std::erase_if(points, is_seldom);
+  Wait wait{{}, 2 * setup_.election};
+  if (is_start) add_preferred(rng, wait.trap);
+  add_snare(points, occasion, rng, wait.trap);
+  // The node may not get there: some points belong only to its first start.
+  if (is_start) add_snare(points, occasion, rng, wait.trap);
+  return wait;
+}
+
 bool Aims::has_holds() const {
   return std::ranges::any_of(points_, [](const PointCount& point) {
     return point.name == kLongHoldPoint || point.name == kShortHoldPoint;
@@ -309,23 +327,14 @@ Aims::Wait Aims::draw(AimKind kind, Occasion occasion, Rng& rng) const {
     wait = {{.snares = {{"send node", {Effect::pause, true}}}}, setup_.election};
   }
   if (kind == AimKind::message) {
-    wait = {{.snares = {{"send", {Effect::power, true}}}, .count = rng.between(1, 3)},
+    wait = {{.snares = {{"send", {Effect::power, true}}},
+             .count = rng.chance(1, 2) ? 1 : rng.between(1, 3)},
             setup_.election / 4};
   }
   if (kind == AimKind::first_change || kind == AimKind::early_change) wait = draw_change(kind, rng);
   if (kind == AimKind::rare) wait = draw_rare(occasion, rng);
   if (kind == AimKind::common || kind == AimKind::starting) {
-    const bool is_start = kind == AimKind::starting;
-    Points points;
-    for (const PointCount& point : points_) {
-      const bool is_current = !is_rare(point) && now_ - last_time_of(point) <= setup_.election;
-      if (is_start ? is_while_starting(point.name) : is_current) points.push_back(&point);
-    }
-    wait = {{}, 2 * setup_.election};
-    if (is_start) add_preferred(rng, wait.trap);
-    add_snare(points, occasion, rng, wait.trap);
-    // The node may not get there: some points belong only to its first start.
-    if (is_start) add_snare(points, occasion, rng, wait.trap);
+    wait = draw_current(kind == AimKind::starting, occasion, rng);
   }
   for (Trap::Snare& snare : wait.trap.snares) {
     if (is_disk_error(snare.fault.effect) && !has_disk_errors_) snare.fault = {Effect::kill};

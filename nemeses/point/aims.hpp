@@ -87,6 +87,7 @@ class Aims {
   void add_snare(const Points& points, Occasion occasion, Rng& rng, Trap& trap) const;
   void add_preferred(Rng& rng, Trap& trap) const;
   Wait draw_rare(Occasion occasion, Rng& rng) const;
+  Wait draw_current(bool is_start, Occasion occasion, Rng& rng) const;
   Wait draw_change(AimKind kind, Rng& rng) const;
   Wait draw_catch_up(Rng& rng) const;
   Wait draw_leading(AimKind kind, Rng& rng) const;

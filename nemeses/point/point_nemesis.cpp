@@ -143,6 +143,8 @@ class PointNemesis final : public Nemesis, public FaultChains {
       state_.has_holds = aims_.has_holds();
       Aims::Wait wait = aims_.draw(search->kind, occasion(), rng_);
       wait.trap.nodes = *nodes_meant(search->nodes);
+      // A sequence waits for what its last move causes, and that comes soon or never.
+      if (search->fault && search->kind == AimKind::rare) wait.patience = 2 * state_.election;
       const bool spares_leader =
           search->kind == AimKind::follower || search->kind == AimKind::absentee;
       if (spares_leader) std::erase(wait.trap.nodes, aims_.leader());

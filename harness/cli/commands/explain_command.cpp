@@ -95,9 +95,8 @@ void explain_stored_run(const ExplainOptions& options) {
   const Explanation explanation = explain::explain_run(failed, budget, show);
   progress.clear();
   forget_interruption();
-  Json json = to_json(explanation);
-  require(run.write_json(kExplanationFile, json));
   if (options.json) {
+    Json json = to_json(explanation);
     json["run"] = run.path().string();
     fmt::print("{}\n", json.dump(-1, ' ', false, Json::error_handler_t::replace));
   } else {

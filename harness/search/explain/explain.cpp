@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <nlohmann/json.hpp>
 #include <optional>
 #include <utility>
 
@@ -63,8 +64,8 @@ void find_schedule(const FailedRun& failed, Laboratory& laboratory, Original& or
     const Time fork = std::min(original.visible, original.test.schedule.main.end);
     const Outcome outcome = laboratory.run({{original.test, fork, true}}).front();
     // A history that breaks off has another end when it is repeated.
-    const bool is_same =
-        outcome.fingerprint == fingerprint || (aims == Aims::as_given && !is_whole(failed.history));
+    const bool is_same = fingerprint_of(outcome.history) == fingerprint ||
+                         (aims == Aims::as_given && !is_whole(failed.history));
     if (outcome.kind == Outcome::Kind::same_failure && is_same) return;
   }
   refuse_if_stopped(failed, laboratory.runner());
@@ -111,6 +112,11 @@ Findings experiment(const Original& original, const Rarity& rarity, Laboratory& 
   return findings;
 }
 
+bool has_better_explanation(const RunDirectory& run, const Explanation& fresh) {
+  const Result<std::optional<Explanation>> stored = read_explanation(run);
+  return !fresh.is_complete && stored && stored->value_or(Explanation()).runs > fresh.runs;
+}
+
 }  // namespace
 
 Explanation explain_run(const FailedRun& failed, Budget budget,
@@ -136,6 +142,11 @@ Explanation explain_run(const FailedRun& failed, Budget budget,
       std::max(budget.end - 2 * (Clock::now() - begin) - std::chrono::seconds(1),
                after_percent(60, budget.end));
   const Findings findings = experiment(original, rarity, laboratory, end, explanation);
+  std::optional<Race> race;
+  if (std::ranges::count(findings.tried, Need::needed, &TriedEvent::need) == 0) {
+    laboratory.begin("which threads race", end);
+    race = find_race(original, laboratory);
+  }
   runner.checkpoints().print_notes();
   explanation.runs = laboratory.runs();
   explanation.is_complete = !laboratory.was_cut_short();
@@ -144,6 +155,12 @@ Explanation explain_run(const FailedRun& failed, Budget budget,
                                 printable(laboratory.trouble()));
   }
   tell_story(original, rarity, findings.tried, explanation);
+  if (race) tell_race(*race, explanation);
+  if (has_better_explanation(recorded.run, explanation)) {
+    explanation.notes.emplace_back(
+        "The search was cut short, so the report keeps the earlier one, which had more runs.");
+    return explanation;
+  }
   if (findings.change && !runner.is_stopped()) {
     explanation.passing = store_passing_run(original, recorded.run, *findings.change, runner);
   }
@@ -153,6 +170,7 @@ Explanation explain_run(const FailedRun& failed, Budget budget,
     explanation.notes.emplace_back(
         "The search was cut short; with a larger --time-limit it may find out more.");
   }
+  require(recorded.run.write_json(kExplanationFile, to_json(explanation)));
   return explanation;
 }
 

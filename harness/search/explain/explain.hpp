@@ -7,9 +7,10 @@
 
 namespace faultline::explain {
 
-// Gives the run a trace, and stores the nearest passing run in its directory. When the time is up
-// or the user interrupts, it returns what is known by then. Throws UsageError if the run does not
-// fail again, or if it could not even be repeated in time.
+// Gives the run a trace, and stores the explanation and the nearest passing run in its directory,
+// unless that has a better one. When the time is up or the user interrupts, it returns what is
+// known by then. Throws UsageError if the run does not fail again, or if it could not even be
+// repeated in time.
 Explanation explain_run(const FailedRun& failed, Budget budget, const Laboratory::Watcher& watcher);
 
 }  // namespace faultline::explain

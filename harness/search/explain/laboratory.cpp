@@ -36,7 +36,7 @@ Outcome Laboratory::outcome_of(const TrialOutcome& run) const {
   Outcome::Kind kind = run.verdict() == Verdict::invalid ? known_failure : no_failure;
   if (!failure_.others_in(run.report()).empty()) kind = new_failure;
   if (failure_.is_in(run.report())) kind = same_failure;
-  return {kind, fingerprint_of(run.history)};
+  return {kind, run.history};
 }
 
 std::vector<Outcome> Laboratory::run(const std::vector<Experiment>& experiments) {
@@ -48,7 +48,7 @@ std::vector<Outcome> Laboratory::run(const std::vector<Experiment>& experiments)
     return Trial{.test = experiment.test,
                  .id = next++,
                  .saves = saves_before(experiment.fork),
-                 .wants_history = experiment.wants_fingerprint};
+                 .wants_history = experiment.wants_history};
   };
   runner_.run(propose, [&](const FinishedTrial& finished) {
     const TrialOutcome& run = finished.outcome;

@@ -26,7 +26,7 @@ struct Budget {
 struct Experiment {
   ScheduledTest test;
   Time fork = 0;  // Until then it is the original run, whose world is saved shortly before.
-  bool wants_fingerprint = false;
+  bool wants_history = false;
 };
 
 struct Outcome {
@@ -38,7 +38,7 @@ struct Outcome {
     no_failure,
   };
   Kind kind = Kind::none;
-  std::string fingerprint = {};  // of its history; see original.hpp
+  History history = {};  // It is empty unless the experiment wants it.
 };
 
 // Says which futures count as failed.

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "harness/core/node.hpp"
+#include "harness/core/tools/utf8.hpp"
 #include "harness/search/explain/cast.hpp"
 #include "harness/session/judge.hpp"
 
@@ -197,6 +198,25 @@ void tell_story(const Original& original, const Rarity& rarity,
   story.push_back({original.visible, "finding", "", explanation.finding});
   std::ranges::stable_sort(story, {}, &Line::at);
   if (!tried.empty()) explanation.notes.push_back(note_on(tried));
+}
+
+void tell_race(const Race& race, Explanation& explanation) {
+  const Hold& hold = race.hold;
+  const std::string delay =
+      printable(fmt::format("a thread is held for {} ms in {}", hold.length / kMillisecond,
+                            hold.stack.empty() ? hold.place : hold.stack));
+  const bool provokes = race.with.failed > 0;
+  explanation.summary = fmt::format(
+      "A race of threads at {:.3f} s decides the failure. The test {} if {}, so that thread comes "
+      "too {}. {}",
+      to_seconds(hold.until), provokes ? "fails" : "passes", delay, provokes ? "late" : "early",
+      explanation.summary);
+  std::vector<Line>& story = explanation.story;
+  story.insert(
+      std::ranges::lower_bound(story, hold.until, {}, &Line::at),
+      {hold.until, "fault", "experiment", delay,
+       fmt::format("{} it: {} futures fail with it, {} without it",
+                   provokes ? "provokes" : "prevents", race.with.text(), race.without.text())});
 }
 
 }  // namespace faultline::explain

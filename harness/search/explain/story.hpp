@@ -8,6 +8,7 @@
 
 #include "harness/report/explanation.hpp"
 #include "harness/search/explain/causes.hpp"
+#include "harness/search/explain/race_search.hpp"
 
 namespace faultline::explain {
 
@@ -21,5 +22,8 @@ std::string phrase_of(const Original& original, const RunEvent& event);
 // explanation must have its finding and its curves.
 void tell_story(const Original& original, const Rarity& rarity,
                 const std::vector<TriedEvent>& tried, Explanation& explanation);
+
+// Adds the race to a story that has been told.
+void tell_race(const Race& race, Explanation& explanation);
 
 }  // namespace faultline::explain
