@@ -1,0 +1,1 @@
+../bittorrent/check.py

@@ -1,0 +1,1 @@
+../bittorrent/content.py
