@@ -33,8 +33,8 @@ def start_session(port: int, checks_hashes: bool) -> Any:
         "disable_hash_checks": not checks_hashes,
         # A liar shares its address with an honest peer, which must not be banned with it.
         "allow_multiple_connections_per_ip": PEERS == "lying",
-        # By default libtorrent waits for minutes, and gives a peer up after three failures.
-        "min_reconnect_time": 1, "max_failcount": 31, "peer_timeout": 20,
+        # By default libtorrent waits for one and for two minutes.
+        "min_reconnect_time": 1, "peer_timeout": 20,
         "alert_mask": lt.alert_category.error | lt.alert_category.status
         | lt.alert_category.storage,
         "alert_queue_size": 100_000,
@@ -123,7 +123,8 @@ class Node:
         port = LIAR_PORT if self.liar and item not in self.handles else PEER_PORT
         handle = self.join(item, torrent)
         handle.unset_flags(lt.torrent_flags.upload_mode)
-        handle.connect_peer((source, port))
+        # After three failures libtorrent tries a peer again only if a tracker names it.
+        handle.connect_peer((source, port), lt.peer_info.tracker)
         wait_until(lambda: item in self.complete)
         return b""
 
