@@ -36,12 +36,14 @@ install_test_systems() {
     { may_be_root && "$program" doctor --install >>"$log" 2>&1; } || command -v etcd >/dev/null ||
       say "the tests that need etcd are skipped; to install it, run: $0 doctor --install"
   fi
-  # Of the large systems only Consul is light enough for a test. It comes from conda-forge.
-  if [ ! -e "$build/.consul" ] && find_conda; then
-    say 'installing Consul ...'
-    if "$program" doctor --install --target consul --env virtual --results "$build" >>"$log" 2>&1
-    then : >"$build/.consul"; else say "the test of Consul may be skipped; see $log"; fi
-  fi
+  # These systems are light enough for a test. The last two come from conda-forge.
+  for system in bittorrent consul ipfs; do
+    [ ! -e "$build/.$system" ] || continue
+    [ $system = bittorrent ] || find_conda || continue
+    say "installing $system ..."
+    if "$program" doctor --install --target $system --env virtual --results "$build" >>"$log" 2>&1
+    then : >"$build/.$system"; else say "the tests of $system may be skipped; see $log"; fi
+  done
 }
 
 prepare_tests() {

@@ -124,6 +124,11 @@ FINDINGS = [
     Case("swift: it is not linearizable",
          "--target swift --consistency linearizable --set reads=any --nemesis partition --rate 20",
          shown_by="a later read"),
+    Case("bittorrent: a power failure loses complete downloads",
+         "--target bittorrent --env virtual --nemesis kill --power-failure any --time-limit 6",
+         shown_by="no longer has"),
+    Case("ipfs: pinned blocks are not synced", "--schedule ipfs/unsynced-blocks.jsonl",
+         shown_by="other bytes|reported as complete"),
 ]
 CORRECT = [
     Case("etcd", "--target etcd"),
@@ -155,6 +160,8 @@ CORRECT = [
     Case("consul: registers", "--target consul"),
     Case("consul: locks with fencing", "--target consul --workload fenced-lock"),
     Case("swift", "--target swift --rate 20"),
+    Case("bittorrent", "--target bittorrent"),
+    Case("ipfs", "--target ipfs"),
 ]
 
 

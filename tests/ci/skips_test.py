@@ -59,10 +59,11 @@ class SkipsTest(unittest.TestCase):
             "  skipped shell: needs root",
             "  skipped silent: it gives no reason"])
 
-    def test_ci_does_not_go_without_consul(self) -> None:
+    def test_ci_does_not_go_without_the_light_systems(self) -> None:
         (self.folder / "micromamba").touch(0o755)
         path = f"{self.folder}:{os.environ['PATH']}"
-        for name, allowed in (("raft-go", True), ("consul", False)):
+        for name, allowed in (("raft-go", True), ("consul", False), ("bittorrent", False),
+                              ("ipfs", False)):
             report = self.report(
                 target_folders=f"echo 'skipped: the programs of {name} are not installed'; exit 77")
             self.assertEqual(self.is_allowed(report, PATH=path), allowed, name)
