@@ -71,7 +71,7 @@ class BitTorrentTest(SwarmTest):
         schedule = self.results / "absence.jsonl"
         schedule.write_text("".join(json.dumps(line) + "\n" for line in [
             {"faultline": "schedule", "target": self.target, "environment": "virtual",
-             "workload": "content", "nodes": 2},
+             "workload": "content", "nodes": 2, "recovery-bound-ns": 60 * second},
             [1 * second, 0, "invoke", "publish", None, 1],
             [3 * second, "nemesis", "invoke", "kill", None, "n1"],
             [4 * second, 1, "invoke", "fetch", None, 0],
