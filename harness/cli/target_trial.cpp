@@ -180,7 +180,7 @@ class Trial {
     const Time deadline = clock.now() + limits_.usual;
     for (;;) {
       leader_ = co_await parts_.target->leader(*parts_.environment);
-      if (leader_ || clock.now() >= deadline) break;
+      if (leader_ || !parts_.target->has_leader() || clock.now() >= deadline) break;
       co_await sleep_until(clock, clock.now() + kRetryInterval);
     }
     const std::string why = parts_.target->why_no_leader();

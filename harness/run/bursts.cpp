@@ -4,6 +4,7 @@
 #include <memory>
 #include <utility>
 
+#include "harness/core/fault_kinds.hpp"
 #include "harness/core/nemesis_op.hpp"
 #include "harness/core/point.hpp"
 
@@ -46,6 +47,9 @@ void Bursts::see(const Op& op) {
   if (op.is_nemesis()) {
     // A strike waits for its point, which nodes mostly reach by what clients make them do.
     if (op.type == OpType::invoke ? op.f == kStrike : is_fault_or_cure(op)) begin_burst();
+    // Further writes hide some bugs of catching up, since they bring a newer snapshot or entry.
+    if (is_fault_or_cure(op) && is_cure(op.f) && rng_.chance(1, 3))
+      silent_until_ = op.time + rng_.between(kSecond / 4, 2 * kSecond);
   } else if (op.type == OpType::invoke) {
     left_ = std::max(left_ - 1, 0);
     latest_ = op.time;
@@ -66,6 +70,7 @@ Gen Bursts::pace(Gen ops) const {
 }
 
 Time Bursts::earliest(Time wanted) const {
+  wanted = std::max(wanted, silent_until_);
   if (left_ > 0) return wanted;
   const Time quiet = latest_ + kGapBetweenBursts;
   return std::max(wanted, wanted < due_ ? std::min(quiet, due_ - lead_) : quiet);

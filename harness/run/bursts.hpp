@@ -1,7 +1,8 @@
 // Bursts: puts the load where the faults are. Most of the CPU time of a run in virtual time goes
 // into operations, and those between two faults seldom show anything. So clients work at their full
 // rate just before a fault, and for a few operations after each fault, heal and outage. Otherwise
-// they send five operations a second. On the run's event loop.
+// they send five operations a second, and after some heals none for a while. On the run's event
+// loop.
 #pragma once
 
 #include <algorithm>
@@ -38,6 +39,7 @@ class Bursts {
   Time latest_ = 0;  // The latest operation began then,
   Time served_ = 0;  // and one succeeded then.
   Time due_ = 0;
+  Time silent_until_ = 0;
 };
 
 }  // namespace faultline

@@ -76,6 +76,10 @@ bool Sequences::is_out(NodeId node) const {
   return std::ranges::count(out_, node, &Absence::node) > 0;
 }
 
+bool Sequences::may_hit_leader() const {
+  return leader_ && std::ranges::count(up(), *leader_) > 0;
+}
+
 Sequences::Nodes Sequences::up() const {
   Nodes nodes = victims_;
   std::erase_if(nodes, [this](NodeId node) { return is_out(node); });
@@ -135,7 +139,7 @@ Sequences::Move Sequences::draw_move(Rng& rng) const {
   const auto is_of_operator = [](Symbol f) { return f.name().starts_with(kBegin); };
   const std::uint32_t actions = std::ranges::any_of(functions_, is_of_operator) ? 10 : 3;
   // The next majority then has to rely on nodes that lag, or that were struck as they caught up.
-  const bool may_swap = !out_.empty() && has_leader();
+  const bool may_swap = !out_.empty() && may_hit_leader();
   const std::uint32_t swaps = last_ == What::strike ? 12 + returns / 2 : has_majority() ? 6 : 0;
   const std::array<std::uint32_t, 7> weights{is_up ? (out_.empty() ? 6U : 4U) : 0,
                                              out_.empty() ? 0 : returns,
@@ -191,7 +195,7 @@ Op Sequences::take_out(Rng& rng, bool is_of_leader) const {
   std::erase_if(ways, [this](std::string_view way) { return !has(way); });
   if (ways.empty()) return strike(rng);
   const std::string_view way = rng.pick(ways);
-  const NodeId who = is_of_leader && has_leader() ? *leader_ : draw_who(rng);
+  const NodeId who = is_of_leader && may_hit_leader() ? *leader_ : draw_who(rng);
   if (way == kIsolate) return isolation_of(who, victims_);
   if (!out_.empty() || rng.chance(2, 3)) return invocation(Symbol::of(way), node_name(who));
   return invocation(Symbol::of(way), names_of(rng.chance(1, 3) ? up() : followers()));

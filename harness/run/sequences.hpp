@@ -55,6 +55,7 @@ class Sequences {
 
   bool has(std::string_view function) const;
   bool is_out(NodeId node) const;
+  bool may_hit_leader() const;
   Nodes up() const;
   Nodes followers() const;
   When draw_when(What what, Rng& rng) const;

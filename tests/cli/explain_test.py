@@ -92,6 +92,17 @@ class Simulator(Explaining):
         one, three = self.explain("--jobs 1"), self.explain("--jobs 3")
         self.assertEqual((one["curve"], one["story"]), (three["curve"], three["story"]))
 
+    def test_a_search_that_is_cut_short_keeps_a_longer_one(self) -> None:
+        stored = self.fail_with(STALE_READ, bugs=["stale-read"]) / "explanation.json"
+        whole = self.explain()
+        longer = stored.read_text()
+        for tenths in range(1, 6):  # Which limits cut it short depends on the machine.
+            stored.write_text(longer)
+            ended = subprocess.run([self.program, "explain", "--json", "--time-limit",
+                                    f"0.{tenths}"], cwd=self.here, capture_output=True)
+            if ended.returncode == 0 and json.loads(ended.stdout)["runs"] < whole["runs"]:
+                self.assertEqual(stored.read_text(), longer)
+
     def test_a_valid_run_is_refused(self) -> None:
         self.run_program("test --time-limit 2 --seed 1")
         self.assertIn("nothing to explain", self.run_program("explain", 254).stderr)

@@ -205,6 +205,13 @@ class StrippedGoServer(Holds):
                               ("recover", None)], 1)
         self.assertIn("n1 was killed while a thread was held in `main.(*store).add`", said)
 
+    def test_the_search_kills_a_node_during_holds_that_outlast_its_timers(self) -> None:
+        self.run_program("test --target kv --env virtual --nemesis hold,point --time-limit 10", 1)
+        self.assertIn("hold thread long", [strike[1] for strike in self.values("strike")])
+        self.assertTrue({hold[1] for hold in self.values("thread-held")}
+                        & {150_000, 300_000, 600_000})
+        self.run_program("replay --from-schedule", 1)
+
     def test_mistakes_in_a_schedule_are_named(self) -> None:
         self.assertIn("no thread got to `ad`", self.schedule([("hold-thread", ["ad", 50])], 0))
         self.assertIn("a hold lasts 10 to", self.schedule([("hold-thread", ["add", -1])], 254))

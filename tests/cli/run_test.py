@@ -19,6 +19,19 @@ pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 void* take(void* unused) { pthread_mutex_lock(&lock); return unused; }
 int main(void) { pthread_t t; take(0); pthread_create(&t, 0, take, 0); pthread_join(t, 0); }
 """
+# It fails unless the worker is done by the time that main() looks.
+RACE = """#include <pthread.h>
+#include <unistd.h>
+pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
+int done;
+int swap(int next) {
+  pthread_mutex_lock(&lock); int was = done; done = next; pthread_mutex_unlock(&lock);
+  return was;
+}
+void* work(void* unused) { usleep(50500); swap(1); return unused; }
+int look(void) { return swap(0); }
+int main(void) { pthread_t t; pthread_create(&t, 0, work, 0); usleep(50000); return !look(); }
+"""
 GO_TEST = """package late
 import ("math/rand"; "testing"; "time")
 func TestSleeps(t *testing.T) { time.Sleep(time.Minute); t.Log(time.Now(), rand.Int()) }
@@ -168,6 +181,12 @@ class ManySeeds(Run):
         self.assertCountEqual([group["reason"] for group in summary["groups"]],
                               ["timers failed", "syncs failed", "loopback failed"])
         self.assertLess(summary["failed"], 20)
+
+    def test_a_failure_without_any_delay_is_explained_by_a_hold_that_prevents_it(self) -> None:
+        self.write("race.c", RACE)
+        self.shell("cc -g -pthread race.c -o race && faultline run -- ./race", 1)
+        self.assertRegex(self.shell("faultline explain --time-limit 10m").stdout,
+                         r"held for 2 ms in .*`main` \(race.c:11\)\n *prevents it: 0 of 24")
 
     def test_go_test_repeats_and_its_failure_is_explained_after_its_program_is_gone(self) -> None:
         if not shutil.which("go"):

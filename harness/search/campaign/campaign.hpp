@@ -144,11 +144,11 @@ struct ShardJournal {
 
 // Several put together.
 struct Merged {
-  Campaign campaign;                // the whole: its shard is 0/1
-  std::vector<RunRecord> records;   // by number, one a run: of several the worst
-  std::vector<RunRecord> doubled;   // those of the same runs that are not among them
-  std::vector<Shard> shards;        // that there were, none twice
-  std::vector<std::string> builds;  // of the programs, none twice
+  Campaign campaign;                  // the whole: its shard is 0/1
+  std::vector<RunRecord> records;     // by number, one a run: of several the worst
+  std::vector<RunRecord> doubled;     // those of the same runs that are not among them
+  std::vector<Shard> shards;          // that there were, none twice
+  std::vector<std::string> builds;    // of the programs, none twice
   std::vector<PointCoverage> points;  // by cell; a shard that was done twice counts once
 };
 

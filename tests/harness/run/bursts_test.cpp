@@ -43,5 +43,19 @@ TEST(Bursts, TheLoadIsAroundTheFaults) {
             invoked_between(history_with("0"), 0, kNever));
 }
 
+TEST(Bursts, ClientsAreSilentAfterSomeHeals) {
+  TestPlan plan;
+  plan.burst = 10;
+  Bursts bursts(plan);
+  int silences = 0;
+  for (Time now = 0; now < 300 * kSecond; now += 3 * kSecond) {
+    bursts.see({.time = now, .process = kNemesis, .type = OpType::info, .f = Symbol::of("start")});
+    silences += bursts.earliest(now) > now ? 1 : 0;
+    EXPECT_LE(bursts.earliest(now), now + 2 * kSecond);
+  }
+  EXPECT_GT(silences, 15);
+  EXPECT_LT(silences, 50);
+}
+
 }  // namespace
 }  // namespace faultline::bursts_test

@@ -61,6 +61,15 @@ TEST_F(HealthWaitTest, TakesNoTimeIfAllIsWell) {
   EXPECT_EQ(took, 0);
 }
 
+TEST_F(HealthWaitTest, ANodeThatIsGivenUpIsNotStartedWhileOthersAreAwaited) {
+  target.why_not_ready = [](NodeId, Time) { return "no leader"; };
+  hosts.deaths[1] = kExit;
+  on_start = [this](NodeId node) { ends_after(kMillisecond, node); };
+  wait();
+  EXPECT_GT(took, 20 * kSecond);
+  EXPECT_EQ(starts, 3);
+}
+
 TEST_F(HealthWaitTest, ADeadNodeIsStartedAndMustLiveForTheBound) {
   hosts.deaths[1] = kExit;
   wait();

@@ -70,6 +70,21 @@ TEST(Sequences, OftenReplaceTheLeaderByANodeThatLags) {
   EXPECT_GT(count, 50);
 }
 
+TEST(Sequences, AnOperatorOftenTriesAgain) {
+  const Killer killer;
+  Sequences sequences(killer, {0, 1, 2});
+  Op handover = invocation(Symbol::of("begin-change"), Value::List{"lead", "n2"});
+  handover.process = kNemesis;
+  sequences.see(completion(handover, OpType::info));
+  Rng rng(1);
+  int retries = 0;
+  for (int i = 0; i < 100; ++i) {
+    const Sequences::Move move = sequences.draw_move(rng);
+    retries += sequences.draw_op(move.what, rng).value == handover.value ? 1 : 0;
+  }
+  EXPECT_GT(retries, 20);
+}
+
 TEST(Sequences, LeaveACorrectSystemValidAndReplayFromTheirSchedule) {
   for (int seed = 1; seed <= 20; ++seed) {
     TestPlan plan = cli::plan_of(

@@ -16,7 +16,7 @@ struct Mapping {
   std::uint64_t end = 0;
   std::string rights;  // "r-xp"
   std::string offset;
-  std::string file;  // or "[stack]", or empty
+  std::string file;          // or "[stack]", or empty
   std::string version = {};  // In an Image it tells the file from earlier ones at its path.
 
   bool is_code() const { return rights.starts_with("r-x") && file.starts_with('/'); }

@@ -10,7 +10,6 @@
 #include <cstring>
 #include <string_view>
 
-
 namespace faultline::virtual_time {
 namespace {
 

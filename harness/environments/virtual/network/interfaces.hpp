@@ -8,7 +8,6 @@
 #include <cstdint>
 #include <optional>
 
-
 namespace faultline::virtual_time {
 
 struct Interface {
