@@ -172,7 +172,7 @@ class ScheduleFolder {
   // Prints what came of them all, unless it is JSON, and returns the reason.
   std::string conclude() {
     constexpr std::size_t kMost = 5;
-    std::string reason = fmt::format("all {}", counted(done_, "schedule"));
+    std::string reason = (done_ == 1 ? "" : "all ") + counted(done_, "schedule");
     if (!failed_.empty()) {
       std::vector<std::string> names;
       for (const auto& [verdict, file] : failed_) {

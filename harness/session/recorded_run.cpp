@@ -12,9 +12,11 @@
 #include "harness/import/history_reader.hpp"
 #include "harness/registry/registry.hpp"
 #include "harness/registry/service_stacks.hpp"
+#include "harness/run/environment_traits.hpp"
 #include "harness/run/node_naming.hpp"
 #include "harness/session/full_paths.hpp"
 #include "harness/session/restored_run.hpp"
+#include "harness/session/run_changes.hpp"
 #include "harness/store/source.hpp"
 
 namespace faultline {
@@ -65,7 +67,13 @@ RecordedRun open_recorded(const std::string& command, const std::string& results
 
 void require_target(const RecordedRun& recorded) {
   require_complete(recorded.run);
-  if (find_target(recorded.plan.target)) return;
+  if (const auto target = find_target(recorded.plan.target)) {
+    // Other runs may come from anybody, and must not choose programs of this machine.
+    if (traits_of(recorded.plan.environment).emulates_kernel &&
+        !has_compose_file(recorded.plan, *target))
+      restore_search_path(recorded.run);
+    return;
+  }
   const Json stored = require<UsageError>(recorded.run.read_json(kTestFile));
   const std::string folder = stored.value(kTargetFolder, "");
   std::error_code ignored;

@@ -26,6 +26,7 @@ RecordedRun open_recorded(const std::string& command, const std::string& results
                           const std::optional<std::string>& which);
 
 // Throws UsageError if the target of the run is neither found by its name nor where it was.
+// It also restores the PATH with which the programs of the run were found (run_changes.hpp).
 void require_target(const RecordedRun& recorded);
 
 // In test.json: the version of the program that the target's nodes ran, if it is not ours.

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <cstdlib>
 #include <filesystem>
 #include <map>
 #include <nlohmann/json.hpp>
@@ -16,6 +17,7 @@
 #include "harness/core/tools/file_descriptor.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/environments/images/digest.hpp"
+#include "harness/environments/local/find_program.hpp"
 #include "harness/session/recorded_run.hpp"
 #include "harness/session/stored_target.hpp"
 #include "harness/session/version.hpp"
@@ -26,6 +28,7 @@ namespace faultline {
 namespace {
 
 constexpr const char* kMachineFiles = "machine-files.json";
+constexpr const char* kSearchPath = "search-path.json";
 constexpr off_t kPiece = 64 << 10;  // of a file
 constexpr off_t kMaxPieces = 16;
 
@@ -118,7 +121,35 @@ std::string changed_machine_files(const RunDirectory& recorded, const RunDirecto
   return fmt::format("{}", fmt::join(changes, ", "));
 }
 
+// Returns whether a file that the run used is gone, or was a program in `path` whose name now means
+// another program.
+bool has_other_programs(const Json& used, const std::string& path) {
+  return std::ranges::any_of(used.get_ref<const Json::object_t&>(), [&](const auto& entry) {
+    const std::filesystem::path file = entry.first;
+    std::error_code ignored;
+    if (entry.second.is_null()) return false;
+    if (!exists(file, ignored)) return true;
+    const std::string folder = fmt::format(":{}:", file.parent_path().string());
+    if (fmt::format(":{}:", path).find(folder) == std::string::npos) return false;
+    const std::string found = local::find_program(file.filename().string());
+    return !found.empty() && !equivalent(file, found, ignored);
+  });
+}
+
 }  // namespace
+
+void store_search_path(const RunDirectory& run) {
+  const char* const path = std::getenv("PATH");
+  if (path != nullptr && printable(path) == path) require(run.write_json(kSearchPath, path));
+}
+
+void restore_search_path(const RunDirectory& run) {
+  const Result<Json> stored = run.read_json(kSearchPath);
+  const Result<Json> used = run.read_json(kMachineFiles);
+  if (!stored || !stored->is_string() || !used || !used->is_object()) return;
+  const std::string path = *stored;
+  if (!has_other_programs(*used, path)) ::setenv("PATH", path.c_str(), 1);
+}
 
 void store_machine_files(const std::vector<std::string>& paths, const RunDirectory& run) {
   if (paths.empty()) return;

@@ -12,6 +12,12 @@ namespace faultline {
 // Stores what is at these paths now. Throws SystemError.
 void store_machine_files(const std::vector<std::string>& paths, const RunDirectory& run);
 
+// A script makes one system call for each folder of PATH that it searches, so a run repeats only
+// with the same PATH. The second function sets that of this process, unless the run's programs are
+// gone or the user has put others first. It must be called before any thread is started.
+void store_search_path(const RunDirectory& run);
+void restore_search_path(const RunDirectory& run);
+
 // Names the versions and the description that differ between the two runs, and with them the files
 // of the machine that have changed. Returns "" if the versions and the description are the same.
 std::string what_changed(const RunDirectory& recorded, const RunDirectory& replayed);

@@ -146,9 +146,12 @@ Result<ScheduledTest> read_plan(const Source& source, const Line& line, Faults& 
   }
   auto plan = plan_from_json(all);
   if (!plan) return plan.error();
-  if (!json.contains("consistency")) {
+  if (!json.contains("consistency") || !json.contains("recovery-bound-ns")) {
     const auto target = find_target(plan->target);
-    if (target) plan->consistency = default_consistency(*target, plan->workload);
+    if (target && !json.contains("consistency"))
+      plan->consistency = default_consistency(*target, plan->workload);
+    if (target && target->recovery_bound && !json.contains("recovery-bound-ns"))
+      plan->recovery_bound = target->recovery_bound(*plan);
   }
   for (const std::string& strange : strange_numbers(*plan)) add(strange);
   test.plan = std::move(*plan);

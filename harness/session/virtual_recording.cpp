@@ -164,7 +164,9 @@ Result<void> record_virtually(const TestPlan& plan, const std::string& directory
     fmt::print(stderr, "note: the run ended before {} s, and was not stopped\n",
                to_seconds(virtual_stop()));
   }
-  if (keep_end(*ended, require(RunDirectory::open("", directory)))) return {};
+  const RunDirectory stored = require(RunDirectory::open("", directory));
+  if (!stack && plan.target != kCommandTarget) store_search_path(stored);
+  if (keep_end(*ended, stored)) return {};
   print_note(virtual_time::explain_slowness(*ended));
   if (ended->status == 0) return {};
   std::string why = ended->said.empty() ? fmt::format("the controller ended with {}", ended->status)

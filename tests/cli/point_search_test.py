@@ -81,6 +81,12 @@ class Memory(PointSearch):
         self.run_program(f"campaign {POINTS} --seeds 1-5 --prefer abcdef:eio --dir c")
         self.assertIn("--prefer abcdef:eio ", self.repeats("c")[-1] + " ")
 
+    def test_a_preference_without_effect_gets_a_note(self) -> None:
+        self.assertNotIn("--prefer", self.run_program(f"test {POINTS}").stdout)
+        for options in (POINTS, "--nemesis kill --time-limit 2"):
+            self.assertIn("no fault of --prefer",
+                          self.run_program(f"test {options} --prefer abcdef:eio").stdout)
+
     def test_a_resumed_campaign_remembers(self) -> None:
         command = f"campaign {POINTS} --seeds 1-5 --jobs 1 --dir c"
         self.run_program(command)

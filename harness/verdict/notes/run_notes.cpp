@@ -12,6 +12,7 @@
 #include "harness/core/hold.hpp"
 #include "harness/core/nemesis_op.hpp"
 #include "harness/core/op_error.hpp"
+#include "harness/core/point.hpp"
 #include "harness/core/tools/log_note.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/verdict/injected_faults.hpp"
@@ -147,6 +148,20 @@ std::string note_on_idle_nemeses(const CheckedRun& run) {
                      printable(fmt::format("{}", fmt::join(idle, " or "))));
 }
 
+std::string note_on_idle_preferences(const CheckedRun& run, Verdict verdict) {
+  const std::vector<std::string>& preferred = run.plan.preferred;
+  const auto is_preferred = [&](const Op& op) {
+    const std::optional<Strike> strike = Strike::of(op);
+    return strike && std::ranges::count(
+                         preferred, PointPair{point_id(strike->point), strike->fault}.text()) > 0;
+  };
+  if (preferred.empty() || verdict != Verdict::valid ||
+      std::ranges::any_of(run.history, is_preferred))
+    return "";
+  return "no fault of --prefer struck; that needs the nemesis point, and a point that is in this "
+         "run's points.json";
+}
+
 }  // namespace
 
 std::vector<std::string> notes_on(const CheckedRun& run, const RunVerdict& verdict) {
@@ -160,6 +175,7 @@ std::vector<std::string> notes_on(const CheckedRun& run, const RunVerdict& verdi
   notes.insert(notes.end(), verdict.notes.begin(), verdict.notes.end());
   notes.push_back(note_on_doubtful_failures(run, verdict.report));
   notes.push_back(note_on_missing_contention(run, verdict.report.verdict));
+  notes.push_back(note_on_idle_preferences(run, verdict.report.verdict));
   if (run.has_programs() && !run.has_schedule && verdict.report.verdict == Verdict::valid) {
     notes.insert(notes.end(), {note_on_steady_leader(run), note_on_idle_nemeses(run)});
   }

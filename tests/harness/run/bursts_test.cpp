@@ -49,7 +49,7 @@ TEST(Bursts, ClientsAreSilentAfterSomeHeals) {
   Bursts bursts(plan);
   int silences = 0;
   for (Time now = 0; now < 300 * kSecond; now += 3 * kSecond) {
-    bursts.see({.time = now, .process = kNemesis, .type = OpType::info, .f = Symbol::of("start")});
+    bursts.see({.time = now, .process = kNemesis, .f = Symbol::of("start"), .type = OpType::info});
     silences += bursts.earliest(now) > now ? 1 : 0;
     EXPECT_LE(bursts.earliest(now), now + 2 * kSecond);
   }

@@ -1,0 +1,53 @@
+"""Tests how the programs of a target folder are found and started.
+
+usage: first_start_test.py [TEST] PROGRAM
+"""
+import json
+
+from scratch_target import ScratchTarget, main
+
+SHORT = "test --target ./kv --nemesis none --time-limit 0.3 --rate 20"
+
+
+class FirstStart(ScratchTarget):
+    def setUp(self):
+        super().setUp()
+        self.need_virtual_time()
+
+    def stored(self, name):
+        return (self.here / "results/latest" / name).read_text()
+
+    def test_a_crash_is_a_verdict_and_an_exit_is_an_error(self):
+        for environment in ("local", "virtual"):
+            self.describe(start=["sh", "-c", "exit 2"])
+            self.run_program(f"{SHORT} --env {environment}", 255)
+            self.describe(start=["sh", "-c", "kill -ABRT $$"])
+            self.assertIn("INVALID: n1", self.run_program(f"{SHORT} --env {environment}", 1).stdout)
+        self.assertIn("byte for byte", self.run_program("replay", 1).stdout)
+        self.run_program(f"{SHORT} --env virtual --test-count 3", 1)
+
+    def test_a_replay_has_the_recorded_path_unless_another_program_comes_first(self):
+        for folder in ("bin", "fixed"):
+            self.write(f"{folder}/server", f"#!/bin/sh\necho {folder} $PATH up; exec sleep 999\n")
+        self.describe(start=["sh", "-c", "exec server"])
+        self.run_program(f"{SHORT} --env virtual")
+        recorded = self.stored("n1.log"), self.stored("virtual.json")
+        self.variables["PATH"] = "/a:/b:/usr/bin:/bin"
+        self.run_program("replay")
+        self.assertEqual((self.stored("n1.log"), self.stored("virtual.json")), recorded)
+        self.variables["PATH"] = f"{self.here}/fixed:/usr/bin:/bin"
+        self.describe(start=["sh", "-c", "exec  server"])  # A replay may differ then.
+        self.run_program("replay")
+        self.assertIn("fixed", self.stored("n1.log"))
+
+    def test_a_handwritten_schedule_has_the_recovery_time_of_its_target(self):
+        self.describe(timeouts={"recovery": 77})
+        plan = {"faultline": "schedule", "target": "./kv", "environment": "virtual", "nodes": 1,
+                "workload": "unique-ids"}
+        self.write("one.jsonl", json.dumps(plan) + '\n[0,0,"invoke","generate",null,null]\n')
+        self.run_program("test --schedule one.jsonl")
+        self.assertEqual(json.loads(self.stored("test.json"))["recovery-bound-ns"], 77e9)
+
+
+if __name__ == "__main__":
+    main()
