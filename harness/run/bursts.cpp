@@ -17,9 +17,14 @@ class InBursts final : public Generator {
  public:
   InBursts(const Bursts& bursts, Gen ops) : bursts_(bursts), ops_(std::move(ops)) {}
 
-  Next next(const Gen& /*self*/, const Context& context) const override {
+  Next next(const Gen& self, const Context& context) const override {
     Next upcoming = faultline::next(ops_, context);
-    if (upcoming.kind == Next::Kind::op) upcoming.op.time = bursts_.earliest(upcoming.op.time);
+    if (upcoming.kind == Next::Kind::op) {
+      // With an op that lies ahead, the interpreter would forget that the pause before the next
+      // fault has begun. That fault and this op would then put each other off again and again.
+      const Time time = bursts_.earliest(upcoming.op.time);
+      if (time > context.time) return Next::wait(self, time);
+    }
     upcoming.rest = bursts_.pace(std::move(upcoming.rest));
     return upcoming;
   }

@@ -43,6 +43,24 @@ TEST(Bursts, TheLoadIsAroundTheFaults) {
             invoked_between(history_with("0"), 0, kNever));
 }
 
+TEST(Bursts, DoNotPutOffFaults) {
+  for (int seed = 1; seed <= 30; ++seed) {
+    const TestPlan plan = cli::plan_of(
+        "test --burst 1 --rate 1000 --time-limit 5 --no-swarm --nemesis clock "
+        "--nemesis-interval 0.05 --seed " +
+        std::to_string(seed));
+    Time latest = 0;
+    for (const Op& op : run_in_memory(plan).history) {
+      if (!op.is_nemesis()) continue;
+      if (op.type == OpType::invoke && latest > 0) {
+        ASSERT_LT(op.time - latest, kSecond / 2) << seed;
+      }
+      if (op.f == f::kHealed) break;
+      latest = op.time;
+    }
+  }
+}
+
 TEST(Bursts, ClientsAreSilentAfterSomeHeals) {
   TestPlan plan;
   plan.burst = 10;
