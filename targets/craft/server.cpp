@@ -1,5 +1,8 @@
 // A node of a small replicated store on C-raft, spoken to over HTTP: registers that hold integers.
 // How to ask is in the README. One thread: all that is called back is called by libuv's loop.
+#include <execinfo.h>
+#include <unistd.h>
+
 #include <algorithm>
 #include <cinttypes>
 #include <csignal>
@@ -16,7 +19,10 @@
 #include <vector>
 
 extern "C" {
+// The static assertions in the header of 0.22.1 are valid only in C.
+#define static_assert(...)
 #include <raft.h>
+#undef static_assert
 #include <raft/uv.h>
 }
 
@@ -292,6 +298,25 @@ void bootstrap(std::string_view members) {
   raft_configuration_close(&configuration);
 }
 
+// Later releases refuse a transport without a version. In 0.15 it has no such field.
+void set_version(auto& transport) {
+  if constexpr (requires { transport.version; }) transport.version = 1;
+}
+
+// Prints the call stack for addr2line, and then lets the signal end the program.
+void print_stack(int signal) {
+  std::signal(signal, SIG_DFL);
+  void* frames[16];
+  backtrace_symbols_fd(frames, backtrace(frames, std::size(frames)), STDERR_FILENO);
+  std::raise(signal);
+}
+
+void print_stack_on_crash() {
+  void* frame = nullptr;
+  backtrace(&frame, 1);  // The first call allocates memory, which a signal handler must not do.
+  for (const int signal : {SIGSEGV, SIGBUS, SIGFPE, SIGABRT}) std::signal(signal, print_stack);
+}
+
 }  // namespace
 
 // usage: server INDEX ADDRESS:PORT MEMBERS barrier|local [EVERY,TRAILING [on|off]]
@@ -302,13 +327,18 @@ int main(int argc, char** argv) {
   unsigned trailing = 100;
   if (argc > 5 && std::sscanf(argv[5], "%u,%u", &every, &trailing) != 2) return 2;
   std::signal(SIGPIPE, SIG_IGN);  // of a peer that is gone, the library hears from write()
+  print_stack_on_crash();
   const std::string address = argv[2];
   node.reads_locally = std::string_view(argv[4]) == "local";
   node.machine = {1, nullptr, apply, take_snapshot, restore, nullptr, nullptr};
   uv_loop_init(&node.loop);
+  set_version(node.transport);
   check("transport", raft_uv_tcp_init(&node.transport, &node.loop));
   check("files", raft_uv_init(&node.io, &node.loop, ".", &node.transport));
   const raft_id id = std::strtoull(argv[1], nullptr, 10) + 1;
+  // Release 0.22 seeds rand() from the clocks alone. Nodes that start in the same millisecond would
+  // draw the same election timeouts, and split their votes again and again.
+  std::srand(static_cast<unsigned>(std::rand()) + static_cast<unsigned>(id));
   check("raft", raft_init(&node.raft, &node.io, &node.machine, id, address.c_str()));
   raft_set_pre_vote(&node.raft, argc < 7 || std::string_view(argv[6]) == "on");
   raft_set_snapshot_threshold(&node.raft, every);
