@@ -141,7 +141,7 @@ std::vector<TargetEntry> built_in_targets() {
        .may_stay_down_after = {"disk-corruption", "file-damage", "wipe"},
        .known_bugs = [] { return folder::parse_known_bugs(std::string(etcd::kKnownBugs)); },
        .survival = {.promised = {"stop"}},
-       .workloads = {"register", "set", "store", "watch", "append"},
+       .workloads = {"register", "append", "watch", "store"},
        .min_nodes = 1},
   };
 }

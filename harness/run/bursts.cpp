@@ -45,7 +45,8 @@ Bursts::Bursts(const TestPlan& plan)
     : size_(plan.burst),
       lead_(4 * kSecond / std::max(plan.rate, 1)),
       rng_(Rng(plan.seed).split("bursts")),
-      left_(size_) {}
+      left_(size_),
+      max_silence_(std::min(2 * kSecond, plan.recovery_bound / 5)) {}
 
 void Bursts::see(const Op& op) {
   if (size_ == 0) return;
@@ -54,7 +55,7 @@ void Bursts::see(const Op& op) {
     if (op.type == OpType::invoke ? op.f == kStrike : is_fault_or_cure(op)) begin_burst();
     // Further writes hide some bugs of catching up, since they bring a newer snapshot or entry.
     if (is_fault_or_cure(op) && is_cure(op.f) && rng_.chance(1, 3))
-      silent_until_ = op.time + rng_.between(kSecond / 4, 2 * kSecond);
+      silent_until_ = op.time + rng_.between(max_silence_ / 8, max_silence_);
   } else if (op.type == OpType::invoke) {
     left_ = std::max(left_ - 1, 0);
     latest_ = op.time;

@@ -40,6 +40,7 @@ class Bursts {
   Time served_ = 0;  // and one succeeded then.
   Time due_ = 0;
   Time silent_until_ = 0;
+  Duration max_silence_ = 0;  // A longer silence could be taken for an outage.
 };
 
 }  // namespace faultline

@@ -94,6 +94,7 @@ Sequences::Nodes Sequences::followers() const {
 
 void Sequences::begin() {
   out_.clear();
+  action_.reset();
   last_.reset();
 }
 

@@ -12,6 +12,7 @@
 #include <map>
 #include <nlohmann/json.hpp>
 #include <set>
+#include <sstream>
 
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/file_descriptor.hpp"
@@ -121,6 +122,15 @@ std::string changed_machine_files(const RunDirectory& recorded, const RunDirecto
   return fmt::format("{}", fmt::join(changes, ", "));
 }
 
+bool is_in_search_path(const std::filesystem::path& file, const std::string& path) {
+  std::istringstream folders(path);
+  std::error_code ignored;
+  for (std::string folder; std::getline(folders, folder, ':');) {
+    if (equivalent(file, folder / file.filename(), ignored)) return true;
+  }
+  return false;
+}
+
 // Returns whether a file that the run used is gone, or was a program in `path` whose name now means
 // another program.
 bool has_other_programs(const Json& used, const std::string& path) {
@@ -129,8 +139,7 @@ bool has_other_programs(const Json& used, const std::string& path) {
     std::error_code ignored;
     if (entry.second.is_null()) return false;
     if (!exists(file, ignored)) return true;
-    const std::string folder = fmt::format(":{}:", file.parent_path().string());
-    if (fmt::format(":{}:", path).find(folder) == std::string::npos) return false;
+    if (!is_in_search_path(file, path)) return false;
     const std::string found = local::find_program(file.filename().string());
     return !found.empty() && !equivalent(file, found, ignored);
   });

@@ -41,7 +41,7 @@ RELEASES = [
     Release("raft-go", "1.7.3", "", tuple(f"hashicorp/raft #{n}" for n in (695, 696, 697))),
     Release("zookeeper", "3.9.3", "3.9.4", ("ZOOKEEPER-4925",)),
     Release("zookeeper", "3.9.1", "3.9.2", ("ZOOKEEPER-4785",)),
-    Release("pysyncobj", "0.3.14", "", ("PySyncObj #202",)),
+    Release("pysyncobj", "0.3.14", "0.3.17", ("PySyncObj #202",)),
 ]
 
 

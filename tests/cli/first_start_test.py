@@ -30,6 +30,7 @@ class FirstStart(ScratchTarget):
         for folder in ("bin", "fixed"):
             self.write(f"{folder}/server", f"#!/bin/sh\necho {folder} $PATH up; exec sleep 999\n")
         self.describe(start=["sh", "-c", "exec server"])
+        self.variables["PATH"] = f"{self.here}/bin/:/usr/bin:/bin"
         self.run_program(f"{SHORT} --env virtual")
         recorded = self.stored("n1.log"), self.stored("virtual.json")
         self.variables["PATH"] = "/a:/b:/usr/bin:/bin"

@@ -61,6 +61,13 @@ TEST(Bursts, DoNotPutOffFaults) {
   }
 }
 
+TEST(Bursts, SilentClientsAreNoOutage) {
+  const RunInMemory run = run_in_memory(cli::plan_of(
+      "test --no-swarm --nemesis kill --seed 15 --nodes 1 --rate 100 --burst 100 --time-limit 8 "
+      "--nemesis-interval 1.5 --recovery-bound 0.9"));
+  EXPECT_EQ(run.report.verdict, Verdict::valid) << run.report.reason;
+}
+
 TEST(Bursts, ClientsAreSilentAfterSomeHeals) {
   TestPlan plan;
   plan.burst = 10;
