@@ -14,10 +14,10 @@ server=$cache$root/server
 
 # The first node builds for all: none starts before that.
 [ "$1" = 0 ] || exit 0
-source=$(dirname "$0")/server.cpp
+cd "$(dirname "$0")"
 exec 9>"$cache/lock"
 flock 9
-stamp=$(cat "$0" "$source" "$root"/usr/lib/*/libraft.* | cksum)
+stamp=$(cat server.sh server.cpp "$root"/usr/lib/*/libraft.* | cksum)
 if [ -x "$server" ] && grep -qsxF "$stamp" "$server.stamp"; then exit; fi
 set -- -lraft
 if [ -n "$root" ]; then
@@ -31,5 +31,5 @@ if [ -n "$root" ]; then
   done
 fi
 mkdir -p "$cache$root"
-g++ -std=c++20 -O1 -o "$server" "$source" "$@" -luv
+g++ -std=c++20 -O1 -o "$server" server.cpp "$@" -luv
 echo "$stamp" >"$server.stamp"

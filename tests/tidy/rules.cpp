@@ -198,12 +198,12 @@ Findings check_sizes(const Tree& tree, const SourceFile& ratchet) {
 }
 
 Findings check_registered(const Tree& tree) {
-  // Paths from the root that some CMakeLists.txt names, or the build.sh of a target that is a
-  // folder.
+  // Paths from the root that some CMakeLists.txt names, or a script of a target that is a folder.
   std::set<std::string> listed;
   for (const SourceFile& file : tree) {
     const fs::path folder = fs::path(file.path).parent_path();
-    if (!file.is_cmake() && file.path != folder / "build.sh") continue;
+    const bool is_script = file.path.starts_with("targets/") && file.path.ends_with(".sh");
+    if (!file.is_cmake() && !is_script && file.path != folder / "build.sh") continue;
     for (const std::string& word : words(file)) listed.insert((folder / word).generic_string());
   }
   Findings findings;
@@ -270,6 +270,8 @@ Findings check_chance(const Tree& tree) {
       R"(\b(\w+_distribution|random_device|mt19937(_64)?|std::s?rand|default_random_engine)\b)");
   Findings findings;
   const auto wanted = [](const SourceFile& file) {
+    // This is a program under test. It has no Rng, and virtual time makes it repeat.
+    if (file.path == "targets/craft/server.cpp") return false;
     return file.is_code() && !sees_all(file.path) && file.path != kMakesNames;
   };
   each_line(tree, wanted, [&](const SourceFile& file, std::size_t number, const auto& line) {
