@@ -295,8 +295,7 @@ Aims::Wait Aims::draw_current(bool is_start, Occasion occasion, Rng& rng) const 
   // In the first moments nothing counts as rare yet, although much of it never comes again.
   const auto is_seldom = [](const PointCount* point) { return point->times < 10; };
   if (!is_start && !std::ranges::all_of(points, is_seldom)) std::erase_if(points, is_seldom);
-  // On a single node, no election holds up the steady load.
-  Wait wait{{}, !is_start && setup_.nodes == 1 ? setup_.election : 2 * setup_.election};
+  Wait wait{{}, 2 * setup_.election};
   if (is_start) add_preferred(rng, wait.trap);
   add_snare(points, occasion, rng, wait.trap);
   // The node may not get there: some points belong only to its first start.
@@ -346,10 +345,6 @@ Aims::Wait Aims::draw(AimKind kind, Occasion occasion, Rng& rng) const {
                                  : rng.between(setup_.election / 20, setup_.election / 2);
   wait.trap.delay = delay / kMillisecond * kMillisecond;
   return wait;
-}
-
-void Aims::note_miss(const Trap& trap, Occasion occasion) {
-  for (const Trap::Snare& snare : trap.snares) tries_[{snare.pattern, snare.fault, occasion}] += 2;
 }
 
 void Aims::note_hit(const Strike& strike, Occasion occasion) {

@@ -71,9 +71,6 @@ class Aims {
   PointFault unless_avoided(PointFault fault) const;
   void allow_disk_errors(bool are_allowed) { has_disk_errors_ = are_allowed; }
   void note_hit(const Strike& strike, Occasion occasion);
-  // A fault that missed a point of the steady load is likely to be impossible there, as a full disk
-  // is for a write into reserved space. It counts as tried.
-  void note_miss(const Trap& trap, Occasion occasion);
   bool has_holds() const;  // Returns whether a thread had been held by the latest look.
   // Returns the node that acted as the leader at the latest look, as far as its messages tell.
   std::optional<NodeId> leader() const { return leader_; }

@@ -163,17 +163,15 @@ class PointNemesis final : public Nemesis, public FaultChains {
 
   Task<Op> strike(Op op) {
     Op done = completion(op, OpType::info);
-    const Aims::Wait wait = wait_for(op.value);
+    Aims::Wait wait = wait_for(op.value);
     const bool is_of_successor = wait.trap.quiet > 0;
     const Time deadline = environment_.clock().now() + wait.patience;
-    const std::optional<Strike> hit = co_await power_.await_trap(wait.trap, deadline);
-    const std::optional<Search> search = Search::parse(op.value);
+    const std::optional<Strike> hit = co_await power_.await_trap(std::move(wait.trap), deadline);
     if (hit) {
+      const std::optional<Search> search = Search::parse(op.value);
       take_hit(*hit, search ? std::optional(search->kind) : std::nullopt, is_of_successor);
       done.value = hit->value();
     } else {
-      if (is_of_programs_ && search && search->kind == AimKind::common)
-        aims_.note_miss(wait.trap, occasion());
       const Result<Strike> asked = Strike::parse(op.value);
       done.error = Symbol::of(asked ? "no node got to " + asked->point : "no node got there");
     }
