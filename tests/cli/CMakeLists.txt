@@ -111,9 +111,9 @@ set_tests_properties(maelstrom_rules PROPERTIES LABELS integration TIMEOUT 600 C
 # Transactions that are recorded in unusual ways, and the weak isolation levels.
 python_test(isolation isolation_test.py -v $<TARGET_FILE:faultline>)
 set_tests_properties(isolation PROPERTIES LABELS integration TIMEOUT 120)
-# How programs are found and started.
-python_test(first_start first_start_test.py -v $<TARGET_FILE:faultline>)
-set_tests_properties(first_start PROPERTIES LABELS integration TIMEOUT 120)
+# What a replay takes from its recording, and a schedule from its target.
+python_test(repeated_runs repeated_runs_test.py -v $<TARGET_FILE:faultline>)
+set_tests_properties(repeated_runs PROPERTIES LABELS integration TIMEOUT 120)
 # Threads that are held inside the code.
 python_test(holds holds_test.py -v $<TARGET_FILE:faultline>)
 set_tests_properties(holds PROPERTIES LABELS integration TIMEOUT 900 COST 80)

@@ -207,7 +207,8 @@ class StrippedGoServer(Holds):
 
     def test_the_search_kills_a_node_during_holds_that_outlast_its_timers(self) -> None:
         target = json.loads((self.here / "kv/target.json").read_text())
-        self.describe(**target | {"survives": ["kills"]})  # It does not, so the run is invalid.
+        # The search kills only nodes that promise to survive it. This one then loses its data.
+        self.describe(**target | {"survives": ["kills"]})
         self.run_program("test --target kv --env virtual --nemesis hold,point --time-limit 10", 1)
         self.assertIn("hold thread long", [strike[1] for strike in self.values("strike")])
         self.assertTrue({hold[1] for hold in self.values("thread-held")}

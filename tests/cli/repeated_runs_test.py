@@ -1,6 +1,6 @@
-"""Tests how the programs of a target folder are found and started.
+"""Tests what a replay takes from its recording, and a schedule from its target.
 
-usage: first_start_test.py [TEST] PROGRAM
+usage: repeated_runs_test.py [TEST] PROGRAM
 """
 import json
 
@@ -9,7 +9,7 @@ from scratch_target import ScratchTarget, main
 SHORT = "test --target ./kv --nemesis none --time-limit 0.3 --rate 20"
 
 
-class FirstStart(ScratchTarget):
+class RepeatedRuns(ScratchTarget):
     def setUp(self):
         super().setUp()
         self.need_virtual_time()
@@ -28,7 +28,8 @@ class FirstStart(ScratchTarget):
         self.run_program("replay")
         self.assertEqual((self.stored("n1.log"), self.stored("virtual.json")), recorded)
         self.variables["PATH"] = f"{self.here}/fixed:/usr/bin:/bin"
-        self.describe(start=["sh", "-c", "exec  server"])  # A replay may differ then.
+        # A replay may differ from its recording only if target.json has changed, here by a space.
+        self.describe(start=["sh", "-c", "exec  server"])
         self.run_program("replay")
         self.assertIn("fixed", self.stored("n1.log"))
 
