@@ -20,6 +20,8 @@ struct Hardship {
 };
 
 inline constexpr const char* kKills = "kills";
+// This adds no fault. It promises that the other nodes take writes while a minority is down.
+inline constexpr const char* kMinorityDown = "minority-down";
 
 inline const std::vector<Hardship>& hardships() {
   static const std::vector<Hardship> kAll{
@@ -33,6 +35,7 @@ inline const std::vector<Hardship>& hardships() {
       {"damaged-files", {"file-damage", "disk-corruption"}, true, true},
       {"lost-disk", {"wipe"}, true, true},
       {"wrong-clocks", {"clock"}},
+      {kMinorityDown, {kMinorityDown}, true},
   };
   return kAll;
 }

@@ -90,17 +90,45 @@ class PeriodCollector {
   std::map<std::string_view, std::vector<Open>> open_;  // by kind
 };
 
+constexpr Duration kMaxBackOff = 120 * kSecond;  // TCP_RTO_MAX of Linux
+
+struct TimeSpan {
+  Time from = 0;
+  Time to = 0;
+};
+
+// A gap between two cuts ends the back-off only if TCP happens to send during it, and a connection
+// may lose its first packet at any moment of a cut. So this follows all of those moments at once.
+Time last_resending(const std::vector<TimeSpan>& cuts, Duration wait) {
+  constexpr int kMaxResendings = 15;  // Then Linux gives the connection up.
+  Time last = 0;
+  std::vector<TimeSpan> lost = cuts;
+  for (int i = 0; i < kMaxResendings && !lost.empty(); ++i) {
+    last = std::max(last, lost.back().to + wait);
+    auto first = cuts.begin();
+    for (const TimeSpan& before : std::exchange(lost, {})) {
+      const TimeSpan sent{before.from + wait, before.to + wait};
+      while (first != cuts.end() && first->to <= sent.from) ++first;
+      for (auto cut = first; cut != cuts.end() && cut->from < sent.to; ++cut)
+        lost.push_back({std::max(sent.from, cut->from), std::min(sent.to, cut->to)});
+    }
+    wait = std::min(2 * wait, kMaxBackOff);
+  }
+  return last;
+}
+
 }  // namespace
 
 std::span<const FaultKind> fault_kinds() {
+  using enum FaultKind::Absence;
   static const std::vector<FaultKind> kKinds{
-      // name, strike, cure, blows, disturbs nodes, drops packets, starts nodes
-      {"partition", "start-partition", "stop-partition", {}, true, true},
+      // name, strike, cure, blows, disturbs nodes, drops packets, starts nodes, own, absence
+      {"partition", "start-partition", "stop-partition", {}, true, true, false, false, silent},
       {"partition-clients", "start-partition-clients", "stop-partition-clients", {}},
       {"packet", "start-packet", "stop-packet", {}, true, true},
-      {"kill", "kill", "start", {"restart"}, true, false, true},
-      {"stop", "shut-down", "start-up", {}, true, false, true},
-      {"pause", "pause", "resume", {}, true},
+      {"kill", "kill", "start", {"restart"}, true, false, true, false, down},
+      {"stop", "shut-down", "start-up", {}, true, false, true, false, down},
+      {"pause", "pause", "resume", {}, true, false, false, false, silent},
       {"point", "strike", "recover", {}, true, false, true},
       {"stall", "", "", {"stall"}, true, true},
       {"lag", "lag", "catch-up", {}, true, true},
@@ -158,6 +186,18 @@ bool is_cure(Symbol f) {
   return kind != nullptr && kind->cure == f.name();
 }
 
+FaultKind::Absence absence_after(Symbol f) {
+  const FaultKind* const kind = fault_kind_of(f);
+  return kind != nullptr && kind->strike == f.name() ? kind->absence : FaultKind::Absence::none;
+}
+
+std::set<std::string> nodes_taken_down(const Op& done) {
+  const std::optional<Strike> strike = Strike::of(done);
+  if (strike && (strike->fault.effect == Effect::kill || strike->fault.effect == Effect::power))
+    return {strike->node};
+  return nodes_in(absence_after(done.f) == FaultKind::Absence::down ? done.value : Value());
+}
+
 std::vector<FaultPeriod> fault_periods(const History& history) {
   PeriodCollector periods(history);
   for (const NemesisOp& op : nemesis_ops(history)) {
@@ -176,29 +216,20 @@ std::set<std::string> nodes_in(const Value& value) {
   return nodes;
 }
 
-Time end_of_back_off(std::span<const FaultPeriod> faults, Time now) {
-  constexpr Duration kMinBackOff = 200 * kMillisecond;  // TCP_RTO_MIN of Linux
-  constexpr Duration kMaxBackOff = 120 * kSecond;       // and TCP_RTO_MAX
+Time end_of_back_off(std::span<const FaultPeriod> faults, Time now, bool tcp_backs_off) {
+  std::vector<TimeSpan> cuts;  // Those that follow one another without a gap count as one.
   Time end = 0;
-  Time from = 0;  // of the cuts that follow one another without a gap
-  Time to = -1;
-  // A gap between two cuts ends the back-off only if TCP happens to send during it.
-  Time resend = -1;
-  Duration wait = kMinBackOff;
   for (const FaultPeriod& fault : faults) {
     if (fault.kind == nullptr || !fault.kind->drops_packets || fault.to > now) continue;
-    if (fault.from > to) from = fault.from;
-    to = std::max(to, fault.to);
-    if (fault.from > resend) {
-      wait = kMinBackOff;
-      resend = fault.from + wait;
-    }
-    while (resend < to && wait < kMaxBackOff) {
-      wait = std::min(2 * wait, kMaxBackOff);
-      resend += wait;
-    }
-    if (resend < to) resend = to + wait;
-    end = std::max({end, resend, to + std::min(to - from, kMaxBackOff)});
+    if (cuts.empty() || fault.from > cuts.back().to) cuts.push_back({fault.from, fault.to});
+    TimeSpan& cut = cuts.back();
+    cut.to = std::max(cut.to, fault.to);
+    end = std::max(end, cut.to + std::min(cut.to - cut.from, kMaxBackOff));
+  }
+  if (!tcp_backs_off) return end;
+  // Linux first resends data after 200 ms or a little more, and a request to connect after 1 s.
+  for (const Duration first_wait : {200 * kMillisecond, 400 * kMillisecond, kSecond}) {
+    end = std::max(end, last_resending(cuts, first_wait));
   }
   return end;
 }

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <optional>
 #include <set>
 #include <span>
@@ -31,6 +32,9 @@ struct FaultKind {
   bool drops_packets = false;
   bool starts_nodes = false;  // its ops may start the programs of the nodes that they name
   bool is_own = false;        // only some target has it
+  // Its strike takes the nodes that it names out of the cluster: they are silent, or they are down.
+  enum class Absence : std::uint8_t { none, silent, down };
+  Absence absence = Absence::none;
 };
 
 // Returns one entry for each built-in nemesis.
@@ -41,6 +45,10 @@ const FaultKind& own_fault_kind(std::string_view name);
 // Returns the kind that has this function, or null if none has.
 const FaultKind* fault_kind_of(Symbol f);
 bool is_cure(Symbol f);
+// Returns `none` unless the function is the strike of its kind.
+FaultKind::Absence absence_after(Symbol f);
+// Returns the nodes whose programs a completed operation has ended, and left down.
+std::set<std::string> nodes_taken_down(const Op& done);
 
 // A fault that was injected, or may have been.
 struct FaultPeriod {
@@ -59,7 +67,8 @@ std::set<std::string> nodes_in(const Value& value);
 
 // Returns the time until which a connection between nodes may still be silent because of the faults
 // that were healed by `now`. TCP doubles its wait after each lost packet, up to two minutes, so
-// after a cut of 13 s it may send nothing for another 13 s.
-Time end_of_back_off(std::span<const FaultPeriod> faults, Time now);
+// after a cut of 13 s it may send nothing for another 13 s. Many programs do the same with their
+// own retries, so that much is allowed even if TCP does not back off.
+Time end_of_back_off(std::span<const FaultPeriod> faults, Time now, bool tcp_backs_off = true);
 
 }  // namespace faultline

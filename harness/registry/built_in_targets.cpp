@@ -140,7 +140,7 @@ std::vector<TargetEntry> built_in_targets() {
        .prepare_versions = prepare_etcd_versions,
        .may_stay_down_after = {"disk-corruption", "file-damage", "wipe"},
        .known_bugs = [] { return folder::parse_known_bugs(std::string(etcd::kKnownBugs)); },
-       .survival = {.promised = {"stop"}},
+       .survival = {.promised = {"stop", kMinorityDown}},
        .workloads = {"register", "append", "watch", "store"},
        .min_nodes = 1},
   };

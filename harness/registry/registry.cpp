@@ -303,6 +303,7 @@ Result<Parts> assemble(const TestPlan& plan) {
   if (target->enclose != nullptr) {
     parts.environment = target->enclose(std::move(parts.environment), **made_target);
   }
+  parts.needs_only_majority = target->survival.promises(kMinorityDown);
   parts.uses_tcp = launches && target->enclose == nullptr;
   parts.target = validating(std::move(*made_target));
   auto made_nemesis = make_nemeses(plan, parts, *target);

@@ -66,6 +66,13 @@ Result<void> check_options_of_virtual_time(const TestPlan& plan) {
     return Error{fmt::format(
         "--power-failure: power failures exist only in virtual time, not in {}", plan.environment)};
   }
+  if (plan.resend_interval != 0 && !traits_of(plan.environment).emulates_kernel) {
+    return Error{"--resend-interval: the timers of TCP can be set only in --env virtual"};
+  }
+  if (plan.resend_interval != 0 &&
+      (plan.resend_interval < 10 * kMillisecond || plan.resend_interval > kSecond)) {
+    return Error{"--resend-interval: expected 0, or from 0.01 to 1 second"};
+  }
   if (plan.trace && !plan.is_in_virtual_time()) {
     return Error{
         fmt::format("--trace: messages are traced only in virtual time; in {} use --capture",

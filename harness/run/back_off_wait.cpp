@@ -7,8 +7,8 @@
 namespace faultline {
 
 Time end_of_healing(const History& nemesis_ops, Time now, Duration recovery_bound,
-                    const Schedule* schedule) {
-  const Time end = end_of_back_off(fault_periods(nemesis_ops), now);
+                    const Schedule* schedule, bool tcp_backs_off) {
+  const Time end = end_of_back_off(fault_periods(nemesis_ops), now, tcp_backs_off);
   if (end - now <= recovery_bound / 2) return now;
   if (schedule == nullptr || !schedule->last || schedule->last->ops.empty()) return end;
   // A schedule that was recorded with this wait goes on at about its end.

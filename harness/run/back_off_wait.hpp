@@ -14,7 +14,7 @@ namespace faultline {
 // `nemesis_ops`. The controller does not wait if the back-off leaves the system at least half of
 // the recovery bound, or if a schedule has an op for an earlier time. `schedule` may be null.
 Time end_of_healing(const History& nemesis_ops, Time now, Duration recovery_bound,
-                    const Schedule* schedule);
+                    const Schedule* schedule, bool tcp_backs_off = true);
 
 // Waits until then, or until `should_stop` says so.
 Task<> wait_until(Clock& clock, Time end, std::function<bool()> should_stop);

@@ -18,12 +18,12 @@ ClusterWatch::ClusterWatch(Target& target, Environment& environment, Listener li
 Task<> ClusterWatch::run(Duration between_questions) {
   constexpr Duration kInterval = 250 * kMillisecond;
   Clock& clock = environment_.clock();
-  for (Time next_question = 0; !stopped_;) {
+  while (!stopped_) {
     // A term that has fallen shows only until the node has heard from the others.
     const bool has_new_node = std::ranges::any_of(
         nodes_, [&](const Node& node) { return clock.now() < node.life.started + 2 * kInterval; });
-    if (has_new_node || clock.now() >= next_question) {
-      next_question = clock.now() + between_questions;
+    if (has_new_node || clock.now() >= next_question_) {
+      next_question_ = clock.now() + (is_healed_ ? 4 : 1) * between_questions;
       const std::optional<Leader> leader = co_await target_.leader(environment_);
       if (stopped_) co_return;
       if (leader && leader != leader_) listener_.leads(*leader);
@@ -67,6 +67,11 @@ void ClusterWatch::see(const Op& completion) {
   if (std::ranges::any_of(nodes_, [](const Node& node) { return node.life.is_dead; })) {
     look_for_deaths();
   }
+}
+
+void ClusterWatch::see_success(Time now) {
+  constexpr Duration kShortestElection = 500 * kMillisecond;
+  if (now - std::exchange(served_, now) >= kShortestElection) next_question_ = 0;
 }
 
 bool ClusterWatch::restarts(NodeId node) const {

@@ -43,6 +43,8 @@ class ClusterWatch {
   void look_for_deaths();  // once, now
   // Takes each completion of the nemesis, to learn which nodes it may have started.
   void see(const Op& completion);
+  // If clients are served again after a gap, another node may lead. So the nodes are asked soon.
+  void see_success(Time now);
   void see_all_healed() { is_healed_ = true; }
   // Stops starting the node again, since that can no longer change the verdict.
   void give_up(NodeId node) { nodes_[static_cast<std::size_t>(node)].is_given_up = true; }
@@ -68,6 +70,8 @@ class ClusterWatch {
   std::optional<Leader> leader_;  // the last that was known
   std::vector<Node> nodes_;
   bool is_healed_ = false;
+  Time next_question_ = 0;
+  Time served_ = 0;
   bool stopped_ = false;
 };
 

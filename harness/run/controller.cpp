@@ -167,6 +167,7 @@ class RunningTest {
       early_end_.see(op);
       faults_.see(op);
       bursts_.see(op);
+      if (op.type == OpType::ok) watch_.see_success(op.time);
       if (op.is_nemesis()) see_nemesis(op);
       look_inside();
     };
@@ -239,7 +240,8 @@ class RunningTest {
     marks_.begin(f::kHealed);
     watch_.see_all_healed();
     const Time now = clock.now();
-    const Time end = end_of_healing(nemesis_ops_, now, plan_.recovery_bound, schedule());
+    const Time end = end_of_healing(nemesis_ops_, now, plan_.recovery_bound, schedule(),
+                                    plan_.resend_interval == 0);
     const std::function<bool()> is_in_a_hurry = [this] { return early_end_.stops_at_once(); };
     if (end > now) co_await wait_until(clock, end, is_in_a_hurry);
     marks_.end(f::kHealed, not_healed_);

@@ -26,6 +26,7 @@ struct Parts {
   std::unique_ptr<Nemesis> nemesis;
   bool uses_tcp = false;  // between the nodes, so that it backs off during a cut
   const FaultChains* chains = nullptr;  // It is a part of `nemesis`, if that has any.
+  bool needs_only_majority = false;     // The target takes writes while a minority is down.
 };
 
 struct RunHooks {

@@ -1,6 +1,7 @@
 #include "harness/run/dimensions.hpp"
 
 #include <algorithm>
+#include <numeric>
 #include <variant>
 
 #include "harness/core/avoided.hpp"
@@ -11,6 +12,10 @@ namespace faultline {
 namespace {
 
 constexpr int kSteadyRate = 100;
+// These are the first 32 bits after the point.
+constexpr std::uint32_t kGoldenRatio = 0x9e3779b9;
+constexpr std::uint32_t kRootOfTwo = 0x6a09e667;
+constexpr std::uint32_t kRootOfThree = 0xbb67ae85;
 
 using Numbers = std::vector<std::int64_t>;  // A number that is repeated is drawn more often.
 
@@ -45,6 +50,8 @@ const std::vector<Dimension>& dimension_table() {
       {"time-limit", &TestPlan::time_limit, {30 * kS, 60 * kS, 60 * kS}, {20 * kS}, {12 * kS}},
       {"nemesis-interval", &TestPlan::nemesis_interval, {kS}, {kS / 2, 2 * kS}},
       {"latency", &TestPlan::latency, {1500 * kUs}, {100 * kUs, 10'000 * kUs}},
+      // While TCP backs off, a healed node stays cut off, and the next fault misses its catch-up.
+      {"resend-interval", &TestPlan::resend_interval, {kS / 5}, {0}},
       {"ops-per-key", &TestPlan::ops_per_key, {50, 400}, {10}, {50, 400}},
       {"values", &TestPlan::values, {5}, {3, 100}},
       {"key-count", &TestPlan::key_count, {0}, {2, 30}},
@@ -58,9 +65,20 @@ Rng stream_of(const TestPlan& plan, std::string_view dimension) {
   return Rng(plan.seed).split("dimensions").split(dimension);
 }
 
+// A short search has few runs, and chance would leave some values out. Steps of an irrational
+// fraction of the circle give each value its share in any stretch of seeds.
+std::size_t take_turns(const TestPlan& plan, std::uint32_t step,
+                       const std::vector<std::uint32_t>& weights) {
+  std::vector<std::uint64_t> ends(weights.size());
+  std::partial_sum(weights.begin(), weights.end(), ends.begin());
+  const std::uint64_t at = static_cast<std::uint32_t>(plan.seed * step) * ends.back() >> 32;
+  return static_cast<std::size_t>(std::ranges::upper_bound(ends, at) - ends.begin());
+}
+
 // A single node has no elections and no catching up, so more of its bugs are races among clients.
 bool has_heavy_load(const TestPlan& plan) {
-  return stream_of(plan, "heavy load").below(8) < (plan.nodes == 1 ? 3U : 1U);
+  const std::uint32_t eighths = plan.nodes == 1 ? 3 : 1;
+  return take_turns(plan, kRootOfThree, {eighths, 8 - eighths}) == 0;
 }
 
 // Bursts save the time between the faults of a cluster. But a single node reaches its rare points
@@ -83,9 +101,10 @@ void draw_table(Fields fixed, const Pool& pool, TestPlan& plan) {
   // Requirements are about a certain load, and a rate that was given is meant to be steady.
   if (!plan.requirements.empty()) fixed.insert({"--rate", "--latency", "--nemesis-interval"});
   if (fixed.contains("--rate")) fixed.insert({"--burst", "--time-limit"});
-  // A slow system gains much if its runs share a start, which the last two would prevent.
+  // A slow system gains much if its runs share a start, which the last three would prevent.
   if (pool.needs_time) {
-    fixed.insert({"--time-limit", "--nemesis-interval", "--latency", "--power-failure"});
+    fixed.insert({"--time-limit", "--nemesis-interval", "--latency", "--power-failure",
+                  "--resend-interval"});
   }
   if (!pool.has_transactions) {
     fixed.insert({"--key-count", "--max-txn-length", "--max-writes-per-key"});
@@ -193,7 +212,7 @@ int draw_nodes(const TestPlan& plan, int min_nodes) {
     }
   }
   if (std::ranges::max(weights) == 0) return std::max(min_nodes, 3);
-  return static_cast<int>(stream_of(plan, "nodes").weighted(weights));
+  return static_cast<int>(take_turns(plan, kGoldenRatio, weights));
 }
 
 std::string draw_workload(const TestPlan& plan, std::vector<std::string> workloads) {
@@ -204,7 +223,7 @@ std::string draw_workload(const TestPlan& plan, std::vector<std::string> workloa
   if (workloads.empty()) return first;
   std::vector<std::uint32_t> weights{12, 8, 3};
   weights.resize(workloads.size(), 1);
-  return workloads[stream_of(plan, "workload").weighted(weights)];
+  return workloads[take_turns(plan, kRootOfTwo, weights)];
 }
 
 std::map<std::string, std::string> dimensions_of(const TestPlan& plan) {

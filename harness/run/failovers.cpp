@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "harness/core/fault_kinds.hpp"
+
 namespace faultline {
 
 Failovers::Failovers(const TestPlan& plan, const std::vector<Symbol>& functions, Time begin)
@@ -15,9 +17,12 @@ Failovers::Failovers(const TestPlan& plan, const std::vector<Symbol>& functions,
   // A system that never fails over must not spend most of every run without its leader.
   const bool is_left_out = Rng(plan.seed).split("failovers").chance(1, 3);
   if (plan.nodes < 2 || is_short || is_left_out) return;
-  faults_ = {invocation(Symbol::of("kill"), "leader"), invocation(Symbol::of("pause"), "leader"),
-             invocation(Symbol::of("start-partition"), Value::List{"leader", 0})};
-  std::erase_if(faults_, [&](const Op& op) { return std::ranges::count(functions, op.f) == 0; });
+  for (const Symbol f : functions) {
+    if (absence_after(f) == FaultKind::Absence::none) continue;
+    const bool takes_links = fault_kind_of(f)->drops_packets;
+    faults_.push_back(
+        invocation(f, takes_links ? Value(Value::List{"leader", 0}) : Value("leader")));
+  }
 }
 
 void Failovers::see_leader(Leader leader, Time now) {

@@ -163,7 +163,16 @@ Gen FaultRounds::wait_of(Sequences::When when, Rng& rng) const {
   const Duration patience = patience_of(plan_);
   if (when == after_writes) {
     // After many writes, a node that was out needs a snapshot.
-    return progress_.until_written(rng.pick(std::vector{2, 2, 5, 5, 15, 60}), patience);
+    Gen writes = progress_.until_written(rng.pick(std::vector{2, 2, 5, 5, 15, 60}), patience);
+    const bool must_serve = parts_.needs_only_majority && checks_progress() && !has_seen_death_ &&
+                            sequences_->is_only_minority_down() && !has(kBeginChange);
+    // A cluster that is stuck must stay so for long enough to be judged.
+    Gen longer = must_serve ? progress_.until_written(1, 2 * plan_.recovery_bound) : nullptr;
+    // The next move may aim at the node that has just taken over.
+    const auto knows_leader = [this] {
+      return sequences_->has_leader() || !parts_.target->has_leader();
+    };
+    return gen::sequence({std::move(writes), std::move(longer), wait_for(knows_leader, kSecond)});
   }
   if (when == after_election)
     return wait_for([this] { return sequences_->has_leader(); }, patience);

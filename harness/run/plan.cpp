@@ -46,6 +46,7 @@ void for_each_field(Visit visit) {
   visit("nemesis-interval-ns", "--nemesis-interval", &TestPlan::nemesis_interval);
   visit("recovery-bound-ns", "--recovery-bound", &TestPlan::recovery_bound);
   visit("latency-ns", "--latency", &TestPlan::latency);
+  visit("resend-interval-ns", "--resend-interval", &TestPlan::resend_interval);
   visit("power-failure", "--power-failure", &TestPlan::power_failure);
   visit("threads-per-key", "--threads-per-key", &TestPlan::threads_per_key);
   visit("ops-per-key", "--ops-per-key", &TestPlan::ops_per_key);
@@ -258,7 +259,8 @@ nlohmann::ordered_json to_json(const TestPlan& plan) {
 bool is_optional_field(std::string_view name) {
   return name == "versions" || name == "data" || name == "keep-data" || name == "preferred" ||
          name == "start-seed" || name == "reseeds" || name == "lost-messages" ||
-         name == "avoided" || name == "burst" || name == "sequences";
+         name == "avoided" || name == "burst" || name == "sequences" ||
+         name == "resend-interval-ns";
 }
 
 Result<TestPlan> plan_from_json(const nlohmann::ordered_json& json) {

@@ -72,6 +72,8 @@ struct TestPlan {
   int burst = 0;
   // When all is healed, a sequence of faults begins with this chance in percent (sequences.hpp).
   int sequences = 0;
+  // Virtual TCP resends a lost packet so often. With 0 it waits twice as long each time.
+  Duration resend_interval = 0;
 
   bool is_in_virtual_time() const;                              // see environment_traits.hpp
   std::string name() const { return target + "-" + workload; }  // of the folder under results/

@@ -21,10 +21,9 @@ constexpr std::string_view kIsolate = "start-partition";
 constexpr std::string_view kReconnect = "stop-partition";
 constexpr std::string_view kRestartNode = "restart";
 constexpr std::string_view kBegin = "begin-";  // Such an action goes on in the background.
-constexpr std::array<std::string_view, 4> kWaysOut{"kill", "shut-down", "pause", kIsolate};
 
 bool takes_node_out(Symbol f) {
-  return f == kStrike || std::ranges::count(kWaysOut, f.name()) > 0;
+  return f == kStrike || absence_after(f) != FaultKind::Absence::none;
 }
 
 std::string names_of(std::vector<NodeId> nodes) {
@@ -76,6 +75,10 @@ bool Sequences::is_out(NodeId node) const {
   return std::ranges::count(out_, node, &Absence::node) > 0;
 }
 
+bool Sequences::is_only_minority_down() const {
+  return has_majority() && std::ranges::all_of(out_, &Absence::is_down);
+}
+
 bool Sequences::may_hit_leader() const {
   return leader_ && std::ranges::count(up(), *leader_) > 0;
 }
@@ -119,7 +122,9 @@ void Sequences::see(const Op& done) {
     return is_back;
   });
   if (takes_node_out(done.f)) {
-    for (const NodeId node : nodes) out_.push_back({node, Symbol::of(fault_kind_of(done.f)->cure)});
+    const bool is_down = !nodes_taken_down(done).empty();
+    for (const NodeId node : nodes)
+      out_.push_back({node, Symbol::of(fault_kind_of(done.f)->cure), is_down});
     last_ = done.f == kStrike ? What::strike : What::take_out;
   } else if (is_cure(done.f)) {
     last_ = What::bring_back;
@@ -192,14 +197,14 @@ Op Sequences::draw_op(What what, Rng& rng) const {
 }
 
 Op Sequences::take_out(Rng& rng, bool is_of_leader) const {
-  std::vector<std::string_view> ways(kWaysOut.begin(), kWaysOut.end());
-  std::erase_if(ways, [this](std::string_view way) { return !has(way); });
+  std::vector<Symbol> ways = functions_;
+  std::erase_if(ways, [](Symbol f) { return absence_after(f) == FaultKind::Absence::none; });
   if (ways.empty()) return strike(rng);
-  const std::string_view way = rng.pick(ways);
+  const Symbol way = rng.pick(ways);
   const NodeId who = is_of_leader && may_hit_leader() ? *leader_ : draw_who(rng);
-  if (way == kIsolate) return isolation_of(who, victims_);
-  if (!out_.empty() || rng.chance(2, 3)) return invocation(Symbol::of(way), node_name(who));
-  return invocation(Symbol::of(way), names_of(rng.chance(1, 3) ? up() : followers()));
+  if (way.name() == kIsolate) return isolation_of(who, victims_);
+  if (!out_.empty() || rng.chance(2, 3)) return invocation(way, node_name(who));
+  return invocation(way, names_of(rng.chance(1, 3) ? up() : followers()));
 }
 
 // It is mostly the node that lags most, so that the next majority has to rely on it.

@@ -4,8 +4,8 @@
 //
 //   who    the leader, the former leader, a follower, the node that has been out for longest, the
 //          node of the move before, all followers, or all nodes
-//   what   take it out, bring it back, restart it, strike it at a point, swap it for the nodes that
-//          are out, any other action, or that action once more
+//   what   take it out, bring it back, restart it, strike it at a point, take out the leader while
+//          others are out, any other action, or that action once more
 //   when   at once, soon, later, after the next change of leader, or after clients have written
 //
 // A move is an ordinary operation of one of the run's nemeses, with the names of its nodes. So a
@@ -44,6 +44,7 @@ class Sequences {
   Op draw_op(What what, Rng& rng) const;
 
   bool has_majority() const { return 2 * up().size() > victims_.size(); }
+  bool is_only_minority_down() const;
   bool has_leader() const { return leader_ && !is_out(*leader_); }
 
  private:
@@ -51,6 +52,7 @@ class Sequences {
   struct Absence {
     NodeId node = 0;
     Symbol cure;
+    bool is_down = false;
   };
 
   bool has(std::string_view function) const;

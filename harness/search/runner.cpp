@@ -123,7 +123,19 @@ bool Runner::has_room() const {
   return options_.jobs > 0 && !pool_.full() && (!command || command->shared.empty());
 }
 
+// If seeds draw their own clusters, few of them share a start. Saving one is then wasted, and an
+// invalid run would have to be confirmed without it.
+bool Runner::may_share_start(const TestPlan& plan) {
+  constexpr std::size_t kMaxRemembered = 1000;
+  const bool was_shared = std::exchange(
+      shares_starts_, !starts_.insert(key_of_past(plan, nullptr, Checkpoints::kStart)).second);
+  if (starts_.size() > kMaxRemembered) starts_.clear();
+  return was_shared || shares_starts_;
+}
+
 void Runner::start(Trial trial) {
+  if (trial.uses_checkpoints && trial.is_confirmed && may_have_checkpoints(trial.test.plan))
+    trial.uses_checkpoints = may_share_start(trial.test.plan) || !trial.saves.empty();
   // Stored runs are named by this time, so their names are in the order of their trials.
   const auto now = std::chrono::system_clock::now();
   const auto time = trial.keep == Trial::Keep::all

@@ -12,6 +12,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 
 #include "harness/search/trial_run.hpp"
@@ -96,6 +97,7 @@ class Runner {
   TrialOutcome carry_out(const Trial& trial, std::chrono::system_clock::time_point begun);
   FinishedTrial finish(std::size_t id, TrialOutcome outcome);
   void cancel_all();
+  bool may_share_start(const TestPlan& plan);
 
   const RunnerOptions options_;
   const Duration cpu_before_;
@@ -107,6 +109,8 @@ class Runner {
   std::chrono::system_clock::time_point last_begun_;
   SearchCost cost_;  // It has only the CPU time that the kernel has not counted for our workers.
   bool is_disk_full_ = false;
+  std::set<std::string> starts_;  // These are the keys of the starts of recent trials.
+  bool shares_starts_ = true;     // The latest trial had the start of an earlier one.
 };
 
 }  // namespace faultline

@@ -11,6 +11,7 @@
 #include <sstream>
 #include <utility>
 
+#include "checkers/variants.hpp"
 #include "harness/core/fault_kinds.hpp"
 #include "harness/core/nemesis_op.hpp"
 #include "harness/core/point.hpp"
@@ -69,6 +70,7 @@ class FindingTraits {
                 const Report& check, const Finding& finding)
       : plan_(plan),
         finding_(finding),
+        variant_(variant_of(check, static_cast<std::size_t>(&finding - check.findings.data()))),
         seen_(finding.time.value_or(history.empty() ? 0 : history.back().time)),
         before_(last_times(history, seen_)),
         settings_(settings_in_force(plan, target)) {
@@ -113,7 +115,8 @@ class FindingTraits {
 
   bool fits(const BugSigns& signs) const {
     const auto is_identity = [&](const std::string& pattern) {
-      return ::fnmatch(pattern.c_str(), finding_.identity.c_str(), 0) == 0;
+      return ::fnmatch(pattern.c_str(), finding_.identity.c_str(), 0) == 0 ||
+             ::fnmatch(pattern.c_str(), variant_.c_str(), 0) == 0;
     };
     return has_one({finding_.kind}, signs.kinds) && has_one({plan_.workload}, signs.workloads) &&
            (signs.identities.empty() || std::ranges::any_of(signs.identities, is_identity)) &&
@@ -124,6 +127,7 @@ class FindingTraits {
 
   const TestPlan& plan_;
   const Finding& finding_;
+  const std::string variant_;
   const Time seen_;
   const std::map<std::string, Time> before_;
   const NameSet settings_;

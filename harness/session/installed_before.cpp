@@ -64,6 +64,7 @@ bool install_now(TestPlan plan) {
   plan.environment = "local";
   plan.nemeses = {"none"};
   plan.latency = defaults.latency;
+  plan.resend_interval = defaults.resend_interval;
   plan.power_failure = defaults.power_failure;
   plan.trace = false;
   // Only virtual time has these, so the plan would be refused with them.

@@ -68,7 +68,7 @@ RecordedRun open_recorded(const std::string& command, const std::string& results
 void require_target(const RecordedRun& recorded) {
   require_complete(recorded.run);
   if (const auto target = find_target(recorded.plan.target)) {
-    // A simulated run or a run of images may come from anybody, so it must not set our PATH.
+    // A simulated run or a run of images may come from anybody, so it must not choose programs.
     if (traits_of(recorded.plan.environment).emulates_kernel &&
         !has_compose_file(recorded.plan, *target))
       restore_search_path(recorded.run);

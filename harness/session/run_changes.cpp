@@ -145,11 +145,21 @@ bool has_other_programs(const Json& used, const std::string& path) {
   });
 }
 
+std::string& restored_search_path() {
+  static std::string path;
+  return path;
+}
+
 }  // namespace
 
+std::string search_path_of_world() {
+  const char* const own = std::getenv("PATH");
+  return restored_search_path().empty() && own != nullptr ? own : restored_search_path();
+}
+
 void store_search_path(const RunDirectory& run) {
-  const char* const path = std::getenv("PATH");
-  if (path != nullptr && printable(path) == path) require(run.write_json(kSearchPath, path));
+  const std::string path = search_path_of_world();
+  if (printable(path) == path) require(run.write_json(kSearchPath, path));
 }
 
 void restore_search_path(const RunDirectory& run) {
@@ -157,7 +167,7 @@ void restore_search_path(const RunDirectory& run) {
   const Result<Json> used = run.read_json(kMachineFiles);
   if (!stored || !stored->is_string() || !used || !used->is_object()) return;
   const std::string path = *stored;
-  if (!has_other_programs(*used, path)) ::setenv("PATH", path.c_str(), 1);
+  if (!has_other_programs(*used, path)) restored_search_path() = path;
 }
 
 void store_machine_files(const std::vector<std::string>& paths, const RunDirectory& run) {

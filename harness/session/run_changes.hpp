@@ -13,10 +13,12 @@ namespace faultline {
 void store_machine_files(const std::vector<std::string>& paths, const RunDirectory& run);
 
 // A script makes one system call for each folder of PATH that it searches, so a run repeats only
-// with the same PATH. The second function sets that of this process, unless the run's programs are
-// gone or the user has put others first. It must be called before any thread is started.
+// with the same PATH. The second function gives that to all later virtual worlds, unless the run's
+// programs are gone or the user has put others first. It must be called before any thread is
+// started. Programs outside of a world never get it.
 void store_search_path(const RunDirectory& run);
 void restore_search_path(const RunDirectory& run);
+std::string search_path_of_world();
 
 // Names the versions and the description that differ between the two runs, and with them the files
 // of the machine that have changed. Returns "" if the versions and the description are the same.

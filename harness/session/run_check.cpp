@@ -34,6 +34,7 @@ void add_stored_run(const RunDirectory& run, CheckedRun& checked) {
   const auto target = find_target(checked.plan.target);
   if (!target) return;
   checked.rules.uses_tcp = target->enclose == nullptr;
+  checked.rules.needs_only_majority = target->survival.promises(kMinorityDown);
   checked.rules.may_stay_down_after = target->may_stay_down_after;
   if (target->check_run == nullptr) return;
   checked.check_target = [&, check = target->check_run] {

@@ -8,6 +8,7 @@
 #include "harness/core/tools/lost_answer.hpp"
 #include "targets/folder/checked_json.hpp"
 #include "targets/folder/description.hpp"
+#include "targets/survival.hpp"
 
 namespace faultline {
 namespace {
@@ -126,6 +127,7 @@ TargetRules rules_in(const std::string& target_file) {
   rules.patterns = {texts_in(failures, "log"), texts_in(failures, "ignore")};
   rules.may_stay_down = json->value("may_stay_down", Json()) == Json(true);
   rules.may_stay_down_after = texts_in(*json, "may_stay_down");
+  rules.needs_only_majority = std::ranges::count(texts_in(*json, "survives"), kMinorityDown) > 0;
   find_doubtful_statuses(*json, rules.doubtful_statuses);
   return rules;
 }

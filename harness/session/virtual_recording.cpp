@@ -80,6 +80,13 @@ bool breaks_disks(const TestPlan& plan) {
   });
 }
 
+// With one processor, a held thread of Go would stop all goroutines. `explain` adds holds to the
+// run of any command.
+int processors_for(const TestPlan& plan) {
+  return plan.target == kCommandTarget || std::ranges::count(plan.nemeses, kHoldNemesis) > 0 ? 2
+                                                                                             : 0;
+}
+
 void print_note(const std::string& note) {
   const bool clears_progress = ::isatty(STDERR_FILENO) != 0;
   if (!note.empty()) fmt::print(stderr, "{}note: {}\n", clears_progress ? "\r\x1b[K" : "", note);
@@ -148,11 +155,9 @@ Result<void> record_virtually(const TestPlan& plan, const std::string& directory
       .folders = host_folders_of(plan),
       .history = std::string(kHistoryFile),
       .stack = stack,
-      // With one processor, a held thread of Go would stop all goroutines. `explain` adds holds
-      // to the run of a command.
-      .processors =
-          plan.target == kCommandTarget || std::ranges::count(plan.nemeses, kHoldNemesis) > 0 ? 2
-                                                                                              : 0};
+      .processors = processors_for(plan),
+      .search_path = search_path_of_world(),
+      .resend_interval = plan.resend_interval};
   const Duration counted = cpu_time_of_children();
   const auto ended = run_in_virtual_time(run, [&] {
     look();

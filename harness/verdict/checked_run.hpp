@@ -32,6 +32,7 @@ struct TargetRules {
   bool may_stay_down = false;
   // The HTTP statuses that it takes for a `fail` although they may follow a write, by their errors.
   std::map<std::string, std::string> doubtful_statuses;
+  bool needs_only_majority = false;  // It takes writes while a minority is down.
 };
 
 struct CheckedRun {

@@ -55,6 +55,12 @@ std::string_view kind_like(const Op& done) {
   }
 }
 
+bool has_after_effects(const FaultKind& kind) {
+  static const std::set<std::string_view> kWithout{"partition", "packet", "kill", "stop",
+                                                   "pause",     "stall",  "lag",  kPointNemesis};
+  return kind.is_own || !kWithout.contains(kind.name);
+}
+
 }  // namespace
 
 Excuses::Excuses(const CheckedRun& run) : run_(run), faults_(fault_periods(run.history)) {
@@ -83,8 +89,6 @@ bool Excuses::may_give_up(Time from, Time to) const {
 
 // A node may only listen, and exit if nobody calls. So any fault during its short life excuses it.
 bool Excuses::may_give_up_offline(const std::string& node, Time at) const {
-  static const std::set<std::string_view> kWithoutAfterEffects{
-      "partition", "packet", "kill", "stop", "pause", "stall", "lag", kPointNemesis};
   Time started = 0;
   for (const FaultPeriod& fault : faults_) {
     const bool starts = fault.kind != nullptr && fault.kind->starts_nodes && fault.to <= at;
@@ -93,8 +97,7 @@ bool Excuses::may_give_up_offline(const std::string& node, Time at) const {
   return std::ranges::any_of(faults_, [&](const FaultPeriod& fault) {
     // An end is marked when the nemesis's op is over, so a strike at that instant came after it.
     if (fault.kind == nullptr || !fault.kind->disturbs_nodes || fault.from >= at) return false;
-    const bool lingers = fault.kind->is_own || !kWithoutAfterEffects.contains(fault.kind->name);
-    return fault.to > (lingers ? at - run_.plan.recovery_bound : started);
+    return fault.to > (has_after_effects(*fault.kind) ? at - run_.plan.recovery_bound : started);
   });
 }
 
@@ -193,7 +196,17 @@ bool Excuses::may_stay_down(const std::string& node) const {
 }
 
 Time Excuses::end_of_back_off(Time now) const {
-  return run_.has_programs() && run_.rules.uses_tcp ? faultline::end_of_back_off(faults_, now) : 0;
+  if (!run_.has_programs() || !run_.rules.uses_tcp) return 0;
+  return faultline::end_of_back_off(faults_, now, run_.plan.resend_interval == 0);
+}
+
+Time Excuses::first_lasting_harm() const {
+  const auto first = std::ranges::find_if(faults_, [this](const FaultPeriod& fault) {
+    const std::optional<Strike> strike = Strike::of(done(fault));
+    if (strike) return is_disk_error(strike->fault.effect);
+    return fault.kind == nullptr || (fault.kind->disturbs_nodes && has_after_effects(*fault.kind));
+  });
+  return first == faults_.end() ? kNever : first->from;
 }
 
 std::optional<Doubt> Excuses::why_still_silent(Time from, Time to) const {

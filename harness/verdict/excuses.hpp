@@ -45,6 +45,9 @@ class Excuses {
   // Returns until when TCP may be silent between nodes because of the cuts that were healed by
   // then.
   Time end_of_back_off(Time now) const;
+  // Returns when the first fault began after which a running node may be unable to vote, such as
+  // a change of members or a broken disk. Returns kNever if there was none.
+  Time first_lasting_harm() const;
   // Returns a doubt if a system that was to catch up in this time cannot be blamed for being late,
   // since TCP was still backing off. Its reason is to follow the sentence about what was late.
   std::optional<Doubt> why_still_silent(Time from, Time to) const;

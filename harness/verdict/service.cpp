@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <map>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -81,15 +82,43 @@ Duration unexplained(const Standstill& still, const std::vector<Standstill>& exp
   return sum + std::max<Duration>(0, still.to - from);
 }
 
-std::vector<Standstill> explanations(const Excuses& excuses, Time begin, Duration bound) {
+using Faults = std::vector<FaultPeriod>;
+
+std::vector<Standstill> explanations(const Excuses& excuses, const Faults& faults, Time begin,
+                                     Duration bound) {
   std::vector<Standstill> all{{begin, begin + bound}};
-  for (const FaultPeriod& fault : excuses.faults()) {
+  for (const FaultPeriod& fault : faults) {
     const bool is_healed = fault.to != kNever;
     const Time over = is_healed ? std::max(fault.to, excuses.end_of_back_off(fault.to)) : kNever;
     all.push_back({fault.from, is_healed ? over + bound : kNever});
   }
   std::ranges::sort(all, {}, &Standstill::from);
   return all;
+}
+
+// If a system needs only a majority, a minority that is down counts as a fault only when it goes
+// and when it comes back. That holds until a fault may have left further nodes unable to vote.
+Faults faults_against_writes(const CheckedRun& run, const Excuses& excuses) {
+  if (!run.rules.needs_only_majority) return excuses.faults();
+  const auto taken_down = [&run](const FaultPeriod& fault) {
+    return fault.completion ? nodes_taken_down(run.history[*fault.completion])
+                            : std::set<std::string>();
+  };
+  const Time all_vote_until = excuses.first_lasting_harm();
+  Faults faults;
+  for (FaultPeriod fault : excuses.faults()) {
+    std::set<std::string> down = taken_down(fault);
+    const bool may_be_harmless = !down.empty() && fault.to <= all_vote_until;
+    for (const FaultPeriod& other : excuses.faults()) {
+      if (other.from < fault.to && fault.from < other.to) down.merge(taken_down(other));
+    }
+    if (may_be_harmless && 2 * std::ssize(down) < run.plan.nodes) {
+      faults.push_back({.from = fault.from, .to = run.history[*fault.completion].time});
+      fault.from = fault.to;
+    }
+    faults.push_back(fault);
+  }
+  return faults;
 }
 
 // Describes the time in which nothing succeeded.
@@ -152,7 +181,7 @@ std::vector<Standstill> times_without_writes(const History& history, int nodes) 
 std::optional<Report> check_writes(const CheckedRun& run, const Excuses& excuses) {
   if (!run.has_programs() || !run.plan.is_in_virtual_time()) return std::nullopt;
   const Duration bound = run.plan.recovery_bound;
-  const auto explained = explanations(excuses, 0, bound);
+  const auto explained = explanations(excuses, faults_against_writes(run, excuses), 0, bound);
   for (const Standstill& still : times_without_writes(run.history, run.plan.nodes)) {
     const Duration open = unexplained(still, explained);
     if (open < std::max(bound, 10 * kSecond)) continue;
@@ -170,7 +199,8 @@ std::optional<Report> check_answers(const CheckedRun& run, const Excuses& excuse
   if (service.succeeded == 0 || service.standstills.empty()) return {};  // "stats" says that
   const Starvation starvation(run.history);
   const Silence silence(starvation, service);
-  const auto explained = explanations(excuses, service.begin, run.plan.recovery_bound);
+  const auto explained =
+      explanations(excuses, excuses.faults(), service.begin, run.plan.recovery_bound);
   Duration without_fault = 0;
   Duration without_reason = 0;  // nor does a busy machine explain it
   std::optional<Time> first;

@@ -1,8 +1,5 @@
 // A node of a small replicated store on C-raft, spoken to over HTTP: registers that hold integers.
 // How to ask is in the README. One thread: all that is called back is called by libuv's loop.
-#include <execinfo.h>
-#include <unistd.h>
-
 #include <algorithm>
 #include <cinttypes>
 #include <csignal>
@@ -52,6 +49,7 @@ struct Node {
   struct raft raft {};
   std::map<std::int64_t, std::int64_t> registers;
   bool reads_locally = false;
+  std::size_t padding = 0;  // So many bytes follow each command in its entry.
 } node;
 
 [[noreturn]] void give_up(const char* what, int error) {
@@ -68,7 +66,7 @@ const char kMismatch[] = "mismatch";
 
 int apply(raft_fsm* /*machine*/, const raft_buffer* entry, void** result) {
   Command command{};
-  if (entry->len != sizeof command) return RAFT_MALFORMED;
+  if (entry->len < sizeof command) return RAFT_MALFORMED;
   std::memcpy(&command, entry->base, sizeof command);
   const auto found = node.registers.find(command.key);
   const bool matches = found != node.registers.end() && found->second == command.old;
@@ -182,7 +180,9 @@ struct Write {
 };
 
 void write(const Asker& asker, const Command& command, const std::string& path) {
-  const raft_buffer entry{raft_malloc(sizeof command), sizeof command};
+  const std::size_t size = sizeof command + node.padding;
+  const raft_buffer entry{raft_malloc(size), size};
+  std::memset(entry.base, ' ', size);
   std::memcpy(entry.base, &command, sizeof command);
   auto op = std::make_unique<Write>(Write{{}, asker});
   op->request.data = op.get();
@@ -303,31 +303,18 @@ void set_version(auto& transport) {
   if constexpr (requires { transport.version; }) transport.version = 1;
 }
 
-// Prints the call stack for addr2line, and then lets the signal end the program.
-void print_stack(int signal) {
-  std::signal(signal, SIG_DFL);
-  void* frames[16];
-  backtrace_symbols_fd(frames, backtrace(frames, std::size(frames)), STDERR_FILENO);
-  std::raise(signal);
-}
-
-void print_stack_on_crash() {
-  void* frame = nullptr;
-  backtrace(&frame, 1);  // The first call allocates memory, which a signal handler must not do.
-  for (const int signal : {SIGSEGV, SIGBUS, SIGFPE, SIGABRT}) std::signal(signal, print_stack);
-}
-
 }  // namespace
 
-// usage: server INDEX ADDRESS:PORT MEMBERS barrier|local [EVERY,TRAILING [on|off]]
-// The last two are for snapshots and pre-vote. It keeps its log in the working directory.
+// usage: server INDEX ADDRESS:PORT MEMBERS barrier|local [EVERY,TRAILING [on|off [BYTES]]]
+// The last three are for snapshots, pre-vote and the padding of entries. It keeps its log in the
+// working directory.
 int main(int argc, char** argv) {
-  if (argc < 5 || argc > 7) return 2;
+  if (argc < 5 || argc > 8) return 2;
+  if (argc > 7) node.padding = std::strtoull(argv[7], nullptr, 10) / 8 * 8;
   unsigned every = 500;
   unsigned trailing = 100;
   if (argc > 5 && std::sscanf(argv[5], "%u,%u", &every, &trailing) != 2) return 2;
   std::signal(SIGPIPE, SIG_IGN);  // of a peer that is gone, the library hears from write()
-  print_stack_on_crash();
   const std::string address = argv[2];
   node.reads_locally = std::string_view(argv[4]) == "local";
   node.machine = {1, nullptr, apply, take_snapshot, restore, nullptr, nullptr};
@@ -343,6 +330,8 @@ int main(int argc, char** argv) {
   raft_set_pre_vote(&node.raft, argc < 7 || std::string_view(argv[6]) == "on");
   raft_set_snapshot_threshold(&node.raft, every);
   raft_set_snapshot_trailing(&node.raft, trailing);
+  // By default a snapshot that was lost is sent again only after 30 s, and the node seems stuck.
+  raft_set_install_snapshot_timeout(&node.raft, 4000);
   bootstrap(argv[3]);
   check("start", raft_start(&node.raft));
   uv_tcp_t clients;

@@ -30,6 +30,7 @@ type Node struct {
 	objects *Objects
 	address string // of the library, with its port: that is also its name
 	reads   string
+	padding string // It follows each op in its entry.
 }
 
 // Both halves of what the library keeps of its log, and its snapshots.
@@ -171,7 +172,7 @@ func (n *Node) op(writer http.ResponseWriter, request *http.Request) {
 		result = n.objects.carryOut(op, 0)
 	} else {
 		entry, _ := json.Marshal(op)
-		done := n.raft.Apply(entry, patience)
+		done := n.raft.Apply(append(entry, n.padding...), patience)
 		if err := done.Error(); err != nil {
 			n.fail(writer, request, err)
 			return
@@ -250,6 +251,7 @@ func main() {
 	kind := flag.String("store", "disk", "disk, unsynced or memory")
 	snapshots := flag.String("snapshots", "500,100", "entries between two, and entries that stay in the log")
 	preVote := flag.String("pre-vote", "on", "on or off")
+	padding := flag.Uint("padding", 0, "bytes that are added to each entry")
 	flag.Parse()
 	config, err := configure(*address, *snapshots, *preVote == "on")
 	if err != nil {
@@ -259,6 +261,7 @@ func main() {
 	if err != nil {
 		log.Fatal(err)
 	}
+	n.padding = strings.Repeat(" ", int(*padding))
 	http.HandleFunc("/", n.op)
 	http.HandleFunc("/status", n.status)
 	http.HandleFunc("/contents", n.contents)

@@ -27,6 +27,19 @@ rm -f state; echo 1 >state
 echo up
 while sleep 0.2; do echo 1 >>log; done
 """
+# It crashes in one of two functions, and prints nothing about that.
+TWO_CRASHES = r"""
+#include <stdio.h>
+#include <unistd.h>
+void in_log(int *nowhere) { *nowhere = 1; }
+void in_snapshot(int *nowhere) { *nowhere = 2; }
+int main(int count, char **words) {
+  fputs("up\n", stderr);
+  if (!fopen("crashed", "wx")) pause();
+  sleep(1);
+  (words[1][0] == 'l' ? in_log : in_snapshot)(0);
+}
+"""
 
 
 class Searches(ScratchTarget):
@@ -146,6 +159,28 @@ class Jobs(Searches):
             self.assertEqual((self.here / f"r{jobs}/latest").resolve(), folders[-1].resolve())
             stored.append([(folder / "history.jsonl").read_text() for folder in folders])
         self.assertEqual(stored[0], stored[1])
+
+
+class Groups(Searches):
+    def test_fatal_signals_are_told_apart_by_their_function(self):
+        self.need_virtual_time()
+        self.write("kv/server.c", TWO_CRASHES)
+        self.write("kv/known-bugs.json", json.dumps(
+            [{"name": "the bad log", "about": "it crashes",
+              "may-be": [{"kinds": ["node-crashed"], "identities": ["in_log"]}]}]))
+        self.describe(start=["{target}/server", "{set:place}"],
+                      settings={"place": {"choices": ["log", "snapshot"], "drawn": True}})
+        test = "--target ./kv --env virtual --nemesis none --time-limit 2 --rate 5"
+        for flag in ("-s", "-g"):
+            subprocess.run(["cc", flag, "-o", "server", "server.c"], cwd=self.here / "kv",
+                           check=True)
+            ended = self.run_program(f"campaign {test} --keep-going --seeds 1-8 --dir c{flag}", 1)
+            self.assertEqual(ended.stdout.count("such as seed"), 2, ended.stdout)
+        said = self.run_program(f"test {test}", 1).stdout
+        self.assertIn("in `in_log` (server.c:4), called from `main` (server.c:10)", said)
+        self.assertIn("may be the bad log", said)
+        self.write("known.txt", "kv unique-ids crashes: node-crashed: SIGSEGV\n")
+        self.run_program(f"test {test} --known-failures known.txt")
 
 
 class Steering(Searches):

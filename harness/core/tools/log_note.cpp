@@ -21,6 +21,7 @@ constexpr std::string_view kOlderStartedNote = "a new life";  // of containers
 constexpr std::string_view kKilledNote = "killed";
 constexpr std::string_view kShutDownNote = "shut down";
 constexpr std::string_view kEndedNote = "it ";
+constexpr std::string_view kCrashNote = "a fatal signal came in ";
 
 }  // namespace
 
@@ -54,6 +55,14 @@ LogNote::Kind LogNote::kind() const {
 
 std::string_view LogNote::end() const {
   return std::string_view(what).substr(kEndedNote.size());
+}
+
+std::string_view LogNote::crash_stack() const {
+  return what.starts_with(kCrashNote) ? std::string_view(what).substr(kCrashNote.size()) : "";
+}
+
+std::string LogNote::crashed_in(std::string_view stack) {
+  return fmt::format("{}{}", kCrashNote, stack);
 }
 
 std::string LogNote::starting(std::string_view details) {

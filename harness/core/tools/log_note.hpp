@@ -35,6 +35,8 @@ struct LogNote {
   Kind kind() const;
   // Returns how the program ended, if the kind is `ended`: "exited with status 1".
   std::string_view end() const;
+  // Returns the call stack of a fatal signal, or an empty text. That note comes before the end.
+  std::string_view crash_stack() const;
 
   // These return `what` for each kind. `details` follows the word at once: ", at 10.0.0.1".
   static std::string starting(std::string_view details = {});
@@ -42,6 +44,7 @@ struct LogNote {
   static std::string killed(std::string_view details = {});
   static std::string shut_down(std::string_view details = {});
   static std::string ended(std::string_view how);
+  static std::string crashed_in(std::string_view stack);
 };
 
 // Returns whether Faultline wrote the line, with or without a time, and not the program.

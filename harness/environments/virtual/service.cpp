@@ -154,7 +154,7 @@ json Service::on_node(NodeId node, const std::string& what, const json& request)
   if (what == "listens") return {{"listens", listens(supervisor_, node)}};
   if (what == "repair") return {{"reads", supervisor_.files.corruption.end(node)}};
   if (what == "skew" || what == "step" || what == "ahead") return clock(node, what, request);
-  if (what == "death") return {{"how", death(node)}, {"at", time_of_death(node)}};
+  if (what == "death") return details_of_death(node);
   if (what == "terminate" || what == "terminated" || what == "finish-termination") {
     return terminate(node, what);
   }
@@ -235,9 +235,9 @@ std::string Service::death(NodeId node) {
 
 // A shell hands on the status of a child that has crashed, and then the child's end counts. SIGKILL
 // ends a process without a stop, perhaps long after it last ran.
-Time Service::time_of_death(NodeId node) {
+json Service::details_of_death(NodeId node) {
   const Process* const program = nodes_[node];
-  if (program == nullptr || !program->ended) return kNever;
+  if (program == nullptr || !program->ended) return {{"how", ""}};
   const Process* last = program;
   for (const auto& process : supervisor_.processes.all) {
     const bool has_crashed =
@@ -247,7 +247,9 @@ Time Service::time_of_death(NodeId node) {
     }
   }
   const bool was_killed = WIFSIGNALED(last->status) && WTERMSIG(last->status) == SIGKILL;
-  return was_killed ? kNever : last->last_ran;
+  return {{"how", death(node)},
+          {"at", was_killed ? kNever : last->last_ran},
+          {"stack", last->crash_stack}};
 }
 
 // The disk is left alone: the node's unsynced writes stay in its page cache.

@@ -50,7 +50,7 @@ class Service {
   nlohmann::json wipe(NodeId node);
   nlohmann::json terminate(NodeId node, const std::string& step);
   std::string death(NodeId node);                        // see LaunchingPower
-  Time time_of_death(NodeId node);                       // kNever: it is not known
+  nlohmann::json details_of_death(NodeId node);          // how, when and where
   bool is_node(NodeId host) const { return host != kClients && host < node_count_; }
   void note(NodeId node, std::string_view state) const;  // in the trace
   nlohmann::json start(const nlohmann::json& request);

@@ -331,6 +331,8 @@ std::string VirtualEnvironment::death(NodeId node) {
   if (!how.empty() && deaths_[node] != how) {
     const Time at = answer.at("at");
     const bool is_exact = at != kNever;
+    const std::string stack = answer.at("stack");
+    if (is_exact && !stack.empty()) logs_->note(node, {at, LogNote::crashed_in(stack), true});
     logs_->note(node, {is_exact ? at : clock_.now(), LogNote::ended(how), is_exact});
   }
   deaths_[node] = how;

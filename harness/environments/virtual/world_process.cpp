@@ -30,9 +30,9 @@ namespace {
 using nlohmann::json;
 
 // A fixed choice: whatever else a shell has in its environment would be in every program's memory.
-std::vector<std::string> environment_of_programs() {
+std::vector<std::string> environment_of_programs(const VirtualRun& run) {
   constexpr std::size_t kLength = 1000;
-  const char* const known = std::getenv("PATH");
+  const char* const known = run.search_path.empty() ? std::getenv("PATH") : run.search_path.c_str();
   std::string path = fmt::format("PATH={}", known == nullptr ? "/usr/bin:/bin" : known);
   path.resize(std::max(path.size(), kLength), '/');  // of any length: it means the same
   std::vector<std::string> environment{"LANG=C.UTF-8", "TZ=UTC", fmt::format("HOME={}", kHome),
@@ -123,6 +123,7 @@ json supervise(const VirtualRun& run, OrderedRun& ordered, const FileDescriptor&
                          .history = file_if(!run.history.empty(), run.history.c_str()),
                          .stack = run.stack.get(),
                          .processors = run.processors});
+  supervisor.network.exchange.resend_interval = run.resend_interval;
   supervisor.spinning.counting_loops = run.counting_loops;
   connect_supervisor(supervisor, ordered);
   supervisor.files.view = std::move(*made);
@@ -137,11 +138,11 @@ json supervise(const VirtualRun& run, OrderedRun& ordered, const FileDescriptor&
   supervisor.debugging.stopped = [&] { stand_still(supervisor, ordered); };
   Keeper keeper(supervisor, ordered);
   supervisor.give_up = [&](const std::string& why) { keeper.give_up(why); };
-  Service service(supervisor, keeper, run.nodes, environment_of_programs(), run.installed,
+  Service service(supervisor, keeper, run.nodes, environment_of_programs(run), run.installed,
                   run.wipes_disks ? fmt::format("{}/.installed", kScratch) : "");
   ProgramToStart controller{.directory = directory, .argv = {"/proc/self/exe"}};
   controller.argv.insert(controller.argv.end(), run.arguments.begin(), run.arguments.end());
-  controller.environment = environment_of_programs();
+  controller.environment = environment_of_programs(run);
   controller.output = controller.errors = said.get();
   const auto started = supervisor.start(controller);
   if (!started) return {{"error", started.error().message}};

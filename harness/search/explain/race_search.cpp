@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "harness/core/tested_command.hpp"
@@ -15,13 +16,15 @@ constexpr Duration kShortHold = 2 * kMillisecond;
 constexpr Duration kRaceWindow = 3 * kMillisecond;
 constexpr int kFuturesOfRace = 24;
 
-// Tries futures for as long as all fail, or all pass. Returns whether `count` of them did.
-bool always(bool fails, Laboratory& laboratory, const ScheduledTest& test, Time fork, int count) {
+// Tries futures for as long as all end as wanted. Returns nullopt if the time ran out before
+// `count` of them did, and otherwise whether they did.
+std::optional<bool> always(Outcome::Kind wanted, Laboratory& laboratory, const ScheduledTest& test,
+                           Time fork, int count) {
   for (int begun = 0; begun < count; begun += 2) {
-    if (laboratory.is_time_up()) return false;
-    const Counting counting = fails ? Counting::same_failure : Counting::same_or_new_failure;
-    if (laboratory.try_futures(test, fork, begun, 2, counting) != Futures{fails ? 2 : 0, 2})
-      return false;
+    const std::vector<Outcome> outcomes = laboratory.run(
+        {{future_of(test, fork, begun), fork}, {future_of(test, fork, begun + 1), fork}});
+    if (laboratory.is_time_up()) return std::nullopt;
+    if (std::ranges::count(outcomes, wanted, &Outcome::kind) < 2) return false;
   }
   return true;
 }
@@ -44,9 +47,19 @@ Time last_open_moment(const Original& original, Laboratory& laboratory) {
   for (Time decided = original.visible; decided - open > kMillisecond;) {
     const Time middle = just_before((open + decided) / 2);
     const ScheduledTest test = with_random_holds(original, middle, decided);
-    (always(true, laboratory, test, middle, 16) ? decided : open) = middle;
+    const auto always_fails = always(Outcome::Kind::same_failure, laboratory, test, middle, 16);
+    if (!always_fails) break;
+    (*always_fails ? decided : open) = middle;
   }
   return open;
+}
+
+std::optional<Hold> first_hold_after(Time fork, const History& history) {
+  for (const Op& op : history) {
+    std::optional<Hold> hold = Hold::of(op);
+    if (hold && hold->until >= fork) return hold;
+  }
+  return std::nullopt;
 }
 
 // Returns the first hold of each future that ends as wanted. The latest are first, since they are
@@ -60,13 +73,8 @@ std::vector<Hold> suspected_holds(const Original& original, Laboratory& laborato
   for (int i = 0; i < kFutures; ++i) experiments.push_back({future_of(test, fork, i), fork, true});
   std::vector<Hold> holds;
   for (const Outcome& outcome : laboratory.run(experiments)) {
-    if (outcome.kind != wanted) continue;
-    for (const Op& op : outcome.history) {
-      const std::optional<Hold> hold = Hold::of(op);
-      if (!hold || hold->until < fork) continue;
-      holds.push_back(*hold);
-      break;
-    }
+    std::optional<Hold> hold = first_hold_after(fork, outcome.history);
+    if (hold && outcome.kind == wanted) holds.push_back(std::move(*hold));
   }
   std::ranges::stable_sort(holds, std::greater(), &Hold::until);
   return holds;
@@ -87,17 +95,22 @@ std::optional<Race> find_race(Original original, Laboratory& laboratory) {
   if (laboratory.is_time_up()) return std::nullopt;
   const ScheduledTest test = original.ending_at(fork);
   const Futures without = laboratory.try_futures(test, fork, 0, kFuturesOfRace);
+  if (without.tried < kFuturesOfRace) return std::nullopt;
   // The hold must bring about the rarer outcome, so that chance cannot explain its effect.
   const bool fails = 2 * without.failed <= without.tried;
   const auto wanted = fails ? Outcome::Kind::same_failure : Outcome::Kind::no_failure;
   std::set<std::string> tried;
-  for (Hold& hold : suspected_holds(original, laboratory, fork, wanted)) {
+  for (const Hold& hold : suspected_holds(original, laboratory, fork, wanted)) {
     if (!tried.insert(hold.place).second) continue;
-    hold.length = kShortHold;
-    const Hold asked{.place = hold.place, .length = hold.length, .until = 2 * kRaceWindow};
+    const Hold asked{.place = hold.place, .length = kShortHold, .until = 2 * kRaceWindow};
     const ScheduledTest held = with_op(test, fork, kHoldThread, asked.value());
-    if (always(fails, laboratory, held, fork, kFuturesOfRace))
-      return Race{hold, {fails ? kFuturesOfRace : 0, kFuturesOfRace}, without};
+    const std::optional<bool> decides = always(wanted, laboratory, held, fork, kFuturesOfRace);
+    if (!decides) break;
+    if (!*decides) continue;
+    // Another caller may get to the place first, so the stack is taken from this experiment.
+    const Outcome shown = laboratory.run({{future_of(held, fork, 0), fork, true}}).front();
+    if (std::optional<Hold> done = first_hold_after(fork, shown.history))
+      return Race{std::move(*done), {fails ? kFuturesOfRace : 0, kFuturesOfRace}, without};
   }
   return std::nullopt;
 }

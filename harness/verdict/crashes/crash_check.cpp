@@ -30,6 +30,7 @@ struct Incident {
   std::string what;                 // "n2 was ended by signal 11 (SIGSEGV) at 3.1 s"
   std::string headline;             // what its log says about it, if it does
   std::string remark;               // follows the headline
+  std::string stack;                // of a fatal signal
   std::size_t line = 0;             // of the log
   std::vector<std::string> report;  // the lines that matter
 
@@ -158,6 +159,7 @@ class CrashJudge {
         fmt::format("{} {} at {}", printable(death.mark.node), death.how(), death.when());
     incident.headline = death.headline();
     incident.variant = death.variant();
+    incident.stack = printable(logged.stack);
     incident.line = logged.crash != 0 ? logged.crash : logged.line;
     incident.report = logged.report;
     if (incident.headline.empty() && death.signal() == 0) {
@@ -235,10 +237,12 @@ class CrashJudge {
 
   std::string text(const Incident& incident) const {
     const std::string log = run_.log_of(incident.node());
+    const std::string what =
+        incident.what + (incident.stack.empty() ? "" : " in " + incident.stack);
     if (incident.report.empty()) {
-      return fmt::format("{}; its log says nothing: {}\n\n", incident.what, log);
+      return fmt::format("{}; its log says nothing: {}\n\n", what, log);
     }
-    std::string lines = fmt::format("{}; {}:{} {}:\n\n", incident.what, log, incident.line,
+    std::string lines = fmt::format("{}; {}:{} {}:\n\n", what, log, incident.line,
                                     incident.headline.empty() ? "ends" : "says");
     for (const std::string& line : incident.report) lines += "  " + shown_line(line) + "\n";
     return lines + "\n";

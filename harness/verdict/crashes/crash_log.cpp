@@ -134,6 +134,7 @@ class Reader {
     }
     const LogNote::Kind kind = note.kind();
     if (kind == LogNote::Kind::ended && log_.ends.size() < kMostEnds) add_end(note);
+    stack_ = note.crash_stack();
     if (kind == LogNote::Kind::other || kind == LogNote::Kind::killed) return;
     last_.clear();  // a new life begins
     last_crash_.reset();
@@ -145,6 +146,7 @@ class Reader {
     end.noted = note.at;
     end.is_exact = note.is_exact;
     end.line = number_;
+    end.stack = stack_;
     const std::vector<std::string> last(last_.begin(), last_.end());
     // An ignored text may belong to an older failure, which the program survived.
     end.ignored = !last_crash_ && (ends_ignored_ || has_one_of(patterns_.ignore, last));
@@ -196,6 +198,7 @@ class Reader {
   CrashLog log_;
   std::size_t number_ = 0;        // of the line
   Time noted_ = 0;                // the time of the last note
+  std::string stack_;             // in the last note
   std::deque<std::string> last_;  // lines of this life
   bool is_open_ = false;          // a report, whose lines are still coming
   CrashForm form_;                // its form

@@ -39,6 +39,7 @@ struct LoggedEnd {
   bool ignored = false;             // it follows a failure that is to be ignored
   bool is_memory_error = false;     // as in CrashForm
   bool is_exact = false;            // `noted` is the moment at which it ended
+  std::string stack = {};           // of a fatal signal, in virtual time
 };
 
 struct CrashLog {

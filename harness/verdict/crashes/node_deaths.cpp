@@ -56,6 +56,8 @@ std::string NodeDeath::identity() const {
 
 std::string NodeDeath::variant() const {
   if (logged.explains) return printable(place_of(logged.report));
+  if (!logged.stack.empty())
+    return printable(logged.stack.substr(1, logged.stack.find('`', 1) - 1));
   const std::vector<std::string> last = last_lines_of(logged.report, 1);
   return signal() != 0 || last.empty() ? "" : pattern_of(last.front());
 }

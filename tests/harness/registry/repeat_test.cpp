@@ -91,6 +91,7 @@ const std::vector<RandomOption>& common_options() {
       {"--prefer", {"none", "3fa2c1:eio,00beef:kill-before"}},
       {"--avoid", {"none", "kill,lost-writes,point:eio,file:log"}},
       {"--sequences", {"0", "50"}},
+      {"--resend-interval", {"0", "0.2"}},
       {"--burst", {"0", "7"}},
       {"--branches", {"none", "12.345678:17:99,20:30:7"}},
       {"--start-seed", {"none", "0", "17"}},

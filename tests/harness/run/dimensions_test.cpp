@@ -32,6 +32,16 @@ std::map<std::string, std::set<std::string>> tried(const std::string& fields,
   return values;
 }
 
+TEST(Dimensions, AnyShortSearchHasASingleNodeAndEachWorkload) {
+  for (std::uint64_t first = 2; first < 2000; first += 13) {
+    std::set<std::string> seen;
+    TestPlan plan;
+    for (plan.seed = first; plan.seed < first + 13; ++plan.seed)
+      seen.insert({std::to_string(draw_nodes(plan, 1)), draw_workload(plan, {"a", "b", "c"})});
+    EXPECT_THAT(seen, testing::IsSupersetOf({"1", "3", "a", "b", "c"})) << first;
+  }
+}
+
 TEST(Dimensions, AreAllVariedWithinWhatTheTargetPromises) {
   auto values = tried(kVaried);
   for (const auto& [name, its] : values) EXPECT_GT(its.size(), 1U) << name;

@@ -184,6 +184,32 @@ TEST(BackOffWait, LastsAsLongAsALongCut) {
   EXPECT_EQ(seconds_of_wait(cut(16, 30), &recorded), 13) << "it was recorded with the wait";
 }
 
+TEST(BackOffWait, OutlastsEveryConnectionWheneverItLostItsFirstPacket) {
+  constexpr Duration kTick = 100 * kMillisecond;
+  for (std::uint64_t seed = 1; seed <= 200; ++seed) {
+    Rng rng(seed);
+    Story story;
+    Time now = 0;
+    for (int i = 0; i < 8; ++i) {
+      story.does(now += rng.between(1, 20) * kTick, "start-partition");
+      story.does(now += rng.between(1, 50) * kTick, "stop-partition");
+    }
+    const std::vector<FaultPeriod> cuts = fault_periods(story.history());
+    const auto is_lost = [&](Time at) {
+      return std::ranges::any_of(cuts,
+                                 [at](const auto& cut) { return cut.from < at && at < cut.to; });
+    };
+    Time last = 0;
+    for (Time first = 1; first < now; first += kTick) {
+      for (Duration wait : {2 * kTick, 4 * kTick, kSecond}) {
+        for (Time at = first; is_lost(at); wait *= 2) last = std::max(last, at += wait);
+      }
+    }
+    EXPECT_GE(end_of_back_off(cuts, now), last) << "seed " << seed;
+    EXPECT_LE(end_of_back_off(cuts, now), std::max(last + kTick, now + 5 * kSecond)) << seed;
+  }
+}
+
 TEST(BackOffWait, FollowsOnlyThoseChangesOfMembersThatCutLinks) {
   const auto end_after = [](const char* f) {
     Story story = Story().does(kSecond, f).does(2 * kSecond, "restore-members");

@@ -53,6 +53,27 @@ TEST_F(ServiceTest, ReadsDoNotMakeUpForWrites) {
   EXPECT_EQ(said(minute_without(20 * kSecond, 40 * kSecond, read)), "nothing");
 }
 
+TEST_F(ServiceTest, AMajorityMustTakeWritesIfTheTargetPromisesThat) {
+  plan_.environment = "virtual";
+  const auto verdict_without = [this](const char* nodes, Story story = {}) {
+    story.does(20 * kSecond, "kill", nodes).does(50 * kSecond, "start", nodes);
+    story.writes(0, 20 * kSecond).writes(20 * kSecond, 50 * kSecond, "refused");
+    History history = story.writes(50 * kSecond, 60 * kSecond).in_order();
+    for (Op& op : history) {
+      if (!op.is_nemesis()) op.process = static_cast<Process>(op.time / (100 * kMillisecond) % 3);
+    }
+    const CheckedRun checked{.plan = plan_, .history = history, .rules = rules_};
+    return said(check_service(checked, Excuses(checked)));
+  };
+  EXPECT_EQ(verdict_without("n1"), "nothing");
+  rules_.needs_only_majority = true;
+  EXPECT_THAT(verdict_without("n1"), HasSubstr("no fault explains 19.7 s"));
+  EXPECT_EQ(verdict_without("n1 n2"), "nothing");
+  EXPECT_EQ(verdict_without("n1", Story().does(kSecond, "kill", "n2")), "nothing");
+  EXPECT_EQ(verdict_without("n1", Story().does(kSecond, "pause", "n2")), "nothing");
+  EXPECT_EQ(verdict_without("n1", Story().does(kSecond, "wipe", "n2")), "nothing");
+}
+
 TEST_F(ServiceTest, MayRestWhileTcpBacksOff) {
   Story cut;
   cut.does(20 * kSecond, "start-partition").does(32 * kSecond, "stop-partition");

@@ -21,7 +21,8 @@ std::string text_of_frame(const SourceFrame& frame) {
 }  // namespace
 
 CodeFile::CodeFile(const std::string& path)
-    : mapped_(path),
+    : name_(path.substr(path.rfind('/') + 1)),
+      mapped_(path),
       functions_(is_system_library(path) ? std::vector<Function>() : find_functions(file_)) {}
 
 const Places& CodeFile::places() {
@@ -56,6 +57,12 @@ const std::vector<std::string>& CodeFile::frames_at(std::uint64_t address) {
   return texts;
 }
 
+std::string CodeFile::nameless_frame_at(std::uint64_t address) const {
+  const Function* const function = function_at(functions_, address);
+  if (function == nullptr || !function->symbol.empty()) return "";
+  return fmt::format("`{}+{:#x}`", printable(name_), address);
+}
+
 LoadedFile CodeFiles::of(const Thread& thread, const Mapping& mapping) {
   const Process& process = *thread.process;
   const std::string path = fmt::format("/proc/{}/root{}", thread.tracee.tid(), mapping.file);
@@ -76,18 +83,27 @@ std::optional<LoadedFile> CodeFiles::at(const Thread& thread, std::uint64_t addr
 }
 
 std::string CodeFiles::call_stack(const Thread& thread, bool is_after) {
+  return unwind(thread, thread.tracee.regs.rip - (is_after ? 1 : 0), false);
+}
+
+std::string CodeFiles::crash_stack(const Thread& thread) {
+  return unwind(thread, thread.tracee.regs.rip, true);
+}
+
+std::string CodeFiles::unwind(const Thread& thread, std::uint64_t instruction,
+                              bool shows_addresses) {
   constexpr std::size_t kMaxShown = 4;
   constexpr int kMaxDepth = 40;
   const Tracee& tracee = thread.tracee;
-  std::uint64_t instruction = tracee.regs.rip;
   std::uint64_t stack = tracee.regs.rsp;
   std::uint64_t base = tracee.regs.rbp;
-  if (is_after) --instruction;
   std::vector<std::string> frames;
   for (int depth = 0; depth < kMaxDepth && frames.size() < kMaxShown; ++depth) {
     const std::optional<LoadedFile> file = at(thread, instruction);
     if (!file) break;
     std::ranges::copy(file->code->frames_at(instruction - file->shift), std::back_inserter(frames));
+    std::string nameless = file->code->nameless_frame_at(instruction - file->shift);
+    if (shows_addresses && !nameless.empty()) frames.push_back(std::move(nameless));
     const std::optional<UnwindRule> rule = file->code->rule_at(instruction - file->shift);
     if (!rule) break;
     stack = (rule->is_from_base ? base : stack) + rule->offset;

@@ -26,8 +26,11 @@ class CodeFile {
   std::optional<UnwindRule> rule_at(std::uint64_t address) const;
   // Returns texts such as "`add` (server.c:24)", without those of the language's own library.
   const std::vector<std::string>& frames_at(std::uint64_t address);
+  // Returns "`libraft.so.0+0x1a2b`" in a function without a name, and otherwise an empty text.
+  std::string nameless_frame_at(std::uint64_t address) const;
 
  private:
+  const std::string name_;
   const MappedFile mapped_;
   const ProgramFile file_{mapped_.bytes()};
   const GoTable go_{file_};
@@ -52,8 +55,12 @@ class CodeFiles {
   // thread's tracee has, or an empty text if no function has a name. With `is_after`, the first
   // line is that of the instruction that the thread has just carried out.
   std::string call_stack(const Thread& thread, bool is_after);
+  // Returns the same, but also shows code without a name, by its address in its file.
+  std::string crash_stack(const Thread& thread);
 
  private:
+  std::string unwind(const Thread& thread, std::uint64_t instruction, bool shows_addresses);
+
   std::map<std::pair<std::string, std::string>, CodeFile> files_;  // by HostRoot::code and version
 };
 

@@ -58,7 +58,7 @@ void Holds::prepare(Thread& thread) {
   resumed_at_ = std::exchange(thread.held_at, 0);
   if (process.program->worked == 0) starts_.emplace(process.program, resumed_);
   const bool awaited_kill = std::exchange(
-      awaits_kill_, search_ && supervisor_.points && supervisor_.points->awaits_hold());
+      awaits_kill_, search_ && supervisor_.points && !supervisor_.points->awaited_holds().empty());
   if (awaits_kill_ && !awaited_kill) draw_holds_before_kill();
   if (search_ && !awaits_kill_ && search_->is_due(resumed_)) draw_holds();
   while (!later_.empty() && later_.begin()->first <= resumed_) {
@@ -95,7 +95,7 @@ void Holds::draw_holds() {
 
 void Holds::draw_holds_before_kill() {
   Rng rng = supervisor_.world.chance_of_round("holds before a kill");
-  const std::vector nodes{rng.pick(searched_)};
+  const std::vector nodes{rng.pick(supervisor_.points->awaited_holds())};
   for (const HoldSearch::Choice& choice : search_->draw_before_kill(rng)) {
     add({.place = choice.place->name, .length = choice.length, .until = choice.length}, nodes);
   }

@@ -121,6 +121,7 @@ class Exchange {
   sim::Trace* trace = nullptr;
   std::function<Fate(const Transmission&)> inject;  // It may be null.
   std::set<NodeId> offline;  // A host is taken out when it talks to another one.
+  Duration resend_interval = 0;  // Unless it is 0, TCP does not back off beyond this.
 
  private:
   struct Place {

@@ -204,8 +204,10 @@ void Stream::knock(Duration patience) {
   const auto again = [this, me = self(), patience] {
     if (closed_ || state_ != State::connecting) return;
     const int tries = std::min(options.number(IPPROTO_TCP, TCP_SYNCNT), kMostTries);
-    if (patience >= kFirstKnock << tries || gives_up()) return break_off(ETIMEDOUT);
-    knock(2 * patience);
+    // It gives up after the same time, however often it has knocked.
+    const Duration waited = exchange_.resend_interval > 0 ? exchange_.resend_interval : patience;
+    if (patience + waited >= 2 * kFirstKnock << tries || gives_up()) return break_off(ETIMEDOUT);
+    knock(patience + waited);
   };
   constexpr std::size_t kBytes = 60;
   const auto there = exchange_.delay(host_, other_host(), kBytes);

@@ -27,7 +27,10 @@ void Stream::draw_arrival(Segment& segment) const {
                                transport_ == Transport::tcp ? exchange_.world.pace.loopback : 0)
                          : exchange_.delay(host_, other, segment.bytes.size());
   segment.lost = !delay;
-  segment.arrival = exchange_.world.now() + (delay ? *delay : until_resent(patience_));
+  // Only the first segment backs off. The others are sent again as soon as it has got through.
+  const bool is_first = !under_way_.empty() && &segment == &under_way_.front();
+  segment.arrival = exchange_.world.now() +
+                    (delay ? *delay : until_resent(is_first ? patience_ : kFirstPatience));
 }
 
 // With TCP_CORK or MSG_MORE, less than a full segment waits for more, but only for 200 ms.
@@ -169,6 +172,7 @@ bool Stream::gives_up() {
 }
 
 Duration Stream::until_resent(Duration patience) const {
+  if (exchange_.resend_interval > 0) patience = std::min(patience, exchange_.resend_interval);
   if (resending_since_ == kNever || user_timeout() == 0) return patience;
   return std::min(patience, resending_since_ + user_timeout() - exchange_.world.now());
 }

@@ -172,13 +172,14 @@ void Points::snap(Strike strike) {
 }
 
 void Points::set_trap(Trap trap, std::function<void()> ring) {
-  awaits_hold_ = trap.snares.size() == 1 && trap.snares.front().pattern == kLongHoldPoint;
+  const bool awaits_hold = trap.snares.size() == 1 && trap.snares.front().pattern == kLongHoldPoint;
+  awaited_holds_ = awaits_hold ? trap.nodes : std::vector<NodeId>();
   table_.set_trap(std::move(trap));
   ring_ = std::move(ring);
 }
 
 std::optional<Strike> Points::take_strike() {
-  awaits_hold_ = false;
+  awaited_holds_.clear();
   table_.remove_trap();
   silenced_.reset();
   if (std::exchange(finishing_, nullptr) != nullptr) strike_.reset();  // Its call is not over.

@@ -32,7 +32,8 @@ class Points {
   Fate fate_of(const Transmission& transmission);
   // The thread is about to go on after a hold, which is a point, too.
   void end_hold(const Thread& thread, const Hold& hold);
-  bool awaits_hold() const { return awaits_hold_; }  // Returns whether the trap does.
+  // Returns the nodes on which the trap waits for the end of a hold. Mostly there are none.
+  const std::vector<NodeId>& awaited_holds() const { return awaited_holds_; }
 
   // `ring` is called when the trap has snapped.
   void set_trap(Trap trap, std::function<void()> ring);
@@ -69,7 +70,7 @@ class Points {
   std::optional<Strike> strike_;
   std::optional<NodeId> silenced_;  // It is about to be killed, and its messages go nowhere.
   std::function<void()> ring_;
-  bool awaits_hold_ = false;
+  std::vector<NodeId> awaited_holds_;
 };
 
 }  // namespace faultline::virtual_time

@@ -197,6 +197,8 @@ struct Process {
   bool has_received = false;                      // from a socket or pipe
   bool ended = false;
   int status = 0;  // as waitpid() says
+  std::string
+      crash_stack;  // This is where it got a signal such as SIGSEGV that it does not handle.
   // Its threads that wait for a child to end, with the numbers of those waits.
   std::vector<std::pair<Thread*, std::uint64_t>> waiting_parents;
 

@@ -17,6 +17,7 @@
 #include <utility>
 
 #include "harness/core/tools/utf8.hpp"
+#include "harness/environments/local/start_process.hpp"
 #include "harness/environments/virtual/calls/calls.hpp"
 #include "harness/environments/virtual/checkpoints/process_numbers.hpp"
 #include "harness/environments/virtual/loading/answer_code.hpp"
@@ -361,6 +362,11 @@ bool Supervisor::handle_signal(Thread& thread, int signal) {
     return false;
   }
   note_running(*thread.process, kMicrosecond);  // later than its last call, which may be just now
+  if (local::is_crash(W_EXITCODE(0, signal)) &&
+      (signals_of(thread, "SigCgt:") >> (signal - 1) & 1) == 0) {
+    thread.tracee.load();
+    thread.process->crash_stack = code.crash_stack(thread);
+  }
   thread.tracee.resume(signal == SIGSYS && refuse_foreign_call(*this, thread) ? 0 : signal);
   return false;
 }

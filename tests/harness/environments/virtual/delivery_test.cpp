@@ -248,6 +248,28 @@ TEST_F(SocketsTest, WhatWaitedForAnAcknowledgementGoesOnAsSoonAsItComes) {
   EXPECT_EQ(read(*server), "xy");
 }
 
+TEST_F(SocketsTest, WhatWaitsBehindALostSegmentFollowsItAtOnce) {
+  const auto [client, server] = connected();
+  links.cut({{0, 1}, {1, 0}});
+  client->write("a");  // It is sent again after 6.2 s and after 12.6 s.
+  pass(12 * kSecond);
+  client->write("b");
+  links.cut({});
+  pass(kSecond);
+  EXPECT_EQ(read(*server), "ab");
+}
+
+TEST_F(SocketsTest, WithAResendIntervalALongCutIsOverSoon) {
+  exchange.resend_interval = 200 * kMillisecond;
+  const auto [client, server] = connected();
+  links.cut({{0, 1}, {1, 0}});
+  client->write("a");
+  pass(30 * kSecond);
+  links.cut({});
+  pass(300 * kMillisecond);
+  EXPECT_EQ(read(*server), "a");
+}
+
 TEST_F(SocketsTest, ASilentConnectionWithoutKeepaliveSurvivesAnyCut) {
   const auto [client, server] = connected();
   links.cut({{0, 1}, {1, 0}});
