@@ -138,22 +138,25 @@ void Sequences::see(const Op& done) {
 Sequences::Move Sequences::draw_move(Rng& rng) const {
   const bool is_starting = last_ == What::bring_back || last_ == What::restart;
   const bool is_up = !up().empty();
-  const std::uint32_t strikes = last_ == What::act                    ? 12
+  const std::uint32_t strikes = last_ == What::act                    ? 24
                                 : is_starting || victims_.size() == 1 ? 6
                                                                       : 3;
   const std::uint32_t returns = has_majority() ? 4 : 48;
   const auto is_of_operator = [](Symbol f) { return f.name().starts_with(kBegin); };
-  const std::uint32_t actions = std::ranges::any_of(functions_, is_of_operator) ? 10 : 3;
+  const std::uint32_t actions =
+      !action_ && std::ranges::any_of(functions_, is_of_operator) ? 10 : 3;
   // The next majority then has to rely on nodes that lag, or that were struck as they caught up.
   const bool may_swap = !out_.empty() && may_hit_leader();
   const std::uint32_t swaps = last_ == What::strike ? 12 + returns / 2 : has_majority() ? 6 : 0;
+  // An operator tries again if an action hangs, which mostly takes a node that is out.
+  const std::uint32_t retries = out_.empty() ? 2 : 16;
   const std::array<std::uint32_t, 7> weights{is_up ? (out_.empty() ? 6U : 4U) : 0,
                                              out_.empty() ? 0 : returns,
                                              is_up && has(kRestartNode) ? 2U : 0,
                                              is_up && has(kStrike.name()) ? strikes : 0,
                                              has_majority() ? actions : 0,
                                              may_swap ? swaps : 0,
-                                             action_ ? 12U : 0};
+                                             action_ ? retries : 0};
   const auto what = static_cast<What>(rng.weighted(weights));
   return {what, draw_when(what, rng)};
 }
@@ -222,14 +225,16 @@ Op Sequences::strike(Rng& rng) const {
   std::string who = node_name(draw_who(rng));
   const bool is_busy = last_ && latest_ && std::ranges::count(up(), *latest_) > 0;
   if (is_busy) {
-    aims = {"first-change", "early-change", "early-change", "catch-up", "rare"};
+    aims = {"amid", "amid", "amid", "early-change", "catch-up", "rare"};
     who = node_name(*latest_);
   } else if (!has_leader()) {
     aims = {"successor", "first-change", "early-change"};
     who = names_of(up());
   }
   Words faults{"kill-before", "kill-after", "power-after"};
-  if (victims_.size() > 1) faults.insert(faults.end(), {"isolate-after", "pause-after"});
+  // Work on files that is left half done matters most if the node ends.
+  if (victims_.size() > 1 && (!is_busy || rng.chance(1, 3)))
+    faults.insert(faults.end(), {"isolate-after", "pause-after"});
   const std::string_view aim = rng.pick(aims);
   const std::int64_t seed = rng.between(1, 1'000'000);
   return invocation(kStrike, Value::List{aim, who, seed, rng.pick(faults)});

@@ -9,9 +9,12 @@
 namespace faultline::point {
 namespace {
 
-constexpr std::array<std::string_view, 11> kAimNames{
-    "rare",     "common",   "starting", "leader",       "successor",   "follower",
-    "absentee", "catch-up", "message",  "first-change", "early-change"};
+constexpr std::array<std::string_view, 12> kAimNames{
+    "rare",     "common",   "starting", "leader",       "successor",    "follower",
+    "absentee", "catch-up", "message",  "first-change", "early-change", "amid"};
+
+constexpr std::array kChanges{PointCall::create,   PointCall::write,  PointCall::sync,
+                              PointCall::truncate, PointCall::rename, PointCall::unlink};
 
 using Burst = std::vector<const PointCount*>;
 
@@ -54,14 +57,23 @@ std::uint64_t slots_of(const Burst& burst) {
 void add_snare_for_new(int nodes, Rng& rng, Trap& trap) {
   std::vector<Trap::Snare> snares;
   std::vector<std::uint32_t> weights;
-  for (const PointCall call : {PointCall::create, PointCall::write, PointCall::sync,
-                               PointCall::truncate, PointCall::rename, PointCall::unlink}) {
+  for (const PointCall call : kChanges) {
     for (const PointFault fault : all_point_faults()) {
       snares.push_back({std::string(name_of(call)), fault, true});
       weights.push_back(weight_of(fault, name_of(call), nodes));
     }
   }
   trap.snares.push_back(snares[rng.weighted(weights)]);
+}
+
+// Nobody knows how many steps the work has, so each order of magnitude is as likely. A call that is
+// repeated at once counts as one step, since a loop of writes would otherwise get most strikes.
+Trap trap_amid_work(Rng& rng) {
+  const std::int64_t steps = std::int64_t{4} << rng.between(0, 3);
+  Trap trap{.count = rng.between(1, steps), .quiet = 20 * kMillisecond};
+  for (const PointCall call : kChanges)
+    trap.snares.push_back({std::string(name_of(call)), {Effect::kill}});
+  return trap;
 }
 
 }  // namespace
@@ -322,6 +334,7 @@ Aims::Wait Aims::draw(AimKind kind, Occasion occasion, Rng& rng) const {
     // No node stands out if the system has no leader.
     if (wait.trap.snares.empty()) kind = kind == AimKind::leader ? AimKind::common : AimKind::rare;
   }
+  if (kind == AimKind::amid) wait = {trap_amid_work(rng), 2 * setup_.election};
   if (kind == AimKind::catch_up) wait = draw_catch_up(rng);
   if (kind == AimKind::follower || kind == AimKind::absentee) {
     wait = {{.snares = {{"send node", {Effect::pause, true}}}}, setup_.election};

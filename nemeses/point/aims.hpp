@@ -29,7 +29,8 @@ enum class AimKind : std::uint8_t {
   catch_up,      // one of the first calls on files of a node that was away
   message,       // one of the next few messages of a node, while one of its calls takes long
   first_change,  // the first change of a file, of a kind that the node has not made lately
-  early_change   // one of the first few such changes
+  early_change,  // one of the first few such changes
+  amid           // any step of what a node has just begun to do with its files
 };
 
 // The value of a kStrike that leaves the choice to the search: ["rare", "n1 n3", 4711]. The name
