@@ -29,7 +29,7 @@ const std::vector<NemesisEntry>& nemeses() {
       {"partition",
        "cuts the network between nodes: isolates one node, a minority or the leader; splits it in "
        "halves, a majorities ring or a bridge; cuts one way only",
-       make_partition, 85, 3, 2, !kChangesStart, 0, 4},
+       make_partition, 85, 3, 2, !kChangesStart, 0, 8},
       {"partition-clients",
        "cuts the network between clients and one node, a minority, a majority or the leader; also "
        "one way only: requests or answers",

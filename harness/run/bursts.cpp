@@ -38,11 +38,19 @@ class InBursts final : public Generator {
   Gen ops_;
 };
 
+bool cuts_nodes_off(const Op& done) {
+  if (!is_fault_or_cure(done) || is_cure(done.f)) return false;
+  if (const auto strike = Strike::of(done)) return strike->fault.effect == Effect::isolate;
+  const FaultKind* const kind = fault_kind_of(done.f);
+  return kind != nullptr && kind->drops_packets;
+}
+
 }  // namespace
 
 // About four operations come before a fault that is expected.
 Bursts::Bursts(const TestPlan& plan)
     : size_(plan.burst),
+      clients_(plan.concurrency),
       lead_(4 * kSecond / std::max(plan.rate, 1)),
       rng_(Rng(plan.seed).split("bursts")),
       left_(size_),
@@ -53,6 +61,11 @@ void Bursts::see(const Op& op) {
   if (op.is_nemesis()) {
     // A strike waits for its point, which nodes mostly reach by what clients make them do.
     if (op.type == OpType::invoke ? op.f == kStrike : is_fault_or_cure(op)) begin_burst();
+    // A node that is cut off takes one write of each client, and its log then differs by those.
+    if (op.type != OpType::invoke && cuts_nodes_off(op)) {
+      left_ = std::max(left_, clients_);
+      silent_until_ = 0;
+    }
     // Further writes hide some bugs of catching up, since they bring a newer snapshot or entry.
     if (is_fault_or_cure(op) && is_cure(op.f) && rng_.chance(1, 3))
       silent_until_ = op.time + rng_.between(max_silence_ / 8, max_silence_);

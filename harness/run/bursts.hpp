@@ -33,6 +33,7 @@ class Bursts {
   void begin_burst();
 
   int size_;
+  int clients_;
   Duration lead_;
   Rng rng_;
   int left_;         // The burst has so many more operations.

@@ -16,6 +16,7 @@ constexpr int kSteadyRate = 100;
 constexpr std::uint32_t kGoldenRatio = 0x9e3779b9;
 constexpr std::uint32_t kRootOfTwo = 0x6a09e667;
 constexpr std::uint32_t kRootOfThree = 0xbb67ae85;
+constexpr std::uint32_t kRootOfSeven = 0xa54ff53a;
 
 using Numbers = std::vector<std::int64_t>;  // A number that is repeated is drawn more often.
 
@@ -120,7 +121,7 @@ void draw_table(Fields fixed, const Pool& pool, TestPlan& plan) {
   if (!fixed.contains("--concurrency") && !fixed.contains("--threads-per-key")) {
     // A node that is cut off takes at most one operation from each of its clients.
     const bool has_crowd =
-        plan.burst > 0 && !pool.needs_time && stream_of(plan, "concurrency").chance(1, 3);
+        plan.burst > 0 && !pool.needs_time && stream_of(plan, "concurrency").chance(1, 2);
     plan.concurrency *= has_crowd ? 4 : is_heavy ? 2 : 1;
     if (is_heavy && stream_of(plan, "threads-per-key").chance(1, 2)) plan.threads_per_key *= 2;
   }
@@ -146,16 +147,20 @@ std::vector<std::string> draw_kinds(Rng rng, const Pool& pool, int Pool::Nemesis
   return names;
 }
 
-// About half of the runs have many sequences, and most have points. Few kinds of faults come with
-// them, since a further kind often hides what the others show. An operator acts beside all that.
+// Most runs have many sequences, and most have points. Few kinds of faults come with them, since a
+// further kind often hides what the others show: a restart cures a node that a cut has left stuck.
+// An operator acts beside all that.
 void draw_fault_mix(const Fields& given, const Pool& pool, TestPlan& plan) {
+  enum class Mix : std::uint8_t { sequences, both, points, neither };
+  const auto mix = static_cast<Mix>(take_turns(plan, kRootOfSeven, {7, 5, 7, 1}));
   const Rng rng = stream_of(plan, "nemesis");
   // All that can go wrong on a single node happens between two of its calls.
-  const bool has_points = pool.has_points && (plan.nodes == 1 || !rng.split("points").chance(1, 5));
-  const bool has_many_sequences = rng.split("sequences").below(6) < 3;
+  const bool has_points =
+      pool.has_points && (plan.nodes == 1 || mix == Mix::both || mix == Mix::points);
+  const bool has_many_sequences = mix == Mix::sequences || mix == Mix::both;
   if (!given.contains("--sequences"))
     plan.sequences = has_many_sequences ? 70 : has_points ? 0 : 10;
-  const std::int64_t count = rng.split("count").between(1, 2);
+  const std::int64_t count = rng.split("count").chance(2, 3) ? 1 : 2;
   std::vector<std::string> names;
   if (has_many_sequences) names = draw_kinds(rng, pool, &Pool::Nemesis::share_in_sequences, count);
   if (names.empty()) names = draw_kinds(rng, pool, &Pool::Nemesis::share, has_points ? 1 : count);

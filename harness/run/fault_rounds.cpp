@@ -122,7 +122,7 @@ Gen FaultRounds::any_round(const Context& context, std::int64_t i, bool waits) c
   if (parts_.chains != nullptr && parts_.chains->is_in_chain()) return chain_round(i);
   if (is_failover_due) return failover_round(i);
   if (is_turn_of_sequence(i)) {
-    sequences_->begin();
+    sequences_->begin(rng_of_round(nullptr, i).split("habits"));
     sequence_begin_ = i;
     sequence_end_ = i + rng_of_round(nullptr, i).split("length").between(3, 10);
     return gen::sequence({checks_before(i), sequence_round(i)});
@@ -144,7 +144,7 @@ Gen FaultRounds::checks_before(std::int64_t i) const {
   const bool is_starved = disturbed_ - served_ > kLong * plan_.nemesis_interval;
   const bool is_due = checks_progress() && !has_seen_death_ && i > 0 && !change_is_under_way_ &&
                       parts_.nemesis->healing().empty() &&
-                      (is_starved || rng_of_round(nullptr, i).split("progress").chance(1, 2));
+                      (is_starved || rng_of_round(nullptr, i).split("progress").chance(3, 4));
   if (!is_due) return may_compare_before(i) ? gen::once(compare_now()) : nullptr;
   return gen::sequence({progress_.until_written(1, 3 * plan_.recovery_bound),
                         has(kCompare) ? gen::once(quiet_comparison()) : nullptr});
@@ -158,12 +158,12 @@ bool FaultRounds::is_turn_of_sequence(std::int64_t i) const {
 }
 
 // Waits for the cluster last as long as it needs, so they fit slow systems and quick ones.
-Gen FaultRounds::wait_of(Sequences::When when, Rng& rng) const {
+Gen FaultRounds::wait_of(const Sequences::Move& move, Rng& rng) const {
   using enum Sequences::When;
+  const Sequences::When when = move.when;
   const Duration patience = patience_of(plan_);
   if (when == after_writes) {
-    // After many writes, a node that was out needs a snapshot.
-    Gen writes = progress_.until_written(rng.pick(std::vector{2, 2, 5, 5, 15, 60}), patience);
+    Gen writes = progress_.until_written(move.writes, patience);
     const bool must_serve = parts_.needs_only_majority && checks_progress() && !has_seen_death_ &&
                             sequences_->is_only_minority_down() && !has(kBeginChange);
     // A cluster that is stuck must stay so for long enough to be judged.
@@ -189,10 +189,14 @@ Gen FaultRounds::sequence_round(std::int64_t i) const {
   const bool heals = i >= *sequence_end_ && sequences_->has_majority();
   if (i >= *sequence_end_) {
     move = {Sequences::What::bring_back,
-            heals ? Sequences::When::after_writes : Sequences::When::at_once};
+            heals ? Sequences::When::after_writes : Sequences::When::at_once, move.writes};
   }
   const bool begins = branch != nullptr && branch->after == i;
-  Gen wait = begins ? wait_for_branch(plan_, *branch) : wait_of(move.when, rng);
+  Gen wait = begins ? wait_for_branch(plan_, *branch) : wait_of(move, rng);
+  // A later snapshot or restart would hide what the moves so far have done to a node.
+  if (!begins && i > sequence_begin_ && move.when == Sequences::When::after_writes &&
+      checks_progress())
+    wait = gen::sequence({checks_before(i), std::move(wait)});
   const auto next = [this, heals, move, stream = rng](const Context& context) -> std::optional<Op> {
     Rng copy = stream;
     // If the cluster has not served since the last move, a further fault would only waste time.

@@ -46,7 +46,7 @@ class FaultRounds {
   bool checks_progress() const;
   Gen checks_before(std::int64_t i) const;
   bool is_turn_of_sequence(std::int64_t i) const;
-  Gen wait_of(Sequences::When when, Rng& rng) const;
+  Gen wait_of(const Sequences::Move& move, Rng& rng) const;
   Gen sequence_round(std::int64_t i) const;
   bool is_election_worth_a_wait(std::int64_t i, Duration pause) const;
   Gen any_round(const Context& context, std::int64_t i, bool waits) const;

@@ -95,7 +95,13 @@ Sequences::Nodes Sequences::followers() const {
   return nodes;
 }
 
-void Sequences::begin() {
+// Returns the stream from which a choice is drawn. Mostly it is the same throughout a sequence.
+Rng Sequences::by_habit(std::string_view choice, Rng& rng) const {
+  return rng.chance(3, 4) ? habits_.split(choice) : Rng(rng.below(UINT32_MAX));
+}
+
+void Sequences::begin(Rng habits) {
+  habits_ = habits;
   out_.clear();
   action_.reset();
   last_.reset();
@@ -121,7 +127,10 @@ void Sequences::see(const Op& done) {
     if (is_back) latest_ = one.node;
     return is_back;
   });
-  if (takes_node_out(done.f)) {
+  const std::optional<Strike> strike = Strike::of(done);
+  if (strike && !strikes_node(strike->fault.effect)) {
+    last_ = What::slow_down;
+  } else if (takes_node_out(done.f)) {
     const bool is_down = !nodes_taken_down(done).empty();
     for (const NodeId node : nodes)
       out_.push_back({node, Symbol::of(fault_kind_of(done.f)->cure), is_down});
@@ -148,22 +157,32 @@ Sequences::Move Sequences::draw_move(Rng& rng) const {
   // The next majority then has to rely on nodes that lag, or that were struck as they caught up.
   const bool may_swap = !out_.empty() && may_hit_leader();
   const std::uint32_t swaps = last_ == What::strike ? 12 + returns / 2 : has_majority() ? 6 : 0;
+  const std::uint32_t delays = last_ == What::slow_down ? 0 : is_starting ? 4 : 2;
   // An operator tries again if an action hangs, which mostly takes a node that is out.
   const std::uint32_t retries = out_.empty() ? 2 : 16;
-  const std::array<std::uint32_t, 7> weights{is_up ? (out_.empty() ? 6U : 4U) : 0,
-                                             out_.empty() ? 0 : returns,
-                                             is_up && has(kRestartNode) ? 2U : 0,
-                                             is_up && has(kStrike.name()) ? strikes : 0,
-                                             has_majority() ? actions : 0,
-                                             may_swap ? swaps : 0,
-                                             action_ ? retries : 0};
+  std::array<std::uint32_t, 8> weights{is_up ? (out_.empty() ? 6U : 4U) : 0,
+                                       out_.empty() ? 0 : returns,
+                                       is_up && has(kRestartNode) ? 2U : 0,
+                                       is_up && has(kStrike.name()) ? strikes : 0,
+                                       has_majority() ? actions : 0,
+                                       may_swap ? swaps : 0,
+                                       action_ ? retries : 0,
+                                       is_up && has(kStrike.name()) ? delays : 0};
+  Rng favours = habits_.split("what");
+  // Without a majority, nodes must come back soon whatever the habits are.
+  for (std::uint32_t& weight : weights) weight *= has_majority() && favours.chance(1, 3) ? 6U : 1U;
   const auto what = static_cast<What>(rng.weighted(weights));
-  return {what, draw_when(what, rng)};
+  const When when = draw_when(what, rng);
+  // After many writes, a node that was out needs a snapshot. Otherwise they only cost time.
+  const int writes = by_habit("writes", rng).pick(std::vector{2, 2, 5, 5, 15, 60});
+  return {what, when, out_.empty() ? std::min(writes, 5) : writes};
 }
 
 // Nodes come to differ only by the writes between two moves, so most moves wait for some.
 Sequences::When Sequences::draw_when(What what, Rng& rng) const {
-  if (what == What::strike && last_) return When::at_once;  // It waits for its point.
+  if (last_ == What::slow_down) return When::soon;  // The call must still be under way.
+  const bool waits_for_point = what == What::strike || what == What::slow_down;
+  if (waits_for_point && last_) return When::at_once;
   if (what == What::retry) return rng.chance(1, 3) ? When::soon : When::later;
   if (!has_majority()) return rng.pick(std::vector{When::at_once, When::soon, When::later});
   if (!last_) return When::after_writes;
@@ -180,7 +199,7 @@ NodeId Sequences::draw_who(Rng& rng) const {
   const std::array<std::optional<NodeId>, 4> roles{leader_, rng.pick(followers()), latest_,
                                                    former_leader_};
   constexpr std::array<std::uint32_t, 4> kWeights{5, 3, 1, 1};
-  const std::optional<NodeId> who = roles.at(rng.weighted(kWeights));
+  const std::optional<NodeId> who = roles.at(by_habit("who", rng).weighted(kWeights));
   return who && std::ranges::count(nodes, *who) > 0 ? *who : rng.pick(nodes);
 }
 
@@ -188,6 +207,7 @@ Op Sequences::draw_op(What what, Rng& rng) const {
   switch (what) {
     case What::bring_back: return bring_back(rng);
     case What::strike: return strike(rng);
+    case What::slow_down: return slow_down(rng);
     case What::act: return act(rng);
     case What::restart:
       return invocation(Symbol::of(kRestartNode),
@@ -203,7 +223,7 @@ Op Sequences::take_out(Rng& rng, bool is_of_leader) const {
   std::vector<Symbol> ways = functions_;
   std::erase_if(ways, [](Symbol f) { return absence_after(f) == FaultKind::Absence::none; });
   if (ways.empty()) return strike(rng);
-  const Symbol way = rng.pick(ways);
+  const Symbol way = by_habit("way", rng).pick(ways);
   const NodeId who = is_of_leader && may_hit_leader() ? *leader_ : draw_who(rng);
   if (way.name() == kIsolate) return isolation_of(who, victims_);
   if (!out_.empty() || rng.chance(2, 3)) return invocation(way, node_name(who));
@@ -223,21 +243,33 @@ Op Sequences::strike(Rng& rng) const {
   using Words = std::vector<std::string_view>;
   Words aims{"common", "message"};
   std::string who = node_name(draw_who(rng));
-  const bool is_busy = last_ && latest_ && std::ranges::count(up(), *latest_) > 0;
+  const bool awaits_election = !has_leader() && by_habit("election", rng).chance(1, 2);
+  const bool is_busy = last_ != What::slow_down && !awaits_election && last_ && latest_ &&
+                       std::ranges::count(up(), *latest_) > 0;
   if (is_busy) {
     aims = {"amid", "amid", "amid", "early-change", "catch-up", "rare"};
     who = node_name(*latest_);
   } else if (!has_leader()) {
-    aims = {"successor", "first-change", "early-change"};
+    aims = {"successor", "successor", "first-change", "early-change"};
     who = names_of(up());
   }
+  if (last_ == What::slow_down) aims = {"message"};
   Words faults{"kill-before", "kill-after", "power-after"};
   // Work on files that is left half done matters most if the node ends.
   if (victims_.size() > 1 && (!is_busy || rng.chance(1, 3)))
-    faults.insert(faults.end(), {"isolate-after", "pause-after"});
-  const std::string_view aim = rng.pick(aims);
+    faults.insert(faults.end(),
+                  {"isolate-before", "isolate-after", "isolate-after", "pause-after"});
+  const std::string_view aim = by_habit("aim", rng).pick(aims);
   const std::int64_t seed = rng.between(1, 1'000'000);
-  return invocation(kStrike, Value::List{aim, who, seed, rng.pick(faults)});
+  return invocation(kStrike, Value::List{aim, who, seed, by_habit("fault", rng).pick(faults)});
+}
+
+// One call on a file takes seconds, and the node goes on with its other threads.
+Op Sequences::slow_down(Rng& rng) const {
+  const bool is_busy = last_ && latest_ && std::ranges::count(up(), *latest_) > 0;
+  const NodeId who = is_busy ? *latest_ : draw_who(rng);
+  return invocation(kStrike,
+                    Value::List{"amid", node_name(who), rng.between(1, 1'000'000), "delay"});
 }
 
 // An action that can go on in the background does, so that the next move comes in the middle of it.

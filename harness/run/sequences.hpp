@@ -5,8 +5,11 @@
 //   who    the leader, the former leader, a follower, the node that has been out for longest, the
 //          node of the move before, all followers, or all nodes
 //   what   take it out, bring it back, restart it, strike it at a point, take out the leader while
-//          others are out, any other action, or that action once more
+//          others are out, slow its disk down, any other action, or that action once more
 //   when   at once, soon, later, after the next change of leader, or after clients have written
+//
+// Many bugs need the same move several times, such as the loss of one new leader after the other.
+// So a sequence has habits: it favours some kinds of moves, and mostly repeats its other choices.
 //
 // A move is an ordinary operation of one of the run's nemeses, with the names of its nodes. So a
 // sequence replays and shrinks as other faults do. One thread.
@@ -23,18 +26,28 @@ namespace faultline {
 
 class Sequences {
  public:
-  enum class What : std::uint8_t { take_out, bring_back, restart, strike, act, swap, retry };
+  enum class What : std::uint8_t {
+    take_out,
+    bring_back,
+    restart,
+    strike,
+    act,
+    swap,
+    retry,
+    slow_down
+  };
   enum class When : std::uint8_t { at_once, soon, later, after_election, after_writes };
   struct Move {
     What what = What::take_out;
     When when = When::at_once;
+    int writes = 0;  // `after_writes` waits for so many.
   };
 
   // The nemesis must outlive it. Only `victims` are hit, and there must be at least one.
   Sequences(const Nemesis& nemesis, std::vector<NodeId> victims);
 
   bool are_possible() const;  // Returns whether the nemesis can take a node out.
-  void begin();               // All faults must be healed then.
+  void begin(Rng habits = Rng(0));  // All faults must be healed then.
   // Takes each completion of the nemesis since begin().
   void see(const Op& done);
   void see_leader(NodeId node);
@@ -55,6 +68,7 @@ class Sequences {
     bool is_down = false;
   };
 
+  Rng by_habit(std::string_view choice, Rng& rng) const;
   bool has(std::string_view function) const;
   bool is_out(NodeId node) const;
   bool may_hit_leader() const;
@@ -65,11 +79,13 @@ class Sequences {
   Op take_out(Rng& rng, bool is_of_leader = false) const;
   Op bring_back(Rng& rng) const;
   Op strike(Rng& rng) const;
+  Op slow_down(Rng& rng) const;
   Op act(Rng& rng) const;
 
   const Nemesis& nemesis_;
   std::vector<Symbol> functions_;
   Nodes victims_;
+  Rng habits_{0};
   std::vector<Absence> out_;  // The node that has been out for longest is first.
   std::optional<NodeId> leader_;
   std::optional<NodeId> former_leader_;

@@ -352,9 +352,10 @@ Aims::Wait Aims::draw(AimKind kind, Occasion occasion, Rng& rng) const {
   for (Trap::Snare& snare : wait.trap.snares) {
     if (is_disk_error(snare.fault.effect) && !has_disk_errors_) snare.fault = {Effect::kill};
   }
-  // Most delays outlast an election.
+  // Most delays outlast an election. Those of sequences may outlast several moves.
+  const Duration longest = (kind == AimKind::amid ? 8 : 4) * setup_.election;
   const bool is_long = setup_.nodes > 1 && rng.chance(3, 4);
-  const Duration delay = is_long ? rng.between(2 * setup_.election, 4 * setup_.election)
+  const Duration delay = is_long ? rng.between(2 * setup_.election, longest)
                                  : rng.between(setup_.election / 20, setup_.election / 2);
   wait.trap.delay = delay / kMillisecond * kMillisecond;
   return wait;

@@ -303,6 +303,14 @@ void set_version(auto& transport) {
   if constexpr (requires { transport.version; }) transport.version = 1;
 }
 
+// After a failed disk, or a conflict with committed entries, the library stops for good. Only a
+// restart helps then.
+void abort_if_stopped(uv_prepare_t* /*watch*/) {
+  if (node.raft.state != RAFT_UNAVAILABLE) return;
+  std::fprintf(stderr, "the library has stopped: %s\n", raft_errmsg(&node.raft));
+  std::abort();
+}
+
 }  // namespace
 
 // usage: server INDEX ADDRESS:PORT MEMBERS barrier|local [EVERY,TRAILING [on|off [BYTES]]]
@@ -334,6 +342,9 @@ int main(int argc, char** argv) {
   raft_set_install_snapshot_timeout(&node.raft, 4000);
   bootstrap(argv[3]);
   check("start", raft_start(&node.raft));
+  uv_prepare_t watch;
+  uv_prepare_init(&node.loop, &watch);
+  uv_prepare_start(&watch, abort_if_stopped);
   uv_tcp_t clients;
   serve_clients(address.substr(0, address.find(':')), clients);
   return uv_run(&node.loop, UV_RUN_DEFAULT);
