@@ -238,12 +238,15 @@ void PlanOptions::Adder::add_cluster() {
   text("--latency", "SECONDS",
        "mean latency of messages in sim and virtual (default: random; with --no-swarm 0.0015)",
        seconds(&TestPlan::latency));
-  text("--resend-interval", "SECONDS",
-       "in virtual, TCP resends a lost packet so often, at most 1; 0: it backs off (default: "
-       "random; with --nemesis 0)",
-       [](const char* flag, const std::string& value, TestPlan& plan) {
-         if (value != "0") seconds (&TestPlan::resend_interval)(flag, value, plan);
-       });
+  text(
+      "--resend-interval", "SECONDS",
+      "in virtual, TCP resends a lost packet at this interval, from 0.01 to 1; with 0 it backs off "
+      "(default: random, or 0 if --nemesis is given)",
+      [](const char* flag, const std::string& value, TestPlan& plan) {
+        const bool is_zero =
+            value.starts_with('0') && value.find_first_not_of("0.s") == std::string::npos;
+        plan.resend_interval = is_zero ? 0 : parse_seconds(flag, value, 0);
+      });
   text("--power-failure", "WHAT",
        "which unsynced writes a kill may lose: none, last, torn, any or posix (virtual only)",
        word(&TestPlan::power_failure));

@@ -167,7 +167,10 @@ void restore_search_path(const RunDirectory& run) {
   const Result<Json> used = run.read_json(kMachineFiles);
   if (!stored || !stored->is_string() || !used || !used->is_object()) return;
   const std::string path = *stored;
-  if (!has_other_programs(*used, path)) restored_search_path() = path;
+  if (has_other_programs(*used, path)) return;
+  restored_search_path() = path;
+  const char* const own = std::getenv("PATH");
+  ::setenv("PATH", fmt::format("{}:{}", own != nullptr ? own : "/usr/bin:/bin", path).c_str(), 1);
 }
 
 void store_machine_files(const std::vector<std::string>& paths, const RunDirectory& run) {

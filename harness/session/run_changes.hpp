@@ -15,7 +15,7 @@ void store_machine_files(const std::vector<std::string>& paths, const RunDirecto
 // A script makes one system call for each folder of PATH that it searches, so a run repeats only
 // with the same PATH. The second function gives that to all later virtual worlds, unless the run's
 // programs are gone or the user has put others first. It must be called before any thread is
-// started. Programs outside of a world never get it.
+// started. This process searches it only after its own.
 void store_search_path(const RunDirectory& run);
 void restore_search_path(const RunDirectory& run);
 std::string search_path_of_world();

@@ -11,6 +11,7 @@
 
 #include "checkers/starvation.hpp"
 #include "checkers/stats.hpp"
+#include "harness/core/node_numbering.hpp"
 #include "harness/core/op_error.hpp"
 #include "harness/core/quiet_comparison.hpp"
 #include "harness/verdict/conclusion.hpp"
@@ -100,21 +101,22 @@ std::vector<Standstill> explanations(const Excuses& excuses, const Faults& fault
 // and when it comes back. That holds until a fault may have left further nodes unable to vote.
 Faults faults_against_writes(const CheckedRun& run, const Excuses& excuses) {
   if (!run.rules.needs_only_majority) return excuses.faults();
-  const auto taken_down = [&run](const FaultPeriod& fault) {
-    return fault.completion ? nodes_taken_down(run.history[*fault.completion])
-                            : std::set<std::string>();
+  constexpr int kMaxReplicas = 5;  // Larger clusters seldom keep data on every node.
+  const auto is_node = [&run](const std::string& name) {
+    return node_named(name).value_or(run.plan.nodes) < run.plan.nodes;
   };
   const Time all_vote_until = excuses.first_lasting_harm();
   Faults faults;
+  std::multiset<Time> returns;  // of the nodes that are down
   for (FaultPeriod fault : excuses.faults()) {
-    std::set<std::string> down = taken_down(fault);
-    const bool may_be_harmless = !down.empty() && fault.to <= all_vote_until;
-    for (const FaultPeriod& other : excuses.faults()) {
-      if (other.from < fault.to && fault.from < other.to) down.merge(taken_down(other));
-    }
-    if (may_be_harmless && 2 * std::ssize(down) < run.plan.nodes) {
-      faults.push_back({.from = fault.from, .to = run.history[*fault.completion].time});
-      fault.from = fault.to;
+    const Op& done = run.history[fault.completion.value_or(fault.invocation)];
+    const std::set<std::string> down = nodes_taken_down(done);
+    returns.erase(returns.begin(), returns.upper_bound(fault.from));
+    for (std::size_t i = 0; i < down.size(); ++i) returns.insert(fault.to);
+    const bool leaves_majority = 2 * std::ssize(returns) < std::min(run.plan.nodes, kMaxReplicas);
+    if (leaves_majority && !down.empty() && std::ranges::all_of(down, is_node)) {
+      faults.push_back({.from = fault.from, .to = done.time});
+      fault.from = std::clamp(all_vote_until, fault.from, fault.to);
     }
     faults.push_back(fault);
   }

@@ -137,7 +137,8 @@ Survival read_survival(const Place& place) {
     known.push_back(hardship.name);
     const bool is_named = std::erase(names, hardship.name) > 0;
     if (is_named && hardship.needs_kills && !has_kills) {
-      place.refuse(fmt::format("'{}' needs 'kills', since its faults kill nodes", hardship.name));
+      place.refuse(
+          fmt::format("'{}' needs 'kills', since it is tested by killing nodes", hardship.name));
     }
     std::vector<std::string>& list = is_named ? survival.promised : survival.excluded;
     list.insert(list.end(), hardship.ingredients.begin(), hardship.ingredients.end());
@@ -168,7 +169,12 @@ TargetDescription read_target(const Place& all, const std::filesystem::path& fol
   if (const auto failures = fields.find("failures")) target.failures = read_failures(*failures);
   if (const auto faults = fields.find("faults")) target.faults = read_faults(*faults, parts);
   if (const auto allowed = fields.find("may_stay_down")) check_may_stay_down(*allowed, target);
-  if (const auto survives = fields.find("survives")) target.survival = read_survival(*survives);
+  if (const auto survives = fields.find("survives")) {
+    target.survival = read_survival(*survives);
+    if (target.survival.promises(kMinorityDown) && fields.find("roles"))
+      survives->refuse(
+          "'minority-down' needs nodes that are all alike, so it cannot go with 'roles'");
+  }
   read_clients(fields, parts, workloads, target);
   read_nodes(fields, parts, target);
   const auto sync = fields.find("sync");

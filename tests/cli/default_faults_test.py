@@ -86,6 +86,8 @@ class Survival(Series):
             self.describe(survives=survives)
             said = self.run_program("test --target ./kv", 254).stderr
             self.assertRegex(said, f"/survives.*{why}")
+        self.describe(survives=["kills", "minority-down"], roles={"store": {}})
+        self.assertIn("cannot go with 'roles'", self.run_program("test --target ./kv", 254).stderr)
 
 
 class Variety(Series):

@@ -33,6 +33,13 @@ class RepeatedRuns(ScratchTarget):
         self.run_program("replay")
         self.assertIn("fixed", self.stored("n1.log"))
 
+    def test_a_replay_finds_a_program_that_only_the_recorded_path_has(self):
+        self.write("bin/own-server", "#!/bin/sh\necho up; exec sleep 999\n")
+        self.describe(start=["own-server"])
+        self.run_program(f"{SHORT} --env virtual")
+        self.variables["PATH"] = "/usr/bin:/bin"
+        self.assertIn("byte for byte", self.run_program("replay").stdout)
+
     def test_a_handwritten_schedule_has_the_recovery_time_of_its_target(self):
         self.describe(timeouts={"recovery": 77})
         plan = {"faultline": "schedule", "target": "./kv", "environment": "virtual", "nodes": 1,

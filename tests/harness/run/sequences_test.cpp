@@ -7,6 +7,7 @@
 
 #include "harness/cli/plan_options.hpp"
 #include "harness/core/fault_kinds.hpp"
+#include "harness/core/point.hpp"
 #include "harness/session/single_run.hpp"
 
 namespace faultline::sequences_test {
@@ -22,10 +23,17 @@ class Killer final : public Nemesis {
   std::vector<Op> healing() const override { return {}; }
 };
 
+Op done(const char* f, Value value) {
+  Op op = invocation(Symbol::of(f), std::move(value));
+  op.process = kNemesis;
+  return completion(op, OpType::info);
+}
+
 // The node n1 leads.
 std::vector<Op> moves_of(std::uint64_t seed, const std::vector<NodeId>& victims, int count) {
   const Killer killer;
   Sequences sequences(killer, victims);
+  sequences.begin(Rng(seed).split("habits"));
   sequences.see_leader(0);
   Rng rng(seed);
   std::vector<Op> ops;
@@ -70,19 +78,33 @@ TEST(Sequences, OftenReplaceTheLeaderByANodeThatLags) {
   EXPECT_GT(count, 50);
 }
 
-TEST(Sequences, AnOperatorOftenTriesAgain) {
+TEST(Sequences, AnOperatorOftenTriesAgainWhileANodeIsOut) {
   const Killer killer;
   Sequences sequences(killer, {0, 1, 2});
-  Op handover = invocation(Symbol::of("begin-change"), Value::List{"lead", "n2"});
-  handover.process = kNemesis;
-  sequences.see(completion(handover, OpType::info));
+  const Op handover = done("begin-change", Value::List{"lead", "n2"});
   Rng rng(1);
   int retries = 0;
-  for (int i = 0; i < 100; ++i) {
+  for (std::uint64_t seed = 0; seed < 100; ++seed) {
+    sequences.begin(Rng(seed));
+    sequences.see(done("kill", "n2"));
+    sequences.see(handover);
     const Sequences::Move move = sequences.draw_move(rng);
     retries += sequences.draw_op(move.what, rng).value == handover.value ? 1 : 0;
   }
   EXPECT_GT(retries, 20);
+}
+
+TEST(Sequences, SlowDownANodeThatIsBackAndMoveOnWhileItWaits) {
+  const Killer killer;
+  Sequences sequences(killer, {0, 1, 2});
+  sequences.see(done("kill", "n2 n3"));
+  sequences.see(done("start", "n2"));
+  Rng rng(1);
+  const Value::List aim = sequences.draw_op(Sequences::What::slow_down, rng).value.items();
+  EXPECT_THAT(aim, testing::ElementsAre(Value("amid"), Value("n2"), testing::_, Value("delay")));
+  sequences.see(done("strike", Strike{{Effect::delay}, "sync log", "n2", 1, kSecond}.value()));
+  EXPECT_TRUE(sequences.has_majority()) << "a slow node is not out";
+  EXPECT_EQ(sequences.draw_move(rng).when, Sequences::When::soon);
 }
 
 TEST(Sequences, LeaveACorrectSystemValidAndReplayFromTheirSchedule) {

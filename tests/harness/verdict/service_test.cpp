@@ -68,7 +68,12 @@ TEST_F(ServiceTest, AMajorityMustTakeWritesIfTheTargetPromisesThat) {
   EXPECT_EQ(verdict_without("n1"), "nothing");
   rules_.needs_only_majority = true;
   EXPECT_THAT(verdict_without("n1"), HasSubstr("no fault explains 19.7 s"));
+  for (const char* later : {"kill", "wipe"}) {
+    EXPECT_THAT(verdict_without("n1", Story().does(49 * kSecond, later, "n2")),
+                StartsWith("invalid"));
+  }
   EXPECT_EQ(verdict_without("n1 n2"), "nothing");
+  EXPECT_EQ(verdict_without("proxy"), "nothing");
   EXPECT_EQ(verdict_without("n1", Story().does(kSecond, "kill", "n2")), "nothing");
   EXPECT_EQ(verdict_without("n1", Story().does(kSecond, "pause", "n2")), "nothing");
   EXPECT_EQ(verdict_without("n1", Story().does(kSecond, "wipe", "n2")), "nothing");
