@@ -24,6 +24,7 @@ faultline_library(faultline_nemeses COLD SOURCES
   point/plots.cpp
   point/point_nemesis.cpp
   settling.cpp
+  slow_disk.cpp
   stall.cpp
   stop.cpp
   upgrade.cpp

@@ -134,6 +134,7 @@ std::span<const FaultKind> fault_kinds() {
       {"lag", "lag", "catch-up", {}, true, true},
       {"clock", "skew-clock", "restore-clock", {}, true},
       {"disk", "fail-disk", "restore-disk", {}, true, false, true},
+      {"slow-disk", "slow-disk", "speed-up-disks", {}, true},
       {"disk-corruption", "start-corruption", "stop-corruption", {}, true, false, true},
       {"file-damage", "", "", {"file-damage"}, true, false, true},
       {"wipe", "", "", {"wipe"}, true, false, true},

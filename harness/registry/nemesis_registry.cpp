@@ -15,6 +15,7 @@
 #include "nemeses/packet.hpp"
 #include "nemeses/partition.hpp"
 #include "nemeses/point/point_nemesis.hpp"
+#include "nemeses/slow_disk.hpp"
 #include "nemeses/stall.hpp"
 #include "nemeses/stop.hpp"
 #include "nemeses/upgrade.hpp"
@@ -90,6 +91,8 @@ const std::vector<NemesisEntry>& nemeses() {
        make_membership, 33, 1, 3, !kChangesStart, 35},
       {"upgrade", "replaces the nodes one by one with the next of --versions", make_upgrade, 33, 0,
        1, kChangesStart},
+      {"slow-disk", "makes each sync of one node take up to two seconds, without any error",
+       make_slow_disk, 0, 1, 2, !kChangesStart, 35},
   };
   return list;
 }

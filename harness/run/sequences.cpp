@@ -12,6 +12,7 @@
 #include "harness/core/nemesis_op.hpp"
 #include "harness/core/node_numbering.hpp"
 #include "harness/core/point.hpp"
+#include "harness/core/slow_disk_op.hpp"
 #include "harness/run/op_nodes.hpp"
 
 namespace faultline {
@@ -83,6 +84,18 @@ bool Sequences::may_hit_leader() const {
   return leader_ && std::ranges::count(up(), *leader_) > 0;
 }
 
+bool Sequences::is_latest_slow() const {
+  return std::ranges::count(slow_, latest_) > 0 && std::ranges::count(up(), latest_) > 0;
+}
+
+// A node writes most when it has just come back. Several slow disks would only stall the cluster.
+std::uint32_t Sequences::weight_of_slowing() const {
+  const bool is_starting = last_ == What::bring_back || last_ == What::restart;
+  if (up().empty()) return 0;
+  if (has(kSlowDisk.name())) return !slow_.empty() ? 0 : is_starting ? 40 : 2;
+  return !has(kStrike.name()) || last_ == What::slow_down ? 0 : is_starting ? 4 : 2;
+}
+
 Sequences::Nodes Sequences::up() const {
   Nodes nodes = victims_;
   std::erase_if(nodes, [this](NodeId node) { return is_out(node); });
@@ -103,6 +116,7 @@ Rng Sequences::by_habit(std::string_view choice, Rng& rng) const {
 void Sequences::begin(Rng habits) {
   habits_ = habits;
   out_.clear();
+  slow_.clear();
   action_.reset();
   last_.reset();
 }
@@ -112,6 +126,11 @@ void Sequences::see_leader(NodeId node) {
 }
 
 void Sequences::see(const Op& done) {
+  if (done.f == kSpeedUpDisks) slow_.clear();
+  if (done.f == kSlowDisk) {  // What the move before has begun is still under way.
+    for (const NodeId node : nodes_named(done)) slow_.push_back(latest_.emplace(node));
+    return;
+  }
   last_.reset();
   action_.reset();
   if (done.f.name().starts_with(kBegin)) action_ = invocation(done.f, done.value);
@@ -157,7 +176,6 @@ Sequences::Move Sequences::draw_move(Rng& rng) const {
   // The next majority then has to rely on nodes that lag, or that were struck as they caught up.
   const bool may_swap = !out_.empty() && may_hit_leader();
   const std::uint32_t swaps = last_ == What::strike ? 12 + returns / 2 : has_majority() ? 6 : 0;
-  const std::uint32_t delays = last_ == What::slow_down ? 0 : is_starting ? 4 : 2;
   // An operator tries again if an action hangs, which mostly takes a node that is out.
   const std::uint32_t retries = out_.empty() ? 2 : 16;
   std::array<std::uint32_t, 8> weights{is_up ? (out_.empty() ? 6U : 4U) : 0,
@@ -167,7 +185,7 @@ Sequences::Move Sequences::draw_move(Rng& rng) const {
                                        has_majority() ? actions : 0,
                                        may_swap ? swaps : 0,
                                        action_ ? retries : 0,
-                                       is_up && has(kStrike.name()) ? delays : 0};
+                                       weight_of_slowing()};
   Rng favours = habits_.split("what");
   // Without a majority, nodes must come back soon whatever the habits are.
   for (std::uint32_t& weight : weights) weight *= has_majority() && favours.chance(1, 3) ? 6U : 1U;
@@ -188,7 +206,7 @@ Sequences::When Sequences::draw_when(What what, Rng& rng) const {
   if (!last_) return When::after_writes;
   const bool is_under_way = last_ != What::take_out;
   const std::array<std::uint32_t, 5> weights{last_ == What::strike ? 6U : 1U,
-                                             is_under_way ? 4U : 1U, 1,
+                                             is_under_way ? 4U : 1U, is_latest_slow() ? 9U : 1U,
                                              leader_ && !has_leader() ? 2U : 0, 9};
   return static_cast<When>(rng.weighted(weights));
 }
@@ -243,13 +261,15 @@ Op Sequences::strike(Rng& rng) const {
   using Words = std::vector<std::string_view>;
   Words aims{"common", "message"};
   std::string who = node_name(draw_who(rng));
-  const bool awaits_election = !has_leader() && by_habit("election", rng).chance(1, 2);
+  // If the target names no leader, any node that is out may have been the leader.
+  const bool may_elect = !has_leader() && !out_.empty();
+  const bool awaits_election = may_elect && by_habit("election", rng).chance(1, 2);
   const bool is_busy = last_ != What::slow_down && !awaits_election && last_ && latest_ &&
                        std::ranges::count(up(), *latest_) > 0;
   if (is_busy) {
     aims = {"amid", "amid", "amid", "early-change", "catch-up", "rare"};
     who = node_name(*latest_);
-  } else if (!has_leader()) {
+  } else if (may_elect) {
     aims = {"successor", "successor", "first-change", "early-change"};
     who = names_of(up());
   }
@@ -264,10 +284,11 @@ Op Sequences::strike(Rng& rng) const {
   return invocation(kStrike, Value::List{aim, who, seed, by_habit("fault", rng).pick(faults)});
 }
 
-// One call on a file takes seconds, and the node goes on with its other threads.
+// All syncs or one call on a file take long, and the node goes on with its other threads.
 Op Sequences::slow_down(Rng& rng) const {
   const bool is_busy = last_ && latest_ && std::ranges::count(up(), *latest_) > 0;
   const NodeId who = is_busy ? *latest_ : draw_who(rng);
+  if (has(kSlowDisk.name())) return draw_slow_disk(who, rng);
   return invocation(kStrike,
                     Value::List{"amid", node_name(who), rng.between(1, 1'000'000), "delay"});
 }
@@ -281,7 +302,9 @@ Op Sequences::act(Rng& rng) const {
   for (int i = 0; i < kTries; ++i) {
     std::optional<Op> op = nemesis_.propose(rng);
     const FaultKind* const kind = op ? fault_kind_of(op->f) : nullptr;
-    if (kind == nullptr || takes_node_out(Symbol::of(kind->strike))) continue;
+    if (kind == nullptr || kind->name == kSlowDiskNemesis ||
+        takes_node_out(Symbol::of(kind->strike)))
+      continue;
     const std::string begin = std::string(kBegin) + op->f.name();
     if (op->value.is_list() && std::ranges::count(op->value.list(), Value("lead")) > 0) {
       const NodeId heir = latest_ && latest_ != leader_ ? *latest_ : rng.pick(followers());

@@ -72,6 +72,8 @@ class Sequences {
   bool has(std::string_view function) const;
   bool is_out(NodeId node) const;
   bool may_hit_leader() const;
+  bool is_latest_slow() const;
+  std::uint32_t weight_of_slowing() const;
   Nodes up() const;
   Nodes followers() const;
   When draw_when(What what, Rng& rng) const;
@@ -87,6 +89,7 @@ class Sequences {
   Nodes victims_;
   Rng habits_{0};
   std::vector<Absence> out_;  // The node that has been out for longest is first.
+  Nodes slow_;                // These have a slow disk.
   std::optional<NodeId> leader_;
   std::optional<NodeId> former_leader_;
   std::optional<NodeId> latest_;  // The latest move was about this node,

@@ -9,6 +9,7 @@
 #include "harness/core/disk_power.hpp"
 #include "harness/core/nemesis_op.hpp"
 #include "harness/core/point.hpp"
+#include "harness/core/slow_disk_op.hpp"
 #include "harness/core/upgrade_op.hpp"
 #include "harness/run/op_nodes.hpp"
 
@@ -56,8 +57,9 @@ std::string_view kind_like(const Op& done) {
 }
 
 bool has_after_effects(const FaultKind& kind) {
-  static const std::set<std::string_view> kWithout{"partition", "packet", "kill", "stop",
-                                                   "pause",     "stall",  "lag",  kPointNemesis};
+  static const std::set<std::string_view> kWithout{"partition", "packet",      "kill",
+                                                   "stop",      "pause",       "stall",
+                                                   "lag",       kPointNemesis, kSlowDiskNemesis};
   return kind.is_own || !kWithout.contains(kind.name);
 }
 
@@ -130,6 +132,7 @@ bool Excuses::had_disk_fault(const std::string& node, Time at, bool counts_slown
           effect == Effect::delay && is_on_file(call_of(strike->point).value_or(PointCall::send));
       return is_disk_error(effect) || (counts_slowness && is_slow);
     }
+    if (done(fault).f == kSlowDisk) return counts_slowness && names(fault, node);
     if (done(fault).f != kFailDisk) return false;
     const auto how = parse_disk_fault(setting_of(done(fault).value, node));
     return how && (counts_slowness || how != DiskFault::slow);

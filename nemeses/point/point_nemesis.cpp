@@ -74,8 +74,9 @@ class PointNemesis final : public Nemesis, public FaultChains {
     if (is_under_load && state_.victims.size() >= 3 && rng.chance(1, 3)) {
       return absence_step(state_, rng);
     }
-    const bool begins_plot =
-        state_.victims.size() >= 3 && rng.split("plot").chance(1, kChainsPerPlot);
+    // Real programs have sequences instead (harness/run/sequences.hpp).
+    const bool begins_plot = !is_of_programs_ && state_.victims.size() >= 3 &&
+                             rng.split("plot").chance(1, kChainsPerPlot);
     return begins_plot ? Plot::first_step(state_, rng) : first_step(state_, rng);
   }
 

@@ -22,7 +22,8 @@ void check_fault_name(const std::string& name, const Place& place) {
         return kind.name == name || std::ranges::count(kind.blows, name) > 0;
       });
   // Folders had these names before the nemeses did. The folder's fault takes the place of ours.
-  const bool may_shadow = name == "point" || name == "wipe" || name == "file-damage";
+  const bool may_shadow = name == "point" || name == "wipe" || name == "file-damage" ||
+                          name == "slow-disk" || name == "hold";
   if (is_taken && !may_shadow && !has_built_in_nemesis(name)) {
     place.refuse("a built-in fault has this name; choose another one");
   }

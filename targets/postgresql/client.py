@@ -18,12 +18,18 @@ LEVELS = {
     "read-committed": extensions.ISOLATION_LEVEL_READ_COMMITTED,
 }
 # A key holds an integer that is written, or a list that is appended to.
-READ = "SELECT value, elements, xmin::text::bigint FROM keys WHERE key = %s"
-CHANGE = {"append": "INSERT INTO keys (key, elements) VALUES (%s, ARRAY[%s]) ON CONFLICT (key) "
-                    "DO UPDATE SET elements = keys.elements || excluded.elements "
-                    "RETURNING xmin::text::bigint",
-          "w": "INSERT INTO keys (key, value) VALUES (%s, %s) ON CONFLICT (key) "
-               "DO UPDATE SET value = excluded.value RETURNING xmin::text::bigint"}
+READ = "SELECT value, elements, xmin::text::bigint FROM {table} WHERE {condition}"
+CHANGES = {"append": ("elements", "ARRAY[%(value)s]", "kept.elements || %(value)s::bigint"),
+           "w": ("value", "%(value)s", "%(value)s")}  # the column, its first value, and its next
+INSERT = "INSERT INTO {table} AS kept (key, {column}) VALUES (%(key)s, {first})"
+UPSERT = INSERT + " ON CONFLICT (key) DO UPDATE SET {column} = {next}"
+UPDATE = "UPDATE {table} AS kept SET {column} = {next} WHERE {condition}"
+# Each way to find a row takes other predicate locks. It has a condition, and the plans to turn off.
+SCANS = {"btree": ("key = %(key)s", []),
+         "bitmap": ("key = %(key)s", ["indexscan", "seqscan"]),
+         "hash": ("-key = -(%(key)s)", ["seqscan"]),
+         "gin": ("ARRAY[key] @> ARRAY[%(key)s::bigint]", ["seqscan"])}
+KEYS_PER_TABLE = 4  # So many keys in a row share a table, so that new keys meet empty tables.
 Message = dict[str, Any]
 
 
@@ -32,10 +38,15 @@ class TooLate(Exception):
 
 
 class Client:
-    def __init__(self, level: str, commits: str) -> None:
+    def __init__(self, level: str, commits: str, scans: str = "btree", tables: str = "1",
+                 writes: str = "upsert") -> None:
+        self.condition, plans = SCANS[scans]
+        self.tables = int(tables)
+        self.statements = [UPSERT] if writes == "upsert" else [UPDATE, INSERT]
         self.level = LEVELS[level]
         waits = int(os.environ["FAULTLINE_PROCESS"]) % 2 == 0
-        self.commits = "on" if commits == "alike" else "remote_apply" if waits else "off"
+        commit = "on" if commits == "alike" else "remote_apply" if waits else "off"
+        self.options = [f"-c synchronous_commit={commit}", *(f"-c enable_{p}=off" for p in plans)]
         self.connections: dict[str, Any] = {}  # by address
         self.deadline = 0.0
         extensions.set_wait_callback(self.wait)
@@ -52,7 +63,7 @@ class Client:
     def connect(self, address: str) -> Any:
         if address not in self.connections:
             connection = psycopg2.connect(host=address, dbname="test", user="tester",
-                                          options=f"-c synchronous_commit={self.commits}")
+                                          options=" ".join(self.options))
             self.connections[address] = connection
             connection.set_session(isolation_level=self.level)
         return self.connections[address]
@@ -72,11 +83,18 @@ class Client:
 
         Who writes a row has a higher number than who wrote it before, since its snapshot, which is
         older than its number, must have that row. At read committed there is no such rule."""
+        names = {"table": f"keys{key // KEYS_PER_TABLE % self.tables or ''}",
+                 "condition": self.condition}
         if f != "r":
-            cursor.execute(CHANGE[f], (key, value))
+            names |= dict(zip(("column", "first", "next"), CHANGES[f]))
+            for statement in self.statements:
+                cursor.execute(statement.format_map(names) + " RETURNING xmin::text::bigint",
+                               {"key": key, "value": value})
+                if cursor.rowcount > 0:
+                    break
             revision = cursor.fetchone()[0]
         else:
-            cursor.execute(READ, (key,))
+            cursor.execute(READ.format_map(names), {"key": key})
             written, elements, revision = cursor.fetchone() or (None, None, None)
             value = elements if written is None else written
         is_ordered = self.level != extensions.ISOLATION_LEVEL_READ_COMMITTED
@@ -94,7 +112,7 @@ class Client:
             commits = True
             connection.commit()
             return {"type": "ok", "value": done}
-        except (errors.SerializationFailure, errors.DeadlockDetected):
+        except (errors.SerializationFailure, errors.DeadlockDetected, errors.UniqueViolation):
             self.connections[address].rollback()
             return {"type": "fail", "error": "conflict"}
         except (psycopg2.Error, TooLate) as error:
@@ -104,7 +122,7 @@ class Client:
 
 
 def main() -> None:
-    client = Client(sys.argv[1], sys.argv[2])
+    client = Client(*sys.argv[1:])
     for line in sys.stdin:
         print(json.dumps(client.transact(json.loads(line)["value"])), flush=True)
 

@@ -3,7 +3,7 @@
 # root, and its processes, which leave the group, must end with it. An ordinary user who may not
 # make namespaces, as on Ubuntu 24.04, runs it without them. Any but the first node is a hot standby
 # of that one.
-# usage: start.sh ADDRESS ADDRESSES-OF-ALL alike|mixed
+# usage: start.sh ADDRESS ADDRESSES-OF-ALL alike|mixed SCANS TABLES
 set -eu
 postgresql=$(dirname "$0")/postgresql.sh
 apart="unshare --user --map-user=1000 --map-group=1000 --ipc --pid --fork --kill-child"
@@ -33,9 +33,13 @@ elif [ ! -f data/ready ]; then
   "$postgresql" postgres --single -D data postgres <<END
 CREATE DATABASE test
 END
-  "$postgresql" postgres --single -D data test <<END
-CREATE TABLE keys (key bigint PRIMARY KEY, value bigint, elements bigint[])
-END
+  for number in '' $(seq $((${6:-1} - 1))); do
+    echo "CREATE TABLE keys$number (key bigint PRIMARY KEY, value bigint, elements bigint[])"
+    case ${5:-} in
+      hash) echo "CREATE INDEX ON keys$number USING hash ((-key))" ;;
+      gin) echo "CREATE INDEX ON keys$number USING gin ((ARRAY[key])) WITH (fastupdate = off)" ;;
+    esac
+  done | "$postgresql" postgres --single -D data test
   printf 'host all all all trust\nhost replication all all trust\n' >>data/pg_hba.conf
   sync data/pg_hba.conf
   touch data/ready

@@ -1,4 +1,4 @@
-"""The nemeses `file-damage` and `wipe`, and `--power-failure posix`, with nodes that are scripts.
+"""The nemeses `file-damage`, `wipe` and `slow-disk`, and `--power-failure posix`, with scripts.
 
 usage: disks_test.py [TEST] PROGRAM
 """
@@ -24,6 +24,15 @@ echo data >file$$
 sync file$$
 echo up
 exec sleep 9999
+"""
+# It says how many milliseconds each sync takes.
+TIMES_SYNCS = """
+echo up
+while sleep 0.2; do
+  before=$(date +%s%3N)
+  sync config
+  echo "found $(($(date +%s%3N) - before))"
+done
 """
 COPIES_ITSELF = "cat /bin/sleep >next; chmod +x next; mv next own; echo up; exec ./own 9999"
 
@@ -53,6 +62,18 @@ class Disks(ScratchTarget):
     def found(self, node: str) -> list[list[str]]:
         lines = self.log(node).splitlines()
         return [line.split()[1:] for line in lines if line.startswith("found")]
+
+    def test_a_disk_is_slow_until_the_heal(self) -> None:
+        self.install(TIMES_SYNCS)
+        self.schedule("slow-disk", [("slow-disk", "n2=300"), ("speed-up-disks", "")])
+        fast, slow = ([int(line[0]) for line in self.found(node)] for node in ("n1", "n2"))
+        self.assertLess(max(*fast, slow[0], slow[-1]), 30)
+        self.assertTrue(30 < max(slow) < 330, slow)
+
+    def test_a_slow_disk_needs_a_node_and_a_time(self) -> None:
+        self.install(TIMES_SYNCS)
+        for wrong in ("n2", "n2=", "n4=5", "n2=0", "n2=2001", "n2=5x", "n2=99999999999"):
+            self.schedule("slow-disk", [("slow-disk", wrong)], 254)
 
     def test_a_file_stays_damaged(self) -> None:
         self.install(STORE)

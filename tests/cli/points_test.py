@@ -149,9 +149,10 @@ class Points(ScratchTarget):
         self.assertIn("no node got to", self.strike(["kill-before", "send node size 192"]))
 
     def test_a_folder_keeps_its_own_fault_of_that_name(self) -> None:
-        self.describe(faults={"point": {"inject": ["true"]}})
-        self.run_program("test --target ./kv --nemesis point --time-limit 2")
-        self.assertIn('"run:point"', (self.here / "results/latest/history.jsonl").read_text())
+        for name in ("point", "hold", "slow-disk"):
+            self.describe(faults={name: {"inject": ["true"]}})
+            self.run_program(f"test --target ./kv --nemesis {name} --time-limit 2")
+            self.assertIn(f'"run:{name}"', (self.here / "results/latest/history.jsonl").read_text())
 
     def test_a_kill_falls_between_two_messages(self) -> None:
         self.strike(["kill-before", SEND, "n1", 2])
@@ -190,7 +191,8 @@ class Points(ScratchTarget):
 
     def test_a_search_repeats_from_its_seed_and_its_schedule(self) -> None:
         self.strike(["pause-before", RENAME])
-        self.run_program("test --target ./kv --env virtual --time-limit 30 --rate 2 --seed 2")
+        self.run_program("test --target ./kv --env virtual --time-limit 30 --rate 2 --seed 2 "
+                         "--nemesis point,kill")
         history = (self.here / "results/latest/history.jsonl").read_text()
         self.assertGreater(history.count('"info","recover"'), 1)
         for how in ("replay", "replay --from-schedule"):

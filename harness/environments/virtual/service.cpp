@@ -142,6 +142,10 @@ json Service::on_node(NodeId node, const std::string& what, const json& request)
     supervisor_.files.disk.impair(node, *fault);
     return json::object();
   }
+  if (what == "slow-disk") {
+    supervisor_.files.disk.slow_down(node, request.at("sync"));
+    return json::object();
+  }
   if (what == "corrupt") {
     const auto damage = parse_disk_damage(request.at("damage").get<std::string>());
     if (!damage) return failure("no such damage of a disk");

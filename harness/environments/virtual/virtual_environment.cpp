@@ -239,6 +239,11 @@ Duration VirtualEnvironment::ahead(NodeId node) {
   return require_answer({{"do", "ahead"}, {"node", node}}).at("ahead");
 }
 
+void VirtualEnvironment::slow_down_disk(NodeId node, Duration longest_sync) {
+  require_answer({{"do", "slow-disk"}, {"node", node}, {"sync", longest_sync}});
+  note(node, longest_sync == 0 ? "its disk is fast again" : "its disk is slow");
+}
+
 void VirtualEnvironment::impair(NodeId node, DiskFault fault) {
   require_answer({{"do", "disk"}, {"node", node}, {"fault", name_of(fault)}});
   note(node, fault == DiskFault::none ? "its disk is well again"

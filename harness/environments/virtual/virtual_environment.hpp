@@ -22,6 +22,7 @@
 #include "harness/core/disk_power.hpp"
 #include "harness/core/environment.hpp"
 #include "harness/core/point_power.hpp"
+#include "harness/core/slow_disk_op.hpp"
 #include "harness/core/termination_power.hpp"
 #include "harness/core/thread_power.hpp"
 #include "harness/core/tools/real_clock.hpp"
@@ -42,6 +43,7 @@ class StackLauncher;
 class VirtualEnvironment final : public Environment,
                                  public CheckpointPower,
                                  public DiskPower,
+                                 public SlowDiskPower,
                                  public CorruptionPower,
                                  public DamagePower,
                                  public ThreadPower,
@@ -97,6 +99,7 @@ class VirtualEnvironment final : public Environment,
   Duration ahead(NodeId node) override;
 
   void impair(NodeId node, DiskFault fault) override;
+  void slow_down_disk(NodeId node, Duration longest_sync) override;
   std::vector<std::string> files_with_lost_writes(NodeId node) const override;
   std::vector<LostChange> take_lost_changes(NodeId node) override {
     return std::exchange(lost_changes_[node], {});

@@ -194,7 +194,8 @@ TEST(BackOffWait, OutlastsEveryConnectionWheneverItLostItsFirstPacket) {
       story.does(now += rng.between(1, 20) * kTick, "start-partition");
       story.does(now += rng.between(1, 50) * kTick, "stop-partition");
     }
-    const std::vector<FaultPeriod> cuts = fault_periods(story.history());
+    std::vector<FaultPeriod> cuts = fault_periods(story.history());
+    for (FaultPeriod& cut : cuts) --cut.to;  // A story's ops take 1 ns, and cuts must end at ticks.
     const auto is_lost = [&](Time at) {
       return std::ranges::any_of(cuts,
                                  [at](const auto& cut) { return cut.from < at && at < cut.to; });

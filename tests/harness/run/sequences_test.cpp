@@ -8,6 +8,7 @@
 #include "harness/cli/plan_options.hpp"
 #include "harness/core/fault_kinds.hpp"
 #include "harness/core/point.hpp"
+#include "harness/core/slow_disk_op.hpp"
 #include "harness/session/single_run.hpp"
 
 namespace faultline::sequences_test {
@@ -15,9 +16,9 @@ namespace {
 
 class Killer final : public Nemesis {
  public:
-  std::vector<Symbol> functions() const override {
-    return {Symbol::of("kill"), Symbol::of("start")};
-  }
+  std::vector<Symbol> known{Symbol::of("kill"), Symbol::of("start")};
+
+  std::vector<Symbol> functions() const override { return known; }
   std::optional<Op> propose(Rng& /*rng*/) const override { return std::nullopt; }
   Task<Op> invoke(Op op) override { co_return op; }
   std::vector<Op> healing() const override { return {}; }
@@ -105,6 +106,35 @@ TEST(Sequences, SlowDownANodeThatIsBackAndMoveOnWhileItWaits) {
   sequences.see(done("strike", Strike{{Effect::delay}, "sync log", "n2", 1, kSecond}.value()));
   EXPECT_TRUE(sequences.has_majority()) << "a slow node is not out";
   EXPECT_EQ(sequences.draw_move(rng).when, Sequences::When::soon);
+}
+
+TEST(Sequences, OftenGiveASlowDiskToANodeThatIsBackButToNoSecondOne) {
+  Killer killer;
+  killer.known.push_back(kSlowDisk);
+  Sequences sequences(killer, {0, 1, 2});
+  Rng rng(1);
+  int count = 0;
+  for (std::uint64_t seed = 0; seed < 100; ++seed) {
+    sequences.begin(Rng(seed));
+    sequences.see(done("start", "n2"));
+    const Op op = sequences.draw_op(sequences.draw_move(rng).what, rng);
+    if (op.f != kSlowDisk) continue;
+    ++count;
+    EXPECT_THAT(op.value.text(), testing::StartsWith("n2="));
+    sequences.see(done("slow-disk", op.value));
+    EXPECT_NE(sequences.draw_move(rng).what, Sequences::What::slow_down);
+  }
+  EXPECT_GT(count, 50);
+}
+
+TEST(Sequences, WaitForNoElectionWhileAllNodesAreUp) {
+  const Killer killer;
+  const Sequences sequences(killer, {0});
+  Rng rng(1);
+  for (int i = 0; i < 20; ++i) {
+    EXPECT_THAT(sequences.draw_op(Sequences::What::strike, rng).value.items().at(0).text(),
+                testing::AnyOf("common", "message"));
+  }
 }
 
 TEST(Sequences, LeaveACorrectSystemValidAndReplayFromTheirSchedule) {

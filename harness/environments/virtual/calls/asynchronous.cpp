@@ -76,6 +76,16 @@ long submit_one(Supervisor& supervisor, Thread& thread, std::uint64_t entry) {
 Reply submit(Supervisor& supervisor, Thread& thread) {
   const auto wanted = static_cast<long>(thread.tracee.argument(1));
   if (wanted <= 0) return Reply::kernel();
+  // On a slow disk the call waits for room in the queue of requests, and no signal interrupts it.
+  const Duration slowness = supervisor.files.disk.slowness_of(thread.process->host->node);
+  if (thread.woken == Woken::by_signal || (thread.woken == Woken::not_yet && slowness > 0)) {
+    const Time end =
+        thread.woken == Woken::by_signal
+            ? thread.deadline
+            : own_now(supervisor, thread) + supervisor.world.chance().between(1, slowness);
+    supervisor.processes.scheduler.sleep(thread, end);
+    return Reply::waits();
+  }
   const std::uint64_t list = thread.tracee.argument(2);
   for (long done = 0; done < wanted; ++done) {
     const long result =

@@ -5,6 +5,7 @@
 #include <sys/stat.h>
 #include <sys/syscall.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <climits>
 #include <filesystem>
@@ -63,9 +64,9 @@ Reply sync(Supervisor& supervisor, Thread& thread) {
     disk.begin_sync(thread);
   }
   const bool is_slow = disk.fault_of(*thread.process->host) == DiskFault::slow;
-  const Duration taken =
-      kLeast + supervisor.world.chance().between(
-                   0, is_slow ? kMostOfSlow : kMore + supervisor.world.pace.syncs);
+  const Duration most = std::max(is_slow ? kMostOfSlow : kMore + supervisor.world.pace.syncs,
+                                 disk.slowness_of(thread.process->host->node));
+  const Duration taken = kLeast + supervisor.world.chance().between(0, most);
   supervisor.processes.scheduler.sleep(thread, own_now(supervisor, thread) + taken);
   return Reply::waits();
 }

@@ -71,6 +71,10 @@ class Disk {
 
   // What is wrong with a host's disk, from now on.
   void impair(NodeId host, DiskFault fault) { faults_[host] = fault; }
+  void slow_down(NodeId host, Duration longest_sync) { longest_syncs_[host] = longest_sync; }
+  Duration slowness_of(NodeId host) const {  // Returns 0 unless the disk was slowed down.
+    return longest_syncs_.contains(host) ? longest_syncs_.at(host) : 0;
+  }
   DiskFault fault_of(const Host& host) const;
   // The same as far as it concerns a file; `none` if that is on no node's disk.
   DiskFault fault_of(const Thread& thread, int descriptor) const;
@@ -157,6 +161,7 @@ class Disk {
   std::set<ino_t> emptied_;  // and not flushed since
   std::map<const Thread*, Sync> syncing_;
   std::map<NodeId, DiskFault> faults_;
+  std::map<NodeId, Duration> longest_syncs_;
   DiskSpace space_;
   std::set<ino_t> unseen_errors_;
 };
