@@ -9,6 +9,7 @@
 #include "harness/core/nemesis_op.hpp"
 #include "harness/core/quiet_comparison.hpp"
 #include "harness/core/ready_op.hpp"
+#include "harness/core/slow_disk_op.hpp"
 #include "harness/generators/generators.hpp"
 #include "harness/run/branching.hpp"
 #include "harness/run/comparison.hpp"
@@ -60,7 +61,10 @@ void FaultRounds::see(const Op& op) {
     has_holds_ = op.f != kStopHolds;
     return;
   }
-  if (sequence_end_ && op.type != OpType::invoke) sequences_->see(op);
+  if (sequence_end_ && op.type != OpType::invoke) {
+    sequences_->see(op);
+    if (op.f == kSlowDisk) *sequence_end_ += 2;  // It only prepares the moves after it.
+  }
   failovers_.see(op);
   if (op.type != OpType::invoke && is_fault_or_cure(op)) disturbed_ = op.time;
   change_is_under_way_ = op.f == kBeginChange && op.error.empty();

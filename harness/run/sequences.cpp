@@ -88,12 +88,11 @@ bool Sequences::is_latest_slow() const {
   return std::ranges::count(slow_, latest_) > 0 && std::ranges::count(up(), latest_) > 0;
 }
 
-// A node writes most when it has just come back. Several slow disks would only stall the cluster.
+// A node writes most when it has just come back.
 std::uint32_t Sequences::weight_of_slowing() const {
-  const bool is_starting = last_ == What::bring_back || last_ == What::restart;
-  if (up().empty()) return 0;
-  if (has(kSlowDisk.name())) return !slow_.empty() ? 0 : is_starting ? 40 : 2;
-  return !has(kStrike.name()) || last_ == What::slow_down ? 0 : is_starting ? 4 : 2;
+  if (up().empty() || is_latest_slow()) return 0;
+  if (has(kSlowDisk.name())) return has_returned_ ? 30 : slow_.empty() ? 1 : 0;
+  return !has(kStrike.name()) || last_ == What::slow_down ? 0 : has_returned_ ? 4 : 2;
 }
 
 Sequences::Nodes Sequences::up() const {
@@ -117,6 +116,7 @@ void Sequences::begin(Rng habits) {
   habits_ = habits;
   out_.clear();
   slow_.clear();
+  has_returned_ = false;
   action_.reset();
   last_.reset();
 }
@@ -133,6 +133,7 @@ void Sequences::see(const Op& done) {
   }
   last_.reset();
   action_.reset();
+  has_returned_ = done.f.name() == kRestartNode;
   if (done.f.name().starts_with(kBegin)) action_ = invocation(done.f, done.value);
   if (!is_fault_or_cure(done)) return;
   const std::set<NodeId> nodes = nodes_hit_by(done);
@@ -144,6 +145,7 @@ void Sequences::see(const Op& done) {
     const bool is_back =
         reconnects ? one.cure.name() == kReconnect : one.cure == done.f && nodes.contains(one.node);
     if (is_back) latest_ = one.node;
+    has_returned_ |= is_back;
     return is_back;
   });
   const std::optional<Strike> strike = Strike::of(done);
@@ -204,9 +206,11 @@ Sequences::When Sequences::draw_when(What what, Rng& rng) const {
   if (what == What::retry) return rng.chance(1, 3) ? When::soon : When::later;
   if (!has_majority()) return rng.pick(std::vector{When::at_once, When::soon, When::later});
   if (!last_) return When::after_writes;
-  const bool is_under_way = last_ != What::take_out;
+  const bool is_under_way = last_ != What::take_out || has_returned_;
+  // Writes come within moments, but a node that is slow or alone needs time for its timers to fire.
+  const std::uint32_t later = !slow_.empty() ? 9 : out_.empty() ? 1 : 2;
   const std::array<std::uint32_t, 5> weights{last_ == What::strike ? 6U : 1U,
-                                             is_under_way ? 4U : 1U, is_latest_slow() ? 9U : 1U,
+                                             is_under_way ? 4U : 1U, later,
                                              leader_ && !has_leader() ? 2U : 0, 9};
   return static_cast<When>(rng.weighted(weights));
 }
@@ -216,8 +220,8 @@ NodeId Sequences::draw_who(Rng& rng) const {
   const Nodes nodes = up();
   const std::array<std::optional<NodeId>, 4> roles{leader_, rng.pick(followers()), latest_,
                                                    former_leader_};
-  constexpr std::array<std::uint32_t, 4> kWeights{5, 3, 1, 1};
-  const std::optional<NodeId> who = roles.at(by_habit("who", rng).weighted(kWeights));
+  const std::array<std::uint32_t, 4> weights{5, 3, is_latest_slow() ? 8U : 1U, 1};
+  const std::optional<NodeId> who = roles.at(by_habit("who", rng).weighted(weights));
   return who && std::ranges::count(nodes, *who) > 0 ? *who : rng.pick(nodes);
 }
 

@@ -108,7 +108,7 @@ TEST(Sequences, SlowDownANodeThatIsBackAndMoveOnWhileItWaits) {
   EXPECT_EQ(sequences.draw_move(rng).when, Sequences::When::soon);
 }
 
-TEST(Sequences, OftenGiveASlowDiskToANodeThatIsBackButToNoSecondOne) {
+TEST(Sequences, OftenGiveASlowDiskToANodeThatIsBack) {
   Killer killer;
   killer.known.push_back(kSlowDisk);
   Sequences sequences(killer, {0, 1, 2});
@@ -116,6 +116,7 @@ TEST(Sequences, OftenGiveASlowDiskToANodeThatIsBackButToNoSecondOne) {
   int count = 0;
   for (std::uint64_t seed = 0; seed < 100; ++seed) {
     sequences.begin(Rng(seed));
+    sequences.see(done("kill", "n2"));
     sequences.see(done("start", "n2"));
     const Op op = sequences.draw_op(sequences.draw_move(rng).what, rng);
     if (op.f != kSlowDisk) continue;
@@ -124,7 +125,7 @@ TEST(Sequences, OftenGiveASlowDiskToANodeThatIsBackButToNoSecondOne) {
     sequences.see(done("slow-disk", op.value));
     EXPECT_NE(sequences.draw_move(rng).what, Sequences::What::slow_down);
   }
-  EXPECT_GT(count, 50);
+  EXPECT_GT(count, 40);
 }
 
 TEST(Sequences, WaitForNoElectionWhileAllNodesAreUp) {
