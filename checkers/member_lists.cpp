@@ -89,6 +89,10 @@ class Situation {
       started_ = f != "resume";
       take_away(started_ ? dead_ : paused_, names);
       if (started_) take_away(died_, names);
+    } else if (f == "slow-disk") {
+      others_["slow disks"] = 1;
+    } else if (f == "speed-up-disks") {
+      others_.erase("slow disks");
     } else if (f != "restart" && f != "stall" && f != "wipe" && f != "file-damage") {
       // Those four leave nothing broken.
       apply_other(f);

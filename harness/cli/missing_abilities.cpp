@@ -50,6 +50,7 @@ void print_missing_abilities(const TargetEntry& target) {
   if (missing.empty()) return;
   fmt::print("\nWith these fields in target.json, the search could also find\n");
   for (const auto& [field, reaches] : missing) fmt::print("  {:<10} {}\n", field, reaches);
+  fmt::print("docs/your-system.md describes them.\n");
 }
 
 }  // namespace faultline::cli

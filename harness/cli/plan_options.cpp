@@ -312,9 +312,9 @@ void check_names(const TestPlan& plan) {
     if (is_avoidable(name, target) ||
         std::ranges::count(known_nemeses, name, &NemesisEntry::name) > 0)
       continue;
-    refuse(
-        "--avoid", name,
-        "a nemesis, a choice of a setting, lost-writes, file:NAME, or a fault such as point:eio");
+    refuse("--avoid", name,
+           "a nemesis, a choice of a setting, lost-writes, file:NAME, workload:NAME, nodes:N, or a "
+           "fault such as point:eio");
   }
   check_bugs(plan, target);
 }

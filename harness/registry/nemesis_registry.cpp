@@ -67,6 +67,8 @@ const std::vector<NemesisEntry>& nemeses() {
        "makes the disks of one node, a minority, a majority or the leader fail: reads, writes or "
        "syncs give errors, files cannot grow, or syncs take seconds",
        make_disk, 0, 0, 1, kChangesStart},
+      {"slow-disk", "makes each sync of one node take up to two seconds, without any error",
+       make_slow_disk, 0, 1, 2, !kChangesStart, 35},
       {"disk-corruption",
        "restarts a node whose disk then returns flipped bits or old blocks without an error; for "
        "systems that promise to notice",
@@ -91,8 +93,6 @@ const std::vector<NemesisEntry>& nemeses() {
        make_membership, 33, 1, 3, !kChangesStart, 35},
       {"upgrade", "replaces the nodes one by one with the next of --versions", make_upgrade, 33, 0,
        1, kChangesStart},
-      {"slow-disk", "makes each sync of one node take up to two seconds, without any error",
-       make_slow_disk, 0, 1, 2, !kChangesStart, 35},
   };
   return list;
 }

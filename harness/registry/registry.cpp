@@ -353,13 +353,13 @@ Pool pool_for(const TestPlan& plan) {
     }
     if (entry.make == make_point) {
       // Nodes that Maelstrom's protocol drives have no connections. Lists of members are judged by
-      // which nodes are dead or paused, which takes the usual faults.
-      // An upgrade needs most of the turns.
+      // which nodes are dead or paused, which takes the usual faults. Upgrades need most turns.
       pool.has_points = target_entry->enclose == nullptr && object != "members" &&
                         plan.versions.size() < 2 && !context.victims().empty() &&
                         entry.make(context).has_value();
       continue;
     }
+    if (entry.name == "slow-disk" && !pool.has_points) continue;  // It suits the same runs.
     // The simulator reorders messages anyway, and has `stall` only if it is asked for.
     if (entry.make == make_stall && !traits_of(plan.environment).runs_programs) continue;
     if (std::ssize(context.victims()) < entry.min_nodes) continue;

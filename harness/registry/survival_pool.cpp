@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "harness/core/slow_disk_op.hpp"
-
 namespace faultline {
 
 Pool fitted_to(const Survival& survival, Pool pool) {
@@ -11,8 +9,7 @@ Pool fitted_to(const Survival& survival, Pool pool) {
   constexpr int kMinPercent = 15;
   // `stop` stays in the pool only if it is promised. Each entry uses up a random number, even one
   // that is never drawn, so it would change the runs of the seeds of all other targets.
-  std::erase_if(pool.nemeses, [&](const Pool::Nemesis& one) {
-    if (one.name == kSlowDiskNemesis) return !pool.has_points;  // It suits the same runs.
+  std::erase_if(pool.nemeses, [&survival](const Pool::Nemesis& one) {
     return survival.excludes(one.name) || (one.name == "stop" && !survival.promises(one.name));
   });
   for (Pool::Nemesis& one : pool.nemeses) {

@@ -169,7 +169,7 @@ void draw_fault_mix(const Fields& given, const Pool& pool, TestPlan& plan) {
     const auto percent = static_cast<std::uint32_t>(one.share > 0 ? one.percent_with_points : 0);
     if (std::ranges::count(names, one.name) > 0 || rng.split(one.name).chance(percent, 100)) {
       plan.nemeses.push_back(one.name);
-      // Only a sequence strikes in the middle of what an operator does.
+      // Only a sequence strikes in the middle of what an operator or a slow disk does.
       if (percent > 0 && !given.contains("--sequences"))
         plan.sequences = std::max(plan.sequences, 40);
     }

@@ -77,7 +77,7 @@ bool Sequences::is_out(NodeId node) const {
 }
 
 bool Sequences::is_only_minority_down() const {
-  return has_majority() && std::ranges::all_of(out_, &Absence::is_down);
+  return has_majority() && slow_.empty() && std::ranges::all_of(out_, &Absence::is_down);
 }
 
 bool Sequences::may_hit_leader() const {
@@ -194,7 +194,12 @@ Sequences::Move Sequences::draw_move(Rng& rng) const {
   const auto what = static_cast<What>(rng.weighted(weights));
   const When when = draw_when(what, rng);
   // After many writes, a node that was out needs a snapshot. Otherwise they only cost time.
-  const int writes = by_habit("writes", rng).pick(std::vector{2, 2, 5, 5, 15, 60});
+  // One that is only cut off seldom does, since TCP keeps what it has missed.
+  const bool ends_downtime =
+      what == What::bring_back && std::ranges::any_of(out_, &Absence::is_down);
+  const int writes = by_habit("writes", rng)
+                         .pick(ends_downtime ? std::vector{2, 5, 20, 20, 60, 60}
+                                             : std::vector{2, 2, 5, 5, 15, 60});
   return {what, when, out_.empty() ? std::min(writes, 5) : writes};
 }
 
@@ -306,7 +311,7 @@ Op Sequences::act(Rng& rng) const {
   for (int i = 0; i < kTries; ++i) {
     std::optional<Op> op = nemesis_.propose(rng);
     const FaultKind* const kind = op ? fault_kind_of(op->f) : nullptr;
-    if (kind == nullptr || kind->name == kSlowDiskNemesis ||
+    if (kind == nullptr || kind->strike == kSlowDisk.name() ||
         takes_node_out(Symbol::of(kind->strike)))
       continue;
     const std::string begin = std::string(kBegin) + op->f.name();

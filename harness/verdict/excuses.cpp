@@ -99,6 +99,7 @@ bool Excuses::may_give_up_offline(const std::string& node, Time at) const {
   return std::ranges::any_of(faults_, [&](const FaultPeriod& fault) {
     // An end is marked when the nemesis's op is over, so a strike at that instant came after it.
     if (fault.kind == nullptr || !fault.kind->disturbs_nodes || fault.from >= at) return false;
+    if (done(fault).f == kSlowDisk && !names(fault, node)) return false;
     return fault.to > (has_after_effects(*fault.kind) ? at - run_.plan.recovery_bound : started);
   });
 }

@@ -39,7 +39,7 @@ END
       hash) echo "CREATE INDEX ON keys$number USING hash ((-key))" ;;
       gin) echo "CREATE INDEX ON keys$number USING gin ((ARRAY[key])) WITH (fastupdate = off)" ;;
     esac
-  done | "$postgresql" postgres --single -D data test
+  done | "$postgresql" postgres --single -D data -c exit_on_error=on test
   printf 'host all all all trust\nhost replication all all trust\n' >>data/pg_hba.conf
   sync data/pg_hba.conf
   touch data/ready

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cstdlib>
 #include <map>
 #include <string>
@@ -20,8 +21,8 @@ void print_tried_values(const std::vector<RunRecord>& records) {
       ++runs[name][{is_number ? std::strtod(value.c_str(), nullptr) : 0, value}];
     }
   }
-  std::erase_if(runs, [](const auto& dimension) { return dimension.second.size() < 2; });
-  if (!runs.empty()) fmt::print("\nvalues that were tried (runs)\n");
+  if (std::ranges::all_of(runs, [](const auto& one) { return one.second.size() < 2; })) return;
+  fmt::print("\nvalues that were tried (runs)\n");
   for (const auto& [name, values] : runs) {
     std::string text;
     for (const auto& [value, count] : values) {

@@ -109,8 +109,8 @@ std::string note_on_steady_leader(const CheckedRun& run) {
   }
   if (run.plan.nodes < 2 || !leader || fault_periods(run.history).empty()) return "";
   return fmt::format(
-      "{} was the only leader that was seen, so no failover was tested; that needs kill, pause or "
-      "partition, and perhaps more seeds or a longer --time-limit",
+      "{} was the only leader that was seen, so no failover was tested; a kill, pause or "
+      "partition must hit the leader for long enough, so try more seeds or a longer --time-limit",
       printable(leader->node));
 }
 

@@ -77,7 +77,9 @@ Reply submit(Supervisor& supervisor, Thread& thread) {
   const auto wanted = static_cast<long>(thread.tracee.argument(1));
   if (wanted <= 0) return Reply::kernel();
   // On a slow disk the call waits for room in the queue of requests, and no signal interrupts it.
-  const Duration slowness = supervisor.files.disk.slowness_of(thread.process->host->node);
+  const Duration slowness = thread.process->is_timeless
+                                ? 0
+                                : supervisor.files.disk.slowness_of(thread.process->host->node);
   if (thread.woken == Woken::by_signal || (thread.woken == Woken::not_yet && slowness > 0)) {
     const Time end =
         thread.woken == Woken::by_signal
