@@ -25,10 +25,11 @@ INSERT = "INSERT INTO {table} AS kept (key, {column}) VALUES (%(key)s, {first})"
 UPSERT = INSERT + " ON CONFLICT (key) DO UPDATE SET {column} = {next}"
 UPDATE = "UPDATE {table} AS kept SET {column} = {next} WHERE {condition}"
 # Each way to find a row takes other predicate locks. It has a condition, and the plans to turn off.
-SCANS = {"btree": ("key = %(key)s", []),
-         "bitmap": ("key = %(key)s", ["indexscan", "seqscan"]),
-         "hash": ("-key = -(%(key)s)", ["seqscan"]),
-         "gin": ("ARRAY[key] @> ARRAY[%(key)s::bigint]", ["seqscan"])}
+SCANS: dict[str, tuple[str, list[str]]] = {
+    "btree": ("key = %(key)s", []),
+    "bitmap": ("key = %(key)s", ["indexscan", "seqscan"]),
+    "hash": ("-key = -(%(key)s)", ["seqscan"]),
+    "gin": ("ARRAY[key] @> ARRAY[%(key)s::bigint]", ["seqscan"])}
 KEYS_PER_TABLE = 4  # So many keys in a row share a table, so that new keys meet empty tables.
 Message = dict[str, Any]
 
