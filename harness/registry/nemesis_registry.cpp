@@ -67,8 +67,7 @@ const std::vector<NemesisEntry>& nemeses() {
        "makes the disks of one node, a minority, a majority or the leader fail: reads, writes or "
        "syncs give errors, files cannot grow, or syncs take seconds",
        make_disk, 0, 0, 1, kChangesStart},
-      {"slow-disk", "makes each sync of one node take up to two seconds, without any error",
-       make_slow_disk, 0, 1, 2, !kChangesStart, 35},
+      {"slow-disk", "makes one node's syncs slow", make_slow_disk, 0, 1, 2, !kChangesStart, 35},
       {"disk-corruption",
        "restarts a node whose disk then returns flipped bits or old blocks without an error; for "
        "systems that promise to notice",
@@ -79,8 +78,7 @@ const std::vector<NemesisEntry>& nemeses() {
        make_file_damage, 0},
       {"wipe", "restarts a node with a disk that has only what was installed", make_wipe, 0, 0, 1,
        kChangesStart},
-      {"interrupt", "interrupts threads between two instructions, to show races", make_interrupt,
-       0},
+      {"interrupt", "interrupts threads between instructions, to show races", make_interrupt, 0},
       {"hold", "holds a thread inside the code", make_hold, 0, 0, 1, kChangesStart},
       {"compaction", "compacts the history, fully or up to the last few revisions", make_compaction,
        33, 2, 1, kChangesStart, 30},
