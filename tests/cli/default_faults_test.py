@@ -97,7 +97,7 @@ class Variety(Series):
                                "--rate 5 --time-limit 4".split()], cwd=self.here,
                               env=self.variables, capture_output=True, text=True).stdout
         self.assertRegex(said, r"\n  nodes +\d \(\d+\), \d \(\d+\)")
-        self.assertNotIn("\n  rate ", said)
+        self.assertRegex(said, r"\n  rate +5 \(12\)\n")
 
     def test_doctor_names_what_the_folder_lacks(self):
         self.describe(nodes=3, survives=["kills"])
