@@ -359,7 +359,7 @@ Pool pool_for(const TestPlan& plan) {
                         entry.make(context).has_value();
       continue;
     }
-    if (entry.name == "slow-disk" && !pool.has_points) continue;  // It suits the same runs.
+    if (entry.name == "slow-disk" && !pool.has_points) continue;  // `point` comes earlier.
     // The simulator reorders messages anyway, and has `stall` only if it is asked for.
     if (entry.make == make_stall && !traits_of(plan.environment).runs_programs) continue;
     if (std::ssize(context.victims()) < entry.min_nodes) continue;

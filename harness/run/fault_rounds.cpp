@@ -63,7 +63,8 @@ void FaultRounds::see(const Op& op) {
   }
   if (sequence_end_ && op.type != OpType::invoke) {
     sequences_->see(op);
-    if (op.f == kSlowDisk) *sequence_end_ += 2;  // It only prepares the moves after it.
+    // A slow disk shows little by itself, so the sequence gets two more moves.
+    if (op.f == kSlowDisk) *sequence_end_ += 2;
   }
   failovers_.see(op);
   if (op.type != OpType::invoke && is_fault_or_cure(op)) disturbed_ = op.time;

@@ -193,8 +193,8 @@ Sequences::Move Sequences::draw_move(Rng& rng) const {
   for (std::uint32_t& weight : weights) weight *= has_majority() && favours.chance(1, 3) ? 6U : 1U;
   const auto what = static_cast<What>(rng.weighted(weights));
   const When when = draw_when(what, rng);
-  // After many writes, a node that was out needs a snapshot. Otherwise they only cost time.
-  // One that is only cut off seldom does, since TCP keeps what it has missed.
+  // A node that was down needs a snapshot if it has missed many writes. One that was cut off seldom
+  // does, since TCP delivers them later. While no node is out, writes only cost time.
   const bool ends_downtime =
       what == What::bring_back && std::ranges::any_of(out_, &Absence::is_down);
   const int writes = by_habit("writes", rng)

@@ -94,7 +94,7 @@ class Sequences {
   std::optional<NodeId> former_leader_;
   std::optional<NodeId> latest_;  // The latest move was about this node,
   std::optional<What> last_;      // and of this kind.
-  bool has_returned_ = false;     // That node has come back by it.
+  bool has_returned_ = false;     // The latest move brought a node back.
   std::optional<Op> action_;      // An operator began this last.
 };
 
