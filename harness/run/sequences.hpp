@@ -46,7 +46,7 @@ class Sequences {
   // The nemesis must outlive it. Only `victims` are hit, and there must be at least one.
   Sequences(const Nemesis& nemesis, std::vector<NodeId> victims);
 
-  bool are_possible() const;  // Returns whether the nemesis can take a node out.
+  bool are_possible() const;        // Returns whether the nemesis can take a node out.
   void begin(Rng habits = Rng(0));  // All faults must be healed then.
   // Takes each completion of the nemesis since begin().
   void see(const Op& done);

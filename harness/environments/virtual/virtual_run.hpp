@@ -63,7 +63,7 @@ struct VirtualRun {
   std::vector<CountingLoop> counting_loops = {};
   // Its hosts run images. Its bundle is stored in the run, and has the folders of the images.
   std::shared_ptr<const stack::Stack> stack = nullptr;
-  int processors = 0;  // Each host has so many. With 0 the seed chooses one or two.
+  int processors = 0;            // Each host has so many. With 0 the seed chooses one or two.
   std::string search_path = {};  // This is the PATH of its programs. If it is empty, they get ours.
   Duration resend_interval = 0;  // See TestPlan.
 };
