@@ -40,6 +40,9 @@ std::vector<MissingAbility> missing_abilities(const TargetEntry& target) {
   unless(!file->faults.empty(), "faults", "bugs in what an operator does");
   unless(!target.survival.promised.empty() || !target.survival.excluded.empty(), "survives",
          "bugs after shutdowns, with wrong clocks, or in repairing damaged files");
+  unless(!file->programs.empty() || !file->releases.empty() || !file->versions.empty() ||
+             target.has_images,
+         "releases", "bugs in upgrades, and in other releases than the installed one");
   return missing;
 }
 

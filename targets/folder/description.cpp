@@ -74,13 +74,14 @@ std::vector<Template> read_shared(const Place& place, const DescriptionParts& pa
   return folders;
 }
 
-Members read_members(const Place& place, const DescriptionParts& parts) {
+Members read_members(const Place& place, const DescriptionParts& parts,
+                     const TargetDescription& target) {
   const Names names = with(names_of_nodes(), {"member", "member_index", "member_address"});
   Members members;
   Fields fields(place, R"({"list": {...}, "add": [...], "remove": [...]})");
   if (const auto list = fields.need("list", "how to ask a node for the list of members")) {
     Fields asking(*list, R"({"http": URL, "json": POINTER} or {"run": [...]})");
-    members.list = parts.question(*list, asking, names_of_nodes());
+    members.list = parts.question(*list, asking, "members", target.clients);
     if (const auto json = asking.find("json")) members.list.json = parts.pointer(*json);
     asking.refuse_unknown();
   }
@@ -191,7 +192,8 @@ TargetDescription read_target(const Place& all, const std::filesystem::path& fol
     target.version = parts.command(*version, {"target", "version"});
   }
   read_versions(fields, parts, target);
-  if (const auto members = fields.find("members")) target.members = read_members(*members, parts);
+  if (const auto members = fields.find("members"))
+    target.members = read_members(*members, parts, target);
   check_images(all, target);
   fields.refuse_unknown();
   return target;

@@ -278,13 +278,28 @@ std::string DescriptionParts::pointer(const Place& place) const {
   return *text;
 }
 
-Question DescriptionParts::question(const Place& place, Fields& fields, const Names& names) const {
+Question DescriptionParts::question(const Place& place, Fields& fields, const char* function,
+                                    const std::vector<ClientDescription>& clients) const {
   Question question;
   const auto run = fields.find("run");
   const auto http = fields.find("http");
-  if (run) question.run = command(*run, names);
-  if (http) question.http = url(*http, names);
+  if (run) question.run = command(*run, names_of_nodes());
+  if (http) question.http = url(*http, names_of_nodes());
   if (run && http) place.refuse("'run' and 'http' exclude each other");
+  const auto client = fields.find("client");
+  if (!client) return question;
+  if (!question.empty()) place.refuse("'client' excludes 'run' and 'http'");
+  question.function = function;
+  if (client->value() != true) {
+    question.client = command(*client, names_of_clients());
+    return question;
+  }
+  for (const ClientDescription& each : clients) {
+    if (question.client.empty()) question.client = each.program;
+  }
+  if (question.client.empty()) {
+    client->refuse("the target has no client program; name a command in place of true");
+  }
   return question;
 }
 

@@ -86,7 +86,7 @@ class CommandedMembers final : public MembershipPower {
 
   Task<Result<Nodes>> listed_by(NodeId node) const {
     Asked asked = asked_;
-    if (members_.list.run.empty()) asked.timeout = std::min(asked.timeout, kPatience);
+    if (!members_.list.http.empty()) asked.timeout = std::min(asked.timeout, kPatience);
     const auto answer = co_await ask_node(asked, members_.list, node);
     if (!answer) co_return answer.error();
     const std::string& pointer = members_.list.json;

@@ -211,7 +211,7 @@ class NodeReader {
   Ready read_ready(const Place& place) const {
     Ready ready;
     Fields fields(place, R"({"http": URL}, {"tcp": PORT}, {"log": TEXT} or {"run": [...]})");
-    ready.asked = read_question(place, fields, "ready");
+    ready.asked = parts_.question(place, fields, "ready", target_.clients);
     if (const auto port = fields.find("tcp")) {
       constexpr std::int64_t kMaxPort = 65'535;
       ready.port = static_cast<std::uint16_t>(port->whole(1, kMaxPort).value_or(0));
@@ -243,7 +243,7 @@ class NodeReader {
   // `number` is the name of the field that points to a number in the answer.
   Question read_answered_question(const Place& place, Fields& fields, const char* function,
                                   const char* number) const {
-    Question question = read_question(place, fields, function);
+    Question question = parts_.question(place, fields, function, target_.clients);
     if (const auto json = fields.find("json")) question.json = parts_.pointer(*json);
     if (const auto found = fields.find(number)) question.number = parts_.pointer(*found);
     fields.refuse_unknown();
@@ -251,25 +251,6 @@ class NodeReader {
     if (json.is_object() && !json.contains("run") && !json.contains("http") &&
         !json.contains("client")) {
       place.refuse("it does not say how to ask: 'run' or 'http', or 'client'");
-    }
-    return question;
-  }
-
-  Question read_question(const Place& place, Fields& fields, const char* function) const {
-    Question question = parts_.question(place, fields, names_);
-    const auto client = fields.find("client");
-    if (!client) return question;
-    if (!question.empty()) place.refuse("'client' excludes 'run' and 'http'");
-    question.function = function;
-    if (client->value() != true) {
-      question.client = parts_.command(*client, names_of_clients());
-      return question;
-    }
-    for (const ClientDescription& each : target_.clients) {
-      if (question.client.empty()) question.client = each.program;
-    }
-    if (question.client.empty()) {
-      client->refuse("the target has no client program; name a command in place of true");
     }
     return question;
   }

@@ -1,4 +1,4 @@
-// QuestionClients: client programs that answer 'ready', 'leader' and 'contents'. One runs for each
+// QuestionClients: client programs that answer questions such as 'leader'. One runs for each
 // node as long as the target does, so a question costs a line and not the start of a driver. On the
 // event loop; refers to the environment, which must outlive it.
 //

@@ -1,4 +1,4 @@
-"""Sets up the replica set, makes its primary step down, and answers questions about a node."""
+"""Sets up the replica set, changes its primary and its voters, and answers questions about a node."""
 import json
 import os
 import sys
@@ -28,6 +28,9 @@ def setup(addresses: str, election_ms: str, chaining: str) -> None:
 def ask(node: Any, question: str) -> Any:
     if question == "contents":
         return node.test.command("dbHash")["collections"]
+    if question == "members":
+        members = node.admin.command("replSetGetConfig")["config"]["members"]
+        return [member["host"] for member in members if member["votes"]]
     hello = node.admin.command("hello")
     if question == "ready" and not ("primary" in hello and (node.is_primary or hello["secondary"])):
         raise errors.PyMongoError("it is neither the primary nor a secondary that knows one")
@@ -49,6 +52,21 @@ def step_down(address: str) -> None:
     node.admin.command("replSetStepDown", 2, secondaryCatchUpPeriodSecs=1)
 
 
+def set_votes(addresses: str, address: str, votes: str) -> None:
+    """Asks the first node that takes itself for the primary, even if that one is cut off."""
+    for host in addresses.split(","):
+        node = MongoClient(host, directConnection=True, timeoutMS=1500)
+        with suppress(errors.ServerSelectionTimeoutError):
+            if node.is_primary:
+                break
+    config = node.admin.command("replSetGetConfig")["config"]
+    for member in config["members"]:
+        if member["host"].startswith(f"{address}:"):
+            member["votes"] = member["priority"] = int(votes)
+    node.admin.command("replSetReconfig", config | {"version": config["version"] + 1})
+
+
 if __name__ == "__main__":
-    commands: Any = {"setup": setup, "answer": answer, "step-down": step_down}
+    commands: Any = {"setup": setup, "answer": answer, "step-down": step_down,
+                     "set-votes": set_votes}
     commands[sys.argv[1]](*sys.argv[2:])

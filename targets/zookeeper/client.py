@@ -28,13 +28,17 @@ def fail(error: str) -> Message:
 class Nodes:
     """ZooKeeper's nodes, as far as they are needed: a path each, with data and a version."""
 
-    def __init__(self, address: str, reads: str) -> None:
+    def __init__(self, address: str, reads: str, size: str = "0") -> None:
         self.reads = reads
+        self.size = int(size)  # Blanks make the data of each node so long.
         # With jitter, each delay is drawn from the one before, and so they dwindle to nothing.
         self.client = KazooClient(f"{address}:2181", timeout=SESSION, connection_retry={
             "max_tries": -1, "delay": 0.1, "backoff": 1.2, "max_delay": 1, "max_jitter": 0})
         self.client.start_async()
         self.deadline = 0.0  # of the op that is carried out
+
+    def encode(self, value: Any) -> bytes:
+        return json.dumps(value).ljust(self.size).encode()
 
     def call(self, name: str, *arguments: Any, **options: Any) -> Any:
         asked = getattr(self.client, f"{name}_async")(*arguments, **options)
@@ -79,7 +83,7 @@ class Nodes:
 
     def make(self, path: str, value: Any = None, **options: bool) -> Any:
         """Its path and its state. A sequence node gets a number of its own."""
-        data = json.dumps(value).encode()
+        data = self.encode(value)
         return self.call("create", path, data, makepath=True, include_data=True, **options)
 
     def put(self, path: str, value: Any, version: Optional[int]) -> bool:
@@ -88,7 +92,7 @@ class Nodes:
             if version is None:
                 self.make(path, value)
             else:
-                self.call("set", path, json.dumps(value).encode(), version)
+                self.call("set", path, self.encode(value), version)
             return True
         except (BadVersionError, NodeExistsError, NoNodeError):
             return False
@@ -99,7 +103,7 @@ class Nodes:
         Returns the states of the nodes that were replaced, or None if some node had changed."""
         together = self.client.transaction()
         for path, state in known.items():
-            data = json.dumps(written.get(path)).encode()
+            data = self.encode(written.get(path))
             if state is None:
                 together.create(path, data)
                 if path not in written:  # There is no check that a node does not exist.
@@ -221,7 +225,7 @@ def carry_out(objects: Objects, kind: str, op: Message) -> Message:
 
 
 def main() -> None:
-    objects = Objects(Nodes(os.environ["FAULTLINE_ADDRESS"], sys.argv[1]))
+    objects = Objects(Nodes(os.environ["FAULTLINE_ADDRESS"], *sys.argv[1:]))
     for line in sys.stdin:
         answer = carry_out(objects, os.environ["FAULTLINE_OBJECT"], json.loads(line))
         print(json.dumps(answer), flush=True)

@@ -4,24 +4,26 @@
 set -eu
 
 echo $(($1 + 1)) >myid
-cat >zoo.cfg <<END
-dataDir=$PWD
-clientPort=2181
-clientPortAddress=$2
+# The server rewrites this file when the members change, so it is kept unless the folder has moved.
+folder=
+[ ! -e zoo.cfg ] || folder=$(sed -n 's/^dataDir=//p' zoo.cfg)
+if [ "$folder" != "$PWD" ]; then
+  cat >zoo.cfg <<END
 tickTime=200
 initLimit=25
 syncLimit=10
 standaloneEnabled=false
+reconfigEnabled=true
+skipACL=yes
 admin.enableServer=false
 metricsProvider.className=org.apache.zookeeper.metrics.impl.NullMetricsProvider
-4lw.commands.whitelist=srvr
+4lw.commands.whitelist=srvr,conf
+$(echo "$3" | tr , '\n' | awk '{ print "server." NR "=" $1 ":2888:3888;" $1 ":2181" }')
+dataDir=$PWD
 END
-[ "${4:-}" != frequent ] || printf 'snapCount=60\npreAllocSize=64\n' >>zoo.cfg
-id=0
-for address in $(echo "$3" | tr ',' ' '); do
-  id=$((id + 1))
-  echo "server.$id=$address:2888:3888" >>zoo.cfg
-done
+fi
+changes=100000 kib=65536
+[ "${4:-}" != frequent ] || changes=60 kib=64
 
 # Debian's jars name one another by their installed paths, so those of another version come first.
 jars=/usr/share/java/zookeeper.jar:/usr/share/java/slf4j-simple.jar
@@ -35,4 +37,5 @@ fi
 # Nodes are restarted every few seconds, so a cheap start counts more than fast code.
 exec java -Xmx128m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=10 \
   -XX:-UsePerfData -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote \
+  -Dzookeeper.snapCount=$changes -Dzookeeper.preAllocSize=$kib \
   -cp "$jars" org.apache.zookeeper.server.quorum.QuorumPeerMain zoo.cfg

@@ -1,4 +1,4 @@
-"""Answers the questions `ready`, `leader` and `contents` from a server's reply to `srvr`.
+"""Answers Faultline's questions about a server from its reply to `srvr` or `conf`.
 
 It stays for the whole run, since a command for each question would cost more than the server's
 reply does.
@@ -9,21 +9,23 @@ import re
 import socket
 import sys
 
-FIELDS = {"ready": "Mode", "leader": "Mode", "contents": "Node count"}
+MODE = (b"srvr\n", r"^Mode: (\w+)\n")
+QUESTIONS = {"ready": MODE, "leader": MODE, "contents": (b"srvr\n", r"^Node count: (\d+)\n"),
+             "members": (b"conf\n", r"^server\.\d+=([\d.]+):.*:participant")}
 
 
-def answer(field: str) -> dict[str, str]:
+def answer(command: bytes, pattern: str) -> dict[str, str]:
     try:
         with socket.socket() as server:
             server.settimeout(1)
             server.connect((os.environ["FAULTLINE_ADDRESS"], 2181))
-            server.sendall(b"srvr\n")
+            server.sendall(command)
             said = b"".join(iter(lambda: server.recv(4096), b"")).decode(errors="replace")
     except OSError as error:
         return {"type": "fail", "error": str(error)}
-    found = re.search(rf"^{field}: (\w+)\n", said, re.MULTILINE)
-    return {"type": "ok", "value": found[1]} if found else {"type": "fail", "error": said.strip()}
+    found = " ".join(re.findall(pattern, said, re.MULTILINE))
+    return {"type": "ok", "value": found} if found else {"type": "fail", "error": said.strip()}
 
 
 for line in sys.stdin:
-    print(json.dumps(answer(FIELDS[json.loads(line)["f"]])), flush=True)
+    print(json.dumps(answer(*QUESTIONS[json.loads(line)["f"]])), flush=True)

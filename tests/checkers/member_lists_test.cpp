@@ -95,6 +95,16 @@ TEST_F(MemberLists, NamesWhatIsNoNode) {
   EXPECT_THAT(checked().reason, HasSubstr("n1 lists n7, which is not a node"));
 }
 
+TEST_F(MemberLists, OneHealEndsAllSlowDisks) {
+  done("slow-disk", kSecond, "n2=500");
+  done("slow-disk", 2 * kSecond, "n3=500");
+  read(30 * kSecond, {"n1"});
+  EXPECT_EQ(checked().verdict, Verdict::unknown);
+  done("speed-up-disks", 31 * kSecond);
+  read(42 * kSecond, {"n1"});
+  EXPECT_EQ(checked().verdict, Verdict::invalid);
+}
+
 TEST_F(MemberLists, NothingIsSaidOfListsWhileANetworkIsCut) {
   done("start-partition", kSecond, "n1 | n2 n3");
   read(30 * kSecond, {"n1"});

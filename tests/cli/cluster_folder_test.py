@@ -42,6 +42,8 @@ for count, line in enumerate(sys.stdin):
         answer["value"] = "n2" if is_late else ["n1", "n3"] if mode == "several" else "n1"
     elif op["f"] == "contents":
         answer["value"] = {"data": node if mode == "differs" else 7}
+    elif op["f"] == "members":
+        answer["value"] = ["n1", "n3"]
     elif mode == "slow":
         time.sleep(float(os.environ["FAULTLINE_TIMEOUT"]) - 1)
     elif mode == "doubts" and count % 3 == 2:
@@ -193,6 +195,11 @@ class Cluster(unittest.TestCase):
         self.assertEqual(self.run_test({"leader": {"client": True}}, mode="late", seconds=4), 0)
         self.assertEqual(self.values("leader"), ["n1"])
         self.assertEqual(self.file("clients.log").count("began node"), 3)
+
+    def test_a_client_lists_the_members(self):
+        members = {"list": {"client": True}, "add": ["true"], "remove": ["true"]}
+        self.run_test({"members": members}, seconds=6, nemesis="membership")
+        self.assertIn("n2: added, but not listed", self.said)
 
     def test_faults_strike_each_of_several_leaders(self):
         schedule = self.folder / "leaders.jsonl"

@@ -112,6 +112,13 @@ TEST_F(CrashCheckTest, ASlowDiskMayMakeANodeGiveUp) {
   EXPECT_EQ(verdict(), "valid: ");
 }
 
+TEST_F(CrashCheckTest, SlowSyncsExcuseAnExitButNoFailedAssertion) {
+  story_.does(kSecond, "slow-disk", "n2=500").dies(3 * kSecond, "n2", "exited with status 1");
+  EXPECT_EQ(verdict(), "valid: ");
+  log("n2", kFailedAssertion);
+  EXPECT_EQ(check().verdict, Verdict::invalid);
+}
+
 TEST_F(CrashCheckTest, NoFaultExcusesAnErrorOfMemory) {
   story_.does(kSecond, "fail-disk", "n2=full");
   log("n2", "-- faultline, at 2.000 s: resumed\nWARNING: DATA RACE\n");
