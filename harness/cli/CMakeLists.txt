@@ -58,6 +58,7 @@ faultline_library(faultline_cli COLD SOURCES
   commands/verify_command.cpp
   completion_words.cpp
   explain_output.cpp
+  test_output.cpp
   fault_trial.cpp
   missing_abilities.cpp
   full_registry.cpp

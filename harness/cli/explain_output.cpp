@@ -48,10 +48,7 @@ std::string passing_run_text(const Explanation::PassingRun& run) {
 
 std::string explanation_text(const Explanation& explanation) {
   std::string text = paragraph(explanation.summary) + '\n';
-  if (const auto& window = explanation.window) {
-    text += fmt::format("What happened, mainly from {:.3f} s to {:.3f} s (* marks a cause):\n",
-                        to_seconds(window->from), to_seconds(window->to));
-  }
+  if (!explanation.causes.empty()) text += "What happened (* marks a cause):\n";
   for (const Explanation::Line& line : explanation.story) {
     text += story_line(line.evidence.empty() ? "  " : "* ", line);
   }

@@ -334,4 +334,8 @@ void PlanOptions::add_to(Command& command) {
   Adder(*this, command).add_all();
 }
 
+std::vector<std::string> PlanOptions::given_versions() const {
+  return parse_lists("--versions", lists_.at("--versions"));
+}
+
 }  // namespace faultline::cli

@@ -36,6 +36,7 @@ class PlanOptions {
   TestPlan plan(std::uint64_t seed, const std::vector<std::string>& avoided = {}) const;
   TestPlan plan() const { return plan(seed()); }
   Fields given() const;
+  std::vector<std::string> given_versions() const;
   // Returns the plan without the settings that its seed has drawn.
   TestPlan with_given_settings(TestPlan plan) const;
   // Returns the arguments that give `first` again, and for later seeds the plans of these options.

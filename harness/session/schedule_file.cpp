@@ -308,6 +308,11 @@ Result<ScheduledTest> read_schedule(const std::filesystem::path& path) {
 }
 
 Result<ScheduledTest> read_schedule(const Source& source) {
+  return read_schedule(source, {});
+}
+
+Result<ScheduledTest> read_schedule(const Source& source,
+                                    const std::vector<std::string>& versions) {
   Lines lines(source.text());
   Line first;
   while (lines.next(first) && (first.is_blank() || is_comment(first))) {
@@ -315,6 +320,7 @@ Result<ScheduledTest> read_schedule(const Source& source) {
   Faults faults;
   auto test = read_plan(source, first, faults);
   if (!test) return test.error();
+  if (!versions.empty()) test->plan.versions = versions;
   std::optional<Known> known;  // of a plan that is not what was meant there is nothing to say
   if (!faults.any()) {
     auto found = known_of(test->plan);

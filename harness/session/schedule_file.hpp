@@ -36,5 +36,7 @@ std::string schedule_text(const ScheduledTest& test, const std::vector<std::stri
 // or its nemeses know, or names a node that the plan has not.
 Result<ScheduledTest> read_schedule(const std::filesystem::path& path);
 Result<ScheduledTest> read_schedule(const Source& source);
+// Does the same, but `versions` replace those of the file's plan, unless the list is empty.
+Result<ScheduledTest> read_schedule(const Source& source, const std::vector<std::string>& versions);
 
 }  // namespace faultline

@@ -142,6 +142,17 @@ class Conda(Programs):
         self.assertEqual(json.loads((latest / "test.json").read_text())["target-version"],
                          "2.0, 3.0")
 
+    def test_a_schedule_is_tried_on_another_release(self):
+        self.describe(releases=["conda:kv@RELEASE"], start=["kv"])
+        plan = {"faultline": "schedule", "target": "kv", "environment": "virtual", "nodes": 1,
+                "workload": "unique-ids", "nemeses": [], "versions": ["1.0"]}
+        self.write("old.jsonl", json.dumps(plan) + '\n[1000,0,"invoke","generate"]\n')
+        command = "test --schedule old.jsonl --versions 2.0"
+        self.assertIn(command, self.run_program(command).stdout)
+        self.run_program("test --schedule results/latest/schedule.jsonl")
+        self.assertIn("with kv=2.0", (self.here / "results/latest/n1.log").read_text())
+        self.assertEqual(len(self.calls()), 1)
+
     def test_releases_are_installed_only_if_a_version_is_named(self):
         self.write("bin/kv", "#!/bin/sh\necho up on the machine; exec sleep 999\n")
         self.describe(releases=["conda:kv@RELEASE"], start=["kv"])

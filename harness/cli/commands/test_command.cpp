@@ -20,6 +20,7 @@
 #include "harness/cli/run_series.hpp"
 #include "harness/cli/schedule_folder.hpp"
 #include "harness/cli/search_options.hpp"
+#include "harness/cli/test_output.hpp"
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/own_command.hpp"
 #include "harness/registry/registry.hpp"
@@ -66,6 +67,7 @@ int parse_count(const TestOptions& options, const ScheduledTest& test) {
 void refuse_plan_flags(const TestOptions& options, std::string_view with) {
   for (const Option* flag : options.plan_flags) {
     if (flag->count == 0 || flag->name == "--images") continue;
+    if (flag->name == "--versions" && options.schedule) continue;
     throw UsageError(
         fmt::format("{}: with {} the plan comes from the file: change it there", flag->name, with));
   }
@@ -82,78 +84,25 @@ ScheduledTest wanted(const TestOptions& options) {
     return from_flags;
   }
   refuse_plan_flags(options, "--schedule");
-  return require<UsageError>(read_schedule(*options.schedule));
-}
-
-std::string nodes_and_processes(const TestPlan& plan) {
-  return fmt::format("{}, {}", counted(static_cast<std::size_t>(plan.nodes), "node"),
-                     counted(static_cast<std::size_t>(plan.concurrency), "process"));
-}
-
-std::string faults(const TestPlan& plan) {
-  return plan.nemeses.empty() ? "none" : fmt::format("{}", fmt::join(plan.nemeses, ", "));
-}
-
-// The rest of what a swarm draws.
-std::string load(const TestPlan& plan) {
-  const std::string settings =
-      plan.settings.empty() ? "" : fmt::format(", {}", fmt::join(plan.settings, ", "));
-  return fmt::format("{} ops/s; on each key {}, {} and {}; a fault or heal every {} s{}", plan.rate,
-                     counted(static_cast<std::size_t>(plan.threads_per_key), "process"),
-                     counted(static_cast<std::size_t>(plan.ops_per_key), "op"),
-                     counted(static_cast<std::size_t>(plan.values), "value"),
-                     seconds_text(plan.nemesis_interval), settings);
-}
-
-// Prints what is tested. If the options of several runs are drawn, each has its own mix of faults.
-void print_heading(const TestPlan& plan, bool drawn, bool alone, bool random_faults) {
-  fmt::print("{}{} ({}), workload {}, ", plan.target,
-             plan.bugs.empty() ? "" : fmt::format(" with {}", fmt::join(plan.bugs, ", ")),
-             plan.environment, plan.workload_and_level());
-  const std::string limit = seconds_text(plan.time_limit);
-  if (drawn && !alone) {
-    fmt::print("{} s; options that are not given are random, by the seed\n", limit);
-  } else {
-    fmt::print("{}, faults {}, {} s\n", nodes_and_processes(plan),
-               random_faults && !alone ? "random, by the seed" : faults(plan), limit);
-  }
-  if (drawn && alone) fmt::print("random, by the seed: {}\n", load(plan));
-}
-
-// In virtual time even the workload and the time limit may differ from seed to seed.
-void print_varied_run(const TestPlan& plan) {
-  fmt::print("{}, {}, faults {}{}, {} ops/s{}, {} s\n", plan.workload, nodes_and_processes(plan),
-             faults(plan), plan.sequences > 0 ? " in sequences" : "", plan.rate,
-             plan.burst > 0 ? " in bursts" : "", seconds_text(plan.time_limit));
-}
-
-void print_run(const ScheduleRuns& runs, bool drawn, bool alone) {
-  const auto& [plan, done, count, planned, seconds, was_cut_short] = runs;
-  const Judgement& judgement = done.judgement;
-  if (drawn && !alone) {
-    fmt::print("{}, faults {}, {}\n  ", nodes_and_processes(plan), faults(plan), load(plan));
-  }
-  if (planned > 1) fmt::print("{}, the last: ", runs_text(runs));
-  fmt::print("seed {}: {}", plan.seed, run_line(done));
-  fmt::print("{}\n", alone ? "" : fmt::format(": {}", to_string(judgement.report.verdict)));
-  if (!runs.is_whole()) {
-    fmt::print("\n{}\n", verdict_line(Verdict::unknown, "interrupted after " + runs_text(runs)));
-  } else if (alone || judgement.report.verdict != Verdict::valid ||
-             !judgement.meets_requirements()) {
-    print_judgement(judgement, plan, done.run);
-  }
+  const Source file = require<UsageError>(Source::open(*options.schedule));
+  return require<UsageError>(read_schedule(file, options.plan.given_versions()));
 }
 
 // Each run keeps its own schedule, but only that of the first has the first seed.
 std::string repeat(const ScheduledTest& wanted, const TestOptions& options,
                    const RunDirectory& run) {
-  const std::string known =
-      options.known_failures ? " --known-failures " + shell_word(*options.known_failures) : "";
-  if (options.schedule)
-    return test_command("--schedule " + shell_word(*options.schedule) + known, run);
-  const std::string arguments = options.plan.arguments_from(wanted.plan);
-  const std::size_t begin = std::string_view("test ").size();
-  return test_command(arguments.substr(begin) + options.search.arguments() + known, run);
+  std::string arguments;
+  if (options.schedule) {
+    arguments = "--schedule " + shell_word(*options.schedule);
+    for (const auto& one : options.plan.given_versions())
+      arguments += " --versions " + shell_word(one);
+  } else {
+    arguments = options.plan.arguments_from(wanted.plan) + options.search.arguments();
+    arguments.erase(0, std::string_view("test ").size());
+  }
+  if (options.known_failures)
+    arguments += " --known-failures " + shell_word(*options.known_failures);
+  return test_command(arguments, run);
 }
 
 // In real time, runs that share cores would slow each other down, so the default is one job. A
