@@ -308,6 +308,8 @@ class Members final : public Nemesis {
     const Time deadline = clock.now() + kPatience;
     std::string why;
     bool were_all = false;
+    // A command may succeed without any effect, and must not be repeated without a pause for ever.
+    int quick_additions = 4 * environment_.size();
     for (;;) {
       auto members = co_await power_->members();
       if (members) known_ = std::move(*members);
@@ -323,7 +325,7 @@ class Members final : public Nemesis {
         done = bool(added);
         why = node_name(*missing) + ": " + (done ? "added, but not listed" : added.error().message);
       }
-      if (!done) co_await sleep_until(clock, clock.now() + kRetryInterval);
+      if (!done || --quick_additions < 0) co_await sleep_until(clock, clock.now() + kRetryInterval);
     }
     changed_ = false;
     co_return "";

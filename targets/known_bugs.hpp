@@ -37,6 +37,8 @@ struct BugSigns {
   std::int64_t within_seconds = 0;    // If not 0, `after` counts only so long before the finding.
   std::int64_t min_nodes = 1;
   std::int64_t max_nodes = INT64_MAX;
+  std::vector<std::string> logged = {};  // The log of some node must have one of these texts,
+  std::int64_t min_logged = 1;           // at least so many times.
 };
 
 struct KnownBug {

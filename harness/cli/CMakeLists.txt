@@ -14,6 +14,7 @@ faultline_library(faultline_first COLD SOURCES
   program.cpp
   result_files.cpp
   run_line.cpp
+  test_output.cpp
   run_series.cpp
   schedule_folder.cpp
   search_options.cpp
@@ -58,7 +59,6 @@ faultline_library(faultline_cli COLD SOURCES
   commands/verify_command.cpp
   completion_words.cpp
   explain_output.cpp
-  test_output.cpp
   fault_trial.cpp
   missing_abilities.cpp
   full_registry.cpp

@@ -48,7 +48,7 @@ std::string passing_run_text(const Explanation::PassingRun& run) {
 
 std::string explanation_text(const Explanation& explanation) {
   std::string text = paragraph(explanation.summary) + '\n';
-  if (!explanation.causes.empty()) text += "What happened (* marks a cause):\n";
+  if (!explanation.story.empty()) text += "What happened (* marks a cause):\n";
   for (const Explanation::Line& line : explanation.story) {
     text += story_line(line.evidence.empty() ? "  " : "* ", line);
   }

@@ -1,6 +1,7 @@
 #include "harness/cli/test_output.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <string>
 

@@ -17,6 +17,7 @@
 #include "harness/core/point.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/registry/registry.hpp"
+#include "harness/store/source.hpp"
 #include "targets/known_bugs.hpp"
 
 namespace faultline {
@@ -63,12 +64,21 @@ NameSet settings_in_force(const TestPlan& plan, const TargetEntry& target) {
   return all;
 }
 
+bool occurs(std::string_view part, std::string_view text, std::int64_t times) {
+  for (std::size_t at = 0; times > 0; --times, at += part.size()) {
+    at = text.find(part, at);
+    if (at == std::string_view::npos) return false;
+  }
+  return true;
+}
+
 // All that signs can ask of a finding.
 class FindingTraits {
  public:
   FindingTraits(const TestPlan& plan, const TargetEntry& target, const History& history,
-                const Report& check, const Finding& finding)
+                const Report& check, const Finding& finding, const std::filesystem::path& run)
       : plan_(plan),
+        run_(run),
         finding_(finding),
         variant_(variant_of(check, static_cast<std::size_t>(&finding - check.findings.data()))),
         seen_(finding.time.value_or(history.empty() ? 0 : history.back().time)),
@@ -113,6 +123,17 @@ class FindingTraits {
     return has_all(recent, signs.after);
   }
 
+  bool fits_logs(const BugSigns& signs) const {
+    if (signs.logged.empty()) return true;
+    for (NodeId node = 0; node < plan_.nodes && !run_.empty(); ++node) {
+      const Result<Source> log = Source::open(run_ / (node_name(node) + ".log"));
+      for (const std::string& text : signs.logged) {
+        if (log && occurs(text, log->text(), signs.min_logged)) return true;
+      }
+    }
+    return false;
+  }
+
   bool fits(const BugSigns& signs) const {
     const auto is_identity = [&](const std::string& pattern) {
       return ::fnmatch(pattern.c_str(), finding_.identity.c_str(), 0) == 0 ||
@@ -122,10 +143,11 @@ class FindingTraits {
            (signs.identities.empty() || std::ranges::any_of(signs.identities, is_identity)) &&
            has_one(operations_, signs.operations) && has_one(errors_, signs.errors) &&
            has_one(facts_, signs.facts) && fits_past(signs) && has_all(settings_, signs.settings) &&
-           plan_.nodes >= signs.min_nodes && plan_.nodes <= signs.max_nodes;
+           plan_.nodes >= signs.min_nodes && plan_.nodes <= signs.max_nodes && fits_logs(signs);
   }
 
   const TestPlan& plan_;
+  const std::filesystem::path& run_;
   const Finding& finding_;
   const std::string variant_;
   const Time seen_;
@@ -184,7 +206,8 @@ std::string BugMatch::versions() const {
 }
 
 Result<std::vector<BugMatch>> match_known_bugs(const TestPlan& plan, const std::string& version,
-                                               const History& history, const Report& report) {
+                                               const History& history, const Report& report,
+                                               const std::filesystem::path& run) {
   std::vector<BugMatch> all;
   if (report.verdict != Verdict::invalid) return all;
   const Result<TargetEntry> target = find_target(plan.target);
@@ -194,7 +217,7 @@ Result<std::vector<BugMatch>> match_known_bugs(const TestPlan& plan, const std::
   const std::vector<Release> releases = releases_in(version, plan);
   for (const Report& check : report.parts) {
     for (const Finding& finding : check.findings) {
-      const FindingTraits traits(plan, *target, history, check, finding);
+      const FindingTraits traits(plan, *target, history, check, finding, run);
       for (BugMatch& match : matches_of(*bugs, releases, traits)) {
         match.kind = finding.kind;
         const auto known = std::ranges::find(all, match.name, &BugMatch::name);

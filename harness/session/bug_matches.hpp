@@ -1,7 +1,8 @@
 // Finds the known bugs of a target (targets/known_bugs.hpp) that the findings of a run fit. It goes
-// by the data of findings and history, and changes no verdict. Pure functions.
+// by the findings, the history and the logs of the nodes, and changes no verdict.
 #pragma once
 
+#include <filesystem>
 #include <string>
 #include <vector>
 
@@ -26,9 +27,11 @@ struct BugMatch {
 };
 
 // `version` is what the target said of itself. A finding that matches a bug is not said to be
-// possibly another one. Returns an error if the target's list of bugs cannot be read.
+// possibly another one. Returns an error if the target's list of bugs cannot be read. `run` is the
+// folder with the logs.
 Result<std::vector<BugMatch>> match_known_bugs(const TestPlan& plan, const std::string& version,
-                                               const History& history, const Report& report);
+                                               const History& history, const Report& report,
+                                               const std::filesystem::path& run = {});
 
 Json to_json(const BugMatch& match);
 

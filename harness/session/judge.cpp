@@ -174,7 +174,8 @@ Result<Judgement> judge_unsaved(const TestPlan& plan, const RunDirectory& run,
   const std::vector<std::string> holds = last_holds(history.ops, judgement.report);
   add_to_evidence("related holds of threads", holds, judgement.report);
   std::ranges::copy(holds, std::back_inserter(judgement.last_strikes));
-  if (auto bugs = match_known_bugs(plan, target_version(run), history.ops, judgement.report)) {
+  if (auto bugs =
+          match_known_bugs(plan, target_version(run), history.ops, judgement.report, run.path())) {
     judgement.known_bugs = std::move(*bugs);
   } else {
     judgement.notes.push_back(bugs.error().message);

@@ -24,6 +24,7 @@ Release read_release(const Place& place) {
 BugSigns read_signs(const Place& place) {
   constexpr std::int64_t kMaxNodes = 1'000;
   constexpr std::int64_t kMaxSeconds = 1'000'000;
+  constexpr std::int64_t kMaxTimes = 1'000'000;
   Fields fields(place, "an object with the signs of the bug");
   const auto names = [&](const char* name) {
     const auto list = fields.find(name);
@@ -39,6 +40,9 @@ BugSigns read_signs(const Place& place) {
     signs.min_nodes = min->whole(1, kMaxNodes).value_or(1);
   if (const auto max = fields.find("max-nodes"))
     signs.max_nodes = max->whole(1, kMaxNodes).value_or(1);
+  signs.logged = names("logged");
+  if (const auto min = fields.find("min-logged"))
+    signs.min_logged = min->whole(1, kMaxTimes).value_or(1);
   if (place.value().is_object() && signs.kinds.empty() && signs.facts.empty()) {
     place.refuse(R"(expected "kinds" or "facts": without them every finding would fit)");
   }

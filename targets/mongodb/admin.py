@@ -56,7 +56,7 @@ def set_votes(addresses: str, address: str, votes: str) -> None:
     """Asks the first node that takes itself for the primary, even if that one is cut off."""
     for host in addresses.split(","):
         node = MongoClient(host, directConnection=True, timeoutMS=1500)
-        with suppress(errors.ServerSelectionTimeoutError):
+        with suppress(errors.ConnectionFailure):
             if node.is_primary:
                 break
     config = node.admin.command("replSetGetConfig")["config"]

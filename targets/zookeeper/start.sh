@@ -4,10 +4,11 @@
 set -eu
 
 echo $(($1 + 1)) >myid
-# The server rewrites this file when the members change, so it is kept unless the folder has moved.
-folder=
-[ ! -e zoo.cfg ] || folder=$(sed -n 's/^dataDir=//p' zoo.cfg)
-if [ "$folder" != "$PWD" ]; then
+# The server rewrites this file when the members change. So it is replaced only in kept data that
+# come from another folder, or from a cluster whose members were fixed.
+kept=
+[ ! -e zoo.cfg ] || kept=$(sed -n 's/^dataDir=//p; s/^reconfigEnabled=//p' zoo.cfg)
+if [ "$(echo "$kept" | grep -cxF -e "$PWD" -e true)" != 2 ]; then
   cat >zoo.cfg <<END
 tickTime=200
 initLimit=25
@@ -21,6 +22,7 @@ metricsProvider.className=org.apache.zookeeper.metrics.impl.NullMetricsProvider
 $(echo "$3" | tr , '\n' | awk '{ print "server." NR "=" $1 ":2888:3888;" $1 ":2181" }')
 dataDir=$PWD
 END
+  sync zoo.cfg .
 fi
 changes=100000 kib=65536
 [ "${4:-}" != frequent ] || changes=60 kib=64
@@ -35,7 +37,9 @@ if [ -n "${FAULTLINE_VERSION_FOLDER:-}" ]; then
   [ ! -d "$maven" ] || jars="$(echo "$maven"/slf4j-simple-*.jar):$maven/*"
 fi
 # Nodes are restarted every few seconds, so a cheap start counts more than fast code.
+# By default, a node that has long been without a leader looks for one only once a minute.
 exec java -Xmx128m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=10 \
   -XX:-UsePerfData -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote \
   -Dzookeeper.snapCount=$changes -Dzookeeper.preAllocSize=$kib \
+  -Dzookeeper.fastleader.maxNotificationInterval=2000 \
   -cp "$jars" org.apache.zookeeper.server.quorum.QuorumPeerMain zoo.cfg

@@ -43,6 +43,7 @@ for count, line in enumerate(sys.stdin):
     elif op["f"] == "contents":
         answer["value"] = {"data": node if mode == "differs" else 7}
     elif op["f"] == "members":
+        print("asked for members", file=sys.stderr)
         answer["value"] = ["n1", "n3"]
     elif mode == "slow":
         time.sleep(float(os.environ["FAULTLINE_TIMEOUT"]) - 1)
@@ -200,6 +201,7 @@ class Cluster(unittest.TestCase):
         members = {"list": {"client": True}, "add": ["true"], "remove": ["true"]}
         self.run_test({"members": members}, seconds=6, nemesis="membership")
         self.assertIn("n2: added, but not listed", self.said)
+        self.assertLess(self.file("clients.log").count("asked for members"), 5000)
 
     def test_faults_strike_each_of_several_leaders(self):
         schedule = self.folder / "leaders.jsonl"

@@ -152,6 +152,19 @@ class FindingWords(ScratchTarget):
                 self.assertIn(f"{fit} etcd #15247", self.analyze(
                     "lease", "etcd", environment="local", **{"target-version": "3.5.16"}))
 
+    def test_a_known_bug_may_need_a_text_in_the_log_of_one_node(self):
+        self.lose_elements()
+        self.describe(nodes=3, workloads=["set"])
+        signs = {"kinds": ["lost-write"], "logged": ["never", "a.b"], "min-logged": 2}
+        self.write("kv/known-bugs.json", json.dumps([{"name": "#1", "about": "it loses",
+                                                      "may-be": [signs]}]))
+        self.assertNotIn("may be #1", self.analyze("set-full", "kv", environment="local"))
+        self.write("results/latest/n1.log", "a.b\n")
+        for log, fits in (("a.b\naxb\n", False), ("a.b\nsaw a.b", True)):
+            self.write("results/latest/n3.log", log)
+            output = self.analyze("set-full", "kv", environment="local")
+            self.assertEqual("may be #1" in output, fits, output)
+
     def test_the_lists_of_known_bugs_that_come_with_the_program_can_be_read(self) -> None:
         self.lose_elements()
         folders = [path.parent for path in TARGETS.glob("*/known-bugs.json")
