@@ -36,10 +36,12 @@ std::vector<MissingAbility> missing_abilities(const TargetEntry& target) {
            "bugs that a majority masks, such as an answer before the sync");
   }
   unless(std::ranges::any_of(target.settings, &Setting::drawn), "settings",
-         "bugs in snapshots and compaction, if a drawn setting makes those frequent");
+         "bugs in snapshots and compaction, if one with \"drawn\": true makes those frequent");
   unless(!file->faults.empty(), "faults", "bugs in what an operator does");
   unless(!target.survival.promised.empty() || !target.survival.excluded.empty(), "survives",
          "bugs after shutdowns, with wrong clocks, or in repairing damaged files");
+  unless(!target.survival.promises("kill") || !target.survival.excludes(kAvoidedLoss), "survives",
+         "missing syncs, if it also lists \"power-failures\"");
   unless(!file->programs.empty() || !file->releases.empty() || !file->versions.empty() ||
              target.has_images,
          "releases", "bugs in upgrades, and in other releases than the installed one");

@@ -320,6 +320,9 @@ Result<ScheduledTest> read_schedule(const Source& source,
   Faults faults;
   auto test = read_plan(source, first, faults);
   if (!test) return test.error();
+  if (versions.size() > 1 && versions.size() != test->plan.versions.size()) {
+    return Error{"--versions: this schedule has no upgrade through so many; try one at a time"};
+  }
   if (!versions.empty()) test->plan.versions = versions;
   std::optional<Known> known;  // of a plan that is not what was meant there is nothing to say
   if (!faults.any()) {

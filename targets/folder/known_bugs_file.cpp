@@ -41,8 +41,10 @@ BugSigns read_signs(const Place& place) {
   if (const auto max = fields.find("max-nodes"))
     signs.max_nodes = max->whole(1, kMaxNodes).value_or(1);
   signs.logged = names("logged");
-  if (const auto min = fields.find("min-logged"))
+  if (const auto min = fields.find("min-logged")) {
     signs.min_logged = min->whole(1, kMaxTimes).value_or(1);
+    if (signs.logged.empty()) min->refuse(R"(expected "logged" beside it)");
+  }
   if (place.value().is_object() && signs.kinds.empty() && signs.facts.empty()) {
     place.refuse(R"(expected "kinds" or "facts": without them every finding would fit)");
   }

@@ -147,6 +147,7 @@ class Conda(Programs):
         plan = {"faultline": "schedule", "target": "kv", "environment": "virtual", "nodes": 1,
                 "workload": "unique-ids", "nemeses": [], "versions": ["1.0"]}
         self.write("old.jsonl", json.dumps(plan) + '\n[1000,0,"invoke","generate"]\n')
+        self.run_program("test --schedule old.jsonl --versions 2.0,3.0", 254)
         self.run_program("test --schedule old.jsonl --versions 2.0")
         self.run_program("test --schedule results/latest/schedule.jsonl")
         self.assertIn("with kv=2.0", (self.here / "results/latest/n1.log").read_text())
