@@ -1,4 +1,4 @@
-"""Sets up the replica set, changes its primary and its voters, and answers questions about a node."""
+"""Sets up the replica set, changes its primary and voters, and answers questions about a node."""
 import json
 import os
 import sys
