@@ -308,7 +308,7 @@ class Members final : public Nemesis {
     const Time deadline = clock.now() + kPatience;
     std::string why;
     bool were_all = false;
-    // A command may succeed without any effect, and must not be repeated without a pause for ever.
+    // An addition may succeed without any effect. After this many, the loop pauses between them.
     int quick_additions = 4 * environment_.size();
     for (;;) {
       auto members = co_await power_->members();

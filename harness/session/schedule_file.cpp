@@ -321,7 +321,7 @@ Result<ScheduledTest> read_schedule(const Source& source,
   auto test = read_plan(source, first, faults);
   if (!test) return test.error();
   if (versions.size() > 1 && versions.size() != test->plan.versions.size()) {
-    return Error{"--versions: this schedule has no upgrade through so many; try one at a time"};
+    return Error{"--versions: name one version, or as many as the schedule upgrades through"};
   }
   if (!versions.empty()) test->plan.versions = versions;
   std::optional<Known> known;  // of a plan that is not what was meant there is nothing to say

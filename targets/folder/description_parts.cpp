@@ -278,14 +278,19 @@ std::string DescriptionParts::pointer(const Place& place) const {
   return *text;
 }
 
-Question DescriptionParts::question(const Place& place, Fields& fields, const char* function,
-                                    const std::vector<ClientDescription>& clients) const {
+Question DescriptionParts::question(const Place& place, Fields& fields, const Names& names) const {
   Question question;
   const auto run = fields.find("run");
   const auto http = fields.find("http");
-  if (run) question.run = command(*run, names_of_nodes());
-  if (http) question.http = url(*http, names_of_nodes());
+  if (run) question.run = command(*run, names);
+  if (http) question.http = url(*http, names);
   if (run && http) place.refuse("'run' and 'http' exclude each other");
+  return question;
+}
+
+Question DescriptionParts::question(const Place& place, Fields& fields, const char* function,
+                                    const std::vector<ClientDescription>& clients) const {
+  Question question = this->question(place, fields, names_of_nodes());
   const auto client = fields.find("client");
   if (!client) return question;
   if (!question.empty()) place.refuse("'client' excludes 'run' and 'http'");

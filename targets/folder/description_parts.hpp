@@ -38,8 +38,10 @@ class DescriptionParts {
                 Quoting quoting = Quoting::none) const;
   Command command(const Place& place, const Names& names) const;
   Url url(const Place& place, const Names& names) const;
-  // Reads {"run": [...]}, {"http": URL} or {"client": ...}. A client is asked for `function`, and
-  // `true` stands for the first program among `clients`. The caller reads and refuses other fields.
+  // {"run": [...]} or {"http": URL}; the caller reads and refuses other fields.
+  Question question(const Place& place, Fields& fields, const Names& names) const;
+  // Also reads {"client": ...}. The client is asked for `function`, and `true` stands for the first
+  // program among `clients`.
   Question question(const Place& place, Fields& fields, const char* function,
                     const std::vector<ClientDescription>& clients) const;
   std::string pointer(const Place& place) const;

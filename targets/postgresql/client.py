@@ -118,7 +118,7 @@ class Client:
             return {"type": "fail", "error": "conflict"}
         except (psycopg2.Error, TooLate) as error:
             if address not in self.connections and not isinstance(error, TooLate):
-                time.sleep(0.1)  # A server that recovers forks for each client that it turns away.
+                time.sleep(0.1)  # During recovery, each refused connection costs a fork.
             self.forget(address)
             why = str(error).strip().split("\n")[0] or "timeout"
             return {"type": "info" if commits else "fail", "error": why}
