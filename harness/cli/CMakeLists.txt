@@ -75,6 +75,8 @@ faultline_library(faultline_cli COLD SOURCES
   virtual_trial.cpp
   LINK faultline_first faultline_full_registry faultline_import_judgement faultline_explain
        faultline_recordings faultline_serve)
+# `explain` is both a function of the checkers and a namespace of the search. No unit can have both.
+faultline_units(faultline_cli 20)
 add_executable(faultline main.cpp)
 target_link_libraries(faultline PRIVATE faultline_cli faultline_options)
 

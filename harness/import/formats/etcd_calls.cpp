@@ -8,7 +8,7 @@
 namespace faultline::formats {
 namespace {
 
-using Answer = EtcdOperation::Answer;
+using EtcdAnswer = EtcdOperation::Answer;
 using Kind = EtcdOperation::Kind;
 
 const Symbol kGet = Symbol::of("get");
@@ -95,7 +95,7 @@ void EtcdCalls::learn(const EtcdOperation& operation) {
       }
     }
   }
-  if (operation.answer != Answer::known) return;
+  if (operation.answer != EtcdAnswer::known) return;
   for (const EtcdAction& action : operation.carried_out()) {
     if (action.kind == EtcdAction::Kind::put) {
       learn_value(action.key, operation.revision, action.value);
@@ -208,9 +208,9 @@ void EtcdCalls::translate_refused(const EtcdOperation& operation, Calls& calls) 
 
 void EtcdCalls::translate_txn(const EtcdOperation& operation, Calls& calls) const {
   switch (operation.answer) {
-    case Answer::known: return translate_carried_out(operation, calls);
-    case Answer::refused: return translate_refused(operation, calls);
-    case Answer::unknown: break;
+    case EtcdAnswer::known: return translate_carried_out(operation, calls);
+    case EtcdAnswer::refused: return translate_refused(operation, calls);
+    case EtcdAnswer::unknown: break;
   }
   translate_unknown(operation, operation.on_success, true, calls);
   translate_unknown(operation, operation.on_failure, false, calls);
@@ -219,12 +219,12 @@ void EtcdCalls::translate_txn(const EtcdOperation& operation, Calls& calls) cons
 void EtcdCalls::translate_lone_range(const EtcdOperation& operation, Calls& calls) {
   if (operation.range.revision != 0) {
     ++past_;
-  } else if (operation.answer == Answer::known) {
+  } else if (operation.answer == EtcdAnswer::known) {
     translate_range(operation.range, operation.results.front(), {}, calls);
   } else if (operation.range.is_list()) {
     ++unanswered_;
   } else {
-    const bool refused = operation.answer == Answer::refused;
+    const bool refused = operation.answer == EtcdAnswer::refused;
     calls.push_back(call(kGet, operation.range.start, {}, refused ? OpType::fail : OpType::info));
   }
 }
@@ -242,7 +242,7 @@ void EtcdCalls::translate(const EtcdOperation& operation, Calls& calls) {
   }
   // Its keys go with a lease, unless they were put anew without it: that is not followed up.
   const auto keys = keys_of_lease_.find(operation.lease);
-  if (keys == keys_of_lease_.end() || operation.answer == Answer::refused) return;
+  if (keys == keys_of_lease_.end() || operation.answer == EtcdAnswer::refused) return;
   for (const std::string& key : keys->second) {
     calls.push_back(call(kDelete, key, {}, OpType::info));
   }

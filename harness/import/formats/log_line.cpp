@@ -12,14 +12,14 @@
 namespace faultline::formats {
 namespace {
 
-bool is_blank(char c) {
+bool is_space_or_tab(char c) {
   return c == ' ' || c == '\t' || c == '\r';
 }
 
 std::string_view next_word(std::string_view line, std::size_t& at) {
-  while (at < line.size() && is_blank(line[at])) ++at;
+  while (at < line.size() && is_space_or_tab(line[at])) ++at;
   const std::size_t begin = at;
-  while (at < line.size() && !is_blank(line[at])) ++at;
+  while (at < line.size() && !is_space_or_tab(line[at])) ++at;
   return line.substr(begin, at - begin);
 }
 
@@ -69,7 +69,7 @@ bool take_plain_value(std::string_view text, LogLine& out) {
 }
 
 LogMatch match_value(std::string_view line, std::size_t at, LogLine& out, Fault& fault) {
-  while (at < line.size() && is_blank(line[at])) ++at;
+  while (at < line.size() && is_space_or_tab(line[at])) ++at;
   if (at == line.size()) {
     if (out.op.is_nemesis()) return LogMatch::op;
     fault = {at, "expected the value of the op, found the end of the line"};
@@ -92,7 +92,7 @@ LogMatch match_value(std::string_view line, std::size_t at, LogLine& out, Fault&
 // Behind a time in brackets, [ 1100000 ], if there is one at `at`.
 std::size_t behind_time(std::string_view line, std::size_t at) {
   std::size_t begin = at;
-  while (begin < line.size() && is_blank(line[begin])) ++begin;
+  while (begin < line.size() && is_space_or_tab(line[begin])) ++begin;
   if (begin == line.size() || line[begin] != '[') return at;
   const std::size_t end = line.find_first_not_of("0123456789. \t", begin + 1);
   return end != std::string_view::npos && line[end] == ']' ? end + 1 : at;

@@ -16,7 +16,7 @@ namespace faultline::virtual_time {
 namespace {
 
 // Where a copy reads or writes: at an offset that the program names, or where the file stands.
-struct Place {
+struct CopyEnd {
   int descriptor;
   std::uint64_t offset_at;  // 0: where the file stands
 
@@ -54,7 +54,7 @@ Reply send_file(Supervisor& supervisor, Thread& thread) {
   constexpr std::size_t kMost = 1 << 16;
   const Tracee& tracee = thread.tracee;
   const auto to = static_cast<int>(tracee.argument(0));
-  const Place source{static_cast<int>(tracee.argument(1)), tracee.argument(2)};
+  const CopyEnd source{static_cast<int>(tracee.argument(1)), tracee.argument(2)};
   const auto receiver = thread.process->file(to);
   if (thread.process->file(source.descriptor)) return -EINVAL;  // as of any that has no offsets
   const off_t from = source.offset(thread);
@@ -74,7 +74,7 @@ Reply send_file(Supervisor& supervisor, Thread& thread) {
 
 Reply copy_range(Supervisor& supervisor, Thread& thread) {
   const Tracee& tracee = thread.tracee;
-  const Place source{static_cast<int>(tracee.argument(0)), tracee.argument(1)};
+  const CopyEnd source{static_cast<int>(tracee.argument(0)), tracee.argument(1)};
   const auto to = static_cast<int>(tracee.argument(2));
   if (thread.process->file(source.descriptor) || thread.process->file(to)) return -EINVAL;
   const off_t from = source.offset(thread);
@@ -98,7 +98,7 @@ bool can_splice(const Thread& thread, int descriptor, bool is_target) {
          (flags & O_APPEND) == 0;
 }
 
-long write_spliced(Supervisor& supervisor, Thread& thread, const Place& place,
+long write_spliced(Supervisor& supervisor, Thread& thread, const CopyEnd& place,
                    std::string_view bytes) {
   const off_t at = place.offset(thread);
   const FileDescriptor file = place.open(thread, O_WRONLY);
@@ -114,8 +114,8 @@ long write_spliced(Supervisor& supervisor, Thread& thread, const Place& place,
 // One of the two files is a pipe. Bytes leave the source only as far as the other file takes them.
 Reply splice(Supervisor& supervisor, Thread& thread) {
   const auto [in, in_offset, out, out_offset, wanted, flags] = thread.tracee.arguments();
-  const Place source{static_cast<int>(in), in_offset};
-  const Place target{static_cast<int>(out), out_offset};
+  const CopyEnd source{static_cast<int>(in), in_offset};
+  const CopyEnd target{static_cast<int>(out), out_offset};
   const auto from = thread.process->file(source.descriptor);
   const auto to = thread.process->file(target.descriptor);
   const auto* const from_pipe = dynamic_cast<const Pipe*>(from.get());

@@ -24,17 +24,17 @@ void align(std::string& text) {
 }
 
 // One message of an answer: its kind, a fixed part, and attributes.
-class Part {
+class NetlinkPart {
  public:
   template <class T>
-  Part(std::uint16_t kind, const T& fixed) : kind_(kind), content_(bytes_of(fixed)) {
+  NetlinkPart(std::uint16_t kind, const T& fixed) : kind_(kind), content_(bytes_of(fixed)) {
     align(content_);
   }
   template <class T>
-  Part& add(std::uint16_t name, const T& value) {
+  NetlinkPart& add(std::uint16_t name, const T& value) {
     return add_bytes(name, bytes_of(value));
   }
-  Part& add_text(std::uint16_t name, std::string_view text) {
+  NetlinkPart& add_text(std::uint16_t name, std::string_view text) {
     return add_bytes(name, std::string(text) + '\0');
   }
   // `ends`: nothing follows, as there is only one.
@@ -49,7 +49,7 @@ class Part {
   }
 
  private:
-  Part& add_bytes(std::uint16_t name, std::string_view value) {
+  NetlinkPart& add_bytes(std::uint16_t name, std::string_view value) {
     const rtattr about{static_cast<std::uint16_t>(RTA_LENGTH(value.size())), name};
     content_.append(bytes_of(about));
     content_.append(value);
@@ -61,7 +61,7 @@ class Part {
   std::string content_;
 };
 
-Part link_of(const Interface& interface) {
+NetlinkPart link_of(const Interface& interface) {
   constexpr std::uint8_t kUp = 6;  // IF_OPER_UP
   ifinfomsg fixed{};
   fixed.ifi_type = interface.kind;
@@ -69,7 +69,7 @@ Part link_of(const Interface& interface) {
   fixed.ifi_flags = interface.flags;
   std::array<std::uint8_t, 6> all{};
   if (!interface.is_loopback()) all.fill(UINT8_MAX);
-  Part part(RTM_NEWLINK, fixed);
+  NetlinkPart part(RTM_NEWLINK, fixed);
   return part.add_text(IFLA_IFNAME, interface.name)
       .add(IFLA_TXQLEN, std::uint32_t{1000})
       .add(IFLA_OPERSTATE, kUp)
@@ -78,27 +78,27 @@ Part link_of(const Interface& interface) {
       .add(IFLA_BROADCAST, all);
 }
 
-Part address_of(const Interface& interface) {
+NetlinkPart address_of(const Interface& interface) {
   ifaddrmsg fixed{};
   fixed.ifa_family = AF_INET;
   fixed.ifa_prefixlen = static_cast<std::uint8_t>(interface.prefix);
   fixed.ifa_flags = IFA_F_PERMANENT;
   fixed.ifa_scope = interface.is_loopback() ? RT_SCOPE_HOST : RT_SCOPE_UNIVERSE;
   fixed.ifa_index = static_cast<std::uint32_t>(interface.index);
-  Part part(RTM_NEWADDR, fixed);
+  NetlinkPart part(RTM_NEWADDR, fixed);
   part.add(IFA_ADDRESS, htonl(interface.address)).add(IFA_LOCAL, htonl(interface.address));
   if (!interface.is_loopback()) part.add(IFA_BROADCAST, htonl(interface.broadcast()));
   return part.add_text(IFA_LABEL, interface.name);
 }
 
-Part ipv6_loopback(const Interface& interface) {
+NetlinkPart ipv6_loopback(const Interface& interface) {
   const ifaddrmsg fixed{AF_INET6, 128, IFA_F_PERMANENT, RT_SCOPE_HOST,
                         static_cast<std::uint32_t>(interface.index)};
-  return Part(RTM_NEWADDR, fixed).add(IFA_ADDRESS, in6addr_loopback);
+  return NetlinkPart(RTM_NEWADDR, fixed).add(IFA_ADDRESS, in6addr_loopback);
 }
 
 // To the network of the interface, or by it to everywhere else.
-Part route_by(const Interface& interface, bool is_default) {
+NetlinkPart route_by(const Interface& interface, bool is_default) {
   rtmsg fixed{};
   fixed.rtm_family = AF_INET;
   fixed.rtm_dst_len = static_cast<std::uint8_t>(is_default ? 0 : interface.prefix);
@@ -106,7 +106,7 @@ Part route_by(const Interface& interface, bool is_default) {
   fixed.rtm_protocol = is_default ? RTPROT_BOOT : RTPROT_KERNEL;
   fixed.rtm_scope = is_default ? RT_SCOPE_UNIVERSE : RT_SCOPE_LINK;
   fixed.rtm_type = RTN_UNICAST;
-  Part part(RTM_NEWROUTE, fixed);
+  NetlinkPart part(RTM_NEWROUTE, fixed);
   part.add(RTA_TABLE, std::uint32_t{RT_TABLE_MAIN});
   if (is_default) {
     part.add(RTA_GATEWAY, htonl(interface.broadcast() - 1));
@@ -117,7 +117,7 @@ Part route_by(const Interface& interface, bool is_default) {
   return part.add(RTA_OIF, interface.index);
 }
 
-Part failure(const nlmsghdr& request, int error) {
+NetlinkPart failure(const nlmsghdr& request, int error) {
   return {NLMSG_ERROR, nlmsgerr{-error, request}};
 }
 
@@ -136,7 +136,7 @@ std::string RouteSocket::answer(const nlmsghdr& request, std::string_view conten
   const bool wants_all = (request.nlmsg_flags & NLM_F_DUMP) == NLM_F_DUMP;
   const bool wants_ipv6 = !content.empty() && content[0] == AF_INET6;
   const auto interfaces = interfaces_of(exchange_.ip_of(host()), exchange_.prefix);
-  std::vector<Part> parts;
+  std::vector<NetlinkPart> parts;
   for (const Interface& interface : interfaces) {
     if (request.nlmsg_type == RTM_GETLINK && (wants_all || is_meant(interface, content))) {
       parts.push_back(link_of(interface));
@@ -157,7 +157,7 @@ std::string RouteSocket::answer(const nlmsghdr& request, std::string_view conten
   }
   parts.emplace_back(NLMSG_DONE, int{0});
   std::string all;
-  for (const Part& part : parts) all += part.whole(request, false);
+  for (const NetlinkPart& part : parts) all += part.whole(request, false);
   return all;
 }
 
