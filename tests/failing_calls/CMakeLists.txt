@@ -15,11 +15,12 @@ foreach(scenario sim bug campaign virtual local ssh)
 endforeach()
 
 # A failure at these places could change a run without ending it, so no sample may leave them out.
-# Each has its own test, which fails if the function is not reached.
+# Each has its own test, which fails if the function is not reached. The calls of its callees
+# count too, since the compiler may or may not inline them.
 foreach(place CachedFile::fail read_extent supervise)
   string(REPLACE :: _ name failing_calls_in_${place})
   python_test(${name} failing_calls_test.py $<TARGET_FILE:faultline> $<TARGET_FILE:failing_calls>
-    virtual --only "^[a-z]+ < virtual_time::${place} ")
+    virtual --only "^[^<]+ < ([^<]+ < )?virtual_time::${place} ")
   set_tests_properties(${name}
     PROPERTIES LABELS integration TIMEOUT 600 COST 100 SKIP_RETURN_CODE 77)
 endforeach()
