@@ -2,11 +2,23 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "harness/session/judge.hpp"
 #include "harness/verdict/injected_faults.hpp"
 
 namespace faultline::cli {
 namespace {
+
+std::string remark_on_exits(const StoredRun& done) {
+  const Report& report = done.judgement.report;
+  if (report.verdict == Verdict::valid) return "(excused)";  // A series deletes such a run's logs.
+  const bool has_crashed = std::ranges::any_of(report.parts, [](const Report& part) {
+    return part.checker == "crashes" && part.verdict != Verdict::valid;
+  });
+  return fmt::format("{}(see {})", has_crashed ? "unexpectedly " : "",
+                     done.run.file(done.tally.dead_node + ".log").string());
+}
 
 // "2 more did nothing, 3 leader changes, 1 node exited unexpectedly (...), ", as far as there is
 // something to say.
@@ -23,11 +35,7 @@ std::string news(const StoredRun& done) {
   if (tally.deaths > 0) {
     const auto deaths = static_cast<std::size_t>(tally.deaths);
     text += deaths == 1 ? "1 node exited" : fmt::format("nodes exited {} times", deaths);
-    // The exits of a valid run are excused, and a series does not keep its logs.
-    text += done.judgement.report.verdict == Verdict::valid
-                ? " (excused), "
-                : fmt::format(" unexpectedly (see {}), ",
-                              done.run.file(tally.dead_node + ".log").string());
+    text += fmt::format(" {}, ", remark_on_exits(done));
   }
   return text;
 }

@@ -26,6 +26,16 @@ class RepeatedRuns(ScratchTarget):
         self.assertIn("byte for byte", self.run_program("replay", 1).stdout)
         self.run_program(f"{SHORT} --env virtual --test-count 3", 1)
 
+    def test_an_excused_exit_is_not_called_unexpected_whatever_the_verdict(self):
+        exits_once = "echo up; [ -e {data}/a ] && exec sleep 999; : >{data}/a; sleep 1; exit 3"
+        node = {"start": ["sh", "-c", exits_once], "restart": True}
+        command = "test --target ./kv --env virtual --nemesis none --time-limit 5 --rate 5"
+        self.describe(**node)
+        self.assertIn("1 node exited (excused)", self.run_program(command).stdout)
+        same_id = """while read op; do echo '{"type": "ok", "value": 1}'; done"""
+        self.describe(**node, client=["sh", "-c", same_id])
+        self.assertIn("1 node exited (see results/", self.run_program(command, 1).stdout)
+
     def test_a_replay_has_the_recorded_path_unless_another_program_comes_first(self):
         for folder in ("bin", "fixed"):
             self.write(f"{folder}/server", f"#!/bin/sh\necho {folder} $PATH up; exec sleep 999\n")
