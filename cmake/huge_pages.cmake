@@ -8,6 +8,7 @@ block(PROPAGATE CMAKE_CXX_COMPILER_LAUNCHER)
   endif()
   set(library ${PROJECT_BINARY_DIR}/huge_pages.so)
   if(mode MATCHES "\\[madvise\\]" AND CMAKE_CXX_COMPILER_ID STREQUAL GNU
+      AND CMAKE_LIBRARY_ARCHITECTURE MATCHES "64-linux-gnu$"  # elsewhere mmap64 may be mmap
       AND NOT DEFINED CMAKE_CXX_COMPILER_LAUNCHER AND NOT CMAKE_CROSSCOMPILING
       AND NOT library MATCHES "[ :]")  # LD_PRELOAD splits its value there
     execute_process(COMMAND ${CMAKE_CXX_COMPILER} -shared -fPIC -o ${library}
