@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures the tables of docs/figures.md again, and prints them.
+"""Runs benchmarks and prints their tables, some of which stand in docs/figures.md.
 
 Without a TABLE it measures all, which takes hours: `findings` and `promises` run every real system
 that is installed. Exit codes: 0 all were measured, 1 one failed or had a wrong verdict.

@@ -302,7 +302,7 @@ class Tutorial(Manual):
     def at_any_speed(self, command):
         """Gives shrink ample time. explain gets 10 s, and its full time if that was too short."""
         if command.startswith("faultline explain"):
-            ended = self.shell("faultline explain --time-limit 10")
+            ended = self.shell(re.sub(r"(--time-limit) \w+", r"\1 10", command))
             if ended.returncode != 254:
                 return ended
         return self.shell(re.sub(r"(shrink --time-limit) \w+", r"\1 30m", command))
