@@ -9,8 +9,13 @@ include(GoogleTest)
 function(faultline_test_options name optimisation)
   target_link_libraries(${name} PRIVATE faultline_options GTest::gtest GTest::gmock)
   target_compile_options(${name} PRIVATE $<$<CONFIG:Release>:${optimisation}>)
-  target_compile_definitions(${name} PRIVATE FAULTLINE_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 endfunction()
+
+add_library(faultline_test_paths STATIC paths.cpp)
+target_include_directories(faultline_test_paths PRIVATE ${PROJECT_SOURCE_DIR})
+target_link_libraries(faultline_test_paths PRIVATE faultline_options)
+target_compile_definitions(faultline_test_paths PRIVATE FAULTLINE_SOURCE_DIR="${PROJECT_SOURCE_DIR}"
+  FAULTLINE_BUILD_DIR="${PROJECT_BINARY_DIR}" FAULTLINE_PROGRAM="$<TARGET_FILE:faultline>")
 
 # The headers that nearly all tests include are precompiled, with and without optimisation.
 set(test_headers <gmock/gmock.h> <gtest/gtest.h> <random> ${FAULTLINE_ALL_HEADERS})
@@ -46,7 +51,8 @@ function(faultline_test name)
   endif()
   math(EXPR limit "${slowdown} * ${ARG_TIMEOUT}")
   add_executable(${name} ${ARG_SOURCES})
-  target_link_libraries(${name} PRIVATE faultline_noop ${ARG_LINK} GTest::gtest_main)
+  target_link_libraries(${name} PRIVATE faultline_noop ${ARG_LINK} faultline_test_paths
+    GTest::gtest_main)
   target_include_directories(${name} PRIVATE ${PROJECT_SOURCE_DIR})
   faultline_units(${name} 45)
   if(ARG_LINK MATCHES "faultline_(cli|finding)")

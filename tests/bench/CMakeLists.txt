@@ -35,8 +35,7 @@ add_executable(frontier_bench
   ../checkers/unique_histories.cpp)
 faultline_units(frontier_bench 20)
 target_link_libraries(frontier_bench PRIVATE faultline_checkers faultline_import faultline_options
-  CLI11::CLI11)
-target_compile_definitions(frontier_bench PRIVATE FAULTLINE_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
+  faultline_test_paths CLI11::CLI11)
 
 # The table of `./faultline bench finding`.
 faultline_library(faultline_finding COLD SOURCES

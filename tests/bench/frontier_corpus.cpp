@@ -2,7 +2,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cstdlib>
 #include <filesystem>
 #include <set>
 
@@ -11,6 +10,7 @@
 #include "harness/import/history_reader.hpp"
 #include "tests/bench/apart.hpp"
 #include "tests/bench/frontier_tables.hpp"
+#include "tests/paths.hpp"
 
 namespace faultline::bench {
 namespace {
@@ -22,10 +22,7 @@ constexpr std::size_t kAllLogs = 103;  // that were published
 constexpr int kRounds = 50;
 
 fs::path logs_folder() {
-  const char* named = std::getenv("FAULTLINE_DATA");
-  const fs::path data =
-      named != nullptr ? fs::path(named) : fs::path(FAULTLINE_SOURCE_DIR) / "../shared/data";
-  return (data / "etcd-logs").lexically_normal();
+  return (data_folder() / "etcd-logs").lexically_normal();
 }
 
 std::set<fs::path> find_logs() {

@@ -2,7 +2,6 @@
 // EXPECTED.tsv. FAULTLINE_DATA names another folder.
 #include <gtest/gtest.h>
 
-#include <cstdlib>
 #include <filesystem>
 #include <fstream>
 #include <sstream>
@@ -11,16 +10,12 @@
 #include "checkers/models/models.hpp"
 #include "checkers/verify.hpp"
 #include "harness/import/history_reader.hpp"
+#include "tests/paths.hpp"
 
 namespace faultline {
 namespace {
 
 namespace fs = std::filesystem;
-
-fs::path data_folder() {
-  const char* named = std::getenv("FAULTLINE_DATA");
-  return named != nullptr ? fs::path(named) : fs::path(FAULTLINE_SOURCE_DIR) / "../shared/data";
-}
 
 struct Row {
   std::string file;

@@ -1,9 +1,8 @@
 # End to end: the program itself, as a user starts it, and what it may not leave behind.
 faultline_library(faultline_program_tests COLD SOURCES
   host_state.cpp
-  program.cpp)
-target_compile_definitions(faultline_program_tests
-  PUBLIC FAULTLINE_PROGRAM="$<TARGET_FILE:faultline>")
+  program.cpp
+  LINK faultline_test_paths)
 
 # program_test(name TIMEOUT seconds SOURCES... LINK...): a test of it.
 function(program_test name)
@@ -74,8 +73,6 @@ program_test(clusters_test TIMEOUT 240 SOURCES
   virtual_test.cpp
   LINK faultline_environments)
 add_dependencies(clusters_test backlog_server)
-target_compile_definitions(clusters_test
-  PRIVATE FAULTLINE_BACKLOG="$<TARGET_FILE_DIR:backlog_server>")
 
 # README.md and docs/: links, options and commands; and the tutorial, which starts real processes.
 python_test(manual manual_test.py -v Links Commands Recording $<TARGET_FILE:faultline>)

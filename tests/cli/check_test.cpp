@@ -3,11 +3,11 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include <cstdlib>
 #include <nlohmann/json.hpp>
 #include <sstream>
 
 #include "tests/cli/program.hpp"
+#include "tests/paths.hpp"
 
 namespace faultline {
 namespace {
@@ -15,11 +15,6 @@ namespace {
 namespace fs = std::filesystem;
 using nlohmann::json;
 using testing::HasSubstr;
-
-fs::path data_folder() {
-  const char* given = std::getenv("FAULTLINE_DATA");
-  return fs::absolute(given != nullptr ? given : FAULTLINE_SOURCE_DIR "/../shared/data");
-}
 
 struct CheckTest : testing::Test {
   Program program;

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "tests/cli/program.hpp"
+#include "tests/paths.hpp"
 
 namespace faultline::goals_test {
 namespace {
@@ -15,7 +16,7 @@ using nlohmann::json;
 using ::testing::HasSubstr;
 
 const std::string kBacklog =
-    " --target " FAULTLINE_BACKLOG " --env virtual --rate 100 --concurrency 1 ";
+    " --target " + build_root() + "/tests/bench/backlog --env virtual --rate 100 --concurrency 1 ";
 
 struct Goals : testing::Test {
   const Program program;

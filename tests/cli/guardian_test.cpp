@@ -14,6 +14,7 @@
 
 #include "harness/environments/local/addresses.hpp"
 #include "tests/cli/program.hpp"
+#include "tests/paths.hpp"
 
 namespace faultline::local {
 namespace {
@@ -23,7 +24,7 @@ using testing::HasSubstr;
 class GuardianTest : public testing::Test {
  protected:
   void SetUp() override {
-    auto launched = Guardian::launch(FAULTLINE_PROGRAM);
+    auto launched = Guardian::launch(program_path());
     if (!launched) GTEST_SKIP() << launched.error().message;
     guardian_ = std::move(*launched);
     ports_ = guardian_->open_ports(addresses_of(2), PortKind::packet);
@@ -67,7 +68,7 @@ TEST_F(GuardianTest, ANodeRunsInItsOwnNamespacesAndDirectory) {
 // It has the longest patience of all with one that goes on.
 TEST(Guardian, OneThatHasEndedIsNotWaitedFor) {
   const Program program;  // its directory
-  auto guardian = Guardian::launch_on_host(FAULTLINE_PROGRAM, program.path("").string(), {});
+  auto guardian = Guardian::launch_on_host(program_path(), program.path("").string(), {});
   ASSERT_TRUE(guardian) << guardian.error().message;
   pid_t pid = 0;
   std::ifstream("/proc/thread-self/children") >> pid;

@@ -5,12 +5,13 @@
 #include <fstream>
 
 #include "tests/cli/program.hpp"
+#include "tests/paths.hpp"
 
 namespace faultline {
 namespace {
 
 std::string wait_for_job() {
-  std::ifstream file(FAULTLINE_SOURCE_DIR "/harness/run/campaign/kubernetes-job.yaml");
+  std::ifstream file(source_root() + "/harness/run/campaign/kubernetes-job.yaml");
   std::string commands;
   for (std::string line; std::getline(file, line) && line.starts_with('#');) {
     const std::string command = line.substr(std::min<std::size_t>(line.size(), 4));

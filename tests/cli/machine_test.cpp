@@ -7,6 +7,7 @@
 #include <optional>
 
 #include "tests/cli/program.hpp"
+#include "tests/paths.hpp"
 
 namespace faultline {
 namespace {
@@ -30,7 +31,7 @@ struct MachineTest : testing::Test {
   void expect(const std::string& what, const std::string& text, const char* option = "") const {
     ASSERT_NE(text, "");
     program.write("documents", text);
-    const std::string source = FAULTLINE_SOURCE_DIR;
+    const std::string source = source_root();
     const Ended ended =
         program.shell(python_ + " " + source + "/tests/cli/validate_json.py " + option + " " +
                       source + "/harness/report/results.schema.json " + what + " documents");

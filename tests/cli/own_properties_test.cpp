@@ -5,13 +5,14 @@
 #include <string>
 
 #include "tests/cli/program.hpp"
+#include "tests/paths.hpp"
 
 namespace faultline::own_properties_test {
 namespace {
 
 using ::testing::HasSubstr;
 
-const std::string kShop = std::string(FAULTLINE_SOURCE_DIR) + "/targets/shop";
+const std::string kShop = source_root() + "/targets/shop";
 
 TEST(OwnProperties, TheShopSellsMoreThanItHas) {
   const Program program;

@@ -7,6 +7,7 @@
 #include <thread>
 
 #include "harness/environments/local/boost_process.hpp"
+#include "tests/paths.hpp"
 
 namespace faultline {
 namespace {
@@ -47,13 +48,13 @@ Program::~Program() {
 }
 
 Ended Program::run(const std::string& arguments) const {
-  bp::child child = start(directory_, FAULTLINE_PROGRAM, words(arguments));
+  bp::child child = start(directory_, program_path(), words(arguments));
   child.wait();
   return {child.exit_code(), slurp(path("out")), slurp(path("err"))};
 }
 
 Ended Program::shell(const std::string& script) const {
-  const std::string program = "P='" + std::string(FAULTLINE_PROGRAM) + "'\n";
+  const std::string program = "P='" + program_path() + "'\n";
   bp::child child = start(directory_, "/bin/sh", {"-c", program + script});
   child.wait();
   return {child.exit_code(), slurp(path("out")), slurp(path("err"))};
@@ -61,7 +62,7 @@ Ended Program::shell(const std::string& script) const {
 
 void Program::run_and_kill(const std::string& arguments, const std::function<bool()>& ready) const {
   using Clock = std::chrono::steady_clock;
-  bp::child child = start(directory_, FAULTLINE_PROGRAM, words(arguments));
+  bp::child child = start(directory_, program_path(), words(arguments));
   const auto deadline = Clock::now() + std::chrono::seconds(60);
   while (!ready()) {
     // The destructor of the child kills it.

@@ -16,6 +16,7 @@
 
 #include "harness/environments/local/boost_process.hpp"
 #include "tests/cli/program.hpp"
+#include "tests/paths.hpp"
 
 namespace faultline {
 namespace {
@@ -32,7 +33,7 @@ constexpr int kPatience = 2000;  // times 20 ms
 class Serving {
  public:
   explicit Serving(const Program& program)
-      : child_(FAULTLINE_PROGRAM, "serve", "--port", "0", bp::start_dir = program.path("").string(),
+      : child_(program_path(), "serve", "--port", "0", bp::start_dir = program.path("").string(),
                bp::std_in<bp::null, bp::std_out> program.path("served").string()) {
     std::string out;
     for (int i = 0; i < kPatience && out.find('\n') == std::string::npos; ++i) {
@@ -118,7 +119,7 @@ TEST(Serve, TheListIsAsTheSchemaSays) {
   const Serving serving(program);
   const auto valid = [&](const Json& document, const std::string& option = "") {
     program.write("list.json", document.dump());
-    const std::string source = FAULTLINE_SOURCE_DIR;
+    const std::string source = source_root();
     return program.shell("/usr/bin/python3 " + source + "/tests/cli/validate_json.py " + option +
                          " " + source +
                          "/harness/report/results.schema.json served-runs list.json");
@@ -137,7 +138,7 @@ TEST(Serve, FollowsARunAsItGoes) {
   const Program program;
   std::filesystem::create_directory(program.path("results"));
   Serving serving(program);
-  bp::child test(FAULTLINE_PROGRAM, "test", "--env", "local", "--nodes", "3", "--time-limit", "6",
+  bp::child test(program_path(), "test", "--env", "local", "--nodes", "3", "--time-limit", "6",
                  "--rate", "5", bp::start_dir = program.path("").string(), bp::std_out > bp::null,
                  bp::std_err > bp::null);
   Json runs;

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "tests/cli/program.hpp"
+#include "tests/paths.hpp"
 
 namespace faultline {
 namespace {
@@ -11,7 +12,7 @@ TEST(SlurmArray, FourTasksMakeACampaign) {
   constexpr int kNotInstalled = 77;
   const Program program;
   const Ended ended = program.shell(
-      "D='" FAULTLINE_SOURCE_DIR
+      "D='" + source_root() +
       "/harness/run/campaign'; export FAULTLINE=\"$P\"; "
       "export CAMPAIGN=\"$PWD/shards\"; "
       "\"$D/try-slurm.sh\" \"$PWD/slurm\" sbatch --wait --cpus-per-task=1 --output=\"$PWD/%a.out\" "

@@ -8,6 +8,7 @@
 #include <string>
 
 #include "tests/cli/program.hpp"
+#include "tests/paths.hpp"
 
 namespace faultline {
 namespace {
@@ -15,7 +16,7 @@ namespace {
 using ::testing::HasSubstr;
 using ::testing::Not;
 
-constexpr const char* kFleet = FAULTLINE_SOURCE_DIR "/tests/harness/environments/ssh/fleet.sh";
+const std::string kFleet = source_root() + "/tests/harness/environments/ssh/fleet.sh";
 
 class SshTest : public ::testing::Test {
  protected:
@@ -50,7 +51,7 @@ on() { m=$1; shift; ssh -i "$FLEET/id" -o UserKnownHostsFile="$FLEET/known" root
     std::filesystem::create_directory(program_.path("store"));
     program_.write("store/node.sh", script);
     program_.write("store/client.py",
-                   slurp(FAULTLINE_SOURCE_DIR "/tests/failing_calls/store/client.py"));
+                   slurp(source_root() + "/tests/failing_calls/store/client.py"));
     program_.write("store/target.json", R"({
       "nodes": 1, "start": ["sh", "{target}/node.sh"], "ready": {"log": "up"},
       "client": ["python3", "{target}/client.py"], "workloads": ["rw-register"]})");

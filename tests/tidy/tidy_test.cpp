@@ -3,6 +3,7 @@
 #include <fmt/ranges.h>
 #include <gtest/gtest.h>
 
+#include "tests/paths.hpp"
 #include "tests/tidy/decision_rules.hpp"
 #include "tests/tidy/rules.hpp"
 
@@ -10,7 +11,7 @@ namespace faultline::tidy {
 namespace {
 
 const Tree& tree() {
-  static const Tree loaded = load_tree(FAULTLINE_SOURCE_DIR);
+  static const Tree loaded = load_tree(source_root());
   return loaded;
 }
 

@@ -4,7 +4,6 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include <cstdlib>
 #include <filesystem>
 #include <map>
 
@@ -18,6 +17,7 @@
 #include "harness/import/history_writer.hpp"
 #include "tests/checkers/settings.hpp"
 #include "tests/checkers/transactions/random_transactions.hpp"
+#include "tests/paths.hpp"
 
 namespace faultline {
 namespace {
@@ -151,8 +151,7 @@ struct Recorded {
 };
 
 TEST(TransactionFiles, RecordedOnesHaveTheirVerdicts) {
-  const char* named = std::getenv("FAULTLINE_DATA");
-  const fs::path data = named != nullptr ? fs::path(named) : FAULTLINE_SOURCE_DIR "/../shared/data";
+  const fs::path data = data_folder();
   if (!fs::exists(data / "elle")) GTEST_SKIP() << "no recorded histories at " << data;
   for (const auto& [file, anomaly] : {Recorded{"elle/paper-example.edn", "G-single-item"},
                                       Recorded{"elle/huge-scc.edn", "G-single-item-realtime"}}) {

@@ -14,6 +14,7 @@
 #include "harness/import/formats/transaction_reader.hpp"
 #include "harness/import/history_writer.hpp"
 #include "tests/harness/import/reading.hpp"
+#include "tests/paths.hpp"
 
 namespace faultline::examples_test {
 namespace {
@@ -153,7 +154,7 @@ class Examples : public testing::TestWithParam<const char*> {};
 
 TEST_P(Examples, AreReadAsTheySay) {
   const std::string path =
-      fmt::format("{}/tests/harness/import/examples/{}.txt", FAULTLINE_SOURCE_DIR, GetParam());
+      fmt::format("{}/tests/harness/import/examples/{}.txt", source_root(), GetParam());
   std::istringstream lines(slurp(path));
   Example example;
   std::string* text = &example.text;

@@ -5,23 +5,17 @@
 
 #include <algorithm>
 #include <array>
-#include <cstdlib>
 #include <vector>
 
 #include "harness/import/history_writer.hpp"
 #include "tests/harness/import/as_in_edn.hpp"
 #include "tests/harness/import/reading.hpp"
+#include "tests/paths.hpp"
 
 namespace faultline {
 namespace {
 
 namespace fs = std::filesystem;
-
-fs::path data_directory() {
-  const char* const elsewhere = std::getenv("FAULTLINE_DATA");
-  return elsewhere != nullptr ? fs::path(elsewhere)
-                              : fs::path(FAULTLINE_SOURCE_DIR "/../shared/data");
-}
 
 std::vector<fs::path> files_under(const fs::path& folder) {
   std::vector<fs::path> files;
@@ -42,15 +36,15 @@ struct Tally {
 class RecordedData : public testing::Test {
  protected:
   void SetUp() override {
-    if (!fs::is_directory(data_directory())) {
-      GTEST_SKIP() << "no recorded histories at " << data_directory() << "; set FAULTLINE_DATA";
+    if (!fs::is_directory(data_folder())) {
+      GTEST_SKIP() << "no recorded histories at " << data_folder() << "; set FAULTLINE_DATA";
     }
   }
 
   // Reads every file of `folder`; each must be of the format and without anything left out.
   static Tally read_all(const char* folder, std::string_view format) {
     Tally tally;
-    for (const fs::path& file : files_under(data_directory() / folder)) {
+    for (const fs::path& file : files_under(data_folder() / folder)) {
       const auto history = read_history(file);
       if (!history) {
         ADD_FAILURE() << history.error().message;
@@ -139,7 +133,7 @@ bool changes_key(const History& history) {
 
 TEST_F(RecordedData, EveryHistorySurvivesBothFormats) {
   std::size_t files = 0;
-  for (const fs::path& file : files_under(data_directory())) {
+  for (const fs::path& file : files_under(data_folder())) {
     auto history = read_history(file);
     if (!history) continue;  // the table of verdicts
     ++files;
@@ -157,7 +151,7 @@ TEST_F(RecordedData, EveryHistorySurvivesBothFormats) {
 }
 
 TEST_F(RecordedData, TransactionsKeepTheirShape) {
-  const auto history = read_history(data_directory() / "elle/huge-scc.edn");
+  const auto history = read_history(data_folder() / "elle/huge-scc.edn");
   ASSERT_TRUE(history) << history.error().message;
   using List = Value::List;
   EXPECT_EQ(history->ops[0].value,

@@ -17,6 +17,7 @@
 #include "harness/session/schedule_file.hpp"
 #include "harness/session/single_run.hpp"
 #include "tests/harness/registry/folders.hpp"
+#include "tests/paths.hpp"
 
 namespace faultline::plan_defaults_test {
 namespace {
@@ -155,7 +156,7 @@ TEST(TargetPromises, DoNotAllowStaleReadsIfDataAreKept) {
   const std::string test = "test --workload counter --target " +
                            write_folder(scratch / "weak", R"("promises": {"counter": "regular"})");
   EXPECT_EQ(plan_of(test + " --keep-data").consistency, "regular");
-  const std::string swift = fmt::format("{}/targets/swift", FAULTLINE_SOURCE_DIR);
+  const std::string swift = fmt::format("{}/targets/swift", source_root());
   EXPECT_EQ(plan_of("test --workload rw-register --keep-data --target " + swift).consistency,
             "linearizable");
 }
@@ -174,7 +175,7 @@ TEST(TargetPromises, NameAWorkloadAndOneOfItsLevels) {
 
 TEST(TargetPromises, OfBundledTargetsFollowTheirManuals) {
   const auto level = [](const char* target, const char* workload) {
-    const auto entry = find_target(fmt::format("{}/targets/{}", FAULTLINE_SOURCE_DIR, target));
+    const auto entry = find_target(fmt::format("{}/targets/{}", source_root(), target));
     return promise_of(entry.value(), workload);
   };
   EXPECT_EQ(level("cassandra", "counter"), "regular");

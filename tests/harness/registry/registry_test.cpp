@@ -8,12 +8,13 @@
 #include <nlohmann/json.hpp>
 
 #include "targets/folder/ok_value.hpp"
+#include "tests/paths.hpp"
 
 namespace faultline {
 namespace {
 
 TEST(Registry, TheSchemaOfResultsHasTheCheckerOfEachWorkload) {
-  std::ifstream file(FAULTLINE_SOURCE_DIR "/harness/report/results.schema.json");
+  std::ifstream file(source_root() + "/harness/report/results.schema.json");
   const nlohmann::json known = nlohmann::json::parse(file)["$defs"]["checker"]["enum"];
   TestPlan plan;
   plan.concurrency = plan.threads_per_key = 10;
@@ -30,7 +31,7 @@ TEST(Registry, TheSchemaOfResultsHasTheCheckerOfEachWorkload) {
 
 // An answer of another shape would be judged as what the system did.
 TEST(Registry, ClientsOfFoldersCanBeHeldToWhatEachFunctionReturns) {
-  std::ifstream file(FAULTLINE_SOURCE_DIR "/targets/target.schema.json");
+  std::ifstream file(source_root() + "/targets/target.schema.json");
   const nlohmann::json http = nlohmann::json::parse(
       file)["$defs"]["client"]["anyOf"][1]["properties"]["http"]["properties"];
   for (const WorkloadEntry& entry : workloads()) {

@@ -9,6 +9,7 @@
 #include <sstream>
 
 #include "targets/folder/description.hpp"
+#include "tests/paths.hpp"
 
 namespace faultline::folder {
 namespace {
@@ -17,7 +18,7 @@ using nlohmann::json;
 using Names = std::set<std::string>;
 
 json schema() {
-  std::ifstream file(std::string(FAULTLINE_SOURCE_DIR) + "/targets/target.schema.json");
+  std::ifstream file(source_root() + "/targets/target.schema.json");
   return json::parse(file);
 }
 

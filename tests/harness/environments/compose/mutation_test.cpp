@@ -2,12 +2,13 @@
 
 #include "harness/core/rng.hpp"
 #include "tests/harness/environments/compose/any_input.hpp"
+#include "tests/paths.hpp"
 
 namespace faultline::compose_spec {
 namespace {
 
 TEST(ComposeMutation, ADamagedFileGivesSoundServicesOrAnError) {
-  const std::string seed = slurp(FAULTLINE_SOURCE_DIR "/tests/fuzz/seeds/compose/compose.yaml");
+  const std::string seed = slurp(source_root() + "/tests/fuzz/seeds/compose/compose.yaml");
   const std::vector<std::string> pieces = {
       "",    "$",       "${",  "}", "{", "[", "]",   ":", "\n",   "\"",   "'",         "\\",
       "\\0", "*common", "&a ", "~", "/", " ", "../", "-", "\xFF", "<<: ", "9999999999"};
