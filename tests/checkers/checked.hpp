@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <string_view>
 
 #include "checkers/kinds.hpp"
 #include "checkers/other_reasons.hpp"
@@ -43,6 +44,19 @@ inline Report checked(const Checker& checker, const History& history) {
   }
   EXPECT_EQ(Value(found).to_string(), Value(told).to_string());
   return report;
+}
+
+inline bool any_succeeded(const History& history, std::string_view function) {
+  const Symbol wanted = Symbol::of(function);
+  return std::ranges::any_of(history,
+                             [&](const Op& op) { return op.type == OpType::ok && op.f == wanted; });
+}
+
+// Returns the verdict that a checker must give. It is unknown only if the property holds and the
+// history did not test it.
+inline Verdict expected_verdict(bool holds, bool is_tested) {
+  if (!holds) return Verdict::invalid;
+  return is_tested ? Verdict::valid : Verdict::unknown;
 }
 
 }  // namespace faultline

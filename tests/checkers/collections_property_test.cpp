@@ -114,14 +114,17 @@ void make_wrong(History& history, Rng& rng) {
 bool nobody_looked(const History& history) {
   for (std::size_t i = 0; i < history.size(); ++i) {
     if (history[i].f != f::kAdd || history[i].type != OpType::ok) continue;
+    // It was known from its add's return on, or from that of a read that has it.
+    std::size_t known = i;
+    for (std::size_t at = 0; at < known; ++at) {
+      if (history[at].f != f::kRead || history[at].type != OpType::ok) continue;
+      if (std::ranges::count(history[at].value.items(), history[i].value) > 0) known = at;
+    }
     bool looked = false;
-    for (std::size_t from = 0; from < history.size(); ++from) {
+    for (std::size_t from = known; from < history.size(); ++from) {
       if (history[from].f != f::kRead || history[from].type != OpType::invoke) continue;
       const Op* read = completion_of(history, from);
-      if (read == nullptr || read->type != OpType::ok) continue;
-      // It was known from its add's return on, or from that of a read that has it.
-      const Value::List all = read->value.items();
-      looked = looked || from > i || std::ranges::find(all, history[i].value) != all.end();
+      looked = looked || (read != nullptr && read->type == OpType::ok);
     }
     if (!looked) return true;
   }
@@ -138,12 +141,13 @@ TEST(CollectionsProperty, SetFullAgreesWithTheSlowTruth) {
     if (rng.chance(2, 3)) make_wrong(history, rng);
     const Report report = checked(*make_set(), history);
     const bool linearizable = naive::linearizable("set", history, history.size());
-    ASSERT_EQ(report.verdict == Verdict::invalid, !linearizable)
+    const bool is_tested =
+        std::ranges::count(history, f::kAdd, &Op::f) > 0 && !nobody_looked(history);
+    ASSERT_EQ(report.verdict, expected_verdict(linearizable, is_tested))
         << "history " << i << " of seed " << seed() << ": " << report.reason << "\n"
         << print(history);
     invalid += linearizable ? 0 : 1;
     if (report.verdict == Verdict::unknown) continue;
-    ASSERT_FALSE(linearizable && nobody_looked(history)) << print(history);
     const auto verified = verify(history, *find_model("set"), *report.evidence);
     ASSERT_TRUE(verified && !verified->empty());
     ASSERT_EQ(verified->front().proof, Proof::holds) << verified->front().what << print(history);
@@ -162,7 +166,7 @@ TEST(CollectionsProperty, CounterAgreesWithTheSlowTruth) {
     if (rng.chance(2, 3)) make_wrong(history, rng);
     const Report report = checked(*make_counter(), history);
     const bool linearizable = naive::linearizable("counter", history, history.size());
-    ASSERT_EQ(report.verdict == Verdict::invalid, !linearizable)
+    ASSERT_EQ(report.verdict, expected_verdict(linearizable, any_succeeded(history, "read")))
         << "history " << i << " of seed " << seed() << ": " << report.reason << "\n"
         << print(history);
     invalid += linearizable ? 0 : 1;
@@ -204,8 +208,7 @@ TEST(CollectionsProperty, QueueAgreesWithTheSlowTruth) {
                                    completion(drain, OpType::fail, kEmpty)});
     const Report report = checked(*make_queue(), history);
     const bool possible = naive::linearizable("bag", truth, truth.size());
-    if (report.reason == "no enqueue was acknowledged") continue;
-    ASSERT_EQ(report.verdict, possible ? Verdict::valid : Verdict::invalid)
+    ASSERT_EQ(report.verdict, expected_verdict(possible, any_succeeded(history, "enqueue")))
         << "history " << i << " of seed " << seed() << ": " << report.reason << "\n"
         << print(history);
     invalid += possible ? 0 : 1;

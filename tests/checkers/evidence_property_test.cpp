@@ -79,6 +79,7 @@ TEST_P(EvidenceProperty, CoresAreMinimal) {
   for (std::uint64_t i = 0; i < histories_per_model(kHistories) / 4; ++i) {
     const History history = some_history(rng);
     const Report report = checked(*make_linearizable(model_, initial_), history);
+    ASSERT_NE(report.verdict, Verdict::unknown) << "FAULTLINE_SEED=" << seed() << ", history " << i;
     if (report.verdict != Verdict::invalid) continue;
     const Evidence::Part& part = report.evidence->parts.front();
     const bool reads_all = std::ranges::any_of(
@@ -158,7 +159,8 @@ TEST_P(EvidenceProperty, WhatIsNotLinearizableRelaxedIsNotAtAll) {
     const ObjectHistory relaxed = relaxation.keep(kept);
     for (const Strategy strategy : {Strategy::depth_first, Strategy::breadth_first}) {
       const Decision decision = search(relaxed, model_, {}, {{}, strategy});
-      ASSERT_EQ(decision.verdict == Verdict::invalid, verified.proof == Proof::holds)
+      ASSERT_EQ(decision.verdict,
+                verified.proof == Proof::holds ? Verdict::invalid : Verdict::valid)
           << verified.what << ", kept " << testing::PrintToString(part.core->ops);
     }
     if (verified.proof != Proof::holds) continue;

@@ -253,7 +253,8 @@ TEST(Lock, NoLockThatWorksIsAccused) {
   for (int i = 0; i < 6000; ++i) {
     WorkingLock lock{static_cast<LockKind>(i % 3)};
     const History history = random_locking(40, false, rng, &lock);
-    ASSERT_NE(check(history).verdict, Verdict::invalid) << i << check(history).text;
+    ASSERT_EQ(check(history).verdict, expected_verdict(true, any_succeeded(history, "acquire")))
+        << i << check(history).text;
   }
 }
 
@@ -280,6 +281,7 @@ TEST(Lock, AcceptsWhatAnyKindOfLockAllowsAndNothingElse) {
     const Report report = check(history);
     if (report.verdict == Verdict::unknown) {
       ASSERT_FALSE(allowing.empty()) << i;
+      ASSERT_FALSE(any_succeeded(history, "acquire")) << i;
       continue;
     }
     (allowing.empty() ? invalid : valid) += 1;
@@ -341,6 +343,7 @@ TEST(FencedLock, AgreesWithTheDefinition) {
   for (int i = 0; i < 6000; ++i) {
     const History history = random_locking(3 + static_cast<int>(rng.below(6)), true, rng);
     const Report report = check_fenced(history);
+    ASSERT_EQ(report.verdict == Verdict::unknown, !any_succeeded(history, "acquire")) << i;
     if (report.verdict == Verdict::unknown) continue;
     const bool holds = naively_fenced(history);
     (holds ? valid : invalid) += 1;

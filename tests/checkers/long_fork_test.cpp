@@ -119,12 +119,15 @@ TEST(LongFork, AgreesWithTheDefinition) {
     HistoryBuilder history;
     for (int key = 0; key < 4; ++key) history.done(0, "txn", writing(key));
     const int reads = 2 + static_cast<int>(rng.below(3));
+    bool has_partial_read = false;
     for (int read = 0; read < reads; ++read) {
       std::string seen;
       for (int key = 0; key < 4; ++key) seen += rng.chance(1 + rng.below(4), 5) ? '1' : '0';
       history.done(1, "txn", reading(seen));
+      has_partial_read = has_partial_read || (seen != "0000" && seen != "1111");
     }
     const Report report = check(history);
+    ASSERT_EQ(report.verdict == Verdict::unknown, !has_partial_read) << i;
     if (report.verdict == Verdict::unknown) continue;
     const bool holds = naively_without_fork(history);
     (holds ? valid : invalid) += 1;

@@ -121,6 +121,7 @@ TEST(Monotonic, AgreesWithTheDefinition) {
   for (int i = 0; i < 6000; ++i) {
     const History history = random_reads_and_writes(5 + static_cast<int>(rng.below(6)), false, rng);
     const Report report = check(history);
+    ASSERT_EQ(report.verdict == Verdict::unknown, !any_succeeded(history, "read")) << i;
     if (report.verdict == Verdict::unknown) continue;
     const bool monotonic = naively_monotonic(history);
     (monotonic ? valid : invalid) += 1;

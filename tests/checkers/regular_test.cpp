@@ -88,8 +88,7 @@ TEST(Regular, AgreesWithTheDefinition) {
     const History history = random_reads_and_writes(9, false, rng);
     const bool regular = naively_regular(history);
     invalid += regular ? 0 : 1;
-    if (check(history).verdict == Verdict::unknown) continue;  // nothing was read
-    ASSERT_EQ(check(history).verdict, regular ? Verdict::valid : Verdict::invalid)
+    ASSERT_EQ(check(history).verdict, expected_verdict(regular, any_succeeded(history, "read")))
         << testing::PrintToString(i) << check(history).text;
     const bool linearizable =
         checked(*make_linearizable(*find_model("register"), Value()), history).verdict ==

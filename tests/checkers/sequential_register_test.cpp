@@ -76,10 +76,10 @@ TEST(SequentialRegister, AgreesWithTheDefinition) {
     const bool holds = naively_coherent(history);
     invalid += holds ? 0 : 1;
     const Report report = check(history);
-    if (report.verdict == Verdict::unknown) continue;  // nothing was read
-    ASSERT_EQ(report.verdict, holds ? Verdict::valid : Verdict::invalid) << i << report.text;
+    const Verdict expected = expected_verdict(holds, any_succeeded(history, "read"));
+    ASSERT_EQ(report.verdict, expected) << i << report.text;
     if (holds) {
-      ASSERT_NE(checked(*make_monotonic(), history).verdict, Verdict::invalid) << i;
+      ASSERT_EQ(checked(*make_monotonic(), history).verdict, expected) << i;
     } else {
       ASSERT_EQ(linearizable->check(history).verdict, Verdict::invalid) << i;
     }

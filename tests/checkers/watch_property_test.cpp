@@ -239,7 +239,10 @@ TEST(WatchChecker, AgreesWithBruteForce) {
     if (seed % 2 == 1) {
       ASSERT_TRUE(explained) << "seed " << seed;
     }
-    ASSERT_EQ(report.verdict == Verdict::invalid, !explained)
+    const bool saw_change = std::ranges::any_of(history, [](const Op& op) {
+      return op.type == OpType::ok && op.f == Symbol::of("watch") && !op.value.items().empty();
+    });
+    ASSERT_EQ(report.verdict, expected_verdict(explained, saw_change))
         << "seed " << seed << ": " << report.reason << "\n"
         << report.text;
     (explained ? valid : invalid) += 1;

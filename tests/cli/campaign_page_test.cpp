@@ -189,7 +189,8 @@ TEST(CampaignPage, ReplacesNothingButAnOlderPage) {
   EXPECT_THAT(ended.err, HasSubstr("warning: no report: c/index.html: it exists"));
   EXPECT_THAT(ended.out, Not(HasSubstr("index.html")));
   EXPECT_EQ(slurp(program.path("c/index.html")), "<h1>mine</h1>\n");
-  EXPECT_EQ(program.run("campaign merge c --html c/index.html").code, 254);
+  EXPECT_THAT(refusal_in(program.run("campaign merge c --html c/index.html")),
+              HasSubstr("c/index.html: it exists and is not a report"));
 }
 
 }  // namespace

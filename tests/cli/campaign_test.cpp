@@ -83,7 +83,7 @@ TEST(CampaignCommand, ASeedIsASetOfOne) {
   const Ended ended = program.run("campaign --dir c --seed 5" + kSmall);
   EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
   EXPECT_EQ(journal(program.path("c")).at(0).at("seed"), 5);
-  EXPECT_EQ(program.run("campaign --seed 5 --seeds 5" + kSmall).code, 254);
+  EXPECT_THAT(refusal_in(program.run("campaign --seed 5 --seeds 5")), HasSubstr("with --seeds"));
 }
 
 TEST(CampaignCommand, KeepAllKeepsTheValidRuns) {

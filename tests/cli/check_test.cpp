@@ -264,7 +264,8 @@ TEST_F(CheckTest, WhatEachClientSawIsToldByProcesses) {
   const Ended ended = program.run("check h --consistency session");
   EXPECT_EQ(ended.code, 254);
   EXPECT_THAT(ended.err, HasSubstr("every operation needs a \"process\""));
-  EXPECT_EQ(program.run("check h --consistency nosuch").code, 254);
+  EXPECT_THAT(refusal_in(program.run("check h --consistency nosuch")),
+              HasSubstr("--consistency nosuch: there is none of that name"));
   EXPECT_THAT(program.run("check h --consistency regular --model mutex").err,
               HasSubstr("--model: it cannot be given with --consistency regular"));
 }

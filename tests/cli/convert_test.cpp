@@ -86,7 +86,7 @@ TEST_F(ConvertTest, WritesToStandardOutput) {
   EXPECT_EQ(ended.code, 0) << ended.err;
   EXPECT_THAT(ended.out, StartsWith("{:index 0, :time 0, :type :invoke, :process 0, :f :write, "));
   EXPECT_FALSE(fs::exists(program.path("-")));
-  EXPECT_EQ(program.run("convert h.edn -").code, 254);
+  EXPECT_THAT(refusal_in(program.run("convert h.edn -")), HasSubstr("name the format with --to"));
   EXPECT_EQ(program.shell("cat h.edn | \"$P\" convert /dev/stdin x.jsonl").code, 0);
 }
 
@@ -108,7 +108,8 @@ TEST_F(ConvertTest, BadInputWritesNothing) {
   EXPECT_EQ(ended.code, 254);
   EXPECT_THAT(ended.err, StartsWith("faultline: bad.edn:2:1: expected a '}'"));
   program.write("old.jsonl", "precious");
-  EXPECT_EQ(program.run("convert --force bad.edn old.jsonl").code, 254);
+  EXPECT_THAT(refusal_in(program.run("convert --force bad.edn old.jsonl")),
+              HasSubstr("bad.edn:2:1: expected a '}'"));
   EXPECT_EQ(slurp(program.path("old.jsonl")), "precious");
   EXPECT_FALSE(fs::exists(program.path("out.jsonl")));
   for (const auto& entry : fs::directory_iterator(program.path("."))) {
@@ -131,9 +132,12 @@ TEST_F(ConvertTest, RefusesWhatItCannotDo) {
     EXPECT_EQ(ended.code, 254) << arguments << ended.err;
     EXPECT_THAT(ended.err, HasSubstr(message)) << arguments;
   }
-  EXPECT_EQ(program.run("convert h.edn nowhere/out.edn").code, 255);
-  EXPECT_EQ(program.run("convert --force --to edn h.edn /dev/null").code, 255);
-  EXPECT_EQ(program.shell("\"$P\" convert --to edn h.edn - > /dev/full").code, 255);
+  EXPECT_THAT(refusal_in(program.run("convert h.edn nowhere/out.edn"), 255),
+              HasSubstr("nowhere/out.edn: cannot create it"));
+  EXPECT_THAT(refusal_in(program.run("convert --force --to edn h.edn /dev/null"), 255),
+              HasSubstr("it is not a regular file"));
+  EXPECT_THAT(refusal_in(program.shell("\"$P\" convert --to edn h.edn - > /dev/full"), 255),
+              HasSubstr("standard output cannot be written"));
 }
 
 TEST_F(ConvertTest, ItsOwnRunsAreReadBackAsEdn) {

@@ -51,7 +51,8 @@ TEST(Diagram, OfAValidRunShowsItsLastFaultOrTheWindowThatIsChosen) {
   ASSERT_EQ(program.run("diagram").code, 0);
   EXPECT_THAT(slurp(program.latest("space-time.svg")), HasSubstr(R"(class="fault")"));
   EXPECT_THAT(program.run("diagram --from 100").out, HasSubstr(": 100.000 s to "));
-  EXPECT_EQ(program.run("diagram --from 1 --to 0.5").code, 254);
+  EXPECT_THAT(refusal_in(program.run("diagram --from 1 --to 0.5")),
+              HasSubstr("1 s is not before 0.5 s"));
   const Ended ended = program.run("diagram --from 1 --to 1.2");
   ASSERT_EQ(ended.code, 0) << ended.err;
   EXPECT_THAT(ended.out, HasSubstr("1.000 s to 1.200 s"));

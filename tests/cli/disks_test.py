@@ -62,7 +62,8 @@ class Disks(ScratchTarget):
             lines.append([second * SECOND, "nemesis", "invoke", f, None, value])
         lines.append([(len(faults) + 1) * SECOND, 0, "invoke", "generate"])
         self.write("schedule.jsonl", "".join(json.dumps(line) + "\n" for line in lines))
-        return self.run_program("test --schedule schedule.jsonl", code).stdout
+        ended = self.run_program("test --schedule schedule.jsonl", code)
+        return ended.stderr if code == 254 else ended.stdout
 
     def log(self, node: str) -> str:
         return (self.here / f"results/latest/{node}.log").read_text()
@@ -87,7 +88,8 @@ class Disks(ScratchTarget):
     def test_a_slow_disk_needs_a_node_and_a_time(self) -> None:
         self.install(TIMES_SYNCS)
         for wrong in ("n2", "n2=", "n4=5", "n2=0", "n2=2001", "n2=5x", "n2=99999999999"):
-            self.schedule("slow-disk", [("slow-disk", wrong)], 254)
+            cause = "found n4" if wrong == "n4=5" else "1 to 2000 milliseconds"
+            self.assertIn(cause, self.schedule("slow-disk", [("slow-disk", wrong)], 254))
 
     def test_a_file_stays_damaged(self) -> None:
         self.install(STORE)

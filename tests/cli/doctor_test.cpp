@@ -174,8 +174,10 @@ TEST(Doctor, TriesATargetWithItsSettings) {
   const Ended good = program.run("doctor --target mine --set mode=good");
   EXPECT_EQ(good.code, 0) << good.out << good.err;
   EXPECT_THAT(good.out, HasSubstr("test --target mine --set mode=good\n"));
-  EXPECT_EQ(program.run("doctor --target mine --set mode=other").code, 254);
-  EXPECT_EQ(program.run("doctor --set mode=good").code, 254);
+  EXPECT_THAT(refusal_in(program.run("doctor --target mine --set mode=other")),
+              HasSubstr("cannot be 'other'"));
+  EXPECT_THAT(refusal_in(program.run("doctor --set mode=good")),
+              HasSubstr("--set: it needs --target"));
 }
 
 TEST(Doctor, ATargetWithoutALibraryIsNotReady) {
@@ -220,12 +222,14 @@ TEST(Doctor, DoesNotInstallWhatHasNoPackage) {
 
 TEST(Doctor, RefusesWhatItDoesNotKnow) {
   const Program program;
-  EXPECT_EQ(program.run("doctor --nonsense").code, 254);
-  EXPECT_EQ(program.run("doctor --env local").code, 254);
-  EXPECT_EQ(program.run("doctor --target raft --env ssh").code, 254);
-  EXPECT_EQ(program.run("doctor now").code, 254);
-  EXPECT_EQ(program.run("doctor --results=").code, 254);
-  EXPECT_EQ(program.shell("\"$P\" doctor >/dev/full").code, 255);
+  EXPECT_THAT(refusal_in(program.run("doctor --nonsense")), HasSubstr("no option --nonsense"));
+  EXPECT_THAT(refusal_in(program.run("doctor --env local")), HasSubstr("--env: it needs --target"));
+  EXPECT_THAT(refusal_in(program.run("doctor --target raft --env ssh")),
+              HasSubstr("expected local or virtual"));
+  EXPECT_THAT(refusal_in(program.run("doctor now")), HasSubstr("does not take 'now'"));
+  EXPECT_THAT(refusal_in(program.run("doctor --results=")), HasSubstr("--results needs a value"));
+  EXPECT_THAT(refusal_in(program.shell("\"$P\" doctor >/dev/full"), 255),
+              HasSubstr("standard output cannot be written"));
 }
 
 }  // namespace

@@ -376,7 +376,7 @@ TEST_F(FolderTargetTest, ANewTargetWorksAsItIsWritten) {
   const Ended made = program_.run("new-target fresh");
   EXPECT_EQ(made.code, 0) << made.out << made.err;
   EXPECT_THAT(made.out, HasSubstr("./faultline test --target fresh\n"));
-  EXPECT_EQ(program_.run("new-target fresh").code, 254) << "it is there already";
+  EXPECT_THAT(refusal_in(program_.run("new-target fresh")), HasSubstr("does not exist yet"));
   const Ended like = program_.run("new-target mine --like zookeeper");
   EXPECT_EQ(like.code, 0) << like.err;
   EXPECT_THAT(like.out, HasSubstr("mine/ is a copy of zookeeper, "));

@@ -108,7 +108,7 @@ TEST_F(InstallationTest, ALeftOverPolicyIsNoneAndIsPutRight) {
                  "#!/bin/sh\ncase \"$*\" in '-s '*) exit 0 ;; esac\nkill -9 $PPID\nexit 1\n");
   const std::string theirs = "#!/bin/sh\nexit 7\n";
   set_policy("policy-rc.d", theirs);
-  EXPECT_EQ(install().code, 255);
+  EXPECT_THAT(refusal_in(install(), 255), HasSubstr("apt-get failed"));
   ASSERT_THAT(policy(), HasSubstr("faultline doctor"));
   const Ended asked =
       program_.shell(begin_ +

@@ -96,7 +96,7 @@ class Isolation(ScratchTarget):
         self.check("--initial x=5,7=5 --consistency causal", 0)
         self.check("--initial 4,7=5,x=5 --consistency serializable", 0)
         self.check("--initial 5,7=4", 1)
-        self.check("--initial five", 254)
+        self.assertIn("not 'five'", self.check("--initial five", 254))
 
     def test_an_initial_value_is_older_than_every_write(self) -> None:
         self.record(operation(0, [["w", "x", 1]], 1, 2), operation(1, [["r", "x", 0]], 3, 4))

@@ -1,5 +1,6 @@
 // faultline check gives a history the same verdict in every notation, and behind every envelope.
 #include <fmt/ranges.h>
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -195,8 +196,14 @@ TEST_F(Layouts, ThatAreTornInTheLastWriteRaiseNoAlarm) {
     const std::string text = layouts_of(sample).at(layout);
     for (std::size_t end = text.rfind("write"); end < text.size(); end += 2) {
       if (text[end - 1] == '\n') continue;  // nothing shows that more was to follow
-      const Ended ended = check(text.substr(0, end));
-      EXPECT_NE(ended.code, 1) << text.substr(0, end) << '\n' << ended.out;
+      const std::string torn = text.substr(0, end);
+      const Ended ended = check(torn);
+      // YAML that ends within an indentation may be read as a whole record that lacks a field.
+      if (torn.ends_with("\n ") && ended.code == 254) {
+        EXPECT_THAT(ended.err, testing::HasSubstr("expected the time of the \"call\"")) << torn;
+        continue;
+      }
+      EXPECT_THAT(ended.code, testing::AnyOf(0, 2)) << torn << '\n' << ended.out << ended.err;
     }
   }
 }

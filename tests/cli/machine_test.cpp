@@ -171,17 +171,29 @@ TEST_F(MachineTest, TheOutputOfListFitsTheSchema) {
 }
 
 TEST_F(MachineTest, AnErrorIsTheLastLine) {
-  const std::vector<std::string> bad = {
-      "test --seed x",  "campaign --seeds x", "campaign merge none",  "check",
-      "analyze none",   "replay none",        "shrink none",          "diagram none",
-      "messages none",  "report none",        "convert none out.edn", "convert none - --to edn",
-      "verify none",    "list none",          "doctor --results=",    "list --markdown",
-      "test --nonsense"};
+  const std::vector<std::pair<std::string, std::string>> bad = {
+      {"test --seed x", "--seed x: expected"},
+      {"campaign --seeds x", "--seeds x: expected"},
+      {"campaign merge none", "none/campaign.jsonl: no such file"},
+      {"check", "at least one history file"},
+      {"analyze none", "none: no stored run"},
+      {"replay none", "none: no stored run"},
+      {"shrink none", "none: no stored run"},
+      {"diagram none", "none: no stored run"},
+      {"messages none", "none: no stored run"},
+      {"report none", "none: no stored run"},
+      {"convert none out.edn", "none: no such file"},
+      {"convert none - --to edn", "already goes to standard output"},
+      {"verify none", "none: no stored run"},
+      {"list none", "list none: expected one of"},
+      {"doctor --results=", "--results needs a value"},
+      {"list --markdown", "excludes"},
+      {"test --nonsense", "no option --nonsense"}};
   std::string errors;
-  for (const std::string& arguments : bad) {
+  for (const auto& [arguments, cause] : bad) {
     SCOPED_TRACE(arguments);
     const Ended ended = program.run(arguments + " --json");
-    EXPECT_EQ(ended.code, 254) << ended.out;
+    EXPECT_THAT(refusal_in(ended), testing::HasSubstr(cause)) << ended.out;
     ASSERT_EQ(lines_of(ended.out).size(), 1U) << ended.out;
     errors += ended.out;
     const json error = json::parse(ended.out);
@@ -190,7 +202,7 @@ TEST_F(MachineTest, AnErrorIsTheLastLine) {
   }
   program.write("file", "no directory");
   const Ended refused = program.run("test --json --time-limit 1 --results file/results");
-  EXPECT_EQ(refused.code, 255);
+  EXPECT_THAT(refusal_in(refused, 255), testing::HasSubstr("cannot create the directory"));
   expect("error", errors);
   expect("error", refused.out);
 }

@@ -181,7 +181,9 @@ TEST_F(MaelstromTest, FallsBackToRealTimeAndSaysSo) {
   EXPECT_THAT(repeat_arguments_in(ended.out), HasSubstr("--env local"));
   const std::filesystem::directory_iterator kept(program.path("results/maelstrom-echo"));
   EXPECT_EQ(std::distance(kept, {}), 2) << "one run, and the link to it";
-  EXPECT_EQ(without_ptrace(options + " --env virtual").code, 255) << "the user has chosen";
+  EXPECT_THAT(refusal_in(without_ptrace(options + " --env virtual"), 255),
+              HasSubstr("ptrace: Operation not permitted"))
+      << "the user has chosen";
 }
 
 TEST_F(MaelstromTest, TheRepeatCommandGivesTheNodeNoOptionOfOurs) {
@@ -204,13 +206,20 @@ TEST_F(MaelstromTest, HoldsTransactionsToTheStrongestOfSeveralModels) {
 
 TEST_F(MaelstromTest, RefusesWhatMakesNoSense) {
   write_node(node(kEcho));
-  for (const char* options : {"-w gossip", "--topology ring", "--node-count 0", "--availability 2",
-                              "--latency-dist normal", "--nemesis fire"}) {
+  const std::vector<std::pair<std::string, std::string>> cases = {
+      {"-w gossip", "--workload gossip: expected"},
+      {"--topology ring", "--topology: expected"},
+      {"--node-count 0", "--node-count 0: expected"},
+      {"--availability 2", "--availability 2: expected"},
+      {"--latency-dist normal", "--latency-dist: expected"},
+      {"--nemesis fire", "--nemesis fire: there is none"}};
+  for (const auto& [options, cause] : cases) {
     const Ended ended = test(options);
-    EXPECT_EQ(ended.code, 254) << options << ended.out;
+    EXPECT_THAT(refusal_in(ended), HasSubstr(cause)) << options << ended.out;
     EXPECT_THAT(ended.err, Not(HasSubstr("internal"))) << options;
   }
-  EXPECT_EQ(program.run("maelstrom test -w echo --bin ./missing").code, 254);
+  EXPECT_THAT(refusal_in(program.run("maelstrom test -w echo --bin ./missing")),
+              HasSubstr("--bin ./missing: No such file"));
 }
 
 }  // namespace

@@ -126,7 +126,7 @@ TEST_F(AnswersTest, WhatIsTakenOutOfAMapIsNoQueue) {
 {"process":0,"f":"take","key":"a","result":2,"call":5,"return":6}
 {"process":0,"f":"take","key":"a","result":null,"call":7,"return":8}
 )");
-  EXPECT_EQ(map.code, 254) << map.out;
+  EXPECT_THAT(refusal_in(map), HasSubstr("no model knows the functions take;")) << map.out;
 }
 
 TEST_F(AnswersTest, ALockMayHaveManyReaders) {

@@ -92,8 +92,9 @@ TEST_F(OtherRecorders, MarksOfTheTestAreNoOperations) {
 TEST_F(OtherRecorders, AnEventWithOtherNamesIsNotDroppedAsAMark) {
   expect(edn({{0, "write", "1", "1"}, {0, "write", "2", "2"}}) +
              "{:client 1 :kind :invoke :op :read}\n{:client 1 :kind :ok :op :read :val 1}\n",
-         254);
-  expect(events({{0, "write", "1", "1"}}) + R"({"number":2,"seen":7,"time":4})" + "\n", 254);
+         254, "h.edn:5:1: expected a :type");
+  expect(events({{0, "write", "1", "1"}}) + R"({"number":2,"seen":7,"time":4})" + "\n", 254,
+         "h.edn:3:1: expected a :type");
 }
 
 TEST_F(OtherRecorders, AnErrorInsideTheResultLeavesTheOutcomeOpen) {

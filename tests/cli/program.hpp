@@ -62,6 +62,13 @@ std::string line_after(const std::string& text, const std::string& label);
 // The arguments of the repeat command that the program printed.
 std::string repeat_arguments_in(const std::string& out);
 
+// Returns the standard error of a program that exited with `code`. After any other exit it returns
+// only the two codes, so that an assertion on the cause of a refusal checks the exit code, too.
+inline std::string refusal_in(const Ended& ended, int code = 254) {
+  if (ended.code == code) return ended.err;
+  return "exit code " + std::to_string(ended.code) + " instead of " + std::to_string(code);
+}
+
 // Whether it says that this machine has not what --env local needs.
 inline bool lacks_local(const Ended& ended) {
   return ended.code == 255 && ended.err.find("cannot be made here") != std::string::npos;

@@ -147,7 +147,8 @@ class Conda(Programs):
         plan = {"faultline": "schedule", "target": "kv", "environment": "virtual", "nodes": 1,
                 "workload": "unique-ids", "nemeses": [], "versions": ["1.0"]}
         self.write("old.jsonl", json.dumps(plan) + '\n[1000,0,"invoke","generate"]\n')
-        self.run_program("test --schedule old.jsonl --versions 2.0,3.0", 254)
+        said = self.run_program("test --schedule old.jsonl --versions 2.0,3.0", 254).stderr
+        self.assertIn("--versions: name one version", said)
         self.run_program("test --schedule old.jsonl --versions 2.0")
         self.write("all/old.jsonl", (self.here / "old.jsonl").read_text())
         self.run_program("test --schedules all --versions 2.0")

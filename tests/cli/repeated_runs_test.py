@@ -20,7 +20,8 @@ class RepeatedRuns(ScratchTarget):
     def test_a_crash_at_the_first_start_is_a_verdict_that_repeats(self):
         for environment in ("local", "virtual"):
             self.describe(start=["sh", "-c", "exit 2"])
-            self.run_program(f"{SHORT} --env {environment}", 255)
+            said = self.run_program(f"{SHORT} --env {environment}", 255).stderr
+            self.assertIn("exited with status 2", said)
             self.describe(start=["sh", "-c", "kill -ABRT $$"])
             self.assertIn("INVALID: n1", self.run_program(f"{SHORT} --env {environment}", 1).stdout)
         self.assertIn("byte for byte", self.run_program("replay", 1).stdout)

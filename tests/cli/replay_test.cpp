@@ -312,9 +312,10 @@ TEST_F(ReplayTest, FlagsOfAPlanAreRefusedBesideASchedule) {
   const Ended ended = program.run("test --schedule own.jsonl --seed 3");
   EXPECT_EQ(ended.code, 254);
   EXPECT_THAT(ended.err, HasSubstr("--seed: with --schedule the plan comes from the file"));
-  EXPECT_EQ(program.run("test --schedule none.jsonl").code, 254);
-  EXPECT_EQ(program.run("replay --attempts 3").code, 254);
-  EXPECT_EQ(program.run("replay none").code, 254);
+  EXPECT_THAT(refusal_in(program.run("test --schedule none.jsonl")),
+              HasSubstr("none.jsonl: no such file"));
+  EXPECT_THAT(refusal_in(program.run("replay --attempts 3")), HasSubstr("one replay is enough"));
+  EXPECT_THAT(refusal_in(program.run("replay none")), HasSubstr("none: no stored run"));
 }
 
 }  // namespace

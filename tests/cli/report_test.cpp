@@ -110,8 +110,9 @@ TEST(Report, OfAValidRunHasNoCounterexample) {
 
 TEST(Report, OfWhatIsNoRunIsRefused) {
   const Program program;
-  EXPECT_EQ(program.run("report").code, 254) << "there is none";
-  EXPECT_EQ(program.run("report nowhere").code, 254);
+  EXPECT_THAT(refusal_in(program.run("report")), HasSubstr("no run is stored there yet"))
+      << "there is none";
+  EXPECT_THAT(refusal_in(program.run("report nowhere")), HasSubstr("nowhere: no stored run"));
   ASSERT_EQ(program.run("test --seed 1 --time-limit 3").code, 0);
   fs::remove(program.latest("results.json"));
   const Ended unjudged = program.run("report");
@@ -130,7 +131,7 @@ TEST(Report, ThatCannotBeWrittenIsAWarning) {
   EXPECT_EQ(again.code, 0) << again.err;
   EXPECT_THAT(again.out, HasSubstr("VALID"));
   EXPECT_THAT(again.err, HasSubstr("warning: no report.html: "));
-  EXPECT_EQ(program.run("report").code, 255);
+  EXPECT_THAT(refusal_in(program.run("report"), 255), HasSubstr("report.html: cannot replace it"));
 }
 
 // Without a second command, and without another history.
@@ -240,11 +241,14 @@ TEST(ReportOfAFile, OverwritesNothingButAReport) {
   EXPECT_THAT(over.err, HasSubstr("--html bad.edn: it exists and is not a report"));
   EXPECT_EQ(slurp(program.path("bad.edn")), kTimeless);
   program.write("mine.html", "<!doctype html>\n<html lang=\"en\">\n<head>\n");
-  EXPECT_EQ(program.run("check bad.edn --html mine.html").code, 254) << "somebody else's";
+  EXPECT_THAT(refusal_in(program.run("check bad.edn --html mine.html")),
+              HasSubstr("mine.html: it exists and is not a report"))
+      << "somebody else's";
   EXPECT_EQ(program.run("check bad.edn --html out.html").code, 1);
   EXPECT_EQ(program.run("check bad.edn --html out.html").code, 1) << "an older one is replaced";
   const std::string before = slurp(program.path("out.html"));
-  EXPECT_EQ(program.run("check nosuch --html out.html").code, 254);
+  EXPECT_THAT(refusal_in(program.run("check nosuch --html out.html")),
+              HasSubstr("nosuch: no such file"));
   EXPECT_EQ(slurp(program.path("out.html")), before) << "nothing new is known";
 }
 
@@ -255,7 +259,8 @@ TEST(ReportOfAFile, ABadPlaceIsFoundOutBefore) {
   EXPECT_EQ(nowhere.code, 254);
   EXPECT_THAT(nowhere.err, HasSubstr("--html no/such/out.html"));
   EXPECT_EQ(nowhere.out, "") << "before anything is judged";
-  EXPECT_EQ(program.shell("\"$P\" check bad.edn --html ''").code, 254);
+  EXPECT_THAT(refusal_in(program.shell("\"$P\" check bad.edn --html ''")),
+              HasSubstr("--html '': expected a file"));
   const Ended two = program.run("check bad.edn bad.edn --html out.html");
   EXPECT_EQ(two.code, 254);
   EXPECT_THAT(two.err, HasSubstr("--html writes one file, so it needs exactly one history"));

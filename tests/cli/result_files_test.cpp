@@ -97,12 +97,18 @@ TEST_F(ResultFilesTest, WhatEndsTheProgramIsInThem) {
 }
 
 TEST_F(ResultFilesTest, WhatIsRefusedLeavesNoVerdictOfAnEarlierTime) {
-  for (const std::string command :
-       {"test --env sim --target etcd", "test --nodes none", "analyze nowhere", "replay nowhere",
-        "campaign --seeds none", "campaign merge nowhere", "check nowhere --model none"}) {
+  const std::vector<std::pair<std::string, std::string>> cases = {
+      {"test --env sim --target etcd", "etcd is a real program"},
+      {"test --nodes none", "--nodes none: expected"},
+      {"analyze nowhere", "nowhere: no stored run"},
+      {"replay nowhere", "nowhere: no stored run"},
+      {"campaign --seeds none", "--seeds none: expected"},
+      {"campaign merge nowhere", "nowhere/campaign.jsonl: no such file"},
+      {"check nowhere --model none", "there is no such model"}};
+  for (const auto& [command, cause] : cases) {
     EXPECT_EQ(program.run("test --time-limit 1" + kResultFiles).code, 0);
     ASSERT_EQ(count("errors"), 0);
-    EXPECT_EQ(program.run(command + kResultFiles).code, 254) << command;
+    EXPECT_THAT(refusal_in(program.run(command + kResultFiles)), HasSubstr(cause)) << command;
     EXPECT_EQ(count("errors"), 1) << command;
     EXPECT_THAT(summary(), HasSubstr("unknown")) << command;
   }
@@ -120,8 +126,10 @@ TEST_F(ResultFilesTest, APlaceThatCannotBeWrittenIsFoundBeforeAnythingIsRun) {
       }
     }
   }
-  EXPECT_EQ(program.run("test --junit same --summary ./same").code, 254);
-  EXPECT_EQ(program.shell("\"$P\" test --junit ''").code, 254);
+  EXPECT_THAT(refusal_in(program.run("test --junit same --summary ./same")),
+              HasSubstr("--junit names the same file"));
+  EXPECT_THAT(refusal_in(program.shell("\"$P\" test --junit ''")),
+              HasSubstr("--junit '': expected a file"));
   EXPECT_FALSE(fs::exists(program.path("results")));
 }
 
@@ -134,7 +142,7 @@ TEST_F(ResultFilesTest, CheckedFilesAreListedWhateverTheirNames) {
   EXPECT_THAT(summary(), HasSubstr("| a\\|b&lt;script&gt;\\@<!-- -->x\\.jsonl | ❌ invalid |"));
   EXPECT_THAT(summary(), HasSubstr("check --model cas-register 'a|b<script>@x.jsonl'\n"));
   const Ended bad = program.run("check missing" + kResultFiles);
-  EXPECT_EQ(bad.code, 254);
+  EXPECT_THAT(refusal_in(bad), HasSubstr("missing: no such file"));
   EXPECT_EQ(count("errors"), 1);
   EXPECT_THAT(summary(), StartsWith("## faultline check: ❔ unknown\n"));
 }
@@ -163,7 +171,7 @@ TEST_F(ResultFilesTest, AReplayThatDiffersIsAnErrorInThem) {
       "cp -rL results/latest other; sed -i '2s/write/writE/;2s/read/reaD/' "
       "other/history.jsonl");
   const Ended differs = program.run("replay other" + kResultFiles);
-  EXPECT_NE(differs.code, 0);
+  EXPECT_THAT(refusal_in(differs, 255), HasSubstr("history.jsonl:2: the replay differs"));
   EXPECT_EQ(count("errors"), 1) << differs.err;
 }
 

@@ -137,7 +137,7 @@ class Endings(Searches):
                 time.sleep(0.005)
             test.terminate()
             self.assertIn("INVALID", test.communicate()[0])
-            self.assertNotEqual(test.returncode, 0)
+            self.assertEqual(test.returncode, 2)
 
     def test_a_full_disk_ends_the_search(self):
         (self.here / "small").mkdir()

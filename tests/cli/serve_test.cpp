@@ -208,9 +208,14 @@ TEST(Serve, SaysWhatItCannotServe) {
   const Ended taken = program.run("serve --port " + serving.port());
   EXPECT_EQ(taken.code, 254);
   EXPECT_THAT(taken.err, HasSubstr(serving.port() + ": cannot listen there: Address already in"));
-  for (const char* bad : {"--port 65536", "--port x", "--address everywhere", "--host ,"}) {
-    const Ended ended = program.run(std::string("serve ") + bad);
-    EXPECT_EQ(ended.code, 254) << bad << ended.out;
+  const std::vector<std::pair<std::string, std::string>> cases = {
+      {"--port 65536", "--port 65536: expected"},
+      {"--port x", "--port x: expected"},
+      {"--address everywhere", "expected an IP address"},
+      {"--host ,", "--host ,: expected"}};
+  for (const auto& [bad, cause] : cases) {
+    const Ended ended = program.run("serve " + bad);
+    EXPECT_THAT(refusal_in(ended), HasSubstr(cause)) << bad << ended.out;
   }
 }
 

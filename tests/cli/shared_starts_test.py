@@ -89,7 +89,7 @@ class Starts(Search):
         self.assertIn("--tree has no effect", self.run_program(f"test {TEST} --tree 6").stderr)
         self.assertEqual(self.history(), alone)
         self.run_program(f"campaign {TEST} --tree 6 --seeds 1 --dir c")
-        self.run_program(f"test {TEST} --tree many", 254)
+        self.assertIn("--tree many", self.run_program(f"test {TEST} --tree many", 254).stderr)
 
     def test_runs_from_a_checkpoint_count_the_time_of_their_nodes(self) -> None:
         busy = "i=0; while [ $i -lt 1000000 ]; do i=$((i + 1)); done"

@@ -62,6 +62,8 @@ TEST_F(ShrinkTest, WhatIsLeftFailsAndNothingOfItCanBeLeftOut) {
     EXPECT_LE(least.ops.size(), 15U);
     expect_no_idle_nemesis(least);
     if (std::string(bug) == "stale-read") {
+      EXPECT_THAT(refusal_in(program.run("shrink --attempts 0")),
+                  HasSubstr("--attempts 0: expected"));
       ASSERT_EQ(program.run("shrink --output again.jsonl --attempts 5").code, 1);
       EXPECT_EQ(parts_of(slurp(program.path("again.jsonl"))).ops, least.ops) << "shrunk again";
     }
@@ -72,7 +74,8 @@ TEST_F(ShrinkTest, WhatIsLeftFailsAndNothingOfItCanBeLeftOut) {
         if (i != out) text += least.ops[i];
       }
       program.write("less.jsonl", text);
-      EXPECT_NE(program.run("test --schedule less.jsonl").code, 1) << "without " << least.ops[out];
+      EXPECT_THAT(program.run("test --schedule less.jsonl").code, testing::AnyOf(0, 2))
+          << "without " << least.ops[out];
     }
     // It is the bug: without it, the same ops and faults do no harm.
     std::string sound = least.head;
@@ -176,7 +179,6 @@ TEST_F(ShrinkTest, OfAValidRunThereIsNothingToShrink) {
   const Ended ended = program.run("shrink");
   EXPECT_EQ(ended.code, 254);
   EXPECT_THAT(ended.err, HasSubstr("expected a run that is invalid; it is valid"));
-  EXPECT_EQ(program.run("shrink --attempts 0").code, 254);
 }
 
 }  // namespace

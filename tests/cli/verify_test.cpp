@@ -214,7 +214,7 @@ TEST_F(VerifyTest, WhatIsNoEvidenceIsRefusedWithItsPlace) {
   program.write("h.txt", kStaleRead);
   EXPECT_THAT(program.run("verify h.txt").err, HasSubstr("h.txt:1:1: expected evidence"));
   EXPECT_EQ(program.run("verify h.txt").code, 254);
-  EXPECT_EQ(program.run("verify nosuch").code, 254);
+  EXPECT_THAT(refusal_in(program.run("verify nosuch")), HasSubstr("nosuch: no stored run"));
   ASSERT_EQ(program.run("check h.txt --model register --evidence e.jsonl").code, 1);
   std::string text = slurp(program.path("e.jsonl"));
   program.write("e.jsonl", text.substr(0, text.size() - 9));
@@ -223,7 +223,7 @@ TEST_F(VerifyTest, WhatIsNoEvidenceIsRefusedWithItsPlace) {
   program.write("h.txt", std::string(kStaleRead) + "2\t:invoke\t:read\tnil\n");
   EXPECT_THAT(program.run("verify e.jsonl").err, HasSubstr("7 events"));
   fs::remove(program.path("h.txt"));
-  EXPECT_EQ(program.run("verify e.jsonl").code, 254);
+  EXPECT_THAT(refusal_in(program.run("verify e.jsonl")), HasSubstr("h.txt: no such file"));
 }
 
 }  // namespace

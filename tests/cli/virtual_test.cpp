@@ -92,7 +92,7 @@ TEST_F(VirtualTest, TheFirstRunOfATargetThatInstallsItselfIsLikeTheNext) {
   std::set<std::string> histories;
   for (int i = 0; i < 2; ++i) {
     const Ended ended = program.shell(test);
-    ASSERT_LT(ended.code, 254) << ended.out << ended.err;
+    ASSERT_EQ(ended.code, 1) << ended.out << ended.err;
     EXPECT_THAT(slurp(program.latest("n1.log")), HasSubstr("\nonce\n"));
     histories.insert(slurp(program.latest("history.jsonl")));
   }
@@ -114,7 +114,7 @@ TEST_F(VirtualTest, WhatWasEditedIsRunAsItIs) {
     program.write("store/rules.py", fmt::format("NAME = '{}'\n", name));
     const Ended ended = program.run(
         "test --env virtual --target store --time-limit 6 --nemesis kill --nemesis-interval 0.2");
-    ASSERT_LT(ended.code, 254) << ended.out << ended.err;
+    ASSERT_EQ(ended.code, 1) << ended.out << ended.err;
     const std::string log = slurp(program.latest("n1.log"));
     EXPECT_THAT(log, HasSubstr(fmt::format("\n{}\n", name)));
     EXPECT_THAT(log, HasSubstr("its power failed"));
@@ -133,7 +133,7 @@ TEST_F(VirtualTest, AReplayKnowsThatTheFolderLiesElsewhere) {
     "workloads": ["no-lost-writes"]
   })");
   const Ended first = program.run("test --env virtual --target a/store --time-limit 1 --rate 20");
-  ASSERT_LT(first.code, 254) << first.out << first.err;
+  ASSERT_EQ(first.code, 2) << first.out << first.err;
   std::filesystem::rename(program.path("a"), program.path("b"));
   const Ended gone = program.run("replay");
   EXPECT_EQ(gone.code, 254) << gone.out;
@@ -158,7 +158,7 @@ TEST_F(VirtualTest, AReplayStandsStillAndGoesOnToTheSameHistory) {
     "workloads": ["no-lost-writes"]
   })");
   const Ended first = program.run("test --env virtual --target store --time-limit 2 --rate 20");
-  ASSERT_LT(first.code, 254) << first.out << first.err;
+  ASSERT_EQ(first.code, 1) << first.out << first.err;
   const Ended stopped = program.shell("exec \"$P\" replay --stop-at 1.5 </dev/null");
   EXPECT_EQ(stopped.code, first.code) << stopped.out << stopped.err;
   EXPECT_THAT(stopped.out, HasSubstr("the same history byte for byte"));

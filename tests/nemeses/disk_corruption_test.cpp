@@ -45,7 +45,8 @@ TEST(DiskCorruption, RestartsNodesOfOneMinorityWithADamagedDiskAndHealsIt) {
 TEST(DiskCorruption, NeedsAMinority) {
   RecordingEnvironment environment{2};
   LedTarget target;
-  EXPECT_FALSE(make_disk_corruption(nemesis_context(environment, target)));
+  EXPECT_THAT(make_disk_corruption(nemesis_context(environment, target)).error().message,
+              HasSubstr("it needs three nodes"));
 }
 
 TEST(DiskCorruption, LeavesANodeDownThatIsDownAndRefusesOtherValues) {

@@ -115,7 +115,8 @@ TEST(Lag, NeedsATargetThatWritesAndThreeNodes) {
   EXPECT_THAT(without_log.error().message, HasSubstr("no way to write to its log"));
   RecordingEnvironment two(2);
   LoggingTarget target;
-  EXPECT_FALSE(make_lag(nemesis_context(two, target)));
+  EXPECT_THAT(make_lag(nemesis_context(two, target)).error().message,
+              HasSubstr("it needs three nodes"));
 }
 
 }  // namespace

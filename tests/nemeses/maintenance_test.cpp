@@ -181,7 +181,8 @@ TEST(MaintenanceNemesis, NeedsATargetThatHasIt) {
   const auto made = make_compaction(nemesis_context(environment, target));
   ASSERT_FALSE(made);
   EXPECT_THAT(made.error().message, HasSubstr("compaction: this target has no command for it"));
-  EXPECT_FALSE(make_defragmentation(nemesis_context(environment, target)));
+  EXPECT_THAT(make_defragmentation(nemesis_context(environment, target)).error().message,
+              HasSubstr("defragmentation: this target has no command for it"));
 }
 
 }  // namespace

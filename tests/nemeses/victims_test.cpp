@@ -105,7 +105,9 @@ TEST_F(Victims, AScheduleMayNameASparedNode) {
 
 TEST_F(Victims, FaultsThatNeedThreeNodesNeedThreeVictims) {
   target.victims = {1, 2};
-  for (const auto make : {make_stall, make_lag, make_disk_corruption}) EXPECT_FALSE(make(context));
+  for (const auto make : {make_stall, make_lag, make_disk_corruption}) {
+    EXPECT_THAT(make(context).error().message, HasSubstr("three nodes"));
+  }
 }
 
 TEST_F(Victims, OnlyTheyAndThoseThatLostTheirVoteMustVoteInTheEnd) {

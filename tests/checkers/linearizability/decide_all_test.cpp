@@ -77,7 +77,7 @@ TEST_F(DecideAll, GivesEveryObjectItsVerdictInOrder) {
     const Decision alone = decide(*objects[i], model);
     EXPECT_EQ(all[i].decision.verdict, alone.verdict) << i;
     EXPECT_EQ(all[i].decision.linearization, alone.linearization) << i;
-    EXPECT_EQ(all[i].decision.verdict == Verdict::invalid, i % 3 == 0) << i;
+    EXPECT_EQ(all[i].decision.verdict, i % 3 == 0 ? Verdict::invalid : Verdict::valid) << i;
     EXPECT_EQ(all[i].core.has_value(), i % 3 == 0) << i;
   }
   for (const double done : progress) {

@@ -1,5 +1,6 @@
 #include "harness/core/point.hpp"
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include "harness/core/fault_kinds.hpp"
@@ -33,11 +34,16 @@ TEST(Point, AStrikeIsSaidInWords) {
 
 TEST(Point, AStrikeThatCannotHappenIsRefused) {
   EXPECT_TRUE(Strike::parse(Value::List{"eio", "sync log"}));
-  EXPECT_FALSE(Strike::parse(Value::List{"eio", "send node"}));
-  EXPECT_FALSE(Strike::parse(Value::List{"kill", "sync log"}));
-  EXPECT_FALSE(Strike::parse(Value::List{"eio", "fsync log"}));
-  EXPECT_FALSE(Strike::parse(Value::List{"eio", "sync log", "n1", 0}));
-  EXPECT_FALSE(Strike::parse(Value::List{"delay", "sync log", "n1", 1, 60'001}));
+  EXPECT_THAT(Strike::parse(Value::List{"eio", "send node"}).error().message,
+              testing::HasSubstr("eio cannot strike at send"));
+  EXPECT_THAT(Strike::parse(Value::List{"kill", "sync log"}).error().message,
+              testing::HasSubstr("there is no fault 'kill'"));
+  EXPECT_THAT(Strike::parse(Value::List{"eio", "fsync log"}).error().message,
+              testing::HasSubstr("'fsync log' is not a point"));
+  EXPECT_THAT(Strike::parse(Value::List{"eio", "sync log", "n1", 0}).error().message,
+              testing::HasSubstr("the count must be at least 1"));
+  EXPECT_THAT(Strike::parse(Value::List{"delay", "sync log", "n1", 1, 60'001}).error().message,
+              testing::HasSubstr("a delay has 0 to 60000"));
 }
 
 TEST(Point, WhateverIsReadIsWrittenAndReadAgain) {

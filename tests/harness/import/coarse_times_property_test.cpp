@@ -133,7 +133,9 @@ TEST(CoarseTimes, OfOperationsMakeUpNoOrder) {
     const std::string text = as_operations(accesses);
     const bool is_right = is_explained(accesses, 0);
     ASSERT_TRUE(is_right || seed % 4 != 0);
-    const bool is_valid = verdict_by_search(good(text)) == Verdict::valid;
+    const Verdict verdict = verdict_by_search(good(text));
+    ASSERT_NE(verdict, Verdict::unknown) << "seed " << seed << "\n" << text;
+    const bool is_valid = verdict == Verdict::valid;
     ASSERT_TRUE(is_valid || !is_right) << "seed " << seed << "\n" << text;
     wrong += is_right ? 0 : 1;
     found += is_valid ? 0 : 1;

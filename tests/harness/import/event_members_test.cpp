@@ -35,7 +35,8 @@ TEST(EventMembers, WhatReturnedMayLeaveOutWhatWasCalled) {
   const RecordedHistory history = good(request + "\"get\"}\n" + response);
   ASSERT_EQ(history.ops.size(), 2U);
   EXPECT_EQ(history.ops[1].type, OpType::ok);
-  EXPECT_FALSE(read_text(request + "\"put\",\"value\":4}\n" + response));
+  EXPECT_THAT(read_text(request + "\"put\",\"value\":4}\n" + response).error().message,
+              testing::HasSubstr("404 may mean either"));
 }
 
 TEST(EventMembers, ACasMayNameItsParts) {

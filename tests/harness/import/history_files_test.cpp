@@ -96,7 +96,9 @@ TEST(HistoryFiles, AFolderWithAFileForEachClientIsOneHistory) {
   EXPECT_EQ(history->lines, (std::vector<std::uint32_t>{3, 3, 1, 1, 2, 2}));
   EXPECT_THAT(history->notes.at(0), StartsWith("the files of 2 clients were read as one history"));
   save(scratch / "run/b.jsonl", operation("\"west\"", 10) + operation("\"east\"", 20));
-  EXPECT_FALSE(read_history(scratch / "run")) << "two histories, perhaps";
+  EXPECT_THAT(read_history(scratch / "run").error().message,
+              HasSubstr("not clear which of its files is the history"))
+      << "two histories, perhaps";
 }
 
 TEST(HistoryFiles, FilesNamedAsClientsAreSoUnlessTheyHaveSeveral) {

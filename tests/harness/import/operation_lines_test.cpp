@@ -314,7 +314,8 @@ TEST(OperationLines, WhatNeverReturnedMayHaveATimeThatSaysSo) {
     ASSERT_TRUE(history) << end << history.error().message;
     EXPECT_EQ(history->ops[1].type, OpType::info) << end;
   }
-  EXPECT_FALSE(read(R"({"f":"write","value":3,"call":8,"return":0,"type":"ok"})"));
+  EXPECT_THAT(read(R"({"f":"write","value":3,"call":8,"return":0,"type":"ok"})").error().message,
+              HasSubstr("that is not before the \"call\""));
   EXPECT_EQ(read(R"({"f":"write","value":3,"call":0,"return":0})")->ops[1].type, OpType::ok);
 }
 
@@ -336,11 +337,18 @@ TEST(OperationLines, ThatAreTornAtTheEndAreDropped) {
     EXPECT_EQ(history->ops.size(), 2U) << torn;
     EXPECT_THAT(history->notes, testing::ElementsAre(HasSubstr("line 2, the last one, was torn")));
   }
-  EXPECT_FALSE(read(whole + R"({"process":3,"f":"wri)" + "\n" + whole)) << "in the middle";
-  EXPECT_FALSE(read(whole + R"({"process":3,"f":"wri)" + "\n\n")) << "more was there, perhaps";
-  EXPECT_FALSE(read(R"([{"f":"write","value":4,"call":1,"return":2},)"
-                    "\n"
-                    R"({"f":"wri)"));
+  EXPECT_THAT(read(whole + R"({"process":3,"f":"wri)" + "\n" + whole).error().message,
+              HasSubstr("ops:2:1: expected an operation"))
+      << "in the middle";
+  EXPECT_THAT(read(whole + R"({"process":3,"f":"wri)" + "\n\n").error().message,
+              HasSubstr("ops:2:1: expected an operation"))
+      << "more was there, perhaps";
+  EXPECT_THAT(read(R"([{"f":"write","value":4,"call":1,"return":2},)"
+                   "\n"
+                   R"({"f":"wri)")
+                  .error()
+                  .message,
+              HasSubstr("the last line, which is cut off"));
 }
 
 // Somebody may have read what it wrote.

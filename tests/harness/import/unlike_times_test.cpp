@@ -146,10 +146,13 @@ TEST(UnlikeTimes, OfFastOperationsAreDates) {
 
 // It is when the answer came, unless it is less than the time beside it.
 TEST(UnlikeTimes, OfAResponseAreNoDuration) {
-  EXPECT_FALSE(read_text(R"({"op":"write","value":1,"time":1.0,"response_time":1.05})"
-                         "\n"
-                         R"({"op":"read","value":1,"time":2.0,"response_time":2.05})"
-                         "\n"));
+  EXPECT_THAT(read_text(R"({"op":"write","value":1,"time":1.0,"response_time":1.05})"
+                        "\n"
+                        R"({"op":"read","value":1,"time":2.0,"response_time":2.05})"
+                        "\n")
+                  .error()
+                  .message,
+              HasSubstr("it lacks \"call\" and \"return\""));
 }
 
 TEST(UnlikeTimes, ADurationThatMayCountAnythingIsRefused) {

@@ -148,7 +148,7 @@ TEST(Campaign, ComesBackFromJson) {
   for (const char* field : {"program", "build", "seeds", "shard", "cells", "left-out"}) {
     ordered_json json = to_json(original);
     json[field] = 7;
-    EXPECT_FALSE(campaign_from_json(json)) << field;
+    EXPECT_THAT(campaign_from_json(json).error().message, HasSubstr(field)) << field;
     json.erase(field);
     const auto missing = campaign_from_json(json);
     ASSERT_FALSE(missing) << field;
@@ -186,9 +186,9 @@ TEST(RunRecord, ComesBackFromJson) {
   for (const auto& [name, value] : json.items()) {
     ordered_json without = json;
     without.erase(name);
-    ASSERT_FALSE(record_from_json(without, of)) << name;
+    ASSERT_THAT(record_from_json(without, of).error().message, HasSubstr("'" + name + "'")) << name;
     without[name] = ordered_json::array();
-    ASSERT_FALSE(record_from_json(without, of)) << name;
+    ASSERT_THAT(record_from_json(without, of).error().message, HasSubstr("'" + name + "'")) << name;
   }
 }
 

@@ -54,7 +54,7 @@ TEST(AtomicFile, ReplacesOnlyIfItMay) {
   auto late = AtomicFile::create(scratch / "late", Existing::refuse);
   ASSERT_TRUE(late);
   spill(scratch / "late", "quicker");
-  EXPECT_FALSE(late->commit());
+  EXPECT_THAT(late->commit().error().message, HasSubstr("late: it exists"));
   EXPECT_EQ(slurp(scratch / "late"), "quicker");
   fs::create_symlink("f", scratch / "link");
   auto file = AtomicFile::create(scratch / "link", Existing::replace);
@@ -77,7 +77,7 @@ TEST(AtomicFile, NamesWhatItCannotWrite) {
     EXPECT_THAT(special.error().message, HasSubstr("cannot replace it: it is not a regular file"));
   }
   auto full = AtomicFile::create("/dev/full", Existing::refuse);
-  EXPECT_FALSE(full);
+  EXPECT_THAT(full.error().message, HasSubstr("/dev/full: it exists"));
 }
 
 }  // namespace

@@ -78,8 +78,9 @@ TEST(EvidenceFile, KeepsAnAnomalyAndSaysNoMoreThanItWasTold) {
   EXPECT_EQ(written, text);
   std::string beyond = text;
   beyond.replace(beyond.find(R"("to":0)"), 6, R"("to":1)");
-  EXPECT_FALSE(read(beyond));
-  EXPECT_FALSE(read(header + R"(,"options":{"--keys":"nowhere"}})"));
+  EXPECT_THAT(read(beyond).error().message, HasSubstr("expected the evidence for a key"));
+  EXPECT_THAT(read(header + R"(,"options":{"--keys":"nowhere"}})").error().message,
+              HasSubstr("expected evidence: a first line"));
 }
 
 std::string error_of(const std::string& text) {

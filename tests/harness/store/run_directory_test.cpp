@@ -224,7 +224,9 @@ TEST(RunDirectory, AnEmptyStoreSaysSo) {
   ASSERT_FALSE(run);
   EXPECT_THAT(run.error().message, HasSubstr("none: no run is stored there yet"));
   make(scratch.path(), "a");
-  EXPECT_FALSE(RunDirectory::open(scratch.path())) << "a directory without a plan or a history";
+  EXPECT_THAT(RunDirectory::open(scratch.path()).error().message,
+              HasSubstr("no run is stored there yet"))
+      << "a directory without a plan or a history";
 }
 
 }  // namespace

@@ -63,7 +63,8 @@ TEST_F(NodeDescriptionTest, EachMistakeIsNamed) {
 
 TEST_F(NodeDescriptionTest, ACommandMayNameAFileThatHasTheNameOfItsTemplate) {
   spill(folder_ / "db.conf", "listen {address}");
-  EXPECT_FALSE(read_with(R"("setup": ["load", "db.conf"])"));
+  EXPECT_THAT(read_with(R"("setup": ["load", "db.conf"])").error().message,
+              testing::HasSubstr("write {target}/db.conf"));
   EXPECT_TRUE(read_with(R"("setup": ["load", "./db.conf"], "files": {"db.conf": "db.conf"})"));
   EXPECT_TRUE(read_with(
       R"("setup": ["load", "db.conf"], "roles": {"a": {"files": {"db.conf": "db.conf"}}})"));

@@ -1,5 +1,6 @@
 #include "harness/environments/compose/texts.hpp"
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 namespace faultline::compose_spec {
@@ -14,8 +15,13 @@ TEST(ComposeTexts, SplitsCommandsAsComposeDoes) {
       {"a && b", {"a"}},
       {"a 2>log", {"a"}}};
   for (const auto& [text, words] : cases) EXPECT_EQ(split_command(text)->words, words) << text;
-  for (const char* text : {"'a", "a\\", "(a)", "$(a", "`"})
-    EXPECT_FALSE(split_command(text)) << text;
+  for (const auto& [text, cause] : {std::pair("'a", "is not closed"),
+                                    {"a\\", "ends with a backslash"},
+                                    {"(a)", "no shell"},
+                                    {"$(a", "no shell"},
+                                    {"`", "no shell"}}) {
+    EXPECT_THAT(split_command(text).error().message, testing::HasSubstr(cause)) << text;
+  }
 }
 
 TEST(ComposeTexts, ReadsDurationsOfGo) {

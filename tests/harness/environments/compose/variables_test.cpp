@@ -1,5 +1,6 @@
 #include "harness/environments/compose/variables.hpp"
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 namespace faultline::compose_spec {
@@ -20,9 +21,11 @@ TEST(ComposeVariables, ReplacesEachForm) {
   Interpolator interpolator = with_two_variables();
   for (const auto& [text, expected] : cases) EXPECT_EQ(*interpolator.replace(text), expected);
   EXPECT_EQ(interpolator.unset, std::set<std::string>{"N"});
-  for (const char* text : {"${", "${}", "${1}", "${S", "${S:}", "${S/a/b}", "${U?}"}) {
-    EXPECT_FALSE(interpolator.replace(text)) << text;
+  for (const char* text : {"${", "${}", "${1}", "${S", "${S:}", "${S/a/b}"}) {
+    EXPECT_THAT(interpolator.replace(text).error().message, testing::HasSubstr("expected ${NAME}"))
+        << text;
   }
+  EXPECT_EQ(interpolator.replace("${U?}").error().message, "the variable U needs a value");
   EXPECT_EQ(interpolator.replace("${E:?set it}").error().message,
             "the variable E needs a value: set it");
 }
@@ -46,7 +49,8 @@ U)",
                               {"S", "set"}}));
   EXPECT_EQ(Interpolator().read_assignments("A=1\nB=\"x\\", {}).error().message,
             "line 2: a quotation mark is not closed");
-  EXPECT_FALSE(Interpolator().read_assignments("A B=1", {}));
+  EXPECT_THAT(Interpolator().read_assignments("A B=1", {}).error().message,
+              testing::HasSubstr("expected NAME=VALUE"));
 }
 
 TEST(ComposeVariables, LimitsDepthAndGrowth) {
@@ -56,8 +60,10 @@ TEST(ComposeVariables, LimitsDepthAndGrowth) {
     nested.insert(0, "${A:-").append("}");
     doubling += "A=$A$A\n";
   }
-  EXPECT_FALSE(Interpolator().replace(nested));
-  EXPECT_FALSE(Interpolator().read_assignments(doubling, {}));
+  EXPECT_THAT(Interpolator().replace(nested).error().message,
+              testing::HasSubstr("nested too deeply"));
+  EXPECT_THAT(Interpolator().read_assignments(doubling, {}).error().message,
+              testing::HasSubstr("more than 16 MB"));
 }
 
 }  // namespace

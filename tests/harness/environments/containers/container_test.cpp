@@ -119,7 +119,8 @@ TEST(Containers, AreChosenByIdOnlyIfNoneHasThatName) {
   };
   EXPECT_THAT(ids({"db"}), ElementsAre("4c02"));
   EXPECT_THAT(ids({"kv-db-2", "db0"}), ElementsAre("7f03", "db01"));
-  EXPECT_FALSE(choose(all, {"db", "web"}));
+  EXPECT_THAT(choose(all, {"db", "web"}).error().message,
+              testing::HasSubstr("web: there is no such service"));
 }
 
 TEST(Disconnection, TakesFewNodesAndSaysWhenThatCutsMore) {

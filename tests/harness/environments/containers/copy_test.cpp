@@ -102,7 +102,8 @@ TEST_F(ContainerCopy, IsRefusedIfAnotherMountShowsWhatItWrites) {
   EXPECT_TRUE(fits_beside({"bind", "", "/srv/kv2", "/kv", true}));
   EXPECT_TRUE(fits_beside({"bind", "", "/srv/tls", "/tls", false}));
   original.mounts.push_back({"volume", "data", "", "/again", true});
-  EXPECT_FALSE(check_copyable({original}));
+  EXPECT_THAT(check_copyable({original}).error().message,
+              HasSubstr("mounted at /again, but their copies would not share"));
 }
 
 TEST_F(ContainerCopy, IsRefusedIfItsFileSystemCannotTakeAWritableFile) {

@@ -215,7 +215,8 @@ TEST_F(ImageStore, APinnedImageIsFoundByItsDigestAlone) {
   sources_.archives = {scratch_ / "absent.tar"};
   EXPECT_EQ(find_pinned_image(old, "app", sources_).value().digest, old);
   EXPECT_EQ(take_engine_calls(), "");
-  EXPECT_FALSE(find_pinned_image("sha256:../x", "app", sources_));
+  EXPECT_THAT(find_pinned_image("sha256:../x", "app", sources_).error().message,
+              HasSubstr("is not a valid digest"));
 }
 
 TEST_F(ImageStore, ConcurrentImportsUnpackOnceAndRemoveLeftovers) {
