@@ -106,7 +106,7 @@ TEST_F(CrashTest, ACampaignGroupsThemByCause) {
   const Ended ended = program_.run(
       "campaign --target store --set how=signal --nemesis none --nodes 3 --rate 100 --time-limit 4 "
       "--seeds 1-2 --keep-going --jobs 1 --json");
-  if (ended.code == 255 || ended.out.find("cannot be made here") != std::string::npos) {
+  if (lacks_local(ended) || ended.out.find("cannot be made here") != std::string::npos) {
     GTEST_SKIP() << "this machine has no --env local";
   }
   EXPECT_EQ(ended.code, 1) << ended.out << ended.err;

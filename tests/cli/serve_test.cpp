@@ -164,7 +164,7 @@ TEST(Serve, FollowsARunAsItGoes) {
     std::this_thread::sleep_for(milliseconds(20));
   }
   test.wait();
-  if (test.exit_code() >= 254) GTEST_SKIP() << "there are no namespaces here";
+  if (!program.has_environment("local")) GTEST_SKIP() << "there are no namespaces here";
   EXPECT_EQ(state, "judged");
   EXPECT_TRUE(seen_running) << "with operations, before it ended";
   const std::string history = slurp(program.latest("history.jsonl"));

@@ -73,7 +73,8 @@ TEST_F(ShrinkReport, OnATerminalTheLineOfProgressIsErasedInTheEnd) {
 
 // Without its schedule the final phase would be the workload's, whose reads do not count.
 TEST_F(ShrinkReport, ARunOfAScheduleIsComparedWithThatSchedule) {
-  if (const Ended found = run_wrong_store("virtual"); found.code == 255) GTEST_SKIP() << found.err;
+  if (!program.has_environment("virtual")) GTEST_SKIP() << "this machine has no --env virtual";
+  ASSERT_EQ(run_wrong_store("virtual").code, 1);
   const Ended ended = program.shell(R"(
 echo '[0,"nemesis","invoke","healed"]
 [0,0,"invoke","read",0]' >>wrong.jsonl
@@ -99,8 +100,8 @@ TEST_F(ShrinkReport, AViolationThatDoesNotComeBackLeavesNoSchedule) {
 }
 
 TEST_F(ShrinkReport, CandidatesThatNeverRanDoNotMakeAResultMinimal) {
+  if (!program.has_environment("virtual")) GTEST_SKIP() << "this machine has no --env virtual";
   const Ended found = run_wrong_store("virtual");
-  if (found.code == 255) GTEST_SKIP() << found.err;
   ASSERT_EQ(found.code, 1) << found.out << found.err;
   const Ended ended = program.run("shrink --time-limit 1e-8 --attempts 1");
   EXPECT_EQ(ended.code, 1) << ended.out << ended.err;
