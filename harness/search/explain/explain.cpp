@@ -149,7 +149,7 @@ Explanation explain_run(const FailedRun& failed, Budget budget,
   }
   runner.checkpoints().print_notes();
   explanation.runs = laboratory.runs();
-  explanation.is_complete = !laboratory.was_cut_short();
+  explanation.is_complete = !laboratory.was_cut_short() && !runner.is_stopped();
   if (!laboratory.trouble().empty()) {
     explanation.notes.push_back("Some experiments could not be run, and do not count: " +
                                 printable(laboratory.trouble()));
