@@ -28,7 +28,11 @@ if(PROJECT_IS_TOP_LEVEL)
   # loops, so only the other presets have them.
   set(CMAKE_CXX_FLAGS_RELEASE "-O2 -DBOOST_DISABLE_ASSERTS")
   set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
-  include(cmake/huge_pages.cmake)
+  # A user's own launcher is kept, even an empty one.
+  if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND NOT DEFINED CMAKE_CXX_COMPILER_LAUNCHER)
+    include(cmake/huge_pages.cmake)
+    include(cmake/compiler_cache.cmake)
+  endif()
 endif()
 
 find_package(Threads REQUIRED)

@@ -16,7 +16,7 @@ from pathlib import Path
 COLUMNS = 100
 LEAST_SIMILARITY = 0.5
 STRING = r'"(?:\\.|[^"\\\n])*"'
-FAILURE = re.compile(r"^(/\S+):(\d+): Failure\n(.*?)(?=^/\S+:\d+: Failure$|^\[ |\Z)", re.M | re.S)
+FAILURE = re.compile(r"^(\S+):(\d+): Failure\n(.*?)(?=^\S+:\d+: Failure$|^\[ |\Z)", re.M | re.S)
 MATCHER = re.compile(rf"^Expected: (has substring|starts with|ends with) ({STRING})\n"
                      rf" +Actual: (?:0x\w+ pointing to )?({STRING})", re.M)
 # The value of an operand stands last in its lines: as its source, or else behind "Which is".

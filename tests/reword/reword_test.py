@@ -5,7 +5,7 @@ from reword import read_changes, reword
 
 
 def reworded(source: str, line: int, message: str) -> str:
-    output = f"[ RUN      ] A.B\n/a_test.cpp:{line}: Failure\n{message}\n[  FAILED  ] A.B (1 ms)\n"
+    output = f"[ RUN      ] A.B\na_test.cpp:{line}: Failure\n{message}\n[  FAILED  ] A.B (1 ms)\n"
     return reword(source, list(read_changes(output)))[0]
 
 
