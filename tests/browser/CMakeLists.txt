@@ -1,14 +1,10 @@
 # The report, and the pages of `faultline serve`, in Chromium; skipped where there is none.
-function(browser_test name)
-  list(TRANSFORM ARGN REPLACE "\\.py$" "")
-  add_test(NAME ${name}
-    COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run $<TARGET_FILE:faultline> ${ARGN})
-  set_tests_properties(${name} PROPERTIES LABELS browser TIMEOUT 1200 COST 1200 SKIP_RETURN_CODE 77
-    SKIP_REGULAR_EXPRESSION "OK \\(skipped=")
-endfunction()
-
-# All that is there, so that none is forgotten.
-file(GLOB of_reports RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS *_test.py)
-list(REMOVE_ITEM of_reports serve_test.py)
-browser_test(browser_report ${of_reports})
-browser_test(browser_serve serve_test.py)
+# Each file is a test of its own: cause_test.py is `browser_cause`.
+file(GLOB files RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS *_test.py)
+foreach(file ${files})
+  string(REPLACE _test.py "" name ${file})
+  add_test(NAME browser_${name}
+    COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run $<TARGET_FILE:faultline> ${name}_test)
+  set_tests_properties(browser_${name} PROPERTIES LABELS browser TIMEOUT 900 COST 100
+    SKIP_RETURN_CODE 77 SKIP_REGULAR_EXPRESSION "OK \\(skipped=")
+endforeach()
