@@ -32,8 +32,8 @@ program d3-selection                node-d3-selection  d3=5                  d3-
 tests   bin/python3                 python3            python                Python 3
 tests   include/gtest/gtest.h       libgtest-dev       gtest                 GoogleTest
 tests   include/gmock/gmock.h       libgmock-dev       gmock                 GoogleMock
-tests   include/benchmark/benchmark.h libbenchmark-dev benchmark             Google Benchmark
-tests   include/CLI/CLI.hpp         libcli11-dev       cli11                 CLI11"
+bench   include/benchmark/benchmark.h libbenchmark-dev benchmark             Google Benchmark
+bench   include/CLI/CLI.hpp         libcli11-dev       cli11                 CLI11"
 conda_prefix=$build/conda
 
 is_at_least() { [ "$(printf '%s\n' "$1" "$2" | sort -V | head -n 1)" = "$2" ]; }  # VERSION LEAST

@@ -2,9 +2,12 @@
 # ./faultline reads this file after dependencies.sh.
 # shellcheck shell=sh disable=SC2046,SC2086,SC2154,SC2034  # lists are split into words
 
+# `./faultline lint` is the first step of CI, so ccache is there before anything is compiled.
+developer_packages="ccache git clang-format clang-tidy shellcheck flake8 mypy"
+# The core tests need none of these.
 test_packages="python3-jsonschema python3-yaml python3-selenium chromium chromium-driver \
-openssh-client nftables iptables iproute2 procps sudo musl-tools unzip libarchive-tools curl git \
-fish ksh tcsh zsh groff-base clang-format clang-tidy shellcheck flake8 mypy"
+openssh-client nftables iptables iproute2 procps sudo musl-tools unzip libarchive-tools curl \
+fish ksh tcsh zsh groff-base $developer_packages"
 
 # Prints the packages of those programs that the machine may have from elsewhere, and has not.
 absent_tools() {
@@ -13,6 +16,11 @@ absent_tools() {
   done
   python3 -c 'import ensurepip' 2>/dev/null || echo python3-venv
   python3 -c 'import pip' 2>/dev/null || echo python3-pip
+}
+
+install_developer_packages() {
+  install_optional $developer_packages $(command -v node >/dev/null || echo nodejs) ||
+    say "$obstacle"
 }
 
 install_test_packages() {
@@ -29,13 +37,15 @@ install_test_packages() {
 }
 
 # The program itself knows how to install the systems that the tests drive.
-install_test_systems() {
-  if ! command -v etcd >/dev/null; then
-    install='install etcd-server'
-    say 'installing etcd ...'
-    { may_be_root && "$program" doctor --install >>"$log" 2>&1; } || command -v etcd >/dev/null ||
-      say "the tests that need etcd are skipped; to install it, run: $0 doctor --install"
-  fi
+install_etcd() {
+  ! command -v etcd >/dev/null || return 0
+  install='install etcd-server'
+  say 'installing etcd ...'
+  { may_be_root && "$program" doctor --install >>"$log" 2>&1; } || command -v etcd >/dev/null ||
+    say "the tests that need etcd are skipped; to install it, run: $0 doctor --install"
+}
+
+install_other_systems() {
   # These systems are light enough for a test. The last two come from conda-forge.
   for system in bittorrent consul ipfs; do
     [ ! -e "$build/.$system" ] || continue
@@ -46,10 +56,15 @@ install_test_systems() {
   done
 }
 
-prepare_tests() {
+prepare_core_tests() {
+  (build core_tests) || exit
+  [ -n "$no_install" ] || install_etcd
+}
+
+prepare_all_tests() {  # TARGETS
   [ -n "$no_install" ] || install_test_packages
-  (build all) || exit
-  [ -n "$no_install" ] || install_test_systems
+  (build "$1") || exit
+  [ -n "$no_install" ] || { install_etcd; install_other_systems; }
 }
 
 # `bench fidelity` runs the tests of Debian's Python, and those of Go.

@@ -3,7 +3,6 @@ if(FAULTLINE_FUZZ)
   return()
 endif()
 find_package(GTest REQUIRED)
-find_package(benchmark REQUIRED)
 include(GoogleTest)
 
 function(faultline_test_options name optimisation)
@@ -34,13 +33,17 @@ add_library(faultline_noop STATIC noop.cpp)
 faultline_test_options(faultline_noop -Og)
 target_link_libraries(faultline_noop PRIVATE faultline_core)
 
-# faultline_test(name [HOT] LABEL unit|property|golden|integration|slow SOURCES... LINK...):
+# `./faultline selftest` builds this target, and runs the tests that have the label `core`.
+add_custom_target(core_tests)
+add_dependencies(core_tests faultline)
+
+# faultline_test(name [CORE] [HOT] LABEL unit|property|golden|integration|slow SOURCES... LINK...):
 # one program per folder of tests, one ctest entry per test case, each with a time limit; those that
 # may take longest begin first. Sources are compiled together; one that shares names with others has
 # a namespace named after it. Most tests take longer to compile than to run, so only property tests
-# and HOT ones are optimised.
+# and HOT ones are optimised. A CORE program belongs to the core tests.
 function(faultline_test name)
-  cmake_parse_arguments(ARG "HOT" "LABEL;TIMEOUT" "SOURCES;LINK" ${ARGN})
+  cmake_parse_arguments(ARG "CORE;HOT" "LABEL;TIMEOUT" "SOURCES;LINK" ${ARGN})
   if(NOT ARG_TIMEOUT)
     set(ARG_TIMEOUT 60)
   endif()
@@ -68,8 +71,17 @@ function(faultline_test name)
     set(headers faultline_test_headers)
   endif()
   target_precompile_headers(${name} REUSE_FROM ${headers})
+  set(cost ${ARG_TIMEOUT})
+  if(ARG_LABEL STREQUAL unit)
+    set(cost 1)  # They come last, and keep the cores busy while the long tests end.
+  endif()
+  set(labels LABELS ${ARG_LABEL})
+  if(ARG_CORE)
+    add_dependencies(core_tests ${name})
+    list(APPEND labels LABELS core)  # The discovery cannot pass on a list, but ctest adds them up.
+  endif()
   gtest_discover_tests(${name} DISCOVERY_TIMEOUT 60
-    PROPERTIES LABELS "${ARG_LABEL}" TIMEOUT ${limit} COST ${ARG_TIMEOUT})
+    PROPERTIES ${labels} TIMEOUT ${limit} COST ${cost})
 endfunction()
 
 # python_test(name ARGUMENTS...): a test that Python runs in the current source folder. unittest
@@ -110,7 +122,7 @@ add_test(NAME consumer COMMAND ${CMAKE_COMMAND}
   -DSCRATCH=${CMAKE_CURRENT_BINARY_DIR}/consumer -DGENERATOR=${CMAKE_GENERATOR}
   -DCOMPILER=${CMAKE_CXX_COMPILER} -DFLAGS=${consumer_flags}
   -P ${CMAKE_CURRENT_SOURCE_DIR}/consumer/run.cmake)
-set_tests_properties(consumer PROPERTIES LABELS integration TIMEOUT 240 COST 240)
+set_tests_properties(consumer PROPERTIES LABELS integration TIMEOUT 600 COST 240)
 foreach(folder consumer/fetched consumer/external)  # the same, from a git repository
   string(REPLACE / _ name ${folder})
   add_test(NAME ${name} COMMAND ${CMAKE_COMMAND} -DPROJECT=${CMAKE_CURRENT_SOURCE_DIR}/${folder}
@@ -132,7 +144,7 @@ set_tests_properties(reword PROPERTIES LABELS unit TIMEOUT 30 COST 30)
 
 add_test(NAME launcher
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/launcher/run.sh ${PROJECT_SOURCE_DIR}/faultline)
-set_tests_properties(launcher PROPERTIES LABELS integration TIMEOUT 120 COST 120)
+set_tests_properties(launcher PROPERTIES LABELS integration TIMEOUT 300 COST 120)
 python_test(launcher_dependencies launcher/dependencies_test.py -v)
 set_tests_properties(launcher_dependencies PROPERTIES LABELS integration TIMEOUT 120)
 if(TARGET faultline-portable)

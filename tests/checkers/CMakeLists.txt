@@ -1,4 +1,4 @@
-faultline_test(checkers_test HOT LABEL unit SOURCES
+faultline_test(checkers_test CORE HOT LABEL unit SOURCES
   accesses_test.cpp
   closed_loop.cpp
   drains_test.cpp
@@ -34,7 +34,7 @@ faultline_test(checkers_test HOT LABEL unit SOURCES
   unique/structures_test.cpp
   verify_test.cpp
   LINK faultline_checkers)
-faultline_test(workload_checkers_test HOT LABEL unit SOURCES
+faultline_test(workload_checkers_test CORE HOT LABEL unit SOURCES
   bank_test.cpp
   check_test.cpp
   collections_property_test.cpp
@@ -66,7 +66,7 @@ faultline_test(workload_checkers_test HOT LABEL unit SOURCES
   watch_test.cpp
   witnesses_test.cpp
   LINK faultline_checkers)
-faultline_test(checkers_property_test LABEL property TIMEOUT 240 SOURCES
+faultline_test(checkers_property_test CORE LABEL property TIMEOUT 240 SOURCES
   closed_loop.cpp
   closed_loop_test.cpp
   crashed_removes_test.cpp
@@ -96,7 +96,7 @@ faultline_test(checkers_property_test LABEL property TIMEOUT 240 SOURCES
 faultline_test(checkers_golden_test LABEL golden SOURCES
   golden_test.cpp
   LINK faultline_checkers faultline_import)
-faultline_test(transactions_test HOT LABEL unit SOURCES
+faultline_test(transactions_test CORE HOT LABEL unit SOURCES
   scenario.cpp
   transactions/anomalies_test.cpp
   transactions/evidence_test.cpp

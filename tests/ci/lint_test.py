@@ -75,6 +75,17 @@ class LintTest(unittest.TestCase):
         self.write("build/release/compile_commands.json", "c++ -DANY ")
         self.assertIn(CHECK, self.lint(1))
 
+    def test_the_quick_linters_need_no_build_and_only_new_lines_are_fixed(self) -> None:
+        self.write("faultline", "#!/bin/sh\nexit 1\n")
+        old = self.read("harness/old.cpp")
+        self.write("harness/old.cpp", "int  first();\n" + old)
+        self.assertIn("run: ./faultline lint --fix", self.lint(1, "--quick"))
+        self.lint(0, "--fix")
+        self.assertEqual(self.read("harness/old.cpp"), "int first();\n" + old)
+        self.lint(0, "--quick")
+        self.assertIn("clang-tidy needs a build", self.lint(1))
+        self.assertIn("usage", self.lint(1, "--quick", "--record"))
+
     def test_an_unknown_base_fails(self) -> None:
         self.write(".ci/linted", "1" * 40)
         self.assertIn("nothing is linted", self.lint(1))

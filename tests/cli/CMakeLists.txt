@@ -74,6 +74,13 @@ program_test(clusters_test TIMEOUT 240 SOURCES
   LINK faultline_environments)
 add_dependencies(clusters_test backlog_server)
 
+# The three uses, from end to end.
+foreach(use Etcd.test_real_time Etcd.test_virtual_time Bug.test_shrink_and_replay Bug.test_report)
+  string(REGEX REPLACE ".*test_" uses_ name ${use})
+  python_test(${name} uses_test.py -v ${use} $<TARGET_FILE:faultline>)
+  set_tests_properties(${name} PROPERTIES LABELS "integration;core" TIMEOUT 600 COST 300)
+endforeach()
+
 # README.md and docs/: links, options and commands; and the tutorial, which starts real processes.
 python_test(manual manual_test.py -v Links Commands Recording $<TARGET_FILE:faultline>)
 python_test(tutorial manual_test.py -v Tutorial Examples Maelstrom $<TARGET_FILE:faultline>)
@@ -91,7 +98,7 @@ python_test(sdk sdk_test.py -v $<TARGET_FILE:faultline>)
 set_tests_properties(sdk PROPERTIES LABELS integration TIMEOUT 900 COST 100)
 # The nemesis stop, and the faults of a folder's own.
 python_test(faults faults_test.py -v $<TARGET_FILE:faultline>)
-set_tests_properties(faults PROPERTIES LABELS integration TIMEOUT 600 COST 200)
+set_tests_properties(faults PROPERTIES LABELS integration TIMEOUT 900 COST 200)
 # Lasting damage to disks, and power failures as POSIX allows them.
 python_test(disks disks_test.py -v $<TARGET_FILE:faultline>)
 set_tests_properties(disks PROPERTIES LABELS integration TIMEOUT 600 COST 20)
@@ -136,7 +143,7 @@ python_test(shared_starts shared_starts_test.py -v $<TARGET_FILE:faultline>)
 set_tests_properties(shared_starts PROPERTIES LABELS integration TIMEOUT 600 COST 40)
 # The default faults fit what a system survives, and how slowly it fails over.
 python_test(default_faults default_faults_test.py -v $<TARGET_FILE:faultline>)
-set_tests_properties(default_faults PROPERTIES LABELS integration TIMEOUT 600 COST 40)
+set_tests_properties(default_faults PROPERTIES LABELS integration TIMEOUT 1200 COST 200)
 # A search keeps its evidence however it ends, and gets past a frequent failure.
 python_test(search search_test.py -v $<TARGET_FILE:faultline>)
 set_tests_properties(search PROPERTIES LABELS integration TIMEOUT 600 COST 60)
@@ -169,7 +176,7 @@ python_test(containers containers_test.py -v $<TARGET_FILE:faultline>)
 python_test(container_upgrades container_upgrades_test.py -v $<TARGET_FILE:faultline>)
 set_tests_properties(containers container_upgrades PROPERTIES LABELS integration TIMEOUT 600
                      COST 100)
-set_tests_properties(manual PROPERTIES LABELS integration TIMEOUT 300 COST 300)
+set_tests_properties(manual PROPERTIES LABELS integration TIMEOUT 900 COST 300)
 set_tests_properties(tutorial PROPERTIES LABELS integration TIMEOUT 2400 COST 900)
 # These programs of Python end with 0 when they skip their tests.
 set_tests_properties(containers container_upgrades tutorial

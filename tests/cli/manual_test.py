@@ -30,7 +30,7 @@ MAX_WORDS = 35_500  # in docs/, as `wc -w` counts them: to add a page, shorten a
 
 SIMULATED = {"raft", "paxos", "dynamo"}
 # ./faultline does these, not the program.
-OF_THE_SCRIPT = {"package", "selftest", "bench", "mutate", "unpack"}
+OF_THE_SCRIPT = {"package", "selftest", "lint", "bench", "mutate", "unpack"}
 FOREIGN = {"--archive", "--auto-compaction-retention", "--cap-add", "--component", "--correct",
            "--dependency", "--device", "--with", "--most-runs", "--no-install", "--nodaemon",
            "--plain", "--prefix", "--privileged", "--repetitions", "--rm", "--runs",

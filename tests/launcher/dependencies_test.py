@@ -121,15 +121,25 @@ class Dependencies(unittest.TestCase):
         self.assertNotIn("[y/N]", self.launch("list", 254))
         self.assertEqual(len(self.calls("sudo")), 2)
 
-    def test_selftest_installs_etcd_and_the_packages_of_the_tests(self) -> None:
+    def test_selftest_installs_only_what_its_tier_needs(self) -> None:
         self.fake("sudo")
         self.fake("apt-get")
         self.fake("mktemp", f"echo {self.here}/results")
         self.fake("ctest")
         self.fake("mamba", CONDA.replace('bin/$5', 'bin/faultline'))
         self.launch("selftest", 0)
+        log = self.here / "build/build.log"
+        self.assertIn("program doctor --install /", log.read_text())
+        self.assertNotIn("--target", log.read_text())
+        self.assertIn("gtest", self.calls("mamba")[0])
+        self.assertNotRegex(" ".join(self.calls("sudo") + self.calls("mamba")),
+                            "chromium|golang|clang|benchmark|cli11")
+        (self.here / "calls").unlink()
+        self.launch("selftest --all", 0)
         self.assertRegex(self.calls("sudo")[0], "apt-get .*install .*chromium .*golang-go")
-        self.assertIn("program doctor --install /", (self.here / "build/build.log").read_text())
+        self.assertIn("benchmark", self.calls("mamba")[0])
+        self.assertIn("program doctor --install /", log.read_text())
+        self.assertIn("--target consul", log.read_text())
 
     def test_it_does_not_remove_packages(self) -> None:
         self.fake("sudo")

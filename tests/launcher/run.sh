@@ -1,7 +1,7 @@
 #!/bin/sh
 # The launcher, in a project of three slow steps: it builds, becomes the program, builds again only
 # what changed, and when it is killed (-9) the build ends with it. For a first test it builds only the
-# program that suffices for that, and for `selftest --sanitized` only some tests.
+# program that suffices for that, and for each kind of `selftest` only what that needs.
 #   run.sh LAUNCHER
 set -eu
 folder=$(mktemp -d)
@@ -36,6 +36,11 @@ endforeach()
 add_test(NAME partly COMMAND sh -c "seq 5000; echo skipped: a part; test ! -e ../../broken")
 set_tests_properties(partly PROPERTIES LABELS unit)
 add_test(NAME no_unit_test COMMAND false)
+add_custom_target(core_tests ALL COMMAND touch core.built)
+add_custom_target(other_tests ALL COMMAND touch other.built)
+add_custom_target(benchmarks COMMAND touch benchmarks.built)
+add_test(NAME of_the_core COMMAND test ! -e ../../broken)
+set_tests_properties(of_the_core PROPERTIES LABELS core)
 END
 printf '#!/bin/sh\necho "one: $*"\n' >harness/words
 printf '#!/bin/sh\necho "first: $*"\n' >harness/first
@@ -91,7 +96,25 @@ echo '// two' >harness/other.cpp
 ./faultline g >out 2>err
 [ "$(wc -l <build/release/edited)" = 2 ] || fail "forgotten: what was edited before"
 
+# expect_selftest CODE BUILT TESTS ARGUMENTS...: its exit code, what it builds, and how many it runs
+expect_selftest() {
+  expected="$1, $2, $3"
+  shift 3
+  rm -f build/release/*.built
+  code=0
+  ./faultline selftest "$@" >out 2>&1 || code=$?
+  built=$(cd build/release && echo ./*.built | sed 's|\./||g; s|\.built||g')
+  actual="$code, $built, $(sed -n 's/.* tests failed out of //p' out)"
+  [ "$actual" = "$expected" ] || fail "selftest $*: $actual instead of $expected: $(cat out)"
+}
+expect_selftest 1 core 1
 rm broken
+expect_selftest 0 core 1 -LE 'two words'
+tail -n 1 out | grep -q 'selftest --all$' || fail "it did not say what it left out: $(cat out)"
+expect_selftest 1 'core other' 6 -L unit
+expect_selftest 0 'core other' 2 -R 'partly|of_the_core'
+expect_selftest 1 'benchmarks core other' 8 --all
+expect_selftest 1 'benchmarks core other' 7 -LE '^core$' --all
 ./faultline selftest -R partly >out 2>&1 || fail "selftest: $(cat out)"
 [ "$(tail -n 1 out)" = '  skipped partly: a part' ] || fail "it did not list a skip: $(cat out)"
 ./faultline selftest -N >out 2>&1 || fail "selftest -N: $(cat out)"

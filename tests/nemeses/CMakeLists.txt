@@ -1,4 +1,4 @@
-faultline_test(nemeses_test LABEL unit SOURCES
+faultline_test(nemeses_test CORE LABEL unit SOURCES
   clock_test.cpp
   compose_test.cpp
   cuts_test.cpp

@@ -7,7 +7,7 @@ faultline_library(faultline_target_tests
   LINK faultline_target_parts GTest::gtest)
 
 # The targets that are part of the program.
-faultline_test(targets_test HOT LABEL unit SOURCES
+faultline_test(targets_test CORE HOT LABEL unit SOURCES
   admin_test.cpp
   bugs_test.cpp
   dynamo/cluster.cpp
@@ -46,7 +46,7 @@ faultline_test(targets_test HOT LABEL unit SOURCES
   setting_test.cpp
   LINK faultline_dynamo faultline_maelstrom faultline_paxos faultline_raft faultline_sim
     faultline_command faultline_target_tests)
-faultline_test(target_runs_test LABEL property TIMEOUT 240 SOURCES
+faultline_test(target_runs_test CORE LABEL property TIMEOUT 240 SOURCES
   dynamo/runs_test.cpp
   kv/runs_test.cpp
   LINK faultline_cli)

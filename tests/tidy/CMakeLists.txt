@@ -1,4 +1,4 @@
-faultline_test(tidy_test HOT LABEL unit SOURCES
+faultline_test(tidy_test CORE HOT LABEL unit SOURCES
   decision_rules.cpp
   decision_rules_test.cpp
   function_length.cpp

@@ -1,4 +1,4 @@
-faultline_test(workloads_test LABEL unit SOURCES
+faultline_test(workloads_test CORE LABEL unit SOURCES
   collections_test.cpp
   commands_test.cpp
   following_test.cpp

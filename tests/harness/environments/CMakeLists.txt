@@ -19,6 +19,9 @@ faultline_test(environments_test LABEL unit SOURCES
   remote/changes_test.cpp
   remote/links_test.cpp
   remote/packet_rules_test.cpp
+  LINK faultline_environments)
+
+faultline_test(sim_test CORE LABEL unit SOURCES
   sim/disk_test.cpp
   sim/event_queue_test.cpp
   sim/hosted_node_test.cpp

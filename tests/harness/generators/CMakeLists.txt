@@ -1,4 +1,4 @@
-faultline_test(generators_test LABEL unit SOURCES
+faultline_test(generators_test CORE LABEL unit SOURCES
   choosing_test.cpp
   keys_test.cpp
   order_test.cpp

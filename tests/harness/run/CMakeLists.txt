@@ -1,4 +1,4 @@
-faultline_test(run_test LABEL unit SOURCES
+faultline_test(run_test CORE LABEL unit SOURCES
   assertion_log_test.cpp
   branch_test.cpp
   bursts_test.cpp
@@ -24,7 +24,7 @@ faultline_test(run_test LABEL unit SOURCES
   swarm_test.cpp
   ../../nemeses/recording.cpp
   LINK faultline_cli)
-faultline_test(run_property_test LABEL property SOURCES
+faultline_test(run_property_test CORE LABEL property SOURCES
   determinism_test.cpp
   promises_test.cpp
   LINK faultline_cli)

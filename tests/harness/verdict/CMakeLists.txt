@@ -1,4 +1,4 @@
-faultline_test(verdict_test LABEL unit SOURCES
+faultline_test(verdict_test CORE LABEL unit SOURCES
   agreement_test.cpp
   assertions_test.cpp
   complete_test.cpp
