@@ -21,6 +21,7 @@ faultline_library(faultline_run SOURCES
   failure.cpp
   former_failures.cpp
   known_failures.cpp
+  library_frames.cpp
   fresh_keys.cpp
   handover.cpp
   health_wait.cpp

@@ -8,6 +8,7 @@
 
 #include "harness/core/tools/trimmed.hpp"
 #include "harness/core/tools/utf8.hpp"
+#include "harness/run/library_frames.hpp"
 #include "harness/run/text_pattern.hpp"
 
 namespace faultline {
@@ -28,6 +29,18 @@ bool is_like(std::string_view text, std::string_view pattern) {
     pattern.remove_prefix(next + 1);
   }
   return text.ends_with(pattern);
+}
+
+// Older versions identified a crash by its top frame, even if that was a logger's. Such a line
+// accepted its message from any function of the program, and still does.
+bool is_like_in_any_function(std::string_view text, std::string_view pattern) {
+  constexpr std::string_view kIn = " in ";
+  const std::size_t in = pattern.rfind(kIn);
+  if (in == std::string_view::npos || !is_library_frame(pattern.substr(in + kIn.size())))
+    return false;
+  const std::string_view message = pattern.substr(0, in);
+  if (message.ends_with(": *")) return false;  // It would accept every crash.
+  return is_like(text, message) || is_like(text.substr(0, text.rfind(kIn)), message);
 }
 
 }  // namespace
@@ -52,6 +65,11 @@ bool KnownFailures::Entry::has_names_of(const Entry& other) const {
 bool KnownFailures::Entry::matches(const RunFailure& failure) const {
   const Result<Entry> by_kind = parse_line(failure.line);
   if (by_kind && has_names_of(*by_kind) && (rest == failure.kind || is_like(by_kind->rest, rest))) {
+    return true;
+  }
+  const bool is_crash = failure.check == "crashes" || failure.check == "health";
+  if (is_crash && by_kind && has_names_of(*by_kind) &&
+      is_like_in_any_function(by_kind->rest, rest)) {
     return true;
   }
   const Result<Entry> by_words = parse_line(failure.former_line);

@@ -9,6 +9,7 @@ faultline_library(faultline_verdict COLD SOURCES
   crashes/crash_form.cpp
   crashes/crash_log.cpp
   crashes/node_deaths.cpp
+  crashes/programming_errors.cpp
   excuses.cpp
   failures.cpp
   health.cpp

@@ -38,9 +38,10 @@ struct Incident {
   std::string reason() const { return what + (headline.empty() ? "" : ": " + headline) + remark; }
 };
 
-// Returns whether the program accessed memory wrongly, which no fault excuses.
-bool is_wild(const NodeDeath& death) {
-  return death.logged.is_memory_error || death.signal() == SIGSEGV || death.signal() == SIGBUS;
+// Returns whether the program ended by a programming error, which no fault excuses.
+bool is_inexcusable(const NodeDeath& death) {
+  return death.logged.is_programming_error || death.signal() == SIGSEGV ||
+         death.signal() == SIGBUS || death.signal() == SIGFPE;
 }
 
 class CrashJudge {
@@ -114,7 +115,7 @@ class CrashJudge {
     std::set<std::size_t> known;  // the lines of the reports with which the program ended
     for (const NodeDeath& death : record.deaths) {
       known.insert(death.logged.crash);
-      if (death.at <= until || (is_wild(death) && excuses_.may_stay_down(node))) add(death);
+      if (death.at <= until || (is_inexcusable(death) && excuses_.may_stay_down(node))) add(death);
     }
     for (const LoggedCrash& crash : record.log.crashes) {
       if (!known.contains(crash.line) && crash.after < until) add(node, crash);
@@ -127,11 +128,11 @@ class CrashJudge {
 
   // Adds a failure that the program survived, or with which it was killed.
   void add(const std::string& node, const LoggedCrash& crash) {
-    if (!crash.is_memory_error && excuses_.had_disk_errors(node, crash.after)) return;
+    if (!crash.is_programming_error && excuses_.had_disk_errors(node, crash.after)) return;
     if (crash.may_be_giving_up && excuses_.may_give_up(crash.after, crash.before)) return;
     // Many services wait for others by failing and being restarted.
     const bool is_before_test = !run_.history.empty() && crash.before <= run_.history.front().time;
-    if (is_before_test && !crash.is_memory_error && has_restart_policy(node)) return;
+    if (is_before_test && !crash.is_programming_error && has_restart_policy(node)) return;
     Incident incident;
     const auto exact = run_.time_of_line ? run_.time_of_line(node, crash.line) : std::nullopt;
     const Time at = exact.value_or(crash.after);
@@ -190,10 +191,10 @@ class CrashJudge {
   std::optional<std::string> excuse_for(const NodeDeath& death) const {
     const std::string& node = death.mark.node;
     const std::optional<ProgramEnd> end = death.mark.end();
-    if (death.logged.is_memory_error) return std::nullopt;
+    if (death.logged.is_programming_error) return std::nullopt;
     if (!end || end->is_success()) return "";
     if (death.logged.ignored) return ", which target.json ignores";
-    if (is_wild(death)) return std::nullopt;
+    if (is_inexcusable(death)) return std::nullopt;
     if (excuses_.was_removed(node, death.at, death.at)) {
       return ", after it had been removed from the cluster";
     }

@@ -4,7 +4,7 @@
 //
 // | The program                             | is excused by                                       |
 // |-----------------------------------------|-----------------------------------------------------|
-// | accessed memory wrongly, or had a race  | nothing                                             |
+// | had a programming error or a data race  | nothing                                             |
 // | panicked, aborted, failed an assertion  | errors of its own disk, or its removal              |
 // | exited with another status than 0       | those, a fault that disturbs nodes, or `restart`    |
 //

@@ -5,6 +5,7 @@
 #include <cstring>
 
 #include "harness/core/tools/trimmed.hpp"
+#include "harness/run/library_frames.hpp"
 
 namespace faultline {
 namespace {
@@ -33,13 +34,20 @@ constexpr std::array kBeginnings{
     Beginning{"WARNING: ThreadSanitizer: ", kMemoryFrames},  // C, C++, Rust
     Beginning{"terminate called ", kIndented},               // libstdc++
     Beginning{"libc++abi: terminating", kIndented},          //
-    Beginning{"pure virtual method called", kIndented},      // both
+    Beginning{"pure virtual method called", kMemoryLines},   // both
     Beginning{"Assertion failed: ", kIndented},              // musl, BSD
     Beginning{"*** stack smashing detected", kMemoryLines},
     Beginning{"*** buffer overflow detected", kMemoryLines},
     Beginning{"double free or corruption", kMemoryLines},  // glibc
     Beginning{"free(): ", kMemoryLines},                   // glibc
-    Beginning{"fatal runtime error: ", kIndented},         // Rust
+    Beginning{"malloc(): corrupted", kMemoryLines},
+    Beginning{"malloc(): invalid", kMemoryLines},
+    Beginning{"malloc(): unaligned", kMemoryLines},
+    Beginning{"realloc(): invalid", kMemoryLines},
+    Beginning{"munmap_chunk(): invalid", kMemoryLines},
+    Beginning{"corrupted size vs. prev_size", kMemoryLines},
+    Beginning{"corrupted double-linked list", kMemoryLines},
+    Beginning{"fatal runtime error: ", kIndented},  // Rust
     Beginning{"Fatal Python error: ", kParagraph},
     Beginning{"# A fatal error has been detected by the Java Runtime", kFrames},
     Beginning{"{\"init terminating in do_boot\"", kGivesUp},  // Erlang
@@ -105,18 +113,6 @@ std::string_view line_after(const std::vector<std::string>& report, std::size_t 
   return line + 1 < report.size() ? std::string_view(report[line + 1]) : "";
 }
 
-// Returns 0 if the report has no stack trace.
-std::size_t line_of_top_frame(const std::vector<std::string>& report) {
-  std::size_t top = 0;
-  for (std::size_t i = 1; i < report.size(); ++i) {
-    const std::string_view function = function_in(report[i], line_after(report, i));
-    if (function.empty() || function == "panic" || function.starts_with("runtime.")) continue;
-    top = i;
-    if (!trimmed(report[i]).starts_with("File ")) break;  // Python prints the innermost one last
-  }
-  return top;
-}
-
 // Returns "log.go:7" for "/src/log.go:7 +0x1d", and "a.py:3" for 'File "/src/a.py", line 3, in f'.
 std::string source_line_in(std::string_view line) {
   const std::string_view separator = contains(line, "\", line ") ? "\", line " : ":";
@@ -173,6 +169,10 @@ std::string headline_of(const std::vector<std::string>& report) {
     while (at(function).starts_with("runtime.")) function += 2;
     return at(function).empty() ? line : line + " in " + std::string(at(function));
   }
+  // A deferred function of Go may fail by itself while the program gives up.
+  if (at(1).starts_with("panic: runtime error: ") && !contains(line, "runtime error: ")) {
+    return line + ", then " + std::string(at(1));
+  }
   if (line.starts_with("terminate called") && at(1).starts_with("what():")) {
     return line + ", " + std::string(at(1));
   }
@@ -185,6 +185,19 @@ std::string headline_of(const std::vector<std::string>& report) {
   }
   if (line.ends_with(':') && !at(1).empty()) return line + " " + std::string(at(1));
   return line;
+}
+
+std::size_t line_of_top_frame(const std::vector<std::string>& report) {
+  int goroutines = 0;
+  std::size_t top = 0;
+  for (std::size_t i = 1; i < report.size(); ++i) {
+    if (report[i].starts_with("goroutine ") && ++goroutines > 1) break;
+    const std::string_view function = function_in(report[i], line_after(report, i));
+    const bool is_python = trimmed(report[i]).starts_with("File ");  // The innermost one is last.
+    if (function == "panic" && goroutines > 0) top = 0;  // The frames above it only recovered.
+    if (!function.empty() && !is_library_frame(function) && (top == 0 || is_python)) top = i;
+  }
+  return top;
 }
 
 std::string top_frame_of(const std::vector<std::string>& report) {

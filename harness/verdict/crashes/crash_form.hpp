@@ -40,9 +40,12 @@ bool ends_node_js_exception(std::string_view line);
 // Returns the sentence that says most in a report: "panic: index out of range [5] with length 3".
 std::string headline_of(const std::vector<std::string>& report);
 
-// Returns the name of the innermost function of a report's stack trace that is not the run-time
-// environment's own: "main.apply". Returns an empty text if there is none.
+// Returns the name of the innermost function of a report's stack trace that is the program's own
+// (library_frames.hpp), and no recovery from a panic: "main.apply". Returns an empty text if there
+// is none.
 std::string top_frame_of(const std::vector<std::string>& report);
+// Returns the position of that frame in the report, or 0 if there is none.
+std::size_t line_of_top_frame(const std::vector<std::string>& report);
 // Returns the file and the line of that frame, "log.go:7", or an empty text if it names none.
 std::string place_of(const std::vector<std::string>& report);
 

@@ -12,6 +12,7 @@
 #include "harness/core/tools/log_note.hpp"
 #include "harness/core/tools/trimmed.hpp"
 #include "harness/verdict/crashes/crash_form.hpp"
+#include "harness/verdict/crashes/programming_errors.hpp"
 
 namespace faultline {
 namespace {
@@ -19,7 +20,7 @@ namespace {
 constexpr std::size_t kMostOfLine = 4096;  // that is looked at
 constexpr std::size_t kKeptOfLine = 300;
 constexpr std::size_t kMostLines = 16;  // of a report
-constexpr std::size_t kMostOfTraceback = 60;
+constexpr std::size_t kMaxReadLines = 200;  // of a report, before it is shortened
 constexpr std::size_t kLastLines = 32;    // that are remembered
 constexpr std::size_t kShownAtEnd = 6;    // of a program that did not say why it ended
 constexpr std::size_t kMostCrashes = 20;  // of a node
@@ -49,6 +50,13 @@ bool ends_program(std::string_view line) {
   return line.starts_with("panic: ") || line.starts_with("fatal error: ");
 }
 
+// Keeps the first lines of a report. If the frames of a logger fill them, it keeps as many more as
+// it takes to reach the program's own function.
+void drop_outer_frames(std::vector<std::string>& report) {
+  const std::size_t with_place = line_of_top_frame(report) + 2;
+  report.resize(std::min(report.size(), std::max(kMostLines, with_place)));
+}
+
 // Leaves out what is in the middle of a traceback.
 void shorten(std::vector<std::string>& report) {
   if (report.size() <= kMostLines) return;
@@ -66,6 +74,18 @@ std::string last_exception(const std::vector<std::string>& lines) {
   const auto head = std::find_if_not(frame, lines.rend(), is_indented);
   const bool is_recent = std::cmp_less(frame - lines.rbegin(), kShownAtEnd);
   return head != lines.rend() && is_recent ? *head : "";
+}
+
+// Python prints an exception that it handled before the one that nobody caught.
+bool continues_traceback(const std::vector<std::string>& report, std::string_view line) {
+  const auto is_link = [](std::string_view text) {
+    return text.starts_with("During handling of the above exception") ||
+           text.starts_with("The above exception was the direct cause");
+  };
+  if (report.size() < 3) return true;
+  const std::string& last = report.back();
+  if (last.empty()) return is_link(line) || is_link(report[report.size() - 2]);
+  return is_indented(last) || last.starts_with("Traceback ") || line.empty();
 }
 
 class Reader {
@@ -117,11 +137,16 @@ class Reader {
   bool belongs(std::string_view line) const {
     const std::size_t size = crash_.report.size();
     const bool is_traceback = form_.extent == CrashExtent::traceback;  // its end says most
-    if (size >= (is_traceback ? kMostOfTraceback : kMostLines)) return false;
+    if (size >= kMaxReadLines) return false;
+    if (size >= kMostLines && !is_traceback) {
+      const bool is_call = line.ends_with(')') && is_indented(crash_.report.back());
+      const bool is_of_stack = is_indented(line) || is_call || line.starts_with("Caused by: ");
+      if (!is_of_stack || crash_form(line) != nullptr) return false;
+    }
     switch (form_.extent) {
       case CrashExtent::indented: return is_indented(line) || line.starts_with("Caused by: ");
-      case CrashExtent::paragraph: return !is_blank(line);
-      case CrashExtent::traceback: return size < 3 || is_indented(crash_.report.back());
+      case CrashExtent::paragraph: return !is_blank(line) && crash_form(line) == nullptr;
+      case CrashExtent::traceback: return continues_traceback(crash_.report, line);
       case CrashExtent::frames: return true;
     }
     return false;
@@ -131,16 +156,20 @@ class Reader {
     if (!std::exchange(is_open_, false)) return;
     while (!crash_.report.empty() && is_blank(crash_.report.back())) crash_.report.pop_back();
     if (crash_.report.empty()) return;
+    if (reports_programming_error(crash_.report)) crash_.is_programming_error = true;
+    if (form_.extent != CrashExtent::traceback) drop_outer_frames(crash_.report);
     if (has_one_of(patterns_.ignore, crash_.report)) {
       ends_ignored_ = ends_program(crash_.report.front());
       return;
     }
-    if (form_.kind == CrashKind::exception && speak_of_connections(crash_.report)) {
+    if (!crash_.is_programming_error && form_.kind == CrashKind::exception &&
+        speak_of_connections(crash_.report)) {
       crash_.may_be_giving_up = true;
     }
     shorten(crash_.report);
     last_crash_ = crash_;
-    if (log_.crashes.size() == kMostCrashes) return;
+    // A fault may excuse all the others, so they leave room for programming errors.
+    if (log_.crashes.size() >= (crash_.is_programming_error ? 2 : 1) * kMostCrashes) return;
     log_.crashes.push_back(std::move(crash_));
     open_times_.push_back(log_.crashes.size() - 1);
   }
@@ -169,17 +198,23 @@ class Reader {
     const std::vector<std::string> last(last_.begin(), last_.end());
     // An ignored text may belong to an older failure, which the program survived.
     end.ignored = !last_crash_ && (ends_ignored_ || has_one_of(patterns_.ignore, last));
-    if (last_crash_) {
+    const std::vector<std::string> traceback = ProgramEnd::of(note.end()) == ProgramEnd{1}
+                                                   ? final_traceback(last)
+                                                   : std::vector<std::string>();
+    end.is_programming_error =
+        reports_programming_error(traceback) && !has_one_of(patterns_.ignore, last);
+    // The main thread's error must not hide behind an excusable exception of another thread.
+    if (last_crash_ && (last_crash_->is_programming_error || !end.is_programming_error)) {
       end.report = last_crash_->report;
       end.crash = last_crash_->line;
       end.explains = true;
       end.may_be_giving_up = last_crash_->may_be_giving_up;
-      end.is_memory_error = last_crash_->is_memory_error;
-    } else if (ProgramEnd::of(note.end()) == ProgramEnd{1} && !final_traceback(last).empty()) {
-      end.report = final_traceback(last);
+      end.is_programming_error = last_crash_->is_programming_error;
+    } else if (!traceback.empty()) {
+      end.report = traceback;
       shorten(end.report);
       end.explains = true;
-      end.may_be_giving_up = speak_of_connections(end.report);
+      end.may_be_giving_up = !end.is_programming_error && speak_of_connections(end.report);
     } else {
       end.report = last_lines();
       end.exception = last_exception(last);

@@ -25,7 +25,7 @@ struct LoggedCrash {
   // The program wrote it between these times, as far as the notes in the log tell.
   Time after = 0;
   Time before = kNever;
-  bool is_memory_error = false;  // as in CrashForm
+  bool is_programming_error = false;  // See programming_errors.hpp. Errors of memory count, too.
 };
 
 // A program that ended by itself.
@@ -37,7 +37,7 @@ struct LoggedEnd {
   bool explains = false;            // `report` is of a failure
   bool may_be_giving_up = false;    // the failure is one of connections
   bool ignored = false;             // it follows a failure that is to be ignored
-  bool is_memory_error = false;     // as in CrashForm
+  bool is_programming_error = false;  // as in LoggedCrash
   bool is_exact = false;            // `noted` is the moment at which it ended
   std::string stack = {};           // of a fatal signal, in virtual time
   std::string exception = {};       // The program logged it, and then exited in order.

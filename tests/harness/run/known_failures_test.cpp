@@ -38,6 +38,15 @@ TEST(FormerLine, LeavesOutWhatDiffersFromRunToRun) {
             former_line("db append", "txn", "", "not serializable: G1c, a cycle"));
 }
 
+TEST(KnownFailures, AStoredLineThatNamesALoggerStillAcceptsItsPanic) {
+  const std::string crash = "kv set crashes: node-crashed: panic: ";
+  const RunFailure failure{.check = "crashes", .line = crash + "torn in main.apply"};
+  EXPECT_TRUE(known(crash + "torn in log.Panicf").has(failure));
+  EXPECT_FALSE(known(crash + "* in log.Panicf").has(failure));
+  EXPECT_FALSE(known(crash + "lost in log.Panicf").has(failure));
+  EXPECT_FALSE(known(crash + "torn in main.other").has(failure));
+}
+
 TEST(FailureLine, NamesATargetByItsFolder) {
   EXPECT_EQ(subject_of("../my stores/my store/", "register"), "my_store register");
   EXPECT_EQ(subject_of("raft", "rw-register"), "raft rw-register");

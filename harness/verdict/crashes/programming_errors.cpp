@@ -1,0 +1,119 @@
+#include "harness/verdict/crashes/programming_errors.hpp"
+
+#include <algorithm>
+#include <initializer_list>
+#include <string_view>
+
+#include "harness/core/tools/trimmed.hpp"
+#include "harness/verdict/crashes/crash_form.hpp"
+
+namespace faultline {
+namespace {
+
+bool starts_with_any(std::string_view text, std::initializer_list<std::string_view> beginnings) {
+  return std::ranges::any_of(beginnings, [text](auto each) { return text.starts_with(each); });
+}
+
+// Returns an empty text if the mark is not there.
+std::string_view text_after(std::string_view text, std::string_view mark) {
+  const std::size_t at = text.find(mark);
+  return at == std::string_view::npos ? "" : text.substr(at + mark.size());
+}
+
+// Go lists the panics that followed a recovery in indented lines.
+bool is_error_of_go(std::string_view line) {
+  const bool is_panic = starts_with_any(trimmed(line), {"panic: ", "fatal error: "});
+  return starts_with_any(
+      text_after(is_panic ? line : text_after(line, "http: panic serving "), ": "),
+      {"runtime error: ", "assignment to entry in nil map",
+       "interface conversion: ", "close of nil channel", "close of closed channel",
+       "send on closed channel", "concurrent map ", "all goroutines are asleep", "stack overflow",
+       "unexpected signal", "reflect: call of ", "sync: negative WaitGroup", "sync: WaitGroup ",
+       "sync: unlock of ", "sync: Unlock of ", "sync: RUnlock of "});
+}
+
+// Rust writes "panicked at a.rs:2:5: MESSAGE", and before 1.73 "panicked at 'MESSAGE', a.rs:2:5".
+// The unwrap() of a Result is not listed, since that is the usual way to give up.
+bool is_error_of_rust(std::string_view headline) {
+  const std::string_view rest = text_after(headline, " panicked at ");
+  const std::string_view message = rest.starts_with('\'') ? rest.substr(1) : text_after(rest, ": ");
+  if (message.starts_with("attempt to ") && message.find(" with overflow") != std::string::npos) {
+    return true;
+  }
+  return starts_with_any(message, {"index out of bounds: ",
+                                   "range start index ",
+                                   "range end index ",
+                                   "slice index starts at ",
+                                   "byte index ",
+                                   "start byte index ",
+                                   "end byte index ",
+                                   "removal index (is",
+                                   "insertion index (is",
+                                   "`at` split index",
+                                   "mid > len",
+                                   "copy_from_slice: ",
+                                   "Out of bounds access",
+                                   "no entry found for key",
+                                   "null pointer dereference",
+                                   "called `Option::unwrap()` on a `None`",
+                                   "attempt to divide by zero",
+                                   "attempt to calculate the remainder",
+                                   "capacity overflow",
+                                   "already borrowed",
+                                   "already mutably borrowed",
+                                   "RefCell already "});
+}
+
+bool is_error_of_cpp(std::string_view headline) {
+  // With _GLIBCXX_ASSERTIONS, libstdc++ checks the indices of its containers.
+  if (!text_after(text_after(headline, "/include/c++/"), ": Assertion '").empty()) return true;
+  if (starts_with_any(text_after(headline, "what():  basic_string"),
+                      {": construction from null", "::_M_construct null"}))
+    return true;
+  return starts_with_any(headline, {"terminate called ", "libc++abi: "}) &&
+         starts_with_any(text_after(headline, "std::"),
+                         {"out_of_range", "length_error", "bad_optional_access", "bad_cast",
+                          "bad_variant_access", "bad_any_cast", "bad_function_call"});
+}
+
+// A future or an executor wraps an exception, so its causes count, too.
+bool is_error_of_java(std::string_view line) {
+  if (!starts_with_any(line, {"Exception in thread \"", "Caused by: "})) return false;
+  const std::string_view type = text_after(line, line.starts_with('E') ? "\" " : ": ");
+  return starts_with_any(
+      type, {"java.lang.NullPointerException", "java.lang.IndexOutOfBoundsException",
+             "java.lang.ArrayIndexOutOfBoundsException", "java.lang.ClassCastException",
+             "java.lang.StringIndexOutOfBoundsException", "java.lang.ArithmeticException",
+             "java.lang.NegativeArraySizeException", "java.lang.StackOverflowError",
+             "java.util.NoSuchElementException", "java.util.ConcurrentModificationException"});
+}
+
+bool is_error_of_python_or_node_js(std::string_view headline) {
+  const bool has_prefix = starts_with_any(headline, {"Exception in thread ", "(node:"});
+  const std::string_view exception = has_prefix ? text_after(headline, ": ") : headline;
+  // The fetch() of Node.js reports errors of the network in this way.
+  return !starts_with_any(exception, {"TypeError: fetch failed", "TypeError: terminated"}) &&
+         starts_with_any(exception, {"TypeError", "AttributeError", "IndexError", "KeyError",
+                                     "NameError", "UnboundLocalError", "ZeroDivisionError",
+                                     "RecursionError", "ReferenceError", "RangeError"});
+}
+
+// Go, the JVM, Python and Rust catch these signals, and then end in another way.
+bool is_caught_memory_fault(std::string_view line) {
+  return starts_with_any(
+      line, {"[signal SIGSEGV", "[signal SIGBUS", "SIGSEGV: ", "#  SIGSEGV ", "#  SIGBUS ",
+             "Fatal Python error: Segmentation fault", "fatal runtime error: stack overflow"});
+}
+
+}  // namespace
+
+bool reports_programming_error(const std::vector<std::string>& report) {
+  const std::string headline = headline_of(report);
+  return is_error_of_rust(headline) || is_error_of_cpp(headline) ||
+         is_error_of_python_or_node_js(headline) ||
+         std::ranges::any_of(report, [](const std::string& line) {
+           return is_error_of_go(line) || is_error_of_java(line) || is_caught_memory_fault(line);
+         });
+}
+
+}  // namespace faultline
