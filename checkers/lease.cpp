@@ -30,6 +30,7 @@ struct Service {
   Time lives_until = 0;                // at least
   Time left_alone = kNever;            // since when nobody has tried to renew it
   const Operation* missed = nullptr;   // the first discover that did not find it, and should have
+  const Operation* refused = nullptr;  // the first renewal that failed with `gone`
 };
 
 class Directory {
@@ -97,6 +98,10 @@ class Directory {
         if (wrong) return wrong;
       }
     }
+    for (const Service& service : services_) {
+      if (service.refused == nullptr || service.outcome != OpType::ok) continue;
+      if (auto early = ended_early(service, *service.refused, "could not renew")) return early;
+    }
     return std::optional<Violation>();
   }
 
@@ -111,7 +116,11 @@ class Directory {
 
   void renew(Service& service, const Operation& by) const {
     const OpType outcome = outcome_of(history_, by);
-    if (outcome == OpType::fail) return;
+    if (outcome == OpType::fail) {
+      const bool is_gone = history_[by.completion].error == Symbol::of("gone");
+      if (is_gone && service.refused == nullptr) service.refused = &by;
+      return;
+    }
     service.left_alone = by.completion == Operation::kOpen ? kNever : history_[by.completion].time;
     if (outcome != OpType::ok) return;
     service.renewed = &by;
@@ -155,14 +164,20 @@ class Directory {
         service.outcome == OpType::ok && service.registered.completion < discover.invocation;
     if (!was_there) return std::nullopt;
     if (service.missed == nullptr) service.missed = &discover;
-    const Time answered = history_[discover.completion].time;
+    return ended_early(service, discover, "did not find");
+  }
+
+  // Judges an operation whose answer says that the service is gone.
+  std::optional<Violation> ended_early(const Service& service, const Operation& by,
+                                       std::string_view what) const {
+    const Time answered = history_[by.completion].time;
     if (answered >= service.lives_until) return std::nullopt;
     Violation violation{kinds::kLeaseEndedEarly,
-                        fmt::format("did not find {}, which was to live for {:.3f} s more",
-                                    service.id, to_seconds(service.lives_until - answered))};
+                        fmt::format("{} {}, which was to live for {:.3f} s more", what, service.id,
+                                    to_seconds(service.lives_until - answered))};
     violation.with(service.registered);
     if (service.renewed != nullptr) violation.with(*service.renewed);
-    return violation.with(discover);
+    return violation.with(by);
   }
 
   const History& history_;

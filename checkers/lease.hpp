@@ -8,7 +8,9 @@
 //
 // * Whatever is found was registered: not by a register that failed, nor before it was invoked.
 // * From the end of its register on a service is found for its seconds, counted from the
-//   invocation of that, or of the last renewal that succeeded.
+//   invocation of that, or of the last renewal that succeeded. In that time no renewal fails with
+//   `gone`. After it one may, while the service is still found: etcd refuses to renew an expired
+//   lease before it has deleted its keys.
 // * Who was gone does not come back: when a discover that was invoked after the register's end
 //   has not found it, no later one does.
 // * When everything is healed, a service that nobody renews any more is gone after its seconds

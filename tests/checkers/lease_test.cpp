@@ -73,9 +73,20 @@ TEST(LeaseChecker, ALivingServiceMustBeFound) {
   renewed.at(3 * kSecond).done(0, "renew");
   expect_found(discover(renewed, 5 * kSecond, {}), "did not find 5");
   HistoryBuilder lost = registered();
-  lost.at(3 * kSecond).invoke(0, "renew").fail(0, "renew", {}, Symbol::of("gone"));
+  lost.at(3 * kSecond).invoke(0, "renew").fail(0, "renew", {}, Symbol::of("no-leader"));
   discover(discover(lost, 2 * kSecond, {5}), 5 * kSecond, {});
   EXPECT_EQ(check(lost).verdict, Verdict::valid) << check(lost).text;
+}
+
+TEST(LeaseChecker, ARenewalMustNotSayThatALivingServiceIsGone) {
+  const auto refused_at = [](Time at, const char* error) {
+    HistoryBuilder built = registered();
+    built.at(at, kMillisecond).invoke(0, "renew").fail(0, "renew", {}, Symbol::of(error));
+    return discover(built, 5 * kSecond, {5});
+  };
+  expect_found(refused_at(2 * kSecond, "gone"), "could not renew 5, which was to live for 1.99");
+  EXPECT_EQ(check(refused_at(2 * kSecond, "no-leader")).verdict, Verdict::valid);
+  EXPECT_EQ(check(refused_at(4 * kSecond, "gone")).verdict, Verdict::valid);
 }
 
 TEST(LeaseChecker, NoneComesBack) {
