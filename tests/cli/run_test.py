@@ -86,6 +86,12 @@ class OneSeed(Run):
         self.assertEqual(self.shell("faultline run -- cat <file").stdout, "from a file\n")
         self.assertFalse((self.here / "results").exists())
 
+    def test_a_list_of_tests_is_not_replaced_by_a_summary_of_seeds(self) -> None:
+        command = "faultline run --test-count 3 -- sh -c 'echo Sums.' sh "
+        for option in ("--gtest_list_tests", "--list --format terse", "-test.list=."):
+            self.assertEqual(self.shell(command + option).stdout, "Sums.\n")
+        self.assertIn("3 seeds", self.shell(command + "--list").stdout)
+
     def test_time_is_virtual_and_a_seed_repeats(self) -> None:
         script = "sleep 3600; date -u +%FT%H; od -N8 /dev/urandom"
         said = [self.script(script, f"--seed {seed}").stdout for seed in (5, 5, 6)]

@@ -2,6 +2,8 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
+#include <algorithm>
+#include <array>
 #include <memory>
 #include <optional>
 
@@ -40,6 +42,20 @@ TestedCommand with_results(const CommandOptions& options) {
       options.results.value_or(::access(".", W_OK) == 0 ? std::string(kResultsRoot)
                                                         : (user_cache() / kResultsRoot).string());
   return command;
+}
+
+// CTest and nextest also list the tests through their launcher, and parse what that prints. With a
+// summary of seeds in its place they would find no test. These are the options of GoogleTest,
+// Catch2, doctest, Boost.Test, Go and Rust.
+bool only_lists_tests(const std::vector<std::string>& argv) {
+  constexpr std::array kOptions{"--gtest_list_tests", "--list-tests",      "--list-test-names-only",
+                                "--list-reporters",   "--list-test-cases", "--list-test-suites",
+                                "--list_content",     "-test.list"};
+  const auto has = [&argv](std::string_view option) {
+    return std::ranges::any_of(
+        argv, [option](std::string_view word) { return word.substr(0, word.find('=')) == option; });
+  };
+  return std::ranges::any_of(kOptions, has) || (has("--list") && has("terse"));
 }
 
 class CommandRuns {
@@ -187,8 +203,9 @@ void add_run_command(Command& program) {
   command.run = [options] {
     CommandRuns runs(*options);
     watch_signals();
-    return options->count || options->duration || options->json ? runs.run_seeds()
-                                                                : runs.run_once();
+    const bool wants_summary = options->count || options->duration || options->json;
+    return wants_summary && !only_lists_tests(options->given.argv) ? runs.run_seeds()
+                                                                   : runs.run_once();
   };
 }
 
