@@ -65,8 +65,16 @@ RecordedRun open_recorded(const std::string& command, const std::string& results
   return recorded;
 }
 
-void require_target(const RecordedRun& recorded) {
+void require_target(RecordedRun& recorded) {
   require_complete(recorded.run);
+  for (std::string& setting : recorded.plan.settings) {
+    // The placeholders stand for the secrets as JSON spells them.
+    const Json whole =
+        Json::parse(with_supplied_secrets(recorded.run, Json(setting).dump()), nullptr, false);
+    if (!whole.is_string())
+      throw UsageError("a secret does not have the value that it had in the run");
+    setting = whole.get<std::string>();
+  }
   if (const auto target = find_target(recorded.plan.target)) {
     // A simulated run or a run of images may come from anybody, so it must not choose programs.
     if (traits_of(recorded.plan.environment).emulates_kernel &&

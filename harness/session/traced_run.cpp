@@ -39,11 +39,12 @@ void ensure_trace(const RecordedRun& recorded, const History& history) {
         "{}: only runs in virtual time have a trace of their messages; this one is of {}",
         run.path().string(), recorded.plan.environment));
   }
-  require_target(recorded);
+  RecordedRun restored = recorded;
+  require_target(restored);
   const bool was_cut_short = stop_reason(history) == kInterrupted || !is_whole(history);
   const Repetition how =
       was_cut_short ? Repetition::of_unfinished(recorded, history) : Repetition{recorded.schedule};
-  TestPlan plan = recorded.plan;
+  TestPlan plan = restored.plan;
   plan.trace = true;
   watch_signals();
   const ScratchFolder scratch("again", run.path().string());

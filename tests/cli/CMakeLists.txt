@@ -123,7 +123,8 @@ python_test(holds holds_test.py -v $<TARGET_FILE:faultline>)
 set_tests_properties(holds PROPERTIES LABELS integration TIMEOUT 900 COST 80)
 # A project's own tests in virtual time.
 python_test(own_tests run_test.py -v $<TARGET_FILE:faultline>)
-set_tests_properties(own_tests PROPERTIES LABELS integration TIMEOUT 600 COST 40)
+python_test(command_secrets command_secrets_test.py -v $<TARGET_FILE:faultline>)
+set_tests_properties(own_tests command_secrets PROPERTIES LABELS integration TIMEOUT 600 COST 40)
 # Faults at points in virtual time.
 python_test(points points_test.py -v $<TARGET_FILE:faultline>)
 set_tests_properties(points PROPERTIES LABELS integration TIMEOUT 600 COST 40)

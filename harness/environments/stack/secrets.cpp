@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <cctype>
+#include <cstdlib>
 #include <functional>
 #include <utility>
 
@@ -41,8 +42,9 @@ std::string upper_snake_case(const std::string& name) {
 }
 
 bool names_secret(const std::string& text) {
-  constexpr std::array kParts{"PASSWORD", "PASSWD",    "PASSPHRASE", "SECRET",    "TOKEN",
-                              "APIKEY",   "ACCESSKEY", "PRIVATEKEY", "CREDENTIAL"};
+  constexpr std::array kParts{"PASSWORD",    "PASSWD",    "PASSPHRASE", "SECRET",     "TOKEN",
+                              "APIKEY",      "ACCESSKEY", "PRIVATEKEY", "CREDENTIAL", "API_KEY",
+                              "AUTH_CONFIG", "SSHPASS",   "WEBHOOK_URL"};
   return std::ranges::any_of(
       kParts, [&](const char* part) { return text.find(part) != std::string::npos; });
 }
@@ -63,34 +65,48 @@ bool looks_secret(const std::string& name, const std::string& value) {
   const std::string& last = words.back();
   const bool is_number = consists_of(value, kDecimalDigits);
   if (last == "TOKENS" && is_number) return false;
-  if (names_secret(last) || is_among(last, "AUTH COOKIE KEY PASS PAT PW PWD SALT")) return true;
+  if (names_secret(last) || is_among(last, "AUTH COOKIE JWT KEY PASS PAT PW PWD SALT")) return true;
   return names_secret(whole) && !is_number &&
          !is_among(last, "DIR ENCRYPTION FILE FILENAME LOCATION METHOD MODE NAME PATH TYPE");
 }
 
-// Returns the passwords in "postgres://user:secret@host" and in "host=db password=secret".
-std::vector<std::string> passwords_in(const std::string& value) {
+// Returns the secrets in "postgres://user:secret@host" and in "https://a-long-token@host".
+std::vector<std::string> passwords_in_urls(const std::string& value) {
+  constexpr std::size_t kMinToken = 16;  // A shorter text is taken for the name of a user.
   std::vector<std::string> passwords;
   for (std::size_t at = 0; (at = value.find("://", at)) != std::string::npos;) {
     at += 3;
     const std::string authority = value.substr(at, value.find_first_of("/ ", at) - at);
     const std::size_t colon = authority.find(':');
     const std::size_t sign = authority.rfind('@');
-    if (sign == std::string::npos || colon >= sign) continue;
-    passwords.push_back(authority.substr(colon + 1, sign - colon - 1));
+    if (sign == std::string::npos) continue;
+    if (colon < sign) {
+      passwords.push_back(authority.substr(colon + 1, sign - colon - 1));
+    } else if (sign >= kMinToken) {
+      passwords.push_back(authority.substr(0, sign));
+    }
   }
-  constexpr std::string_view kField = "PASSWORD=";
+  return passwords;
+}
+
+// Returns the secrets in URLs, in "host=db password=secret" and in "Authorization: Bearer secret".
+std::vector<std::string> passwords_in(const std::string& value) {
+  std::vector<std::string> passwords = passwords_in_urls(value);
   std::string upper = value;
   for (char& c : upper) c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
-  for (std::size_t at = 0; (at = upper.find(kField, at)) != std::string::npos;) {
-    at += kField.size();
-    const bool is_quoted = value[at] == '"' || value[at] == '\'';
-    const std::size_t end =
-        is_quoted ? value.find(value[at], at + 1) : value.find_first_of(" \n&;\"'", at);
-    if (is_quoted) ++at;
-    const std::string password = value.substr(at, end - at);
-    if (!password.starts_with('$') && looks_secret("PASSWORD", password)) {
-      passwords.push_back(password);
+  for (const std::string_view field :
+       {"PASSWORD=", "TOKEN=", "SECRET=", "ACCOUNTKEY=", "ACCESSKEY=", "BEARER "}) {
+    for (std::size_t at = 0; (at = upper.find(field, at)) != std::string::npos;) {
+      at += field.size();
+      const bool is_quoted = value[at] == '"' || value[at] == '\'';
+      const std::size_t end =
+          is_quoted ? value.find(value[at], at + 1) : value.find_first_of(" \n&;\"'", at);
+      if (is_quoted) ++at;
+      const std::string password = value.substr(at, end - at);
+      const bool is_prose = field == "BEARER " && password.size() < 8;  // "a bearer token"
+      if (!is_prose && !password.starts_with('$') && looks_secret("PASSWORD", password)) {
+        passwords.push_back(password);
+      }
     }
   }
   return passwords;
@@ -113,7 +129,45 @@ std::map<std::string, std::string> spellings_of(const std::string& name, const s
   add(escaped_by(value, {{'$', "$$"}}), "-compose");
   add(escaped_by(json_escaped(value), {{'$', "$$"}}), "-json-compose");
   add(escaped_by(value, {{'&', "&amp;"}, {'<', "&lt;"}, {'>', "&gt;"}, {'"', "&quot;"}}), "-xml");
+  const std::string quoted =
+      escaped_by(value, {{'\'', "'\\''"}});  // in a command that repeats a run
+  add(quoted, "-shell");
+  add(json_escaped(quoted), "-json-shell");
   return all;
+}
+
+// Reports cut long lines, perhaps in the middle of a secret. A shorter rest stays.
+constexpr std::size_t kMinCutSecret = 12;
+
+// Returns the placeholder for the first characters of a secret: "[withheld:TOKEN:184]".
+std::string placeholder_of_cut(std::string_view whole, std::size_t size) {
+  return fmt::format("{}:{}]", whole.substr(0, whole.size() - 1), size);
+}
+
+// Returns how many characters of the spelling the text begins with, if these are all of them, or if
+// a word ends after them. Otherwise it returns 0.
+std::size_t size_of_match(std::string_view text, std::string_view spelling) {
+  const auto [rest, missing] = std::ranges::mismatch(text, spelling);
+  const auto size = static_cast<std::size_t>(rest - text.begin());
+  const std::string_view after = text.substr(size);
+  const bool is_cut = consists_of(after.substr(0, 1), " '\r\n\"\\<") || after.starts_with("...") ||
+                      after.starts_with("…");
+  return missing == spelling.end() || is_cut ? size : 0;
+}
+
+void put_back(std::string& text, const std::string& placeholder, const std::string& spelling) {
+  const std::string stem = placeholder.substr(0, placeholder.size() - 1);
+  for (std::size_t at = 0; (at = text.find(stem, at)) != std::string::npos;) {
+    const char* const rest = text.c_str() + at + stem.size();
+    const std::size_t size = *rest == ':' ? std::strtoul(rest + 1, nullptr, 10) : spelling.size();
+    const std::string found = *rest == ':' ? placeholder_of_cut(placeholder, size) : placeholder;
+    if (text.compare(at, found.size(), found) == 0) {
+      text.replace(at, found.size(), spelling, 0, size);
+      at += std::min(size, spelling.size());
+    } else {
+      at += stem.size();
+    }
+  }
 }
 
 }  // namespace
@@ -135,10 +189,7 @@ std::string without_line_end(std::string text) {
 std::string with_secrets(std::string text, const std::map<std::string, std::string>& values) {
   for (const auto& [name, value] : values) {
     for (const auto& [spelling, placeholder] : spellings_of(name, value)) {
-      for (std::size_t at = 0; (at = text.find(placeholder, at)) != std::string::npos;) {
-        text.replace(at, placeholder.size(), spelling);
-        at += spelling.size();
-      }
+      put_back(text, placeholder, spelling);
     }
   }
   return text;
@@ -194,6 +245,8 @@ bool Secrets::Secret::is_meant(std::string_view text, std::size_t at, std::size_
   if (!is_ordinary || (at == 0 && consists_of(text.substr(end), "\r\n"))) return true;
   const std::size_t line = text.rfind('\n', at) + 1;
   const std::string_view before = text.substr(line, at - std::min(line, at));
+  // A plan has an option of `faultline run` and its value in two lines.
+  if (before.ends_with("\"argument=") && text.substr(end).starts_with('"')) return true;
   return std::ranges::any_of(variables, [before](const std::string& variable) {
     return before.find(variable) != std::string_view::npos;
   });
@@ -203,10 +256,17 @@ Secrets::Found Secrets::withhold(std::string& text, bool keeps_length) const {
   std::map<std::size_t, std::pair<std::size_t, std::string>> places;  // with size and placeholder
   std::map<std::string, const Secret*> secrets;                       // by placeholder
   for (const Secret& secret : all_) {
-    for (const auto& [spelling, placeholder] : spellings_of(secret.name, secret.value)) {
-      for (std::size_t at = 0; (at = text.find(spelling, at)) != std::string::npos; ++at) {
-        if (!secret.is_meant(text, at, spelling.size())) continue;
-        places[at] = std::max(places[at], std::pair(spelling.size(), placeholder));
+    const bool has_lines = secret.value.find('\n') != std::string::npos;  // Each is a secret, too.
+    for (const auto& [spelling, whole] : spellings_of(secret.name, secret.value)) {
+      const std::string first = has_lines ? spelling : spelling.substr(0, kMinCutSecret);
+      for (std::size_t at = 0; (at = text.find(first, at)) != std::string::npos; ++at) {
+        const std::size_t size = size_of_match(std::string_view(text).substr(at), spelling);
+        if (size == 0 || !secret.is_meant(text, at, size)) continue;
+        const bool is_cut = size < spelling.size();
+        // The path of a key file may begin with a folder that the test names.
+        if (is_cut && known_text_.find(spelling.substr(0, size)) != std::string::npos) continue;
+        const std::string placeholder = is_cut ? placeholder_of_cut(whole, size) : whole;
+        places[at] = std::max(places[at], std::pair(size, placeholder));
         secrets[placeholder] = &secret;
       }
     }
