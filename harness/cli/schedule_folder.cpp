@@ -143,7 +143,9 @@ class ScheduleFolder {
     } else {
       fmt::print("{}: {}{}: {}\n", result.name,
                  often.empty() ? "" : often + ", the last: ", run_line(done), to_string(verdict));
-      if (verdict != Verdict::valid) print_judgement(done.judgement, plan, done.run);
+      if (verdict != Verdict::valid || !done.judgement.meets_requirements()) {
+        print_judgement(done.judgement, plan, done.run);
+      }
     }
     flush_output();
     const RunFailures failures = failures_of(plan, done.judgement.report);
@@ -215,9 +217,15 @@ std::string schedule_arguments(const std::string& file, const std::vector<std::s
 Outcome test_schedules(const ScheduleFolderOptions& options, const ResultFiles& files) {
   Results results = ScheduleFolder(options).run();
   const Verdict verdict = results.verdict;
+  const auto broken = std::ranges::count_if(results.runs, [](const RunResult& run) {
+    return !std::ranges::all_of(run.requirements, &RequirementResult::is_met);
+  });
+  if (broken > 0 && !options.json) {
+    fmt::print("REQUIREMENT NOT MET: in {} of {}\n", broken, counted(results.runs.size(), "test"));
+  }
   if (files.wanted()) files.write(std::move(results));
   if (!options.json) files.print_places();
-  return {verdict};
+  return {verdict, broken == 0};
 }
 
 }  // namespace faultline::cli

@@ -152,7 +152,7 @@ class TrialRun {
     outcome.judgement.report = std::move(done.report);
     outcome.tally = done.tally;
     outcome.points = done.points;
-    if (trial_.test.random && !plan_.requirements.empty()) {
+    if (!plan_.requirements.empty()) {
       outcome.judgement.requirements = check_requirements(plan_, performance_of(done.history));
     }
     take_judged(done.history, outcome);

@@ -190,10 +190,7 @@ Result<Judgement> judge_unsaved(const TestPlan& plan, const RunDirectory& run,
                                    return part.evidence && part.verdict == judgement.report.verdict;
                                  });
   judgement.performance = performance_of(history.ops);
-  // A schedule has operations of its own, and often few.
-  if (!has_schedule(run)) {
-    judgement.requirements = check_requirements(plan, judgement.performance);
-  }
+  judgement.requirements = check_requirements(plan, judgement.performance);
   return judgement;
 }
 

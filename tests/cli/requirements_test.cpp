@@ -37,6 +37,24 @@ TEST(Requirements, ThatAreMetChangeNothing) {
   EXPECT_EQ(json::parse(slurp(program.latest("results.json"))).at("requirements").size(), 3U);
 }
 
+TEST(Requirements, ThoseOfAScheduleAreMeasuredButShrinkDropsThem) {
+  const Program program;
+  std::filesystem::create_directory(program.path("tests"));
+  for (const auto& [limit, code] : {std::pair("1us", 3), {"1m", 0}}) {
+    program.write("tests/s.jsonl", R"({"faultline":"schedule","requirements":["max < )" +
+                                       std::string(limit) +
+                                       "\"]}\n[1000000000,0,\"invoke\",\"write\",0,1]\n");
+    EXPECT_EQ(program.run("test --schedule tests/s.jsonl").code, code);
+    EXPECT_EQ(program.run("test --schedule tests/s.jsonl --test-count 3").code, code);
+    EXPECT_EQ(program.run("test --schedules tests").code, code);
+  }
+  ASSERT_EQ(
+      run(program, "test --bug stale-read --seed 1 --test-count 50 --require 'max < 1us'").code, 1);
+  ASSERT_EQ(program.run("shrink").code, 1);
+  EXPECT_THAT(slurp(program.latest("schedule.jsonl")),
+              testing::AllOf(HasSubstr("stale-read"), testing::Not(HasSubstr("1us"))));
+}
+
 TEST(Requirements, OneThatIsNotMetHasAnExitCodeOfItsOwn) {
   const Program program;
   const std::string command = "test --seed 1 --time-limit 5 --require 'p50(write) < 1us'";

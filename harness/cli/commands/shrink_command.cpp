@@ -88,6 +88,7 @@ RunnerOptions runner_options(const TestPlan& plan, SteadyClock::time_point end) 
 FailedRun open_failed(const ShrinkOptions& options, const ShrinkTime& time) {
   RecordedRun recorded = open_recorded("shrink", options.results, options.run);
   require_target(recorded);
+  recorded.plan.requirements.clear();  // The few operations that remain could not meet them.
   History history = history_of(recorded).ops;
   watch_signals();
   const Watch watch{.should_stop = [&] { return SteadyClock::now() >= time.end_of_search(); }};

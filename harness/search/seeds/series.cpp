@@ -10,6 +10,12 @@
 namespace faultline {
 namespace {
 
+bool is_better(const Judgement& one, const Judgement& other) {
+  const Verdict verdict = one.report.verdict;
+  if (verdict != other.report.verdict) return worst(verdict, other.report.verdict) != verdict;
+  return one.meets_requirements() && !other.meets_requirements();
+}
+
 // Makes the trials of a series, and puts their outcomes together by test.
 class TestsInRow {
  public:
@@ -61,7 +67,7 @@ class TestsInRow {
     const bool is_last = verdict == Verdict::invalid || !run.judgement.unsaved.empty();
     const int done = runs_ ? runs_->done + 1 : 1;
     const double seconds = run.wall_seconds + (runs_ ? runs_->wall_seconds : 0);
-    if (!runs_ || is_last || worst(runs_->decisive.judgement.report.verdict, verdict) == verdict) {
+    if (!runs_ || is_last || !is_better(run.judgement, runs_->decisive.judgement)) {
       runs_ = ScheduleRuns{test.plan, std::move(run), 0, test.runs};
     }
     runs_->done = done;
