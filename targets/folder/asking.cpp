@@ -134,7 +134,8 @@ std::optional<NodeId> node_in(const std::string& text, NodeId asked,
   return std::nullopt;
 }
 
-std::optional<Leader> leader_of(const std::vector<std::optional<Leader>>& said) {
+std::optional<Leader> leader_of(const std::vector<std::optional<Leader>>& said,
+                                const std::map<NodeId, Time>& claims) {
   std::optional<Leader> latest;
   std::map<NodeId, int> votes;
   for (const std::optional<Leader>& leader : said) {
@@ -143,10 +144,11 @@ std::optional<Leader> leader_of(const std::vector<std::optional<Leader>>& said) 
     if (leader->term && (!latest || *leader->term > *latest->term)) latest = leader;
   }
   if (latest || votes.empty()) return latest;
-  const auto most = std::ranges::max_element(votes, {}, &std::pair<const NodeId, int>::second);
-  const auto as_many =
-      std::ranges::count(votes, most->second, &std::pair<const NodeId, int>::second);
-  if (as_many > 1) return std::nullopt;
+  const auto rank = [&claims](const std::pair<const NodeId, int>& vote) {
+    return std::pair(vote.second, claims.contains(vote.first) ? claims.at(vote.first) : -1);
+  };
+  const auto most = std::ranges::max_element(votes, {}, rank);
+  if (std::ranges::count(votes, rank(*most), rank) > 1) return std::nullopt;
   return Leader(most->first);
 }
 

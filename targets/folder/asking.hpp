@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -48,7 +49,9 @@ std::optional<NodeId> node_in(const std::string& text, NodeId asked,
                               const std::vector<std::string>& addresses);
 
 // Of what each node says, the latest term's leader; without terms the one whom most name, if that
-// is one.
-std::optional<Leader> leader_of(const std::vector<std::optional<Leader>>& said);
+// is one. A leader that is cut off may go on to claim the lead, so the newest claim breaks a tie.
+// `claims` has the time since which a node has named itself.
+std::optional<Leader> leader_of(const std::vector<std::optional<Leader>>& said,
+                                const std::map<NodeId, Time>& claims = {});
 
 }  // namespace faultline::folder

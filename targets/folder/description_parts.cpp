@@ -275,6 +275,18 @@ std::string DescriptionParts::pointer(const Place& place) const {
     place.refuse(fmt::format("expected a JSON pointer, which begins with a slash: /{}", *text));
     return {};
   }
+  // Other words in braces may be a part of a field's name.
+  const Names of_calls{"key", "process", "value", "old", "new", "from", "to", "amount"};
+  for (const Placeholder& each : Template(*text).placeholders()) {
+    const auto has_it = [&](const Names& names) {
+      return std::ranges::count(names, each.name) > 0;
+    };
+    if (!has_it(of_calls) && !has_it(names_of_nodes())) continue;
+    place.refuse(fmt::format(
+        "{} is not filled in within a JSON pointer; to read such an answer, use a program",
+        each.text()));
+    return {};
+  }
   return *text;
 }
 

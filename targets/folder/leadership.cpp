@@ -26,7 +26,7 @@ Task<std::optional<Leader>> Leadership::leader() {
   std::vector<Task<Answer>> questions;
   for (NodeId node = 0; node < asked_.environment->size(); ++node) {
     valid_until_ = std::max(valid_until_, now + interval_of(asked_.places->role_of(node).leader));
-    questions.push_back(ask(node));
+    questions.push_back(ask(node, now));
   }
   why_no_leader_.clear();
   const std::vector<Answer> answers = co_await all_of(std::move(questions));
@@ -46,7 +46,7 @@ std::optional<Leader> Leadership::combine(const std::vector<Answer>& answers) co
   }
   std::optional<Leader> result;
   for (const auto& [role, said] : votes) {
-    const std::optional<Leader> elected = leader_of(said);
+    const std::optional<Leader> elected = leader_of(said, claims_);
     if (elected) leaders.insert(elected->node);
     if (!result) result = elected;
   }
@@ -57,7 +57,7 @@ std::optional<Leader> Leadership::combine(const std::vector<Answer>& answers) co
   return result;
 }
 
-Task<Leadership::Answer> Leadership::ask(NodeId node) {
+Task<Leadership::Answer> Leadership::ask(NodeId node, Time round) {
   Answer result;
   const Question& question = asked_.places->role_of(node).leader;
   if (question.empty()) co_return result;
@@ -79,6 +79,11 @@ Task<Leadership::Answer> Leadership::ask(NodeId node) {
     result.several = nodes_in(named, addresses).value_or(std::vector<NodeId>());
   } else if (const std::optional<NodeId> found = node_in(named, node, addresses)) {
     result.one = Leader(*found, term);
+  }
+  if (result.one && result.one->node == node) {
+    claims_.emplace(node, round);
+  } else {
+    claims_.erase(node);
   }
   if (!result.one && result.several.empty()) {
     why_no_leader_ =

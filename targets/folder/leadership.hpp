@@ -2,6 +2,7 @@
 // what `asked` refers to.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
 #include <utility>
@@ -30,12 +31,13 @@ class Leadership {
     std::vector<NodeId> several;  // if the answer is a list
   };
 
-  Task<Answer> ask(NodeId node);
+  Task<Answer> ask(NodeId node, Time round);  // All nodes of a round get the same time.
   std::optional<Leader> combine(const std::vector<Answer>& answers) const;
 
   const Asked asked_;
   Time valid_until_ = 0;
   std::optional<Leader> leader_;
+  std::map<NodeId, Time> claims_;  // See leader_of(). A node that is silent keeps its claim.
   std::string why_no_leader_;
   std::vector<ReportedTerm> terms_;
 };

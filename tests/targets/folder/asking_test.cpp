@@ -41,6 +41,12 @@ TEST(LeaderOf, IsTheLatestTermsOrWhomMostName) {
   EXPECT_EQ(leader_of({std::nullopt, std::nullopt}), std::nullopt);
 }
 
+TEST(LeaderOf, TheNewestClaimBreaksATie) {
+  EXPECT_EQ(leader_of({Leader(0), Leader(1)}, {{0, 5}, {1, 9}}), Leader(1));
+  EXPECT_EQ(leader_of({Leader(0), Leader(1)}, {{0, 5}, {1, 5}}), std::nullopt);
+  EXPECT_EQ(leader_of({Leader(0), Leader(1), Leader(0)}, {{0, 5}, {1, 9}}), Leader(0));
+}
+
 TEST(NodesIn, ReadsListsOfAnyKind) {
   using Nodes = std::vector<NodeId>;
   EXPECT_EQ(nodes_in("n3 n1\n", kAddresses), (Nodes{0, 2}));

@@ -54,6 +54,7 @@ TEST_F(NodeDescriptionTest, EachMistakeIsNamed) {
       {R"("timeouts": {"answer": 0})", "/timeouts/answer: expected seconds"},
       {R"("sync": "{set:s}", "settings": {"s": {"choices": ["true", "on"]}})", "a choice is 'on'"},
       {R"("settings": {"s": {"choices": {"a": 1}}})", "the text that it stands for"},
+      {R"("leader": {"run": ["x"], "json": "/{address}"})", "{address} is not filled in"},
       {R"("leader": {"client": true, "run": ["x"]})", "'client' excludes 'run' and 'http'"}};
   for (const auto& [fields, message] : mistakes) {
     const auto read = read_with(fields);
