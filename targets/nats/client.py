@@ -109,10 +109,9 @@ class Stream:
         padded = body.ljust(self.connection.message_size).encode()
         told = self.connection.ask(f"{self.name}.{subject}", padded, headers)
         if "error" in told:
-            mismatch = told["error"].get("err_code") in WRONG_SEQUENCE
-            if not mismatch:
+            if told["error"].get("err_code") not in WRONG_SEQUENCE:
                 raise ConnectionError(told["error"].get("description", "error"))
-            raise Refused("mismatch")
+            raise Refused("conflict")  # Another message came first, perhaps with the same value.
         return int(told["seq"])
 
     def request(self, what: str, body: Message) -> Message:

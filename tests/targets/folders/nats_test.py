@@ -61,8 +61,8 @@ class NatsTest(unittest.TestCase):
         with self.system.client("register") as client:
             for answer, expected in [
                     ({"stream": "registers", "seq": 8}, OK),
-                    ({"error": {"err_code": 10071}}, fail("mismatch")),
-                    ({"error": {"err_code": 10164}}, fail("mismatch")),  # of a cluster
+                    ({"error": {"err_code": 10071}}, fail("conflict")),
+                    ({"error": {"err_code": 10164}}, fail("conflict")),  # of a cluster
                     ({"error": {"err_code": 10077}}, {"type": "info", "error": "ConnectionError"})]:
                 with self.subTest(answer):
                     self.server.answer = answer
