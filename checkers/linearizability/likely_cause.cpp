@@ -165,6 +165,10 @@ std::optional<Cause> find_likely_cause(const History& history, const Value& key,
                     printable(history[*first].f.name()), name),
         *first};
   }
+  // A run of our own has all clients, and its command has no --initial.
+  if (history.back().is_nemesis() && history.back().f == f::kFinished) {
+    return Cause{fmt::format("Nothing in the history makes it {}.", name)};
+  }
   return Cause{
       fmt::format("Nothing in the history makes it {}. Is a client's part of the history "
                   "missing, or did it begin with another state (--initial)?",

@@ -224,10 +224,12 @@ class RecoveryCheck {
       starved += starvation.between(period.from, period.to);
       last_asked = period.to;
     }
+    // After the clients have given up, the run may still wait for nodes to be ready.
+    const Duration shown = recovered.took || asked <= bound_ ? took : last_asked - healed;
     const std::string late = fmt::format(
         "{} {} after {}; the bound is {}",
         recovered.took ? "the cluster served again only" : "no operation succeeded in the",
-        milliseconds(took), stretch.since, milliseconds(bound_));
+        milliseconds(shown), stretch.since, milliseconds(bound_));
     if (asked <= bound_) {
       const std::string but = fmt::format(
           "; but operations were sent for only {} of that time, and the cluster may have been "

@@ -132,6 +132,15 @@ TEST(Counterexample, SaysWhatWasMostLikelyRecordedWrongly) {
               HasSubstr("  Nothing in the history makes it 3."));
 }
 
+TEST(Counterexample, OnlyTheHistoriesOfOthersMayLackAClient) {
+  HistoryBuilder history;
+  history.done(0, "write", 4).done(1, "read", 3);
+  const auto checker = make_linearizable(*find_model("register"), Value());
+  EXPECT_THAT(checker->check(history).text, HasSubstr("--initial"));
+  history.invoke(kNemesis, "finished").info(kNemesis, "finished");
+  EXPECT_THAT(checker->check(history).text, HasSubstr("Nothing in the history makes it 3.\n"));
+}
+
 TEST(Counterexample, AStaleReadIsNobodysMistake) {
   for (const char* error : {"refused", "mismatch"}) {
     const History history = HistoryBuilder()

@@ -69,6 +69,16 @@ TEST(CampaignPage, AddsUpWhatRunsCovered) {
               testing::EndsWith("campaign --seeds 1-2 --keep-going --dir c"));
 }
 
+TEST(CampaignPage, NamesTheOtherFailuresOfACause) {
+  const Campaign campaign = campaign_of(1, "1");
+  std::vector<RunRecord> records{record_of(campaign, 0, Verdict::invalid)};
+  const std::string crash = "kv set crashes: node-crashed: panic: torn";
+  records[0].failures.all = {{"set", "lost-write", "", "why", "kv set set: lost-write"},
+                             {"crashes", "node-crashed", "panic: torn", "n1 panicked", crash}};
+  const json page = data_in(cli::campaign_page({campaign, records, "c"}, "c"));
+  EXPECT_EQ(page.at("causes").at(0).at("also"), json::array({crash}));
+}
+
 TEST(CampaignPage, ShowsHowMuchGuidedRunsReached) {
   const Campaign campaign = campaign_of(1, "1-3");
   std::vector<RunRecord> records;

@@ -66,6 +66,7 @@ Json causes(const CampaignState& state, const CampaignSummary& summary, const fs
     if (all.size() == kMostCauses) break;
     Json json = json_of(state.campaign, cause.first, folder);
     json["runs"] = cause.runs;
+    json["also"] = cause.also;
     json["bugs"] = cause.known_bug_lines();
     all.push_back(std::move(json));
   }

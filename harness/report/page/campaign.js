@@ -50,10 +50,12 @@ function runName(run) {
 
 // Of one failure its own reason says all.
 function showCauses({causes}) {
-  byId('causes').hidden = causes.length < 2 && !causes.some((cause) => cause.runs > 1 || cause.bugs.length);
+  byId('causes').hidden = causes.length < 2 &&
+    !causes.some((cause) => cause.runs > 1 || cause.bugs.length || cause.also.length);
   byId('causes-table').append(table('Causes of failures', ['cause, by its first run', 'runs', 'example'],
     causes.map((cause) => [element('div', {}, badge(cause.verdict), ' ',
       fromRun(cause.reason, 'span'),
+      ...cause.also.map((line) => element('div', {class: 'note'}, 'also ', fromRun(line, 'span'))),
       ...cause.bugs.map((bug) => element('div', {class: 'note'}, fromRun(bug, 'span')))),
     count(cause.runs), runName(cause)])));
 }

@@ -59,6 +59,7 @@ std::string note_on_missed_faults(const CheckedRun& run) {
     if (!of.completion) continue;
     const Op& op = run.history[*of.completion];
     if (is_mark(op.f) || op.error.empty() || kind_of(op.error) == ErrorKind::unconfirmed) continue;
+    if (op.f == kCompare) continue;  // The controller adds it to every schedule.
     if (count++ == 0) first = &op;
   }
   if (first == nullptr) return "";

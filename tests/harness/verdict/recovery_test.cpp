@@ -69,6 +69,13 @@ TEST(Recovery, NothingSucceedingForLongerThanTheBoundIsInvalid) {
   EXPECT_THAT(report.reason, HasSubstr("no operation succeeded in the 6000.000 ms"));
 }
 
+TEST(Recovery, TheWaitAfterTheLastOperationIsNotCounted) {
+  HistoryBuilder history = healed_at(kSecond);
+  history.invoke(0, "read").at(7 * kSecond).info(0, "read");
+  history.at(67 * kSecond).invoke(kNemesis, "finished").info(kNemesis, "finished");
+  EXPECT_THAT(check(history).reason, HasSubstr("no operation succeeded in the 6000.000 ms"));
+}
+
 // Whoever is refused again and again is not served in between.
 // All was well, then other nodes came to lead.
 TEST(Recovery, WhoeverLeadsAfterTheHealMustServe) {

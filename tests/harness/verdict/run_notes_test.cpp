@@ -113,6 +113,8 @@ TEST_F(RunNotes, MissedFaultsAreNotedIfASchedulePutThemThere) {
   has_schedule_ = true;
   EXPECT_THAT(notes(), ElementsAre("2 faults of the schedule did nothing, the first at 2.000 s: "
                                    "await-event: it did not happen"));
+  story_ = Story().does(kSecond, "compare-nodes", {}, "n1 did not answer");
+  EXPECT_THAT(notes(), testing::Not(testing::Contains(HasSubstr("did nothing"))));
   story_ = Story().does(kSecond, "kill", "n1", "unknown: no answer");
   EXPECT_THAT(notes(), IsEmpty());
 }
