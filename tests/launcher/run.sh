@@ -108,8 +108,9 @@ expect_selftest() {
   [ "$actual" = "$expected" ] || fail "selftest $*: $actual instead of $expected: $(cat out)"
 }
 expect_selftest 1 core 1
+expect_selftest 254 core '' --al
 rm broken
-expect_selftest 0 core 1 -LE 'two words'
+expect_selftest 0 core 1 --label-exclude 'two words'
 tail -n 1 out | grep -q 'selftest --all$' || fail "it did not say what it left out: $(cat out)"
 expect_selftest 1 'core other' 6 -L unit
 expect_selftest 0 'core other' 2 -R 'partly|of_the_core'
