@@ -64,13 +64,10 @@ bool KnownFailures::Entry::has_names_of(const Entry& other) const {
 
 bool KnownFailures::Entry::matches(const RunFailure& failure) const {
   const Result<Entry> by_kind = parse_line(failure.line);
-  if (by_kind && has_names_of(*by_kind) && (rest == failure.kind || is_like(by_kind->rest, rest))) {
-    return true;
-  }
-  const bool is_crash = failure.check == "crashes" || failure.check == "health";
-  if (is_crash && by_kind && has_names_of(*by_kind) &&
-      is_like_in_any_function(by_kind->rest, rest)) {
-    return true;
+  if (by_kind && has_names_of(*by_kind)) {
+    if (rest == failure.kind || is_like(by_kind->rest, rest)) return true;
+    const bool is_crash = failure.check == "crashes" || failure.check == "health";
+    if (is_crash && is_like_in_any_function(by_kind->rest, rest)) return true;
   }
   const Result<Entry> by_words = parse_line(failure.former_line);
   return by_words && has_names_of(*by_words) && is_like(by_words->pattern, pattern);
