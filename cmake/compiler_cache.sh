@@ -11,7 +11,7 @@ esac
 shift
 { cache=$(ccache --get-config cache_dir) && mkdir -p "$cache" && [ -w "$cache" ]; } 2>/dev/null ||
   exec "$@"
-# Precompiled headers need the first two. Without the next two, ccache refuses a header that was
-# precompiled in the same second. The last one shares objects between a terminal and a CI job.
+# Precompiled headers need pch_defines and time_macros. Without include_file_*, ccache refuses a
+# header that was precompiled in the same second. With locale, a different LANG still hits the cache.
 export CCACHE_SLOPPINESS=pch_defines,time_macros,include_file_mtime,include_file_ctime,locale
 exec ccache "$@"

@@ -129,14 +129,14 @@ std::map<std::string, std::string> spellings_of(const std::string& name, const s
   add(escaped_by(value, {{'$', "$$"}}), "-compose");
   add(escaped_by(json_escaped(value), {{'$', "$$"}}), "-json-compose");
   add(escaped_by(value, {{'&', "&amp;"}, {'<', "&lt;"}, {'>', "&gt;"}, {'"', "&quot;"}}), "-xml");
-  const std::string quoted =
-      escaped_by(value, {{'\'', "'\\''"}});  // in a command that repeats a run
+  // The command that repeats a run quotes its arguments for a shell.
+  const std::string quoted = escaped_by(value, {{'\'', "'\\''"}});
   add(quoted, "-shell");
   add(json_escaped(quoted), "-json-shell");
   return all;
 }
 
-// Reports cut long lines, perhaps in the middle of a secret. A shorter rest stays.
+// A report may cut a line within a secret. The part that is left is withheld from this length on.
 constexpr std::size_t kMinCutSecret = 12;
 
 // Returns the placeholder for the first characters of a secret: "[withheld:TOKEN:184]".
@@ -144,8 +144,8 @@ std::string placeholder_of_cut(std::string_view whole, std::size_t size) {
   return fmt::format("{}:{}]", whole.substr(0, whole.size() - 1), size);
 }
 
-// Returns how many characters of the spelling the text begins with, if these are all of them, or if
-// a word ends after them. Otherwise it returns 0.
+// Returns the length of the secret at the start of the text, whether it is whole or cut off.
+// Returns 0 if the text only begins like the secret, and goes on as another word.
 std::size_t size_of_match(std::string_view text, std::string_view spelling) {
   const auto [rest, missing] = std::ranges::mismatch(text, spelling);
   const auto size = static_cast<std::size_t>(rest - text.begin());
@@ -155,6 +155,7 @@ std::size_t size_of_match(std::string_view text, std::string_view spelling) {
   return missing == spelling.end() || is_cut ? size : 0;
 }
 
+// Replaces the placeholder by the secret, and each placeholder_of_cut() by its part of the secret.
 void put_back(std::string& text, const std::string& placeholder, const std::string& spelling) {
   const std::string stem = placeholder.substr(0, placeholder.size() - 1);
   for (std::size_t at = 0; (at = text.find(stem, at)) != std::string::npos;) {
@@ -245,7 +246,7 @@ bool Secrets::Secret::is_meant(std::string_view text, std::size_t at, std::size_
   if (!is_ordinary || (at == 0 && consists_of(text.substr(end), "\r\n"))) return true;
   const std::size_t line = text.rfind('\n', at) + 1;
   const std::string_view before = text.substr(line, at - std::min(line, at));
-  // A plan has an option of `faultline run` and its value in two lines.
+  // test.json has "--password" and its value on separate lines, so this line lacks the name.
   if (before.ends_with("\"argument=") && text.substr(end).starts_with('"')) return true;
   return std::ranges::any_of(variables, [before](const std::string& variable) {
     return before.find(variable) != std::string_view::npos;

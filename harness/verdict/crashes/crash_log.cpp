@@ -168,7 +168,7 @@ class Reader {
     }
     shorten(crash_.report);
     last_crash_ = crash_;
-    // A fault may excuse all the others, so they leave room for programming errors.
+    // Programming errors have a higher limit, so that excusable failures cannot crowd them out.
     if (log_.crashes.size() >= (crash_.is_programming_error ? 2 : 1) * kMostCrashes) return;
     log_.crashes.push_back(std::move(crash_));
     open_times_.push_back(log_.crashes.size() - 1);
