@@ -30,6 +30,10 @@ install(FILES ${PROJECT_SOURCE_DIR}/harness/report/results.schema.json
   DESTINATION ${CMAKE_INSTALL_DATADIR}/faultline COMPONENT program)
 install(FILES ${PROJECT_SOURCE_DIR}/targets/target.schema.json
   DESTINATION ${CMAKE_INSTALL_DATADIR}/faultline COMPONENT program)
+install(FILES ${PROJECT_SOURCE_DIR}/harness/scenario/scenario.schema.json
+  DESTINATION ${CMAKE_INSTALL_DATADIR}/faultline COMPONENT program)
+install(DIRECTORY ${PROJECT_SOURCE_DIR}/harness/scenario/catalogue/
+  DESTINATION ${CMAKE_INSTALL_DATADIR}/faultline/scenarios COMPONENT program)
 # The targets that are folders: whatever has a target.json by then. The program looks for them in
 # share/faultline/targets beside its own folder, also where it is built.
 install(CODE "

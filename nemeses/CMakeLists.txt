@@ -8,7 +8,6 @@ faultline_library(faultline_nemeses COLD SOURCES
   disk.cpp
   disk_corruption.cpp
   disk_damage.cpp
-  follow_up.cpp
   grudge.cpp
   hold.cpp
   interrupt.cpp
@@ -20,8 +19,6 @@ faultline_library(faultline_nemeses COLD SOURCES
   packet.cpp
   partition.cpp
   point/aims.cpp
-  point/chains.cpp
-  point/plots.cpp
   point/point_nemesis.cpp
   settling.cpp
   slow_disk.cpp

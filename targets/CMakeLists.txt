@@ -4,7 +4,6 @@ faultline_library(faultline_target_parts
     admin.cpp
     early_death.cpp
     folder/checked_json.cpp
-    folder/closest_name.cpp
     hosted_cluster.cpp
     hosted_versions.cpp
     inspection.cpp

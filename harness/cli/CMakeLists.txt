@@ -16,6 +16,7 @@ faultline_library(faultline_first COLD SOURCES
   run_line.cpp
   test_output.cpp
   run_series.cpp
+  scenario_tests.cpp
   schedule_folder.cpp
   search_options.cpp
   LINK faultline_search)

@@ -11,6 +11,8 @@
 #include "harness/registry/registry.hpp"
 #include "harness/registry/target_folders.hpp"
 #include "harness/registry/workloads/read_write_workloads.hpp"
+#include "harness/scenario/scenario_reader.hpp"
+#include "harness/scenario/shipped_files.hpp"
 
 namespace faultline::cli {
 namespace {
@@ -80,6 +82,17 @@ Section nemeses_section(const std::vector<TargetEntry>& targets) {
   return all;
 }
 
+Section scenarios_section() {
+  Section section{"scenarios", {}};
+  for (const scenario::ShippedFile& file : scenario::shipped_files()) {
+    if (!file.is_in_catalogue()) continue;
+    section.rows.push_back({std::string(file.name),
+                            require(scenario::read_scenario(file.text)).about,
+                            {{"text", file.text}}});
+  }
+  return section;
+}
+
 // Every option of every command, from the list that the parser goes by.
 Section options_section(const Command& program) {
   Section section{"options", {}};
@@ -136,6 +149,7 @@ std::vector<Section> sections(const Command& program) {
     }
   }
   all.push_back(std::move(settings));
+  all.push_back(scenarios_section());
   all.push_back(options_section(program));
   return all;
 }

@@ -7,7 +7,7 @@
 #include <string_view>
 
 #include "harness/import/judgement/recorded_judgement.hpp"
-#include "harness/run/plan.hpp"
+#include "harness/plan/plan.hpp"
 
 namespace faultline::cli {
 

@@ -9,7 +9,7 @@
 
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/utf8.hpp"
-#include "harness/run/plan.hpp"
+#include "harness/plan/plan.hpp"
 
 namespace faultline::cli {
 namespace {

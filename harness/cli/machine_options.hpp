@@ -6,7 +6,7 @@
 #include <optional>
 #include <string>
 
-#include "harness/run/plan.hpp"
+#include "harness/plan/plan.hpp"
 
 namespace faultline::cli {
 

@@ -12,7 +12,7 @@
 #include "harness/core/errors.hpp"
 #include "harness/core/point.hpp"
 #include "harness/core/tools/utf8.hpp"
-#include "harness/run/requirement.hpp"
+#include "harness/plan/requirement.hpp"
 
 namespace faultline::cli {
 namespace {
@@ -170,9 +170,10 @@ void PlanOptions::Adder::add_main() {
   list("--bug", "NAMES", "known bugs to switch on in the target; see: list bugs", &TestPlan::bugs);
   text("--seed", "N", "seed of all random choices: a number, or random").standard =
       std::to_string(standard_.seed);
-  text("--time-limit", "SECONDS", "how long clients run and faults are injected",
-       seconds(&TestPlan::time_limit))
-      .standard = seconds_text(standard_.time_limit);
+  text("--time-limit", "SECONDS",
+       "how long clients run and faults are injected, or a step of a scenario may wait (default: "
+       "60; in virtual without --nemesis and --rate, random)",
+       seconds(&TestPlan::time_limit));
   text("--env", "NAME",
        "where nodes run: sim, a simulation; local, real processes; virtual, the same in virtual "
        "time; containers; or ssh (default: sim; local for targets that are not built in)");

@@ -16,12 +16,12 @@
 #include "harness/core/tools/own_command.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/core/upgrade_op.hpp"
+#include "harness/plan/environment_traits.hpp"
 #include "harness/registry/plan_defaults.hpp"
 #include "harness/registry/registry.hpp"
 #include "harness/registry/upgrade_plans.hpp"
 #include "harness/registry/workloads/read_write_workloads.hpp"
 #include "harness/registry/workloads/transaction_workloads.hpp"
-#include "harness/run/environment_traits.hpp"
 
 namespace faultline::cli {
 namespace {
@@ -146,17 +146,52 @@ void PlanOptions::give(const std::string& flag, const std::string& text) {
   }
 }
 
+Result<void> PlanOptions::give_default(const std::string& flag, const std::string& text) {
+  if (switches_.contains(flag)) {
+    if (text != "true" && text != "false") return Error{"expected true or false"};
+    const std::string opposite =
+        flag.starts_with("--no-") ? "--" + flag.substr(5) : "--no-" + flag.substr(2);
+    switches_.at(flag) |= text == "true" && !is_typed(opposite);
+  } else if (texts_.contains(flag)) {
+    const bool has_machines = flag == "--nodes" && is_typed("--nodes-file");
+    if (!is_typed(flag) && !has_machines) texts_.at(flag) = text;
+  } else if (!is_typed(flag) || (flag == "--require" && lists_.at(flag).front() != "none")) {
+    lists_.at(flag).push_back(text);
+  } else if (flag == "--set" && text != "none" && lists_.at(flag).front() != "none") {
+    const std::string typed = fmt::format(",{}", fmt::join(lists_.at(flag), ","));
+    for (const std::string& setting : parse_names("--set", text)) {
+      const std::string name = "," + setting.substr(0, setting.find('=') + 1);
+      if (typed.find(name) == std::string::npos) lists_.at(flag).push_back(setting);
+    }
+  }
+  return {};
+}
+
+void PlanOptions::give_scenario(std::string name, std::string steps) {
+  scenario_name_ = std::move(name);
+  scenario_ = std::move(steps);
+}
+
+std::vector<std::string> PlanOptions::flags() const {
+  std::vector<std::string> all;
+  for (const auto& [flag, text] : texts_) all.push_back(flag);
+  for (const auto& [flag, texts] : lists_) all.push_back(flag);
+  for (const auto& [flag, is_on] : switches_) all.push_back(flag);
+  return all;
+}
+
+bool PlanOptions::is_typed(const std::string& flag) const {
+  if (texts_.contains(flag)) return texts_.at(flag).has_value();
+  return lists_.contains(flag) ? !lists_.at(flag).empty()
+                               : switches_.contains(flag) && switches_.at(flag);
+}
+
 Fields PlanOptions::given() const {
   Fields fields;
-  for (const auto& [flag, text] : texts_) {
-    if (text) fields.insert(flag);
+  for (const std::string& flag : flags()) {
+    if (is_typed(flag)) fields.insert(flag);
   }
-  for (const auto& [flag, texts] : lists_) {
-    if (!texts.empty()) fields.insert(flag);
-  }
-  for (const auto& [flag, is_on] : switches_) {
-    if (is_on) fields.insert(flag);
-  }
+  if (!scenario_.empty()) fields.insert("--scenario");
   if (fields.erase("--no-swarm") > 0) fields.insert("--swarm");
   if (fields.erase("--no-all-lead") > 0) fields.insert("--all-lead");
   if (fields.erase("--no-agreement") > 0) fields.insert("--agreement");
@@ -233,6 +268,8 @@ TestPlan PlanOptions::given_values(std::uint64_t seed) const {
   // The default workload of such a target depends on its bugs.
   if (!workload && target.workload != nullptr) check_bugs(plan, target);
   plan.seed = seed;
+  plan.scenario = scenario_;
+  plan.scenario_name = scenario_name_;
   const auto& nodes = texts_.at("--nodes");
   if (traits_of(plan.environment).is_remote) {
     choose_machines(texts_, plan);

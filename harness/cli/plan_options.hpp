@@ -10,7 +10,7 @@
 
 #include "harness/cli/command.hpp"
 #include "harness/cli/machine_options.hpp"
-#include "harness/run/plan.hpp"
+#include "harness/plan/plan.hpp"
 
 namespace faultline {
 struct TargetEntry;
@@ -28,6 +28,12 @@ class PlanOptions {
   // Adds --target, --workload, --nemesis or --bug as if it had been typed, for several tests of one
   // command line.
   void give(const std::string& flag, const std::string& text);
+  // Adds one of flags() unless it was typed. Settings are added unless one of their name was.
+  // Returns an error if a flag without a value gets another text than "true" or "false".
+  Result<void> give_default(const std::string& flag, const std::string& text);
+  void give_scenario(std::string name, std::string steps);
+  std::vector<std::string> flags() const;
+  bool is_typed(const std::string& flag) const;
 
   // All throw UsageError naming the flag, what it was given, and what was expected.
   std::uint64_t seed() const;  // "random" is another one each time
@@ -51,6 +57,8 @@ class PlanOptions {
   void choose_environment(TestPlan& plan, const TargetEntry& target) const;
   void count_nodes(TestPlan& plan) const;
 
+  std::string scenario_name_;
+  std::string scenario_;
   // These hold what was typed, by flag.
   TypedTexts texts_;
   std::map<std::string, std::vector<std::string>, std::less<>> lists_;  // that may be repeated

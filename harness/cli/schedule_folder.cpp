@@ -22,38 +22,63 @@
 #include "harness/session/report_json.hpp"
 #include "harness/session/schedule_file.hpp"
 #include "harness/session/standard_output.hpp"
+#include "harness/yaml/yaml_node.hpp"
 
 namespace faultline::cli {
 namespace {
 
 namespace fs = std::filesystem;
 
-struct ScheduleTest {
-  std::string file;
-  ScheduledTest test;
-};
+// A folder of schedules may have other YAML files, such as one of Compose.
+bool has_steps(const fs::path& file) {
+  const Result<Source> source = Source::open(file);
+  const auto root = source ? parse_yaml(std::string(source->text()), {}) : source.error();
+  return root ? root->has("steps") : !source || source->text().find("steps:") != std::string::npos;
+}
 
-std::vector<std::string> schedules_in(const std::string& folder) {
+std::vector<std::string> tests_in(const ScheduleFolderOptions& options) {
+  const std::string& folder = options.folder;
+  const char* const flag = options.is_of_scenarios ? "--scenario" : "--schedules";
   std::error_code error;
   std::vector<std::string> files;
   for (fs::recursive_directory_iterator entry(folder, error), end; !error && entry != end;
        entry.increment(error)) {
-    if (entry->path().extension() == ".jsonl") files.push_back(entry->path().string());
+    const fs::path& file = entry->path();
+    if (file.extension() == ".jsonl" ||
+        (has_yaml_name(file) && (options.is_of_scenarios || has_steps(file))))
+      files.push_back(file.string());
   }
   if (error) {
-    throw UsageError(fmt::format("--schedules {}: {}", printable(folder), error.message()));
+    throw UsageError(fmt::format("{} {}: {}", flag, printable(folder), error.message()));
   }
-  if (files.empty()) refuse("--schedules", folder, "a folder with schedules, named *.jsonl");
+  if (files.empty())
+    refuse(flag, folder, "a folder with schedules, named *.jsonl, or scenarios, named *.yaml");
   std::ranges::sort(files);
   return files;
 }
 
-std::vector<ScheduleTest> read_all(const ScheduleFolderOptions& options) {
-  std::vector<ScheduleTest> tests;
+std::vector<NamedTest> read_all(const ScheduleFolderOptions& options) {
+  std::vector<NamedTest> tests;
   std::vector<std::string> mistakes;
-  for (const std::string& file : schedules_in(options.folder)) {
+  const std::vector<std::string> files = tests_in(options);
+  if (std::ranges::none_of(files, has_yaml_name)) options.refuse_plan_flags();
+  Fields flags = options.plan.given();
+  flags.erase("--versions");
+  if (!flags.empty() && !std::ranges::all_of(files, has_yaml_name))
+    fmt::print(stderr, "note: only the scenarios take {}; a schedule has its own plan\n",
+               fmt::join(flags, ", "));
+  for (const std::string& file : files) {
+    if (has_yaml_name(file)) {
+      try {
+        tests.push_back(named_test(file, open_scenario(file, options.plan)));
+      } catch (const UsageError& mistake) {
+        mistakes.emplace_back(mistake.what());
+      }
+      continue;
+    }
     const Result<Source> source = Source::open(file);
-    Result<ScheduledTest> test = source ? read_schedule(*source, options.versions) : source.error();
+    Result<ScheduledTest> test =
+        source ? read_schedule(*source, options.plan.given_versions()) : source.error();
     if (!test) {
       mistakes.push_back(test.error().message);
     } else if (const auto parts = assemble(test->plan); !parts) {
@@ -70,20 +95,32 @@ class ScheduleFolder {
  public:
   explicit ScheduleFolder(const ScheduleFolderOptions& options)
       : options_(options),
-        tests_(read_all(options)),
+        is_catalogue_(options.is_of_scenarios && options.folder == "all"),
+        tests_(is_catalogue_ ? catalogue_tests(options.plan) : read_all(options)),
+        skipped_(take_skipped()),
         accepted_(options.known_failures),
         runner_(runner_options()),
         series_(runner_, options.results, options.keep_all || options.json) {}
 
   Results run() {
-    if (!options_.json) {
-      fmt::print("{} in {}\n", counted(tests_.size(), "schedule"), printable(options_.folder));
+    if (is_catalogue_ && !options_.json) {
+      const TestPlan& plan = tests_.front().test.plan;
+      fmt::print("{} ({}), workload {}, {} for each scenario\n\n", plan.target, plan.environment,
+                 plan.workload_and_level(),
+                 counted(static_cast<std::size_t>(options_.count), "seed"));
+    } else if (!options_.json) {
+      fmt::print("{} in {}\n", counted(tests_.size(), noun()), printable(options_.folder));
     }
     flush_output();
     watch_signals();
-    for (const ScheduleTest& test : tests_) {
+    for (const NamedTest& test : tests_) {
       if (runner_.is_stopped()) break;
       run(test);
+    }
+    for (const NamedTest& test : skipped_) print_row(test.name, "skipped", test.why_skipped);
+    for (const ScheduleRuns& failure : failures_) {
+      fmt::print("\n{}, seed {}:\n", failure.plan.scenario_name, failure.plan.seed);
+      print_judgement(failure.decisive.judgement, failure.plan, failure.decisive.run);
     }
     if (done_ < tests_.size()) runner_.require_space(verdict_);
     const std::string reason = conclude();
@@ -92,55 +129,95 @@ class ScheduleFolder {
   }
 
  private:
-  RunnerOptions runner_options() const {
-    int runs = 1;
-    bool is_virtual = true;
-    for (const auto& [file, test] : tests_) {
-      runs = std::max(runs, test.runs);
-      is_virtual = is_virtual && test.plan.is_in_virtual_time();
+  std::vector<NamedTest> take_skipped() {
+    const auto first = std::stable_partition(
+        tests_.begin(), tests_.end(), [](const auto& one) { return one.why_skipped.empty(); });
+    if (first == tests_.begin()) {
+      throw UsageError(fmt::format("--scenario all: none can be played; for example {}: {}",
+                                   first->name, first->why_skipped));
     }
-    return options_.runner(
-        static_cast<std::size_t>(runs) * static_cast<std::size_t>(options_.count), is_virtual);
+    std::vector<NamedTest> skipped(first, tests_.end());
+    tests_.erase(first, tests_.end());
+    return skipped;
+  }
+
+  const char* noun() const {
+    const auto scenarios =
+        std::ranges::count_if(tests_, [](const auto& one) { return one.plan_of != nullptr; });
+    return scenarios == 0 ? "schedule" : scenarios == std::ssize(tests_) ? "scenario" : "test";
+  }
+
+  void print_row(std::string_view name, std::string_view verdict, std::string_view text) const {
+    fmt::print(options_.json ? stderr : stdout, "  {:<24} {:<8} {}\n", name, verdict, text);
+    flush_output();
+  }
+
+  // Scenarios of one seed share the start of the cluster.
+  RunnerOptions runner_options() const {
+    std::size_t runs = 1;
+    bool is_virtual = true;
+    std::vector<TestPlan> scenarios;
+    for (const NamedTest& one : tests_) {
+      runs = std::max(runs, static_cast<std::size_t>(one.test.runs));
+      is_virtual = is_virtual && one.test.plan.is_in_virtual_time();
+      if (one.plan_of) scenarios.push_back(one.test.plan);
+    }
+    runs *= static_cast<std::size_t>(options_.count);
+    return options_.runner(scenarios, std::max(runs, scenarios.size()), is_virtual);
   }
 
   // Stops at the first violation of this schedule.
-  void run(const ScheduleTest& test) {
+  void run(const NamedTest& test) {
     Verdict verdict = Verdict::valid;
     int whole = 0;
+    std::optional<ScheduleRuns> shown;  // the first of the worst
     const auto test_at = [&](std::size_t position) {
       ScheduledTest next = test.test;
-      if (options_.known_failures) next.plan.fail_fast = false;  // a run may show several
       next.plan.seed += position * static_cast<std::uint64_t>(next.runs);
+      if (test.plan_of) next.plan = test.plan_of(next.plan.seed);
+      if (options_.known_failures) next.plan.fail_fast = false;  // a run may show several
       return next;
     };
     const auto see = [](std::size_t, const FinishedTrial& run) {
       fmt::print(stderr, "{}", run.outcome.output);
     };
     const auto read = [&](const ScheduleRuns& runs) {
-      verdict = worst(verdict, verdict_of(test, runs));
+      const Verdict before = std::exchange(verdict, worst(verdict, verdict_of(test, runs)));
+      const bool is_too_slow =
+          verdict == Verdict::valid && !runs.decisive.judgement.meets_requirements();
+      if (!shown || verdict != before || is_too_slow) shown = runs;
       whole += runs.is_whole() && !(runs.was_cut_short && verdict == Verdict::valid) ? 1 : 0;
       return verdict != Verdict::invalid;
     };
-    run_as(test.file, {static_cast<std::size_t>(options_.count), test_at, see, read});
+    run_as(test.name, {static_cast<std::size_t>(options_.count), test_at, see, read});
     if (verdict != Verdict::invalid && whole < options_.count) return;  // it is not done
     ++done_;
-    if (verdict != Verdict::valid) failed_.emplace_back(verdict, test.file);
+    if (is_catalogue_ && !options_.json) {
+      const Judgement& judgement = shown->decisive.judgement;
+      const bool is_valid = verdict == Verdict::valid;
+      print_row(test.name, to_string(verdict),
+                is_valid ? run_line(shown->decisive) : judgement.report.reason);
+      if (!is_valid || !judgement.meets_requirements()) failures_.push_back(*shown);
+    }
+    if (verdict != Verdict::valid) failed_.emplace_back(verdict, test.name);
     verdict_ = worst(verdict_, verdict);
   }
 
   // Reports what came of the test with one seed, or several in a row.
-  Verdict verdict_of(const ScheduleTest& test, const ScheduleRuns& runs) {
+  Verdict verdict_of(const NamedTest& test, const ScheduleRuns& runs) {
     const auto& [plan, done, count, planned, seconds, was_cut_short] = runs;
     const Verdict verdict = done.judgement.report.verdict;
     RunResult result = result_of(done.judgement, plan, done.run, seconds);
-    result.name = printable(test.file);
+    result.name = printable(test.name);
     if (options_.count > 1) result.name += fmt::format(" seed {}", plan.seed);
     const std::string often = runs_text(runs);
     if (!often.empty()) result.facts.emplace_back("runs", often);
-    result.repeat = test_command(schedule_arguments(test.file, options_.versions), done.run);
+    if (!test.plan_of)
+      result.repeat =
+          test_command(schedule_arguments(test.name, options_.plan.given_versions()), done.run);
     if (options_.json) {
       fmt::print("{}\n", dump_line(results_json(done.judgement, plan, done.run)));
-    } else {
+    } else if (!is_catalogue_) {
       fmt::print("{}: {}{}: {}\n", result.name,
                  often.empty() ? "" : often + ", the last: ", run_line(done), to_string(verdict));
       if (verdict != Verdict::valid || !done.judgement.meets_requirements()) {
@@ -175,7 +252,7 @@ class ScheduleFolder {
   // Prints what came of them all, unless it is JSON, and returns the reason.
   std::string conclude() {
     constexpr std::size_t kMost = 5;
-    std::string reason = (done_ == 1 ? "" : "all ") + counted(done_, "schedule");
+    std::string reason = (done_ == 1 ? "" : "all ") + counted(done_, noun());
     if (!failed_.empty()) {
       std::vector<std::string> names;
       for (const auto& [verdict, file] : failed_) {
@@ -183,20 +260,24 @@ class ScheduleFolder {
       }
       const std::size_t count = names.size();
       if (count > kMost) names.resize(kMost), names.emplace_back("...");
-      reason = fmt::format("{} of {} ({})", count, counted(tests_.size(), "schedule"),
+      reason = fmt::format("{} of {} ({})", count, counted(tests_.size(), noun()),
                            fmt::join(names, ", "));
     }
     if (done_ < tests_.size()) {
       verdict_ = worst(verdict_, Verdict::unknown);
       reason = fmt::format("{}{} of {} did not take place", failed_.empty() ? "" : reason + "; ",
-                           tests_.size() - done_, counted(tests_.size(), "schedule"));
+                           tests_.size() - done_, counted(tests_.size(), noun()));
     }
+    if (!skipped_.empty()) reason += fmt::format("; {} more skipped", skipped_.size());
     if (!options_.json) fmt::print("\n{}\n", verdict_line(verdict_, reason));
     return reason;
   }
 
   const ScheduleFolderOptions& options_;
-  const std::vector<ScheduleTest> tests_;
+  const bool is_catalogue_;
+  std::vector<NamedTest> tests_;
+  const std::vector<NamedTest> skipped_;
+  std::vector<ScheduleRuns> failures_;  // These are printed below the table of the catalogue.
   std::size_t done_ = 0;  // schedules
   Verdict verdict_ = Verdict::valid;
   std::vector<std::pair<Verdict, std::string>> failed_;  // files

@@ -73,6 +73,10 @@ std::string extent_text(const Extent& extent) {
 void print_schedule(const ShrinkEnd& end, const Shrunk& shrunk, const StoredRun& last) {
   print_judgement(last.judgement, shrunk.test.plan, last.run);
   fmt::print("\n");
+  if (shrunk.test.random) {
+    fmt::print("An expectation depends on all steps before it, so none was removed\n");
+    return;
+  }
   print_table(end.before, extent_of(shrunk.test));
   fmt::print("{}", text_of_ending(shrunk.test.schedule));
   fmt::print("\n{}\n",
@@ -84,10 +88,12 @@ void print_schedule(const ShrinkEnd& end, const Shrunk& shrunk, const StoredRun&
 }
 
 void print_rest(const ShrinkEnd& end) {
-  if (end.test.file.empty()) {
-    fmt::print("  for CI   no test: {}\n", end.why_no_test);
+  if (!end.test.steps.empty())
+    fmt::print("\nThis scenario has the same failure:\n\n{}\n", end.test.steps);
+  fmt::print("  for CI   {}\n", end.test.command);
+  if (end.test.tried == 0) {
+    fmt::print("           this test repeats only that run: {}\n", end.why_exact);
   } else {
-    fmt::print("  for CI   {}\n", end.test.command);
     fmt::print("           up to {} runs; the test failed with {} of {} other seeds\n",
                end.test.runs, end.test.failed, end.test.tried);
   }
@@ -113,7 +119,8 @@ void print_json(const ShrinkEnd& end, const Shrunk& shrunk, const StoredRun& las
   json["run"] = last.run.path().string();
   json["schedule"] = end.schedule;
   json["repeat"] = end.command;
-  if (!end.test.file.empty()) json["test"] = to_json(end.test);
+  json["test"] = to_json(end.test);
+  if (!end.test.scenario.empty()) json["test"]["scenario"] = end.test.scenario;
   for (const ShrinkEnd::Other& other : end.others) json["other_failures"].push_back(to_json(other));
   json["minimal"] = shrunk.minimal;
   json["runs"] = end.runs;

@@ -14,11 +14,13 @@ namespace faultline::cli {
 struct ShrinkEnd {
   // The regression test that was written.
   struct Test {
-    std::string file;  // empty: there is none
+    std::string file;
     std::string command;
     int runs = 1;
     int failed = 0;  // of `tried` times, each with other seeds
     int tried = 0;
+    std::string scenario = {};  // If the test is a scenario, this is its own file,
+    std::string steps = {};     // and this its text.
   };
 
   // A failure that a smaller test had instead of the one that was kept.
@@ -36,7 +38,7 @@ struct ShrinkEnd {
   std::string command;   // that runs it
   std::vector<Other> others;
   Test test;
-  std::string why_no_test;
+  std::string why_exact;
   int runs = 0;  // that it took
   double seconds = 0;
 };

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "harness/cli/run_line.hpp"
+#include "harness/core/tools/utf8.hpp"
 #include "harness/session/judge.hpp"
 
 namespace faultline::cli {
@@ -38,7 +39,9 @@ void print_heading(const TestPlan& plan, bool drawn, bool alone, bool random_fau
              plan.bugs.empty() ? "" : fmt::format(" with {}", fmt::join(plan.bugs, ", ")),
              plan.environment, plan.workload_and_level());
   const std::string limit = seconds_text(plan.time_limit);
-  if (drawn && !alone) {
+  if (!plan.scenario.empty()) {
+    fmt::print("{}, scenario {}\n", nodes_and_processes(plan), printable(plan.scenario_name));
+  } else if (drawn && !alone) {
     fmt::print("{} s; options that are not given are random, by the seed\n", limit);
   } else {
     fmt::print("{}, faults {}, {} s\n", nodes_and_processes(plan),

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "harness/environments/local/finding.hpp"
-#include "harness/run/plan.hpp"
+#include "harness/plan/plan.hpp"
 
 namespace faultline::cli {
 

@@ -4,6 +4,7 @@ faultline_library(faultline_core SOURCES
   assertion_mark.cpp
   tools/assertion_files.cpp
   tools/base64.cpp
+  tools/closest_name.cpp
   checker.cpp
   context.cpp
   counterexample_view.cpp

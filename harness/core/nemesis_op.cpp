@@ -10,6 +10,7 @@
 #include "harness/core/node_marks.hpp"
 #include "harness/core/op_error.hpp"
 #include "harness/core/ready_op.hpp"
+#include "harness/core/scenario_op.hpp"
 #include "harness/core/upgrade_op.hpp"
 
 namespace faultline {
@@ -22,7 +23,7 @@ bool is_mark(Symbol f) {
 
 bool is_fault_or_cure(Symbol f) {
   return !is_mark(f) && f != kAwaitElection && f != kAwaitEvent && f != kHandOver &&
-         f != kCompare && f != kAwaitUpgrade && f != kAwaitReady;
+         f != kCompare && f != kAwaitUpgrade && f != kAwaitReady && !is_of_scenario(f);
 }
 
 bool is_fault_or_cure(const Op& completion) {

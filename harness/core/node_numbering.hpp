@@ -1,6 +1,6 @@
 // The number in the name of the first node. It is 1, except in a test whose nodes call themselves
 // n0, n1, ..., as Maelstrom's do: node_name() then gives those names. A process works on one test
-// at a time, so the number is the process's; harness/run/node_naming.hpp sets it. Any thread.
+// at a time, so the number is the process's; harness/plan/node_naming.hpp sets it. Any thread.
 #pragma once
 
 #include <optional>

@@ -2,7 +2,9 @@
 faultline_library(faultline_registry COLD SOURCES
   nemesis_registry.cpp
   plan_defaults.cpp
+  pool.cpp
   registry.cpp
+  scenario_plans.cpp
   simulated_raft.cpp
   survival_pool.cpp
   upgrade_plans.cpp
@@ -12,7 +14,7 @@ faultline_library(faultline_registry COLD SOURCES
   workloads/session_workloads.cpp
   workloads/transaction_workloads.cpp
   workloads/workload_registry.cpp
-  LINK faultline_checkers faultline_nemeses faultline_raft faultline_run faultline_store
+  LINK faultline_checkers faultline_nemeses faultline_raft faultline_scenario faultline_store
        faultline_sim faultline_workloads)
 
 # The other targets and environments.

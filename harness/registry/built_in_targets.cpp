@@ -116,7 +116,8 @@ std::vector<TargetEntry> built_in_targets() {
        .make = make_paxos,
        .program = paxos_program,
        .asks_leader = true,
-       .abilities = kv::client_abilities()},
+       .abilities = kv::client_abilities(),
+       .snapshot = {"snapshot of", {"snapshot-every=20"}}},
       {.name = "dynamo",
        .doc = "a Dynamo-style store after DeCandia et al., built in: reads and writes, no leader",
        .bugs = bugs_of(dynamo::known_bugs()),
@@ -142,7 +143,8 @@ std::vector<TargetEntry> built_in_targets() {
        .known_bugs = [] { return folder::parse_known_bugs(std::string(etcd::kKnownBugs)); },
        .survival = {.promised = {"stop", kMinorityDown}},
        .workloads = {"register", "append", "watch", "store"},
-       .min_nodes = 1},
+       .min_nodes = 1,
+       .snapshot = {"saved snapshot", {"snapshots=frequent"}}},
   };
 }
 

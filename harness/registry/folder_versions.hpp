@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "harness/core/result.hpp"
-#include "harness/run/plan.hpp"
+#include "harness/plan/plan.hpp"
 #include "targets/folder/description.hpp"
 #include "targets/version_source.hpp"
 

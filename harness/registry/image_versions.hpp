@@ -5,7 +5,7 @@
 #include <string>
 
 #include "harness/core/result.hpp"
-#include "harness/run/plan.hpp"
+#include "harness/plan/plan.hpp"
 
 namespace faultline {
 

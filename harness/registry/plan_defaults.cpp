@@ -4,22 +4,14 @@
 #include <optional>
 #include <utility>
 
+#include "harness/plan/dimensions.hpp"
+#include "harness/registry/scenario_plans.hpp"
 #include "harness/registry/survival_pool.hpp"
 #include "harness/registry/upgrade_plans.hpp"
 #include "harness/registry/workloads/transaction_workloads.hpp"
-#include "harness/run/dimensions.hpp"
 
 namespace faultline {
 namespace {
-
-// These fields decide which faults a cluster can have. No seed draws them, except the nodes.
-const Fields& fields_of_cluster() {
-  static const Fields kFields{"--target",   "--env",      "--compose",         "--containers",
-                              "--ssh-key",  "--ssh-jump", "--ssh-known-hosts", "--workload",
-                              "--versions", "--data",     "--keep-data",       "--consistency",
-                              "--bug"};
-  return kFields;
-}
 
 // A target with a promise of its own is held to that, unless --consistency demands something else.
 Result<std::string> workload_by_default(const TestPlan& plan, const Fields& given,
@@ -45,6 +37,7 @@ bool has_varied_cluster(const TestPlan& plan, const Fields& given, const TargetE
 
 int nodes_by_default(const TestPlan& plan, const Fields& given, const TargetEntry& target) {
   constexpr int kSmallCluster = 3;
+  if (!plan.scenario.empty() && target.nodes == 0) return std::max(kSmallCluster, target.min_nodes);
   if (!has_varied_cluster(plan, given, target)) {
     return target.nodes > 0 ? target.nodes : default_plan(plan, given, {}).nodes;
   }
@@ -88,6 +81,14 @@ std::string_view missing_field(const TestPlan& plan, const Fields& fields) {
 
 }  // namespace
 
+const Fields& fields_of_cluster() {
+  static const Fields kFields{"--target",   "--env",      "--compose",         "--containers",
+                              "--ssh-key",  "--ssh-jump", "--ssh-known-hosts", "--workload",
+                              "--versions", "--data",     "--keep-data",       "--consistency",
+                              "--bug"};
+  return kFields;
+}
+
 std::string default_environment(const TestPlan& plan, const TargetEntry& target) {
   if (target.has_images) return "virtual";
   if (!plan.compose.empty() || !plan.containers.empty()) return "containers";
@@ -128,7 +129,11 @@ Result<TestPlan> complete_plan(const TestPlan& plan, Fields given) {
         are_counted && plan.nodes > 0 ? plan.nodes : nodes_by_default(result, given, target);
     given.emplace("--nodes");
   }
-  result = default_plan(result, given, pool_of_cluster(result, target));
+  const Pool& pool = pool_of_cluster(result, target);
+  if (!result.scenario.empty()) {
+    if (const auto fits = fit_to_scenario(target, pool, result, given); !fits) return fits.error();
+  }
+  result = default_plan(result, given, pool);
   if (!given.contains("--nemesis")) keep_damage_in_minority(result.nemeses);
   if (target.recovery_bound && !given.contains("--recovery-bound")) {
     result.recovery_bound = target.recovery_bound(result);
@@ -138,6 +143,7 @@ Result<TestPlan> complete_plan(const TestPlan& plan, Fields given) {
 
 Fields unusual_fields(const TestPlan& plan) {
   Fields fields{"--seed"};
+  if (!plan.scenario.empty()) fields.emplace("--scenario");
   for (const std::string& field : fields_of_cluster()) {
     if (with_only(plan, {field}) != TestPlan()) fields.insert(field);
   }

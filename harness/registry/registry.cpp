@@ -8,10 +8,12 @@
 #include <set>
 
 #include "harness/core/errors.hpp"
-#include "harness/core/fault_chains.hpp"
 #include "harness/core/hold.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/core/validating.hpp"
+#include "harness/plan/environment_traits.hpp"
+#include "harness/plan/node_naming.hpp"
+#include "harness/plan/requirement.hpp"
 #include "harness/registry/simulated_raft.hpp"
 #include "harness/registry/survival_pool.hpp"
 #include "harness/registry/template_target.hpp"
@@ -19,22 +21,17 @@
 #include "harness/registry/virtual_options.hpp"
 #include "harness/registry/workloads/read_write_workloads.hpp"
 #include "harness/run/comparison.hpp"
-#include "harness/run/environment_traits.hpp"
 #include "harness/run/event_wait.hpp"
 #include "harness/run/handover.hpp"
-#include "harness/run/node_naming.hpp"
 #include "harness/run/ready_wait.hpp"
-#include "harness/run/requirement.hpp"
+#include "harness/scenario/player/cluster_waits.hpp"
+#include "harness/scenario/random/random_run.hpp"
+#include "harness/scenario/scripted_run.hpp"
 #include "nemeses/compose.hpp"
-#include "nemeses/follow_up.hpp"
-#include "nemeses/lag.hpp"
-#include "nemeses/maintenance.hpp"
 #include "nemeses/membership.hpp"
-#include "nemeses/node_fault.hpp"
 #include "nemeses/own_fault.hpp"
 #include "nemeses/point/point_nemesis.hpp"
 #include "nemeses/settling.hpp"
-#include "nemeses/stall.hpp"
 #include "nemeses/victims.hpp"
 
 namespace faultline {
@@ -120,11 +117,6 @@ std::vector<std::string> in_order(std::vector<std::string> names) {
   return names;
 }
 
-// Returns whether it is upkeep, such as a compaction, that an operator has done while clients work.
-bool is_upkeep(const NemesisEntry& nemesis) {
-  return nemesis.make == make_compaction || nemesis.make == make_defragmentation;
-}
-
 // Makes one nemesis of all faults, and one of all upkeep.
 std::vector<std::unique_ptr<Nemesis>> two_of(std::vector<std::unique_ptr<Nemesis>> faults,
                                              std::vector<std::unique_ptr<Nemesis>> upkeep) {
@@ -143,10 +135,6 @@ Result<std::unique_ptr<Workload>> make_workload(const TestPlan& plan) {
   const auto own = std::ranges::find(target->own_workloads, plan.workload, &OwnWorkload::name);
   if (own == target->own_workloads.end()) return entry.error();
   return own->make(plan);
-}
-
-bool is_own_fault(const TargetEntry& target, std::string_view name) {
-  return std::ranges::count(target.own_faults, name) > 0 && !has_built_in_nemesis(name);
 }
 
 Result<std::unique_ptr<Nemesis>> make_nemeses(const TestPlan& plan, Parts& parts,
@@ -177,15 +165,15 @@ Result<std::unique_ptr<Nemesis>> make_nemeses(const TestPlan& plan, Parts& parts
     }
     auto member = make != nullptr ? make(context) : make_own_fault(context, name);
     if (!member) return member.error();
-    if (const auto* chains = dynamic_cast<const FaultChains*>(member->get())) parts.chains = chains;
     (entry && is_upkeep(**entry) ? upkeep : members).push_back(validating(std::move(*member)));
   }
   // However many there are of these, faults have half of the turns.
   if (!upkeep.empty()) members = two_of(std::move(members), std::move(upkeep));
-  auto all = settling(with_follow_ups(compose_nemeses(std::move(members))), *parts.environment);
+  auto all = settling(compose_nemeses(std::move(members)), *parts.environment);
   all = with_ready_waits(std::move(all), *parts.environment,
                          parts.target->readiness(*parts.environment));
-  const WaitLimits limits{election, 2 * plan.nemesis_interval, context.is_slow};
+  const Duration patience = plan.requires_waits ? plan.recovery_bound : 0;
+  const WaitLimits limits{std::max(election, patience), 2 * plan.nemesis_interval, context.is_slow};
   if (election > 0) {
     all =
         with_event_waits(std::move(all), *parts.environment, *parts.target, limits, context.event);
@@ -193,6 +181,7 @@ Result<std::unique_ptr<Nemesis>> make_nemeses(const TestPlan& plan, Parts& parts
   if (plan.compare) {
     all = with_comparisons(std::move(all), *parts.environment, *parts.target, plan.recovery_bound);
   }
+  all = scenario::with_scenario_ops(std::move(all), *parts.environment, *parts.target);
   if (!plan.all_lead) return all;
   // A real system may take its time, and what its nodes hold may be known without that.
   return with_handovers(std::move(all), *parts.environment, *parts.target,
@@ -304,6 +293,11 @@ Result<Parts> assemble(const TestPlan& plan) {
     parts.environment = target->enclose(std::move(parts.environment), **made_target);
   }
   parts.needs_only_majority = target->survival.promises(kMinorityDown);
+  parts.snapshot_line = target->snapshot.line;
+  parts.make_director = [](const DirectorSetup& setup) {
+    return setup.plan.scenario.empty() ? scenario::make_random_run(setup)
+                                       : scenario::make_scripted_run(setup);
+  };
   parts.uses_tcp = launches && target->enclose == nullptr;
   parts.target = validating(std::move(*made_target));
   auto made_nemesis = make_nemeses(plan, parts, *target);
@@ -318,77 +312,10 @@ Result<void> reassemble(const TestPlan& plan, Parts& parts) {
   auto workload = make_workload(plan);
   if (!workload) return workload.error();
   parts.workload = validating(std::move(*workload));
-  parts.chains = nullptr;
   auto nemesis = make_nemeses(plan, parts, *target);
   if (!nemesis) return nemesis.error();
   parts.nemesis = std::move(*nemesis);
   return {};
-}
-
-Pool pool_for(const TestPlan& plan) {
-  Pool pool;
-  // A target's own workload may reserve a client, as test commands do.
-  const WorkloadEntry* const workload = find_workload(plan.workload);
-  pool.min_threads_per_key = workload != nullptr ? workload->min_threads_per_key : 3;
-  const auto environment_entry = find("environment", environments(), plan.environment);
-  const auto target_entry = find_target(plan.target);
-  if (!environment_entry || !target_entry) return pool;
-  const auto environment = (*environment_entry)->make(plan);
-  const auto target = target_entry->make(plan);
-  if (!target) return pool;
-  const NemesisContext context = nemesis_context(*environment, **target);
-  // Nodes that others started have data of their owners, and machines may lack what some faults
-  // need.
-  const bool is_ours = !has_own_nodes(plan.environment) && plan.machines.empty();
-  const std::vector<std::string> usual = TestPlan().nemeses;
-  // Pauses find lost leases: time then passes for some nodes and not for others.
-  const std::string object = object_of(plan);
-  const bool hangs_on_leases = object == "service" || object == "lock" || object == "election";
-  for (const NemesisEntry& entry : nemeses()) {
-    if (is_own_fault(*target_entry, entry.name)) continue;
-    // Test commands may ask for a time without faults, and holds last for the whole run.
-    if (entry.name == kHoldNemesis) {
-      pool.has_holds = workload != nullptr;
-      continue;
-    }
-    if (entry.make == make_point) {
-      // Nodes that Maelstrom's protocol drives have no connections. Lists of members are judged by
-      // which nodes are dead or paused, which takes the usual faults. Upgrades need most turns.
-      pool.has_points = target_entry->enclose == nullptr && object != "members" &&
-                        plan.versions.size() < 2 && !context.victims().empty() &&
-                        entry.make(context).has_value();
-      continue;
-    }
-    if (entry.name == "slow-disk" && !pool.has_points) continue;  // `point` comes earlier.
-    // The simulator reorders messages anyway, and has `stall` only if it is asked for.
-    if (entry.make == make_stall && !traits_of(plan.environment).runs_programs) continue;
-    if (std::ssize(context.victims()) < entry.min_nodes) continue;
-    if (const auto own = own_fault_named(context, entry.name); own && !own->is_default) continue;
-    if (entry.make != nullptr && may_be_drawn(entry, plan) && entry.make(context)) {
-      const bool is_usual = std::ranges::find(usual, entry.name) != usual.end();
-      // In virtual time thousands of writes take minutes.
-      const bool is_costly = traits_of(plan.environment).emulates_kernel && entry.make == make_lag;
-      int weight = hangs_on_leases && entry.make == make_pause ? 3 : 1;
-      if (object == "store" && is_upkeep(entry)) weight = 4;  // only its clients read old revisions
-      const int share = is_ours || is_usual ? (is_costly ? 1 : weight * entry.share) : 0;
-      pool.nemeses.push_back({std::string(entry.name), entry.percent, share, is_upkeep(entry),
-                              entry.percent_with_points, entry.share_in_sequences});
-    }
-  }
-  for (const std::string& name : target_entry->own_faults) {
-    if (!make_own_fault(context, name) || !own_fault_named(context, name)->is_default) continue;
-    pool.nemeses.push_back({name, NemesisEntry().percent, is_ours ? 3 : 0, false, 25});
-  }
-  const auto members = (*target)->membership(*environment);
-  pool.hands_over = members != nullptr && members->can(MembershipPower::Change::lead);
-  for (const Setting& setting : target_entry->settings) {
-    if (!setting.drawn) continue;
-    std::vector<std::string>& choices = pool.settings.emplace_back();
-    for (const std::string_view value : setting.values) {
-      choices.push_back(fmt::format("{}={}", setting.name, value));
-    }
-  }
-  return fitted_to(target_entry->survival, std::move(pool));
 }
 
 Result<std::unique_ptr<Checker>> checker_of(const TestPlan& plan) {

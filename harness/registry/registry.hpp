@@ -13,15 +13,16 @@
 #include "harness/core/checker.hpp"
 #include "harness/core/errors.hpp"
 #include "harness/environments/local/obstacle.hpp"
+#include "harness/plan/environment_traits.hpp"
+#include "harness/plan/plan.hpp"
+#include "harness/plan/swarm.hpp"
 #include "harness/run/controller.hpp"
-#include "harness/run/environment_traits.hpp"
-#include "harness/run/plan.hpp"
-#include "harness/run/swarm.hpp"
 #include "nemeses/context.hpp"
 #include "targets/ability.hpp"
 #include "targets/bug.hpp"
 #include "targets/promised_levels.hpp"
 #include "targets/setting.hpp"
+#include "targets/snapshot_sign.hpp"
 #include "targets/survival.hpp"
 
 namespace faultline {
@@ -107,6 +108,7 @@ struct TargetEntry {
   Survival survival = {};
   std::vector<std::string> workloads = {};  // The seed draws among these, mostly the first ones.
   int min_nodes = 0;  // The seed draws so many nodes or more. 0: `nodes`, or three or more.
+  SnapshotSign snapshot = {};
 };
 
 // Returns the consistency level that the target promises for the workload, or kNoPromise.
@@ -161,6 +163,11 @@ struct NemesisEntry {
   int percent_with_points = 0;
   int share_in_sequences = 0;  // It takes the place of `share` in runs with sequences.
 };
+
+// Returns whether it is upkeep, such as a compaction, that an operator has done while clients work.
+bool is_upkeep(const NemesisEntry& nemesis);
+// Returns whether a command of the target carries out the nemesis of this name.
+bool is_own_fault(const TargetEntry& target, std::string_view name);
 
 // The targets and environments of a program. The one that is built first has one of each; workloads
 // and nemeses are the same in all programs.

@@ -89,7 +89,8 @@ TargetEntry raft_target() {
           .asks_leader = true,
           .abilities = kv::client_abilities(),
           .versions = {"1", "2"},
-          .prepare_versions = [](const TestPlan&) { return Result<std::string>(); }};
+          .prepare_versions = [](const TestPlan&) { return Result<std::string>(); },
+          .snapshot = {"compacts its log", {"snapshot-every=20"}}};
 }
 
 EnvironmentEntry simulator() {

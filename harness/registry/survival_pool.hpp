@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/run/swarm.hpp"
+#include "harness/plan/swarm.hpp"
 #include "targets/survival.hpp"
 
 namespace faultline {

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "harness/environments/local/host_folders.hpp"
-#include "harness/run/plan.hpp"
+#include "harness/plan/plan.hpp"
 
 namespace faultline {
 

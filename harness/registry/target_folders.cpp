@@ -13,6 +13,7 @@
 #include <system_error>
 #include <utility>
 
+#include "harness/core/tools/closest_name.hpp"
 #include "harness/core/tools/own_command.hpp"
 #include "harness/registry/folder_programs.hpp"
 #include "harness/registry/folder_versions.hpp"
@@ -21,7 +22,6 @@
 #include "harness/registry/template_target.hpp"
 #include "harness/registry/workloads/read_write_workloads.hpp"
 #include "harness/run/event_wait.hpp"
-#include "targets/folder/closest_name.hpp"
 #include "targets/folder/folder_target.hpp"
 #include "targets/folder/known_bugs_file.hpp"
 #include "targets/folder/roles.hpp"
@@ -212,6 +212,7 @@ TargetEntry entry_of(const ReadFolder& read) {
     return workload_of(read, read->description.services.front());
   };
   entry.workloads = promised_workloads(read, entry);
+  entry.snapshot = description.snapshot;
   entry.min_nodes = description.min_nodes;
   entry.own_workloads =
       stated_workloads(description, [read](const folder::Command& command, const TestPlan& plan) {
@@ -349,7 +350,7 @@ Result<TargetEntry> read_target_folder(const std::string& name) {
   std::vector<std::string> names;
   for (const TargetEntry& entry : targets()) names.push_back(entry.name);
   for (const TargetEntry& entry : targets_in_folders()) names.push_back(entry.name);
-  const std::string meant = folder::closest_name(name, names);
+  const std::string meant = closest_name(name, names);
   return Error{fmt::format("{}{}; there are: {}; or give the path of a folder with a {}",
                            kNoSuchName, meant.empty() ? "" : fmt::format(" (is it {}?)", meant),
                            fmt::join(names, ", "), kTargetFile)};

@@ -7,9 +7,9 @@
 #include "harness/core/node_numbering.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/environments/virtual/disk/power_failure.hpp"
+#include "harness/plan/environment_traits.hpp"
 #include "harness/registry/registry.hpp"
 #include "harness/run/crossroads.hpp"
-#include "harness/run/environment_traits.hpp"
 
 namespace faultline {
 namespace {

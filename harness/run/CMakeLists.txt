@@ -5,19 +5,11 @@ faultline_library(faultline_run SOURCES
   assertion_watch.cpp
   assertions.cpp
   back_off_wait.cpp
-  branch.cpp
-  branching.cpp
-  bursts.cpp
   cluster_watch.cpp
   comparison.cpp
   controller.cpp
   crossroads.cpp
-  dimensions.cpp
-  environment_traits.cpp
   event_wait.cpp
-  failovers.cpp
-  fault_rounds.cpp
-  fault_timing.cpp
   failure.cpp
   former_failures.cpp
   known_failures.cpp
@@ -26,21 +18,14 @@ faultline_library(faultline_run SOURCES
   handover.cpp
   health_wait.cpp
   hold_ops.cpp
-  idle_load.cpp
   interpreter.cpp
   key_reader.cpp
   machine_watch.cpp
   op_nodes.cpp
-  plan.cpp
   point_coverage.cpp
-  progress_waits.cpp
   quiet_periods.cpp
   ready_wait.cpp
-  requirement.cpp
   schedule.cpp
   run_coverage.cpp
-  sequences.cpp
-  slow_starts.cpp
-  swarm.cpp
   text_pattern.cpp
-  LINK faultline_core faultline_generators)
+  LINK faultline_generators faultline_plan)

@@ -15,19 +15,16 @@
 #include "harness/core/tested_command.hpp"
 #include "harness/core/tools/exit_status.hpp"
 #include "harness/generators/generators.hpp"
+#include "harness/plan/environment_traits.hpp"
 #include "harness/run/assertions.hpp"
 #include "harness/run/back_off_wait.hpp"
-#include "harness/run/branching.hpp"
 #include "harness/run/cluster_watch.hpp"
 #include "harness/run/comparison.hpp"
 #include "harness/run/crossroads.hpp"
 #include "harness/run/early_end.hpp"
-#include "harness/run/environment_traits.hpp"
-#include "harness/run/fault_rounds.hpp"
 #include "harness/run/fresh_keys.hpp"
 #include "harness/run/handover.hpp"
 #include "harness/run/health_wait.hpp"
-#include "harness/run/idle_load.hpp"
 #include "harness/run/interpreter.hpp"
 #include "harness/run/machine_watch.hpp"
 #include "harness/run/mark_writer.hpp"
@@ -83,7 +80,8 @@ class RunningTest {
       end_without_start(started.error());
       co_return;
     }
-    begin_main_phase(parts_.environment->clock().now() - begin);
+    const auto executor = co_await asio::this_coro::executor;
+    begin_main_phase(parts_.environment->clock().now() - begin, executor);
     co_await watch();
     std::exception_ptr failure;
     try {
@@ -93,7 +91,7 @@ class RunningTest {
       crossroads_.end_main_phase();
       if (ending() != Schedule::Ending::whole) early_end_.cut_short();
       if (ending() != Schedule::Ending::at_once) {
-        co_await interpreter_->run(gen::nemesis(faults_.healing()));
+        co_await interpreter_->run(gen::nemesis(healing()));
         co_await mark_healed();
         early_end_.begin_final_phase();
         co_await run_final_phase();
@@ -159,13 +157,15 @@ class RunningTest {
     marks_.write(parts_.environment->clock().now(), f::kFinished, kViolation);
   }
 
-  void begin_main_phase(Duration start_took) {
+  void begin_main_phase(Duration start_took, const asio::any_io_executor& executor) {
     crossroads_.pass_start();
-    bursts_ = Bursts(plan_);  // At a checkpoint the plan may have become another one.
     interpreter_.emplace(setup(), rng_for(plan_, "ops"));
-    faults_.see_first_start(start_took);
+    if (schedule() == nullptr) {
+      director_ = parts_.make_director(
+          {plan_, parts_, start_took, executor, [this] { interpreter_->wake(); },
+           [this](Gen faults) { return quiet_.around(std::move(faults)); }, hooks_.note_step});
+    }
     hooks_.started();
-    branch_operations(plan_, parts_.environment->clock(), *interpreter_);
     crossroads_.begin_main_phase(*interpreter_);
   }
 
@@ -189,8 +189,7 @@ class RunningTest {
       if (!op.key.is_nothing()) keys_.insert(op.key);
       hooks_.record(op);
       early_end_.see(op);
-      faults_.see(op);
-      bursts_.see(op);
+      if (director_ && !early_end_.is_past_main_phase()) director_->see(op);
       if (op.type == OpType::ok) watch_.see_success(op.time);
       if (op.is_nemesis()) see_nemesis(op);
       look_inside();
@@ -207,11 +206,11 @@ class RunningTest {
   ClusterWatch::Listener listener() {
     return {[this](const Leader& leader) {
               marks_.add(f::kLeader, LeaderMark{node_name(leader.node), leader.term}.value());
-              faults_.see_leader(leader);
+              if (director_) director_->see_leader(leader);
             },
             [this](NodeId node, const std::string& how) {
               marks_.add(f::kDied, DeathMark{node_name(node), how}.value());
-              faults_.see_death();
+              if (director_) director_->see_death();
             },
             [this](NodeId node) { marks_.add(f::kRestarted, node_name(node)); },
             [this](const FallenTermMark& mark) { marks_.add(kTermFell, mark.value()); }};
@@ -221,6 +220,7 @@ class RunningTest {
     const bool has_failed = op.type == OpType::info && !op.error.empty();
     if (has_failed && early_end_.is_past_main_phase()) not_healed_ = op.error;
     const bool begins = op.type == OpType::invoke;
+    if (is_about_holds(op.f)) has_holds_ = op.f != kStopHolds;
     if (parts_.uses_tcp) nemesis_ops_.push_back(op);
     marks_.set_busy(begins);
     quiet_.see(op);
@@ -247,13 +247,14 @@ class RunningTest {
   bool is_watched() const { return traits_of(plan_.environment).runs_programs && has_cluster(); }
   bool has_cluster() const { return plan_.target != kCommandTarget; }
   Task<> watch() {
-    if (!is_watched()) co_return;
+    if (!is_watched() && plan_.scenario.empty()) co_return;
     const auto executor = co_await asio::this_coro::executor;
     const auto ended = [this](std::exception_ptr thrown) {
       if (thrown) watch_failure_ = std::move(thrown);
     };
     // Four questions a second to each node would be more than the clients send between bursts.
     asio::co_spawn(executor, watch_.run(plan_.burst > 0 ? kSecond : 0), ended);
+    if (!is_watched()) co_return;  // A scenario needs the leaders of a simulation, too.
     asio::co_spawn(executor, machine_watch_.run(), ended);
     asio::co_spawn(executor, assertions_.watch_contents(), ended);
   }
@@ -296,16 +297,14 @@ class RunningTest {
   }
 
   Gen main_phase() const {
-    if (schedule() != nullptr) return crossroads_.scheduled_main_phase();
-    if (!has_cluster()) return gen::clients(parts_.workload->generator(), faults_.generator());
-    // With a rate of 0 clients do nothing for all that time.
-    Gen ops = plan_.rate == 0 ? gen::sleep(plan_.time_limit)
-                              : gen::stagger(kSecond / plan_.rate, parts_.workload->generator());
-    const bool has_dense_faults = parts_.chains != nullptr || plan_.sequences > 0;
-    if (has_dense_faults && is_watched()) ops = slower_while_failing(std::move(ops));
-    if (plan_.rate > 0) ops = faults_.with_rests(bursts_.pace(std::move(ops)));
-    Gen faults = quiet_.around(faults_.generator());
-    return gen::time_limit(plan_.time_limit, gen::clients(std::move(ops), std::move(faults)));
+    return director_ ? director_->main_phase() : crossroads_.scheduled_main_phase();
+  }
+
+  Gen healing() const {
+    gen::Gens ops;
+    if (has_holds_) ops.push_back(gen::once(invocation(kStopHolds)));
+    for (Op& op : parts_.nemesis->healing()) ops.push_back(gen::once(std::move(op)));
+    return gen::sequence(std::move(ops));
   }
 
   // Longer than the bound, so that a late recovery is seen as what it is.
@@ -347,8 +346,8 @@ class RunningTest {
   bool healed_ = false;
   Symbol not_healed_;  // what went wrong when everything was to be mended
   History nemesis_ops_;  // so far, if TCP backs off
-  Bursts bursts_{plan_};
-  FaultRounds faults_{plan_, parts_, bursts_};
+  bool has_holds_ = false;              // Threads may be held now.
+  std::unique_ptr<Director> director_;  // A run with a schedule has none.
   MarkWriter marks_;
   std::exception_ptr watch_failure_;
   ClusterWatch watch_;

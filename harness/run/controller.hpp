@@ -11,12 +11,11 @@
 #include "harness/core/nemesis.hpp"
 #include "harness/core/target.hpp"
 #include "harness/core/workload.hpp"
-#include "harness/run/plan.hpp"
+#include "harness/plan/plan.hpp"
+#include "harness/run/director.hpp"
 #include "harness/run/schedule.hpp"
 
 namespace faultline {
-
-class FaultChains;
 
 // What a test is made of. The environment comes first: the others refer to it.
 struct Parts {
@@ -25,8 +24,9 @@ struct Parts {
   std::unique_ptr<Workload> workload;
   std::unique_ptr<Nemesis> nemesis;
   bool uses_tcp = false;  // between the nodes, so that it backs off during a cut
-  const FaultChains* chains = nullptr;  // It is a part of `nemesis`, if that has any.
   bool needs_only_majority = false;     // The target takes writes while a minority is down.
+  std::string snapshot_line = {};       // A node logs this when it takes a snapshot.
+  std::unique_ptr<Director> (*make_director)(const DirectorSetup&) = nullptr;
 };
 
 struct RunHooks {
@@ -34,6 +34,8 @@ struct RunHooks {
   std::function<Task<Result<void>>()> prepare;
   std::function<void()> started = [] {};  // the target is up
   std::function<void(const Op&)> record;  // every event, in order; throws if it cannot
+  // Takes a line for each step of a scenario that has ended.
+  std::function<void(const std::string&)> note_step = [](const std::string&) {};
   // Why the main phase should end early (kInterrupted, kViolation); empty as long as it should not.
   std::function<Symbol()> should_stop = [] { return Symbol(); };
   // Is added to the keys that clients are asked for, since nodes have data under smaller ones.

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "harness/core/node_numbering.hpp"
+#include "harness/plan/environment_traits.hpp"
 
 namespace faultline {
 
@@ -35,6 +36,14 @@ void Crossroads::pass_start() {
 void Crossroads::begin_main_phase(Interpreter& interpreter) {
   interpreter_ = &interpreter;
   is_in_main_phase_ = true;
+  // A branch changes the faults. Real programs also get other operations from then on, since their
+  // goals depend on those as much.
+  for (const Branch& branch : plan_.branches) {
+    if (!traits_of(plan_.environment).emulates_kernel) break;
+    clock_.call_at(branch.time, [&interpreter, seed = branch.seed] {
+      interpreter.draw_from(Rng(seed).split("ops"));
+    });
+  }
   await_turns();
   await_checkpoint();
 }

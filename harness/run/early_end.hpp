@@ -5,8 +5,8 @@
 
 #include "harness/core/clock.hpp"
 #include "harness/core/op.hpp"
+#include "harness/plan/plan.hpp"
 #include "harness/run/controller.hpp"
-#include "harness/run/plan.hpp"
 
 namespace faultline {
 

@@ -8,8 +8,8 @@
 
 #include "harness/core/op_error.hpp"
 #include "harness/generators/generators.hpp"
+#include "harness/plan/environment_traits.hpp"
 #include "harness/run/controller.hpp"
-#include "harness/run/environment_traits.hpp"
 #include "harness/run/interpreter.hpp"
 #include "harness/run/op_nodes.hpp"
 #include "harness/run/schedule.hpp"

@@ -11,7 +11,7 @@
 
 #include "harness/core/point_table.hpp"
 #include "harness/core/result.hpp"
-#include "harness/run/plan.hpp"
+#include "harness/plan/plan.hpp"
 
 namespace faultline {
 

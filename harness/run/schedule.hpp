@@ -11,7 +11,7 @@
 
 #include "harness/core/generator.hpp"
 #include "harness/core/op.hpp"
-#include "harness/run/plan.hpp"
+#include "harness/plan/plan.hpp"
 
 namespace faultline {
 

@@ -24,6 +24,7 @@ faultline_library(faultline_searches COLD SOURCES
   campaign/seed_set.cpp
   regression/regression.cpp
   regression/regression_search.cpp
+  regression/retelling.cpp
   same_failure.cpp
   seeds/corpus.cpp
   seeds/guide.cpp

@@ -12,7 +12,7 @@
 #include "harness/core/client.hpp"
 #include "harness/core/environment.hpp"
 #include "harness/core/errors.hpp"
-#include "harness/run/environment_traits.hpp"
+#include "harness/plan/environment_traits.hpp"
 #include "harness/search/seeds/ingredients.hpp"
 #include "harness/session/checkpoints.hpp"
 #include "harness/session/cpu_time.hpp"

@@ -28,6 +28,7 @@ faultline_library(faultline_session COLD SOURCES
   run_check.cpp
   run_events.cpp
   run_points.cpp
+  scenario_file.cpp
   schedule_file.cpp
   scratch_folder.cpp
   single_run.cpp

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "harness/core/checker.hpp"
-#include "harness/run/plan.hpp"
+#include "harness/plan/plan.hpp"
 #include "harness/store/json_value.hpp"
 
 namespace faultline {

@@ -39,6 +39,8 @@ TestPlan deciding_the_start(const TestPlan& whole) {
   if (find_workload(plan.workload) != nullptr) plan.time_limit = usual.time_limit;
   plan.nemesis_interval = usual.nemesis_interval;
   plan.fail_fast = usual.fail_fast;
+  plan.scenario.clear();
+  plan.scenario_name.clear();
   plan.preferred.clear();
   plan.avoided.clear();
   plan.branches.clear();

@@ -15,7 +15,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/run/plan.hpp"
+#include "harness/plan/plan.hpp"
 #include "harness/run/schedule.hpp"
 
 namespace faultline {

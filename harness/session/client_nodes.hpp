@@ -2,7 +2,7 @@
 // not tell.
 #pragma once
 
-#include "harness/run/plan.hpp"
+#include "harness/plan/plan.hpp"
 #include "harness/store/run_directory.hpp"
 
 namespace faultline {

@@ -2,7 +2,7 @@
 // the relative ones led, so that it can be replayed from any directory.
 #pragma once
 
-#include "harness/run/plan.hpp"
+#include "harness/plan/plan.hpp"
 #include "harness/store/run_directory.hpp"
 
 namespace faultline {

@@ -3,7 +3,7 @@
 // and compilers are slow there.
 #pragma once
 
-#include "harness/run/plan.hpp"
+#include "harness/plan/plan.hpp"
 
 namespace faultline {
 

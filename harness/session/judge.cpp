@@ -2,17 +2,19 @@
 
 #include <fmt/format.h>
 
+#include <fmt/ranges.h>
 #include <algorithm>
+#include <fstream>
 #include <iterator>
 #include <nlohmann/json.hpp>
 
 #include "checkers/labels.hpp"
 #include "harness/core/tools/own_command.hpp"
 #include "harness/core/tools/utf8.hpp"
+#include "harness/plan/environment_traits.hpp"
+#include "harness/plan/node_naming.hpp"
 #include "harness/registry/registry.hpp"
 #include "harness/report/results.hpp"
-#include "harness/run/environment_traits.hpp"
-#include "harness/run/node_naming.hpp"
 #include "harness/session/client_nodes.hpp"
 #include "harness/session/events/repeated_lines.hpp"
 #include "harness/session/facts/readable_facts.hpp"
@@ -23,6 +25,7 @@
 #include "harness/session/report_json.hpp"
 #include "harness/session/run_check.hpp"
 #include "harness/session/run_points.hpp"
+#include "harness/session/scenario_file.hpp"
 #include "harness/session/schedule_file.hpp"
 #include "harness/session/version.hpp"
 #include "harness/store/evidence_file.hpp"
@@ -69,6 +72,18 @@ std::string save(const Judgement& judgement, const TestPlan& plan, const RunDire
   const auto saved = text.empty() ? remove_file(run.file(kCounterexampleFile))
                                   : run.write_text(kCounterexampleFile, text);
   return saved ? "" : saved.error().message;
+}
+
+void print_steps(const RunDirectory& run) {
+  constexpr std::size_t kMaxLines = 60;
+  std::vector<std::string> lines;
+  std::ifstream file(run.file(kStepsFile));
+  for (std::string line; std::getline(file, line);) lines.push_back(printable(line));
+  if (lines.size() > kMaxLines) {
+    lines.erase(lines.begin(), lines.end() - kMaxLines);
+    lines.front() = "  ... the earlier steps are in " + run.file(kStepsFile).string();
+  }
+  if (!lines.empty()) fmt::print("\n{}\n\n", fmt::join(lines, "\n"));
 }
 
 bool has_schedule(const RunDirectory& run) {
@@ -140,6 +155,8 @@ std::string repeat_command(const TestPlan& plan, const RunDirectory& run) {
   if (has_schedule(run)) {
     return test_command("--schedule " + shell_word(run.file(kScheduleFile).string()), run);
   }
+  if (!plan.scenario.empty())
+    return test_command("--scenario " + shell_word(run.file(kScenarioFile).string()), run);
   const auto target = find_target(plan.target);
   const bool has_own = target && target->arguments != nullptr;
   return command_beside(has_own ? target->arguments(plan) : repeat_arguments(plan), run);
@@ -220,6 +237,7 @@ Json results_json(const Judgement& judgement, const TestPlan& plan, const RunDir
   json["environment"] = plan.environment;
   json["workload"] = plan.workload;
   if (plan.consistency != TestPlan().consistency) json["consistency"] = plan.consistency;
+  if (!plan.scenario.empty()) json["scenario"] = plan.scenario_name;
   json["nemeses"] = plan.nemeses;
   json["bugs"] = plan.bugs;
   json["options"] = unusual_options(plan);
@@ -248,6 +266,7 @@ Json results_json(const Judgement& judgement, const TestPlan& plan, const RunDir
 
 void print_judgement(const Judgement& judgement, const TestPlan& plan, const RunDirectory& run) {
   const Report& report = judgement.report;
+  if (!plan.scenario.empty()) print_steps(run);
   const std::string text = report.verdict == Verdict::valid ? "" : brief_evidence(report);
   if (!text.empty()) fmt::print("\n{}\n", text);
   for (const std::string& note : judgement.notes) fmt::print("note: {}\n", note);

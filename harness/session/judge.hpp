@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "harness/core/checker.hpp"
+#include "harness/plan/plan.hpp"
 #include "harness/report/results.hpp"
-#include "harness/run/plan.hpp"
 #include "harness/session/bug_matches.hpp"
 #include "harness/session/performance.hpp"
 #include "harness/store/recorded_history.hpp"

@@ -9,7 +9,7 @@
 
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/quantile.hpp"
-#include "harness/run/requirement.hpp"
+#include "harness/plan/requirement.hpp"
 #include "harness/verdict/service.hpp"
 
 namespace faultline {

@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "harness/core/op.hpp"
+#include "harness/plan/plan.hpp"
 #include "harness/report/results.hpp"
-#include "harness/run/plan.hpp"
 #include "harness/store/json_value.hpp"
 
 namespace faultline {

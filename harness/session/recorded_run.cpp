@@ -10,10 +10,10 @@
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/import/history_reader.hpp"
+#include "harness/plan/environment_traits.hpp"
+#include "harness/plan/node_naming.hpp"
 #include "harness/registry/registry.hpp"
 #include "harness/registry/service_stacks.hpp"
-#include "harness/run/environment_traits.hpp"
-#include "harness/run/node_naming.hpp"
 #include "harness/session/full_paths.hpp"
 #include "harness/session/restored_run.hpp"
 #include "harness/session/run_changes.hpp"
@@ -60,7 +60,8 @@ RecordedRun open_recorded(const std::string& command, const std::string& results
   if (std::filesystem::exists(schedule, error)) {
     auto test = recorded.plan == as_written ? read_schedule(schedule)
                                             : read_schedule_with(schedule, recorded.plan);
-    recorded.schedule = require<UsageError>(std::move(test)).schedule;
+    ScheduledTest read = require<UsageError>(std::move(test));
+    if (!read.random) recorded.schedule = std::move(read.schedule);
   }
   return recorded;
 }

@@ -4,7 +4,7 @@
 #include <optional>
 #include <string>
 
-#include "harness/run/plan.hpp"
+#include "harness/plan/plan.hpp"
 #include "harness/session/schedule_file.hpp"
 #include "harness/store/recorded_history.hpp"
 #include "harness/store/run_directory.hpp"

@@ -1,7 +1,7 @@
 #include "harness/session/repetition.hpp"
 
 #include "harness/core/errors.hpp"
-#include "harness/run/environment_traits.hpp"
+#include "harness/plan/environment_traits.hpp"
 #include "harness/session/stop_point.hpp"
 
 namespace faultline {

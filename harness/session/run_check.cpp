@@ -3,8 +3,8 @@
 #include <filesystem>
 #include <system_error>
 
+#include "harness/plan/node_naming.hpp"
 #include "harness/registry/registry.hpp"
-#include "harness/run/node_naming.hpp"
 #include "harness/session/events/log_lines.hpp"
 #include "harness/session/halt.hpp"
 #include "harness/session/kept_data.hpp"

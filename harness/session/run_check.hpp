@@ -2,7 +2,7 @@
 // harness/verdict decide. Main thread.
 #pragma once
 
-#include "harness/run/plan.hpp"
+#include "harness/plan/plan.hpp"
 #include "harness/store/run_directory.hpp"
 #include "harness/verdict/run_verdict.hpp"
 

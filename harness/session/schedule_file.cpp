@@ -12,6 +12,9 @@
 #include <utility>
 
 #include "checkers/store/functions.hpp"
+#include "harness/core/nemesis_op.hpp"
+#include "harness/core/ready_op.hpp"
+#include "harness/core/scenario_op.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/registry/registry.hpp"
 #include "harness/run/op_nodes.hpp"
@@ -153,6 +156,9 @@ Result<ScheduledTest> read_plan(const Source& source, const Line& line, Faults& 
     if (target && target->recovery_bound && !json.contains("recovery-bound-ns"))
       plan->recovery_bound = target->recovery_bound(*plan);
   }
+  // A schedule that we wrote has all fields, and its waits were drawn at random.
+  if (!json.contains("requires-waits"))
+    plan->requires_waits = !test.random && !json.contains("swarm");
   for (const std::string& strange : strange_numbers(*plan)) add(strange);
   test.plan = std::move(*plan);
   return test;
@@ -217,7 +223,9 @@ Result<Known> known_of(const TestPlan& plan) {
   if (known.parts.workload->object() == "store") {
     for (const Symbol f : revisions::kOptional) known.of_clients.push_back(f.name());
   }
-  for (const Symbol f : known.parts.nemesis->functions()) known.of_nemesis.push_back(f.name());
+  for (const Symbol f : known.parts.nemesis->functions()) {
+    if (!is_of_scenario(f)) known.of_nemesis.push_back(f.name());
+  }
   for (const Symbol f : {f::kHealed, f::kFinished}) known.of_nemesis.push_back(f.name());
   return known;
 }
@@ -250,7 +258,8 @@ std::string fault_of_call(const Op& op, std::string_view object) {
 // Empty, or what is wrong with the op in a run of that plan.
 std::string fault_of(const Op& op, const Known& known) {
   const auto& functions = op.is_nemesis() ? known.of_nemesis : known.of_clients;
-  if (std::ranges::find(functions, op.f.name()) == functions.end()) {
+  const bool is_recorded = op.is_nemesis() && is_of_scenario(op.f);  // Nobody writes these by hand.
+  if (!is_recorded && std::ranges::find(functions, op.f.name()) == functions.end()) {
     return fmt::format("expected a function that the plan's {} {}: {}; found {}",
                        op.is_nemesis() ? "nemeses" : "workload", op.is_nemesis() ? "have" : "has",
                        fmt::join(functions, ", "), printable(op.f.name()));
@@ -342,6 +351,9 @@ Result<ScheduledTest> read_schedule(const Source& source,
     faults.add(read.lines[i], Error{fmt::format("{}:{}: {}", source.name(), read.lines[i], fault)});
   }
   if (faults.any()) return std::move(faults).error();
+  test->plan.requires_waits &= std::ranges::any_of(read.ops, [](const Op& op) {
+    return op.f == kAwaitElection || op.f == kAwaitEvent || op.f == kAwaitReady;
+  });
   test->schedule = schedule_from(std::move(read.ops));
   return test;
 }

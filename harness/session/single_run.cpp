@@ -16,10 +16,10 @@
 #include "harness/core/errors.hpp"
 #include "harness/core/point_power.hpp"
 #include "harness/core/tools/run_loop.hpp"
+#include "harness/plan/environment_traits.hpp"
+#include "harness/plan/node_naming.hpp"
 #include "harness/registry/registry.hpp"
 #include "harness/registry/upgrade_plans.hpp"
-#include "harness/run/environment_traits.hpp"
-#include "harness/run/node_naming.hpp"
 #include "harness/session/checkpoints.hpp"
 #include "harness/session/explaining_nemesis.hpp"
 #include "harness/session/full_paths.hpp"
@@ -28,6 +28,7 @@
 #include "harness/session/kept_data.hpp"
 #include "harness/session/recorded_run.hpp"
 #include "harness/session/run_check.hpp"
+#include "harness/session/scenario_file.hpp"
 #include "harness/session/schedule_file.hpp"
 #include "harness/session/stop_point.hpp"
 #include "harness/session/stored_target.hpp"
@@ -103,6 +104,7 @@ struct AssembledTest {
   Parts parts;
   ScheduledTest adopted;
   StopPointWatch interruption;
+  std::string steps;  // for kStepsFile
 };
 
 // Runs the test and gives every event to `record`; whatever it started has ended when the parts do.
@@ -122,6 +124,7 @@ Result<PointCoverage> carry_out(AssembledTest& test, const RunDirectory* run,
     look_out->see(op);
     if (std::optional<Strike> strike = Strike::of(op)) strikes.push_back(std::move(*strike));
   };
+  hooks.note_step = [&test](const std::string& line) { test.steps += line + "\n"; };
   hooks.should_stop = [&] {
     const bool is_interrupted = test.interruption.has_come(parts.environment->clock());
     return is_interrupted ? kInterrupted : look_out->should_stop();
@@ -174,6 +177,7 @@ Tally record_run(const TestPlan& plan, const Schedule* schedule, const RunDirect
   RunProgress progress;
   const auto keep_what_there_is = [&] {
     require(journal.flush());
+    if (!test.steps.empty()) require(run.write_text(kStepsFile, test.steps));
     for (NodeId node = 0; node < parts.environment->size(); ++node) {
       write_node_log(
           node, [&] { return parts.environment->node_log(node); }, run);
@@ -291,6 +295,8 @@ RunDirectory begin_run(const TestPlan& plan, const std::string& results, const S
   require(run.write_json(kTestFile, stored));
   if (schedule != nullptr) {
     require(run.write_text(kScheduleFile, schedule_text({plan, *schedule})));
+  } else if (!plan.scenario.empty()) {
+    require(run.write_text(kScenarioFile, scenario_text(plan)));
   }
   return run;
 }
@@ -327,6 +333,7 @@ RunInMemory run_in_memory(const TestPlan& plan, const Schedule* schedule) {
       result.history.push_back(op);
       result.tally.add(op);
     }));
+    result.steps = test.steps;
     Environment& environment = *test.parts.environment;
     for (NodeId node = 0; node < environment.size(); ++node) {
       result.logs.push_back(environment.node_log(node));
@@ -341,6 +348,7 @@ void write_recording(const RunInMemory& done, const RunDirectory& run) {
   Journal journal = require(Journal::create(run.file(kHistoryFile)));
   for (const Op& op : done.history) require(journal.append(op));
   require(journal.flush());
+  if (!done.steps.empty()) require(run.write_text(kStepsFile, done.steps));
   if (done.points.runs > 0) require(run.write_json(kPointsFile, to_json(done.points)));
   for (NodeId node = 0; node < std::ssize(done.logs); ++node) {
     write_node_log(

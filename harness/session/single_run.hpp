@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "harness/core/op.hpp"
-#include "harness/run/plan.hpp"
+#include "harness/plan/plan.hpp"
 #include "harness/run/point_coverage.hpp"
 #include "harness/run/schedule.hpp"
 #include "harness/session/judge.hpp"
@@ -57,6 +57,7 @@ struct RunInMemory {
   Tally tally;
   PointCoverage points = {};
   std::vector<std::vector<std::string>> logs = {};  // by node
+  std::string steps = {};                           // of a scenario, a line for each
 };
 
 // Runs a test of the simulator without storing it.

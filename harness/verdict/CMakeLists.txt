@@ -20,6 +20,7 @@ faultline_library(faultline_verdict COLD SOURCES
   recovery.cpp
   run_verdict.cpp
   service.cpp
+  steps.cpp
   terms.cpp
   upgrades.cpp
   LINK faultline_checkers faultline_run)

@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "harness/core/checker.hpp"
-#include "harness/run/environment_traits.hpp"
-#include "harness/run/plan.hpp"
+#include "harness/plan/environment_traits.hpp"
+#include "harness/plan/plan.hpp"
 #include "harness/verdict/crashes/crash_log.hpp"
 
 namespace faultline {
@@ -52,6 +52,7 @@ struct CheckedRun {
   bool shares_data = false;     // Its workload is one in which clients can race.
   std::string why_halted = {};  // why the history breaks off, if that is known
 
+  bool is_scripted() const { return has_schedule || !plan.scenario.empty(); }
   bool has_programs() const { return traits_of(plan.environment).runs_programs; }
   std::string log_of(const std::string& node) const {
     return (directory / (node + ".log")).string();

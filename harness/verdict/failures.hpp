@@ -2,8 +2,8 @@
 #pragma once
 
 #include "harness/core/checker.hpp"
+#include "harness/plan/plan.hpp"
 #include "harness/run/failure.hpp"
-#include "harness/run/plan.hpp"
 
 namespace faultline {
 

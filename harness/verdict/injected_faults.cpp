@@ -31,7 +31,7 @@ FaultCounts count_faults(const CheckedRun& run) {
     if (!name.empty()) ++(is_fault_or_cure(op) ? counts.injected : counts.idle)[name];
   }
   for (const std::string& kind : run.plan.nemeses) {
-    if (!run.has_schedule && kind != "none") counts.injected.emplace(kind, 0);
+    if (!run.is_scripted() && kind != "none") counts.injected.emplace(kind, 0);
   }
   return counts;
 }

@@ -17,6 +17,7 @@ inline constexpr const char* kBrokenAssertion = "broken-assertion";
 inline constexpr const char* kFailedUpgrade = "failed-upgrade";
 inline constexpr const char* kProtocolError = "protocol-error";
 inline constexpr const char* kLowAvailability = "low-availability";
+inline constexpr const char* kUnmetExpectation = "unmet-expectation";
 
 // This is the identity of kNodeDown if the program runs, but does not serve.
 inline constexpr const char* kNotReady = "not ready";

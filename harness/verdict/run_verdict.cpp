@@ -21,6 +21,7 @@
 #include "harness/verdict/notes/slow_start.hpp"
 #include "harness/verdict/recovery.hpp"
 #include "harness/verdict/service.hpp"
+#include "harness/verdict/steps.hpp"
 #include "harness/verdict/terms.hpp"
 #include "harness/verdict/upgrades.hpp"
 
@@ -85,7 +86,7 @@ void add_checks_of_target(Checking& checking) {
                             std::ranges::all_of(part.doubts, [](const Doubt& doubt) {
                               return doubt.kind == DoubtKind::too_little_tested;
                             });
-    if (wants_more && checking.run.has_schedule) continue;
+    if (wants_more && checking.run.is_scripted()) continue;
     const bool is_suspect = part.verdict == Verdict::valid && !part.findings.empty();
     if (is_suspect && is_explained) {
       part.findings.clear();
@@ -114,6 +115,7 @@ constexpr std::array kRunChecks{
     RunCheck{CheckRole::symptom,
              [](Checking& c) { c.add(check_safely(*make_stats(), c.run.history)); }},
     RunCheck{CheckRole::observation, add_workload, false},
+    RunCheck{CheckRole::cause, [](Checking& c) { c.add(check_steps(c.run)); }},
     RunCheck{CheckRole::symptom, [](Checking& c) { c.add(check_recovery(c.run, c.excuses)); }},
     RunCheck{CheckRole::observation, [](Checking& c) { c.add(check_contents(c.run, c.excuses)); }},
     RunCheck{CheckRole::observation,

@@ -116,7 +116,7 @@ std::optional<Report> check_upgrades(const CheckedRun& run, std::vector<std::str
   }
   const UpgradeEnd end = upgrade_end_of(history);
   if (end.replaced == nullptr || end.awaited == nullptr) {
-    if (run.has_schedule) return std::nullopt;
+    if (run.is_scripted()) return std::nullopt;
     if (end.replaced == nullptr) return too_few_upgrades("no node was upgraded");
     if (end.reached.size() + 1 >= run.plan.versions.size()) return std::nullopt;
     return too_few_upgrades("no node got the last version");

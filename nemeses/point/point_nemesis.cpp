@@ -6,16 +6,25 @@
 #include <stdexcept>
 #include <utility>
 
+#include "harness/core/election_time.hpp"
 #include "harness/core/point_power.hpp"
-#include "nemeses/point/chains.hpp"
-#include "nemeses/point/plots.hpp"
+#include "nemeses/point/aims.hpp"
 
 namespace faultline::point {
 namespace {
 
 // A strike of a schedule waits for this long.
 constexpr Duration kScheduledPatience = 15 * kSecond;
-constexpr std::uint32_t kChainsPerPlot = 6;
+
+bool ends_processes(Effect effect) {
+  return effect == Effect::kill || effect == Effect::power;
+}
+
+struct StruckNode {
+  NodeId node = 0;
+  Effect effect = Effect::kill;
+  Time busy_until = 0;  // the end of Effect::delay
+};
 
 struct Comeback {
   NodeId node;
@@ -40,12 +49,6 @@ Result<std::vector<Comeback>> parse_comebacks(const Value& value, int size) {
   return all;
 }
 
-Duration election_time(const NemesisContext& context) {
-  const Duration usual = context.is_slow ? kSecond : 200 * kMillisecond;
-  if (context.time_limit == 0) return usual;
-  return std::clamp(context.time_limit / 12, 20 * kMillisecond, usual);
-}
-
 std::vector<PointPair> preferred_pairs(const NemesisContext& context) {
   std::vector<PointPair> pairs;
   for (const std::string& text : context.preferred) {
@@ -54,32 +57,20 @@ std::vector<PointPair> preferred_pairs(const NemesisContext& context) {
   return pairs;
 }
 
-class PointNemesis final : public Nemesis, public FaultChains {
+class PointNemesis final : public Nemesis {
  public:
   PointNemesis(const NemesisContext& context, PointPower& power)
       : environment_(*context.environment),
         cuts_(context.cuts),
         power_(power),
         is_of_programs_(context.is_slow),
-        state_{.victims = context.victims(), .election = election_time(context)},
-        aims_({static_cast<int>(state_.victims.size()), state_.election, preferred_pairs(context),
+        victims_(context.victims()),
+        election_(election_time(context.is_slow, context.time_limit)),
+        aims_({static_cast<int>(victims_.size()), election_, preferred_pairs(context),
                context.avoided}) {}
 
   std::vector<Symbol> functions() const override { return {kStrike, kRecover}; }
   std::optional<Op> propose(Rng& /*rng*/) const override { return std::nullopt; }
-  bool is_in_chain() const override { return next_.has_value(); }
-  Step next_step(Rng& rng, bool is_under_load) const override {
-    if (next_) return *next_;
-    if (state_.has_holds) return first_step(state_, rng);
-    if (is_under_load && state_.victims.size() >= 3 && rng.chance(1, 3)) {
-      return absence_step(state_, rng);
-    }
-    // Real programs have sequences instead (harness/run/sequences.hpp).
-    const bool begins_plot = !is_of_programs_ && state_.victims.size() >= 3 &&
-                             rng.split("plot").chance(1, kChainsPerPlot);
-    return begins_plot ? Plot::first_step(state_, rng) : first_step(state_, rng);
-  }
-
   std::string objection(const Op& op) const override {
     if (op.f == kRecover) {
       if (op.value.is_nothing()) return "";
@@ -97,34 +88,32 @@ class PointNemesis final : public Nemesis, public FaultChains {
     if (const std::string why = objection(op); !why.empty()) throw std::runtime_error(why);
     Task<Op> task = op.f == kStrike ? strike(op) : recover(op);
     Op done = co_await std::move(task);
-    next_ = plot_.take_step(state_);
-    if (!next_) next_ = following_step(state_, rng_);
-    if (!next_) state_.strikes = 0;
     co_return done;
   }
 
   std::vector<Op> healing() const override {
-    if (state_.struck.empty()) return {};
+    if (struck_.empty()) return {};
     return {invocation(kRecover, node_names(struck_nodes()))};
   }
 
  private:
   Result<Nodes> nodes_meant(const std::string& names) const {
-    if (names == "any") return state_.victims;
+    if (names == "any") return victims_;
     return parse_nodes(names, environment_.size());
   }
 
   Nodes struck_nodes() const {
     Nodes nodes;
-    for (const StruckNode& struck : state_.struck) {
+    for (const StruckNode& struck : struck_) {
       if (std::ranges::count(nodes, struck.node) == 0) nodes.push_back(struck.node);
     }
     return nodes;
   }
 
   Occasion occasion() const {
-    if (!state_.struck.empty()) return Occasion::during_fault;
-    return state_.strikes > 0 ? Occasion::after_fault : Occasion::calm;
+    if (!struck_.empty()) return Occasion::during_fault;
+    const bool follows = has_hit_ && environment_.clock().now() < calm_since_ + kMillisecond;
+    return follows ? Occasion::after_fault : Occasion::calm;
   }
 
   void look() {
@@ -134,18 +123,16 @@ class PointNemesis final : public Nemesis, public FaultChains {
 
   Aims::Wait wait_for(const Value& value) {
     if (const std::optional<Search> search = Search::parse(value)) {
-      rng_ = Rng(static_cast<std::uint64_t>(search->seed));
+      Rng rng(static_cast<std::uint64_t>(search->seed));
       // One careless call would end every run of a cluster, and hide all its other bugs.
-      if (!state_.has_hit && is_of_programs_ && state_.victims.size() > 1) {
+      if (!has_hit_ && is_of_programs_ && victims_.size() > 1) {
         aims_.allow_disk_errors(search->seed % 2 == 0);
       }
-      if (!state_.has_hit && is_of_programs_) state_.is_patient = search->seed % 2 == 0;
       look();
-      state_.has_holds = aims_.has_holds();
-      Aims::Wait wait = aims_.draw(search->kind, occasion(), rng_);
+      Aims::Wait wait = aims_.draw(search->kind, occasion(), rng);
       wait.trap.nodes = *nodes_meant(search->nodes);
       // A sequence waits for what its last move causes, and that comes soon or never.
-      if (search->fault && search->kind == AimKind::rare) wait.patience = 2 * state_.election;
+      if (search->fault && search->kind == AimKind::rare) wait.patience = 2 * election_;
       const bool spares_leader =
           search->kind == AimKind::follower || search->kind == AimKind::absentee;
       if (spares_leader) std::erase(wait.trap.nodes, aims_.leader());
@@ -165,43 +152,30 @@ class PointNemesis final : public Nemesis, public FaultChains {
   Task<Op> strike(Op op) {
     Op done = completion(op, OpType::info);
     Aims::Wait wait = wait_for(op.value);
-    const bool is_of_successor = wait.trap.quiet > 0;
+    const Occasion then = occasion();
     const Time deadline = environment_.clock().now() + wait.patience;
     const std::optional<Strike> hit = co_await power_.await_trap(std::move(wait.trap), deadline);
     if (hit) {
-      const std::optional<Search> search = Search::parse(op.value);
-      take_hit(*hit, search ? std::optional(search->kind) : std::nullopt, is_of_successor);
+      take_hit(*hit, then);
       done.value = hit->value();
     } else {
       const Result<Strike> asked = Strike::parse(op.value);
       done.error = Symbol::of(asked ? "no node got to " + asked->point : "no node got there");
     }
-    ++state_.strikes;
-    state_.last = hit ? ChainState::Last::hit : ChainState::Last::missed;
-    state_.recovered.reset();
     co_return done;
   }
 
-  void take_hit(const Strike& hit, std::optional<AimKind> aim, bool is_of_successor) {
+  void take_hit(const Strike& hit, Occasion then) {
     const NodeId node = parse_nodes(hit.node, environment_.size())->front();
     const Effect effect = hit.fault.effect;
     inject(node, effect);
-    if (occasion() == Occasion::calm) look();
-    aims_.note_hit(hit, occasion());
-    for (StruckNode& struck : state_.struck) {  // A call that was delayed is over now.
+    if (then == Occasion::calm) look();
+    aims_.note_hit(hit, then);
+    for (StruckNode& struck : struck_) {  // A call that was delayed is over now.
       if (struck.node == node && ends_processes(effect)) struck.busy_until = 0;
     }
-    const bool is_on_disk = is_on_file(call_of(hit.point).value_or(PointCall::send));
-    state_.struck.push_back(
-        {.node = node,
-         .effect = effect,
-         .was_leader = is_of_successor || (state_.strikes == 0 && aims_.leader() == node),
-         .waits_for_disk = effect == Effect::delay && is_on_disk,
-         .stays_away = aim == AimKind::absentee,
-         .was_held = hit.point == kLongHoldPoint,
-         .busy_until = environment_.clock().now() + hit.delay});
-    state_.has_hit = true;
-    if (state_.strikes == 0 && aim == AimKind::follower) plot_ = Plot(state_, rng_);
+    struck_.push_back({node, effect, environment_.clock().now() + hit.delay});
+    has_hit_ = true;
   }
 
   // The environment has injected the effects that change only the call.
@@ -221,20 +195,18 @@ class PointNemesis final : public Nemesis, public FaultChains {
     const Value nodes = op.value.is_nothing() ? Value(node_names(struck_nodes())) : op.value;
     const std::vector<Comeback> comebacks = *parse_comebacks(nodes, environment_.size());
     for (const Comeback& comeback : comebacks) {
-      const std::vector<StruckNode> all = state_.struck;
+      const std::vector<StruckNode> all = struck_;
       for (const StruckNode& struck : all) {
         if (struck.node != comeback.node) continue;
         if (struck.busy_until > clock.now()) co_await sleep_until(clock, struck.busy_until);
         heal(struck);
-        state_.recovered = struck;
       }
-      std::erase_if(state_.struck, [&](const auto& one) { return one.node == comeback.node; });
+      std::erase_if(struck_, [&](const auto& one) { return one.node == comeback.node; });
       if (comeback.side && sides_.contains(*comeback.side)) {
         sides_[comeback.node] = sides_[*comeback.side];
         cut();
       }
     }
-    state_.last = ChainState::Last::recovered;
     calm_since_ = clock.now();
     co_return completion(op, OpType::info);
   }
@@ -259,7 +231,7 @@ class PointNemesis final : public Nemesis, public FaultChains {
     constexpr NodeId kRest = -1;
     std::map<NodeId, Nodes> by_side;
     for (const auto& [node, side] : sides_) by_side[side].push_back(node);
-    for (const NodeId node : state_.victims) {  // Roles that are spared keep their links.
+    for (const NodeId node : victims_) {  // Roles that are spared keep their links.
       if (!sides_.contains(node)) by_side[kRest].push_back(node);
     }
     std::vector<Nodes> parts;
@@ -272,11 +244,11 @@ class PointNemesis final : public Nemesis, public FaultChains {
   const std::shared_ptr<Cuts> cuts_;
   PointPower& power_;
   const bool is_of_programs_;
-  ChainState state_;
+  const Nodes victims_;
+  const Duration election_;
   Aims aims_;
-  Plot plot_;
-  Rng rng_{0};  // Each Search has a seed, which also decides on the steps up to the next one.
-  std::optional<Step> next_;
+  std::vector<StruckNode> struck_;  // These have not recovered.
+  bool has_hit_ = false;
   std::map<NodeId, NodeId> sides_;  // For each node that is cut off, the isolated node it is with.
   Time calm_since_ = 0;
 };

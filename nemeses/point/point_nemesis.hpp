@@ -7,7 +7,7 @@
 //            call has failed is restarted, since it may have stopped serving. With "n1=n2", n1
 //            joins the isolated n2, and is cut off from the others until n2 recovers.
 //
-// It proposes nothing. It is a FaultChains, and says by that when its steps are due.
+// It proposes nothing. harness/scenario/random/points.yaml says when the search strikes.
 #pragma once
 
 #include <memory>

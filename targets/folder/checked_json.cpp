@@ -8,7 +8,7 @@
 #include <set>
 #include <utility>
 
-#include "targets/folder/closest_name.hpp"
+#include "harness/core/tools/closest_name.hpp"
 
 namespace faultline::folder {
 namespace {

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <optional>
 
-#include "targets/folder/closest_name.hpp"
+#include "harness/core/tools/closest_name.hpp"
 #include "targets/folder/description_parts.hpp"
 #include "targets/folder/http_description.hpp"
 

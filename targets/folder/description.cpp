@@ -55,6 +55,24 @@ std::vector<Choice> read_settings(Fields& fields) {
   return settings;
 }
 
+SnapshotSign read_snapshot(const Place& place, const std::vector<Choice>& settings) {
+  SnapshotSign sign;
+  Fields fields(place, R"({"log": "saved a snapshot", "set": ["snapshots=frequent"]})");
+  if (const auto log = fields.need("log", "what a node logs when it takes a snapshot"))
+    sign.line = log->text("a part of a line").value_or("");
+  const auto set = fields.find("set");
+  if (set) sign.settings = set->texts(R"(settings, such as ["snapshots=frequent"])");
+  for (const std::string& text : sign.settings) {
+    const std::size_t equals = text.find('=');
+    const auto setting = std::ranges::find(settings, text.substr(0, equals), &Choice::name);
+    if (setting == settings.end() ||
+        std::ranges::count(setting->values, text.substr(equals + 1)) == 0)
+      set->refuse(fmt::format("'{}' is not a choice of one of the 'settings'", printable(text)));
+  }
+  fields.refuse_unknown();
+  return sign;
+}
+
 Timeouts read_timeouts(const Place& place, const DescriptionParts& parts) {
   Timeouts timeouts;
   Fields fields(place, R"(seconds, such as {"answer": 5, "start": 300, "recovery": 60})");
@@ -157,6 +175,8 @@ TargetDescription read_target(const Place& all, const std::filesystem::path& fol
   (void)fields.find("$schema");  // for editors
   if (const auto about = fields.find("about")) target.about = about->text("a line").value_or("");
   target.settings = read_settings(fields);
+  if (const auto sign = fields.find("snapshot"))
+    target.snapshot = read_snapshot(*sign, target.settings);
   const auto install = fields.find("install");
   DescriptionParts parts(folder, target.settings, install.has_value());
   if (has_own_nodes) parts.expect_images();

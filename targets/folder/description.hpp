@@ -25,6 +25,7 @@
 #include "targets/programs.hpp"
 #include "targets/promised_levels.hpp"
 #include "targets/setting.hpp"
+#include "targets/snapshot_sign.hpp"
 #include "targets/survival.hpp"
 
 namespace faultline::folder {
@@ -229,6 +230,7 @@ struct TargetDescription : NodeDescription {
   PromisedLevels promises;
   Survival survival;
   int min_nodes = 0;           // See TargetEntry.
+  SnapshotSign snapshot;
   std::string compose;         // the path of the Compose file of a run that names none
   std::string client_service;  // In this service of the file the clients' programs run,
   std::string client_image;    // or in this image.

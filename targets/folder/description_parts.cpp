@@ -10,7 +10,7 @@
 #include <sstream>
 #include <system_error>
 
-#include "targets/folder/closest_name.hpp"
+#include "harness/core/tools/closest_name.hpp"
 
 namespace faultline::folder {
 namespace {

@@ -8,7 +8,7 @@
 #include <cctype>
 #include <memory>
 
-#include "targets/folder/closest_name.hpp"
+#include "harness/core/tools/closest_name.hpp"
 #include "targets/folder/http_steps.hpp"
 
 namespace faultline::folder {

@@ -81,6 +81,11 @@ foreach(use Etcd.test_real_time Etcd.test_virtual_time Bug.test_shrink_and_repla
   set_tests_properties(${name} PROPERTIES LABELS "integration;core" TIMEOUT 600 COST 300)
 endforeach()
 
+python_test(scenarios scenarios_test.py -v Simulated Programs $<TARGET_FILE:faultline>)
+set_tests_properties(scenarios PROPERTIES LABELS "integration;core" TIMEOUT 600 COST 300)
+python_test(scenario_schema scenarios_test.py -v Schema $<TARGET_FILE:faultline>)
+set_tests_properties(scenario_schema PROPERTIES LABELS integration TIMEOUT 120)
+
 # README.md and docs/: links, options and commands; and the tutorial, which starts real processes.
 python_test(manual manual_test.py -v Links Commands Recording $<TARGET_FILE:faultline>)
 python_test(tutorial manual_test.py -v Tutorial Examples Maelstrom $<TARGET_FILE:faultline>)

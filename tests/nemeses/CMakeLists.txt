@@ -4,7 +4,6 @@ faultline_test(nemeses_test CORE LABEL unit SOURCES
   cuts_test.cpp
   disk_corruption_test.cpp
   disk_test.cpp
-  follow_up_test.cpp
   grudge_test.cpp
   lag_test.cpp
   maintenance_test.cpp

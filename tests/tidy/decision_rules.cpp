@@ -266,13 +266,13 @@ Findings check_verdicts(const Tree& tree) {
 
 Findings check_environment_names(const Tree& tree) {
   const auto wanted = [](std::string_view path) {
-    return path != "harness/run/environment_traits.cpp";
+    return path != "harness/plan/environment_traits.cpp";
   };
   const auto make_test = [](const Tokens& tokens) {
     return [&tokens](std::size_t i) { return compares_environment(tokens, i); };
   };
   return each_token(tree, wanted, make_test,
-                    "ask what the environment can do; see harness/run/environment_traits.hpp");
+                    "ask what the environment can do; see harness/plan/environment_traits.hpp");
 }
 
 Findings without_exempt(Findings findings, std::string_view rule, const SourceFile& exemptions) {

@@ -130,7 +130,7 @@ TEST(EnvironmentNames, AreComparedInOneFileOnly) {
            R"(return plan.environment.starts_with("s");)",
        }) {
     EXPECT_THAT(check_environment_names(with_code(code)), SizeIs(1)) << code;
-    EXPECT_THAT(check_environment_names(with_code(code, "harness/run/environment_traits.cpp")),
+    EXPECT_THAT(check_environment_names(with_code(code, "harness/plan/environment_traits.cpp")),
                 IsEmpty());
   }
   for (const char* code : {

@@ -1,4 +1,4 @@
-// Shows which values the seeds of a campaign have drawn (harness/run/dimensions.hpp).
+// Shows which values the seeds of a campaign have drawn (harness/plan/dimensions.hpp).
 #pragma once
 
 #include <vector>

@@ -14,7 +14,7 @@
 #include "harness/cli/flag_values.hpp"
 #include "harness/cli/plan_options.hpp"
 #include "harness/core/errors.hpp"
-#include "harness/run/environment_traits.hpp"
+#include "harness/plan/environment_traits.hpp"
 #include "harness/search/explain/explain.hpp"
 #include "harness/session/facts/run_report.hpp"
 #include "harness/session/interruption.hpp"

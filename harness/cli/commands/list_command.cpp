@@ -68,14 +68,14 @@ void add_list_command(Command& program) {
   };
   auto options = std::make_shared<Options>();
   Command& command = program.add_command(
-      "list", "List targets, workloads, faults, models, bugs, settings and options");
+      "list", "List targets, workloads, faults, models, bugs, settings, scenarios and options");
   command.examples = {{"list workloads", "what clients can do, and what must hold"},
                       {"list bugs", "known bugs, to see them found"},
                       {"list options", "every option of every command"}};
   command.add_value(
       "what", options->what, "WHAT",
-      "targets, environments, workloads, consistency, nemeses, models, bugs, settings or options "
-      "(default: all)");
+      "targets, environments, workloads, consistency, nemeses, models, bugs, settings, scenarios "
+      "or options (default: all)");
   command.add_flag("--markdown", options->markdown, "print Markdown tables");
   command.add_flag("--json", options->json, "print one line of JSON").group = kOutputOptions;
   command.run = [options, &program] {

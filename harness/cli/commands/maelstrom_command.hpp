@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "harness/run/plan.hpp"
+#include "harness/plan/plan.hpp"
 
 namespace faultline::cli {
 

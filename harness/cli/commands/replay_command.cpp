@@ -17,8 +17,8 @@
 #include "harness/core/environment.hpp"
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/utf8.hpp"
+#include "harness/plan/environment_traits.hpp"
 #include "harness/registry/registry.hpp"
-#include "harness/run/environment_traits.hpp"
 #include "harness/session/halt.hpp"
 #include "harness/session/interruption.hpp"
 #include "harness/session/judge.hpp"
@@ -199,8 +199,10 @@ struct Attempts {
 Attempts attempt(const RecordedRun& recorded, const ReplayOptions& options,
                  const Schedule& schedule, int planned, Teller& teller) {
   Attempts attempts{.planned = planned, .shown = {}};
+  // Another node may lead this time, which only the steps of a scenario can follow.
+  const bool plays_steps = !recorded.schedule && !recorded.plan.scenario.empty();
   while (attempts.done < planned && !interrupted()) {
-    StoredRun now = run_stored(recorded.plan, options.results, &schedule);
+    StoredRun now = run_stored(recorded.plan, options.results, plays_steps ? nullptr : &schedule);
     teller.say(attempt_line(attempts.done + 1, planned, now));
     teller.add(now);
     attempts.see(std::move(now));

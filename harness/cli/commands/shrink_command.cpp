@@ -1,6 +1,7 @@
 // faultline shrink: finds the smallest schedule that still makes a stored run fail.
 #include <fmt/format.h>
 
+#include <fmt/ranges.h>
 #include <algorithm>
 #include <chrono>
 #include <memory>
@@ -13,19 +14,23 @@
 #include "harness/cli/commands.hpp"
 #include "harness/cli/flag_values.hpp"
 #include "harness/cli/plan_options.hpp"
+#include "harness/cli/scenario_tests.hpp"
 #include "harness/cli/shrink_output.hpp"
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/own_command.hpp"
+#include "harness/core/tools/utf8.hpp"
+#include "harness/plan/environment_traits.hpp"
 #include "harness/registry/registry.hpp"
-#include "harness/run/environment_traits.hpp"
 #include "harness/search/regression/regression_search.hpp"
 #include "harness/search/shrink/shrink_search.hpp"
 #include "harness/session/judge.hpp"
 #include "harness/session/recorded_run.hpp"
 #include "harness/session/run_check.hpp"
+#include "harness/session/scenario_file.hpp"
 #include "harness/session/single_run.hpp"
 #include "harness/session/standard_output.hpp"
 #include "harness/store/atomic_file.hpp"
+#include "harness/verdict/kinds.hpp"
 
 namespace faultline::cli {
 namespace {
@@ -101,7 +106,13 @@ FailedRun open_failed(const ShrinkOptions& options, const ShrinkTime& time) {
                     recorded.run.path().string(), to_string(report.verdict)));
   }
   SameFailure failure = SameFailure::of(report);
-  return {std::move(recorded), std::move(history), std::move(report), std::move(failure)};
+  std::string steps = recorded.plan.scenario;
+  if (failure.name.kind != run_kind::kUnmetExpectation) {
+    recorded.plan.scenario.clear();
+    recorded.plan.scenario_name.clear();
+  }
+  return {std::move(recorded), std::move(history), std::move(report), std::move(failure),
+          std::move(steps)};
 }
 
 std::string reason_of(const SameFailure& failure, const StoredRun& last) {
@@ -142,22 +153,36 @@ StoredRun run_once_more(const FailedRun& failed, const ShrinkOptions& options, i
   return last;
 }
 
-// Writes the regression test that comes of the result, if there is one.
-ShrinkEnd::Test write_regression_test(const RecordedRun& recorded, const ShrinkOptions& options,
-                                      const SameFailure& failure, const StoredRun& last,
-                                      const std::optional<RegressionTest>& found) {
-  if (!found) return {};
-  const std::string text =
-      schedule_text(found->test, {fmt::format("A regression test that faultline shrink made of {}.",
-                                              recorded.run.path().string()),
-                                  reason_of(failure, last),
-                                  fmt::format("With that bug it failed with {} of {} other seeds.",
-                                              found->failed, found->tried)});
-  require(last.run.write_text(kRegressionFile, text));
-  const std::string file = options.test.value_or(last.run.file(kRegressionFile).string());
-  if (options.test) write_file(file, text);
-  return {file, own_command("test --schedule " + shell_word(file)), found->test.runs, found->failed,
-          found->tried};
+// Every test is written as a schedule's file, which holds a scenario in its plan. A scenario is
+// also written in its own form.
+ShrinkEnd::Test write_regression_test(const ShrinkOptions& options, const ShrinkEnd& end,
+                                      const StoredRun& last, const RegressionTest& found) {
+  const std::vector<std::string> comments{
+      fmt::format("A regression test that faultline shrink made of {}.", printable(end.recorded)),
+      printable(reason_of(end.failure, last)),
+      found.tried == 0 ? "It repeats one run, so a change of the program may hide the bug."
+                       : fmt::format("With that bug it failed with {} of {} other seeds.",
+                                     found.failed, found.tried)};
+  const auto store = [&](std::string_view name, const std::string& text, const std::string& copy) {
+    require(last.run.write_text(name, text));
+    if (!copy.empty()) write_file(copy, text);
+    return copy.empty() ? last.run.file(name).string() : copy;
+  };
+  const bool is_scenario = found.test.random && !found.test.plan.scenario.empty();
+  std::filesystem::path copy = options.test.value_or("");
+  if (!is_scenario && has_yaml_name(copy)) copy.replace_extension(".jsonl");
+  const bool wants_yaml = has_yaml_name(copy);
+  ShrinkEnd::Test test{.runs = found.test.runs, .failed = found.failed, .tried = found.tried};
+  test.file = store(kRegressionFile, schedule_text(found.test, comments), wants_yaml ? "" : copy);
+  test.command = own_command("test --schedule " + shell_word(test.file));
+  if (!is_scenario) return test;
+  test.steps = scenario_text(found.test.plan, test.runs);
+  test.scenario =
+      store("regression.yaml", fmt::format("# {}\n{}", fmt::join(comments, "\n# "), test.steps),
+            wants_yaml ? copy : "");
+  if (wants_yaml || copy.empty())
+    test.command = own_command("test --scenario " + shell_word(test.scenario));
+  return test;
 }
 
 struct ShrinkResult {
@@ -204,17 +229,24 @@ Verdict conclude(const FailedRun& failed, const ShrinkResult& search, const Shri
   if (!options.json) print_schedule(end, search.shrunk, last);
   flush_output();
   Runner runner(runner_options(test.plan, time.end()));
+  std::optional<RegressionTest> found;
   if (!stopped && end.verdict == Verdict::invalid) {
-    const auto found =
-        find_regression_test({test, failed.recorded.plan, failed.history, end.failure}, runner);
-    end.test = write_regression_test(failed.recorded, options, end.failure, last, found);
+    found = find_regression_test({test, failed.recorded.plan, failed.history, end.failure,
+                                  read_history(last.run).ops, failed.scenario},
+                                 runner);
   }
+  if (!found) {
+    found = {test};
+    found->test.schedule.ending = Schedule::Ending::whole;  // or it could never be valid
+    found->test.runs = search.runs_to_fail;
+  }
+  end.test = write_regression_test(options, end, last, *found);
   if (stopped || runner.is_stopped()) {
-    end.why_no_test = "the time was up before one was found";
+    end.why_exact = "the time was up before a better one was found";
   } else if (end.verdict != Verdict::invalid) {
-    end.why_no_test = "in the last run the failure did not come back";
+    end.why_exact = "in the last run the failure did not come back";
   } else {
-    end.why_no_test =
+    end.why_exact =
         "the failure needs exactly these latencies and times; with other seeds it hardly ever "
         "comes back";
   }
@@ -305,7 +337,12 @@ Verdict shrink_run(const ShrinkOptions& options) {
   end.recorded = failed.recorded.run.path().string();
   end.before = extent_of(failed.as_test());
   end.failure = failed.failure;
-  const ShrinkResult found = run_search(failed, options, time, end);
+  // A read fails its expectation as well if the write before it is left out. So such a run stays
+  // whole.
+  const bool is_kept = failed.failure.name.kind == run_kind::kUnmetExpectation;
+  const ScheduledTest whole{.plan = failed.recorded.plan, .random = true};
+  const ShrinkResult found =
+      is_kept ? ShrinkResult{{whole}} : run_search(failed, options, time, end);
   return conclude(failed, found, options, time, std::move(end));
 }
 
@@ -324,7 +361,8 @@ void add_shrink_command(Command& program) {
       "--output", options->output, "FILE",
       "the schedule to write (default: schedule.jsonl in the directory of the smallest run)");
   command.add_value("--test", options->test, "FILE",
-                    "the regression test to write (default: regression.jsonl in that directory)");
+                    "the regression test to write; a scenario if the name ends in .yaml (default: "
+                    "regression.yaml or regression.jsonl in that directory)");
   command.add_value(
       "--attempts", options->attempts, "N",
       "how often to try each smaller test: in virtual time with other seeds, else with the same "

@@ -23,8 +23,8 @@
 #include "harness/cli/test_output.hpp"
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/own_command.hpp"
+#include "harness/plan/environment_traits.hpp"
 #include "harness/registry/registry.hpp"
-#include "harness/run/environment_traits.hpp"
 #include "harness/search/seeds/seed_search.hpp"
 #include "harness/search/seeds/series.hpp"
 #include "harness/session/interruption.hpp"
@@ -43,6 +43,7 @@ struct TestOptions {
   std::vector<const Option*> plan_flags;
   std::optional<std::string> schedule;   // a file
   std::optional<std::string> schedules;  // a folder of such files
+  std::optional<std::string> scenario;   // a file, a folder, a name, or "all"
   std::string count = "1";
   SearchOptions search;
   bool keep_all = false;
@@ -73,7 +74,15 @@ void refuse_plan_flags(const TestOptions& options, std::string_view with) {
 }
 
 // A schedule brings its plan along; without one all but the plan is random.
-ScheduledTest wanted(const TestOptions& options) {
+// The options of a scenario's file are added to `options`.
+ScheduledTest wanted(TestOptions& options) {
+  if (options.schedule && has_yaml_name(*options.schedule))
+    std::swap(options.schedule, options.scenario);
+  if (options.scenario) {
+    const ScenarioTest opened = open_scenario(*options.scenario, options.plan);
+    options.plan = opened.options;
+    return opened.test;
+  }
   if (!options.schedule) {
     ScheduledTest from_flags{options.plan.plan(), {}};
     from_flags.random = true;
@@ -149,7 +158,8 @@ class TestRuns {
                        const auto& avoided) { return options_.plan.plan(seed, avoided); },
                 {.seed_at = [this](std::size_t position) { return seed_at(position); },
                  .runs_per_start = options.search.block_size(),
-                 .steers = options.known_failures && may_steer(options.plan.given()),
+                 .steers =
+                     options.known_failures && !options.scenario && may_steer(options.plan.given()),
                  .wants_all_failures = options.known_failures.has_value()}),
         runner_(runner_with_progress()) {
     if (options.known_failures) wanted_.plan.fail_fast = false;  // a run may show several
@@ -281,23 +291,35 @@ class TestRuns {
   std::vector<RunResult> runs_;  // for the files
 };
 
+bool names_several_tests(const TestOptions& options) {
+  std::error_code ignored;
+  return options.schedules || options.scenario == "all" ||
+         (options.scenario && std::filesystem::is_directory(*options.scenario, ignored));
+}
+
 Outcome test_folder(const TestOptions& options, const ResultFiles& files) {
   if (options.schedule) throw UsageError("--schedules: it cannot be given with --schedule");
-  refuse_plan_flags(options, "--schedules");
   const auto count = static_cast<int>(parse_whole("--test-count", options.count, 1, kMostRuns));
-  const auto runner = [&options](std::size_t runs, bool is_virtual) {
-    return runner_options(options, {}, runs, is_virtual);
-  };
-  return test_schedules({*options.schedules, count, options.keep_all, options.json, options.results,
-                         options.known_failures, runner, options.plan.given_versions()},
+  return test_schedules({.folder = options.schedules ? *options.schedules : *options.scenario,
+                         .is_of_scenarios = options.scenario.has_value(),
+                         .plan = options.plan,
+                         .refuse_plan_flags = [&] { refuse_plan_flags(options, "--schedules"); },
+                         .count = count,
+                         .keep_all = options.keep_all,
+                         .json = options.json,
+                         .results = options.results,
+                         .known_failures = options.known_failures,
+                         .runner = std::bind_front(runner_options, std::cref(options))},
                         files);
 }
 
-Outcome test(const TestOptions& options) {
+Outcome test(TestOptions options) {
   const ResultFiles files("faultline test", options.files);
   try {
     return files.watch([&] {
-      if (options.schedules) return test_folder(options, files);
+      if (options.scenario && (options.schedule || options.schedules))
+        throw UsageError("--scenario: it cannot be given with --schedule or --schedules");
+      if (names_several_tests(options)) return test_folder(options, files);
       const ScheduledTest test = wanted(options);
       const int count = parse_count(options, test);
       TestRuns runs(test, options, count, files);
@@ -316,14 +338,18 @@ void add_test_command(Command& program) {
   Command& command = program.add_command("test", "Test a system and judge what its clients saw");
   command.examples = {
       {"test --bug stale-read", "find a known bug in the built-in Raft"},
+      {"test --target etcd --env virtual --scenario all", "play the catalogue of scenarios"},
       {"test --test-count 20 --seed random", "20 runs, each with other faults and another load"},
       {"test --target etcd --nemesis kill,partition", "test a real system with chosen faults"}};
   options->plan.add_to(command);
   for (const Option& flag : command.options) options->plan_flags.push_back(&flag);
+  command.add_value("--scenario", options->scenario, "FILE",
+                    "play the steps of this file, of each file in a folder, of a name in: list "
+                    "scenarios, or all of those");
   command.add_value("--schedule", options->schedule, "FILE",
                     "run the test in this file, as written by shrink or by hand");
   command.add_value("--schedules", options->schedules, "DIR",
-                    "run every test (*.jsonl) in this folder, as regression tests");
+                    "run every test (*.jsonl, *.yaml) in this folder, as regression tests");
   command.add_value(
       "--test-count", options->count, "N",
       "number of runs, each with the next seed; stops at the first invalid one (to go on: "

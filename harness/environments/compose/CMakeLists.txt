@@ -7,6 +7,4 @@ faultline_library(faultline_compose COLD SOURCES
   service_fields.cpp
   texts.cpp
   variables.cpp
-  yaml_node.cpp
-  LINK faultline_core ${FAULTLINE_YAML_LIBRARY})
-target_include_directories(faultline_compose SYSTEM PRIVATE ${FAULTLINE_YAML_INCLUDE_DIR})
+  LINK faultline_yaml)

@@ -7,6 +7,7 @@
 
 #include "harness/core/tools/trimmed.hpp"
 #include "harness/core/tools/utf8.hpp"
+#include "harness/environments/compose/scalars.hpp"
 #include "harness/environments/compose/service_fields.hpp"
 #include "harness/environments/compose/texts.hpp"
 
@@ -121,7 +122,7 @@ class ProjectReader {
   const YamlNode* extended_file(const YamlNode& node, const std::filesystem::path& file) {
     if (!extended_files_.contains(file)) {
       const auto text = read_text(file);
-      auto root = text ? parse_yaml(*text) : text.error();
+      auto root = text ? parse_yaml(*text, {decoded_scalar}) : text.error();
       if (!root) {
         fields_.refuse(node,
                        fmt::format("{}{} {}", node.text, text ? "," : "", root.error().message));
@@ -276,7 +277,7 @@ Result<ComposeFile> read_project(const std::filesystem::path& file, const Variab
   if (is_directory(file, ignored)) return Error{"it is a folder; name the Compose file itself"};
   const auto text = read_text(file);
   if (!text) return Error{"it " + text.error().message};
-  auto root = parse_yaml(*text);
+  auto root = parse_yaml(*text, {decoded_scalar});
   if (!root) return root.error();
   if (!root->is_map()) return Error{"expected a map with the key services"};
   const auto folder = std::filesystem::absolute(file, ignored).lexically_normal().parent_path();

@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "harness/environments/compose/field_tables.hpp"
-#include "harness/environments/compose/yaml_node.hpp"
+#include "harness/yaml/yaml_node.hpp"
 
 namespace faultline::compose_spec {
 

@@ -9,7 +9,7 @@
 
 #include "harness/core/result.hpp"
 #include "harness/core/workload.hpp"
-#include "harness/run/plan.hpp"
+#include "harness/plan/plan.hpp"
 #include "workloads/independent_keys.hpp"
 
 namespace faultline {

@@ -7,7 +7,7 @@
 
 #include "harness/core/result.hpp"
 #include "harness/core/workload.hpp"
-#include "harness/run/plan.hpp"
+#include "harness/plan/plan.hpp"
 
 namespace faultline {
 

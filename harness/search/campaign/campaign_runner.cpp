@@ -9,8 +9,8 @@
 #include <utility>
 
 #include "harness/core/errors.hpp"
-#include "harness/run/dimensions.hpp"
-#include "harness/run/environment_traits.hpp"
+#include "harness/plan/dimensions.hpp"
+#include "harness/plan/environment_traits.hpp"
 #include "harness/search/campaign/campaign_points.hpp"
 #include "harness/session/repeat_arguments.hpp"
 #include "harness/store/atomic_file.hpp"

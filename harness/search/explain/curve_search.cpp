@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
+#include "harness/plan/environment_traits.hpp"
 #include "harness/run/crossroads.hpp"
-#include "harness/run/environment_traits.hpp"
 
 namespace faultline::explain {
 namespace {

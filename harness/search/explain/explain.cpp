@@ -9,7 +9,7 @@
 
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/utf8.hpp"
-#include "harness/run/environment_traits.hpp"
+#include "harness/plan/environment_traits.hpp"
 #include "harness/search/explain/curve_search.hpp"
 #include "harness/search/explain/passing_run.hpp"
 #include "harness/search/explain/story.hpp"

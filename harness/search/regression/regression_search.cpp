@@ -5,9 +5,16 @@
 #include <utility>
 #include <vector>
 
+#include "harness/core/fault_kinds.hpp"
+#include "harness/plan/environment_traits.hpp"
+#include "harness/registry/plan_defaults.hpp"
 #include "harness/registry/registry.hpp"
-#include "harness/run/environment_traits.hpp"
+#include "harness/registry/scenario_plans.hpp"
+#include "harness/scenario/scenario_reader.hpp"
+#include "harness/scenario/shipped_files.hpp"
 #include "harness/search/regression/regression.hpp"
+#include "harness/search/regression/retelling.hpp"
+#include "harness/verdict/kinds.hpp"
 #include "harness/verdict/notes/slow_start.hpp"
 
 namespace faultline {
@@ -79,6 +86,65 @@ class RegressionSearch {
       : failure_(failure), runner_(runner), budget_(budget_for(failure.plan)) {}
 
   std::optional<RegressionTest> find() {
+    if (auto test = best_of(scenarios())) return test;
+    return is_of_expectation() ? std::nullopt : best_of(schedules());
+  }
+
+ private:
+  bool is_of_expectation() const {
+    return failure_.failure.name.kind == run_kind::kUnmetExpectation;
+  }
+
+  // The smallest test comes first, then the scenario that failed, and then those of the catalogue
+  // that have no other kinds of faults.
+  std::vector<ScheduledTest> scenarios() {
+    const TestPlan& least = failure_.least.plan;
+    std::vector<ScheduledTest> tests;
+    History history = failure_.history_of_least;
+    if (!traits_of(least.environment).runs_programs)
+      history =
+          runner_.run_one({.test = with_looks_for_leader(failure_.least), .wants_history = true})
+              .history;
+    for (std::vector<scenario::Step>& steps : retellings_of(least, history)) {
+      if (!is_of_expectation()) add_scenario({.steps = std::move(steps)}, least.nodes, tests);
+    }
+    if (const auto played = scenario::read_scenario(failure_.scenario))
+      add_scenario(*played, failure_.plan.nodes, tests);
+    std::set<std::string> faults;
+    for (const FaultPeriod& fault : fault_periods(history)) {
+      if (fault.kind != nullptr) faults.emplace(fault.kind->name);
+    }
+    for (const scenario::ShippedFile& file : scenario::shipped_files()) {
+      if (!file.is_in_catalogue() || !least.is_in_virtual_time()) continue;
+      const scenario::Scenario shipped = require(scenario::read_scenario(file.text));
+      if (!add_scenario(shipped, std::max(least.nodes, 3), tests)) continue;
+      const TestPlan& plan = tests.back().plan;
+      if (!std::ranges::equal(plan.nemeses, faults) || !missing_promise(shipped, plan).empty())
+        tests.pop_back();
+    }
+    return tests;
+  }
+
+  // Adds a test of the recorded system, and returns true, if that can play the scenario.
+  bool add_scenario(const scenario::Scenario& steps, int nodes,
+                    std::vector<ScheduledTest>& tests) const {
+    TestPlan plan = failure_.plan;
+    plan.nodes = nodes;
+    plan.swarm = false;
+    plan.scenario = to_yaml(scenario::Scenario{.about = steps.about, .steps = steps.steps});
+    plan.scenario_name = "regression";
+    Fields kept = fields_of_cluster();
+    kept.insert({"--scenario", "--nodes", "--set", "--swarm", "--latency", "--power-failure",
+                 "--recovery-bound", "--serializable", "--no-compare", "--agreement",
+                 "--all-lead"});
+    if (steps.steps.front().verb == "load") kept.insert({"--rate", "--values"});
+    const Result<TestPlan> whole = complete_plan(plan, kept);
+    if (!whole || find_obstacle(steps, *whole)) return false;
+    tests.push_back({.plan = *whole, .random = true});
+    return true;
+  }
+
+  std::vector<ScheduledTest> schedules() const {
     std::vector<ScheduledTest> candidates;
     if (auto small = with_healthy_beginning(failure_.least, failure_.history)) {
       candidates.push_back(std::move(*small));
@@ -91,6 +157,10 @@ class RegressionSearch {
       candidates.push_back(short_and_without_faults(candidates.back()));
     }
     if (traits.runs_programs) std::ranges::reverse(candidates);
+    return candidates;
+  }
+
+  std::optional<RegressionTest> best_of(std::vector<ScheduledTest> candidates) {
     std::optional<RegressionTest> best;
     std::int64_t best_ops = 0;
     for (ScheduledTest& candidate : candidates) {
@@ -110,7 +180,6 @@ class RegressionSearch {
     return best;
   }
 
- private:
   static constexpr std::uint64_t kSeedsOfTrials = 1'000'000;
   static constexpr int kFewRuns = 100;
 
@@ -167,6 +236,10 @@ class RegressionSearch {
       // A candidate may be too small for real programs to start, and is undecided then.
       if (runner_.jobs() == 0) finished.outcome.rethrow();
       tries.add(finished.outcome, failure_.failure, finished.trial.test.plan.seed);
+      // There are many scenarios to try, so one that shows nothing is given up early.
+      const bool is_hopeless =
+          tries.undecided > 0 || (tries.failed == 0 && 4 * tries.tried >= most);
+      if (!test.plan.scenario.empty() && enough > 1 && is_hopeless) return false;
       return tries.failed < enough && (tries.ops <= kMostOps || enough == 1);
     });
     return tries;

@@ -22,11 +22,13 @@ struct ShrunkFailure {
   const TestPlan& plan;    // of the recorded run
   const History& history;  // of the recorded run
   const SameFailure& failure;
+  History history_of_least = {};
+  std::string scenario = {};  // The recorded run played these steps.
 };
 
-// Returns the test that needs the fewest operations, or nothing if each candidate failed with too
-// few seeds, was undecided with some, or was not valid without the bugs that the plan switches on.
-// Also returns nothing if the runner is stopped before a test was found.
+// Returns a scenario if one has the failure, and else the test that needs the fewest operations.
+// Returns nullopt if each candidate failed with too few seeds, was undecided with some, or was not
+// valid without the bugs that the plan switches on, or if the runner is stopped before.
 std::optional<RegressionTest> find_regression_test(const ShrunkFailure& failure, Runner& runner);
 
 }  // namespace faultline

@@ -4,7 +4,7 @@
 #include <array>
 #include <iterator>
 
-#include "harness/run/environment_traits.hpp"
+#include "harness/plan/environment_traits.hpp"
 
 namespace faultline {
 namespace {

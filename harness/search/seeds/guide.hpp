@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "harness/core/rng.hpp"
-#include "harness/run/plan.hpp"
+#include "harness/plan/plan.hpp"
 #include "harness/search/seeds/reached.hpp"
 
 namespace faultline {

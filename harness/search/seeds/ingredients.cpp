@@ -8,7 +8,7 @@
 #include "harness/core/avoided.hpp"
 #include "harness/core/fault_kinds.hpp"
 #include "harness/core/nemesis_op.hpp"
-#include "harness/run/environment_traits.hpp"
+#include "harness/plan/environment_traits.hpp"
 #include "harness/session/run_points.hpp"
 
 namespace faultline {

@@ -7,7 +7,7 @@
 #include <cstdint>
 #include <utility>
 
-#include "harness/run/plan.hpp"
+#include "harness/plan/plan.hpp"
 #include "harness/run/point_coverage.hpp"
 #include "harness/search/seeds/lagging.hpp"
 

@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "harness/core/errors.hpp"
-#include "harness/run/environment_traits.hpp"
+#include "harness/plan/environment_traits.hpp"
 #include "harness/search/shrink/shrink_candidates.hpp"
 #include "harness/session/judge.hpp"
 

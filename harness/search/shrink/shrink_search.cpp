@@ -9,8 +9,9 @@
 #include "harness/core/errors.hpp"
 #include "harness/core/nemesis_op.hpp"
 #include "harness/core/node_marks.hpp"
+#include "harness/core/scenario_op.hpp"
+#include "harness/plan/environment_traits.hpp"
 #include "harness/registry/registry.hpp"
-#include "harness/run/environment_traits.hpp"
 #include "harness/search/shrink/shrink_beginnings.hpp"
 #include "harness/search/shrink/shrink_candidates.hpp"
 #include "harness/session/run_check.hpp"
@@ -108,7 +109,7 @@ TestPlan tidied(const ScheduledTest& test) {
   plan.sequences = 0;
   std::set<std::string> left;
   for (const Op& op : test.schedule.main.ops) {
-    if (op.is_nemesis()) left.insert(op.f.name());
+    if (op.is_nemesis() && !is_of_scenario(op.f)) left.insert(op.f.name());
   }
   for (const std::string& name : test.plan.nemeses) {
     TestPlan alone = test.plan;

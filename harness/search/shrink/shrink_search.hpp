@@ -20,6 +20,7 @@ struct FailedRun {
   History history;
   Report report;
   SameFailure failure;
+  std::string scenario = {};  // The run played these steps. `shrink` takes them out of its plan.
 
   ScheduledTest as_test() const;
 };

@@ -15,7 +15,7 @@
 #include "harness/core/tools/log_note.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/environments/virtual/debugging/log_times.hpp"
-#include "harness/run/environment_traits.hpp"
+#include "harness/plan/environment_traits.hpp"
 
 namespace faultline {
 namespace {

@@ -4,8 +4,8 @@
 
 #include <string>
 
+#include "harness/plan/plan.hpp"
 #include "harness/report/run_page.hpp"
-#include "harness/run/plan.hpp"
 #include "harness/store/json_value.hpp"
 
 namespace faultline {

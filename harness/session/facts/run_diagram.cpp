@@ -10,7 +10,7 @@
 #include "harness/core/node.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/environments/sim/trace.hpp"
-#include "harness/run/environment_traits.hpp"
+#include "harness/plan/environment_traits.hpp"
 #include "harness/session/event_log.hpp"
 #include "harness/session/run_events.hpp"
 

@@ -5,9 +5,9 @@
 #include <cstddef>
 
 #include "harness/core/op.hpp"
+#include "harness/plan/plan.hpp"
 #include "harness/report/node_states.hpp"
 #include "harness/report/space_time.hpp"
-#include "harness/run/plan.hpp"
 #include "harness/session/facts/run_focus.hpp"
 #include "harness/store/run_directory.hpp"
 

@@ -11,7 +11,7 @@
 #include "harness/core/checker.hpp"
 #include "harness/core/evidence.hpp"
 #include "harness/core/op.hpp"
-#include "harness/run/plan.hpp"
+#include "harness/plan/plan.hpp"
 #include "harness/session/recorded_run.hpp"
 #include "harness/store/recorded_history.hpp"
 #include "harness/store/run_directory.hpp"

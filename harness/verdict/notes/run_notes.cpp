@@ -72,7 +72,7 @@ std::string note_on_missed_faults(const CheckedRun& run) {
 // A race cannot show if clients never meet at a key. Operations that name no key count as being on
 // the same one. The final reads do not count, and a schedule has the overlaps that it is meant to.
 std::string note_on_missing_contention(const CheckedRun& run, Verdict verdict) {
-  if (!run.shares_data || run.has_schedule || verdict == Verdict::invalid) return "";
+  if (!run.shares_data || run.is_scripted() || verdict == Verdict::invalid) return "";
   std::map<Process, Value> open;  // the key of each operation that is running
   bool has_operations = false;
   for (const Op& op : run.history) {
@@ -205,7 +205,7 @@ std::vector<std::string> notes_on(const CheckedRun& run, const RunVerdict& verdi
   notes.push_back(note_on_missing_contention(run, verdict.report.verdict));
   notes.push_back(note_on_silent_keys(run, verdict.report.verdict));
   notes.push_back(note_on_idle_preferences(run, verdict.report.verdict));
-  if (run.has_programs() && !run.has_schedule && verdict.report.verdict == Verdict::valid) {
+  if (run.has_programs() && !run.is_scripted() && verdict.report.verdict == Verdict::valid) {
     notes.insert(notes.end(), {note_on_steady_leader(run), note_on_idle_nemeses(run)});
   }
   std::erase(notes, "");

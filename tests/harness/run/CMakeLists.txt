@@ -7,7 +7,6 @@ faultline_test(run_test CORE LABEL unit SOURCES
   controller_test.cpp
   dimensions_test.cpp
   event_wait_test.cpp
-  failovers_test.cpp
   fault_timing_test.cpp
   fresh_keys_test.cpp
   handover_test.cpp
@@ -19,7 +18,6 @@ faultline_test(run_test CORE LABEL unit SOURCES
   plan_test.cpp
   requirement_test.cpp
   schedule_test.cpp
-  sequences_test.cpp
   slow_starts_test.cpp
   swarm_test.cpp
   ../../nemeses/recording.cpp

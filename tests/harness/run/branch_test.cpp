@@ -1,5 +1,5 @@
 // A branch of a run: the same up to its moment, then other faults.
-#include "harness/run/branch.hpp"
+#include "harness/plan/branch.hpp"
 
 #include <gtest/gtest.h>
 

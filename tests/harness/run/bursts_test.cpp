@@ -1,4 +1,4 @@
-#include "harness/run/bursts.hpp"
+#include "harness/scenario/random/bursts.hpp"
 
 #include <gtest/gtest.h>
 

@@ -10,6 +10,7 @@
 
 #include "harness/environments/sim/sim_environment.hpp"
 #include "harness/run/controller.hpp"
+#include "harness/scenario/random/random_run.hpp"
 #include "tests/harness/run/hosts.hpp"
 #include "tests/noop.hpp"
 
@@ -135,7 +136,7 @@ TEST(ClusterWatch, ItsMarksAreNeverWithinAnOpOfTheNemesis) {
   TestPlan plan;
   plan.environment = "local";  // that is watched
   plan.time_limit = 30 * kSecond;
-  Parts parts;
+  Parts parts{.make_director = scenario::make_random_run};
   parts.environment = std::make_unique<Hosts>();
   auto target = std::make_unique<LedTarget>();
   target->leader_at = [](Time now) { return static_cast<NodeId>(now / kSecond % 3); };

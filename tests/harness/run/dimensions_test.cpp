@@ -1,5 +1,5 @@
 // Tests which options the seed varies in virtual time, and which it leaves alone.
-#include "harness/run/dimensions.hpp"
+#include "harness/plan/dimensions.hpp"
 
 #include <fmt/format.h>
 #include <gmock/gmock.h>

@@ -1,4 +1,4 @@
-#include "harness/run/fault_timing.hpp"
+#include "harness/scenario/random/fault_timing.hpp"
 
 #include <gtest/gtest.h>
 

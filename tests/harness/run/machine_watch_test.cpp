@@ -6,6 +6,7 @@
 #include "harness/environments/sim/sim_environment.hpp"
 #include "harness/generators/generators.hpp"
 #include "harness/run/controller.hpp"
+#include "harness/scenario/random/random_run.hpp"
 #include "tests/noop.hpp"
 
 namespace faultline {
@@ -45,7 +46,7 @@ std::vector<StarvedMark> marks_of_run(std::optional<int> percent, const char* en
   TestPlan plan;
   plan.environment = environment;
   plan.time_limit = 5 * kSecond;
-  Parts parts;
+  Parts parts{.make_director = scenario::make_random_run};
   parts.environment = validating(std::make_unique<BusyMachine>(percent));  // as of every test
   parts.target = noop_target();
   parts.workload = std::make_unique<Reads>();

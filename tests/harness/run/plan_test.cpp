@@ -1,4 +1,4 @@
-#include "harness/run/plan.hpp"
+#include "harness/plan/plan.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-#include "harness/run/requirement.hpp"
+#include "harness/plan/requirement.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

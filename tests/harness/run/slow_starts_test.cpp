@@ -1,6 +1,6 @@
 // Nodes that start slowly: the rule by itself, and whole runs of a simulated Raft whose nodes claim
 // to need some time.
-#include "harness/run/slow_starts.hpp"
+#include "harness/scenario/random/slow_starts.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "harness/run/swarm.hpp"
+#include "harness/plan/swarm.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

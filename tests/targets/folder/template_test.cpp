@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "targets/folder/closest_name.hpp"
+#include "harness/core/tools/closest_name.hpp"
 #include "targets/folder/value_text.hpp"
 
 namespace faultline::folder {

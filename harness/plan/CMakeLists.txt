@@ -1,0 +1,9 @@
+faultline_library(faultline_plan COLD SOURCES
+  branch.cpp
+  dimensions.cpp
+  environment_traits.cpp
+  fault_mix.cpp
+  plan.cpp
+  requirement.cpp
+  swarm.cpp
+  LINK faultline_core)

@@ -1,0 +1,297 @@
+#include "harness/plan/plan.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <concepts>
+#include <limits>
+#include <nlohmann/json.hpp>
+#include <utility>
+
+#include "harness/core/tools/own_command.hpp"
+
+namespace faultline {
+namespace {
+
+// Calls visit(json name, flag, pointer to member) for every field: the one list of them all. No
+// field's default depends on one further down.
+template <class Visit>
+void for_each_field(Visit visit) {
+  visit("target", "--target", &TestPlan::target);
+  visit("environment", "--env", &TestPlan::environment);
+  visit("compose", "--compose", &TestPlan::compose);
+  visit("containers", "--containers", &TestPlan::containers);
+  visit("machines", "--nodes", &TestPlan::machines);
+  visit("ssh-key", "--ssh-key", &TestPlan::ssh_key);
+  visit("ssh-jump", "--ssh-jump", &TestPlan::ssh_jump);
+  visit("ssh-known-hosts", "--ssh-known-hosts", &TestPlan::ssh_known_hosts);
+  visit("scenario", "--scenario", &TestPlan::scenario_name);
+  visit("steps", "--scenario", &TestPlan::scenario);
+  visit("requires-waits", "--schedule", &TestPlan::requires_waits);
+  visit("swarm", "--swarm", &TestPlan::swarm);
+  visit("workload", "--workload", &TestPlan::workload);
+  visit("consistency", "--consistency", &TestPlan::consistency);
+  visit("versions", "--versions", &TestPlan::versions);
+  visit("data", "--data", &TestPlan::data);
+  visit("keep-data", "--keep-data", &TestPlan::keep_data);
+  visit("avoided", "--avoid", &TestPlan::avoided);
+  visit("nemeses", "--nemesis", &TestPlan::nemeses);
+  visit("bugs", "--bug", &TestPlan::bugs);
+  visit("settings", "--set", &TestPlan::settings);
+  visit("seed", "--seed", &TestPlan::seed);
+  visit("nodes", "--nodes", &TestPlan::nodes);
+  visit("concurrency", "--concurrency", &TestPlan::concurrency);
+  visit("rate", "--rate", &TestPlan::rate);
+  visit("sequences", "--sequences", &TestPlan::sequences);
+  visit("burst", "--burst", &TestPlan::burst);
+  visit("time-limit-ns", "--time-limit", &TestPlan::time_limit);
+  visit("nemesis-interval-ns", "--nemesis-interval", &TestPlan::nemesis_interval);
+  visit("recovery-bound-ns", "--recovery-bound", &TestPlan::recovery_bound);
+  visit("latency-ns", "--latency", &TestPlan::latency);
+  visit("resend-interval-ns", "--resend-interval", &TestPlan::resend_interval);
+  visit("power-failure", "--power-failure", &TestPlan::power_failure);
+  visit("threads-per-key", "--threads-per-key", &TestPlan::threads_per_key);
+  visit("ops-per-key", "--ops-per-key", &TestPlan::ops_per_key);
+  visit("values", "--values", &TestPlan::values);
+  visit("key-count", "--key-count", &TestPlan::key_count);
+  visit("max-txn-length", "--max-txn-length", &TestPlan::max_txn_length);
+  visit("max-writes-per-key", "--max-writes-per-key", &TestPlan::max_writes_per_key);
+  visit("branches", "--branches", &TestPlan::branches);
+  visit("start-seed", "--start-seed", &TestPlan::start_seed);
+  visit("reseeds", "--reseed", &TestPlan::reseeds);
+  visit("lost-messages", "--lose", &TestPlan::lost_messages);
+  visit("preferred", "--prefer", &TestPlan::preferred);
+  visit("fail-fast", "--no-fail-fast", &TestPlan::fail_fast);
+  visit("all-lead", "--all-lead", &TestPlan::all_lead);
+  visit("compare", "--no-compare", &TestPlan::compare);
+  visit("agreement", "--agreement", &TestPlan::agreement);
+  visit("serializable", "--serializable", &TestPlan::serializable);
+  visit("capture", "--capture", &TestPlan::capture);
+  visit("trace", "--trace", &TestPlan::trace);
+  visit("requirements", "--require", &TestPlan::requirements);
+}
+
+// A plan that was stored without it is from before there was such a field.
+bool may_be_missing(std::string_view name) {
+  return name == "all-lead" || name == "compare" || name == "agreement" || name == "consistency" ||
+         name == "branches" || name == "power-failure" || name == "compose" ||
+         name == "key-count" || name == "max-txn-length" || name == "max-writes-per-key" ||
+         name == "containers" || name == "requirements" || name == "machines" ||
+         name.starts_with("ssh-") || is_optional_field(name);
+}
+
+std::string argument(const std::string& text) {
+  return text;
+}
+std::string argument(const std::vector<std::string>& list) {
+  return list.empty() ? "none" : fmt::format("{}", fmt::join(list, ","));
+}
+template <class Turn>  // a Branch, a Reseed or a LostMessage
+std::string argument(const std::vector<Turn>& turns) {
+  std::vector<std::string> texts;
+  texts.reserve(turns.size());
+  for (const Turn& turn : turns) texts.push_back(to_string(turn));
+  return argument(texts);
+}
+std::string argument(const std::optional<std::uint64_t>& number) {
+  return number ? std::to_string(*number) : "none";
+}
+std::string argument(std::uint64_t number) {
+  return std::to_string(number);
+}
+std::string argument(int number) {
+  return std::to_string(number);
+}
+std::string argument(Duration duration) {
+  return seconds_text(duration);
+}
+
+template <class Field>
+std::string option(const char* flag, const Field& field) {
+  const std::string value = argument(field);
+  // As a word of its own, such a value would be taken for the next option.
+  return fmt::format(" {}{}{}", flag, value.starts_with("--") ? '=' : ' ', shell_word(value));
+}
+// A flag that takes no value and turns something on, or off; there may be one of each.
+std::string option(const char* flag, const bool& on) {
+  constexpr std::string_view kOff = "--no-";
+  const std::string_view given(flag);
+  if (on != given.starts_with(kOff)) return fmt::format(" {}", given);
+  return given.starts_with(kOff) ? fmt::format(" --{}", given.substr(kOff.size()))
+                                 : fmt::format(" {}{}", kOff, given.substr(2));
+}
+
+// Each reads a field, or says what it must be.
+std::string read(const nlohmann::ordered_json& json, std::string& text) {
+  if (!json.is_string()) return "must be a string";
+  text = json.get<std::string>();
+  return {};
+}
+
+std::string read(const nlohmann::ordered_json& json, std::vector<std::string>& list) {
+  const bool good = json.is_array() && std::all_of(json.begin(), json.end(), [](const auto& item) {
+                      return item.is_string();
+                    });
+  if (!good) return "must be a list of strings";
+  list = json.get<std::vector<std::string>>();
+  return {};
+}
+
+std::string read(const nlohmann::ordered_json& json, std::vector<Branch>& branches) {
+  std::vector<std::string> texts;
+  if (std::string expected = read(json, texts); !expected.empty()) return expected;
+  for (const std::string& text : texts) {
+    const auto branch = parse_branch(text);
+    if (!branch) return "has an invalid branch: " + branch.error().message;
+    branches.push_back(*branch);
+  }
+  return {};
+}
+
+template <class Turn>
+std::string read_turns(const nlohmann::ordered_json& json, std::vector<Turn>& turns,
+                       Result<Turn> (*parse)(std::string_view)) {
+  std::vector<std::string> texts;
+  if (std::string expected = read(json, texts); !expected.empty()) return expected;
+  for (const std::string& text : texts) {
+    const auto turn = parse(text);
+    if (!turn) return "has an invalid entry: " + turn.error().message;
+    turns.push_back(*turn);
+  }
+  return {};
+}
+
+std::string read(const nlohmann::ordered_json& json, std::vector<Reseed>& reseeds) {
+  return read_turns(json, reseeds, parse_reseed);
+}
+
+std::string read(const nlohmann::ordered_json& json, std::vector<LostMessage>& messages) {
+  return read_turns(json, messages, parse_lost_message);
+}
+
+std::string read(const nlohmann::ordered_json& json, bool& flag) {
+  if (!json.is_boolean()) return "must be true or false";
+  flag = json.get<bool>();
+  return {};
+}
+
+template <std::integral Number>
+std::string read(const nlohmann::ordered_json& json, Number& number) {
+  if (!json.is_number()) return "must be a number";
+  const bool fits = json.is_number_unsigned()
+                        ? std::in_range<Number>(json.get<std::uint64_t>())
+                        : json.is_number_integer() && json.get<std::int64_t>() >= 0 &&
+                              std::in_range<Number>(json.get<std::int64_t>());
+  if (!fits) {
+    return fmt::format("must be a whole number from 0 to {}", std::numeric_limits<Number>::max());
+  }
+  number = json.get<Number>();
+  return {};
+}
+
+std::string read(const nlohmann::ordered_json& json, std::optional<std::uint64_t>& number) {
+  return read(json, number.emplace());
+}
+
+template <class Field>
+const Field& stored_form(const Field& field) {
+  return field;
+}
+std::uint64_t stored_form(const std::optional<std::uint64_t>& number) {
+  return number.value_or(0);  // Without a value the field is left out.
+}
+
+}  // namespace
+
+// Found by nlohmann::json, as its own are.
+static void to_json(nlohmann::ordered_json& json, const Branch& branch) {
+  json = to_string(branch);
+}
+static void to_json(nlohmann::ordered_json& json, const Reseed& reseed) {
+  json = to_string(reseed);
+}
+static void to_json(nlohmann::ordered_json& json, const LostMessage& message) {
+  json = to_string(message);
+}
+
+TestPlan plan_of_start(TestPlan plan) {
+  plan.seed = plan.start_seed.value_or(plan.seed);
+  plan.start_seed.reset();
+  return plan;
+}
+
+std::string TestPlan::workload_and_level() const {
+  if (consistency == TestPlan().consistency) return workload;
+  return fmt::format("{} ({})", workload, consistency);
+}
+
+std::string seconds_text(Duration duration) {
+  std::string text = fmt::format("{:.9f}", to_seconds(duration));
+  text.erase(text.find_last_not_of('0') + 1);
+  if (text.back() == '.') text.pop_back();
+  return text;
+}
+
+TestPlan with_only(const TestPlan& plan, const Fields& fields) {
+  TestPlan result;
+  for_each_field([&](const char*, const char* flag, auto member) {
+    if (fields.contains(flag)) result.*member = plan.*member;
+  });
+  return result;
+}
+
+std::string_view first_difference(const TestPlan& a, const TestPlan& b) {
+  std::string_view first;
+  for_each_field([&](const char*, const char* flag, auto member) {
+    if (first.empty() && a.*member != b.*member) first = flag;
+  });
+  return first;
+}
+
+nlohmann::ordered_json to_json(const TestPlan& plan) {
+  nlohmann::ordered_json json;
+  const TestPlan standard;
+  for_each_field([&](const char* name, const char*, auto member) {
+    if (is_optional_field(name) && plan.*member == standard.*member) return;
+    json[name] = stored_form(plan.*member);
+  });
+  return json;
+}
+
+bool is_optional_field(std::string_view name) {
+  return name == "versions" || name == "data" || name == "keep-data" || name == "preferred" ||
+         name == "start-seed" || name == "reseeds" || name == "lost-messages" ||
+         name == "avoided" || name == "burst" || name == "sequences" ||
+         name == "resend-interval-ns" || name == "scenario" || name == "steps" ||
+         name == "requires-waits";
+}
+
+Result<TestPlan> plan_from_json(const nlohmann::ordered_json& json) {
+  TestPlan plan;
+  std::string error;
+  for_each_field([&](const char* name, const char*, auto member) {
+    if (!error.empty()) return;
+    const auto found = json.find(name);
+    if (found == json.end() && json.is_object() && may_be_missing(name)) return;
+    const std::string expected = found == json.end() ? "is missing" : read(*found, plan.*member);
+    if (!expected.empty()) error = fmt::format("field '{}' {}", name, expected);
+  });
+  if (!error.empty()) return Error{error};
+  // A run of before nodes were compared is done again without that, so that it is the same.
+  if (json.is_object() && !json.contains("compare")) plan.compare = false;
+  return plan;
+}
+
+std::string arguments(const TestPlan& plan, const Fields& fields) {
+  std::string text = "test";
+  for_each_field([&](std::string_view name, const char* flag, auto member) {
+    // Nodes are given by their number or, where they are machines, by their names.
+    const bool is_said = name == (plan.machines.empty() ? "machines" : "nodes");
+    const bool is_in_file = name == "steps" || name == "requires-waits";
+    if (fields.contains(flag) && !is_said && !is_in_file) text += option(flag, plan.*member);
+  });
+  return text;
+}
+
+}  // namespace faultline

@@ -1,0 +1,253 @@
+#include "harness/registry/scenario_plans.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <numeric>
+
+#include "harness/core/fault_kinds.hpp"
+#include "harness/core/own_fault_power.hpp"
+#include "harness/core/tools/utf8.hpp"
+#include "harness/run/op_nodes.hpp"
+#include "harness/scenario/language.hpp"
+#include "harness/scenario/player/fault_steps.hpp"
+#include "harness/scenario/player/player.hpp"
+#include "harness/scenario/scenario_reader.hpp"
+#include "targets/kv/function.hpp"
+#include "targets/kv/translation.hpp"
+
+namespace faultline {
+namespace scenario {
+namespace {
+
+std::vector<std::string> nemeses_of(const Step& step, const TargetEntry& target, const Pool& pool) {
+  if (step.verb == "fault") return {plain_text(step.get("name"))};
+  std::vector<std::string> names = words_of(verb_of(step).nemesis);
+  if (step.verb == "nemesis") {
+    const FaultKind* const kind = fault_kind_of(Symbol::of(plain_text(step.get("function"))));
+    if (kind != nullptr) names.emplace_back(kind->name);
+  }
+  for (const Pool::Nemesis& one : pool.nemeses) {
+    const bool is_of_operator =
+        one.is_upkeep || std::ranges::count(target.own_faults, one.name) > 0;
+    if (step.verb == "maintain" && is_of_operator) names.push_back(one.name);
+  }
+  return names;
+}
+
+// Goes through the steps with a cluster that no fault changes. Each function returns what is
+// lacking, or an empty text.
+class DryRun {
+ public:
+  DryRun(const TestPlan& plan, const TargetEntry& target, Parts parts)
+      : plan_(plan), target_(target), parts_(std::move(parts)) {
+    if (parts_.target->has_leader() && !cast_.all().empty()) cast_.see_leader(*cast_.all().begin());
+  }
+
+  std::string check(const Step& step) {
+    const bool is_wait = step.verb == "await";
+    const bool needs_leader = mentions(step, "leader") || is_among(step.verb, "expect hand-over") ||
+                              (is_wait && (step.has("leader") || step.has("new-leader")));
+    if (needs_leader && !parts_.target->has_leader()) return lacks("leader");
+    const Result<Roles> roles = cast_.assign(step, rng_);
+    if (!roles) return fmt::format("{} among {} nodes", roles.error().message, cast_.all().size());
+    for (const auto& [field, groups] : *roles) {
+      for (const NodeSet& nodes : groups) {
+        if (*nodes.rbegin() >= plan_.nodes) return "there is no node " + node_name(*nodes.rbegin());
+      }
+    }
+    const Verb::Kind kind = verb_of(step).kind;
+    const bool is_fault = kind == Verb::Kind::fault || kind == Verb::Kind::action;
+    if ((is_fault || is_wait) && !cast_.all().empty()) cast_.see_event(*cast_.all().rbegin());
+    has_drawn_ |= is_drawn(step, load_);
+    has_literal_ |= is_literal(step, load_) && step.has("value");
+    if (has_drawn_ && has_literal_ && !load_.has_keys()) {
+      return fmt::format(
+          "the workload {} has no keys, so its own operations cannot be mixed with "
+          "operations that have a value",
+          plan_.workload);
+    }
+    if (is_fault) return check_fault(step, *roles);
+    return is_wait ? check_wait(step) : kind == Verb::Kind::operation ? check_call(step) : "";
+  }
+
+ private:
+  std::string lacks(std::string_view field) const {
+    return target_.folder.empty() ? fmt::format("{} has no {}", target_.name, field)
+                                  : fmt::format("target.json has no '{}'", field);
+  }
+
+  std::string check_wait(const Step& step) {
+    Environment& environment = *parts_.environment;
+    if (step.has("caught-up") && !parts_.target->contents(environment)) return lacks("contents");
+    if (step.has("snapshot") && target_.snapshot.line.empty()) return lacks("snapshot");
+    if ((step.has("snapshot") || step.has("log")) && !environment.hears_logs())
+      return "logs cannot be followed in the environment " + plan_.environment;
+    return "";
+  }
+
+  std::string check_call(const Step& step) {
+    if (const int nodes = load_.layout().nodes_with_clients; plan_.concurrency % nodes != 0)
+      return fmt::format("each node needs its clients, so --concurrency must be a multiple of {}",
+                         nodes);
+    if (!is_literal(step, load_)) {
+      std::vector<std::string> known;
+      for (const Symbol f : parts_.workload->functions()) known.push_back(f.name());
+      for (const Verb& verb : verbs()) known.emplace_back(verb.name);
+      if (is_among(step.verb, "wait sleep")) return "did you mean 'await'?";
+      if (!is_among(step.verb, "read write writes load")) {
+        return fmt::format("'{}' is neither a step nor a function of the workload {}; {}",
+                           step.verb, plan_.workload, suggestion(step.verb, known));
+      }
+      if (!step.has("key") && !step.has("returns")) return "";
+      return fmt::format(
+          "the workload {} chooses this operation, so it cannot have 'key' or 'returns'",
+          plan_.workload);
+    }
+    if (step.has("key") && !load_.has_keys())
+      return "the workload " + plan_.workload + " has no keys";
+    const std::string_view object = parts_.workload->object();
+    const Op op = invocation(Symbol::of(step.verb), step.get("value"), 0);
+    const kv::Function* const function = kv::find_function(object, step.verb);
+    if (function == nullptr || kv::command_of(object, op)) return "";
+    return fmt::format("'{}' cannot take {}; expected {}", step.verb, op.value.to_string(),
+                       function->arguments == 1 ? "a whole number" : "a list, as a history has it");
+  }
+
+  std::string check_fault(const Step& step, const Roles& roles) {
+    const std::string name = plain_text(step.get("name", step.get("function")));
+    if (step.verb == "fault" && std::ranges::count(target_.own_faults, name) == 0)
+      return fmt::format("the target has no fault '{}' of its own; {}", name,
+                         suggestion(name, target_.own_faults));
+    if (step.verb == "nemesis" && fault_kind_of(Symbol::of(name)) == nullptr)
+      return fmt::format("no nemesis has the function '{}'", name);
+    if (!is_available(step, parts_)) return lacks("members." + std::string(verb_of(step).change));
+    // Each item of a list is a choice of the seed.
+    for (const Value& fault : step.get("fault", "").items()) {
+      Step one = step;
+      for (Field& field : one.fields) field.value = field.name == "fault" ? fault : field.value;
+      const std::vector<Op> ops = ops_of(one, roles, cast_, parts_, rng_);
+      if (ops.empty() && step.verb == "maintain") return lacks("faults") + " for an operator";
+      for (const Op& op : ops) {
+        if (std::string why = parts_.nemesis->objection(op); !why.empty()) return why;
+      }
+    }
+    return "";
+  }
+
+  const TestPlan& plan_;
+  const TargetEntry& target_;
+  Parts parts_;
+  Load load_{plan_, parts_};
+  Cast cast_{load_.layout().victims};
+  Rng rng_{0};
+  bool has_drawn_ = false;
+  bool has_literal_ = false;
+};
+
+// Every node needs clients. If a workload reserves the first clients of each key, the groups must
+// begin at different nodes, or the loss of one node would end all writes.
+void fit_clients(const Pool& pool, bool has_load, TestPlan& plan) {
+  const int nodes = pool.nodes_with_clients > 0 ? pool.nodes_with_clients : plan.nodes;
+  plan.threads_per_key = plan.concurrency = nodes * std::max(has_load ? 3 : 2, 4 / nodes);
+  if (pool.min_threads_per_key <= 2) return;
+  plan.threads_per_key = pool.min_threads_per_key;
+  while (std::gcd(plan.threads_per_key, nodes) > 1) ++plan.threads_per_key;
+  plan.concurrency = nodes * plan.threads_per_key;
+}
+
+}  // namespace
+}  // namespace scenario
+
+Result<void> fit_to_scenario(const TargetEntry& target, const Pool& pool, TestPlan& plan,
+                             Fields& given) {
+  const auto read = scenario::read_scenario(plan.scenario);
+  if (!read) return Error{"the scenario of the plan:" + read.error().message};
+  std::set<std::string> names;
+  bool has_load = false;
+  bool has_snapshots = false;
+  for (const scenario::Step* step : all_steps(read->steps)) {
+    for (std::string& name : scenario::nemeses_of(*step, target, pool))
+      names.insert(std::move(name));
+    has_load |= step->verb == "load";
+    has_snapshots |= step->verb == "await" && step->has("snapshot");
+  }
+  if (names.empty()) names.emplace("none");
+  const auto is_open = [&given](const char* flag) { return given.emplace(flag).second; };
+  if (is_open("--nemesis")) plan.nemeses.assign(names.begin(), names.end());
+  for (const std::string& setting : target.snapshot.settings) {
+    const std::string name = setting.substr(0, setting.find('=') + 1);
+    const auto names_it = [&name](const std::string& one) { return one.starts_with(name); };
+    if (!has_snapshots || std::ranges::any_of(plan.settings, names_it)) continue;
+    plan.settings.push_back(setting);
+    given.emplace("--set");
+  }
+  if (!given.contains("--threads-per-key") && is_open("--concurrency")) {
+    given.emplace("--threads-per-key");
+    scenario::fit_clients(pool, has_load, plan);
+  }
+  // A register forgets a lost write with the next one, and hides it if both have the same value.
+  if (is_open("--ops-per-key")) plan.ops_per_key = 20;
+  if (is_open("--values")) plan.values = 20;
+  // While TCP backs off, a heal would come later than the scenario says.
+  if (traits_of(plan.environment).emulates_kernel && is_open("--resend-interval"))
+    plan.resend_interval = kSecond / 5;
+  const bool is_stated = target.recovery_bound && !given.contains("--recovery-bound");
+  const Duration recovery = is_stated ? target.recovery_bound(plan) : plan.recovery_bound;
+  if (is_open("--time-limit")) plan.time_limit = std::max(plan.time_limit, 3 * recovery);
+  return {};
+}
+
+std::optional<StepObstacle> find_obstacle(const scenario::Scenario& scenario,
+                                          const TestPlan& plan) {
+  const TargetEntry target = require<UsageError>(find_target(plan.target));
+  std::vector<std::string> known;
+  for (const Hardship& hardship : hardships()) known.push_back(hardship.name);
+  for (const std::string& need : scenario.needs) {
+    if (std::ranges::count(known, need) > 0) continue;
+    return StepObstacle{scenario.position_of_needs,
+                        fmt::format("no target can promise '{}'; {}", printable(need),
+                                    scenario::suggestion(need, known))};
+  }
+  const std::vector<const scenario::Step*> steps = all_steps(scenario.steps);
+  Result<Parts> parts = assemble(plan);
+  if (!parts) {
+    TestPlan alone = plan;
+    for (const scenario::Step* step : steps) {
+      alone.nemeses = scenario::nemeses_of(*step, target, {});
+      if (alone.nemeses.empty()) continue;
+      if (const auto its = assemble(alone); !its)
+        return StepObstacle{step->position, its.error().message};
+    }
+    return StepObstacle{steps.front()->position, parts.error().message};
+  }
+  scenario::DryRun dry_run(plan, target, std::move(*parts));
+  for (const scenario::Step* step : steps) {
+    const std::string what = dry_run.check(*step);
+    if (!what.empty()) return StepObstacle{step->position, printable(what)};
+  }
+  return std::nullopt;
+}
+
+std::string missing_promise(const scenario::Scenario& scenario, const TestPlan& plan) {
+  const Survival survival = require<UsageError>(find_target(plan.target)).survival;
+  const Pool pool = pool_for(plan);
+  const auto is_drawn = [&pool](const std::string& name) {
+    const auto found = std::ranges::find(pool.nemeses, name, &Pool::Nemesis::name);
+    return name == "none" || (found != pool.nemeses.end() && found->share > 0);
+  };
+  for (const Hardship& hardship : hardships()) {
+    const std::string& ingredient = hardship.ingredients.front();
+    const bool is_needed = std::ranges::count(scenario.needs, hardship.name) > 0;
+    if (is_needed && hardship.name == kMinorityDown && plan.nodes < 3)
+      return "it needs three nodes";
+    if ((is_needed && survival.excludes(ingredient)) ||
+        (std::ranges::count(plan.nemeses, ingredient) > 0 && !is_drawn(ingredient)))
+      return fmt::format("'survives' of the target lacks '{}'", hardship.name);
+  }
+  const auto other = std::ranges::find_if_not(plan.nemeses, is_drawn);
+  if (other == plan.nemeses.end()) return "";
+  return fmt::format("these nodes get the fault {} only if you name the scenario", *other);
+}
+
+}  // namespace faultline

@@ -1,0 +1,15 @@
+about: Each majority has only one node that knows the latest writes
+needs: [minority-down]
+steps:
+  - writes: 2
+  - name: {away: follower}
+  - kill: away
+  - writes: 3
+  - repeat: 2
+    steps:
+      - name: {next: leader}
+      - kill: next
+      - start: away
+      - writes: 3
+      - name: {away: next}
+  - read: everywhere

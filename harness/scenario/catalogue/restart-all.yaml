@@ -1,0 +1,10 @@
+about: All nodes are killed at once while clients work
+steps:
+  - load
+  - writes: 5
+  - kill: all
+  - load: off
+  - start
+  - writes: 3
+  - await: ready
+  - read: everywhere

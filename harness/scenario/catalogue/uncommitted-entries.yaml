@@ -1,0 +1,15 @@
+about: A leader that was cut off must discard the writes that it took meanwhile
+needs: [minority-down]
+steps:
+  - writes: 3
+  - name: {old: leader}
+  - isolate: old
+  - writes: {count: 2, via: old, expect: any}
+  - await: new-leader
+  - writes: 3
+  - heal
+  - await: ready
+  - restart: old
+  - await: ready
+  - writes: 2
+  - read: everywhere

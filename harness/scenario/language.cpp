@@ -1,0 +1,174 @@
+#include "harness/scenario/language.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <charconv>
+#include <cmath>
+#include <functional>
+
+#include "harness/core/tools/closest_name.hpp"
+#include "harness/core/tools/trimmed.hpp"
+
+namespace faultline::scenario {
+namespace {
+
+// Each of the readers of one number returns -1 if the text is not one.
+std::optional<Range> range_in(const Value& value,
+                              const std::function<std::int64_t(std::string_view)>& read) {
+  const std::string text = plain_text(value);
+  const std::size_t dots = text.find("..");
+  const Range range{read(trimmed(text.substr(0, dots))),
+                    read(trimmed(text.substr(dots == std::string::npos ? 0 : dots + 2)))};
+  return range.min >= 0 && range.min <= range.max ? std::optional(range) : std::nullopt;
+}
+
+std::int64_t read_count(std::string_view text) {
+  std::int64_t count = -1;
+  const char* const end = std::from_chars(text.begin(), text.end(), count).ptr;
+  return end == text.end() && count <= kMaxCount ? count : -1;
+}
+
+Duration read_time(std::string_view text, Duration election) {
+  double number = -1;
+  const char* const end =
+      std::from_chars(text.begin(), text.end(), number, std::chars_format::fixed).ptr;
+  const std::string_view word = trimmed({end, text.end()});
+  const Duration unit = word == "ms"                   ? kMillisecond
+                        : word == "s"                  ? kSecond
+                        : word == "m" || word == "min" ? 60 * kSecond
+                        : word == "e"                  ? election
+                                                       : 0;
+  const double time = number * static_cast<double>(unit);
+  return unit > 0 && time >= 0 && time <= 3600.0 * kSecond ? std::llround(time) : -1;
+}
+
+}  // namespace
+
+std::span<const Verb> verbs() {
+  using enum Verb::Kind;
+  static constexpr Verb kVerbs[] = {
+      {"steps", group, ""},
+      {"repeat", group, "times!"},
+      {"beside", group, ""},
+      {"one-of", group, ""},
+      {"name", control, ""},
+      {"await", control, "time leader new-leader ready caught-up snapshot log writes nodes within"},
+      {"expect", control, "that!"},
+      {"read", operation, "via key expect returns"},
+      {"writes", operation, "count via expect within"},
+      {"load", operation, "state"},
+      {"kill", fault, "nodes!", "kill", "kill"},
+      {"restart", fault, "nodes!", "kill", "restart"},
+      {"stop", fault, "nodes!", "stop", "shut-down"},
+      {"pause", fault, "nodes!", "pause", "pause"},
+      {"isolate", fault, "nodes!", "partition", "start-partition"},
+      {"partition", fault, "between!", "partition", "start-partition"},
+      {"cut", fault, "between from to", "partition", "start-partition"},
+      {"connect", fault, "between from to", "partition", "start-partition"},
+      {"packet", fault, "fault! between from to", "packet", "start-packet"},
+      {"clock", fault, "nodes! fault!", "clock", "skew-clock"},
+      {"disk", fault, "nodes! fault!", "disk", "fail-disk"},
+      {"slow-disk", fault, "nodes! fault!", "slow-disk", "slow-disk"},
+      {"disk-corruption", fault, "nodes! fault!", "disk-corruption", "start-corruption"},
+      {"file-damage", fault, "nodes! fault!", "file-damage", "file-damage"},
+      {"wipe", fault, "nodes!", "wipe", "wipe"},
+      {"lag", fault, "nodes!", "lag", "lag"},
+      {"strike", fault, "at nodes fault count delay expect", "point", "strike"},
+      {"nemesis", fault, "function value expect"},
+      {"hand-over", action, "nodes! expect wait", "membership", "change-members", "lead"},
+      {"add-member", action, "nodes! expect wait", "membership", "change-members", "add-voter"},
+      {"demote", action, "nodes! expect wait", "membership", "change-members", "add-learner"},
+      {"remove-member", action, "nodes! expect wait", "membership", "change-members", "remove"},
+      {"compact", action, "keep expect", "compaction", "compact"},
+      {"defragment", action, "nodes! expect wait", "defragmentation", "defragment"},
+      {"fault", action, "name! nodes! expect"},
+      {"maintain", action, "nodes! expect"},
+      {"start", heal, "nodes"},
+      {"resume", heal, "nodes"},
+      {"recover", heal, "nodes"},
+      {"heal", heal, "nodes"},
+  };
+  return kVerbs;
+}
+
+const Verb& verb_of(const Step& step) {
+  static constexpr Verb kFunction{"", Verb::Kind::operation, "value key via expect returns"};
+  const auto found = std::ranges::find(verbs(), step.verb, &Verb::name);
+  return found == verbs().end() ? kFunction : *found;
+}
+
+std::string Verb::main_field() const {
+  return std::string(fields.substr(0, fields.find_first_of("! ")));
+}
+
+std::vector<std::string> words_of(std::string_view text) {
+  std::vector<std::string> words;
+  while (!text.empty()) {
+    const std::size_t end = std::min(text.find_first_of(" ,"), text.size());
+    if (end > 0) words.emplace_back(text.substr(0, end));
+    text.remove_prefix(std::min(end + 1, text.size()));
+  }
+  return words;
+}
+
+bool is_among(std::string_view word, std::string_view words) {
+  return std::ranges::count(words_of(words), word) > 0;
+}
+
+std::string with_words_replaced(const std::string& text,
+                                const std::function<std::string(const std::string&)>& replace) {
+  std::string result;
+  for (std::size_t begin = 0; begin < text.size();) {
+    const std::size_t end = std::min(text.find_first_of(" =>", begin), text.size());
+    result += replace(text.substr(begin, end - begin)) + text.substr(end, 1);
+    begin = end + 1;
+  }
+  return result;
+}
+
+bool names_nodes(const Step& step, const Field& field) {
+  if (step.verb == "name") return !is_among(field.name, kFieldsOfSearch);
+  return is_among(field.name,
+                  "nodes via between from to with leader new-leader ready caught-up snapshot");
+}
+
+bool mentions(const Step& step, std::string_view roles) {
+  return std::ranges::any_of(step.fields, [&](const Field& field) {
+    return names_nodes(step, field) &&
+           std::ranges::any_of(words_of(plain_text(field.value)),
+                               [&](const std::string& word) { return is_among(word, roles); });
+  });
+}
+
+std::string suggestion(std::string_view word, const std::vector<std::string>& words) {
+  const std::string closest = closest_name(word, words);
+  if (!closest.empty()) return fmt::format("did you mean '{}'?", closest);
+  return words.empty() ? "there are none" : fmt::format("there are: {}", fmt::join(words, ", "));
+}
+
+std::optional<Range> count_in(const Value& value) {
+  return range_in(value, read_count);
+}
+
+std::optional<Range> time_in(const Value& value, Duration election) {
+  return range_in(value, [election](std::string_view text) { return read_time(text, election); });
+}
+
+std::optional<Range> elections_in(const Value& value) {
+  std::string text = plain_text(value);
+  std::erase(text, ' ');
+  const std::size_t digits = std::min(text.find_first_of("0123456789"), text.size());
+  const std::int64_t limit = read_count(text.substr(digits));
+  text.resize(digits);
+  if (limit < 0) return std::nullopt;
+  if (text == "elections<=") return Range{0, limit};
+  if (text == "elections<") return Range{0, limit - 1};
+  if (text == "elections>=") return Range{limit, INT32_MAX};
+  if (text == "elections>") return Range{limit + 1, INT32_MAX};
+  if (text == "elections=" || text == "elections==") return Range{limit, limit};
+  return std::nullopt;
+}
+
+}  // namespace faultline::scenario

@@ -1,0 +1,224 @@
+// The part of the Player that lets clients work.
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "checkers/stats.hpp"
+#include "harness/core/scenario_op.hpp"
+#include "harness/core/tools/all_of.hpp"
+#include "harness/scenario/language.hpp"
+#include "harness/scenario/player/player.hpp"
+
+namespace faultline::scenario {
+namespace {
+
+// A generator that has nothing for a node is asked again after this time.
+constexpr Duration kDrawPatience = 50 * kMillisecond;
+// So many of its operations in a row may be of another kind than the step needs.
+constexpr int kMaxOtherOps = 20;
+
+bool is_answered(const Op& done) {
+  return done.type == OpType::ok || (done.type == OpType::fail && is_refusal_by_rule(done.error));
+}
+
+std::string text_of_answer(const Op& done) {
+  constexpr std::size_t kMaxValue = 30;
+  if (done.type != OpType::ok)
+    return fmt::format("{} ({})", to_string(done.type), done.error.name());
+  const std::string value = done.value.to_string();
+  return "ok " + (value.size() > kMaxValue ? value.substr(0, kMaxValue) + "..." : value);
+}
+
+std::string text_of_refusal(const std::optional<Stage::Performed>& last, Duration patience) {
+  return fmt::format("it did not succeed in {} s{}", seconds_text(patience),
+                     last ? "; the last answer was " + text_of_answer(last->completion) : "");
+}
+
+}  // namespace
+
+bool is_literal(const Step& step, const Load& load) {
+  if (verb_of(step).kind != Verb::Kind::operation || is_among(step.verb, "writes load"))
+    return false;
+  return load.has(Symbol::of(step.verb)) && (step.verb != "write" || step.has("value"));
+}
+
+bool is_drawn(const Step& step, const Load& load) {
+  return step.verb == "await"
+             ? step.has("snapshot")
+             : verb_of(step).kind == Verb::Kind::operation && !is_literal(step, load);
+}
+
+// If none of the nodes has clients, as behind a proxy, it returns all nodes that have some.
+NodeSet Player::with_clients(NodeSet nodes) const {
+  const int count = load_->layout().nodes_with_clients;
+  std::erase_if(nodes, [count](NodeId node) { return node >= count; });
+  if (!nodes.empty()) return nodes;
+  for (NodeId node = 0; node < count; ++node) nodes.insert(node);
+  return nodes;
+}
+
+NodeId Player::usual_node() const {
+  const NodeSet nodes = with_clients(candidates());
+  const bool has_leader = cast_.leader() && nodes.contains(cast_.leader()->node);
+  return has_leader ? cast_.leader()->node : *nodes.begin();
+}
+
+// Returns the operations that the step has for each node. The workload draws those that are
+// nullopt.
+std::vector<std::optional<Op>> Player::calls_of(const Step& step) {
+  if (!is_literal(step, *load_)) {
+    const Value count = step.get("count", step.verb == "writes" ? 3 : 1);
+    return std::vector<std::optional<Op>>(static_cast<std::size_t>(count_in(count)->draw(rng_)));
+  }
+  std::vector<Value> keys{load_->has_keys() ? first_key_ + step.get("key", 0).integer() : Value()};
+  if (!has_literals_ && !step.has("key") && !load_->recent_keys().empty())
+    keys = load_->recent_keys();
+  std::vector<std::optional<Op>> calls;
+  for (const Value& key : keys)
+    calls.emplace_back(invocation(Symbol::of(step.verb), step.get("value"), key));
+  return calls;
+}
+
+Task<Player::Outcome> Player::operate(const Step& step, const Roles& roles) {
+  Outcome outcome;
+  if (load_ == nullptr) {
+    co_await search_.await_writes(count_in(step.get("count"))->draw(rng_));
+    knows_leader_ = false;
+    co_return outcome;
+  }
+  if (step.verb == "load") {
+    co_await stage_.sleep(kMoment);
+    load_->set_background(!is_among(plain_text(step.get("state")), "off false"));
+    co_await stage_.sleep(kMoment);
+    co_return outcome;
+  }
+  NodeSet via = roles.empty() ? NodeSet() : with_clients(roles.at("via").front());
+  const std::vector<std::optional<Op>> calls = calls_of(step);
+  const bool must_succeed = !step.has("expect") && (via.empty() || step.verb == "writes");
+  if (via.empty()) co_await await_leader(patience_of(step));
+  std::vector<Task<Outcome>> tasks;
+  if (must_succeed && !calls.front()) {
+    tasks.push_back(write(std::ssize(calls), via, patience_of(step)));
+  } else {
+    if (via.empty()) via.insert(usual_node());
+    for (const NodeId node : via) {
+      for (const std::optional<Op>& op : calls)
+        tasks.push_back(must_succeed ? call_served(step, *op) : call_once(step, op, node));
+    }
+  }
+  const std::vector<Outcome> outcomes = co_await all_of(std::move(tasks));
+  knows_leader_ = false;
+  for (const Outcome& one : outcomes) {
+    if (!one.has_happened) co_return one;
+    outcome.text += (outcome.text.empty() ? "" : ", ") + one.text;
+  }
+  co_return outcome;
+}
+
+Task<Player::Outcome> Player::write(std::int64_t count, NodeSet via, Duration patience) {
+  Outcome outcome{true, fmt::format("{} acknowledged", count)};
+  const std::optional<Op> drawn;
+  for (; count > 0 && outcome.has_happened; --count) {
+    const Called last = co_await insist(drawn, via, patience);
+    if (!last || last->completion.type != OpType::ok || !load_->is_change(last->invocation))
+      outcome = {false, text_of_refusal(last, patience)};
+  }
+  co_return outcome;
+}
+
+// Calls `op`, or else draws changes, until one succeeds. Returns the last call. Without `via` it
+// tries the leader and the other nodes in turn. It tries even those that are cut off if only their
+// clients may write, or if the cluster is stuck: an outage counts only if it hits every node.
+Task<Player::Called> Player::insist(std::optional<Op> op, NodeSet via, Duration patience) {
+  const Time begin = stage_.now();
+  Called last;
+  for (int tries = 0, other_ops = 0; tries == 0 || stage_.now() < begin + patience; ++tries) {
+    const Duration waited = stage_.now() - begin;
+    const bool is_stuck = other_ops > kMaxOtherOps || waited > setup_.plan.recovery_bound;
+    NodeSet nodes = via.empty() ? with_clients(is_stuck && !op ? NodeSet() : candidates()) : via;
+    if (op) nodes = {rng_.pick(std::vector(nodes.begin(), nodes.end()))};
+    if (via.empty() && tries % 2 == 0) nodes = {usual_node()};
+    const Stage::Maker make = [&](const Context& context) {
+      return op ? load_->place(*op, context, nodes) : load_->draw(context, nodes, true);
+    };
+    const Called called = co_await stage_.call(make, kDrawPatience);
+    if (called) last = called;
+    if (called && !is_answered(called->completion)) {
+      co_await stage_.sleep(std::clamp(waited / 4, 10 * kMillisecond, kSecond / 2));
+      knows_leader_ = false;
+      if (via.empty() && tries % 2 == 1) co_await await_leader(0);
+    } else if (called && called->completion.type == OpType::ok &&
+               (op || load_->is_change(called->invocation))) {
+      break;
+    } else if (++other_ops > kMaxOtherOps) {
+      co_await stage_.sleep(waited / 50);
+    }
+  }
+  co_return last;
+}
+
+// Most checkers take a value for one operation. So only reads and the writes of a linearizable
+// register are repeated; before any other operation, reads find a node that serves.
+Task<Player::Outcome> Player::call_served(const Step& step, Op op) {
+  const TestPlan& plan = setup_.plan;
+  const bool may_repeat =
+      op.f == f::kRead || (op.f == f::kWrite && plan.consistency == TestPlan().consistency &&
+                           is_among(plan.workload, "register rw-register"));
+  NodeSet via;
+  Called last;
+  if (may_repeat || (!is_served_ && load_->has(f::kRead))) {
+    const std::optional<Op> first = may_repeat ? op : invocation(f::kRead, {}, op.key);
+    last = co_await insist(first, via, patience_);
+  }
+  Outcome outcome{false, text_of_refusal(last, patience_)};
+  if (!may_repeat) {
+    via.insert(usual_node());
+    const Stage::Maker make = [&](const Context& context) {
+      return load_->place(op, context, via);
+    };
+    last = co_await stage_.call(make, patience_);
+    if (last) outcome.text = "the answer was " + text_of_answer(last->completion);
+  }
+  if (last && is_answered(last->completion)) outcome = co_await conclude(step, *last);
+  co_return outcome;
+}
+
+// In place of a read, any operation of the workload will do.
+Task<Player::Outcome> Player::call_once(const Step& step, std::optional<Op> op, NodeId via) {
+  const NodeSet nodes{via};
+  const bool wants_change = !op && step.verb != "read";
+  const Stage::Maker make = [&](const Context& context) {
+    return op ? load_->place(*op, context, nodes) : load_->draw(context, nodes, wants_change);
+  };
+  Outcome outcome{false, "the workload has no such operation for a client of " + node_name(via)};
+  const Time deadline = stage_.now() + patience_of(step);
+  for (int other_ops = 0; other_ops < kMaxOtherOps && stage_.now() <= deadline;) {
+    const Called called = co_await stage_.call(make, kDrawPatience);
+    if (!called) continue;
+    // Some workloads let only certain clients write. Their other operations are attempts, too.
+    const bool is_last = ++other_ops == kMaxOtherOps || !is_answered(called->completion);
+    if (wants_change && !load_->is_change(called->invocation) &&
+        !(is_last && step.get("expect", "any") == Value("any")))
+      continue;
+    outcome = co_await conclude(step, *called);
+    break;
+  }
+  co_return outcome;
+}
+
+// Puts what the step expects of the operation into the history, where the verdict finds it.
+Task<Player::Outcome> Player::conclude(const Step& step, Stage::Performed done) {
+  const Op& asked = done.invocation;
+  if (step.has("returns") || step.get("expect", "any") != Value("any")) {
+    Value::List parts{label_of(step), asked.process, asked.time, step.get("expect", "ok")};
+    if (step.has("returns")) parts.push_back(step.get("returns"));
+    const Op op = invocation(kExpectOutcome, parts);
+    co_await stage_.inject(op);
+  }
+  Outcome outcome;
+  outcome.text =
+      node_name(load_->layout().node_of(asked.process)) + " " + text_of_answer(done.completion);
+  co_return outcome;
+}
+
+}  // namespace faultline::scenario

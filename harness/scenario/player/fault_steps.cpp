@@ -1,0 +1,237 @@
+#include "harness/scenario/player/fault_steps.hpp"
+
+#include <algorithm>
+
+#include "harness/core/fault_kinds.hpp"
+#include "harness/core/nemesis_op.hpp"
+#include "harness/core/point.hpp"
+#include "harness/scenario/language.hpp"
+
+namespace faultline::scenario {
+namespace {
+
+// A partition of the nemesis replaces the one before, so the operation has all links that are cut.
+// Its shape names the nodes that a step has isolated: the links do not show these, since the last
+// of three nodes is alone as well if the other two are.
+Op partition_with(const LinkSet& links, const NodeSet& isolated) {
+  if (links.empty()) return invocation(Symbol::of("stop-partition"));
+  const std::string shape = isolated.empty() ? "links" : "isolate " + names_of(isolated);
+  return invocation(Symbol::of("start-partition"), Value::List{shape, names_of(links)});
+}
+
+void add_links(const NodeSet& senders, const NodeSet& receivers, LinkSet& links) {
+  for (const NodeId from : senders) {
+    for (const NodeId to : receivers) {
+      if (from != to) links.emplace(from, to);
+    }
+  }
+}
+
+struct FaultStep {
+  const Step& step;
+  const Roles& roles;
+  const Cast& cast;
+  const Parts& parts;
+  Rng& rng;
+  const Verb& verb = verb_of(step);
+
+  NodeSet nodes(std::string_view field = "nodes") const {
+    const auto found = roles.find(field);
+    return found == roles.end() ? cast.all() : found->second.front();
+  }
+  // The seed chooses among the items of a list.
+  std::string choice(std::string_view field, const Value& standard = {}) const {
+    return plain_text(rng.pick(step.get(field, standard).items()));
+  }
+  Op op(Value value) const { return invocation(Symbol::of(verb.function), std::move(value)); }
+
+  std::vector<Op> ops() const {
+    if (verb.kind == Verb::Kind::heal) return heals();
+    if (verb.nemesis == "partition") return partition();
+    if (step.verb == "packet")
+      return {op(Value::List{choice("fault"), "links", names_of(links())})};
+    if (step.verb == "strike") return {op(strike())};
+    if (step.verb == "compact") return {op(count_in(step.get("keep", 0))->draw(rng))};
+    if (step.verb == "nemesis") return step.has("function") ? raw_op() : drawn_op();
+    if (verb.function.empty()) return commands();
+    std::vector<Op> each;
+    std::string all;
+    for (const NodeId node : nodes()) {
+      const std::string name = node_name(node) + (step.has("fault") ? "=" + choice("fault") : "");
+      all += (all.empty() ? "" : " ") + name;
+      each.push_back(op_on(name));
+    }
+    return is_among(step.verb, "kill restart stop pause clock disk") ? std::vector{op(all)} : each;
+  }
+
+  Op op_on(const std::string& node) const {
+    if (step.verb == "lag")
+      return op(Value::List{"cut", node, parts.target->log(*parts.environment)->enough()});
+    Op one = op(verb.change.empty() ? Value(node) : Value::List{verb.change, node});
+    if (!waits_for_action(step))
+      one.f = verb.change.empty() ? Symbol::of("begin-defragment") : kBeginChange;
+    return one;
+  }
+
+  LinkSet links() const {
+    LinkSet all;
+    std::vector<NodeSet> groups{nodes(), cast.all()};
+    if (step.has("between")) {
+      groups = roles.at("between");
+    } else if (step.verb != "isolate") {
+      add_links(nodes("from"), nodes("to"), all);
+      return all;
+    }
+    if (step.verb == "partition") {
+      NodeSet rest = cast.all();
+      for (const NodeSet& group : groups)
+        std::erase_if(rest, [&group](NodeId node) { return group.contains(node); });
+      groups.push_back(rest);
+    }
+    for (const NodeSet& one : groups) {
+      for (const NodeSet& other : groups) {
+        if (&one != &other) add_links(one, other, all);
+      }
+    }
+    if (step.verb != "partition") return all;
+    // A node in two groups is a bridge between them.
+    for (const NodeSet& group : groups) {
+      std::erase_if(all, [&group](const auto& link) {
+        return group.contains(link.first) && group.contains(link.second);
+      });
+    }
+    return all;
+  }
+
+  std::vector<Op> partition() const {
+    const LinkSet named = links();
+    if (named.empty()) return {};
+    LinkSet cut = step.verb == "partition" ? LinkSet() : cast.cut();
+    cut.insert(named.begin(), named.end());
+    if (step.verb == "connect")
+      std::erase_if(cut, [&named](const auto& link) { return named.contains(link); });
+    NodeSet alone = step.verb == "partition" ? NodeSet() : isolated();
+    if (step.verb == "isolate") alone.merge(nodes());
+    for (const auto& [from, to] : step.verb == "connect" ? named : LinkSet()) {
+      if (from != kClients && to != kClients) alone.erase(from), alone.erase(to);
+    }
+    return {partition_with(cut, alone)};
+  }
+
+  NodeSet isolated() const {
+    NodeSet alone;
+    for (const Harm& harm : cast.harms()) {
+      if (harm.cure.name() == "stop-partition") alone.insert(harm.node);
+    }
+    return alone;
+  }
+
+  Value strike() const {
+    if (!step.has("aim")) {
+      return Value::List{choice("fault", "kill-after"), choice("at"), names_of(nodes()),
+                         count_in(step.get("count", 1))->draw(rng),
+                         time_in(step.get("delay", "2s"))->draw(rng) / kMillisecond};
+    }
+    Value::List search{choice("aim"), names_of(nodes()), rng.between(1, 1'000'000)};
+    if (step.has("fault")) search.emplace_back(choice("fault"));
+    return search;
+  }
+
+  // `fault` runs one of the target's own faults. `maintain` runs all that need no heal.
+  std::vector<Op> commands() const {
+    std::vector<Op> all;
+    for (const Symbol f : parts.nemesis->functions()) {
+      const FaultKind* const kind = fault_kind_of(f);
+      if (kind == nullptr || is_cure(f)) continue;
+      const bool is_upkeep =
+          kind->is_own ? f.name() != kind->strike : is_among(f.name(), "compact defragment");
+      if (step.verb == "fault" ? kind->name == plain_text(step.get("name")) : is_upkeep)
+        all.push_back(invocation(f, f.name() == "compact" ? Value(0) : Value(names_of(nodes()))));
+    }
+    return all;
+  }
+
+  Value with_nodes(const Value& value) const {
+    if (value.is_text()) return cast.with_nodes(value.text());
+    if (!value.is_list()) return value;
+    Value::List items;
+    for (const Value& item : value.list()) items.push_back(with_nodes(item));
+    return items;
+  }
+  std::vector<Op> raw_op() const {
+    return {
+        invocation(Symbol::of(plain_text(step.get("function"))), with_nodes(step.get("value")))};
+  }
+
+  // Draws a fault of the run that takes no node out.
+  std::vector<Op> drawn_op() const {
+    constexpr int kTries = 16;
+    for (int i = 0; i < kTries; ++i) {
+      const std::optional<Op> drawn = parts.nemesis->propose(rng);
+      const FaultKind* const kind = drawn ? fault_kind_of(drawn->f) : nullptr;
+      if (kind != nullptr && kind->absence == FaultKind::Absence::none) return {*drawn};
+    }
+    return {};
+  }
+
+  std::vector<Op> heals() const {
+    if (step.verb == "heal" && !step.has("nodes")) return parts.nemesis->healing();
+    const NodeSet healed = nodes();
+    std::vector<Op> all;
+    for (const Op& due : parts.nemesis->healing()) {
+      if (due.f.name() == "stop-partition") {
+        LinkSet cut = cast.cut();
+        NodeSet alone = isolated();
+        for (const NodeId node : healed) alone.erase(node);
+        std::erase_if(cut, [&](const auto& link) {
+          return (healed.contains(link.first) || healed.contains(link.second)) &&
+                 !alone.contains(link.first) && !alone.contains(link.second);
+        });
+        if (step.verb == "heal" && (cut != cast.cut() || alone != isolated()))
+          all.push_back(partition_with(cut, alone));
+        continue;
+      }
+      NodeSet its;
+      for (const Harm& harm : cast.harms()) {
+        if (harm.cure == due.f && healed.contains(harm.node) && ends(harm)) its.insert(harm.node);
+      }
+      const bool has_side = step.has("with") && nodes("with") != its;
+      const std::string names = names_of(its) + (has_side ? "=" + names_of(nodes("with")) : "");
+      if (!its.empty()) all.push_back(cure_names_nodes(due.f) ? invocation(due.f, names) : due);
+    }
+    return all;
+  }
+
+  bool ends(const Harm& harm) const {
+    if (step.verb == "start") return harm.kind == Harm::Kind::down;
+    if (step.verb == "resume") return harm.kind == Harm::Kind::paused;
+    return step.verb == "heal" || harm.cure == kRecover;
+  }
+};
+
+}  // namespace
+
+std::vector<Op> ops_of(const Step& step, const Roles& roles, const Cast& cast, const Parts& parts,
+                       Rng& rng) {
+  return FaultStep{step, roles, cast, parts, rng}.ops();
+}
+
+bool is_available(const Step& step, const Parts& parts) {
+  using Change = MembershipPower::Change;
+  const Verb& verb = verb_of(step);
+  const std::string function =
+      step.verb == "nemesis" ? plain_text(step.get("function")) : std::string(verb.function);
+  if (function.empty()) return true;
+  if (std::ranges::count(parts.nemesis->functions(), Symbol::of(function)) == 0) return false;
+  const Change change = verb.change == "lead"        ? Change::lead
+                        : verb.change == "remove"    ? Change::remove
+                        : verb.change == "add-voter" ? Change::add_voter
+                                                     : Change::add_learner;
+  return verb.change.empty() || parts.target->membership(*parts.environment)->can(change);
+}
+
+bool waits_for_action(const Step& step) {
+  return !is_among(plain_text(step.get("wait")), "off false");
+}
+
+}  // namespace faultline::scenario

@@ -1,0 +1,203 @@
+#include "harness/scenario/player/player.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "harness/core/fault_kinds.hpp"
+#include "harness/core/nemesis_op.hpp"
+#include "harness/core/point.hpp"
+#include "harness/core/scenario_op.hpp"
+#include "harness/core/tools/all_of.hpp"
+#include "harness/core/tools/fault_text.hpp"
+#include "harness/core/tools/utf8.hpp"
+#include "harness/scenario/language.hpp"
+#include "harness/scenario/player/fault_steps.hpp"
+
+namespace faultline::scenario {
+namespace {
+
+std::string text_of_fault(const Op& done) {
+  if (const std::optional<Strike> strike = Strike::of(done)) return strike->sentence();
+  const std::string value = done.value.is_nothing() ? "" : " " + plain_text(done.value);
+  return told_by_links(done).value_or(done.f.name() + value) +
+         (done.error.empty() ? "" : ": " + done.error.name());
+}
+
+}  // namespace
+
+Player::Player(const DirectorSetup& setup, Stage& stage, Duration patience, Load* load,
+               SearchHooks search)
+    : setup_(setup),
+      stage_(stage),
+      patience_(patience),
+      load_(load),
+      search_(std::move(search)),
+      cast_(setup.parts.target->layout(setup.parts.environment->size()).victims) {}
+
+void Player::see(const Op& op) {
+  if (op.type == OpType::ok) is_served_ = true;
+  if (!op.is_nemesis() || !is_fault_or_cure(op.f)) return;
+  if (op.type != OpType::invoke) cast_.see(op);
+  knows_leader_ = is_served_ = false;
+}
+
+Task<> Player::play(const Scenario& scenario, Rng rng) {
+  // The workload's generator must not meet the values in the file, so those get other keys.
+  constexpr std::int64_t kFarKey = 1'000'000;
+  rng_ = rng;
+  habits_ = rng.split("habits");
+  number_ = 0;
+  knows_leader_ = false;
+  for (const Step* step : load_ != nullptr ? all_steps(scenario.steps) : all_steps({})) {
+    reads_logs_ |= step->verb == "await" && step->has("log");
+    has_literals_ |= is_literal(*step, *load_) && step->verb != "read";
+    if (is_drawn(*step, *load_)) first_key_ = kFarKey;
+  }
+  if (!has_literals_) first_key_ = 0;
+  // The first `new-leader` and the count of elections both need to know who led before.
+  if (load_ != nullptr) co_await await_leader(patience_);
+  former_ = cast_.leader();
+  for (const Step& step : scenario.steps) {
+    ++number_;
+    const bool has_happened = co_await play_step(step);
+    if (!has_happened) break;
+  }
+}
+
+bool Player::can_play(const Step& step) const {
+  if (load_ != nullptr) return true;  // A user's scenario was checked before the run.
+  if (!std::ranges::all_of(words_of(plain_text(step.get("if"))), search_.holds)) return false;
+  if (step.steps.empty()) return is_available(step, setup_.parts);
+  const auto is_possible = [this](const Step& one) { return can_play(one); };
+  return step.verb == "one-of" ? std::ranges::any_of(step.steps, is_possible)
+                               : step.steps.front().has("if") || can_play(step.steps.front());
+}
+
+Task<bool> Player::play_step(const Step& step) {
+  if (has_missed_) co_return false;
+  if (step.has("chance") && rng_.between(1, 100) > step.get("chance").integer()) co_return true;
+  if (!can_play(step)) co_return true;
+  if (!step.steps.empty()) {
+    const bool has_happened = co_await play_group(step);
+    co_return has_happened;
+  }
+  const Outcome outcome = co_await perform(step);
+  if (load_ == nullptr) co_return outcome.has_happened || verb_of(step).kind != Verb::Kind::fault;
+  setup_.note(printable(fmt::format("{:8.3f} s {:3}  {:<32} {}{}", to_seconds(stage_.now()),
+                                    number_, to_string(step),
+                                    outcome.has_happened ? "" : "DID NOT HAPPEN: ", outcome.text)));
+  if (!outcome.has_happened) {
+    has_missed_ = true;
+    const Op missed = invocation(kMissedStep, Value::List{label_of(step), outcome.text});
+    co_await stage_.inject(missed);
+  }
+  co_return outcome.has_happened;
+}
+
+std::string Player::label_of(const Step& step) const {
+  return fmt::format("step {} ({})", number_, to_string(step));
+}
+
+Task<bool> Player::play_group(const Step& step) {
+  if (step.verb == "one-of") {
+    const bool has_happened = co_await play_step(*choose(step));
+    co_return has_happened || load_ == nullptr;
+  }
+  if (step.verb == "beside") {
+    std::vector<Task<bool>> branches;
+    for (const Step& branch : step.steps) branches.push_back(play_beside(branch));
+    const std::vector<bool> have_happened = co_await all_of(std::move(branches));
+    co_return std::ranges::count(have_happened, false) == 0;
+  }
+  for (std::int64_t left = count_in(step.get("times", 1))->draw(rng_); left > 0; --left) {
+    for (const Step& next : step.steps) {
+      const bool has_happened = co_await play_step(next);
+      if (!has_happened) co_return false;
+    }
+  }
+  co_return true;
+}
+
+// All branches begin at one turn of the interpreter, in the order of the file.
+Task<bool> Player::play_beside(const Step& step) {
+  co_await stage_.sleep(kMoment);
+  const bool has_happened = co_await play_step(step);
+  co_return has_happened;
+}
+
+// A choice with a `habit` mostly comes out the same throughout one scenario.
+const Step* Player::choose(const Step& step) {
+  std::vector<std::uint32_t> weights;
+  for (const Step& one : step.steps)
+    weights.push_back(can_play(one) ? static_cast<std::uint32_t>(one.get("weight", 1).integer())
+                                    : 0);
+  Rng habit = habits_.split(plain_text(step.get("habit")));
+  return &step.steps[(step.has("habit") && rng_.chance(3, 4) ? habit : rng_).weighted(weights)];
+}
+
+Task<Player::Outcome> Player::perform(const Step& step) {
+  Outcome outcome;
+  if (mentions(step, "leader follower followers")) {
+    const Duration patience = load_ != nullptr ? patience_ : 0;
+    const Outcome found = co_await await_leader(patience);
+    if (!found.has_happened && load_ != nullptr) co_return found;
+  }
+  const Result<Roles> roles = cast_.assign(step, rng_);
+  if (!roles) {
+    outcome = {false, roles.error().message};
+  } else if (step.verb == "name") {
+    for (const auto& [name, nodes] : *roles)
+      outcome.text += (outcome.text.empty() ? "" : ", ") + name + " is " + names_of(nodes.front());
+  } else if (step.verb == "expect") {
+    // The controller looks for the leader four times a second, and must have seen the latest one.
+    co_await stage_.sleep(kSecond / 2);
+    const Range allowed = *elections_in(step.get("that"));
+    const Op op =
+        invocation(kExpectElections, Value::List{label_of(step), allowed.min, allowed.max});
+    co_await stage_.inject(op);
+  } else if (step.verb == "await") {
+    outcome = co_await await(step, *roles);
+  } else if (verb_of(step).kind == Verb::Kind::operation) {
+    outcome = co_await operate(step, *roles);
+  } else {
+    outcome = co_await inject(step, *roles);
+  }
+  co_return outcome;
+}
+
+// A cluster may refuse an action while it elects a leader, so an operator tries again.
+Task<Player::Outcome> Player::inject(const Step& step, const Roles& roles) {
+  // Faults build on those before them, also on one that a step beside this one is injecting.
+  co_await stage_.await_nemesis();
+  const std::vector<Op> ops = ops_of(step, roles, cast_, setup_.parts, rng_);
+  Outcome outcome;
+  if (ops.empty()) outcome = {step.verb == "heal", "there was nothing to " + step.verb};
+  const bool must_work = load_ != nullptr && step.get("expect") != Value("any");
+  const bool insists = must_work && verb_of(step).kind == Verb::Kind::action;
+  const bool was_led = cast_.leader() && cast_.up().contains(cast_.leader()->node);
+  if (was_led && verb_of(step).kind != Verb::Kind::heal) former_ = cast_.leader();
+  if (reads_logs_) take_lines();
+  first_line_ = lines_.size();
+  const Time deadline = stage_.now() + patience_;
+  for (const Op& op : ops) {
+    Op done;
+    for (Duration pause = 50 * kMillisecond;; pause = std::min(2 * pause, kSecond)) {
+      done = co_await stage_.inject(op);
+      if (insists && step.verb == "hand-over" && waits_for_action(step)) {
+        const ClusterWait heir{"leader", nodes_of(plain_text(op.value))};
+        const Outcome led = co_await await_cluster(heir, 10 * pause);
+        if (led.has_happened || done.error.empty())
+          done.error = led.has_happened ? Symbol() : Symbol::of("it did not become the leader");
+      }
+      if (done.error.empty() || !insists || stage_.now() >= deadline) break;
+      co_await stage_.sleep(pause);
+    }
+    outcome.text += (outcome.text.empty() ? "" : ", ") + text_of_fault(done);
+    outcome.has_happened = done.error.empty() || step.get("expect") == Value("any");
+    if (!outcome.has_happened) break;
+  }
+  co_return outcome;
+}
+
+}  // namespace faultline::scenario

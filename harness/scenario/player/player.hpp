@@ -1,0 +1,102 @@
+// Player: carries out the steps of scenarios as ordinary operations, on a Stage. It plays both the
+// scenario of a user and those that the random search draws. On the run's event loop.
+//
+// player.cpp has the order of steps and the faults, wait_steps.cpp the waits, and client_steps.cpp
+// the operations of clients.
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "harness/scenario/player/cast.hpp"
+#include "harness/scenario/player/cluster_waits.hpp"
+#include "harness/scenario/player/load.hpp"
+#include "harness/scenario/player/stage.hpp"
+
+namespace faultline::scenario {
+
+// The random search has its own load, and makes do with what the cluster offers: it goes on after
+// a wait in vain, and a fault that misses ends only the choice of `one-of` that it belongs to.
+struct SearchHooks {
+  std::function<bool(const std::string& fact)> holds;  // for the field `if`
+  std::function<Task<>(std::int64_t count)> await_writes;
+};
+
+// Returns whether the step is an operation that is called with the value in the file.
+bool is_literal(const Step& step, const Load& load);
+// Returns whether it takes operations of the workload's generator.
+bool is_drawn(const Step& step, const Load& load);
+
+class Player {
+ public:
+  // The references must outlive the player. A step waits for at most `patience`. Exactly one of
+  // `load` and `search` is given.
+  Player(const DirectorSetup& setup, Stage& stage, Duration patience, Load* load,
+         SearchHooks search = {});
+
+  // Plays the steps, up to the first one that does not happen. The scenario must outlive the task.
+  Task<> play(const Scenario& scenario, Rng rng);
+  void set_patience(Duration patience) { patience_ = patience; }
+  void reseed(const Rng& rng) { rng_ = rng; }
+  // Takes every event of the run, in order.
+  void see(const Op& op);
+  Cast& cast() { return cast_; }
+  // Returns whether the run has the nemeses for the step, and its `if` holds.
+  bool can_play(const Step& step) const;
+
+ private:
+  struct Outcome {
+    bool has_happened = true;
+    std::string text = {};  // This says what happened, or why it did not.
+  };
+  using Called = std::optional<Stage::Performed>;
+
+  Task<bool> play_step(const Step& step);
+  Task<bool> play_group(const Step& step);
+  Task<bool> play_beside(const Step& step);
+  const Step* choose(const Step& step);
+  Task<Outcome> perform(const Step& step);
+  Task<Outcome> inject(const Step& step, const Roles& roles);
+  std::string label_of(const Step& step) const;
+
+  Duration patience_of(const Step& step);
+  Task<Outcome> await(const Step& step, const Roles& roles);
+  Task<Outcome> await_cluster(ClusterWait wait, Duration patience);
+  Task<Outcome> await_leader(Duration patience);
+  Task<Outcome> await_line(const Step& step, NodeSet nodes);
+  void take_lines();
+  NodeSet candidates() const;
+
+  Task<Outcome> operate(const Step& step, const Roles& roles);
+  Task<Outcome> write(std::int64_t count, NodeSet via, Duration patience);
+  Task<Outcome> call_served(const Step& step, Op op);
+  Task<Outcome> call_once(const Step& step, std::optional<Op> op, NodeId via);
+  Task<Called> insist(std::optional<Op> op, NodeSet via, Duration patience);
+  Task<Outcome> conclude(const Step& step, Stage::Performed done);
+  std::vector<std::optional<Op>> calls_of(const Step& step);
+  NodeSet with_clients(NodeSet nodes) const;
+  NodeId usual_node() const;
+
+  const DirectorSetup& setup_;
+  Stage& stage_;
+  Duration patience_;
+  Load* const load_;
+  const SearchHooks search_;
+  Cast cast_;
+  Rng rng_{0};
+  Rng habits_{0};
+  int number_ = 0;                // of the step at the top level, from 1
+  bool has_missed_ = false;       // A step did not happen, so those beside it end, too.
+  bool knows_leader_ = false;     // It was seen, and neither a fault nor a wait has come since.
+  bool is_served_ = false;        // An operation has succeeded since the latest fault or heal.
+  std::optional<Leader> former_;  // `new-leader` waits for another leader than this one.
+  bool reads_logs_ = false;
+  std::vector<LogLine> lines_;
+  std::size_t first_line_ = 0;  // The lines from here on came after the latest fault or heal.
+  bool has_literals_ = false;
+  std::int64_t first_key_ = 0;  // This is added to the keys in the file.
+};
+
+}  // namespace faultline::scenario

@@ -1,0 +1,138 @@
+// The part of the Player that waits for the cluster.
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "harness/core/election_time.hpp"
+#include "harness/core/nemesis_op.hpp"
+#include "harness/core/scenario_op.hpp"
+#include "harness/plan/environment_traits.hpp"
+#include "harness/scenario/language.hpp"
+#include "harness/scenario/player/player.hpp"
+
+namespace faultline::scenario {
+
+Duration Player::patience_of(const Step& step) {
+  if (!step.has("within") && !step.has("time")) return patience_;
+  const TestPlan& plan = setup_.plan;
+  const Duration election =
+      election_time(traits_of(plan.environment).runs_programs, plan.time_limit);
+  return time_in(step.get("within", step.get("time")), election)->draw(rng_);
+}
+
+// Returns the nodes that may lead now. The others may still believe that they do.
+NodeSet Player::candidates() const {
+  NodeSet nodes = cast_.up();
+  for (NodeId node = 0; node < setup_.parts.environment->size(); ++node) {
+    if (!cast_.all().contains(node)) nodes.insert(node);
+  }
+  return nodes;
+}
+
+Task<Player::Outcome> Player::await(const Step& step, const Roles& roles) {
+  const std::string& what = step.fields.front().name;
+  const Duration patience = patience_of(step);
+  ClusterWait wait{what, roles.empty() ? cast_.up() : roles.begin()->second.front()};
+  Outcome outcome;
+  knows_leader_ = false;
+  if (what == "time") {
+    co_await stage_.sleep(patience);
+  } else if (what == "log" || what == "snapshot") {
+    if (roles.empty()) wait.nodes.clear();
+    outcome = co_await await_line(step, wait.nodes);
+  } else if (what == "ready" || what == "caught-up") {
+    if (what == "caught-up") wait.other = names_of(cast_.up());
+    outcome = co_await await_cluster(wait, patience);
+  } else if (setup_.parts.target->has_leader()) {
+    wait.what = "leader";
+    if (roles.empty()) wait.nodes = candidates();
+    if (what == "new-leader" && former_)
+      wait.other = LeaderMark{node_name(former_->node), former_->term}.value();
+    outcome = co_await await_cluster(wait, patience);
+    if (what == "new-leader") former_ = cast_.leader();
+  }
+  co_return outcome;
+}
+
+// The longer a wait lasts, the less often it asks.
+Task<Player::Outcome> Player::await_cluster(ClusterWait wait, Duration patience) {
+  const bool is_slow = traits_of(setup_.plan.environment).runs_programs;
+  const Duration min_interval = (!is_slow ? 1 : wait.what == "leader" ? 40 : 100) * kMillisecond;
+  const bool follows_cast = wait.what == "leader" && wait.nodes == candidates();
+  const Time begin = stage_.now();
+  Outcome outcome;
+  for (Duration waited = 0; waited <= patience; waited = stage_.now() - begin + kMillisecond) {
+    wait.patience = std::min(patience - waited, kMaxClusterWait);
+    wait.interval = std::clamp(waited / 20, min_interval, kMaxClusterWait);
+    co_await stage_.await_nemesis();
+    if (follows_cast) wait.nodes = candidates();
+    const Op op = invocation(kAwait, wait.value());
+    const Op done = co_await stage_.inject(op);
+    const ClusterWait result = *ClusterWait::of(done.value);
+    if (result.found.is_nothing() && result.patience == 0) break;
+    if (result.found.is_nothing()) continue;
+    if (const std::optional<Leader> leader = result.leader()) {
+      cast_.see_leader(*leader);
+      knows_leader_ = true;
+    }
+    outcome.text = LeaderMark::of(result.found).text();
+    co_return outcome;
+  }
+  const std::string lack = wait.what != "leader"     ? "not " + wait.what + ":"
+                           : wait.other.is_nothing() ? "no leader among"
+                                                     : "no new leader among";
+  outcome = {false,
+             fmt::format("{} {} after {} s{}", lack, names_of(wait.nodes), seconds_text(patience),
+                         cast_.has_majority() ? "" : "; no node reaches a majority")};
+  co_return outcome;
+}
+
+// Without a majority nobody is elected, so the last leader keeps its role.
+Task<Player::Outcome> Player::await_leader(Duration patience) {
+  Outcome outcome;
+  if (knows_leader_ || !setup_.parts.target->has_leader()) co_return outcome;
+  const bool is_last = !cast_.has_majority() && cast_.leader().has_value();
+  if (is_last) patience = 0;
+  const ClusterWait wait{"leader", candidates()};
+  outcome = co_await await_cluster(wait, patience);
+  outcome.has_happened |= is_last;
+  co_return outcome;
+}
+
+void Player::take_lines() {
+  std::ranges::move(setup_.parts.environment->take_log_lines(), std::back_inserter(lines_));
+}
+
+// Without nodes, a line of any node counts. Snapshots come only after writes, so clients write.
+Task<Player::Outcome> Player::await_line(const Step& step, NodeSet nodes) {
+  const bool is_snapshot = step.has("snapshot");
+  const std::string wanted = is_snapshot ? setup_.parts.snapshot_line : plain_text(step.get("log"));
+  const Duration patience = patience_of(step);
+  const Time begin = stage_.now();
+  take_lines();
+  Outcome outcome;
+  for (std::size_t next = is_snapshot ? lines_.size() : first_line_;; take_lines()) {
+    for (; next < lines_.size(); ++next) {
+      LogLine& line = lines_[next];
+      if (!nodes.empty() && !nodes.contains(line.node)) continue;
+      if (line.text.find(wanted) == std::string::npos) continue;
+      line.text.clear();  // The next wait needs another line.
+      cast_.see_event(line.node);
+      outcome.text = node_name(line.node);
+      co_return outcome;
+    }
+    const Duration waited = stage_.now() - begin;
+    if (waited >= patience) break;
+    if (is_snapshot) {
+      const NodeSet anywhere;
+      const Outcome written = co_await write(1, anywhere, patience);
+      if (!written.has_happened) co_return written;
+    }
+    co_await stage_.sleep(kMillisecond + waited / 200);
+  }
+  outcome = {false,
+             fmt::format("no line with '{}' was logged in {} s", wanted, seconds_text(patience))};
+  co_return outcome;
+}
+
+}  // namespace faultline::scenario

@@ -1,0 +1,13 @@
+// The director of a run without a scenario. Clients follow the workload until the time is up. The
+// nemesis injects single faults, and between them it plays the scenarios in this folder.
+#pragma once
+
+#include <memory>
+
+#include "harness/run/director.hpp"
+
+namespace faultline::scenario {
+
+std::unique_ptr<Director> make_random_run(const DirectorSetup& setup);
+
+}  // namespace faultline::scenario

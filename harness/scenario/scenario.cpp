@@ -1,0 +1,110 @@
+#include "harness/scenario/scenario.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <cctype>
+#include <nlohmann/json.hpp>
+
+#include "harness/scenario/language.hpp"
+
+namespace faultline::scenario {
+namespace {
+
+bool needs_no_quotes(const std::string& text) {
+  const auto is_harmless = [](char c) {
+    return std::isalnum(static_cast<unsigned char>(c)) != 0 ||
+           std::string_view(" ./=<_-").find(c) != std::string_view::npos;
+  };
+  return !text.empty() && std::isalnum(static_cast<unsigned char>(text.front())) != 0 &&
+         text.back() != ' ' && std::ranges::all_of(text, is_harmless) && text != "null" &&
+         text != "Null" && text != "NULL";
+}
+
+std::string yaml_of(const Value& value) {
+  if (value.is_nothing()) return "null";
+  if (value.is_integer()) return value.to_string();
+  if (value.is_text()) {
+    if (needs_no_quotes(value.text())) return value.text();
+    using Json = nlohmann::ordered_json;
+    return Json(value.text()).dump(-1, ' ', false, Json::error_handler_t::replace);
+  }
+  std::vector<std::string> items;
+  for (const Value& item : value.items()) items.push_back(yaml_of(item));
+  return fmt::format("[{}]", fmt::join(items, ", "));
+}
+
+void append_steps(const std::vector<Step>& steps, const std::string& indent, std::string& text) {
+  for (const Step& step : steps) {
+    text += indent + "- " + to_string(step);
+    if (!step.steps.empty()) text += step.fields.empty() ? ":" : "\n" + indent + "  steps:";
+    text += "\n";
+    append_steps(step.steps, indent + "    ", text);
+  }
+}
+
+}  // namespace
+
+const Field* Step::find(std::string_view field) const {
+  const auto found = std::ranges::find(fields, field, &Field::name);
+  return found == fields.end() ? nullptr : &*found;
+}
+
+Value Step::get(std::string_view field, const Value& standard) const {
+  const Field* const found = find(field);
+  return found == nullptr || found->value.is_nothing() ? standard : found->value;
+}
+
+std::vector<const Step*> all_steps(const std::vector<Step>& steps) {
+  std::vector<const Step*> all;
+  for (const Step& step : steps) {
+    all.push_back(&step);
+    std::ranges::copy(all_steps(step.steps), std::back_inserter(all));
+  }
+  return all;
+}
+
+std::string plain_text(const Value& value) {
+  if (value.is_text()) return value.text();
+  if (value.is_integer()) return value.to_string();
+  std::string text;
+  for (const Value& item : value.items()) text += (text.empty() ? "" : " ") + plain_text(item);
+  return text;
+}
+
+std::string to_string(const Step& step) {
+  std::string verb = yaml_of(step.verb);
+  if (step.fields.empty()) return verb;
+  if (const Field& only = step.fields.front(); step.fields.size() == 1) {
+    if (only.name == verb_of(step).main_field()) return verb + ": " + yaml_of(only.value);
+    if (step.verb == "await" && only.value.is_nothing()) return verb + ": " + only.name;
+  }
+  std::vector<std::string> fields;
+  for (const Field& field : step.fields) {
+    fields.push_back(field.name + (field.value.is_nothing() ? "" : ": " + yaml_of(field.value)));
+  }
+  return fmt::format("{}: {{{}}}", verb, fmt::join(fields, ", "));
+}
+
+std::string to_yaml(const Scenario& scenario) {
+  std::string text;
+  if (!scenario.about.empty()) text += "about: " + yaml_of(scenario.about) + "\n";
+  if (!scenario.needs.empty()) {
+    text += "needs: " + yaml_of(Value::List(scenario.needs.begin(), scenario.needs.end())) + "\n";
+  }
+  for (const Field& option : scenario.options) {
+    const Value::List items = option.value.items();
+    text += option.name + ": " + yaml_of(items.size() == 1 ? items.front() : option.value) + "\n";
+  }
+  if (scenario.runs != 1) text += fmt::format("runs: {}\n", scenario.runs);
+  text += "steps:\n";
+  append_steps(scenario.steps, "  ", text);
+  return text;
+}
+
+Error mistake_at(Position position, std::string_view what) {
+  return {fmt::format("{}:{}: {}", position.line, position.column, what)};
+}
+
+}  // namespace faultline::scenario

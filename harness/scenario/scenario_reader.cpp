@@ -1,0 +1,325 @@
+#include "harness/scenario/scenario_reader.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <charconv>
+
+#include "harness/core/errors.hpp"
+#include "harness/core/node_numbering.hpp"
+#include "harness/core/tools/utf8.hpp"
+#include "harness/scenario/language.hpp"
+#include "harness/yaml/yaml_node.hpp"
+
+namespace faultline::scenario {
+namespace {
+
+constexpr std::size_t kMaxFileBytes = 1 << 20;
+constexpr std::size_t kMaxNames = 200;
+
+[[noreturn]] void refuse(Position position, const std::string& what) {
+  throw UsageError(mistake_at(position, printable(what)).message);
+}
+
+Position position_of(const YamlNode& node) {
+  return {std::max<std::size_t>(node.line, 1), std::max<std::size_t>(node.column, 1)};
+}
+
+Value value_in(const YamlNode& node) {
+  if (node.is_null()) return {};
+  if (node.is_map()) refuse(position_of(node), "expected a word, a number or a list, not a map");
+  if (node.is_scalar()) {
+    std::int64_t number = 0;
+    std::from_chars(node.text.data(), node.text.data() + node.text.size(), number);
+    return std::to_string(number) == node.text ? Value(number) : Value(node.text);
+  }
+  Value::List items;
+  for (const YamlNode& child : node.children) items.push_back(value_in(child));
+  return items;
+}
+
+std::vector<std::string> fields_of(const Verb& verb) {
+  std::string fields(verb.fields);
+  std::erase(fields, '!');
+  return words_of(fields);
+}
+
+// Keys may come in any order, as after a tool has sorted them. The verb is the key that can have
+// most of the others as its fields.
+const YamlNode& verb_among(const YamlNode& map) {
+  const auto fitting = [&map](const YamlNode& key) {
+    const Verb& verb = verb_of({key.key});
+    if (is_among(key.key, kFieldsOfSearch)) return -1;
+    int count = 0;
+    for (const std::string& field : fields_of(verb))
+      count += field != key.key && map.has(field) ? 1 : 0;
+    return count + (verb.kind == Verb::Kind::group && key.key != "steps" ? 1 : 0);
+  };
+  constexpr std::size_t kMaxKeys = 20;
+  if (map.children.size() > kMaxKeys) return map.children.front();
+  return *std::ranges::max_element(map.children, {}, fitting);
+}
+
+// Returns how many steps are played at most, but little more than the limit.
+std::int64_t length_of(const std::vector<Step>& steps) {
+  std::int64_t length = 0;
+  for (const Step& step : steps) {
+    const std::int64_t times = step.verb == "repeat" ? count_in(step.get("times"))->max : 1;
+    length = std::min(length + 1 + times * length_of(step.steps), kMaxCount + 1);
+  }
+  return length;
+}
+
+class ScenarioReader {
+ public:
+  explicit ScenarioReader(Dialect dialect) : is_of_search_(dialect == Dialect::search) {
+    if (is_of_search_) std::ranges::copy(words_of(kRolesOfSearch), std::back_inserter(roles_));
+  }
+
+  Scenario read(const YamlNode& root) {
+    if (!root.has("steps")) refuse(position_of(root), "a scenario needs a list named 'steps'");
+    Scenario scenario;
+    for (const YamlNode& node : root.children) {
+      if (node.key == "steps") {
+        scenario.steps = read_steps(node);
+      } else if (node.key == "about") {
+        scenario.about = plain_text(value_in(node));
+      } else if (node.key == "needs") {
+        scenario.needs = words_of(plain_text(value_in(node)));
+        scenario.position_of_needs = position_of(node);
+      } else if (node.key == "runs") {
+        const auto runs = count_in(value_in(node));
+        if (!runs || runs->min < 1 || runs->min != runs->max)
+          refuse(position_of(node), fmt::format("'runs' takes a number from 1 to {}", kMaxCount));
+        scenario.runs = static_cast<int>(runs->min);
+      } else if (node.key == "version") {
+        if (node.text != "1") {
+          refuse(position_of(node),
+                 "expected version 1 of the format; 'versions' chooses the target's release");
+        }
+      } else if (node.key != "$schema") {
+        scenario.options.push_back(read_option(node));
+      }
+    }
+    if (length_of(scenario.steps) > kMaxCount) {
+      refuse(position_of(root["steps"]),
+             fmt::format("a scenario has at most {} steps, with all repetitions", kMaxCount));
+    }
+    return scenario;
+  }
+
+ private:
+  // A map such as {reads: stale} stands for "reads=stale".
+  static Field read_option(const YamlNode& node) {
+    Value::List texts;
+    if (node.is_scalar()) texts.emplace_back(node.text);
+    for (const YamlNode& child : node.children) {
+      texts.emplace_back((node.is_map() ? child.key + "=" : "") + plain_text(value_in(child)));
+    }
+    if (texts.empty()) refuse(position_of(node), fmt::format("'{}' has no value", node.key));
+    return {node.key, texts, position_of(node)};
+  }
+
+  std::vector<Step> read_steps(const YamlNode& list) {
+    if (!list.is_list() || list.children.empty()) {
+      refuse(position_of(list), "expected a list of steps, each of which begins with '- '");
+    }
+    std::vector<Step> steps;
+    for (const YamlNode& node : list.children) steps.push_back(read_step(node));
+    return steps;
+  }
+
+  Step read_step(const YamlNode& node) {
+    Step step{.verb = node.text, .position = position_of(node)};
+    if (node.is_list()) return {"steps", {}, read_steps(node), step.position};
+    if (!node.children.empty()) {
+      const YamlNode& head = verb_among(node);
+      step.verb = head.key;
+      read_argument(head, step);
+      for (const YamlNode& other : node.children) {
+        if (&other == &head) continue;
+        if (step.verb == "name" && !is_of_search_)
+          refuse(position_of(other), "indent this name further, or begin a new step with '- '");
+        add_field(other, step);
+      }
+    }
+    if (step.verb.empty() || step.verb.find_first_of(" :") != std::string::npos) {
+      refuse(step.position, "expected a step with a colon and a blank, as in 'kill: leader'");
+    }
+    check(step);
+    return step;
+  }
+
+  void read_argument(const YamlNode& node, Step& step) {
+    const Verb& verb = verb_of(step);
+    if (node.is_null()) return;
+    if (node.is_map()) {
+      for (const YamlNode& child : node.children) add_field(child, step);
+    } else if (step.verb == "name") {
+      refuse(position_of(node), "expected names with their roles, as in 'name: {old: leader}'");
+    } else if (verb.kind == Verb::Kind::group && (node.is_list() || verb.fields.empty())) {
+      step.steps = read_steps(node);
+    } else if (step.verb == "await" && node.is_scalar() && node.text[0] > '9') {
+      if (!is_among(node.text, kConditions)) {
+        refuse(position_of(node), fmt::format("'await' cannot wait for '{}'; {}", node.text,
+                                              suggestion(node.text, words_of(kConditions))));
+      }
+      step.fields.push_back({node.text, {}, position_of(node)});
+    } else {
+      step.fields.push_back({verb.main_field(), value_in(node), position_of(node)});
+    }
+  }
+
+  void add_field(const YamlNode& node, Step& step) {
+    if (node.key == "steps" && verb_of(step).kind == Verb::Kind::group && step.steps.empty()) {
+      step.steps = read_steps(node);
+      return;
+    }
+    if (step.has(node.key)) refuse(position_of(node), fmt::format("'{}' is given twice", node.key));
+    if (step.fields.size() > kMaxNames) refuse(position_of(node), "the step has too many fields");
+    step.fields.push_back({node.key, value_in(node), position_of(node)});
+  }
+
+  void check(Step& step) {
+    const Verb& verb = verb_of(step);
+    for (Field& field : step.fields) {
+      if (is_of_search_ && is_among(field.name, kFieldsOfSearch)) continue;
+      if (step.verb != "name") check_is_known(step, field);
+      if (field.name == "via" && field.value == Value("everywhere")) field.value = "all";
+      if (names_nodes(step, field)) check_nodes(step, field);
+      step.verb == "name" ? add_name(field) : check_value(field);
+    }
+    for (const std::string& field : fields_of(verb)) {
+      if (is_among(field + "!", verb.fields)) need(step, field);
+    }
+    if (verb.kind == Verb::Kind::group && step.steps.empty()) need(step, "steps");
+    if (step.verb == "strike" && !step.has("aim")) need(step, "at");
+    if (step.verb == "nemesis" && !is_of_search_) need(step, "function");
+    if (is_among(step.verb, "cut connect packet")) check_links(step);
+    if (step.verb == "await") check_wait(step);
+    if (step.has("returns") && step.get("expect") == Value("fail"))
+      refuse(step.position, "an operation that fails returns nothing");
+  }
+
+  static void need(const Step& step, std::string_view field) {
+    if (!step.get(field).is_nothing()) return;
+    refuse(step.position, fmt::format("'{}' needs the field '{}'", step.verb, field));
+  }
+
+  static void check_is_known(const Step& step, const Field& field) {
+    const std::vector<std::string> known = fields_of(verb_of(step));
+    if (std::ranges::count(known, field.name) > 0) return;
+    std::vector<std::string> names;
+    for (const Verb& verb : verbs()) names.emplace_back(verb.name);
+    const auto has_it = [&](const Verb& verb) {
+      return field.name == "steps" || std::ranges::count(fields_of(verb), field.name) > 0;
+    };
+    // The mistake is more likely in the verb, as in "awiat: {ready: old}".
+    if (verb_of(step).name.empty() && step.verb != "write" &&
+        std::ranges::any_of(verbs(), has_it)) {
+      refuse(step.position, fmt::format("there is no step '{}' with a field '{}'; {}", step.verb,
+                                        field.name, suggestion(step.verb, names)));
+    }
+    refuse(field.position,
+           fmt::format("'{}' has no field '{}'; {}", step.verb, field.name,
+                       std::ranges::count(names, field.name) > 0 ? "a new step begins with '- '"
+                                                                 : suggestion(field.name, known)));
+  }
+
+  void check_nodes(const Step& step, const Field& field) const {
+    const std::vector<std::string> words = words_of(plain_text(field.value));
+    if (words.empty() && step.verb == "await" && field.value.is_nothing()) return;
+    if (words.empty() || words.front() == "except" || words.back() == "except") {
+      refuse(field.position, "expected nodes, as in 'leader' or 'all except leader'");
+    }
+    const bool has_links = is_among(step.verb, "partition cut connect packet");
+    for (const std::string& word : words) {
+      if (word == "others" && !has_links && step.verb != "name")
+        refuse(field.position, "this step names no other nodes; write 'all except NAME'");
+      if (word == "except" || (word == "clients" && has_links) || node_named(word)) continue;
+      if (std::ranges::count(roles_, word) > 0) continue;
+      refuse(field.position, fmt::format("'{}' is not a role, and no earlier step names it; {}",
+                                         word, suggestion(word, roles_)));
+    }
+  }
+
+  void add_name(const Field& field) {
+    const std::string& name = field.name;
+    const bool is_taken = is_among(name, kRoles) || is_among(name, kFieldsOfSearch) ||
+                          is_among(name, "except clients everywhere null") || node_named(name);
+    const auto is_allowed = [](unsigned char c) {
+      return std::isalnum(c) != 0 || c == '-' || c == '_';
+    };
+    if (is_taken) refuse(field.position, fmt::format("'{}' is reserved; take another name", name));
+    if (std::isalpha(static_cast<unsigned char>(name[0])) == 0 ||
+        !std::ranges::all_of(name, is_allowed)) {
+      refuse(field.position, "a name begins with a letter, and has letters, digits, '-' and '_'");
+    }
+    if (std::ranges::count(roles_, name) == 0) roles_.push_back(name);
+    if (roles_.size() > kMaxNames) refuse(field.position, "there are too many different names");
+  }
+
+  void check_value(const Field& field) const {
+    const std::string text = plain_text(field.value);
+    const auto takes = [&](std::string_view fields, bool is_good, std::string_view what) {
+      if (is_good || !is_among(field.name, fields)) return;
+      refuse(field.position, fmt::format("expected {}; found '{}'", what, text));
+    };
+    const auto count = count_in(field.value);
+    takes("times keep", count.has_value(), "a number up to 100000, or a range such as 2..5");
+    takes("count writes", (count && count->min > 0) || field.value.is_nothing(),
+          "a number from 1 to 100000, or a range such as 2..5");
+    takes("time within delay", time_in(field.value, is_of_search_ ? 1000 : 0).has_value(),
+          "a time with its unit, up to 60m, such as 300ms, 2s or 1s..3s");
+    takes("expect", field.value.is_text() && is_among(text, "ok fail any"), "ok, fail or any");
+    takes("state wait", is_among(text, "on off true false"), "on or off");
+    takes("key", field.value.is_integer() && count, "a key from 0 to 100000");
+    takes("log at fault name function", !text.empty(), "a text");
+    takes("that", elections_in(field.value).has_value(),
+          "a limit such as 'elections <= 2' (others belong to 'require' above the steps)");
+  }
+
+  static void check_links(const Step& step) {
+    const bool has_direction = step.has("from") || step.has("to");
+    const bool is_good = step.has("between")
+                             ? !has_direction && step.get("between").items().size() > 1
+                             : has_direction || step.verb == "packet";
+    if (!is_good) refuse(step.position, "expected links as [a, b], or as {from: a, to: b}");
+  }
+
+  static void check_wait(Step& step) {
+    const auto is_condition = [](const Field& field) { return is_among(field.name, kConditions); };
+    if (std::ranges::count_if(step.fields, is_condition) != 1) {
+      refuse(step.position,
+             fmt::format("'await' needs one of: {}", fmt::join(words_of(kConditions), ", ")));
+    }
+    std::ranges::stable_partition(step.fields, is_condition);
+    Field& condition = step.fields.front();
+    if (step.has("nodes") && condition.name != "log")
+      refuse(step.position, "only 'log' has the field 'nodes'; write {ready: NAME}, for example");
+    if (step.has("within") && condition.name == "time")
+      refuse(step.position, "a wait for a time has no field 'within'");
+    if (condition.name != "writes") return;
+    step.verb = "writes";
+    condition.name = "count";
+  }
+
+  const bool is_of_search_;
+  std::vector<std::string> roles_ = words_of(kRoles);  // with the names that were given so far
+};
+
+}  // namespace
+
+Result<Scenario> read_scenario(std::string_view text, Dialect dialect) {
+  if (text.size() > kMaxFileBytes) return mistake_at({1, 1}, "a scenario has at most 1 MB");
+  const Result<YamlNode> root = parse_yaml(std::string(text), {.names_columns = true});
+  if (!root) return root.error();
+  try {
+    return ScenarioReader(dialect).read(*root);
+  } catch (const UsageError& mistake) {
+    return Error{mistake.what()};
+  }
+}
+
+}  // namespace faultline::scenario

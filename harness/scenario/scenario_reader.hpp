@@ -1,0 +1,17 @@
+// Reads the file of a scenario, and finds the mistakes that it has on any target. Pure functions.
+#pragma once
+
+#include <cstdint>
+#include <string_view>
+
+#include "harness/scenario/scenario.hpp"
+
+namespace faultline::scenario {
+
+// The scenarios of the random search have some more words; see README.md.
+enum class Dialect : std::uint8_t { user, search };
+
+// The text is YAML or JSON in UTF-8. The error names the first mistake, as mistake_at() does.
+Result<Scenario> read_scenario(std::string_view text, Dialect dialect = Dialect::user);
+
+}  // namespace faultline::scenario

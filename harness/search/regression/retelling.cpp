@@ -1,0 +1,243 @@
+#include "harness/search/regression/retelling.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <numeric>
+
+#include "checkers/stats.hpp"
+#include "harness/core/fault_kinds.hpp"
+#include "harness/core/hold.hpp"
+#include "harness/core/nemesis_op.hpp"
+#include "harness/core/node_numbering.hpp"
+#include "harness/core/point.hpp"
+#include "harness/core/scenario_op.hpp"
+#include "harness/plan/environment_traits.hpp"
+#include "harness/run/op_nodes.hpp"
+#include "harness/scenario/language.hpp"
+#include "harness/scenario/player/cluster_waits.hpp"
+
+namespace faultline {
+namespace scenario {
+namespace {
+
+std::vector<NodeId> first_nodes(int count) {
+  std::vector<NodeId> nodes(static_cast<std::size_t>(count));
+  std::iota(nodes.begin(), nodes.end(), 0);
+  return nodes;
+}
+
+Step step_with(std::string verb, Value value) {
+  Step step{std::move(verb)};
+  step.fields.push_back({verb_of(step).main_field(), std::move(value)});
+  return step;
+}
+
+class Reteller {
+ public:
+  // Under load the steps keep roughly their pauses. Otherwise they have the recorded operations.
+  Reteller(const TestPlan& plan, bool has_load)
+      : has_load_(has_load), cast_(first_nodes(plan.nodes)) {}
+
+  std::vector<Step> retell(const History& history) {
+    steps_ = {step_with("writes", 1)};
+    for (std::size_t i = 0; i < history.size() && history[i].f != f::kHealed; ++i) {
+      const Op& op = history[i];
+      if (!op.is_nemesis()) {
+        if (op.type == OpType::invoke && !has_load_) add_call(op, completion_of(history, i));
+      } else if (op.f == f::kLeader || op.f == kAwait) {
+        const auto wait = ClusterWait::of(op.value);
+        if (const auto node = node_named(LeaderMark::of(wait ? wait->found : op.value).node))
+          see_leader(*node);
+      } else if (op.type == OpType::invoke) {
+        invoked_ = op.time;
+      } else if (is_fault_or_cure(op)) {
+        add_pause(invoked_ - std::exchange(disturbed_, op.time));
+        add_fault(op);
+        cast_.see(op);
+      }
+    }
+    if (has_load_ && disturbed_ == kNever) add_pause(kSecond);
+    return std::move(steps_);
+  }
+
+ private:
+  // Only a leader that was taken out is sure to be replaced, also when the bug is gone.
+  void see_leader(NodeId node) {
+    const std::optional<Leader> former = cast_.leader();
+    if (former && former->node == node) return;
+    if (former && cast_.has_majority() && !cast_.up().contains(former->node))
+      steps_.push_back({"await", {{"leader"}}});
+    cast_.see_leader(node);
+    if (!names_.empty()) elected_ = node;
+  }
+
+  // Returns the name of a node, and gives it one by its present role if it has none.
+  std::string name_of(NodeId node) {
+    if (node == kClients) return "clients";
+    if (names_.contains(node) && elected_ != node) return names_[node];
+    const bool leads = cast_.leader() && cast_.leader()->node == node;
+    const std::string role = leads ? "leader" : cast_.leader() ? "follower" : "any";
+    if (leads) elected_.reset();
+    return give_name(node, role);
+  }
+
+  std::string give_name(NodeId node, const std::string& role) {
+    const std::string kind = role == "leader" || role == "follower" ? role : "node";
+    if (steps_.back().verb != "name") steps_.push_back({"name"});
+    names_[node] = fmt::format("{}{}", kind, ++counts_[kind]);
+    steps_.back().fields.push_back({names_[node], role});
+    return names_[node];
+  }
+
+  Value roles_of(const NodeSet& nodes) {
+    if (nodes == cast_.all()) return "all";
+    Value::List names;
+    for (const NodeId node : nodes) names.emplace_back(name_of(node));
+    return names.size() == 1 ? names.front() : Value(names);
+  }
+
+  Value with_names(const Value& value) {
+    if (value.is_list()) {
+      Value::List items;
+      for (const Value& item : value.list()) items.push_back(with_names(item));
+      return items;
+    }
+    if (!value.is_text()) return value;
+    return with_words_replaced(value.text(), [this](const std::string& word) {
+      return node_named(word) ? name_of(*node_named(word)) : word;
+    });
+  }
+
+  void add_pause(Duration length) {
+    const Duration ms = std::min(length, 60 * kSecond) / kMillisecond;
+    if (has_load_ && ms > 0)
+      steps_.push_back(step_with("await", fmt::format("{}ms..{}ms", ms / 2, ms + ms / 2)));
+  }
+
+  // A write must succeed only where it would in a correct system, too.
+  void add_call(const Op& op, const Op* done) {
+    const NodeId node = op.process % static_cast<int>(cast_.all().size());
+    Step step = step_with("read", "all");
+    if (is_meant_to_change(op)) {
+      step = step_with("writes", 1);
+      if (done == nullptr || done->type != OpType::ok || !cast_.has_majority() ||
+          !cast_.up().contains(node)) {
+        const bool is_known = names_.contains(node);
+        step.fields.insert(step.fields.end(),
+                           {{"via", is_known ? name_of(node) : "all"}, {"expect", "any"}});
+      }
+    }
+    Step& last = steps_.back();
+    if (last.verb != step.verb || last.get("via") != step.get("via")) {
+      steps_.push_back(std::move(step));
+    } else if (step.verb == "writes") {
+      last.fields.front().value = std::min(last.get("count").integer() + 1, kMaxCount);
+    }
+  }
+
+  void add_fault(const Op& done) {
+    const std::string& f = done.f.name();
+    const auto verb = std::ranges::find(verbs(), f, &Verb::function);
+    if (const std::optional<Strike> strike = Strike::of(done)) return add_strike(*strike);
+    if (f == "start-partition") return add_partition(links_of(plain_text(done.value)));
+    Step step;
+    if (is_among(f, "kill restart shut-down pause wipe")) {
+      step = step_with(std::string(verb->name), roles_of(nodes_named(done)));
+    } else if (is_cure(done.f)) {
+      Cast after = cast_;
+      after.see(done);
+      step.verb = "heal";
+      if (!after.harms().empty() || !after.cut().empty()) {
+        const bool has_nodes = cure_names_nodes(done.f) && !nodes_named(done).empty();
+        step = has_nodes ? step_with("heal", roles_of(nodes_named(done))) : step_with("nemesis", f);
+      }
+    } else {
+      step = {"nemesis", {{"function", f}, {"value", with_names(done.value)}}};
+    }
+    steps_.push_back(std::move(step));
+  }
+
+  // Another build has other hashes of call stacks, so the point is named without its own.
+  void add_strike(const Strike& strike) {
+    std::string point;
+    for (const std::string& word : words_of(strike.point)) {
+      if (!word.starts_with('@')) point += (point.empty() ? "" : " ") + word;
+    }
+    const NodeId node = node_named(strike.node).value_or(0);
+    Step step{"strike", {{"at", point}, {"fault", strike.fault.name()}}};
+    if (names_.contains(node)) step.fields.push_back({"nodes", names_[node]});
+    if (strike.count > 1 || point != strike.point)
+      step.fields.push_back({"count", fmt::format("1..{}", std::min(strike.count + 2, kMaxCount))});
+    if (strike.fault.effect == Effect::delay)
+      step.fields.push_back({"delay", fmt::format("{}ms", strike.delay / kMillisecond)});
+    steps_.push_back(std::move(step));
+    if (!names_.contains(node)) give_name(node, "latest");
+  }
+
+  void add_partition(const LinkSet& links) {
+    std::map<NodeId, NodeSet> receivers;
+    for (const auto& [from, to] : links) receivers[from].insert(to);
+    std::map<NodeSet, NodeSet> senders;  // by their receivers
+    for (const auto& [from, to] : receivers) senders[to].insert(from);
+    for (const auto& [to, from] : senders) {
+      const bool is_split = senders.size() == 2 && senders.contains(from) &&
+                            senders.at(from) == to && from.size() + to.size() == cast_.all().size();
+      if (!is_split || from.size() > to.size()) continue;
+      const Value side = roles_of(from);
+      const bool is_alone = from.size() == 1 && cast_.cut().empty();
+      return steps_.push_back(is_alone ? step_with("isolate", side)
+                                       : step_with("partition", Value::List{side}));
+    }
+    std::vector<Step> cuts;
+    if (!cast_.cut().empty()) cuts.push_back({"connect", {{"from", "all"}}});
+    for (const auto& [to, from] : senders)
+      cuts.push_back({"cut", {{"from", roles_of(from)}, {"to", roles_of(to)}}});
+    std::ranges::move(cuts, std::back_inserter(steps_));
+  }
+
+  const bool has_load_;
+  Cast cast_;
+  std::vector<Step> steps_;
+  std::map<NodeId, std::string> names_;
+  std::map<std::string, int> counts_;  // of the names of each kind
+  std::optional<NodeId> elected_;      // In another run, another node may have won this election.
+  Time invoked_ = 0;
+  Time disturbed_ = kNever;
+};
+
+}  // namespace
+}  // namespace scenario
+
+ScheduledTest with_looks_for_leader(ScheduledTest test) {
+  const std::vector<NodeId> nodes = scenario::first_nodes(test.plan.nodes);
+  const Value look = scenario::ClusterWait{"leader", {nodes.begin(), nodes.end()}}.value();
+  for (Op& op : std::exchange(test.schedule.main.ops, {})) {
+    test.schedule.main.ops.push_back(
+        {.time = op.time, .process = kNemesis, .f = kAwait, .value = look});
+    test.schedule.main.ops.push_back(std::move(op));
+  }
+  return test;
+}
+
+std::vector<std::vector<scenario::Step>> retellings_of(const TestPlan& plan,
+                                                       const History& history) {
+  using scenario::Step;
+  using scenario::step_with;
+  if (std::ranges::any_of(history, [](const Op& op) { return is_about_holds(op.f); })) return {};
+  std::vector<Step> quiet = scenario::Reteller(plan, false).retell(history);
+  if (quiet.back().verb != "read") quiet.push_back(step_with("read", "all"));
+  std::vector<Step> once = scenario::Reteller(plan, true).retell(history);
+  once.front() = step_with("writes", "1..10");
+  once.push_back(
+      step_with("await", traits_of(plan.environment).runs_programs ? "0s..4s" : "0s..1s"));
+  Step often = step_with("repeat", 5);
+  often.steps = once;
+  often.steps.push_back({"heal"});
+  once.insert(once.begin(), {"load"});
+  // Without load, nodes may never get to a point.
+  if (std::ranges::count(history, kStrike, &Op::f) > 0) return {once, {{"load"}, often}};
+  return {quiet, once, {{"load"}, often}};
+}
+
+}  // namespace faultline

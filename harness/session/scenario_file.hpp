@@ -1,0 +1,20 @@
+// The files that a run of a scenario keeps besides the usual ones.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "harness/plan/plan.hpp"
+
+namespace faultline {
+
+// This has the steps with all options of the run, so `test --scenario` repeats the run from it.
+inline constexpr std::string_view kScenarioFile = "scenario.yaml";
+// This has a line for each step that was played, with its time and what came of it.
+inline constexpr std::string_view kStepsFile = "steps.txt";
+
+// Returns the text of kScenarioFile for a test of so many runs. Throws UsageError if the plan has
+// no scenario that can be read.
+std::string scenario_text(const TestPlan& plan, int runs = 1);
+
+}  // namespace faultline

@@ -1,0 +1,13 @@
+// The check "steps": did all happen that a scenario or a schedule asks for, and as it expects?
+#pragma once
+
+#include <optional>
+
+#include "harness/verdict/checked_run.hpp"
+
+namespace faultline {
+
+// Returns nullopt for a run without a scenario in which no required wait has failed.
+std::optional<Report> check_steps(const CheckedRun& run);
+
+}  // namespace faultline

@@ -1,0 +1,145 @@
+// Plays scenarios in the simulator.
+#include <gmock/gmock.h>
+
+#include "harness/core/nemesis_op.hpp"
+#include "harness/registry/plan_defaults.hpp"
+#include "harness/registry/scenario_plans.hpp"
+#include "harness/scenario/scenario_reader.hpp"
+#include "harness/scenario/shipped_files.hpp"
+#include "harness/session/single_run.hpp"
+
+namespace faultline::scenario::player_test {
+namespace {
+
+using testing::ElementsAre;
+using testing::HasSubstr;
+
+TestPlan plan_with(std::string_view text, TestPlan plan = {.nodes = 3}) {
+  plan.scenario = text;
+  return require(
+      complete_plan(plan, {"--scenario", "--seed", "--nodes", "--target", "--workload", "--bug"}));
+}
+
+RunInMemory play(const std::string& steps, TestPlan plan = {.nodes = 3}) {
+  return run_in_memory(plan_with("steps: [" + steps + "]", std::move(plan)));
+}
+
+std::vector<std::string> faults_of(const RunInMemory& run) {
+  std::vector<std::string> faults;
+  for (const Op& op : run.history) {
+    if (!is_fault_or_cure(op)) continue;
+    faults.push_back(op.f.name() + (op.value.is_nothing() ? "" : " " + plain_text(op.value.items().back())));
+  }
+  return faults;
+}
+
+// Returns how many scenarios the plan could play.
+int expect_valid_catalogue(const TestPlan& base) {
+  int played = 0;
+  for (const ShippedFile& file : shipped_files()) {
+    if (!file.is_in_catalogue()) continue;
+    const TestPlan plan = plan_with(file.text, base);
+    if (find_obstacle(require(read_scenario(file.text)), plan)) continue;
+    ++played;
+    const RunInMemory run = run_in_memory(plan);
+    SCOPED_TRACE(plan.name() + " " + std::string(file.name) + " " + std::to_string(plan.seed));
+    EXPECT_EQ(run.report.verdict, Verdict::valid) << run.report.reason;
+    const Schedule schedule = schedule_of(run.history, Aims::as_given);
+    EXPECT_TRUE(run_in_memory(plan, &schedule).history == run.history);
+  }
+  return played;
+}
+
+TEST(Catalogue, IsValidOnCorrectSystemsAndReplaysFromItsSchedule) {
+  for (const char* target : {"raft", "paxos"}) {
+    for (std::uint64_t seed = 1; seed <= 10; ++seed)
+      EXPECT_GE(expect_valid_catalogue({.target = target, .seed = seed, .nodes = seed % 2 == 0 ? 3 : 5}), 18);
+  }
+}
+
+TEST(Catalogue, WorksWithEveryWorkload) {
+  int tried = 0;
+  for (const WorkloadEntry& entry : workloads()) {
+    const auto workload = entry.make(TestPlan());
+    if (!workload || !can_run(*find_target("raft"), **workload)) continue;
+    ++tried;
+    EXPECT_GE(expect_valid_catalogue({.workload = std::string(entry.name), .nodes = 3}), 18);
+  }
+  EXPECT_GT(tried, 15);
+}
+
+TEST(Player, AddsCutsUpAndHealsSingleNodes) {
+  EXPECT_THAT(faults_of(play("write: 1, cut: {from: n1, to: n2}, cut: [n2, n3], connect: [n1, n2], "
+                             "partition: [[n1, n2], [n2, n3]], isolate: [n1, n2], heal: n1")),
+              ElementsAre("start-partition n1>n2", "start-partition n1>n2 n2>n3 n3>n2",
+                          "start-partition n2>n3 n3>n2", "start-partition n1>n3 n3>n1",
+                          "start-partition n1>n2 n1>n3 n2>n1 n2>n3 n3>n1 n3>n2",
+                          "start-partition n1>n2 n2>n1 n2>n3 n3>n2", "stop-partition"));
+  EXPECT_THAT(faults_of(play("write: 1, kill: all except n3, pause: n3, start: n2, resume")),
+              ElementsAre("kill n1 n2", "pause n3", "start n2", "resume n3", "start n1"));
+}
+
+TEST(Player, KeepsTheCutsOfStepsBesideEachOther) {
+  EXPECT_EQ(faults_of(play("write: 1, beside: [cut: [n1, n2], cut: [n1, n3]]")).at(1),
+            "start-partition n1>n2 n1>n3 n2>n1 n3>n1");
+}
+
+TEST(Player, GivesDifferentNodesToDifferentNames) {
+  std::set<std::string> firsts;
+  for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+    const auto faults = faults_of(play("name: {c: others, a: any, b: leader}, kill: a, kill: b, kill: c",
+                                       {.seed = seed, .nodes = 3}));
+    EXPECT_THAT(faults, testing::UnorderedElementsAre("kill n1", "kill n2", "kill n3", "start n1 n2 n3"));
+    firsts.insert(faults.front());
+  }
+  EXPECT_EQ(firsts.size(), 3U);
+}
+
+TEST(Player, NamesAStepThatDidNotHappenAndPlaysNoFurtherOne) {
+  for (const std::string step :
+       {"await: {new-leader, within: 3s}", "await: {log: no such line}", "start: n1",
+        "strike: unlink nothing", "[kill: followers, write: 2]", "[kill: followers, writes: 1]",
+        "[isolate: follower, writes: 2, await: {caught-up: latest}]"}) {
+    const RunInMemory run = play("write: 1, " + step + ", pause: all");
+    EXPECT_EQ(run.report.verdict, Verdict::unknown) << step;
+    EXPECT_THAT(run.report.reason, testing::MatchesRegex("step 2 .* did not happen: .*"));
+    EXPECT_THAT(faults_of(run), testing::Each(testing::Not(HasSubstr("pause"))));
+  }
+}
+
+TEST(Player, JudgesExpectations) {
+  const std::vector<std::pair<std::string, std::string>> cases{
+      {"read: {returns: 1}", ""},
+      {"load, writes: 30, read: {returns: 1}", ""},
+      {"read: {key: 1, returns: null}", ""},
+      {"read: {returns: 2}", "it returned 1"},
+      {"cas: {value: [5, 6], expect: fail}", ""},
+      {"write: {value: 2, expect: fail}", "it succeeded"},
+      {"kill: followers, write: {value: 2, expect: fail}", ""},
+      {"kill: followers, write: {value: 2, expect: ok}", "it did not succeed"},
+      {"kill: all, read: {via: all, expect: any, returns: 5}", ""},
+      {"await: 5s, expect: elections = 0", ""},
+      {"kill: leader, await: new-leader, expect: elections = 1, expect: elections = 0", ""},
+      {"kill: leader, await: new-leader, expect: elections < 1", "elections was 1"}};
+  for (const auto& [steps, reason] : cases) {
+    const Report report = play("write: 1, " + steps).report;
+    EXPECT_EQ(report.verdict, reason.empty() ? Verdict::valid : Verdict::invalid) << steps;
+    EXPECT_THAT(report.reason, HasSubstr(reason));
+  }
+}
+
+TEST(Player, StrikesAtAPointAndFollowsLogs) {
+  const RunInMemory run =
+      play("load, strike: {at: sync, nodes: leader, fault: power-before}, name: {hit: latest}, "
+           "await: {log: stands for election}, start: hit, await: {log: starts with, nodes: hit}");
+  EXPECT_EQ(run.report.verdict, Verdict::valid) << run.report.reason;
+  EXPECT_THAT(faults_of(run), ElementsAre(HasSubstr("strike"), HasSubstr("recover")));
+}
+
+TEST(Player, TakesARestOfItsClientsForNoOutage) {
+  const RunInMemory run = play("write: 1, kill: all, read: all, read: all, start, await: 2m, read");
+  EXPECT_EQ(run.report.verdict, Verdict::valid) << run.report.reason;
+}
+
+}  // namespace
+}  // namespace faultline::scenario::player_test
