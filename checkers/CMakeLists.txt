@@ -117,6 +117,7 @@ faultline_library(faultline_checkers LIGHT SOURCES
   findings.cpp
   lock.cpp
   lock_history.cpp
+  lock_refusals.cpp
   long_fork.cpp
   member_lists.cpp
   memory_use.cpp

@@ -156,6 +156,42 @@ void doubt_accounts(const Value& key, const BankHistory& bank, const std::set<st
   }
 }
 
+// Returns the first transfer that failed with `insufficient`, although its account cannot have had
+// less than the amount at any time so far. Money counts as leaving early and as arriving late.
+std::optional<Violation> find_wrong_insufficient(const History& history, const Partition& bank,
+                                                 std::int64_t first_balance) {
+  std::map<std::uint32_t, Operation> events;
+  for (const Operation& each : bank.operations) {
+    if (history[each.invocation].f != f::kTransfer) continue;
+    const OpType outcome = outcome_of(history, each);
+    if (outcome != OpType::fail) events[each.invocation] = each;
+    if (outcome != OpType::info) events[each.completion] = each;
+  }
+  std::map<Value, std::int64_t> gain;  // by account
+  std::map<Value, std::int64_t> lowest_gain;
+  for (const auto& [event, transfer] : events) {
+    const Op& op = history[event];
+    const Value::List parts = history[transfer.invocation].value.items();
+    const std::int64_t amount =
+        parts.size() == 3 && parts[2].is_integer() ? parts[2].integer() : -1;
+    if (amount < 0 || amount > INT32_MAX) return std::nullopt;  // Its effect is not known.
+    std::int64_t& lowest = lowest_gain[parts[0]];
+    if (op.type == OpType::invoke) {
+      lowest = std::min(lowest, gain[parts[0]] -= amount);
+    } else if (op.type == OpType::ok) {
+      gain[parts[1]] += amount;
+    } else if (op.error == Symbol::of("insufficient") && first_balance + lowest >= amount) {
+      return Violation{
+          kinds::kWrongRefusal,
+          fmt::format("process {} could not transfer {} from account {}, which never "
+                      "had less than {}",
+                      op.process, amount, parts[0].to_string(), first_balance + lowest)}
+          .with(transfer);
+    }
+  }
+  return std::nullopt;
+}
+
 class Bank final : public Checker {
  public:
   explicit Bank(const BankRules& rules) : rules_(rules) {}
@@ -179,6 +215,10 @@ class Bank final : public Checker {
       if (!bank) return unreadable(std::move(report), bank.error());
       judge(history, partition.key, *bank, totals, findings);
       if (!rules_.accounts) doubt_accounts(partition.key, *bank, named, findings);
+      if (!rules_.first_balance || findings.has_violation()) continue;
+      if (auto refusal = find_wrong_insufficient(history, partition, *rules_.first_balance)) {
+        findings.add_violation(partition.key, std::move(*refusal));
+      }
     }
     if ((rules_.total || rules_.fractional_total) && !totals.given) {
       findings.add_unknown({}, DoubtKind::ambiguous_input, "the total has too many digits");
@@ -302,7 +342,8 @@ class Bank final : public Checker {
 }  // namespace
 
 std::unique_ptr<Checker> make_bank(const BankOptions& options) {
-  return make_bank_with({options.accounts * options.balance, false, options.accounts});
+  return make_bank_with(
+      {options.accounts * options.balance, false, options.accounts, {}, options.balance});
 }
 
 std::unique_ptr<Checker> make_bank_with(const BankRules& rules) {

@@ -19,7 +19,8 @@ struct BankOptions {
 
 // Invalid if a read returned another total than the accounts had at first, a balance below 0, or
 // another number of accounts, but for none before anybody has seen one; unknown if no read returned
-// balances, or one no list of integers.
+// balances, or one no list of integers. It is invalid, too, if a transfer failed with
+// `insufficient` although its account has always had enough, so that no old snapshot explains it.
 // Facts: reads, transfers (acknowledged), wrong_totals, negative and incomplete (reads), lowest and
 // highest (total that was read). Text: the first wrong read, the last right one before it, and what
 // was transferred from then on.
@@ -31,6 +32,7 @@ struct BankRules {
   std::optional<bool> may_be_negative = {};  // if it is not known, such a balance casts a doubt
   std::optional<std::size_t> accounts = {};  // if it is not known, a read may omit empty accounts
   std::optional<double> fractional_total = {};  // instead of `total`, such as 20.5
+  std::optional<std::int64_t> first_balance = {};  // of each account; refusals are judged by it
 };
 
 // The same by these rules. A read returns a list of balances, or a map from accounts to balances.

@@ -104,7 +104,7 @@ class Election {
       if (act.f == kObserve) violation = observed(act, event.act);
       if (violation) return violation;
     }
-    return std::nullopt;
+    return find_wrong_denial();
   }
 
   std::int64_t succeeded(Symbol f) const {
@@ -118,6 +118,26 @@ class Election {
     Known known;
     const Act* leading = nullptr;
   };
+
+  // Observers may still see a process that has heard `not-leading`, since a careful client gives up
+  // before its lease ends. So only the process's own success contradicts that answer.
+  std::optional<Violation> find_wrong_denial() const {
+    boost::unordered_flat_map<Process, const Act*> denials;
+    for (const Act& act : acts_) {
+      if (act.f == kCampaign) {
+        denials.erase(act.process);
+      } else if (act.not_leading && act.f != kObserve) {
+        denials[act.process] = &act;
+      } else if (act.f == kProclaim && act.outcome == OpType::ok && denials.contains(act.process)) {
+        return Violation{kinds::kWrongRefusal,
+                         fmt::format("process {} proclaimed {} after it had heard not-leading",
+                                     act.process, act.value.to_string())}
+            .with(denials.at(act.process)->operation)
+            .with(act.operation);
+      }
+    }
+    return std::nullopt;
+  }
 
   // False: that is no answer.
   static bool read_answer(const Op& done, Act& act) {

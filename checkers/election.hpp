@@ -13,6 +13,7 @@
 // * From the moment a campaign has returned until it asks to resign, a process counts on leading.
 //   No two may do so at once, and who observes meanwhile must be told of it. It ends, too, where a
 //   proclaim or a resign failed with `not-leading`, and where the process was retired.
+// * After `not-leading`, no proclaim of that process succeeds until it has campaigned again.
 // Stateless; any thread.
 #pragma once
 

@@ -7,6 +7,7 @@
 
 #include "checkers/findings.hpp"
 #include "checkers/lock_history.hpp"
+#include "checkers/lock_refusals.hpp"
 
 namespace faultline {
 namespace {
@@ -95,12 +96,12 @@ class FencedLock final : public Checker {
         const bool granted = each.acquires && each.outcome == OpType::ok;
         if (without == nullptr && granted && !each.token.is_integer()) without = &each;
       }
+      std::optional<Violation> violation;
       for (const LockEvent& event : lock.events()) {
-        auto violation = tokens.see(event);
-        if (!violation) continue;
-        findings.add_violation(lock.key, std::move(*violation));
-        break;
+        if (!violation) violation = tokens.see(event);
       }
+      if (!violation) violation = find_wrong_refusal(lock, LostLock::may_stay_taken);
+      if (violation) findings.add_violation(lock.key, std::move(*violation));
     }
     if (acquires == 0) {
       findings.add_unknown({}, DoubtKind::too_little_tested,

@@ -6,7 +6,7 @@
 // A grant is before another in real time if its acquire returned before the other's was invoked.
 // Two at the same time may have their tokens in either order, but never the same one. What a holder
 // that acquires again is given is the grant that it has. An acquire of unknown outcome may have
-// used up a token, or not. Stateless; any thread.
+// used up a token, or not. Refusals must be true, too (lock_refusals.hpp). Stateless; any thread.
 #pragma once
 
 #include <memory>

@@ -17,6 +17,7 @@ inline constexpr std::string_view kSeveralValues = "several-values";
 inline constexpr std::string_view kReplicasDiffer = "replicas-differ";
 inline constexpr std::string_view kReplicaBehind = "replica-behind";
 inline constexpr std::string_view kWrongAnswer = "wrong-answer";
+inline constexpr std::string_view kWrongRefusal = "wrong-refusal";
 inline constexpr std::string_view kWrongCount = "wrong-count";
 inline constexpr std::string_view kWrongTotal = "wrong-total";
 inline constexpr std::string_view kNegativeBalance = "negative-balance";
@@ -73,7 +74,7 @@ inline constexpr std::array kOfCheckers{
     kLeaseEndedEarly, kLeaseOverdue, kLeaseRevived, kWrongMembers, kG0, kG1a, kG1b, kG1c, kGSingle,
     kGNonadjacent, kG2Item, kLostUpdate, kDirtyUpdate, kFutureRead, kInternal, kMisorderedAppends,
     kNonMonotonicRead, kFracturedRead, kCausalityViolation,
-    kNoView, kNoSnapshots, kNoOrder, kCommandFailed};
+    kNoView, kNoSnapshots, kNoOrder, kCommandFailed, kWrongRefusal};
 // clang-format on
 
 }  // namespace faultline::kinds

@@ -4,6 +4,7 @@
 
 #include "checkers/findings.hpp"
 #include "checkers/lock_history.hpp"
+#include "checkers/lock_refusals.hpp"
 
 namespace faultline {
 namespace {
@@ -107,7 +108,11 @@ class Lock final : public Checker {
     for (const LockHistory& lock : *locks) {
       acquires += lock.acquired();
       const Holding holding = best_explanation(lock);
-      if (!holding.fits()) findings.add_violation(lock.key, holding.violation());
+      if (!holding.fits()) {
+        findings.add_violation(lock.key, holding.violation());
+      } else if (auto refusal = find_wrong_refusal(lock, LostLock::is_free)) {
+        findings.add_violation(lock.key, std::move(*refusal));
+      }
       lost += holding.lost();
     }
     if (acquires == 0) {

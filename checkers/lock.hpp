@@ -7,7 +7,7 @@
 // moments will do. An acquire or a release of unknown outcome forbids nothing: the first may never
 // have happened, and the second is past its span. More is allowed than by the model in one respect:
 // a lock may be lost (a lease runs out), if its holder is told by a failed release (not-held) or is
-// gone; but not while it counts on it.
+// gone; but not while it counts on it. Refusals must be true, too (lock_refusals.hpp).
 // Stateless; any thread.
 #pragma once
 

@@ -51,6 +51,7 @@ OpResult<std::vector<LockHistory>> read_locks(const History& history) {
   const Symbol acquire = Symbol::of("acquire");
   const Symbol release = Symbol::of("release");
   const Symbol not_held = Symbol::of("not-held");
+  const Symbol taken = Symbol::of("taken");
   const auto partitions = split_by_key(history);
   if (!partitions) return partitions.error();
   const std::vector<std::uint32_t> gone = partings(history);
@@ -72,6 +73,7 @@ OpResult<std::vector<LockHistory>> read_locks(const History& history) {
       const Op& completed = history[operation.completion];
       each.outcome = completed.type;
       each.not_held = completed.type == OpType::fail && completed.error == not_held;
+      each.is_taken = completed.type == OpType::fail && completed.error == taken;
       if (each.acquires && completed.type == OpType::ok) each.token = completed.value;
     }
   }

@@ -20,6 +20,7 @@ struct LockOperation {
   bool acquires = false;
   OpType outcome = OpType::info;  // of an open one, too
   bool not_held = false;          // a release that failed because the lock was not the process's
+  bool is_taken = false;          // an acquire that failed because the lock was held
   Value token;                    // what an acquire that succeeded returned
   // From here on the process may hold nothing any more: its next op of unknown outcome, of
   // whichever lock, was invoked, after which it is gone.

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <boost/unordered/unordered_flat_map.hpp>
+#include <map>
 
 #include "checkers/findings.hpp"
 
@@ -15,6 +16,11 @@ struct QueueElement {
   Operation enqueue;
   OpType outcome = OpType::info;    // of the enqueue
   std::vector<Operation> dequeues;  // that returned it
+
+  // Returns the event from which on a dequeue that returned the element may have removed it.
+  std::uint32_t leaves() const {
+    return dequeues.empty() ? Operation::kOpen : dequeues.front().invocation;
+  }
 };
 
 // What was done to one queue.
@@ -23,9 +29,12 @@ struct QueueHistory {
   std::vector<Operation> invented;     // dequeues of what was never enqueued
   std::vector<Operation> unknown;      // dequeues of unknown outcome
   std::vector<Operation> empty;        // dequeues that found nothing
+  // Other dequeues that failed. With redelivery, each may have hidden an element for a while.
+  std::vector<Operation> failed;
 };
 
-OpResult<QueueHistory> read_queue(const History& history, const Partition& partition) {
+OpResult<QueueHistory> read_queue(const History& history, const Partition& partition,
+                                  QueuePromise promise) {
   QueueHistory queue;
   boost::unordered_flat_map<Value, std::size_t> places;
   for (const Operation& operation : partition.operations) {
@@ -61,6 +70,8 @@ OpResult<QueueHistory> read_queue(const History& history, const Partition& parti
       } else {
         queue.elements[place->second].dequeues.push_back(operation);
       }
+    } else if (promise == QueuePromise::at_least_once) {
+      queue.failed.push_back(operation);
     }
   }
   return queue;
@@ -91,6 +102,46 @@ std::optional<Violation> find_thin_air(const History& history, const QueueHistor
   return std::nullopt;
 }
 
+// Returns the events at which the lowest possible length of the queue changes, and the new lengths.
+std::map<std::uint32_t, std::int64_t> lowest_lengths(const QueueHistory& queue) {
+  std::map<std::uint32_t, std::int64_t> lengths{{0, 0}};
+  for (const QueueElement& element : queue.elements) {
+    if (element.outcome != OpType::ok || element.leaves() < element.enqueue.completion) continue;
+    ++lengths[element.enqueue.completion];
+    --lengths[element.leaves()];
+  }
+  for (const Operation& dequeue : queue.unknown) --lengths[dequeue.invocation];
+  for (const Operation& dequeue : queue.failed) --lengths[dequeue.invocation];
+  std::int64_t sum = 0;
+  for (auto& [event, length] : lengths) length = sum += length;
+  return lengths;
+}
+
+// Returns the first dequeue that failed with `empty` while the queue cannot have been empty. One
+// that returned nothing is not judged, since in an imported history it may have given up waiting.
+std::optional<Violation> find_wrong_empty(const History& history, const QueueHistory& queue) {
+  const auto lengths = lowest_lengths(queue);
+  for (const Operation& dequeue : queue.empty) {
+    const Op& answer = history[dequeue.completion];
+    const bool may_be_empty = std::any_of(std::prev(lengths.upper_bound(dequeue.invocation)),
+                                          lengths.upper_bound(dequeue.completion),
+                                          [](const auto& length) { return length.second <= 0; });
+    if (may_be_empty || answer.type != OpType::fail) continue;
+    // Of the elements that were there at the start, show the one that stayed longest.
+    const QueueElement& shown = *std::ranges::max_element(queue.elements, {}, [&](const auto& one) {
+      const bool is_in = one.outcome == OpType::ok && one.enqueue.completion < dequeue.invocation;
+      return is_in ? one.leaves() : 0;
+    });
+    Violation violation{
+        kinds::kWrongRefusal,
+        fmt::format("process {} found the queue empty, but it held {}{}", answer.process,
+                    shown.value.to_string(),
+                    shown.leaves() < dequeue.completion ? " and then other elements" : "")};
+    return violation.with(shown.enqueue).with(dequeue);
+  }
+  return std::nullopt;
+}
+
 class QueueChecker final : public Checker {
  public:
   explicit QueueChecker(QueuePromise promise) : promise_(promise) {}
@@ -109,7 +160,7 @@ class QueueChecker final : public Checker {
     totals.healed = static_cast<std::uint32_t>(healed - history.begin());
     Findings findings;
     for (const Partition& partition : *keys) {
-      const auto queue = read_queue(history, partition);
+      const auto queue = read_queue(history, partition, promise_);
       if (!queue) return unreadable(std::move(report), queue.error());
       judge(history, partition.key, *queue, totals, findings);
     }
@@ -177,6 +228,8 @@ class QueueChecker final : public Checker {
       findings.add_violation(key, told_lost(missing, queue, *drain));
     } else if (repeated != nullptr && promise_ == QueuePromise::exactly_once) {
       findings.add_violation(key, told_repeated(history, *repeated));
+    } else if (auto wrong_empty = find_wrong_empty(history, queue)) {
+      findings.add_violation(key, std::move(*wrong_empty));
     } else if (!missing.empty() && !drained) {
       findings.add_unknown(key, DoubtKind::too_little_tested,
                            fmt::format("{} acknowledged elements have not come out, but the "

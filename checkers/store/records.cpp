@@ -253,19 +253,31 @@ class Reader {
     lease.is_expiry = true;
     latest_lease_[op.process] = leases_.size();
     leases_.push_back(std::move(lease));
-    lives_.push_back({is_skewed ? life / 2 : life, op.time});
+    lives_.push_back({is_skewed ? life / 2 : life, each});
   }
 
   void read_renewal(const Operation& each, const Op& op, OpType outcome) {
     const auto lease = latest_lease_.find(op.process);
-    if (lease == latest_lease_.end() || outcome != OpType::ok) return;
-    lives_[lease->second].renewed = history_[each.invocation].time;
+    if (lease == latest_lease_.end() || outcome == OpType::info) return;
+    Life& life = lives_[lease->second];
+    if (outcome == OpType::ok) {
+      life.extended = each;
+    } else if (!life.refused && history_[each.completion].error == Symbol::of("gone")) {
+      life.refused = each;
+    }
   }
 
   void end_lease(Transaction& lease) {
     const Life& life = lives_[static_cast<std::size_t>(&lease - leases_.data())];
+    const Time renewed = history_[life.extended.invocation].time;
+    if (life.refused && outcome_of(history_, lease.operation) == OpType::ok) {
+      const Duration age = std::max<Duration>(0, history_[life.refused->completion].time - renewed);
+      if (age < life.lasts) {
+        records_.early_ends.push_back({*life.refused, life.extended, life.lasts - age});
+      }
+    }
     for (const Told& each : told_) {
-      if (history_[each.at].time - life.renewed >= life.lasts) break;
+      if (history_[each.at].time - renewed >= life.lasts) break;
       lease.known = each.revision;
     }
     records_.transactions.push_back(std::move(lease));
@@ -298,7 +310,8 @@ class Reader {
 
   struct Life {
     Duration lasts = 0;
-    Time renewed = 0;
+    Operation extended;
+    std::optional<Operation> refused = {};  // the first renewal that failed with `gone`
   };
 
   const History& history_;

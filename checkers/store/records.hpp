@@ -87,12 +87,20 @@ struct Hash {
   Value hash;
 };
 
+// A renewal failed with `gone` while its lease had time left.
+struct EarlyEnd {
+  Operation refused;
+  Operation extended;  // the last register or renewal of that lease that succeeded
+  Duration left = 0;
+};
+
 struct Records {
   std::vector<Transaction> transactions;  // that changed something, or may have
   std::vector<Transaction> reads;         // that succeeded and changed nothing
   std::vector<Range> ranges;
   std::vector<Telling> tellings;
   std::vector<Hash> hashes;
+  std::vector<EarlyEnd> early_ends;
 };
 
 // The operations of one store. Error: one that is none of store.hpp, or has a value of another

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <utility>
 
 #include "checkers/findings.hpp"
@@ -91,6 +92,44 @@ std::optional<Violation> find_other_hash(const Records& records) {
         fmt::format("two members have different content at revision {}", each.revision)}
         .with(other->second->operation)
         .with(each.operation);
+  }
+  return std::nullopt;
+}
+
+std::optional<Violation> find_early_end(const Records& records) {
+  if (records.early_ends.empty()) return std::nullopt;
+  const revisions::EarlyEnd& end = records.early_ends.front();
+  return Violation{kinds::kLeaseEndedEarly,
+                   fmt::format("could not renew a lease that was to live for {:.3f} s more",
+                               to_seconds(end.left))}
+      .with(end.extended)
+      .with(end.refused);
+}
+
+// Returns whether a `past`, or a step of a `txn`, has a negative `ago`. That is the last of three.
+bool asks_for_future(const Value& value) {
+  if (!value.is_list()) return false;
+  const Value::List parts = value.items();
+  if (parts.size() == 3 && parts[2].is_integer()) return parts[2].integer() < 0;
+  return std::ranges::any_of(parts, asks_for_future);
+}
+
+// Finds a read that failed with `future`, although its client had heard of that revision. A client
+// may know no revision until its first put has succeeded.
+std::optional<Violation> find_wrong_future(const History& history, const Partition& store) {
+  std::set<Process> answered;
+  for (const Operation& each : store.operations) {
+    const Op& op = history[each.invocation];
+    const OpType outcome = outcome_of(history, each);
+    if (outcome == OpType::ok && op.f == revisions::kPut) answered.insert(op.process);
+    if (outcome != OpType::fail || (op.f != revisions::kPast && op.f != revisions::kTxn)) continue;
+    if (history[each.completion].error != Symbol::of("future")) continue;
+    if (!answered.contains(op.process) || asks_for_future(op.value)) continue;
+    return Violation{kinds::kWrongRefusal,
+                     fmt::format("process {} asked for a revision that it knew, and the store "
+                                 "called it a future one",
+                                 op.process)}
+        .with(each);
   }
   return std::nullopt;
 }
@@ -216,6 +255,10 @@ class StoreChecker final : public Checker {
     if (!found.violation) found.violation = find_disorder(found.records);
     if (!found.violation) found.violation = find_stale(found.records);
     if (!found.violation) found.violation = find_other_hash(found.records);
+    if (!found.violation) found.violation = find_wrong_future(history, store);
+    if (!found.violation && rules_ != StoreRules::all_but_leases) {
+      found.violation = find_early_end(found.records);
+    }
     if (found.violation) return found;
     revisions::Explained explained = revisions::explain(history, found.records, watch);
     if (explained.violation && explained.gave_up) {

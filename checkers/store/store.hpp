@@ -41,6 +41,9 @@
 // order of revisions. Whatever contradicts that is a violation, and so is an answer that is older
 // than what had been acknowledged when it was asked for; only `dump`, `hash` and `watch` may be
 // behind. Each reason names the operations that contradict one another.
+//
+// A renewal must not fail with `gone` while its lease has time left, nor a read of a known revision
+// with `future`. `compacted` is always accepted, since a store may compact by itself.
 #pragma once
 
 #include <memory>

@@ -36,8 +36,9 @@ class Client:
         lock = {"KV": {"Verb": "lock", "Key": key, "Session": self.session}}
         try:
             granted = self.consul.txn.put([lock])["Results"][0]["KV"]
-        except ClientError:  # status 409: the transaction was rolled back
-            return {"type": "fail", "error": "taken"}
+        except ClientError as error:  # status 409: the transaction was rolled back
+            is_taken = "lock is already held" in str(error)  # Or else the session may have ended.
+            return {"type": "fail", "error": "taken" if is_taken else "rolled-back"}
         return {"type": "ok", "value": granted["LockIndex"]}
 
     def release(self, key: str) -> Message:

@@ -209,7 +209,7 @@ class Objects:
                 return fail("taken")
             self.held[path] = session
             return ok(made.czxid)
-        held = self.held.pop(path, None) == session and self.nodes.remove(path)
+        held = path in self.held and self.held.pop(path) == session and self.nodes.remove(path)
         return ok() if held else fail("not-held")
 
 

@@ -22,6 +22,7 @@ faultline_test(checkers_test CORE HOT LABEL unit SOURCES
   nondeterministic_test.cpp
   prepared_calls_test.cpp
   purity_test.cpp
+  refusals_test.cpp
   regular_test.cpp
   reports_test.cpp
   restate_test.cpp

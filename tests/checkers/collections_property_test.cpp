@@ -178,6 +178,35 @@ TEST(CollectionsProperty, CounterAgreesWithTheSlowTruth) {
 
 // The truth: there is an order in which a bag does the same and is empty in the end. What found it
 // empty before that does not count.
+History with_empties_as_results(History history) {
+  for (Op& op : history) {
+    if (op.error == kEmpty) op.type = OpType::ok;
+  }
+  return history;
+}
+
+// Some dequeues that had no effect now claim that the queue was empty.
+TEST(CollectionsProperty, EmptyQueuesAgreeWithTheSlowTruth) {
+  Rng rng(seed());
+  std::uint64_t invalid = 0;
+  const std::uint64_t count = histories_per_model(kHistoriesOfACollection);
+  for (std::uint64_t i = 0; i < count; ++i) {
+    History history = atomic_history({f::kEnqueue, f::kDequeue}, 8, rng);
+    for (Op& op : history) {
+      if (op.f == f::kDequeue && op.type == OpType::fail) op.error = kEmpty;
+    }
+    const bool is_accused = checked(*make_queue(), history).verdict == Verdict::invalid;
+    // After an unknown outcome the checker allows more than a bag does, such as a redelivery.
+    if (!is_accused && std::ranges::count(history, OpType::info, &Op::type) > 0) continue;
+    ASSERT_NE(is_accused,
+              naive::linearizable("bag", with_empties_as_results(history), history.size()))
+        << "history " << i << " of seed " << seed() << "\n"
+        << print(history);
+    invalid += is_accused ? 1 : 0;
+  }
+  EXPECT_GT(invalid, count / 100);
+}
+
 TEST(CollectionsProperty, QueueAgreesWithTheSlowTruth) {
   Rng rng(seed());
   std::uint64_t invalid = 0;

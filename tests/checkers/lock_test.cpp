@@ -193,7 +193,8 @@ History random_locking(int ops, bool tokens, Rng& rng, WorkingLock* lock = nullp
       history.info(process, f);
       if (lock != nullptr) lock->lose(process);
     } else if (refused) {
-      history.fail(process, f);
+      const Symbol why = f[0] == 'a' ? kTaken : kNotHeld;
+      history.fail(process, f, {}, lock != nullptr ? why : Symbol());
     } else {
       const bool grants = tokens && f[0] == 'a';
       token += static_cast<std::int64_t>(rng.below(8)) - 1;

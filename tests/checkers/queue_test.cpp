@@ -53,7 +53,7 @@ TEST(Queue, NamesWhatIsLostAfterADrain) {
 
 TEST(Queue, ADrainBeforeTheHealOrTheLastEnqueueIsNone) {
   HistoryBuilder history;
-  history.done(0, "enqueue", 1).invoke(1, "dequeue").fail(1, "dequeue", {}, kEmpty);
+  history.done(0, "enqueue", 1).done(1, "dequeue");
   EXPECT_EQ(check_queue(history).verdict, Verdict::unknown);
   HistoryBuilder late;
   late.done(0, "enqueue", 1);
