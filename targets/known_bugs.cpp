@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <sstream>
 
 namespace faultline {
 
@@ -26,6 +27,15 @@ Release Release::in(std::string_view text) {
 bool Release::has_series_of(const Release& other) const {
   const std::string_view series = std::string_view(text).substr(0, text.rfind('.') + 1);
   return (other.text + ".").starts_with(series);
+}
+
+std::vector<std::string> alternatives_in(const std::vector<std::string>& entries) {
+  std::vector<std::string> names;
+  for (const std::string& entry : entries) {
+    std::istringstream stream(entry);
+    for (std::string name; std::getline(stream, name, '|');) names.push_back(name);
+  }
+  return names;
 }
 
 // A series that is newer than all fixes has them. An older one without a fix of its own has not.

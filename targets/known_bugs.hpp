@@ -39,7 +39,16 @@ struct BugSigns {
   std::int64_t max_nodes = INT64_MAX;
   std::vector<std::string> logged = {};  // The log of some node must have one of these texts,
   std::int64_t min_logged = 1;           // at least so many times.
+
+  // Returns whether the signs ask for evidence, and not only for a kind of finding and for
+  // circumstances, which any other bug could share.
+  bool are_particular() const {
+    return !identities.empty() || !errors.empty() || !facts.empty() || !logged.empty();
+  }
 };
+
+// Returns the single names in entries such as "kill|pause".
+std::vector<std::string> alternatives_in(const std::vector<std::string>& entries);
 
 struct KnownBug {
   std::string name;

@@ -1,6 +1,7 @@
 # What `faultline test` needs in the simulator is built first: see harness/cli/CMakeLists.txt.
 faultline_library(faultline_session COLD SOURCES
   bug_matches.cpp
+  checked_known_bugs.cpp
   checkpoints.cpp
   cpu_time.cpp
   event_log.cpp

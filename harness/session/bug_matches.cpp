@@ -17,7 +17,9 @@
 #include "harness/core/point.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/registry/registry.hpp"
+#include "harness/session/checked_known_bugs.hpp"
 #include "harness/store/source.hpp"
+#include "harness/verdict/kinds.hpp"
 #include "targets/known_bugs.hpp"
 
 namespace faultline {
@@ -40,7 +42,7 @@ std::map<std::string, Time> last_times(const History& history, Time end) {
   for (const Op& op : history) {
     if (op.time > end) break;
     if (op.type == OpType::invoke || op.type == OpType::fail) continue;
-    if (!op.is_nemesis() || is_mark(op.f)) times[op.f.name()] = op.time;
+    if (!op.is_nemesis() || is_mark(op.f) || op.error.empty()) times[op.f.name()] = op.time;
   }
   for (const FaultPeriod& fault : fault_periods(history)) {
     if (fault.from > end || fault.kind == nullptr) continue;
@@ -96,6 +98,12 @@ class FindingTraits {
     return std::ranges::any_of(all, [this](const BugSigns& signs) { return fits(signs); });
   }
 
+  bool has_evidence_of(const KnownBug& bug) const {
+    return std::ranges::any_of(bug.may_be, [this](const BugSigns& signs) {
+      return signs.are_particular() && fits(signs);
+    });
+  }
+
  private:
   static bool has_one(const NameSet& names, const std::vector<std::string>& wanted) {
     const auto is_there = [&](const std::string& name) { return names.contains(name); };
@@ -104,18 +112,15 @@ class FindingTraits {
 
   static bool has_all(const NameSet& names, const std::vector<std::string>& wanted) {
     return std::ranges::all_of(wanted, [&](const std::string& alternatives) {
-      std::istringstream stream(alternatives);
-      for (std::string name; std::getline(stream, name, '|');) {
-        if (names.contains(name)) return true;
-      }
-      return false;
+      return has_one(names, alternatives_in({alternatives}));
     });
   }
 
   bool fits_past(const BugSigns& signs) const {
+    const std::vector<std::string> unless = alternatives_in(signs.unless);
     NameSet recent;
     for (const auto& [name, time] : before_) {
-      if (std::ranges::count(signs.unless, name) > 0) return false;
+      if (std::ranges::count(unless, name) > 0) return false;
       if (signs.within_seconds == 0 || seen_ - time <= signs.within_seconds * kSecond) {
         recent.insert(name);
       }
@@ -125,7 +130,11 @@ class FindingTraits {
 
   bool fits_logs(const BugSigns& signs) const {
     if (signs.logged.empty()) return true;
+    // Only a node's own log says why it has ended.
+    const bool is_end = has_one(
+        {finding_.kind}, {run_kind::kNodeCrashed, run_kind::kNodeExited, run_kind::kNodeDown});
     for (NodeId node = 0; node < plan_.nodes && !run_.empty(); ++node) {
+      if (is_end && !has_one({node_name(node)}, finding_.nodes)) continue;
       const Result<Source> log = Source::open(run_ / (node_name(node) + ".log"));
       for (const std::string& text : signs.logged) {
         if (log && occurs(text, log->text(), signs.min_logged)) return true;
@@ -170,26 +179,34 @@ std::vector<Release> releases_in(const std::string& version, const TestPlan& pla
   return all;
 }
 
-// A match is certain only if every node is known to have had the bug.
+// Returns the bugs to name for one finding, and adds all that it could be to `possible`. A match is
+// certain only if every node is known to have had the bug.
 std::vector<BugMatch> matches_of(const KnownBugs& bugs, const std::vector<Release>& releases,
-                                 const FindingTraits& traits) {
-  std::vector<BugMatch> all;
+                                 const FindingTraits& traits, NameSet& possible) {
+  std::vector<BugMatch> matching;
+  std::vector<BugMatch> suspected;
+  NameSet fitting;
   for (const KnownBug& bug : bugs.all) {
     const auto has_it = [&](const Release& release) { return bug.is_in(release); };
     const auto affected = std::ranges::find_if(releases, has_it);
     if (!releases.empty() && affected == releases.end()) continue;
-    const bool has_signs = traits.fits_one_of(bug.matches);
-    if (!has_signs && !traits.fits_one_of(bug.may_be)) continue;
-    BugMatch& match = all.emplace_back(BugMatch{bug.name, bug.about, bug.link, {}, "", ""});
+    BugMatch match{bug.name, bug.about, bug.link, {}, releases.empty() ? "" : affected->text, ""};
     for (const Release& fix : bug.fixed_in) match.fixed_in.push_back(fix.text);
-    if (releases.empty()) continue;
-    match.version = affected->text;
-    match.is_certain = has_signs && std::ranges::all_of(releases, has_it);
+    if (traits.fits_one_of(bug.matches)) {
+      match.is_certain = !releases.empty() && std::ranges::all_of(releases, has_it);
+      matching.push_back(std::move(match));
+    } else if (traits.fits_one_of(bug.may_be)) {
+      fitting.insert(bug.name);
+      if (traits.has_evidence_of(bug)) suspected.push_back(std::move(match));
+    }
   }
-  if (std::ranges::any_of(all, &BugMatch::is_certain)) {
-    std::erase_if(all, [](const BugMatch& match) { return !match.is_certain; });
+  if (std::ranges::any_of(matching, &BugMatch::is_certain)) {
+    std::erase_if(matching, [](const BugMatch& match) { return !match.is_certain; });
+    return matching;
   }
-  return all;
+  possible.merge(fitting);
+  // Evidence that fits several bugs is particular to none of them.
+  return matching.empty() && suspected.size() == 1 ? suspected : matching;
 }
 
 }  // namespace
@@ -205,20 +222,21 @@ std::string BugMatch::versions() const {
                        : fmt::format("it is fixed in {}", fmt::join(fixed_in, " and ")));
 }
 
-Result<std::vector<BugMatch>> match_known_bugs(const TestPlan& plan, const std::string& version,
-                                               const History& history, const Report& report,
-                                               const std::filesystem::path& run) {
-  std::vector<BugMatch> all;
-  if (report.verdict != Verdict::invalid) return all;
+Result<BugMatches> match_known_bugs(const TestPlan& plan, const std::string& version,
+                                    const History& history, const Report& report,
+                                    const std::filesystem::path& run) {
+  if (report.verdict != Verdict::invalid) return BugMatches();
   const Result<TargetEntry> target = find_target(plan.target);
-  if (!target || !target->known_bugs) return all;
-  const Result<KnownBugs> bugs = target->known_bugs();
+  if (!target || !target->known_bugs) return BugMatches();
+  const Result<KnownBugs> bugs = checked_known_bugs(plan.target);
   if (!bugs) return bugs.error();
+  std::vector<BugMatch> all;
+  NameSet possible;
   const std::vector<Release> releases = releases_in(version, plan);
   for (const Report& check : report.parts) {
     for (const Finding& finding : check.findings) {
       const FindingTraits traits(plan, *target, history, check, finding, run);
-      for (BugMatch& match : matches_of(*bugs, releases, traits)) {
+      for (BugMatch& match : matches_of(*bugs, releases, traits, possible)) {
         match.kind = finding.kind;
         const auto known = std::ranges::find(all, match.name, &BugMatch::name);
         if (known != all.end()) known->reasons.push_back(finding.reason);
@@ -232,7 +250,8 @@ Result<std::vector<BugMatch>> match_known_bugs(const TestPlan& plan, const std::
     }
   }
   std::stable_partition(all.begin(), all.end(), [](const BugMatch& one) { return one.is_certain; });
-  return all;
+  for (const BugMatch& match : all) possible.erase(match.name);
+  return BugMatches{std::move(all), {possible.begin(), possible.end()}};
 }
 
 Json to_json(const BugMatch& match) {

@@ -27,12 +27,19 @@ struct BugMatch {
   std::string versions() const;  // "This is 3.4.23; it is fixed in 3.7.0."
 };
 
+struct BugMatches {
+  std::vector<BugMatch> named;  // Evidence points at these bugs, and at no other known one.
+  // These only fit the kind of a finding and its circumstances. Reports do not name them, since a
+  // wrong hint makes a user dismiss a new bug.
+  std::vector<std::string> not_ruled_out;
+};
+
 // `version` is what the target said of itself. A finding that matches a bug is not said to be
-// possibly another one. Returns an error if the target's list of bugs cannot be read. `run` is the
+// possibly another one. Returns an error if the target's list of bugs is invalid. `run` is the
 // folder with the logs.
-Result<std::vector<BugMatch>> match_known_bugs(const TestPlan& plan, const std::string& version,
-                                               const History& history, const Report& report,
-                                               const std::filesystem::path& run = {});
+Result<BugMatches> match_known_bugs(const TestPlan& plan, const std::string& version,
+                                    const History& history, const Report& report,
+                                    const std::filesystem::path& run = {});
 
 Json to_json(const BugMatch& match);
 

@@ -239,7 +239,9 @@ Json results_json(const Judgement& judgement, const TestPlan& plan, const RunDir
   if (const RunFailures failures = failures_of(plan, judgement.report); !failures.all.empty()) {
     json["failures"] = failures.former_lines();
   }
-  for (const BugMatch& bug : judgement.known_bugs) json["known_bugs"].push_back(to_json(bug));
+  for (const BugMatch& bug : judgement.known_bugs.named) json["known_bugs"].push_back(to_json(bug));
+  for (const std::string& name : judgement.known_bugs.not_ruled_out)
+    json["not_ruled_out"].push_back(name);
   json["notes"] = judgement.notes;
   json["repeat"] = repeat_command(plan, run);
   json["checks"] = to_json(judgement.report).value("parts", Json::array());
@@ -274,7 +276,7 @@ void print_judgement(const Judgement& judgement, const TestPlan& plan, const Run
   }
   const std::string why = report.verdict == Verdict::invalid ? caution(plan) : "";
   if (!why.empty()) fmt::print("  {}\n", why);
-  for (const BugMatch& bug : judgement.known_bugs) {
+  for (const BugMatch& bug : judgement.known_bugs.named) {
     const bool is_other = report.findings.empty() || bug.kind != report.findings.front().kind;
     fmt::print("  bug      {}{}\n           {}{}\n",
                is_other ? fmt::format("the finding {} ", bug.kind) : "", bug.headline(),

@@ -29,7 +29,7 @@ struct Judgement {
   std::map<std::string, std::int64_t> idle_faults;  // that did nothing, by kind
   bool proved = false;  // there is evidence for the verdict
   std::string unsaved;  // why the results could not be written; empty if they were
-  std::vector<BugMatch> known_bugs;  // of the target, that its findings fit
+  BugMatches known_bugs;  // of the target, that its findings fit
   Performance performance;
   std::vector<RequirementResult> requirements;  // those of the plan
 

@@ -2,6 +2,8 @@
 // workloads. Users' files quote them, so they never change. docs/findings.md explains each one.
 #pragma once
 
+#include <array>
+
 namespace faultline::run_kind {
 
 inline constexpr const char* kNoRecovery = "no-recovery";
@@ -17,6 +19,11 @@ inline constexpr const char* kBrokenAssertion = "broken-assertion";
 inline constexpr const char* kFailedUpgrade = "failed-upgrade";
 inline constexpr const char* kProtocolError = "protocol-error";
 inline constexpr const char* kLowAvailability = "low-availability";
+
+inline constexpr std::array kAll{kNoRecovery,     kOutage,          kDifferentData, kNodeBehind,
+                                 kBrokenPromise,  kTermFell,        kNodeCrashed,   kNodeExited,
+                                 kNodeDown,       kBrokenAssertion, kFailedUpgrade, kProtocolError,
+                                 kLowAvailability};
 
 // This is the identity of kNodeDown if the program runs, but does not serve.
 inline constexpr const char* kNotReady = "not ready";

@@ -35,11 +35,12 @@ BugSigns read_signs(const Place& place) {
                  names("after"),  names("settings"),   names("unless")};
   if (const auto within = fields.find("within")) {
     signs.within_seconds = within->whole(1, kMaxSeconds).value_or(0);
+    if (signs.after.empty()) within->refuse(R"(expected "after" beside it)");
   }
   if (const auto min = fields.find("min-nodes"))
     signs.min_nodes = min->whole(1, kMaxNodes).value_or(1);
   if (const auto max = fields.find("max-nodes"))
-    signs.max_nodes = max->whole(1, kMaxNodes).value_or(1);
+    signs.max_nodes = max->whole(signs.min_nodes, kMaxNodes).value_or(1);
   signs.logged = names("logged");
   if (const auto min = fields.find("min-logged")) {
     signs.min_logged = min->whole(1, kMaxTimes).value_or(1);

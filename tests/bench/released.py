@@ -2,8 +2,8 @@
 """Does the default search find known bugs in released programs?
 
 Installs each release by its number, and searches it in virtual time until its bugs are found or
-the CPU time is spent. A bug counts if a report names it, by the target's known-bugs.json. Where the
-report says only "may-be", another bug could look the same: read that run. Exit codes: 0 the
+the CPU time is spent. A bug counts if a run fits its signs in the target's known-bugs.json. Unless
+the table says "matches", another bug could look the same: read that run. Exit codes: 0 the
 searches took place, 2 one of them could not be run.
 """
 
@@ -71,7 +71,9 @@ def read_progress(folder: Path, max_cpu: float) -> Progress:
         if run["verdict"] != "invalid" or not results.exists():
             continue
         progress.invalid += 1
-        for bug in json.loads(results.read_text()).get("known_bugs", []):
+        judged = json.loads(results.read_text())
+        vague = [{"name": name, "fit": "not ruled out"} for name in judged.get("not_ruled_out", [])]
+        for bug in judged.get("known_bugs", []) + vague:
             cells = f"{bug['fit']} | {progress.runs} | {progress.cpu:.0f} | seed {run['seed']}"
             progress.found.setdefault(bug["name"], cells)
     return progress

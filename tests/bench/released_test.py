@@ -13,11 +13,13 @@ class ReadProgress(unittest.TestCase):
             folder = Path(scratch)
             (folder / "run").mkdir()
             (folder / "run/results.json").write_text(
-                json.dumps({"known_bugs": [{"name": "#1", "fit": "may-be"}]}))
+                json.dumps({"known_bugs": [{"name": "#1", "fit": "may-be"}],
+                            "not_ruled_out": ["#3"]}))
             lines = [{}, {"seed": 1, "verdict": "valid", "kept": "", "cpu-seconds": 4},
                      {"seed": 2, "verdict": "invalid", "kept": "run", "cpu-seconds": 5}]
             text = "".join(json.dumps(line) + "\n" for line in lines)
             (folder / "campaign.jsonl").write_text(text + '{"seed": 3, "ver')
             self.assertEqual(read_progress(folder, 10).row("#1"), "may-be | 2 | 9 | seed 2")
             self.assertEqual(read_progress(folder, 10).row("#2"), "no | 2 | 9 | 1 invalid")
+            self.assertIn("not ruled out | 2", read_progress(folder, 10).row("#3"))
             self.assertEqual(read_progress(folder, 8).row("#1"), "no | 1 | 8 | 0 invalid")

@@ -138,8 +138,8 @@ class FindingWords(ScratchTarget):
                       self.analyze("register", "etcd", environment="local"))
 
     def test_a_known_bug_matches_only_if_its_fault_was_recent_and_alone(self) -> None:
-        for resumed, other, fit in ((19, "kill", "matches"), (10, "kill", "may be"),
-                                    (19, "skew-clock", "may be")):
+        for resumed, other, fit in ((19, "kill", True), (10, "kill", False),
+                                    (19, "skew-clock", False)):
             with self.subTest(resumed=resumed, other=other):
                 self.ops = []
                 self.fault(1, "pause", "n1")
@@ -149,8 +149,47 @@ class FindingWords(ScratchTarget):
                 self.time = 20_000 * MILLISECOND
                 self.op(0, "register", [7, 2])
                 self.op(1, "discover", result=[])
-                self.assertIn(f"{fit} etcd #15247", self.analyze(
-                    "lease", "etcd", environment="local", **{"target-version": "3.5.16"}))
+                output = self.analyze("lease", "etcd", environment="local",
+                                      **{"target-version": "3.5.16"})
+                self.assertEqual("matches etcd #15247" in output, fit)
+                self.assertNotIn("may be etcd", output)
+                self.assertEqual("etcd #15247" in self.not_ruled_out(), not fit)
+
+    def not_ruled_out(self) -> Any:
+        results = json.loads((self.here / "results/latest/results.json").read_text())
+        return results.get("not_ruled_out", [])
+
+    def list_bugs(self, *signs: Any) -> None:
+        self.write("kv/known-bugs.json", json.dumps(
+            [{"name": f"#{i}", "about": "a bug", "may-be": [one]} for i, one in enumerate(signs)]))
+
+    def test_a_crash_names_the_only_bug_that_its_own_log_points_at(self) -> None:
+        self.op(0, "write", 1)
+        self.op("nemesis", "died", ["n1", "was ended by signal 11"], key=None)
+        self.describe(nodes=3, workloads=["register"])
+        self.list_bugs(*({"kinds": ["node-crashed"], "logged": [text]} for text in ("aa", "bb")))
+        self.analyze("register", "kv", environment="local")
+        self.write("results/latest/n2.log", "bb\n")
+        self.write("results/latest/n1.log", "aa\n")
+        self.assertIn("may be #0", self.analyze("register", "kv", environment="local"))
+        self.write("results/latest/n1.log", "aa bb\n")
+        self.assertNotIn("may be #", self.analyze("register", "kv", environment="local"))
+        self.assertEqual(self.not_ruled_out(), ["#0", "#1"])
+
+    def test_mistakes_in_the_signs_of_a_bug_are_refused(self) -> None:
+        self.describe(nodes=3, workloads=["set"])
+        for sign, why in (({"kinds": ["lost-writes"]}, "is it 'lost-write'"),
+                          ({"after": ["kill|pauze"]}, "'pauze' in 'after'"),
+                          ({"unless": ["disks"]}, "'disks' in 'unless'"),
+                          ({"operations": ["ad"]}, "'ad' in 'operations'"),
+                          ({"workloads": ["sets"]}, "'sets' in 'workloads'"),
+                          ({"settings": ["sync=on"]}, "'sync=on' in 'settings'"),
+                          ({"within": 5}, '"after" beside it'), ({"loged": ["a"]}, "'logged'"),
+                          ({"min-nodes": 3, "max-nodes": 2}, "max-nodes")):
+            self.list_bugs({"kinds": ["lost-write"], **sign})
+            for command in ("test", "campaign --seeds 1"):
+                with self.subTest(sign, command=command):
+                    self.assertIn(why, self.run_program(f"{command} --target kv", 254).stderr)
 
     def test_a_known_bug_may_need_a_text_in_the_log_of_one_node(self):
         self.lose_elements()
@@ -175,7 +214,9 @@ class FindingWords(ScratchTarget):
                 output = self.analyze("set-full", str(folder), environment="local",
                                       **{"target-version": "3.8.0"})
                 self.assertNotIn("known-bugs.json", output)
-                self.assertEqual("may be ZOOKEEPER-4643" in output, folder.name == "zookeeper")
+                self.assertNotIn("bug may be", output)
+                self.assertEqual("ZOOKEEPER-4643" in self.not_ruled_out(),
+                                 folder.name == "zookeeper")
 
 
 if __name__ == "__main__":

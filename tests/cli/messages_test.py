@@ -230,9 +230,9 @@ class Programs(WithEvents):
             ({"matches": [crash], "not-in": ["2.4.1"]}, None),
             *(({"matches": [crash | sign]}, None) for sign in (
                 {"kinds": ["lost-write"]}, {"identities": ["SIGABRT"]}, {"after": ["kill"]},
-                {"unless": ["generate"]},
+                {"unless": ["generate"]}, {"unless": ["kill|generate"]},
                 {"settings": ["serializable=on"]}, {"min-nodes": 3}, {"workloads": ["set"]},
-                {"operations": ["read"]}, {"errors": ["future"]}, {"facts": ["lost"]}))]:
+                {"operations": ["kill"]}, {"errors": ["future"]}, {"facts": ["lost"]}))]:
             with self.subTest(fields):
                 bug = {"name": "#1", "about": "it\x1b falls", "link": "https://kv.example/1"}
                 self.write("kv/known-bugs.json", json.dumps([bug | fields]))

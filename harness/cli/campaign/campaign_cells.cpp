@@ -11,6 +11,7 @@
 #include "harness/core/tools/stable_hash.hpp"
 #include "harness/registry/plan_defaults.hpp"
 #include "harness/registry/registry.hpp"
+#include "harness/session/checked_known_bugs.hpp"
 
 namespace faultline::cli {
 namespace {
@@ -78,6 +79,8 @@ Misfit misfit(const PlanOptions& options, std::uint64_t seed) {
   try {
     const TestPlan plan = options.plan(seed);
     check_names(plan);
+    if (const auto bugs = checked_known_bugs(plan.target); !bugs)
+      return {bugs.error().message, true};
     const auto parts = assemble(plan);
     return {parts ? std::string() : parts.error().message};
   } catch (const UnknownName& e) {

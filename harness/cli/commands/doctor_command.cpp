@@ -28,6 +28,7 @@
 #include "harness/environments/ssh/library_version.hpp"
 #include "harness/registry/registry.hpp"
 #include "harness/registry/target_folders.hpp"
+#include "harness/session/checked_known_bugs.hpp"
 #include "harness/session/recorded_run.hpp"
 #include "harness/session/report_json.hpp"
 #include "harness/session/version.hpp"
@@ -221,8 +222,7 @@ int try_one(const DoctorOptions& options) {
   const auto trial = plan.is_in_virtual_time() ? try_in_virtual_time : try_target;
   std::vector<Finding> steps = trial(plan, logs + "/" + plan.environment);
   if (const auto version = try_version(plan)) steps.push_back(*version);
-  const auto read_bugs = given_target(*options.target).known_bugs;
-  if (const Result<KnownBugs> bugs = read_bugs ? read_bugs() : KnownBugs{}; !bugs) {
+  if (const Result<KnownBugs> bugs = checked_known_bugs(plan.target); !bugs) {
     steps.push_back({"known bugs", false, bugs.error().message, "correct known-bugs.json", false});
   }
   const bool works = missing_in(steps).empty();

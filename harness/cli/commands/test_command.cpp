@@ -27,6 +27,7 @@
 #include "harness/run/environment_traits.hpp"
 #include "harness/search/seeds/seed_search.hpp"
 #include "harness/search/seeds/series.hpp"
+#include "harness/session/checked_known_bugs.hpp"
 #include "harness/session/interruption.hpp"
 #include "harness/session/judge.hpp"
 #include "harness/session/recorded_run.hpp"
@@ -299,6 +300,7 @@ Outcome test(const TestOptions& options) {
     return files.watch([&] {
       if (options.schedules) return test_folder(options, files);
       const ScheduledTest test = wanted(options);
+      require<UsageError>(checked_known_bugs(test.plan.target));
       const int count = parse_count(options, test);
       TestRuns runs(test, options, count, files);
       if (!traits_of(test.plan.environment).runs_programs) watch_signals();

@@ -101,7 +101,7 @@ void add_outcome(const TestPlan& plan, const TrialOutcome& outcome, RunRecord& r
   record.last_strikes = outcome.judgement.last_strikes;
   record.failures = failures_of(plan, report);
   for (RunFailure& failure : record.failures.all) {
-    for (const BugMatch& bug : outcome.judgement.known_bugs) {
+    for (const BugMatch& bug : outcome.judgement.known_bugs.named) {
       if (std::ranges::count(bug.reasons, failure.reason) > 0)
         failure.known_bugs.push_back(bug.name);
     }
