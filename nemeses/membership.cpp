@@ -10,6 +10,7 @@
 
 #include "harness/core/fault_kinds.hpp"
 #include "harness/core/nemesis_op.hpp"
+#include "harness/core/op_error.hpp"
 #include "harness/core/tools/all_of.hpp"
 #include "nemeses/cut_change.hpp"
 #include "nemeses/grudge.hpp"
@@ -233,6 +234,9 @@ class Members final : public Nemesis {
         failures += (failures.empty() ? "" : "; ") + results[i].error().message;
       }
     }
+    const bool is_half_done = std::ranges::any_of(results, [](auto& one) { return bool(one); });
+    if (is_half_done && kind_of(Symbol::of(failures)) == ErrorKind::other)
+      failures = unconfirmed(failures);
     co_return failures;
   }
 

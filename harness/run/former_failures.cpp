@@ -21,7 +21,8 @@ std::string pattern_in_line(std::string_view reason) {
 }
 
 std::string former_reason(std::string_view kind, std::string reason) {
-  if (kind == "node-behind") {
+  const bool is_one_node = reason.find("', both at change ") != std::string::npos;
+  if (kind == "node-behind" || (kind == "different-data" && is_one_node)) {
     // "n2 is behind: it is at change 6, and n1 at change 7 (part), 10.0 s after ..."
     const std::size_t rest = reason.find_first_of(" ,", reason.rfind("at change ") + 10);
     return "nodes hold different data: n1 holds 'a' after change 7, n2 holds 'b' after change 6" +

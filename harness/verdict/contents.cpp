@@ -37,6 +37,14 @@ struct Mismatch {
   Finding finding() const {
     const std::string part =
         first->part.empty() ? "" : fmt::format(" ({})", printable(first->part));
+    if (is_certain() && first->node == second->node) {
+      return {.kind = run_kind::kDifferentData,
+              .reason = fmt::format(
+                  "{} contradicts itself: it held '{}' and later '{}', both at change {}{}",
+                  printable(first->node), printable(first->data), printable(second->data),
+                  first->position.value_or(0), part),
+              .nodes = {first->node}};
+    }
     if (is_certain() || !first->position || !second->position) {
       return {.kind = run_kind::kDifferentData,
               .reason = fmt::format("nodes hold different data: {}, {}{}", held_by(*first),

@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "harness/core/op_error.hpp"
 #include "targets/etcd/etcd_program.hpp"
 #include "targets/etcd/fields.hpp"
 #include "targets/etcd/operating.hpp"
@@ -29,6 +30,12 @@ using MemberList = std::map<NodeId, Member>;
 
 HttpRequest about_member(const char* command, const char* field, std::uint64_t id) {
   return {fmt::format("/v3/{}", command), fmt::format(R"({{"{}":"{}"}})", field, id)};
+}
+
+// If a step fails after an earlier one has changed the members, the fault did have an effect.
+Result<void> after_step(bool has_changed, Result<void> step) {
+  if (step || !has_changed) return step;
+  return Error{unconfirmed(step.error().message)};
 }
 
 class EtcdMembers final : public MembershipPower {
@@ -63,20 +70,21 @@ class EtcdMembers final : public MembershipPower {
           about_member("maintenance/transfer-leadership", "targetID", member->id), kClients);
       co_return led;
     }
-    if (change == Change::remove || (learns && member && !member->learner)) {
+    const bool is_demotion = learns && member && !member->learner;
+    if (change == Change::remove || is_demotion) {
       Result<void> removed = co_await remove(node, member->id);
       if (!removed || change == Change::remove) co_return removed;
       member = std::nullopt;
     }
     if (!member) {
       Result<void> added = co_await add(node, learns);
-      if (!added) co_return added;
+      if (!added) co_return after_step(is_demotion, std::move(added));
     }
     Result<void> joined = co_await join(node);
     if (joined && member && member->learner && !learns) {
       joined = co_await command(about_member("cluster/member/promote", "ID", member->id), node);
     }
-    co_return joined;
+    co_return after_step(!member, std::move(joined));
   }
 
   Task<Result<void>> change_through(NodeId asked, Change wanted, NodeId node) override {

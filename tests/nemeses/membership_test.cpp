@@ -225,6 +225,13 @@ TEST_F(MembershipTest, HealingMakesEveryNodeAVoterHoweverOftenItIsRefused) {
   EXPECT_THAT(nemesis->healing(), IsEmpty());
 }
 
+TEST_F(MembershipTest, TwoChangesHaveAnEffectIfOneOfThemWorks) {
+  const Op both = invocation(kChange, Values{"remove", "n2", "add-learner", "n3"});
+  cluster.refuses = 3;
+  EXPECT_EQ(carry_out(both).error.name(), "refused; refused");
+  EXPECT_EQ(carry_out(both).error.name(), "unknown: refused");
+}
+
 TEST_F(MembershipTest, ARefusedChangeMayHaveBeenMadeSoItIsHealed) {
   EXPECT_THAT(nemesis->healing(), IsEmpty());
   change("lead", "n2");

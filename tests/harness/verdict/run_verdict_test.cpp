@@ -158,6 +158,17 @@ TEST_F(RunVerdictTest, FormerLinesAcceptFindingsThatAreWordedDifferentlyNow) {
       "change # s after they were first asked"));
 }
 
+TEST_F(RunVerdictTest, ANodeThatContradictsItselfIsNamedOnce) {
+  runs();
+  story_.does(
+      50 * kSecond, "compare-nodes",
+      Value::List{ContentsMark{"n2", "", 6, "a"}.value(), ContentsMark{"n2", "", 6, "b"}.value()});
+  EXPECT_EQ(report().reason, "n2 contradicts itself: it held 'a' and later 'b', both at change 6");
+  EXPECT_TRUE(
+      is_accepted_by("raft register contents: nodes hold different data: # holds # after "
+                     "change # holds # after change #"));
+}
+
 TEST_F(RunVerdictTest, EachOtherReasonHasItsOwnFormerLine) {
   runs();
   Report two = conclude("set", {{"lost-write", "key 1: 7 is lost"}, {"lost-write", "8 is gone"}});

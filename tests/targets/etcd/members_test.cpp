@@ -117,6 +117,11 @@ TEST_F(EtcdMembersTest, TheErrorSaysWhyNot) {
   EXPECT_EQ(change(Change::add_voter, 0), "no-answer");
 }
 
+TEST_F(EtcdMembersTest, ALearnerThatWasAddedButHasNotJoinedIsAnEffect) {
+  options.join_timeout = 0;
+  EXPECT_EQ(change(Change::add_learner, 2), "unknown: it has not joined yet");
+}
+
 TEST_F(EtcdMembersTest, TheLeaderCompactsAndTheNamedNodeIsDefragmented) {
   const auto maintenance = make_maintenance(environment, options);
   std::vector<bool> done;
