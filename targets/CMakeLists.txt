@@ -132,6 +132,7 @@ faultline_library(faultline_folder COLD
     folder/stated_description.cpp
     folder/store_value.cpp
     folder/template.cpp
+    folder/unfilled_placeholders.cpp
     folder/value_text.cpp
     folder/versions_description.cpp
   LINK faultline_environments faultline_http faultline_json faultline_target_parts

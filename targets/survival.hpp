@@ -40,10 +40,39 @@ inline const std::vector<Hardship>& hardships() {
   return kAll;
 }
 
-// Both lists are empty if the target does not say what it survives.
+// An ingredient that is promised only with a setting, as by "power-failures if sync=always".
+struct ConditionalPromise {
+  std::string ingredient;
+  std::string setting;  // "sync=always"
+  bool is_default = false;
+
+  bool holds_with(const std::vector<std::string>& given) const {
+    const std::string start = setting.substr(0, setting.find('=') + 1);
+    bool holds = is_default;
+    for (const std::string& each : given) {
+      if (each.starts_with(start)) holds = each == setting;
+    }
+    return holds;
+  }
+};
+
+// All lists are empty if the target does not say what it survives.
 struct Survival {
   std::vector<std::string> promised;  // The seed draws these ingredients,
   std::vector<std::string> excluded;  // and never these.
+  std::vector<ConditionalPromise> conditional = {};  // These are in neither list.
+
+  // Returns what the target survives with the settings that a plan gives.
+  Survival with(const std::vector<std::string>& settings) const {
+    Survival result{promised, excluded};
+    for (const ConditionalPromise& each : conditional) {
+      if (each.holds_with(settings)) result.promised.push_back(each.ingredient);
+    }
+    for (const ConditionalPromise& each : conditional) {
+      if (!result.promises(each.ingredient)) result.excluded.push_back(each.ingredient);
+    }
+    return result;
+  }
 
   bool promises(std::string_view name) const { return std::ranges::count(promised, name) > 0; }
   bool excludes(std::string_view name) const { return std::ranges::count(excluded, name) > 0; }

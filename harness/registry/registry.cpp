@@ -388,7 +388,7 @@ Pool pool_for(const TestPlan& plan) {
       choices.push_back(fmt::format("{}={}", setting.name, value));
     }
   }
-  return fitted_to(target_entry->survival, std::move(pool));
+  return fitted_to(target_entry->survival.with(plan.settings), std::move(pool));
 }
 
 Result<std::unique_ptr<Checker>> checker_of(const TestPlan& plan) {

@@ -22,7 +22,7 @@ Pool fitted_to(const Survival& survival, Pool pool) {
 }
 
 std::vector<std::string> avoided_at_points(const Survival& survival, const TestPlan& plan) {
-  std::vector<std::string> avoided = survival.excluded;
+  std::vector<std::string> avoided = survival.with(plan.settings).excluded;
   if (plan.power_failure != "none") std::erase(avoided, avoided_name(Effect::power));
   avoided.insert(avoided.end(), plan.avoided.begin(), plan.avoided.end());
   return avoided;

@@ -5,6 +5,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -26,6 +27,9 @@ class Problems {
   std::string text() const;
 
  private:
+  friend class Place;
+
+  std::set<const Json*> filled_;  // the values whose placeholders are filled in
   std::map<std::string, int> lines_;
   std::multimap<int, std::string> all_;
 };
@@ -44,6 +48,9 @@ class Place {
   void refuse(std::string_view why) const;  // notes a problem
   Place at(const std::string& name) const;  // must exist
   Place at(std::size_t index) const;
+  // Notes that the placeholders in this value, and in all of its parts, are filled in.
+  void mark_placeholders_filled() const { problems_->filled_.insert(value_); }
+  bool has_placeholders_filled() const { return problems_->filled_.contains(value_); }
 
   // Each refuses what is something else, and then returns nothing.
   std::optional<std::string> text(std::string_view expected) const;  // and it is not empty

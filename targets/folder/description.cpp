@@ -126,7 +126,26 @@ FailureRules read_failures(const Place& place) {
   return rules;
 }
 
-Survival read_survival(const Place& place) {
+// Reads the condition of an entry such as "power-failures if sync=always".
+void add_conditional(const Place& place, const Hardship& hardship, const std::string& condition,
+                     const std::vector<Choice>& settings, Survival& survival) {
+  if (hardship.name == kKills || hardship.name == kMinorityDown) {
+    return place.refuse(fmt::format("'{}' cannot depend on a setting", hardship.name));
+  }
+  for (const Choice& setting : settings) {
+    for (const std::string& choice : setting.values) {
+      if (setting.drawn || condition != fmt::format("{}={}", setting.name, choice)) continue;
+      for (const std::string& ingredient : hardship.ingredients) {
+        survival.conditional.push_back({ingredient, condition, choice == setting.values.front()});
+      }
+      return;
+    }
+  }
+  place.refuse(fmt::format("'{}': expected NAME=CHOICE of a setting that is not drawn",
+                           printable(condition)));
+}
+
+Survival read_survival(const Place& place, const std::vector<Choice>& settings) {
   std::vector<std::string> names;
   if (!place.value().is_array() || !place.value().empty()) {
     names = place.texts(R"(a list such as ["kills", "power-failures"])");
@@ -137,10 +156,18 @@ Survival read_survival(const Place& place) {
   for (const Hardship& hardship : hardships()) {
     known.push_back(hardship.name);
     const bool is_named = std::erase(names, hardship.name) > 0;
-    if (is_named && hardship.needs_kills && !has_kills) {
+    const std::string start = hardship.name + " if ";
+    const auto has_condition = [&](const std::string& name) { return name.starts_with(start); };
+    for (const std::string& name : names) {
+      if (!has_condition(name)) continue;
+      add_conditional(place, hardship, name.substr(start.size()), settings, survival);
+    }
+    const bool is_conditional = std::erase_if(names, has_condition) > 0;
+    if ((is_named || is_conditional) && hardship.needs_kills && !has_kills) {
       place.refuse(
           fmt::format("'{}' needs 'kills', since it is tested by killing nodes", hardship.name));
     }
+    if (is_conditional && !is_named) continue;
     std::vector<std::string>& list = is_named ? survival.promised : survival.excluded;
     list.insert(list.end(), hardship.ingredients.begin(), hardship.ingredients.end());
   }
@@ -171,7 +198,7 @@ TargetDescription read_target(const Place& all, const std::filesystem::path& fol
   if (const auto faults = fields.find("faults")) target.faults = read_faults(*faults, parts);
   if (const auto allowed = fields.find("may_stay_down")) check_may_stay_down(*allowed, target);
   if (const auto survives = fields.find("survives")) {
-    target.survival = read_survival(*survives);
+    target.survival = read_survival(*survives, target.settings);
     if (target.survival.promises(kMinorityDown) && fields.find("roles"))
       survives->refuse(
           "'minority-down' needs nodes that are all alike, so it cannot go with 'roles'");
@@ -215,6 +242,8 @@ Result<TargetDescription> read_description(const std::string& text,
   if (!document) return document.error();
   TargetDescription target =
       read_target(Place(*document, problems), folder, workloads, has_own_nodes);
+  // After a mistake some fields have not been read, so their placeholders would seem unfilled.
+  if (problems.empty()) refuse_unfilled_placeholders(Place(*document, problems));
   if (!problems.empty()) return Error{problems.text()};
   return target;
 }

@@ -164,6 +164,7 @@ Settable<T> DescriptionParts::settable(const Place& place, std::optional<T> (*re
     place.refuse(fmt::format(R"(expected {}, or "{{set:NAME}}" of a setting)", expected));
     return {};
   }
+  place.mark_placeholders_filled();
   Settable<T> result{{}, setting->name};
   for (const std::string& choice : setting->values) {
     const std::optional<T> value = read(Json::parse(setting->text_of(choice), nullptr, false));
@@ -183,6 +184,7 @@ Settable<Duration> DescriptionParts::seconds(const Place& place) const {
 
 Template DescriptionParts::text(const Place& place, const std::string& text, const Names& names,
                                 Quoting quoting) const {
+  place.mark_placeholders_filled();
   Template read(text, quoting);
   for (const Placeholder& placeholder : read.placeholders()) {
     const std::string wrong = wrong_with(placeholder, names);
@@ -220,6 +222,7 @@ void DescriptionParts::check_file(const Place& place, const std::string& word) c
 Command DescriptionParts::command(const Place& place, const Names& names) const {
   constexpr const char* kExpected =
       R"(a command as a list of words: ["python3", "{target}/server.py"])";
+  place.mark_placeholders_filled();
   Command command;
   if (place.value().is_string()) {
     place.refuse(
@@ -273,18 +276,6 @@ std::string DescriptionParts::pointer(const Place& place) const {
     (void)Json::json_pointer(*text);
   } catch (const Json::exception&) {
     place.refuse(fmt::format("expected a JSON pointer, which begins with a slash: /{}", *text));
-    return {};
-  }
-  // Other words in braces may be a part of a field's name.
-  const Names of_calls{"key", "process", "value", "old", "new", "from", "to", "amount"};
-  for (const Placeholder& each : Template(*text).placeholders()) {
-    const auto has_it = [&](const Names& names) {
-      return std::ranges::count(names, each.name) > 0;
-    };
-    if (!has_it(of_calls) && !has_it(names_of_nodes())) continue;
-    place.refuse(fmt::format(
-        "{} is not filled in within a JSON pointer; to read such an answer, use a program",
-        each.text()));
     return {};
   }
   return *text;

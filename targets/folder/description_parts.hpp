@@ -72,6 +72,9 @@ class DescriptionParts {
 // Refuses the place if `name` cannot stand in a placeholder or on a command line.
 void check_name(const std::string& name, const Place& place);
 
+// Refuses each placeholder that no reader has marked as filled in. To be called last.
+void refuse_unfilled_placeholders(const Place& place);
+
 // Reads the field 'lists', and tells `parts` of them, of the roles and of the nodes' files.
 void read_lists(Fields& fields, DescriptionParts& parts, TargetDescription& description);
 

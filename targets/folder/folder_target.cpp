@@ -80,6 +80,7 @@ class FolderTarget final : public Target, private VersionPower {
       HttpClientOptions options;
       options.object = options_.needs.object;
       options.op_timeout = options_.answer_timeout;
+      options.last_request = last_request_;
       return make_http_client(environment, node, client_, *places_, std::move(options));
     }
     LineClientOptions options;
@@ -337,6 +338,7 @@ class FolderTarget final : public Target, private VersionPower {
   Environment* environment_ = nullptr;
   Time replaced_at_ = 0;                   // when a node last got another version
   std::shared_ptr<CommandRuns> commands_;  // null: the workload has no test commands
+  const std::shared_ptr<std::int64_t> last_request_ = std::make_shared<std::int64_t>(0);
   const std::shared_ptr<FirstAnswer> first_answer_ = std::make_shared<FirstAnswer>();
 };
 

@@ -103,6 +103,7 @@ class HttpClient final : public Client {
       const std::string& name = placeholder.name;
       if (name == "key") return value_text(op.key, quoting);
       if (name == "process") return value_text(op.process, quoting);
+      if (name == "request") return value_text(request_id_, quoting);
       if (name == "value") return value_text(op.value, quoting);
       if (name == "taken") return value_text(taken.at(placeholder.argument), quoting);
       const auto position = position_of(name);
@@ -112,7 +113,10 @@ class HttpClient final : public Client {
     };
   }
 
-  HttpRequest request_of(const Op& op, const HttpCall& call, const TakenValues& taken) const {
+  HttpRequest request_of(const Op& op, const HttpCall& call, const TakenValues& taken) {
+    // Ids follow the clock, since `doctor` uses several targets on one cluster, one after another.
+    std::int64_t& last = *options_.last_request;
+    request_id_ = last = std::max(last + 1, environment_.clock().now() / kMicrosecond);
     const Template::Fill value = values_of(op, taken);
     HttpRequest request{call.url.path.fill(value), call.body.fill(value), call.method};
     for (const auto& [name, text] : call.headers) {
@@ -163,6 +167,7 @@ class HttpClient final : public Client {
   const ClientDescription& client_;
   const Places places_;
   const HttpClientOptions options_;
+  std::int64_t request_id_ = 0;
   std::map<Server, std::unique_ptr<HttpConnection>> connections_;
 };
 

@@ -3,6 +3,7 @@
 // itself). On the event loop; refers to the environment, which must outlive it.
 #pragma once
 
+#include <cstdint>
 #include <memory>
 #include <string>
 
@@ -17,6 +18,8 @@ struct HttpClientOptions {
   std::string object;                             // that it works on
   Duration op_timeout = 2 * kSecond;              // from the invocation to giving up
   Duration connect_timeout = 500 * kMillisecond;  // for a connection to be made
+  // The latest value of {request}. All clients of a cluster must share it.
+  std::shared_ptr<std::int64_t> last_request = std::make_shared<std::int64_t>(0);
 };
 
 // The description must outlive it, too.

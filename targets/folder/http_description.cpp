@@ -23,7 +23,7 @@ Names names_of_call(std::string_view function) {
   constexpr std::array<std::string_view, 10> kWithoutArgument{
       "read",  "dequeue", "generate", "acquire", "release",
       "watch", "renew",   "discover", "resign",  "observe"};
-  Names names = with(names_of_clients(), {"key", "process"});
+  Names names = with(names_of_clients(), {"key", "process", "request"});
   if (std::ranges::count(kWithoutArgument, function) > 0) return names;
   names.emplace_back("value");
   if (function == "cas") return with(std::move(names), {"old", "new"});

@@ -137,6 +137,7 @@ StatedDescription read_commands(const std::string& name, const Place& place,
   stated.name = name;
   std::string path = place.text(R"(a folder such as "{target}/commands")").value_or("");
   if (path.empty()) return stated;
+  place.mark_placeholders_filled();  // With any other placeholder the folder is not found.
   if (path.starts_with(kOwnFolder)) path.replace(0, kOwnFolder.size(), parts.folder().string());
   stated.commands = (parts.folder() / path).string();
   bool has_work = false;

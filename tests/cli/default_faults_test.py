@@ -80,6 +80,17 @@ class Survival(Series):
         self.assertFalse(nemeses & {"clock", "disk", "file-damage", "disk-corruption"})
         self.assertEqual(power, {"any", "none"})
 
+    def test_a_promise_may_depend_on_a_setting(self):
+        for choices, given, fails in ((["off", "on"], "", False), (["on", "off"], "", True),
+                                      (["off", "on"], "--set sync=on", True),
+                                      (["on", "off"], "--set sync=off", False)):
+            self.describe(nodes=3, start=WRITER, settings={"sync": {"choices": choices}},
+                          survives=["kills", "power-failures if sync=on"])
+            self.run_any("test --target ./kv --env virtual --seed 1 --rate 5 --time-limit 2 "
+                         f"--nemesis kill {given}")
+            plan = json.loads((self.here / "results/latest/test.json").read_text())
+            self.assertEqual(plan.get("power-failure") != "none", fails, (choices, given))
+
     def test_mistakes_are_named(self):
         for survives, why in ((["rain"], "'rain'.*kills, "), (["lost-disk"], "needs 'kills'"),
                               ("kills", "a list")):

@@ -157,6 +157,7 @@ class HttpClientTest : public testing::Test {
     HttpClientOptions options;
     options.object = "register";
     options.op_timeout = op_timeout_;
+    options.last_request = last_request_;
     const auto client = make_http_client(
         environment_, 0, description_,
         Places(environment_, environment_.size(), "/x", "/cache", Settings()), options);
@@ -174,6 +175,7 @@ class HttpClientTest : public testing::Test {
   LoopbackEnvironment environment_{3};
   const std::uint16_t port_;
   Duration op_timeout_ = 20 * kSecond;
+  std::shared_ptr<std::int64_t> last_request_ = std::make_shared<std::int64_t>(0);
   ClientDescription description_;
   std::unique_ptr<ScriptedServer> servers_[3];
 };
@@ -191,6 +193,18 @@ TEST_F(HttpClientTest, SaysWhatTheDescriptionSays) {
   EXPECT_EQ(requests[1].method + requests[1].path, "PUT/kv/7?on=n1");
   EXPECT_EQ(requests[1].body, R"({"v":5})");
   EXPECT_EQ(requests[2].path, "/cas/5/6?by=12");
+}
+
+TEST_F(HttpClientTest, EachRequestHasAnIdOfItsOwn) {
+  *last_request_ = 1'000'000'000'000'000;  // This is ahead of the clock, as if that stood still.
+  call("write").url.path = Template("/{request}");
+  call("write").body = Template("{request}");
+  serve(0, [](const auto&) { return respond(200, ""); });
+  for (const std::string id : {"1000000000000001", "1000000000000002"}) {
+    ASSERT_EQ(invoke(kWriteOp).type, OpType::ok);
+    EXPECT_EQ(servers_[0]->requests.back().path, "/" + id);
+    EXPECT_EQ(servers_[0]->requests.back().body, id);
+  }
 }
 
 TEST_F(HttpClientTest, WhoCannotDoItFails) {

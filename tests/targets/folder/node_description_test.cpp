@@ -29,6 +29,10 @@ class NodeDescriptionTest : public testing::Test {
   const ScratchDirectory folder_;
 };
 
+TEST_F(NodeDescriptionTest, BracesMayStandInDescriptionsAndAroundOtherWords) {
+  EXPECT_TRUE(read_with(R"("about": "it uses {node}", "ready": {"log": "state {up}"})"));
+}
+
 TEST_F(NodeDescriptionTest, EachMistakeIsNamed) {
   spill(folder_ / "typo.conf", "listen {adress}");
   spill(folder_ / "wide.conf", std::string("a\0b\0", 4));
@@ -55,6 +59,12 @@ TEST_F(NodeDescriptionTest, EachMistakeIsNamed) {
       {R"("sync": "{set:s}", "settings": {"s": {"choices": ["true", "on"]}})", "a choice is 'on'"},
       {R"("settings": {"s": {"choices": {"a": 1}}})", "the text that it stands for"},
       {R"("leader": {"run": ["x"], "json": "/{address}"})", "{address} is not filled in"},
+      {R"("ready": {"log": "{node} is up"})", "/ready/log: {node} is not filled in"},
+      {R"("failures": {"log": ["lost {set:a}"]})", "/failures/log/0: {set:a} is not filled in"},
+      {R"("environment": {"{node}_ID": "{index}"})", "{node} is not filled in"},
+      {R"("settings": {"s": {"choices": {"a": "{data}/x"}}})", "{data} is not filled in"},
+      {R"("survives": ["shutdowns if s=a"])", "'s=a': expected NAME=CHOICE"},
+      {R"("survives": ["kills if s=a"])", "cannot depend on a setting"},
       {R"("leader": {"client": true, "run": ["x"]})", "'client' excludes 'run' and 'http'"}};
   for (const auto& [fields, message] : mistakes) {
     const auto read = read_with(fields);
