@@ -2,6 +2,7 @@
 import base64
 import json
 import os
+import random
 import socket
 import sys
 from contextlib import suppress
@@ -27,7 +28,8 @@ class Connection:
 
     def __init__(self, address: str, message_size: int = 0) -> None:
         self.address = address
-        self.message_size = message_size  # Blanks make each stored message so long.
+        # This follows each stored message. NATS would compress blanks in its Raft log.
+        self.padding = b" " + random.Random(0).randbytes(message_size) if message_size else b""
         self.socket: Optional[socket.socket] = None
         self.number = 0
 
@@ -106,7 +108,7 @@ class Stream:
         of the subject's last message."""
         self.make()
         headers = "" if after is None else f"Nats-Expected-Last-Subject-Sequence: {after}\r\n"
-        padded = body.ljust(self.connection.message_size).encode()
+        padded = body.encode() + self.connection.padding
         told = self.connection.ask(f"{self.name}.{subject}", padded, headers)
         if "error" in told:
             if told["error"].get("err_code") not in WRONG_SEQUENCE:
@@ -126,7 +128,7 @@ class Stream:
         told = self.request("MSG.GET", which)
         if "error" not in told:
             message = told["message"]
-            return message["seq"], int(base64.b64decode(message["data"]))
+            return message["seq"], int(base64.b64decode(message["data"]).partition(b" ")[0])
         if told["error"].get("err_code") != NO_MESSAGE:
             raise Refused("error")
         return 0, None

@@ -82,7 +82,7 @@ FINDINGS = [
     Case("raft-go: power fails before the log is synced",
          "--target raft-go --env virtual --set store=unsynced --nemesis kill --nodes 3"),
     Case("nats: power fails, acknowledged writes are lost",
-         "--target nats --env virtual --nemesis kill --rate 50"),
+         "--target nats --env virtual --nemesis kill --power-failure any --rate 50"),
     Case("redis: a cut off master loses writes",
          "--target redis --nemesis partition --nemesis-interval 4"),
     Case("zookeeper: reads without sync are stale", "--target zookeeper --set reads=stale"),

@@ -5,6 +5,7 @@ import json
 import socketserver
 import threading
 import unittest
+import zlib
 
 from clients_test import ADDRESSES, OK, System, fail
 
@@ -16,7 +17,7 @@ class Connection(socketserver.StreamRequestHandler):
         while words := self.rfile.readline().split():
             if words[0] not in (b"PUB", b"HPUB"):
                 continue
-            asked = self.rfile.read(int(words[-1]) + 2)
+            asked = self.server.last = self.rfile.read(int(words[-1]) + 2)
             if words[1].endswith(b".MSG.GET.logs"):
                 self.server.offsets.append(json.loads(asked)["seq"])
             body = json.dumps(self.answer(words[1].decode())).encode()
@@ -30,7 +31,7 @@ class Connection(socketserver.StreamRequestHandler):
         if subject.endswith(".MSG.GET.logs"):
             return self.server.polled.pop(0)
         if ".MSG.GET." in subject:
-            return {"message": {"seq": 7, "data": base64.b64encode(b"3").decode()}}
+            return {"message": {"seq": 7, "data": base64.b64encode(self.server.held).decode()}}
         return {} if subject.startswith("$JS.") else self.server.answer
 
 
@@ -38,6 +39,7 @@ class Server(socketserver.ThreadingTCPServer):
     allow_reuse_address = True
     daemon_threads = True
     answer = {}
+    held = b"3"
 
 
 class NatsTest(unittest.TestCase):
@@ -56,6 +58,15 @@ class NatsTest(unittest.TestCase):
             with self.system.client("register") as client:
                 self.assertEqual(client.ask("write", 3), OK)
         self.assertEqual(self.server.streams, ["registers"])
+
+    def test_large_messages_cannot_be_compressed(self):
+        self.server.answer = {"seq": 8}
+        self.system.settings["messages"] = "16384"
+        with self.system.client("register") as client:
+            self.assertEqual(client.ask("write", 12), OK)
+            self.server.held = self.server.last
+            self.assertGreater(len(zlib.compress(self.server.held)), 16000)
+            self.assertEqual(client.ask("read"), {"type": "ok", "value": 12})
 
     def test_errors_of_a_cas(self):
         with self.system.client("register") as client:
