@@ -48,6 +48,7 @@ struct Node {
   raft_fsm machine{};
   struct raft raft {};
   std::map<std::int64_t, std::int64_t> registers;
+  std::uint64_t history = 0;  // a running hash of all applied commands
   bool reads_locally = false;
   std::size_t padding = 0;  // So many bytes follow each command in its entry.
 } node;
@@ -68,6 +69,8 @@ int apply(raft_fsm* /*machine*/, const raft_buffer* entry, void** result) {
   Command command{};
   if (entry->len < sizeof command) return RAFT_MALFORMED;
   std::memcpy(&command, entry->base, sizeof command);
+  const std::string bytes(static_cast<const char*>(entry->base), sizeof command);
+  node.history = std::hash<std::string>()(std::to_string(node.history) + bytes);
   const auto found = node.registers.find(command.key);
   const bool matches = found != node.registers.end() && found->second == command.old;
   *result = nullptr;
@@ -79,15 +82,17 @@ int apply(raft_fsm* /*machine*/, const raft_buffer* entry, void** result) {
   return 0;
 }
 
+// A snapshot has the number of registers, the registers, and the running hash.
 int take_snapshot(raft_fsm* /*machine*/, raft_buffer** buffers, unsigned* count) {
   std::vector<Register> all;
   for (const auto& [key, value] : node.registers) all.push_back({key, value});
   const std::size_t size = all.size() * sizeof all[0];
   *buffers = static_cast<raft_buffer*>(raft_malloc(sizeof(raft_buffer)));
-  **buffers = {raft_malloc(size + 8), size + 8};  // the library frees both
+  **buffers = {raft_malloc(size + 16), size + 16};  // the library frees both
   const std::uint64_t length = all.size();
   std::memcpy((*buffers)->base, &length, sizeof length);
   if (size > 0) std::memcpy(static_cast<char*>((*buffers)->base) + 8, all.data(), size);
+  std::memcpy(static_cast<char*>((*buffers)->base) + 8 + size, &node.history, 8);
   *count = 1;
   return 0;
 }
@@ -96,8 +101,11 @@ int restore(raft_fsm* /*machine*/, raft_buffer* buffer) {
   std::uint64_t length = 0;
   std::memcpy(&length, buffer->base, sizeof length);
   std::vector<Register> all(length);
-  const void* const pairs = static_cast<char*>(buffer->base) + 8;
-  if (length > 0) std::memcpy(all.data(), pairs, length * sizeof all[0]);
+  const char* const pairs = static_cast<char*>(buffer->base) + 8;
+  const std::size_t size = length * sizeof all[0];
+  if (buffer->len < size + 16) return RAFT_MALFORMED;
+  if (length > 0) std::memcpy(all.data(), pairs, size);
+  std::memcpy(&node.history, pairs + size, 8);
   node.registers.clear();
   for (const Register& each : all) node.registers[each.key] = each.value;
   raft_free(buffer->base);
@@ -209,7 +217,7 @@ void answer_status(Connection& connection) {
 
 // Answers from this node's own data, whoever leads.
 void answer_contents(Connection& connection) {
-  std::string dump;
+  std::string dump = std::to_string(node.history) + " ";
   for (const auto& [key, value] : node.registers) {
     dump += std::to_string(key) + "=" + std::to_string(value) + " ";
   }

@@ -73,6 +73,14 @@ class Client:
         if address in self.connections:
             self.connections.pop(address).close()
 
+    def roll_back(self, address: str) -> None:
+        """If the server does not answer, closing the connection rolls back, too."""
+        try:
+            if address in self.connections:
+                self.connections[address].rollback()
+        except (psycopg2.Error, TooLate):
+            self.forget(address)
+
     def server_for(self, steps: list[list[Any]]) -> str:
         """A standby takes only what writes nothing, and nothing that is serializable."""
         only_reads = all(f == "r" for f, _, _ in steps)
@@ -114,7 +122,7 @@ class Client:
             connection.commit()
             return {"type": "ok", "value": done}
         except (errors.SerializationFailure, errors.DeadlockDetected, errors.UniqueViolation):
-            self.connections[address].rollback()
+            self.roll_back(address)
             return {"type": "fail", "error": "conflict"}
         except (psycopg2.Error, TooLate) as error:
             if address not in self.connections and not isinstance(error, TooLate):

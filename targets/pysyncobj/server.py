@@ -7,7 +7,6 @@ import argparse
 import json
 import logging
 import os
-import sys
 import threading
 import zlib
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
@@ -155,10 +154,10 @@ class Handler(BaseHTTPRequestHandler):
         self.wfile.write(body)
 
 
-def start_anew(error: threading.ExceptHookArgs) -> None:
-    """As a supervisor would: without the library's thread this node can do nothing more."""
-    logging.error("starting anew after an error", exc_info=error.exc_value)
-    os.execv(sys.executable, [sys.executable, *sys.argv])
+def crash(error: threading.ExceptHookArgs) -> None:
+    """Reports the exception and exits, since a node can do nothing without the library's thread."""
+    threading.__excepthook__(error)  # type: ignore[attr-defined]
+    os._exit(1)
 
 
 def main() -> None:
@@ -172,7 +171,7 @@ def main() -> None:
     options = parser.parse_args()
     logging.basicConfig(level=logging.INFO, format="%(asctime)s %(message)s")
     peers = options.peers.split(",") if options.peers else []
-    threading.excepthook = start_anew
+    threading.excepthook = crash
     Handler.node = Node(options.name, options.address, peers, options.reads, options.snapshots)
     host = options.address.split(":")[0]
     ThreadingHTTPServer((host, options.port), Handler).serve_forever()

@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
+	"hash/crc32"
 	"io"
 	"sync"
 
@@ -39,6 +40,7 @@ type Kept struct {
 	Numbers map[string]int   // what registers and counters are, and who holds a lock
 	Lists   map[string][]int // sets and queues
 	Applied uint64           // the index of the last entry that was carried out
+	History uint32           // a running hash of those entries, which no later write repairs
 }
 
 // Objects is the state machine that the library feeds.
@@ -67,6 +69,7 @@ func (o *Objects) carryOut(op Op, index uint64) Result {
 	defer o.Unlock()
 	if index > 0 {
 		o.kept.Applied = index
+		o.kept.History = crc32.Update(o.kept.History, crc32.IEEETable, []byte(fmt.Sprint(index, op)))
 	}
 	numbers, lists, name := o.kept.Numbers, o.kept.Lists, op.What[:3]+op.Key
 	number, exists := numbers[name]
@@ -114,7 +117,8 @@ func (o *Objects) carryOut(op Op, index uint64) Result {
 	return Result{}
 }
 
-// digest returns how far the log is applied, and a hash of all objects. JSON sorts the keys of maps.
+// digest returns how far the log is applied, and a hash of all objects and of their history. JSON
+// sorts the keys of maps.
 func (o *Objects) digest() (uint64, string) {
 	o.Lock()
 	defer o.Unlock()

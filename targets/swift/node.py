@@ -56,7 +56,10 @@ def main() -> None:
     for service in (*STORES, "replicator"):
         if os.fork() == 0:
             return run(service)
-    sys.exit(f"a service ended with the wait status {os.wait()[1]}")
+    status = os.wait()[1]
+    if os.WIFSIGNALED(status):  # A fault could excuse an exit, so the node ends by the same signal.
+        os.kill(os.getpid(), os.WTERMSIG(status))
+    sys.exit(f"a service ended with the wait status {status}")
 
 
 if __name__ == "__main__":

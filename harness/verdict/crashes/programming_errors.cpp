@@ -100,6 +100,10 @@ bool is_error_of_python_or_node_js(std::string_view headline) {
 
 // Go, the JVM, Python and Rust catch these signals, and then end in another way.
 bool is_caught_memory_fault(std::string_view line) {
+  // PostgreSQL, Redis and MariaDB log them. Their targets make such a line a failure.
+  for (const char* words : {"terminated by signal ", "crashed by signal: ", " got signal "}) {
+    if (text_after(line, words).starts_with("11")) return true;
+  }
   return starts_with_any(
       line, {"[signal SIGSEGV", "[signal SIGBUS", "SIGSEGV: ", "#  SIGSEGV ", "#  SIGBUS ",
              "Fatal Python error: Segmentation fault", "fatal runtime error: stack overflow"});

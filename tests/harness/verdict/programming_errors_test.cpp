@@ -39,6 +39,13 @@ class ProgrammingErrors : public StoredStory {
   }
 };
 
+TEST_F(ProgrammingErrors, AServerMayLogTheSignalOfOneOfItsProcesses) {
+  rules_.patterns.also = {"was terminated"};
+  const std::string start = "LOG:  server process (PID 7) was terminated by signal ";
+  EXPECT_EQ(after(start + "11: Segmentation fault").verdict, Verdict::invalid);
+  EXPECT_EQ(after(start + "6: Aborted").verdict, Verdict::valid);
+}
+
 TEST_F(ProgrammingErrors, NoFaultExcusesThemInAnyLanguage) {
   std::string frames;
   for (int i = 0; i < 30; ++i) frames += "\tat A.b(A.java:1)\n";
