@@ -230,7 +230,7 @@ std::optional<StepObstacle> find_obstacle(const scenario::Scenario& scenario,
 }
 
 std::string missing_promise(const scenario::Scenario& scenario, const TestPlan& plan) {
-  const Survival survival = require<UsageError>(find_target(plan.target)).survival;
+  const Survival survival = require<UsageError>(find_target(plan.target)).survival.with(plan.settings);
   const Pool pool = pool_for(plan);
   const auto is_drawn = [&pool](const std::string& name) {
     const auto found = std::ranges::find(pool.nemeses, name, &Pool::Nemesis::name);

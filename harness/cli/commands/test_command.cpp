@@ -27,6 +27,7 @@
 #include "harness/registry/registry.hpp"
 #include "harness/search/seeds/seed_search.hpp"
 #include "harness/search/seeds/series.hpp"
+#include "harness/session/checked_known_bugs.hpp"
 #include "harness/session/interruption.hpp"
 #include "harness/session/judge.hpp"
 #include "harness/session/recorded_run.hpp"
@@ -321,6 +322,7 @@ Outcome test(TestOptions options) {
         throw UsageError("--scenario: it cannot be given with --schedule or --schedules");
       if (names_several_tests(options)) return test_folder(options, files);
       const ScheduledTest test = wanted(options);
+      require<UsageError>(checked_known_bugs(test.plan.target));
       const int count = parse_count(options, test);
       TestRuns runs(test, options, count, files);
       if (!traits_of(test.plan.environment).runs_programs) watch_signals();
