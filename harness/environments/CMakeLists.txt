@@ -187,6 +187,7 @@ faultline_library(faultline_virtual SOURCES
   virtual/points/point_names.cpp
   virtual/points/point_requests.cpp
   virtual/points/points.cpp
+  virtual/points/send_preview.cpp
   virtual/processes/alarms.cpp
   virtual/processes/ends.cpp
   virtual/processes/interruption.cpp

@@ -20,7 +20,7 @@ def listen(listener):
         peer = listener.accept()[0]
         try:
             while message := peer.recv(2):
-                say("got", message.decode(), round(time.time() % 1000, 1))
+                say("got", message.decode(), time.time() % 1000)
         except ConnectionResetError:
             say("reset")
 
@@ -46,8 +46,11 @@ def send(peer, round_):
     try:
         peer = peer or socket.create_connection(("10.99.0.2", 7000))
         for letter in "abc":
-            peer.send(f"{round_ % 10}{letter}".encode())
+            message = f"{round_ % 10}{letter}".encode()
+            peer.sendmsg([message]) if letter == "c" else peer.send(message)
         return peer
+    except ConnectionResetError:
+        return say("unsent", message.decode())
     except OSError:
         return None
 
@@ -170,7 +173,19 @@ class Points(ScratchTarget):
         self.assertAlmostEqual(self.arrival("0b") - self.arrival("0a"), 1.5, delta=0.15)
         self.strike(["reset", SEND, "n1", 4])
         self.assertEqual(self.said("n2", "reset"), [""])
-        self.assertEqual(self.received()[:4], ["0a", "0b", "0c", "3a"])
+        self.assertEqual(self.received()[:4], ["0a", "0b", "0c", "2a"])
+
+    def test_a_reset_fails_the_very_send_that_it_strikes(self) -> None:
+        for count, message in (1, "0a"), (5, "1b"), (6, "1c"):
+            self.strike(["reset", SEND, "n1", count])
+            self.assertEqual(self.said("n1", "unsent"), [message])
+
+    def test_waiting_for_a_reset_changes_nothing(self) -> None:
+        runs = []
+        for fault in "reset", "kill-before":
+            self.strike([fault, SEND, "n1", 9999])
+            runs.append(self.said("n2", "got"))
+        self.assertEqual(runs[0], runs[1])
 
     def test_a_pause_loses_no_wake_up(self) -> None:
         self.strike(["pause-before", RENAME])

@@ -185,6 +185,7 @@ void Supervisor::run(Thread& thread) {
     const Time begun = world.now();
     const Time begun_in_run = run_time();
     note_running(*thread.process, 0);
+    if (points) points->begin_preview(*thread.process);
     if (const std::uint64_t steps = std::exchange(steps_left, 0); steps == 0) {
       thread.tracee.resume();
     } else if (go_steps(thread, steps)) {

@@ -85,6 +85,7 @@ struct Fate {
   enum class Kind : std::uint8_t { usual, passes_cuts, dropped, reset };
   Kind kind = Kind::usual;
   Duration delay = 0;  // It arrives so much later.
+  bool has_returned = false;  // The call was answered inside the program, and can no longer fail.
 };
 
 // The hosts as sockets see them: who listens where.

@@ -255,10 +255,12 @@ long Stream::send(const Message& message) {
   }
   Message part = message;
   if (!has_packets()) part.bytes = message.bytes.substr(0, window() - not_taken_);
-  const Fate fate =
-      exchange_.fate_of({PointCall::send, host_, other_host(), part.bytes, !was_connected_});
-  if (fate.kind == Fate::Kind::reset) reset_both();
-  if (fate.kind != Fate::Kind::reset && fate.kind != Fate::Kind::dropped) {
+  const Fate fate = exchange_.fate_of(transmission_of(part.bytes));
+  if (fate.kind == Fate::Kind::reset) {
+    reset_both();
+    return fate.has_returned ? std::ssize(part.bytes) : -take_error();
+  }
+  if (fate.kind != Fate::Kind::dropped) {
     not_taken_ += part.bytes.size();
     wants_room_ = not_taken_ >= window();
     send_data(part, fate);

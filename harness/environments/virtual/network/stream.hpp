@@ -37,6 +37,9 @@ class Stream final : public Socket {
   bool is_open() const override { return state_ == State::listening; }
   long accept(std::shared_ptr<Stream>& accepted);
   long send(const Message& message) override;
+  Transmission transmission_of(std::string_view bytes) const {
+    return {PointCall::send, host_, other_host(), bytes, !was_connected_};
+  }
   long receive(Received& to, std::size_t most, bool only_look) override;
   long shutdown(int how) override;
   void close() override;

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <sys/syscall.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <filesystem>
 #include <utility>
@@ -26,10 +27,24 @@ std::string context_of(const Thread& thread, PointCall call, const std::string& 
   return fmt::format("after {}", name_of(before));
 }
 
+std::string point_of_transmission(const Transmission& transmission) {
+  const bool is_of_client = transmission.other == kClients;
+  std::string point =
+      fmt::format("{} {}", name_of(transmission.call), is_of_client ? "client" : "node");
+  if (transmission.call != PointCall::send || is_of_client) return point;
+  return fmt::format("{}{} {}", point, transmission.is_reply ? " reply" : "",
+                     shape_of(transmission.bytes));
+}
+
 }  // namespace
 
 void Points::launched(NodeId node, const Process& program) {
   nodes_[node] = {.program = &program};
+}
+
+void Points::note_running(const Process& process) {
+  end_preview();  // The previous thread may have died without a stop.
+  running_ = &process;
 }
 
 // A script that starts a server seldom checks its calls, and is not what is tested. So only the
@@ -132,21 +147,12 @@ Fate Points::fate_of(const Transmission& transmission) {
   const NodeId node = transmission.host;
   if (!nodes_.contains(node) || nodes_[node].program != running_->program) return {};
   if (silenced_ == node) return {Fate::Kind::dropped};
-  const bool is_of_client = transmission.other == kClients;
-  std::string point =
-      fmt::format("{} {}", name_of(transmission.call), is_of_client ? "client" : "node");
-  if (transmission.call == PointCall::send) {
-    nodes_[node].is_starting = false;
-    if (!is_of_client) {
-      point +=
-          fmt::format("{} {}", transmission.is_reply ? " reply" : "", shape_of(transmission.bytes));
-    }
-  }
-  std::optional<Strike> strike = reach(node, std::move(point));
+  if (transmission.call == PointCall::send) nodes_[node].is_starting = false;
+  std::optional<Strike> strike = reach(node, point_of_transmission(transmission));
   if (!strike) return {};
   if (calling_ != nullptr) strike->stack = supervisor_.code.call_stack(*calling_, true);
   const PointFault fault = strike->fault;
-  Fate fate{.delay = strike->delay};
+  Fate fate{.delay = strike->delay, .has_returned = calling_ == nullptr};
   if (fault.effect == Effect::reset) fate.kind = Fate::Kind::reset;
   if (fault == PointFault{Effect::isolate, true}) fate.kind = Fate::Kind::passes_cuts;
   if (fault.effect == Effect::kill || fault.effect == Effect::power) {
@@ -155,6 +161,34 @@ Fate Points::fate_of(const Transmission& transmission) {
   }
   snap(std::move(*strike));
   return fate;
+}
+
+// Interruptions count a thread's instructions, to which a preview would add.
+void Points::begin_preview(const Process& process) {
+  const NodeId node = process.host->node;
+  if (std::ranges::count(awaited_resets_, node) == 0 || !nodes_.contains(node) ||
+      nodes_[node].program != process.program) {
+    return;
+  }
+  if (process.may_ask && !supervisor_.processes.interrupts_threads) {
+    preview_.begin(process, supervisor_.loading.pages.answers());
+  }
+}
+
+bool Points::lets_send_pass(Thread& thread) {
+  const auto will_fail = [this](const std::vector<Transmission>& sends) {
+    PointTable copy = table_;
+    std::optional<Strike> strike;
+    for (const Transmission& send : sends) {
+      strike = copy.reach(send.host, point_of_transmission(send), supervisor_.run_time());
+    }
+    return strike && strike->fault.effect == Effect::reset;
+  };
+  return preview_.lets_pass(thread, supervisor_.loading.pages.answers(), will_fail);
+}
+
+void Points::end_preview() {
+  preview_.end(supervisor_.loading.pages.answers());
 }
 
 void Points::end_hold(const Thread& thread, const Hold& hold) {
@@ -174,12 +208,16 @@ void Points::snap(Strike strike) {
 void Points::set_trap(Trap trap, std::function<void()> ring) {
   const bool awaits_hold = trap.snares.size() == 1 && trap.snares.front().pattern == kLongHoldPoint;
   awaited_holds_ = awaits_hold ? trap.nodes : std::vector<NodeId>();
+  const bool awaits_reset = std::ranges::any_of(
+      trap.snares, [](const Trap::Snare& snare) { return snare.fault.effect == Effect::reset; });
+  awaited_resets_ = awaits_reset ? trap.nodes : std::vector<NodeId>();
   table_.set_trap(std::move(trap));
   ring_ = std::move(ring);
 }
 
 std::optional<Strike> Points::take_strike() {
   awaited_holds_.clear();
+  awaited_resets_.clear();
   table_.remove_trap();
   silenced_.reset();
   if (std::exchange(finishing_, nullptr) != nullptr) strike_.reset();  // Its call is not over.

@@ -15,6 +15,7 @@
 #include "harness/core/point_table.hpp"
 #include "harness/environments/virtual/network/sockets.hpp"
 #include "harness/environments/virtual/points/file_call.hpp"
+#include "harness/environments/virtual/points/send_preview.hpp"
 
 namespace faultline::virtual_time {
 
@@ -27,9 +28,13 @@ class Points {
   // Answers the thread's system call, as answer() does unless a fault strikes.
   Reply answer_call(Thread& thread);
   // The thread of this process runs now. Operations on connections are taken for its own.
-  void note_running(const Process& process) { running_ = &process; }
+  void note_running(const Process& process);
   // Says what becomes of an operation on a connection between two hosts.
   Fate fate_of(const Transmission& transmission);
+  // These let a reset fail the send that it strikes. See SendPreview for when they are called.
+  void begin_preview(const Process& process);
+  bool lets_send_pass(Thread& thread);
+  void end_preview();
   // The thread is about to go on after a hold, which is a point, too.
   void end_hold(const Thread& thread, const Hold& hold);
   // Returns the nodes on which the trap waits for the end of a hold. Mostly there are none.
@@ -71,6 +76,8 @@ class Points {
   std::optional<NodeId> silenced_;  // It is about to be killed, and its messages go nowhere.
   std::function<void()> ring_;
   std::vector<NodeId> awaited_holds_;
+  std::vector<NodeId> awaited_resets_;  // The trap may reset a connection of these nodes.
+  SendPreview preview_;
 };
 
 }  // namespace faultline::virtual_time

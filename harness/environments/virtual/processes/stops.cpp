@@ -152,6 +152,10 @@ std::string Supervisor::name_of(const Process& process) {
 
 bool Supervisor::take_call(Thread& thread, LongRun& run) {
   constexpr int kMaxSilentCalls = 256;  // A program may poll getppid().
+  if (points && points->lets_send_pass(thread)) {
+    thread.tracee.resume();
+    return false;
+  }
   thread.tracee.enter_call(loading.pages.answers());
   if (answer_silently(*this, thread)) {
     const bool polls = thread.polling.since != kNever || ++run.silent_calls == kMaxSilentCalls;

@@ -35,6 +35,7 @@ std::optional<bool> direction_of(long call) {
 void Supervisor::carry_out_requests(Thread& thread) {
   Process& process = *thread.process;
   KnownAnswers& answers = loading.pages.answers();
+  if (points) points->end_preview();
   const std::uint64_t count = std::exchange(answers.request_count, 0);
   if (count > 0) thread.polling = {};
   answers.told_count = 0;
