@@ -5,12 +5,29 @@ usage: compose_test.py [TEST] PROGRAM
 import json
 import os
 import shutil
+import subprocess
 
 from built_images import Image, Link, like_alpine, save
 from scratch_target import main
 from with_images import UP, WithImages
 
 PANIC = r"printf 'panic: no database\n\ngoroutine 1 [running]:\nmain.main()\n'; exit 2"
+# It runs a command for which pivot_root fails, as it does under Docker's default profile.
+NO_PIVOT_ROOT = """#include <errno.h>
+#include <linux/filter.h>
+#include <linux/seccomp.h>
+#include <sys/prctl.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+int main(int count, char** words) {
+  struct sock_filter steps[] = {BPF_STMT(BPF_LD | BPF_W | BPF_ABS, 0),
+    BPF_JUMP(BPF_JMP | BPF_JEQ, SYS_pivot_root, 0, 1),
+    BPF_STMT(BPF_RET, SECCOMP_RET_ERRNO | EPERM), BPF_STMT(BPF_RET, SECCOMP_RET_ALLOW)};
+  struct sock_fprog filter = {4, steps};
+  return prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) ||
+         prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &filter) || execv(words[1], words + 1);
+}
+"""
 
 
 class Services(WithImages):
@@ -37,6 +54,17 @@ class Services(WithImages):
         self.short_test()
         self.assertEqual([line.count("No such file") for line in self.said()], [1, 1, 0])
         self.assertEqual((self.said()[2], self.said("n2")), ("0", ["root"]))
+
+    def test_a_run_is_the_same_without_pivot_root(self):
+        self.compose({"a": {"volumes": ["/data"],
+                            "run": f"ls /.. /data; echo | dd of=/data/f conv=fsync; {UP}"}})
+        self.schedule((2, "kill"), (3, "start"))
+        usual = self.stored("n1.log")
+        self.write("refuse.c", NO_PIVOT_ROOT)
+        subprocess.check_call(["cc", "refuse.c"], cwd=self.here)
+        program, self.program = self.program, "./a.out"
+        self.run_with_images(f"{program} test --schedule own.jsonl")
+        self.assertEqual(self.stored("n1.log"), usual)
 
     def test_users_can_be_named_and_changed(self):
         become = "start-stop-daemon -S -p /none -x /bin/sh -c"

@@ -9,6 +9,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cerrno>
 #include <filesystem>
 
 #include "harness/environments/images/rooted_path.hpp"
@@ -27,6 +28,14 @@ bool bind_part(const std::string& source, const std::string& place) {
     ::mknod(place.c_str(), S_IFREG | 0644, 0);
   }
   return ::mount(source.c_str(), place.c_str(), nullptr, MS_BIND | MS_REC, nullptr) == 0;
+}
+
+// Docker's default seccomp profile refuses pivot_root. The new root is then moved on top of the
+// old one, so that it covers the machine's files.
+bool make_working_directory_root() {
+  if (::syscall(SYS_pivot_root, ".", ".") == 0) return ::umount2(".", MNT_DETACH) == 0;
+  return (errno == EPERM || errno == ENOSYS) && ::mount(".", "/", nullptr, MS_MOVE, nullptr) == 0 &&
+         ::chroot(".") == 0;
 }
 
 }  // namespace
@@ -65,8 +74,7 @@ bool HostRoot::enter() const {
       return false;
     }
   }
-  return ::chdir(place.c_str()) == 0 && ::syscall(SYS_pivot_root, ".", ".") == 0 &&
-         ::umount2(".", MNT_DETACH) == 0;
+  return ::chdir(place.c_str()) == 0 && make_working_directory_root();
 }
 
 void HostRoot::empty_memory() const {

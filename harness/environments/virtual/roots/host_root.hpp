@@ -37,7 +37,7 @@ struct HostRoot {
   bool keeps_input_open = false;         // of that process
 
   // Makes this the root of all processes of our mount namespace, which must not be the
-  // supervisor's. Returns false if that fails.
+  // supervisor's. Without pivot_root only the caller gets it. Returns false if that fails.
   bool enter() const;
 
   void empty_memory() const;
