@@ -25,4 +25,11 @@ bool is_library_frame(std::string_view function) {
   return std::ranges::any_of(kPackages, has_it) || std::ranges::count(kMethods, method) > 0;
 }
 
+bool is_in_library_file(std::string_view frame) {
+  static constexpr std::array kPlaces{"/lib/python3", "/lib64/python3", "\"<frozen",  "(node:",
+                                      "(internal/",   "(<anonymous>)",  "Promise.all"};
+  const auto has = [frame](const char* part) { return frame.find(part) != std::string_view::npos; };
+  return std::ranges::any_of(kPlaces, has) && !has("-packages/");
+}
+
 }  // namespace faultline

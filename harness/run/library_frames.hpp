@@ -10,4 +10,9 @@ namespace faultline {
 // "net/http.(*conn).serve.func1", "java.util.ArrayList.get" and "raft.(*Logger).Panicf" do.
 bool is_library_frame(std::string_view function);
 
+// The functions of Python and Node.js have no package in their names, so this takes the frame's
+// whole line. Returns true iff its file is part of the language's own library. Installed packages
+// are not, since the system under test may be one.
+bool is_in_library_file(std::string_view frame);
+
 }  // namespace faultline

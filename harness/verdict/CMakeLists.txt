@@ -8,8 +8,10 @@ faultline_library(faultline_verdict COLD SOURCES
   crashes/crash_check.cpp
   crashes/crash_form.cpp
   crashes/crash_log.cpp
+  crashes/final_exception.cpp
   crashes/node_deaths.cpp
   crashes/programming_errors.cpp
+  crashes/tracebacks.cpp
   excuses.cpp
   failures.cpp
   health.cpp

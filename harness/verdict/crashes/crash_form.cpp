@@ -2,10 +2,12 @@
 
 #include <algorithm>
 #include <array>
+#include <cctype>
 #include <cstring>
 
 #include "harness/core/tools/trimmed.hpp"
 #include "harness/run/library_frames.hpp"
+#include "harness/verdict/crashes/tracebacks.hpp"
 
 namespace faultline {
 namespace {
@@ -20,7 +22,7 @@ constexpr CrashForm kParagraph{CrashExtent::paragraph, CrashKind::failure};
 constexpr CrashForm kIndented{CrashExtent::indented, CrashKind::failure};
 constexpr CrashForm kException{CrashExtent::indented, CrashKind::exception};
 constexpr CrashForm kTraceback{CrashExtent::traceback, CrashKind::exception};
-constexpr CrashForm kGivesUp{CrashExtent::indented, CrashKind::giving_up};
+constexpr CrashForm kGivesUp{CrashExtent::term, CrashKind::giving_up};
 constexpr CrashForm kMemoryFrames{CrashExtent::frames, CrashKind::failure, true};
 constexpr CrashForm kMemoryLines{CrashExtent::indented, CrashKind::failure, true};
 
@@ -103,7 +105,10 @@ std::string_view function_in(std::string_view line, std::string_view next) {
   const bool names_after_in = frame.starts_with('#') || frame.starts_with("File \"");
   if (names_after_in && in != std::string_view::npos) return name_after(in + 4);
   // Java and Node.js print "at Log.apply(Log.java:7)".
-  if (is_indented(line) && frame.starts_with("at ") && frame.ends_with(')')) return name_after(3);
+  const bool has_place = frame.ends_with(')') || frame.ends_with(") {");
+  for (const std::string_view at : {"at async ", "at new ", "at "}) {
+    if (is_indented(line) && frame.starts_with(at) && has_place) return name_after(at.size());
+  }
   // Go prints "main.(*Log).apply(0xc0, 0x7)", and the place in the next line.
   if (!frame.ends_with(')') || !is_indented(next) || !contains(next, ".go:")) return "";
   return frame.substr(0, frame.rfind('('));
@@ -127,6 +132,15 @@ std::string source_line_in(std::string_view line) {
   return "";
 }
 
+// The term may begin in the second line: "Error in process <0.83.0> with exit value:".
+bool has_unfinished_term(const std::vector<std::string>& report) {
+  std::ptrdiff_t depth = 0;
+  for (const std::string& line : report) {
+    depth += std::ranges::count(line, '{') - std::ranges::count(line, '}');
+  }
+  return depth > 0 || (report.size() == 1 && !contains(report.front(), "{"));
+}
+
 }  // namespace
 
 bool is_indented(std::string_view line) {
@@ -138,7 +152,7 @@ const CrashForm* crash_form(std::string_view line) {
   for (const Beginning& each : kBeginnings) {
     if (line[0] == each.text[0] && line.starts_with(each.text)) return &each.form;
   }
-  if (line[0] == 'E') return form_of_thread(line);
+  if (line.starts_with("Exception")) return form_of_thread(line);
   if (is_of_sanitizer(line)) return &kMemoryFrames;
   if (contains(line, "http: panic serving ")) return &kFrames;  // Go's server caught it
   if (is_of_undefined_behaviour(line)) return &kMemoryLines;
@@ -148,6 +162,23 @@ const CrashForm* crash_form(std::string_view line) {
   if (contains(line, ") UnhandledPromiseRejectionWarning: ")) return &kException;  // Node.js 14
   if (contains(line, "Error in process <")) return &kGivesUp;                      // Erlang
   return nullptr;
+}
+
+bool continues_report(CrashExtent extent, const std::vector<std::string>& report,
+                      std::string_view line) {
+  constexpr std::size_t kMaxLines = 2000;
+  if (report.size() >= kMaxLines) return false;
+  const auto is_in_paragraph = [line] {
+    return !trimmed(line).empty() && crash_form(line) == nullptr;
+  };
+  switch (extent) {
+    case CrashExtent::indented: return is_indented(line) || line.starts_with("Caused by: ");
+    case CrashExtent::paragraph: return is_in_paragraph();
+    case CrashExtent::traceback: return continues_traceback(report, line);
+    case CrashExtent::frames: return true;
+    case CrashExtent::term: return is_in_paragraph() && has_unfinished_term(report);
+  }
+  return false;
 }
 
 bool ends_node_js_exception(std::string_view line) {
@@ -183,7 +214,8 @@ std::string headline_of(const std::vector<std::string>& report) {
     if (line.starts_with("Traceback ")) return std::string(trimmed(*said));
     return line + " " + std::string(trimmed(*said));
   }
-  if (line.ends_with(':') && !at(1).empty()) return line + " " + std::string(at(1));
+  const bool goes_on = line.ends_with(':') || line.ends_with(" ==");
+  if (goes_on && !at(1).empty()) return line + " " + std::string(at(1));
   return line;
 }
 
@@ -195,7 +227,8 @@ std::size_t line_of_top_frame(const std::vector<std::string>& report) {
     const std::string_view function = function_in(report[i], line_after(report, i));
     const bool is_python = trimmed(report[i]).starts_with("File ");  // The innermost one is last.
     if (function == "panic" && goroutines > 0) top = 0;  // The frames above it only recovered.
-    if (!function.empty() && !is_library_frame(function) && (top == 0 || is_python)) top = i;
+    if (function.empty() || is_library_frame(function) || is_in_library_file(report[i])) continue;
+    if (top == 0 || is_python) top = i;
   }
   return top;
 }
@@ -212,23 +245,10 @@ std::string place_of(const std::vector<std::string>& report) {
   return place.empty() ? source_line_in(line_after(report, top)) : place;
 }
 
-std::vector<std::string> final_traceback(const std::vector<std::string>& lines) {
-  auto end = lines.end();
-  while (end != lines.begin() && trimmed(*(end - 1)).empty()) --end;
-  if (end - lines.begin() < 2 || is_indented(*(end - 1)) || !is_indented(*(end - 2))) return {};
-  auto begin = end - 1;
-  bool has_place = false;
-  while (begin != lines.begin() && is_indented(*(begin - 1))) {
-    --begin;
-    has_place = has_place || begin->starts_with("  File \"");
-  }
-  if (!has_place) return {};
-  std::vector<std::string> traceback{"Traceback ..."};  // the rest of a long one is not there
-  if (begin != lines.begin() && (begin - 1)->starts_with("Traceback ")) {
-    traceback.front() = *(begin - 1);
-  }
-  traceback.insert(traceback.end(), begin, end);
-  return traceback;
+bool mentions(std::string_view text, std::initializer_list<std::string_view> phrases) {
+  std::string lower(text);
+  for (char& c : lower) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  return std::ranges::any_of(phrases, [&lower](auto phrase) { return contains(lower, phrase); });
 }
 
 bool speaks_of_connections(std::string_view text) {

@@ -4,6 +4,7 @@
 // Pure functions; any thread.
 #pragma once
 
+#include <initializer_list>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -16,6 +17,7 @@ enum class CrashExtent {
   paragraph,  // up to an empty line
   traceback,  // Python's: up to the exception, the first line after "Traceback" without indentation
   frames,     // all of the first few
+  term,       // Erlang's: until all braces are closed
 };
 
 enum class CrashKind {
@@ -33,6 +35,10 @@ struct CrashForm {
 // Returns the form of the report that begins with `line`, or null.
 const CrashForm* crash_form(std::string_view line);
 
+// Returns whether the line is a part of the report, which has at least its first line.
+bool continues_report(CrashExtent extent, const std::vector<std::string>& report,
+                      std::string_view line);
+
 // Whether `line` is the last one of what Node.js prints of an uncaught exception: "Node.js
 // v20.1.0". What belongs to it stands before it.
 bool ends_node_js_exception(std::string_view line);
@@ -49,9 +55,8 @@ std::size_t line_of_top_frame(const std::vector<std::string>& report);
 // Returns the file and the line of that frame, "log.go:7", or an empty text if it names none.
 std::string place_of(const std::vector<std::string>& report);
 
-// Takes the last lines that a program printed. Returns the traceback of an uncaught exception if
-// they end with one, as those of a Python program do; otherwise nothing.
-std::vector<std::string> final_traceback(const std::vector<std::string>& lines);
+// Returns whether the text has one of the lower-case phrases, in any case.
+bool mentions(std::string_view text, std::initializer_list<std::string_view> phrases);
 
 // Whether the text speaks of a connection that failed: "ConnectionRefusedError", "ECONNRESET".
 bool speaks_of_connections(std::string_view text);

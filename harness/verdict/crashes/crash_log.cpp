@@ -12,6 +12,7 @@
 #include "harness/core/tools/log_note.hpp"
 #include "harness/core/tools/trimmed.hpp"
 #include "harness/verdict/crashes/crash_form.hpp"
+#include "harness/verdict/crashes/final_exception.hpp"
 #include "harness/verdict/crashes/programming_errors.hpp"
 
 namespace faultline {
@@ -20,7 +21,6 @@ namespace {
 constexpr std::size_t kMostOfLine = 4096;  // that is looked at
 constexpr std::size_t kKeptOfLine = 300;
 constexpr std::size_t kMostLines = 16;  // of a report
-constexpr std::size_t kMaxReadLines = 200;  // of a report, before it is shortened
 constexpr std::size_t kLastLines = 32;    // that are remembered
 constexpr std::size_t kShownAtEnd = 6;    // of a program that did not say why it ended
 constexpr std::size_t kMostCrashes = 20;  // of a node
@@ -57,12 +57,16 @@ void drop_outer_frames(std::vector<std::string>& report) {
   report.resize(std::min(report.size(), std::max(kMostLines, with_place)));
 }
 
-// Leaves out what is in the middle of a traceback.
+// Cuts long lines, and leaves out the middle of a report, except for the program's own frame.
 void shorten(std::vector<std::string>& report) {
+  for (std::string& line : report) line.resize(std::min(line.size(), kKeptOfLine));
   if (report.size() <= kMostLines) return;
-  const auto begin = report.begin() + 2;
-  report.erase(begin, report.end() - (kMostLines - 3));
-  report.insert(report.begin() + 2, "  ...");
+  const std::size_t top = line_of_top_frame(report);
+  std::vector<std::string> kept{report[0], report[1], "  ..."};
+  if (top > 1 && top < report.size() - (kMostLines - 3))
+    kept.insert(kept.end(), {report[top], "  ..."});
+  kept.insert(kept.end(), report.end() - (kMostLines - 3), report.end());
+  report = std::move(kept);
 }
 
 // Returns the line above the last stack trace of Java, .NET or Node.js, if few lines follow that
@@ -74,18 +78,6 @@ std::string last_exception(const std::vector<std::string>& lines) {
   const auto head = std::find_if_not(frame, lines.rend(), is_indented);
   const bool is_recent = std::cmp_less(frame - lines.rbegin(), kShownAtEnd);
   return head != lines.rend() && is_recent ? *head : "";
-}
-
-// Python prints an exception that it handled before the one that nobody caught.
-bool continues_traceback(const std::vector<std::string>& report, std::string_view line) {
-  const auto is_link = [](std::string_view text) {
-    return text.starts_with("During handling of the above exception") ||
-           text.starts_with("The above exception was the direct cause");
-  };
-  if (report.size() < 3) return true;
-  const std::string& last = report.back();
-  if (last.empty()) return is_link(line) || is_link(report[report.size() - 2]);
-  return is_indented(last) || last.starts_with("Traceback ") || line.empty();
 }
 
 class Reader {
@@ -110,7 +102,8 @@ class Reader {
       close();
       open(form != nullptr ? *form : CrashForm{});
     }
-    if (is_open_) crash_.report.emplace_back(line.substr(0, kKeptOfLine));
+    if (is_open_) crash_.report.emplace_back(line);
+    final_.see(line, last_, is_open_);
     remember(line);
     if (!is_open_ && ends_node_js_exception(line)) {
       open({CrashExtent::indented, CrashKind::exception});
@@ -136,26 +129,21 @@ class Reader {
   // Whether the line is a part of the report that is open.
   bool belongs(std::string_view line) const {
     const std::size_t size = crash_.report.size();
-    const bool is_traceback = form_.extent == CrashExtent::traceback;  // its end says most
-    if (size >= kMaxReadLines) return false;
-    if (size >= kMostLines && !is_traceback) {
+    const bool has_clear_end =
+        form_.extent == CrashExtent::traceback || form_.extent == CrashExtent::term;
+    if (size >= kMostLines && !has_clear_end) {
       const bool is_call = line.ends_with(')') && is_indented(crash_.report.back());
       const bool is_of_stack = is_indented(line) || is_call || line.starts_with("Caused by: ");
       if (!is_of_stack || crash_form(line) != nullptr) return false;
     }
-    switch (form_.extent) {
-      case CrashExtent::indented: return is_indented(line) || line.starts_with("Caused by: ");
-      case CrashExtent::paragraph: return !is_blank(line) && crash_form(line) == nullptr;
-      case CrashExtent::traceback: return continues_traceback(crash_.report, line);
-      case CrashExtent::frames: return true;
-    }
-    return false;
+    return continues_report(form_.extent, crash_.report, line);
   }
 
   void close() {
     if (!std::exchange(is_open_, false)) return;
     while (!crash_.report.empty() && is_blank(crash_.report.back())) crash_.report.pop_back();
     if (crash_.report.empty()) return;
+    crash_.report = decisive_part_of(std::move(crash_.report));
     if (reports_programming_error(crash_.report)) crash_.is_programming_error = true;
     if (form_.extent != CrashExtent::traceback) drop_outer_frames(crash_.report);
     if (has_one_of(patterns_.ignore, crash_.report)) {
@@ -183,9 +171,10 @@ class Reader {
     const LogNote::Kind kind = note.kind();
     if (kind == LogNote::Kind::ended && log_.ends.size() < kMostEnds) add_end(note);
     stack_ = note.crash_stack();
-    if (kind == LogNote::Kind::other || kind == LogNote::Kind::killed) return;
+    if (kind == LogNote::Kind::other || kind == LogNote::Kind::killed) return final_.see_fault();
     last_.clear();  // a new life begins
     last_crash_.reset();
+    final_ = {};
     ends_ignored_ = false;
   }
 
@@ -198,11 +187,12 @@ class Reader {
     const std::vector<std::string> last(last_.begin(), last_.end());
     // An ignored text may belong to an older failure, which the program survived.
     end.ignored = !last_crash_ && (ends_ignored_ || has_one_of(patterns_.ignore, last));
-    const std::vector<std::string> traceback = ProgramEnd::of(note.end()) == ProgramEnd{1}
-                                                   ? final_traceback(last)
-                                                   : std::vector<std::string>();
-    end.is_programming_error =
-        reports_programming_error(traceback) && !has_one_of(patterns_.ignore, last);
+    const std::vector<std::string> exception =
+        final_.at_end(ProgramEnd::of(note.end()).value_or(ProgramEnd()));
+    if (!last_crash_ && has_one_of(patterns_.ignore, exception)) end.ignored = true;
+    end.is_programming_error = reports_programming_error(exception) &&
+                               !has_one_of(patterns_.ignore, exception) &&
+                               !has_one_of(patterns_.ignore, last);
     // The main thread's error must not hide behind an excusable exception of another thread.
     if (last_crash_ && (last_crash_->is_programming_error || !end.is_programming_error)) {
       end.report = last_crash_->report;
@@ -210,8 +200,8 @@ class Reader {
       end.explains = true;
       end.may_be_giving_up = last_crash_->may_be_giving_up;
       end.is_programming_error = last_crash_->is_programming_error;
-    } else if (!traceback.empty()) {
-      end.report = traceback;
+    } else if (!exception.empty()) {
+      end.report = exception;
       shorten(end.report);
       end.explains = true;
       end.may_be_giving_up = !end.is_programming_error && speak_of_connections(end.report);
@@ -245,8 +235,7 @@ class Reader {
     const auto place = std::find_if(last_.rbegin(), last_.rend(), is_place);
     auto begin = place == last_.rend() ? last_.end() - 1 : place.base();
     while (begin != last_.end() && is_blank(*begin)) ++begin;
-    const std::ptrdiff_t size = std::min<std::ptrdiff_t>(last_.end() - begin, kMostLines);
-    return {begin, begin + size};
+    return {begin, last_.end()};
   }
 
   const CrashPatterns& patterns_;
@@ -258,6 +247,7 @@ class Reader {
   bool is_open_ = false;          // a report, whose lines are still coming
   CrashForm form_;                // its form
   LoggedCrash crash_;
+  FinalException final_;
   std::optional<LoggedCrash> last_crash_;  // of this life
   bool ends_ignored_ = false;              // this life ends with a failure that is to be ignored
   std::vector<std::size_t> open_times_;    // crashes that no note has followed yet

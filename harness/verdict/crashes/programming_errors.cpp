@@ -6,6 +6,7 @@
 
 #include "harness/core/tools/trimmed.hpp"
 #include "harness/verdict/crashes/crash_form.hpp"
+#include "harness/verdict/crashes/tracebacks.hpp"
 
 namespace faultline {
 namespace {
@@ -76,10 +77,7 @@ bool is_error_of_cpp(std::string_view headline) {
                           "bad_variant_access", "bad_any_cast", "bad_function_call"});
 }
 
-// A future or an executor wraps an exception, so its causes count, too.
-bool is_error_of_java(std::string_view line) {
-  if (!starts_with_any(line, {"Exception in thread \"", "Caused by: "})) return false;
-  const std::string_view type = text_after(line, line.starts_with('E') ? "\" " : ": ");
+bool is_error_of_java(std::string_view type) {
   return starts_with_any(
       type, {"java.lang.NullPointerException", "java.lang.IndexOutOfBoundsException",
              "java.lang.ArrayIndexOutOfBoundsException", "java.lang.ClassCastException",
@@ -88,14 +86,66 @@ bool is_error_of_java(std::string_view line) {
              "java.util.NoSuchElementException", "java.util.ConcurrentModificationException"});
 }
 
-bool is_error_of_python_or_node_js(std::string_view headline) {
-  const bool has_prefix = starts_with_any(headline, {"Exception in thread ", "(node:"});
-  const std::string_view exception = has_prefix ? text_after(headline, ": ") : headline;
+bool is_error_of_python_or_node_js(std::string_view exception) {
   // The fetch() of Node.js reports errors of the network in this way.
   return !starts_with_any(exception, {"TypeError: fetch failed", "TypeError: terminated"}) &&
          starts_with_any(exception, {"TypeError", "AttributeError", "IndexError", "KeyError",
                                      "NameError", "UnboundLocalError", "ZeroDivisionError",
                                      "RecursionError", "ReferenceError", "RangeError"});
+}
+
+// Returns the exception of a report of Java, Python or Node.js, and then those that it wraps.
+std::vector<std::string> exceptions_in(const std::vector<std::string>& report) {
+  std::vector<std::string> exceptions = unhandled_exceptions(report);
+  if (!exceptions.front().empty()) return exceptions;
+  std::string_view first = report.front();
+  if (first.starts_with("Exception in thread \"")) first = text_after(first, "\" ");
+  exceptions.front() = first.starts_with("(node:") ? text_after(first, ": ") : first;
+  for (const std::string& line : report) {
+    if (line.starts_with("Caused by: ") || trimmed(line).starts_with("[cause]: "))
+      exceptions.emplace_back(text_after(line, ": "));
+  }
+  return exceptions;
+}
+
+// A future or an executor wraps an exception, so its causes count, too. But a parser that turns an
+// index out of range into a CorruptLogException gives up on purpose.
+bool is_error_of_exception(const std::vector<std::string>& report) {
+  for (const std::string& exception : exceptions_in(report)) {
+    if (is_error_of_java(exception) || is_error_of_python_or_node_js(exception)) return true;
+    if (mentions(exception, {"corrupt", "damaged", "checksum", "truncated", "malformed"})) break;
+  }
+  return false;
+}
+
+// Erlang gives up by a match that fails: `ok = file:sync(Log)`. So badmatch is not listed, and a
+// missing clause counts only if its value is no failure and no raw data. A badarg mostly comes from
+// a table or a process that is gone.
+bool is_error_of_erlang(const std::vector<std::string>& report) {
+  if (!mentions(report.front(), {"error in process <", "kernel pid terminated", "in do_boot",
+                                 "terminating during boot", "** reason for termination"})) {
+    return false;
+  }
+  std::string term;
+  for (const std::string& line : report) {
+    // A logger may begin each line with a time and a process: "... [error] <0.7.0> {badarg,".
+    const std::string_view logged = text_after(text_after(line, "] <"), "> ");
+    term += trimmed(logged.empty() ? std::string_view(line) : logged);
+  }
+  if (mentions(term, {"{badarith,[", "{undef,[", "{{badkey,", "{{badmap,", "{{badfun,",
+                      "{{badarity,", "{{badrecord,", "{function_clause,[{lists,"})) {
+    return true;
+  }
+  if (starts_with_any(text_after(term, "{badarg,[{erlang,"),
+                      {"element,", "setelement,", "hd,", "tl,", "length,", "byte_size,",
+                       "tuple_size,", "atom_to_", "integer_to_", "'++'"})) {
+    return true;
+  }
+  // The frames after the first one have no values.
+  const std::string_view frames = text_after(term, "_clause,");
+  const std::string_view value = frames.substr(0, frames.find("{file,"));
+  return !value.empty() && !mentions(value, {"error", "exit", "timeout", "eof", "down", "closed",
+                                             "noproc", "badrpc", "aborted", "<<", "{_}", "..."});
 }
 
 // Go, the JVM, Python and Rust catch these signals, and then end in another way.
@@ -108,12 +158,19 @@ bool is_caught_memory_fault(std::string_view line) {
 }  // namespace
 
 bool reports_programming_error(const std::vector<std::string>& report) {
+  if (report.empty()) return false;
   const std::string headline = headline_of(report);
-  return is_error_of_rust(headline) || is_error_of_cpp(headline) ||
-         is_error_of_python_or_node_js(headline) ||
-         std::ranges::any_of(report, [](const std::string& line) {
-           return is_error_of_go(line) || is_error_of_java(line) || is_caught_memory_fault(line);
+  return is_error_of_rust(headline) || is_error_of_cpp(headline) || is_error_of_exception(report) ||
+         is_error_of_erlang(report) || std::ranges::any_of(report, [](const std::string& line) {
+           return is_error_of_go(line) || is_caught_memory_fault(line);
          });
+}
+
+std::vector<std::string> decisive_part_of(std::vector<std::string> report) {
+  const std::vector<std::vector<std::string>> members = members_of_group(report);
+  if (members.empty()) return report;
+  const auto error = std::ranges::find_if(members, reports_programming_error);
+  return error != members.end() ? *error : members.back();
 }
 
 }  // namespace faultline

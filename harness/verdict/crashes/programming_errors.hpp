@@ -11,4 +11,8 @@ namespace faultline {
 // of range", and false for "panic: cannot write: no space left on device".
 bool reports_programming_error(const std::vector<std::string>& report);
 
+// Returns one member of a group of Python's exceptions: the first programming error, or else the
+// last member. Any other report is returned as it is.
+std::vector<std::string> decisive_part_of(std::vector<std::string> report);
+
 }  // namespace faultline

@@ -12,6 +12,30 @@ const std::string kThread = "Exception in thread Thread-1 (work):\n" + kTracebac
 const std::string kAndThen =
     "\n\nDuring handling of the above exception, another exception occurred:\n\n" + kTraceback;
 
+const std::string kWrappedIn =
+    "\n\nThe above exception was the direct cause of the following exception:\n\n" + kTraceback;
+const std::string kOfMain =
+    "Traceback (most recent call last):\n  File \"a.py\", line 9, in <module>\n    main()\n";
+const std::string kNullPointer = "java.lang.NullPointerException\n\tat a.Log.apply(Log.java:7)\n";
+const std::string kProcess = "Error in process <0.83.0> with exit value:\n";
+
+std::string repeated(const std::string& text, int times) {
+  return times == 0 ? "" : text + repeated(text, times - 1);
+}
+
+std::string task_group(const std::vector<std::string>& errors) {
+  std::string text =
+      "  + Exception Group Traceback (most recent call last):\n"
+      "  |   File \"a.py\", line 9, in <module>\n  | ExceptionGroup: unhandled errors\n";
+  for (const std::string& error : errors) {
+    text +=
+        "    +---- 1 ----\n    | Traceback (most recent call last):\n"
+        "    |   File \"a.py\", line 3, in apply\n    | " +
+        error + "\n";
+  }
+  return text + "    +-----------";
+}
+
 std::string node_js(const std::string& error) {
   return "log.add()\n    ^\n\n" + error + "\n    at apply (/a.js:2:4)\n\nNode.js v20.20.2";
 }
@@ -77,6 +101,73 @@ TEST_F(ProgrammingErrors, AProgramMayStillGiveUp) {
       node_js("Error: ENOSPC: no space left on device, write"),
       node_js("TypeError: fetch failed")};
   for (const std::string& text : ends) EXPECT_EQ(after(text).verdict, Verdict::valid) << text;
+}
+
+TEST_F(ProgrammingErrors, TheyMayBeWrappedOrLoggedBeforeAShutdown) {
+  const std::string shutdown = repeated("closing a session\n", 40);
+  const std::vector<std::string> errors{
+      kTraceback + "IndexError: 7" + kWrappedIn + "RuntimeError: cannot apply",
+      kThread + "TypeError: 7" + kAndThen + "    raise Failed()\nFailed",
+      kTraceback + "TypeError: 'NoneType' object is not callable" + kAndThen + "OSError: full",
+      task_group({"ZeroDivisionError: by zero", "OSError: full"}) + "\n" + shutdown,
+      "Exception in thread Thread-1:\n" + task_group({"OSError: full", "KeyError: 7"}),
+      kOfMain + "KeyError: 7\n" + shutdown + kTraceback + "RuntimeError: the loop is closed",
+      kNullPointer,
+      "ERROR Uncaught exception in sync\n" + kNullPointer + shutdown + "No space left on device",
+      "Exiting\na.Failed\n" + repeated("\tat A.b(A.java:1)\n", 50) + "Caused by: " + kNullPointer +
+          shutdown,
+      node_js("Error: failed\n    at f (/a.js:1:1) {\n  [cause]: TypeError: a is not a function"),
+      kProcess + "{badarith,[{erlang,'div',[1,0],[]}]}",
+      kProcess + "1 [error] <0.7.0> {badarg,\n1 [error] <0.7.0>   [{erlang,element,[0,{a}],[]}]}",
+      kProcess + "{function_clause,[{log,add,[undefined],[{file,\"error.erl\"},{line,7}]}]}",
+      "Runtime terminating during boot ({undef,[{log,add,[],[]}]})\nCrash dump is being written",
+      "** Reason for termination ==\n** {{badkey,0},\n    [{log,add,1,[]}]}\n" + shutdown +
+          "{\"Kernel pid terminated\",application_controller,shutdown}"};
+  for (const std::string& text : errors) EXPECT_EQ(after(text).verdict, Verdict::invalid) << text;
+}
+
+TEST_F(ProgrammingErrors, AnErrorThatWasHandledIsNotWhyAProgramGaveUp) {
+  const std::string fault = "-- faultline, at 2.500 s: its disk is slow\n";
+  const std::vector<std::string> ends{
+      kTraceback + "OSError: full" + kWrappedIn + "RuntimeError: cannot apply",
+      kTraceback + "KeyError: 'n1'" + kWrappedIn + "NotAMember: n1",
+      kTraceback + "IndexError: 7" + kWrappedIn + "CorruptLog: entry 7",
+      kTraceback + "IndexError: pop from empty list" + kAndThen + "OSError: full",
+      task_group({"OSError: full"}),
+      kTraceback + "KeyError: 7\nbye",
+      kOfMain + "KeyError: 7\nwrite: No space left on device",
+      kOfMain + "KeyError: 7\n" + kOfMain + "Stopped: by request",
+      kOfMain + "KeyError: 7\n" + fault + "bye",
+      kNullPointer + fault,
+      "ERROR the request failed\n" + kNullPointer + "FATAL the disk is full, exiting",
+      "FATAL in a session\n" + kNullPointer + repeated("serving\n", 300),
+      "Uncaught exception\njava.io.IOException: full\n\tat a.Log.apply(Log.java:7)",
+      kProcess + "{{badmatch,{error,enospc}},[{log,add,0,[]}]}",
+      kProcess + "{{case_clause,timeout},[{log,add,0,[]}]}",
+      kProcess + "{function_clause,[{log,add,[" + repeated("a,", 200) + "{error,eio}],[]}]}",
+      kProcess + "{badarg,[{ets,lookup,[a,b],[]}]}\nhandled {badarith,[]}"};
+  for (const std::string& text : ends) EXPECT_EQ(after(text).verdict, Verdict::valid) << text;
+}
+
+TEST_F(ProgrammingErrors, ADivisionByZeroInCIsOneButAnAbortIsNot) {
+  for (const auto& [how, verdict] : {std::pair("was ended by signal 8", Verdict::invalid),
+                                     std::pair("exited with status 136", Verdict::invalid),
+                                     std::pair("was ended by signal 6", Verdict::valid)}) {
+    story_ = Story().does(kSecond, "fail-disk", "n1=full").dies(3 * kSecond, "n1", how);
+    const CheckedRun& checked = run();
+    EXPECT_EQ(check_crashes(checked, Excuses(checked), notes_).verdict, verdict) << how;
+  }
+}
+
+TEST_F(ProgrammingErrors, TheLibrariesOfPythonAndNodeJsAreNotTheProgram) {
+  const std::string library = "  File \"/usr/lib/python3.11/copy.py\", line 7, in deepcopy\n";
+  EXPECT_EQ(identity(kOfMain + "  File \"/lib/python3.11/site-packages/a.py\", line 3, in load\n" +
+                     repeated(library, 40) + "TypeError: no"),
+            "TypeError: no in load");
+  EXPECT_EQ(identity(task_group({"TypeError: no"})), "TypeError: no in apply");
+  EXPECT_EQ(identity(node_js("RangeError: no\n    at boundsError (node:internal/buffer:86:11)\n"
+                             "    at Array.map (<anonymous>)\n    at async load (/a.js:1:1)")),
+            "RangeError: no in load");
 }
 
 TEST_F(ProgrammingErrors, ManyExcusedFailuresDoNotHideOne) {
