@@ -10,10 +10,11 @@ namespace faultline::command {
 
 struct FailedTests {
   std::vector<std::string> names;  // Each is there once, in the order of the output.
-  std::size_t first_line = 0;      // This line names the first of them.
+  std::size_t first_line = 0;      // The first of them has failed at this line.
 };
 
-// Knows `go test`, `cargo test`, pytest, unittest, GoogleTest and the console of JUnit 4.
+// Knows `go test`, `cargo test`, nextest, pytest, unittest, GoogleTest, the console of JUnit 4,
+// `node --test`, mocha and TAP.
 FailedTests failed_tests_in(const std::vector<std::string>& lines);
 
 // Returns "CLASS.NAME" for each test case with a failure or an error; none if the text is not XML.

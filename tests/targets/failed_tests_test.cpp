@@ -3,6 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <sstream>
+
 #include "harness/core/rng.hpp"
 
 namespace faultline::command {
@@ -17,6 +19,12 @@ const std::vector<std::pair<std::string, std::string>> kNamingLines{
     {"test log::appends ... \x1b[31mFAILED\x1b[0m", "log::appends"},
     {"---- log::appends stdout ----", "log::appends"},
     {"FAILED a.py::test_b[x y] - assert 1 == 2", "a.py::test_b[x y]"},
+    {"FAILED a.py::test_p[a[0] - b] - assert [1] - [2]", "a.py::test_p[a[0] - b]"},
+    {"FAILED a.py::test_p[a - c]", "a.py::test_p[a - c]"},
+    {"waiting...--- FAIL: TestVote (0.25s)", "TestVote"},
+    {"        FAIL [   0.063s] (1/4) kv log::appends", "log::appends"},
+    {"     SIGABRT [   0.063s] kv log::appends", "log::appends"},
+    {"    not ok 1 - appends twice", "appends twice"},
     {"ERROR a.py::test_b", "a.py::test_b"},
     {"[  FAILED  ] Log.Appends (3 ms)", "Log.Appends"},
     {"[  FAILED  ] All/Log.Appends/1, where GetParam() = 4 (3 ms)", "All/Log.Appends/1"},
@@ -34,6 +42,55 @@ TEST(FailedTests, EachFormatNamesItsTestOnce) {
 TEST(FailedTests, GoNamesTheTestThatHangs) {
   EXPECT_THAT(failed_tests_in({"\trunning tests:", "\t\tTestVote (10m0s)"}).names,
               ElementsAre("TestVote"));
+}
+
+std::vector<std::string> names_in(const std::string& output) {
+  std::vector<std::string> lines;
+  std::istringstream text(output);
+  for (std::string line; std::getline(text, line);) lines.push_back(line);
+  return failed_tests_in(lines).names;
+}
+
+TEST(FailedTests, GoNamesNoSubtests) {
+  EXPECT_THAT(names_in(std::string(5000, '.') + "--- FAIL: TestA (0s)\n    --- FAIL: TestA/b (0s)"),
+              ElementsAre("TestA"));
+}
+
+TEST(FailedTests, CargoListsThemAtTheEnd) {
+  EXPECT_THAT(names_in("test a ... hi\nFAILED\n\nfailures:\n    at a.rs\n\nfailures:\n    a\n"
+                       "    a.rs - f (line 4)\n\ntest result: FAILED. 0 passed\n    `--lib`"),
+              ElementsAre("a", "a.rs - f (line 4)"));
+}
+
+TEST(FailedTests, OnlyTheLastTryOfNextestCounts) {
+  EXPECT_THAT(names_in("  TRY 1 FAIL [   0.1s] kv a\n     Summary [   0.4s] 2 tests run\n"
+                       "   FLAKY 2/2 [   0.1s] kv a\n  TRY 2 ABRT [   0.1s] (2/2) kv b"),
+              ElementsAre("b"));
+}
+
+TEST(FailedTests, PytestHasTitlesIfItHasNoSummary) {
+  const std::string titles =
+      "== ERRORS ==\n__ ERROR at setup of test_e __\n== FAILURES ==\n_ test_p[a - b] _\n_ _ _ _\n"
+      "== PASSES ==\n__ test_fine __\n";
+  EXPECT_THAT(names_in(titles), ElementsAre("test_e", "test_p[a - b]"));
+  EXPECT_THAT(names_in(titles + "ERROR a.py::test_e"), ElementsAre("a.py::test_e"));
+}
+
+TEST(FailedTests, AGoogleTestThatAbortsHasNoEnd) {
+  EXPECT_THAT(names_in("[ RUN      ] A.Passes\nhi[       OK ] A.Passes (0 ms)\n"
+                       "[ RUN      ] A.Skips\n[  SKIPPED ] A.Skips (0 ms)\n[ RUN      ] A.Aborts"),
+              ElementsAre("A.Aborts"));
+}
+
+TEST(FailedTests, NodeJsAndMochaNameNoSuites) {
+  EXPECT_THAT(names_in("    not ok 1 - adds\n---\n---\n---\n---\n---\nnot ok 1 - the log\n  ---\n"
+                       "  failureType: 'subtestsFailed'\nnot ok 2 - later # SKIP"),
+              ElementsAre("adds"));
+  EXPECT_THAT(names_in("✖ the log (6.3ms)\n✖ failing tests:\n\n✖ adds (twice) (1.9ms)"),
+              ElementsAre("adds (twice)"));
+  EXPECT_THAT(names_in("  1) top\n  2 failing\n\n  1) top:\n     Error: no\n\n"
+                       "  2) the log:\n       inner\n         adds:\n     Error: no"),
+              ElementsAre("top", "the log: inner adds"));
 }
 
 TEST(FailedTests, SummariesAndLogsNameNone) {
