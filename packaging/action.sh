@@ -47,7 +47,10 @@ step_run() {
   mapfile -d '' words <"$folder/words"
   # Some commands, such as maelstrom, write neither of these files.
   if [[ $(faultline "${words[0]}" --help) == *--summary* ]]; then
-    words+=(--junit faultline.xml --summary "$GITHUB_STEP_SUMMARY")
+    local ours=0  # The words after -- are the command that `run` tests.
+    while [[ $ours -lt ${#words[@]} && ${words[ours]} != -- ]]; do ours=$((ours + 1)); done
+    words=("${words[@]:0:ours}" --junit faultline.xml --summary "$GITHUB_STEP_SUMMARY"
+      "${words[@]:ours}")
   fi
   exec faultline "${words[@]}"
 }

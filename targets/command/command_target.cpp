@@ -71,12 +71,20 @@ class CommandClient final : public Client {
     const auto begun = fs::file_time_type::clock::now();
     CommandEnd end = co_await command_power_of(environment_)->run_command(command_, time_limit_);
     if (end.status != 0 && end.how == CommandEnd::kExit) describe_failure(begun, end);
+    if (end.status == 0) end.text = warning_of_no_tests();
     Op done = completion(op, OpType::ok);
     done.value = end.value();
     co_return done;
   }
 
  private:
+  // `go test` looks for this line in the output of its program, and then says "[no tests to run]".
+  std::string warning_of_no_tests() const {
+    constexpr const char* kWarning = "testing: warning: no tests to run";
+    if (!command_.argv.front().ends_with(".test")) return "";
+    return std::ranges::count(environment_.node_log(0), kWarning) > 0 ? kWarning : "";
+  }
+
   void describe_failure(fs::file_time_type begun, CommandEnd& end) const {
     constexpr std::size_t kMaxTests = 200;
     constexpr std::size_t kLinesAfterName = 10;

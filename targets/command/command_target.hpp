@@ -1,5 +1,6 @@
 // The target of `faultline run`. It has no cluster: its only client runs the command, and finds out
-// which tests have failed.
+// which tests have failed. The CommandEnd of a command that has passed has a text only if the
+// command warned that it had no tests.
 #pragma once
 
 #include <memory>

@@ -34,7 +34,7 @@ OF_THE_SCRIPT = {"package", "selftest", "lint", "bench", "mutate", "unpack"}
 FOREIGN = {"--archive", "--auto-compaction-retention", "--cap-add", "--component", "--correct",
            "--dependency", "--device", "--with", "--most-runs", "--no-install", "--nodaemon",
            "--plain", "--prefix", "--privileged", "--repetitions", "--rm", "--runs",
-           "--token", "--gtest_list_tests",
+           "--token", "--test", "--gtest_list_tests",
            "--security-opt", "--strict-reconfig-check", "--wait"}  # options of other programs
 FENCE = re.compile(r"^```(\w*)\n(.*?)^```", re.DOTALL | re.MULTILINE)
 

@@ -8,9 +8,12 @@ import shlex
 import shutil
 import signal
 import subprocess
+from pathlib import Path
+from xml.etree import ElementTree
 
 from scratch_target import Ended, ScratchTarget, main
 
+ACTION = Path(__file__).resolve().parents[2] / "packaging/action.sh"
 # One seed in two fails TestCoin.
 COIN = """[ $(($(od -An -N1 -tu1 /dev/urandom) % 2)) = 0 ] && exit
 echo '--- FAIL: TestCoin (0.00s)'; exit 1"""
@@ -88,9 +91,27 @@ class OneSeed(Run):
 
     def test_a_list_of_tests_is_not_replaced_by_a_summary_of_seeds(self) -> None:
         command = "faultline run --test-count 3 -- sh -c 'echo Sums.' sh "
-        for option in ("--gtest_list_tests", "--list --format terse", "-test.list=."):
+        for option in ("--gtest_list_tests", "--list --format terse", "-test.list=.", "--co"):
             self.assertEqual(self.shell(command + option).stdout, "Sums.\n")
         self.assertIn("3 seeds", self.shell(command + "--list").stdout)
+        self.write("deps/sums", "#!/bin/sh\necho Sums.; exit 1")
+        for option in ("--list", "--list-test-names-only"):
+            ended = self.shell(f"faultline run --test-count 3 -- deps/sums {option}", 1)
+            self.assertEqual(ended.stdout + ended.stderr, "Sums.\n")
+        self.assertFalse((self.here / "results").exists())
+
+    def test_a_doctest_replays_after_cargo_has_removed_it(self) -> None:
+        self.write("rustdoctestAb12/rust_out", "#!/bin/sh\nexit 101")
+        self.shell("faultline run -- rustdoctestAb12/rust_out", 101)
+        self.assertIn("byte for byte", self.shell("rm -r rustdoc*; faultline replay", 1).stdout)
+
+    def test_the_files_for_ci_leave_its_output_and_status_alone(self) -> None:
+        for command, code, tags in (("echo", 0, []), ("sh -c 'echo; exit 3'", 3, ["failure"]),
+                                    ("nope", 254, ["error"])):
+            ended = self.shell(f"faultline run --junit out.xml -- {command}", code)
+            self.assertEqual(ended.stdout, "" if code == 254 else "\n")
+            found = ElementTree.parse(self.here / "out.xml").findall(".//testcase/*")
+            self.assertEqual([each.tag for each in found], tags)
 
     def test_time_is_virtual_and_a_seed_repeats(self) -> None:
         script = "sleep 3600; date -u +%FT%H; od -N8 /dev/urandom"
@@ -169,6 +190,15 @@ class ManySeeds(Run):
         self.assertIn("--- FAIL", self.shell(group["repeat"], 1).stdout)
         self.script(COIN, f"--seed {min(set(range(1, 21)) - set(group['seeds']))}")
 
+    def test_the_action_shows_each_group(self) -> None:
+        self.write("faultline/coin", f"[ $# = 0 ] || exit 9\n{COIN}")
+        self.variables |= {"ARGS": "run --test-count 8 -- sh faultline/coin",
+                           "RUNNER_TEMP": str(self.here), "GITHUB_STEP_SUMMARY": "summary"}
+        self.shell(f"{shlex.quote(str(ACTION))} run", 1)
+        for name in "summary", "faultline.xml":
+            self.assertRegex((self.here / name).read_text(),
+                             r"(?s)TestCoin failed under \d of 8 seeds.*run --seed")
+
     def test_a_constant_failure_is_not_called_flaky_and_keeps_one_run(self) -> None:
         self.assertIn("it is not flaky", self.script("exit 3", "--test-count 5", 1).stdout)
         self.assertEqual(len(list(self.here.glob("results/*/2*"))), 1)
@@ -203,6 +233,8 @@ class ManySeeds(Run):
         once = f"{test} 'faultline run --' -v -run Sleeps | grep 2026-01-01"
         self.assertEqual(self.shell(once).stdout, self.shell(once).stdout)
         self.assertEqual(list(self.here.glob("cache/faultline/commands/*")), [])
+        self.assertIn("[no tests to run]",
+                      self.shell(f"{test} 'faultline run --test-count 3 --' -run None").stdout)
         said = self.shell(f"{test} 'faultline run --test-count 60 --' -run Hurries", 1).stdout
         self.assertIn("TestHurries failed under", said)
         self.assertRegex(self.shell("faultline explain").stdout,

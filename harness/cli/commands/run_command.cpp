@@ -10,6 +10,7 @@
 #include "harness/cli/commands.hpp"
 #include "harness/cli/flag_values.hpp"
 #include "harness/cli/plan_options.hpp"
+#include "harness/cli/result_files.hpp"
 #include "harness/cli/run/seed_groups.hpp"
 #include "harness/cli/run/users_command.hpp"
 #include "harness/core/errors.hpp"
@@ -31,6 +32,7 @@ struct CommandOptions {
   std::optional<std::string> jobs;
   std::optional<std::string> time_limit;
   std::optional<std::string> results;
+  ResultFileOptions files;
   bool has_no_holds = false;
   bool json = false;
 };
@@ -46,16 +48,34 @@ TestedCommand with_results(const CommandOptions& options) {
 
 // CTest and nextest also list the tests through their launcher, and parse what that prints. With a
 // summary of seeds in its place they would find no test. These are the options of GoogleTest,
-// Catch2, doctest, Boost.Test, Go and Rust.
+// Catch2, doctest, Boost.Test, Go, pytest and Rust.
 bool only_lists_tests(const std::vector<std::string>& argv) {
-  constexpr std::array kOptions{"--gtest_list_tests", "--list-tests",      "--list-test-names-only",
-                                "--list-reporters",   "--list-test-cases", "--list-test-suites",
-                                "--list_content",     "-test.list"};
+  constexpr std::array kOptions{"--gtest_list_tests",
+                                "--list-tests",
+                                "--list-test-names-only",
+                                "--list-reporters",
+                                "--list-test-cases",
+                                "--list-test-suites",
+                                "--list_content",
+                                "-test.list",
+                                "--list-tags",
+                                "--collect-only",
+                                "--co"};
   const auto has = [&argv](std::string_view option) {
     return std::ranges::any_of(
         argv, [option](std::string_view word) { return word.substr(0, word.find('=')) == option; });
   };
-  return std::ranges::any_of(kOptions, has) || (has("--list") && has("terse"));
+  const bool is_of_cargo =
+      has("terse") || std::filesystem::path(argv.front()).parent_path().filename() == "deps";
+  return std::ranges::any_of(kOptions, has) || (has("--list") && is_of_cargo);
+}
+
+// A command that has not ended gets the exit code of an unknown verdict.
+CommandEnd end_of_command(const TrialOutcome& outcome) {
+  for (const Op& op : outcome.history) {
+    if (const std::optional<CommandEnd> end = CommandEnd::of(op)) return *end;
+  }
+  return {CommandEnd::kExit, exit_code(Verdict::unknown)};
 }
 
 class CommandRuns {
@@ -67,23 +87,30 @@ class CommandRuns {
                                        : kUsualCommandLimit),
         command_(with_results(options)) {}
 
-  // Our own lines go to standard error, and only if the command has failed.
-  int run_once() {
-    virtual_time::pass_streams_through();
-    hide_progress();
-    FinishedTrial run{trial(0), {}};
-    run.outcome = Runner({}).run_one(run.trial);
-    if (!is_result(run.outcome)) return 128 + SIGINT;
-    if (run.outcome.passes()) return 0;
-    command_.keep(run);
-    std::optional<CommandEnd> end;
-    for (const Op& op : run.outcome.history) end = end ? end : CommandEnd::of(op);
-    fmt::print(stderr, "faultline: seed {}: {}\n{}{}", first_seed_, run.outcome.report().reason,
-               end && end->how != CommandEnd::kExit ? end->text : "", next_steps_of(run));
-    return end ? end->status : exit_code(Verdict::unknown);
+  // A list is no test, so nothing is stored. Catch2 2 exits with the number of its tests.
+  int list_tests(const ResultFiles& files) {
+    files.write({"", Verdict::unknown, "the command only lists its tests", {}});
+    FinishedTrial run = run_with_our_streams();
+    return is_result(run.outcome) ? end_of_command(run.outcome).status : 128 + SIGINT;
   }
 
-  int run_seeds() {
+  // Our own lines go to standard error, and only if the command has failed.
+  int run_once(const ResultFiles& files) {
+    FinishedTrial run = run_with_our_streams();
+    if (!is_result(run.outcome)) return 128 + SIGINT;
+    const CommandEnd end = end_of_command(run.outcome);
+    if (!run.outcome.passes()) {
+      command_.keep(run);
+      fmt::print(stderr, "faultline: seed {}: {}\n{}{}", first_seed_, run.outcome.report().reason,
+                 end.how != CommandEnd::kExit ? end.text : "", next_steps_of(run));
+    }
+    SeedGroups groups;
+    groups.add(std::move(run));
+    files.write(groups.results());
+    return end.status;
+  }
+
+  int run_seeds(const ResultFiles& files) {
     constexpr std::uint64_t kMaxSeeds = 10'000'000;
     const std::uint64_t count = options_.count
                                     ? parse_whole("--test-count", *options_.count, 1, kMaxSeeds)
@@ -100,21 +127,37 @@ class CommandRuns {
     };
     Runner runner(wanted);
     std::size_t begun = 0;
+    std::string no_tests;  // The command's warning that it has none is passed on.
     runner.run([&] { return begun < count ? std::optional(trial(begun++)) : std::nullopt; },
                [&](FinishedTrial run) {
-                 if (run.outcome.passes()) fit_time_limit(run.outcome.history.back().time);
+                 if (run.outcome.passes()) {
+                   fit_time_limit(run.outcome.history.back().time);
+                   no_tests = end_of_command(run.outcome).text;
+                 }
                  if (is_result(run.outcome)) groups.add(std::move(run));
                });
     progress.clear();
+    if (!no_tests.empty()) fmt::print(stderr, "{}\n", no_tests);
     for (FinishedTrial* const example : groups.examples()) command_.keep(*example);
     options_.json ? groups.print_json() : groups.print();
     runner.require_space(groups.verdict());
-    if (!has_seen_signal()) return exit_code(groups.verdict());
-    fmt::print(stderr, "faultline: the search was interrupted\n");
-    return exit_code(worst(groups.verdict(), Verdict::unknown));
+    Results results = groups.results();
+    if (has_seen_signal()) {
+      fmt::print(stderr, "faultline: the search was interrupted\n");
+      results.verdict = worst(results.verdict, Verdict::unknown);
+      results.reason += "; the search was interrupted";
+    }
+    files.write(results);
+    return exit_code(results.verdict);
   }
 
  private:
+  FinishedTrial run_with_our_streams() const {
+    virtual_time::pass_streams_through();
+    hide_progress();
+    return {trial(0), Runner({}).run_one(trial(0))};
+  }
+
   Trial trial(std::size_t number) const {
     return {.test = {plan_of_command(command_.command(), first_seed_ + number, time_limit_,
                                      !options_.has_no_holds),
@@ -163,6 +206,17 @@ class CommandRuns {
   const ScratchFolder scratch_{"seeds"};  // Only the runs that are kept touch the user's folder.
 };
 
+int run_users_command(const CommandOptions& options) {
+  const ResultFiles files("faultline run", options.files);
+  return files.watch([&] {
+    CommandRuns runs(options);
+    watch_signals();
+    if (only_lists_tests(options.given.argv)) return runs.list_tests(files);
+    const bool has_seeds = options.count || options.duration || options.json;
+    return has_seeds ? runs.run_seeds(files) : runs.run_once(files);
+  });
+}
+
 }  // namespace
 
 void add_run_command(Command& program) {
@@ -200,13 +254,8 @@ void add_run_command(Command& program) {
       .group = kOutputOptions;
   command.add_flag("--no-holds", options->has_no_holds,
                    "hold no threads, so that the code gets no breakpoints");
-  command.run = [options] {
-    CommandRuns runs(*options);
-    watch_signals();
-    const bool wants_summary = options->count || options->duration || options->json;
-    return wants_summary && !only_lists_tests(options->given.argv) ? runs.run_seeds()
-                                                                   : runs.run_once();
-  };
+  options->files.add_to(command);
+  command.run = [options] { return run_users_command(*options); };
 }
 
 }  // namespace faultline::cli

@@ -108,19 +108,38 @@ std::string SeedGroups::summary() const {
                      : ": the command fails under every seed, but in different ways");
 }
 
-void SeedGroups::print() const {
+std::string SeedGroups::headline_of(const Group& group) const {
   constexpr std::size_t kMaxSeeds = 8;
+  const std::span seeds = group.seeds;
+  return fmt::format("{} under {} ({}{})", group.what,
+                     seeds.size() == seeds_ && seeds_ > 1
+                         ? "every seed"
+                         : fmt::format("{} of {}", seeds.size(), counted(seeds_, "seed")),
+                     fmt::join(seeds.first(std::min(seeds.size(), kMaxSeeds)), ", "),
+                     seeds.size() > kMaxSeeds ? ", ..." : "");
+}
+
+Results SeedGroups::results() const {
+  Results all{"", verdict(), summary(), {}};
+  for (const Group* const group : in_order()) {
+    const TrialOutcome& example = group->example->outcome;
+    all.runs.push_back(
+        {.name = group->what,
+         .verdict = example.verdict(),
+         .reason = headline_of(*group),
+         .facts = {{"run", example.directory}},
+         .counterexample = group->is_first_finding ? brief_evidence(example.report()) : "",
+         .repeat = repeat_of_seed(*group->example)});
+  }
+  return all;
+}
+
+void SeedGroups::print() const {
   constexpr std::size_t kMaxDetailed = 3;
   std::size_t shown = 0;
   for (const Group* const group : in_order()) {
-    const std::span seeds = group->seeds;
     const FinishedTrial& example = *group->example;
-    fmt::print("\n{} under {} ({}{})\n", group->what,
-               seeds.size() == seeds_ && seeds_ > 1
-                   ? "every seed"
-                   : fmt::format("{} of {}", seeds.size(), counted(seeds_, "seed")),
-               fmt::join(seeds.first(std::min(seeds.size(), kMaxSeeds)), ", "),
-               seeds.size() > kMaxSeeds ? ", ..." : "");
+    fmt::print("\n{}\n", headline_of(*group));
     if (++shown > kMaxDetailed || !group->is_first_finding) {
       fmt::print("  repeat   {}\n", repeat_of_seed(example));
       fmt::print("  stored   {}\n", example.outcome.directory);

@@ -8,6 +8,7 @@
 #include <string>
 #include <utility>
 
+#include "harness/report/results.hpp"
 #include "harness/search/trial.hpp"
 
 namespace faultline::cli {
@@ -24,6 +25,8 @@ class SeedGroups {
   std::vector<FinishedTrial*> examples() const;
   void print() const;
   void print_json() const;
+  // Returns the verdict and one result for each group, for --junit and --summary.
+  Results results() const;
 
  private:
   struct Group {
@@ -37,6 +40,7 @@ class SeedGroups {
   void add_to(const Key& key, Group one);
   std::vector<const Group*> in_order() const;
   std::string summary() const;
+  std::string headline_of(const Group& group) const;
 
   std::map<Key, Group> groups_;
   std::size_t seeds_ = 0;

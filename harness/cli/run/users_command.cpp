@@ -106,14 +106,18 @@ UsersCommand::UsersCommand(TestedCommand given) : command_(std::move(given)) {
   copy_temporary_program();
 }
 
-// `go test` builds its program in a folder with a random name, which it removes afterwards. A copy
-// whose path depends only on its bytes gives the same run each time, and is there for a replay.
+// `go test` and Cargo's doctests build their programs in folders with random names, which they
+// remove afterwards. A copy whose path depends only on its bytes gives the same run each time, and
+// is there for a replay.
 void UsersCommand::copy_temporary_program() {
   const fs::path program = command_.argv.front();
-  if (!program.parent_path().parent_path().filename().string().starts_with("go-build")) return;
-  const std::string built = program.parent_path();
+  const fs::path built = program.parent_path();
+  if (!built.parent_path().filename().string().starts_with("go-build") &&
+      !built.filename().string().starts_with("rustdoctest")) {
+    return;
+  }
   for (const std::string& word : command_.argv) {  // Go expects its coverage files there.
-    const std::size_t at = word.find("=" + built);
+    const std::size_t at = word.find("=" + built.string());
     if (at == std::string::npos) continue;
     const fs::path path = word.substr(at + 1);
     command_.shared.push_back(fs::is_directory(path) ? path : path.parent_path());
