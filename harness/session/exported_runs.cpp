@@ -5,10 +5,8 @@
 
 #include <algorithm>
 #include <array>
-#include <iterator>
 #include <nlohmann/json.hpp>
 #include <set>
-#include <sstream>
 
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/trimmed.hpp"
@@ -145,73 +143,19 @@ void add_secrets_of_run(const fs::path& run, Secrets& secrets) {
   if (target) add_secrets_of_target(*target, secrets);
 }
 
-// Returns the text of a run's plan. The arguments of `faultline run` go into `arguments` instead,
-// since a secret among them is no ordinary word of the test.
-std::string plan_without_arguments(const fs::path& run, std::vector<std::string>& arguments) {
-  constexpr std::string_view kArgument = "argument=";
-  if (!is_plain_file(run / kTestFile)) return "";
-  Json plan = Json::parse(stack::read_whole_file(run / kTestFile), nullptr, false);
-  if (!plan.is_object()) return "";
-  for (Json& setting : plan["settings"]) {
-    if (!setting.is_string() || !setting.get<std::string>().starts_with(kArgument)) continue;
-    arguments.push_back(setting.get<std::string>().substr(kArgument.size()));
-    setting = nullptr;
-  }
-  return plan.dump();
-}
-
-std::vector<std::string> words_of_script(std::string script) {
-  const auto separates = [](char c) {
-    return std::string_view(";&|?'\"").find(c) != std::string::npos;
-  };
-  std::ranges::replace_if(script, separates, ' ');
-  std::istringstream text(script);
-  return {std::istream_iterator<std::string>(text), {}};
-}
-
-// Reads "--password=X", "--token X", "--env=API_KEY=X", "X-Api-Key: X" and the passwords in URLs,
-// also within an argument that is a script.
-void add_secrets_of_arguments(const std::vector<std::string>& arguments, Secrets& secrets) {
-  const auto add = [&secrets](const std::string& name, const std::string& value) {
-    const bool is_variable =
-        value.starts_with("${") || (value.starts_with('$') && std::getenv(&value[1]) != nullptr);
-    if (!is_variable) secrets.add_variable(name, value, "the command");
-  };
-  std::string option;  // It is the previous argument, if that may still get a value.
-  for (const std::string& word : arguments) {
-    const std::size_t dashes = std::min(word.find_first_not_of('-'), word.size());
-    if (!option.empty() && dashes == 0) add(option, word);
-    std::size_t begin = dashes;
-    std::size_t end = 0;
-    while ((end = word.find_first_of("= /", begin)) != std::string::npos && end > begin &&
-           word[end] == '=') {
-      add(word.substr(begin, end - begin), word.substr(end + 1));
-      begin = end + 1;
-    }
-    const bool is_name =
-        begin == dashes && end == std::string::npos && (dashes > 0 || word.ends_with(':'));
-    option =
-        is_name && !word.starts_with("--no-") ? word.substr(dashes, word.find(':') - dashes) : "";
-    if (dashes > 0 && begin > dashes) continue;  // Its value has been read as a whole.
-    add("argument", word);
-    const std::vector<std::string> words = words_of_script(word);
-    if (words.size() > 1) add_secrets_of_arguments(words, secrets);
-  }
-}
-
 // Nodes of --env local have our own variables, and may print them.
 Secrets secrets_of(const std::set<fs::path>& runs) {
-  std::string plans = "process invoke nemesis";  // Every history has these words, too.
-  std::vector<std::string> arguments;
-  for (const fs::path& run : runs) plans += plan_without_arguments(run, arguments);
-  Secrets secrets(std::move(plans));
+  Secrets secrets;
+  for (const fs::path& run : runs) {
+    if (is_plain_file(run / kTestFile)) secrets.add_plan(stack::read_whole_file(run / kTestFile));
+  }
   for (const fs::path& run : runs) add_secrets_of_run(run, secrets);
   for (char** entry = environ; *entry != nullptr; ++entry) {
     const std::string variable = *entry;
     const std::size_t sign = variable.find('=');
     secrets.add_variable(variable.substr(0, sign), variable.substr(sign + 1), "the environment");
   }
-  add_secrets_of_arguments(arguments, secrets);
+  secrets.add_arguments_of_plans();
   return secrets;
 }
 
@@ -323,7 +267,7 @@ Exported export_into(const std::vector<std::string>& paths, const fs::path& to,
     unreadable.push_back(run.lexically_relative(to));
     return true;
   });
-  const Secrets secrets = keeps_secrets ? Secrets("") : secrets_of(runs);
+  const Secrets secrets = keeps_secrets ? Secrets() : secrets_of(runs);
   for (const fs::path& run : runs) drop_what_archives_drop(run / stack::kBundleFolder);
   for (const fs::path& path : paths_below(to)) {
     if (fs::is_symlink(path)) fs::remove(path);

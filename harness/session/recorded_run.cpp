@@ -65,7 +65,7 @@ RecordedRun open_recorded(const std::string& command, const std::string& results
   return recorded;
 }
 
-void require_target(RecordedRun& recorded) {
+void restore_secrets(RecordedRun& recorded) {
   require_complete(recorded.run);
   for (std::string& setting : recorded.plan.settings) {
     // The placeholders stand for the secrets as JSON spells them.
@@ -75,6 +75,9 @@ void require_target(RecordedRun& recorded) {
       throw UsageError("a secret does not have the value that it had in the run");
     setting = whole.get<std::string>();
   }
+}
+
+void require_target(const RecordedRun& recorded) {
   if (const auto target = find_target(recorded.plan.target)) {
     // A simulated run or a run of images may come from anybody, so it must not choose programs.
     if (traits_of(recorded.plan.environment).emulates_kernel &&

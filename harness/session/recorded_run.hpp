@@ -25,10 +25,13 @@ struct RecordedRun {
 RecordedRun open_recorded(const std::string& command, const std::string& results,
                           const std::optional<std::string>& which);
 
+// Puts the secrets that `export` took out of the plan back into it. Throws UsageError if the run
+// lacks a secret or a file that it needs to be repeated.
+void restore_secrets(RecordedRun& recorded);
+
 // Throws UsageError if the target of the run is neither found by its name nor where it was.
-// It also restores the PATH with which the programs of the run were found (run_changes.hpp), and
-// puts the secrets that `export` took out of the plan back into it.
-void require_target(RecordedRun& recorded);
+// It also restores the PATH with which the programs of the run were found (run_changes.hpp).
+void require_target(const RecordedRun& recorded);
 
 // In test.json: the version of the program that the target's nodes ran, if it is not ours.
 inline constexpr const char* kTargetVersion = "target-version";

@@ -40,6 +40,7 @@ void ensure_trace(const RecordedRun& recorded, const History& history) {
         run.path().string(), recorded.plan.environment));
   }
   RecordedRun restored = recorded;
+  restore_secrets(restored);
   require_target(restored);
   const bool was_cut_short = stop_reason(history) == kInterrupted || !is_whole(history);
   const Repetition how =

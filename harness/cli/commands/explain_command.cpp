@@ -45,6 +45,7 @@ FailedRun open_to_explain(const ExplainOptions& options) {
                     "find the failure with --env virtual, or make it smaller with shrink",
                     path, recorded.plan.environment));
   }
+  restore_secrets(recorded);
   require_target(recorded);
   History history = history_of(recorded).ops;
   Report report =

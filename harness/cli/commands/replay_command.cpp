@@ -319,6 +319,7 @@ Verdict replay_exactly(const RecordedRun& recorded, const ReplayOptions& options
 Verdict replay(const ReplayOptions& options, const ResultFiles& files) {
   constexpr std::uint64_t kMostAttempts = 1000;
   RecordedRun recorded = open_recorded("replay", options.results, options.run);
+  restore_secrets(recorded);
   require_target(recorded);
   const bool virtual_time = recorded.plan.is_in_virtual_time();
   if (virtual_time && options.attempts) {

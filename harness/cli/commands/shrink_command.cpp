@@ -87,6 +87,7 @@ RunnerOptions runner_options(const TestPlan& plan, SteadyClock::time_point end) 
 // Throws UsageError if the run is not invalid.
 FailedRun open_failed(const ShrinkOptions& options, const ShrinkTime& time) {
   RecordedRun recorded = open_recorded("shrink", options.results, options.run);
+  restore_secrets(recorded);
   require_target(recorded);
   recorded.plan.requirements.clear();  // The few operations that remain could not meet them.
   History history = history_of(recorded).ops;

@@ -3,21 +3,20 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <cctype>
 #include <cstdlib>
 #include <functional>
+#include <nlohmann/json.hpp>
 #include <utility>
 
-#include "harness/environments/compose/field_reader.hpp"
 #include "harness/environments/compose/texts.hpp"
+#include "harness/environments/stack/secret_forms.hpp"
 
 namespace faultline::stack {
 namespace {
 
-using compose_spec::is_among;
-
 constexpr std::string_view kPlaceholderBegin = "[withheld";
+constexpr std::string_view kArgumentSetting = "argument=";  // in the plan of `faultline run`
 constexpr std::string_view kDecimalDigits = "0123456789";
 
 bool is_letter_or_digit(char c) {
@@ -26,90 +25,6 @@ bool is_letter_or_digit(char c) {
 
 bool consists_of(std::string_view text, std::string_view characters) {
   return text.find_first_not_of(characters) == std::string_view::npos;
-}
-
-// Turns "db.adminKey" into "DB_ADMIN_KEY".
-std::string upper_snake_case(const std::string& name) {
-  std::string result;
-  int previous = 0;
-  for (const char c : name) {
-    const int letter = static_cast<unsigned char>(c);
-    if (std::islower(previous) != 0 && std::isupper(letter) != 0) result += '_';
-    result += is_letter_or_digit(c) ? static_cast<char>(std::toupper(letter)) : '_';
-    previous = letter;
-  }
-  return result;
-}
-
-bool names_secret(const std::string& text) {
-  constexpr std::array kParts{"PASSWORD",    "PASSWD",    "PASSPHRASE", "SECRET",     "TOKEN",
-                              "APIKEY",      "ACCESSKEY", "PRIVATEKEY", "CREDENTIAL", "API_KEY",
-                              "AUTH_CONFIG", "SSHPASS",   "WEBHOOK_URL"};
-  return std::ranges::any_of(
-      kParts, [&](const char* part) { return text.find(part) != std::string::npos; });
-}
-
-// DB_PASSWORD, AWS_ACCESS_KEY_ID and SECRET_KEY_BASE do. DB_PASSWORD_FILE, KEY_SERIALIZER,
-// TOKEN_LIFETIME=3600 and ALLOW_EMPTY_PASSWORD=yes do not.
-bool looks_secret(const std::string& name, const std::string& value) {
-  if (value.empty() || name == "PWD" ||
-      is_among(upper_snake_case(value), "0 1 TRUE FALSE YES NO ON OFF NONE")) {
-    return false;
-  }
-  const std::string whole = upper_snake_case(name);
-  std::vector<std::string> words = compose_spec::split(whole, '_');
-  while (words.size() > 1 && (is_among(words.back(), "ID B64 BASE64 DATA HEX PEM") ||
-                              consists_of(words.back(), kDecimalDigits))) {
-    words.pop_back();
-  }
-  const std::string& last = words.back();
-  const bool is_number = consists_of(value, kDecimalDigits);
-  if (last == "TOKENS" && is_number) return false;
-  if (names_secret(last) || is_among(last, "AUTH COOKIE JWT KEY PASS PAT PW PWD SALT")) return true;
-  return names_secret(whole) && !is_number &&
-         !is_among(last, "DIR ENCRYPTION FILE FILENAME LOCATION METHOD MODE NAME PATH TYPE");
-}
-
-// Returns the secrets in "postgres://user:secret@host" and in "https://a-long-token@host".
-std::vector<std::string> passwords_in_urls(const std::string& value) {
-  constexpr std::size_t kMinToken = 16;  // A shorter text is taken for the name of a user.
-  std::vector<std::string> passwords;
-  for (std::size_t at = 0; (at = value.find("://", at)) != std::string::npos;) {
-    at += 3;
-    const std::string authority = value.substr(at, value.find_first_of("/ ", at) - at);
-    const std::size_t colon = authority.find(':');
-    const std::size_t sign = authority.rfind('@');
-    if (sign == std::string::npos) continue;
-    if (colon < sign) {
-      passwords.push_back(authority.substr(colon + 1, sign - colon - 1));
-    } else if (sign >= kMinToken) {
-      passwords.push_back(authority.substr(0, sign));
-    }
-  }
-  return passwords;
-}
-
-// Returns the secrets in URLs, in "host=db password=secret" and in "Authorization: Bearer secret".
-std::vector<std::string> passwords_in(const std::string& value) {
-  std::vector<std::string> passwords = passwords_in_urls(value);
-  std::string upper = value;
-  for (char& c : upper) c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
-  for (const std::string_view field :
-       {"PASSWORD=", "TOKEN=", "SECRET=", "ACCOUNTKEY=", "ACCESSKEY=", "BEARER "}) {
-    for (std::size_t at = 0; (at = upper.find(field, at)) != std::string::npos;) {
-      at += field.size();
-      const bool is_quoted = value[at] == '"' || value[at] == '\'';
-      const std::size_t end =
-          is_quoted ? value.find(value[at], at + 1) : value.find_first_of(" \n&;\"'", at);
-      if (is_quoted) ++at;
-      const std::string password = value.substr(at, end - at);
-      const bool is_prose = field == "BEARER " && password.size() < 8;  // "a bearer token"
-      if (!is_prose && !password.starts_with('$') && looks_secret("PASSWORD", password)) {
-        passwords.push_back(password);
-      }
-    }
-  }
-  return passwords;
 }
 
 std::string escaped_by(const std::string& text, const std::map<char, const char*>& escapes) {
@@ -128,11 +43,14 @@ std::map<std::string, std::string> spellings_of(const std::string& name, const s
   add(json_escaped(value), "-json");
   add(escaped_by(value, {{'$', "$$"}}), "-compose");
   add(escaped_by(json_escaped(value), {{'$', "$$"}}), "-json-compose");
-  add(escaped_by(value, {{'&', "&amp;"}, {'<', "&lt;"}, {'>', "&gt;"}, {'"', "&quot;"}}), "-xml");
+  const std::map<char, const char*> xml{{'&', "&amp;"}, {'<', "&lt;"}, {'>', "&gt;"}};
+  add(escaped_by(escaped_by(value, xml), {{'"', "&quot;"}}), "-xml");
+  add(escaped_by(value, xml), "-xml-text");
   // The command that repeats a run quotes its arguments for a shell.
   const std::string quoted = escaped_by(value, {{'\'', "'\\''"}});
   add(quoted, "-shell");
   add(json_escaped(quoted), "-json-shell");
+  add(escaped_by(quoted, xml), "-xml-shell");
   return all;
 }
 
@@ -196,6 +114,29 @@ std::string with_secrets(std::string text, const std::map<std::string, std::stri
   return text;
 }
 
+// The arguments are kept out of the known text, since a secret among them is no ordinary word.
+void Secrets::add_plan(const std::string& json) {
+  nlohmann::json plan = nlohmann::json::parse(json, nullptr, false);
+  if (!plan.is_object()) return;
+  std::vector<std::string>& arguments = commands_.emplace_back();
+  for (nlohmann::json& setting : plan["settings"]) {
+    if (!setting.is_string() || !setting.get<std::string>().starts_with(kArgumentSetting)) continue;
+    arguments.push_back(setting.get<std::string>().substr(kArgumentSetting.size()));
+    setting = nullptr;
+  }
+  known_text_ += plan.dump();
+}
+
+void Secrets::add_arguments_of_plans() {
+  for (const std::vector<std::string>& arguments : commands_) {
+    for (const auto& [name, value, lead] : values_in_arguments(arguments)) {
+      add_variable(name, value, "the command");
+      const auto added = std::ranges::find(all_, value, &Secret::value);
+      if (added != all_.end() && !lead.empty()) added->leads.insert(lead);
+    }
+  }
+}
+
 void Secrets::add_variable(const std::string& name, const std::string& value,
                            const std::string& owner) {
   const std::string origin = fmt::format("the variable {} of {}", name, owner);
@@ -234,20 +175,28 @@ void Secrets::add(const std::string& name, const std::string& value, const std::
   }
 }
 
+// These places have no name of a variable before them: a whole argument in test.json, the password
+// of a URL, and the value after "-p" or "user:".
+bool Secrets::Secret::is_in_its_place(std::string_view before, std::string_view after) const {
+  if (before.ends_with(kArgumentSetting) && after.starts_with('"')) return true;
+  if (before.ends_with(':') && after.starts_with('@')) return true;
+  before = before.substr(0, before.find_last_not_of(" ='\"\\") + 1);
+  return std::ranges::any_of(leads, [before](const auto& lead) { return before.ends_with(lead); });
+}
+
 // The password "example" is not meant in "counterexample", but "s3cret" is in "-ps3cret".
 bool Secrets::Secret::is_meant(std::string_view text, std::size_t at, std::size_t size) const {
   constexpr std::size_t kMaxWord = 11;
   const std::size_t end = at + size;
   const bool is_word = size <= kMaxWord && (consists_of(value, "abcdefghijklmnopqrstuvwxyz") ||
                                             consists_of(value, kDecimalDigits));
-  const bool is_inside = (at > 0 && is_letter_or_digit(text[at - 1])) ||
-                         (end < text.size() && is_letter_or_digit(text[end]));
+  const bool goes_on = end < text.size() && is_letter_or_digit(text[end]);
+  if (!goes_on && is_in_its_place(text.substr(0, at), text.substr(end))) return true;
+  const bool is_inside = goes_on || (at > 0 && is_letter_or_digit(text[at - 1]));
   if (is_inside && (is_word || is_ordinary)) return false;
   if (!is_ordinary || (at == 0 && consists_of(text.substr(end), "\r\n"))) return true;
   const std::size_t line = text.rfind('\n', at) + 1;
   const std::string_view before = text.substr(line, at - std::min(line, at));
-  // test.json has "--password" and its value on separate lines, so this line lacks the name.
-  if (before.ends_with("\"argument=") && text.substr(end).starts_with('"')) return true;
   return std::ranges::any_of(variables, [before](const std::string& variable) {
     return before.find(variable) != std::string_view::npos;
   });

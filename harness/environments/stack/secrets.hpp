@@ -27,9 +27,12 @@ class Secrets {
  public:
   using Found = std::map<std::string, std::string>;  // the origin of each placeholder's name
 
-  // A secret that also occurs in `known_text` is an ordinary word there: the password "postgres" is
-  // also the name of an image.
-  explicit Secrets(std::string known_text) : known_text_(std::move(known_text)) {}
+  // Takes the test.json of a run. Call it before any secret is added: a secret that also occurs in
+  // a plan is an ordinary word there, as the password "postgres" is also the name of an image.
+  void add_plan(const std::string& json);
+  // Adds the secrets among the arguments of `faultline run`. Call it last, since a variable with
+  // the same value has a better name.
+  void add_arguments_of_plans();
 
   // Adds the secret of a variable, if it has one. `owner` completes "the variable NAME of ...".
   void add_variable(const std::string& name, const std::string& value, const std::string& owner);
@@ -37,8 +40,8 @@ class Secrets {
   void add(const std::string& name, const std::string& value, const std::string& origin);
 
   // Replaces the secrets in the text, and returns those that it had. An ordinary word or a short
-  // value is replaced only in a line that names its variable, or if it is the whole text. With
-  // `keeps_length`, asterisks take the place of the placeholders.
+  // value is replaced only in a line that names its variable, as an argument, or if it is the whole
+  // text. With `keeps_length`, asterisks take the place of the placeholders.
   Found withhold(std::string& text, bool keeps_length) const;
 
  private:
@@ -48,11 +51,14 @@ class Secrets {
     std::string origin;
     bool is_ordinary = false;
     std::set<std::string> variables;  // that have this value
+    std::set<std::string> leads = {};  // as in ArgumentValue
 
+    bool is_in_its_place(std::string_view before, std::string_view after) const;
     bool is_meant(std::string_view text, std::size_t at, std::size_t size) const;
   };
 
-  const std::string known_text_;
+  std::string known_text_ = "process invoke nemesis";  // Every history has these words.
+  std::vector<std::vector<std::string>> commands_;
   std::vector<Secret> all_;
 };
 
