@@ -276,8 +276,10 @@ class Set final : public Checker {
     const auto acknowledged = std::ranges::count_if(elements, &SetElement::acknowledged);
     if (!promise_.linearizable) {
       if (acknowledged == 0 || std::ranges::any_of(accesses.reads, is_final)) return {};
-      return settled == kNever ? "the history ends before everything was healed"
-                               : "in the end no read of it succeeded";
+      const auto is_flagged = [](const Op& op) { return is_final_read(op, kNever); };
+      return settled == kNever && std::ranges::none_of(history, is_flagged)
+                 ? "the history ends before everything was healed"
+                 : "in the end no read of it succeeded";
     }
     const auto never = std::ranges::count_if(elements, &SetElement::never_read);
     if (never == 0) return {};

@@ -264,6 +264,15 @@ class Judge {
     }
     for (const Transactions::Version& version : history_.versions) {
       if (analysis_.writers.is_written[version.key] != 0) continue;
+      const auto has_seen = [&](const Transactions::MicroOp& op) {
+        return is_read(op) && op.key == version.key && op.what != Transactions::kNone;
+      };
+      if (std::ranges::none_of(history_.micro_ops, has_seen)) {
+        return Doubt{
+            DoubtKind::broken_client,
+            fmt::format("a transaction was to write {} to {}, but its answer lacks that step",
+                        version.value.to_string(), history_.keys[version.key].to_string())};
+      }
       return Doubt{
           DoubtKind::undecided,
           fmt::format("{} was read in {}, to which no transaction writes: are some missing?",
