@@ -3,7 +3,10 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include <algorithm>
+#include <array>
 #include <string_view>
+#include <vector>
 
 #include "harness/core/tools/utf8.hpp"
 #include "harness/report/results.hpp"
@@ -28,7 +31,38 @@ std::string skipped_keys(const Report& report) {
   return {};
 }
 
+std::string counted_ends(const Checked& checked) {
+  std::string text;
+  for (const auto& [f, ends] : checked.functions) {
+    text += fmt::format("{}{}: {} ok, {} fail, {} info", text.empty() ? "" : "; ", printable(f),
+                        ends.ok, ends.fail, ends.info);
+  }
+  return text;
+}
+
 }  // namespace
+
+std::map<std::string, EndCounts> count_ends(const RecordedHistory& history) {
+  const Symbol txn = Symbol::of("txn");
+  std::vector<std::pair<Symbol, std::array<std::size_t, 4>>> by_id;  // events by their type
+  const auto see = [&](Symbol f, OpType type) {
+    if (f.id() >= by_id.size()) by_id.resize(f.id() + 1U);
+    by_id[f.id()].first = f;
+    ++by_id[f.id()].second[static_cast<std::size_t>(type)];
+  };
+  for (const Op& op : history.ops) {
+    if (!op.is_nemesis()) see(op.f.empty() ? txn : op.f, op.type);
+  }
+  if (history.transactions) {
+    for (const auto& transaction : history.transactions->all) see(txn, transaction.outcome);
+  }
+  std::map<std::string, EndCounts> all;
+  for (const auto& [f, events] : by_id) {
+    const auto [invoked, ok, fail, info] = events;
+    if (!f.empty()) all[f.name()] = {ok, fail, std::max(invoked, ok + fail + info) - ok - fail};
+  }
+  return all;
+}
 
 void print_json(const std::string& file, const Checked& checked) {
   Json json;
@@ -41,6 +75,9 @@ void print_json(const std::string& file, const Checked& checked) {
   json["format"] = checked.history.format;
   json["model"] = checked.model;
   json["events"] = checked.events;
+  json["functions"] = Json::object();
+  for (const auto& [f, ends] : checked.functions)
+    json["functions"][f] = {{"ok", ends.ok}, {"fail", ends.fail}, {"info", ends.info}};
   json["read_as"] = description_of(checked.history.schema);
   json["notes"] = checked.history.notes;
   json["checks"] = to_json(checked.report).value("parts", Json::array());
@@ -58,6 +95,7 @@ void print_text(const std::string& file, const Checked& checked, bool is_alone, 
     for (const std::string& note : checked.history.notes) fmt::print("note: {}\n", printable(note));
     fmt::print("{}: {}, format {}, model {}\n", file, counted(checked.events, "event"),
                checked.history.format, checked.model);
+    if (!checked.functions.empty()) fmt::print("{}\n", counted_ends(checked));
     for (const Report& part : report.parts) {
       // A violation that rests on a guess is not drawn as if it were one.
       if (part.verdict > report.verdict && !details) continue;
@@ -68,7 +106,8 @@ void print_text(const std::string& file, const Checked& checked, bool is_alone, 
     fmt::print("{}\n", verdict);
   } else {
     fmt::print("{}: {}\n", file, verdict);
-    if (!checked.history.schema.is_plain()) fmt::print("  read as: {}\n", read_as);
+    if (!checked.history.schema.is_plain())
+      fmt::print("  read as: {}\n  {}\n", read_as, counted_ends(checked));
     for (const std::string& note : checked.history.notes)
       fmt::print("  note: {}\n", printable(note));
   }

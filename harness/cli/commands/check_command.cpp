@@ -89,6 +89,7 @@ Checked check_file(const std::string& file, const CheckOptions& options) {
   if (!read) throw UsageError(read.error().message);
   watch_signals();  // from here on the first ends the check in order
   const std::size_t events = read->events();
+  auto functions = count_ends(*read);
   HowToJudge how{options.model,     options.initial,     options.limits, std::nullopt,
                  options.isolation, options.independent, options.given,  watch_with_progress};
   const WorkloadChoice choice(file, *read, options.promised, how);
@@ -101,7 +102,7 @@ Checked check_file(const std::string& file, const CheckOptions& options) {
   }
   std::string promise = how.level ? choice.options() : fmt::format("--model {}", judgement.model);
   if (!how.isolation.empty()) promise += fmt::format(" --consistency {}", how.isolation);
-  return {std::move(judgement), std::move(*read), events, std::move(promise)};
+  return {std::move(judgement), std::move(*read), events, std::move(promise), std::move(functions)};
 }
 
 // Nothing but older evidence is overwritten.
