@@ -25,6 +25,8 @@ faultline_library(faultline_import LIGHT SOURCES
   operations/answers.cpp
   operations/endings.cpp
   operations/event_reader.cpp
+  operations/field_reach.cpp
+  operations/habits.cpp
   operations/later_outcomes.cpp
   operations/operation_reader.cpp
   operations/outcomes.cpp
@@ -45,6 +47,7 @@ faultline_library(faultline_import LIGHT SOURCES
   records/log_payload.cpp
   records/members.cpp
   records/name_value_lines.cpp
+  records/nested_fields.cpp
   records/printed_objects.cpp
   records/records.cpp
   records/spans.cpp
@@ -53,6 +56,7 @@ faultline_library(faultline_import LIGHT SOURCES
   records/test_sections.cpp
   records/yaml_list.cpp
   schema/guessed_schema.cpp
+  schema/missing_members.cpp
   schema/other_names.cpp
   schema/time_names.cpp
   schema/two_clocks.cpp

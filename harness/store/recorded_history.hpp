@@ -26,17 +26,20 @@ struct PossibleRole {
   Role role = Role::unknown;
 };
 
-// Says how much of a history the unknown meaning of a field can change.
+// Says how the unknown meaning of a field could explain a violation.
 enum class FieldReach : std::uint8_t {
   none,         // it is known to be harmless
   own_outcome,  // it may say that its operation does not count, as a "reason" may
   own_answer,   // only reads have it, and it may say what they must return
-  everything,   // it may say what a change does, as a condition or an expiry does
+  effect,       // it may say what a change does, as a condition or an expiry does
+  everything,   // it may say both what a change does and how it ended
 };
 
 struct UnusedField {
   FieldReach reach = FieldReach::everything;
-  std::vector<std::uint32_t> lines;  // of the records that have it, in ascending order
+  std::vector<std::uint32_t> lines;  // of the records that it may excuse
+  bool may_hide_violation = true;    // as a condition does that nobody checks
+  bool is_flag = false;
 };
 
 struct RecordedHistory {
@@ -48,6 +51,9 @@ struct RecordedHistory {
   std::vector<PossibleRole> possible_roles;
   // By name. An unknown field of the schema that is missing here can change everything.
   std::map<std::string, UnusedField> unused_fields;
+  // The flags that the user named as outcomes, but that are so seldom true that true may mean
+  // trouble.
+  std::vector<std::string> flags_of_trouble;
   // The results of changes that count as ok, though others of their function returned "ok" instead.
   // Each has its lines, as in `unclear_ends`.
   std::map<std::string, std::vector<std::uint32_t>> possible_refusals;

@@ -36,8 +36,8 @@ def as_table(records: list[Record]) -> str:
     def cell(value: Any) -> str:
         if value is None:
             return ""
-        text = json.dumps(value)
-        return '"' + text.replace('"', '""') + '"' if isinstance(value, list) else text.strip('"')
+        text = json.dumps(value).strip('"')
+        return '"' + text.replace('"', '""') + '"' if "," in text else text
 
     rows = [names] + [[cell(record.get(name)) for name in names] for record in records]
     return "".join(",".join(row) + "\n" for row in rows)
@@ -291,7 +291,7 @@ class Questions(Base):
         self.expect("invalid", [put(1), put(2), put(3, why="slow"), get(1)])
         crossed = [op for i in range(12) for op in (put(i, lane="x"), get(i, lane="y"))]
         self.expect("valid", crossed, "--field", "ignored=lane")
-        self.expect("unknown", crossed, said="lane")
+        self.expect("valid", crossed)
 
     def test_a_result_may_have_any_name(self) -> None:
         for ops in ([put("a"), put("b"), get("b", got_value="a")],

@@ -40,7 +40,7 @@ TEST_F(AnswersTest, AnObjectMayBeNamedByAFieldThatIsNotKnown) {
   EXPECT_EQ(check(text, "--field ignored=vault").code, 1);
   const std::string stale = operations({write(here, 1), write(there, 2), write(here, 3),
                                         read(here, 1), read(there, 2), read(here, 1)});
-  EXPECT_EQ(check(stale).code, 2) << "it may also be a condition";
+  EXPECT_EQ(check(stale).code, 1) << "it is wrong with either key";
   EXPECT_EQ(check(stale, "--field key=vault").code, 1);
 }
 
@@ -102,7 +102,7 @@ TEST_F(AnswersTest, AnObjectMayBeNamedByTwoFields) {
   EXPECT_THAT(check(keyed).out, HasSubstr("if \"key\" and \"shelf\" together name the object"));
   const std::string stale =
       std::regex_replace(keyed, std::regex(R"("read","value":4)"), R"("read","value":null)");
-  EXPECT_EQ(check(stale).code, 2) << "it may also be a condition";
+  EXPECT_EQ(check(stale).code, 1) << "it is wrong with either key";
   EXPECT_EQ(check(stale, "--field key=key,key=shelf").code, 1);
 }
 

@@ -3,11 +3,13 @@
     disguises_test.py [unittest's options] PROGRAM
 
 FAULTLINE_SAMPLES sets the number of histories, and FAULTLINE_SEED the seed. Operations never
-overlap, so the right verdict is known by construction.
+overlap, so the right verdict is known by construction. Without a verdict, the test acts as a user
+who knows the file: it gives the first suggested option that is true, and checks once more.
 """
 import json
 import os
 import random
+import re
 import sys
 import unittest
 from collections import Counter
@@ -20,6 +22,7 @@ from accounting_test import OPPOSITE, Base, Record, as_json, as_pairs, as_table,
 SAMPLES = int(os.environ.get("FAULTLINE_SAMPLES", "2000"))
 SEED = int(os.environ.get("FAULTLINE_SEED", "1"))
 Rng = random.Random
+Roles = dict[str, str]  # the true name of the field with each role
 READS = ("get", "read", "dequeue")
 
 
@@ -86,6 +89,7 @@ def transactions(rng: Rng, is_valid: bool) -> list[Record]:
 
 
 # In the remaining histories a field changes the meaning, so that ignoring it turns the verdict.
+# No model has such a meaning, so that they can get no verdict at all.
 def condition(rng: Rng, is_valid: bool) -> list[Record]:
     more = {name_among(rng, "nx if_absent mode create flags"): rng.choice([True, "NX", 1])}
     first = rng.choice([more, {}])
@@ -118,11 +122,11 @@ def plain(op: Record, end: str) -> Record:
     return {**op, "type": {"": "ok", "lost": "info", "refused": "fail"}[end]}
 
 
-def way_to_end(rng: Rng) -> Callable[[Record, str], Record]:
+def way_to_end(rng: Rng, remark: str) -> Callable[[Record, str], Record]:
     """Returns a function that says in an operation how it ended."""
     tag, payload = name_among(rng, "type kind status"), name_among(rng, "value data")
     good, bad = rng.choice([("Ok", "Err"), ("Success", "Failure"), ("Fine", "Oops")])
-    remark, absent = name_among(rng, "reason msg why"), name_among(rng, "not_found nil NoSuchKey")
+    absent = name_among(rng, "not_found nil NoSuchKey")
     done, undone = rng.choice([("OK", None), (1, 0), (0, -1), (200, 409), (True, False)])
 
     def text(end: str) -> str:
@@ -189,38 +193,68 @@ def written(rng: Rng, records: list[Record], names: dict[str, str]) -> str:
     return rng.choice(notations)([{names.get(n, n): v for n, v in r.items()} for r in records])
 
 
-def disguised(rng: Rng, ops: list[Record]) -> str:
-    way = way_to_end(rng)
+def disguised(rng: Rng, ops: list[Record]) -> tuple[str, Roles]:
+    remark = name_among(rng, "reason msg why")
+    way = way_to_end(rng, remark)
     others = {"f": "op op_type cmd", "process": "client who", "key": "k name path",
               "value": "arg payload", "result": "ret output"}
     names = {name: name_among(rng, more) for name, more in others.items() if rng.random() < 0.15}
-    return written(rng, timed([way(op, op.pop("end", "")) for op in ops]), names)
+    roles = names | ({"outcome": remark} if any("end" in op for op in ops) else {})
+    return written(rng, timed([way(op, op.pop("end", "")) for op in ops]), names), roles
 
 
-def ordinary(rng: Rng, ops: list[Record]) -> str:
+def ordinary(rng: Rng, ops: list[Record]) -> tuple[str, Roles]:
     records = [{**plain(op, op.pop("end", "")), "node": f"n{i % 3}", "latency_ms": rng.random(),
                 "ticket": f"t{i}", "suite": "nightly"} for i, op in enumerate(ops)]
-    return written(rng, timed(records), {"f": "op", "process": "client"})
+    return written(rng, timed(records), {"f": "op", "process": "client"}), {}
+
+
+def true_suggestion(message: str, roles: Roles) -> list[str]:
+    """Returns the first option in the message that is true of the file, or an empty list."""
+    truths = {f"--field {role}={name}" for role, name in roles.items()} | {
+        f"--field {role}={roles.get('outcome')} --unclear-ends info"
+        for role in ("outcome", "error")} | {
+        "--unclear-ends " + ("info" if "outcome" in roles else "answer"),
+        f"--field ignored={roles.get('process')}", "--returned ignored", "--nil-reads absent"}
+    if "say which it should be" in message:
+        truths |= {"--model mutex", "--model fifo-queue"}
+    if re.search("this (add|contains) has no value", message) and roles.get("key", "?!") in message:
+        roles = {"value": roles["key"]}  # The elements of this set are its keys.
+    for option in re.findall(r"--[a-z-]+ [\w=,.-]*\w(?: --unclear-ends info)?", message):
+        meant = [f"{role}={name}" for role, name in roles.items()
+                 if option == f"--field {role}=NAME"
+                 or (option == "--field ROLE=NAME" and f'"{name}"' in message)]
+        if meant or option in truths:
+            return ["--field", ",".join(meant)] if meant else str(option).split()
+    return []
 
 
 class Disguises(Base):
     def tally(self, makers: list[Callable[[Rng, bool], list[Record]]],
-              write: Callable[[Rng, list[Record]], str], count: int) -> Counter[str]:
+              write: Callable[[Rng, list[Record]], tuple[str, Roles]],
+              count: int) -> Counter[str]:
         """Counts the verdicts, and fails at each wrong one."""
         rng = Rng(SEED)
         counts: Counter[str] = Counter()
         for begin in range(0, count, 500):
             truths = {f"h{i}": rng.choice(list(OPPOSITE)) for i in range(min(500, count - begin))}
+            roles = {}
             for file, truth in truths.items():
                 ops = rng.choice(makers)(rng, truth == "valid")
-                (self.folder / file).write_text(write(rng, ops))
+                text, roles[file] = write(rng, ops)
+                (self.folder / file).write_text(text)
             for line in self.run_program("check", "--json", *truths).stdout.splitlines():
                 result = json.loads(line)
-                verdict, truth = result.get("verdict", "refused"), truths[result["file"]]
-                counts[{truth: "right", OPPOSITE[truth]: "wrong"}.get(verdict, verdict)] += 1
-                with self.subTest(seed=SEED):
-                    self.assertNotEqual(verdict, OPPOSITE[truth],
-                                        "\n" + (self.folder / result["file"]).read_text())
+                file, options = result["file"], []
+                text, truth = (self.folder / file).read_text(), truths[file]
+                if result.get("verdict") not in OPPOSITE:
+                    options = true_suggestion(result.get("error") or result["reason"], roles[file])
+                verdict = (self.verdict(text, *options) if options
+                           else result.get("verdict", "refused"))
+                right = "right with an option" if options else "right"
+                counts[{truth: right, OPPOSITE[truth]: "wrong"}.get(verdict, verdict)] += 1
+                with self.subTest(seed=SEED, options=options):
+                    self.assertNotEqual(verdict, OPPOSITE[truth], "\n" + text)
         print(f"seed {SEED}: {dict(counts)}")
         self.assertEqual(counts.total(), count)
         return counts
@@ -228,7 +262,7 @@ class Disguises(Base):
     def test_another_form_never_turns_the_verdict(self) -> None:
         count = SAMPLES * 7 // 10
         counts = self.tally([store, counter, queue, elements, transactions], disguised, count)
-        self.assertGreater(counts["right"], count // 3)
+        self.assertGreater(counts["right"] + counts["right with an option"], count * 9 // 10)
 
     def test_a_field_with_a_meaning_is_never_ignored(self) -> None:
         self.tally([condition, version, expiry], disguised, SAMPLES * 3 // 10)

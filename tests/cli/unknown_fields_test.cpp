@@ -52,7 +52,7 @@ TEST_F(UnknownFieldsTest, WhatWasWrittenMustBeRecorded) {
 }
 
 TEST_F(UnknownFieldsTest, AStoreNeedsKeys) {
-  const Ended ended = check({op("PUT", R"("path":"/x","value":3)"), op("DELETE", R"("path":"/x")"),
+  const Ended ended = check({op("PUT", R"("path":"/x","value":3)"), op("DELETE", R"("path":"/y")"),
                              op("GET", R"("path":"/x","value":null)")});
   EXPECT_EQ(ended.code, 254) << ended.out;
   EXPECT_THAT(ended.err, HasSubstr("it may be one of these unused fields: path"));

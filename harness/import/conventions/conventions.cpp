@@ -12,6 +12,7 @@
 #include "harness/import/conventions/jepsen_values.hpp"
 #include "harness/import/conventions/number_texts.hpp"
 #include "harness/import/conventions/results.hpp"
+#include "harness/import/operations/outcomes.hpp"
 #include "harness/import/schema/other_names.hpp"
 #include "harness/store/order/event_order.hpp"
 
@@ -66,6 +67,29 @@ bool take_keys_for_elements(History& ops) {
     if (op.type == OpType::invoke || op.value.is_nothing()) op.value = element;
   }
   return true;
+}
+
+// A register cannot be deleted, so a history that deletes is of a store. If nothing can name its
+// only key, this gives it one.
+void name_only_key(Contents& found, RecordedHistory& history) {
+  const auto is = [](Symbol f, unsigned traits) {
+    return (formats::traits_of(f.name()) & traits) != 0;
+  };
+  const auto deletes = [&](Symbol f) { return is(f, formats::kDeletes); };
+  const auto may_name_key = [&](const Op& op) {
+    return op.type == OpType::invoke && !op.is_nemesis() && !op.value.is_nothing() &&
+           is(op.f, formats::kDeletes | formats::kOnlyReturns);
+  };
+  if (found.has_keys || std::ranges::none_of(found.functions, deletes) ||
+      std::ranges::count(history.possible_roles, Role::key, &PossibleRole::role) > 0 ||
+      std::ranges::any_of(history.ops, may_name_key))
+    return;
+  for (Op& op : history.ops) {
+    if (!op.is_nemesis()) op.key = "unnamed";
+  }
+  std::swap(found.has_keys, found.has_keyless);
+  history.nil_read_unconstrained = false;
+  history.notes.emplace_back("no operation has a key, so all are of the same one");
 }
 
 // Makes each append to a list, and each read of one, a transaction of one step.
@@ -141,6 +165,7 @@ Result<void> apply_conventions(const Source& source, Dialect dialect, const Read
   const bool is_told =
       keys ? keys == Keys::in_values : options.independent || history.keys_are_in_values;
   history.schema.keys = keys;
+  if (!is_told) name_only_key(found, history);
   take_known_names(history, found.functions, found.has_keys || is_told);
   if (is_told || (!keys && has_independent_keys(history.ops))) {
     history.schema.keys = Keys::in_values;

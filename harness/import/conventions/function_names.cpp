@@ -8,6 +8,7 @@
 #include <string_view>
 #include <utility>
 
+#include "harness/import/operations/outcomes.hpp"
 #include "harness/import/schema/other_names.hpp"
 #include "harness/store/jsonl/op_words.hpp"
 #include "harness/store/source.hpp"
@@ -185,6 +186,19 @@ std::string_view way_in(const Value& value) {
 }
 
 }  // namespace
+
+bool is_known_function(std::string_view name) {
+  const std::string letters = plain_letters(name);
+  const auto is_called = [&](const auto& names) {
+    return names.first == letters || names.second.find(' ' + letters + ' ') != std::string::npos;
+  };
+  return formats::traits_of(letters) != formats::kChanges ||
+         is_one_of(letters, {"put", "set", "append", "erase", "push", "transfer", "broadcast"}) ||
+         std::ranges::any_of(kFunctionNames, is_called) ||
+         std::ranges::count(kPutsAndTakes, letters, &Ends::put) > 0 ||
+         (contains_any(letters, {"lock", "acquire", "release"}) &&
+          !function_of_read_write_lock(letters).empty());
+}
 
 void take_given_names(History& ops, const Schema& given) {
   if (given.functions.empty()) return;

@@ -2,11 +2,15 @@
 // compare-and-set is cas, READ is read. Pure functions.
 #pragma once
 
+#include <string_view>
 #include <vector>
 
 #include "harness/store/recorded_history.hpp"
 
 namespace faultline {
+
+// Returns whether clients of some model or workload call a function so.
+bool is_known_function(std::string_view name);
 
 // `functions`: those of the clients' ops, which are renamed, too. A get or a put without a key is
 // that of a register. The schema of the history has the names that the user gave, which stay,

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <boost/unordered/unordered_flat_set.hpp>
 #include <cstddef>
+#include <map>
 #include <set>
 #include <string>
 #include <vector>
@@ -103,14 +104,17 @@ std::vector<bool> completions_on(const boost::unordered_flat_set<std::uint32_t>&
   return are_on;
 }
 
-// Returns a question about the unused fields that reach at least so far, or an empty text.
+// Returns a question about the unused fields for which `matters` is true, or an empty text.
 std::string question_on_fields(const RecordedHistory& history, const HowToJudge& how,
-                               FieldReach least) {
+                               bool (*matters)(const UnusedField&)) {
   Schema settled;
   std::vector<std::string> names;
   for (const auto& [name, role] : history.schema.fields) {
     const auto known = history.unused_fields.find(name);
-    if (known == history.unused_fields.end() ? role != Role::unknown : known->second.reach < least)
+    const bool may_group = known != history.unused_fields.end() && names_transactions(name) &&
+                           known->second.reach != FieldReach::none;
+    if (known == history.unused_fields.end() ? role != Role::unknown
+                                             : !matters(known->second) && !may_group)
       continue;
     if (!names_transactions(name)) {
       names.push_back(printable(name));
@@ -130,22 +134,57 @@ std::string question_on_fields(const RecordedHistory& history, const HowToJudge&
       fmt::join(names, "\" and \""), typed_options(settled));
 }
 
-// A violation must remain if nobody knows how any of the unclear operations ended. They are left
-// open all at once, since a false alarm may have several causes.
+// Marks what a condition or an expiry of the changes that are `meant` could explain. A write may
+// have done nothing, unless its value was read, and a read may have found nothing or a mixed value.
+// Of objects other than registers, nothing is known after such a change.
+void open_effects(const History& ops, const std::vector<bool>& meant, std::vector<bool>& is_open) {
+  const auto writes = [](const Op& op) { return is_one_of(op.f.name(), {"write", "put"}); };
+  std::map<Value, std::size_t> expiring;  // by key: the first such invocation
+  std::map<Value, std::size_t> unknown;
+  std::map<std::pair<Value, Value>, std::size_t> writers;  // by key and value
+  boost::unordered_flat_set<std::pair<Value, Value>> seen;
+  std::vector<bool> is_marked = meant;
+  for_each_completion(ops, [&](std::size_t from, std::size_t at) { is_marked[from] = meant[at]; });
+  for (std::size_t i = 0; i < ops.size(); ++i) {
+    const Op& op = ops[i];
+    if (op.type == OpType::invoke && !op.value.items().empty())
+      ++writers[{op.key, op.f == f::kCas ? op.value.items().back() : op.value}];
+    if (is_reported_result(op)) seen.emplace(op.key, op.value);
+    const bool is_of_register =
+        writes(op) || is_one_of(op.f.name(), {"cas", "delete", "get", "read"});
+    if (is_marked[i]) (is_of_register ? expiring : unknown).emplace(op.key, i);
+    if (unknown.contains(op.key)) is_open[i] = true;
+  }
+  for_each_completion(ops, [&](std::size_t from, std::size_t at) {
+    const Op& op = ops[at];
+    const bool follows = expiring.contains(op.key) && expiring.at(op.key) < at;
+    const std::pair state(op.key, writes(op) ? ops[from].value : op.value);
+    const std::size_t count = writers.contains(state) ? writers.at(state) : 0;
+    const bool is_explained = writes(op)
+                                  ? meant[at] && (count != 1 || !seen.contains(state))
+                                  : meant[at] || (follows && (count == 0 || !returns_values(op.f)));
+    is_open[at] = is_open[at] || is_explained;
+  });
+}
+
+std::vector<std::size_t> odd_reads_unless_told(const History& ops, const HowToJudge& how,
+                                               std::string_view model) {
+  if (how.model || find_model(model) == nullptr) return {};
+  return odd_reads(ops, model);
+}
+
 std::string question_on_violation(const std::string& file, const RecordedHistory& history,
                                   const HowToJudge& how, std::string_view model) {
-  std::string question = question_on_fields(history, how, FieldReach::own_outcome);
-  boost::unordered_flat_set<std::uint32_t> lines;
-  for (const auto& [name, field] : history.unused_fields) {
-    if (!question.empty()) lines.insert(field.lines.begin(), field.lines.end());
-  }
+  std::string question = question_on_fields(history, how, [](const UnusedField&) { return false; });
+  if (!question.empty()) return question;  // nothing is known of where such a field stands
+  question = question_on_fields(history, how,
+                                [](const UnusedField& field) { return !field.lines.empty(); });
   const std::vector<std::size_t> refused = writes_that_may_be_refused(history.ops);
   if (!refused.empty())
     question =
         "if a write that returned false was refused, the history is valid: give it the type "
         "\"info\" in that case, or \"ok\" if false is only what it returns";
-  const auto odd = how.model || find_model(model) == nullptr ? std::vector<std::size_t>()
-                                                             : odd_reads(history.ops, model);
+  const auto odd = odd_reads_unless_told(history.ops, how, model);
   if (!odd.empty()) {
     question = fmt::format(
         "if {} says how a read ended, and not what it returned, the history is valid: record it as "
@@ -153,15 +192,24 @@ std::string question_on_violation(const std::string& file, const RecordedHistory
         "results in the same form; if it is a wrong value, use --model {}",
         history.ops[odd[0]].value.to_string(), model);
   }
-  if (question.empty()) return "";
-  for (const auto& [word, of_word] : history.unclear_ends)
-    lines.insert(of_word.begin(), of_word.end());
-  std::vector<bool> is_open = completions_on(lines, history);
-  for (const std::size_t i : refused) is_open[i] = true;
-  for (const std::size_t i : odd) is_open[i] = true;
-  RecordedHistory weakest = history;
-  forget_endings(weakest.ops, [&](std::size_t i) { return is_open[i]; });
-  return verdict_on(file, weakest, how) == Verdict::invalid ? "" : question;
+  return question.empty() || violation_stands(file, history, how, model) ? "" : question;
+}
+
+// --unclear-ends info must leave something to judge.
+std::string question_on_unclear_ends(const History& ops, const HowToJudge& how) {
+  if (how.given.unclear_ends != UnclearEnds::info) return "";
+  for (const bool reads : {false, true}) {
+    const auto count = [&](OpType type) {
+      return std::ranges::count_if(ops, [&](const Op& op) {
+        return op.type == type && !op.is_nemesis() && returns_values(op.f) == reads;
+      });
+    };
+    if (count(OpType::info) < 2 || count(OpType::ok) > 0) continue;
+    return fmt::format(
+        R"(with --unclear-ends info no {} has succeeded: give those that did the type "ok")",
+        reads ? "read" : "change");
+  }
+  return "";
 }
 
 // A valid history must stay so if the changes with unknown results were refused.
@@ -186,17 +234,48 @@ std::string question_on_refusals(const std::string& file, const RecordedHistory&
 
 }  // namespace
 
-void account_for_everything(const std::string& file, const RecordedHistory& history,
+// All unclear operations are left open at once, since a false alarm may have several causes.
+bool violation_stands(const std::string& file, const RecordedHistory& history,
+                      const HowToJudge& how, std::string_view model) {
+  boost::unordered_flat_set<std::uint32_t> ends;
+  boost::unordered_flat_set<std::uint32_t> effects;
+  for (const auto& [name, field] : history.unused_fields) {
+    if (field.reach != FieldReach::effect) ends.insert(field.lines.begin(), field.lines.end());
+    if (field.reach >= FieldReach::effect) effects.insert(field.lines.begin(), field.lines.end());
+  }
+  for (const auto& [word, of_word] : history.unclear_ends)
+    ends.insert(of_word.begin(), of_word.end());
+  std::vector<bool> is_open = completions_on(ends, history);
+  if (!effects.empty()) open_effects(history.ops, completions_on(effects, history), is_open);
+  for (const std::size_t i : writes_that_may_be_refused(history.ops)) is_open[i] = true;
+  for (const std::size_t i : odd_reads_unless_told(history.ops, how, model)) is_open[i] = true;
+  if (std::ranges::count(is_open, true) == 0) return true;
+  RecordedHistory weakest = history;
+  forget_endings(weakest.ops, [&](std::size_t i) { return is_open[i]; });
+  return verdict_on(file, weakest, how) == Verdict::invalid;
+}
+
+void account_for_everything(const std::string& file, RecordedHistory& history,
                             const HowToJudge& how, RecordedJudgement& judgement) {
   const Report& report = judgement.report;
   if (report.verdict == Verdict::unknown) return;
   const bool is_valid = report.verdict == Verdict::valid;
-  std::string question =
-      question_on_fields(history, how, is_valid ? FieldReach::own_answer : FieldReach::everything);
-  if (question.empty())
-    question = is_valid ? question_on_refusals(file, history, how)
-                        : question_on_violation(file, history, how, judgement.model);
-  if (question.empty()) return;
+  const auto may_hide = [](const UnusedField& field) { return field.may_hide_violation; };
+  std::string question = is_valid ? question_on_fields(history, how, may_hide)
+                                  : question_on_violation(file, history, how, judgement.model);
+  if (is_valid && question.empty()) question = question_on_refusals(file, history, how);
+  if (is_valid && question.empty()) question = question_on_unclear_ends(history.ops, how);
+  if (question.empty()) {
+    std::vector<std::string> names;
+    for (const auto& [name, field] : history.unused_fields) {
+      if (field.reach != FieldReach::none) names.push_back(name);
+    }
+    if (names.empty()) return;
+    history.notes.push_back(
+        fmt::format("the meaning of \"{}\" is not known, but no likely one changes the verdict",
+                    fmt::join(names, "\" and \"")));
+    return;
+  }
   judgement.doubt_reading(
       fmt::format("{} ({})", question, is_valid ? "otherwise it is valid" : report.reason));
 }

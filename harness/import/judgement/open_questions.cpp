@@ -73,7 +73,8 @@ RecordedJudgement judge_with_results(const std::string& file, RecordedHistory& h
 }
 
 // Returns the report by the options `stated`, or nullopt if the file cannot be read or judged so.
-std::optional<Report> report_if(const std::string& file, const Schema& stated, HowToJudge how) {
+std::optional<Report> report_if(const std::string& file, const Schema& stated, HowToJudge how,
+                                bool seeks_excuse) {
   for (const Field& field : stated.fields) how.given = how.given.with(field.name, field.role);
   if (stated.unclear_ends) how.given.unclear_ends = stated.unclear_ends;
   if (stated.written_value) how.given.written_value = stated.written_value;
@@ -83,7 +84,12 @@ std::optional<Report> report_if(const std::string& file, const Schema& stated, H
   // A field that looks like the state is worth a question, even if it may be something else.
   if (stated.has(Role::result)) again->results.are_certain = again->results.are_likely;
   const auto judge = [&](RecordedHistory& history, const HowToJudge& how_then) {
-    return judge_but_cut_end(file, history, how_then);
+    RecordedJudgement judgement = judge_but_cut_end(file, history, how_then);
+    // Another key may explain one part of a violation, and an unclear result the rest.
+    if (seeks_excuse && judgement.report.verdict == Verdict::invalid && stated.has(Role::key) &&
+        !violation_stands(file, history, how_then, judgement.model))
+      judgement.doubt_reading("");
+    return judgement;
   };
   try {
     return judge_with_results(file, *again, how, judge).report;
@@ -124,9 +130,63 @@ Question about_fields(const std::vector<std::string>& names, Role role, const Sc
   return question;
 }
 
+// Adds the questions whether an unused field has a role. `may_be_excused` says that the violation
+// rests on operations which such fields mark.
+void add_questions_on_fields(const RecordedHistory& history, const RecordedJudgement& judgement,
+                             bool may_be_excused, std::vector<Question>& all) {
+  constexpr std::size_t kManyEvents = 60;
+  const bool is_valid = judgement.report.verdict == Verdict::valid;
+  // Several objects do not pass for one by chance, unless the history is very short.
+  const bool may_have_other_keys =
+      !is_transaction_model(judgement.model) && history.schema.keys != Keys::in_values &&
+      (!is_valid || (!history.schema.has(Role::key) && history.ops.size() < kManyEvents));
+  std::vector<std::string> keys;
+  for (const auto& [name, role] : history.possible_roles) {
+    const UnusedField& field = history.unused_fields.at(name);
+    const bool is_of_ends = role == Role::outcome || role == Role::error;
+    if (names_transactions(name) || (role == Role::key && !may_have_other_keys)) continue;
+    if (is_of_ends && (is_valid ? field.is_flag && !field.may_hide_violation
+                                : !may_be_excused || field.lines.empty()))
+      continue;
+    if (role == Role::key && is_valid && field.reach == FieldReach::none) continue;
+    if (role == Role::key) keys.push_back(name);
+    all.push_back(about_fields({name}, role, history.schema, judgement.model));
+    if (!is_of_ends || !field.is_flag) continue;
+    const auto as = [&, flag = name](Role other) {
+      return typed_options(about_fields({flag}, other, history.schema, "").stated);
+    };
+    all.back().then = fmt::format(
+        "use {} if true means success, or {} if it means trouble; if neither, {}",
+        as(Role::outcome), as(Role::error), typed_options({.fields = {{name, Role::ignored}}}));
+  }
+  if (keys.size() > 1) all.push_back(about_fields(keys, Role::key, history.schema, ""));
+}
+
+// The option settles all unclear words at once, so the question names them.
+Question about_unclear_ends(const RecordedHistory& history) {
+  constexpr std::size_t kMaxNamed = 4;
+  std::set<std::pair<std::uint32_t, std::string>> words;
+  for (const auto& [word, lines] : history.unclear_ends) words.emplace(lines[0], word);
+  std::vector<std::string> named;
+  for (const auto& [line, word] : words) {
+    if (named.size() < kMaxNamed)
+      named.push_back(fmt::format("{} on line {}", printable(word), line));
+  }
+  Question question{
+      {.unclear_ends = UnclearEnds::info},
+      fmt::format("if {} means that the outcome of the operation is unknown", named[0]),
+      "use --unclear-ends info in that case; if it is an answer, --unclear-ends answer"};
+  if (named.size() > 1) {
+    question.then += fmt::format("; the same must hold for {}{}",
+                                 fmt::join(named.begin() + 1, named.end(), ", "),
+                                 words.size() > kMaxNamed ? " and others" : "");
+  }
+  return question;
+}
+
 // Returns the questions whose answer may turn the verdict.
-std::vector<Question> questions_on(const RecordedHistory& history, const HowToJudge& how,
-                                   const RecordedJudgement& judgement) {
+std::vector<Question> questions_on(const std::string& file, const RecordedHistory& history,
+                                   const HowToJudge& how, const RecordedJudgement& judgement) {
   const bool is_invalid = judgement.report.verdict == Verdict::invalid;
   std::vector<Question> all;
   // Each machine has a steady clock of its own, so that theirs tell no order.
@@ -142,15 +202,7 @@ std::vector<Question> questions_on(const RecordedHistory& history, const HowToJu
                    fmt::format("if clients ran on several machines, use {}; if on one, {}",
                                typed_options(ignored), typed_options(steady))});
   }
-  if (is_invalid && !history.unclear_ends.empty()) {
-    const auto first = std::ranges::min_element(history.unclear_ends, {},
-                                                [](const auto& entry) { return entry.second[0]; });
-    all.push_back(
-        {{.unclear_ends = UnclearEnds::info},
-         fmt::format("if {} on line {} means that the outcome of the operation is unknown",
-                     printable(first->first), first->second[0]),
-         "use --unclear-ends info in that case; if it is an answer, --unclear-ends answer"});
-  }
+  if (is_invalid && !history.unclear_ends.empty()) all.push_back(about_unclear_ends(history));
   if (!is_invalid && history.may_be_jepsens && !is_transaction_model(judgement.model) &&
       (how.level || has_late_nil_read(history))) {
     all.push_back({{.nil_reads = NilReads::absent},
@@ -171,16 +223,16 @@ std::vector<Question> questions_on(const RecordedHistory& history, const HowToJu
          fmt::format("if \"{}\" is when an operation {}", printable(history.unclear_time), when),
          fmt::format("use {} in that case", typed_options(stated))});
   }
-  std::vector<std::string> keys;
-  for (const PossibleRole& possible : history.possible_roles) {
-    if (names_transactions(possible.name)) continue;
-    if (possible.role == Role::key &&
-        (is_transaction_model(judgement.model) || history.schema.keys == Keys::in_values))
-      continue;
-    if (possible.role == Role::key) keys.push_back(possible.name);
-    all.push_back(about_fields({possible.name}, possible.role, history.schema, judgement.model));
+  for (const std::string& flag : history.flags_of_trouble) {
+    if (is_invalid) break;
+    all.push_back(about_fields({flag}, Role::error, history.schema, ""));
+    all.back().if_so = fmt::format(R"(if "{}":true means trouble)", printable(flag));
+    all.back().then = fmt::format(R"(use {} in that case; if it means success, name it "ok")",
+                                  typed_options(all.back().stated));
   }
-  if (keys.size() > 1) all.push_back(about_fields(keys, Role::key, history.schema, ""));
+  const bool may_be_excused = is_invalid && !history.possible_roles.empty() &&
+                              !violation_stands(file, history, how, judgement.model);
+  add_questions_on_fields(history, judgement, may_be_excused, all);
   return all;
 }
 
@@ -188,8 +240,11 @@ std::vector<Question> questions_on(const RecordedHistory& history, const HowToJu
 void ask_open_questions(const std::string& file, const RecordedHistory& history,
                         const HowToJudge& how, RecordedJudgement& judgement) {
   const Verdict verdict = judgement.report.verdict;
-  for (const auto& [name, field] : history.unused_fields) {
-    if (field.reach != FieldReach::own_answer || history.results.has_answers) continue;
+  for (const auto& [path, field] : history.unused_fields) {
+    if (field.reach != FieldReach::own_answer || history.results.has_answers || field.is_flag)
+      continue;
+    const std::string object = path.substr(0, path.find('.'));
+    const std::string& name = history.unused_fields.contains(object) ? object : path;
     return judgement.doubt_reading(
         fmt::format("no read has a value; if \"{}\" is what they returned, {}", printable(name),
                     about_fields({name}, Role::result, history.schema, "").then));
@@ -202,8 +257,13 @@ void ask_open_questions(const std::string& file, const RecordedHistory& history,
         history.nil_read_unconstrained ? NilReads::ignored : NilReads::absent;
   }
   const bool is_invalid = verdict == Verdict::invalid;
-  for (const Question& question : questions_on(history, how, judgement)) {
-    const std::optional<Report> other = report_if(file, question.stated, how_then);
+  for (const Question& question : questions_on(file, history, how, judgement)) {
+    if (how.make_watch().should_stop()) {
+      return cast_doubt(
+          {DoubtKind::incomplete, "the check was interrupted before all readings were tried"},
+          judgement.report);
+    }
+    const std::optional<Report> other = report_if(file, question.stated, how_then, is_invalid);
     if (!other || other->verdict == verdict) continue;
     // Beside the value of a read stand versions and the like, which nobody wrote.
     const bool is_unwritten =
@@ -213,7 +273,10 @@ void ask_open_questions(const std::string& file, const RecordedHistory& history,
     const bool is_lost = other->verdict == Verdict::unknown;
     const bool is_late =
         std::ranges::count(other->doubts, DoubtKind::limit_reached, &Doubt::kind) > 0;
-    const bool is_of_ends = question.stated.unclear_ends && !question.stated.has(Role::key);
+    const bool is_of_ends =
+        question.stated.has(Role::key)
+            ? std::ranges::count(other->doubts, DoubtKind::ambiguous_input, &Doubt::kind) > 0
+            : question.stated.unclear_ends.has_value();
     if (is_lost && !is_late && !(is_invalid && is_of_ends)) continue;
     const char* const all =
         question.stated.has(Role::key) ? "each is valid" : "the history is valid";

@@ -10,10 +10,14 @@ namespace faultline {
 // Reads the file with the options of `how`. Throws UsageError if it is a named pipe.
 Result<RecordedHistory> read_again(const std::string& file, const HowToJudge& how);
 
-// Applies the rule of `check`, which is the last step of judge_file(): a verdict needs every field
-// and every shape of a result to be used, known to be harmless, or ignored by the user. Otherwise
-// the verdict becomes unknown. A violation stands only if no meaning of them can explain it.
-void account_for_everything(const std::string& file, const RecordedHistory& history,
+// Returns whether the history stays invalid whatever its unused fields and unclear results mean.
+bool violation_stands(const std::string& file, const RecordedHistory& history,
+                      const HowToJudge& how, std::string_view model);
+
+// Applies the rule of `check`, which is the last step of judge_file(). A violation stands unless
+// something that was not understood could explain it. A valid history stands unless a field may be
+// a condition that nobody checked. Otherwise the verdict becomes unknown.
+void account_for_everything(const std::string& file, RecordedHistory& history,
                             const HowToJudge& how, RecordedJudgement& judgement);
 
 // Judges the `history` that was read from the file, like judge_recorded(). The verdict is unknown

@@ -15,6 +15,7 @@
 #include "checkers/restate.hpp"
 #include "checkers/stats.hpp"
 #include "harness/core/errors.hpp"
+#include "harness/core/invocation_flags.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/import/conventions/independent_keys.hpp"
 #include "harness/import/judgement/model_choice.hpp"
@@ -81,13 +82,34 @@ void restate_for(const std::string& file, const Model& model, const Value& initi
   require_owners(file, model, history);
   if (model.by_process) let_clients_own(history);
   if (const auto misfit = find_misfit(history.ops, model)) {
-    throw UsageError(fmt::format("{}:{}: {}", file, history.lines[misfit->op], misfit->what));
+    std::string what = misfit->what;
+    const auto result =
+        std::ranges::find(history.possible_roles, Role::result, &PossibleRole::role);
+    if (result != history.possible_roles.end() && !history.schema.has(Role::result)) {
+      what += fmt::format("; if \"{}\" is the result, use {}", printable(result->name),
+                          typed_options({.fields = {{result->name, Role::result}}}));
+    }
+    throw UsageError(fmt::format("{}:{}: {}", file, history.lines[misfit->op], what));
   }
+}
+
+// Returns whether the history is of a test in which no change or no read succeeded, so that it may
+// have shown nothing. A short example may be about just that.
+bool may_be_in_vain(const History& ops) {
+  constexpr std::size_t kMaxExampleEvents = 20;
+  const auto has_ok = [&](bool changes) {
+    return std::ranges::any_of(ops, [&](const Op& op) {
+      return op.type == OpType::ok && !op.is_nemesis() &&
+             (is_meant_to_change(op) && op.f != f::kDequeue) == changes;
+    });
+  };
+  return (ops.size() > kMaxExampleEvents || std::ranges::count(ops, kFinalRead, &Op::error) > 0) &&
+         !(has_ok(true) && has_ok(false));
 }
 
 Report check(const RecordedHistory& history, const Model& model, const HowToJudge& how) {
   std::vector<std::unique_ptr<Checker>> checkers;
-  checkers.push_back(make_stats({.requires_change = false}));
+  checkers.push_back(make_stats({.requires_change = may_be_in_vain(history.ops)}));
   checkers.push_back(make_drained_queue(model, initial_state(how.initial, model),
                                         {.nil_read_unconstrained = history.nil_read_unconstrained},
                                         how.limits, history.lines));
@@ -212,7 +234,9 @@ RecordedJudgement judge_clients(const std::string& file, RecordedHistory& histor
   if (judges_transactions(file, history, how)) return judge_transactions(file, history, how);
   require_values(file, history);
   if (how.level) return judge_by_level(file, history, *how.level);
-  const Model& model = how.model ? *find_model(*how.model) : fitting_model(file, history);
+  const bool is_one_key = how.model == "kv" && history.has_puts_without_key;
+  const Model& model = how.model ? *find_model(is_one_key ? "cas-register" : *how.model)
+                                 : fitting_model(file, history);
   const auto others = how.model ? std::vector<const Model*>() : others_meant(model);
   const bool may_be_several =
       !how.model && !how.given.keys && may_have_independent_keys(history.ops);

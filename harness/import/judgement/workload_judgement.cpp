@@ -104,7 +104,7 @@ void add_invocations(RecordedHistory& history) {
 
 Report check_flagged(const History& ops, const Labels& labels, const WorkloadChecker& workload) {
   std::vector<std::unique_ptr<Checker>> checkers;
-  checkers.push_back(make_stats({.requires_change = false}));
+  checkers.push_back(make_stats());
   checkers.push_back(workload.make_checker());
   return compose(std::move(checkers))->check(ops, {.labels = &labels});
 }

@@ -1,35 +1,149 @@
 #include "harness/import/operations/answers.hpp"
 
+#include <algorithm>
+#include <utility>
+
 #include "harness/import/formats/edn_ops.hpp"
 #include "harness/store/jsonl/op_words.hpp"
 
 namespace faultline::formats {
 namespace {
 
-Outcome outcome_of_tag(const Value& tag) {
-  const std::string letters = tag.is_text() ? letters_of(tag.text()) : "";
-  if (tag.is_text() && tells_of_absence(letters)) return Outcome::absent;
-  const bool is_good = is_one_of(letters, {"some", "value", "right", "fulfilled"}) ||
-                       (letters.ends_with("ok") && !contains_any(letters, {"nok", "notok"}));
-  return is_good || tag == 0 ? Outcome::ok : outcome_in(tag);
-}
-
 // Returns the trouble that the member of a result tells of, or ok. Returns nullopt if the member
 // is neither an error nor a flag for one.
 std::optional<Outcome> trouble_in_member(std::string_view name, const Edn& value,
                                          const Schema& schema) {
-  const std::string word = letters_of(name);
-  if (value.kind == Edn::Kind::boolean) {
-    // Porcupine's own tests say so that a call timed out.
-    if (word == "unknown") return is_blank(&value) ? Outcome::ok : Outcome::info;
-    if (is_flag_of_trouble(name) && outcome_in("true", name) != Outcome::ok)
-      return outcome_in(value.value(), name);
-  }
-  if (!is_one_of(word, {"err", "error", "exception"}) && !schema.is_name_of(Role::error, name))
-    return std::nullopt;
+  if (value.kind == Edn::Kind::boolean && trouble_named(name))
+    return outcome_in(value.value(), name);
+  if (!is_error_name(name) && !schema.is_name_of(Role::error, name)) return std::nullopt;
   if (is_no_error(value.value())) return Outcome::ok;
   const Outcome outcome = outcome_in(value.value());
   return outcome == Outcome::ok || outcome == Outcome::other ? Outcome::broken : outcome;
+}
+
+// Collects the answer from the members of one object.
+class AnswerReader {
+ public:
+  AnswerReader(const Edn& result, const Asked& asked)
+      : result_(result),
+        asked_(asked),
+        is_read_(is(kOnlyReturns)),
+        is_alone_(result.items.size() == 2),
+        has_tags_(!is_read_ || !asked.has_documents) {}
+
+  Answer read() && {
+    for (std::size_t i = 0; i + 1 < result_.items.size(); i += 2) {
+      if (auto whole = see(result_.items[i], result_.items[i + 1])) return std::move(*whole);
+    }
+    find_payload();
+    if (payload_ != nullptr && payload_->is_map() && has_tags_ && !answer_.tag.empty() &&
+        is_done_ == true && answer_.unused.empty() && !answer_.trouble)
+      return answer_in(*payload_, asked_);  // {"t":"Get","c":{"value":4}}
+    take_value();
+    return std::move(answer_);
+  }
+
+ private:
+  bool is(unsigned traits) const { return (asked_.traits & traits) != 0; }
+
+  // Returns the answer if the member decides it alone.
+  std::optional<Answer> see(const Edn& key, const Edn& member) {
+    const std::string_view name = key.name();
+    const std::string word = letters_of(name);
+    const bool is_flag = member.kind == Edn::Kind::boolean;
+    const bool is_tag =
+        is_outcome_name(name) || (is_tag_name(name) && (word != "t" || member.is_text()));
+    const Outcome variant = is_alone_ ? outcome_of_tag(name, asked_.f) : Outcome::other;
+    if (const auto trouble = trouble_in_member(name, member, asked_.schema)) {
+      if (trouble != Outcome::ok) return Answer{.trouble = trouble, .tag = error_symbol(member)};
+    } else if (word == "value" || asked_.schema.is_name_of(Role::value, name)) {
+      payload_ = &member;
+    } else if (is_flag && is_tag && (has_tags_ || says_found(name) || word == "ok")) {
+      see_flag(name, !is_blank(&member));
+    } else if (variant == Outcome::ok && (has_tags_ || word != name)) {
+      return answer_in(member, asked_);
+    } else if (variant != Outcome::other && has_tags_) {
+      return Answer{.trouble = variant, .tag = error_symbol(name)};
+    } else if (is_tag && has_tags_ && member.items.empty() && !is_flag_of_trouble(name)) {
+      const Outcome said = outcome_of_tag(member.value(), asked_.f);
+      answer_.tag = error_symbol(member);
+      if (said != Outcome::ok && said != Outcome::other) answer_.trouble = said;
+      answer_.is_unclear = answer_.is_unclear || said == Outcome::other;
+      if (said == Outcome::ok) is_done_ = is_done_.value_or(true);
+    } else if (is_alone_ && !is(kOnlyReturns | kSwaps | kGrants) && (!is_flag || is(kDeletes))) {
+      return Answer{.value = member.value(), .tag = error_symbol(name)};  // {"previous":4}
+    } else {
+      answer_.unused.push_back(&key);
+    }
+    return std::nullopt;
+  }
+
+  void see_flag(std::string_view name, bool is_true) {
+    const Bearing bearing = is_true ? Bearing::counts : asked_.habits.bearing_of(name, asked_.f);
+    const bool is_presence = says_found(name);
+    if (bearing == Bearing::none || (is_presence && !is_alone_ && !is(functions_of_flag(name))))
+      return;
+    const bool is_doubtful = bearing == Bearing::doubtful || (is_read_ && !is_presence && !is_true);
+    // An "ok":false may be a refusal of these, or say that something went wrong.
+    const bool may_be_lost = !is_true && !is_presence && is(kMayRefuse | kReturnsMore) &&
+                             is(kChanges) && !is(kSwaps | kGrants);
+    if (is_doubtful || may_be_lost) answer_.doubtful_flag = name;
+    if (is_doubtful && !is_presence && (!is_read_ || shows_value(&result_))) return;
+    is_done_ = is_done_.value_or(true) && is_true;
+    has_flag_ = has_flag_ || functions_of_flag(name) != 0;
+  }
+
+  // The only member that says nothing else is the value: {"type":"ok","data":4}.
+  void find_payload() {
+    if (payload_ != nullptr || answer_.unused.size() != 1) return;
+    const Edn* const name = answer_.unused[0];
+    const bool is_content =
+        has_tags_ && is_one_of(letters_of(name->name()), {"val", "result", "data", "content", "c"});
+    const bool is_read_value = is_read_ && name[1].kind != Edn::Kind::boolean &&
+                               (is_done_ == true || (has_tags_ && !is_alone_)) &&
+                               meaning_of_name(name->name()) == Meaning::other;
+    if (!is_read_value && !is_content) return;
+    payload_ = name + 1;
+    answer_.unused.clear();
+  }
+
+  void take_value() {
+    // Go gives every result all members, so a blank value beside "ok":true is none.
+    const bool tells_more =
+        payload_ != nullptr &&
+        (payload_->kind == Edn::Kind::boolean ||
+         (!is(kSwaps) && (is_alone_ || is_read_ || (!is_blank(payload_) && !payload_->is_nil()) ||
+                          (!answer_.tag.empty() && !payload_->is_nil() && !has_flag_))));
+    if (tells_more && is_done_ != false) {
+      answer_.value = payload_->value();
+    } else if (is_done_ && !is_read_) {
+      answer_.value = !*is_done_ ? "false" : answer_.tag.empty() || has_flag_ ? "true" : "ok";
+    } else if (!is_done_ && is(kOnlyReturns | kSwaps | kGrants | kReturnsMore)) {
+      // Go leaves out an empty value.
+      if (!is(kSwaps | kGrants) && has_tags_ && answer_.unused.empty() && !answer_.is_unclear)
+        return;
+      answer_.value = result_.value();
+      if (is_read_) answer_.unused.clear();
+    }
+  }
+
+  const Edn& result_;
+  const Asked& asked_;
+  const bool is_read_;
+  const bool is_alone_;
+  const bool has_tags_;
+  Answer answer_;
+  const Edn* payload_ = nullptr;
+  std::optional<bool> is_done_;
+  bool has_flag_ = false;  // that answers the function, as "found" does
+};
+
+Answer answer_within(const Edn& result, const Asked& asked) {
+  if (result.is_map()) return AnswerReader(result, asked).read();
+  const bool names_itself = (asked.traits & kOnlyReturns) == 0 && !result.name().empty() &&
+                            is_reply_to(asked.f, result.name());
+  if (names_itself) return {"ok"};
+  return {argument_in(result, asked.schema), error_told_in(result.name())};
 }
 
 }  // namespace
@@ -40,65 +154,28 @@ bool is_no_error(const Value& error) {
          (error != "true" && outcome_in(error) == Outcome::ok);
 }
 
-Answer answer_in(const Edn& result, unsigned traits, const Schema& schema, bool has_documents) {
-  if (!result.is_map()) return {argument_in(result, schema), error_told_in(result.name())};
-  const bool is_read = (traits & kOnlyReturns) != 0;
-  const bool is_alone = result.items.size() == 2;
-  const bool has_tags = !is_read || !has_documents;
-  Answer answer;
-  const Edn* payload = nullptr;
-  std::optional<bool> is_done;
-  for (std::size_t i = 0; i + 1 < result.items.size(); i += 2) {
-    const std::string_view name = result.items[i].name();
-    const std::string word = letters_of(name);
-    const Edn& member = result.items[i + 1];
-    const bool is_flag = member.kind == Edn::Kind::boolean;
-    const bool says_found = word == "found" || word == "exists";
-    const bool is_tag = is_one_of(word, {"type", "kind", "tag"}) || is_outcome_name(name);
-    if (const auto trouble = trouble_in_member(name, member, schema)) {
-      if (trouble != Outcome::ok) return {.trouble = trouble, .tag = error_symbol(member)};
-    } else if (word == "value" || schema.is_name_of(Role::value, name)) {
-      payload = &member;
-    } else if (is_flag && is_tag && (has_tags || says_found || word == "ok")) {
-      const bool counts = !says_found || (traits & (kOnlyReturns | kReturnsMore | kDeletes)) != 0;
-      if (counts || is_alone) is_done = is_done.value_or(true) && !is_blank(&member);
-      answer.is_unclear = answer.is_unclear || (is_read && !says_found && is_blank(&member));
-    } else if (is_alone && outcome_of_tag(name) == Outcome::ok && (has_tags || word != name)) {
-      return answer_in(member, traits, schema, has_documents);
-    } else if (is_alone && has_tags && outcome_of_tag(name) != Outcome::other) {
-      return {.trouble = outcome_of_tag(name), .tag = error_symbol(name)};
-    } else if (is_tag && has_tags && member.items.empty() && !is_flag_of_trouble(name)) {
-      const Outcome said = outcome_of_tag(member.value());
-      answer.tag = error_symbol(member);
-      if (said != Outcome::ok && said != Outcome::other) answer.trouble = said;
-      answer.is_unclear = answer.is_unclear || said == Outcome::other;
-      if (said == Outcome::ok) is_done = is_done.value_or(true);
-    } else if (is_alone && !is_read && (traits & (kSwaps | kGrants)) == 0 &&
-               (!is_flag || (traits & kDeletes) != 0)) {
-      return {.value = member.value(), .tag = error_symbol(name)};  // {"previous":4}
-    } else {
-      answer.unused.push_back(&result.items[i]);
-    }
+Answer answer_in(const Edn& result, const Asked& asked) {
+  const std::optional<Variant> variant = variant_in(result);
+  if (!variant) return answer_within(result, asked);
+  if (asked.habits.is_success(*variant)) {
+    if (variant->content->is_nil() && (asked.traits & (kOnlyReturns | kSwaps | kGrants)) == 0 &&
+        !variant->content_name.empty())
+      return {"ok"};
+    return answer_within(*variant->content, asked);
   }
-  if (is_read && is_done == true && payload == nullptr && answer.unused.size() == 1 &&
-      meaning_of_name(answer.unused[0]->name()) == Meaning::other) {
-    payload = std::exchange(answer.unused, {})[0] + 1;  // {"type":"ok","data":4}
-  }
-  // Go gives every result all members, so a blank value beside "ok":true is none.
-  const bool tells_more =
-      payload != nullptr &&
-      (payload->kind == Edn::Kind::boolean || (is_alone && (traits & kSwaps) == 0) ||
-       ((traits & kSwaps) == 0 &&
-        (is_read || !is_blank(payload) || (!answer.tag.empty() && !payload->is_nil()))));
-  if (tells_more && is_done != false) {
-    answer.value = payload->value();
-  } else if (is_done && !is_read) {
-    answer.value = !*is_done ? "false" : answer.tag.empty() ? "true" : "ok";
-  } else if (!is_done && (is_read || (traits & (kSwaps | kGrants | kReturnsMore)) != 0)) {
-    answer.value = result.value();
-    if (is_read) answer.unused.clear();
-  }
-  return answer;
+  // {"state":"timeout"} is a variant without content.
+  const bool is_bare = result.items.size() == 2 && asked.habits.wraps_in(variant->tag);
+  if (!is_bare && !asked.habits.wraps_in(variant->form)) return answer_within(result, asked);
+  const Value tag = is_bare ? variant->content->value() : Value(variant->tag);
+  const Outcome said = outcome_of_tag(tag, asked.f);
+  if (said == Outcome::other) return {.is_unclear = true};
+  if (said == Outcome::no && (asked.traits & kReturnsMore) != 0 && variant->content->is_text())
+    return {.trouble = Outcome::broken};  // {"ok":false,"why":"no leader"} is not the answer false
+  const bool has_known_tag = is_tag_name(variant->form) || is_outcome_name(variant->form);
+  if (said == Outcome::ok || said == Outcome::no || has_known_tag)
+    return answer_within(result, asked);
+  const bool is_absent = outcome_in(variant->content->value()) == Outcome::absent;
+  return {.trouble = is_absent ? Outcome::absent : said, .tag = error_symbol(*variant->content)};
 }
 
 }  // namespace faultline::formats

@@ -2,6 +2,7 @@
 // {"type":"timeout"}, {"found":true,"value":4}. Pure functions.
 #pragma once
 
+#include "harness/import/operations/habits.hpp"
 #include "harness/import/operations/parts.hpp"
 
 namespace faultline::formats {
@@ -11,11 +12,20 @@ struct Answer {
   std::optional<Outcome> trouble = {};  // is set if the result says that there is no value
   Symbol tag = {};                      // the name of the variant, or the error
   bool is_unclear = false;              // the tag may mean anything
+  std::string_view doubtful_flag = {};  // is false, which may mean that nobody knows
   std::vector<const Edn*> unused = {};  // the names of the other members; each precedes its value
 };
 
-// `has_documents` says that objects are written, so that a "status" may be a part of what was read.
-Answer answer_in(const Edn& result, unsigned traits, const Schema& schema, bool has_documents);
+// What is known of an operation besides its result.
+struct Asked {
+  Symbol f;
+  unsigned traits;
+  const Schema& schema;
+  const Habits& habits;
+  bool has_documents;  // objects are written, so that a "status" may be a part of what was read
+};
+
+Answer answer_in(const Edn& result, const Asked& asked);
 
 // Returns whether programs write this error when there is none: "", "OK", or Go's <nil>.
 bool is_no_error(const Value& error);

@@ -21,8 +21,22 @@ std::string may_mean_either(std::string_view said) {
       said);
 }
 
+constexpr std::string_view kIfNobodyKnows = "; if nobody knows, use --unclear-ends info";
+
 bool has_error(const Parts& parts) {
   return parts[Role::error] != nullptr && !is_no_error(parts[Role::error]->value());
+}
+
+// Returns whether a read may have had an answer, although its outcome tells of a failure. Go's
+// v, ok := Get(k) says so that nothing was there, and a "state" may be that of a node.
+bool may_have_answered(const Parts& parts, unsigned traits) {
+  if (has_error(parts)) return false;
+  const bool says_no = parts.outcome == Outcome::no && is_blank(parts.said);
+  if (shows_answer(parts, traits))
+    return says_no || letters_of(parts.outcome_field->name) == "state";
+  const bool may_miss =
+      (traits & kOnlyReturns) != 0 ? is_blank(parts[Role::value]) : traits == kReturnsMore;
+  return says_no && may_miss && is_blank(parts[Role::result]);
 }
 
 bool is_told(const Parts& parts) {
@@ -31,9 +45,9 @@ bool is_told(const Parts& parts) {
 
 }  // namespace
 
-Endings::Endings(const Schema& schema, PartFinder& finder, const std::vector<Member>& sample)
-    : schema_(schema), finder_(finder) {
-  for (const Member& member : sample) {
+Endings::Endings(const Schema& schema, PartFinder& finder, const Records& records)
+    : schema_(schema), finder_(finder), habits_(records, schema) {
+  for (const Member& member : records.members()) {
     has_documents_ |= member.value == "{" && schema.is_name_of(Role::value, member.name);
   }
 }
@@ -43,7 +57,10 @@ bool Endings::fail(std::string expected) {
   return false;
 }
 
-bool Endings::decide(const Parts& parts, unsigned traits, Operation operation, Op& completed) {
+bool Endings::decide(Parts& parts, unsigned traits, Operation operation, Op& completed) {
+  finder_.take_flags(habits_, completed.f, traits, parts);
+  const bool is_bare = parts[Role::result] != nullptr && !parts[Role::result]->is_map();
+  omitted_ = is_bare ? std::string_view() : habits_.omitted_flag(parts, completed.f);
   if (decide_strictly(parts, traits, operation, completed)) return true;
   if (schema_.unclear_ends != UnclearEnds::info) return false;
   completed.type = OpType::info;
@@ -63,7 +80,8 @@ bool Endings::decide_strictly(const Parts& parts, unsigned traits, Operation ope
     return false;
   }
   if ((traits & kOnlyReturns) != 0) {
-    const bool is_refused = parts.outcome == Outcome::no && parts[Role::type] == nullptr;
+    const bool is_refused = parts.outcome == Outcome::no && parts[Role::type] == nullptr &&
+                            (completed.type != OpType::ok || !shows_answer(parts, traits));
     const bool found_nothing = parts.is_absent || parts.outcome == Outcome::absent || is_refused ||
                                (parts.is_given && !has_result);
     const Value& value = completed.value;
@@ -74,6 +92,8 @@ bool Endings::decide_strictly(const Parts& parts, unsigned traits, Operation ope
   if ((traits & kDeletes) != 0 && parts.names(Role::call) && !is_blank(parts[Role::value]) &&
       parts[Role::value]->kind != Edn::Kind::boolean)
     doubt(operation, "the value of a delete");
+  if (completed.type == OpType::ok && !omitted_.empty())
+    take_omitted_flag(parts, traits, operation, completed);
   if (completed.type == OpType::ok) see_for_later(parts, traits, operation, completed);
   return true;
 }
@@ -119,16 +139,14 @@ bool Endings::take_type(const Parts& parts, unsigned traits, Operation operation
     completed.type = OpType::info;
     return true;
   }
-  // Go's v, ok := Get(k) says so that nothing was there, and others that something went wrong.
-  const bool is_contains = traits == kReturnsMore;
-  const bool may_miss = (traits & kOnlyReturns) != 0 ? is_blank(parts[Role::value]) : is_contains;
-  if (word == nullptr && may_miss && outcome == Outcome::no && is_blank(parts.said) &&
-      !has_error(parts) && is_blank(parts[Role::result])) {
-    if (is_contains) completed.value = "false";
+  if (word == nullptr && type != OpType::ok && may_have_answered(parts, traits)) {
+    if (traits == kReturnsMore) completed.value = "false";
     later_.doubt(operation, said());
     return true;
   }
-  if (!type) return fail(may_mean_either(said()));
+  // A word that is not known may also mean success.
+  if (!type)
+    return fail(may_mean_either(said()).append(outcome == Outcome::other ? "" : kIfNobodyKnows));
   completed.type = *type;
   if (*type != OpType::fail || (traits & kChanges) == 0) return true;
   if ((traits & kDeletes) != 0 &&
@@ -158,7 +176,7 @@ bool Endings::take_result(const Parts& parts, unsigned traits, Operation operati
   const bool is_of_read = (traits & kOnlyReturns) != 0;
   Answer answer = completed.f.name() == "echo" && find_keyword(form, "echo") != nullptr
                       ? Answer{form.value()}
-                      : answer_in(form, traits, schema_, has_documents_);
+                      : answer_in(form, {completed.f, traits, schema_, habits_, has_documents_});
   answer_ = std::move(answer.value);
   if ((traits & kDeletes) != 0 && answer.trouble.value_or(outcome_in(answer_)) == Outcome::absent &&
       !answer_.is_integer()) {
@@ -171,6 +189,12 @@ bool Endings::take_result(const Parts& parts, unsigned traits, Operation operati
     if (completed.type == OpType::fail && !answer.unused.empty()) doubt(operation, form.quoted());
     return true;
   }
+  if (!answer.doubtful_flag.empty())
+    doubt(operation, fmt::format("\"{}\":false", answer.doubtful_flag));
+  if (answer.unused.size() > UnusedFields::kMaxParts) {
+    finder_.add_unused("result.others", form);
+    answer.unused.clear();
+  }
   for (const Edn* const name : answer.unused)
     finder_.add_unused(fmt::format("result.{}", name->spelling()), name[1]);
   if (is_of_read) {
@@ -178,10 +202,14 @@ bool Endings::take_result(const Parts& parts, unsigned traits, Operation operati
     take_answer_of_read(parts, operation, completed);
     return true;
   }
+  if (!omitted_.empty() && !answer.is_unclear &&
+      ((traits & (kSwaps | kGrants)) != 0 || (traits == kReturnsMore && answer_.is_nothing())))
+    return true;
   const bool has_steps = is_one_of(completed.f.name(), {"echo", "txn", "send"}) &&
                          is_judged(completed.f, traits, answer_);
   if (answer.is_unclear) {
     later_.see_result(operation, completed.f, form.value());
+    if (answer_.is_nothing() || answer_ == form.value()) return true;
   } else {
     static const Value kDone("ok");
     later_.see_result(operation, completed.f, has_steps ? kDone : answer_, answer.tag);
@@ -246,18 +274,40 @@ bool Endings::take_answer_of_change(const Parts& parts, unsigned traits, Operati
   return true;
 }
 
+// Go leaves out a flag that is false.
+void Endings::take_omitted_flag(const Parts& parts, unsigned traits, Operation operation,
+                                Op& completed) {
+  if ((traits & kOnlyReturns) != 0) {
+    if (completed.value == "" || completed.value == 0) completed.value = Value();
+    if (says_found(omitted_) || !completed.value.is_nothing()) return;
+  } else if (traits == kReturnsMore) {
+    if (completed.value != "true") completed.value = "false";
+    if (says_found(omitted_)) return;
+  } else if (says_found(omitted_)) {
+    return;
+  } else if ((traits & (kSwaps | kGrants)) != 0 && outcome_in("false", omitted_) == Outcome::no) {
+    completed.type = OpType::fail;
+    if ((traits & kSwaps) != 0 && !has_error(parts)) completed.error = kMismatch;
+  }
+  doubt(operation, "a missing outcome");
+}
+
 bool Endings::take_error(const Parts& parts, unsigned traits, Op& completed) {
-  if (!has_error(parts) || is_told(parts)) return true;
+  if (!has_error(parts)) return true;
   const Value error = parts[Role::error]->value();
+  // A status may only say that an answer came, if the user has named a flag for trouble.
+  if (error == "true" && completed.type == OpType::ok && schema_.unclear_ends == UnclearEnds::info)
+    return false;
+  if (is_told(parts)) return true;
   const bool has_parts = parts[Role::error]->is_map();  // {"code":"ETIMEDOUT"}
   const auto type = type_of_error(has_parts ? Value(parts[Role::error]->source) : error, traits);
   if (!type) {
     const bool is_read = (traits & kOnlyReturns) != 0;
     return fail(fmt::format(
         R"(a "type" beside the "error": {}"fail" if the operation certainly did not happen, )"
-        R"("info" if nobody knows{})",
+        R"("info" if nobody knows{}{})",
         is_read ? R"("ok" with the value null if it says that nothing was there, )" : "",
-        is_read ? "" : R"(, "ok" if it did)"));
+        is_read ? "" : R"(, "ok" if it did)", is_read ? "" : kIfNobodyKnows));
   }
   completed.type = *type;
   if (*type == OpType::ok) completed.value = Value();  // it found nothing
@@ -274,8 +324,11 @@ void Endings::see_fields(const Parts& parts, unsigned traits, Operation operatio
   const bool says_more = parts[Role::error] != nullptr || parts.is_absent ||
                          parts.outcome != Outcome::ok || (!is_read && is_told(parts));
   if (has_result || (is_ok && !says_more)) later_.results.see(operation, op.f, has_result);
-  const bool is_flagged = parts.said != nullptr && parts.said->kind == Edn::Kind::boolean;
-  if (is_flagged || (is_ok && !is_told(parts))) later_.flags.see(operation, op.f, is_flagged);
+  // Habits know only the flags of the first records.
+  const bool may_lack_flag = is_read ? op.value.is_nothing() && !is_told(parts)
+                                     : !is_told(parts) || (traits & (kSwaps | kGrants)) != 0;
+  if (parts.is_flagged || (is_ok && may_lack_flag))
+    later_.flags.see(operation, op.f, parts.is_flagged);
 }
 
 // Notes what tells how an operation ended only beside the answers that others had.
@@ -285,6 +338,8 @@ void Endings::see_for_later(const Parts& parts, unsigned traits, Operation opera
     later_.see_result(operation, completed.f, {});
   if (parts[Role::type] == nullptr && parts.outcome == Outcome::zero)
     later_.see_zero_code(operation);
+  if (!parts.doubtful_flag.empty() && parts[Role::type] == nullptr)
+    doubt(operation, as_field(parts.doubtful_flag, field_of(*parts.record, parts.doubtful_flag)));
   if (is_told(parts)) return;
   if (!parts.null_outcome.empty()) {
     later_.doubt(operation, fmt::format("\"{}\":null", excerpt(parts.null_outcome)));
@@ -299,6 +354,7 @@ Result<void> Endings::settle(const Source& source, History& ops, RecordedHistory
     return Error{fmt::format("{}: expected {}", source.name(), may_mean_either(said))};
   }
   history.results = results_;
+  history.flags_of_trouble = habits_.rare_flags();
   if (const auto fault = later_.decide(finder_.has_http_codes(), schema_, ops, history)) {
     return Error{fmt::format("{}:{}: {}", source.name(), fault->line, fault->what)};
   }

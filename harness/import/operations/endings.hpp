@@ -8,7 +8,7 @@
 
 #include "harness/import/operations/later_outcomes.hpp"
 #include "harness/import/operations/parts.hpp"
-#include "harness/import/records/members.hpp"
+#include "harness/import/records/records.hpp"
 #include "harness/store/recorded_history.hpp"
 #include "harness/store/source.hpp"
 
@@ -18,12 +18,14 @@ class Endings {
  public:
   using Operation = LaterOutcomes::Operation;
 
-  Endings(const Schema& schema, PartFinder& finder, const std::vector<Member>& sample);
+  Endings(const Schema& schema, PartFinder& finder, const Records& records);
+
+  bool has_flags() const { return habits_.has_flags(); }
 
   // `completed` is ok if the operation returned and info if it did not, and has its function and
   // its value. It gets its true type, and the result as its value. Returns false if the record
   // does not say enough: see expected().
-  bool decide(const Parts& parts, unsigned traits, Operation operation, Op& completed);
+  bool decide(Parts& parts, unsigned traits, Operation operation, Op& completed);
   const std::string& expected() const { return expected_; }
 
   // Is told of every operation or event, to find those that lack a result which others have.
@@ -45,12 +47,15 @@ class Endings {
   void take_answer_of_read(const Parts& parts, Operation operation, Op& completed);
   bool take_answer_of_change(const Parts& parts, unsigned traits, Operation operation,
                              Op& completed);
+  void take_omitted_flag(const Parts& parts, unsigned traits, Operation operation, Op& completed);
   bool take_error(const Parts& parts, unsigned traits, Op& completed);
   void see_for_later(const Parts& parts, unsigned traits, Operation operation, const Op& completed);
 
   const Schema& schema_;
   PartFinder& finder_;
-  bool has_documents_ = false;  // see answer_in()
+  const Habits habits_;
+  std::string_view omitted_;    // the flag that the current operation lacks
+  bool has_documents_ = false;  // see Asked
   Value answer_;                // of the current operation
   LaterOutcomes later_;
   RecordedHistory::Results results_;

@@ -7,7 +7,6 @@
 #include <set>
 #include <string>
 #include <utility>
-#include <vector>
 
 #include "harness/core/invocation_flags.hpp"
 #include "harness/import/conventions/jepsen_values.hpp"
@@ -204,8 +203,8 @@ class EventReader {
   }
 
   bool take_parts(const Parts& parts, const Edn& map, Op& op) {
-    if (parts[Role::process] != nullptr && !take_process(*parts[Role::process], op)) return false;
     op.f = symbols_.of(finder_.function_of(parts));
+    if (parts[Role::process] != nullptr && !take_process(parts, op)) return false;
     if (op.f.empty() && parts[Role::f] != nullptr) {
       return fail(*parts[Role::f],
                   "expected an :f, a keyword such as :read" + found(parts[Role::f]));
@@ -223,14 +222,16 @@ class EventReader {
     return true;
   }
 
-  bool take_process(const Edn& value, Op& op) {
+  bool take_process(const Parts& parts, Op& op) {
+    const Edn& value = *parts[Role::process];
     const std::optional<std::int64_t> number = value.integer();
     if (const auto id = number ? process_id(*number) : std::nullopt) {
       op.process = *id;
       processes_.see(*id);
       return true;
     }
-    const std::string name = value.kind == Edn::Kind::symbol ? std::string() : word_of(value);
+    std::string name = value.kind == Edn::Kind::symbol ? std::string() : word_of(value);
+    if (number == -1) name = !op.f.empty() && is_of_nemesis(parts, op.f.name()) ? "nemesis" : "-1";
     if (name.empty()) {
       return fail(value,
                   "expected a :process, an integer from 0 to 2147483647, a name or :nemesis" +
@@ -261,7 +262,8 @@ class EventReader {
     const bool answers =
         parts.names(Role::result) && (op.f != f::kRead || parts[Role::result] != nullptr);
     const bool is_plain = is_jepsens_word && !parts.has_unknown && !answers &&
-                          parts.outcome_field == nullptr && record_->unclear.empty();
+                          parts.outcome_field == nullptr && !endings_.has_flags() &&
+                          record_->unclear.empty();
     const bool may_tell = op.type == OpType::ok || (op.type == OpType::fail && op.f == f::kCas);
     return !may_tell || is_plain || take_end(parts, map, op);
   }
@@ -283,7 +285,6 @@ class EventReader {
     const bool is_certain =
         is_by_jepsen_ && parts[Role::type] != nullptr && type_in(*parts[Role::type]) == OpType::ok;
     if (is_certain && parts[Role::result] == nullptr && (traits & kSwaps) == 0) return true;
-    finder_.take_outcome_of_function(map, traits, parts);
     return endings_.decide(parts, traits, operation, op) || is_certain ||
            fail(map, "expected " + endings_.expected());
   }
@@ -364,7 +365,7 @@ class EventReader {
   Records::Pass pass_;
   const Record* record_ = nullptr;
   PartFinder finder_;
-  Endings endings_{schema_, finder_, records_.members()};
+  Endings endings_{schema_, finder_, records_};
   RecordedHistory history_;
   std::vector<std::int64_t> indices_;
   EventOrder order_;
@@ -389,9 +390,7 @@ Result<RecordedHistory> read_events(const Records& records, const Schema& schema
     EventReader reader(records, schema, is_by_jepsen, units);
     if (const Result<void> read = reader.read_all(); !read) return read.error();
     const Result<TimeUnits> fitting = reader.fitting_units();
-    if (!fitting) {
-      return Error{fmt::format("{}: {}", records.source().name(), fitting.error().message)};
-    }
+    if (!fitting) return Error{records.source().name() + ": " + fitting.error().message};
     if (*fitting == units) return std::move(reader).history();
     units = *fitting;
   }

@@ -90,7 +90,7 @@ bool LaterOutcomes::doubt_odd_results(const std::vector<Reply>& replies, Symbol 
     }
     if (result == "false" || outcome_in(result) == Outcome::ok) return Shape::done;
     const std::string_view text = result.is_text() ? result.text() : std::string_view();
-    if (is_one_of(letters_of(text), {"ack", letters_of(f.name()) + "ok"})) return Shape::done;
+    if (letters_of(text) == "ack") return Shape::done;
     const bool is_datum = result.is_pair() || written.contains(result) ||
                           returned::in(result, "token") != nullptr ||
                           (!has_previous && is_token(text) && (grants || is_stamp(text)));

@@ -169,6 +169,7 @@ class OperationReader {
       parts.set(role, nullptr);
     }
     parts.outcome_field = nullptr;
+    parts.has_flags = false;
     const bool may_change = (traits_of(finder_.function_of(parts)) & kChanges) != 0;
     const bool is_added = is_known && may_change && add(parts, record_->tree);
     history_.has_lost_operation = may_change && !is_added;
@@ -183,8 +184,7 @@ class OperationReader {
     const std::string_view f = finder_.function_of(parts);
     if (f.empty()) return fail(R"(a function "f", such as "write")" + found_instead(map));
     const Edn* const client = parts[Role::process];
-    if (client != nullptr && client->name().size() >= 7 &&
-        letters_of(client->name()) == "nemesis") {
+    if (is_of_nemesis(parts, f)) {
       ++of_nemesis_;
       return true;
     }
@@ -203,7 +203,6 @@ class OperationReader {
     if (parts.has_unknown) times_.see_other_fields(finder_.fields(), map, *call);
     const unsigned traits = traits_.of(invoked.f);
     if ((traits & kSwaps) != 0) finder_.take_swap(map, invoked.value);
-    finder_.take_outcome_of_function(map, traits, parts);
     Op completed = invoked;
     if (!complete(parts, traits, completed)) return false;
     if (completed.time < invoked.time)
@@ -222,8 +221,8 @@ class OperationReader {
       return true;
     }
     const std::optional<std::int64_t> number = client.integer();
-    if (!number || *number < 0) return false;
-    const bool is_id = *number >= IntervalHistory::kMostClients;  // of a thread
+    if (!number || *number < -1) return false;
+    const bool is_id = *number < 0 || *number >= IntervalHistory::kMostClients;  // of a thread
     process = is_id ? processes_.of(std::to_string(*number)) : static_cast<Process>(*number);
     if (!is_id) processes_.see(process);
     return true;
@@ -257,7 +256,7 @@ class OperationReader {
   Records::Pass pass_;
   const Record* record_ = nullptr;
   PartFinder finder_;
-  Endings endings_{schema_, finder_, records_.members()};
+  Endings endings_{schema_, finder_, records_};
   RecordedHistory history_;
   IntervalHistory intervals_;
   ProcessNames processes_;

@@ -17,15 +17,18 @@ namespace {
 constexpr std::pair<Outcome, std::string_view> kOutcomeWords[] = {
     {Outcome::ok,
      "ok true success successful succeeded okay done complete completed committed applied stored "
-     "acquired granted 2xx found hit created updated written deleted"},
+     "acquired granted 2xx found hit created updated written deleted swapped"},
     {Outcome::fail,
      "fail rejected refused conflict mismatch 4xx failedprecondition invalidargument alreadyexists "
      "permissiondenied unauthenticated unimplemented preconditionfailed"},
-    {Outcome::info, "info timeout timedout unknown indeterminate pending crashed 5xx errmaybe"},
+    {Outcome::info,
+     "info timeout timedout unknown indeterminate ambiguous uncertain pending crashed 5xx "
+     "errmaybe"},
     {Outcome::no, "false busy denied notacquired wouldblock"},
     {Outcome::failed, "failed failure unsuccessful"},
     {Outcome::broken,
-     "error err errored exception aborted cancelled canceled internal resourceexhausted dataloss"},
+     "error err errored exception aborted rolledback cancelled canceled internal resourceexhausted "
+     "dataloss"},
     {Outcome::absent, "notfound errnokey nosuchkey keynotfound empty"}};
 
 // Makes a table for lookups, in which each of the words has the meaning of its entry.
@@ -60,14 +63,12 @@ Outcome outcome_of_code(std::int64_t code) {
   return code >= 400 && code < 500 ? Outcome::fail : Outcome::other;
 }
 
-// These say something only if they are as here. A number is something else, such as an index or how
-// long to wait.
-constexpr std::pair<std::pair<std::string_view, Outcome>, std::string_view> kFlagWords[] = {
-    {{"false", Outcome::broken}, "ack done acked acknowledged committed completed finished"},
-    {{"false", Outcome::no}, "applied accepted swapped"},
-    {{"true", Outcome::broken},
-     "failed errored iserror haserror aborted rolledback cancelled canceled"},
-    {{"true", Outcome::info}, "timeout crashed"}};
+const auto kOutcomes = by_word(kOutcomeWords);
+
+// These flags say something only if they are false. A number is something else, such as an index.
+constexpr std::pair<Outcome, std::string_view> kFlagWords[] = {
+    {Outcome::broken, "ack done acked acknowledged committed completed finished"},
+    {Outcome::no, "applied accepted swapped"}};
 const auto kFlags = by_word(kFlagWords);
 
 constexpr std::pair<unsigned, std::string_view> kFunctions[] = {
@@ -85,22 +86,30 @@ constexpr std::pair<unsigned, std::string_view> kFunctions[] = {
 
 }  // namespace
 
+std::optional<Outcome> trouble_named(std::string_view flag) {
+  std::string word = letters_of(flag);
+  word.erase(0, word.starts_with("is") ? 2 : word.starts_with("has") ? 3 : 0);
+  const auto known = kOutcomes.find(word);
+  if (known == kOutcomes.end() || word == "internal") return std::nullopt;
+  if (known->second == Outcome::failed || known->second == Outcome::broken) return Outcome::broken;
+  return known->second == Outcome::info ? std::optional(Outcome::info) : std::nullopt;
+}
+
 bool is_flag_of_trouble(std::string_view member) {
-  const std::string letters = letters_of(member);
-  return letters == "timedout" || kFlags.contains(letters);
+  return kFlags.contains(letters_of(member)) || trouble_named(member);
 }
 
 bool is_outcome_name(std::string_view member) {
   return is_one_of(letters_of(member),
                    {"ok", "isok", "success", "succeeded", "status", "outcome", "state",
                     "successful", "statuscode", "httpstatus", "httpcode", "code", "rc", "exitcode",
-                    "timedout", "retcode", "returncode", "grpccode", "grpcstatus"}) ||
+                    "retcode", "returncode", "grpccode", "grpcstatus"}) ||
          says_it_of_some(member) || is_flag_of_trouble(member);
 }
 
 std::string_view name_as_outcome(const Field& field) {
   if (field.role != Role::outcome && field.role != Role::unknown) return {};
-  if (is_outcome_name(field.name)) return field.name;
+  if (is_outcome_name(own_name(field.name))) return own_name(field.name);
   return field.role == Role::outcome ? name_of(field.role) : std::string_view();
 }
 
@@ -110,27 +119,52 @@ bool asks_yes_or_no(std::string_view member) {
 }
 
 bool says_it_of_some(std::string_view member) {
-  return is_one_of(letters_of(member), {"granted", "acquired", "locked", "found", "exists"});
+  return (functions_of_flag(member) & ~unsigned{kSwaps}) != 0;
+}
+
+unsigned functions_of_flag(std::string_view flag) {
+  const std::string word = letters_of(own_name(flag));
+  if (word == "found" || word == "exists") return kOnlyReturns | kReturnsMore | kDeletes;
+  if (is_one_of(word, {"granted", "acquired", "locked"})) return kGrants;
+  return word == "swapped" ? unsigned{kSwaps} : 0;
+}
+
+bool says_found(std::string_view flag) {
+  return (functions_of_flag(flag) & kOnlyReturns) != 0;
+}
+
+bool is_reply_to(Symbol f, std::string_view word) {
+  const std::string letters = letters_of(word);
+  const std::string name = letters_of(f.name());
+  return !name.empty() && letters.starts_with(name) &&
+         is_one_of(letters.substr(name.size()), {"", "ok", "result", "response", "reply"});
+}
+
+Outcome outcome_of_tag(const Value& tag, Symbol f) {
+  const std::string letters = tag.is_text() ? letters_of(tag.text()) : "";
+  if (tag.is_text() && tells_of_absence(letters)) return Outcome::absent;
+  const bool is_good = is_one_of(letters, {"some", "value", "right", "fulfilled"}) ||
+                       (letters.ends_with("ok") && !contains_any(letters, {"nok", "notok"}));
+  return is_good || tag == 0 || is_reply_to(f, letters) ? Outcome::ok : outcome_in(tag);
 }
 
 Outcome outcome_in(const Value& said, std::string_view member) {
   const std::string name = letters_of(member);
-  const bool is_flag = asks_yes_or_no(name) || says_it_of_some(name);
   if (const auto flag = kFlags.find(name); flag != kFlags.end()) {
-    return said == flag->second.first ? flag->second.second : Outcome::ok;
+    return said == "false" ? flag->second : Outcome::ok;
   }
-  if (name == "timedout") return said == "true" || said == 1 ? Outcome::info : Outcome::ok;
+  if (const auto trouble = name.empty() ? std::nullopt : trouble_named(name))
+    return said == "true" || (said == 1 && name == "timedout") ? *trouble : Outcome::ok;
   if (said.is_integer()) {
     if (is_one_of(name, {"rc", "exitcode", "retcode", "returncode"}))
       return outcome_of_exit(said.integer());
     if (name.starts_with("http") && said.integer() == 0) return Outcome::info;
-    if (!is_flag) return outcome_of_code(said.integer());
+    if (!asks_yes_or_no(name) && !says_it_of_some(name)) return outcome_of_code(said.integer());
     return said.integer() == 0 ? Outcome::no : Outcome::ok;
   }
   if (!said.is_text()) return Outcome::other;
   const std::string letters = letters_of(said.text());
-  static const auto kKnown = by_word(kOutcomeWords);
-  if (const auto known = kKnown.find(letters); known != kKnown.end()) return known->second;
+  if (const auto known = kOutcomes.find(letters); known != kOutcomes.end()) return known->second;
   return trouble_in(letters).value_or(error_told_in(said.text()).value_or(Outcome::other));
 }
 

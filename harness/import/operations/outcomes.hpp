@@ -32,12 +32,22 @@ std::string_view name_as_outcome(const Field& field);
 // Says something only if it went wrong: timed_out, aborted? If not, it may have failed all the
 // same.
 bool is_flag_of_trouble(std::string_view member);
+// Returns what a flag says by being true, if its name is a word for trouble: "indeterminate".
+std::optional<Outcome> trouble_named(std::string_view flag);
 // ok, success, ...: its value is true or false.
 bool asks_yes_or_no(std::string_view member);
 // Says it only of some functions what it seems to: granted, found?
 bool says_it_of_some(std::string_view member);
+// Returns the traits of the functions that such a flag answers, or 0 if any function may have it.
+unsigned functions_of_flag(std::string_view flag);
+bool says_found(std::string_view flag);
 // What such a member says. Numbers are codes, as of HTTP, unless the name asks yes or no.
 Outcome outcome_in(const Value& said, std::string_view member = {});
+
+// Returns whether the word names the answer to the function: "Put" or "PutOk" for a put.
+bool is_reply_to(Symbol f, std::string_view word);
+// Returns what the name of a result's variant says.
+Outcome outcome_of_tag(const Value& tag, Symbol f = {});
 
 // Returns whether the text says that a value was not found: "nil", "no such key". "getaddrinfo
 // ENOTFOUND" and "no leader: not found" are about the server.

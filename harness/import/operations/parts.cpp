@@ -7,8 +7,10 @@
 #include <string>
 #include <utility>
 
+#include "harness/import/conventions/function_names.hpp"
 #include "harness/import/formats/edn_encode.hpp"
 #include "harness/import/formats/edn_ops.hpp"
+#include "harness/import/operations/answers.hpp"
 #include "harness/store/jsonl/op_words.hpp"
 
 namespace faultline::formats {
@@ -55,6 +57,8 @@ PartFinder::PartFinder(const Schema& schema, std::vector<Role> usable)
 
 Parts PartFinder::parts_of(const Edn& map) {
   Parts parts;
+  parts.record = &map;
+  flags_.clear();
   unused_.begin();
   for (std::size_t i = 0; i + 1 < map.items.size(); i += 2) {
     const std::string_view name = map.items[i].name();
@@ -78,25 +82,33 @@ Parts PartFinder::parts_of(const Edn& map) {
   return parts;
 }
 
+const PartFinder::OutcomeName& PartFinder::outcome_name(const Field& field) {
+  const auto [known, is_new] = outcome_names_.try_emplace(&field);
+  if (is_new) {
+    const std::string_view name = name_as_outcome(field);
+    known->second = {name, outcome_in("true", name), outcome_in("false", name),
+                     says_it_of_some(name) ? functions_of_flag(name) : 0, is_flag_of_trouble(name)};
+  }
+  return known->second;
+}
+
 void PartFinder::see_other(Field& field, const Edn& value, Parts& parts) {
   if (field.role == Role::expected && !schema_.has(field.role) && !value.is_nil())
     unused_.add(field, value);
   if (field.role != Role::unknown && field.role != Role::outcome) return;
   parts.has_unknown = parts.has_unknown || field.role == Role::unknown;
-  const auto [known, is_new] = outcome_names_.try_emplace(&field);
-  if (is_new) {
-    const bool is_of_some = says_it_of_some(field.name);
-    has_outcomes_of_functions_ = has_outcomes_of_functions_ || is_of_some;
-    if (!is_of_some) known->second = name_as_outcome(field);
+  const OutcomeName& meaning = outcome_name(field);
+  const std::string_view name = meaning.functions == 0 ? meaning.name : std::string_view();
+  if (value.kind == Edn::Kind::boolean && !meaning.name.empty()) {
+    flags_.push_back({&field, &value, &meaning});
+    parts.has_flags = true;
+    if (!name.empty()) return;
   }
-  const std::string_view name = known->second;
-  if (value.is_text() && value.name().empty()) return;
   // A "timeout" that is a number says nothing about the outcome.
-  const bool is_outcome =
-      field.role == Role::unknown && !name.empty() &&
-      (value.kind == Edn::Kind::boolean ||
-       (!is_flag_of_trouble(name) && outcome_in(value.value(), name) != Outcome::other));
-  if (field.role == Role::unknown && !value.is_nil() && !is_outcome) unused_.add(field, value);
+  if (field.role == Role::unknown &&
+      (name.empty() || meaning.is_weak || outcome_in(value.value(), name) == Outcome::other))
+    add_unused(field, value);
+  if (value.is_text() && value.name().empty()) return;
   if (name.empty()) return;
   if (value.is_nil()) {
     if (asks_yes_or_no(name)) parts.null_outcome = name;
@@ -109,7 +121,7 @@ void PartFinder::see_other(Field& field, const Edn& value, Parts& parts) {
     return;
   }
   const bool is_good = parts.outcome == Outcome::ok || parts.outcome == Outcome::zero;
-  if (!is_good || (outcome == Outcome::ok && is_flag_of_trouble(name))) return;
+  if (!is_good || (outcome == Outcome::ok && meaning.is_weak)) return;
   has_http_codes_ = has_http_codes_ || (said.is_integer() && said.integer() >= 200);
   parts.outcome_field = &field;
   parts.outcome = outcome;
@@ -117,9 +129,17 @@ void PartFinder::see_other(Field& field, const Edn& value, Parts& parts) {
 }
 
 void PartFinder::add_unused(const std::string& name, const Edn& value) {
-  const Field& field = fields_.see(name);
-  if (field.role == Role::unknown && !value.is_nil() && !value.spelling().empty())
-    unused_.add(field, value);
+  add_unused(fields_.see(name), value);
+}
+
+void PartFinder::add_unused(const Field& field, const Edn& value) {
+  if (field.role != Role::unknown || value.is_nil() || (value.is_text() && value.name().empty()))
+    return;
+  const bool has_parts = value.is_map() && value.items.size() <= 2 * UnusedFields::kMaxParts &&
+                         fields_.all().size() < 4 * UnusedFields::kMaxParts;
+  unused_.add(field, value, has_parts);
+  for (std::size_t i = 0; has_parts && i + 1 < value.items.size(); i += 2)
+    add_unused(fmt::format("{}.{}", field.name, value.items[i].spelling()), value.items[i + 1]);
 }
 
 void PartFinder::add_unused_arguments(const Parts& parts, Symbol f, unsigned traits) {
@@ -134,6 +154,8 @@ void PartFinder::add_unused_arguments(const Parts& parts, Symbol f, unsigned tra
   const bool has_key = parts[Role::key] == nullptr && parts.names(Role::result) &&
                        find_keyword(*object, "key") != nullptr;
   if (role != Role::args && f != f::kTransfer && (traits & kGrants) == 0 && !has_key) return;
+  if (object->items.size() > 2 * UnusedFields::kMaxParts)
+    return add_unused(fmt::format("{}.others", name_of(role)), *object);
   for (std::size_t i = 0; i + 1 < object->items.size(); i += 2) {
     const std::string_view name = object->items[i].name();
     if (!schema_.is_name_of(Role::key, name) && !schema_.is_name_of(Role::value, name))
@@ -141,23 +163,38 @@ void PartFinder::add_unused_arguments(const Parts& parts, Symbol f, unsigned tra
   }
 }
 
-void PartFinder::take_outcome_of_function(const Edn& map, unsigned traits, Parts& parts) {
-  if (!has_outcomes_of_functions_) return;
-  for (std::size_t i = 0; i + 1 < map.items.size(); i += 2) {
-    Field& field = fields_.see(map.items[i].name());
-    const Edn& value = map.items[i + 1];
-    if (value.kind != Edn::Kind::boolean || !says_it_of_some(name_as_outcome(field))) continue;
-    const std::string letters = letters_of(field.name);
-    const bool is_of_value = letters == "found" || letters == "exists";
-    if ((traits & (is_of_value ? kOnlyReturns : kGrants)) == 0) continue;
-    field.role = Role::outcome;
-    if (value.source == "true") continue;
-    if (is_of_value) {
-      parts.is_absent = true;
-    } else if (parts.outcome == Outcome::ok) {
-      parts.outcome_field = &field;
-      parts.outcome = Outcome::no;
-      parts.said = &value;
+void PartFinder::take_flags(const Habits& habits, Symbol f, unsigned traits, Parts& parts) {
+  if (!parts.has_flags) return;
+  const bool is_read = (traits & kOnlyReturns) != 0 || traits == kReturnsMore;
+  const bool is_quiet = parts[Role::error] == nullptr || is_no_error(parts[Role::error]->value());
+  for (const auto& [field, value, meaning] : flags_) {
+    const bool is_true = value->source == "true";
+    const bool is_presence = (meaning->functions & kOnlyReturns) != 0;
+    const bool answers = is_presence && traits == kReturnsMore && parts[Role::result] == nullptr;
+    if (meaning->functions != 0 && !answers &&
+        (traits & (is_presence ? kOnlyReturns : kGrants)) == 0)
+      continue;
+    field->role = Role::outcome;
+    if (answers) parts.set(Role::result, value);
+    const Outcome outcome = is_true ? meaning->if_true : meaning->if_false;
+    const Bearing bearing =
+        is_true || outcome == Outcome::ok ? Bearing::counts : habits.bearing_of(field->name, f);
+    if (bearing == Bearing::none || answers) continue;
+    parts.is_absent = parts.is_absent || (is_presence && !is_true);
+    parts.is_flagged = parts.is_flagged || (!is_presence && meaning->if_true == Outcome::ok);
+    if (is_presence || (outcome == Outcome::ok && (meaning->is_weak || meaning->functions != 0)))
+      continue;
+    // No flag alone drops a read that may have an answer.
+    const bool may_be_answer = is_read && outcome != Outcome::ok &&
+                               (shows_answer(parts, traits) || (!is_true && meaning->is_weak));
+    if (is_quiet && (bearing == Bearing::doubtful || may_be_answer)) {
+      parts.doubtful_flag = field->name;
+    } else if (parts.outcome == Outcome::ok || parts.outcome == Outcome::zero ||
+               outcome == Outcome::info ||
+               (parts.outcome == Outcome::other && outcome != Outcome::ok)) {
+      parts.outcome_field = field;
+      parts.outcome = outcome;
+      parts.said = value;
     }
   }
 }
@@ -264,6 +301,35 @@ bool is_blank(const Edn* value) {
   if (value->is_map() || value->is_sequence()) return value->items.empty();
   const std::string_view text = value->spelling();
   return text.empty() || text == "0" || text == "false";
+}
+
+bool shows_value(const Edn* result) {
+  if (result == nullptr || result->is_nil()) return false;
+  if (!result->is_map())
+    return !is_blank(result) &&
+           (!result->is_text() || outcome_in(result->value()) == Outcome::other);
+  for (std::size_t i = 0; i + 1 < result->items.size(); i += 2) {
+    if (is_one_of(letters_of(result->items[i].name()), {"value", "val", "item", "data"}))
+      return shows_value(&result->items[i + 1]);
+  }
+  return false;
+}
+
+bool shows_answer(const Parts& parts, unsigned traits) {
+  if (traits == kReturnsMore)
+    return parts[Role::result] != nullptr && !parts[Role::result]->is_map();
+  if ((traits & kOnlyReturns) == 0) return false;
+  return shows_value(parts[Role::result]) || (!parts.is_given && shows_value(parts[Role::value]));
+}
+
+bool is_of_nemesis(const Parts& parts, std::string_view f) {
+  const Edn* const process = parts[Role::process];
+  if (process == nullptr) return false;
+  if (process->source == "-1") {
+    return is_blank(parts[Role::key]) && !is_known_function(f) &&
+           !contains_any(letters_of(f), {"init", "setup", "seed", "load"});
+  }
+  return process->name().size() >= 7 && letters_of(process->name()) == "nemesis";
 }
 
 std::string as_field(std::string_view name, const Edn& value) {

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "harness/import/formats/edn.hpp"
+#include "harness/import/operations/habits.hpp"
 #include "harness/import/operations/outcomes.hpp"
 #include "harness/import/operations/unused_fields.hpp"
 #include "harness/store/schema.hpp"
@@ -28,6 +29,7 @@ struct Parts {
   bool names(Role role) const { return (named & bit(role)) != 0; }
 
   std::array<const Edn*, static_cast<std::size_t>(Role::unknown)> values{};
+  const Edn* record = nullptr;
   unsigned named = 0;             // a bit for each role
   bool has_unknown = false;       // a field without a role
   bool has_statements = false;    // fields in which EdnEncoder says something about all ops
@@ -37,6 +39,9 @@ struct Parts {
   const Edn* said = nullptr;
   Outcome outcome = Outcome::ok;
   std::string_view null_outcome;  // the name of a field such as "ok" that is null
+  std::string_view doubtful_flag;  // it may tell of a failure, but was not taken so
+  bool has_flags = false;          // take_flags() has some to look at
+  bool is_flagged = false;         // one of them tells whether the operation succeeded
   bool is_given = false;          // the value is an argument, and not what came back
   bool is_absent = false;         // a read found nothing, whatever its value is
 };
@@ -53,8 +58,8 @@ class PartFinder {
   void add_unused_arguments(const Parts& parts, Symbol f, unsigned traits);
   // Takes the key and the value of an operation from its arguments: ["x", 4] or {"key":"x"}.
   void take_arguments(Parts& parts);
-  // Looks at the fields that tell the outcome of some functions only: "found":false of a read.
-  void take_outcome_of_function(const Edn& map, unsigned traits, Parts& parts);
+  // Takes the outcome from the flags of the last record, as far as they concern its function.
+  void take_flags(const Habits& habits, Symbol f, unsigned traits, Parts& parts);
   // Returns the key, which is a list if several fields name the object.
   Value key_of(const Parts& parts, const Edn& map) const;
   // Makes {"old":1,"new":2} the value of a cas, unless it has one with two parts.
@@ -72,6 +77,22 @@ class PartFinder {
   const SeenFields& fields() const { return fields_; }
 
  private:
+  // What the name of a field says about outcomes.
+  struct OutcomeName {
+    std::string_view name;  // see name_as_outcome()
+    Outcome if_true = Outcome::ok;
+    Outcome if_false = Outcome::ok;
+    unsigned functions = 0;  // the traits of the only ones that it concerns, or 0
+    bool is_weak = false;    // see is_flag_of_trouble()
+  };
+  struct Flag {
+    Field* field;
+    const Edn* value;
+    const OutcomeName* meaning;
+  };
+
+  const OutcomeName& outcome_name(const Field& field);
+  void add_unused(const Field& field, const Edn& value);
   void see_other(Field& field, const Edn& value, Parts& parts);
   bool take_key_and_value(const Edn& arguments, Parts& parts) const;
 
@@ -79,10 +100,10 @@ class PartFinder {
   std::vector<std::string> keys_;  // the names of such fields
   SeenFields fields_;
   UnusedFields unused_;
-  std::map<const Field*, std::string_view> outcome_names_;   // see name_as_outcome(); a cache
+  std::vector<Flag> flags_;  // of the last record
+  std::map<const Field*, OutcomeName> outcome_names_;
   std::map<std::string, std::string, std::less<>> unclear_;  // of a state or code, the first word
   std::string function_;  // the last one that did not stand in the text as it is
-  bool has_outcomes_of_functions_ = false;
   bool has_http_codes_ = false;
 };
 
@@ -90,6 +111,13 @@ class PartFinder {
 Value argument_in(const Edn& value, const Schema& schema);
 // Returns whether this is what programs write where they have nothing to say: "", 0, false, [].
 bool is_blank(const Edn* value);
+// Returns whether a read returned something that is not blank, perhaps within an object.
+bool shows_value(const Edn* result);
+// Returns whether the record is such a read, or a contains with its result.
+bool shows_answer(const Parts& parts, unsigned traits);
+// Returns whether the record is one of the nemesis. That may be process -1, but so may be a client
+// that prepares the test.
+bool is_of_nemesis(const Parts& parts, std::string_view f);
 // Returns a field as it is written: "success":false.
 std::string as_field(std::string_view name, const Edn& value);
 // Returns what stands there instead of what was expected, or an empty text if nothing does.

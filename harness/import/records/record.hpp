@@ -28,6 +28,12 @@ struct Record {
   bool follows_list = false;  // a list of records has ended before it
   std::string_view unclear;   // a word in it that may mean that nobody knows how it ended
 
+  // Returns whether it has more fields than any operation has, so that it is refused.
+  static constexpr std::size_t kMaxFields = 1000;
+  bool is_huge() const {
+    return tree.untagged().is_map() && tree.untagged().items.size() > 2 * kMaxFields;
+  }
+
   // Makes it an empty map.
   void begin(std::size_t at, std::uint32_t on_line) {
     tree.kind = Edn::Kind::map;

@@ -1,59 +1,27 @@
 #include "harness/import/records/records.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <filesystem>
-#include <iterator>
 #include <utility>
 
+#include "harness/import/records/nested_fields.hpp"
 #include "harness/import/schema/other_names.hpp"
-#include "harness/store/jsonl/op_words.hpp"
 
 namespace faultline::formats {
-namespace {
-
-bool has_function(const Edn& map, const Schema& given) {
-  for (std::size_t i = 0; i + 1 < map.items.size(); i += 2) {
-    const Edn& value = map.items[i + 1];
-    const bool is_name = !value.name().empty() || given.function(value.source) != value.source;
-    if (is_name && is_name_of_function(map.items[i].name(), given)) return true;
-  }
-  return false;
-}
-
-// A program that marshals the input of a model has the call in an object of its own:
-// {"client":0,"input":{"op":"put","key":"x"},"output":{}}. Puts the fields of that object in its
-// place, and returns whether there was one.
-bool unfold_call(Edn& map, const Schema& given) {
-  constexpr std::string_view kNames[] = {"input",      "request", "req",      "call",
-                                         "invocation", "op",      "operation"};
-  if (!map.is_map()) return false;
-  std::optional<std::size_t> call;
-  for (std::size_t i = 0; i + 1 < map.items.size(); i += 2) {
-    const std::string_view name = map.items[i].name();
-    const Edn& value = map.items[i + 1];
-    if (!value.is_map()) {
-      if (is_name_of_function(name, given)) return false;
-    } else if (std::ranges::count(kNames, letters_of(name)) > 0 && has_function(value, given)) {
-      call = i;
-    }
-  }
-  if (!call) return false;
-  std::vector<Edn> fields = std::move(map.items[*call + 1].items);
-  const auto place = map.items.begin() + static_cast<std::ptrdiff_t>(*call);
-  map.items.insert(map.items.erase(place, place + 2), std::make_move_iterator(fields.begin()),
-                   std::make_move_iterator(fields.end()));
-  return true;
-}
-
-}  // namespace
 
 const Record* Records::Pass::prepared() {
   constexpr std::size_t kOften = 1 << 16;
   if (++count_ % kOften == 0) records_.source().let_go(record_.offset);
   if (record_.may_be_cut && records_.tears_end_) record_.tear();
   may_be_cut_ = record_.may_be_cut && !record_.is_torn;
-  if (records_.has_nested_calls_) {
-    while (unfold_call(record_.tree, records_.given_)) has_unfolded_ = true;
+  if (records_.has_nested_fields_) has_unfolded_ |= unfold_nested_fields(record_, records_.given_);
+  if (record_.is_huge()) {
+    huge_ = Fault{record_.offset,
+                  fmt::format("expected an operation, found a record with more than {} fields",
+                              Record::kMaxFields)};
+    return nullptr;
   }
   if (records_.names_files_ && record_.tree.is_map()) {
     const std::filesystem::path file = records_.source().file_of_line(record_.line);
@@ -93,7 +61,8 @@ void Records::take_sample(const std::vector<std::string>& columns) {
     add_members(record->tree, members_, i == 0);
     begin = record->offset;
   }
-  has_nested_calls_ = pass.has_unfolded();
+  const auto is_nested = [](const Field& field) { return own_name(field.name) != field.name; };
+  has_nested_fields_ = pass.has_unfolded() || std::ranges::any_of(given_.fields, is_nested);
   const std::size_t step = (source_->text().size() - begin) / kMost;
   for (std::size_t i = 1; record != nullptr && i < kMost; ++i) {
     add_members(record->tree, members_);

@@ -30,10 +30,10 @@ class Records {
     const Record* skip_to(std::size_t offset) {
       return reader_->skip_to(offset, record_) ? prepared() : nullptr;
     }
-    const std::optional<Fault>& fault() const { return reader_->fault(); }
+    const std::optional<Fault>& fault() const { return huge_ ? huge_ : reader_->fault(); }
     // Returns what was read of the record at which there is a fault.
     const Record& broken() const { return record_; }
-    bool has_unfolded() const { return has_unfolded_; }  // the nested call of any record
+    bool has_unfolded() const { return has_unfolded_; }  // nested fields of any record
     // Is called when the history of all records is made, and completes it.
     Result<void> finish(RecordedHistory& history) const;
 
@@ -43,6 +43,7 @@ class Records {
     const Records& records_;
     std::unique_ptr<RecordReader> reader_;
     Record record_;
+    std::optional<Fault> huge_;
     std::size_t count_ = 0;
     bool may_be_cut_ = false;
     bool has_unfolded_ = false;
@@ -78,7 +79,7 @@ class Records {
   std::vector<Member> members_;
   std::size_t first_offset_ = 0;
   std::optional<Fault> first_fault_;
-  bool has_nested_calls_ = true;  // unless the sample shows that there are none
+  bool has_nested_fields_ = true;  // unless the sample shows that there are none
   bool names_files_;
   bool tears_end_ = false;
 };

@@ -1,20 +1,17 @@
 #include "harness/import/schema/guessed_schema.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <charconv>
 #include <cstddef>
 #include <optional>
 #include <utility>
 
+#include "harness/import/conventions/function_names.hpp"
 #include "harness/import/operations/outcomes.hpp"
-#include "harness/import/records/json_parser.hpp"
 #include "harness/import/schema/other_names.hpp"
 #include "harness/import/schema/time_names.hpp"
 #include "harness/import/times/time_stamp.hpp"
 #include "harness/store/jsonl/op_words.hpp"
-#include "harness/store/source.hpp"
 
 namespace faultline {
 namespace {
@@ -94,6 +91,7 @@ class Naming {
   Schema schema() && {
     if (name_function()) {
       name_one_of(other_names().front(), Role::process);
+      drop_constant_type();
       const bool is_operation = name_times();
       name_outcome();
       for (const OtherNames& names : other_names()) {
@@ -152,6 +150,7 @@ class Naming {
   bool name_function() {
     if (const auto f = free_member("f")) take(*f, Role::f);
     for (const std::string_view name : kNamesOfFunction) {
+      if (!is_name_of_function(name, {})) name_function_by_values();
       for (std::size_t i = 0; i < members_.size() && !schema_.has(Role::f); ++i) {
         const bool is_named = formats::letters_of(members_[i].name) == name;
         const bool is_stated = given_.function(members_[i].value) != members_[i].value;
@@ -161,6 +160,35 @@ class Naming {
     const auto function = std::ranges::find(members_, schema_.first(Role::f), &Member::name);
     if (function != members_.end() && schema_.has(Role::f)) function_ = &*function;
     return function_ != nullptr;
+  }
+
+  // A field of any name is the function if it has only words such as "put" and "get".
+  void name_function_by_values() {
+    const auto is_known = [&](const auto& word) {
+      return is_known_function(given_.function(word.first));
+    };
+    for (std::size_t i = 0; i < members_.size() && !schema_.has(Role::f); ++i) {
+      const Member& member = members_[i];
+      const bool is_tag = is_tag_name(own_name(member.name));
+      if (member.words.size() < (is_tag ? 1 : 2) || is_known_function(member.name)) continue;
+      if (!is_tag && given_.role_of(member.name) != Role::unknown) continue;
+      if (std::ranges::all_of(member.words, is_known)) take(i, Role::f);
+    }
+  }
+
+  // A "type":"op" on every operation only says what kind of record it is.
+  void drop_constant_type() {
+    const auto f = static_cast<std::size_t>(function_ - members_.data());
+    const auto is_of_ops = [&](const auto& word) { return f < 64 && (word.second >> f & 1) != 0; };
+    for (std::size_t i = 0; i < members_.size(); ++i) {
+      const Member& type = members_[i];
+      if (formats::letters_of(type.name) != "type" || type.steps < std::max(1U, function_->steps) ||
+          std::ranges::count_if(type.words, is_of_ops) != 1)
+        continue;
+      const std::string& word = std::ranges::find_if(type.words, is_of_ops)->first;
+      if (!type_of_word(word) && formats::outcome_in(Value(word)) == formats::Outcome::other)
+        take(i, Role::unknown);
+    }
   }
 
   // A write may have its value in another member than a read, but no operation has both.
@@ -174,7 +202,9 @@ class Naming {
 
   // Has this member that name, in a meaning that it can have beside the functions it is with?
   bool is_called(const OtherName& name, std::size_t member) const {
-    if (formats::letters_of(members_[member].name) != name.letters) return false;
+    const std::string_view whole = members_[member].name;
+    if (formats::letters_of(is_error_name(name.letters) ? own_name(whole) : whole) != name.letters)
+      return false;
     if (name.beside == Beside::all) return true;
     const std::string value = formats::letters_of(members_[member].value);
     const bool is_flag = value == "true" || value == "false";
@@ -202,8 +232,13 @@ class Naming {
     }
   }
 
-  // {"result": "ok", "output": 4}
+  // {"result": "ok", "output": 4} has its outcome in "result", and {"outcome": {"Ok": 4}} the
+  // reverse.
   void name_outcome() {
+    if (const auto outcome = free_member("outcome"); outcome && !has(Role::result)) {
+      if (members_[*outcome].value == "{" || members_[*outcome].last == "{")
+        take(*outcome, Role::result);
+    }
     const auto result = free_member("result");
     if (!result || has(Role::outcome) || !members_[*result].is_text) return;
     const Value word(members_[*result].value);
@@ -358,30 +393,6 @@ Schema guessed_schema(const std::vector<Member>& members, const Schema& given) {
 
 bool has_invocations(const std::vector<Member>& members) {
   return std::ranges::any_of(members, tells_invocation);
-}
-
-std::string missing_members(std::string_view object, const Schema& given) {
-  formats::Record record;
-  std::size_t at = 0;
-  formats::JsonParser(object).parse(at, record.tree, record);  // as far as it is JSON
-  std::vector<Member> members;
-  add_members(record.tree, members);
-  return missing_members(members, given);
-}
-
-std::string missing_members(const std::vector<Member>& members, const Schema& given) {
-  std::string names;
-  for (const Member& member : members) names += ' ' + excerpt(member.name);
-  const Schema schema = guessed_schema(members, given);
-  const bool lacks_f = std::ranges::count(members, schema.first(Role::f), &Member::name) == 0;
-  if (lacks_f && std::ranges::count(members, "[{", &Member::value) > 0) {
-    return "found lists of objects; put each operation on its own line: jq -c '.[][]' FILE";
-  }
-  return fmt::format("it lacks {}, and has{}; --field {}",
-                     lacks_f ? "an \"f\" (the function)"
-                             : "\"call\" and \"return\" (the times), or a \"type\" as in Jepsen",
-                     names.empty() ? " no names" : names,
-                     lacks_f ? "f=NAME names it" : "call=NAME,return=NAME names them");
 }
 
 }  // namespace faultline

@@ -8,6 +8,23 @@
 #include "harness/store/jsonl/op_words.hpp"
 
 namespace faultline {
+namespace {
+
+// The words in the names of unused fields that say more than their values can.
+constexpr std::string_view kIncidental =
+    " node host hostname server replica address addr endpoint via peer leader coordinator ip port"
+    " zone region dc pod attempt attempts retry retries tries severity logger caller pid tid rtt"
+    " trace span seq sequence term size bytes final? run test suite seed stamp latency conn"
+    " elapsed connection thread worker client process goroutine correlation ";
+constexpr std::string_view kConditions =
+    " if unless only when cond condition expect expected match nx xx ex px ttl expire expires"
+    " expiry expiration lease until delay priority stale overwrite consistency absent exclusive"
+    " staleness snapshot of ";
+constexpr std::string_view kOfLogs = " log raft commit committed applied read last ";
+constexpr std::string_view kAdditions =
+    " id name epoch count no num number mod new is ms us ns s  ";
+
+}  // namespace
 
 const std::vector<OtherNames>& other_names() {
   const auto named = [](Role role, std::string_view anywhere,
@@ -88,26 +105,23 @@ bool is_name_beside_function(std::string_view name, const Schema& given) {
                    {"process", "client", "clientid", "thread", "worker", "value", "start", "call"});
 }
 
+bool is_tag_name(std::string_view name) {
+  return is_one_of(formats::letters_of(name), {"type", "kind", "tag", "t"});
+}
+
+bool is_error_name(std::string_view name) {
+  return is_one_of(formats::letters_of(name), {"err", "error", "exception"});
+}
+
 Meaning meaning_of_name(std::string_view name, Symbol f) {
-  constexpr std::string_view kIncidental =
-      " node host hostname server replica address addr endpoint via peer leader coordinator ip port"
-      " zone region dc pod attempt attempts retry retries tries severity logger caller pid tid rtt"
-      " trace span seq sequence term size bytes final? run test suite seed stamp latency conn"
-      " elapsed connection thread worker client process goroutine correlation ";
-  constexpr std::string_view kConditions =
-      " if unless only when cond condition expect expected match nx xx ex px ttl expire expires"
-      " expiry expiration lease until delay priority stale overwrite consistency ";
-  constexpr std::string_view kAdditions =
-      " id name epoch count no num number log raft mod new commit is ms us ns s  ";
-  const std::string_view own = name.substr(name.rfind('.') + 1);
-  std::vector<std::string> words =
-      words_in(name.starts_with("result.") || f == f::kTransfer ? own : name);
+  const std::string_view own = own_name(name);
+  std::vector<std::string> words = words_in(own);
   for (std::string& word : words) word.erase(word.find_last_not_of("0123456789") + 1);
   const auto among = [](std::string_view all) {
     return [=](const std::string& word) { return all.find(' ' + word + ' ') != std::string::npos; };
   };
   const bool is_of_lock = (formats::traits_of(f.name()) & formats::kGrants) != 0;
-  if (std::ranges::any_of(words, among(kConditions))) return Meaning::condition;
+  if (std::ranges::any_of(words_in(name), among(kConditions))) return Meaning::condition;
   if (is_of_lock && std::ranges::any_of(words, among(" duration "))) return Meaning::id;
   const TimeName time = time_name(own);
   // A logger gives every line a level, but only reads have a level of consistency. An epoch or a
@@ -123,12 +137,18 @@ Meaning meaning_of_name(std::string_view name, Symbol f) {
   const auto are = [&](std::string_view all) {
     return !words.empty() && std::ranges::all_of(words, among(all));
   };
+  const auto ends_in = [&](std::string_view all) {
+    return !words.empty() && among(all)(words.back());
+  };
   // A bank is judged by its totals, so it does not matter what was moved.
-  const bool is_place = !words.empty() && among(kIncidental)(words[0]) && words.back() == "index";
-  if (are(kIncidental) || is_place || (is_of_lock && name == "result.token") ||
+  if (are(kIncidental) || (is_of_lock && name == "result.token") ||
       (f == f::kTransfer && are(" from to src dst source dest account amount ")))
     return Meaning::incidental;
   if (are(" version ver revision rev etag generation zxid index ")) return Meaning::version;
+  if (ends_in(kIncidental) || (words.size() > 1 && ends_in(" by ")) ||
+      (ends_in(" index ") && (among(kIncidental)(words[0]) || among(kOfLogs)(words[0]))))
+    return Meaning::place;
+  if (!words.empty() && unit_named(words_in(own).back())) return Meaning::span;
   const bool is_remark =
       are(" msg message note comment event phase reason why detail details debug ");
   return is_remark ? Meaning::remark : Meaning::other;

@@ -55,10 +55,20 @@ bool is_one_of(Beside functions, std::string_view function);
 bool is_name_of_function(std::string_view name, const Schema& given);
 bool is_name_beside_function(std::string_view name, const Schema& given);
 
+// Returns the last part of a name with dots.
+inline std::string_view own_name(std::string_view path) {
+  return path.substr(path.rfind('.') + 1);
+}
+// Returns whether a member with this name says which variant of an enum its object is.
+bool is_tag_name(std::string_view name);
+bool is_error_name(std::string_view name);
+
 // What the name of a field without a role says about it.
 enum class Meaning : std::uint8_t {
   other,
   incidental,  // where or at which attempt something happened: node, retry_count, latency_ms
+  place,       // only its last word is incidental or a position: current_term, commit_index
+  span,        // it has a unit of time: poll-ms; that of a change may be an expiry
   moment,      // logged_at; if only writes have it, the store may order them by it
   id,          // of a record, unless it repeats
   remark,      // a text for people

@@ -116,7 +116,7 @@ TEST(EdnHistory, NamesThePlaceOfWhatIsWrong) {
   EXPECT_THAT(bad(first + "{:process [1], :type :ok}"), StartsWith("h:2:11: expected a :process"));
   EXPECT_THAT(bad(first + "{:process 4294967296 :type :ok}"),
               StartsWith("h:2:11: expected a :process"));
-  EXPECT_THAT(bad(first + "{:process -1 :type :ok}"), StartsWith("h:2:11: expected a :process"));
+  EXPECT_THAT(bad(first + "{:process -2 :type :ok}"), StartsWith("h:2:11: expected a :process"));
   EXPECT_THAT(bad(first + "{:type :ok :f 7}"), StartsWith("h:2:15: expected an :f"));
   EXPECT_THAT(bad(first + "{:type :ok :time :soon}"), StartsWith("h:2:18: expected a :time"));
   EXPECT_THAT(bad(first + "{:type :ok :type :ok}"), StartsWith("h:2:12: expected one :type"));

@@ -192,7 +192,7 @@ TEST(Table, MayHaveOtherNamesForEverything) {
   ASSERT_EQ(history.ops.size(), 4U);
   EXPECT_EQ(history.ops[1].value, Value(5));
   EXPECT_EQ(history.ops[1].key, Value("x"));
-  EXPECT_EQ(history.ops[3].type, OpType::fail);
+  EXPECT_EQ(history.unclear_ends.size(), 1U) << "the second get may have failed";
 }
 
 TEST(JsonHistory, EventsMayBeCallsAndReturns) {

@@ -84,7 +84,7 @@ TEST(OperationLines, WhatIsNoneIsRefusedWithItsLineAndWhatWasExpected) {
            {R"({"f":"read","call":1,"return":"soon"})", "the time of the \"return\""},
            {R"({"f":"read","call":1,"type":"ok"})", "the time of the \"return\""},
            {R"({"f":"read","call":1,"return":2,"type":"invoke"})", "the \"type\""},
-           {R"({"f":"read","call":1,"return":2,"process":-1})", "a \"process\" from 0"},
+           {R"({"f":"read","call":1,"return":2,"process":-2})", "a \"process\" from 0"},
            {R"({"f":"read","call":1,"return":2,"error":"EIO"})", "a \"type\" beside the \"error\""},
            {R"({"f":"read","call":1,"return":2,"error":{"code":5}})", "a \"type\" beside"},
            {R"({"f":"cas","value":[1,2],"result":8,"call":1,"return":2})", "of a cas, found 8"},

@@ -112,7 +112,7 @@ TEST(OperationOutcomes, CodesAndFlagsTellIt) {
            {R"("f":"write","value":4,"timeout":true)", OpType::info},
            {R"("f":"acquire","timeout":30)", OpType::ok},
            {R"("f":"write","value":4,"aborted":false,"committed":true)", OpType::ok},
-           {R"("f":"read","value":4,"failed":true)", OpType::fail},
+           {R"("f":"read","value":0,"failed":true)", OpType::fail},
            {R"("f":"cas","value":[4,5],"swapped":false)", OpType::fail},
            {R"("f":"acquire","granted":false)", OpType::fail},
            {R"("acquired":false,"f":"lock")", OpType::fail},
