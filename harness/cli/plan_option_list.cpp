@@ -254,6 +254,10 @@ void PlanOptions::Adder::add_cluster() {
   text("--concurrency", "N",
        "number of client processes; 2n: two for each node (default: random; with --no-swarm 2n, "
        "and at least 6)");
+  flag("--pin-clients",
+       "a client of raft, paxos or etcd does not turn to other nodes if its own fails (default in "
+       "scenarios)",
+       &TestPlan::pins_clients);
   text("--rate", "N",
        "operations per second (default: random; with --no-swarm 500, sim 200, virtual 100)",
        whole(&TestPlan::rate, kMostOps));

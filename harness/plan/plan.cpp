@@ -67,6 +67,7 @@ void for_each_field(Visit visit) {
   visit("compare", "--no-compare", &TestPlan::compare);
   visit("agreement", "--agreement", &TestPlan::agreement);
   visit("serializable", "--serializable", &TestPlan::serializable);
+  visit("pin-clients", "--pin-clients", &TestPlan::pins_clients);
   visit("capture", "--capture", &TestPlan::capture);
   visit("trace", "--trace", &TestPlan::trace);
   visit("requirements", "--require", &TestPlan::requirements);
@@ -264,7 +265,7 @@ bool is_optional_field(std::string_view name) {
          name == "start-seed" || name == "reseeds" || name == "lost-messages" ||
          name == "avoided" || name == "burst" || name == "sequences" ||
          name == "resend-interval-ns" || name == "scenario" || name == "steps" ||
-         name == "requires-waits";
+         name == "requires-waits" || name == "pin-clients";
 }
 
 Result<TestPlan> plan_from_json(const nlohmann::ordered_json& json) {

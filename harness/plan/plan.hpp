@@ -78,6 +78,8 @@ struct TestPlan {
   // longest wait of a step.
   std::string scenario = {};
   std::string scenario_name = {};  // as --scenario was given
+  // A built-in client asks only its own node, and the leader to which that one redirects it.
+  bool pins_clients = false;
   // A person wrote the schedule, so the run is unknown if one of its waits gives up.
   bool requires_waits = false;
 

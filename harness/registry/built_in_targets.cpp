@@ -24,6 +24,7 @@ Result<std::unique_ptr<Target>> make_paxos(const TestPlan& plan) {
   options.config = *config;
   options.arguments = hosted_arguments("paxos", plan);
   options.client.object = object_of(plan);
+  options.client.stays = plan.pins_clients;
   return make_paxos_target(options);
 }
 
@@ -69,6 +70,7 @@ Result<std::unique_ptr<Target>> make_etcd(const TestPlan& plan) {
   etcd::EtcdOptions options;
   options.object = object_of(plan);
   options.client.serializable = plan.serializable;
+  options.client.stays = plan.pins_clients;
   options.compacts = std::ranges::count(plan.nemeses, "compaction") > 0;
   options.snapshots = etcd::draw_snapshots(rng_for(plan, "etcd-snapshots"), options.compacts);
   options.store_clients = rng_for(plan, "etcd-store-clients");

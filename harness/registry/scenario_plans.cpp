@@ -186,6 +186,7 @@ Result<void> fit_to_scenario(const TargetEntry& target, const Pool& pool, TestPl
     given.emplace("--threads-per-key");
     scenario::fit_clients(pool, has_load, plan);
   }
+  if (is_open("--pin-clients")) plan.pins_clients = true;
   // A register forgets a lost write with the next one, and hides it if both have the same value.
   if (is_open("--ops-per-key")) plan.ops_per_key = 20;
   if (is_open("--values")) plan.values = 20;
@@ -230,7 +231,8 @@ std::optional<StepObstacle> find_obstacle(const scenario::Scenario& scenario,
 }
 
 std::string missing_promise(const scenario::Scenario& scenario, const TestPlan& plan) {
-  const Survival survival = require<UsageError>(find_target(plan.target)).survival.with(plan.settings);
+  const Survival survival =
+      require<UsageError>(find_target(plan.target)).survival.with(plan.settings);
   const Pool pool = pool_for(plan);
   const auto is_drawn = [&pool](const std::string& name) {
     const auto found = std::ranges::find(pool.nemeses, name, &Pool::Nemesis::name);

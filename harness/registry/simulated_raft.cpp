@@ -44,6 +44,7 @@ Result<std::unique_ptr<Target>> make_raft(const TestPlan& given) {
   options.config = *config;
   options.arguments = hosted_arguments("raft", plan);
   options.client.object = object_of(plan);
+  options.client.stays = plan.pins_clients;
   options.versions = std::move(*versions);
   return make_raft_target(options);
 }

@@ -15,13 +15,12 @@ ClusterWatch::ClusterWatch(Target& target, Environment& environment, Listener li
       listener_(std::move(listener)),
       nodes_(static_cast<std::size_t>(environment.size())) {}
 
-Task<> ClusterWatch::run(Duration between_questions) {
-  constexpr Duration kInterval = 250 * kMillisecond;
+Task<> ClusterWatch::run(Duration between_questions, Duration interval) {
   Clock& clock = environment_.clock();
   while (!stopped_) {
     // A term that has fallen shows only until the node has heard from the others.
     const bool has_new_node = std::ranges::any_of(
-        nodes_, [&](const Node& node) { return clock.now() < node.life.started + 2 * kInterval; });
+        nodes_, [&](const Node& node) { return clock.now() < node.life.started + 2 * interval; });
     if (has_new_node || clock.now() >= next_question_) {
       next_question_ = clock.now() + (is_healed_ ? 4 : 1) * between_questions;
       const std::optional<Leader> leader = co_await target_.leader(environment_);
@@ -32,7 +31,7 @@ Task<> ClusterWatch::run(Duration between_questions) {
     look_at_terms();
     look_for_deaths();
     start_dead_nodes();
-    co_await sleep_until(clock, clock.now() + kInterval);
+    co_await sleep_until(clock, clock.now() + interval);
   }
 }
 

@@ -38,7 +38,7 @@ class ClusterWatch {
 
   // Watches until stop(); the answer that it waits for then is not reported. It looks four times a
   // second. It asks who leads only `between_questions` apart, unless a node has just started.
-  Task<> run(Duration between_questions = 0);
+  Task<> run(Duration between_questions = 0, Duration interval = 250 * kMillisecond);
   void stop() { stopped_ = true; }
   void look_for_deaths();  // once, now
   // Takes each completion of the nemesis, to learn which nodes it may have started.

@@ -252,9 +252,12 @@ class RunningTest {
     const auto ended = [this](std::exception_ptr thrown) {
       if (thrown) watch_failure_ = std::move(thrown);
     };
+    if (!is_watched()) {  // A scenario counts the elections of a simulation, too.
+      asio::co_spawn(executor, watch_.run(0, 5 * kMillisecond), ended);
+      co_return;
+    }
     // Four questions a second to each node would be more than the clients send between bursts.
     asio::co_spawn(executor, watch_.run(plan_.burst > 0 ? kSecond : 0), ended);
-    if (!is_watched()) co_return;  // A scenario needs the leaders of a simulation, too.
     asio::co_spawn(executor, machine_watch_.run(), ended);
     asio::co_spawn(executor, assertions_.watch_contents(), ended);
   }

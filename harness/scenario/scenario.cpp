@@ -77,7 +77,10 @@ std::string to_string(const Step& step) {
   std::string verb = yaml_of(step.verb);
   if (step.fields.empty()) return verb;
   if (const Field& only = step.fields.front(); step.fields.size() == 1) {
-    if (only.name == verb_of(step).main_field()) return verb + ": " + yaml_of(only.value);
+    if (step.verb == "read" && only.name == "via" && only.value == Value("all"))
+      return "read: everywhere";
+    if (only.name == verb_of(step).main_field() && step.verb != "read")
+      return verb + ": " + yaml_of(only.value);
     if (step.verb == "await" && only.value.is_nothing()) return verb + ": " + only.name;
   }
   std::vector<std::string> fields;

@@ -1,7 +1,6 @@
 #include "harness/scenario/scripted_run.hpp"
 
 #include "harness/core/errors.hpp"
-#include "harness/generators/generators.hpp"
 #include "harness/scenario/player/player.hpp"
 #include "harness/scenario/scenario_reader.hpp"
 
@@ -14,7 +13,14 @@ class ScriptedRun final : public Director {
 
   Gen main_phase() override {
     stage_.start(player_.play(scenario_, rng_for(setup_.plan, "scenario")));
-    return gen::shortest_any({stage_.generator(), load_.generator()});
+    const auto ask = [this](const Context& context) {
+      Next step = stage_.next(context);
+      if (step.kind != Next::Kind::pending) return step;
+      Next other = load_.in_background(context);
+      other.wake = std::min(other.wake, step.wake);
+      return other;
+    };
+    return stateful(ask, std::bind_front(&Load::see, &load_));
   }
   void see(const Op& op) override {
     stage_.see(op);

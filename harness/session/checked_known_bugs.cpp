@@ -9,10 +9,10 @@
 #include "checkers/store/functions.hpp"
 #include "harness/core/fault_kinds.hpp"
 #include "harness/core/nemesis_op.hpp"
+#include "harness/core/tools/closest_name.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/registry/registry.hpp"
 #include "harness/verdict/kinds.hpp"
-#include "harness/core/tools/closest_name.hpp"
 
 namespace faultline {
 namespace {

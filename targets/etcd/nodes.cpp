@@ -21,7 +21,7 @@ Task<Op> Nodes::carry_out(Op op, HttpRequest request) {
   static const Judge kJudge = etcd::judge;
   go_home();
   const bool is_read = op.f == f::kRead;
-  if (options_.serializable && is_read) {
+  if (options_.serializable && is_read && !options_.stays) {
     const auto turn = static_cast<std::size_t>(environment_.clock().now() / kMillisecond);
     next_ = (next_ + turn) % connections_.size();
   }

@@ -25,7 +25,7 @@ const Symbol kCompacted = Symbol::of("compacted");
 
 ClientOptions options_of(Process process, const StoreClientOptions& options) {
   ClientOptions own = options.client;
-  own.stays = options.rng.split("stays").split(static_cast<std::uint64_t>(process)).chance(1, 4);
+  own.stays |= options.rng.split("stays").split(static_cast<std::uint64_t>(process)).chance(1, 4);
   return own;
 }
 

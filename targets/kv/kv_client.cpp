@@ -74,7 +74,8 @@ class KvClient : public Client {
  private:
   // The response, if it settles the op; otherwise notes what the attempt shows and where to go on.
   std::optional<Response> learn(const Answer& answer, Attempts& attempts) const {
-    const NodeId asked = std::exchange(attempts.node, (attempts.node + 1) % environment_.size());
+    const NodeId asked = attempts.node;
+    attempts.node = options_.stays ? home_ : (asked + 1) % environment_.size();
     if (answer.kind == Answer::Kind::refused) {
       attempts.reason = kRefused;
       return std::nullopt;

@@ -28,6 +28,7 @@ struct ClientOptions {
   Duration attempt_timeout = 300 * kMillisecond;  // for one node's answer
   Duration retry_interval = 30 * kMillisecond;    // the pause when there is no leader
   bool timeouts_fail = false;  // a bug: what may have happened is reported as failed
+  bool stays = false;          // It asks its home again instead of the next node.
 };
 
 // What such clients can do.

@@ -1,16 +1,18 @@
-# With --bug commit-old-term this is invalid. Clients reach only one node at a time, since they
-# would otherwise send their write to the next leader.
+# This is invalid with --bug commit-old-term.
 about: Figure 8 of the Raft paper. An entry of an old term is on a majority, and is still overwritten
 steps:
   - write: 1
-  - name: {first: leader, rest: others}
+  - name: {first: leader}
   - isolate: first
-  - cut: [clients, rest]
   - write: {value: 2, via: first}
-  - name: {second: leader, third: follower except first}
-  - partition: [first, second, third]
+  - name: {second: leader}
+  - isolate: second
   - write: {value: 3, via: second}
-  - connect: [first, third]
+  - heal: first
+  - await: new-leader
+  - await: 500ms
   - read
   - partition: [first]
+  - await: new-leader
+  - await: 500ms
   - read

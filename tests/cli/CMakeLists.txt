@@ -83,7 +83,13 @@ endforeach()
 
 python_test(scenarios scenarios_test.py -v Simulated Programs $<TARGET_FILE:faultline>)
 set_tests_properties(scenarios PROPERTIES LABELS "integration;core" TIMEOUT 600 COST 300)
-python_test(scenario_schema scenarios_test.py -v Schema $<TARGET_FILE:faultline>)
+# Debian's packages are there only for Debian's own Python.
+block()
+  if(EXISTS /usr/bin/python3)
+    set(python /usr/bin/python3)
+  endif()
+  python_test(scenario_schema scenarios_test.py -v Schema $<TARGET_FILE:faultline>)
+endblock()
 set_tests_properties(scenario_schema PROPERTIES LABELS integration TIMEOUT 120)
 
 # README.md and docs/: links, options and commands; and the tutorial, which starts real processes.

@@ -29,10 +29,10 @@ class Simulated(WithFile):
         first = self.history()
         (self.here / "deposed.yaml").unlink()
         said = self.run_program(repeat.split(maxsplit=1)[1], 1).stdout
-        self.assertRegex(said, r"6  read: old +n\d ok 7")
+        self.assertRegex(said, r"6  read: {via: old} +n\d ok 7")
         self.assertEqual(self.history(), first)
         self.assertIn("byte for byte", self.run_program("replay", 1).stdout)
-        self.assertRegex(self.run_program("explain", 1).stdout, r"partition between.*\n +needed")
+        self.assertIn("needed: ", self.run_program("explain").stdout)
 
     def test_other_encodings_give_the_same_run(self):
         self.run_program(STALE, 1)

@@ -89,16 +89,18 @@ Task<Player::Outcome> Player::operate(const Step& step, const Roles& roles) {
   if (step.verb == "load") {
     co_await stage_.sleep(kMoment);
     load_->set_background(!is_among(plain_text(step.get("state")), "off false"));
-    co_await stage_.sleep(kMoment);
     co_return outcome;
   }
   NodeSet via = roles.empty() ? NodeSet() : with_clients(roles.at("via").front());
   const std::vector<std::optional<Op>> calls = calls_of(step);
   const bool must_succeed = !step.has("expect") && (via.empty() || step.verb == "writes");
-  if (via.empty()) co_await await_leader(patience_of(step));
+  // A write finds out by itself when the cluster serves, and shows an outage meanwhile.
+  const Duration patience = patience_of(step);
+  const Duration for_leader = must_succeed && !calls.front() ? 0 : patience;
+  if (via.empty()) co_await await_leader(for_leader);
   std::vector<Task<Outcome>> tasks;
   if (must_succeed && !calls.front()) {
-    tasks.push_back(write(std::ssize(calls), via, patience_of(step)));
+    tasks.push_back(write(std::ssize(calls), via, patience));
   } else {
     if (via.empty()) via.insert(usual_node());
     for (const NodeId node : via) {

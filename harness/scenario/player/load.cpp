@@ -5,7 +5,6 @@
 
 #include "checkers/stats.hpp"
 #include "harness/scenario/language.hpp"
-#include "harness/scenario/player/stage.hpp"
 
 namespace faultline::scenario {
 namespace {
@@ -71,11 +70,6 @@ std::optional<Op> Load::draw(const Context& context, const NodeSet& nodes, bool 
     return upcoming.op;
   }
   return may_skip ? draw(context, nodes, false) : std::nullopt;
-}
-
-Gen Load::generator() {
-  return stateful([this](const Context& context) { return in_background(context); },
-                  [this](const Context& context, const Op& event) { see(context, event); });
 }
 
 // A node's last free client is left to the steps, unless it has only one.

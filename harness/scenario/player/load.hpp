@@ -15,8 +15,9 @@ class Load {
  public:
   Load(const TestPlan& plan, const Parts& parts);
 
-  // Gives the operations in the background, and never ends. The load must outlive it.
-  Gen generator();
+  // These two are for stateful(). The first gives the operations in the background, and never ends.
+  Next in_background(const Context& context);
+  void see(const Context& context, const Op& event);
   void set_background(bool is_on) { is_on_ = is_on; }
 
   // Returns the workload's next operation for a client of one of the nodes, or nullopt if it has
@@ -35,8 +36,6 @@ class Load {
 
  private:
   Context only_at(const Context& context, const NodeSet& nodes) const;
-  Next in_background(const Context& context);
-  void see(const Context& context, const Op& event);
 
   const Workload& workload_;
   const ClusterLayout layout_;

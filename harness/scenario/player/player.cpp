@@ -43,26 +43,37 @@ void Player::see(const Op& op) {
 }
 
 Task<> Player::play(const Scenario& scenario, Rng rng) {
-  // The workload's generator must not meet the values in the file, so those get other keys.
-  constexpr std::int64_t kFarKey = 1'000'000;
   rng_ = rng;
   habits_ = rng.split("habits");
   number_ = 0;
   knows_leader_ = false;
-  for (const Step* step : load_ != nullptr ? all_steps(scenario.steps) : all_steps({})) {
-    reads_logs_ |= step->verb == "await" && step->has("log");
-    has_literals_ |= is_literal(*step, *load_) && step->verb != "read";
-    if (is_drawn(*step, *load_)) first_key_ = kFarKey;
-  }
-  if (!has_literals_) first_key_ = 0;
-  // The first `new-leader` and the count of elections both need to know who led before.
-  if (load_ != nullptr) co_await await_leader(patience_);
+  if (load_ != nullptr) co_await prepare(scenario);
   former_ = cast_.leader();
   for (const Step& step : scenario.steps) {
     ++number_;
     const bool has_happened = co_await play_step(step);
     if (!has_happened) break;
   }
+}
+
+// The first `new-leader` and the count of elections both need to know who led before. Some systems
+// elect a leader only when the first write has created their data.
+Task<> Player::prepare(const Scenario& scenario) {
+  bool has_drawn = false;
+  for (const Step* step : all_steps(scenario.steps)) {
+    reads_logs_ |= step->verb == "await" && step->has("log");
+    has_literals_ |= is_literal(*step, *load_) && step->verb != "read";
+    has_drawn |= is_drawn(*step, *load_);
+  }
+  const Outcome led = co_await await_leader(2 * kSecond);
+  if (!led.has_happened && (load_->has_keys() || !has_literals_)) {
+    const NodeSet anywhere;
+    co_await write(1, anywhere, patience_);
+    has_drawn = true;
+  }
+  co_await await_leader(patience_);
+  // The workload's generator must not meet the values in the file, so those get other keys.
+  if (has_literals_ && has_drawn) first_key_ = 1'000'000;
 }
 
 bool Player::can_play(const Step& step) const {

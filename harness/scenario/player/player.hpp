@@ -53,6 +53,7 @@ class Player {
   };
   using Called = std::optional<Stage::Performed>;
 
+  Task<> prepare(const Scenario& scenario);
   Task<bool> play_step(const Step& step);
   Task<bool> play_group(const Step& step);
   Task<bool> play_beside(const Step& step);

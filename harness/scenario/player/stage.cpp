@@ -47,10 +47,6 @@ Task<> Stage::run(Task<> task) {
   is_busy_ = false;
 }
 
-Gen Stage::generator() {
-  return stateful([this](const Context& context) { return next(context); });
-}
-
 Next Stage::next(const Context& context) {
   const auto is_due = [&context](const Waiter& waiter) {
     return waiter.deadline <= context.time || (waiter.condition && waiter.condition());

@@ -17,8 +17,9 @@ namespace faultline::scenario {
 // ended.
 inline constexpr Duration kMoment = 100 * kMicrosecond;
 
-// Returns a generator whose state is outside of it. `next` may assume that an operation which is
-// due now is invoked. It leaves out what remains, since that is always the same generator.
+// Returns a generator whose state is outside of it. `next` leaves out what remains, since that is
+// always the same generator. It assumes that an operation which is due now is invoked, so the
+// generator must not stand inside one that may drop it, such as gen::shortest_any().
 Gen stateful(std::function<Next(const Context&)> next,
              std::function<void(const Context&, const Op&)> update = nullptr);
 
@@ -36,8 +37,8 @@ class Stage {
   // Call this only if the stage is not busy. The generator throws what the task throws.
   void start(Task<> task);
   bool is_busy() const { return is_busy_; }
-  // Gives the task's operations, and is exhausted while the stage is not busy.
-  Gen generator();
+  // This is for stateful(). It gives the task's operations, and is done unless the stage is busy.
+  Next next(const Context& context);
   void see(const Op& op);
   Time now() const { return clock_.now(); }
 
@@ -66,7 +67,6 @@ class Stage {
   Task<> run(Task<> task);
   Task<> wait(std::function<bool()> condition, Time deadline);
   Task<std::optional<Performed>> perform(Maker make, Time deadline);
-  Next next(const Context& context);
 
   const DirectorSetup& setup_;
   const Clock& clock_;

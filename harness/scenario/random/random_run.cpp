@@ -96,7 +96,8 @@ class RandomRun final : public Director {
         return made == 0 ? singles_.round(then, i + faults_of_scenarios_) : nullptr;
       };
       if (!stage_.is_busy()) return round(context, 0);
-      return gen::sequence({stage_.generator(), gen::numbered(round)});
+      return gen::sequence(
+          {stateful(std::bind_front(&Stage::next, &stage_)), gen::numbered(round)});
     };
     return gen::sequence({holds, gen::sleep(plan_.nemesis_interval), gen::numbered(turn)});
   }

@@ -28,7 +28,8 @@ std::vector<std::string> faults_of(const RunInMemory& run) {
   std::vector<std::string> faults;
   for (const Op& op : run.history) {
     if (!is_fault_or_cure(op)) continue;
-    faults.push_back(op.f.name() + (op.value.is_nothing() ? "" : " " + plain_text(op.value.items().back())));
+    faults.push_back(op.f.name() +
+                     (op.value.is_nothing() ? "" : " " + plain_text(op.value.items().back())));
   }
   return faults;
 }
@@ -53,7 +54,9 @@ int expect_valid_catalogue(const TestPlan& base) {
 TEST(Catalogue, IsValidOnCorrectSystemsAndReplaysFromItsSchedule) {
   for (const char* target : {"raft", "paxos"}) {
     for (std::uint64_t seed = 1; seed <= 10; ++seed)
-      EXPECT_GE(expect_valid_catalogue({.target = target, .seed = seed, .nodes = seed % 2 == 0 ? 3 : 5}), 18);
+      EXPECT_GE(
+          expect_valid_catalogue({.target = target, .seed = seed, .nodes = seed % 2 == 0 ? 3 : 5}),
+          18);
   }
 }
 
@@ -87,9 +90,11 @@ TEST(Player, KeepsTheCutsOfStepsBesideEachOther) {
 TEST(Player, GivesDifferentNodesToDifferentNames) {
   std::set<std::string> firsts;
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
-    const auto faults = faults_of(play("name: {c: others, a: any, b: leader}, kill: a, kill: b, kill: c",
-                                       {.seed = seed, .nodes = 3}));
-    EXPECT_THAT(faults, testing::UnorderedElementsAre("kill n1", "kill n2", "kill n3", "start n1 n2 n3"));
+    const auto faults =
+        faults_of(play("name: {c: others, a: any, b: leader}, kill: a, kill: b, kill: c",
+                       {.seed = seed, .nodes = 3}));
+    EXPECT_THAT(faults,
+                testing::UnorderedElementsAre("kill n1", "kill n2", "kill n3", "start n1 n2 n3"));
     firsts.insert(faults.front());
   }
   EXPECT_EQ(firsts.size(), 3U);
@@ -129,9 +134,9 @@ TEST(Player, JudgesExpectations) {
 }
 
 TEST(Player, StrikesAtAPointAndFollowsLogs) {
-  const RunInMemory run =
-      play("load, strike: {at: sync, nodes: leader, fault: power-before}, name: {hit: latest}, "
-           "await: {log: stands for election}, start: hit, await: {log: starts with, nodes: hit}");
+  const RunInMemory run = play(
+      "load, strike: {at: sync, nodes: leader, fault: power-before}, name: {hit: latest}, "
+      "await: {log: stands for election}, start: hit, await: {log: starts with, nodes: hit}");
   EXPECT_EQ(run.report.verdict, Verdict::valid) << run.report.reason;
   EXPECT_THAT(faults_of(run), ElementsAre(HasSubstr("strike"), HasSubstr("recover")));
 }

@@ -11,8 +11,8 @@ namespace faultline::scenario::random_run_test {
 namespace {
 
 TestPlan plan_with(const std::string& options, int seed) {
-  return cli::plan_of("test --time-limit 10 --rate 50 --no-swarm --nemesis-interval 0.2 " + options +
-                      " --seed " + std::to_string(seed));
+  return cli::plan_of("test --time-limit 10 --rate 50 --no-swarm --nemesis-interval 0.2 " +
+                      options + " --seed " + std::to_string(seed));
 }
 
 History faults_in(History history) {
@@ -36,8 +36,8 @@ TEST(Sequences, LeaveACorrectSystemValidAndReplayFromTheirSchedule) {
 TEST(Sequences, OftenMakeTheMajorityRelyOnANodeThatLags) {
   int count = 0;
   for (int seed = 1; seed <= 10; ++seed) {
-    const History faults =
-        faults_in(run_in_memory(plan_with("--sequences 100 --nemesis kill --nodes 3", seed)).history);
+    const History faults = faults_in(
+        run_in_memory(plan_with("--sequences 100 --nemesis kill --nodes 3", seed)).history);
     for (std::size_t i = 2; i < faults.size(); ++i) {
       const bool are_kills = faults[i - 2].f.name() == "kill" && faults[i - 1].f.name() == "kill";
       count += are_kills && faults[i].value == faults[i - 2].value ? 1 : 0;
@@ -57,7 +57,8 @@ TEST(Strikes, FollowEachOtherWithAllAimsOfTheSimulator) {
                                            "message", "follower", "first-change", "early-change"}));
 }
 
-// Two nodes of Raft never replace their leader. The plan names real programs, so that it is watched.
+// Two nodes of Raft never replace their leader. The plan names real programs, so that it is
+// watched.
 TEST(Failovers, KeepTheLeaderOutForLongInMostRuns) {
   int count = 0;
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
