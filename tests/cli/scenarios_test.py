@@ -134,7 +134,8 @@ class Programs(WithFile):
         self.describe(nodes=3, survives=["kills"])
         said = self.run_program("test --scenario all --target kv --env virtual").stdout
         for row in ("restart-all +valid", "dead-leader +skipped .*'leader'",
-                    "stop-all +skipped .*'shutdowns'", "restart-follower +skipped .*'minority-down'",
+                    "stop-all +skipped .*'shutdowns'",
+                    "restart-follower +skipped .*'minority-down'",
                     "snapshot-and-restart +skipped .*'snapshot'"):
             self.assertRegex(said, row)
         self.describe(snapshot={"log": "saved", "set": ["often=yes"]})
