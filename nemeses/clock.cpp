@@ -123,6 +123,18 @@ class Clocks final : public Nemesis {
     co_return done;
   }
 
+  std::string objection(const Op& op) const override {
+    if (op.f != kSkew) return "";
+    try {
+      for (const Setting& setting : parse_settings(names_in(op))) {
+        if (setting.node != kLeader) (void)node_of(setting);
+      }
+    } catch (const std::runtime_error& mistake) {
+      return mistake.what();
+    }
+    return "";
+  }
+
   std::vector<Op> healing() const override {
     if (wrong_.empty()) return {};
     return {invocation(kRestoreClock)};

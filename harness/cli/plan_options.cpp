@@ -151,7 +151,10 @@ Result<void> PlanOptions::give_default(const std::string& flag, const std::strin
     if (text != "true" && text != "false") return Error{"expected true or false"};
     const std::string opposite =
         flag.starts_with("--no-") ? "--" + flag.substr(5) : "--no-" + flag.substr(2);
-    switches_.at(flag) |= text == "true" && !is_typed(opposite);
+    if (text == "false" && !switches_.contains(opposite))
+      return Error{"this can only be switched on; leave it out"};
+    if (!is_typed(flag) && !is_typed(opposite))
+      switches_.at(text == "true" ? flag : opposite) = true;
   } else if (texts_.contains(flag)) {
     const bool has_machines = flag == "--nodes" && is_typed("--nodes-file");
     if (!is_typed(flag) && !has_machines) texts_.at(flag) = text;

@@ -69,7 +69,8 @@ PlanOptions with_options_of(const Scenario& file, const std::string& name, PlanO
     const Result<void> taken = options.give_default("--" + option.name, text);
     if (!taken) refuse_at(name, option.position, taken.error().message);
   }
-  options.give_scenario(name, to_yaml(Scenario{.about = file.about, .steps = file.steps}));
+  options.give_scenario(
+      name, to_yaml(Scenario{.about = file.about, .needs = file.needs, .steps = file.steps}));
   return options;
 }
 

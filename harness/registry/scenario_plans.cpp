@@ -20,6 +20,8 @@ namespace faultline {
 namespace scenario {
 namespace {
 
+constexpr std::string_view kPowerFailures = "power-failures";
+
 std::vector<std::string> nemeses_of(const Step& step, const TargetEntry& target, const Pool& pool) {
   if (step.verb == "fault") return {plain_text(step.get("name"))};
   std::vector<std::string> names = words_of(verb_of(step).nemesis);
@@ -90,6 +92,9 @@ class DryRun {
     if (const int nodes = load_.layout().nodes_with_clients; plan_.concurrency % nodes != 0)
       return fmt::format("each node needs its clients, so --concurrency must be a multiple of {}",
                          nodes);
+    constexpr std::int64_t kMaxTries = 50;
+    if (step.has("expect") && count_in(step.get("count", 1))->max > kMaxTries)
+      return fmt::format("at most {} writes can be tried at once", kMaxTries);
     if (!is_literal(step, load_)) {
       std::vector<std::string> known;
       for (const Symbol f : parts_.workload->functions()) known.push_back(f.name());
@@ -121,6 +126,8 @@ class DryRun {
                          suggestion(name, target_.own_faults));
     if (step.verb == "nemesis" && fault_kind_of(Symbol::of(name)) == nullptr)
       return fmt::format("no nemesis has the function '{}'", name);
+    if (step.verb == "lag" && roles.at("nodes").front().size() > 1)
+      return "only one node can lag at a time";
     if (!is_available(step, parts_)) return lacks("members." + std::string(verb_of(step).change));
     // Each item of a list is a choice of the seed.
     for (const Value& fault : step.get("fault", "").items()) {
@@ -166,9 +173,12 @@ Result<void> fit_to_scenario(const TargetEntry& target, const Pool& pool, TestPl
   std::set<std::string> names;
   bool has_load = false;
   bool has_snapshots = false;
+  bool cuts_power = std::ranges::count(read->needs, scenario::kPowerFailures) > 0;
   for (const scenario::Step* step : all_steps(read->steps)) {
     for (std::string& name : scenario::nemeses_of(*step, target, pool))
       names.insert(std::move(name));
+    for (const Value& fault : step->get("fault").items())
+      cuts_power |= scenario::is_among(scenario::plain_text(fault), "power-before power-after");
     has_load |= step->verb == "load";
     has_snapshots |= step->verb == "await" && step->has("snapshot");
   }
@@ -190,6 +200,9 @@ Result<void> fit_to_scenario(const TargetEntry& target, const Pool& pool, TestPl
   // A register forgets a lost write with the next one, and hides it if both have the same value.
   if (is_open("--ops-per-key")) plan.ops_per_key = 20;
   if (is_open("--values")) plan.values = 20;
+  // Otherwise one file that is not synced would fail every scenario that kills a node.
+  if (traits_of(plan.environment).emulates_kernel && is_open("--power-failure") && !cuts_power)
+    plan.power_failure = "none";
   // While TCP backs off, a heal would come later than the scenario says.
   if (traits_of(plan.environment).emulates_kernel && is_open("--resend-interval"))
     plan.resend_interval = kSecond / 5;
@@ -243,6 +256,8 @@ std::string missing_promise(const scenario::Scenario& scenario, const TestPlan& 
     const bool is_needed = std::ranges::count(scenario.needs, hardship.name) > 0;
     if (is_needed && hardship.name == kMinorityDown && plan.nodes < 3)
       return "it needs three nodes";
+    if (is_needed && hardship.name == scenario::kPowerFailures && !plan.is_in_virtual_time())
+      return "power fails only in virtual time";
     if ((is_needed && survival.excludes(ingredient)) ||
         (std::ranges::count(plan.nemeses, ingredient) > 0 && !is_drawn(ingredient)))
       return fmt::format("'survives' of the target lacks '{}'", hardship.name);

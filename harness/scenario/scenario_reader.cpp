@@ -198,6 +198,8 @@ class ScenarioReader {
     if (step.verb == "nemesis" && !is_of_search_) need(step, "function");
     if (is_among(step.verb, "cut connect packet")) check_links(step);
     if (step.verb == "await") check_wait(step);
+    if (verb.kind != Verb::Kind::operation && step.get("expect") == Value("fail"))
+      refuse(step.position, "only an operation of a client can expect to fail; 'any' allows it");
     if (step.has("returns") && step.get("expect") == Value("fail"))
       refuse(step.position, "an operation that fails returns nothing");
   }

@@ -64,6 +64,7 @@ class Simulated(WithFile):
                 ("steps:\n  - kill: [follower, follower, follower]", "2:5: no node is left"),
                 ("steps:\n  - read\n  - stop: leader", "3:5: stop"),
                 ("steps:\n  - packet: lost", "2:5: .*lost"),
+                ("steps:\n  - clock: {nodes: any, fault: +3s}", "2:5: .*speed of a clock"),
                 ("target: dynamo\nsteps: [kill: leader]", "2:9: dynamo has no leader")):
             self.write("a.yaml", text)
             said = self.run_program("test --scenario a.yaml", 254).stderr

@@ -239,6 +239,10 @@ Verdict conclude(const FailedRun& failed, const ShrinkResult& search, const Shri
   if (!found) {
     found = {test};
     found->test.schedule.ending = Schedule::Ending::whole;  // or it could never be valid
+    if (!failed.scenario.empty()) {  // Its steps say more than their times do.
+      found->test = {.plan = failed.recorded.plan, .random = true};
+      found->test.plan.scenario = failed.scenario;
+    }
     found->test.runs = search.runs_to_fail;
   }
   end.test = write_regression_test(options, end, last, *found);

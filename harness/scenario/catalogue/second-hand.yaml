@@ -8,10 +8,11 @@ steps:
   - writes: 3
   - start: first
   - await: {ready: first}
-  - name: {old: leader except first, third: follower except first, witness: follower except first}
+  - name: {third: follower except first}
+  - name: {witnesses: all except first second third}
   - kill: third
   - writes: 2
-  - kill: [old, witness]
+  - kill: witnesses
   - start: [second, third]
   - writes: 2
   - await: ready

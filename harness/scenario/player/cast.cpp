@@ -91,6 +91,13 @@ void Cast::see(const Op& done) {
       return ends;
     });
   };
+  // The end of a program ends its pause, and only one node lags at a time.
+  const bool ends_programs = was_latest_down_ || !nodes_taken_down(done).empty();
+  for (Harm& harm : harms_) {
+    if (ends_programs && harm.kind == Harm::Kind::paused && nodes.contains(harm.node))
+      harm.kind = Harm::Kind::other;
+  }
+  if (done.f.name() == "lag") heal({});
   if (done.f == cure) return heal(cure_names_nodes(cure) ? nodes : NodeSet());
   if (kind->name == "membership") {
     const Value change = done.value.items().at(0);
@@ -104,7 +111,12 @@ void Cast::see(const Op& done) {
 
 // Takes a partition such as "isolate n1 n1>n2 n2>n1".
 void Cast::see_cut(const std::string& partition) {
-  cut_ = links_of(partition);
+  const LinkSet before = std::exchange(cut_, links_of(partition));
+  LinkSet links;
+  std::ranges::set_symmetric_difference(before, cut_, std::inserter(links, links.end()));
+  latest_.clear();
+  for (const auto& [from, to] : links) latest_.insert({from, to});
+  latest_.erase(kClients);
   const NodeSet isolated = nodes_of(partition);
   const Symbol cure = Symbol::of("stop-partition");
   NodeSet changed;
@@ -165,7 +177,11 @@ NodeSet Cast::nodes_with_role(const std::string& role, const NodeSet& mentioned)
   if (role == "others") return without(all_, mentioned);
   if (role == "latest") return latest_;
   if (role == "up") return without(running(), with(Harm::Kind::isolated));
-  if (role == "earliest") return harms_.empty() ? NodeSet() : NodeSet{harms_.front().node};
+  if (role == "earliest" && !harms_.empty()) {
+    const auto out = std::ranges::find_if(
+        harms_, [](const Harm& harm) { return harm.kind <= Harm::Kind::removed; });
+    return {(out == harms_.end() ? harms_.front() : *out).node};
+  }
   return nodes_of(role);
 }
 

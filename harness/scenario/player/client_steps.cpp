@@ -92,15 +92,22 @@ Task<Player::Outcome> Player::operate(const Step& step, const Roles& roles) {
     co_return outcome;
   }
   NodeSet via = roles.empty() ? NodeSet() : with_clients(roles.at("via").front());
+  const bool is_judged = step.has("returns") || step.get("expect", "any") != Value("any");
+  if (!via.empty() && !roles.at("via").front().contains(*via.begin())) {
+    outcome = {!is_judged, "no client belongs to " + names_of(roles.at("via").front())};
+    if (is_judged) co_return outcome;
+  }
   const std::vector<std::optional<Op>> calls = calls_of(step);
   const bool must_succeed = !step.has("expect") && (via.empty() || step.verb == "writes");
   // A write finds out by itself when the cluster serves, and shows an outage meanwhile.
   const Duration patience = patience_of(step);
   const Duration for_leader = must_succeed && !calls.front() ? 0 : patience;
-  if (via.empty()) co_await await_leader(for_leader);
+  const Time deadline = step.has("within") ? stage_.now() + patience : kNever;
+  // A strike beside this step keeps the nemesis busy, and may wait for these very operations.
+  if (via.empty() && !stage_.is_nemesis_busy()) co_await await_leader(for_leader);
   std::vector<Task<Outcome>> tasks;
   if (must_succeed && !calls.front()) {
-    tasks.push_back(write(std::ssize(calls), via, patience));
+    tasks.push_back(write(std::ssize(calls), via, patience, deadline));
   } else {
     if (via.empty()) via.insert(usual_node());
     for (const NodeId node : via) {
@@ -117,13 +124,16 @@ Task<Player::Outcome> Player::operate(const Step& step, const Roles& roles) {
   co_return outcome;
 }
 
-Task<Player::Outcome> Player::write(std::int64_t count, NodeSet via, Duration patience) {
+Task<Player::Outcome> Player::write(std::int64_t count, NodeSet via, Duration patience,
+                                    Time deadline) {
   Outcome outcome{true, fmt::format("{} acknowledged", count)};
   const std::optional<Op> drawn;
   for (; count > 0 && outcome.has_happened; --count) {
     const Called last = co_await insist(drawn, via, patience);
     if (!last || last->completion.type != OpType::ok || !load_->is_change(last->invocation))
       outcome = {false, text_of_refusal(last, patience)};
+    if (outcome.has_happened && stage_.now() > deadline)
+      outcome = {false, fmt::format("it took more than {} s", seconds_text(patience))};
   }
   co_return outcome;
 }
@@ -145,10 +155,14 @@ Task<Player::Called> Player::insist(std::optional<Op> op, NodeSet via, Duration 
     };
     const Called called = co_await stage_.call(make, kDrawPatience);
     if (called) last = called;
+    // This attempt may take effect after any later write, and so spoil an expected result.
+    if (called && called->completion.type == OpType::info && op && op->f != f::kRead &&
+        expects_results_)
+      break;
     if (called && !is_answered(called->completion)) {
       co_await stage_.sleep(std::clamp(waited / 4, 10 * kMillisecond, kSecond / 2));
       knows_leader_ = false;
-      if (via.empty() && tries % 2 == 1) co_await await_leader(0);
+      if (via.empty() && tries % 2 == 1 && !stage_.is_nemesis_busy()) co_await await_leader(0);
     } else if (called && called->completion.type == OpType::ok &&
                (op || load_->is_change(called->invocation))) {
       break;
@@ -173,6 +187,8 @@ Task<Player::Outcome> Player::call_served(const Step& step, Op op) {
     last = co_await insist(first, via, patience_);
   }
   Outcome outcome{false, text_of_refusal(last, patience_)};
+  if (last && last->completion.type == OpType::info)
+    outcome.text = "the last answer was " + text_of_answer(last->completion);
   if (!may_repeat) {
     via.insert(usual_node());
     const Stage::Maker make = [&](const Context& context) {
@@ -192,7 +208,7 @@ Task<Player::Outcome> Player::call_once(const Step& step, std::optional<Op> op, 
   const Stage::Maker make = [&](const Context& context) {
     return op ? load_->place(*op, context, nodes) : load_->draw(context, nodes, wants_change);
   };
-  Outcome outcome{false, "the workload has no such operation for a client of " + node_name(via)};
+  Outcome outcome{false, "no client of " + node_name(via) + " was free for such an operation"};
   const Time deadline = stage_.now() + patience_of(step);
   for (int other_ops = 0; other_ops < kMaxOtherOps && stage_.now() <= deadline;) {
     const Called called = co_await stage_.call(make, kDrawPatience);

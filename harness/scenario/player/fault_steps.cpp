@@ -110,6 +110,7 @@ struct FaultStep {
     cut.insert(named.begin(), named.end());
     if (step.verb == "connect")
       std::erase_if(cut, [&named](const auto& link) { return named.contains(link); });
+    if (step.verb == "connect" && cut == cast.cut()) return {};
     NodeSet alone = step.verb == "partition" ? NodeSet() : isolated();
     if (step.verb == "isolate") alone.merge(nodes());
     for (const auto& [from, to] : step.verb == "connect" ? named : LinkSet()) {

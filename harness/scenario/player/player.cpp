@@ -39,6 +39,7 @@ void Player::see(const Op& op) {
   if (op.type == OpType::ok) is_served_ = true;
   if (!op.is_nemesis() || !is_fault_or_cure(op.f)) return;
   if (op.type != OpType::invoke) cast_.see(op);
+  disturbed_ = op.time;
   knows_leader_ = is_served_ = false;
 }
 
@@ -62,7 +63,9 @@ Task<> Player::prepare(const Scenario& scenario) {
   bool has_drawn = false;
   for (const Step* step : all_steps(scenario.steps)) {
     reads_logs_ |= step->verb == "await" && step->has("log");
-    has_literals_ |= is_literal(*step, *load_) && step->verb != "read";
+    has_literals_ |= is_literal(*step, *load_) && (step->verb != "read" || step->has("returns"));
+    expects_results_ |= step->has("returns");
+    awaits_new_leaders_ |= step->has("new-leader");
     has_drawn |= is_drawn(*step, *load_);
   }
   const Outcome led = co_await await_leader(2 * kSecond);
@@ -179,19 +182,26 @@ Task<Player::Outcome> Player::perform(const Step& step) {
 
 // A cluster may refuse an action while it elects a leader, so an operator tries again.
 Task<Player::Outcome> Player::inject(const Step& step, const Roles& roles) {
+  // `new-leader` must not take an earlier election for one that this fault has caused. But a look
+  // takes time, so faults that follow each other at once have none between them.
+  const bool is_heal = verb_of(step).kind == Verb::Kind::heal;
+  if (awaits_new_leaders_ && !is_heal && stage_.now() > disturbed_ + kMillisecond)
+    co_await await_leader(0);
   // Faults build on those before them, also on one that a step beside this one is injecting.
   co_await stage_.await_nemesis();
   const std::vector<Op> ops = ops_of(step, roles, cast_, setup_.parts, rng_);
   Outcome outcome;
-  if (ops.empty()) outcome = {step.verb == "heal", "there was nothing to " + step.verb};
+  if (ops.empty())
+    outcome = {step.verb == "heal" && roles.empty(), "there was nothing to " + step.verb};
   const bool must_work = load_ != nullptr && step.get("expect") != Value("any");
   const bool insists = must_work && verb_of(step).kind == Verb::Kind::action;
   const bool was_led = cast_.leader() && cast_.up().contains(cast_.leader()->node);
-  if (was_led && verb_of(step).kind != Verb::Kind::heal) former_ = cast_.leader();
+  if (was_led && !is_heal) former_ = cast_.leader();
   if (reads_logs_) take_lines();
   first_line_ = lines_.size();
   const Time deadline = stage_.now() + patience_;
   for (const Op& op : ops) {
+    if (search_.before_fault) co_await search_.before_fault(op);
     Op done;
     for (Duration pause = 50 * kMillisecond;; pause = std::min(2 * pause, kSecond)) {
       done = co_await stage_.inject(op);

@@ -22,6 +22,7 @@ namespace faultline::scenario {
 struct SearchHooks {
   std::function<bool(const std::string& fact)> holds;  // for the field `if`
   std::function<Task<>(std::int64_t count)> await_writes;
+  std::function<Task<>(Op fault)> before_fault;
 };
 
 // Returns whether the step is an operation that is called with the value in the file.
@@ -71,7 +72,7 @@ class Player {
   NodeSet candidates() const;
 
   Task<Outcome> operate(const Step& step, const Roles& roles);
-  Task<Outcome> write(std::int64_t count, NodeSet via, Duration patience);
+  Task<Outcome> write(std::int64_t count, NodeSet via, Duration patience, Time deadline = kNever);
   Task<Outcome> call_served(const Step& step, Op op);
   Task<Outcome> call_once(const Step& step, std::optional<Op> op, NodeId via);
   Task<Called> insist(std::optional<Op> op, NodeSet via, Duration patience);
@@ -92,11 +93,14 @@ class Player {
   bool has_missed_ = false;       // A step did not happen, so those beside it end, too.
   bool knows_leader_ = false;     // It was seen, and neither a fault nor a wait has come since.
   bool is_served_ = false;        // An operation has succeeded since the latest fault or heal.
+  Time disturbed_ = 0;            // by the latest fault or heal
   std::optional<Leader> former_;  // `new-leader` waits for another leader than this one.
   bool reads_logs_ = false;
   std::vector<LogLine> lines_;
   std::size_t first_line_ = 0;  // The lines from here on came after the latest fault or heal.
   bool has_literals_ = false;
+  bool expects_results_ = false;
+  bool awaits_new_leaders_ = false;
   std::int64_t first_key_ = 0;  // This is added to the keys in the file.
 };
 

@@ -47,6 +47,7 @@ class Stage {
   Task<bool> until(std::function<bool()> condition, Duration patience);
   // Waits until the nemesis has carried out all that it was given.
   Task<> await_nemesis();
+  bool is_nemesis_busy() const { return injections_ > 0; }
   // Has the nemesis carry out the operation, and returns its completion.
   Task<Op> inject(Op op);
   // Has a client carry out an operation. Returns nullopt if none could begin in time.

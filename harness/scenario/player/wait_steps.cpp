@@ -42,7 +42,16 @@ Task<Player::Outcome> Player::await(const Step& step, const Roles& roles) {
     outcome = co_await await_line(step, wait.nodes);
   } else if (what == "ready" || what == "caught-up") {
     if (what == "caught-up") wait.other = names_of(cast_.up());
-    outcome = co_await await_cluster(wait, patience);
+    // Not every target can be asked, and a step beside this one may still start a node.
+    const std::function<bool()> do_all_run = [&] {
+      NodeSet stopped = cast_.with(Harm::Kind::down);
+      stopped.merge(cast_.with(Harm::Kind::paused));
+      return !wait.nodes.empty() &&
+             std::ranges::find_first_of(stopped, wait.nodes) == stopped.end();
+    };
+    const bool all_run = co_await stage_.until(do_all_run, patience);
+    outcome = {false, "a node is down or paused"};
+    if (all_run) outcome = co_await await_cluster(wait, patience);
   } else if (setup_.parts.target->has_leader()) {
     wait.what = "leader";
     if (roles.empty()) wait.nodes = candidates();

@@ -7,11 +7,12 @@ steps:
         steps:
           - one-of:
               # A short run must not go by in the wait for a rare point.
-              - {strike: {aim: common}, weight: 3}
-              - {strike: {aim: rare}, if: hit no-holds peers, weight: 2}
-              - {strike: {aim: leader}, if: hit no-holds peers, weight: 3}
+              - {strike: {aim: common}, weight: 6}
+              - {strike: {aim: rare}, if: hit no-holds peers, weight: 4}
+              - {strike: {aim: leader}, if: hit no-holds peers, weight: 6}
+              - {strike: {aim: rare}, if: hit no-holds no-peers}
               # A point that a single node has not reached yet is nearer now, unless a restart puts it off.
-              - {strike: {aim: rare}, if: hit no-holds no-peers patience, weight: 6}
+              - {strike: {aim: rare}, if: hit no-holds no-peers patience, weight: 11}
               - {strike: {aim: rare}, if: hit no-holds no-peers patience miss, weight: 1000}
           - if: no-miss no-holds
             steps:

@@ -192,9 +192,18 @@ class RandomRun final : public Director {
     const std::function<bool()> serves = [this] { return served_ > disturbed_; };
     co_await stage_.until(serves, disturbed_ + kIntervalsOfLongFault * interval - stage_.now());
     co_await stage_.sleep(rng.between(1, interval / 4 + 1));
-    const Op strike = invocation(kStrike);
+    const Op kill = invocation(Symbol::of("kill"));
+    co_await spare_starting_nodes(kill);
+  }
+
+  // A strike may aim at the start itself. A node may not get ready while others are out, so the
+  // wait is short then.
+  Task<> spare_starting_nodes(Op fault) {
     const Op wait = invocation(kAwaitReady);
-    while (is_healed() && singles_.puts_off(strike, stage_.now())) co_await stage_.inject(wait);
+    while (fault.f != kStrike && singles_.puts_off(fault, stage_.now())) {
+      co_await stage_.inject(wait);
+      if (!is_healed()) break;
+    }
   }
 
   Task<> heal_all_except(const std::vector<Op>& kept) {
@@ -246,6 +255,9 @@ class RandomRun final : public Director {
     const bool must_serve = parts_.needs_only_majority && checks_progress() && !has(kBeginChange) &&
                             cast.with(Harm::Kind::down).size() == cast.harms().size();
     if (must_serve) co_await until_written(1, 2 * plan_.recovery_bound);
+    // If the cluster does not serve, a further fault would only waste time.
+    const std::vector<Op> nothing;
+    if (served_ <= disturbed_) co_await heal_all_except(nothing);
     if (is_check_due()) co_await check_progress();
   }
 
@@ -264,7 +276,8 @@ class RandomRun final : public Director {
     if (fact == "hit") return has_hit_;
     if (fact == "miss") return has_missed_;
     if (fact == "majority") return cast.has_majority();
-    if (fact == "leader") return !cast.leader() || cast.up().contains(cast.leader()->node);
+    if (fact == "leader")
+      return cast.leader() ? cast.up().contains(cast.leader()->node) : holds("no-absence");
     if (fact == "spare") return 2 * cast.up().size() > cast.all().size() + 2;
     if (fact == "harm") return !cast.harms().empty();
     if (fact == "absence") return cast.up() != cast.all();
@@ -289,7 +302,8 @@ class RandomRun final : public Director {
       stage_,
       patience_,
       nullptr,
-      {std::bind_front(&RandomRun::holds, this), std::bind_front(&RandomRun::await_writes, this)}};
+      {std::bind_front(&RandomRun::holds, this), std::bind_front(&RandomRun::await_writes, this),
+       std::bind_front(&RandomRun::spare_starting_nodes, this)}};
 
   std::int64_t faults_ = 0;  // These two count faults and heals.
   std::int64_t faults_of_scenarios_ = 0;

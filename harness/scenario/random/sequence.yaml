@@ -12,6 +12,7 @@ steps:
                   - {name: {node: leader}, weight: 5}
                   - {name: {node: leader}, if: absence, weight: 5}
                   - {name: {node: follower}, if: peers, weight: 4}
+                  - {name: {node: latest}, if: harm no-absence, weight: 8}
                   - {name: {node: followers}, if: peers no-absence}
                   - {name: {node: all}, if: no-absence}
               - habit: way
@@ -40,7 +41,7 @@ steps:
                   - [strike: {aim: amid, nodes: latest, fault: delay}, await: 0s..0.2e]
                   - {slow-disk: {nodes: latest, fault: [50, 500, 2000, 2000]}, weight: 6}
           - {weight: 2, steps: [one-of: [restart: up, restart: leader, restart: any], *amid]}
-          # An operator's action goes on in the background, and is repeated if it hangs.
+          # An operator's action goes on in the background. A handover that hangs is repeated.
           - {weight: 6, steps: [defragment: {nodes: any, wait: off}, *amid]}
           - {weight: 3, steps: [compact: 0..3, name: {node: leader}, strike: {aim: amid, nodes: node, fault: *ends}]}
           - weight: 4
@@ -49,8 +50,9 @@ steps:
                   - hand-over: {nodes: follower, wait: off}
                   - {hand-over: {nodes: earliest, wait: off}, if: absence, weight: 3}
               - {if: absence, chance: 60, steps: [await: 0s..3e, hand-over: {nodes: latest, wait: off}]}
+          - slow-disk: {nodes: any, fault: [50, 500, 2000, 2000]}
           - {nemesis: null, weight: 2}
-      - repeat: 3
+      - repeat: 5
         steps:
           - if: no-majority
             steps:

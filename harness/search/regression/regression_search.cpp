@@ -108,8 +108,12 @@ class RegressionSearch {
     for (std::vector<scenario::Step>& steps : retellings_of(least, history)) {
       if (!is_of_expectation()) add_scenario({.steps = std::move(steps)}, least.nodes, tests);
     }
-    if (const auto played = scenario::read_scenario(failure_.scenario))
-      add_scenario(*played, failure_.plan.nodes, tests);
+    if (!failure_.scenario.empty()) {
+      TestPlan& played = tests.emplace_back(random_test(failure_.plan, {})).plan;
+      played.time_limit = failure_.plan.time_limit;
+      played.scenario = failure_.scenario;
+      played.scenario_name = "regression";
+    }
     std::set<std::string> faults;
     for (const FaultPeriod& fault : fault_periods(history)) {
       if (fault.kind != nullptr) faults.emplace(fault.kind->name);
@@ -131,7 +135,8 @@ class RegressionSearch {
     TestPlan plan = failure_.plan;
     plan.nodes = nodes;
     plan.swarm = false;
-    plan.scenario = to_yaml(scenario::Scenario{.about = steps.about, .steps = steps.steps});
+    plan.scenario = to_yaml(
+        scenario::Scenario{.about = steps.about, .needs = steps.needs, .steps = steps.steps});
     plan.scenario_name = "regression";
     Fields kept = fields_of_cluster();
     kept.insert({"--scenario", "--nodes", "--set", "--swarm", "--latency", "--power-failure",

@@ -103,6 +103,9 @@ TEST(Player, GivesDifferentNodesToDifferentNames) {
 TEST(Player, NamesAStepThatDidNotHappenAndPlaysNoFurtherOne) {
   for (const std::string step :
        {"await: {new-leader, within: 3s}", "await: {log: no such line}", "start: n1",
+        "[isolate: leader, heal: leader]", "connect: [n1, n2]", "writes: {count: 500, within: 1s}",
+        "[kill: n1, await: {ready: n1}]",
+        "[restart: all, await: 5s, cut: [clients, n1], await: new-leader]",
         "strike: unlink nothing", "[kill: followers, write: 2]", "[kill: followers, writes: 1]",
         "[isolate: follower, writes: 2, await: {caught-up: latest}]"}) {
     const RunInMemory run = play("write: 1, " + step + ", pause: all");
@@ -139,6 +142,11 @@ TEST(Player, StrikesAtAPointAndFollowsLogs) {
       "await: {log: stands for election}, start: hit, await: {log: starts with, nodes: hit}");
   EXPECT_EQ(run.report.verdict, Verdict::valid) << run.report.reason;
   EXPECT_THAT(faults_of(run), ElementsAre(HasSubstr("strike"), HasSubstr("recover")));
+}
+
+TEST(Player, WritesWhileAStrikeWaits) {
+  const RunInMemory run = play("writes: 1, await: 1s, beside: [strike: sync, writes: 5]");
+  EXPECT_EQ(run.report.verdict, Verdict::valid) << run.report.reason;
 }
 
 TEST(Player, TakesARestOfItsClientsForNoOutage) {

@@ -46,6 +46,7 @@ TEST(ScenarioReader, NamesThePlaceOfAMistakeAndWhatWasMeant) {
       {"await: 3s..1s", "with its unit"},
       {"{kill: all, if: peers}", "no field 'if'"},
       {"name: {leader: any}", "2:12: 'leader' is reserved"},
+      {"demote: {nodes: any, expect: fail}", "only an operation of a client"},
       {"cut: leader", "expected links"},
       {"expect: outage < 1s", "'require'"},
       {"repeat: 2", "needs the field 'steps'"},

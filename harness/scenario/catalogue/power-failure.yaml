@@ -1,0 +1,7 @@
+about: All nodes lose power while clients work, and again after they have recovered
+needs: [power-failures]
+steps:
+  - repeat: 2
+    steps: [load, writes: 5, restart: all, load: off, writes: 1]
+  - await: ready
+  - read: everywhere
