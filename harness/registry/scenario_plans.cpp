@@ -8,6 +8,7 @@
 #include "harness/core/fault_kinds.hpp"
 #include "harness/core/own_fault_power.hpp"
 #include "harness/core/tools/utf8.hpp"
+#include "harness/registry/simulated_raft.hpp"
 #include "harness/run/op_nodes.hpp"
 #include "harness/scenario/language.hpp"
 #include "harness/scenario/player/fault_steps.hpp"
@@ -152,13 +153,11 @@ class DryRun {
   bool has_literal_ = false;
 };
 
-// Every node needs clients. If a workload reserves the first clients of each key, the groups must
+// Every node needs clients. Some workloads let only the first client of a key write. So the groups
 // begin at different nodes, or the loss of one node would end all writes.
 void fit_clients(const Pool& pool, bool has_load, TestPlan& plan) {
   const int nodes = pool.nodes_with_clients > 0 ? pool.nodes_with_clients : plan.nodes;
-  plan.threads_per_key = plan.concurrency = nodes * std::max(has_load ? 3 : 2, 4 / nodes);
-  if (pool.min_threads_per_key <= 2) return;
-  plan.threads_per_key = pool.min_threads_per_key;
+  plan.threads_per_key = std::max(pool.min_threads_per_key, has_load ? 3 : 2);
   while (std::gcd(plan.threads_per_key, nodes) > 1) ++plan.threads_per_key;
   plan.concurrency = nodes * plan.threads_per_key;
 }
@@ -198,7 +197,8 @@ Result<void> fit_to_scenario(const TargetEntry& target, const Pool& pool, TestPl
   }
   if (is_open("--pin-clients")) plan.pins_clients = true;
   // A register forgets a lost write with the next one, and hides it if both have the same value.
-  if (is_open("--ops-per-key")) plan.ops_per_key = 20;
+  if (is_open("--ops-per-key"))
+    plan.ops_per_key = !has_load && object_of(plan) == "register" ? 3 : 20;
   if (is_open("--values")) plan.values = 20;
   // Otherwise one file that is not synced would fail every scenario that kills a node.
   if (traits_of(plan.environment).emulates_kernel && is_open("--power-failure") && !cuts_power)

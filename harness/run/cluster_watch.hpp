@@ -36,8 +36,8 @@ class ClusterWatch {
   // Both must outlive it.
   ClusterWatch(Target& target, Environment& environment, Listener listener);
 
-  // Watches until stop(); the answer that it waits for then is not reported. It looks four times a
-  // second. It asks who leads only `between_questions` apart, unless a node has just started.
+  // Watches until stop(); the answer that it waits for then is not reported. It looks once an
+  // `interval`. It asks who leads only `between_questions` apart, unless a node has just started.
   Task<> run(Duration between_questions = 0, Duration interval = 250 * kMillisecond);
   void stop() { stopped_ = true; }
   void look_for_deaths();  // once, now

@@ -22,11 +22,13 @@ bool needs_no_quotes(const std::string& text) {
          text != "Null" && text != "NULL";
 }
 
-std::string yaml_of(const Value& value) {
+// Options have only texts, so they need no quotes around digits.
+std::string yaml_of(const Value& value, bool has_numbers = true) {
   if (value.is_nothing()) return "null";
   if (value.is_integer()) return value.to_string();
   if (value.is_text()) {
-    if (needs_no_quotes(value.text())) return value.text();
+    const bool has_only_digits = value.text().find_first_not_of("0123456789") == std::string::npos;
+    if (needs_no_quotes(value.text()) && !(has_only_digits && has_numbers)) return value.text();
     using Json = nlohmann::ordered_json;
     return Json(value.text()).dump(-1, ' ', false, Json::error_handler_t::replace);
   }
@@ -98,7 +100,8 @@ std::string to_yaml(const Scenario& scenario) {
   }
   for (const Field& option : scenario.options) {
     const Value::List items = option.value.items();
-    text += option.name + ": " + yaml_of(items.size() == 1 ? items.front() : option.value) + "\n";
+    text += option.name + ": " + yaml_of(items.size() == 1 ? items.front() : option.value, false) +
+            "\n";
   }
   if (scenario.runs != 1) text += fmt::format("runs: {}\n", scenario.runs);
   text += "steps:\n";

@@ -32,7 +32,8 @@ Value value_in(const YamlNode& node) {
   if (node.is_scalar()) {
     std::int64_t number = 0;
     std::from_chars(node.text.data(), node.text.data() + node.text.size(), number);
-    return std::to_string(number) == node.text ? Value(number) : Value(node.text);
+    return std::to_string(number) == node.text && !node.is_quoted ? Value(number)
+                                                                  : Value(node.text);
   }
   Value::List items;
   for (const YamlNode& child : node.children) items.push_back(value_in(child));

@@ -125,6 +125,7 @@ class TreeBuilder {
     node.kind = YamlNode::Kind::scalar;
     const bool is_decoded =
         tag.empty() ? scalar.style == YAML_PLAIN_SCALAR_STYLE : !tag.ends_with(":str");
+    node.is_quoted = !is_decoded;
     node.text = is_decoded && !is_key && options_.decode ? options_.decode(text) : text;
   }
 

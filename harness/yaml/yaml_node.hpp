@@ -20,6 +20,7 @@ struct YamlNode {
   std::vector<YamlNode> children;  // in the order of the file
   std::size_t line = 0;            // from 1; in a map, that of its key
   std::size_t column = 0;
+  bool is_quoted = false;
   std::string place;               // for messages; `parse_yaml` leaves it empty
 
   // Returns a null node if this is not a map or lacks the key.

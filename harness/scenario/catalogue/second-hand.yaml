@@ -8,11 +8,10 @@ steps:
   - writes: 3
   - start: first
   - await: {ready: first}
-  - name: {third: follower except first}
-  - name: {witnesses: all except first second third}
+  - name: {third: follower except first second, fourth: any except first second, fifth: any except first second}
   - kill: third
   - writes: 2
-  - kill: witnesses
+  - kill: [fourth, fifth]
   - start: [second, third]
   - writes: 2
   - await: ready

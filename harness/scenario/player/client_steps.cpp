@@ -86,8 +86,8 @@ Task<Player::Outcome> Player::operate(const Step& step, const Roles& roles) {
     knows_leader_ = false;
     co_return outcome;
   }
+  co_await stage_.sleep(kMoment);
   if (step.verb == "load") {
-    co_await stage_.sleep(kMoment);
     load_->set_background(!is_among(plain_text(step.get("state")), "off false"));
     co_return outcome;
   }
@@ -117,9 +117,11 @@ Task<Player::Outcome> Player::operate(const Step& step, const Roles& roles) {
   }
   const std::vector<Outcome> outcomes = co_await all_of(std::move(tasks));
   knows_leader_ = false;
-  for (const Outcome& one : outcomes) {
-    if (!one.has_happened) co_return one;
-    outcome.text += (outcome.text.empty() ? "" : ", ") + one.text;
+  for (std::size_t i = 0; i < outcomes.size(); ++i) {
+    if (!outcomes[i].has_happened) co_return outcomes[i];
+    // The line of the step has only the first answer of each node.
+    if (i % calls.size() == 0)
+      outcome.text += (outcome.text.empty() ? "" : ", ") + outcomes[i].text;
   }
   co_return outcome;
 }

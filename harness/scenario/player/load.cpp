@@ -87,7 +87,7 @@ Next Load::in_background(const Context& context) {
 }
 
 void Load::see(const Context& context, const Op& event) {
-  constexpr std::size_t kMaxKeys = 2;
+  constexpr std::size_t kMaxKeys = 8;
   if (!open_.contains(event.process)) return;
   ops_ = update(ops_, of_clients(context), event);
   if (event.type == OpType::invoke) return;

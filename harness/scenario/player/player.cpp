@@ -98,7 +98,7 @@ Task<bool> Player::play_step(const Step& step) {
   }
   const Outcome outcome = co_await perform(step);
   if (load_ == nullptr) co_return outcome.has_happened || verb_of(step).kind != Verb::Kind::fault;
-  setup_.note(printable(fmt::format("{:8.3f} s {:3}  {:<32} {}{}", to_seconds(stage_.now()),
+  setup_.note(printable(fmt::format("{:8.3f} s {:3}  {:<32}  {}{}", to_seconds(stage_.now()),
                                     number_, to_string(step),
                                     outcome.has_happened ? "" : "DID NOT HAPPEN: ", outcome.text)));
   if (!outcome.has_happened) {

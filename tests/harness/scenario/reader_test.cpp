@@ -28,6 +28,7 @@ TEST(ScenarioReader, ReadsEachSpellingAlike) {
     EXPECT_THAT(reread("steps: [" + one + "]"), testing::StartsWith("steps:"));
     EXPECT_EQ(reread("steps: [" + one + "]"), reread("steps:\r\n- " + other + "\r\n"));
   }
+  EXPECT_THAT(reread("steps: [put: ['2', 2]]"), testing::HasSubstr(R"(["2", 2])"));
   EXPECT_THAT(reread("versions: 3.10\nsteps: [heal]"), testing::StartsWith("versions: 3.10\n"));
 }
 
