@@ -100,7 +100,7 @@ class FencedLock final : public Checker {
       for (const LockEvent& event : lock.events()) {
         if (!violation) violation = tokens.see(event);
       }
-      if (!violation) violation = find_wrong_refusal(lock, LostLock::may_stay_taken);
+      if (!violation) violation = find_wrong_refusal(lock);
       if (violation) findings.add_violation(lock.key, std::move(*violation));
     }
     if (acquires == 0) {

@@ -110,7 +110,7 @@ class Lock final : public Checker {
       const Holding holding = best_explanation(lock);
       if (!holding.fits()) {
         findings.add_violation(lock.key, holding.violation());
-      } else if (auto refusal = find_wrong_refusal(lock, LostLock::is_free)) {
+      } else if (auto refusal = find_wrong_refusal(lock)) {
         findings.add_violation(lock.key, std::move(*refusal));
       }
       lost += holding.lost();

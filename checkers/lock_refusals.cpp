@@ -10,8 +10,6 @@ namespace {
 // Follows who may hold one lock, event by event.
 class PossibleHolders {
  public:
-  explicit PossibleHolders(LostLock lost) : lost_(lost) {}
-
   void begin_acquire(const LockOperation& acquire) {
     const bool is_free = grants_.empty() && open_acquires_ == 0 && !may_stay_taken_;
     uncontested_ = is_free ? &acquire : nullptr;
@@ -22,7 +20,7 @@ class PossibleHolders {
     --open_acquires_;
     if (acquire.outcome != OpType::fail) denials_.erase(acquire.process);
     if (acquire.outcome == OpType::ok) ++grants_[acquire.process];
-    if (acquire.outcome == OpType::info) may_stay_taken_ = true;
+    if (acquire.outcome != OpType::ok && !acquire.is_taken) may_stay_taken_ = true;
     if (!acquire.is_taken || uncontested_ != &acquire) return std::nullopt;
     Violation violation{
         kinds::kWrongRefusal,
@@ -34,7 +32,7 @@ class PossibleHolders {
   std::optional<Violation> end_release(const LockOperation& release) {
     if (release.outcome != OpType::ok && !release.not_held) return std::nullopt;
     if (const auto held = grants_.find(release.process); held != grants_.end()) {
-      if (release.not_held && lost_ == LostLock::may_stay_taken) may_stay_taken_ = true;
+      if (release.not_held) may_stay_taken_ = true;
       if (release.not_held || --held->second == 0) grants_.erase(held);
       freed_by_ = &release;
     }
@@ -48,7 +46,6 @@ class PossibleHolders {
   }
 
  private:
-  const LostLock lost_;
   std::map<Process, int> grants_;                    // A reentrant lock needs a release for each.
   std::map<Process, const LockOperation*> denials_;  // `not-held` since the process's last grant
   int open_acquires_ = 0;  // Even one that fails may hold a part of the lock for a moment.
@@ -59,8 +56,8 @@ class PossibleHolders {
 
 }  // namespace
 
-std::optional<Violation> find_wrong_refusal(const LockHistory& lock, LostLock lost) {
-  PossibleHolders holders(lost);
+std::optional<Violation> find_wrong_refusal(const LockHistory& lock) {
+  PossibleHolders holders;
   for (const LockEvent& event : lock.events()) {
     const LockOperation& each = *event.of;
     if (!event.completes) {

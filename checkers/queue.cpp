@@ -29,12 +29,9 @@ struct QueueHistory {
   std::vector<Operation> invented;     // dequeues of what was never enqueued
   std::vector<Operation> unknown;      // dequeues of unknown outcome
   std::vector<Operation> empty;        // dequeues that found nothing
-  // Other dequeues that failed. With redelivery, each may have hidden an element for a while.
-  std::vector<Operation> failed;
 };
 
-OpResult<QueueHistory> read_queue(const History& history, const Partition& partition,
-                                  QueuePromise promise) {
+OpResult<QueueHistory> read_queue(const History& history, const Partition& partition) {
   QueueHistory queue;
   boost::unordered_flat_map<Value, std::size_t> places;
   for (const Operation& operation : partition.operations) {
@@ -70,8 +67,6 @@ OpResult<QueueHistory> read_queue(const History& history, const Partition& parti
       } else {
         queue.elements[place->second].dequeues.push_back(operation);
       }
-    } else if (promise == QueuePromise::at_least_once) {
-      queue.failed.push_back(operation);
     }
   }
   return queue;
@@ -111,7 +106,6 @@ std::map<std::uint32_t, std::int64_t> lowest_lengths(const QueueHistory& queue) 
     --lengths[element.leaves()];
   }
   for (const Operation& dequeue : queue.unknown) --lengths[dequeue.invocation];
-  for (const Operation& dequeue : queue.failed) --lengths[dequeue.invocation];
   std::int64_t sum = 0;
   for (auto& [event, length] : lengths) length = sum += length;
   return lengths;
@@ -119,7 +113,10 @@ std::map<std::uint32_t, std::int64_t> lowest_lengths(const QueueHistory& queue) 
 
 // Returns the first dequeue that failed with `empty` while the queue cannot have been empty. One
 // that returned nothing is not judged, since in an imported history it may have given up waiting.
-std::optional<Violation> find_wrong_empty(const History& history, const QueueHistory& queue) {
+// Nor is a queue that delivers at least once, whose short polls may ask only some of its servers.
+std::optional<Violation> find_wrong_empty(const History& history, const QueueHistory& queue,
+                                          QueuePromise promise) {
+  if (promise == QueuePromise::at_least_once) return std::nullopt;
   const auto lengths = lowest_lengths(queue);
   for (const Operation& dequeue : queue.empty) {
     const Op& answer = history[dequeue.completion];
@@ -160,7 +157,7 @@ class QueueChecker final : public Checker {
     totals.healed = static_cast<std::uint32_t>(healed - history.begin());
     Findings findings;
     for (const Partition& partition : *keys) {
-      const auto queue = read_queue(history, partition, promise_);
+      const auto queue = read_queue(history, partition);
       if (!queue) return unreadable(std::move(report), queue.error());
       judge(history, partition.key, *queue, totals, findings);
     }
@@ -228,7 +225,7 @@ class QueueChecker final : public Checker {
       findings.add_violation(key, told_lost(missing, queue, *drain));
     } else if (repeated != nullptr && promise_ == QueuePromise::exactly_once) {
       findings.add_violation(key, told_repeated(history, *repeated));
-    } else if (auto wrong_empty = find_wrong_empty(history, queue)) {
+    } else if (auto wrong_empty = find_wrong_empty(history, queue, promise_)) {
       findings.add_violation(key, std::move(*wrong_empty));
     } else if (!missing.empty() && !drained) {
       findings.add_unknown(key, DoubtKind::too_little_tested,

@@ -20,7 +20,7 @@ enum class QueuePromise : std::uint8_t { exactly_once, at_least_once };
 //   lost        after a completed drain more acknowledged elements have not come out than dequeues
 //               of unknown outcome may have taken;
 //   refused     a dequeue failed with `empty`, although at each moment of it the queue held more
-//               elements than dequeues of unknown outcome may have taken or held back.
+//               elements than dequeues of unknown outcome may have taken: only with `exactly_once`.
 // A queue is drained if a dequeue found it empty (it failed with `empty`, or returned nothing) that
 // began after the mark f::kHealed and when every acknowledged enqueue was done. Unknown if elements
 // are missing without that, or if nothing was enqueued.

@@ -26,20 +26,19 @@ constexpr Verdict kValid = Verdict::valid;
 constexpr Verdict kInvalid = Verdict::invalid;
 
 TEST(Refusals, AQueueIsNotEmptyWhileItHoldsAnElement) {
-  for (const auto promise : {QueuePromise::exactly_once, QueuePromise::at_least_once}) {
-    expect_reports(
-        *make_queue(promise),
-        {{"1 dequeue fail empty; 1 dequeue -> 7", kInvalid, "found the queue empty, but it held 7"},
-         {"1 dequeue ...; 2 dequeue -> 7; 1 fail empty", kValid},
-         {"1 dequeue ...; 0 enqueue 8; 2 dequeue -> 7; 1 fail empty; 1 dequeue -> 8", kInvalid,
-          "7 and then other elements"},
-         {"2 dequeue info; 1 dequeue fail empty; 1 dequeue -> 7", kValid},
-         {"1 dequeue fail empty; 2 dequeue info; 1 dequeue -> 7", kInvalid},
-         {"1 dequeue; 1 dequeue -> 7", kValid},
-         {"2 dequeue fail closed; 1 dequeue fail empty; 1 dequeue -> 7",
-          promise == QueuePromise::at_least_once ? kValid : kInvalid}},
-        "0 enqueue 7;");
-  }
+  expect_reports(
+      *make_queue(),
+      {{"1 dequeue fail empty; 1 dequeue -> 7", kInvalid, "found the queue empty, but it held 7"},
+       {"1 dequeue ...; 2 dequeue -> 7; 1 fail empty", kValid},
+       {"1 dequeue ...; 0 enqueue 8; 2 dequeue -> 7; 1 fail empty; 1 dequeue -> 8", kInvalid,
+        "7 and then other elements"},
+       {"2 dequeue info; 1 dequeue fail empty; 1 dequeue -> 7", kValid},
+       {"1 dequeue fail empty; 2 dequeue info; 1 dequeue -> 7", kInvalid},
+       {"1 dequeue; 1 dequeue -> 7", kValid},
+       {"2 dequeue fail closed; 1 dequeue fail empty; 1 dequeue -> 7", kInvalid}},
+      "0 enqueue 7;");
+  expect_reports(*make_queue(QueuePromise::at_least_once),
+                 {{"1 dequeue fail empty; 1 dequeue -> 7", kValid}}, "0 enqueue 7;");
 }
 
 TEST(Refusals, ALockIsTakenOnlyIfSomebodyMayHoldIt) {
@@ -54,7 +53,9 @@ TEST(Refusals, ALockIsTakenOnlyIfSomebodyMayHoldIt) {
          {"0 release; 1 acquire ...; 2 acquire fail timeout; 1 fail taken", kValid},
          {"0 release; 2 acquire ...; 1 acquire fail taken; 2 -> 2", kValid},
          {"0 acquire -> 1; 0 release; 1 acquire fail taken", kValid},
-         {"0 release fail not-held; 1 acquire fail taken", is_fenced ? kValid : kInvalid},
+         {"0 release fail not-held; 1 acquire fail taken", kValid},
+         {"0 release; 2 acquire fail timeout; 1 acquire fail taken", kValid},
+         {"2 acquire fail taken; 0 release; 1 acquire fail taken", kInvalid},
          {"0 release fail not-held; 0 release", kInvalid},
          {"0 release fail not-held; 0 acquire -> 2; 0 release", kValid}},
         "0 acquire -> 1;");
