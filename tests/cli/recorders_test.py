@@ -153,6 +153,14 @@ class Recorders(Base):
             result = self.check(as_json(form))
             self.assertEqual((result["verdict"], *result["functions"]), ("valid", "get", "put"))
 
+    def test_process_minus_one_keeps_its_other_functions(self) -> None:
+        for f in ("clear", "verify", "read-after-heal"):
+            self.expect("refused", [put(1), get(1), {"f": f, "process": -1}, get(None)], said=f)
+        events = [{"process": 0, "type": kind, "f": f, "value": 1}
+                  for f in ("write", "read") for kind in ("invoke", "ok")]
+        shake = {"process": -1, "type": "info", "f": "shake"}
+        self.assertEqual(self.verdict(as_json([*events, shake])), "valid")
+
     def test_a_store_may_have_one_key_without_a_name(self) -> None:
         for last, verdict in ((None, "valid"), (1, "invalid")):
             self.expect(verdict, [{"f": "put", "value": 1}, {"f": "delete"},
@@ -177,14 +185,34 @@ class Rule(Base):
             self.expect("unknown", [put(1), put(2), get(2, **{name: good}),
                                     get(1, **{name: type(good)(not good)})], said="--unclear-ends")
 
+    def test_all_reads_may_have_failed(self) -> None:
+        for name, verdict in (("ok", "unknown"), ("done", "unknown"), ("committed", "invalid")):
+            self.expect(verdict, [{**op, name: op["f"] == "put"}
+                                  for op in (put(1), put(2), get(1), get(1))])
+
+    def test_a_success_that_timed_out_is_read_in_both_ways(self) -> None:
+        ends: list[Record] = [{"ok": True, "timed_out": True}, {"timed_out": True, "status": "ok"},
+                              {"result": {"ok": True, "timed_out": True}}]
+        for end in ends:
+            self.expect("valid", [put(1, type="ok"), put(2, **end), get(2)])
+            stale = [put(1, type="ok"), put(2, **end), get(1)]
+            self.expect("unknown", stale, said='timed_out":true')
+            self.expect("valid", stale, "--unclear-ends", "info")
+
+    def test_a_change_without_its_flag_may_have_been_refused(self) -> None:
+        ops = [put(1, committed=True), put(2), get(2)]
+        self.expect("unknown", ops, said="was refused")
+        self.expect("valid", ops, "--unclear-ends", "answer")
+        self.expect("valid", [put(1), put(2, committed=True), get(2)])
+
     def test_a_flag_of_changes_may_be_their_answer_or_unset(self) -> None:
         self.expect("unknown", [put(1, kept=True), put(2, kept=False), get(2, kept=False)])
         self.expect("unknown", [put(1), delete(result={"found": False}), get(None)])
 
     def test_a_flag_may_first_be_true_late_in_the_file(self) -> None:
-        early = [put(1), *[get(1, done=False)] * 600, put(2), get(1, done=False)]
+        early = [put(1), *[get(1, applied=False)] * 600, put(2), get(1, applied=False)]
         self.expect("invalid", early)
-        self.expect("unknown", [*early, get(2, done=True)])
+        self.expect("unknown", [*early, get(2, applied=True)])
 
     def test_suggested_options_keep_a_violation(self) -> None:
         acked = [put(1, acked=True), put(2, acked=True), put(3, acked=False), get(1, acked=True)]

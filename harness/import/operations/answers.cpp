@@ -54,7 +54,10 @@ class AnswerReader {
     const bool is_tag =
         is_outcome_name(name) || (is_tag_name(name) && (word != "t" || member.is_text()));
     const Outcome variant = is_alone_ ? outcome_of_tag(name, asked_.f) : Outcome::other;
-    if (const auto trouble = trouble_in_member(name, member, asked_.schema)) {
+    if (member.source == "true" && trouble_named(name) == Outcome::info &&
+        claims_success(result_)) {
+      answer_.doubtful_flag = name;
+    } else if (const auto trouble = trouble_in_member(name, member, asked_.schema)) {
       if (trouble != Outcome::ok) return Answer{.trouble = trouble, .tag = error_symbol(member)};
     } else if (word == "value" || asked_.schema.is_name_of(Role::value, name)) {
       payload_ = &member;

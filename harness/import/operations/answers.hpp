@@ -12,7 +12,7 @@ struct Answer {
   std::optional<Outcome> trouble = {};  // is set if the result says that there is no value
   Symbol tag = {};                      // the name of the variant, or the error
   bool is_unclear = false;              // the tag may mean anything
-  std::string_view doubtful_flag = {};  // is false, which may mean that nobody knows
+  std::string_view doubtful_flag = {};  // may mean that nobody knows
   std::vector<const Edn*> unused = {};  // the names of the other members; each precedes its value
 };
 

@@ -189,8 +189,8 @@ bool Endings::take_result(const Parts& parts, unsigned traits, Operation operati
     if (completed.type == OpType::fail && !answer.unused.empty()) doubt(operation, form.quoted());
     return true;
   }
-  if (!answer.doubtful_flag.empty())
-    doubt(operation, fmt::format("\"{}\":false", answer.doubtful_flag));
+  if (const std::string_view flag = answer.doubtful_flag; !flag.empty())
+    doubt(operation, fmt::format("\"{}\":{}", flag, trouble_named(flag).has_value()));
   if (answer.unused.size() > UnusedFields::kMaxParts) {
     finder_.add_unused("result.others", form);
     answer.unused.clear();
@@ -288,6 +288,8 @@ void Endings::take_omitted_flag(const Parts& parts, unsigned traits, Operation o
   } else if ((traits & (kSwaps | kGrants)) != 0 && outcome_in("false", omitted_) == Outcome::no) {
     completed.type = OpType::fail;
     if ((traits & kSwaps) != 0 && !has_error(parts)) completed.error = kMismatch;
+  } else if (parts[Role::type] == nullptr) {
+    later_.see_possible_refusal(operation, "a missing outcome");
   }
   doubt(operation, "a missing outcome");
 }

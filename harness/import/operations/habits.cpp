@@ -19,6 +19,12 @@ bool has_flag_within(const Edn& map, std::string_view flag) {
   return false;
 }
 
+// Returns whether the flag can tell how any function ended, unlike "committed" and "found".
+bool is_general_flag(std::string_view flag) {
+  return functions_of_flag(flag) == 0 &&
+         !is_one_of(letters_of(own_name(flag)), {"committed", "applied"});
+}
+
 }  // namespace
 
 std::optional<Variant> variant_in(const Edn& result) {
@@ -92,7 +98,14 @@ Bearing Habits::decide(const FlagUse& use) const {
   if (use.trues > 0) return Bearing::counts;
   const bool writes_lack_it = is_elsewhere(
       [](const FlagUse& other) { return other.traits == kChanges && other.trues == 0; });
-  if (use.answers > 1) return Bearing::none;
+  if (use.answers > 1) {
+    // Reads with "ok":false may all have failed and kept an old value, unless changes have it, too.
+    const bool changes_lack_it = is_elsewhere([](const FlagUse& other) {
+      return (other.traits & (kChanges | kOnlyReturns | kSwaps | kGrants | kDeletes)) == kChanges &&
+             other.trues == 0;
+    });
+    return is_general_flag(use.name) && !changes_lack_it ? Bearing::doubtful : Bearing::none;
+  }
   if (const unsigned owners = functions_of_flag(use.name); owners != 0) {
     const bool removes = (use.traits & kMayRefuse) != 0 && (owners & kDeletes) != 0;
     const bool is_unused = (use.traits & owners) == 0 || (removes && writes_lack_it) ||

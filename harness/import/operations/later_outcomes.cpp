@@ -114,7 +114,7 @@ bool LaterOutcomes::doubt_odd_results(const std::vector<Reply>& replies, Symbol 
     doubt(operation, said);
     has_odd = true;
     if (has_done || (shape == Shape::words && !shapes.empty() && !counts))
-      refusals_[said].push_back(operation);
+      see_possible_refusal(operation, said);
   }
   return has_odd;
 }
@@ -209,7 +209,11 @@ std::optional<LaterOutcomes::Fault> LaterOutcomes::decide(bool has_http_codes, c
         false_.size(), false_.front()));
   }
   fail_reads(ops, history);
-  for (const Operation& gap : flags.all()) doubt(gap, "a missing outcome");
+  for (const Operation& gap : flags.all()) {
+    doubt(gap, "a missing outcome");
+    if ((traits_of(ops[gap.completion].f.name()) & (kOnlyReturns | kSwaps | kGrants)) == 0)
+      see_possible_refusal(gap, "a missing outcome");
+  }
   for (const Operation& gap : results.all()) {
     const unsigned traits = traits_of(ops[gap.completion].f.name());
     if ((traits & kSwaps) != 0) nothing_.push_back(gap);  // Go leaves out what is false

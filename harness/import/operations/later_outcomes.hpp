@@ -51,6 +51,10 @@ class LaterOutcomes {
     operation.otherwise = otherwise;
     unclear_[std::string(word)].push_back(operation);
   }
+  // A change counts as ok, but the word may mean that it did not happen.
+  void see_possible_refusal(Operation operation, const std::string& word) {
+    refusals_[word].push_back(operation);
+  }
 
   // Finds the operations that lack a field which others of their function have.
   class Gaps {

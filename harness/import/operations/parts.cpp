@@ -11,6 +11,7 @@
 #include "harness/import/formats/edn_encode.hpp"
 #include "harness/import/formats/edn_ops.hpp"
 #include "harness/import/operations/answers.hpp"
+#include "harness/import/schema/time_names.hpp"
 #include "harness/store/jsonl/op_words.hpp"
 
 namespace faultline::formats {
@@ -48,6 +49,20 @@ std::string_view name_as_part(const Field& field) {
       field.role == Role::expected || field.role == Role::replacement || field.role == Role::value;
   if (is_part) return name_of(field.role);
   return field.role == Role::unknown ? std::string_view(field.name) : std::string_view();
+}
+
+// "kill-leader" and "stop_partition" do, but "health" and "read-after-heal" do not.
+bool names_fault(std::string_view f) {
+  static const auto kFaults = words_in(
+      "nemesis fault partition isolate heal kill crash pause unpause resume restart reboot "
+      "disconnect reconnect clock skew");
+  std::string letters = letters_of(f);
+  for (const std::string_view prefix : {"start", "stop", "inject", "network", "node"}) {
+    if (letters.starts_with(prefix)) letters.erase(0, prefix.size());
+  }
+  const auto is_first = [&](const std::string& fault) { return letters.starts_with(fault); };
+  return letters.empty() ||
+         (std::ranges::any_of(kFaults, is_first) && !letters.starts_with("health"));
 }
 
 }  // namespace
@@ -187,7 +202,8 @@ void PartFinder::take_flags(const Habits& habits, Symbol f, unsigned traits, Par
     // No flag alone drops a read that may have an answer.
     const bool may_be_answer = is_read && outcome != Outcome::ok &&
                                (shows_answer(parts, traits) || (!is_true && meaning->is_weak));
-    if (is_quiet && (bearing == Bearing::doubtful || may_be_answer)) {
+    const bool is_contradicted = outcome == Outcome::info && claims_success(*parts.record);
+    if (is_quiet && (bearing == Bearing::doubtful || may_be_answer || is_contradicted)) {
       parts.doubtful_flag = field->name;
     } else if (parts.outcome == Outcome::ok || parts.outcome == Outcome::zero ||
                outcome == Outcome::info ||
@@ -322,12 +338,23 @@ bool shows_answer(const Parts& parts, unsigned traits) {
   return shows_value(parts[Role::result]) || (!parts.is_given && shows_value(parts[Role::value]));
 }
 
+bool claims_success(const Edn& map) {
+  for (std::size_t i = 0; i + 1 < map.items.size(); i += 2) {
+    const std::string_view name = own_name(map.items[i].name());
+    if (is_outcome_name(name) && !trouble_named(name) && functions_of_flag(name) == 0 &&
+        is_one_of(letters_of(map.items[i + 1].spelling()), {"true", "ok", "success"}))
+      return true;
+  }
+  return false;
+}
+
 bool is_of_nemesis(const Parts& parts, std::string_view f) {
   const Edn* const process = parts[Role::process];
   if (process == nullptr) return false;
   if (process->source == "-1") {
-    return is_blank(parts[Role::key]) && !is_known_function(f) &&
-           !contains_any(letters_of(f), {"init", "setup", "seed", "load"});
+    const bool is_info_event = parts[Role::type] != nullptr && !parts.names(Role::call) &&
+                               type_in(*parts[Role::type]) == OpType::info;
+    return is_blank(parts[Role::key]) && !is_known_function(f) && (is_info_event || names_fault(f));
   }
   return process->name().size() >= 7 && letters_of(process->name()) == "nemesis";
 }

@@ -115,8 +115,11 @@ bool is_blank(const Edn* value);
 bool shows_value(const Edn* result);
 // Returns whether the record is such a read, or a contains with its result.
 bool shows_answer(const Parts& parts, unsigned traits);
-// Returns whether the record is one of the nemesis. That may be process -1, but so may be a client
-// that prepares the test.
+// Returns whether a member says so, as "ok":true does. A "timed_out":true beside it may only mean
+// that an earlier attempt did.
+bool claims_success(const Edn& map);
+// Returns whether the record is one of the nemesis. Process -1 may also be a client, so it counts
+// only in an info event, or with the name of a fault.
 bool is_of_nemesis(const Parts& parts, std::string_view f);
 // Returns a field as it is written: "success":false.
 std::string as_field(std::string_view name, const Edn& value);
