@@ -32,15 +32,30 @@ bool is_like(std::string_view text, std::string_view pattern) {
 }
 
 // Older versions identified a crash by its top frame, even if that was a logger's. Such a line
-// accepted its message from any function of the program, and still does.
+// accepted its message from any function of the program, and still does. They also took "new" and
+// "async" for functions of Node.js.
 bool is_like_in_any_function(std::string_view text, std::string_view pattern) {
   constexpr std::string_view kIn = " in ";
   const std::size_t in = pattern.rfind(kIn);
-  if (in == std::string_view::npos || !is_library_frame(pattern.substr(in + kIn.size())))
-    return false;
+  if (in == std::string_view::npos) return false;
+  const std::string_view function = pattern.substr(in + kIn.size());
+  if (!is_library_frame(function) && function != "new" && function != "async") return false;
   const std::string_view message = pattern.substr(0, in);
   if (message.ends_with(": *")) return false;  // It would accept every crash.
   return is_like(text, message) || is_like(text.substr(0, text.rfind(kIn)), message);
+}
+
+// Returns the text of a crash as older versions had it. It lacked the exit value of an Erlang
+// process, and named the innermost function even in the library of Python or Node.js.
+std::string former_crash(const std::string& text, std::string_view variant = {}) {
+  constexpr std::string_view kExitValue = " with exit value:";
+  if (const std::size_t at = text.find(kExitValue); at != std::string::npos)
+    return text.substr(0, at + kExitValue.size());
+  const std::size_t via = variant.rfind(kViaLibrary);
+  if (via == std::string_view::npos) return text;
+  const bool names_own_function = via > 0;
+  return fmt::format("{} in {}", names_own_function ? text.substr(0, text.rfind(" in ")) : text,
+                     variant.substr(via + kViaLibrary.size()));
 }
 
 }  // namespace
@@ -68,9 +83,11 @@ bool KnownFailures::Entry::matches(const RunFailure& failure) const {
     if (rest == failure.kind || is_like(by_kind->rest, rest)) return true;
     const bool is_crash = failure.check == "crashes" || failure.check == "health";
     if (is_crash && is_like_in_any_function(by_kind->rest, rest)) return true;
+    if (is_crash && is_like(former_crash(by_kind->rest, failure.variant), rest)) return true;
   }
   const Result<Entry> by_words = parse_line(failure.former_line);
-  return by_words && has_names_of(*by_words) && is_like(by_words->pattern, pattern);
+  return by_words && has_names_of(*by_words) &&
+         (is_like(by_words->pattern, pattern) || is_like(former_crash(by_words->pattern), pattern));
 }
 
 Result<KnownFailures::Entry> KnownFailures::parse_line(std::string_view line) {

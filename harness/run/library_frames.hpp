@@ -15,4 +15,7 @@ bool is_library_frame(std::string_view function);
 // are not, since the system under test may be one.
 bool is_in_library_file(std::string_view frame);
 
+// Precedes such a function in the variant of a crash: "a.py:3 via raw_decode".
+inline constexpr std::string_view kViaLibrary = "via ";
+
 }  // namespace faultline

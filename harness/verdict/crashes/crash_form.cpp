@@ -132,6 +132,18 @@ std::string source_line_in(std::string_view line) {
   return "";
 }
 
+// Returns the innermost function if it belongs to the library of Python or Node.js.
+std::string_view failed_library_function(const std::vector<std::string>& report) {
+  std::string_view innermost;
+  for (std::size_t i = 1; i < report.size(); ++i) {
+    const std::string_view function = function_in(report[i], line_after(report, i));
+    if (function.empty() || is_library_frame(function)) continue;
+    innermost = is_in_library_file(report[i]) ? function : "";
+    if (!trimmed(report[i]).starts_with("File ")) break;
+  }
+  return innermost;
+}
+
 // The term may begin in the second line: "Error in process <0.83.0> with exit value:".
 bool has_unfinished_term(const std::vector<std::string>& report) {
   std::ptrdiff_t depth = 0;
@@ -240,9 +252,11 @@ std::string top_frame_of(const std::vector<std::string>& report) {
 
 std::string place_of(const std::vector<std::string>& report) {
   const std::size_t top = line_of_top_frame(report);
-  if (top == 0) return "";
-  const std::string place = source_line_in(report[top]);
-  return place.empty() ? source_line_in(line_after(report, top)) : place;
+  std::string place = top == 0 ? "" : source_line_in(report[top]);
+  if (top != 0 && place.empty()) place = source_line_in(line_after(report, top));
+  if (const std::string_view function = failed_library_function(report); !function.empty())
+    place.append(place.empty() ? "" : " ").append(kViaLibrary).append(function);
+  return place;
 }
 
 bool mentions(std::string_view text, std::initializer_list<std::string_view> phrases) {

@@ -53,6 +53,7 @@ std::string top_frame_of(const std::vector<std::string>& report);
 // Returns the position of that frame in the report, or 0 if there is none.
 std::size_t line_of_top_frame(const std::vector<std::string>& report);
 // Returns the file and the line of that frame, "log.go:7", or an empty text if it names none.
+// If a function of Python's or Node.js's library has failed, it follows: "a.py:3 via raw_decode".
 std::string place_of(const std::vector<std::string>& report);
 
 // Returns whether the text has one of the lower-case phrases, in any case.

@@ -10,6 +10,12 @@ namespace faultline {
 namespace {
 
 constexpr std::size_t kMaxLinesOfShutdown = 200;
+constexpr std::size_t kMaxLinesBeforeShutdown = 5;
+
+bool speaks_of_shutdown(std::string_view line) {
+  return mentions(line,
+                  {"unrecoverable", "exiting", "halting", "shutting down", "shutdown", "stopping"});
+}
 
 // "ERROR Uncaught exception in thread 'sync'" does, and "ERROR the request failed" does not.
 bool announces_end(std::string_view line) {
@@ -33,10 +39,11 @@ FinalException::Trace FinalException::trace_from(std::string_view line,
   const auto above = [&before](std::size_t count) {
     return count <= before.size() ? before[before.size() - count] : "";
   };
-  if (line.ends_with("** Reason for termination ==") ||  // Erlang's gen_server
-      line.starts_with("Kernel pid terminated (") ||
+  if (line.ends_with("** Reason for termination =="))
+    return {{std::string(line)}, CrashExtent::term, Sign::of_server};
+  if (line.starts_with("Kernel pid terminated (") ||
       line.starts_with("Runtime terminating during boot (")) {
-    return {{std::string(line)}, CrashExtent::term, Sign::announced};
+    return {{std::string(line)}, CrashExtent::term, Sign::announced, true};
   }
   if (!is_indented(line)) return {};
   const bool is_python = without_margin(line).starts_with("  File \"");
@@ -48,7 +55,10 @@ FinalException::Trace FinalException::trace_from(std::string_view line,
     if (line.ends_with(" <module>") || line.ends_with(" _run_module_as_main"))
       trace.sign = Sign::top_level;
   }
-  if (announces_end(above(2))) trace.sign = Sign::announced;
+  if (announces_end(above(2))) {
+    trace.began_shutdown = trace.sign == Sign::top_level || speaks_of_shutdown(above(2));
+    trace.sign = Sign::announced;
+  }
   return trace;
 }
 
@@ -65,9 +75,20 @@ void FinalException::see(std::string_view line, const std::deque<std::string>& b
       is_open_ = true;
     }
   }
-  if (error_.lines.empty()) return;
-  const bool has_other_cause = error_.sign == Sign::top_level && names_cause_of_exit(line);
-  if (++error_.lines_after > kMaxLinesOfShutdown || has_other_cause) error_ = {};
+  if (!error_.lines.empty()) see_after_error(line);
+}
+
+void FinalException::see_after_error(std::string_view line) {
+  ++error_.lines_after;
+  const bool is_of_server = error_.sign == Sign::of_server;
+  if (is_of_server) {
+    error_.began_shutdown |= mentions(line, {"reached_max_restart", "kernel pid terminated"});
+  } else if (error_.sign == Sign::announced && error_.lines_after <= kMaxLinesBeforeShutdown) {
+    error_.began_shutdown |= speaks_of_shutdown(line);
+  }
+  const bool was_restarted = is_of_server && mentions(line, {"started: [{pid,"});
+  if (error_.lines_after > kMaxLinesOfShutdown || was_restarted || names_cause_of_exit(line))
+    error_ = {};
 }
 
 void FinalException::close() {
@@ -77,6 +98,8 @@ void FinalException::close() {
   if (last_.sign == Sign::none) return;
   // The program has reached its top level again, so it had handled the earlier error there.
   if (error_.sign == Sign::top_level) error_ = {};
+  // If a supervisor gives up now, the later server is the cause.
+  if (last_.sign == Sign::of_server && !error_.began_shutdown) error_ = {};
   if (reports_programming_error(last_.lines)) error_ = last_;
 }
 
@@ -89,7 +112,9 @@ void FinalException::see_fault() {
 std::vector<std::string> FinalException::at_end(const ProgramEnd& end) {
   close();
   if (end.signal != 0 || ProgramEnd::of_shell(end.status).signal != 0) return {};
-  if (error_.sign == Sign::announced || (error_.sign == Sign::top_level && end.status == 1))
+  const bool fails_at_once = error_.sign == Sign::announced && end.status != 0 &&
+                             error_.lines_after <= kMaxLinesBeforeShutdown;
+  if (error_.began_shutdown || fails_at_once || (error_.sign == Sign::top_level && end.status == 1))
     return error_.lines;
   if (last_.lines_after > 0 || end.status == 0) return {};
   if (reports_programming_error(last_.lines)) {

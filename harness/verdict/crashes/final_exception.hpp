@@ -29,23 +29,26 @@ class FinalException {
   // Says what shows that the program did not get over an exception.
   enum class Sign : std::uint8_t {
     none,       // It counts only if it is the last output.
-    top_level,  // It reached Python's top level. It counts unless another cause follows.
+    top_level,  // It reached Python's top level.
     announced,  // The program calls it uncaught or fatal.
+    of_server,  // It ended a gen_server of Erlang, which a supervisor may restart.
   };
   struct Trace {
     std::vector<std::string> lines;
     CrashExtent extent = CrashExtent::indented;
     Sign sign = Sign::none;
+    bool began_shutdown = false;
     std::size_t lines_after = 0;
     bool precedes_fault = false;
   };
 
   static Trace trace_from(std::string_view line, const std::deque<std::string>& before);
   void close();
+  void see_after_error(std::string_view line);
 
   Trace last_;
   bool is_open_ = false;  // More lines of `last_` may follow.
-  Trace error_;           // the last programming error that has a sign
+  Trace error_;  // the last programming error that has a sign, unless another cause followed
 };
 
 }  // namespace faultline

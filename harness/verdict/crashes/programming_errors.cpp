@@ -109,9 +109,16 @@ std::vector<std::string> exceptions_in(const std::vector<std::string>& report) {
 }
 
 // A future or an executor wraps an exception, so its causes count, too. But a parser that turns an
-// index out of range into a CorruptLogException gives up on purpose.
+// index out of range into a CorruptLogException gives up on purpose. Vaguer words, such as
+// "invalid record", only explain the errors that a short record causes.
 bool is_error_of_exception(const std::vector<std::string>& report) {
+  bool rejects_data = false;
   for (const std::string& exception : exceptions_in(report)) {
+    if (rejects_data && mentions(exception, {"indexerror", "keyerror", "rangeerror", "ofbounds"}))
+      break;
+    rejects_data |=
+        mentions(exception, {"valueerror", "eoferror", "eofexception", "invalid", "refusing",
+                             "incomplete", "unreadable", "parse", "decode"});
     if (is_error_of_java(exception) || is_error_of_python_or_node_js(exception)) return true;
     if (mentions(exception, {"corrupt", "damaged", "checksum", "truncated", "malformed"})) break;
   }

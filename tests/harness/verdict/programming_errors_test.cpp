@@ -1,5 +1,7 @@
 #include <gmock/gmock.h>
 
+#include "checkers/variants.hpp"
+#include "harness/run/known_failures.hpp"
 #include "harness/verdict/crashes/crash_check.hpp"
 #include "tests/harness/verdict/stored_story.hpp"
 
@@ -49,11 +51,12 @@ std::string go_stack(const std::vector<std::string>& functions) {
 class ProgrammingErrors : public StoredStory {
  protected:
   // The disk of `full` is full when n1 prints the text and exits.
-  Report after(const std::string& text, const std::string& full = "n1") {
+  Report after(const std::string& text, const std::string& full = "n1", int status = 1) {
+    const std::string how = "exited with status " + std::to_string(status);
     story_ = Story().does(kSecond, "fail-disk", full + "=full");
-    story_.dies(3 * kSecond, "n1", "exited with status 1");
-    log("n1", "-- faultline, at 2.000 s: resumed\n" + text +
-                  "\n-- faultline, at 3.000 s: it exited with status 1\n");
+    story_.dies(3 * kSecond, "n1", how);
+    log("n1", "-- faultline, at 2.000 s: resumed\n" + text + "\n-- faultline, at 3.000 s: it " +
+                  how + "\n");
     const CheckedRun& checked = run();
     return check_crashes(checked, Excuses(checked), notes_);
   }
@@ -120,7 +123,9 @@ TEST_F(ProgrammingErrors, TheyMayBeWrappedOrLoggedBeforeAShutdown) {
       "Exception in thread Thread-1:\n" + task_group({"OSError: full", "KeyError: 7"}),
       kOfMain + "KeyError: 7\n" + shutdown + kTraceback + "RuntimeError: the loop is closed",
       kNullPointer,
-      "ERROR Uncaught exception in sync\n" + kNullPointer + shutdown + "No space left on device",
+      "ERROR Uncaught exception in sync\n" + kNullPointer + "Shutting down\n" + shutdown,
+      "ERROR Uncaught exception in sync\n" + kNullPointer + "bye",
+      kTraceback + "AttributeError: size" + kWrappedIn + "ValueError: invalid state",
       "Exiting\na.Failed\n" + repeated("\tat A.b(A.java:1)\n", 50) + "Caused by: " + kNullPointer +
           shutdown,
       node_js("Error: failed\n    at f (/a.js:1:1) {\n  [cause]: TypeError: a is not a function"),
@@ -139,6 +144,8 @@ TEST_F(ProgrammingErrors, AnErrorThatWasHandledIsNotWhyAProgramGaveUp) {
       kTraceback + "OSError: full" + kWrappedIn + "RuntimeError: cannot apply",
       kTraceback + "KeyError: 'n1'" + kWrappedIn + "NotAMember: n1",
       kTraceback + "IndexError: 7" + kWrappedIn + "CorruptLog: entry 7",
+      kTraceback + "IndexError: 7" + kAndThen + "    raise ValueError(why)\nValueError: entry 7",
+      kTraceback + "IndexError: 7" + kWrappedIn + "RuntimeError: refusing to start",
       kTraceback + "IndexError: pop from empty list" + kAndThen + "OSError: full",
       task_group({"OSError: full"}),
       kTraceback + "KeyError: 7\nbye",
@@ -154,6 +161,44 @@ TEST_F(ProgrammingErrors, AnErrorThatWasHandledIsNotWhyAProgramGaveUp) {
       kProcess + "{function_clause,[{log,add,[" + repeated("a,", 200) + "{error,eio}],[]}]}",
       kProcess + "{badarg,[{ets,lookup,[a,b],[]}]}\nhandled {badarith,[]}"};
   for (const std::string& text : ends) EXPECT_EQ(after(text).verdict, Verdict::valid) << text;
+}
+
+TEST_F(ProgrammingErrors, AProgramMaySurviveAnErrorThatItCallsUncaught) {
+  const std::string uncaught = "ERROR Uncaught exception in a handler\n" + kNullPointer;
+  const std::string server = "** Reason for termination ==\n** ";
+  const std::string bad_key = server + "{{badkey,0},[{log,add,1,[]}]}\n";
+  const std::string halt = "Kernel pid terminated (application_controller) ({shutdown})";
+  const std::vector<std::string> ends{uncaught + repeated("serving\n", 50) + "exiting",
+                                      uncaught + "No space left on device, exiting",
+                                      bad_key + "serving",
+                                      bad_key + "    started: [{pid,<0.9.0>}]\n" + halt,
+                                      bad_key + server + "{{badmatch,{error,eio}},[]}\n" + halt};
+  for (const std::string& text : ends) {
+    for (const int status : {0, 1})
+      EXPECT_EQ(after(text, "n1", status).verdict, Verdict::valid) << text;
+  }
+  EXPECT_EQ(after(uncaught, "n1", 0).verdict, Verdict::valid);
+  EXPECT_EQ(after(uncaught + "Shutting down", "n1", 0).verdict, Verdict::invalid);
+}
+
+TEST_F(ProgrammingErrors, KnownFailuresMayQuoteFormerIdentities) {
+  const auto is_known = [this](const std::string& text, const std::string& stored) {
+    const std::string start = "kv set crashes: node-crashed: ";
+    const Report report = after(text, "n2");
+    return KnownFailures::parse(start + stored)
+        ->has({.check = "crashes",
+               .line = start + report.findings.at(0).identity,
+               .variant = variant_of(report, 0)});
+  };
+  const std::string python =
+      kTraceback + "  File \"/lib/python3.11/json/a.py\", line 7, in raw_decode\nTypeError: no";
+  EXPECT_TRUE(is_known(python, "TypeError: no in raw_decode"));
+  EXPECT_TRUE(is_known(python, "* in raw_decode"));
+  EXPECT_FALSE(is_known(python, "TypeError: no in load"));
+  EXPECT_FALSE(is_known(kTraceback + "TypeError: no", "TypeError: no in raw_decode"));
+  EXPECT_TRUE(is_known(node_js("Error: no\n    at JSON.parse (<anonymous>)"), "* in JSON.parse"));
+  EXPECT_TRUE(is_known(node_js("Error: no\n    at new Log (/a.js:1:1)"), "Error: no in new"));
+  EXPECT_TRUE(is_known(kProcess + "{badarith,[]}", "Error in process <#> with exit value:"));
 }
 
 TEST_F(ProgrammingErrors, ADivisionByZeroInCIsOneButAnAbortIsNot) {
