@@ -29,8 +29,11 @@ constexpr int kClientPort = 8000;
 constexpr int kBacklog = 128;
 
 struct Command {  // an entry of the log; its size must be a multiple of eight
-  enum Kind : std::int64_t { kRead, kWrite, kCas };
+  enum Kind : std::int32_t { kRead, kWrite, kCas };
   Kind kind;
+  // It is 0 in data that an older server has kept, whose snapshots have no running hash. The hash
+  // leaves those commands out, since the snapshot of each node covers different ones.
+  std::int32_t is_hashed;
   std::int64_t key;
   std::int64_t old;
   std::int64_t value;
@@ -70,7 +73,8 @@ int apply(raft_fsm* /*machine*/, const raft_buffer* entry, void** result) {
   if (entry->len < sizeof command) return RAFT_MALFORMED;
   std::memcpy(&command, entry->base, sizeof command);
   const std::string bytes(static_cast<const char*>(entry->base), sizeof command);
-  node.history = std::hash<std::string>()(std::to_string(node.history) + bytes);
+  if (command.is_hashed != 0)
+    node.history = std::hash<std::string>()(std::to_string(node.history) + bytes);
   const auto found = node.registers.find(command.key);
   const bool matches = found != node.registers.end() && found->second == command.old;
   *result = nullptr;
@@ -103,9 +107,10 @@ int restore(raft_fsm* /*machine*/, raft_buffer* buffer) {
   std::vector<Register> all(length);
   const char* const pairs = static_cast<char*>(buffer->base) + 8;
   const std::size_t size = length * sizeof all[0];
-  if (buffer->len < size + 16) return RAFT_MALFORMED;
+  if (buffer->len < size + 8) return RAFT_MALFORMED;
   if (length > 0) std::memcpy(all.data(), pairs, size);
-  std::memcpy(&node.history, pairs + size, 8);
+  node.history = 0;
+  if (buffer->len >= size + 16) std::memcpy(&node.history, pairs + size, 8);
   node.registers.clear();
   for (const Register& each : all) node.registers[each.key] = each.value;
   raft_free(buffer->base);
@@ -233,12 +238,12 @@ std::optional<Command> command_in(const std::string& path) {
   int end = 0;
   const auto is_whole = [&] { return end > 0 && static_cast<std::size_t>(end) == path.size(); };
   std::sscanf(path.c_str(), "/%" SCNd64 "/read%n", &key, &end);
-  if (is_whole()) return Command{Command::kRead, key, 0, 0};
+  if (is_whole()) return Command{Command::kRead, 0, key, 0, 0};
   std::sscanf(path.c_str(), "/%" SCNd64 "/write/%" SCNd64 "%n", &key, &first, &end);
-  if (is_whole()) return Command{Command::kWrite, key, 0, first};
+  if (is_whole()) return Command{Command::kWrite, 1, key, 0, first};
   std::sscanf(path.c_str(), "/%" SCNd64 "/cas/%" SCNd64 "/%" SCNd64 "%n", &key, &first, &second,
               &end);
-  if (is_whole()) return Command{Command::kCas, key, first, second};
+  if (is_whole()) return Command{Command::kCas, 1, key, first, second};
   return std::nullopt;
 }
 

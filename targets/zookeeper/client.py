@@ -81,6 +81,14 @@ class Nodes:
         except NoNodeError:
             return []
 
+    def children_unless_empty(self, path: str) -> list[str]:
+        """Returns children that may be stale, but an empty list only if that is fresh."""
+        children = self.children(path)
+        if children or self.reads == "quorum":
+            return children
+        self.call("set", "/", b"")
+        return self.children(path)
+
     def make(self, path: str, value: Any = None, **options: bool) -> Any:
         """Its path and its state. A sequence node gets a number of its own."""
         data = self.encode(value)
@@ -162,7 +170,7 @@ class Objects:
         if f == "enqueue":
             self.nodes.make(f"{path}/", value, sequence=True)
             return ok()
-        while children := self.nodes.children(path):
+        while children := self.nodes.children_unless_empty(path):
             for child in children:
                 value, _ = self.nodes.get(f"{path}/{child}")
                 if self.nodes.remove(f"{path}/{child}"):
