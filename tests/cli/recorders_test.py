@@ -191,11 +191,13 @@ class Rule(Base):
                                   for op in (put(1), put(2), get(1), get(1))])
 
     def test_a_success_that_timed_out_is_read_in_both_ways(self) -> None:
-        ends: list[Record] = [{"ok": True, "timed_out": True}, {"timed_out": True, "status": "ok"},
-                              {"result": {"ok": True, "timed_out": True}}]
-        for end in ends:
-            self.expect("valid", [put(1, type="ok"), put(2, **end), get(2)])
-            stale = [put(1, type="ok"), put(2, **end), get(1)]
+        def ends(is_late: bool) -> list[Record]:
+            return [{"ok": True, "timed_out": is_late}, {"timed_out": is_late, "status": "ok"},
+                    {"result": {"ok": True, "timed_out": is_late}}]
+
+        for early, late in zip(ends(False), ends(True)):
+            self.expect("valid", [put(1, **early), put(2, **late), get(2)])
+            stale = [put(1, **early), put(2, **late), get(1)]
             self.expect("unknown", stale, said='timed_out":true')
             self.expect("valid", stale, "--unclear-ends", "info")
 

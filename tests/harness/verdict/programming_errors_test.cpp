@@ -54,7 +54,7 @@ class ProgrammingErrors : public StoredStory {
   Report after(const std::string& text, const std::string& full = "n1", int status = 1) {
     const std::string how = "exited with status " + std::to_string(status);
     story_ = Story().does(kSecond, "fail-disk", full + "=full");
-    story_.dies(3 * kSecond, "n1", how);
+    story_.dies(3 * kSecond, "n1", how.c_str());
     log("n1", "-- faultline, at 2.000 s: resumed\n" + text + "\n-- faultline, at 3.000 s: it " +
                   how + "\n");
     const CheckedRun& checked = run();
