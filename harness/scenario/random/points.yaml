@@ -83,6 +83,16 @@ steps:
           - recover
           - *comeback
 
+      # Wrong clocks matter when a leader is lost, since it and the others then rely on their timers.
+      - if: cluster can-skew-clock
+        weight: 6
+        steps:
+          - clock: {nodes: leader, fault: 500}
+          - clock: {nodes: followers, fault: [1000, 2000, 2000]}
+          - await: 0.5e..1e
+          - strike: {aim: leader, fault: [isolate-before, isolate-after]}
+          - await: 1e..3e
+
       # Paused followers answer the earlier life of a restarted leader, which is then deposed.
       - if: no-programs cluster
         steps:

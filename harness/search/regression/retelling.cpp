@@ -121,8 +121,10 @@ class Reteller {
     Step step = step_with("read", "all");
     if (is_meant_to_change(op)) {
       step = step_with("writes", 1);
-      if (done == nullptr || done->type != OpType::ok || !cast_.has_majority() ||
-          !cast_.up().contains(node)) {
+      const bool is_broken = !cast_.harms().empty() || !cast_.cut().empty();
+      const bool is_answered =
+          done != nullptr && (done->type == OpType::ok || is_refusal_by_rule(done->error));
+      if (is_broken && (!is_answered || !cast_.has_majority() || !cast_.up().contains(node))) {
         const bool is_known = names_.contains(node);
         step.fields.insert(step.fields.end(),
                            {{"via", is_known ? name_of(node) : "all"}, {"expect", "any"}});
