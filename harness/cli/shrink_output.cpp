@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 #include <string_view>
 
+#include "harness/core/tools/own_command.hpp"
 #include "harness/core/tools/time_text.hpp"
 #include "harness/session/judge.hpp"
 #include "harness/session/report_json.hpp"
@@ -34,7 +35,7 @@ Json to_json(const Extent& extent) {
 
 Json to_json(const ShrinkEnd::Test& test) {
   return {{"file", test.file},
-          {"repeat", test.command},
+          {"repeat", own_command("test --schedule " + shell_word(test.file))},
           {"runs", test.runs},
           {"failed", test.failed},
           {"tried", test.tried}};

@@ -100,7 +100,8 @@ class DryRun {
       std::vector<std::string> known;
       for (const Symbol f : parts_.workload->functions()) known.push_back(f.name());
       for (const Verb& verb : verbs()) known.emplace_back(verb.name);
-      if (is_among(step.verb, "wait sleep")) return "did you mean 'await'?";
+      if (is_among(step.verb, "wait sleep"))
+        return fmt::format("there is no step '{}'; did you mean 'await'?", step.verb);
       if (!is_among(step.verb, "read write writes load")) {
         return fmt::format("'{}' is neither a step nor a function of the workload {}; {}",
                            step.verb, plan_.workload, suggestion(step.verb, known));

@@ -236,6 +236,8 @@ class ScenarioReader {
     if (words.empty() || words.front() == "except" || words.back() == "except") {
       refuse(field.position, "expected nodes, as in 'leader' or 'all except leader'");
     }
+    if (step.verb == "read" && field.value.is_integer())
+      refuse(field.position, "expected nodes; a number belongs to the field 'returns' or 'key'");
     const bool has_links = is_among(step.verb, "partition cut connect packet");
     for (const std::string& word : words) {
       if (word == "others" && !has_links && step.verb != "name")
@@ -275,7 +277,8 @@ class ScenarioReader {
           "a number from 1 to 100000, or a range such as 2..5");
     takes("time within delay", time_in(field.value, is_of_search_ ? 1000 : 0).has_value(),
           "a time with its unit, up to 60m, such as 300ms, 2s or 1s..3s");
-    takes("expect", field.value.is_text() && is_among(text, "ok fail any"), "ok, fail or any");
+    takes("expect", field.value.is_text() && is_among(text, "ok fail any"),
+          "ok, fail or any (a result belongs to 'returns')");
     takes("state wait", is_among(text, "on off true false"), "on or off");
     takes("key", field.value.is_integer() && count, "a key from 0 to 100000");
     takes("log at fault name function", !text.empty(), "a text");

@@ -12,7 +12,7 @@ steps:
   - await: new-leader
   - await: 500ms
   - read
-  - partition: [first]
+  - partition: [leader]
   - await: new-leader
   - await: 500ms
   - read

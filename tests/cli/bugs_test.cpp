@@ -35,7 +35,7 @@ constexpr Caught kCaught[] = {
     {"raft", "ack-before-sync", 54},
     {"raft", "commit-old-term", 3},
     {"raft", "commit-beyond-match", 99},
-    {"raft", "no-conflict-check", 51},
+    {"raft", "no-conflict-check", 19},
     {"raft", "old-append-truncates", 1},
     {"raft", "old-leader", 50},
     {"raft", "stale-read", 1},

@@ -163,7 +163,7 @@ TEST_F(MachineTest, TheOutputAboutAStoredRunFitsTheSchema) {
 TEST_F(MachineTest, TheOutputOfListFitsTheSchema) {
   const json all = json::parse(program.run("list --json").out);
   expect("list", all.dump());
-  EXPECT_EQ(all.size(), 9U);
+  EXPECT_EQ(all.size(), 10U);
   const json bugs = json::parse(program.run("list --json bugs").out);
   expect("list", bugs.dump());
   EXPECT_EQ(bugs.size(), 1U);
@@ -222,6 +222,7 @@ void leave_out_each(const json& document, const json::json_pointer& at, const js
                              (name == "errors" || name == "throughput" || name == "latency_ms");
     const bool optional =
         at.to_string() == "/faults" ||  // it has the kinds that there were
+        at.to_string() == "/functions" || (at.empty() && name == "functions") ||
         at.to_string() == "/performance/functions" || name == "failures" ||
         name == "other_reasons" || is_measured || name.find('.') != std::string::npos ||
         name.starts_with("decided_") || name == "text" || name == "key" || name == "recovery_ms" ||

@@ -106,7 +106,8 @@ TEST_F(ShrinkReport, CandidatesThatNeverRanDoNotMakeAResultMinimal) {
   const Ended ended = program.run("shrink --time-limit 1e-8 --attempts 1");
   EXPECT_EQ(ended.code, 1) << ended.out << ended.err;
   EXPECT_THAT(ended.out, HasSubstr("Stopped early"));
-  EXPECT_THAT(ended.out, HasSubstr("no test: "));
+  EXPECT_THAT(ended.out, HasSubstr("this test repeats only that run: "));
+  EXPECT_EQ(program.run("test --schedule results/latest/regression.jsonl").code, 1);
 }
 
 // The store is wrong in the recorded run and in one replay. In the next run it asks for SIGTERM.

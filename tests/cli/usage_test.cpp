@@ -184,10 +184,9 @@ TEST(Usage, HelpAndVersionAreNoErrors) {
     EXPECT_THAT(ended.out, HasSubstr("Usage: ")) << arguments;
     EXPECT_THAT(ended.out, Not(HasSubstr("TEXT"))) << arguments;
   }
-  EXPECT_THAT(
-      program.run("test --help").out,
-      HasSubstr("  --time-limit SECONDS        how long clients run and faults are injected "
-                "(default: 60)\n"));
+  EXPECT_THAT(program.run("test --help").out,
+              HasSubstr("  --seed N                    seed of all random choices: a number, or "
+                        "random (default: 1)\n"));
   EXPECT_THAT(program.run("--help").out, HasSubstr("Exit codes: 0 valid, 1 invalid"));
   EXPECT_THAT(program.run("convert --help").out, HasSubstr("Exit codes: 0 done, 254 bad usage"));
   EXPECT_THAT(program.run("tset").err, Not(HasSubstr("guardian"))) << "not for users";

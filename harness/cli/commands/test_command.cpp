@@ -340,7 +340,7 @@ void add_test_command(Command& program) {
   Command& command = program.add_command("test", "Test a system and judge what its clients saw");
   command.examples = {
       {"test --bug stale-read", "find a known bug in the built-in Raft"},
-      {"test --target etcd --env virtual --scenario all", "play the catalogue of scenarios"},
+      {"test --target etcd --scenario all", "play the catalogue of scenarios"},
       {"test --test-count 20 --seed random", "20 runs, each with other faults and another load"},
       {"test --target etcd --nemesis kill,partition", "test a real system with chosen faults"}};
   options->plan.add_to(command);

@@ -172,6 +172,7 @@ Task<Player::Outcome> Player::perform(const Step& step) {
     co_await stage_.inject(op);
   } else if (step.verb == "await") {
     outcome = co_await await(step, *roles);
+    outcome.has_happened |= step.get("expect") == Value("any");
   } else if (verb_of(step).kind == Verb::Kind::operation) {
     outcome = co_await operate(step, *roles);
   } else {
@@ -193,6 +194,8 @@ Task<Player::Outcome> Player::inject(const Step& step, const Roles& roles) {
   Outcome outcome;
   if (ops.empty())
     outcome = {step.verb == "heal" && roles.empty(), "there was nothing to " + step.verb};
+  if (ops.empty() && !roles.empty() && is_heal)
+    outcome.text += "; roles change, so use a name or 'latest'";
   const bool must_work = load_ != nullptr && step.get("expect") != Value("any");
   const bool insists = must_work && verb_of(step).kind == Verb::Kind::action;
   const bool was_led = cast_.leader() && cast_.up().contains(cast_.leader()->node);

@@ -21,7 +21,8 @@ steps:
                   - {stop: node, weight: 4}
                   - {pause: node, weight: 4}
                   - {isolate: node, if: peers, weight: 4}
-                  - strike: {aim: [common, message], nodes: node, fault: &ends [kill-before, kill-after, power-after]}
+                  - {strike: {aim: [common, message], nodes: node, fault: &ends [kill-before, kill-after, power-after]}, weight: 2}
+                  - {strike: {aim: [common, message], nodes: node, fault: [isolate-before, isolate-after, pause-after]}, if: peers, weight: 2}
               - if: no-leader majority
                 chance: 40
                 strike:

@@ -121,6 +121,7 @@ TEST(Player, JudgesExpectations) {
       {"read: {returns: 1}", ""},
       {"load, writes: 30, read: {returns: 1}", ""},
       {"read: {key: 1, returns: null}", ""},
+      {"await: {new-leader, within: 1s, expect: any}, read: {returns: 3}", "it returned 1"},
       {"read: {returns: 2}", "it returned 1"},
       {"cas: {value: [5, 6], expect: fail}", ""},
       {"write: {value: 2, expect: fail}", "it succeeded"},
