@@ -300,7 +300,7 @@ class ScenarioReader {
       refuse(step.position,
              fmt::format("'await' needs one of: {}", fmt::join(words_of(kConditions), ", ")));
     }
-    std::ranges::stable_partition(step.fields, is_condition);
+    std::stable_partition(step.fields.begin(), step.fields.end(), is_condition);
     Field& condition = step.fields.front();
     if (step.has("nodes") && condition.name != "log")
       refuse(step.position, "only 'log' has the field 'nodes'; write {ready: NAME}, for example");

@@ -19,10 +19,10 @@ struct Answer {
 // What is known of an operation besides its result.
 struct Asked {
   Symbol f;
-  unsigned traits;
+  unsigned traits = 0;
   const Schema& schema;
   const Habits& habits;
-  bool has_documents;  // objects are written, so that a "status" may be a part of what was read
+  bool has_documents = false;  // Objects are written, so a "status" may be a part of a result.
 };
 
 Answer answer_in(const Edn& result, const Asked& asked);

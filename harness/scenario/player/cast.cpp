@@ -103,7 +103,10 @@ void Cast::see(const Op& done) {
     const Value change = done.value.items().at(0);
     if (change == Value("lead") || nodes.size() != 1) return;
     heal(nodes);
-    if (change != Value("add-voter")) harms_.push_back({*nodes.begin(), Harm::Kind::removed, cure});
+    // A node whose removal was not confirmed may still vote and lead.
+    const bool is_certain = done.error.empty() && done.f != kBeginChange;
+    if (is_certain && change != Value("add-voter"))
+      harms_.push_back({*nodes.begin(), Harm::Kind::removed, cure});
   } else if (done.f.name() == kind->strike) {
     for (const NodeId node : nodes) harms_.push_back({node, harm_of(done), cure});
   }

@@ -166,6 +166,7 @@ Task<Player::Outcome> Player::perform(const Step& step) {
   } else if (step.verb == "expect") {
     // The controller looks for the leader four times a second, and must have seen the latest one.
     co_await stage_.sleep(kSecond / 2);
+    outcome.text = "see the check 'steps'";
     const Range allowed = *elections_in(step.get("that"));
     const Op op =
         invocation(kExpectElections, Value::List{label_of(step), allowed.min, allowed.max});

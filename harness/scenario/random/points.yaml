@@ -14,6 +14,7 @@ steps:
               # A point that a single node has not reached yet is nearer now, unless a restart puts it off.
               - {strike: {aim: rare}, if: hit no-holds no-peers patience, weight: 11}
               - {strike: {aim: rare}, if: hit no-holds no-peers patience miss, weight: 1000}
+          # What a held thread had half done is on the disk by now, or never will be.
           - if: no-miss no-holds
             steps:
               # The node answers too early, or it times out while it is busy with its files.
@@ -47,8 +48,8 @@ steps:
               - &length
                 if: no-miss
                 one-of:
-                  - {await: 0s..0.1e, weight: 4}
-                  - {await: 0.05e..1e, if: no-absence, weight: 8}
+                  - {await: 0s..0.1e, if: absence, weight: 4}
+                  - {await: 0.05e..1e, if: no-absence}
                   - {await: 0.5e..2e, if: peers absence majority, weight: 3}
                   - {await: 2e..6e, if: peers absence majority, weight: 3}
               - recover

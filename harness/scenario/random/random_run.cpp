@@ -105,7 +105,10 @@ class RandomRun final : public Director {
   void see_fault(const Op& done) {
     if (is_fault_or_cure(done)) disturbed_ = done.time;
     if (done.f == kStrike) has_missed_ = !done.error.empty();
-    has_hit_ |= done.f == kStrike && !has_missed_;
+    if (const std::optional<Strike> strike = Strike::of(done)) {
+      has_hit_ = true;
+      has_hit_hold_ = strike->point == kLongHoldPoint;
+    }
     written_ = 0;
     latest_ = done.f;
     ++faults_;
@@ -271,7 +274,7 @@ class RandomRun final : public Director {
     if (fact == "peers") return cast.all().size() > 1;
     if (fact == "cluster") return cast.all().size() > 2;
     if (fact == "load") return plan_.rate >= kHighRate;
-    if (fact == "holds") return has(kStartHolds);
+    if (fact == "holds") return has_hit_hold_;
     if (fact == "patience") return rng_for(plan_, "patience").chance(1, 2);
     if (fact == "hit") return has_hit_;
     if (fact == "miss") return has_missed_;
@@ -311,7 +314,8 @@ class RandomRun final : public Director {
   std::size_t branches_ = 0;  // So many branches of the plan have begun.
   Symbol latest_;             // the function of the latest fault, unless a scenario has ended since
   bool has_hit_ = false;      // Some strike has hit.
-  bool has_missed_ = false;   // The latest strike has missed.
+  bool has_hit_hold_ = false;  // The latest one that did was at the end of a hold.
+  bool has_missed_ = false;    // The latest strike has missed.
   bool has_seen_death_ = false;
   Time disturbed_ = 0;        // The latest fault or heal ended then,
   std::int64_t written_ = 0;  // and so many changes have succeeded since.

@@ -151,6 +151,16 @@ TEST(Player, WritesWhileAStrikeWaits) {
   EXPECT_EQ(run.report.verdict, Verdict::valid) << run.report.reason;
 }
 
+TEST(Player, DoesNotCountOnARemovalThatWasNotConfirmed) {
+  for (std::uint64_t seed = 1; seed <= 10; ++seed) {
+    const RunInMemory run = play(
+        "write: 1, name: {a: follower}, isolate: leader, "
+        "remove-member: {nodes: a, wait: off}, await: new-leader",
+        {.seed = seed, .nodes = 3});
+    EXPECT_EQ(run.report.verdict, Verdict::valid) << run.report.reason;
+  }
+}
+
 TEST(Player, TakesARestOfItsClientsForNoOutage) {
   const RunInMemory run = play("write: 1, kill: all, read: all, read: all, start, await: 2m, read");
   EXPECT_EQ(run.report.verdict, Verdict::valid) << run.report.reason;
