@@ -124,7 +124,7 @@ std::optional<Violation> find_wrong_empty(const History& history, const QueueHis
                                           lengths.upper_bound(dequeue.completion),
                                           [](const auto& length) { return length.second <= 0; });
     if (may_be_empty || answer.type != OpType::fail) continue;
-    // Of the elements that were there at the start, show the one that stayed longest.
+    // The evidence shows the element that was there at the start and stayed longest.
     const QueueElement& shown = *std::ranges::max_element(queue.elements, {}, [&](const auto& one) {
       const bool is_in = one.outcome == OpType::ok && one.enqueue.completion < dequeue.invocation;
       return is_in ? one.leaves() : 0;

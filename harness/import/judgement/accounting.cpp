@@ -136,7 +136,7 @@ std::string question_on_fields(const RecordedHistory& history, const HowToJudge&
 
 // Marks what a condition or an expiry of the changes that are `meant` could explain. A write may
 // have done nothing, unless its value was read, and a read may have found nothing or a mixed value.
-// Of objects other than registers, nothing is known after such a change.
+// The state of any object other than a register is unknown after such a change.
 void open_effects(const History& ops, const std::vector<bool>& meant, std::vector<bool>& is_open) {
   const auto writes = [](const Op& op) { return is_one_of(op.f.name(), {"write", "put"}); };
   std::map<Value, std::size_t> expiring;  // by key: the first such invocation

@@ -16,7 +16,7 @@ struct Answer {
   std::vector<const Edn*> unused = {};  // the names of the other members; each precedes its value
 };
 
-// What is known of an operation besides its result.
+// Asked holds the facts about an operation that are needed to read its result.
 struct Asked {
   Symbol f;
   unsigned traits = 0;

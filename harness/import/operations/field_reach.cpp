@@ -18,7 +18,7 @@ bool UnusedFields::is_label(const Usage& usage) const {
   // A number on every acquire may be its lease, but a read has no use for such an argument.
   const bool may_be_mode = usage.has_texts && usage.has_words && std::has_single_bit(functions_);
   if ((!usage.are_labels || may_be_mode) && !has_reads_) return false;
-  // Of the possible conditions, only the version of a program is a label: "version":"1.2".
+  // A field named like a condition is a label only if it looks like "version":"1.2".
   if (usage.meaning == Meaning::condition)
     return usage.are_labels && !usage.are_numbers && usage.sample.size() == 1 && !usage.has_words &&
            has_reads_;

@@ -77,7 +77,7 @@ class PartFinder {
   const SeenFields& fields() const { return fields_; }
 
  private:
-  // What the name of a field says about outcomes.
+  // OutcomeName holds the outcomes that the name of a field implies.
   struct OutcomeName {
     std::string_view name;  // see name_as_outcome()
     Outcome if_true = Outcome::ok;
