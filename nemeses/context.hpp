@@ -42,6 +42,7 @@ struct NemesisContext {
   std::shared_ptr<std::size_t> leader_turn = std::make_shared<std::size_t>();
   std::vector<std::string> preferred = {};  // by the nemesis `point`; see PointPair
   std::vector<std::string> avoided = {};    // The same nemesis spares these; see avoided.hpp.
+  bool kills_gently = false;  // A kill cuts no power. The environment must have a PointPower.
 
   // Returns the nodes among which random faults happen, in order.
   std::vector<NodeId> victims() const { return target->layout(environment->size()).victims; }

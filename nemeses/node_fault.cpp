@@ -6,6 +6,7 @@
 
 #include "nemeses/grudge.hpp"
 #include "nemeses/victims.hpp"
+#include "harness/core/point_power.hpp"
 
 namespace faultline {
 namespace {
@@ -117,9 +118,13 @@ Result<std::unique_ptr<Nemesis>> make(const char* name, const NemesisContext& co
 }  // namespace
 
 Result<std::unique_ptr<Nemesis>> make_kill(const NemesisContext& context) {
+  const auto cut_power = [](ProcessPower& power, NodeId node) { return power.kill(node); };
+  const auto kill_gently = [](ProcessPower& power, NodeId node) {
+    return dynamic_cast<PointPower&>(power).kill_processes(node);
+  };
   return make("kill", context,
               {Symbol::of("kill"), Symbol::of("start"), Symbol::of("restart"),
-               [](ProcessPower& power, NodeId node) { return power.kill(node); },
+               context.kills_gently ? +kill_gently : +cut_power,
                [](ProcessPower& power, NodeId node) { return power.start(node); }});
 }
 

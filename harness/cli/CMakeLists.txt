@@ -27,8 +27,12 @@ target_link_libraries(faultline-first PRIVATE faultline_first faultline_options)
 faultline_library(faultline_cli COLD SOURCES
   campaign/campaign_cells.cpp
   campaign/campaign_failures.cpp
+  campaign/campaign_files.cpp
   campaign/campaign_page.cpp
   campaign/campaign_report.cpp
+  campaign/campaign_session.cpp
+  campaign/sweep_report.cpp
+  campaign/swept_scenarios.cpp
   campaign/tried_values.cpp
   catalogue.cpp
   check_output.cpp
@@ -57,6 +61,7 @@ faultline_library(faultline_cli COLD SOURCES
   commands/run_command.cpp
   commands/serve_command.cpp
   commands/shrink_command.cpp
+  commands/sweep_command.cpp
   commands/verify_command.cpp
   completion_words.cpp
   explain_output.cpp

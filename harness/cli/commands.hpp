@@ -8,6 +8,7 @@ namespace faultline::cli {
 
 void add_test_command(Command& program);
 void add_campaign_command(Command& program);
+void add_sweep_command(Command& program);
 void add_campaign_merge_command(Command& campaign);
 void add_check_command(Command& program);
 void add_analyze_command(Command& program);

@@ -9,6 +9,7 @@ namespace {
 void add_commands(Command& program) {
   add_test_command(program);
   add_campaign_command(program);
+  add_sweep_command(program);
   add_maelstrom_command(program);
   add_check_command(program);
   add_analyze_command(program);

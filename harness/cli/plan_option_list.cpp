@@ -251,6 +251,10 @@ void PlanOptions::Adder::add_cluster() {
   text("--power-failure", "WHAT",
        "which unsynced writes a kill may lose: none, last, torn, any or posix (virtual only)",
        word(&TestPlan::power_failure));
+  flag("--gentle-kills",
+       "a kill loses no write, and power fails only at a strike (virtual only; default in a "
+       "scenario with a trap)",
+       &TestPlan::kills_gently);
   text("--concurrency", "N",
        "number of client processes; 2n: two for each node (default: random; with --no-swarm 2n, "
        "and at least 6)");
@@ -321,13 +325,19 @@ void PlanOptions::Adder::add_experiments() {
                                           "TIME:FROM:TO, such as 12.345678:n1:n2");
        });
   text("--prefer", "POINT:FAULT",
-       "faults that the nemesis point tries first; a campaign chooses them for its runs",
+       "faults that the nemesis point tries first",
        [](const char* flag, const std::string& pairs, TestPlan& plan) {
          plan.preferred = parse_lists(flag, {pairs});
          for (const std::string& pair : plan.preferred) {
            if (!PointPair::parse(pair)) refuse(flag, pair, "POINT:FAULT, such as 3fa2c1:eio");
          }
        });
+  flag("--survey", "list the points that each step of the scenario reaches in survey.jsonl",
+       &TestPlan::survey);
+  text("--first-strike", "STRIKE",
+       "kill and restart a node at a point of its first start, as in 'kill-after n1 1 write log "
+       "starting' (virtual only)",
+       word(&TestPlan::first_strike));
   list("--avoid", "NAMES",
        "the seed does not draw these: a nemesis, SETTING=VALUE, lost-writes, point:FAULT, "
        "file:NAME, workload:NAME or nodes:N; a search chooses them after frequent failures, unless "

@@ -63,7 +63,7 @@ bool wants_json(int argc, char** argv) {
 // The headings of --help: what most people do first, first.
 void group_commands(Command& program) {
   const std::pair<const char*, std::vector<std::string_view>> groups[] = {
-      {"Test a system", {"test", "run", "campaign", "maelstrom", "new-target", "doctor"}},
+      {"Test a system", {"test", "run", "campaign", "sweep", "maelstrom", "new-target", "doctor"}},
       {"Judge histories recorded by other tools", {"check", "convert"}},
       {"Look into stored runs",
        {"serve", "report", "explain", "shrink", "replay", "diagram", "messages", "analyze",

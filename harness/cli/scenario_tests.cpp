@@ -112,6 +112,10 @@ ScenarioTest open_scenario(const std::string& name, const PlanOptions& typed) {
   return {options, {.plan = *plan, .random = true, .runs = file.runs}};
 }
 
+TestPlan plan_of_options(const std::string& name, const PlanOptions& typed) {
+  return with_options_of(read_named(name), name, typed).plan();
+}
+
 NamedTest named_test(const std::string& name, const ScenarioTest& opened) {
   return {name, opened.test,
           [options = opened.options](std::uint64_t seed) { return options.plan(seed); }};

@@ -20,6 +20,9 @@ bool has_yaml_name(const std::string& file);
 // of the first mistake, or of the first step that the target cannot play.
 ScenarioTest open_scenario(const std::string& name, const PlanOptions& typed);
 
+// Returns the plan without checking that its target can play the steps. Throws UsageError.
+TestPlan plan_of_options(const std::string& name, const PlanOptions& typed);
+
 // One of the tests of a folder or of the catalogue.
 struct NamedTest {
   std::string name;

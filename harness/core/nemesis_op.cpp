@@ -12,6 +12,7 @@
 #include "harness/core/ready_op.hpp"
 #include "harness/core/scenario_op.hpp"
 #include "harness/core/upgrade_op.hpp"
+#include "harness/core/point.hpp"
 
 namespace faultline {
 
@@ -23,7 +24,7 @@ bool is_mark(Symbol f) {
 
 bool is_fault_or_cure(Symbol f) {
   return !is_mark(f) && f != kAwaitElection && f != kAwaitEvent && f != kHandOver &&
-         f != kCompare && f != kAwaitUpgrade && f != kAwaitReady && !is_of_scenario(f);
+         f != kCompare && f != kAwaitUpgrade && f != kAwaitReady && f != kSetTrap && !is_of_scenario(f);
 }
 
 bool is_fault_or_cure(const Op& completion) {

@@ -139,6 +139,11 @@ bool is_while_starting(std::string_view point) {
   return last != std::string_view::npos && point.substr(last + 1) == kStarting;
 }
 
+std::string call_and_subject(std::string_view point) {
+  std::string pattern(point.substr(0, point.find(' ', point.find(' ') + 1)));
+  return is_while_starting(point) ? pattern.append(" ").append(kStarting) : pattern;
+}
+
 std::string point_id(std::string_view point) {
   const std::uint64_t hash = stable_hash(point);
   return fmt::format("{:06x}", (hash ^ hash >> 24 ^ hash >> 48) & 0xffffff);

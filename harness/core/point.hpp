@@ -22,6 +22,16 @@ namespace faultline {
 inline constexpr const char* kPointNemesis = "point";
 inline const Symbol kStrike = Symbol::of("strike");
 inline const Symbol kRecover = Symbol::of("recover");
+// This takes the value of a kStrike, and ends at once. The strike then waits beside all other
+// operations, and its invocation has the value kOfTrap (harness/run/traps.hpp).
+inline const Symbol kSetTrap = Symbol::of("set-trap");
+inline constexpr const char* kOfTrap = "trap";
+inline constexpr Duration kTrapPatience = 86'400 * kSecond;
+
+// Returns whether the op is an invocation that a trap has caused, and that no schedule has.
+inline bool is_of_trap(const Op& op) {
+  return (op.f == kStrike || op.f == kRecover) && op.value == Value(kOfTrap);
+}
 
 // The last word of the points that a node reaches before it first sends something to another host.
 inline constexpr std::string_view kStarting = "starting";
@@ -51,6 +61,8 @@ inline bool is_on_file(PointCall call) {
   return call < PointCall::connect;
 }
 bool is_while_starting(std::string_view point);
+// Returns the pattern of all points with that call and subject, as in "sync log starting".
+std::string call_and_subject(std::string_view point);
 // Returns six hexadecimal digits that stand for the name, in every run and on every machine.
 std::string point_id(std::string_view point);
 // Returns whether the pattern is the point's name, its first words, or "#" and its id. A point

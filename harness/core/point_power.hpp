@@ -20,6 +20,10 @@ class PointPower {
   // changes only the call is injected by then. For one that strikes the node, the node stands still
   // at the point: the caller must kill, pause or isolate it before it awaits anything else.
   virtual Task<std::optional<Strike>> await_trap(Trap trap, Time deadline) = 0;
+  // Makes await_trap() return as it does at its deadline.
+  virtual void cancel_trap() = 0;
+  // See PointTable::take_visits().
+  virtual std::vector<PointVisit> take_visits() = 0;
   // Is like ProcessPower::kill(), but the node keeps all that it has written, synced or not.
   virtual bool kill_processes(NodeId node) = 0;
 };

@@ -18,6 +18,7 @@ std::optional<Strike> PointTable::reach(NodeId node, const std::string& point, T
                                         const NeedsSpace& needs_space) {
   constexpr Duration kJustBefore = 100 * kMillisecond;
   PointCount& entry = entry_of(point);
+  note_visit(node, entry.name, now, needs_space);
   std::optional<Strike> strike;
   if (trap_ && std::ranges::count(trap_->nodes, node) > 0) {
     const std::int64_t count = ++visits_[{node, &entry}];
@@ -52,17 +53,54 @@ std::optional<PointFault> PointTable::snap(NodeId node, const PointCount& point,
   const auto last = point.last.find(node);
   if (last != point.last.end() && now - last->second < trap_->quiet) return std::nullopt;
   const PointCall call = call_of(point.name).value_or(PointCall::open);
-  const auto snare = std::ranges::find_if(trap_->snares, [&](const Trap::Snare& one) {
+  const auto can_fail = [&](const Trap::Snare& one) {
     const bool is_of_full_disk =
         one.fault.effect == Effect::enospc || one.fault.effect == Effect::short_write;
+    return !is_of_full_disk || !needs_space || needs_space();
+  };
+  const auto snare = std::ranges::find_if(trap_->snares, [&](const Trap::Snare& one) {
     return (point.times == 0 || !one.is_for_new) && one.fault.can_strike(call) &&
-           matches_point(one.pattern, point.name) &&
-           (!is_of_full_disk || !needs_space || needs_space());
+           matches_point(one.pattern, point.name) && (trap_->counts_all_calls || can_fail(one));
   });
-  if (snare == trap_->snares.end() || ++matches_[node] < trap_->count) return std::nullopt;
+  if (snare == trap_->snares.end() || ++matches_[node] < trap_->count || !can_fail(*snare))
+    return std::nullopt;
   if (trap_->later == 0) return snare->fault;
   due_ = Due{node, snare->fault, trap_->later - 1};
   return std::nullopt;
+}
+
+// Asking for space costs a system call, so only a first visit does that.
+void PointTable::note_visit(NodeId node, const std::string& point, Time now,
+                            const NeedsSpace& needs_space) {
+  std::map<NodeId, std::int64_t>& counts = calls_[call_and_subject(point)];
+  std::vector<PointVisit>& known = first_and_last_[{node, point}];
+  if (known.size() < 2) {
+    known.push_back({.node = node,
+                     .point = point,
+                     .takes_space = known.empty() && needs_space && needs_space(),
+                     .is_repeated = !known.empty()});
+  }
+  PointVisit& visit = known.back();
+  visit.time = now;
+  visit.count = ++counts[node];
+  visit.ahead.clear();
+  for (const auto& [other, count] : counts) {
+    if (other != node && count >= visit.count) visit.ahead.push_back(other);
+  }
+}
+
+std::vector<PointVisit> PointTable::take_visits() {
+  std::vector<PointVisit> all;
+  for (const auto& [key, its] : first_and_last_) all.insert(all.end(), its.begin(), its.end());
+  first_and_last_.clear();
+  calls_.clear();
+  std::ranges::stable_sort(all, {}, &PointVisit::time);
+  return all;
+}
+
+void PointTable::forget_visits(NodeId node, Time before) {
+  for (auto& [key, its] : first_and_last_)
+    std::erase_if(its, [&](const PointVisit& one) { return one.node == node && one.time < before; });
 }
 
 void PointTable::set_trap(Trap trap) {

@@ -27,6 +27,17 @@ struct PointCount {
   std::map<NodeId, Time> last;  // when each node was there last
 };
 
+struct PointVisit {
+  NodeId node = 0;
+  std::string point;
+  Time time = 0;
+  // The node had then reached points with this call_and_subject() so many times.
+  std::int64_t count = 0;
+  std::vector<NodeId> ahead = {};  // These nodes had reached that count earlier.
+  bool takes_space = false;        // A full disk could have made the call fail.
+  bool is_repeated = false;
+};
+
 // A Trap waits for the first of several points, each with a fault of its own.
 struct Trap {
   struct Snare {
@@ -40,6 +51,7 @@ struct Trap {
   Duration quiet = 0;         // A point counts only if the node has not reached it for this long.
   int later = 0;       // The fault is put off by so many of the node's messages to other nodes.
   Duration delay = 0;  // The length of Effect::delay.
+  bool counts_all_calls = false;  // A call counts even if a full disk could not make it fail.
 };
 
 class PointTable {
@@ -57,6 +69,10 @@ class PointTable {
   void set_trap(Trap trap);
   void remove_trap() { trap_.reset(); }
   std::vector<PointCount> counts() const;  // in the order of their names
+  // Returns each node's first and last visit of each point since the previous call, in order. The
+  // counts then begin again.
+  std::vector<PointVisit> take_visits();
+  void forget_visits(NodeId node, Time before);
 
  private:
   struct Visit {
@@ -69,12 +85,15 @@ class PointTable {
     int messages;  // that the node sends before it
   };
 
+  void note_visit(NodeId node, const std::string& point, Time now, const NeedsSpace& needs_space);
   PointCount& entry_of(const std::string& point);
   std::optional<PointFault> snap(NodeId node, const PointCount& point, Time now,
                                  const NeedsSpace& needs_space);
 
   std::map<std::string, PointCount, std::less<>> points_;
   std::map<NodeId, Visit> last_on_file_;
+  std::map<std::string, std::map<NodeId, std::int64_t>> calls_;  // by call_and_subject()
+  std::map<std::pair<NodeId, std::string>, std::vector<PointVisit>> first_and_last_;
   std::optional<Trap> trap_;
   std::optional<Due> due_;
   // These count from the moment when the trap was set.

@@ -29,6 +29,8 @@ void for_each_field(Visit visit) {
   visit("scenario", "--scenario", &TestPlan::scenario_name);
   visit("steps", "--scenario", &TestPlan::scenario);
   visit("requires-waits", "--schedule", &TestPlan::requires_waits);
+  visit("survey", "--survey", &TestPlan::survey);
+  visit("first-strike", "--first-strike", &TestPlan::first_strike);
   visit("swarm", "--swarm", &TestPlan::swarm);
   visit("workload", "--workload", &TestPlan::workload);
   visit("consistency", "--consistency", &TestPlan::consistency);
@@ -51,6 +53,7 @@ void for_each_field(Visit visit) {
   visit("latency-ns", "--latency", &TestPlan::latency);
   visit("resend-interval-ns", "--resend-interval", &TestPlan::resend_interval);
   visit("power-failure", "--power-failure", &TestPlan::power_failure);
+  visit("gentle-kills", "--gentle-kills", &TestPlan::kills_gently);
   visit("threads-per-key", "--threads-per-key", &TestPlan::threads_per_key);
   visit("ops-per-key", "--ops-per-key", &TestPlan::ops_per_key);
   visit("values", "--values", &TestPlan::values);
@@ -265,7 +268,7 @@ bool is_optional_field(std::string_view name) {
          name == "start-seed" || name == "reseeds" || name == "lost-messages" ||
          name == "avoided" || name == "burst" || name == "sequences" ||
          name == "resend-interval-ns" || name == "scenario" || name == "steps" ||
-         name == "requires-waits" || name == "pin-clients";
+         name == "requires-waits" || name == "pin-clients" || name == "survey" || name == "first-strike" || name == "gentle-kills";
 }
 
 Result<TestPlan> plan_from_json(const nlohmann::ordered_json& json) {

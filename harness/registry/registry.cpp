@@ -146,6 +146,7 @@ Result<std::unique_ptr<Nemesis>> make_nemeses(const TestPlan& plan, Parts& parts
   NemesisContext context = nemesis_context(*parts.environment, *parts.target);
   context.is_slow = traits_of(plan.environment).runs_programs;
   context.time_limit = plan.time_limit;
+  context.kills_gently = plan.kills_gently;
   context.preferred = plan.preferred;
   context.avoided = avoided_at_points(target.survival, plan);
   for (const std::string& name : in_order(plan.nemeses)) {

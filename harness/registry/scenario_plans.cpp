@@ -70,6 +70,7 @@ class DryRun {
           "operations that have a value",
           plan_.workload);
     }
+    if (step.verb == "trap" && !cast_.all().empty()) cast_.name_struck(*cast_.all().rbegin());
     if (is_fault) return check_fault(step, *roles);
     return is_wait ? check_wait(step) : kind == Verb::Kind::operation ? check_call(step) : "";
   }
@@ -154,6 +155,18 @@ class DryRun {
   bool has_literal_ = false;
 };
 
+// A survey and all its trials have the same plan, whatever their faults and sequels, so that they
+// can share checkpoints.
+void fit_to_trap(const Scenario& scenario, const Fields& given, TestPlan& plan,
+                 std::set<std::string>& nemeses) {
+  nemeses.insert({kPointNemesis, "kill"});
+  if (plan.nodes > 1) nemeses.emplace("partition");
+  if (!traits_of(plan.environment).emulates_kernel) return;
+  nemeses.emplace("stop");
+  if (!given.contains("--gentle-kills"))
+    plan.kills_gently = std::ranges::count(scenario.needs, kPowerFailures) == 0;
+}
+
 // Every node needs clients. Some workloads let only the first client of a key write. So the groups
 // begin at different nodes, or the loss of one node would end all writes.
 void fit_clients(const Pool& pool, bool has_load, TestPlan& plan) {
@@ -181,6 +194,11 @@ Result<void> fit_to_scenario(const TargetEntry& target, const Pool& pool, TestPl
       cuts_power |= scenario::is_among(scenario::plain_text(fault), "power-before power-after");
     has_load |= step->verb == "load";
     has_snapshots |= step->verb == "await" && step->has("snapshot");
+  }
+  if (plan.survey || std::ranges::count(read->steps, "trap", &scenario::Step::verb) > 0) {
+    scenario::fit_to_trap(*read, given, plan, names);
+    given.emplace("--gentle-kills");
+    cuts_power |= pool.loses_writes;
   }
   if (names.empty()) names.emplace("none");
   const auto is_open = [&given](const char* flag) { return given.emplace(flag).second; };

@@ -10,6 +10,7 @@
 #include "harness/plan/environment_traits.hpp"
 #include "harness/registry/registry.hpp"
 #include "harness/run/crossroads.hpp"
+#include "harness/run/traps.hpp"
 
 namespace faultline {
 namespace {
@@ -28,6 +29,17 @@ Result<void> check_lost_messages(const TestPlan& plan) {
                                node_name(plan.nodes - 1))};
     }
   }
+  return {};
+}
+
+Result<void> check_options_of_sweeps(const TestPlan& plan) {
+  const bool is_virtual = traits_of(plan.environment).emulates_kernel;
+  if (plan.kills_gently && !can_reseed(plan))
+    return Error{"--gentle-kills: it needs a target in --env virtual"};
+  if (plan.first_strike.empty()) return {};
+  if (!is_virtual) return Error{"--first-strike: it needs --env virtual"};
+  const Result<Strike> strike = parse_first_strike(plan.first_strike, plan.nodes);
+  if (!strike) return Error{"--first-strike: " + strike.error().message};
   return {};
 }
 
@@ -84,6 +96,7 @@ Result<void> check_options_of_virtual_time(const TestPlan& plan) {
   if (!plan.reseeds.empty() && !plan.is_in_virtual_time()) {
     return Error{"--reseed: only a run in virtual time can change its seed during a run"};
   }
+  if (const auto fits = check_options_of_sweeps(plan); !fits) return fits.error();
   return check_lost_messages(plan);
 }
 

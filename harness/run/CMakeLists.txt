@@ -28,4 +28,5 @@ faultline_library(faultline_run SOURCES
   schedule.cpp
   run_coverage.cpp
   text_pattern.cpp
+  traps.cpp
   LINK faultline_generators faultline_plan)

@@ -29,6 +29,7 @@
 #include "harness/run/machine_watch.hpp"
 #include "harness/run/mark_writer.hpp"
 #include "harness/run/quiet_periods.hpp"
+#include "harness/run/traps.hpp"
 
 namespace faultline {
 namespace {
@@ -75,7 +76,7 @@ class RunningTest {
     Result<void> started;
     if (hooks_.prepare) started = co_await hooks_.prepare();
     const Time begin = parts_.environment->clock().now();
-    if (started) started = co_await parts_.target->start(*parts_.environment);
+    if (started) started = co_await traps_.start_target(plan_);
     if (!started) {
       end_without_start(started.error());
       co_return;
@@ -87,6 +88,7 @@ class RunningTest {
     try {
       co_await interpreter_->run(main_phase());
       if (watch_failure_) std::rethrow_exception(watch_failure_);
+      traps_.remove();
       early_end_.end_main_phase();
       crossroads_.end_main_phase();
       if (ending() != Schedule::Ending::whole) early_end_.cut_short();
@@ -163,7 +165,7 @@ class RunningTest {
     if (schedule() == nullptr) {
       director_ = parts_.make_director(
           {plan_, parts_, start_took, executor, [this] { interpreter_->wake(); },
-           [this](Gen faults) { return quiet_.around(std::move(faults)); }, hooks_.note_step});
+           [this](Gen faults) { return quiet_.around(std::move(faults)); }, hooks_.note_step, hooks_.note_sites});
     }
     hooks_.started();
     crossroads_.begin_main_phase(*interpreter_);
@@ -224,9 +226,20 @@ class RunningTest {
     if (parts_.uses_tcp) nemesis_ops_.push_back(op);
     marks_.set_busy(begins);
     quiet_.see(op);
+    traps_.see(op);
     // A node that is started next would leave no trace of how it ended before.
     if (begins && is_watched()) watch_.look_for_deaths();
     if (!begins && is_watched()) watch_.see(op);
+  }
+
+  void see_trapped(const Op& op) {
+    hooks_.record(op);
+    if (parts_.uses_tcp) nemesis_ops_.push_back(op);
+    if (director_) director_->see(op);
+    if (op.type == OpType::invoke || !interpreter_) return;
+    if (is_watched()) watch_.see(op);
+    look_inside();
+    interpreter_->wake();
   }
 
   void look_inside() {
@@ -293,7 +306,8 @@ class RunningTest {
     if (!awaits_nodes()) co_return;
     HealthWait wait{*parts_.target, *parts_.environment, watch_, plan_.recovery_bound};
     wait.should_stop = [this] { return watch_failure_ || early_end_.stops_at_once(); };
-    wait.has_virtual_time = plan_.is_in_virtual_time();
+    // A sweep has thousands of trials, and its surveys watch restarted nodes for long.
+    wait.watches_long = plan_.is_in_virtual_time() && !traps_.has_struck();
     if (schedule() != nullptr && schedule()->last) wait.not_before = schedule()->last->end;
     const std::vector<DownMark> down = co_await await_health(std::move(wait));
     for (const DownMark& node : down) marks_.add(kNodeDown, node.value());
@@ -360,6 +374,8 @@ class RunningTest {
   QuietPeriods quiet_{parts_, [this] {
                         if (interpreter_) interpreter_->wake();
                       }};
+  Traps traps_{parts_, [this](const Op& op) { see_trapped(op); },
+               [this](std::exception_ptr thrown) { watch_failure_ = std::move(thrown); }};
   Result<void> result_;
 };
 

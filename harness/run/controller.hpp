@@ -36,6 +36,8 @@ struct RunHooks {
   std::function<void(const Op&)> record;  // every event, in order; throws if it cannot
   // Takes a line for each step of a scenario that has ended.
   std::function<void(const std::string&)> note_step = [](const std::string&) {};
+  // Takes the lines of a survey.
+  std::function<void(const std::string&)> note_sites = [](const std::string&) {};
   // Why the main phase should end early (kInterrupted, kViolation); empty as long as it should not.
   std::function<Symbol()> should_stop = [] { return Symbol(); };
   // Is added to the keys that clients are asked for, since nodes have data under smaller ones.

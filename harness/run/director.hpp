@@ -22,6 +22,7 @@ struct DirectorSetup {
   std::function<void()> wake;                    // Makes the interpreter ask the generator again.
   std::function<Gen(Gen)> with_quiet_periods;    // Lets test commands suspend these faults.
   std::function<void(const std::string&)> note;  // Takes a line about a step that has ended.
+  std::function<void(const std::string&)> note_sites = {};  // Takes the lines of a survey.
 };
 
 class Director {

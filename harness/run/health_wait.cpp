@@ -73,7 +73,7 @@ class HealthWaiter {
     if (life.is_dead || at(node).ready_life != life.started) return false;
     if (life.started == ClusterWatch::kFirstLife) return true;
     const bool is_watched_long =
-        (life.has_died || wait_.has_virtual_time) && !wait_.watch.restarts(node);
+        (life.has_died || wait_.watches_long) && !wait_.watch.restarts(node);
     return clock_.now() - life.started >= (is_watched_long ? wait_.recovery_bound : kTrial);
   }
 

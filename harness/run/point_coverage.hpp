@@ -31,7 +31,7 @@ struct PointCoverage {
     // have the same burst: the id of the first of them.
     std::string burst = {};
     ByFault hits = {};
-    ByFault preferred = {};  // in so many runs; see PointMemory
+    ByFault preferred = {};  // Only campaigns of earlier versions have counted this.
     friend bool operator==(const Point&, const Point&) = default;
   };
 

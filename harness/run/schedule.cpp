@@ -6,6 +6,7 @@
 
 #include "harness/core/nemesis_op.hpp"
 #include "harness/run/hold_ops.hpp"
+#include "harness/core/point.hpp"
 
 namespace faultline {
 namespace {
@@ -22,7 +23,7 @@ bool is_news(const Op& op) {
 // What completed the nemesis's op that was invoked at this position; news may come in between.
 const Op* completion_of_fault(const History& history, std::size_t invocation) {
   for (std::size_t i = invocation + 1; i < history.size(); ++i) {
-    if (history[i].is_nemesis() && !is_news(history[i])) return &history[i];
+    if (marks(history[i], history[invocation].f)) return &history[i];
   }
   return nullptr;
 }
@@ -141,7 +142,7 @@ Schedule schedule_of(const History& history, Aims aims) {
   std::vector<Op> ops;
   for (std::size_t i = 0; i < history.size(); ++i) {
     Op op = history[i];
-    if (op.type != OpType::invoke || is_news(op)) continue;
+    if (op.type != OpType::invoke || is_news(op) || is_of_trap(op)) continue;
     if (op.is_nemesis() && aims == Aims::as_hit && !marks(op, f::kHealed) &&
         !marks(op, f::kFinished)) {
       const Op* done = completion_of_fault(history, i);

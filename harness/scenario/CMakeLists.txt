@@ -25,6 +25,7 @@ faultline_library(faultline_scenario COLD SOURCES
   player/load.cpp
   player/player.cpp
   player/stage.cpp
+  player/trap_steps.cpp
   player/wait_steps.cpp
   random/bursts.cpp
   random/fault_timing.cpp
@@ -35,6 +36,7 @@ faultline_library(faultline_scenario COLD SOURCES
   scenario.cpp
   scenario_reader.cpp
   scripted_run.cpp
+  survey.cpp
   LINK faultline_checkers faultline_run faultline_yaml)
 target_sources(faultline_scenario PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/shipped_files.cpp)
 # With -O1, g++ 12 takes the frames of Asio's coroutines for a mismatch of new and delete.

@@ -77,6 +77,7 @@ std::span<const Verb> verbs() {
       {"wipe", fault, "nodes!", "wipe", "wipe"},
       {"lag", fault, "nodes!", "lag", "lag"},
       {"strike", fault, "at nodes fault count delay expect", "point", "strike"},
+      {"trap", fault, "at! nodes fault count delay expect", "point", "set-trap"},
       {"nemesis", fault, "function value expect"},
       {"hand-over", action, "nodes! expect wait", "membership", "change-members", "lead"},
       {"add-member", action, "nodes! expect wait", "membership", "change-members", "add-voter"},

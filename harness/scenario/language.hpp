@@ -43,6 +43,8 @@ const Verb& verb_of(const Step& step);
 inline constexpr std::string_view kConditions =
     "time leader new-leader ready caught-up snapshot log writes";
 inline constexpr std::string_view kRoles = "leader follower followers any all others latest";
+// The sequel of a trap has these, too.
+inline constexpr std::string_view kRolesOfSequel = "struck ahead";
 // Only the scenarios of the random search have these; see README.md.
 inline constexpr std::string_view kRolesOfSearch = "up earliest";
 inline constexpr std::string_view kFieldsOfSearch = "if chance weight habit aim with";

@@ -46,6 +46,19 @@ std::vector<std::string> fields_of(const Verb& verb) {
   return words_of(fields);
 }
 
+bool takes_steps(const Verb& verb) {
+  return verb.kind == Verb::Kind::group || verb.name == "trap";
+}
+
+// A trap waits for the rest of the scenario, and an environment has only one.
+void check_traps(const std::vector<Step>& steps) {
+  const auto first = std::ranges::find(steps, "trap", &Step::verb);
+  for (const Step* step : all_steps(steps)) {
+    if (step->verb == "trap" && (first == steps.end() || step != &*first))
+      refuse(step->position, "a scenario has at most one trap, and not inside of another step");
+  }
+}
+
 // Keys may come in any order, as after a tool has sorted them. The verb is the key that can have
 // most of the others as its fields.
 const YamlNode& verb_among(const YamlNode& map) {
@@ -55,7 +68,7 @@ const YamlNode& verb_among(const YamlNode& map) {
     int count = 0;
     for (const std::string& field : fields_of(verb))
       count += field != key.key && map.has(field) ? 1 : 0;
-    return count + (verb.kind == Verb::Kind::group && key.key != "steps" ? 1 : 0);
+    return count + (takes_steps(verb) && key.key != "steps" ? 1 : 0);
   };
   constexpr std::size_t kMaxKeys = 20;
   if (map.children.size() > kMaxKeys) return map.children.front();
@@ -75,7 +88,8 @@ std::int64_t length_of(const std::vector<Step>& steps) {
 class ScenarioReader {
  public:
   explicit ScenarioReader(Dialect dialect) : is_of_search_(dialect == Dialect::search) {
-    if (is_of_search_) std::ranges::copy(words_of(kRolesOfSearch), std::back_inserter(roles_));
+    if (is_of_search_) add_roles(kRolesOfSearch);
+    if (dialect == Dialect::sequel) add_roles(kRolesOfSequel);
   }
 
   Scenario read(const YamlNode& root) {
@@ -107,10 +121,15 @@ class ScenarioReader {
       refuse(position_of(root["steps"]),
              fmt::format("a scenario has at most {} steps, with all repetitions", kMaxCount));
     }
+    check_traps(scenario.steps);
     return scenario;
   }
 
  private:
+  void add_roles(std::string_view roles) {
+    std::ranges::copy(words_of(roles), std::back_inserter(roles_));
+  }
+
   // A map such as {reads: stale} stands for "reads=stale".
   static Field read_option(const YamlNode& node) {
     Value::List texts;
@@ -173,8 +192,11 @@ class ScenarioReader {
   }
 
   void add_field(const YamlNode& node, Step& step) {
-    if (node.key == "steps" && verb_of(step).kind == Verb::Kind::group && step.steps.empty()) {
+    if (node.key == "steps" && takes_steps(verb_of(step)) && step.steps.empty()) {
+      const std::vector<std::string> outer = roles_;
+      if (step.verb == "trap") add_roles(kRolesOfSequel);
       step.steps = read_steps(node);
+      if (step.verb == "trap") roles_ = outer;
       return;
     }
     if (step.has(node.key)) refuse(position_of(node), fmt::format("'{}' is given twice", node.key));

@@ -1,20 +1,34 @@
 #include "harness/scenario/scripted_run.hpp"
 
+#include <list>
+
 #include "harness/core/errors.hpp"
 #include "harness/scenario/player/player.hpp"
 #include "harness/scenario/scenario_reader.hpp"
+#include "harness/scenario/survey.hpp"
 
 namespace faultline::scenario {
 namespace {
 
+// The sequel of a trap has a stage and a player of its own. The first stage is then no longer asked
+// for operations, so its steps end wherever they are.
 class ScriptedRun final : public Director {
  public:
-  explicit ScriptedRun(DirectorSetup setup) : setup_(std::move(setup)) {}
+  explicit ScriptedRun(DirectorSetup setup) : setup_(std::move(setup)) {
+    auto* const power = dynamic_cast<PointPower*>(setup_.parts.environment->powers().processes);
+    if (setup_.plan.survey && power != nullptr) surveyor_.emplace(*power);
+  }
 
   Gen main_phase() override {
-    stage_.start(player_.play(scenario_, rng_for(setup_.plan, "scenario")));
+    end_surveyed_step();
+    stage_.start(play());
     const auto ask = [this](const Context& context) {
-      Next step = stage_.next(context);
+      if (has_sequel_ && !is_in_sequel_) {
+        if (!context.is_free(kNemesis)) return Next::wait(nullptr);
+        is_in_sequel_ = true;
+        sequel_stage_.start(sequel_player_.play_sequel(*trap_, player_));
+      }
+      Next step = (is_in_sequel_ ? sequel_stage_ : stage_).next(context);
       if (step.kind != Next::Kind::pending) return step;
       Next other = load_.in_background(context);
       other.wake = std::min(other.wake, step.wake);
@@ -22,17 +36,63 @@ class ScriptedRun final : public Director {
     };
     return stateful(ask, std::bind_front(&Load::see, &load_));
   }
+
   void see(const Op& op) override {
-    stage_.see(op);
-    player_.see(op);
+    if (surveyor_) surveyor_->see(op);
+    if (std::exchange(is_in_strike_, is_of_trap(op))) return see_strike(op);
+    if (is_in_strike_) return;
+    (is_in_sequel_ ? sequel_stage_ : stage_).see(op);
+    (is_in_sequel_ ? sequel_player_ : player_).see(op);
   }
 
  private:
+  // At a checkpoint the run may become one whose later steps are different.
+  const Scenario& scenario() {
+    if (text_ != setup_.plan.scenario) {
+      text_ = setup_.plan.scenario;
+      scenarios_.push_back(require<UsageError>(read_scenario(text_)));
+    }
+    return scenarios_.back();
+  }
+
+  Task<> play() {
+    co_await player_.begin(scenario(), rng_for(setup_.plan, "scenario"));
+    for (std::size_t i = 0; i < scenario().steps.size(); ++i) {
+      const Step& step = scenario().steps[i];
+      if (step.verb == "trap") trap_ = &step;
+      if (is_surveyed()) surveyor_->begin_step(i + 1, stage_.now(), player_.cast());
+      const bool has_happened = co_await player_.play_next(step);
+      end_surveyed_step();
+      if (!has_happened) co_return;
+    }
+    if (trap_ != nullptr) co_await player_.await_strike(*trap_);
+  }
+
+  bool is_surveyed() const { return surveyor_ && setup_.plan.survey; }
+
+  void end_surveyed_step() {
+    if (is_surveyed()) setup_.note_sites(surveyor_->end_step(player_.cast()));
+  }
+
+  void see_strike(const Op& done) {
+    player_.see_strike(done);
+    has_sequel_ = trap_ != nullptr && !trap_->steps.empty();
+    if (has_sequel_) load_.set_background(false);
+  }
+
   const DirectorSetup setup_;
-  const Scenario scenario_ = require<UsageError>(read_scenario(setup_.plan.scenario));
+  std::string text_;
+  std::list<Scenario> scenarios_;  // A step of an earlier one may still be under way.
   Stage stage_{setup_, setup_.parts.environment->clock()};
+  Stage sequel_stage_{setup_, setup_.parts.environment->clock()};
   Load load_{setup_.plan, setup_.parts};
   Player player_{setup_, stage_, setup_.plan.time_limit, &load_};
+  Player sequel_player_{setup_, sequel_stage_, setup_.plan.time_limit, &load_};
+  std::optional<Surveyor> surveyor_;
+  const Step* trap_ = nullptr;
+  bool is_in_strike_ = false;  // The next event is the completion of the trap's strike.
+  bool has_sequel_ = false;    // The trap has snapped, and has steps of its own.
+  bool is_in_sequel_ = false;
 };
 
 }  // namespace

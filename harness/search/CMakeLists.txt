@@ -5,7 +5,6 @@ faultline_library(faultline_search COLD SOURCES
   runner.cpp
   seeds/failure_memory.cpp
   seeds/ingredients.cpp
-  seeds/point_memory.cpp
   seeds/reached.cpp
   seeds/seed_search.cpp
   seeds/series.cpp
@@ -20,6 +19,7 @@ faultline_library(faultline_searches COLD SOURCES
   campaign/campaign_points.cpp
   campaign/campaign_runner.cpp
   campaign/campaign_summary.cpp
+  campaign/campaign_sweeps.cpp
   campaign/failure_causes.cpp
   campaign/seed_set.cpp
   regression/regression.cpp
@@ -36,6 +36,11 @@ faultline_library(faultline_searches COLD SOURCES
   shrink/shrink_list.cpp
   shrink/shrink_oracle.cpp
   shrink/shrink_search.cpp
+  sweep/cases.cpp
+  sweep/coverage.cpp
+  sweep/scope.cpp
+  sweep/sweep.cpp
+  sweep/treatments.cpp
   LINK faultline_search faultline_recordings)
 
 faultline_library(faultline_explain COLD SOURCES

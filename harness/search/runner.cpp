@@ -157,7 +157,7 @@ void Runner::start(Trial trial) {
 
 TrialOutcome Runner::carry_out(const Trial& trial, std::chrono::system_clock::time_point begun) {
   std::optional<Checkpoints::Use> use;
-  if (trial.uses_checkpoints) use.emplace(checkpoints_, trial.saves);
+  if (trial.uses_checkpoints) use.emplace(checkpoints_, trial.saves, trial.past);
   const auto so_far = [this](const TrialOutcome& outcome) {
     if (options_.jobs > 0) WorkerPool::report(to_bytes(outcome));
   };

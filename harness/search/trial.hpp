@@ -13,6 +13,7 @@
 #include "harness/run/schedule.hpp"
 #include "harness/search/seeds/reached.hpp"
 #include "harness/session/single_run.hpp"
+#include "harness/session/checkpoints.hpp"
 
 namespace faultline {
 
@@ -30,6 +31,7 @@ struct Trial {
   // A run is done once more if it is invalid after a checkpoint, since users repeat it without
   // one, or if the machine was too busy for it.
   bool is_confirmed = false;
+  std::optional<SharedPast> past = {};  // It uses and saves the checkpoints of that run.
 };
 
 // The faults and options that a run had, by the names that --avoid takes. Each has a weight that
@@ -58,6 +60,7 @@ struct TrialOutcome {
   std::vector<Reached> reached = {};
   Ingredients ingredients = {};
   History history = {};     // It is empty unless the trial wants it.
+  std::string survey = {};  // It is empty unless the plan asks for it.
   std::string output = {};  // This is what its worker printed.
   double wall_seconds = 0;
   double cpu_seconds = 0;      // with that of all nodes and clients

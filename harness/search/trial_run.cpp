@@ -21,6 +21,8 @@
 #include "harness/session/scratch_folder.hpp"
 #include "harness/verdict/conclusion.hpp"
 #include "harness/verdict/run_verdict.hpp"
+#include "harness/session/scenario_file.hpp"
+#include "harness/store/source.hpp"
 
 namespace faultline {
 namespace {
@@ -132,6 +134,7 @@ class TrialRun {
     const RunDirectory run = begin(results, outcome);
     outcome.tally = record_into(run, plan_, trial_.test.given());
     outcome.points = stored_points(run);
+    if (const auto survey = Source::open(run.file(kSurveyFile))) outcome.survey = survey->text();
     const RecordedHistory history = read_history(run);
     CheckProgress progress;
     outcome.judgement = require(judge_unsaved(plan_, run, history, progress.watch()));
@@ -152,6 +155,7 @@ class TrialRun {
     outcome.judgement.report = std::move(done.report);
     outcome.tally = done.tally;
     outcome.points = done.points;
+    outcome.survey = done.survey;
     if (!plan_.requirements.empty()) {
       outcome.judgement.requirements = check_requirements(plan_, performance_of(done.history));
     }

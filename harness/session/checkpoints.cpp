@@ -39,6 +39,7 @@ TestPlan deciding_the_start(const TestPlan& whole) {
   if (find_workload(plan.workload) != nullptr) plan.time_limit = usual.time_limit;
   plan.nemesis_interval = usual.nemesis_interval;
   plan.fail_fast = usual.fail_fast;
+  plan.survey = plan.kills_gently = false;
   plan.scenario.clear();
   plan.scenario_name.clear();
   plan.preferred.clear();
@@ -85,9 +86,10 @@ void Checkpoints::print_notes() {
              printable(why));
 }
 
-Checkpoints::Use::Use(Checkpoints& checkpoints, std::vector<Time> saves)
+Checkpoints::Use::Use(Checkpoints& checkpoints, std::vector<Time> saves, std::optional<SharedPast> past)
     : checkpoints_(checkpoints),
       saves_(std::move(saves)),
+ past_(std::move(past)),
       outer_(std::exchange(current_use, this)) {}
 
 Checkpoints::Use::~Use() {

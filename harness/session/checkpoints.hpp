@@ -14,6 +14,7 @@
 #include <set>
 #include <string>
 #include <vector>
+#include <optional>
 
 #include "harness/plan/plan.hpp"
 #include "harness/run/schedule.hpp"
@@ -23,6 +24,12 @@ namespace faultline {
 namespace virtual_time {
 class Shelf;
 }
+
+// A run is the same as one of this plan up to a time, although its own plan is another one.
+struct SharedPast {
+  TestPlan plan;
+  Time until = 0;
+};
 
 class Checkpoints {
  public:
@@ -44,7 +51,7 @@ class Checkpoints {
   // Saving and restoring three small nodes costs about as much as half a second of their run.
   class Use {
    public:
-    explicit Use(Checkpoints& checkpoints, std::vector<Time> saves = {});
+    explicit Use(Checkpoints& checkpoints, std::vector<Time> saves = {}, std::optional<SharedPast> past = {});
     ~Use();
     Use(const Use&) = delete;
     Use& operator=(const Use&) = delete;
@@ -53,10 +60,12 @@ class Checkpoints {
     static std::uint64_t restores();  // so far, in this process; 0 if there is no Use
     virtual_time::Shelf* shelf() const { return checkpoints_.shelf_.get(); }
     const std::vector<Time>& saves() const { return saves_; }
+    const std::optional<SharedPast>& past() const { return past_; }
 
    private:
     Checkpoints& checkpoints_;
     const std::vector<Time> saves_;
+    const std::optional<SharedPast> past_;
     const Use* const outer_;
   };
 

@@ -12,6 +12,8 @@ namespace faultline {
 inline constexpr std::string_view kScenarioFile = "scenario.yaml";
 // This has a line for each step that was played, with its time and what came of it.
 inline constexpr std::string_view kStepsFile = "steps.txt";
+// A run with --survey has this; see harness/scenario/survey.hpp.
+inline constexpr std::string_view kSurveyFile = "survey.jsonl";
 
 // Returns the text of kScenarioFile for a test of so many runs. Throws UsageError if the plan has
 // no scenario that can be read.

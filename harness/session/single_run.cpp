@@ -105,6 +105,7 @@ struct AssembledTest {
   ScheduledTest adopted;
   StopPointWatch interruption;
   std::string steps;  // for kStepsFile
+  std::string survey;
 };
 
 // Runs the test and gives every event to `record`; whatever it started has ended when the parts do.
@@ -125,6 +126,7 @@ Result<PointCoverage> carry_out(AssembledTest& test, const RunDirectory* run,
     if (std::optional<Strike> strike = Strike::of(op)) strikes.push_back(std::move(*strike));
   };
   hooks.note_step = [&test](const std::string& line) { test.steps += line + "\n"; };
+  hooks.note_sites = [&test](const std::string& lines) { test.survey += lines; };
   hooks.should_stop = [&] {
     const bool is_interrupted = test.interruption.has_come(parts.environment->clock());
     return is_interrupted ? kInterrupted : look_out->should_stop();
@@ -178,6 +180,7 @@ Tally record_run(const TestPlan& plan, const Schedule* schedule, const RunDirect
   const auto keep_what_there_is = [&] {
     require(journal.flush());
     if (!test.steps.empty()) require(run.write_text(kStepsFile, test.steps));
+    if (test.plan.survey) require(run.write_text(kSurveyFile, test.survey));
     for (NodeId node = 0; node < parts.environment->size(); ++node) {
       write_node_log(
           node, [&] { return parts.environment->node_log(node); }, run);
@@ -334,6 +337,7 @@ RunInMemory run_in_memory(const TestPlan& plan, const Schedule* schedule) {
       result.tally.add(op);
     }));
     result.steps = test.steps;
+    result.survey = test.survey;
     Environment& environment = *test.parts.environment;
     for (NodeId node = 0; node < environment.size(); ++node) {
       result.logs.push_back(environment.node_log(node));
@@ -349,6 +353,7 @@ void write_recording(const RunInMemory& done, const RunDirectory& run) {
   for (const Op& op : done.history) require(journal.append(op));
   require(journal.flush());
   if (!done.steps.empty()) require(run.write_text(kStepsFile, done.steps));
+  if (!done.survey.empty()) require(run.write_text(kSurveyFile, done.survey));
   if (done.points.runs > 0) require(run.write_json(kPointsFile, to_json(done.points)));
   for (NodeId node = 0; node < std::ssize(done.logs); ++node) {
     write_node_log(

@@ -58,6 +58,7 @@ struct RunInMemory {
   PointCoverage points = {};
   std::vector<std::vector<std::string>> logs = {};  // by node
   std::string steps = {};                           // of a scenario, a line for each
+  std::string survey = {};
 };
 
 // Runs a test of the simulator without storing it.

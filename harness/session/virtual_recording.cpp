@@ -116,7 +116,8 @@ virtual_time::Sharing sharing_of(const TestPlan& plan, const std::string& direct
   if (const auto file = std::filesystem::path(directory) / kScheduleFile; exists(file)) {
     schedule = require<UsageError>(read_schedule(file)).schedule;
   }
-  const auto key = [plan, schedule](Time moment) {
+  const auto key = [plan, schedule, past = use->past()](Time moment) {
+    if (past) return moment <= past->until ? key_of_past(past->plan, nullptr, moment) : "";
     return key_of_past(plan, schedule ? &*schedule : nullptr, moment);
   };
   return {use->shelf(), key, use->saves(), plan.name()};
@@ -137,7 +138,7 @@ Result<void> record_virtually(const TestPlan& plan, const std::string& directory
       .power_failure = *failure,
       .disks_fail = breaks_disks(plan),
       .wipes_disks = std::ranges::count(plan.nemeses, "wipe") > 0,
-      .has_points = std::ranges::count(plan.nemeses, kPointNemesis) > 0,
+      .has_points = std::ranges::count(plan.nemeses, kPointNemesis) > 0 || !plan.first_strike.empty(),
       .installed = installed,
       .trace = plan.trace,
       .calls = std::getenv("FAULTLINE_CALLS") != nullptr,

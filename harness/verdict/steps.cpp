@@ -10,6 +10,7 @@
 #include "harness/core/tools/utf8.hpp"
 #include "harness/verdict/conclusion.hpp"
 #include "harness/verdict/kinds.hpp"
+#include "harness/core/point.hpp"
 
 namespace faultline {
 namespace {
@@ -63,6 +64,9 @@ std::optional<Doubt> wait_in_vain(const History& history) {
 }  // namespace
 
 std::optional<Report> check_steps(const CheckedRun& run) {
+  const auto restarts = [](const Op& op) { return op.f == kRecover && is_of_trap(op); };
+  if (!run.plan.first_strike.empty() && std::ranges::none_of(run.history, restarts))
+    return conclude("steps", {}, {{DoubtKind::incomplete, "the first strike did not happen"}});
   if (run.plan.scenario.empty()) {
     const auto doubt = run.plan.requires_waits ? wait_in_vain(run.history) : std::nullopt;
     return doubt ? std::optional(conclude("steps", {}, {*doubt})) : std::nullopt;

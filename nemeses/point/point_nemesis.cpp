@@ -24,6 +24,7 @@ struct StruckNode {
   NodeId node = 0;
   Effect effect = Effect::kill;
   Time busy_until = 0;  // the end of Effect::delay
+  bool is_at_sync = false;
 };
 
 struct Comeback {
@@ -64,12 +65,13 @@ class PointNemesis final : public Nemesis {
         cuts_(context.cuts),
         power_(power),
         is_of_programs_(context.is_slow),
+ kills_gently_(context.kills_gently),
         victims_(context.victims()),
         election_(election_time(context.is_slow, context.time_limit)),
         aims_({static_cast<int>(victims_.size()), election_, preferred_pairs(context),
                context.avoided}) {}
 
-  std::vector<Symbol> functions() const override { return {kStrike, kRecover}; }
+  std::vector<Symbol> functions() const override { return {kStrike, kRecover, kSetTrap}; }
   std::optional<Op> propose(Rng& /*rng*/) const override { return std::nullopt; }
   std::string objection(const Op& op) const override {
     if (op.f == kRecover) {
@@ -77,7 +79,8 @@ class PointNemesis final : public Nemesis {
       const auto comebacks = parse_comebacks(op.value, environment_.size());
       return comebacks ? "" : comebacks.error().message;
     }
-    const std::optional<Search> search = Search::parse(op.value);
+    if (is_of_trap(op) && trap_) return "";
+    const auto search = op.f == kStrike ? Search::parse(op.value) : std::nullopt;
     const Result<Strike> strike = Strike::parse(op.value);
     if (!search && !strike) return strike.error().message;
     const Result<Nodes> nodes = nodes_meant(search ? search->nodes : strike->node);
@@ -86,7 +89,7 @@ class PointNemesis final : public Nemesis {
 
   Task<Op> invoke(Op op) override {
     if (const std::string why = objection(op); !why.empty()) throw std::runtime_error(why);
-    Task<Op> task = op.f == kStrike ? strike(op) : recover(op);
+    Task<Op> task = op.f == kRecover ? recover(op) : strike(op);
     Op done = co_await std::move(task);
     co_return done;
   }
@@ -145,16 +148,21 @@ class PointNemesis final : public Nemesis {
     return {{.nodes = *nodes_meant(asked.node),
              .snares = {{asked.point, asked.fault}},
              .count = asked.count,
-             .delay = asked.delay},
-            kScheduledPatience};
+             .delay = asked.delay,
+ .counts_all_calls = trap_.has_value()},
+ trap_ ? kTrapPatience : kScheduledPatience};
   }
 
   Task<Op> strike(Op op) {
     Op done = completion(op, OpType::info);
-    Aims::Wait wait = wait_for(op.value);
+    if (trap_ && !is_of_trap(op)) done.error = Symbol::of("a trap is still set");
+    if (!trap_ && op.f == kSetTrap) trap_ = op.value;
+    if (trap_ && !is_of_trap(op)) co_return done;
+    Aims::Wait wait = wait_for(trap_.value_or(op.value));
     const Occasion then = occasion();
     const Time deadline = environment_.clock().now() + wait.patience;
     const std::optional<Strike> hit = co_await power_.await_trap(std::move(wait.trap), deadline);
+    trap_.reset();
     if (hit) {
       take_hit(*hit, then);
       done.value = hit->value();
@@ -174,7 +182,7 @@ class PointNemesis final : public Nemesis {
     for (StruckNode& struck : struck_) {  // A call that was delayed is over now.
       if (struck.node == node && ends_processes(effect)) struck.busy_until = 0;
     }
-    struck_.push_back({node, effect, environment_.clock().now() + hit.delay});
+    struck_.push_back({node, effect, environment_.clock().now() + hit.delay, call_of(hit.point) == PointCall::sync});
     has_hit_ = true;
   }
 
@@ -221,9 +229,13 @@ class PointNemesis final : public Nemesis {
     }
     const bool has_given_up = powers.launching != nullptr && !powers.launching->death(node).empty();
     if (ends_processes(struck.effect) || has_given_up) powers.processes->start(node);
+    if (!is_disk_error(struck.effect)) return;
     // The power fails, so that it shows if the node has relied on a write that failed. That takes a
-    // program, but one that was started at this instant has done nothing yet.
-    if (is_disk_error(struck.effect) && powers.processes->kill(node)) powers.processes->start(node);
+    // program, but one that was started at this instant has done nothing yet. Even a gentle kill
+    // shows all but a failed sync.
+    const bool is_gentle = kills_gently_ && !struck.is_at_sync;
+    if (is_gentle ? power_.kill_processes(node) : powers.processes->kill(node))
+      powers.processes->start(node);
   }
 
   void cut() {
@@ -244,9 +256,11 @@ class PointNemesis final : public Nemesis {
   const std::shared_ptr<Cuts> cuts_;
   PointPower& power_;
   const bool is_of_programs_;
+  const bool kills_gently_;
   const Nodes victims_;
   const Duration election_;
   Aims aims_;
+  std::optional<Value> trap_;  // This is the value of a kSetTrap whose strike has not come.
   std::vector<StruckNode> struck_;  // These have not recovered.
   bool has_hit_ = false;
   std::map<NodeId, NodeId> sides_;  // For each node that is cut off, the isolated node it is with.

@@ -9,7 +9,6 @@
 
 #include "harness/cli/plan_options.hpp"
 #include "harness/search/runner.hpp"
-#include "harness/search/seeds/point_memory.hpp"
 #include "harness/session/repeat_arguments.hpp"
 
 namespace faultline::bench {
@@ -74,13 +73,10 @@ Found search(const Search& what) {
   Found found;
   const auto begin = std::chrono::steady_clock::now();
   Runner runner({});
-  PointMemory points;
   for (int i = 0; i < what.most_runs && !found.caught; ++i) {
-    TestPlan plan = plan_of(what, what.first_seed + static_cast<std::uint64_t>(i));
-    points.begin(plan.seed, plan);
+    const TestPlan plan = plan_of(what, what.first_seed + static_cast<std::uint64_t>(i));
     const TrialOutcome run = runner.run_one({.test = {plan, {}, true}, .wants_history = true});
     run.rethrow();
-    points.end(plan.seed, run.points);
     ++found.runs;
     if (!run.history.empty()) found.virtual_seconds += to_seconds(run.history.back().time);
     if (run.verdict() == Verdict::valid) continue;

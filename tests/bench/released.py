@@ -32,6 +32,8 @@ class Release:
 
 RELEASES = [
     Release("postgresql", "12.3", "13.2", ("PostgreSQL 5940ffb221",)),
+    Release("etcd", "3.5.0", "3.5.3", ("etcd #13494",)),
+    Release("etcd", "3.5.16", "3.5.17", ("etcd #18810",)),
     Release("etcd", "3.5.4", "3.5.5", ("etcd #14370",)),
     Release("etcd", "3.5.2", "3.5.3", ("etcd #13766",)),
     Release("etcd", "3.5.5", "3.5.6", ("etcd #14685",)),
@@ -41,6 +43,7 @@ RELEASES = [
     Release("raft-go", "1.7.3", "", tuple(f"hashicorp/raft #{n}" for n in (695, 696, 697))),
     Release("zookeeper", "3.9.3", "3.9.4", ("ZOOKEEPER-4925",)),
     Release("zookeeper", "3.9.1", "3.9.2", ("ZOOKEEPER-4785",)),
+    Release("zookeeper", "3.9.2", "3.9.3", ("ZOOKEEPER-2332",)),
     Release("pysyncobj", "0.3.14", "0.3.17", ("PySyncObj #202",)),
 ]
 
@@ -74,7 +77,7 @@ def read_progress(folder: Path, max_cpu: float) -> Progress:
         judged = json.loads(results.read_text())
         vague = [{"name": name, "fit": "not ruled out"} for name in judged.get("not_ruled_out", [])]
         for bug in judged.get("known_bugs", []) + vague:
-            cells = f"{bug['fit']} | {progress.runs} | {progress.cpu:.0f} | seed {run['seed']}"
+            cells = f"{bug['fit']} | {progress.runs} | {progress.cpu:.0f} | {run['kept']}"
             progress.found.setdefault(bug["name"], cells)
     return progress
 
@@ -89,7 +92,8 @@ def search(options: argparse.Namespace, release: Release, version: str) -> Progr
         subprocess.run([options.program, "test", *test, "--nemesis", "none", "--time-limit", "1",
                         "--results", folder / "trial"], stdout=output, stderr=output)
         command = [options.program, "campaign", *test, "--keep-going", "--dir", folder, "--jobs",
-                   str(options.jobs), "--seeds", f"{options.seed}-{options.seed + 9999}"]
+                   str(options.jobs), "--seeds", f"{options.seed}-{options.seed + 9999}",
+                   "--cpu", str(options.cpu)]
         with subprocess.Popen(command, stdout=output, stderr=output) as campaign:
             while campaign.poll() is None:
                 progress = read_progress(folder, options.cpu)
@@ -105,8 +109,8 @@ def main() -> int:
     parser.add_argument("program", help=argparse.SUPPRESS)
     parser.add_argument("--only", nargs="+", metavar="NAME", help="such as etcd or etcd-3.5.4")
     parser.add_argument("--fixed", action="store_true", help="search the releases with the fix")
-    parser.add_argument("--cpu", type=float, default=300, help="seconds for each release (300)")
-    parser.add_argument("--seed", type=int, default=9001, help="the first seed (9001)")
+    parser.add_argument("--cpu", type=float, default=600, help="seconds for each release (600)")
+    parser.add_argument("--seed", type=int, default=1, help="the first seed (1)")
     parser.add_argument("--jobs", type=int, default=2, help="runs at a time (2)")
     parser.add_argument("--dir", type=Path, help="for the campaigns (a new one in results/)",
                         default=Path(time.strftime("results/released/%Y%m%dT%H%M%S")))

@@ -19,7 +19,7 @@ class ReadProgress(unittest.TestCase):
                      {"seed": 2, "verdict": "invalid", "kept": "run", "cpu-seconds": 5}]
             text = "".join(json.dumps(line) + "\n" for line in lines)
             (folder / "campaign.jsonl").write_text(text + '{"seed": 3, "ver')
-            self.assertEqual(read_progress(folder, 10).row("#1"), "may-be | 2 | 9 | seed 2")
+            self.assertEqual(read_progress(folder, 10).row("#1"), "may-be | 2 | 9 | run")
             self.assertEqual(read_progress(folder, 10).row("#2"), "no | 2 | 9 | 1 invalid")
             self.assertIn("not ruled out | 2", read_progress(folder, 10).row("#3"))
             self.assertEqual(read_progress(folder, 8).row("#1"), "no | 1 | 8 | 0 invalid")

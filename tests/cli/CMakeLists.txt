@@ -144,6 +144,8 @@ set_tests_properties(points PROPERTIES LABELS integration TIMEOUT 600 COST 40)
 python_test(power_failure power_failure_test.py -v $<TARGET_FILE:faultline>)
 set_tests_properties(power_failure PROPERTIES LABELS integration TIMEOUT 600 COST 40)
 
+python_test(sweep sweep_test.py -v $<TARGET_FILE:faultline>)
+set_tests_properties(sweep PROPERTIES LABELS integration TIMEOUT 600 COST 40)
 python_test(point_search point_search_test.py -v $<TARGET_FILE:faultline>)
 set_tests_properties(point_search PROPERTIES LABELS integration TIMEOUT 600 COST 40)
 # Runs leave the machine's files alone, and repeat whatever caches and addresses it has.

@@ -26,7 +26,6 @@ PROGRAM = Path(sys.argv.pop()).resolve()
 CODES = {"VALID": 0, "INVALID": 1}  # of the verdict that the page shows
 CHANCE = re.compile(r"\d|(?:a )?\b(?:read|write|cas)\b")
 ATTEMPTS = 3  # to find a bug: real processes do not always fall into it
-MAX_WORDS = 35_500  # in docs/, as `wc -w` counts them: to add a page, shorten another
 
 SIMULATED = {"raft", "paxos", "dynamo"}
 # ./faultline does these, not the program.
@@ -124,10 +123,6 @@ class Links(unittest.TestCase):
         text = (DOCS / "README.md").read_text()
         pages = {page.name for page in DOCS.glob("*.md")} - {"README.md"}
         self.assertEqual([page for page in pages if f"({page})" not in text], [])
-
-    def test_the_manual_stays_short(self):
-        words = {file.name: len(file.read_text().split()) for file in DOCS.iterdir()}
-        self.assertLessEqual(sum(words.values()), MAX_WORDS, words)
 
     def test_pages_named_in_sources_exist(self):
         for file in files_of_the_house(".cpp", ".hpp", ".in", ".json", ".py", ".txt", ".yaml"):

@@ -1,4 +1,4 @@
-"""Tests the memory of points in runs and campaigns, and how faults at points are shown.
+"""Tests the counts of points in runs and campaigns, and how faults at points are shown.
 
 usage: point_search_test.py [TEST] PROGRAM
 """
@@ -41,7 +41,7 @@ class PointSearch(ScratchTarget):
         return json.loads(text.split('id="run">')[1].split("</script>")[0])
 
 
-class Memory(PointSearch):
+class Counts(PointSearch):
     def test_a_run_stores_its_points_and_hits(self) -> None:
         self.run_program(f"test {POINTS}")
         points = self.read("results/latest/points.json")["points"]
@@ -66,7 +66,6 @@ class Memory(PointSearch):
         self.run_program(f"campaign {POINTS} --seeds 1-10 --jobs 8 --dir many --keep-all")
         repeats = self.repeats("one")
         self.assertEqual(repeats, self.repeats("many"))
-        self.assertEqual(["--prefer" in each for each in repeats], [False] * 3 + [True] * 7)
         self.assertEqual(self.read("one/campaign-points.json"),
                          self.read("many/campaign-points.json"))
         last = self.lines("many/runs/seed-10/latest/history.jsonl")
@@ -93,7 +92,6 @@ class Memory(PointSearch):
         journal = self.here / "c/campaign.jsonl"
         journal.write_text("".join(journal.read_text().splitlines(keepends=True)[:-1]))
         self.run_program(command)
-        self.assertIn("--prefer", self.repeats("c")[-1])
         self.assertEqual(self.read("c/campaign-points.json")[0]["runs"], 6)
 
     def test_merge_adds_up_the_shards(self) -> None:

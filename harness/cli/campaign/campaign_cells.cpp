@@ -12,6 +12,7 @@
 #include "harness/registry/plan_defaults.hpp"
 #include "harness/registry/registry.hpp"
 #include "harness/session/checked_known_bugs.hpp"
+#include "harness/cli/campaign/swept_scenarios.hpp"
 
 namespace faultline::cli {
 namespace {
@@ -113,9 +114,7 @@ void refuse_common(const Cells& cells) {
   if (common) throw UsageError(why);
 }
 
-CampaignCell describe(const PlanOptions& options, std::uint64_t seed) {
-  const TestPlan plan = options.plan(seed);
-  const Fields given = options.given();
+CampaignCell describe(const TestPlan& plan, const Fields& given) {
   Fields fields = given;
   fields.erase("--seed");
   CampaignCell cell{name_of(plan, given), arguments(plan, fields)};
@@ -203,7 +202,7 @@ Cells make_cells(const PlanOptions& options, const MatrixOptions& matrix, const 
     Misfit found = misfit(of_cell, seeds);
     used.see(combination, found);
     if (found.why.empty()) {
-      cells.cells.push_back({describe(of_cell, seeds.at(0)), std::move(of_cell)});
+      cells.cells.push_back({describe(of_cell.plan(seeds.at(0)), of_cell.given()), std::move(of_cell)});
     } else {
       cells.left_out.push_back({fmt::format("{}", fmt::join(values, " ")), std::move(found.why)});
     }
@@ -211,6 +210,19 @@ Cells make_cells(const PlanOptions& options, const MatrixOptions& matrix, const 
   refuse_common(cells);
   used.require_all();
   return cells;
+}
+
+Cells make_swept_cell(const PlanOptions& options, const std::string& scenario) {
+  sweep::Scenarios swept = swept_scenarios(scenario, options);
+  if (swept.plans.empty())
+    throw UsageError("the target can play no scenario: " + swept.skipped.at("first-start"));
+  const TestPlan& first = swept.plans.front();
+  require<UsageError>(checked_known_bugs(first.target));
+  Fields given = options.given();
+  given.insert({"--target", "--env"});
+  CampaignCell cell = describe(first, given);
+  cell.name = first.target;
+  return {{{std::move(cell), options, std::move(swept)}}, {}};
 }
 
 }  // namespace faultline::cli

@@ -10,6 +10,7 @@
 #include "harness/cli/plan_options.hpp"
 #include "harness/search/campaign/campaign.hpp"
 #include "harness/search/campaign/seed_set.hpp"
+#include "harness/search/sweep/sweep.hpp"
 
 namespace faultline::cli {
 
@@ -38,6 +39,7 @@ struct Cells {
   struct Cell {
     CampaignCell description;
     PlanOptions options;
+    std::optional<sweep::Scenarios> swept = {};  // The cell of `sweep` has these.
   };
   std::vector<Cell> cells;
   std::vector<LeftOutCell> left_out;  // combinations that do not fit together
@@ -48,5 +50,8 @@ struct Cells {
 // names something that is in no combination that fits, or both an axis and its single flag are
 // given.
 Cells make_cells(const PlanOptions& options, const MatrixOptions& matrix, const SeedSet& seeds);
+
+// Returns the one cell of `sweep`. Throws UsageError.
+Cells make_swept_cell(const PlanOptions& options, const std::string& scenario);
 
 }  // namespace faultline::cli

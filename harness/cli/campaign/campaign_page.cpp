@@ -18,6 +18,7 @@
 #include "harness/session/facts/run_report.hpp"
 #include "harness/session/judge.hpp"
 #include "harness/store/atomic_file.hpp"
+#include "harness/cli/campaign/sweep_report.hpp"
 
 namespace faultline::cli {
 namespace {
@@ -49,6 +50,7 @@ std::string link_to(const std::string& kept, const fs::path& folder) {
 Json json_of(const Campaign& campaign, const RunRecord& record, const fs::path& folder) {
   return {{"cell", campaign.cells[record.cell].name},
           {"seed", std::to_string(record.seed)},  // a page's numbers end at 2^53
+          {"name", record.name()},
           {"verdict", to_string(record.verdict)},
           {"reason", shortened_for_page(failure_text(record))},
           {"strikes", record.last_strikes},
@@ -226,11 +228,26 @@ Json commands_of_cells(const Campaign& campaign) {
   Json commands = Json::array();
   const std::string_view test = "test";
   for (const CampaignCell& cell : campaign.cells) {
+    if (campaign.is_only_sweep) return Json::array({own_command(campaign.command)});
     const std::string options = cell.options.substr(std::min(test.size(), cell.options.size()));
     commands.push_back(
         own_command(fmt::format("campaign{} --seeds {}", options, campaign.seeds.text())));
   }
   return commands;
+}
+
+Json sweep_json(const sweep::Coverage& coverage, const fs::path& folder) {
+  Json grid = Json::object();
+  for (const auto& [name, squares] : coverage.grid) {
+    for (const auto& [fault, square] : squares) {
+      grid[name][fault] = {{"cases", square.cases.all},
+                           {"tried", square.cases.done},
+                           {"invalid", square.invalid},
+                           {"undecided", square.undecided},
+                           {"link", link_to(square.example, folder)}};
+    }
+  }
+  return {{"facts", sweep_facts(coverage)}, {"grid", std::move(grid)}};
 }
 
 Json about(const CampaignState& state) {
@@ -287,8 +304,8 @@ std::string campaign_page(const CampaignState& state, const fs::path& folder) {
   const CampaignSummary summary = summarise(state.campaign, state.records);
   const Verdict verdict = summary.total.verdict();
   const Coverage coverage(state.records);
-  Json json{{"name", "campaign"},
-            {"file", "campaign"},
+  Json json{{"name", state.campaign.name()},
+            {"file", state.campaign.name()},
             {"verdict", to_string(verdict)},
             {"headline", conclusion(summary)},
             {"caution", caution(state, summary.total)},
@@ -305,6 +322,7 @@ std::string campaign_page(const CampaignState& state, const fs::path& folder) {
             {"points", points_by_cell(state)},
             {"growth", growth(state.records)},
             {"ops_by_outcome", coverage.outcomes()}};
+  if (summary.swept) json["sweep"] = sweep_json(*summary.swept, folder);
   json["summary"].erase("causes");  // the page has its own
   const auto failed = static_cast<std::size_t>(
       std::ranges::count_if(state.records, std::not_fn(&RunRecord::passes)));
@@ -313,7 +331,7 @@ std::string campaign_page(const CampaignState& state, const fs::path& folder) {
   for (const LeftOutCell& cell : state.campaign.left_out) {
     json["left_out"].push_back({cell.name, cell.why});
   }
-  return campaign_html("campaign", verdict, json);
+  return campaign_html(state.campaign.name(), verdict, json);
 }
 
 std::string write_campaign_page(const CampaignState& state, const fs::path& file) {

@@ -1,4 +1,4 @@
-// Shows a campaign: its progress, the runs that failed, the summary by cell, JUnit XML, Markdown.
+// Shows a campaign: its progress, the runs that failed, the summary by cell.
 // Used on the main thread.
 #pragma once
 
@@ -15,6 +15,8 @@
 
 namespace faultline::cli {
 
+inline constexpr std::size_t kMostRanges = 20;  // of seeds that are shown
+
 // On standard error: a live line on a terminal, otherwise a line now and then.
 class CampaignProgress {
  public:
@@ -22,6 +24,8 @@ class CampaignProgress {
   // after that many seconds.
   CampaignProgress(std::size_t planned, std::size_t done_before, std::optional<double> time = {});
 
+  // The line then begins with that text, in the place of the number of runs.
+  void show_sweep(std::function<std::string()> text) { sweep_ = std::move(text); }
   void see(const RunRecord& record);
   void tick() {
     line_.show([this] { return text(); });
@@ -34,6 +38,7 @@ class CampaignProgress {
   std::string text() const;
 
   LiveLine line_;
+  std::function<std::string()> sweep_;
   const std::size_t planned_;
   const std::size_t before_;
   const std::optional<double> time_;
@@ -50,6 +55,7 @@ void print_failure(const Campaign& campaign, const RunRecord& record);
 void print_json(const Campaign& campaign, const RunRecord& record);
 
 void print_table(const CampaignSummary& summary);
+void print_sweep(const sweep::Coverage& coverage);
 // Why runs failed, with an example of each cause.
 void print_causes(const CampaignSummary& summary);
 // "3 of 1000 runs"
@@ -59,22 +65,9 @@ std::string conclusion(const CampaignSummary& summary);
 // The same on a line of its own, with the requirements that were not met.
 void print_conclusion(const CampaignSummary& summary);
 
-// A suite a cell, a case a run: so CI systems know each seed by its name from one build to the
-// next. An invalid run is a failure, an unknown one an error, as are, in one case for each cell,
-// runs that did not take place. A cell that was left out is a case that was skipped. `records`: as
-// for print_failure().
-std::string junit_of(const Campaign& campaign, const std::vector<RunRecord>& records);
-
-// A table of the cells, and the first runs that failed, as Markdown. `records`: as above.
-std::string markdown_of(const Campaign& campaign, const std::vector<RunRecord>& records);
-
 void print_left_out(const Campaign& campaign);
 // Those that are not valid, or did not meet a requirement.
 void print_failures(const Campaign& campaign, const std::vector<RunRecord>& records);
 // The last line of --json, with what is `extra`.
 void print_summary_json(const Campaign& campaign, const CampaignSummary& summary, Json extra);
-// Writes the files that --junit and --summary name.
-void write_campaign_files(const ResultFiles& files, const Campaign& campaign,
-                          const std::vector<RunRecord>& records);
-
 }  // namespace faultline::cli

@@ -19,6 +19,7 @@
 #include "harness/search/campaign/campaign_points.hpp"
 #include "harness/search/campaign/campaign_runner.hpp"
 #include "harness/session/facts/run_report.hpp"
+#include "harness/cli/campaign/campaign_files.hpp"
 
 namespace faultline::cli {
 namespace {
@@ -40,7 +41,7 @@ std::vector<std::string> doubled_runs(const Merged& merged) {
         std::find_if(merged.records.begin(), merged.records.end(),
                      [&](const RunRecord& record) { return record.number == again.number; });
     const bool same = first->verdict == again.verdict;
-    lines.push_back(fmt::format("seed {}, {}: {}{}", again.seed,
+    lines.push_back(fmt::format("{}, {}: {}{}", again.name(),
                                 merged.campaign.cells[again.cell].name, to_string(first->verdict),
                                 same ? "" : fmt::format(" and {}", to_string(again.verdict))));
   }
@@ -81,7 +82,7 @@ void print_merged(const Merged& merged, const CampaignSummary& summary, std::siz
   print_failures(merged.campaign, merged.records);
   print_table(summary);
   print_tried_values(merged.records);
-  print_points(merged.points);
+  summary.swept ? print_sweep(*summary.swept) : print_points(merged.points);
   print_causes(summary);
   print_conclusion(summary);
 }
@@ -123,7 +124,7 @@ void add_campaign_merge_command(Command& campaign) {
   auto options = std::make_shared<MergeOptions>();
   Command& command = campaign.add_command("merge", "Put the results of several shards together");
   command.examples = {
-      {"campaign merge shard-0 shard-1 --html report.html", "of two machines, with one report"}};
+      {campaign.name + " merge shard-0 shard-1 --html report.html", "of two machines, with one report"}};
   command.add_value("directories", options->directories, "DIR", "directories of the shards")
       .required = true;
   command.add_value("--html", options->html, "FILE", "write an HTML report of all shards together");
@@ -134,8 +135,8 @@ void add_campaign_merge_command(Command& campaign) {
       "accept shards of different builds of faultline, in which a seed may mean another test");
   command.add_flag("--json", options->json, "print one line of JSON per run, then a summary")
       .group = kOutputOptions;
-  command.run = [options] {
-    const ResultFiles files("faultline campaign merge", options->files);
+  command.run = [options, &campaign] {
+    const ResultFiles files("faultline " + campaign.name + " merge", options->files);
     const auto merge = [&] {
       if (options->html) require_place_of_report(*options->html);
       return merge_shards(*options, files);

@@ -29,6 +29,10 @@ class Points {
   // See PointPower. A Node has no way to learn that its disk failed, so snares with such a fault
   // never snap.
   Task<std::optional<Strike>> await_trap(Trap trap, Time deadline);
+  void cancel_trap() {
+    if (waiter_) end_wait(std::nullopt);
+  }
+  std::vector<PointVisit> take_visits() { return table_.take_visits(); }
   std::vector<PointCount> counts() const { return table_.counts(); }
 
  private:

@@ -66,6 +66,8 @@ class SimEnvironment final : public Environment,
   Task<std::optional<Strike>> await_trap(Trap trap, Time deadline) override {
     return points_->await_trap(std::move(trap), deadline);
   }
+  void cancel_trap() override { points_->cancel_trap(); }
+  std::vector<PointVisit> take_visits() override { return points_->take_visits(); }
   bool kill_processes(NodeId node) override;
   void reset_connections(NodeId node);
   void reset_connection(NodeId node, RequestId request);

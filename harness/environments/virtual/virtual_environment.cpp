@@ -48,10 +48,6 @@ json pairs_of(const Links& links) {
   return list;
 }
 
-void set_trap(const Trap& trap, int bell) {
-  require_answer({{"do", "trap"}, {"trap", trap}, {"bell", bell}});
-}
-
 std::optional<Strike> take_strike() {
   const json answer = require_answer({{"do", "strike"}});
   return answer.contains("strike") ? std::optional(answer["strike"].get<Strike>()) : std::nullopt;
@@ -298,15 +294,21 @@ std::vector<PointCount> VirtualEnvironment::points() {
   return answer->at("points");
 }
 
+std::vector<PointVisit> VirtualEnvironment::take_visits() {
+  const std::size_t room = PointTable::kMaxPoints * 512 * static_cast<std::size_t>(nodes_);
+  return require<EnvironmentLost>(ask({{"do", "points"}, {"visits", true}}, room)).at("points");
+}
+
 // The supervisor writes to a pipe when the trap snaps, which wakes us at that very instant.
 Task<std::optional<Strike>> VirtualEnvironment::await_trap(Trap trap, Time deadline) {
   auto pipe = local::open_pipe();
   if (!pipe) throw EnvironmentLost(pipe.error().message);
   const auto bell = std::make_shared<asio::posix::stream_descriptor>(loop_, pipe->from.release());
-  set_trap(trap, pipe->to.get());
-  clock_.call_at(deadline, [weak = std::weak_ptr(bell)] {
+  require_answer({{"do", "trap"}, {"trap", trap}, {"bell", pipe->to.get()}});
+  cancel_trap_ = [weak = std::weak_ptr(bell)] {
     if (const auto waiting = weak.lock()) waiting->cancel();
-  });
+  };
+  clock_.call_at(deadline, cancel_trap_);
   boost::system::error_code is_cancelled;
   co_await bell->async_wait(asio::posix::stream_descriptor::wait_read,
                             asio::redirect_error(asio::use_awaitable, is_cancelled));

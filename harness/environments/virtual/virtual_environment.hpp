@@ -116,6 +116,8 @@ class VirtualEnvironment final : public Environment,
 
   std::vector<PointCount> points() override;
   Task<std::optional<Strike>> await_trap(Trap trap, Time deadline) override;
+  void cancel_trap() override { cancel_trap_(); }
+  std::vector<PointVisit> take_visits() override;
   bool kill_processes(NodeId node) override;
 
   Result<void> launch(NodeId node, std::vector<std::string> argv) override;
@@ -149,6 +151,7 @@ class VirtualEnvironment final : public Environment,
   std::map<NodeId, std::vector<std::string>> lost_files_;
   std::map<NodeId, std::vector<LostChange>> lost_changes_;
   std::set<NodeId> damaged_;
+  std::function<void()> cancel_trap_ = [] {};
   local::OwnNodes own_nodes_;
   std::unique_ptr<StackLauncher> launcher_;  // if there is a stack
 };

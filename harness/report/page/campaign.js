@@ -43,7 +43,7 @@ function factsOf({summary, seconds, seeds}) {
 
 // A run by its name, which leads to what is kept of it.
 function runName(run) {
-  const name = fromRun('seed ' + run.seed + ', ' + run.cell);
+  const name = fromRun(run.name + ', ' + run.cell);
   if (!run.link) return name;
   return element('a', {href: run.link.split('/').map(encodeURIComponent).join('/')}, name);
 }
@@ -155,7 +155,7 @@ function showSlowest({slowest}) {
   byId('slowest').hidden = !slowest.length;
   byId('slowest-table').append(table('Slowest runs', ['run', 'run time', 'ops', 'command'],
     slowest.map((run) => [runName(run), longTime(run.seconds), count(run.ops),
-      copyButton('repeat seed ' + run.seed, run.repeat)])));
+      copyButton('repeat ' + run.name, run.repeat)])));
 }
 
 // Whoever tries a known bug wants to see that it is found.
@@ -175,6 +175,7 @@ function showCampaign() {
   showCauses(campaign);
   showFailures(campaign);
   showCells(campaign);
+  showSweep(campaign);
   showFaults(campaign);
   showPoints(campaign.points);
   showGrowth(campaign);

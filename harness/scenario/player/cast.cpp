@@ -170,6 +170,26 @@ NodeSet Cast::up() const {
   return has_majority() ? in_majority() : nodes;
 }
 
+// The leader knows most, and a node that is away knows least.
+void Cast::name_struck(NodeId node) {
+  const NodeSet rest = without(all_, {node});
+  const NodeSet present = up();
+  std::vector<NodeId> others(rest.begin(), rest.end());
+  std::ranges::stable_sort(others, std::greater(), [&](NodeId other) {
+    return std::tuple(present.contains(other), leader_ && leader_->node == other,
+                      !latest_.contains(other));
+  });
+  names_["struck"] = {node};
+  names_["ahead"] = {others.begin(), others.begin() + std::ssize(others) / 2};
+}
+
+std::vector<std::pair<std::string, NodeSet>> Cast::fixed_roles() const {
+  std::vector<std::pair<std::string, NodeSet>> roles(names_.begin(), names_.end());
+  for (const std::string& role : words_of(leader_ ? "leader followers latest all" : "latest all"))
+    roles.emplace_back(role, nodes_with_role(role, {}));
+  return roles;
+}
+
 NodeSet Cast::nodes_with_role(const std::string& role, const NodeSet& mentioned) const {
   if (names_.contains(role)) return names_.at(role);
   NodeSet leaders = leader_ ? NodeSet{leader_->node} : NodeSet();

@@ -45,6 +45,8 @@ class Cast {
   // Takes every completion of the nemesis.
   void see(const Op& done);
   void see_leader(const Leader& leader) { leader_ = leader; }
+  // Gives the names that the sequel of a trap has. Call it before the strike is seen.
+  void name_struck(NodeId node);
   void see_event(NodeId node) { latest_ = {node}; }
 
   // Finds the nodes of the step's fields, and gives the names of a step `name`. The error names a
@@ -53,6 +55,9 @@ class Cast {
   // Replaces the names in a text, also those in "old=full" and "old>new".
   std::string with_nodes(const std::string& text) const;
 
+  // Returns the names, and then the roles in which the seed has no choice.
+  std::vector<std::pair<std::string, NodeSet>> fixed_roles() const;
+  const NodeSet& latest() const { return latest_; }
   const NodeSet& all() const { return all_; }
   NodeSet with(Harm::Kind kind) const;
   NodeSet running() const;  // These are members, and neither down nor paused.

@@ -70,8 +70,8 @@ std::vector<std::optional<Op>> Player::calls_of(const Step& step) {
     const Value count = step.get("count", step.verb == "writes" ? 3 : 1);
     return std::vector<std::optional<Op>>(static_cast<std::size_t>(count_in(count)->draw(rng_)));
   }
-  std::vector<Value> keys{load_->has_keys() ? first_key_ + step.get("key", 0).integer() : Value()};
-  if (!has_literals_ && !step.has("key") && !load_->recent_keys().empty())
+  std::vector<Value> keys{load_->has_keys() ? needs_.first_key + step.get("key", 0).integer() : Value()};
+  if (!needs_.has_literals && !step.has("key") && !load_->recent_keys().empty())
     keys = load_->recent_keys();
   std::vector<std::optional<Op>> calls;
   for (const Value& key : keys)
@@ -159,7 +159,7 @@ Task<Player::Called> Player::insist(std::optional<Op> op, NodeSet via, Duration 
     if (called) last = called;
     // This attempt may take effect after any later write, and so spoil an expected result.
     if (called && called->completion.type == OpType::info && op && op->f != f::kRead &&
-        expects_results_)
+        needs_.expects_results)
       break;
     if (called && !is_answered(called->completion)) {
       co_await stage_.sleep(std::clamp(waited / 4, 10 * kMillisecond, kSecond / 2));
@@ -229,7 +229,7 @@ Task<Player::Outcome> Player::call_once(const Step& step, std::optional<Op> op, 
 // Puts what the step expects of the operation into the history, where the verdict finds it.
 Task<Player::Outcome> Player::conclude(const Step& step, Stage::Performed done) {
   const Op& asked = done.invocation;
-  if (step.has("returns") || step.get("expect", "any") != Value("any")) {
+  if (!is_struck_ && (step.has("returns") || step.get("expect", "any") != Value("any"))) {
     Value::List parts{label_of(step), asked.process, asked.time, step.get("expect", "ok")};
     if (step.has("returns")) parts.push_back(step.get("returns"));
     const Op op = invocation(kExpectOutcome, parts);

@@ -50,7 +50,7 @@ struct FaultStep {
     if (verb.nemesis == "partition") return partition();
     if (step.verb == "packet")
       return {op(Value::List{choice("fault"), "links", names_of(links())})};
-    if (step.verb == "strike") return {op(strike())};
+    if (verb.nemesis == kPointNemesis) return {op(strike())};
     if (step.verb == "compact") return {op(count_in(step.get("keep", 0))->draw(rng))};
     if (step.verb == "nemesis") return step.has("function") ? raw_op() : drawn_op();
     if (verb.function.empty()) return commands();

@@ -43,16 +43,25 @@ void Player::see(const Op& op) {
   knows_leader_ = is_served_ = false;
 }
 
-Task<> Player::play(const Scenario& scenario, Rng rng) {
+Task<> Player::begin(const Scenario& scenario, Rng rng) {
   rng_ = rng;
   habits_ = rng.split("habits");
   number_ = 0;
   knows_leader_ = false;
   if (load_ != nullptr) co_await prepare(scenario);
   former_ = cast_.leader();
+}
+
+Task<bool> Player::play_next(const Step& step) {
+  ++number_;
+  if (step.verb == "trap") trap_number_ = number_;
+  return play_step(step);
+}
+
+Task<> Player::play(const Scenario& scenario, Rng rng) {
+  co_await begin(scenario, rng);
   for (const Step& step : scenario.steps) {
-    ++number_;
-    const bool has_happened = co_await play_step(step);
+    const bool has_happened = co_await play_next(step);
     if (!has_happened) break;
   }
 }
@@ -60,23 +69,25 @@ Task<> Player::play(const Scenario& scenario, Rng rng) {
 // The first `new-leader` and the count of elections both need to know who led before. Some systems
 // elect a leader only when the first write has created their data.
 Task<> Player::prepare(const Scenario& scenario) {
-  bool has_drawn = false;
+  // A sequel may draw operations, and a survey must use the same keys as its trials.
+  const bool may_have_sequel = setup_.plan.survey || std::ranges::count(scenario.steps, "trap", &Step::verb) > 0;
+  bool has_drawn = may_have_sequel;
   for (const Step* step : all_steps(scenario.steps)) {
-    reads_logs_ |= step->verb == "await" && step->has("log");
-    has_literals_ |= is_literal(*step, *load_) && (step->verb != "read" || step->has("returns"));
-    expects_results_ |= step->has("returns");
-    awaits_new_leaders_ |= step->has("new-leader");
+    needs_.reads_logs |= step->verb == "await" && step->has("log");
+    needs_.has_literals |= is_literal(*step, *load_) && (step->verb != "read" || step->has("returns"));
+    needs_.expects_results |= step->has("returns");
+    needs_.awaits_new_leaders |= step->has("new-leader");
     has_drawn |= is_drawn(*step, *load_);
   }
   const Outcome led = co_await await_leader(2 * kSecond);
-  if (!led.has_happened && (load_->has_keys() || !has_literals_)) {
+  if (!led.has_happened && (load_->has_keys() || !needs_.has_literals)) {
     const NodeSet anywhere;
     co_await write(1, anywhere, patience_);
     has_drawn = true;
   }
   co_await await_leader(patience_);
   // The workload's generator must not meet the values in the file, so those get other keys.
-  if (has_literals_ && has_drawn) first_key_ = 1'000'000;
+  if (needs_.has_literals && has_drawn) needs_.first_key = 1'000'000;
 }
 
 bool Player::can_play(const Step& step) const {
@@ -92,21 +103,25 @@ Task<bool> Player::play_step(const Step& step) {
   if (has_missed_) co_return false;
   if (step.has("chance") && rng_.between(1, 100) > step.get("chance").integer()) co_return true;
   if (!can_play(step)) co_return true;
-  if (!step.steps.empty()) {
+  if (verb_of(step).kind == Verb::Kind::group) {
     const bool has_happened = co_await play_group(step);
     co_return has_happened;
   }
-  const Outcome outcome = co_await perform(step);
+  Task<Outcome> task = step.verb == "trap" ? set_trap(step) : perform(step);
+  const Outcome outcome = co_await std::move(task);
   if (load_ == nullptr) co_return outcome.has_happened || verb_of(step).kind != Verb::Kind::fault;
+  co_await end_step(step, outcome);
+  co_return outcome.has_happened;
+}
+
+Task<> Player::end_step(const Step& step, Outcome outcome) {
   setup_.note(printable(fmt::format("{:8.3f} s {:3}  {:<32}  {}{}", to_seconds(stage_.now()),
                                     number_, to_string(step),
                                     outcome.has_happened ? "" : "DID NOT HAPPEN: ", outcome.text)));
-  if (!outcome.has_happened) {
-    has_missed_ = true;
-    const Op missed = invocation(kMissedStep, Value::List{label_of(step), outcome.text});
-    co_await stage_.inject(missed);
-  }
-  co_return outcome.has_happened;
+  has_missed_ |= !outcome.has_happened;
+  if (outcome.has_happened || is_struck_) co_return;
+  const Op missed = invocation(kMissedStep, Value::List{label_of(step), outcome.text});
+  co_await stage_.inject(missed);
 }
 
 std::string Player::label_of(const Step& step) const {
@@ -170,7 +185,7 @@ Task<Player::Outcome> Player::perform(const Step& step) {
     const Range allowed = *elections_in(step.get("that"));
     const Op op =
         invocation(kExpectElections, Value::List{label_of(step), allowed.min, allowed.max});
-    co_await stage_.inject(op);
+    if (!is_struck_) co_await stage_.inject(op);
   } else if (step.verb == "await") {
     outcome = co_await await(step, *roles);
     outcome.has_happened |= step.get("expect") == Value("any");
@@ -187,7 +202,7 @@ Task<Player::Outcome> Player::inject(const Step& step, const Roles& roles) {
   // `new-leader` must not take an earlier election for one that this fault has caused. But a look
   // takes time, so faults that follow each other at once have none between them.
   const bool is_heal = verb_of(step).kind == Verb::Kind::heal;
-  if (awaits_new_leaders_ && !is_heal && stage_.now() > disturbed_ + kMillisecond)
+  if (needs_.awaits_new_leaders && !is_heal && stage_.now() > disturbed_ + kMillisecond)
     co_await await_leader(0);
   // Faults build on those before them, also on one that a step beside this one is injecting.
   co_await stage_.await_nemesis();
@@ -201,7 +216,7 @@ Task<Player::Outcome> Player::inject(const Step& step, const Roles& roles) {
   const bool insists = must_work && verb_of(step).kind == Verb::Kind::action;
   const bool was_led = cast_.leader() && cast_.up().contains(cast_.leader()->node);
   if (was_led && !is_heal) former_ = cast_.leader();
-  if (reads_logs_) take_lines();
+  if (needs_.reads_logs) take_lines();
   first_line_ = lines_.size();
   const Time deadline = stage_.now() + patience_;
   for (const Op& op : ops) {

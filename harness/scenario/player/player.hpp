@@ -1,8 +1,8 @@
 // Player: carries out the steps of scenarios as ordinary operations, on a Stage. It plays both the
 // scenario of a user and those that the random search draws. On the run's event loop.
 //
-// player.cpp has the order of steps and the faults, wait_steps.cpp the waits, and client_steps.cpp
-// the operations of clients.
+// player.cpp has the order of steps and the faults, wait_steps.cpp the waits, client_steps.cpp
+// the operations of clients, and trap_steps.cpp the trap.
 #pragma once
 
 #include <functional>
@@ -39,6 +39,18 @@ class Player {
 
   // Plays the steps, up to the first one that does not happen. The scenario must outlive the task.
   Task<> play(const Scenario& scenario, Rng rng);
+  // These two do the same step by step. The second returns whether the step has happened.
+  Task<> begin(const Scenario& scenario, Rng rng);
+  Task<bool> play_next(const Step& step);
+
+  // Takes the completion of a trap's strike. The steps were not written for that fault, so from now
+  // on they need not happen, and have no expectations.
+  void see_strike(const Op& done);
+  // Waits for a trap after the last step. If it does not snap, it is a step that did not happen.
+  Task<> await_strike(const Step& trap);
+  // Plays the steps of the trap in the place of the player that has set it.
+  Task<> play_sequel(const Step& trap, const Player& before);
+
   void set_patience(Duration patience) { patience_ = patience; }
   void reseed(const Rng& rng) { rng_ = rng; }
   // Takes every event of the run, in order.
@@ -52,10 +64,20 @@ class Player {
     bool has_happened = true;
     std::string text = {};  // This says what happened, or why it did not.
   };
+  // These hold for the whole scenario.
+  struct Needs {
+    bool reads_logs = false;
+    bool has_literals = false;
+    bool expects_results = false;
+    bool awaits_new_leaders = false;
+    std::int64_t first_key = 0;  // This is added to the keys in the file.
+  };
   using Called = std::optional<Stage::Performed>;
 
   Task<> prepare(const Scenario& scenario);
   Task<bool> play_step(const Step& step);
+  Task<> end_step(const Step& step, Outcome outcome);
+  Task<Outcome> set_trap(const Step& step);
   Task<bool> play_group(const Step& step);
   Task<bool> play_beside(const Step& step);
   const Step* choose(const Step& step);
@@ -95,13 +117,11 @@ class Player {
   bool is_served_ = false;        // An operation has succeeded since the latest fault or heal.
   Time disturbed_ = 0;            // by the latest fault or heal
   std::optional<Leader> former_;  // `new-leader` waits for another leader than this one.
-  bool reads_logs_ = false;
   std::vector<LogLine> lines_;
   std::size_t first_line_ = 0;  // The lines from here on came after the latest fault or heal.
-  bool has_literals_ = false;
-  bool expects_results_ = false;
-  bool awaits_new_leaders_ = false;
-  std::int64_t first_key_ = 0;  // This is added to the keys in the file.
+  int trap_number_ = 0;
+  bool is_struck_ = false;
+  Needs needs_;
 };
 
 }  // namespace faultline::scenario

@@ -44,6 +44,27 @@ std::string misfit(const ShardJournal& journal, const ShardJournal& first, Build
       journal.place, journal.campaign.build, first.place, first.campaign.build);
 }
 
+Result<RunRecord> placed_in(const Campaign& campaign, RunRecord record) {
+  record.is_optional = record.swept && !campaign.is_only_sweep;
+  if (record.swept ? record.number >= kFirstSweptRun && !campaign.sweep_hash.empty()
+                   : record.number < campaign.size()) {
+    const CampaignRun run = campaign.run(record.number);
+    if (run.cell == record.cell && run.seed == record.seed) return record;
+  }
+  return Error{fmt::format("the campaign has no run {} of cell {} with seed {}", record.number,
+                           record.cell, record.seed)};
+}
+
+// A shard may have ended before it knew the cases. Returns false if it knows other ones.
+bool merge_scopes(const Campaign& shard, Campaign& whole) {
+  for (std::size_t i = 0; i < shard.scopes.size(); ++i) {
+    const sweep::Scope& scope = shard.scopes[i];
+    if (whole.scopes.at(i).hash.empty()) whole.scopes[i] = scope;
+    if (!scope.hash.empty() && scope.hash != whole.scopes[i].hash) return false;
+  }
+  return true;
+}
+
 }  // namespace
 
 std::string to_string(Shard shard) {
@@ -65,8 +86,11 @@ Result<Shard> parse_shard(std::string_view text) {
 }
 
 CampaignRun Campaign::run(std::size_t number) const {
-  assert(number < size());
-  return {number, number % cells.size(), seeds.at(number / cells.size())};
+  const bool is_swept = number >= kFirstSweptRun;
+  assert(is_swept || number < size());
+  const std::size_t index = is_swept ? number - kFirstSweptRun : number;
+  const std::size_t position = index / cells.size();
+  return {number, index % cells.size(), seeds.at(is_swept ? 0 : position), position};
 }
 
 bool Campaign::has(std::size_t number) const {
@@ -102,6 +126,8 @@ Json to_json(const Campaign& campaign) {
   if (!campaign.command.empty()) json["command"] = campaign.command;
   if (campaign.timed) json["timed"] = true;
   if (!campaign.search.empty()) json["search"] = campaign.search;
+  if (!campaign.sweep_hash.empty()) json["sweep"] = campaign.sweep_hash;
+  if (campaign.is_only_sweep) json["only-sweep"] = true;
   return json;
 }
 
@@ -117,6 +143,8 @@ Result<Campaign> campaign_from_json(const Json& json) {
   if (fields.has("command")) fields.read("command", campaign.command);
   if (fields.has("timed")) fields.read("timed", campaign.timed);
   if (fields.has("search")) fields.read("search", campaign.search);
+  if (fields.has("sweep")) fields.read("sweep", campaign.sweep_hash);
+  if (fields.has("only-sweep")) fields.read("only-sweep", campaign.is_only_sweep);
   const Json* const cells = fields.list("cells");
   const Json* const left_out = fields.list("left-out");
   if (fields.error()) return *fields.error();
@@ -148,7 +176,8 @@ std::string difference(const Campaign& a, const Campaign& b) {
     return fmt::format("{} ({}, not {})", what, x, y);
   };
   if (a.program != b.program) return say("the version of faultline", a.program, b.program);
-  if (a.timed != b.timed) return "whether --for or --cpu ends them";
+  if (a.is_only_sweep != b.is_only_sweep) return say("the command", a.name(), b.name());
+  if (a.timed != b.timed && !a.is_only_sweep) return "whether --for or --cpu ends them";
   if (a.seeds != b.seeds) return say("the seeds", a.seeds.text(kMost), b.seeds.text(kMost));
   if (names_of(a.cells) != names_of(b.cells)) {
     return say("the combinations", names_of(a.cells), names_of(b.cells));
@@ -168,7 +197,7 @@ std::string difference(const Campaign& a, const Campaign& b) {
   if (a.search != b.search && !a.search.empty() && !b.search.empty()) {
     return say("the options", a.search, b.search);
   }
-  return {};
+  return a.sweep_hash == b.sweep_hash ? "" : "the scenarios that they sweep";
 }
 
 void mark_known(const KnownFailures& known, std::vector<RunRecord>& records) {
@@ -228,6 +257,7 @@ Json to_json(const RunRecord& record) {
             {"reason", record.reason},   {"ops", record.ops},
             {"seconds", record.seconds}, {"kept", record.kept},
             {"repeat", record.repeat}};
+  if (record.swept) json["sweep"] = to_json(*record.swept);
   if (record.cpu_seconds > 0) json["cpu-seconds"] = record.cpu_seconds;
   if (!record.ingredients.empty()) json["ingredients"] = record.ingredients;
   if (!record.dimensions.empty()) json["dimensions"] = record.dimensions;
@@ -260,6 +290,7 @@ Result<RunRecord> record_from_json(const Json& json, const Campaign& campaign) {
   if (fields.has("cpu-seconds")) fields.read("cpu-seconds", record.cpu_seconds);
   if (fields.has("ingredients")) fields.read("ingredients", record.ingredients);
   if (fields.has("dimensions")) fields.read("dimensions", record.dimensions);
+  if (fields.has("sweep")) record.swept = fields.keep(sweep::label_from_json(json["sweep"]));
   if (fields.has("ended")) fields.read("ended", record.ended);
   if (fields.has("coverage")) {
     if (auto read = fields.keep(coverage_from_json(json["coverage"]))) {
@@ -283,12 +314,7 @@ Result<RunRecord> record_from_json(const Json& json, const Campaign& campaign) {
   const auto read = fields.keep(parse_verdict(verdict));
   if (!read) return *fields.error();
   record.verdict = *read;
-  if (record.number < campaign.size()) {
-    const CampaignRun run = campaign.run(record.number);
-    if (run.cell == record.cell && run.seed == record.seed) return record;
-  }
-  return Error{fmt::format("the campaign has no run {} of cell {} with seed {}", record.number,
-                           record.cell, record.seed)};
+  return placed_in(campaign, std::move(record));
 }
 
 Result<Merged> merge(std::vector<ShardJournal> journals, Builds builds) {
@@ -301,6 +327,8 @@ Result<Merged> merge(std::vector<ShardJournal> journals, Builds builds) {
   for (ShardJournal& journal : journals) {
     std::string why = misfit(journal, journals.front(), builds);
     if (!why.empty()) return Error{std::move(why)};
+    if (!merge_scopes(journal.campaign, merged.campaign))
+      return Error{journal.place + " has other cases; do its machine and programs differ?"};
     const auto add = [](auto& list, const auto& item) {
       if (std::find(list.begin(), list.end(), item) == list.end()) list.push_back(item);
     };
@@ -321,6 +349,7 @@ Result<Merged> merge(std::vector<ShardJournal> journals, Builds builds) {
   });
   for (RunRecord& record : all) {
     const bool again = !merged.records.empty() && merged.records.back().number == record.number;
+    if (again && record.swept && record.swept->number == 0) continue;  // Each shard plays those.
     (again ? merged.doubled : merged.records).push_back(std::move(record));
   }
   return merged;

@@ -19,6 +19,7 @@
 #include "harness/run/point_coverage.hpp"
 #include "harness/run/run_coverage.hpp"
 #include "harness/search/campaign/seed_set.hpp"
+#include "harness/search/sweep/scope.hpp"
 
 namespace faultline {
 
@@ -32,11 +33,15 @@ struct Shard {
 std::string to_string(Shard shard);  // "0/4"
 Result<Shard> parse_shard(std::string_view text);
 
+// The runs of sweeps have the numbers from here on, beyond those of any matrix.
+inline constexpr std::size_t kFirstSweptRun = 1'000'000'000'000;
+
 // One test of a matrix.
 struct CampaignRun {
   std::size_t number = 0;  // in the whole matrix, whatever the shard
   std::size_t cell = 0;
   std::uint64_t seed = 0;
+  std::size_t position = 0;  // It counts among the seeds of its cell, or among the runs of its sweep.
 };
 
 // What is tested with each seed.
@@ -68,9 +73,14 @@ struct Campaign {
   // How its runs use checkpoints: "--runs-per-start 16 --tree 0". It is empty if they cannot, and
   // in campaigns of earlier versions.
   std::string search = {};
+  std::string sweep_hash = {};  // This is a hash of the swept scenarios, or empty if there are none.
+  bool is_only_sweep = false;
+  std::vector<sweep::Scope> scopes = {};  // A campaign with a sweep has one for each cell.
 
-  std::size_t size() const { return cells.size() * seeds.size(); }  // of the whole matrix
-  CampaignRun run(std::size_t number) const;                        // number < size()
+  const char* name() const { return is_only_sweep ? "sweep" : "campaign"; }
+  // Returns the number of random runs in the whole matrix.
+  std::size_t size() const { return is_only_sweep ? 0 : cells.size() * seeds.size(); }
+  CampaignRun run(std::size_t number) const;  // The number is below size(), or that of a sweep.
   bool has(std::size_t number) const;  // whether that run is one of the shard
   // Those of the shard, in the order of their numbers: all cells with the first seed, all with the
   // second, ..., so that a campaign that is cut short has something of every cell. A shard has
@@ -116,10 +126,17 @@ struct RunRecord {
   // It has these only if its campaign steers away from frequent failures.
   std::map<std::string, int> ingredients = {};
   std::map<std::string, std::string> dimensions = {};  // of a run of programs in virtual time
+  std::optional<sweep::Label> swept = {};  // A random run has none.
+  // Beside random runs a sweep need not be complete. So there, a run of it without a verdict only
+  // lowers the coverage. This is not stored.
+  bool is_optional = false;
 
+  std::string name() const { return swept ? swept->text() : "seed " + std::to_string(seed); }
+  bool passes_as_survey() const { return verdict == Verdict::valid && broken.empty(); }
+  bool is_ignored() const { return is_optional && verdict == Verdict::unknown; }
   bool is_new_failure() const { return verdict == Verdict::invalid && !is_known_failure; }
   // Returns whether the run does not fail a build.
-  bool passes() const { return (verdict == Verdict::valid || is_known_failure) && broken.empty(); }
+  bool passes() const { return (verdict == Verdict::valid || is_known_failure || is_ignored()) && broken.empty(); }
 };
 
 // Says in each record whether the failures of its run are known.

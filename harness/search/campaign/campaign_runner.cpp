@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 #include <system_error>
 #include <utility>
+#include <fstream>
 
 #include "harness/core/errors.hpp"
 #include "harness/plan/dimensions.hpp"
@@ -15,6 +16,8 @@
 #include "harness/session/repeat_arguments.hpp"
 #include "harness/store/atomic_file.hpp"
 #include "harness/verdict/failures.hpp"
+#include "harness/session/scenario_file.hpp"
+#include "harness/core/tools/own_command.hpp"
 
 namespace faultline {
 namespace {
@@ -128,10 +131,18 @@ CampaignRunner::CampaignRunner(Campaign campaign, CampaignSetup setup)
     searches_.emplace_back(setup_.cells[i], setup_.search, std::move(earlier[i]));
   }
   for (const RunRecord& record : records_) {
-    searches_[record.cell].remember(record.failures, record.ingredients);
+    if (!record.swept) searches_[record.cell].remember(record.failures, record.ingredients);
     finished_.insert(record.number);
-    cpu_seconds_ += record.cpu_seconds;
+    count(record);
   }
+  sweeps_.save();
+}
+
+void CampaignRunner::count(const RunRecord& record) {
+  cpu_seconds_ += record.cpu_seconds;
+  if (!record.swept) cpu_seconds_of_seeds_ += record.cpu_seconds;
+  failed_ = failed_ || record.is_new_failure();
+  sweeps_.note(record);
 }
 
 void CampaignRunner::read_journal() {
@@ -145,7 +156,6 @@ void CampaignRunner::read_journal() {
   }
   records_ = records_of(found, campaign_, file);
   mark_known(setup_.known, records_);
-  failed_ = std::ranges::any_of(records_, &RunRecord::is_new_failure);
 }
 
 std::vector<PointCoverage> CampaignRunner::points() const {
@@ -175,6 +185,7 @@ void CampaignRunner::remove_unfinished() const {
 std::string CampaignRunner::folder_of(std::size_t number) const {
   const CampaignRun run = campaign_.run(number);
   const std::string cell = campaign_.cells.size() > 1 ? fmt::format("-{}", run.cell + 1) : "";
+  if (number >= kFirstSweptRun) return fmt::format("sweep-{}{}", run.position, cell);
   return fmt::format("seed-{}{}", run.seed, cell);
 }
 
@@ -193,12 +204,12 @@ void CampaignRunner::run(Runner& runner, const std::function<void(const RunRecor
     }
     const RunRecord& record = records_.emplace_back(record_of(finished));
     if (record.kept.empty()) remove_directory(root);
-    cpu_seconds_ += record.cpu_seconds;
-    failed_ = failed_ || record.is_new_failure();
     const Result<void> written =
         runner.with_reserve([&] { return journal_.append(to_json(record)); });
     done(record);
     require(written);
+    count(record);
+    sweeps_.save();
   };
   runner.run([&] { return propose(runner.jobs() <= kMaxJobsInStep); }, read);
   save_points();
@@ -207,6 +218,25 @@ void CampaignRunner::run(Runner& runner, const std::function<void(const RunRecor
 std::optional<Trial> CampaignRunner::propose(bool is_in_step) {
   if (failed_ && !setup_.keep_going) return std::nullopt;
   if (setup_.cpu_limit && cpu_seconds_ >= to_seconds(*setup_.cpu_limit)) return std::nullopt;
+  std::optional<Trial> trial = is_turn_of_sweep() ? sweeps_.propose() : std::nullopt;
+  if (!trial) trial = propose_seed(is_in_step);
+  if (!trial) return std::nullopt;
+  trial->keep = setup_.keep_all ? Trial::Keep::all : Trial::Keep::failures;
+  trial->results = root_of(trial->id).string();
+  trial->is_confirmed = true;
+  return trial;
+}
+
+// The scenarios come first, and then the cases get two thirds of the time. Without a limit on the
+// time, the sweep gets one of its short runs for each seed.
+bool CampaignRunner::is_turn_of_sweep() const {
+  if (campaign_.is_only_sweep) return true;
+  if (!campaign_.timed)
+    return sweeps_.runs() * static_cast<std::size_t>(campaign_.shard.count) < campaign_.size();
+  return sweeps_.is_surveying() || sweeps_.cpu_seconds_of_cases() <= 2 * cpu_seconds_of_seeds_;
+}
+
+std::optional<Trial> CampaignRunner::propose_seed(bool is_in_step) {
   while (next_ < campaign_.size() && (!campaign_.has(next_) || finished_.contains(next_))) ++next_;
   if (next_ == campaign_.size()) return std::nullopt;
   const CampaignRun run = campaign_.run(next_);
@@ -216,11 +246,23 @@ std::optional<Trial> CampaignRunner::propose(bool is_in_step) {
   const auto guidance = [&](const TestPlan& fresh) {
     return setup_.guide != nullptr ? setup_.guide->choose(run.cell, fresh) : fresh;
   };
-  return Trial{.test = {search.begin(run.number / searches_.size(), guidance), {}, true},
-               .id = run.number,
-               .keep = setup_.keep_all ? Trial::Keep::all : Trial::Keep::failures,
-               .results = root_of(run.number).string(),
-               .is_confirmed = true};
+  return Trial{.test = {search.begin(run.position, guidance), {}, true}, .id = run.number};
+}
+
+void CampaignRunner::add_case(const FinishedTrial& finished, RunRecord& record) {
+  const TrialOutcome& outcome = finished.outcome;
+  searches_[record.cell].add_points(outcome.points);
+  record.swept = sweeps_.take(finished);
+  record.is_optional = !campaign_.is_only_sweep;
+  const fs::path file = setup_.directory / "scenarios" / (folder_of(record.number) + ".yaml");
+  std::error_code ignored;  // On a full disk, a stored run still has its own copy.
+  fs::create_directories(file.parent_path(), ignored);
+  std::ofstream(file) << scenario_text(finished.trial.test.plan);
+  record.repeat = "test --scenario " + shell_word(file);
+  if (record.swept->number == 0 || record.swept->has_struck || record.verdict != Verdict::valid)
+    return;
+  record.verdict = Verdict::unknown;
+  record.reason = "the strike hit another point, so the scenario does not repeat exactly";
 }
 
 RunRecord CampaignRunner::record_of(const FinishedTrial& finished) {
@@ -228,12 +270,17 @@ RunRecord CampaignRunner::record_of(const FinishedTrial& finished) {
   const TrialOutcome& outcome = finished.outcome;
   const CampaignRun run = campaign_.run(finished.trial.id);
   RunRecord record{
-      .number = run.number, .cell = run.cell, .seed = run.seed, .repeat = repeat_arguments(plan)};
+      .number = run.number, .cell = run.cell, .seed = run.seed};
   record.ended = std::chrono::system_clock::now().time_since_epoch() / std::chrono::milliseconds(1);
   add_outcome(plan, outcome, record);
-  if (traits_of(plan.environment).emulates_kernel) record.dimensions = dimensions_of(plan);
   record.is_known_failure = setup_.known.excuse(record.failures);
-  record.ingredients = searches_[run.cell].end(run.number / searches_.size(), plan, outcome);
+  if (run.number >= kFirstSweptRun) {
+    add_case(finished, record);
+  } else {
+    record.repeat = repeat_arguments(plan);
+    if (traits_of(plan.environment).emulates_kernel) record.dimensions = dimensions_of(plan);
+    record.ingredients = searches_[run.cell].end(run.position, plan, outcome);
+  }
   fs::path kept = outcome.directory;
   if (outcome.trouble != TrialOutcome::Trouble::none) {
     kept = root_of(run.number);
@@ -260,6 +307,8 @@ ShardJournal read_campaign(const fs::path& directory) {
   const CampaignLines lines = require<UsageError>(CampaignJournal::read(file));
   ShardJournal journal{directory.string(), campaign_of(lines, file), {}};
   journal.records = records_of(lines, journal.campaign, file);
+  if (!journal.campaign.sweep_hash.empty())
+    journal.campaign.scopes = read_scopes(directory, journal.campaign.cells.size());
   journal.points = read_campaign_points(directory, journal.campaign.cells.size());
   for (RunRecord& record : journal.records) {
     if (!record.kept.empty()) record.kept = (directory / record.kept).string();

@@ -4,6 +4,8 @@
 //   DIR/campaign.jsonl        the journal
 //   DIR/campaign-points.json  the points that the runs have reached
 //   DIR/runs/seed-7/          the runs that are kept; of several combinations also which: seed-7-2
+//   DIR/runs/sweep-40/        the same for a sweep, whose other files campaign_sweeps.hpp lists
+//   DIR/scenarios/            a file that repeats each run of a sweep
 //
 // One thread.
 #pragma once
@@ -21,6 +23,7 @@
 #include "harness/search/seeds/guided_runs.hpp"
 #include "harness/search/seeds/seed_search.hpp"
 #include "harness/store/campaign_journal.hpp"
+#include "harness/search/campaign/campaign_sweeps.hpp"
 
 namespace faultline {
 
@@ -38,6 +41,7 @@ struct CampaignSetup {
   KnownFailures known = {};
   // No run begins once the recorded ones have used so much CPU time.
   std::optional<Duration> cpu_limit = {};
+  std::vector<sweep::Scenarios> swept = {};  // It has an entry for each cell, or none at all.
 };
 
 class CampaignRunner {
@@ -51,6 +55,7 @@ class CampaignRunner {
   CampaignRunner(const CampaignRunner&) = delete;
   CampaignRunner& operator=(const CampaignRunner&) = delete;
 
+  const Campaign& campaign() const { return campaign_; }  // Its scopes change while it runs.
   const std::vector<RunRecord>& records() const { return records_; }  // of earlier times and now
   std::vector<SeedSearch>& searches() { return searches_; }           // by cell
   std::vector<PointCoverage> points() const;                          // of those runs, by cell
@@ -67,6 +72,10 @@ class CampaignRunner {
   void read_journal();
   void remove_unfinished() const;
   std::optional<Trial> propose(bool is_in_step);
+  std::optional<Trial> propose_seed(bool is_in_step);
+  bool is_turn_of_sweep() const;
+  void count(const RunRecord& record);
+  void add_case(const FinishedTrial& finished, RunRecord& record);
   RunRecord record_of(const FinishedTrial& finished);
   std::string folder_of(std::size_t number) const;  // in DIR/runs
   std::filesystem::path root_of(std::size_t number) const;
@@ -74,12 +83,14 @@ class CampaignRunner {
   Campaign campaign_;
   CampaignSetup setup_;
   CampaignJournal journal_;
+  CampaignSweeps sweeps_{campaign_, setup_.swept, setup_.directory};
   std::vector<RunRecord> records_;
   std::vector<SeedSearch> searches_;
   std::unordered_set<std::size_t> finished_;  // numbers of runs that earlier times have done
   std::size_t next_ = 0;                      // the number from which on none was begun
   bool failed_ = false;                       // a run was invalid
   double cpu_seconds_ = 0;                    // of all records
+  double cpu_seconds_of_seeds_ = 0;
 };
 
 // Reads a campaign's directory without touching it; what is kept is named with the directory.

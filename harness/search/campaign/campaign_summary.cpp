@@ -55,9 +55,10 @@ using RecordsByNumber = std::unordered_map<std::size_t, const RunRecord*>;
 // Returns the runs that a verdict needs: all of the shard, or those that took place if only the
 // time limits the campaign.
 std::vector<CampaignRun> needed_runs(const Campaign& campaign, const RecordsByNumber& records) {
-  if (!campaign.timed) return campaign.runs();
-  std::vector<CampaignRun> runs;
-  for (const auto& [number, record] : records) runs.push_back(campaign.run(number));
+  std::vector<CampaignRun> runs = campaign.timed ? std::vector<CampaignRun>() : campaign.runs();
+  for (const auto& [number, record] : records) {
+    if ((campaign.timed || record->swept) && !record->is_ignored()) runs.push_back(campaign.run(number));
+  }
   std::ranges::sort(runs, {}, &CampaignRun::number);
   return runs;
 }
@@ -72,6 +73,16 @@ void add_broken(const Campaign& campaign, const RunRecord& record, std::vector<B
           {each.requirement, 1, each.measured, record.seed, campaign.cells[record.cell].name});
     }
   }
+}
+
+// A sweep by itself needs all of its cases for a verdict. If its time is limited, it needs one.
+void add_sweep(const Campaign& campaign, const std::vector<RunRecord>& records,
+               CampaignSummary& summary) {
+  const sweep::Coverage& coverage = summary.swept.emplace(sweep::coverage_of(campaign, records));
+  if (!campaign.is_only_sweep || (campaign.timed && coverage.cases.done > 0)) return;
+  const std::size_t missing = coverage.cases.all == 0 ? 1 : coverage.left_in_shard;
+  summary.cells.front().counts.planned += missing;
+  summary.total.planned += missing;
 }
 
 }  // namespace
@@ -108,7 +119,7 @@ CampaignSummary summarise(const Campaign& campaign, const std::vector<RunRecord>
   for (const CampaignRun& run : needed_runs(campaign, by_number)) {
     const auto found = by_number.find(run.number);
     const RunRecord* const record = found == by_number.end() ? nullptr : found->second;
-    seeds[run.cell].add(run.seed, record);
+    if (run.number < kFirstSweptRun) seeds[run.cell].add(run.seed, record);
     if (record != nullptr) add_broken(campaign, *record, summary.broken);
     const bool has_failed = record != nullptr && record->verdict != Verdict::valid;
     if (has_failed && !record->is_known_failure) failed.push_back(*record);
@@ -125,6 +136,7 @@ CampaignSummary summarise(const Campaign& campaign, const std::vector<RunRecord>
     cell.known = SeedSet(std::move(seeds[i].known));
     cell.missing = SeedSet(std::move(seeds[i].missing));
   }
+  if (!campaign.sweep_hash.empty()) add_sweep(campaign, records, summary);
   summary.causes = causes_of(campaign, failed);
   return summary;
 }
@@ -141,6 +153,7 @@ Json to_json(const CampaignSummary& summary) {
     cells.push_back(std::move(json));
   }
   Json json = to_json(summary.total);
+  if (summary.swept) json["sweep"] = to_json(*summary.swept);
   json["cells"] = std::move(cells);
   json["causes"] = Json::array();
   for (const FailureCause& cause : summary.causes) {
@@ -151,6 +164,7 @@ Json to_json(const CampaignSummary& summary) {
                               {"seed", cause.first.seed},
                               {"kept", cause.first.kept},
                               {"repeat", cause.first.repeat}});
+    if (cause.first.swept) json["causes"].back()["sweep"] = to_json(*cause.first.swept);
     if (!cause.line.empty()) json["causes"].back()["failure"] = cause.line;
     if (!cause.kind.empty()) json["causes"].back()["kind"] = cause.kind;
     if (!cause.known_bugs.empty()) json["causes"].back()["known-bugs"] = cause.known_bugs;

@@ -13,6 +13,7 @@
 #include "harness/search/campaign/campaign.hpp"
 #include "harness/search/campaign/failure_causes.hpp"
 #include "harness/search/campaign/seed_set.hpp"
+#include "harness/search/sweep/coverage.hpp"
 
 namespace faultline {
 
@@ -60,6 +61,7 @@ struct CampaignSummary {
   RunCounts total;
   std::vector<FailureCause> causes;  // why runs failed, known failures apart
   std::vector<BrokenInRuns> broken;
+  std::optional<sweep::Coverage> swept;
 };
 
 // Of the runs of `campaign.shard`. `records`: one a run at most, of the campaign's runs.

@@ -113,7 +113,7 @@ std::vector<std::string> FailureCause::known_bug_lines() const {
   };
   for (const auto& [name, count] : known_bugs) add(count, name);
   if (!lines.empty() && runs_with_known_bug < runs) {
-    add(runs - runs_with_known_bug, fmt::format("a new bug; see seed {}", first.seed));
+    add(runs - runs_with_known_bug, "a new bug; see " + first.name());
   }
   return lines;
 }

@@ -68,6 +68,8 @@ ScheduledTest Original::ending_at(Time time) const {
   // heal.
   for (const NemesisOp& op : nemesis_ops(history)) {
     const Op& invoked = history[op.invocation];
+    if (is_of_trap(invoked) && invoked.time > time)
+      std::erase_if(main.ops, [](const Op& one) { return one.f == kSetTrap; });
     const bool waits = invoked.f == kStrike || !is_fault_or_cure(invoked.f);
     if (waits && invoked.time <= time && op.completion && history[*op.completion].time > time) {
       erase_invocation(invoked, main);
@@ -94,6 +96,9 @@ ScheduledTest Original::without(const RunEvent& event, ScheduledTest from) const
   if (const auto hold = event.position ? Hold::of(history[*event.position]) : std::nullopt) {
     std::erase_if(from.schedule.main.ops,
                   [&](const Op& op) { return time_of_hold(op) == hold->until; });
+  } else if (event.position && is_of_trap(history[invocation_of(*event.position)])) {
+    std::erase_if(from.schedule.main.ops, [](const Op& op) { return op.f == kSetTrap; });
+    from.plan.first_strike.clear();
   } else if (event.position) {
     erase_invocation(history[invocation_of(*event.position)], from.schedule.main);
   } else {

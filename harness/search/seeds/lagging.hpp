@@ -17,8 +17,7 @@ class Lagging {
  public:
   // The lag is one in `part` of the runs so far, and at most 32. So a short search learns early,
   // and a long one seldom waits for a slow run.
-  explicit Lagging(std::uint64_t part, std::uint64_t earlier_runs = 0)
-      : part_(part), begun_(earlier_runs) {}
+  explicit Lagging(std::uint64_t part) : part_(part) {}
 
   // Returns whether all runs have ended from which the next one should learn. If the next one
   // begins sooner, it learns from those of them that have ended.
@@ -45,15 +44,6 @@ class Lagging {
     if (recent != recent_.end()) recent->second.lesson = std::move(lesson);
   }
 
-  // Returns the lessons that begin() has not returned yet.
-  std::vector<Lesson> waiting() const {
-    std::vector<Lesson> all;
-    for (const auto& [number, run] : recent_) {
-      if (run.lesson) all.push_back(*run.lesson);
-    }
-    return all;
-  }
-
  private:
   struct RecentRun {
     std::uint64_t position = 0;  // So many runs began before it.
@@ -66,7 +56,7 @@ class Lagging {
   }
 
   std::uint64_t part_;
-  std::uint64_t begun_;
+  std::uint64_t begun_ = 0;
   std::map<std::uint64_t, RecentRun> recent_;
 };
 

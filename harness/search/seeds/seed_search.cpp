@@ -36,14 +36,13 @@ TestPlan SeedSearch::begin(std::size_t position, const Guidance& guidance) {
     plan.start_seed = options_.seed_at(first);
   }
   if (guidance) plan = guidance(plan);
-  points_.begin(position, plan);
   if (options_.wants_all_failures) plan.fail_fast = false;
   return plan;
 }
 
 Ingredients SeedSearch::end(std::size_t position, const TestPlan& plan,
                             const TrialOutcome& outcome) {
-  points_.end(position, outcome.points);
+  add_points(outcome.points);
   if (!options_.steers) return {};
   Ingredients ingredients = outcome.ingredients;
   std::erase_if(ingredients,

@@ -1,5 +1,5 @@
 // SeedSearch: makes the plans of one test's seeds, and remembers what their runs have shown. Later
-// runs prefer the points that were seldom hit, and avoid what a frequent failure needs.
+// runs avoid what a frequent failure needs.
 // `test --test-count` has one such search, and a campaign has one for each combination. One thread.
 #pragma once
 
@@ -12,7 +12,6 @@
 
 #include "harness/search/seeds/failure_memory.hpp"
 #include "harness/search/seeds/lagging.hpp"
-#include "harness/search/seeds/point_memory.hpp"
 
 namespace faultline {
 
@@ -33,7 +32,7 @@ class SeedSearch {
   SeedSearch(Draw draw, Options options, PointCoverage earlier = {});
 
   // Returns whether all runs have ended from which the next one should learn.
-  bool is_ready() const { return points_.is_ready() && recent_.is_ready(); }
+  bool is_ready() const { return recent_.is_ready(); }
   // Notes that the run at that position begins, and returns its plan. Positions only grow.
   TestPlan begin(std::size_t position, const Guidance& guidance = nullptr);
   // Notes that it has ended. Returns the ingredients that a campaign stores for remember().
@@ -41,7 +40,8 @@ class SeedSearch {
   // Takes a run from the journal of a campaign that is resumed. Call it before begin().
   void remember(const RunFailures& failures, Ingredients ingredients);
 
-  PointCoverage points() const { return points_.total(); }
+  const PointCoverage& points() const { return points_; }
+  void add_points(const PointCoverage& reached) { points_.add(reached); }
   // Returns a sentence for each failure that runs were steered away from. The second function
   // returns only those that it has not returned before.
   std::vector<std::string> steerings() const;
@@ -52,7 +52,7 @@ class SeedSearch {
 
   Draw draw_;
   Options options_;
-  PointMemory points_;
+  PointCoverage points_;
   FailureMemory failures_;
   Lagging<FailureMemory::Run> recent_{4};  // These runs are not yet in `failures_`.
   std::map<std::string, bool> avoidable_;

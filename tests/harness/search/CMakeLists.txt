@@ -3,7 +3,6 @@ faultline_test(search_test LABEL unit SOURCES
   explain_test.cpp
   failure_causes_test.cpp
   guide_test.cpp
-  point_memory_test.cpp
   regression_test.cpp
   runner_test.cpp
   shrink_oracle_test.cpp
@@ -11,6 +10,7 @@ faultline_test(search_test LABEL unit SOURCES
   shrink_test.cpp
   shrink_trials_test.cpp
   steering_test.cpp
+  sweep_test.cpp
   LINK faultline_cli)
 # A program of its own: tests of whole runs handle signals, and its workers would inherit that.
 faultline_test(worker_pool_test LABEL unit SOURCES worker_pool_test.cpp LINK faultline_cli)

@@ -23,11 +23,11 @@ void to_json(nlohmann::json& json, const Trap& trap) {
   for (const Trap::Snare& snare : trap.snares) {
     snares.push_back({snare.pattern, snare.is_for_new, snare.fault.name()});
   }
-  json = {trap.nodes, trap.count, trap.quiet, trap.later, trap.delay, snares};
+  json = {trap.nodes, trap.count, trap.quiet, trap.later, trap.delay, trap.counts_all_calls, snares};
 }
 
 void from_json(const nlohmann::json& json, Trap& trap) {
-  read_array(json, trap.nodes, trap.count, trap.quiet, trap.later, trap.delay);
+  read_array(json, trap.nodes, trap.count, trap.quiet, trap.later, trap.delay, trap.counts_all_calls);
   for (const nlohmann::json& snare : json.back()) {
     trap.snares.push_back({snare.at(0), fault_at(snare), snare.at(1)});
   }
@@ -42,6 +42,14 @@ void from_json(const nlohmann::json& json, Strike& strike) {
   read_array(json, strike.point, strike.node, strike.count, strike.delay, strike.previous,
              strike.stack);
   strike.fault = fault_at(json);
+}
+
+void to_json(nlohmann::json& json, const PointVisit& visit) {
+  json = {visit.node, visit.point, visit.time, visit.count, visit.ahead, visit.takes_space, visit.is_repeated};
+}
+
+void from_json(const nlohmann::json& json, PointVisit& visit) {
+  read_array(json, visit.node, visit.point, visit.time, visit.count, visit.ahead, visit.takes_space, visit.is_repeated);
 }
 
 void to_json(nlohmann::json& json, const PointCount& count) {

@@ -14,5 +14,7 @@ void to_json(nlohmann::json& json, const Strike& strike);
 void from_json(const nlohmann::json& json, Strike& strike);
 void to_json(nlohmann::json& json, const PointCount& count);
 void from_json(const nlohmann::json& json, PointCount& count);
+void to_json(nlohmann::json& json, const PointVisit& visit);
+void from_json(const nlohmann::json& json, PointVisit& visit);
 
 }  // namespace faultline

@@ -39,7 +39,8 @@ std::string point_of_transmission(const Transmission& transmission) {
 }  // namespace
 
 void Points::launched(NodeId node, const Process& program) {
-  nodes_[node] = {.program = &program};
+  const bool is_first_life = !nodes_.contains(node);
+  nodes_[node] = {.program = &program, .is_first_life = is_first_life};
 }
 
 void Points::note_running(const Process& process) {
@@ -55,11 +56,17 @@ bool Points::is_of_server(const Thread& thread) {
   if (node == nodes_.end() || node->second.program != process.program) return false;
   const auto [executable, is_new] = executables_.try_emplace(process.loaded);
   if (is_new) {
+    first_calls_[process.loaded] = supervisor_.run_time();
     std::error_code ignored;
     executable->second =
         std::filesystem::read_symlink(fmt::format("/proc/{}/exe", thread.tracee.tid()), ignored);
   }
-  if (thread.tracee.call() == SYS_listen) servers_.insert(executable->second);
+  if (thread.tracee.call() == SYS_listen) {
+    servers_.insert(executable->second);
+    // Earlier programs have only prepared the first start, as `initdb` does.
+    if (node->second.is_first_life && node->second.is_starting)
+      table_.forget_visits(node->first, first_calls_[process.loaded]);
+  }
   return servers_.empty() || servers_.contains(executable->second);
 }
 

@@ -44,11 +44,12 @@ class Points {
   void set_trap(Trap trap, std::function<void()> ring);
   // Removes the trap, and returns the fault if it has snapped.
   std::optional<Strike> take_strike();
-  const PointTable& table() const { return table_; }
+  PointTable& table() { return table_; }
 
  private:
   struct Node {
     const Process* program = nullptr;
+    bool is_first_life = false;
     bool is_starting = true;
     std::map<std::string, PointCall> last_calls;  // by the name of the file
     std::string full_file;                        // Writes to it fail,
@@ -69,6 +70,7 @@ class Points {
   PointTable table_;
   std::map<NodeId, Node> nodes_;
   std::map<std::uint64_t, std::string> executables_;  // by Process::loaded
+  std::map<std::uint64_t, Time> first_calls_;  // by Process::loaded
   std::set<std::string> servers_;                     // executables that have listened
   std::set<const Thread*> held_;                      // They wait before a call that was counted.
   const Thread* finishing_ = nullptr;                 // The trap snaps when its call is over.

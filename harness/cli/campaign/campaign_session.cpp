@@ -1,0 +1,352 @@
+#include "harness/cli/campaign/campaign_session.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <memory>
+#include <nlohmann/json.hpp>
+#include <utility>
+
+#include "harness/cli/accepted_failures.hpp"
+#include "harness/cli/campaign/campaign_failures.hpp"
+#include "harness/cli/campaign/campaign_page.hpp"
+#include "harness/cli/campaign/campaign_report.hpp"
+#include "harness/cli/campaign/tried_values.hpp"
+#include "harness/cli/flag_values.hpp"
+#include "harness/core/errors.hpp"
+#include "harness/registry/registry.hpp"
+#include "harness/search/campaign/campaign_points.hpp"
+#include "harness/search/campaign/campaign_runner.hpp"
+#include "harness/search/seeds/guided_runs.hpp"
+#include "harness/session/interruption.hpp"
+#include "harness/session/judge.hpp"
+#include "harness/session/recorded_run.hpp"
+#include "harness/session/report_json.hpp"
+#include "harness/session/standard_output.hpp"
+#include "harness/session/version.hpp"
+#include "harness/store/run_directory.hpp"
+#include "harness/cli/campaign/campaign_files.hpp"
+#include "harness/cli/campaign/sweep_report.hpp"
+#include "harness/cli/campaign/swept_scenarios.hpp"
+
+namespace faultline::cli {
+namespace {
+
+template <class T>
+T read_flag(const char* flag, const std::string& text, Result<T> (*parse)(std::string_view)) {
+  Result<T> read = parse(text);
+  if (!read) throw UsageError(fmt::format("{} {}: {}", flag, text, read.error().message));
+  return std::move(*read);
+}
+
+// In real time a run that has to wait for a core is another run, so each of its nodes gets one.
+std::size_t default_jobs(const std::vector<TestPlan>& plans) {
+  const std::size_t cores = usable_cores();
+  std::size_t most = cores;
+  for (const TestPlan& plan : plans) {
+    if (plan.is_in_virtual_time()) continue;
+    if (has_own_nodes(plan.environment)) return 1;
+    most = std::min(most, cores / static_cast<std::size_t>(plan.nodes + 1));
+  }
+  return std::max<std::size_t>(most, 1);
+}
+
+std::vector<TestPlan> plans_of(const Cells& cells, std::uint64_t seed) {
+  std::vector<TestPlan> plans;
+  for (const Cells::Cell& cell : cells.cells)
+    plans.push_back(cell.swept ? cell.swept->plans.front() : cell.options.plan(seed));
+  return plans;
+}
+
+CampaignSetup setup_of(const CampaignOptions& options, const Cells& cells, std::uint64_t seed) {
+  CampaignSetup setup;
+  setup.directory = options.directory.value_or(fmt::format(
+      "{}/campaigns/{}", options.results, format_time(std::chrono::system_clock::now())));
+  for (const Cells::Cell& cell : cells.cells) {
+    setup.cells.emplace_back([&cell](std::uint64_t seed, const std::vector<std::string>& avoided) {
+      return cell.options.plan(seed, avoided);
+    });
+  }
+  if (!options.no_sweep) setup.swept = swept_cells(cells, seed, options.known_failures.has_value());
+  setup.search.runs_per_start = options.search.block_size();
+  setup.search.steers =
+      (options.keep_going || options.known_failures) && may_steer(options.plan.given());
+  setup.search.wants_all_failures = options.known_failures.has_value();
+  setup.keep_going = options.keep_going;
+  setup.keep_all = options.keep_all;
+  if (options.run_limit)
+    setup.run_limit = parse_seconds("--run-limit", *options.run_limit, kSecond);
+  if (options.cpu) setup.cpu_limit = parse_seconds("--cpu", *options.cpu, kSecond);
+  return setup;
+}
+
+void print_heading(const Campaign& campaign, const RunnerOptions& runner,
+                   std::optional<Duration> time, std::optional<Duration> cpu,
+                   std::size_t done_before) {
+  const bool is_counted = !campaign.timed && campaign.sweep_hash.empty();
+  const std::size_t planned = is_counted ? campaign.runs().size() : 0;
+  fmt::print("{}: {}", campaign.name(), campaign.is_only_sweep ? campaign.cells.front().name : counted(campaign.cells.size(), "combination"));
+  if (time) fmt::print(" for {} s", seconds_text(*time));
+  if (cpu) fmt::print(" {} {} s of CPU", time ? "or" : "for", seconds_text(*cpu));
+  if (!campaign.timed && !campaign.is_only_sweep) fmt::print(" x {}", counted(campaign.seeds.size(), "seed"));
+  if (campaign.shard.count > 1) {
+    fmt::print(", shard {}{}", to_string(campaign.shard),
+               !is_counted ? "" : ": " + counted(planned, "run"));
+  }
+  fmt::print(", {} at a time\n  directory {}\n", runner.jobs, runner.results);
+  const auto some_have = [&campaign](const char* word) {
+    return std::ranges::any_of(campaign.cells, [word](const CampaignCell& cell) {
+      return fmt::format("{} ", cell.name).find(word) != std::string::npos;
+    });
+  };
+  if (some_have(" swarm ")) fmt::print("  swarm     faults and load are random, by the seed\n");
+  if (some_have(" random ")) fmt::print("  random    faults are random, by the seed\n");
+  if (!campaign.sweep_hash.empty())
+    fmt::print("  sweep     each scenario is played once, and then with a fault at each point\n");
+  print_left_out(campaign);
+  if (done_before == 0) return;
+  fmt::print("  continued {}{} were done before\n", done_before,
+             !is_counted ? " runs" : fmt::format(" of {} runs", planned));
+}
+
+RunRecord located(RunRecord record, const std::filesystem::path& directory) {
+  if (!record.kept.empty()) record.kept = (directory / record.kept).string();
+  return record;
+}
+
+class CampaignSession {
+ public:
+  CampaignSession(const CampaignOptions& options, std::string typed)
+      : options_(options),
+        typed_(std::move(typed)),
+        seeds_(read_flag("--seeds", options.seeds, SeedSet::parse)),
+        shard_(read_flag("--shard", options.shard, parse_shard)),
+        cells_(options.scenario ? make_swept_cell(options.plan, *options.scenario) : make_cells(options.plan, options.matrix, seeds_)),
+        plans_(plans_of(cells_, seeds_.at(0))),
+        setup_(setup_of(options, cells_, seeds_.at(0))),
+        runner_options_(options.search.runner_options(plans_, seeds_.size() + setup_.swept.size())),
+        accepted_(options.known_failures) {
+    setup_.known = accepted_.known();
+    if (options.time) time_ = parse_seconds("--for", *options.time, kSecond);
+    runner_options_.jobs = options.search.jobs_or(default_jobs(plans_));
+    runner_options_.run_limit = setup_.run_limit;
+    runner_options_.results = setup_.directory.string();
+    if (options.guided) {
+      guide_.emplace(guided_cells(),
+                     Corpus(options.corpus.value_or(setup_.directory / "corpus"), plan_of));
+      setup_.guide = &*guide_;
+    } else if (options.corpus) {
+      throw UsageError("--corpus: it needs --guided");
+    }
+  }
+
+  Outcome run(const ResultFiles& files) {
+    CampaignRunner runs(described(), setup_);
+    const Campaign& campaign = runs.campaign();
+    const std::size_t before = runs.records().size();
+    const std::size_t planned = campaign.timed ? 0 : campaign.runs().size();
+    if (!options_.json) {
+      print_heading(campaign, runner_options_, time_, setup_.cpu_limit, before);
+      if (guide_) {
+        fmt::print("  guided    {} to learn from in {}\n", counted(guide_->corpus().size(), "run"),
+                   guide_->corpus().folder().string());
+      }
+      print_failures(campaign, located_records(runs));
+      flush_output();
+    }
+    complain();
+    watch_signals();
+    std::optional<double> time;
+    if (time_) time = to_seconds(*time_);
+    CampaignProgress progress(planned, before, time);
+    if (!setup_.swept.empty())
+      progress.show_sweep([&] { return sweep_progress(campaign, runs.records(), runner_options_.jobs); });
+    PageRhythm page;
+    const auto write = [&] {
+      runs.save_points();
+      write_page(campaign, located_records(runs), runs.points());
+    };
+    page.tick(write);
+    runner_options_.tick = [&] {
+      progress.tick();
+      page.tick(write);
+    };
+    if (time_)
+      runner_options_.end = std::chrono::steady_clock::now() + std::chrono::nanoseconds(*time_);
+    Runner runner(runner_options_);
+    runs.run(runner, [&](const RunRecord& record) {
+      see(campaign, record, progress);
+      print_notes(runner, runs.searches()[record.cell], [&] { progress.clear(); });
+    });
+    progress.clear();
+    complain();
+    if (campaign.timed || !setup_.swept.empty() || runs.records().size() < planned) {
+      const bool has_failed = std::ranges::any_of(runs.records(), &RunRecord::is_new_failure);
+      runner.require_space(has_failed ? Verdict::invalid : Verdict::unknown);
+    }
+    return conclude(campaign, runs, runner, progress, files);
+  }
+
+ private:
+  Campaign described() const {
+    Campaign campaign{kVersion, build_of_program(), {}, cells_.left_out, seeds_, shard_};
+    for (const Cells::Cell& cell : cells_.cells) campaign.cells.push_back(cell.description);
+    campaign.command = typed_;
+    campaign.timed = time_ || setup_.cpu_limit;
+    campaign.search = options_.search.description(plans_);
+    campaign.sweep_hash = hash_of(setup_.swept);
+    campaign.is_only_sweep = options_.scenario.has_value();
+    return campaign;
+  }
+
+  std::vector<GuidedRuns::Cell> guided_cells() const {
+    std::vector<GuidedRuns::Cell> cells;
+    for (std::size_t i = 0; i < plans_.size(); ++i) {
+      cells.push_back({cells_.cells[i].description.options, plans_[i], setup_.cells[i]});
+    }
+    return cells;
+  }
+
+  // Reports the files of the corpus that cannot be used.
+  void complain() {
+    constexpr std::size_t kMost = 5;
+    if (!guide_) return;
+    const std::vector<std::string> all = guide_->corpus().take_complaints();
+    for (std::size_t i = 0; i < std::min(all.size(), kMost); ++i) {
+      fmt::print(stderr, "faultline: warning: {}\n", all[i]);
+    }
+    if (all.size() > kMost) {
+      fmt::print(stderr, "faultline: warning: and {} more like these\n", all.size() - kMost);
+    }
+  }
+
+  std::filesystem::path page() const { return setup_.directory / kCampaignPageFile; }
+
+  std::string write_page(const Campaign& campaign, const std::vector<RunRecord>& records,
+                         const std::vector<PointCoverage>& points) const {
+    return write_campaign_page({campaign, records, setup_.directory.string(), points}, page());
+  }
+
+  std::vector<RunRecord> located_records(const CampaignRunner& runner) const {
+    std::vector<RunRecord> records;
+    for (const RunRecord& record : runner.records()) {
+      records.push_back(located(record, setup_.directory));
+    }
+    return records;
+  }
+
+  void see(const Campaign& campaign, const RunRecord& record, CampaignProgress& progress) {
+    progress.see(record);
+    const RunRecord here = located(record, setup_.directory);
+    if (options_.json) {
+      print_json(campaign, here);
+    } else if (record.verdict != Verdict::valid || !record.passes()) {
+      progress.clear();
+      print_failure(campaign, here);
+    }
+    flush_output();
+  }
+
+  Outcome conclude(const Campaign& campaign, CampaignRunner& runs, Runner& runner,
+                   const CampaignProgress& progress, const ResultFiles& files) {
+    const std::vector<RunRecord> records = located_records(runs);
+    const std::vector<PointCoverage> points = runs.points();
+    const CampaignSummary summary = summarise(campaign, records);
+    const Outcome outcome{summary.total.verdict(), summary.broken.empty()};
+    const double spent = progress.seconds();
+    const double a_second = static_cast<double>(progress.done()) / spent;
+    write_campaign_files(files, campaign, records);
+    const std::string no_page = write_page(campaign, records, points);
+    if (!no_page.empty()) fmt::print(stderr, "faultline: warning: no report: {}\n", no_page);
+    if (options_.json) {
+      print_summary_json(campaign, summary,
+                         {{"directory", setup_.directory.string()},
+                          {"jobs", runner_options_.jobs},
+                          {"wall-seconds", spent}});
+      print_accepted(accepted_, campaign, records, stderr);
+      return outcome;
+    }
+    print_table(summary);
+    print_tried_values(records);
+    summary.swept ? print_sweep(*summary.swept) : print_points(points);
+    print_causes(summary);
+    std::vector<std::string> steerings;
+    for (std::size_t i = 0; i < campaign.cells.size(); ++i) {
+      const std::string cell = campaign.cells.size() > 1 ? campaign.cells[i].name + ": " : "";
+      for (const std::string& line : runs.searches()[i].steerings())
+        steerings.push_back(cell + line);
+    }
+    print_steerings(steerings);
+    print_costs(runner);
+    fmt::print("\n{} in {:.1f} s, {:.1f} a second, {} at a time\n", counted(progress.done(), "run"),
+               spent, a_second, runner_options_.jobs);
+    if (setup_.cpu_limit) {
+      fmt::print("the {} has used {:.1f} s of CPU in all, and --cpu allows {} s\n", campaign.name(),
+                 summary.total.cpu_seconds, seconds_text(*setup_.cpu_limit));
+    }
+    print_conclusion(summary);
+    if (guide_) {
+      fmt::print("  guided   {} distinct outcomes reached, {} kept in {}\n", guide_->known(),
+                 counted(guide_->corpus().size(), "run"), guide_->corpus().folder().string());
+      if (guide_->known() == 0)
+        fmt::print("           no node stated an assertion that could guide it\n");
+    }
+    if (no_page.empty()) fmt::print("  report   {}\n", page().string());
+    fmt::print("  journal  {}\n", (setup_.directory / kCampaignFile).string());
+    files.print_places();
+    if (summary.total.missing() > 0) {
+      fmt::print("  continue {}\n",
+                 resume_command(campaign, summary.total, setup_.directory.string()));
+    }
+    print_accepted(accepted_, campaign, records, stdout);
+    return outcome;
+  }
+
+  const CampaignOptions& options_;
+  const std::string typed_;
+  SeedSet seeds_;
+  Shard shard_;
+  Cells cells_;
+  const std::vector<TestPlan> plans_;  // of the first seed, by cell
+  CampaignSetup setup_;
+  RunnerOptions runner_options_;
+  AcceptedFailures accepted_;
+  std::optional<GuidedRuns> guide_;
+  std::optional<Duration> time_;  // for all runs together
+};
+
+}  // namespace
+
+void CampaignOptions::add_to(Command& command) {
+  command.add_value("--for", time, "TIME",
+                    "keep starting runs for this long, such as 90s, 10m or 1h; a campaign then needs no --seeds");
+  command.add_value("--cpu", cpu, "TIME",
+                    "like --for, but until the runs have used this much CPU time, "
+                    "including those before it was resumed");
+  command.add_value("--shard", shard, "I/N",
+                    "do only part I of N, counted from 0, to share the work among machines");
+  command.add_value("--dir", directory, "DIR",
+                    "the search's directory; an existing search there is continued (default: "
+                    "a new directory)");
+  command.add_value("--results", results, "DIR",
+                    "without --dir, the search is stored in a new directory in DIR/campaigns");
+  search.add_to(command);
+  files.add_to(command);
+  add_known_failures_option(known_failures, command);
+  command.add_value(
+      "--run-limit", run_limit, "SECONDS",
+      "time limit for each run; a run that exceeds it is unknown (default: no limit)");
+  command.add_flag("--keep-going", keep_going,
+                   "do not stop at the first invalid run; random runs steer away from frequent failures");
+  command.add_flag("--keep-all", keep_all, "store valid runs, too");
+  command.add_flag("--json", json, "print one line of JSON per run, then a summary")
+      .group = kOutputOptions;
+  plan.add_to(command);
+}
+
+Outcome run_campaign(const CampaignOptions& options, const Command& command, const ResultFiles& files) {
+  const std::string given = command.given({"--dir", "--results", "--json"});
+  return CampaignSession(options, command.name + (given.empty() ? "" : " ") + given).run(files);
+}
+
+}  // namespace faultline::cli

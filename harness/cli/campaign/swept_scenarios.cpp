@@ -1,0 +1,167 @@
+#include "harness/cli/campaign/swept_scenarios.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+
+#include "harness/cli/scenario_tests.hpp"
+#include "harness/core/errors.hpp"
+#include "harness/core/tools/stable_hash.hpp"
+#include "harness/core/tools/utf8.hpp"
+#include "harness/plan/environment_traits.hpp"
+#include "harness/registry/plan_defaults.hpp"
+#include "harness/registry/registry.hpp"
+#include "harness/registry/scenario_plans.hpp"
+#include "harness/scenario/language.hpp"
+#include "harness/scenario/scenario_reader.hpp"
+#include "harness/session/report_json.hpp"
+
+namespace faultline::cli {
+namespace {
+
+PlanOptions with_default(PlanOptions options, const std::string& flag, const std::string& text) {
+  require<UsageError>(options.give_default(flag, text));
+  return options;
+}
+
+bool has_step(const TestPlan& plan, std::string_view verbs) {
+  const scenario::Scenario read = require<UsageError>(scenario::read_scenario(plan.scenario));
+  return std::ranges::any_of(all_steps(read.steps), [verbs](const scenario::Step* step) {
+    return scenario::is_among(step->verb, verbs);
+  });
+}
+
+TestPlan survey_of(const std::string& name, const PlanOptions& typed) {
+  return open_scenario(name, with_default(typed, "--survey", "true")).test.plan;
+}
+
+PlanOptions in_virtual_time(const PlanOptions& typed, const TestPlan& plan) {
+  if (plan.is_in_virtual_time()) return typed;
+  if (typed.is_typed("--env"))
+    throw UsageError("--env: a sweep needs runs that repeat exactly, so take virtual or sim");
+  return with_default(typed, "--env", "virtual");
+}
+
+class SweptCatalogue {
+ public:
+  // The first choice of a setting is its default, which random runs have often. The last one mostly
+  // makes rare work frequent, such as snapshots.
+  explicit SweptCatalogue(const PlanOptions& typed)
+      : options_(in_virtual_time(typed, typed.plan())), usual_(options_.plan(TestPlan().seed)) {
+    if (!traits_of(usual_.environment).emulates_kernel) return;
+    for (const std::vector<std::string>& choices : pool_for(usual_).settings)
+      options_ = with_default(options_, "--set", choices.back());
+  }
+
+  // A single node is cheapest, and no other node can repair it. What an operator's action does
+  // depends on the data, so those scenarios are played with the other main workloads, too.
+  sweep::Scenarios scenarios() && {
+    constexpr std::size_t kMaxWorkloads = 4;
+    const TargetEntry target = require<UsageError>(find_target(usual_.target));
+    const bool may_be_alone =
+        target.min_nodes == 1 && usual_.nodes > 1 && !options_.is_typed("--nodes");
+    const PlanOptions smallest = may_be_alone ? with_default(options_, "--nodes", "1") : options_;
+    const std::string size = may_be_alone ? " on one node" : "";
+    if (may_be_alone) add(smallest, size);
+    add(options_, "");
+    for (std::size_t i = 1; i < std::min(target.workloads.size(), kMaxWorkloads); ++i) {
+      if (!draws_workload(usual_, options_.given(), target)) break;
+      const std::string& workload = target.workloads[i];
+      add(with_default(smallest, "--workload", workload),
+          fmt::format("{} with {}", size, workload), "maintain");
+    }
+    return std::move(result_);
+  }
+
+ private:
+  // With `verb`, it adds only the scenarios that have such a step.
+  void add(const PlanOptions& options, const std::string& suffix, std::string_view verb = {}) {
+    std::vector<NamedTest> tests = catalogue_tests(options);
+    std::ranges::stable_partition(tests, [](const auto& one) { return one.name == "first-start"; });
+    for (const NamedTest& test : tests) {
+      if (!test.why_skipped.empty() && suffix.empty()) result_.skipped[test.name] = test.why_skipped;
+      if (!test.why_skipped.empty() || (!verb.empty() && !has_step(test.test.plan, verb))) continue;
+      TestPlan& plan = result_.plans.emplace_back(survey_of(test.name, options));
+      plan.scenario_name += suffix;
+      plan.time_limit = 3 * plan.recovery_bound;  // --time-limit is meant for the random runs.
+    }
+  }
+
+  PlanOptions options_;
+  const TestPlan usual_;
+  sweep::Scenarios result_;
+};
+
+std::vector<std::string> scenario_files(const std::string& name) {
+  std::error_code error;
+  if (!std::filesystem::is_directory(name, error)) return {name};
+  std::vector<std::string> files;
+  for (std::filesystem::recursive_directory_iterator entry(name, error), end;
+       !error && entry != end; entry.increment(error)) {
+    if (has_yaml_name(entry->path())) files.push_back(entry->path());
+  }
+  if (error || files.empty()) {
+    throw UsageError(fmt::format("--scenario {}: {}", printable(name),
+                                 error ? error.message() : "the folder has no file named *.yaml"));
+  }
+  std::ranges::sort(files);
+  return files;
+}
+
+TestPlan survey_of_file(const std::string& name, const PlanOptions& typed) {
+  const PlanOptions options = in_virtual_time(typed, plan_of_options(name, typed));
+  const TestPlan plan = survey_of(name, options);
+  if (has_step(plan, "strike trap") || !plan.first_strike.empty())
+    throw UsageError(printable(name) + ": a sweep adds the strike, so the scenario must have none");
+  scenario::Scenario with_sequel = require<UsageError>(scenario::read_scenario(plan.scenario));
+  with_sequel.steps.push_back({"writes"});
+  if (const auto obstacle = find_obstacle(with_sequel, plan))
+    throw UsageError(printable(name) + ": a sweep adds writes, but " + obstacle->what);
+  return sweep::with_recovery(plan);
+}
+
+bool is_swept_by_default(const PlanOptions& typed) {
+  const Fields given = typed.given();
+  for (const std::string& flag : scenario::words_of(
+           "--nemesis-interval --sequences --burst --branches --require --data --keep-data "
+           "--prefer --reseed --lose --first-strike")) {
+    if (given.contains(flag)) return false;
+  }
+  const TestPlan plan = typed.plan();
+  // A target's own test commands decide by themselves when they work.
+  return varies_dimensions(plan, given) && find_workload(plan.workload) != nullptr &&
+         pool_for(plan).has_points && std::ranges::count(plan.avoided, kPointNemesis) == 0;
+}
+
+}  // namespace
+
+std::vector<sweep::Scenarios> swept_cells(const Cells& cells, std::uint64_t seed, bool wants_all_failures) {
+  std::vector<sweep::Scenarios> all;
+  for (const Cells::Cell& cell : cells.cells) {
+    sweep::Scenarios& its = all.emplace_back(cell.swept.value_or(sweep::Scenarios()));
+    const PlanOptions options = with_default(cell.options, "--seed", std::to_string(seed));
+    if (!cell.swept && is_swept_by_default(options)) its = swept_scenarios("all", options);
+    for (TestPlan& plan : its.plans) plan.fail_fast &= !wants_all_failures;
+  }
+  if (hash_of(all).empty()) all.clear();
+  return all;
+}
+
+sweep::Scenarios swept_scenarios(const std::string& name, const PlanOptions& typed) {
+  if (name == "all") return SweptCatalogue(typed).scenarios();
+  sweep::Scenarios scenarios;
+  for (const std::string& file : scenario_files(name))
+    scenarios.plans.push_back(survey_of_file(file, typed));
+  return scenarios;
+}
+
+std::string hash_of(const std::vector<sweep::Scenarios>& cells) {
+  std::string all;
+  for (const sweep::Scenarios& cell : cells) {
+    for (const TestPlan& plan : cell.plans) all += dump_line(to_json(plan));
+  }
+  return all.empty() ? "" : fmt::format("{:016x}", stable_hash(all));
+}
+
+}  // namespace faultline::cli

@@ -1,0 +1,38 @@
+// faultline sweep: tries each fault at each point that some scenarios reach.
+#include <memory>
+
+#include "harness/cli/campaign/campaign_session.hpp"
+#include "harness/cli/commands.hpp"
+
+namespace faultline::cli {
+
+void add_sweep_command(Command& program) {
+  auto options = std::make_shared<CampaignOptions>();
+  Command& command = program.add_command(
+      "sweep", "Try each fault at each point that scenarios reach, and say how many are left");
+  command.examples = {
+      {"sweep --target etcd --cpu 10m", "crash etcd at its system calls, one after the other"},
+      {"sweep --scenario restart-follower", "all cases of one scenario, on the built-in Raft"}};
+  command.add_value("--scenario", options->scenario.emplace("all"), "SCENARIO",
+                    "a file, a folder, a name from the catalogue, or all of the catalogue");
+  options->add_to(command);
+  for (Option& option : command.options) {
+    for (const char* name : {"--nemesis", "--nemesis-interval", "--sequences", "--burst", "--swarm",
+                             "--branches", "--prefer", "--runs-per-start", "--tree", "--survey",
+                             "--first-strike"}) {
+      if (option.name == name) option.group = "";  // These are for other runs, so --help hides them.
+    }
+  }
+  add_campaign_merge_command(command);
+  command.run = [options, &command] {
+    const ResultFiles files("faultline sweep", options->files);
+    const auto sweep = [&] {
+      options->seeds = std::to_string(options->plan.seed());
+      options->plan.give("--seed", options->seeds);  // "random" is drawn only once.
+      return run_campaign(*options, command, files);
+    };
+    return files.watch(sweep).exit_code();
+  };
+}
+
+}  // namespace faultline::cli

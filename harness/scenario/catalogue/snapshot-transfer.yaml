@@ -1,0 +1,11 @@
+about: A follower misses more than the log keeps, and catches up from a snapshot
+needs: [minority-down]
+steps:
+  - writes: 2
+  - name: {away: follower}
+  - lag: away
+  - writes: 2
+  - heal
+  - await: {caught-up: away}
+  - writes: 2
+  - read: everywhere

@@ -1,0 +1,54 @@
+// The part of the Player that sets a trap, and goes on after its strike.
+#include <fmt/format.h>
+
+#include "harness/core/point.hpp"
+#include "harness/scenario/player/fault_steps.hpp"
+#include "harness/scenario/player/player.hpp"
+
+namespace faultline::scenario {
+
+// A trap asks no node and uses up no random number. So until it snaps, the run is the same as one
+// without it, in which a sweep has seen the point.
+Task<Player::Outcome> Player::set_trap(const Step& step) {
+  Rng rng = rng_;
+  const Result<Roles> roles = cast_.assign(step, rng);
+  Outcome outcome;
+  if (roles) {
+    const Op op = ops_of(step, *roles, cast_, setup_.parts, rng).front();
+    const Op done = co_await stage_.inject(op);
+    outcome = {done.error.empty(), done.error.name()};
+  } else {
+    outcome = {false, roles.error().message};
+  }
+  co_return outcome;
+}
+
+void Player::see_strike(const Op& done) {
+  const Strike strike = *Strike::of(done);
+  setup_.note(fmt::format("{:8.3f} s      {}", to_seconds(done.time), strike.sentence()));
+  cast_.name_struck(*node_named(strike.node));
+  see(done);
+  is_struck_ = true;
+  patience_ = std::min(patience_, setup_.plan.recovery_bound);
+}
+
+Task<> Player::await_strike(const Step& trap) {
+  const std::function<bool()> is_struck = [this] { return is_struck_; };
+  const bool has_snapped = co_await stage_.until(is_struck, setup_.plan.recovery_bound);
+  if (has_snapped) co_return;
+  const Outcome outcome{trap.get("expect") == Value("any"), "no node got there"};
+  number_ = trap_number_;
+  co_await end_step(trap, outcome);
+}
+
+Task<> Player::play_sequel(const Step& trap, const Player& before) {
+  cast_ = before.cast_;
+  rng_ = before.rng_;
+  number_ = before.trap_number_;
+  former_ = cast_.leader();
+  needs_ = before.needs_;
+  co_await stage_.sleep(kMoment);
+  co_await play_group(trap);
+}
+
+}  // namespace faultline::scenario

@@ -1,0 +1,5 @@
+about: All other nodes are killed, too
+needs: [minority-down]
+steps:
+  - heal
+  - kill: all

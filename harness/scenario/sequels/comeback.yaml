@@ -1,0 +1,4 @@
+about: All nodes come back, and the cluster takes writes
+steps:
+  - heal
+  - writes: 2

@@ -1,0 +1,79 @@
+#include "harness/search/campaign/campaign_sweeps.hpp"
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+
+#include "harness/core/errors.hpp"
+#include "harness/session/report_json.hpp"
+#include "harness/store/atomic_file.hpp"
+#include "harness/store/source.hpp"
+
+namespace faultline {
+namespace {
+
+constexpr const char* kScopesFile = "sweep.json";
+
+}  // namespace
+
+CampaignSweeps::CampaignSweeps(Campaign& campaign, const std::vector<sweep::Scenarios>& cells,
+                               std::filesystem::path directory)
+    : campaign_(campaign), directory_(std::move(directory)) {
+  for (const sweep::Scenarios& scenarios : cells) {
+    const auto folder = directory_ / "surveys" / std::to_string(sweeps_.size() + 1);
+    campaign.scopes.push_back(sweeps_.emplace_back(scenarios, folder, campaign.shard).scope());
+  }
+}
+
+std::optional<Trial> CampaignSweeps::propose() {
+  for (std::size_t tries = 0; tries < sweeps_.size(); ++tries) {
+    const std::size_t cell = turn_++ % sweeps_.size();
+    std::optional<Trial> trial = sweeps_[cell].propose();
+    if (!trial) continue;
+    trial->id = kFirstSweptRun + trial->id * sweeps_.size() + cell;
+    runs_.insert(trial->id);
+    return trial;
+  }
+  return std::nullopt;
+}
+
+sweep::Label CampaignSweeps::take(const FinishedTrial& finished) const {
+  const CampaignRun run = campaign_.run(finished.trial.id);
+  return sweeps_[run.cell].take(run.position, finished.outcome);
+}
+
+void CampaignSweeps::note(const RunRecord& record) {
+  if (!record.swept) return;
+  runs_.insert(record.number);
+  if (record.swept->number > 0) cpu_seconds_of_cases_ += record.cpu_seconds;
+  sweep::Sweep& its = sweeps_[record.cell];
+  its.note(campaign_.run(record.number).position, record.passes_as_survey());
+  if (campaign_.scopes[record.cell].hash == its.scope().hash) return;
+  campaign_.scopes[record.cell] = its.scope();
+  is_saved_ = false;
+}
+
+void CampaignSweeps::save() {
+  if (sweeps_.empty() || std::exchange(is_saved_, true)) return;
+  Json json = Json::array();
+  for (const sweep::Scope& scope : campaign_.scopes) json.push_back(to_json(scope));
+  require(replace_file(directory_ / kScopesFile, dump_line(json) + "\n"));
+}
+
+bool CampaignSweeps::is_surveying() const {
+  return std::ranges::any_of(sweeps_, &sweep::Sweep::is_surveying);
+}
+
+std::vector<sweep::Scope> read_scopes(const std::filesystem::path& directory, std::size_t cells) {
+  const std::filesystem::path file = directory / kScopesFile;
+  std::vector<sweep::Scope> scopes(cells);
+  if (std::error_code ignored; !exists(file, ignored)) return scopes;
+  const Json json = Json::parse(require<UsageError>(Source::open(file)).text(), nullptr, false);
+  for (std::size_t i = 0; i < cells; ++i) {
+    auto scope = sweep::scope_from_json(json.is_array() && i < json.size() ? json[i] : Json());
+    if (!scope) throw UsageError(file.string() + " is damaged: " + scope.error().message);
+    scopes[i] = std::move(*scope);
+  }
+  return scopes;
+}
+
+}  // namespace faultline

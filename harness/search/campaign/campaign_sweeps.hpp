@@ -1,0 +1,47 @@
+// CampaignSweeps: has a sweep for each combination of a campaign, lets them take turns, and gives
+// their runs numbers in the campaign. One thread.
+//
+//   DIR/sweep.json     the scope of each sweep
+//   DIR/surveys/1/     the sites that the scenarios of the first combination have reached
+#pragma once
+
+#include <deque>
+#include <filesystem>
+
+#include "harness/search/sweep/sweep.hpp"
+
+namespace faultline {
+
+class CampaignSweeps {
+ public:
+  // It keeps the scopes of the campaign up to date, which must outlive it. `cells` is empty if the
+  // campaign has no sweep.
+  CampaignSweeps(Campaign& campaign, const std::vector<sweep::Scenarios>& cells,
+                 std::filesystem::path directory);
+
+  // These are those of Sweep, but the id of a trial is the number of its run.
+  std::optional<Trial> propose();
+  sweep::Label take(const FinishedTrial& finished) const;
+  void note(const RunRecord& record);
+  // Stores the scopes if they have changed. Throws SystemError.
+  void save();
+
+  bool is_surveying() const;
+  std::size_t runs() const { return runs_.size(); }  // So many were proposed or noted.
+  double cpu_seconds_of_cases() const { return cpu_seconds_of_cases_; }
+
+ private:
+  Campaign& campaign_;
+  const std::filesystem::path directory_;
+  std::deque<sweep::Sweep> sweeps_;
+  std::size_t turn_ = 0;
+  std::set<std::size_t> runs_;
+  double cpu_seconds_of_cases_ = 0;
+  bool is_saved_ = false;
+};
+
+// Returns a scope for each cell. Its cases are not known if the file is missing. Throws UsageError
+// if it is damaged.
+std::vector<sweep::Scope> read_scopes(const std::filesystem::path& directory, std::size_t cells);
+
+}  // namespace faultline

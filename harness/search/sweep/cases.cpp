@@ -1,0 +1,158 @@
+#include "harness/search/sweep/cases.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <cmath>
+#include <map>
+#include <set>
+#include <unordered_set>
+
+#include "harness/core/avoided.hpp"
+#include "harness/core/tools/stable_hash.hpp"
+#include "harness/scenario/language.hpp"
+
+namespace faultline::sweep {
+namespace {
+
+// A random word such as "xKqTnWbe" has capitals in its middle. So has "currentEpoch", but only one.
+std::string without_random_words(const std::string& path) {
+  const auto is_letter = [](unsigned char c) { return std::isalpha(c) != 0 || c == '#'; };
+  const auto is_capital = [](unsigned char c) { return std::isupper(c) != 0; };
+  const auto is_small = [](unsigned char c) { return std::islower(c) != 0; };
+  std::string result;
+  for (auto begin = path.begin(); begin != path.end();) {
+    const auto end = std::max(std::find_if_not(begin, path.end(), is_letter), begin + 1);
+    const bool is_random =
+        std::count_if(begin + 1, end, is_capital) > 1 && std::any_of(begin, end, is_small);
+    result += is_random ? std::string("#") : std::string(begin, end);
+    begin = end;
+  }
+  return result;
+}
+
+std::string situation_of(const Survey& survey, const Site& site) {
+  return fmt::format("{} {} {} {} {} {}", survey.plan.workload, site.role, site.after,
+                     site.is_subject, site.is_needed, site.is_repeated);
+}
+
+// A healthy majority repairs a damaged node. So a site is best if the cluster needs the node, and
+// if the node is just dealing with a fault. Among equals, the cheapest comes first.
+auto rank_of(const Case& one) {
+  const Site& site = *one.site;
+  return std::tuple(site.step == 0, site.is_repeated, !site.is_needed, !site.is_subject,
+                    one.survey->plan.nodes, site.since);
+}
+
+// Returns the sites of each class, the best first, as cases without a treatment. What a node does
+// to its files about a fault depends on all earlier steps, so that counts once for each scenario.
+std::map<std::string, std::vector<Case>> sites_by_class(const std::vector<Survey>& surveys) {
+  std::vector<Case> all;
+  for (const Survey& survey : surveys) {
+    for (const Site& site : survey.sites) {
+      if (std::ranges::count(survey.plan.avoided, avoided_file_of(site.point)) == 0)
+        all.push_back({&survey, &site});
+    }
+  }
+  std::ranges::stable_sort(all, {}, rank_of);
+  std::set<std::tuple<std::string, std::string, const Survey*>> seen;
+  std::map<std::string, std::vector<Case>> classes;
+  for (const Case& one : all) {
+    const Site& site = *one.site;
+    const Survey* const own = site.is_subject && changes_file(site.point) ? one.survey : nullptr;
+    if (seen.emplace(site.point, situation_of(*one.survey, site), own).second)
+      classes[class_of(site.point)].push_back(one);
+  }
+  return classes;
+}
+
+// A case is new in an aspect if no earlier case of its class has the same value there.
+enum Aspect : std::uint8_t { kRole, kFault, kPoint, kSituation, kTreatment, kAspects };
+
+struct Candidate {
+  Case its;
+  std::array<std::uint64_t, kAspects> values;
+  std::size_t round = 0;
+};
+
+Candidate candidate_of(const Case& one) {
+  const Site& site = *one.site;
+  const Treatment& treatment = *one.treatment;
+  return {one,
+          {stable_hash(site.role), stable_hash(treatment.fault), stable_hash(site.point),
+           stable_hash(situation_of(*one.survey, site)),
+           stable_hash(site.role + treatment.fault + treatment.sequel)}};
+}
+
+// The aspects take turns, and each brings the first case forward that is new in it. If it can, it
+// takes one at a new point. Returns how many cases were brought forward.
+std::size_t bring_new_forward(std::vector<Candidate>& cases) {
+  std::array<std::unordered_set<std::uint64_t>, kAspects> seen;
+  auto next = cases.begin();
+  for (std::size_t aspect = kTreatment, idle = 0; idle < kAspects; aspect = (aspect + 1) % kAspects) {
+    const auto is_new = [&](const Candidate& one) {
+      return !seen.at(aspect).contains(one.values.at(aspect));
+    };
+    auto found = std::find_if(next, cases.end(), [&](const Candidate& one) {
+      return !seen[kPoint].contains(one.values[kPoint]) && is_new(one);
+    });
+    if (found == cases.end()) found = std::find_if(next, cases.end(), is_new);
+    idle = found == cases.end() ? idle + 1 : 0;
+    if (found == cases.end()) continue;
+    for (std::size_t i = 0; i < kAspects; ++i) seen.at(i).insert(found->values.at(i));
+    std::rotate(next++, found, found + 1);
+  }
+  return static_cast<std::size_t>(next - cases.begin());
+}
+
+// After the first round, a class of four points has twice the cases of a single point in each
+// round. Cases that are new in no aspect come after all others.
+std::vector<Candidate> candidates_of_class(const std::vector<Case>& sites) {
+  constexpr std::size_t kFirstLateRound = 1'000'000;
+  constexpr std::size_t kCasesOfLateRound = 64;
+  std::vector<Candidate> cases;
+  std::set<std::string_view> points;
+  for (const Case& at : sites) {
+    points.insert(at.site->point);
+    for (const Treatment& treatment : at.survey->treatments) {
+      if (treatment.fits(*at.site)) cases.push_back(candidate_of({at.survey, at.site, &treatment}));
+    }
+  }
+  const std::size_t early = bring_new_forward(cases);
+  const auto share = static_cast<std::size_t>(std::sqrt(points.size()));
+  for (std::size_t i = 0; i < cases.size(); ++i)
+    cases[i].round = i < early ? (i + share - 1) / share : kFirstLateRound + i / kCasesOfLateRound;
+  return cases;
+}
+
+}  // namespace
+
+std::string class_of(std::string_view point) {
+  const bool is_of_file = is_on_file(call_of(point).value_or(PointCall::send));
+  const std::vector<std::string> words = scenario::words_of(point);
+  std::string name;
+  for (std::size_t i = 0; i < words.size(); ++i) {
+    const std::string& word = words[i];
+    if (i > 1 && (word.starts_with('@') || word == "size" || word == kStarting)) break;
+    name += (i > 0 ? " " : "") + (i == 1 && is_of_file ? without_random_words(word) : word);
+  }
+  return name;
+}
+
+// Within a round, the cases of one step are neighbours, so that they can use the same checkpoint.
+std::vector<Case> cases_of(const std::vector<Survey>& surveys) {
+  std::vector<std::pair<std::tuple<std::size_t, bool, const Survey*, std::size_t>, Case>> all;
+  for (const auto& [name, sites] : sites_by_class(surveys)) {
+    const bool comes_later = !changes_file(name);
+    for (const Candidate& one : candidates_of_class(sites))
+      all.push_back({{one.round, comes_later, one.its.survey, one.its.site->step}, one.its});
+  }
+  std::ranges::stable_sort(all, {}, [](const auto& one) { return one.first; });
+  std::vector<Case> cases;
+  cases.reserve(all.size());
+  for (const auto& [place, one] : all) cases.push_back(one);
+  return cases;
+}
+
+}  // namespace faultline::sweep

@@ -1,0 +1,34 @@
+// Makes the cases of a sweep from its surveys, and puts them in order. Pure functions, so every
+// shard and every resumed sweep gets the same list.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "harness/search/sweep/treatments.hpp"
+
+namespace faultline::sweep {
+
+// A Survey is a scenario that has passed without a strike, with the sites that it has reached.
+struct Survey {
+  TestPlan plan;
+  std::vector<Site> sites;
+  std::vector<Treatment> treatments;
+};
+
+struct Case {
+  const Survey* survey = nullptr;
+  const Site* site = nullptr;
+  const Treatment* treatment = nullptr;
+};
+
+// Returns the name of a point's class. It lacks the callers of a Go program, the size of a message,
+// the word "starting", and the parts of a path that look random.
+std::string class_of(std::string_view point);
+
+// Returns the cases in the order in which they are to be tried. They point into the surveys. A site
+// counts once if several steps reach it in the same role and situation. Every class has one case
+// before any has a second, and those that change a file come first.
+std::vector<Case> cases_of(const std::vector<Survey>& surveys);
+
+}  // namespace faultline::sweep

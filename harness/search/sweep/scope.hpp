@@ -1,0 +1,43 @@
+// The parts of a sweep that a campaign stores: what there is to try, and what one run has tried.
+// Plain values.
+#pragma once
+
+#include <map>
+#include <nlohmann/json_fwd.hpp>
+#include <string>
+
+#include "harness/core/result.hpp"
+
+namespace faultline::sweep {
+
+struct Scope {
+  std::size_t scenarios = 0;                   // It is 0 if the combination is not swept.
+  std::map<std::string, std::string> skipped;  // This says why the target cannot play the others.
+  // The rest is known only when all scenarios have been played.
+  std::string hash;  // It is the same for the same cases in the same order, and empty until then.
+  std::size_t cases = 0;
+  std::size_t points = 0;
+  std::map<std::string, std::map<std::string, std::size_t>> classes;  // This counts cases by fault.
+};
+
+// A Label says which scenario or case a run was.
+struct Label {
+  std::string scenario;
+  bool is_gentle = false;  // The scenario had failed by itself, and this is its gentler form.
+  std::size_t number = 0;  // Cases count from 1. A run without a strike has 0, and nothing below.
+  std::string point = {};
+  std::string role = {};
+  std::string fault = {};
+  std::string sequel = {};
+  bool has_struck = false;
+
+  // Returns "case 12 (kill at `sync log` in relay)" or "scenario relay".
+  std::string text() const;
+};
+
+nlohmann::ordered_json to_json(const Scope& scope);
+nlohmann::ordered_json to_json(const Label& label);
+Result<Scope> scope_from_json(const nlohmann::ordered_json& json);
+Result<Label> label_from_json(const nlohmann::ordered_json& json);
+
+}  // namespace faultline::sweep

@@ -1,0 +1,131 @@
+#include "harness/search/sweep/sweep.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "harness/core/errors.hpp"
+#include "harness/core/tools/stable_hash.hpp"
+#include "harness/plan/environment_traits.hpp"
+#include "harness/store/atomic_file.hpp"
+#include "harness/store/source.hpp"
+
+namespace faultline::sweep {
+namespace {
+
+std::vector<Site> stored_sites(const std::filesystem::path& file) {
+  const Result<Source> source = Source::open(file);
+  auto sites = source ? scenario::read_survey(source->text()) : source.error();
+  if (sites) return std::move(*sites);
+  throw UsageError(
+      fmt::format("{}: {}; the sweep cannot be continued", file.string(), sites.error().message));
+}
+
+}  // namespace
+
+Sweep::Sweep(const Scenarios& scenarios, std::filesystem::path folder, Shard shard)
+    : folder_(std::move(folder)), shard_(shard), next_case_(static_cast<std::size_t>(shard.index)) {
+  for (const TestPlan& plan : scenarios.plans) plans_.insert(plans_.end(), {plan, gentler_form(plan)});
+  scope_.scenarios = scenarios.plans.size();
+  scope_.skipped = scenarios.skipped;
+  if (plans_.empty()) list_cases();
+}
+
+bool Sweep::is_wanted(std::size_t position) const {
+  if (!plans_[position] || have_passed_.contains(position)) return false;
+  return position % 2 == 0 || (have_passed_.contains(position - 1) && !have_passed_.at(position - 1));
+}
+
+std::optional<Trial> Sweep::propose() {
+  for (std::size_t position = 0; is_surveying() && position < plans_.size(); ++position) {
+    if (is_wanted(position) && begun_.insert(position).second)
+      return Trial{.test = {*plans_[position], {}, true}, .id = position, .saves = {0}};
+  }
+  while (next_case_ < cases_.size()) {
+    const std::size_t index = next_case_;
+    next_case_ += static_cast<std::size_t>(shard_.count);
+    if (!have_passed_.contains(plans_.size() + index)) return trial_of(index);
+  }
+  return std::nullopt;
+}
+
+// The trial saves the world just before its step, if one of the next trials can use that.
+Trial Sweep::trial_of(std::size_t index) const {
+  constexpr std::size_t kLookAhead = 256;
+  const Case& one = cases_[index];
+  Trial trial{.test = {with_strike(one.survey->plan, *one.site, *one.treatment), {}, true},
+              .id = plans_.size() + index,
+              .saves = {0},
+              .uses_checkpoints = one.site->step > 0};
+  const Time moment = std::max<Time>(0, one.site->since - 1) / kMicrosecond * kMicrosecond;
+  trial.past = {one.survey->plan, moment};
+  const auto stride = static_cast<std::size_t>(shard_.count);
+  for (std::size_t i = 1; i <= kLookAhead && index + i * stride < cases_.size(); ++i) {
+    const Case& later = cases_[index + i * stride];
+    if (later.survey == one.survey && later.site->since >= one.site->since) trial.saves = {moment};
+  }
+  return trial;
+}
+
+Label Sweep::label_of(std::size_t index) const {
+  const Case& one = cases_[index];
+  return {.scenario = one.survey->plan.scenario_name,
+          .is_gentle = (one.survey - surveys_.data()) % 2 == 1,
+          .number = index + 1,
+          .point = one.site->point,
+          .role = one.site->role,
+          .fault = one.treatment->fault,
+          .sequel = one.treatment->sequel};
+}
+
+Label Sweep::take(std::size_t position, const TrialOutcome& outcome) const {
+  if (position < plans_.size()) {
+    std::error_code ignored;  // The next line fails then, too.
+    std::filesystem::create_directories(folder_, ignored);
+    require(replace_file(file_of(position), outcome.survey));
+    return {plans_[position]->scenario_name, position % 2 == 1};
+  }
+  Label label = label_of(position - plans_.size());
+  const auto point = outcome.points.points.find(point_id(label.point));
+  label.has_struck = point != outcome.points.points.end() && !point->second.hits.empty();
+  return label;
+}
+
+std::filesystem::path Sweep::file_of(std::size_t position) const {
+  return folder_ / fmt::format("{}.jsonl", position);
+}
+
+void Sweep::note(std::size_t position, bool has_passed) {
+  have_passed_[position] = has_passed;
+  if (!is_surveying()) return;
+  for (std::size_t other = 0; other < plans_.size(); ++other) {
+    if (is_wanted(other)) return;
+  }
+  list_cases();
+}
+
+void Sweep::list_cases() {
+  surveys_.resize(plans_.size());
+  std::set<int> sizes;
+  for (const auto& [position, has_passed] : have_passed_) {
+    if (position >= plans_.size() || !plans_[position] || !has_passed) continue;
+    const TestPlan& plan = *plans_[position];
+    surveys_[position] = {plan, stored_sites(file_of(position)), treatments_for(plan)};
+    if (!sizes.insert(plan.nodes).second || !traits_of(plan.environment).emulates_kernel)
+      std::erase_if(surveys_[position].sites, [](const Site& site) { return site.step == 0; });
+  }
+  cases_ = cases_of(surveys_);
+  std::set<std::string_view> points;
+  std::uint64_t hash = 0;
+  for (const Case& one : cases_) {
+    const Site& site = *one.site;
+    points.insert(site.point);
+    ++scope_.classes[class_of(site.point)][one.treatment->fault];
+    hash = stable_hash(fmt::format("{} {} {} {}", hash, site.point, site.since, site.count));
+  }
+  scope_.cases = cases_.size();
+  scope_.points = points.size();
+  scope_.hash = fmt::format("{:016x}", hash);
+}
+
+}  // namespace faultline::sweep

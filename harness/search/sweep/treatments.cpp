@@ -1,0 +1,180 @@
+#include "harness/search/sweep/treatments.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "harness/core/avoided.hpp"
+#include "harness/core/errors.hpp"
+#include "harness/plan/environment_traits.hpp"
+#include "harness/registry/registry.hpp"
+#include "harness/registry/survival_pool.hpp"
+#include "harness/scenario/language.hpp"
+#include "harness/scenario/scenario_reader.hpp"
+#include "harness/scenario/shipped_files.hpp"
+
+namespace faultline::sweep {
+namespace {
+
+using scenario::is_among;
+using scenario::Scenario;
+using scenario::Step;
+
+struct FaultRow {
+  const char* name;
+  const char* strike;
+  const char* calls;  // "answer" stands for a message to a client.
+  std::vector<const char*> sequels;
+};
+
+// A crash before a call is the same as one after the call before it, so only one side is tried.
+const std::vector<FaultRow>& fault_rows() {
+  const char* const effects = "create write sync truncate rename unlink send answer";
+  const char* const slow_calls = "create write sync truncate rename unlink send";
+  const auto after_crash = {"relay", "comeback", "lead", "blackout relay"};
+  const auto after_error = {"live-on relay", "live-on comeback"};
+  static const std::vector<FaultRow> kRows{
+      {"kill", "kill-after", effects, after_crash},
+      {"enospc", "enospc", "create write rename", after_error},
+      {"power", "power-after", effects, after_crash},
+      {"eio", "eio", "open create write sync truncate rename unlink", after_error},
+      {"cut", "isolate-before", "send", {"absence", "relay"}},
+      {"delay", "delay", slow_calls, {"late-kill comeback", ""}},
+      {"reset", "reset", "connect accept send answer", {""}},
+      {"stop", "pause-after", slow_calls, {"shutdown comeback"}},
+      {"short-write", "short-write", "write", {"live-on comeback"}},
+  };
+  return kRows;
+}
+
+Scenario sequel_of(std::string_view names) {
+  Scenario all;
+  for (const std::string& name : scenario::words_of(names)) {
+    for (const scenario::ShippedFile& file : scenario::shipped_files()) {
+      if (file.folder != "sequels" || file.name != name) continue;
+      const Scenario one = require(read_scenario(file.text, scenario::Dialect::sequel));
+      all.needs.insert(all.needs.end(), one.needs.begin(), one.needs.end());
+      all.steps.insert(all.steps.end(), one.steps.begin(), one.steps.end());
+    }
+  }
+  return all;
+}
+
+class Promises {
+ public:
+  explicit Promises(const TestPlan& plan)
+      : plan_(plan),
+        survival_(require<UsageError>(find_target(plan.target)).survival.with(plan.settings)),
+        avoided_(avoided_at_points(survival_, plan)) {}
+
+  bool allow(Effect effect) const {
+    if (is_disk_error(effect) && !traits_of(plan_.environment).emulates_kernel) return false;
+    if (effect == Effect::power && (plan_.power_failure == "none" || avoids(kAvoidedLoss)))
+      return false;
+    return !avoids(avoided_name(effect));
+  }
+
+  bool allow(const std::string& need) const {
+    if (need == kKills) return !avoids("kill");
+    if (need == kMinorityDown) return plan_.nodes >= 3 && !avoids(need) && !avoids("partition");
+    return survival_.promises("stop") && !avoids("stop") &&
+           traits_of(plan_.environment).emulates_kernel;
+  }
+
+ private:
+  bool avoids(const std::string& name) const { return std::ranges::count(avoided_, name) > 0; }
+
+  const TestPlan& plan_;
+  const Survival survival_;
+  const std::vector<std::string> avoided_;
+};
+
+Scenario steps_of(const TestPlan& plan) {
+  return require<UsageError>(scenario::read_scenario(plan.scenario));
+}
+
+void replace_kills(std::vector<Step>& steps) {
+  for (Step& step : steps) {
+    replace_kills(step.steps);
+    if (step.verb == "kill") step.verb = "stop";
+    if (step.verb == "restart")
+      step = {"steps", {}, {{"stop", step.fields}, {"start", {{"nodes", "latest"}}}}};
+  }
+}
+
+}  // namespace
+
+bool changes_file(std::string_view point) {
+  const PointCall call = call_of(point).value_or(PointCall::open);
+  return is_on_file(call) && call != PointCall::open;
+}
+
+// A node has acknowledged nothing during its first start, so it only has to come up after a kill.
+bool Treatment::fits(const Site& site) const {
+  if (site.step == 0) return fault == "kill" && sequel == "comeback" && changes_file(site.point);
+  const bool is_crash = strike.effect == Effect::kill || strike.effect == Effect::power;
+  if (site.is_repeated && !(is_crash && changes_file(site.point))) return false;
+  if (is_among(fault, "enospc short-write") && !site.takes_space) return false;
+  const std::string_view call =
+      site.point.starts_with("send client") ? "answer" : name_of(*call_of(site.point));
+  return is_among(call, std::ranges::find(fault_rows(), fault, &FaultRow::name)->calls);
+}
+
+std::vector<Treatment> treatments_for(const TestPlan& plan) {
+  const Promises promises(plan);
+  const auto is_allowed = [&promises](const std::string& need) { return promises.allow(need); };
+  std::vector<Treatment> all;
+  for (const FaultRow& row : fault_rows()) {
+    const PointFault strike = *PointFault::named(row.strike);
+    for (const std::string sequel : row.sequels) {
+      // With an even number of nodes, neither side of its partition would have a majority.
+      if (sequel == "lead" && plan.nodes % 2 == 0) continue;
+      if (promises.allow(strike.effect) && std::ranges::all_of(sequel_of(sequel).needs, is_allowed))
+        all.push_back({row.name, strike, sequel});
+    }
+  }
+  return all;
+}
+
+TestPlan with_strike(TestPlan survey, const Site& site, const Treatment& treatment) {
+  const std::string at = call_and_subject(site.point);
+  if (site.step == 0) {
+    survey.first_strike =
+        fmt::format("{} {} {} {}", treatment.strike.name(), site.nodes, site.count, at);
+    return survey;
+  }
+  Step trap{"trap",
+            {{"at", at}, {"nodes", site.nodes}, {"fault", treatment.strike.name()}},
+            sequel_of(treatment.sequel).steps};
+  if (site.count > 1) trap.fields.push_back({"count", site.count});
+  Scenario struck = steps_of(survey);
+  const auto position = static_cast<std::ptrdiff_t>(std::min(site.step, struck.steps.size()) - 1);
+  struck.steps.insert(struck.steps.begin() + position, trap);
+  survey.scenario = to_yaml(struck);
+  survey.survey = false;
+  return survey;
+}
+
+std::optional<TestPlan> gentler_form(TestPlan survey) {
+  if (!traits_of(survey.environment).emulates_kernel) return std::nullopt;
+  if (!std::exchange(survey.kills_gently, true)) return survey;
+  Scenario gentle = steps_of(survey);
+  if (Promises(survey).allow("shutdowns")) replace_kills(gentle.steps);
+  const std::string before = std::exchange(survey.scenario, to_yaml(gentle));
+  return before == survey.scenario ? std::nullopt : std::optional(survey);
+}
+
+TestPlan with_recovery(TestPlan survey) {
+  Scenario whole = steps_of(survey);
+  const auto starts = [](const Step* step) { return is_among(step->verb, "start restart"); };
+  if (std::ranges::any_of(all_steps(whole.steps), starts) || !Promises(survey).allow(kKills))
+    return survey;
+  whole.steps.insert(whole.steps.end(), {{"heal"},
+                                         {"restart", {{"nodes", "all"}}},
+                                         {"await", {{"ready"}}},
+                                         {"writes", {{"count", 2}}}});
+  survey.scenario = to_yaml(whole);
+  return survey;
+}
+
+}  // namespace faultline::sweep

@@ -1,0 +1,41 @@
+// A Treatment is a fault with the steps that follow it. This file says which treatments a target
+// gets at which points, and how a scenario gets one. Pure functions, apart from the registries.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "harness/plan/plan.hpp"
+#include "harness/scenario/survey.hpp"
+
+namespace faultline::sweep {
+
+using scenario::Site;
+
+struct Treatment {
+  std::string fault;   // A user knows it by this name.
+  PointFault strike;   // The trap injects this.
+  std::string sequel;  // These files of scenario/sequels follow. Without any, the scenario goes on.
+
+  // Returns whether it is worth a trial at the site.
+  bool fits(const Site& site) const;
+};
+
+// Returns those that the plan's target promises to survive and that the plan does not avoid. Those
+// that are most likely to show a bug come first.
+std::vector<Treatment> treatments_for(const TestPlan& plan);
+
+bool changes_file(std::string_view point);
+
+// Returns the plan of a survey with one strike at a site that the survey has listed.
+TestPlan with_strike(TestPlan survey, const Site& site, const Treatment& treatment);
+
+// Returns the plan of a survey in which nodes lose no power, or else are shut down instead of
+// killed. Returns nullopt if that would change nothing.
+std::optional<TestPlan> gentler_form(TestPlan survey);
+
+// Lets all nodes restart at the end of a scenario in which none does, so that it has a recovery.
+TestPlan with_recovery(TestPlan survey);
+
+}  // namespace faultline::sweep

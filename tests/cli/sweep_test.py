@@ -1,0 +1,188 @@
+"""Tests `faultline sweep`, the traps of scenarios, and the sweep of a campaign.
+
+usage: sweep_test.py [TEST] PROGRAM
+"""
+import json
+
+from scratch_target import ScratchTarget, main
+
+# It hands out numbers, and stores the next one before each answer. Its argument names a bug.
+SERVER = r'''
+import os, socket, sys
+bug = sys.argv[1]
+
+def store(number):
+    file = os.open("next.new", os.O_WRONLY | os.O_CREAT | os.O_TRUNC)
+    try:
+        if os.write(file, b"%8d" % number) != 8:
+            os._exit(1)
+    except OSError:
+        if bug != "deaf":
+            raise
+        os.rename("next.new", "next")
+        globals()["store"] = lambda number: None
+        return
+    os.fsync(file)
+    if bug == "gap" and number == 3:
+        os.unlink("next")
+    os.rename("next.new", "next")
+    os.fsync(os.open(".", os.O_RDONLY))
+
+try:
+    if not os.path.exists("made"):
+        os.mkdir("made")
+        store(0)
+    elif bug == "setup" and not os.path.exists("next") or bug == "once":
+        os._exit(1)
+    number = int(os.path.exists("next") and open("next").read() or 0)
+    listener = socket.create_server(("", 7000))
+    print("up", flush=True)
+    while True:
+        try:
+            with listener.accept()[0] as client:
+                client.recv(4096)
+                number += 1
+                store(number)
+                client.sendall(b"HTTP/1.0 200 OK\r\nContent-Length: 8\r\n\r\n%8d" % number)
+        except ConnectionError:
+            pass
+except OSError:
+    os._exit(1)
+'''
+SIMULATED = "sweep --scenario short.yaml --avoid point:delay,point:power,point:reset --keep-going"
+
+
+class Sweep(ScratchTarget):
+    def setUp(self):
+        super().setUp()
+        self.write("short.yaml", "steps: [writes: 3, restart: any, writes: 1]")
+
+    def make_server(self, bug, survives=("kills",)):
+        self.need_virtual_time()
+        self.write("kv/server.py", SERVER)
+        self.describe(start=["/usr/bin/python3", "-S", "{target}/server.py", bug],
+                      survives=survives, timeouts={"start": 2, "recovery": 3},
+                      client={"http": {"generate": {"url": "http://{address}:7000/", "json": ""}}})
+
+    def search(self, command, code=0):
+        lines = self.run_program(command + " --json", code).stdout.splitlines()
+        *runs, last = map(json.loads, lines)
+        return runs, last["summary"]
+
+
+class Programs(Sweep):
+    OPTIONS = "sweep --target ./kv --scenario short.yaml"
+
+    def first_failure(self, options=""):
+        runs, _ = self.search(f"{self.OPTIONS} --jobs 1 {options}", 1)
+        return runs[-1]
+
+    def test_a_correct_server_is_swept_completely(self):
+        self.make_server("none", ("kills", "shutdowns", "power-failures", "failing-calls"))
+        runs, summary = self.search(self.OPTIONS)
+        sweep = summary["sweep"]
+        self.assertEqual((sweep["complete"], sweep["left"], sweep["tried"], sweep["points"]),
+                         (True, 0, len(runs) - 1, sweep["points-struck"]))
+        self.assertEqual({run["sweep"]["fault"] for run in runs[1:]}, {
+            "kill", "power", "stop", "eio", "enospc", "short-write", "reset", "delay"})
+
+    def test_a_failure_is_a_scenario_with_one_strike(self):
+        self.make_server("gap")
+        run = self.first_failure()
+        self.assertRegex(run["sweep"]["point"], "^unlink next ")
+        self.assertIn("n1 was killed after it removed `next`",
+                      self.run_program(run["repeat"], 1).stdout)
+        for command in ("replay", "replay --from-schedule"):
+            self.assertIn("byte for byte", self.run_program(f"{command} {run['kept']}", 1).stdout)
+        self.make_server("none")
+        self.assertIn("no node got there", self.run_program(run["repeat"], 2).stdout)
+
+    def test_a_node_lives_with_a_failed_call_only_if_it_promises_to(self):
+        self.make_server("deaf")
+        self.assertRegex(self.run_program(self.OPTIONS).stdout, "went on from a checkpoint")
+        self.make_server("deaf", ("kills", "failing-calls"))
+        run = self.first_failure()
+        self.assertIn(run["sweep"]["fault"], ("eio", "enospc"))
+        self.make_server("none", ("kills", "failing-calls"))
+        self.run_program(run["repeat"])
+
+    def test_the_first_start_is_swept(self):
+        self.make_server("setup")
+        run = self.first_failure()
+        self.assertEqual(run["sweep"]["role"], "new")
+        self.assertIn("byte for byte",
+                      self.run_program(f"replay --from-schedule {run['kept']}", 1).stdout)
+        self.make_server("none")
+        self.run_program(run["repeat"])
+
+    def test_a_scenario_that_fails_by_itself_is_reported_once(self):
+        self.make_server("once")
+        runs, summary = self.search(self.OPTIONS + " --keep-going", 1)
+        self.assertEqual(len(runs), 1)
+        self.assertEqual(summary["sweep"]["scenarios-left-out"], ["short.yaml"])
+        self.assertFalse(summary["sweep"]["complete"])
+
+    def test_a_campaign_sweeps_unless_it_is_given_only_seeds(self):
+        self.make_server("setup")
+        campaign = "campaign --target ./kv --env virtual --time-limit 2"
+        runs, summary = self.search(f"{campaign} --cpu 10m --jobs 1", 1)
+        self.assertEqual(runs[0]["sweep"]["scenario"], "first-start")
+        self.assertEqual(runs[-1]["sweep"]["role"], "new")
+        self.assertGreater(summary["sweep"]["left"], 0)
+        for options in ("--seeds 1", "--seeds 1 --cpu 10m --no-sweep"):
+            runs, summary = self.search(f"{campaign} {options}")
+            self.assertEqual((len(runs), "sweep" in summary), (1, False))
+
+
+class Simulator(Sweep):
+    def test_shards_and_resumed_sweeps_have_the_same_cases(self):
+        def outcomes(folders):
+            runs, summary = self.search(f"sweep merge {folders}")
+            self.assertEqual((summary["sweep"]["complete"], summary["doubled"]), (True, []))
+            return [(run["sweep"], run["verdict"], run["ops"]) for run in runs]
+
+        self.run_program(f"{SIMULATED} --dir whole")
+        expected = outcomes("whole")
+        self.assertLessEqual({"leader", "follower"}, {one[0].get("role") for one in expected})
+        for shard in (0, 1):
+            said = self.run_program(f"{SIMULATED} --shard {shard}/2 --dir s{shard}").stdout
+            self.assertIn("the sweep is not complete", said)
+        self.assertEqual(outcomes("s0 s1"), expected)
+        self.run_program("sweep merge s0 --junit out.xml", 2)
+        self.assertIn("the sweep is not complete", (self.here / "out.xml").read_text())
+
+        journal = self.here / "whole/campaign.jsonl"
+        journal.write_text(journal.read_text()[:-20_000])
+        self.run_program("sweep merge whole", 2)
+        self.run_program(f"{SIMULATED} --dir whole")
+        self.assertEqual(outcomes("whole"), expected)
+
+        self.write("whole/surveys/1/0.jsonl", '{"step": "x"}')
+        self.assertIn("damaged", self.run_program(f"{SIMULATED} --dir whole", 3).stderr)
+        self.write("short.yaml", "steps: [writes: 4]")
+        self.assertIn("the scenarios", self.run_program(f"{SIMULATED} --dir whole", 3).stderr)
+
+    def test_a_trap_ends_the_steps_only_if_it_has_a_sequel(self):
+        trap = "trap: {at: write log, nodes: followers%s}"
+        for sequel, has_read in (("", True), (", steps: [recover: struck, writes: 2]", False)):
+            self.write("trap.yaml", f"steps: [{trap % sequel}, writes: 3, read]")
+            self.run_program("test --scenario trap.yaml")
+            steps = (self.here / "results/latest/steps.txt").read_text()
+            self.assertIn("was killed after it wrote to `log`", steps)
+            self.assertEqual((" read " in steps, "recover" in steps), (has_read, not has_read))
+
+    def test_mistakes_are_named(self):
+        self.write("two.yaml", "steps: [trap: write log, trap: sync log]")
+        self.write("early.yaml", "steps: [trap: write log, kill: struck]")
+        self.write("struck.yaml", "steps: [trap: write log, writes]")
+        for command, message in (("test --scenario two.yaml", "at most one trap"),
+                                 ("test --scenario early.yaml", "'struck' is not a role"),
+                                 ("sweep --scenario struck.yaml", "must have none"),
+                                 ("sweep --env local", "repeat exactly"),
+                                 ("sweep --nemesis kill", "its steps decide"),
+                                 ("test --env virtual --first-strike eio", "expected a kill")):
+            self.assertIn(message, self.run_program(command, 3).stderr)
+
+
+if __name__ == "__main__":
+    main()

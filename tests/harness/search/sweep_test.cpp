@@ -1,0 +1,134 @@
+// Tests which cases a sweep makes of its surveys, and in which order.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <nlohmann/json.hpp>
+#include <set>
+
+#include "harness/core/point_table.hpp"
+#include "harness/run/point_coverage.hpp"
+#include "harness/search/sweep/cases.hpp"
+
+namespace faultline::sweep::sweep_test {
+namespace {
+
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::Not;
+using testing::SizeIs;
+
+TestPlan plan_of_etcd(int nodes) {
+  TestPlan plan;
+  plan.target = "etcd";
+  plan.environment = "virtual";
+  plan.nodes = nodes;
+  plan.scenario = "steps: [writes: 1, restart: all]";
+  return plan;
+}
+
+std::set<std::string> faults_at(const Site& site, const TestPlan& plan) {
+  std::set<std::string> faults;
+  for (const Treatment& treatment : treatments_for(plan)) {
+    if (treatment.fits(site)) faults.insert(treatment.fault);
+  }
+  return faults;
+}
+
+TEST(Sweep, AClassLacksCallersSizesAndRandomNames) {
+  EXPECT_EQ(class_of("sync wal/#.wal @3fa2 starting"), "sync wal/#.wal");
+  EXPECT_EQ(class_of("write currentEpoch.tmp after sync"), "write currentEpoch.tmp after sync");
+  EXPECT_EQ(class_of("send node reply RAFT size 96"), "send node reply RAFT");
+  EXPECT_EQ(class_of("write S-xKqTnWbe/LOG first"), class_of("write S-#/LOG first"));
+}
+
+TEST(Sweep, FaultsFitThePointAndThePlan) {
+  TestPlan plan = plan_of_etcd(3);
+  EXPECT_THAT(faults_at({.step = 1, .point = "open log"}, plan), ElementsAre("eio"));
+  EXPECT_THAT(faults_at({.step = 0, .point = "write log"}, plan), ElementsAre("kill"));
+  EXPECT_THAT(faults_at({.step = 1, .point = "send node"}, plan),
+              ElementsAre("cut", "delay", "kill", "power", "reset", "stop"));
+  plan.avoided = {"point:delay", "stop", "lost-writes"};
+  EXPECT_THAT(faults_at({.step = 1, .point = "write log"}, plan), ElementsAre("eio", "kill"));
+  EXPECT_THAT(faults_at({.step = 1, .point = "write log", .takes_space = true}, plan),
+              ElementsAre("eio", "enospc", "kill", "short-write"));
+  for (const Treatment& treatment : treatments_for(plan_of_etcd(2)))
+    EXPECT_THAT(treatment.sequel, Not(HasSubstr("relay")));
+}
+
+TEST(Sweep, EveryClassHasACaseBeforeAnyHasTwoAndNoCaseIsLost) {
+  const std::vector<std::string> calls{"write a", "write b", "sync a", "open a", "send node"};
+  const std::vector<std::string> roles{"leader", "follower"};
+  for (std::uint64_t seed = 0; seed < 20; ++seed) {
+    Rng rng(seed);
+    std::vector<Survey> surveys{{plan_of_etcd(3), {}, treatments_for(plan_of_etcd(3))}};
+    std::set<std::string> classes;
+    std::set<std::tuple<std::string, std::string, const Treatment*>> expected;
+    for (std::size_t step = 1; step < 30; ++step) {
+      const std::string& call = *classes.insert(rng.pick(calls)).first;
+      const Site site{
+          .step = step, .point = call + " @" + std::to_string(rng.below(5)), .role = rng.pick(roles)};
+      surveys[0].sites.push_back(site);
+      for (const Treatment& treatment : surveys[0].treatments) {
+        if (treatment.fits(site)) expected.emplace(site.point, site.role, &treatment);
+      }
+    }
+    for (const Case& one : cases_of(surveys)) {
+      EXPECT_EQ(expected.erase({one.site->point, one.site->role, one.treatment}), 1);
+      if (classes.empty()) continue;
+      EXPECT_EQ(classes.erase(class_of(one.site->point)), 1);
+      EXPECT_EQ(one.treatment->fault, one.site->point.starts_with("open") ? "eio" : "kill");
+    }
+    EXPECT_THAT(expected, SizeIs(0));
+  }
+}
+
+TEST(Sweep, AGentlerFormFirstKeepsThePowerAndThenKillsNoNode) {
+  const TestPlan first = gentler_form(plan_of_etcd(3)).value();
+  EXPECT_TRUE(first.kills_gently);
+  EXPECT_THAT(first.scenario, HasSubstr("restart"));
+  const TestPlan second = gentler_form(first).value();
+  EXPECT_THAT(second.scenario, HasSubstr("stop: all"));
+  EXPECT_FALSE(gentler_form(second));
+}
+
+// A trap that is made from a visit must snap at that very visit, if the same calls come again.
+TEST(Sweep, EachVisitSaysHowToTrapIt) {
+  const std::vector<std::string> points{"write a @1", "write a @2", "write a @1 starting", "write ab"};
+  Rng rng(1);
+  std::vector<std::pair<NodeId, std::string>> calls(60);
+  for (auto& call : calls) call = {static_cast<NodeId>(rng.below(3)), rng.pick(points)};
+  const auto time_of_snap = [&calls](PointTable& table) {
+    Time time = 0;
+    for (const auto& [node, point] : calls) {
+      if (table.reach(node, point, ++time)) return time;
+    }
+    return kNever;
+  };
+  PointTable surveyed;
+  time_of_snap(surveyed);
+  const std::vector<PointVisit> visits = surveyed.take_visits();
+  EXPECT_GT(visits.size(), 20);
+  EXPECT_THAT(surveyed.take_visits(), SizeIs(0));
+  for (const PointVisit& visit : visits) {
+    Trap trap{{0, 1, 2}, {{call_and_subject(visit.point), {}}}, visit.count};
+    for (const NodeId other : visit.ahead) std::erase(trap.nodes, other);
+    PointTable table;
+    table.set_trap(trap);
+    EXPECT_EQ(time_of_snap(table), visit.time);
+  }
+}
+
+TEST(PointCoverage, IsReadAsItWasWritten) {
+  PointCoverage coverage =
+      PointCoverage::of({{"sync log", 9, 3, 0, {}}}, {{{Effect::eio}, "sync log", "n1"}});
+  coverage.points.begin()->second.preferred["delay"] = 2;
+  auto json = to_json(coverage);
+  const Result<PointCoverage> read = point_coverage_from_json(json);
+  ASSERT_TRUE(read);
+  EXPECT_EQ(*read, coverage);
+  json["points"][0]["id"] = "1 --bug x";
+  EXPECT_FALSE(point_coverage_from_json(json));
+}
+
+}  // namespace
+}  // namespace faultline::sweep::sweep_test
