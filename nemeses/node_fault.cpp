@@ -4,9 +4,9 @@
 #include <set>
 #include <stdexcept>
 
+#include "harness/core/point_power.hpp"
 #include "nemeses/grudge.hpp"
 #include "nemeses/victims.hpp"
-#include "harness/core/point_power.hpp"
 
 namespace faultline {
 namespace {

@@ -324,8 +324,7 @@ void PlanOptions::Adder::add_experiments() {
          plan.lost_messages = parse_turns(flag, messages, parse_lost_message,
                                           "TIME:FROM:TO, such as 12.345678:n1:n2");
        });
-  text("--prefer", "POINT:FAULT",
-       "faults that the nemesis point tries first",
+  text("--prefer", "POINT:FAULT", "faults that the nemesis point tries first",
        [](const char* flag, const std::string& pairs, TestPlan& plan) {
          plan.preferred = parse_lists(flag, {pairs});
          for (const std::string& pair : plan.preferred) {

@@ -88,6 +88,13 @@ Result<TestPlan> checked_plan(const PlanOptions& options) {
   }
 }
 
+// Further nodes of a target with a fixed number may not form one cluster with the others.
+std::string wrong_size(const TestPlan& plan) {
+  const TargetEntry target = require<UsageError>(find_target(plan.target));
+  if (target.nodes == 0 || target.min_nodes > 0 || plan.nodes == target.nodes) return "";
+  return fmt::format("it needs {} nodes, and target.json has no 'min_nodes'", plan.nodes);
+}
+
 }  // namespace
 
 bool has_yaml_name(const std::string& file) {
@@ -137,6 +144,8 @@ std::vector<NamedTest> catalogue_tests(const PlanOptions& typed) {
     } else {
       const auto obstacle = find_obstacle(file, *plan);
       test.why_skipped = obstacle ? obstacle->what : missing_promise(file, *plan);
+      if (test.why_skipped.empty() && !typed.is_typed("--nodes"))
+        test.why_skipped = wrong_size(*plan);
     }
   }
   return tests;

@@ -9,10 +9,10 @@
 #include "harness/core/hold.hpp"
 #include "harness/core/node_marks.hpp"
 #include "harness/core/op_error.hpp"
+#include "harness/core/point.hpp"
 #include "harness/core/ready_op.hpp"
 #include "harness/core/scenario_op.hpp"
 #include "harness/core/upgrade_op.hpp"
-#include "harness/core/point.hpp"
 
 namespace faultline {
 
@@ -24,7 +24,8 @@ bool is_mark(Symbol f) {
 
 bool is_fault_or_cure(Symbol f) {
   return !is_mark(f) && f != kAwaitElection && f != kAwaitEvent && f != kHandOver &&
-         f != kCompare && f != kAwaitUpgrade && f != kAwaitReady && f != kSetTrap && !is_of_scenario(f);
+         f != kCompare && f != kAwaitUpgrade && f != kAwaitReady && f != kSetTrap &&
+         !is_of_scenario(f);
 }
 
 bool is_fault_or_cure(const Op& completion) {

@@ -100,7 +100,8 @@ std::vector<PointVisit> PointTable::take_visits() {
 
 void PointTable::forget_visits(NodeId node, Time before) {
   for (auto& [key, its] : first_and_last_)
-    std::erase_if(its, [&](const PointVisit& one) { return one.node == node && one.time < before; });
+    std::erase_if(its,
+                  [&](const PointVisit& one) { return one.node == node && one.time < before; });
 }
 
 void PointTable::set_trap(Trap trap) {

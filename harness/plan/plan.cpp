@@ -268,7 +268,8 @@ bool is_optional_field(std::string_view name) {
          name == "start-seed" || name == "reseeds" || name == "lost-messages" ||
          name == "avoided" || name == "burst" || name == "sequences" ||
          name == "resend-interval-ns" || name == "scenario" || name == "steps" ||
-         name == "requires-waits" || name == "pin-clients" || name == "survey" || name == "first-strike" || name == "gentle-kills";
+         name == "requires-waits" || name == "pin-clients" || name == "survey" ||
+         name == "first-strike" || name == "gentle-kills";
 }
 
 Result<TestPlan> plan_from_json(const nlohmann::ordered_json& json) {

@@ -82,8 +82,8 @@ struct TestPlan {
   bool pins_clients = false;
   // A person wrote the schedule, so the run is unknown if one of its waits gives up.
   bool requires_waits = false;
-  bool survey = false;        // The run lists the points of each step; see scenario/survey.hpp.
-  bool kills_gently = false;  // A kill only ends processes, and power fails only at a strike.
+  bool survey = false;            // The run lists the points of each step; see scenario/survey.hpp.
+  bool kills_gently = false;      // A kill only ends processes, and power fails only at a strike.
   std::string first_strike = {};  // It comes during the first start; see run/traps.hpp.
 
   bool is_in_virtual_time() const;                              // see environment_traits.hpp

@@ -165,7 +165,8 @@ class RunningTest {
     if (schedule() == nullptr) {
       director_ = parts_.make_director(
           {plan_, parts_, start_took, executor, [this] { interpreter_->wake(); },
-           [this](Gen faults) { return quiet_.around(std::move(faults)); }, hooks_.note_step, hooks_.note_sites});
+           [this](Gen faults) { return quiet_.around(std::move(faults)); }, hooks_.note_step,
+           hooks_.note_sites});
     }
     hooks_.started();
     crossroads_.begin_main_phase(*interpreter_);

@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "harness/core/nemesis_op.hpp"
-#include "harness/run/hold_ops.hpp"
 #include "harness/core/point.hpp"
+#include "harness/run/hold_ops.hpp"
 
 namespace faultline {
 namespace {

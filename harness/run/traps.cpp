@@ -38,7 +38,11 @@ Task<Result<void>> Traps::start_target(const TestPlan& plan) {
   }
   Result<void> started = co_await parts_.target->start(*parts_.environment);
   remove();
-  if (has_struck_ && !parts_.environment->powers().launching->death(node).empty()) started = {};
+  if (started || !has_struck_) co_return started;
+  std::string trouble = parts_.environment->powers().launching->death(node);
+  const std::unique_ptr<ReadinessPower> readiness = parts_.target->readiness(*parts_.environment);
+  if (trouble.empty() && readiness) trouble = co_await readiness->why_not_ready(node);
+  if (!trouble.empty()) started = {};
   co_return started;
 }
 

@@ -23,7 +23,7 @@ class Traps {
         std::function<void(std::exception_ptr)> fail);
 
   // Starts the target. If the plan has a first strike, that kills a node and starts it again. A
-  // start that fails because that node has ended counts as done, so that the node is judged.
+  // start that fails because that node does not come up counts as done, so that the node is judged.
   Task<Result<void>> start_target(const TestPlan& plan);
   // Takes every event of the nemesis.
   void see(const Op& op);

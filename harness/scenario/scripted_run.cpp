@@ -23,6 +23,7 @@ class ScriptedRun final : public Director {
     end_surveyed_step();
     stage_.start(play());
     const auto ask = [this](const Context& context) {
+      if (is_over_) return Next::finished();
       if (has_sequel_ && !is_in_sequel_) {
         if (!context.is_free(kNemesis)) return Next::wait(nullptr);
         is_in_sequel_ = true;
@@ -43,6 +44,17 @@ class ScriptedRun final : public Director {
     if (is_in_strike_) return;
     (is_in_sequel_ ? sequel_stage_ : stage_).see(op);
     (is_in_sequel_ ? sequel_player_ : player_).see(op);
+  }
+
+  // If the struck node ends again after its recovery, nothing starts it before the final phase. The
+  // sequel would only wait for it.
+  void see_death() override {
+    if (!is_in_sequel_ || is_over_ || setup_.parts.target->restarts_nodes()) return;
+    is_over_ = std::ranges::count(sequel_player_.cast().harms(), struck_, &Harm::node) == 0 &&
+               !setup_.parts.environment->powers().launching->death(struck_).empty();
+    if (!is_over_) return;
+    sequel_player_.note(node_name(struck_) + " has ended by itself, and so do the steps");
+    setup_.wake();
   }
 
  private:
@@ -75,6 +87,7 @@ class ScriptedRun final : public Director {
   }
 
   void see_strike(const Op& done) {
+    struck_ = *node_named(Strike::of(done)->node);
     player_.see_strike(done);
     has_sequel_ = trap_ != nullptr && !trap_->steps.empty();
     if (has_sequel_) load_.set_background(false);
@@ -93,6 +106,8 @@ class ScriptedRun final : public Director {
   bool is_in_strike_ = false;  // The next event is the completion of the trap's strike.
   bool has_sequel_ = false;    // The trap has snapped, and has steps of its own.
   bool is_in_sequel_ = false;
+  bool is_over_ = false;
+  NodeId struck_ = 0;
 };
 
 }  // namespace

@@ -6,14 +6,15 @@
 #include <cstdint>
 #include <exception>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "harness/run/point_coverage.hpp"
 #include "harness/run/schedule.hpp"
 #include "harness/search/seeds/reached.hpp"
-#include "harness/session/single_run.hpp"
 #include "harness/session/checkpoints.hpp"
+#include "harness/session/single_run.hpp"
 
 namespace faultline {
 
@@ -31,6 +32,9 @@ struct Trial {
   // A run is done once more if it is invalid after a checkpoint, since users repeat it without
   // one, or if the machine was too busy for it.
   bool is_confirmed = false;
+  // These are the keys of signs that earlier runs have confirmed. A run with no others is done
+  // once.
+  std::set<std::string> confirmed_signs = {};
   std::optional<SharedPast> past = {};  // It uses and saves the checkpoints of that run.
 };
 

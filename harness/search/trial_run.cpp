@@ -13,16 +13,18 @@
 #include "harness/core/environment.hpp"
 #include "harness/core/errors.hpp"
 #include "harness/plan/environment_traits.hpp"
+#include "harness/search/failure_signs.hpp"
 #include "harness/search/seeds/ingredients.hpp"
 #include "harness/session/checkpoints.hpp"
 #include "harness/session/cpu_time.hpp"
 #include "harness/session/interruption.hpp"
+#include "harness/session/judge.hpp"
 #include "harness/session/run_points.hpp"
+#include "harness/session/scenario_file.hpp"
 #include "harness/session/scratch_folder.hpp"
+#include "harness/store/source.hpp"
 #include "harness/verdict/conclusion.hpp"
 #include "harness/verdict/run_verdict.hpp"
-#include "harness/session/scenario_file.hpp"
-#include "harness/store/source.hpp"
 
 namespace faultline {
 namespace {
@@ -36,7 +38,8 @@ class TrialRun {
     const std::uint64_t restores = Checkpoints::Use::restores();
     TrialOutcome first = attempt();
     if (!trial_.is_confirmed || interrupted()) return with_costs(std::move(first));
-    if (first.verdict() == Verdict::invalid && Checkpoints::Use::restores() > restores) {
+    if (first.verdict() == Verdict::invalid && Checkpoints::Use::restores() > restores &&
+        !is_like_confirmed(first)) {
       return with_costs(confirm(std::move(first)));
     }
     if (!was_too_busy(first.report())) return with_costs(std::move(first));
@@ -52,6 +55,13 @@ class TrialRun {
     outcome.wall_seconds = std::chrono::duration<double>(SteadyClock::now() - begin_).count();
     outcome.cpu_seconds = to_seconds(cpu_time() - cpu_before_);
     return outcome;
+  }
+
+  bool is_like_confirmed(const TrialOutcome& outcome) const {
+    const std::vector<FailureSign> signs = signs_of(failures_of(plan_, outcome.report()));
+    return !signs.empty() && std::ranges::all_of(signs, [this](const FailureSign& sign) {
+      return trial_.confirmed_signs.contains(sign.key);
+    });
   }
 
   // The first run stays the evidence until the second one is stored whole.

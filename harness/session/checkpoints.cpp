@@ -86,10 +86,11 @@ void Checkpoints::print_notes() {
              printable(why));
 }
 
-Checkpoints::Use::Use(Checkpoints& checkpoints, std::vector<Time> saves, std::optional<SharedPast> past)
+Checkpoints::Use::Use(Checkpoints& checkpoints, std::vector<Time> saves,
+                      std::optional<SharedPast> past)
     : checkpoints_(checkpoints),
       saves_(std::move(saves)),
- past_(std::move(past)),
+      past_(std::move(past)),
       outer_(std::exchange(current_use, this)) {}
 
 Checkpoints::Use::~Use() {

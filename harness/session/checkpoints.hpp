@@ -11,10 +11,10 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
-#include <optional>
 
 #include "harness/plan/plan.hpp"
 #include "harness/run/schedule.hpp"
@@ -51,7 +51,8 @@ class Checkpoints {
   // Saving and restoring three small nodes costs about as much as half a second of their run.
   class Use {
    public:
-    explicit Use(Checkpoints& checkpoints, std::vector<Time> saves = {}, std::optional<SharedPast> past = {});
+    explicit Use(Checkpoints& checkpoints, std::vector<Time> saves = {},
+                 std::optional<SharedPast> past = {});
     ~Use();
     Use(const Use&) = delete;
     Use& operator=(const Use&) = delete;

@@ -69,6 +69,8 @@ bool install_now(TestPlan plan) {
   plan.trace = false;
   // Only virtual time has these, so the plan would be refused with them.
   plan.start_seed.reset();
+  plan.kills_gently = false;
+  plan.first_strike.clear();
   plan.reseeds.clear();
   plan.lost_messages.clear();
   bool all = false;

@@ -138,7 +138,8 @@ Result<void> record_virtually(const TestPlan& plan, const std::string& directory
       .power_failure = *failure,
       .disks_fail = breaks_disks(plan),
       .wipes_disks = std::ranges::count(plan.nemeses, "wipe") > 0,
-      .has_points = std::ranges::count(plan.nemeses, kPointNemesis) > 0 || !plan.first_strike.empty(),
+      .has_points =
+          std::ranges::count(plan.nemeses, kPointNemesis) > 0 || !plan.first_strike.empty(),
       .installed = installed,
       .trace = plan.trace,
       .calls = std::getenv("FAULTLINE_CALLS") != nullptr,

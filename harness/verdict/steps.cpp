@@ -5,12 +5,12 @@
 #include <algorithm>
 
 #include "harness/core/nemesis_op.hpp"
+#include "harness/core/point.hpp"
 #include "harness/core/ready_op.hpp"
 #include "harness/core/scenario_op.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/verdict/conclusion.hpp"
 #include "harness/verdict/kinds.hpp"
-#include "harness/core/point.hpp"
 
 namespace faultline {
 namespace {

@@ -65,7 +65,7 @@ class PointNemesis final : public Nemesis {
         cuts_(context.cuts),
         power_(power),
         is_of_programs_(context.is_slow),
- kills_gently_(context.kills_gently),
+        kills_gently_(context.kills_gently),
         victims_(context.victims()),
         election_(election_time(context.is_slow, context.time_limit)),
         aims_({static_cast<int>(victims_.size()), election_, preferred_pairs(context),
@@ -149,8 +149,8 @@ class PointNemesis final : public Nemesis {
              .snares = {{asked.point, asked.fault}},
              .count = asked.count,
              .delay = asked.delay,
- .counts_all_calls = trap_.has_value()},
- trap_ ? kTrapPatience : kScheduledPatience};
+             .counts_all_calls = trap_.has_value()},
+            trap_ ? kTrapPatience : kScheduledPatience};
   }
 
   Task<Op> strike(Op op) {
@@ -182,7 +182,8 @@ class PointNemesis final : public Nemesis {
     for (StruckNode& struck : struck_) {  // A call that was delayed is over now.
       if (struck.node == node && ends_processes(effect)) struck.busy_until = 0;
     }
-    struck_.push_back({node, effect, environment_.clock().now() + hit.delay, call_of(hit.point) == PointCall::sync});
+    struck_.push_back({node, effect, environment_.clock().now() + hit.delay,
+                       call_of(hit.point) == PointCall::sync});
     has_hit_ = true;
   }
 
@@ -260,7 +261,7 @@ class PointNemesis final : public Nemesis {
   const Nodes victims_;
   const Duration election_;
   Aims aims_;
-  std::optional<Value> trap_;  // This is the value of a kSetTrap whose strike has not come.
+  std::optional<Value> trap_;       // This is the value of a kSetTrap whose strike has not come.
   std::vector<StruckNode> struck_;  // These have not recovered.
   bool has_hit_ = false;
   std::map<NodeId, NodeId> sides_;  // For each node that is cut off, the isolated node it is with.

@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
+#include <filesystem>
+#include <map>
 #include <utility>
 
 #include "harness/core/tools/assertion_files.hpp"
@@ -64,7 +66,12 @@ local::Attempt<std::string> installed_version() {
   return version_of_program(path);
 }
 
+// Each plan of a search asks for this, and starting etcd costs as much as a tenth of a short run.
 local::Attempt<std::string> version_of_program(const std::string& path) {
+  thread_local std::map<std::pair<std::string, std::filesystem::file_time_type>, std::string> known;
+  std::error_code ignored;
+  std::string& version = known[{path, std::filesystem::last_write_time(path, ignored)}];
+  if (!version.empty()) return {boost::system::in_place_value, version};
   const auto said = local::run_program({path, "--version"});
   if (!said) return said.error();
   constexpr std::string_view kLabel = "etcd Version: ";
@@ -75,7 +82,8 @@ local::Attempt<std::string> version_of_program(const std::string& path) {
   }
   const std::size_t from = begin + kLabel.size();
   const std::size_t end = said->output.find('\n', from);
-  return {boost::system::in_place_value, said->output.substr(from, end - from)};
+  version = said->output.substr(from, end - from);
+  return {boost::system::in_place_value, version};
 }
 
 std::string url_of(const LaunchingPower& launching, NodeId node, std::uint16_t port) {

@@ -6,13 +6,13 @@
 #include <algorithm>
 #include <utility>
 
+#include "harness/cli/campaign/swept_scenarios.hpp"
 #include "harness/cli/flag_values.hpp"
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/stable_hash.hpp"
 #include "harness/registry/plan_defaults.hpp"
 #include "harness/registry/registry.hpp"
 #include "harness/session/checked_known_bugs.hpp"
-#include "harness/cli/campaign/swept_scenarios.hpp"
 
 namespace faultline::cli {
 namespace {
@@ -202,7 +202,8 @@ Cells make_cells(const PlanOptions& options, const MatrixOptions& matrix, const 
     Misfit found = misfit(of_cell, seeds);
     used.see(combination, found);
     if (found.why.empty()) {
-      cells.cells.push_back({describe(of_cell.plan(seeds.at(0)), of_cell.given()), std::move(of_cell)});
+      cells.cells.push_back(
+          {describe(of_cell.plan(seeds.at(0)), of_cell.given()), std::move(of_cell)});
     } else {
       cells.left_out.push_back({fmt::format("{}", fmt::join(values, " ")), std::move(found.why)});
     }
@@ -221,7 +222,7 @@ Cells make_swept_cell(const PlanOptions& options, const std::string& scenario) {
   Fields given = options.given();
   given.insert({"--target", "--env"});
   CampaignCell cell = describe(first, given);
-  cell.name = first.target;
+  cell.name = std::filesystem::path(first.target).filename();
   return {{{std::move(cell), options, std::move(swept)}}, {}};
 }
 

@@ -9,6 +9,8 @@
 #include <nlohmann/json.hpp>
 
 #include "harness/cli/campaign/campaign_failures.hpp"
+#include "harness/cli/campaign/campaign_report.hpp"
+#include "harness/cli/campaign/sweep_report.hpp"
 #include "harness/core/tools/own_command.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/report/junit.hpp"
@@ -16,8 +18,6 @@
 #include "harness/session/judge.hpp"
 #include "harness/session/report_json.hpp"
 #include "harness/store/source.hpp"
-#include "harness/cli/campaign/sweep_report.hpp"
-#include "harness/cli/campaign/campaign_report.hpp"
 
 namespace faultline::cli {
 namespace {
@@ -30,19 +30,20 @@ std::string counterexample(const RunRecord& record) {
 }
 
 JUnitCase case_of(const RunRecord& record) {
-  JUnitCase test{
-      record.name(), record.seconds, JUnitOutcome::passed, "", "", ""};
+  JUnitCase test{record.name(), record.seconds, JUnitOutcome::passed, "", "", ""};
   if (record.verdict == Verdict::valid && record.passes()) return test;
   const std::string reason = failure_text(record);
   test.outcome = record.passes()                      ? JUnitOutcome::skipped
                  : record.verdict == Verdict::unknown ? JUnitOutcome::error
                                                       : JUnitOutcome::failure;
-  test.type = record.is_ignored() ? "undecided" : record.passes()                    ? kKnownFailure
+  test.type = record.is_ignored()                ? "undecided"
+              : record.passes()                  ? kKnownFailure
               : record.verdict == Verdict::valid ? "requirement"
                                                  : to_string(record.verdict);
   test.message = reason;
-  test.text = fmt::format("{}\n\nrun     {}\nrepeat  {}\n", reason,
-                          record.kept.empty() ? "not kept" : record.kept, own_command(record.repeat));
+  test.text =
+      fmt::format("{}\n\nrun     {}\nrepeat  {}\n", reason,
+                  record.kept.empty() ? "not kept" : record.kept, own_command(record.repeat));
   if (const std::string text = counterexample(record); !text.empty()) test.text += "\n" + text;
   return test;
 }
@@ -50,12 +51,13 @@ JUnitCase case_of(const RunRecord& record) {
 JUnitCase missing_case(const CellSummary& cell) {
   const std::string message = fmt::format("{} of {} did not take place", cell.counts.missing(),
                                           counted(cell.counts.planned, "run"));
-  return {"runs that did not take place",
-          0,
-          JUnitOutcome::error,
-          "missing",
-          message,
-          message + (cell.missing.empty() ? "" : ": seeds " + cell.missing.text(kMostRanges)) + "\n"};
+  return {
+      "runs that did not take place",
+      0,
+      JUnitOutcome::error,
+      "missing",
+      message,
+      message + (cell.missing.empty() ? "" : ": seeds " + cell.missing.text(kMostRanges)) + "\n"};
 }
 
 // Returns the test case of a combination of which no run was completed in time. It is an error if
@@ -179,7 +181,8 @@ std::string junit_of(const Campaign& campaign, const std::vector<RunRecord>& rec
   }
   if (summary.swept) {
     const std::string text = sweep_conclusion(*summary.swept);
-    const auto outcome = summary.swept->is_complete() ? JUnitOutcome::passed : JUnitOutcome::skipped;
+    const auto outcome =
+        summary.swept->is_complete() ? JUnitOutcome::passed : JUnitOutcome::skipped;
     suites.push_back({"sweep", {{"all cases", 0, outcome, "incomplete", text, text + "\n"}}});
   }
   for (const LeftOutCell& cell : campaign.left_out) suites.push_back(skipped_suite(cell));
@@ -188,8 +191,9 @@ std::string junit_of(const Campaign& campaign, const std::vector<RunRecord>& rec
 
 std::string markdown_of(const Campaign& campaign, const std::vector<RunRecord>& records) {
   const CampaignSummary summary = summarise(campaign, records);
-  std::string text = markdown_title(fmt::format("faultline {}", campaign.name()), summary.total.verdict(),
-                                    reason_of(summary), summary.broken.empty());
+  std::string text =
+      markdown_title(fmt::format("faultline {}", campaign.name()), summary.total.verdict(),
+                     reason_of(summary), summary.broken.empty());
   text += cells_table(summary);
   if (summary.swept) text += sweep_table(*summary.swept);
   text += requirements_table(summary);

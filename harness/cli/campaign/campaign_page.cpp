@@ -10,6 +10,7 @@
 
 #include "harness/cli/campaign/campaign_failures.hpp"
 #include "harness/cli/campaign/campaign_report.hpp"
+#include "harness/cli/campaign/sweep_report.hpp"
 #include "harness/core/tools/own_command.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/report/campaign_html.hpp"
@@ -18,7 +19,6 @@
 #include "harness/session/facts/run_report.hpp"
 #include "harness/session/judge.hpp"
 #include "harness/store/atomic_file.hpp"
-#include "harness/cli/campaign/sweep_report.hpp"
 
 namespace faultline::cli {
 namespace {

@@ -9,12 +9,12 @@
 #include <nlohmann/json.hpp>
 
 #include "harness/cli/campaign/campaign_failures.hpp"
+#include "harness/cli/campaign/sweep_report.hpp"
 #include "harness/core/tools/own_command.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/search/failure_signs.hpp"
 #include "harness/session/judge.hpp"
 #include "harness/session/report_json.hpp"
-#include "harness/cli/campaign/sweep_report.hpp"
 
 namespace faultline::cli {
 namespace {
@@ -77,9 +77,9 @@ std::string CampaignProgress::text() const {
 void print_failure(const Campaign& campaign, const RunRecord& record) {
   const std::string reason = failure_text(record);
   fmt::print("{}, {}: {}\n", record.name(), campaign.cells[record.cell].name,
-             record.verdict == Verdict::valid ? "REQUIREMENT NOT MET: " + reason
+             record.verdict == Verdict::valid          ? "REQUIREMENT NOT MET: " + reason
              : record.passes() && !record.is_ignored() ? "known failure: " + reason
-                                              : verdict_line(record.verdict, reason));
+                                                       : verdict_line(record.verdict, reason));
   for (const FailureSign& sign : signs_of(record.failures)) {
     for (const std::string& name : sign.failure.known_bugs)
       fmt::print("  bug      the finding {} may be {}\n", printable(sign.failure.kind),

@@ -9,8 +9,11 @@
 
 #include "harness/cli/accepted_failures.hpp"
 #include "harness/cli/campaign/campaign_failures.hpp"
+#include "harness/cli/campaign/campaign_files.hpp"
 #include "harness/cli/campaign/campaign_page.hpp"
 #include "harness/cli/campaign/campaign_report.hpp"
+#include "harness/cli/campaign/sweep_report.hpp"
+#include "harness/cli/campaign/swept_scenarios.hpp"
 #include "harness/cli/campaign/tried_values.hpp"
 #include "harness/cli/flag_values.hpp"
 #include "harness/core/errors.hpp"
@@ -25,9 +28,6 @@
 #include "harness/session/standard_output.hpp"
 #include "harness/session/version.hpp"
 #include "harness/store/run_directory.hpp"
-#include "harness/cli/campaign/campaign_files.hpp"
-#include "harness/cli/campaign/sweep_report.hpp"
-#include "harness/cli/campaign/swept_scenarios.hpp"
 
 namespace faultline::cli {
 namespace {
@@ -85,10 +85,13 @@ void print_heading(const Campaign& campaign, const RunnerOptions& runner,
                    std::size_t done_before) {
   const bool is_counted = !campaign.timed && campaign.sweep_hash.empty();
   const std::size_t planned = is_counted ? campaign.runs().size() : 0;
-  fmt::print("{}: {}", campaign.name(), campaign.is_only_sweep ? campaign.cells.front().name : counted(campaign.cells.size(), "combination"));
+  fmt::print("{}: {}", campaign.name(),
+             campaign.is_only_sweep ? campaign.cells.front().name
+                                    : counted(campaign.cells.size(), "combination"));
   if (time) fmt::print(" for {} s", seconds_text(*time));
   if (cpu) fmt::print(" {} {} s of CPU", time ? "or" : "for", seconds_text(*cpu));
-  if (!campaign.timed && !campaign.is_only_sweep) fmt::print(" x {}", counted(campaign.seeds.size(), "seed"));
+  if (!campaign.timed && !campaign.is_only_sweep)
+    fmt::print(" x {}", counted(campaign.seeds.size(), "seed"));
   if (campaign.shard.count > 1) {
     fmt::print(", shard {}{}", to_string(campaign.shard),
                !is_counted ? "" : ": " + counted(planned, "run"));
@@ -121,7 +124,8 @@ class CampaignSession {
         typed_(std::move(typed)),
         seeds_(read_flag("--seeds", options.seeds, SeedSet::parse)),
         shard_(read_flag("--shard", options.shard, parse_shard)),
-        cells_(options.scenario ? make_swept_cell(options.plan, *options.scenario) : make_cells(options.plan, options.matrix, seeds_)),
+        cells_(options.scenario ? make_swept_cell(options.plan, *options.scenario)
+                                : make_cells(options.plan, options.matrix, seeds_)),
         plans_(plans_of(cells_, seeds_.at(0))),
         setup_(setup_of(options, cells_, seeds_.at(0))),
         runner_options_(options.search.runner_options(plans_, seeds_.size() + setup_.swept.size())),
@@ -160,7 +164,8 @@ class CampaignSession {
     if (time_) time = to_seconds(*time_);
     CampaignProgress progress(planned, before, time);
     if (!setup_.swept.empty())
-      progress.show_sweep([&] { return sweep_progress(campaign, runs.records(), runner_options_.jobs); });
+      progress.show_sweep(
+          [&] { return sweep_progress(campaign, runs.records(), runner_options_.jobs); });
     PageRhythm page;
     const auto write = [&] {
       runs.save_points();
@@ -318,8 +323,9 @@ class CampaignSession {
 }  // namespace
 
 void CampaignOptions::add_to(Command& command) {
-  command.add_value("--for", time, "TIME",
-                    "keep starting runs for this long, such as 90s, 10m or 1h; a campaign then needs no --seeds");
+  command.add_value(
+      "--for", time, "TIME",
+      "keep starting runs for this long, such as 90s, 10m or 1h; a campaign then needs no --seeds");
   command.add_value("--cpu", cpu, "TIME",
                     "like --for, but until the runs have used this much CPU time, "
                     "including those before it was resumed");
@@ -336,15 +342,17 @@ void CampaignOptions::add_to(Command& command) {
   command.add_value(
       "--run-limit", run_limit, "SECONDS",
       "time limit for each run; a run that exceeds it is unknown (default: no limit)");
-  command.add_flag("--keep-going", keep_going,
-                   "do not stop at the first invalid run; random runs steer away from frequent failures");
+  command.add_flag(
+      "--keep-going", keep_going,
+      "do not stop at the first invalid run; random runs steer away from frequent failures");
   command.add_flag("--keep-all", keep_all, "store valid runs, too");
-  command.add_flag("--json", json, "print one line of JSON per run, then a summary")
-      .group = kOutputOptions;
+  command.add_flag("--json", json, "print one line of JSON per run, then a summary").group =
+      kOutputOptions;
   plan.add_to(command);
 }
 
-Outcome run_campaign(const CampaignOptions& options, const Command& command, const ResultFiles& files) {
+Outcome run_campaign(const CampaignOptions& options, const Command& command,
+                     const ResultFiles& files) {
   const std::string given = command.given({"--dir", "--results", "--json"});
   return CampaignSession(options, command.name + (given.empty() ? "" : " ") + given).run(files);
 }

@@ -39,6 +39,7 @@ struct CampaignOptions {
 };
 
 // Throws UsageError or SystemError.
-Outcome run_campaign(const CampaignOptions& options, const Command& command, const ResultFiles& files);
+Outcome run_campaign(const CampaignOptions& options, const Command& command,
+                     const ResultFiles& files);
 
 }  // namespace faultline::cli

@@ -28,10 +28,12 @@ std::string bar_of(sweep::Share share) {
 
 }  // namespace
 
-std::string sweep_progress(const Campaign& campaign, const std::vector<RunRecord>& records, std::size_t jobs) {
+std::string sweep_progress(const Campaign& campaign, const std::vector<RunRecord>& records,
+                           std::size_t jobs) {
   const sweep::Coverage coverage = sweep::coverage_of(campaign, records);
   if (!coverage.knows_cases) return bar_of(coverage.scenarios) + " scenarios";
-  const std::string bar = bar_of({coverage.cases.done, coverage.cases.done + coverage.left_in_shard}) + " cases";
+  const std::string bar =
+      bar_of({coverage.cases.done, coverage.cases.done + coverage.left_in_shard}) + " cases";
   if (!campaign.is_only_sweep) {
     const auto seeds = std::ranges::count_if(records, [](const auto& one) { return !one.swept; });
     return bar + ", " + counted(static_cast<std::size_t>(seeds), "seed");
@@ -71,11 +73,13 @@ std::vector<std::pair<std::string, std::string>> sweep_facts(const sweep::Covera
   if (coverage.undecided > 0)
     facts.back().second += fmt::format(", and {} of those are unknown", coverage.undecided);
   if (const double left = coverage.cpu_seconds_left(); left > 0) {
-    facts.emplace_back("left", fmt::format("{} will take about {} of CPU",
-                                           counted(coverage.left_in_shard, "case"), rough_time(left)));
+    facts.emplace_back(
+        "left", fmt::format("{} will take about {} of CPU", counted(coverage.left_in_shard, "case"),
+                            rough_time(left)));
   }
-  facts.emplace_back("points", fmt::format("{} were struck, in {} classes",
-                                           share_text(coverage.points), share_text(coverage.classes)));
+  facts.emplace_back("points",
+                     fmt::format("{} were struck, in {} classes", share_text(coverage.points),
+                                 share_text(coverage.classes)));
   facts.emplace_back("crashes", share_text(coverage.crashed_classes) +
                                     " classes that change a file had a kill or a power failure");
   return facts;

@@ -10,7 +10,8 @@
 namespace faultline::cli {
 
 // Returns "[###-------] 312 of 1040 cases, about 4 min left", if so many jobs try them.
-std::string sweep_progress(const Campaign& campaign, const std::vector<RunRecord>& records, std::size_t jobs);
+std::string sweep_progress(const Campaign& campaign, const std::vector<RunRecord>& records,
+                           std::size_t jobs);
 
 // Returns "the sweep is complete: ..." or "the sweep is not complete: ...", for the verdict.
 std::string sweep_conclusion(const sweep::Coverage& coverage);

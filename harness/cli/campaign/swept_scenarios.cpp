@@ -33,7 +33,7 @@ bool has_step(const TestPlan& plan, std::string_view verbs) {
 }
 
 TestPlan survey_of(const std::string& name, const PlanOptions& typed) {
-  return open_scenario(name, with_default(typed, "--survey", "true")).test.plan;
+  return sweep::unrolled(open_scenario(name, with_default(typed, "--survey", "true")).test.plan);
 }
 
 PlanOptions in_virtual_time(const PlanOptions& typed, const TestPlan& plan) {
@@ -68,8 +68,8 @@ class SweptCatalogue {
     for (std::size_t i = 1; i < std::min(target.workloads.size(), kMaxWorkloads); ++i) {
       if (!draws_workload(usual_, options_.given(), target)) break;
       const std::string& workload = target.workloads[i];
-      add(with_default(smallest, "--workload", workload),
-          fmt::format("{} with {}", size, workload), "maintain");
+      add(with_default(smallest, "--workload", workload), fmt::format("{} with {}", size, workload),
+          "maintain");
     }
     return std::move(result_);
   }
@@ -80,7 +80,8 @@ class SweptCatalogue {
     std::vector<NamedTest> tests = catalogue_tests(options);
     std::ranges::stable_partition(tests, [](const auto& one) { return one.name == "first-start"; });
     for (const NamedTest& test : tests) {
-      if (!test.why_skipped.empty() && suffix.empty()) result_.skipped[test.name] = test.why_skipped;
+      if (!test.why_skipped.empty() && suffix.empty())
+        result_.skipped[test.name] = test.why_skipped;
       if (!test.why_skipped.empty() || (!verb.empty() && !has_step(test.test.plan, verb))) continue;
       TestPlan& plan = result_.plans.emplace_back(survey_of(test.name, options));
       plan.scenario_name += suffix;
@@ -136,7 +137,8 @@ bool is_swept_by_default(const PlanOptions& typed) {
 
 }  // namespace
 
-std::vector<sweep::Scenarios> swept_cells(const Cells& cells, std::uint64_t seed, bool wants_all_failures) {
+std::vector<sweep::Scenarios> swept_cells(const Cells& cells, std::uint64_t seed,
+                                          bool wants_all_failures) {
   std::vector<sweep::Scenarios> all;
   for (const Cells::Cell& cell : cells.cells) {
     sweep::Scenarios& its = all.emplace_back(cell.swept.value_or(sweep::Scenarios()));

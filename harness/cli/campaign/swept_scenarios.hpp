@@ -10,7 +10,8 @@ namespace faultline::cli {
 
 // Returns the scenarios of each cell, or nothing if no cell has any. The cell of a campaign has the
 // catalogue if it is in --env virtual, and its options leave the faults to the search.
-std::vector<sweep::Scenarios> swept_cells(const Cells& cells, std::uint64_t seed, bool wants_all_failures);
+std::vector<sweep::Scenarios> swept_cells(const Cells& cells, std::uint64_t seed,
+                                          bool wants_all_failures);
 
 // `name` is what --scenario takes. The environment is virtual time unless it is given, or the
 // target runs in the simulator. Throws UsageError.

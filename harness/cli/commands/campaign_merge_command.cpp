@@ -9,6 +9,7 @@
 
 #include "harness/cli/accepted_failures.hpp"
 #include "harness/cli/campaign/campaign_failures.hpp"
+#include "harness/cli/campaign/campaign_files.hpp"
 #include "harness/cli/campaign/campaign_page.hpp"
 #include "harness/cli/campaign/campaign_report.hpp"
 #include "harness/cli/campaign/tried_values.hpp"
@@ -19,7 +20,6 @@
 #include "harness/search/campaign/campaign_points.hpp"
 #include "harness/search/campaign/campaign_runner.hpp"
 #include "harness/session/facts/run_report.hpp"
-#include "harness/cli/campaign/campaign_files.hpp"
 
 namespace faultline::cli {
 namespace {
@@ -123,8 +123,8 @@ Outcome merge_shards(const MergeOptions& options, const ResultFiles& files) {
 void add_campaign_merge_command(Command& campaign) {
   auto options = std::make_shared<MergeOptions>();
   Command& command = campaign.add_command("merge", "Put the results of several shards together");
-  command.examples = {
-      {campaign.name + " merge shard-0 shard-1 --html report.html", "of two machines, with one report"}};
+  command.examples = {{campaign.name + " merge shard-0 shard-1 --html report.html",
+                       "of two machines, with one report"}};
   command.add_value("directories", options->directories, "DIR", "directories of the shards")
       .required = true;
   command.add_value("--html", options->html, "FILE", "write an HTML report of all shards together");

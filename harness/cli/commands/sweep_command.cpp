@@ -17,10 +17,11 @@ void add_sweep_command(Command& program) {
                     "a file, a folder, a name from the catalogue, or all of the catalogue");
   options->add_to(command);
   for (Option& option : command.options) {
-    for (const char* name : {"--nemesis", "--nemesis-interval", "--sequences", "--burst", "--swarm",
-                             "--branches", "--prefer", "--runs-per-start", "--tree", "--survey",
-                             "--first-strike"}) {
-      if (option.name == name) option.group = "";  // These are for other runs, so --help hides them.
+    for (const char* name :
+         {"--nemesis", "--nemesis-interval", "--sequences", "--burst", "--swarm", "--branches",
+          "--prefer", "--runs-per-start", "--tree", "--survey", "--first-strike"}) {
+      if (option.name == name)
+        option.group = "";  // These are for other runs, so --help hides them.
     }
   }
   add_campaign_merge_command(command);

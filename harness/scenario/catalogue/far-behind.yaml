@@ -5,7 +5,7 @@ steps:
   - writes: 2
   - name: {away: follower}
   - kill: away
-  - writes: 300
+  - writes: 600
   - start
   - await: ready
   - writes: 2

@@ -70,7 +70,8 @@ std::vector<std::optional<Op>> Player::calls_of(const Step& step) {
     const Value count = step.get("count", step.verb == "writes" ? 3 : 1);
     return std::vector<std::optional<Op>>(static_cast<std::size_t>(count_in(count)->draw(rng_)));
   }
-  std::vector<Value> keys{load_->has_keys() ? needs_.first_key + step.get("key", 0).integer() : Value()};
+  std::vector<Value> keys{load_->has_keys() ? needs_.first_key + step.get("key", 0).integer()
+                                            : Value()};
   if (!needs_.has_literals && !step.has("key") && !load_->recent_keys().empty())
     keys = load_->recent_keys();
   std::vector<std::optional<Op>> calls;

@@ -70,11 +70,13 @@ Task<> Player::play(const Scenario& scenario, Rng rng) {
 // elect a leader only when the first write has created their data.
 Task<> Player::prepare(const Scenario& scenario) {
   // A sequel may draw operations, and a survey must use the same keys as its trials.
-  const bool may_have_sequel = setup_.plan.survey || std::ranges::count(scenario.steps, "trap", &Step::verb) > 0;
+  const bool may_have_sequel =
+      setup_.plan.survey || std::ranges::count(scenario.steps, "trap", &Step::verb) > 0;
   bool has_drawn = may_have_sequel;
   for (const Step* step : all_steps(scenario.steps)) {
     needs_.reads_logs |= step->verb == "await" && step->has("log");
-    needs_.has_literals |= is_literal(*step, *load_) && (step->verb != "read" || step->has("returns"));
+    needs_.has_literals |=
+        is_literal(*step, *load_) && (step->verb != "read" || step->has("returns"));
     needs_.expects_results |= step->has("returns");
     needs_.awaits_new_leaders |= step->has("new-leader");
     has_drawn |= is_drawn(*step, *load_);

@@ -43,6 +43,7 @@ class Player {
   Task<> begin(const Scenario& scenario, Rng rng);
   Task<bool> play_next(const Step& step);
 
+  void note(const std::string& event) const;  // Adds a line between those of the steps.
   // Takes the completion of a trap's strike. The steps were not written for that fault, so from now
   // on they need not happen, and have no expectations.
   void see_strike(const Op& done);

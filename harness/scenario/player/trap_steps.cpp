@@ -23,9 +23,13 @@ Task<Player::Outcome> Player::set_trap(const Step& step) {
   co_return outcome;
 }
 
+void Player::note(const std::string& event) const {
+  setup_.note(fmt::format("{:8.3f} s      {}", to_seconds(stage_.now()), event));
+}
+
 void Player::see_strike(const Op& done) {
   const Strike strike = *Strike::of(done);
-  setup_.note(fmt::format("{:8.3f} s      {}", to_seconds(done.time), strike.sentence()));
+  note(strike.sentence());
   cast_.name_struck(*node_named(strike.node));
   see(done);
   is_struck_ = true;

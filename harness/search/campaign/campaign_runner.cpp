@@ -4,20 +4,20 @@
 
 #include <algorithm>
 #include <chrono>
+#include <fstream>
 #include <nlohmann/json.hpp>
 #include <system_error>
 #include <utility>
-#include <fstream>
 
 #include "harness/core/errors.hpp"
+#include "harness/core/tools/own_command.hpp"
 #include "harness/plan/dimensions.hpp"
 #include "harness/plan/environment_traits.hpp"
 #include "harness/search/campaign/campaign_points.hpp"
 #include "harness/session/repeat_arguments.hpp"
+#include "harness/session/scenario_file.hpp"
 #include "harness/store/atomic_file.hpp"
 #include "harness/verdict/failures.hpp"
-#include "harness/session/scenario_file.hpp"
-#include "harness/core/tools/own_command.hpp"
 
 namespace faultline {
 namespace {
@@ -269,8 +269,7 @@ RunRecord CampaignRunner::record_of(const FinishedTrial& finished) {
   const TestPlan& plan = finished.trial.test.plan;
   const TrialOutcome& outcome = finished.outcome;
   const CampaignRun run = campaign_.run(finished.trial.id);
-  RunRecord record{
-      .number = run.number, .cell = run.cell, .seed = run.seed};
+  RunRecord record{.number = run.number, .cell = run.cell, .seed = run.seed};
   record.ended = std::chrono::system_clock::now().time_since_epoch() / std::chrono::milliseconds(1);
   add_outcome(plan, outcome, record);
   record.is_known_failure = setup_.known.excuse(record.failures);

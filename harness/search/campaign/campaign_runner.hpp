@@ -19,11 +19,11 @@
 #include <vector>
 
 #include "harness/search/campaign/campaign.hpp"
+#include "harness/search/campaign/campaign_sweeps.hpp"
 #include "harness/search/runner.hpp"
 #include "harness/search/seeds/guided_runs.hpp"
 #include "harness/search/seeds/seed_search.hpp"
 #include "harness/store/campaign_journal.hpp"
-#include "harness/search/campaign/campaign_sweeps.hpp"
 
 namespace faultline {
 

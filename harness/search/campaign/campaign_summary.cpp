@@ -57,7 +57,8 @@ using RecordsByNumber = std::unordered_map<std::size_t, const RunRecord*>;
 std::vector<CampaignRun> needed_runs(const Campaign& campaign, const RecordsByNumber& records) {
   std::vector<CampaignRun> runs = campaign.timed ? std::vector<CampaignRun>() : campaign.runs();
   for (const auto& [number, record] : records) {
-    if ((campaign.timed || record->swept) && !record->is_ignored()) runs.push_back(campaign.run(number));
+    if ((campaign.timed || record->swept) && !record->is_ignored())
+      runs.push_back(campaign.run(number));
   }
   std::ranges::sort(runs, {}, &CampaignRun::number);
   return runs;

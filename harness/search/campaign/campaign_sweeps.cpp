@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 
 #include "harness/core/errors.hpp"
+#include "harness/search/failure_signs.hpp"
 #include "harness/session/report_json.hpp"
 #include "harness/store/atomic_file.hpp"
 #include "harness/store/source.hpp"
@@ -30,6 +31,7 @@ std::optional<Trial> CampaignSweeps::propose() {
     std::optional<Trial> trial = sweeps_[cell].propose();
     if (!trial) continue;
     trial->id = kFirstSweptRun + trial->id * sweeps_.size() + cell;
+    trial->confirmed_signs = confirmed_signs_;
     runs_.insert(trial->id);
     return trial;
   }
@@ -44,6 +46,7 @@ sweep::Label CampaignSweeps::take(const FinishedTrial& finished) const {
 void CampaignSweeps::note(const RunRecord& record) {
   if (!record.swept) return;
   runs_.insert(record.number);
+  for (const FailureSign& sign : signs_of(record.failures)) confirmed_signs_.insert(sign.key);
   if (record.swept->number > 0) cpu_seconds_of_cases_ += record.cpu_seconds;
   sweep::Sweep& its = sweeps_[record.cell];
   its.note(campaign_.run(record.number).position, record.passes_as_survey());

@@ -36,6 +36,7 @@ class CampaignSweeps {
   std::deque<sweep::Sweep> sweeps_;
   std::size_t turn_ = 0;
   std::set<std::size_t> runs_;
+  std::set<std::string> confirmed_signs_;  // One bug may fail hundreds of cases.
   double cpu_seconds_of_cases_ = 0;
   bool is_saved_ = false;
 };

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <boost/algorithm/string/replace.hpp>
 #include <cmath>
 #include <map>
 #include <set>
@@ -32,17 +33,24 @@ std::string without_random_words(const std::string& path) {
   return result;
 }
 
+// The folder "data-#/" may be a second "data/".
+std::string without_folder_numbers(std::string path) {
+  for (const char* number : {"-#/", "_#/", ".#/"}) boost::algorithm::replace_all(path, number, "/");
+  return path;
+}
+
 std::string situation_of(const Survey& survey, const Site& site) {
   return fmt::format("{} {} {} {} {} {}", survey.plan.workload, site.role, site.after,
                      site.is_subject, site.is_needed, site.is_repeated);
 }
 
 // A healthy majority repairs a damaged node. So a site is best if the cluster needs the node, and
-// if the node is just dealing with a fault. Among equals, the cheapest comes first.
+// if the node is just dealing with a fault. A small cluster shows more than a single node, and
+// costs less than a large one.
 auto rank_of(const Case& one) {
   const Site& site = *one.site;
   return std::tuple(site.step == 0, site.is_repeated, !site.is_needed, !site.is_subject,
-                    one.survey->plan.nodes, site.since);
+                    std::abs(one.survey->plan.nodes - 3), one.survey->plan.nodes, site.since);
 }
 
 // Returns the sites of each class, the best first, as cases without a treatment. What a node does
@@ -90,7 +98,8 @@ Candidate candidate_of(const Case& one) {
 std::size_t bring_new_forward(std::vector<Candidate>& cases) {
   std::array<std::unordered_set<std::uint64_t>, kAspects> seen;
   auto next = cases.begin();
-  for (std::size_t aspect = kTreatment, idle = 0; idle < kAspects; aspect = (aspect + 1) % kAspects) {
+  for (std::size_t aspect = kTreatment, idle = 0; idle < kAspects;
+       aspect = (aspect + 1) % kAspects) {
     const auto is_new = [&](const Candidate& one) {
       return !seen.at(aspect).contains(one.values.at(aspect));
     };
@@ -135,18 +144,22 @@ std::string class_of(std::string_view point) {
   for (std::size_t i = 0; i < words.size(); ++i) {
     const std::string& word = words[i];
     if (i > 1 && (word.starts_with('@') || word == "size" || word == kStarting)) break;
-    name += (i > 0 ? " " : "") + (i == 1 && is_of_file ? without_random_words(word) : word);
+    if (!is_of_file && i > 2 && !scenario::is_among(words[i - 1], "reply type")) break;
+    name += (i > 0 ? " " : "") +
+            (i == 1 && is_of_file ? without_folder_numbers(without_random_words(word)) : word);
   }
   return name;
 }
 
 // Within a round, the cases of one step are neighbours, so that they can use the same checkpoint.
 std::vector<Case> cases_of(const std::vector<Survey>& surveys) {
-  std::vector<std::pair<std::tuple<std::size_t, bool, const Survey*, std::size_t>, Case>> all;
+  std::vector<std::pair<std::tuple<std::size_t, bool, bool, const Survey*, std::size_t>, Case>> all;
   for (const auto& [name, sites] : sites_by_class(surveys)) {
     const bool comes_later = !changes_file(name);
     for (const Candidate& one : candidates_of_class(sites))
-      all.push_back({{one.round, comes_later, one.its.survey, one.its.site->step}, one.its});
+      all.push_back(
+          {{one.round, comes_later, one.its.site->step == 0, one.its.survey, one.its.site->step},
+           one.its});
   }
   std::ranges::stable_sort(all, {}, [](const auto& one) { return one.first; });
   std::vector<Case> cases;

@@ -22,8 +22,9 @@ struct Case {
   const Treatment* treatment = nullptr;
 };
 
-// Returns the name of a point's class. It lacks the callers of a Go program, the size of a message,
-// the word "starting", and the parts of a path that look random.
+// Returns the name of a point's class. It lacks the callers of a Go program, all but the first word
+// of a message, the word "starting", the numbers of folders, and the parts of a path that look
+// random.
 std::string class_of(std::string_view point);
 
 // Returns the cases in the order in which they are to be tried. They point into the surveys. A site

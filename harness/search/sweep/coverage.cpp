@@ -30,9 +30,9 @@ class CellCounter {
     ++tried_;
     ++square.cases.done;
     sum_.cpu_seconds += record.cpu_seconds;
-    const bool is_worst = (record.verdict == Verdict::invalid && ++square.invalid == 1) ||
-                          (record.verdict == Verdict::unknown && ++square.undecided == 1 &&
-                           square.invalid == 0);
+    const bool is_worst =
+        (record.verdict == Verdict::invalid && ++square.invalid == 1) ||
+        (record.verdict == Verdict::unknown && ++square.undecided == 1 && square.invalid == 0);
     if (is_worst || square.example.empty()) square.example = record.kept;
     if (record.verdict == Verdict::unknown) ++sum_.undecided;
     if (record.verdict == Verdict::unknown || !label.has_struck) return;
@@ -105,23 +105,24 @@ Coverage coverage_of(const Campaign& campaign, const std::vector<RunRecord>& rec
 nlohmann::ordered_json to_json(const Coverage& coverage) {
   using Json = nlohmann::ordered_json;
   const auto if_known = [&coverage](Json value) { return coverage.knows_cases ? value : Json(); };
-  return {{"complete", coverage.is_complete()},
-          {"cases", if_known(coverage.cases.all)},
-          {"tried", coverage.cases.done},
-          {"undecided", coverage.undecided},
-          {"left", if_known(coverage.left_in_shard)},
-          {"cpu-seconds-left", coverage.cases.done > 0 ? Json(coverage.cpu_seconds_left()) : Json()},
-          {"points", if_known(coverage.points.all)},
-          {"points-struck", coverage.points.done},
-          {"classes", if_known(coverage.classes.all)},
-          {"classes-struck", coverage.classes.done},
-          {"file-classes", if_known(coverage.crashed_classes.all)},
-          {"file-classes-crashed", coverage.crashed_classes.done},
-          {"scenarios", coverage.scenarios.all},
-          {"scenarios-played", coverage.scenarios.done},
-          {"scenarios-made-gentler", coverage.gentler},
-          {"scenarios-left-out", coverage.left_out},
-          {"scenarios-skipped", coverage.skipped}};
+  return {
+      {"complete", coverage.is_complete()},
+      {"cases", if_known(coverage.cases.all)},
+      {"tried", coverage.cases.done},
+      {"undecided", coverage.undecided},
+      {"left", if_known(coverage.left_in_shard)},
+      {"cpu-seconds-left", coverage.cases.done > 0 ? Json(coverage.cpu_seconds_left()) : Json()},
+      {"points", if_known(coverage.points.all)},
+      {"points-struck", coverage.points.done},
+      {"classes", if_known(coverage.classes.all)},
+      {"classes-struck", coverage.classes.done},
+      {"file-classes", if_known(coverage.crashed_classes.all)},
+      {"file-classes-crashed", coverage.crashed_classes.done},
+      {"scenarios", coverage.scenarios.all},
+      {"scenarios-played", coverage.scenarios.done},
+      {"scenarios-made-gentler", coverage.gentler},
+      {"scenarios-left-out", coverage.left_out},
+      {"scenarios-skipped", coverage.skipped}};
 }
 
 }  // namespace faultline::sweep

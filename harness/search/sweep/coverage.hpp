@@ -34,7 +34,7 @@ struct Coverage {
   // A point or a class counts as done if a run has struck it and has a verdict.
   Share points;
   Share classes;
-  Share crashed_classes;  // These change a file, and need a kill or a power failure to count.
+  Share crashed_classes;   // These change a file, and need a kill or a power failure to count.
   double cpu_seconds = 0;  // The cases have used so much.
   std::map<std::string, std::map<std::string, Square>> grid;  // It is by class, and then by fault.
 

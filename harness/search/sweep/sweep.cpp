@@ -25,7 +25,8 @@ std::vector<Site> stored_sites(const std::filesystem::path& file) {
 
 Sweep::Sweep(const Scenarios& scenarios, std::filesystem::path folder, Shard shard)
     : folder_(std::move(folder)), shard_(shard), next_case_(static_cast<std::size_t>(shard.index)) {
-  for (const TestPlan& plan : scenarios.plans) plans_.insert(plans_.end(), {plan, gentler_form(plan)});
+  for (const TestPlan& plan : scenarios.plans)
+    plans_.insert(plans_.end(), {plan, gentler_form(plan)});
   scope_.scenarios = scenarios.plans.size();
   scope_.skipped = scenarios.skipped;
   if (plans_.empty()) list_cases();
@@ -33,7 +34,8 @@ Sweep::Sweep(const Scenarios& scenarios, std::filesystem::path folder, Shard sha
 
 bool Sweep::is_wanted(std::size_t position) const {
   if (!plans_[position] || have_passed_.contains(position)) return false;
-  return position % 2 == 0 || (have_passed_.contains(position - 1) && !have_passed_.at(position - 1));
+  return position % 2 == 0 ||
+         (have_passed_.contains(position - 1) && !have_passed_.at(position - 1));
 }
 
 std::optional<Trial> Sweep::propose() {

@@ -37,8 +37,8 @@ class Sweep {
   std::optional<Trial> propose();
   // Returns the label of a trial that has ended, and stores its survey. Throws SystemError.
   Label take(std::size_t position, const TrialOutcome& outcome) const;
-  // Notes that a run is recorded, now or before the sweep was resumed. Throws UsageError if a stored
-  // survey is missing or damaged.
+  // Notes that a run is recorded, now or before the sweep was resumed. Throws UsageError if a
+  // stored survey is missing or damaged.
   void note(std::size_t position, bool has_passed);
 
   const Scope& scope() const { return scope_; }

@@ -164,6 +164,23 @@ std::optional<TestPlan> gentler_form(TestPlan survey) {
   return before == survey.scenario ? std::nullopt : std::optional(survey);
 }
 
+TestPlan unrolled(TestPlan survey) {
+  constexpr std::int64_t kMaxTimes = 5;
+  Scenario flat = steps_of(survey);
+  for (const Step& step : std::exchange(flat.steps, {})) {
+    const Value times = step.get("times", 1);
+    if (!is_among(step.verb, "repeat steps") || !times.is_integer() || times.integer() < 1 ||
+        times.integer() > kMaxTimes) {
+      flat.steps.push_back(step);
+      continue;
+    }
+    for (std::int64_t i = 0; i < times.integer(); ++i)
+      flat.steps.insert(flat.steps.end(), step.steps.begin(), step.steps.end());
+  }
+  survey.scenario = to_yaml(flat);
+  return survey;
+}
+
 TestPlan with_recovery(TestPlan survey) {
   Scenario whole = steps_of(survey);
   const auto starts = [](const Step* step) { return is_among(step->verb, "start restart"); };

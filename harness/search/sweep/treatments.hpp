@@ -35,6 +35,9 @@ TestPlan with_strike(TestPlan survey, const Site& site, const Treatment& treatme
 // killed. Returns nullopt if that would change nothing.
 std::optional<TestPlan> gentler_form(TestPlan survey);
 
+// Writes out short repetitions at the top level, since a trap stands only there.
+TestPlan unrolled(TestPlan survey);
+
 // Lets all nodes restart at the end of a scenario in which none does, so that it has a recovery.
 TestPlan with_recovery(TestPlan survey);
 

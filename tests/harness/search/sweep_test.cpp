@@ -37,8 +37,8 @@ std::set<std::string> faults_at(const Site& site, const TestPlan& plan) {
 TEST(Sweep, AClassLacksCallersSizesAndRandomNames) {
   EXPECT_EQ(class_of("sync wal/#.wal @3fa2 starting"), "sync wal/#.wal");
   EXPECT_EQ(class_of("write currentEpoch.tmp after sync"), "write currentEpoch.tmp after sync");
-  EXPECT_EQ(class_of("send node reply RAFT size 96"), "send node reply RAFT");
-  EXPECT_EQ(class_of("write S-xKqTnWbe/LOG first"), class_of("write S-#/LOG first"));
+  EXPECT_EQ(class_of("send node reply RAFT XQZ size 96"), "send node reply RAFT");
+  EXPECT_EQ(class_of("write S-xKqTnWbe/LOG first"), "write S/LOG first");
 }
 
 TEST(Sweep, FaultsFitThePointAndThePlan) {
@@ -65,8 +65,9 @@ TEST(Sweep, EveryClassHasACaseBeforeAnyHasTwoAndNoCaseIsLost) {
     std::set<std::tuple<std::string, std::string, const Treatment*>> expected;
     for (std::size_t step = 1; step < 30; ++step) {
       const std::string& call = *classes.insert(rng.pick(calls)).first;
-      const Site site{
-          .step = step, .point = call + " @" + std::to_string(rng.below(5)), .role = rng.pick(roles)};
+      const Site site{.step = step,
+                      .point = call + " @" + std::to_string(rng.below(5)),
+                      .role = rng.pick(roles)};
       surveys[0].sites.push_back(site);
       for (const Treatment& treatment : surveys[0].treatments) {
         if (treatment.fits(site)) expected.emplace(site.point, site.role, &treatment);
@@ -93,7 +94,8 @@ TEST(Sweep, AGentlerFormFirstKeepsThePowerAndThenKillsNoNode) {
 
 // A trap that is made from a visit must snap at that very visit, if the same calls come again.
 TEST(Sweep, EachVisitSaysHowToTrapIt) {
-  const std::vector<std::string> points{"write a @1", "write a @2", "write a @1 starting", "write ab"};
+  const std::vector<std::string> points{"write a @1", "write a @2", "write a @1 starting",
+                                        "write ab"};
   Rng rng(1);
   std::vector<std::pair<NodeId, std::string>> calls(60);
   for (auto& call : calls) call = {static_cast<NodeId>(rng.below(3)), rng.pick(points)};

@@ -23,11 +23,13 @@ void to_json(nlohmann::json& json, const Trap& trap) {
   for (const Trap::Snare& snare : trap.snares) {
     snares.push_back({snare.pattern, snare.is_for_new, snare.fault.name()});
   }
-  json = {trap.nodes, trap.count, trap.quiet, trap.later, trap.delay, trap.counts_all_calls, snares};
+  json = {trap.nodes, trap.count, trap.quiet, trap.later, trap.delay, trap.counts_all_calls,
+          snares};
 }
 
 void from_json(const nlohmann::json& json, Trap& trap) {
-  read_array(json, trap.nodes, trap.count, trap.quiet, trap.later, trap.delay, trap.counts_all_calls);
+  read_array(json, trap.nodes, trap.count, trap.quiet, trap.later, trap.delay,
+             trap.counts_all_calls);
   for (const nlohmann::json& snare : json.back()) {
     trap.snares.push_back({snare.at(0), fault_at(snare), snare.at(1)});
   }
@@ -45,11 +47,13 @@ void from_json(const nlohmann::json& json, Strike& strike) {
 }
 
 void to_json(nlohmann::json& json, const PointVisit& visit) {
-  json = {visit.node, visit.point, visit.time, visit.count, visit.ahead, visit.takes_space, visit.is_repeated};
+  json = {visit.node,  visit.point,       visit.time,       visit.count,
+          visit.ahead, visit.takes_space, visit.is_repeated};
 }
 
 void from_json(const nlohmann::json& json, PointVisit& visit) {
-  read_array(json, visit.node, visit.point, visit.time, visit.count, visit.ahead, visit.takes_space, visit.is_repeated);
+  read_array(json, visit.node, visit.point, visit.time, visit.count, visit.ahead, visit.takes_space,
+             visit.is_repeated);
 }
 
 void to_json(nlohmann::json& json, const PointCount& count) {

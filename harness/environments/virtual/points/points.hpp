@@ -70,7 +70,7 @@ class Points {
   PointTable table_;
   std::map<NodeId, Node> nodes_;
   std::map<std::uint64_t, std::string> executables_;  // by Process::loaded
-  std::map<std::uint64_t, Time> first_calls_;  // by Process::loaded
+  std::map<std::uint64_t, Time> first_calls_;         // by Process::loaded
   std::set<std::string> servers_;                     // executables that have listened
   std::set<const Thread*> held_;                      // They wait before a call that was counted.
   const Thread* finishing_ = nullptr;                 // The trap snaps when its call is over.
