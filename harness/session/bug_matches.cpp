@@ -44,6 +44,15 @@ std::map<std::string, Time> last_times(const History& history, Time end) {
     if (op.type == OpType::invoke || op.type == OpType::fail) continue;
     if (!op.is_nemesis() || is_mark(op.f) || op.error.empty()) times[op.f.name()] = op.time;
   }
+  // An action that a trap has interrupted fails, but has done a part of its work.
+  const auto trapped =
+      static_cast<std::size_t>(std::ranges::find_if(history, is_of_trap) - history.begin());
+  for (const NemesisOp& op : nemesis_ops(history)) {
+    const FaultKind* const kind = fault_kind_of(history[op.invocation].f);
+    if (kind != nullptr && op.invocation < trapped && op.completion > trapped &&
+        history[trapped].time <= end)
+      times[std::string(kind->name)] = history[trapped].time;
+  }
   for (const FaultPeriod& fault : fault_periods(history)) {
     if (fault.from > end || fault.kind == nullptr) continue;
     const auto strike = Strike::of(history[fault.completion.value_or(fault.invocation)]);

@@ -110,10 +110,10 @@ class Programs(Sweep):
         self.make_server("setup")
         run = self.first_failure()
         self.assertEqual(run["sweep"]["role"], "new")
-        self.assertIn("byte for byte",
-                      self.run_program(f"replay --from-schedule {run['kept']}", 1).stdout)
+        self.assertIn("byte for byte", self.run_program(f"replay {run['kept']}", 1).stdout)
         self.make_server("none")
         self.run_program(run["repeat"])
+        self.assertIn("byte for byte", self.run_program("replay --from-schedule latest").stdout)
 
     def test_a_scenario_that_fails_by_itself_is_reported_once(self):
         self.make_server("once")
@@ -128,6 +128,7 @@ class Programs(Sweep):
         runs, summary = self.search(f"{campaign} --cpu 10m --jobs 1", 1)
         self.assertEqual(runs[0]["sweep"]["scenario"], "first-start")
         self.assertEqual(runs[-1]["sweep"]["role"], "new")
+        self.assertIn("second-hand", summary["sweep"]["scenarios-skipped"])
         self.assertGreater(summary["sweep"]["left"], 0)
         for options in ("--seeds 1", "--seeds 1 --cpu 10m --no-sweep"):
             runs, summary = self.search(f"{campaign} {options}")
@@ -158,9 +159,9 @@ class Simulator(Sweep):
         self.assertEqual(outcomes("whole"), expected)
 
         self.write("whole/surveys/1/0.jsonl", '{"step": "x"}')
-        self.assertIn("damaged", self.run_program(f"{SIMULATED} --dir whole", 3).stderr)
+        self.assertIn("damaged", self.run_program(f"{SIMULATED} --dir whole", 254).stderr)
         self.write("short.yaml", "steps: [writes: 4]")
-        self.assertIn("the scenarios", self.run_program(f"{SIMULATED} --dir whole", 3).stderr)
+        self.assertIn("the scenarios", self.run_program(f"{SIMULATED} --dir whole", 254).stderr)
 
     def test_a_trap_ends_the_steps_only_if_it_has_a_sequel(self):
         trap = "trap: {at: write log, nodes: followers%s}"
@@ -181,7 +182,7 @@ class Simulator(Sweep):
                                  ("sweep --env local", "repeat exactly"),
                                  ("sweep --nemesis kill", "its steps decide"),
                                  ("test --env virtual --first-strike eio", "expected a kill")):
-            self.assertIn(message, self.run_program(command, 3).stderr)
+            self.assertIn(message, self.run_program(command, 254).stderr)
 
 
 if __name__ == "__main__":

@@ -26,7 +26,7 @@ const Scenario& scenario_of_search(std::string_view name) {
   static const auto kAll = [] {
     std::map<std::string_view, Scenario> all;
     for (const ShippedFile& file : shipped_files()) {
-      if (!file.is_in_catalogue())
+      if (file.folder == "random")
         all[file.name] = require<std::logic_error>(read_scenario(file.text, Dialect::search));
     }
     return all;

@@ -93,22 +93,27 @@ Candidate candidate_of(const Case& one) {
            stable_hash(site.role + treatment.fault + treatment.sequel)}};
 }
 
-// The aspects take turns, and each brings the first case forward that is new in it. If it can, it
-// takes one at a new point. Returns how many cases were brought forward.
+using SeenValues = std::array<std::unordered_set<std::uint64_t>, kAspects>;
+
+// Returns 0 unless the case is new in that aspect, and more if it is new in others, too. A new role
+// keeps the first fault and sequel, since those show most.
+int novelty_of(const Candidate& one, std::size_t aspect, const SeenValues& seen) {
+  const auto is_new = [&](std::size_t i) { return seen.at(i).contains(one.values.at(i)) ? 0 : 1; };
+  if (is_new(aspect) == 0) return 0;
+  return 1 + 2 * is_new(kPoint) + (aspect == kRole ? 0 : is_new(kTreatment));
+}
+
+// The aspects take turns, and each brings a case forward that is new in it. Returns how many cases
+// were brought forward.
 std::size_t bring_new_forward(std::vector<Candidate>& cases) {
-  std::array<std::unordered_set<std::uint64_t>, kAspects> seen;
+  SeenValues seen;
   auto next = cases.begin();
-  for (std::size_t aspect = kTreatment, idle = 0; idle < kAspects;
+  for (std::size_t aspect = kTreatment, idle = 0; idle < kAspects && next != cases.end();
        aspect = (aspect + 1) % kAspects) {
-    const auto is_new = [&](const Candidate& one) {
-      return !seen.at(aspect).contains(one.values.at(aspect));
-    };
-    auto found = std::find_if(next, cases.end(), [&](const Candidate& one) {
-      return !seen[kPoint].contains(one.values[kPoint]) && is_new(one);
-    });
-    if (found == cases.end()) found = std::find_if(next, cases.end(), is_new);
-    idle = found == cases.end() ? idle + 1 : 0;
-    if (found == cases.end()) continue;
+    const auto novelty = [&](const Candidate& one) { return novelty_of(one, aspect, seen); };
+    const auto found = std::ranges::max_element(next, cases.end(), {}, novelty);
+    idle = novelty(*found) == 0 ? idle + 1 : 0;
+    if (idle > 0) continue;
     for (std::size_t i = 0; i < kAspects; ++i) seen.at(i).insert(found->values.at(i));
     std::rotate(next++, found, found + 1);
   }

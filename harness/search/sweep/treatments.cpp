@@ -31,7 +31,7 @@ struct FaultRow {
 const std::vector<FaultRow>& fault_rows() {
   const char* const effects = "create write sync truncate rename unlink send answer";
   const char* const slow_calls = "create write sync truncate rename unlink send";
-  const auto after_crash = {"relay", "comeback", "lead", "blackout relay"};
+  const auto after_crash = {"relay", "blackout lead", "lead", "comeback"};
   const auto after_error = {"live-on relay", "live-on comeback"};
   static const std::vector<FaultRow> kRows{
       {"kill", "kill-after", effects, after_crash},
@@ -128,7 +128,7 @@ std::vector<Treatment> treatments_for(const TestPlan& plan) {
     const PointFault strike = *PointFault::named(row.strike);
     for (const std::string sequel : row.sequels) {
       // With an even number of nodes, neither side of its partition would have a majority.
-      if (sequel == "lead" && plan.nodes % 2 == 0) continue;
+      if (is_among("lead", sequel) && plan.nodes % 2 == 0) continue;
       if (promises.allow(strike.effect) && std::ranges::all_of(sequel_of(sequel).needs, is_allowed))
         all.push_back({row.name, strike, sequel});
     }
