@@ -1,5 +1,5 @@
 // MarkWriter: puts the controller's marks into the history. They are ops of the nemesis's process,
-// which has one op open at a time, so a mark waits while the nemesis is busy. On the event loop.
+// so a mark waits while the nemesis is busy. On the event loop.
 #pragma once
 
 #include <functional>

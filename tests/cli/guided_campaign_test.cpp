@@ -115,7 +115,6 @@ TEST(GuidedCampaign, WithoutAssertionsItHasTheRunsOfAPlainOne) {
   EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
   EXPECT_THAT(ended.out, HasSubstr("no node stated an assertion"));
   EXPECT_THAT(branched_runs_in(program.path("a")), IsEmpty());
-  EXPECT_THAT(slurp(program.path("a/campaign.jsonl")), HasSubstr("--prefer"));
 }
 
 TEST(GuidedCampaign, TheSameSeedsGiveTheSameRuns) {

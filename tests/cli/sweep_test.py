@@ -163,6 +163,11 @@ class Simulator(Sweep):
         self.write("short.yaml", "steps: [writes: 4]")
         self.assertIn("the scenarios", self.run_program(f"{SIMULATED} --dir whole", 254).stderr)
 
+    def test_what_is_avoided_is_not_played(self):
+        _, summary = self.search("sweep --avoid kill,partition --cpu 1")
+        self.assertGreater(summary["faults"]["point"], 0)
+        self.assertFalse(summary["faults"].get("kill") or summary["faults"].get("partition"))
+
     def test_a_trap_ends_the_steps_only_if_it_has_a_sequel(self):
         trap = "trap: {at: write log, nodes: followers%s}"
         for sequel, has_read in (("", True), (", steps: [recover: struck, writes: 2]", False)):

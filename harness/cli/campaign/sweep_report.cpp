@@ -51,7 +51,8 @@ std::string sweep_conclusion(const sweep::Coverage& coverage) {
   if (!coverage.knows_cases)
     return fmt::format("{}it has played {} scenarios", text, share_text(coverage.scenarios));
   text += fmt::format("it has tried {} cases", share_text(coverage.cases));
-  if (coverage.undecided > 0) text += fmt::format(", {} of them in vain", coverage.undecided);
+  if (coverage.undecided > 0)
+    text += fmt::format(", {} of them without a verdict", coverage.undecided);
   if (!coverage.left_out.empty())
     text += ", and has left out " + counted(coverage.left_out.size(), "scenario");
   return text;

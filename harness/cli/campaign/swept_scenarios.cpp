@@ -6,6 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include "harness/cli/scenario_tests.hpp"
+#include "harness/core/avoided.hpp"
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/stable_hash.hpp"
 #include "harness/core/tools/utf8.hpp"
@@ -15,6 +16,7 @@
 #include "harness/registry/scenario_plans.hpp"
 #include "harness/scenario/language.hpp"
 #include "harness/scenario/scenario_reader.hpp"
+#include "harness/search/seeds/ingredients.hpp"
 #include "harness/session/report_json.hpp"
 
 namespace faultline::cli {
@@ -36,11 +38,18 @@ TestPlan survey_of(const std::string& name, const PlanOptions& typed) {
   return sweep::unrolled(open_scenario(name, with_default(typed, "--survey", "true")).test.plan);
 }
 
-PlanOptions in_virtual_time(const PlanOptions& typed, const TestPlan& plan) {
-  if (plan.is_in_virtual_time()) return typed;
-  if (typed.is_typed("--env"))
+PlanOptions in_virtual_time(const PlanOptions& typed, TestPlan plan) {
+  if (!plan.is_in_virtual_time() && typed.is_typed("--env"))
     throw UsageError("--env: a sweep needs runs that repeat exactly, so take virtual or sim");
-  return with_default(typed, "--env", "virtual");
+  if (!plan.is_in_virtual_time()) plan.environment = "virtual";
+  check_names(plan);
+  plan.versions.resize(std::min<std::size_t>(plan.versions.size(), 1));
+  if (!pool_for(plan).has_points) {
+    plan.nemeses = {kPointNemesis};
+    require<UsageError>(assemble(plan));  // This mostly names the cause.
+    throw UsageError("the nodes of this target have no points, so it cannot be swept");
+  }
+  return with_default(typed, "--env", plan.environment);
 }
 
 class SweptCatalogue {
@@ -50,8 +59,10 @@ class SweptCatalogue {
   explicit SweptCatalogue(const PlanOptions& typed)
       : options_(in_virtual_time(typed, typed.plan())), usual_(options_.plan(TestPlan().seed)) {
     if (!traits_of(usual_.environment).emulates_kernel) return;
-    for (const std::vector<std::string>& choices : pool_for(usual_).settings)
-      options_ = with_default(options_, "--set", choices.back());
+    for (std::vector<std::string> choices : pool_for(usual_).settings) {
+      std::erase_if(choices, [this](const std::string& choice) { return avoids(choice); });
+      if (!choices.empty()) options_ = with_default(options_, "--set", choices.back());
+    }
   }
 
   // A single node is cheapest, and no other node can repair it. What an operator's action does
@@ -59,8 +70,8 @@ class SweptCatalogue {
   sweep::Scenarios scenarios() && {
     constexpr std::size_t kMaxWorkloads = 4;
     const TargetEntry target = require<UsageError>(find_target(usual_.target));
-    const bool may_be_alone =
-        target.min_nodes == 1 && usual_.nodes > 1 && !options_.is_typed("--nodes");
+    const bool may_be_alone = target.min_nodes == 1 && usual_.nodes > 1 &&
+                              !options_.is_typed("--nodes") && !avoids(avoided_nodes(1));
     const PlanOptions smallest = may_be_alone ? with_default(options_, "--nodes", "1") : options_;
     const std::string size = may_be_alone ? " on one node" : "";
     if (may_be_alone) add(smallest, size);
@@ -68,6 +79,7 @@ class SweptCatalogue {
     for (std::size_t i = 1; i < std::min(target.workloads.size(), kMaxWorkloads); ++i) {
       if (!draws_workload(usual_, options_.given(), target)) break;
       const std::string& workload = target.workloads[i];
+      if (avoids(avoided_workload(workload))) continue;
       add(with_default(smallest, "--workload", workload), fmt::format("{} with {}", size, workload),
           "maintain");
     }
@@ -75,11 +87,23 @@ class SweptCatalogue {
   }
 
  private:
+  bool avoids(const std::string& name) const {
+    return std::ranges::count(usual_.avoided, name) > 0;
+  }
+
+  std::string why_avoided(const TestPlan& plan) const {
+    for (const std::string& name : usual_.avoided) {
+      if (insists_on(plan, name)) return "it needs what --avoid names: " + name;
+    }
+    return "";
+  }
+
   // With `verb`, it adds only the scenarios that have such a step.
   void add(const PlanOptions& options, const std::string& suffix, std::string_view verb = {}) {
     std::vector<NamedTest> tests = catalogue_tests(options);
     std::ranges::stable_partition(tests, [](const auto& one) { return one.name == "first-start"; });
-    for (const NamedTest& test : tests) {
+    for (NamedTest& test : tests) {
+      if (test.why_skipped.empty()) test.why_skipped = why_avoided(test.test.plan);
       if (!test.why_skipped.empty() && suffix.empty())
         result_.skipped[test.name] = test.why_skipped;
       if (!test.why_skipped.empty() || (!verb.empty() && !has_step(test.test.plan, verb))) continue;
@@ -144,6 +168,7 @@ std::vector<sweep::Scenarios> swept_cells(const Cells& cells, std::uint64_t seed
     sweep::Scenarios& its = all.emplace_back(cell.swept.value_or(sweep::Scenarios()));
     const PlanOptions options = with_default(cell.options, "--seed", std::to_string(seed));
     if (!cell.swept && is_swept_by_default(options)) its = swept_scenarios("all", options);
+    if (its.plans.empty() && its.skipped.empty()) its.skipped["all"] = "it has only random runs";
     for (TestPlan& plan : its.plans) plan.fail_fast &= !wants_all_failures;
   }
   if (hash_of(all).empty()) all.clear();

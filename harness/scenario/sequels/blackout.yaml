@@ -1,5 +1,5 @@
 about: All other nodes are killed, too
-needs: [minority-down]
+needs: [kills]
 steps:
   - heal
   - kill: all

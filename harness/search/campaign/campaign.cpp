@@ -336,6 +336,7 @@ Result<Merged> merge(std::vector<ShardJournal> journals, Builds builds) {
       for (std::size_t i = 0; i < journal.points.size(); ++i)
         merged.points.at(i).add(journal.points[i]);
     }
+    merged.campaign.timed &= journal.campaign.timed;
     add(merged.shards, journal.campaign.shard);
     add(merged.builds, journal.campaign.build);
     for (RunRecord& record : journal.records) all.push_back(std::move(record));

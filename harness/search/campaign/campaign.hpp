@@ -41,8 +41,8 @@ struct CampaignRun {
   std::size_t number = 0;  // in the whole matrix, whatever the shard
   std::size_t cell = 0;
   std::uint64_t seed = 0;
-  std::size_t position =
-      0;  // It counts among the seeds of its cell, or among the runs of its sweep.
+  // It counts among the seeds of its cell, or among the runs of its sweep.
+  std::size_t position = 0;
 };
 
 // What is tested with each seed.
@@ -74,8 +74,8 @@ struct Campaign {
   // How its runs use checkpoints: "--runs-per-start 16 --tree 0". It is empty if they cannot, and
   // in campaigns of earlier versions.
   std::string search = {};
-  std::string sweep_hash =
-      {};  // This is a hash of the swept scenarios, or empty if there are none.
+  // This is a hash of the swept scenarios, or empty if there are none.
+  std::string sweep_hash = {};
   bool is_only_sweep = false;
   std::vector<sweep::Scope> scopes = {};  // A campaign with a sweep has one for each cell.
 
@@ -129,13 +129,15 @@ struct RunRecord {
   std::map<std::string, int> ingredients = {};
   std::map<std::string, std::string> dimensions = {};  // of a run of programs in virtual time
   std::optional<sweep::Label> swept = {};              // A random run has none.
-  // Beside random runs a sweep need not be complete. So there, a run of it without a verdict only
+  // Beside random runs a sweep need not be complete. So there, an unknown run without a strike only
   // lowers the coverage. This is not stored.
   bool is_optional = false;
 
   std::string name() const { return swept ? swept->text() : "seed " + std::to_string(seed); }
   bool passes_as_survey() const { return verdict == Verdict::valid && broken.empty(); }
-  bool is_ignored() const { return is_optional && verdict == Verdict::unknown; }
+  bool is_ignored() const {
+    return is_optional && verdict == Verdict::unknown && !swept->has_struck;
+  }
   bool is_new_failure() const { return verdict == Verdict::invalid && !is_known_failure; }
   // Returns whether the run does not fail a build.
   bool passes() const {

@@ -227,13 +227,17 @@ std::optional<Trial> CampaignRunner::propose(bool is_in_step) {
   return trial;
 }
 
-// The scenarios come first, and then the cases get two thirds of the time. Without a limit on the
-// time, the sweep gets one of its short runs for each seed.
+// The sweep gets at most one of its short runs for each seed, and two thirds of a limited time. The
+// scenarios come before that, but those of a slow system must not keep all random runs waiting.
 bool CampaignRunner::is_turn_of_sweep() const {
+  constexpr double kMaxHeadStartSeconds = 150;
   if (campaign_.is_only_sweep) return true;
-  if (!campaign_.timed)
-    return sweeps_.runs() * static_cast<std::size_t>(campaign_.shard.count) < campaign_.size();
-  return sweeps_.is_surveying() || sweeps_.cpu_seconds_of_cases() <= 2 * cpu_seconds_of_seeds_;
+  if (sweeps_.runs() * static_cast<std::size_t>(campaign_.shard.count) >= campaign_.size())
+    return false;
+  const double of_cases = sweeps_.cpu_seconds_of_cases();
+  const double of_surveys = cpu_seconds_ - cpu_seconds_of_seeds_ - of_cases;
+  return !campaign_.timed ||
+         of_cases + std::max(0.0, of_surveys - kMaxHeadStartSeconds) <= 2 * cpu_seconds_of_seeds_;
 }
 
 std::optional<Trial> CampaignRunner::propose_seed(bool is_in_step) {

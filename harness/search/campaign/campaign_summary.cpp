@@ -80,6 +80,8 @@ void add_broken(const Campaign& campaign, const RunRecord& record, std::vector<B
 void add_sweep(const Campaign& campaign, const std::vector<RunRecord>& records,
                CampaignSummary& summary) {
   const sweep::Coverage& coverage = summary.swept.emplace(sweep::coverage_of(campaign, records));
+  for (const RunRecord& record : records)
+    summary.total.cpu_seconds += record.is_ignored() ? record.cpu_seconds : 0;
   if (!campaign.is_only_sweep || (campaign.timed && coverage.cases.done > 0)) return;
   const std::size_t missing = coverage.cases.all == 0 ? 1 : coverage.left_in_shard;
   summary.cells.front().counts.planned += missing;

@@ -1,6 +1,5 @@
 #include "harness/search/campaign/campaign_sweeps.hpp"
 
-#include <algorithm>
 #include <nlohmann/json.hpp>
 
 #include "harness/core/errors.hpp"
@@ -60,10 +59,6 @@ void CampaignSweeps::save() {
   Json json = Json::array();
   for (const sweep::Scope& scope : campaign_.scopes) json.push_back(to_json(scope));
   require(replace_file(directory_ / kScopesFile, dump_line(json) + "\n"));
-}
-
-bool CampaignSweeps::is_surveying() const {
-  return std::ranges::any_of(sweeps_, &sweep::Sweep::is_surveying);
 }
 
 std::vector<sweep::Scope> read_scopes(const std::filesystem::path& directory, std::size_t cells) {

@@ -19,14 +19,13 @@ class CampaignSweeps {
   CampaignSweeps(Campaign& campaign, const std::vector<sweep::Scenarios>& cells,
                  std::filesystem::path directory);
 
-  // These are those of Sweep, but the id of a trial is the number of its run.
+  // These three work as those of Sweep do, but the id of a trial is the number of its run.
   std::optional<Trial> propose();
   sweep::Label take(const FinishedTrial& finished) const;
   void note(const RunRecord& record);
   // Stores the scopes if they have changed. Throws SystemError.
   void save();
 
-  bool is_surveying() const;
   std::size_t runs() const { return runs_.size(); }  // So many were proposed or noted.
   double cpu_seconds_of_cases() const { return cpu_seconds_of_cases_; }
 

@@ -40,8 +40,8 @@ std::string without_folder_numbers(std::string path) {
 }
 
 std::string situation_of(const Survey& survey, const Site& site) {
-  return fmt::format("{} {} {} {} {} {}", survey.plan.workload, site.role, site.after,
-                     site.is_subject, site.is_needed, site.is_repeated);
+  return fmt::format("{} {} {} {} {} {} {}", system_of(survey.plan), survey.plan.workload,
+                     site.role, site.after, site.is_subject, site.is_needed, site.is_repeated);
 }
 
 // A healthy majority repairs a damaged node. So a site is best if the cluster needs the node, and
@@ -64,12 +64,12 @@ std::map<std::string, std::vector<Case>> sites_by_class(const std::vector<Survey
     }
   }
   std::ranges::stable_sort(all, {}, rank_of);
-  std::set<std::tuple<std::string, std::string, const Survey*>> seen;
+  std::set<std::tuple<std::string, bool, std::string, const Survey*>> seen;
   std::map<std::string, std::vector<Case>> classes;
   for (const Case& one : all) {
     const Site& site = *one.site;
     const Survey* const own = site.is_subject && changes_file(site.point) ? one.survey : nullptr;
-    if (seen.emplace(site.point, situation_of(*one.survey, site), own).second)
+    if (seen.emplace(site.point, site.takes_space, situation_of(*one.survey, site), own).second)
       classes[class_of(site.point)].push_back(one);
   }
   return classes;
@@ -141,6 +141,11 @@ std::vector<Candidate> candidates_of_class(const std::vector<Case>& sites) {
 }
 
 }  // namespace
+
+std::string system_of(const TestPlan& plan) {
+  return fmt::format("{} {} {} {}", plan.target, fmt::join(plan.versions, ","),
+                     fmt::join(plan.settings, ","), fmt::join(plan.bugs, ","));
+}
 
 std::string class_of(std::string_view point) {
   const bool is_of_file = is_on_file(call_of(point).value_or(PointCall::send));

@@ -27,6 +27,9 @@ struct Case {
 // random.
 std::string class_of(std::string_view point);
 
+// Returns a text that is the same for plans that run the same programs with the same settings.
+std::string system_of(const TestPlan& plan);
+
 // Returns the cases in the order in which they are to be tried. They point into the surveys. A site
 // counts once if several steps reach it in the same role and situation. Every class has one case
 // before any has a second, and those that change a file come first.

@@ -35,7 +35,7 @@ struct Coverage {
   Share points;
   Share classes;
   Share crashed_classes;   // These change a file, and need a kill or a power failure to count.
-  double cpu_seconds = 0;  // The cases have used so much.
+  double cpu_seconds = 0;  // The cases have used this CPU time.
   std::map<std::string, std::map<std::string, Square>> grid;  // It is by class, and then by fault.
 
   bool is_complete() const;

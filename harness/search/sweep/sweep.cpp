@@ -108,12 +108,18 @@ void Sweep::note(std::size_t position, bool has_passed) {
 
 void Sweep::list_cases() {
   surveys_.resize(plans_.size());
-  std::set<int> sizes;
+  const bool may_need_all = std::ranges::any_of(have_passed_, [this](const auto& run) {
+    return run.first < plans_.size() && plans_[run.first] && !run.second &&
+           takes_minority_down(*plans_[run.first]);
+  });
+  std::set<std::pair<int, std::string>> clusters;
   for (const auto& [position, has_passed] : have_passed_) {
     if (position >= plans_.size() || !plans_[position] || !has_passed) continue;
     const TestPlan& plan = *plans_[position];
-    surveys_[position] = {plan, stored_sites(file_of(position)), treatments_for(plan)};
-    if (!sizes.insert(plan.nodes).second || !traits_of(plan.environment).emulates_kernel)
+    surveys_[position] = {plan, stored_sites(file_of(position)),
+                          treatments_for(plan, may_need_all)};
+    if (!clusters.emplace(plan.nodes, system_of(plan)).second ||
+        !traits_of(plan.environment).emulates_kernel)
       std::erase_if(surveys_[position].sites, [](const Site& site) { return site.step == 0; });
   }
   cases_ = cases_of(surveys_);

@@ -19,7 +19,7 @@ namespace faultline::sweep {
 
 struct Scenarios {
   // These have `survey` set, and different names. The first start is swept with the first plan of
-  // each number of nodes.
+  // each cluster.
   std::vector<TestPlan> plans;
   std::map<std::string, std::string> skipped;  // This says why the target cannot play the others.
 };
@@ -42,9 +42,9 @@ class Sweep {
   void note(std::size_t position, bool has_passed);
 
   const Scope& scope() const { return scope_; }
-  bool is_surveying() const { return scope_.hash.empty(); }
 
  private:
+  bool is_surveying() const { return scope_.hash.empty(); }
   bool is_wanted(std::size_t position) const;
   std::filesystem::path file_of(std::size_t position) const;
   void list_cases();

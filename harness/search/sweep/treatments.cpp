@@ -62,10 +62,12 @@ Scenario sequel_of(std::string_view names) {
 
 class Promises {
  public:
-  explicit Promises(const TestPlan& plan)
+  explicit Promises(const TestPlan& plan, bool may_need_all = false)
       : plan_(plan),
         survival_(require<UsageError>(find_target(plan.target)).survival.with(plan.settings)),
-        avoided_(avoided_at_points(survival_, plan)) {}
+        avoided_(avoided_at_points(survival_, plan)) {
+    if (may_need_all && !survival_.promises(kMinorityDown)) avoided_.emplace_back(kMinorityDown);
+  }
 
   bool allow(Effect effect) const {
     if (is_disk_error(effect) && !traits_of(plan_.environment).emulates_kernel) return false;
@@ -86,7 +88,7 @@ class Promises {
 
   const TestPlan& plan_;
   const Survival survival_;
-  const std::vector<std::string> avoided_;
+  std::vector<std::string> avoided_;
 };
 
 Scenario steps_of(const TestPlan& plan) {
@@ -120,8 +122,12 @@ bool Treatment::fits(const Site& site) const {
   return is_among(call, std::ranges::find(fault_rows(), fault, &FaultRow::name)->calls);
 }
 
-std::vector<Treatment> treatments_for(const TestPlan& plan) {
-  const Promises promises(plan);
+bool takes_minority_down(const TestPlan& plan) {
+  return std::ranges::count(steps_of(plan).needs, kMinorityDown) > 0;
+}
+
+std::vector<Treatment> treatments_for(const TestPlan& plan, bool may_need_all) {
+  const Promises promises(plan, may_need_all);
   const auto is_allowed = [&promises](const std::string& need) { return promises.allow(need); };
   std::vector<Treatment> all;
   for (const FaultRow& row : fault_rows()) {

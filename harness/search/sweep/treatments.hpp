@@ -23,8 +23,12 @@ struct Treatment {
 };
 
 // Returns those that the plan's target promises to survive and that the plan does not avoid. Those
-// that are most likely to show a bug come first.
-std::vector<Treatment> treatments_for(const TestPlan& plan);
+// that are most likely to show a bug come first. A target that does not say what it survives gets
+// no sequel without a minority if it `may_need_all` of its nodes.
+std::vector<Treatment> treatments_for(const TestPlan& plan, bool may_need_all = false);
+
+// Returns whether the plan's scenario expects the cluster to serve while a minority is down.
+bool takes_minority_down(const TestPlan& plan);
 
 bool changes_file(std::string_view point);
 
