@@ -54,7 +54,7 @@ class CommandChecker final : public Checker {
         finding.time = history[i].time;
       }
       report.reason = report.findings.front().reason;
-      report.text = end->text + what_was_slow(pace_);
+      report.text = end->text + (end->is_undelayed ? "" : what_was_slow(pace_));
       break;
     }
     return report;

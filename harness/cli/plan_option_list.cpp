@@ -119,6 +119,7 @@ class PlanOptions::Adder {
   void add_promises();
   void add_upgrades();
   void add_cluster();
+  void add_virtual_time();
   void add_experiments();
 
   Option& text(const char* flag, const char* value, const char* doc, const Read& read = nullptr) {
@@ -226,16 +227,7 @@ void PlanOptions::Adder::add_upgrades() {
        });
 }
 
-void PlanOptions::Adder::add_cluster() {
-  group_ = "Cluster, load and faults";
-  flag("--swarm", "let the seed choose each option below that is not given (default in sim)",
-       &TestPlan::swarm);
-  flag("--no-swarm", "use the same defaults for every seed (default in local)");
-  list("--set", "NAME=VALUE", "a setting of the target, or none; see: list settings",
-       &TestPlan::settings);
-  text("--nodes", "N",
-       "number of nodes, or their names: n1,n2,...; with --env ssh, the machines: "
-       "[user@]host[:port],... (default: from target.json, else random; 5 with --no-swarm)");
+void PlanOptions::Adder::add_virtual_time() {
   text("--latency", "SECONDS",
        "mean latency of messages in sim and virtual (default: random; with --no-swarm 0.0015)",
        seconds(&TestPlan::latency));
@@ -248,9 +240,28 @@ void PlanOptions::Adder::add_cluster() {
             value.starts_with('0') && value.find_first_not_of("0.s") == std::string::npos;
         plan.resend_interval = is_zero ? 0 : parse_seconds(flag, value, 0);
       });
+  text("--switches", "N",
+       "the nemesis hold also switches between the threads of a node, in bursts of up to N "
+       "switches (default: random, or 0 if --nemesis is given)",
+       [](const char* flag, const std::string& value, TestPlan& plan) {
+         plan.switches = static_cast<int>(parse_whole(flag, value, 0, 1000));
+       });
   text("--power-failure", "WHAT",
        "which unsynced writes a kill may lose: none, last, torn, any or posix (virtual only)",
        word(&TestPlan::power_failure));
+}
+
+void PlanOptions::Adder::add_cluster() {
+  group_ = "Cluster, load and faults";
+  flag("--swarm", "let the seed choose each option below that is not given (default in sim)",
+       &TestPlan::swarm);
+  flag("--no-swarm", "use the same defaults for every seed (default in local)");
+  list("--set", "NAME=VALUE", "a setting of the target, or none; see: list settings",
+       &TestPlan::settings);
+  text("--nodes", "N",
+       "number of nodes, or their names: n1,n2,...; with --env ssh, the machines: "
+       "[user@]host[:port],... (default: from target.json, else random; 5 with --no-swarm)");
+  add_virtual_time();
   text("--concurrency", "N",
        "number of client processes; 2n: two for each node (default: random; with --no-swarm 2n, "
        "and at least 6)");

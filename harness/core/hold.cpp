@@ -12,16 +12,18 @@ bool matches_place(std::string_view pattern, std::string_view place) {
 }
 
 Value Hold::value() const {
-  return Value::List{place, length / kMicrosecond, node, from / kMicrosecond, until / kMicrosecond,
-                     stack};
+  Value::List parts{place, length / kMicrosecond, node, from / kMicrosecond, until / kMicrosecond,
+                    stack};
+  if (visit != 0) parts.emplace_back(visit);
+  return parts;
 }
 
 Result<Hold> Hold::parse(const Value& value) {
-  constexpr std::int64_t kMinLength = 10;
   constexpr std::int64_t kMaxLength = 60'000'000;
   constexpr std::int64_t kMaxTime = 1'000'000'000'000'000;
   Value::List parts = value.items();
-  const Value::List defaults = Hold().value().items();
+  Value::List defaults = Hold().value().items();
+  defaults.emplace_back(Hold().visit);
   bool is_right = parts.size() >= 2 && parts.size() <= defaults.size();
   for (std::size_t i = 0; is_right && i < defaults.size(); ++i) {
     if (i == parts.size()) parts.push_back(defaults[i]);
@@ -34,14 +36,16 @@ Result<Hold> Hold::parse(const Value& value) {
   const std::int64_t length = parts[1].integer();
   const std::int64_t from = parts[3].integer();
   const std::int64_t until = parts[4].integer();
-  if (length < kMinLength || length > kMaxLength) {
-    return Error{fmt::format("a hold lasts {} to {} microseconds", kMinLength, kMaxLength)};
+  if (length < kMinLength / kMicrosecond || length > kMaxLength) {
+    return Error{
+        fmt::format("a hold lasts {} to {} microseconds", kMinLength / kMicrosecond, kMaxLength)};
   }
   if (from < 0 || until < from || until > kMaxTime) {
     return Error{fmt::format("a hold cannot wait from microsecond {} until {}", from, until)};
   }
-  return Hold{parts[0].text(),     length * kMicrosecond, parts[2].text(),
-              from * kMicrosecond, until * kMicrosecond,  parts[5].text()};
+  if (parts[6].integer() < 0) return Error{"the visits of a place are counted from 1"};
+  return Hold{parts[0].text(),      length * kMicrosecond, parts[2].text(),   from * kMicrosecond,
+              until * kMicrosecond, parts[5].text(),       parts[6].integer()};
 }
 
 std::optional<Hold> Hold::of(const Op& op) {

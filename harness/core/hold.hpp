@@ -3,6 +3,7 @@
 //
 //   FUNCTION before|after CALLEE NUMBER     "add after pthread_mutex_unlock 1"
 //   FUNCTION entry NUMBER                   "store.(*Store).compact entry 1"
+//   FUNCTION access NUMBER                  "add access 3"
 //
 // This file says how schedules ask for holds, and how histories record them. Plain values.
 #pragma once
@@ -31,10 +32,11 @@ inline bool is_about_holds(Symbol f) {
 // Returns whether the pattern is the name of the place, or its first words.
 bool matches_place(std::string_view pattern, std::string_view place);
 
-// The value of kHoldThread and of kThreadHeld: [place, length, node, from, until, stack], with
-// times in microseconds. A schedule may leave out everything after the length.
+// The value of kHoldThread and of kThreadHeld: [place, length, node, from, until, stack, visit],
+// with times in microseconds. A schedule may leave out everything after the length.
 struct Hold {
   static constexpr Duration kPatience = 15 * kSecond;
+  static constexpr Duration kMinLength = 10 * kMicrosecond;
 
   std::string place;
   Duration length = 0;
@@ -44,6 +46,9 @@ struct Hold {
   Duration from = 0;
   Duration until = kPatience;
   std::string stack = {};  // It is only for the reader.
+  // Unless this is 0, the visits of the place in that period are counted from 1, and this one is
+  // held. Such a hold is called a switch.
+  std::int64_t visit = 0;
 
   Value value() const;
   static Result<Hold> parse(const Value& value);
@@ -62,7 +67,7 @@ class HoldPower {
   virtual void start_holds(const std::vector<NodeId>& nodes) = 0;
   // Lets all threads go on, and forgets the holds that still wait.
   virtual void stop_holds() = 0;
-  // Returns the holds that have begun since the last call.
+  // Returns the holds that have begun since the last call, and the switches that have ended.
   virtual std::vector<Hold> take_holds() = 0;
 };
 

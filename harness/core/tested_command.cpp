@@ -23,6 +23,7 @@ void for_each_setting(Command& command, const Visit& visit) {
   visit("loopback-ns", command.pace.loopback);
   visit("holds-ns", command.pace.holds);
   visit("hold-gaps", command.pace.hold_gaps);
+  visit("version", command.version);
   visit("variables", command.variables);
 }
 
@@ -78,16 +79,19 @@ Result<TestedCommand> TestedCommand::of(const std::vector<std::string>& settings
 }
 
 Value CommandEnd::value() const {
-  return Value::List{how, status, Value(Value::List(failed_tests.begin(), failed_tests.end())),
-                     text};
+  Value::List parts{how, status, Value(Value::List(failed_tests.begin(), failed_tests.end())),
+                    text};
+  if (is_undelayed) parts.emplace_back(std::string(kUndelayed));
+  return parts;
 }
 
 std::optional<CommandEnd> CommandEnd::of(const Op& op) {
   if (op.f != kRunCommand || op.type == OpType::invoke) return std::nullopt;
   const Value::List parts = op.value.items();
-  if (parts.size() != 4 || !parts[0].is_text() || !parts[1].is_integer() || !parts[3].is_text())
+  if (parts.size() < 4 || !parts[0].is_text() || !parts[1].is_integer() || !parts[3].is_text())
     return std::nullopt;
   CommandEnd end{parts[0].text(), static_cast<int>(parts[1].integer()), {}, parts[3].text()};
+  end.is_undelayed = parts.size() > 4 && parts[4] == Value(std::string(kUndelayed));
   for (const Value& test : parts[2].items()) {
     if (test.is_text()) end.failed_tests.push_back(test.text());
   }

@@ -26,23 +26,29 @@ struct TestedCommand {
   std::vector<std::string> shared = {};   // It changes the machine's real files in these folders.
   std::vector<std::string> reports = {};  // It may write JUnit XML to these files or folders.
   Pace pace = {};
+  // Stored runs must replay as they were recorded. From version 1 on, the work of a command that
+  // never waits takes time, and its end says whether the pace has delayed anything.
+  std::int64_t version = 0;
 
   // A plan has the command as its settings.
   std::vector<std::string> settings() const;
   static Result<TestedCommand> of(const std::vector<std::string>& settings);
 };
 
-// The value of a completion of kRunCommand: [how, status, failed tests, text].
+// The value of a completion of kRunCommand: [how, status, failed tests, text], and then
+// kUndelayed if that applies.
 struct CommandEnd {
   static constexpr const char* kExit = "exit";
   static constexpr const char* kDeadlock = "deadlock";
   static constexpr const char* kTimeLimit = "time-limit";
+  static constexpr const char* kUndelayed = "undelayed";
   static constexpr int kStatusOfHang = 124;  // as timeout(1) has it
 
   std::string how = kExit;
   int status = 0;  // as a shell has it
   std::vector<std::string> failed_tests = {};
   std::string text = {};  // the stacks of a command that hangs, or else a part of its output
+  bool is_undelayed = false;  // The command has done nothing of what its pace makes slow.
 
   Value value() const;
   static std::optional<CommandEnd> of(const Op& op);  // Returns nullopt for any other op.

@@ -104,6 +104,7 @@ faultline_library(faultline_virtual SOURCES
   virtual/calls/sockets.cpp
   virtual/calls/storage.cpp
   virtual/calls/timers.cpp
+  virtual/calls/tracing.cpp
   virtual/calls/users.cpp
   virtual/calls/waiting.cpp
   virtual/checkpoints/checkpoint.cpp
@@ -119,6 +120,7 @@ faultline_library(faultline_virtual SOURCES
   virtual/checkpoints/saved_tree.cpp
   virtual/checkpoints/saved_view.cpp
   virtual/checkpoints/segments.cpp
+  virtual/code/accesses.cpp
   virtual/code/code_files.cpp
   virtual/code/debug_info.cpp
   virtual/code/function_names.cpp
@@ -130,6 +132,7 @@ faultline_library(faultline_virtual SOURCES
   virtual/command/command_streams.cpp
   virtual/command/command_variables.cpp
   virtual/command/running_command.cpp
+  virtual/command/work_meter.cpp
   virtual/debugging/core_file.cpp
   virtual/debugging/log_times.cpp
   virtual/debugging/message_text.cpp
@@ -162,6 +165,8 @@ faultline_library(faultline_virtual SOURCES
   virtual/holds/hold_requests.cpp
   virtual/holds/hold_search.cpp
   virtual/holds/holds.cpp
+  virtual/holds/switch_search.cpp
+  virtual/holds/switches.cpp
   virtual/host_program.cpp
   virtual/loading/answer_code.cpp
   virtual/loading/call_sites.cpp

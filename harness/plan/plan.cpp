@@ -50,6 +50,7 @@ void for_each_field(Visit visit) {
   visit("recovery-bound-ns", "--recovery-bound", &TestPlan::recovery_bound);
   visit("latency-ns", "--latency", &TestPlan::latency);
   visit("resend-interval-ns", "--resend-interval", &TestPlan::resend_interval);
+  visit("switches", "--switches", &TestPlan::switches);
   visit("power-failure", "--power-failure", &TestPlan::power_failure);
   visit("threads-per-key", "--threads-per-key", &TestPlan::threads_per_key);
   visit("ops-per-key", "--ops-per-key", &TestPlan::ops_per_key);
@@ -265,7 +266,7 @@ bool is_optional_field(std::string_view name) {
          name == "start-seed" || name == "reseeds" || name == "lost-messages" ||
          name == "avoided" || name == "burst" || name == "sequences" ||
          name == "resend-interval-ns" || name == "scenario" || name == "steps" ||
-         name == "requires-waits" || name == "pin-clients";
+         name == "requires-waits" || name == "pin-clients" || name == "switches";
 }
 
 Result<TestPlan> plan_from_json(const nlohmann::ordered_json& json) {

@@ -82,6 +82,8 @@ struct TestPlan {
   bool pins_clients = false;
   // A person wrote the schedule, so the run is unknown if one of its waits gives up.
   bool requires_waits = false;
+  // The search for holds also switches threads, up to so many times in a burst (core/hold.hpp).
+  int switches = 0;
 
   bool is_in_virtual_time() const;                              // see environment_traits.hpp
   std::string name() const { return target + "-" + workload; }  // of the folder under results/

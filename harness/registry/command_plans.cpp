@@ -23,16 +23,16 @@ Result<std::unique_ptr<Workload>> make_command_workload(const TestPlan& plan) {
   return make_tested_command(command ? command->pace : Pace());
 }
 
-// Most delays are such as any shared machine has, so that sound tests pass.
+// Most delays are such as any shared machine has, so that sound tests pass. Many tests have no
+// timers, syncs or sockets, so the seeds that delay those switch threads, too.
 Pace draw_pace(const TestPlan& plan) {
   if (is_first_run(plan)) return {};
   Rng rng = Rng(plan.seed).split("pace");
   const Duration delay = rng.pick(std::vector{1, 1, 2, 5, 5, 20, 100}) * kMillisecond;
   switch (rng.below(10)) {
-    case 0: return {};
-    case 1: return {.timers = delay};
-    case 2: return {.syncs = 5 * delay};
-    case 3: return {.loopback = delay / 4};
+    case 1: return {.timers = delay, .holds = kMillisecond};
+    case 2: return {.syncs = 5 * delay, .holds = kMillisecond};
+    case 3: return {.loopback = delay / 4, .holds = kMillisecond};
     default: return {.holds = delay, .hold_gaps = rng.pick(std::vector{1, 10, 100})};
   }
 }
@@ -43,7 +43,7 @@ std::string arguments_of_command(const TestPlan& plan) {
     text += " --time-limit " + seconds_text(plan.recovery_bound);
   const Result<TestedCommand> command = TestedCommand::of(plan.settings);
   if (!command) return text;
-  if (command->pace != draw_pace(plan)) text += " --no-holds";
+  if (command->pace.holds == 0 && draw_pace(plan).holds > 0) text += " --no-holds";
   for (const std::string& folder : command->shared) text += " --share " + shell_word(folder);
   text += " --";
   for (const std::string& word : command->argv) text += " " + shell_word(word);
@@ -67,7 +67,12 @@ TestPlan plan_of_command(TestedCommand command, std::uint64_t seed, Duration tim
                          bool may_hold) {
   TestPlan plan;
   plan.seed = seed;
-  if (const Pace pace = draw_pace(plan); may_hold || pace.holds == 0) command.pace = pace;
+  command.version = 1;
+  Pace& pace = command.pace = draw_pace(plan);
+  if (!may_hold) pace = {pace.timers, pace.syncs, pace.loopback};
+  if (pace.holds > 0 &&
+      (pace.timers + pace.syncs + pace.loopback > 0 || Rng(seed).split("switches").chance(9, 14)))
+    plan.switches = 1000;
   plan.target = kCommandTarget;
   plan.environment = "virtual";
   plan.workload = kCommandWorkload;

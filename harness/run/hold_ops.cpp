@@ -33,7 +33,8 @@ std::vector<Op> with_holds_as_hit(const History& history, std::vector<Op> ops) {
       busy_since[done.time] = history[of.invocation].time;
     std::optional<Hold> hold = Hold::of(done);
     if (!hold) continue;
-    const Time from = std::max(hold->from, has_fixed_times ? hold->until - kHoldLeeway : 0);
+    const bool may_begin_later = has_fixed_times && hold->visit == 0;
+    const Time from = std::max(hold->from, may_begin_later ? hold->until - kHoldLeeway : 0);
     const auto busy = busy_since.upper_bound(from);
     const Time time = busy == busy_since.end() ? from : std::min(from, busy->second);
     hold->from = from - time;

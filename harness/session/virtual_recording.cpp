@@ -157,7 +157,9 @@ Result<void> record_virtually(const TestPlan& plan, const std::string& directory
       .stack = stack,
       .processors = processors_for(plan),
       .search_path = search_path_of_world(),
-      .resend_interval = plan.resend_interval};
+      .resend_interval = plan.resend_interval,
+      .switches = plan.switches,
+      .has_idle_controller = plan.target == kCommandTarget};
   const Duration counted = cpu_time_of_children();
   const auto ended = run_in_virtual_time(run, [&] {
     look();

@@ -132,7 +132,8 @@ python_test(repeated_runs repeated_runs_test.py -v $<TARGET_FILE:faultline>)
 set_tests_properties(repeated_runs PROPERTIES LABELS integration TIMEOUT 120)
 # Threads that are held inside the code.
 python_test(holds holds_test.py -v $<TARGET_FILE:faultline>)
-set_tests_properties(holds PROPERTIES LABELS integration TIMEOUT 900 COST 80)
+python_test(threads threads_test.py -v $<TARGET_FILE:faultline>)
+set_tests_properties(holds threads PROPERTIES LABELS integration TIMEOUT 900 COST 80)
 # A project's own tests in virtual time.
 python_test(own_tests run_test.py -v $<TARGET_FILE:faultline>)
 python_test(command_secrets command_secrets_test.py -v $<TARGET_FILE:faultline>)

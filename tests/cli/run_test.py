@@ -190,6 +190,16 @@ class ManySeeds(Run):
         self.assertIn("--- FAIL", self.shell(group["repeat"], 1).stdout)
         self.script(COIN, f"--seed {min(set(range(1, 21)) - set(group['seeds']))}")
 
+    def test_it_can_stop_at_the_first_failing_seed(self) -> None:
+        [group] = json.loads(self.script(COIN, "--test-count 20 --json", 1).stdout)["groups"]
+        first = json.loads(self.script(COIN, "--test-count 20 --json --fail-fast", 1).stdout)
+        self.assertEqual((first["seeds"], first["failed"]), (group["seeds"][0], 1))
+
+    def test_slow_syncs_are_named_only_if_the_command_has_made_one(self) -> None:
+        for script, is_named in ("false", False), ("echo >f; sync f; false", True):
+            said = self.script(script, "--seed 4 --test-count 1", 1).stdout
+            self.assertEqual("syncs were up to" in said, is_named, said)
+
     def test_the_action_shows_each_group(self) -> None:
         self.write("faultline/coin", f"[ $# = 0 ] || exit 9\n{COIN}")
         self.variables |= {"ARGS": "run --test-count 8 -- sh faultline/coin",

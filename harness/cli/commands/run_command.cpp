@@ -14,11 +14,15 @@
 #include "harness/cli/run/seed_groups.hpp"
 #include "harness/cli/run/users_command.hpp"
 #include "harness/core/errors.hpp"
+#include "harness/environments/images/digest.hpp"
 #include "harness/environments/virtual/command/command_streams.hpp"
+#include "harness/environments/virtual/loading/image.hpp"
 #include "harness/registry/command_plans.hpp"
 #include "harness/search/runner.hpp"
 #include "harness/session/judge.hpp"
+#include "harness/session/recorded_run.hpp"
 #include "harness/session/scratch_folder.hpp"
+#include "harness/session/version.hpp"
 #include "targets/version_source.hpp"
 
 namespace faultline::cli {
@@ -34,6 +38,7 @@ struct CommandOptions {
   std::optional<std::string> results;
   ResultFileOptions files;
   bool has_no_holds = false;
+  bool fails_fast = false;
   bool json = false;
 };
 
@@ -76,6 +81,13 @@ CommandEnd end_of_command(const TrialOutcome& outcome) {
     if (const std::optional<CommandEnd> end = CommandEnd::of(op)) return *end;
   }
   return {CommandEnd::kExit, exit_code(Verdict::unknown)};
+}
+
+// This is the same for all seeds, whose workers inherit it.
+void prepare_for_workers() {
+  (void)build_of_program();
+  (void)images::digest_of("");  // OpenSSL sets itself up.
+  virtual_time::search_code_ahead();
 }
 
 class CommandRuns {
@@ -125,18 +137,24 @@ class CommandRuns {
                            counted(groups.seeds(), "seed"), progress.seconds());
       });
     };
+    prepare_for_workers();
     Runner runner(wanted);
     std::size_t begun = 0;
     std::string no_tests;  // The command's warning that it has none is passed on.
-    runner.run([&] { return begun < count ? std::optional(trial(begun++)) : std::nullopt; },
-               [&](FinishedTrial run) {
-                 if (run.outcome.passes()) {
-                   fit_time_limit(run.outcome.history.back().time);
-                   no_tests = end_of_command(run.outcome).text;
-                 }
-                 if (is_result(run.outcome)) groups.add(std::move(run));
-               });
+    const auto propose = [&] {
+      return begun < count ? std::optional(trial(begun++)) : std::nullopt;
+    };
+    const auto read = [&](FinishedTrial run) {
+      if (run.outcome.passes()) {
+        fit_time_limit(run.outcome.history.back().time);
+        no_tests = end_of_command(run.outcome).text;
+      }
+      if (is_result(run.outcome)) groups.add(std::move(run));
+      return groups.failed() == 0;
+    };
+    options_.fails_fast ? runner.run_in_order(propose, read) : runner.run(propose, read);
     progress.clear();
+    fmt::print(stderr, "{}", groups.notes());
     if (!no_tests.empty()) fmt::print(stderr, "{}\n", no_tests);
     for (FinishedTrial* const example : groups.examples()) command_.keep(*example);
     options_.json ? groups.print_json() : groups.print();
@@ -236,6 +254,7 @@ void add_run_command(Command& program) {
   command.add_value("--test-count", options->count, "N",
                     "try so many seeds, and group their failures");
   command.add_value("--for", options->duration, "TIME", "try seeds for so long: 90s, 10m");
+  command.add_flag("--fail-fast", options->fails_fast, "stop at the first seed that fails");
   command.add_value("--jobs", options->jobs, "N",
                     "seeds at a time (default: one per core); with --share it is always one");
   command.add_value("--time-limit", options->time_limit, "TIME",
@@ -253,7 +272,7 @@ void add_run_command(Command& program) {
       .add_flag("--json", options->json, "print a summary as JSON instead of the command's output")
       .group = kOutputOptions;
   command.add_flag("--no-holds", options->has_no_holds,
-                   "hold no threads, so that the code gets no breakpoints");
+                   "hold and switch no threads, so that the code gets no breakpoints");
   options->files.add_to(command);
   command.run = [options] { return run_users_command(*options); };
 }

@@ -42,6 +42,7 @@ void SeedGroups::add(FinishedTrial run) {
   const Report& report = shared->outcome.report();
   const std::uint64_t seed = shared->trial.test.plan.seed;
   ++seeds_;
+  if (report.verdict == Verdict::valid && notes_.empty()) notes_ = shared->outcome.output;
   if (report.verdict == Verdict::invalid) ++failed_;
   if (report.verdict == Verdict::unknown) {
     ++undecided_;
@@ -148,6 +149,8 @@ void SeedGroups::print() const {
     // `go test` and others read our output, and must not take these lines for their own.
     std::istringstream evidence(brief_evidence(example.outcome.report()));
     for (std::string line; std::getline(evidence, line);) fmt::print("  | {}\n", line);
+    std::istringstream notes(example.outcome.output);
+    for (std::string line; std::getline(notes, line);) fmt::print("  {}\n", line);
     fmt::print("{}", next_steps_of(example));
   }
   fmt::print("\n{}\n", verdict_line(verdict(), summary()));

@@ -27,6 +27,8 @@ class SeedGroups {
   void print_json() const;
   // Returns the verdict and one result for each group, for --junit and --summary.
   Results results() const;
+  // Returns the notes of the first seed that has passed with some.
+  const std::string& notes() const { return notes_; }
 
  private:
   struct Group {
@@ -43,6 +45,7 @@ class SeedGroups {
   std::string headline_of(const Group& group) const;
 
   std::map<Key, Group> groups_;
+  std::string notes_;
   std::size_t seeds_ = 0;
   std::size_t failed_ = 0;
   std::size_t undecided_ = 0;

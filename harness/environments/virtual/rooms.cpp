@@ -7,11 +7,13 @@ namespace faultline::virtual_time {
 
 Loading::Loading(const WorldOptions& options)
     : pages(options.directory + "/.clock", static_cast<std::size_t>(options.nodes) + 1),
-      answers_inside(options.answers_inside) {}
+      answers_inside(options.answers_inside),
+      known{{"", code_known_ahead()}} {}
 
 KnownCode& Loading::known_code(const Process& process) {
   KnownCode& code = known[process.root ? process.root->code : ""];
   code.redirects_calls = answers_inside;
+  code.is_left_alone = has_idle_controller && process.index == 1;
   return code;
 }
 

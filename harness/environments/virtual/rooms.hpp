@@ -60,6 +60,7 @@ struct Loading {
 
   ClockPages pages;
   const bool answers_inside;
+  bool has_idle_controller = false;        // See VirtualRun.
   std::map<std::string, KnownCode> known;  // by HostRoot::code; empty for the machine's files
   std::uint64_t count = 0;  // of the programs that were loaded
   std::uint64_t memories = 0;  // the address spaces that were made
@@ -106,6 +107,7 @@ struct Processes {
   Kinship kinship;
   const int processors;             // that programs believe to have: one or two, as the seed says
   bool interrupts_threads = false;  // between two system calls
+  int switches = 0;                 // See TestPlan.
   bool have_mounted = false;        // Then the world cannot be saved.
   int next_segment = 0;             // the id of the next piece of System V shared memory
   std::vector<std::unique_ptr<Process>> all;  // Those that have ended stay.

@@ -99,15 +99,19 @@ Result<void> Supervisor::run(Process& process, std::function<Wish()> ask) {
     stop_if_due(world.now());
     run_due();
     if (process.ended) break;
+    if (holds) holds->switches().choose();
     if (Thread* const thread = processes.scheduler.next()) {
       run(*thread);
       watchdog.check();
       continue;
     }
-    if (command && world.next_event() == kNever && command->note_standstill()) continue;
+    const bool is_pending =
+        world.next_event() != kNever || (holds && holds->switches().holds_any());
+    if (command && !is_pending && command->note_standstill()) continue;
     if (!world.skip_to_next())
       return Error{"every program waits, and nothing is left that could wake one"};
     watchdog.note_idle();
+    if (work) work->note_idle();
   }
   return {};
 }
@@ -155,6 +159,23 @@ void Supervisor::run_due() {
   }
 }
 
+bool Supervisor::prepare(Thread& thread, std::int64_t calls_left) {
+  KnownAnswers& answers = loading.pages.answers();
+  const bool is_timeless = thread.process->is_timeless;
+  spinning.prepare(thread);
+  if (holds) holds->prepare(thread);
+  thread.is_new = false;
+  if (std::exchange(thread.processor, processor_.number()) != processor_.number()) {
+    processor_.hold(thread.tracee.tid());
+  }
+  answers.next_event = is_timeless ? kNever : world.next_event();
+  answers.may_ask = thread.process->may_ask ? 1 : 0;
+  answers.timer = thread.process->own_timer;
+  answers.calls_left = calls_left;
+  answers.cost = is_timeless ? 0 : kStop;
+  return !thread.is_held;
+}
+
 // Until it waits or ends, or it is another's turn.
 void Supervisor::run(Thread& thread) {
   KnownAnswers& answers = loading.pages.answers();
@@ -172,22 +193,13 @@ void Supervisor::run(Thread& thread) {
     if (!is_timeless && !thread.is_compiler && processes.scheduler.has_compiler()) {
       return processes.scheduler.add(thread);
     }
-    spinning.prepare(thread);
-    if (holds) holds->prepare(thread);
-    if (std::exchange(thread.processor, processor_.number()) != processor_.number()) {
-      processor_.hold(thread.tracee.tid());
-    }
-    answers.next_event = is_timeless ? kNever : world.next_event();
-    answers.may_ask = thread.process->may_ask ? 1 : 0;
-    answers.timer = thread.process->own_timer;
-    answers.calls_left = calls_left;
-    answers.cost = is_timeless ? 0 : kStop;
+    if (!prepare(thread, calls_left)) return world.advance(kStop);
     const Time begun = world.now();
     const Time begun_in_run = run_time();
     note_running(*thread.process, 0);
     if (points) points->begin_preview(*thread.process);
     if (const std::uint64_t steps = std::exchange(steps_left, 0); steps == 0) {
-      thread.tracee.resume();
+      resume(thread);
     } else if (go_steps(thread, steps)) {
       return processes.scheduler.add(thread);
     }
@@ -201,10 +213,11 @@ void Supervisor::run(Thread& thread) {
     if (may_log) note_logs(debugging.log_times, *thread.process, begun_in_run);
     if (!has_stopped) return;
     if (thread.process->is_timeless) continue;
-    thread.process->program->load.calls +=
+    const auto calls =
         static_cast<std::uint64_t>(1 + calls_left - std::max<std::int64_t>(answers.calls_left, 1));
+    thread.process->program->load.calls += calls;
     calls_left = answers.calls_left - 1;
-    world.advance(kStop);
+    world.advance(kStop + (work ? work->charge(calls) : 0));
     spinning.note_turn(thread, world.now() - begun);
     ring_processor_timers(*this, thread);
     if (thread.is_held) return;

@@ -14,6 +14,7 @@
 
 #include "harness/core/result.hpp"
 #include "harness/environments/virtual/command/running_command.hpp"
+#include "harness/environments/virtual/command/work_meter.hpp"
 #include "harness/environments/virtual/holds/holds.hpp"
 #include "harness/environments/virtual/points/points.hpp"
 #include "harness/environments/virtual/processes/shared_processor.hpp"
@@ -106,6 +107,7 @@ class Supervisor {
   CodeFiles code;
   std::optional<Holds> holds;             // It is made when the controller first asks for one.
   std::optional<RunningCommand> command;  // of `faultline run`
+  std::optional<WorkMeter> work;          // Only such a command has one.
   Spinning spinning{*this};
   Watchdog watchdog;
   // Gives the user a note at once.
@@ -119,6 +121,8 @@ class Supervisor {
   bool is_to_halt() const { return wish_ == Wish::halt || !watchdog.reason().empty(); }
   void halt(Process& controller);
   void run(Thread& thread);
+  // Prepares a thread that may make so many calls. Returns false if it is held instead.
+  bool prepare(Thread& thread, std::int64_t calls_left);
   void run_due();                    // what is to happen by now, and who is timeless
   void stop_if_due(Time now);        // for `replay --stop-at`
   void note_running(Process& process, Duration ahead);
@@ -130,6 +134,7 @@ class Supervisor {
   // interruption.cpp
   std::uint64_t draw_steps(Thread& thread);  // instructions until it is interrupted; 0: it is not
   bool go_steps(Thread& thread, std::uint64_t count);
+  void resume(Thread& thread);  // It goes by single steps while the WorkMeter counts them.
   // stops.cpp
   bool run_to_stop(Thread& thread);  // false: it has ended, or cannot go on yet
   struct LongRun;                    // of a thread that does not stop

@@ -66,6 +66,10 @@ struct VirtualRun {
   int processors = 0;            // Each host has so many. With 0 the seed chooses one or two.
   std::string search_path = {};  // This is the PATH of its programs. If it is empty, they get ours.
   Duration resend_interval = 0;  // See TestPlan.
+  int switches = 0;              // See TestPlan.
+  // The controller is no client and makes few calls. Its code is then left as it is, which saves
+  // a fifth of the time of a short run.
+  bool has_idle_controller = false;
 };
 
 // How it went.

@@ -136,7 +136,8 @@ void Watchdog::check() {
   const auto give_up = [&](const Window& window) {
     reason_ = "the run made no progress: " + describe(window, false);
   };
-  if (is_stalled(stuck_, kMaxCalls, kMaxMessages)) {
+  // A tested command may be busy until a deadline, which its work brings nearer.
+  if (!supervisor_.work && is_stalled(stuck_, kMaxCalls, kMaxMessages)) {
     give_up(*stuck_);
   } else if (is_stalled(busy_, kMaxCallsWithFiles, UINT64_MAX)) {
     give_up(*busy_);

@@ -14,17 +14,27 @@ Rng& World::chance() {
   return chance_;
 }
 
-void World::add(Events& events, Time when, std::function<void()> action) {
-  events.push_back({std::max(when, now()), next_sequence_++, std::move(action)});
+Duration World::delay_up_to(Duration most) {
+  if (most <= 0) return 0;
+  has_pace_delayed = true;
+  return chance().between(0, most);
+}
+
+void World::add(Events& events, Time when, std::uint64_t sequence, std::function<void()> action) {
+  events.push_back({std::max(when, now()), sequence, std::move(action)});
   std::push_heap(events.begin(), events.end(), Later());
 }
 
 void World::at(Time when, std::function<void()> action) {
-  add(events_, when, std::move(action));
+  add(events_, when, next_sequence_++, std::move(action));
 }
 
 void World::quietly_at(Time when, std::function<void()> action) {
-  add(quiet_events_, when, std::move(action));
+  add(quiet_events_, when, next_sequence_++, std::move(action));
+}
+
+void World::quietly_first_at(Time when, std::function<void()> action) {
+  add(quiet_events_, when, 0, std::move(action));
 }
 
 World::Events& World::with_earliest() {

@@ -59,6 +59,8 @@ class World {
   // for the controller's timers. A stop changes what programs do, and a run from a seed has timers
   // that ring in vain, which the run from its schedule has not.
   void quietly_at(Time when, std::function<void()> action);
+  // Like quietly_at(), but it comes before the other events of its time, whenever it is asked for.
+  void quietly_first_at(Time when, std::function<void()> action);
   std::optional<Time> run_next_due();  // returns when it was to happen; nothing: none is due
   // Returns when the running program has to stop, which it does not for quiet events.
   Time next_event() const { return events_.empty() ? kNever : events_.front().when; }
@@ -78,9 +80,10 @@ class World {
     round_ = -1;
   }
   // Returns a random delay of up to that much. With 0 it draws no random number.
-  Duration delay_up_to(Duration most) { return most > 0 ? chance().between(0, most) : 0; }
+  Duration delay_up_to(Duration most);
 
   Pace pace;
+  bool has_pace_delayed = false;  // A timer, a sync or a message was late because of it.
 
  private:
   struct Event {
@@ -95,7 +98,7 @@ class World {
   };
   using Events = std::vector<Event>;  // a heap by Later
 
-  void add(Events& events, Time when, std::function<void()> action);
+  void add(Events& events, Time when, std::uint64_t sequence, std::function<void()> action);
   Events& with_earliest();  // of the two heaps; it is empty if both are
 
   Rng all_chance_;
@@ -104,7 +107,7 @@ class World {
   Time first_round_ = 0;
   WorldClock& clock_;
   bool stands_still_ = false;
-  std::uint64_t next_sequence_ = 0;
+  std::uint64_t next_sequence_ = 1;
   Events events_;
   Events quiet_events_;
 };

@@ -124,6 +124,8 @@ json supervise(const VirtualRun& run, OrderedRun& ordered, const FileDescriptor&
                          .stack = run.stack.get(),
                          .processors = run.processors});
   supervisor.network.exchange.resend_interval = run.resend_interval;
+  supervisor.loading.has_idle_controller = run.has_idle_controller;
+  supervisor.processes.switches = run.switches;
   supervisor.spinning.counting_loops = run.counting_loops;
   connect_supervisor(supervisor, ordered);
   supervisor.files.view = std::move(*made);

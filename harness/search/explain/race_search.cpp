@@ -91,6 +91,7 @@ std::optional<Race> find_race(Original original, Laboratory& laboratory) {
   command->pace.hold_gaps = 1;
   plan.settings = command->settings();
   plan.nemeses = {kHoldNemesis};
+  plan.switches = 0;
   const Time fork = last_open_moment(original, laboratory);
   if (laboratory.is_time_up()) return std::nullopt;
   const ScheduledTest test = original.ending_at(fork);

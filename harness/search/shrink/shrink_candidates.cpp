@@ -195,6 +195,13 @@ ScheduledTest with_nodes(const ScheduledTest& test, const std::set<NodeId>& kept
 
 std::optional<ScheduledTest> with_first_visit(const ScheduledTest& test, std::size_t position) {
   const Op& op = test.schedule.main.ops[position];
+  if (Result<Hold> hold = op.f == kHoldThread ? Hold::parse(op.value) : Error{};
+      hold && hold->visit > 1) {
+    hold->visit = 1;
+    ScheduledTest result = test;
+    result.schedule.main.ops[position].value = hold->value();
+    return result;
+  }
   if (!op.is_nemesis() || op.f != kStrike) return std::nullopt;
   Result<Strike> strike = Strike::parse(op.value);
   if (!strike || strike->count == 1) return std::nullopt;

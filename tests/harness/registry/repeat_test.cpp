@@ -102,6 +102,7 @@ const std::vector<RandomOption>& common_options() {
       {"--all-lead"},
       {"--no-all-lead"},
       {"--serializable"},
+      {"--switches", {"0", "50"}},
       {"--pin-clients"},
       {"--no-fail-fast"},
       {"--no-compare"},

@@ -152,7 +152,8 @@ const Answers& answers() {
     for (const auto& family :
          {file_calls(), storage_calls(), control_calls(), name_calls(), copy_calls(),
           opening_calls(), socket_calls(), message_calls(), waiting_calls(), timer_calls(),
-          asynchronous_calls(), process_calls(), machine_calls(), user_calls(), listing_calls()}) {
+          asynchronous_calls(), process_calls(), machine_calls(), user_calls(), listing_calls(),
+          tracing_calls()}) {
       for (const Call& call : family) all.emplace(call.number, call.answer);
     }
     return all;

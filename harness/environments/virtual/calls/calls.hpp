@@ -33,6 +33,7 @@ std::span<const Call> process_calls();
 std::span<const Call> machine_calls();
 std::span<const Call> user_calls();  // These stop only in programs of images.
 std::span<const Call> listing_calls();
+std::span<const Call> tracing_calls();
 
 Reply answer(Supervisor& supervisor, Thread& thread);
 // Answers the call if it is one of those in silent.cpp, and returns whether it was.
@@ -69,6 +70,9 @@ Reply or_wait(Supervisor& supervisor, Thread& thread, File& file, long result, D
 Reply or_wait_to_write(Supervisor& supervisor, Thread& thread, File& file, long result,
                        bool signals = true);  // if nobody can read it: SIGPIPE
 Reply interrupted(const Thread& thread);      // of a call that goes on after a signal, as a rule
+
+// Answers a wait4() for a thread that the caller traces. Returns nullopt for any other call.
+std::optional<long> wait_for_attached(const Thread& thread);
 
 // As timerfd_settime() does.
 void set_timer(File& timer_file, std::uint64_t flags, const itimerspec& asked);

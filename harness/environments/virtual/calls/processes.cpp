@@ -164,6 +164,7 @@ Reply note_address(Supervisor& /*supervisor*/, Thread& thread) {
 Reply wait_for_child(Supervisor& supervisor, Thread& thread) {
   if (thread.woken == Woken::by_signal) return interrupted(thread);
   if (thread.woken != Woken::not_yet) return Reply::again();
+  if (const std::optional<long> stopped = wait_for_attached(thread)) return *stopped;
   const Kinship::Waited adopted = supervisor.processes.kinship.wait(thread);
   if (adopted.result) return *adopted.result;
   const Tracee& tracee = thread.tracee;
@@ -221,7 +222,6 @@ std::span<const Call> process_calls() {
       {SYS_inotify_init1, observe_files},
       {SYS_wait4, wait_for_child},
       {SYS_waitid, wait_for_child},
-      {SYS_clone, leave_to_kernel},
       {SYS_clone3, leave_to_kernel},
       {SYS_fork, leave_to_kernel},
       {SYS_vfork, leave_to_kernel},

@@ -66,6 +66,7 @@ Reply sync(Supervisor& supervisor, Thread& thread) {
   const bool is_slow = disk.fault_of(*thread.process->host) == DiskFault::slow;
   const Duration most = std::max(is_slow ? kMostOfSlow : kMore + supervisor.world.pace.syncs,
                                  disk.slowness_of(thread.process->host->node));
+  if (supervisor.world.pace.syncs > 0) supervisor.world.has_pace_delayed = true;
   const Duration taken = kLeast + supervisor.world.chance().between(0, most);
   supervisor.processes.scheduler.sleep(thread, own_now(supervisor, thread) + taken);
   return Reply::waits();

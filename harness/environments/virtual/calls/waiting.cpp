@@ -223,10 +223,16 @@ bool stays_in_kernel(const Thread& thread) {
 
 // Go's monitor is there for threads that stay long in a call of the kernel's, whose processor it
 // gives to others. As long as there is none it may sleep: see wake_monitor_for().
-Duration shortest_sleep(Thread& thread) {
+Duration shortest_sleep(Supervisor& supervisor, Thread& thread) {
   constexpr Duration kQuiet = 100 * kMillisecond;
   if (thread.timer_slack != kUsualTimerSlack) return 0;  // It cares how long it sleeps.
-  if (!is_monitor(thread)) return Supervisor::kShortestSleep;
+  if (!is_monitor(thread)) {
+    // Go sleeps for 3 us before it takes over the next goroutine of another thread. During a switch
+    // that must not take a millisecond, since the held thread waits for its rival.
+    const bool is_awaited = thread.process->image.monitor.begin != 0 && supervisor.holds &&
+                            supervisor.holds->switches().holds_any();
+    return is_awaited ? 0 : Supervisor::kShortestSleep;
+  }
   thread.process->monitor = &thread;
   const bool is_quiet = std::ranges::none_of(
       thread.process->threads, [](const Thread* one) { return stays_in_kernel(*one); });
@@ -252,7 +258,7 @@ Reply sleep(Supervisor& supervisor, Thread& thread) {
   if (!is_plain && (tracee.argument(1) & TIMER_ABSTIME) != 0) {
     supervisor.processes.scheduler.sleep(thread, asked, dial_of(tracee.argument(0)));
   } else {
-    const Duration patience = std::max(asked, shortest_sleep(thread));
+    const Duration patience = std::max(asked, shortest_sleep(supervisor, thread));
     supervisor.processes.scheduler.sleep(thread, own_now(supervisor, thread) + patience);
   }
   return Reply::waits();

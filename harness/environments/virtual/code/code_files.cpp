@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "harness/core/hold.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/environments/virtual/code/function_names.hpp"
 
@@ -28,6 +29,23 @@ CodeFile::CodeFile(const std::string& path)
 const Places& CodeFile::places() {
   if (!places_) places_.emplace(file_, functions_);
   return *places_;
+}
+
+Accesses& CodeFile::accesses() {
+  if (!accesses_) accesses_.emplace(file_, functions_, places());
+  return *accesses_;
+}
+
+const Place* CodeFile::place_at(std::uint64_t address) {
+  const Place* const place = places().at(address);
+  return place == nullptr && accesses_ ? accesses_->at(address) : place;
+}
+
+std::vector<const Place*> CodeFile::places_named(std::string_view pattern) {
+  if (matches_place(" access", pattern.substr(std::min(pattern.find(' '), pattern.size()))))
+    return accesses().named(pattern);
+  const std::span<const Place* const> found = places().named(pattern);
+  return {found.begin(), found.end()};
 }
 
 std::optional<UnwindRule> CodeFile::rule_at(std::uint64_t address) const {

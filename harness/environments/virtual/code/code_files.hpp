@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "harness/environments/virtual/code/accesses.hpp"
 #include "harness/environments/virtual/code/debug_info.hpp"
 #include "harness/environments/virtual/code/go_table.hpp"
 #include "harness/environments/virtual/code/places.hpp"
@@ -23,6 +24,10 @@ class CodeFile {
 
   const ProgramFile& file() const { return file_; }
   const Places& places();  // A library of the system has none.
+  Accesses& accesses();
+  // These look among both. A pattern means accesses only if its second word says so.
+  const Place* place_at(std::uint64_t address);
+  std::vector<const Place*> places_named(std::string_view pattern);
   std::optional<UnwindRule> rule_at(std::uint64_t address) const;
   // Returns texts such as "`add` (server.c:24)", without those of the language's own library.
   const std::vector<std::string>& frames_at(std::uint64_t address);
@@ -37,6 +42,7 @@ class CodeFile {
   const std::vector<Function> functions_;
   DebugInfo debug_{mapped_.bytes()};
   std::optional<Places> places_;
+  std::optional<Accesses> accesses_;
   std::map<std::uint64_t, std::vector<std::string>> frames_;
 };
 

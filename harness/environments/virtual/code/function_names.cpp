@@ -136,13 +136,18 @@ bool is_go_library_function(std::string_view symbol) {
        "time",     "type",  "unicode", "unique",   "vendor",   "weak"});
 }
 
+bool is_sanitizer_function(std::string_view plain) {
+  return begins_with_any(plain, {"__sanitizer", "__asan", "__lsan", "__msan", "__tsan", "__ubsan",
+                                 "__intercept", "___intercept"});
+}
+
 bool is_system_library(std::string_view path) {
   path.remove_prefix(path.rfind('/') + 1);
   return is_any(path.substr(0, path.find_first_of(".-")),
                 {"ld",        "libc",       "libm",        "libdl",       "librt",     "libpthread",
                  "libgcc_s",  "libstdc++",  "libc++",      "libssl",      "libcrypto", "libgcrypt",
                  "libgnutls", "libz",       "libjemalloc", "libtcmalloc", "libasan",   "libtsan",
-                 "libjvm",    "libcoreclr", "libclrjit"});
+                 "libjvm",    "libcoreclr", "libclrjit",   "liblsan"});
 }
 
 CallRole role_of(std::string_view plain) {
@@ -161,7 +166,7 @@ CallRole role_of(std::string_view plain) {
       contains_any(last, {"lockacquire", "acquire_lock"}))
     return CallRole::acquires;
   return contains_any(name, {"_cond_", "cnd_", "condition_variable::", "condvar::", "sem_",
-                             "pthread_create", "pthread_join", "start_thread"})
+                             "pthread_create", "pthread_join", "start_thread", "__tsan_atomic"})
              ? CallRole::synchronizes
              : CallRole::none;
 }

@@ -16,6 +16,7 @@ std::string plain_go_name(std::string_view symbol);
 // These return whether code belongs to a language or to a library that most programs have.
 bool is_library_function(std::string_view plain);
 bool is_go_library_function(std::string_view symbol);
+bool is_sanitizer_function(std::string_view plain);
 bool is_system_library(std::string_view path);
 
 // What a call of a function means to other threads.

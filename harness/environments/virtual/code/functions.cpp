@@ -10,14 +10,15 @@ namespace faultline::virtual_time {
 namespace {
 
 // With cgo, some C code may come first, which the table does not count. Go pads its functions with
-// int3, so the right shift is the one that has this byte before most of them.
+// int3, so the right shift is the one that has this byte before most of them. The sample is the end
+// of the table, since with -race it begins with the detector's functions, which are C++.
 std::optional<std::uint64_t> shift_of_go_code(const ProgramFile& file, const GoTable& table) {
   constexpr std::uint64_t kSample = 200;
   constexpr std::uint64_t kMaxShift = 1 << 20;
   for (std::uint64_t shift = 0; shift < kMaxShift && table.size() > kSample; shift += 16) {
     std::uint64_t misses = 0;
     for (std::uint64_t i = 1; i <= kSample && misses < kSample / 5; ++i) {
-      const std::uint64_t begin = table.address(i) + shift;
+      const std::uint64_t begin = table.address(table.size() - i) + shift;
       const auto around = file.code(begin - 1, begin + 1);
       if (around.empty() || around[0] != 0xcc || around[1] == 0xcc) ++misses;
     }

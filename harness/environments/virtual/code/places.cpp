@@ -56,10 +56,7 @@ class PlaceFinder {
   void add_places(std::size_t index, std::vector<Place>& places) const {
     const Function& function = functions_[index];
     const std::string& name = own_[index].name;
-    if (name.starts_with("Builtins_")) return;  // V8 copies these, and would copy a breakpoint.
-    const bool is_initializer =
-        function.in_go_table && (name + ".").find(".init.") == name.find('.');
-    if (is_initializer) return;  // It runs before the program has goroutines.
+    if (!may_have_places(function, name)) return;
     const auto add = [&](Place place) {
       if (places.empty() || places.back().address < place.address) {
         places.push_back(std::move(place));
@@ -183,6 +180,12 @@ class PlaceFinder {
 };
 
 }  // namespace
+
+bool may_have_places(const Function& function, const std::string& name) {
+  if (name.starts_with("Builtins_")) return false;  // V8 copies these, and would copy a breakpoint.
+  // An initializer of Go runs before the program has goroutines.
+  return !function.in_go_table || (name + ".").find(".init.") != name.find('.');
+}
 
 Places::Places(const ProgramFile& file, const std::vector<Function>& functions) {
   const PlaceFinder finder(file, functions);

@@ -18,13 +18,17 @@ struct Place {
   enum class Kind : std::uint8_t {
     entry,
     call,  // It is beside a call of the kernel, or of a function that synchronizes somewhere.
-    synchronization
+    synchronization,
+    access  // See Accesses.
   };
   std::uint64_t address = 0;  // An instruction begins here.
   Kind kind = Kind::entry;
   bool is_after = false;  // It belongs to the line of the instruction before it.
   std::string name;       // harness/core/hold.hpp has its form.
 };
+
+// Returns false for a function in which a breakpoint would be harmful or useless.
+bool may_have_places(const Function& function, const std::string& name);
 
 class Places {
  public:

@@ -14,7 +14,7 @@
 namespace faultline {
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Pace, timers, syncs, loopback, holds, hold_gaps)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(CommandEnd, how, status, text)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(CommandEnd, how, status, text, is_undelayed)
 
 namespace virtual_time {
 namespace {

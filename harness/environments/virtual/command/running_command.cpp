@@ -81,6 +81,10 @@ Result<void> RunningCommand::start(const TestedCommand& command, Duration time_l
   if (!started) return started.error();
   program_ = *started;
   ring_ = std::move(ring);
+  if (command.version >= 1) {
+    supervisor_.work.emplace();
+    notes_delays_ = command.pace.timers + command.pace.syncs + command.pace.loopback > 0;
+  }
   supervisor_.world.quietly_at(supervisor_.world.now() + time_limit,
                                [this] { give_up(CommandEnd::kTimeLimit); });
   return {};
@@ -114,6 +118,9 @@ bool RunningCommand::give_up(const char* how) {
 
 void RunningCommand::finish() {
   supervisor_.kill(*program_);
+  end_.is_undelayed = notes_delays_ && !supervisor_.world.has_pace_delayed;
+  if (end_.status != 0 && supervisor_.work && !supervisor_.work->missed_timer().empty())
+    supervisor_.say(supervisor_.work->missed_timer());
   ring_();
 }
 

@@ -33,6 +33,7 @@ class RunningCommand {
   Process* program_ = nullptr;
   std::function<void()> ring_;
   CommandEnd end_;
+  bool notes_delays_ = false;
 };
 
 }  // namespace faultline::virtual_time

@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <csignal>
 
 #include "harness/core/tools/file_descriptor.hpp"
 
@@ -21,6 +22,13 @@ bool may_break(std::span<const std::uint8_t> in_memory, std::span<const std::uin
   };
   return std::ranges::equal(in_memory, in_file, is_same) && in_file[0] != kBreakpoint &&
          (in_file[0] != 0x0f || in_file[1] != 0x05);
+}
+
+// This writes an aligned word, which cannot reach beyond the mapping.
+void write_code_byte(const Tracee& tracee, std::uint64_t address, std::uint8_t byte) {
+  auto word = tracee.value<std::array<std::uint8_t, 8>>(address / 8 * 8);
+  word.at(address % 8) = byte;
+  tracee.patch(address / 8 * 8, word.data(), word.size());
 }
 
 }  // namespace
@@ -56,11 +64,25 @@ bool remove_breakpoint(const Tracee& tracee, const LoadedFile& file, const Place
   const std::uint8_t original = file.code->file().code(place.address, place.address + 1)[0];
   const std::uint64_t address = place.address + file.shift;
   if (original == kBreakpoint || tracee.value<std::uint8_t>(address) != kBreakpoint) return false;
-  // This writes an aligned word, which cannot reach beyond the mapping.
-  auto word = tracee.value<std::array<std::uint8_t, 8>>(address / 8 * 8);
-  word.at(address % 8) = original;
-  tracee.patch(address / 8 * 8, word.data(), word.size());
+  write_code_byte(tracee, address, original);
   return true;
+}
+
+void restore_breakpoint(const Tracee& tracee) {
+  write_code_byte(tracee, tracee.regs.rip, kBreakpoint);
+}
+
+// A step would swallow the signal of int3, and pushf would save the flag that makes it a step. The
+// SIGILL of an illegal instruction must not look like ours. So these lose their breakpoints.
+bool pass_breakpoint(Tracee& tracee, const LoadedFile& file) {
+  const std::uint64_t address = tracee.regs.rip - file.shift;
+  const std::uint8_t opcode = file.code->file().code(address, address + 1)[0];
+  if (opcode == 0xcc || opcode == 0x9c) return true;
+  const bool has_passed = tracee.take_step();
+  siginfo_t signal{};
+  if (!has_passed) ::ptrace(PTRACE_GETSIGINFO, tracee.tid(), 0, &signal);
+  if (signal.si_signo != SIGILL) restore_breakpoint(tracee);
+  return has_passed;
 }
 
 }  // namespace faultline::virtual_time

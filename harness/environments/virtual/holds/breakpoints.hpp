@@ -17,4 +17,10 @@ void set_breakpoints(const Tracee& tracee, const LoadedFile& file,
 // Returns false if the place has no breakpoint.
 bool remove_breakpoint(const Tracee& tracee, const LoadedFile& file, const Place& place);
 
+// These two are for a thread that stands at a breakpoint which has just been removed.
+void restore_breakpoint(const Tracee& tracee);
+// Carries out the instruction there, and restores the breakpoint. Returns false if the thread has
+// come to another stop instead, which waitpid() has yet to report.
+bool pass_breakpoint(Tracee& tracee, const LoadedFile& file);
+
 }  // namespace faultline::virtual_time

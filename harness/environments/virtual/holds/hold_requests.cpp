@@ -5,7 +5,7 @@
 
 namespace faultline {
 
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Hold, place, length, node, from, until, stack)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Hold, place, length, node, from, until, stack, visit)
 
 namespace virtual_time {
 namespace {

@@ -1,5 +1,6 @@
 #include "harness/environments/virtual/holds/holds.hpp"
 
+#include <fmt/format.h>
 #include <algorithm>
 #include <utility>
 
@@ -14,22 +15,34 @@ bool is_program_of(const std::vector<NodeId>& nodes, const Process& process) {
   return !process.program->is_command && std::ranges::count(nodes, process.host->node) > 0;
 }
 
-// A server that forks its workers, as PostgreSQL does, may share memory with them.
 bool may_race(const Process& process) {
-  return process.threads.size() > 1 ||
-         (process.parent != nullptr && process.parent->loaded == process.loaded &&
-          process.has_received);
+  return process.threads.size() > 1 || process.is_forked_worker();
 }
 
 }  // namespace
 
+void begin_hold(Supervisor& supervisor, Thread& thread, bool is_after, Hold& hold) {
+  hold.node = node_name(thread.process->host->node);
+  hold.until = supervisor.run_time() / kMicrosecond * kMicrosecond;
+  hold.stack = supervisor.code.call_stack(thread, is_after);
+  thread.is_held = true;
+  thread.held_at = thread.tracee.regs.rip;
+  thread.polling = {};
+}
+
 void Holds::add(Hold hold, std::vector<NodeId> nodes) {
   const Time from = hold.from += supervisor_.run_time();
   hold.until += supervisor_.run_time();
+  if (hold.visit > 0) return switches_.add(std::move(hold), std::move(nodes));
   later_.emplace(from, Wanted{std::move(hold), std::move(nodes)});
 }
 
 void Holds::begin_search(std::vector<NodeId> nodes) {
+  notes_missing_places_ = true;
+  if (supervisor_.processes.switches > 0) {
+    switches_.begin_search(nodes);
+    if (supervisor_.world.pace.holds > 0) return;  // A tested command gets one search at a time.
+  }
   searched_ = std::move(nodes);
   search_.emplace(supervisor_.world.chance_of_round("search for holds"), supervisor_.run_time(),
                   static_cast<int>(searched_.size()), supervisor_.world.pace);
@@ -37,6 +50,7 @@ void Holds::begin_search(std::vector<NodeId> nodes) {
 }
 
 void Holds::end() {
+  switches_.end();
   search_.reset();
   searched_.clear();
   later_.clear();
@@ -45,6 +59,7 @@ void Holds::end() {
 }
 
 std::vector<Hold> Holds::take_done(std::size_t max_count) {
+  switches_.finish(0);
   const auto end = done_.begin() + static_cast<std::ptrdiff_t>(std::min(max_count, done_.size()));
   std::vector<Hold> taken(done_.begin(), end);
   done_.erase(done_.begin(), end);
@@ -70,6 +85,21 @@ void Holds::prepare(Thread& thread) {
   set_wanted_breakpoints(thread, memory);
   if (may_race(process) && is_program_of(searched_, process))
     set_unknown_breakpoints(thread, memory);
+  if (notes_missing_places_ && may_race(process)) note_missing_places(thread);
+  switches_.prepare(thread, resumed_);
+}
+
+void Holds::note_missing_places(const Thread& thread) {
+  const Process& process = *thread.process;
+  if (process.program->is_command || !checked_for_places_.insert(process.loaded).second) return;
+  for (const Mapping& mapping : process.image.code) {
+    if (!supervisor_.code.of(thread, mapping).code->places().all().empty()) return;
+  }
+  notes_missing_places_ = false;
+  supervisor_.say(fmt::format(
+      "no place was found in the code of {}, so its threads cannot be held there. Is it packed, "
+      "stripped of its sections, or built by Go before 1.18?",
+      Supervisor::name_of(process)));
 }
 
 // All that a tested command does may happen within its first moments.
@@ -111,7 +141,7 @@ void Holds::set_wanted_breakpoints(const Thread& thread, Memory& memory) {
     for (auto one = i < old_files ? first_new : wanted_.begin(); one != wanted_.end(); ++one) {
       if (!is_program_of(one->second.nodes, *thread.process)) continue;
       if (!file) file = supervisor_.code.of(thread, code[i]);
-      std::ranges::copy(file->code->places().named(one->second.hold.place),
+      std::ranges::copy(file->code->places_named(one->second.hold.place),
                         std::back_inserter(places));
     }
     if (file) set_breakpoints(thread.tracee, *file, places);
@@ -136,11 +166,12 @@ bool Holds::take_breakpoint(Thread& thread) {
   const std::uint64_t address = thread.tracee.instruction();
   if (process.host->node == kClients || process.image.trapped.contains(address)) return false;
   const std::optional<LoadedFile> file = supervisor_.code.at(thread, address);
-  const Place* const place = file ? file->code->places().at(address - file->shift) : nullptr;
+  const Place* const place = file ? file->code->place_at(address - file->shift) : nullptr;
   if (place == nullptr || !remove_breakpoint(thread.tracee, *file, *place)) return false;
 
   std::optional<Hold> wanted = take_wanted(thread, *place);
-  if (is_program_of(searched_, process) && !search_->knows(*place)) {
+  if (is_program_of(searched_, process) && place->kind != Place::Kind::access &&
+      !search_->knows(*place)) {
     const auto length = search_->discover(*place, resumed_, is_starting(process),
                                           supervisor_.world.chance_of_round("places"));
     const bool is_free = !wanted && busy_until_[process.host->node] <= resumed_;
@@ -149,6 +180,13 @@ bool Holds::take_breakpoint(Thread& thread) {
                     .from = std::min(resumed_, memories_[process.memory].searched_since)};
   }
   if (wanted) hold(thread, *place, std::move(*wanted));
+  const bool is_watched = switches_.visit(thread, place->name, place->is_after);
+  if (thread.is_held) {
+    if (is_watched) restore_breakpoint(thread.tracee);
+  } else if (!is_watched || pass_breakpoint(thread.tracee, *file)) {
+    if (is_watched) switches_.note_passed();
+    thread.tracee.resume();
+  }
   return true;
 }
 
@@ -177,15 +215,9 @@ std::optional<Hold> Holds::take_wanted(const Thread& thread, const Place& place)
 }
 
 void Holds::hold(Thread& thread, const Place& place, Hold hold) {
-  const NodeId node = thread.process->host->node;
   hold.place = place.name;
-  hold.node = node_name(node);
-  hold.until = supervisor_.run_time() / kMicrosecond * kMicrosecond;
-  hold.stack = supervisor_.code.call_stack(thread, place.is_after);
-  busy_until_[node] = hold.until + hold.length;
-  thread.is_held = true;
-  thread.held_at = thread.tracee.regs.rip;
-  thread.polling = {};
+  begin_hold(supervisor_, thread, place.is_after, hold);
+  busy_until_[thread.process->host->node] = hold.until + hold.length;
   supervisor_.world.after(hold.length, [this, &thread, hold, wait = ++thread.wait] {
     if (!thread.is_held || thread.wait != wait || thread.ended) return;
     if (supervisor_.points) supervisor_.points->end_hold(thread, hold);

@@ -2,21 +2,27 @@
 //
 // Each breakpoint is removed when it is reached, so hot code costs one stop and not one for each
 // visit. A breakpoint at which no thread is held leaves no trace in the run. So the holds that a
-// search has drawn give the same run when a schedule asks for them one by one. One thread.
+// search has drawn give the same run when a schedule asks for them one by one. Holds at later
+// visits are left to Switches. One thread.
 #pragma once
 
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <vector>
 
 #include "harness/core/hold.hpp"
 #include "harness/environments/virtual/code/code_files.hpp"
 #include "harness/environments/virtual/holds/hold_search.hpp"
+#include "harness/environments/virtual/holds/switches.hpp"
 
 namespace faultline::virtual_time {
 
 class Supervisor;
+
+// Marks the thread as held, and notes in the hold where and when that was.
+void begin_hold(Supervisor& supervisor, Thread& thread, bool is_after, Hold& hold);
 
 class Holds {
  public:
@@ -28,12 +34,13 @@ class Holds {
   void end();
   std::vector<Hold> take_done(std::size_t max_count);
 
-  // Sets the breakpoints of a thread that is about to run.
+  // Sets the breakpoints of a thread that is about to run. A new thread may be held instead.
   void prepare(Thread& thread);
   // For a thread that has stopped with SIGILL. Returns false if that is not our breakpoint.
-  // Otherwise the thread can go on, unless it is_held now: then it is put back when its time is
+  // Otherwise the thread has gone on, unless it is_held now: then it is put back when its time is
   // over.
   bool take_breakpoint(Thread& thread);
+  Switches& switches() { return switches_; }
 
  private:
   struct Wanted {
@@ -49,6 +56,7 @@ class Holds {
   };
 
   bool is_starting(const Process& process) const;
+  void note_missing_places(const Thread& thread);
   void draw_holds();
   void draw_holds_before_kill();
   void set_wanted_breakpoints(const Thread& thread, Memory& memory);
@@ -67,6 +75,9 @@ class Holds {
   std::map<const Process*, Time> starts_;  // of the programs that began during the search
   std::map<NodeId, Time> busy_until_;      // The search holds one thread of a node at a time.
   std::vector<Hold> done_;
+  Switches switches_{supervisor_, done_};
+  std::set<std::uint64_t> checked_for_places_;  // by Process::loaded
+  bool notes_missing_places_ = false;
   Time resumed_ = 0;              // The running thread went on then,
   std::uint64_t resumed_at_ = 0;  // and at this address if it had been held.
   bool awaits_kill_ = false;      // The next long hold that ends gets a fault.

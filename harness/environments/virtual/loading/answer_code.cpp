@@ -20,7 +20,7 @@ asm(R"(
 .globl faultline_answer_asked
 .globl faultline_answer_given
 faultline_answer_entry:
-  movabs $0x200000003800, %r11          # KnownAnswers::registers, behind its stack
+  movabs $0x555000003800, %r11          # KnownAnswers::registers, behind its stack
   mov %rax, (%r11)
   mov %rcx, 8(%r11)
   mov %rdx, 16(%r11)
@@ -38,7 +38,7 @@ faultline_answer_entry:
   mov %r15, 112(%r11)
   mov %r11, %rsp
   call faultline_answer
-  movabs $0x200000003800, %r11
+  movabs $0x555000003800, %r11
   mov 16(%r11), %rdx
   mov 24(%r11), %rsi
   mov 32(%r11), %rdi
@@ -59,7 +59,7 @@ faultline_answer_entry:
 2:mov $1001, %eax                       # kAskCall
   syscall
 faultline_answer_asked:
-  movabs $0x200000003878, %r11          # KnownAnswers::answer
+  movabs $0x555000003878, %r11          # KnownAnswers::answer
   mov 16(%r11), %rcx                    # word_count
   test %rcx, %rcx
   jz 4f
@@ -80,7 +80,7 @@ namespace {
 using Known = KnownAnswers;
 
 // As the code above has them.
-static_assert(kKnownAddress == 0x2000'0000'3000 && offsetof(Known, registers) == 0x800);
+static_assert(kKnownAddress == 0x5550'0000'3000 && offsetof(Known, registers) == 0x800);
 static_assert(offsetof(Known, answer) == 0x878 && offsetof(Known::Answer, words) == 24);
 static_assert(kAskCall == 1001);
 enum class Outcome : std::uint32_t { answered, leaves, asks };

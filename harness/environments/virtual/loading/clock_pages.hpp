@@ -12,7 +12,9 @@
 namespace faultline::virtual_time {
 
 // Where the pages lie in every program: the clock of all, the code, the clock of its host.
-inline constexpr std::uint64_t kClockAddress = 0x2000'0000'0000;
+// Sanitizers claim most addresses. All of them leave this range to position-independent programs,
+// which the kernel loads a little higher.
+inline constexpr std::uint64_t kClockAddress = 0x5550'0000'0000;
 inline constexpr std::size_t kPage = 4096;
 inline constexpr std::uint64_t kKnownAddress = kClockAddress + 3 * kPage;  // KnownAnswers
 inline constexpr std::uint64_t kErrandAddress = kClockAddress + kPage + kPage / 2;  // of Errands

@@ -14,6 +14,7 @@
 #include <memory>
 #include <stdexcept>
 
+#include "harness/environments/virtual/code/function_names.hpp"
 #include "harness/environments/virtual/code/program_file.hpp"
 #include "harness/environments/virtual/loading/answer_code.hpp"
 #include "harness/environments/virtual/loading/caller.hpp"
@@ -101,13 +102,23 @@ void blank_data(const Tracee& thread, const Mapping& mapping, std::span<std::uin
   }
 }
 
-void trap(const Tracee& thread, const Mapping& mapping, Image& image, KnownCode& known) {
+std::span<const Unrepeatable> search_code(const Tracee& thread, const Mapping& mapping,
+                                          KnownCode& known) {
   const std::string place = place_of(mapping);
   const std::size_t size = known.has(place) ? 0 : mapping.end - mapping.begin;
   const auto code = std::make_unique_for_overwrite<std::uint8_t[]>(size);
-  if (!thread.read(mapping.begin, code.get(), size)) return;
+  if (!thread.read(mapping.begin, code.get(), size)) return {};
   if (size > 0) blank_data(thread, mapping, {code.get(), size});
-  for (const Unrepeatable& found : known.find(place, {code.get(), size})) {
+  return known.find(place, {code.get(), size});
+}
+
+KnownCode& code_ahead() {
+  static KnownCode known;
+  return known;
+}
+
+void trap(const Tracee& thread, const Mapping& mapping, Image& image, KnownCode& known) {
+  for (const Unrepeatable& found : search_code(thread, mapping, known)) {
     thread.patch(mapping.begin + found.at, &kNoInstruction, sizeof kNoInstruction);
     image.trapped[mapping.begin + found.at] = found;
   }
@@ -176,6 +187,18 @@ const std::vector<Unrepeatable>& KnownCode::find(const std::string& place, Code 
   return found->second;
 }
 
+const KnownCode& code_known_ahead() {
+  return code_ahead();
+}
+
+void search_code_ahead() {
+  const Tracee self(::getpid());
+  for (const Mapping& mapping : mappings_of(self)) {
+    if (mapping.is_code() && is_system_library(mapping.file))
+      search_code(self, with_version(self, mapping), code_ahead());
+  }
+}
+
 Image prepare_image(Tracee& thread, const ClockPages& clocks, std::size_t host, Rng& chance,
                     KnownCode& known) {
   constexpr std::uint64_t kSegmentOf64Bits = 0x33;
@@ -191,6 +214,7 @@ Image prepare_image(Tracee& thread, const ClockPages& clocks, std::size_t host, 
     redirect_clocks(thread, vdso->second);
   }
   Image image;
+  if (known.is_left_alone) return image;
   const std::vector<Mapping> mappings = mappings_of(thread);
   for (const Mapping& mapping : mappings) {
     if (!mapping.is_code()) continue;
@@ -206,6 +230,7 @@ Image prepare_image(Tracee& thread, const ClockPages& clocks, std::size_t host, 
 }
 
 void trap_mapped(Tracee& thread, std::uint64_t begin, Image& image, KnownCode& known) {
+  if (known.is_left_alone) return;
   for (const Mapping& mapping : mappings_of(thread)) {
     if (!mapping.is_code() || mapping.begin != begin) continue;
     prepare_code(thread, mapping, image, known);

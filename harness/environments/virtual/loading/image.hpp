@@ -42,10 +42,17 @@ class KnownCode {
   std::map<std::string, GoRuntime> runtimes;  // by Mapping::version
   std::map<std::string, std::vector<CallSite>> call_sites;
   bool redirects_calls = true;  // to KnownAnswers
+  bool is_left_alone = false;   // The code is neither searched nor changed.
 
  private:
   std::map<std::string, std::vector<Unrepeatable>> found_;
 };
+
+// Returns what is known of the machine's files before a world is made.
+const KnownCode& code_known_ahead();
+// Adds the system's libraries that we have loaded ourselves to that. The worlds of this process and
+// of its forks then need not search them each time.
+void search_code_ahead();
 
 // For a program that has just been loaded: its thread has stopped at the end of execve.
 Image prepare_image(Tracee& thread, const ClockPages& clocks, std::size_t host, Rng& chance,

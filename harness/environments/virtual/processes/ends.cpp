@@ -72,6 +72,7 @@ void Supervisor::end(Process& process) {
   if (process.alarm) process.alarm->set_after(0, 0);
   for (const auto& [number, timer] : process.timers) timer.alarm->set_after(0, 0);
   processes.kinship.note_end(process);
+  if (!process.attached.empty()) processes.scheduler.resume(*process.parent, Pause::by_tracer);
   if (command) command->note_exit(process);
   if (process.parent != nullptr && !process.parent->ended) {
     process.parent->children_worked += process.worked + process.children_worked;

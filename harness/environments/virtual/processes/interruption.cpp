@@ -44,4 +44,12 @@ bool Supervisor::go_steps(Thread& thread, std::uint64_t count) {
   return true;
 }
 
+void Supervisor::resume(Thread& thread) {
+  const bool is_counted = work && !thread.process->is_timeless && !is_leaving(thread.tracee);
+  for (; is_counted && work->wants_step(); work->note_step()) {
+    if (!thread.tracee.take_step()) return;
+  }
+  thread.tracee.resume();
+}
+
 }  // namespace faultline::virtual_time

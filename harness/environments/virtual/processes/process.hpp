@@ -45,6 +45,7 @@ enum class Pause : std::uint8_t {
   by_nemesis = 1,
   by_signal = 2,
   after_computing = 4,
+  by_tracer = 8,
   until_start = 128
 };
 
@@ -129,6 +130,7 @@ struct Thread final : Sleeper {
   int slow_readings_left = 0;  // See Spinning.
   Progress progress;
   Breakpoints breakpoints{};
+  bool is_new = true;         // It has not had a turn yet.
   bool is_held = false;       // It neither sleeps nor can run; see Holds.
   std::uint64_t held_at = 0;  // It was held at this address, and has not run since.
 
@@ -174,6 +176,8 @@ struct Process {
   std::uint64_t loaded = 0;      // the number of its exec, which its forks keep
   std::uint64_t memory = 0;      // the number of its address space
   std::map<int, std::shared_ptr<File>> files;  // that are ours, by descriptor
+  std::uint64_t threaded_memory = 0;           // It has started a thread in this address space.
+  std::set<pid_t> attached;                    // It traces these threads of its parent.
   Image image;
   std::vector<Thread*> threads;
   Thread* monitor = nullptr;            // of Go's runtime; null: it has not slept yet
@@ -202,6 +206,10 @@ struct Process {
   // Its threads that wait for a child to end, with the numbers of those waits.
   std::vector<std::pair<Thread*, std::uint64_t>> waiting_parents;
 
+  // A server that forks its workers, as PostgreSQL does, may share memory with them.
+  bool is_forked_worker() const {
+    return parent != nullptr && parent->loaded == loaded && has_received;
+  }
   Rng& chance() const { return program->own_chance; }     // what it is told if it asks for some
   void open(int descriptor, std::shared_ptr<File> file);  // closes what was there
   void close(int descriptor);                             // no descriptor of ours: nothing

@@ -101,6 +101,10 @@ void Supervisor::take_ring(const Thread& thread) {
   watchdog.sample(*thread.process);
   spinning.sample(*thread.process,
                   [&] { return look_at(thread.tracee.tid()).ticks * kProcessorTick; });
+  if (work && !thread.process->is_timeless) {
+    work->sample(*thread.process, look_at(thread.tracee.tid()).own_ticks * kProcessorTick,
+                 world.next_event() - world.now());
+  }
   if (ask_) wish_ = ask_();
 }
 
@@ -166,6 +170,8 @@ bool Supervisor::take_call(Thread& thread, LongRun& run) {
   thread.woken = Woken::not_yet;
   thread.signalled = false;
   note_stop(thread);
+  if (holds && thread.tracee.call() == SYS_exit_group && thread.process->threads.size() > 1)
+    holds->switches().visit(thread, kProgramExit, true);
   return true;
 }
 
@@ -189,10 +195,7 @@ bool Supervisor::run_to_stop(Thread& thread) {
     }
     if (holds && WIFSTOPPED(status) && WSTOPSIG(status) == SIGILL &&
         holds->take_breakpoint(thread)) {
-      if (!thread.is_held) {
-        thread.tracee.resume();
-        continue;
-      }
+      if (!thread.is_held) continue;
       carry_out_requests(thread);
       return true;
     }
@@ -262,6 +265,9 @@ void Supervisor::add_child(Thread& parent, int event) {
     if ((flags & CLONE_PIDFD) != 0) {
       parent.process->open(tracee.value<int>(process_file_at), file_of(*process));
     }
+  } else {
+    process->threaded_memory = process->memory;
+    if (holds) holds->switches().note_start_by(parent);
   }
   Thread& thread = add_thread(*process, child);
   thread.timer_slack = thread.first_timer_slack = parent.timer_slack;

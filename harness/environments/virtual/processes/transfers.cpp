@@ -94,6 +94,7 @@ void Supervisor::note_transfer(const Thread& thread, const Reply& reply) {
   } else if (!*is_write && (tracee.call() == SYS_readv || tracee.argument(2) >= kBlock)) {
     // The kernel's result is not known, so the size that the program asks for has to do.
     watchdog.note_file_read(thread, descriptor);
+    if (work) work->note_file_read();
   }
 }
 
