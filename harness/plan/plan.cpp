@@ -52,6 +52,7 @@ void for_each_field(Visit visit) {
   visit("recovery-bound-ns", "--recovery-bound", &TestPlan::recovery_bound);
   visit("latency-ns", "--latency", &TestPlan::latency);
   visit("resend-interval-ns", "--resend-interval", &TestPlan::resend_interval);
+  visit("switches", "--switches", &TestPlan::switches);
   visit("power-failure", "--power-failure", &TestPlan::power_failure);
   visit("gentle-kills", "--gentle-kills", &TestPlan::kills_gently);
   visit("threads-per-key", "--threads-per-key", &TestPlan::threads_per_key);
@@ -269,7 +270,7 @@ bool is_optional_field(std::string_view name) {
          name == "avoided" || name == "burst" || name == "sequences" ||
          name == "resend-interval-ns" || name == "scenario" || name == "steps" ||
          name == "requires-waits" || name == "pin-clients" || name == "survey" ||
-         name == "first-strike" || name == "gentle-kills";
+         name == "first-strike" || name == "gentle-kills" || name == "switches";
 }
 
 Result<TestPlan> plan_from_json(const nlohmann::ordered_json& json) {

@@ -85,6 +85,8 @@ struct TestPlan {
   bool survey = false;            // The run lists the points of each step; see scenario/survey.hpp.
   bool kills_gently = false;      // A kill only ends processes, and power fails only at a strike.
   std::string first_strike = {};  // It comes during the first start; see run/traps.hpp.
+  // The search for holds also switches threads, up to so many times in a burst (core/hold.hpp).
+  int switches = 0;
 
   bool is_in_virtual_time() const;                              // see environment_traits.hpp
   std::string name() const { return target + "-" + workload; }  // of the folder under results/
