@@ -1,6 +1,21 @@
 faultline_library(faultline_checkers LIGHT SOURCES
   accesses.cpp
   check.cpp
+  guided/cells.cpp
+  guided/counters.cpp
+  guided/deliveries.cpp
+  guided/guided_search.cpp
+  guided/holds.cpp
+  guided/op_lists.cpp
+  guided/plain.cpp
+  guided/racer.cpp
+  guided/registers.cpp
+  guided/sets.cpp
+  guided/text_pieces.cpp
+  guided/texts.cpp
+  guided/versions.cpp
+  guided/visibility.cpp
+  guided/walk.cpp
   linearizability/breadth_first.cpp
   linearizability/call_reader.cpp
   linearizability/core.cpp
@@ -157,6 +172,8 @@ faultline_library(faultline_checkers LIGHT SOURCES
   # What is installed: the headers for users, and what those include. tests/consumer sees to it.
   HEADERS
   check.hpp
+  guided/guide.hpp
+  guided/op_lists.hpp
   kinds.hpp
   linearizable.hpp
   model.hpp

@@ -24,6 +24,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -108,6 +109,17 @@ struct ItemEffect {
 // unordered, of one that hands out whichever it likes.
 enum class ItemOrder : std::uint8_t { none, any, unordered, first_in, last_in, smallest };
 
+// An operation of a history of which only a part is kept; see Model::loosen.
+struct TimedCall {
+  const Call* call = nullptr;
+  std::uint32_t invoked = 0;            // Both times are positions in the history.
+  std::uint32_t returned = UINT32_MAX;  // With this default it need not have happened.
+  bool kept = true;
+};
+
+class Guide;
+struct ObjectHistory;
+
 struct Model {
   std::string_view name;
   std::string_view doc = {};                 // one line
@@ -154,6 +166,16 @@ struct Model {
   // Optional, with `item`; needed where there is an `item_order`. What it tells of a prepared call,
   // unless that is pure or `other`, must be all that there is to it.
   ItemEffect (*item_effect)(const Call& call) = nullptr;
+  // This optional function returns a guide through a history (guided/guide.hpp), or null if it has
+  // none for such calls. Both arguments must outlive the guide.
+  std::unique_ptr<Guide> (*guide)(const ObjectHistory& object, const Model& model) = nullptr;
+  // This optional function lets a core leave out any operation. `ops` are in the order of their
+  // invocations. It returns a call for each kept one, which claims only what holds without the
+  // others: every linearization of all must stay legal when it is cut down to these calls. For
+  // example, a read of a set loses the elements whose adds are left out. It returns nullopt if it
+  // cannot do that for such calls. The verifier of evidence trusts it, as it trusts `step`.
+  std::optional<std::vector<Call>> (*loosen)(const Value& initial,
+                                             const std::vector<TimedCall>& ops) = nullptr;
 };
 
 // "nil", an integer, or a text in double quotes. `what` names the place for the error.

@@ -138,15 +138,10 @@ class CoreVerifier {
       const bool pure_crash = attempt.returned == kCrashed && model.pure(attempt.call);
       if (pure_crash) continue;
       in_view_.push_back(&attempt);
-      if (model.item == nullptr) continue;
-      const std::optional<Value> item = model.item(attempt.call);
-      if (is_kept(attempt)) {
-        kept_items_.insert(item);
-      } else if (item && !model.pure(attempt.call)) {
-        items_left_out_.insert(*item);
-      }
+      if (model.item != nullptr && is_kept(attempt)) kept_items_.insert(model.item(attempt.call));
     }
     all_used_up_ = all_kept_are_used_up();
+    loosen();
   }
 
   // Why it is none; empty if what it leaves out may be left out.
@@ -206,7 +201,7 @@ class CoreVerifier {
       kept.ops.push_back({kept.calls.size(), attempt->invoked,
                           is_open ? kCrashed : attempt->returned,
                           is_open || attempt->invoked < core_.from});
-      kept.calls.push_back(but_items_left_out(attempt->call));
+      kept.calls.push_back(loosened_ ? (*loosened_)[kept.calls.size()] : attempt->call);
     }
     if (!has_effects_) {
       kept.starts = {0};
@@ -224,26 +219,26 @@ class CoreVerifier {
   }
 
   bool may_be_left_out(const JudgedOp& attempt) const {
-    if (has_effects_ || model_.pure(attempt.call)) return true;
+    if (has_effects_ || loosened_ || model_.pure(attempt.call)) return true;
     if (model_.item == nullptr || !initial_.items().empty()) return false;
     const auto item = model_.item(attempt.call);
-    const bool all_are_told_of = kept_items_.contains(std::nullopt) && !is_set();
-    if (!item || all_are_told_of) return false;
+    if (!item || kept_items_.contains(std::nullopt)) return false;
     if (item->is_nothing()) return all_used_up_ && may_have_taken_any(attempt);
     return !kept_items_.contains(item);
   }
 
-  bool is_set() const { return model_.item_order == ItemOrder::any; }
-
-  // Each element of a set is there or not, whatever the others are. So a read of all says as much
-  // of those that are looked at as if there were no others.
-  Call but_items_left_out(Call call) const {
-    const bool tells_of_all = is_set() && model_.pure(call) && !model_.item(call);
-    if (!tells_of_all) return call;
-    Value::List items = call.result.items();
-    std::erase_if(items, [&](const Value& item) { return items_left_out_.contains(item); });
-    call.result = Value(std::move(items));
-    return call;
+  // If the core leaves out a change, the model may say what the other calls still claim.
+  void loosen() {
+    if (has_effects_ || model_.loosen == nullptr) return;
+    std::vector<TimedCall> calls;
+    bool lacks_change = false;
+    for (const JudgedOp* op : in_view_) {
+      const std::size_t returned = op->returned < core_.to ? op->returned : UINT32_MAX;
+      calls.push_back({&op->call, static_cast<std::uint32_t>(op->invoked),
+                       static_cast<std::uint32_t>(returned), is_kept(*op)});
+      lacks_change = lacks_change || (!is_kept(*op) && !model_.pure(op->call));
+    }
+    if (lacks_change) loosened_ = model_.loosen(initial_, calls);
   }
 
   bool may_have_taken_any(const JudgedOp& attempt) const {
@@ -317,7 +312,7 @@ class CoreVerifier {
   bool has_effects_ = false;
   std::vector<const JudgedOp*> in_view_;
   std::set<std::optional<Value>> kept_items_;  // nullopt: an op that tells of every item
-  std::set<Value> items_left_out_;             // of ops that may have changed something
+  std::optional<std::vector<Call>> loosened_;  // These replace the calls that are kept.
   bool all_used_up_ = false;                   // of the items that are kept
 };
 

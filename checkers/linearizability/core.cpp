@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
+#include <numeric>
 #include <utility>
 
 #include "checkers/linearizability/refutation.hpp"
@@ -18,6 +19,8 @@ using SteadyClock = std::chrono::steady_clock;
 // multiple of what the last refutation took.
 constexpr std::uint64_t kFirstSteps = 200'000;
 constexpr std::uint64_t kLeastSteps = 20'000;
+constexpr std::size_t kMaxReadable = 64;  // A core with more ops need not be minimal.
+constexpr std::uint64_t kMinWaste = 300'000;
 
 class CoreFinder {
  public:
@@ -37,8 +40,12 @@ class CoreFinder {
 
   std::optional<Core> find() {
     if (decision_.refuted) return find_within(*decision_.refuted);
+    if (!decision_.conflict.empty() && model_.loosen != nullptr) {
+      if (auto core = find_in_part(decision_.conflict)) return core;
+    }
     // Items may be left out of what begins empty.
-    if (!decision_.conflict.empty() && object_.initial.items().empty()) {
+    if (model_.loosen == nullptr && !decision_.conflict.empty() &&
+        object_.initial.items().empty()) {
       const std::vector<std::uint32_t> simpler = conflict_without_takers();
       if (!simpler.empty()) {
         if (auto core = find_in_conflict(simpler)) return core;
@@ -46,6 +53,9 @@ class CoreFinder {
       if (auto core = find_in_conflict(decision_.conflict)) return core;
     }
     const auto all = static_cast<std::uint32_t>(object_.ops.size());
+    if (model_.loosen != nullptr && !object_.has_rules()) {
+      if (auto core = find_near_failure()) return core;
+    }
     // With states the failure says that there is no linearization up to the return of its op.
     const bool is_cut = !decision_.failure->states.empty();
     const std::uint32_t cut = is_cut ? decision_.failure->op.completion + 1 : ObjectHistory::kNever;
@@ -96,14 +106,38 @@ class CoreFinder {
     return minimal(relaxation, std::move(kept), view);
   }
 
+  std::optional<Core> find_near_failure() {
+    for (const std::uint32_t reach : {8U, kFirstReach, 4 * kFirstReach}) {
+      if (reach >= failing_) break;
+      std::vector<std::uint32_t> part(std::size_t{2} * reach);
+      std::iota(part.begin(), part.end(), failing_ - reach);
+      if (auto core = find_in_part(part, kLeastSteps)) return core;
+    }
+    return std::nullopt;
+  }
+
+  // The part ends with the failing op, if that is known.
+  std::optional<Core> find_in_part(const std::vector<std::uint32_t>& part,
+                                   std::uint64_t steps = 0) {
+    View view;
+    if (!decision_.failure->states.empty()) view.to = decision_.failure->op.completion + 1;
+    const Relaxation relaxation(object_, model_, view);
+    std::vector<bool> kept;
+    for (const auto op : relaxation.ops()) kept.push_back(std::ranges::binary_search(part, op));
+    return minimal(relaxation, std::move(kept), view, steps);
+  }
+
   std::optional<Core> find_within(View view) {
     const Relaxation relaxation(object_, model_, view);
     return minimal(relaxation, relaxation.most(), view);
   }
 
-  std::optional<Core> minimal(const Relaxation& relaxation, std::vector<bool> kept, View view) {
-    steps_ = std::max(kFirstSteps, 4 * decision_.configurations);
+  // `steps`, unless it is 0, limits the first question.
+  std::optional<Core> minimal(const Relaxation& relaxation, std::vector<bool> kept, View view,
+                              std::uint64_t steps = 0) {
+    steps_ = steps > 0 ? steps : std::max(kFirstSteps, 4 * decision_.configurations);
     if (!refutes(relaxation, kept)) return std::nullopt;
+    wasted_ = 0;
     std::size_t before = 0;
     do {  // items may make way for ops, and the other way round
       before = count(kept);
@@ -131,11 +165,25 @@ class CoreFinder {
     limits.time -=
         std::chrono::duration_cast<std::chrono::milliseconds>(SteadyClock::now() - start_);
     // What is part of a conflict needs no search either.
-    const Strategy strategy = decision_.conflict.empty() ? Strategy::depth_first : Strategy::race;
-    const Decision decision = search(relaxed, model_, limits, {{}, strategy});
-    if (decision.verdict != Verdict::invalid) return false;
+    const bool is_guided = !object_.has_rules() && model_.guide != nullptr;
+    const bool races = is_guided || !decision_.conflict.empty();
+    const Decision decision =
+        search(relaxed, model_, limits,
+               {{.refute = false}, races ? Strategy::race : Strategy::depth_first});
+    if (decision.verdict != Verdict::invalid) {
+      if (relaxed.ops.size() > kMaxReadable)
+        wasted_ += decision.configurations + relaxed.ops.size();
+      return false;
+    }
     steps_ = kLeastSteps + 4 * decision.configurations;
     return true;
+  }
+
+  // A violation that rests on counting, such as one acquire more than all releases, needs nearly
+  // all ops. Trying to leave out each of them would take quadratic time.
+  bool is_hopeless() const {
+    return model_.loosen != nullptr && !object_.has_rules() &&
+           wasted_ > kMinWaste + 8 * object_.ops.size();
   }
 
   bool spent() const {
@@ -175,7 +223,7 @@ class CoreFinder {
       for (std::size_t i = begin; i < end; ++i) {
         for (const std::uint32_t op : units[i]) fewer[op] = false;
       }
-      if (refutes(relaxation, fewer)) {
+      if (!is_hopeless() && refutes(relaxation, fewer)) {
         kept = std::move(fewer);
       } else {
         for (std::size_t i = begin; i < end; ++i) needed.push_back(std::move(units[i]));
@@ -193,6 +241,7 @@ class CoreFinder {
   const SteadyClock::time_point start_;
   std::uint32_t failing_ = 0;  // in object_.ops
   std::uint64_t steps_ = 0;    // for the next question
+  std::uint64_t wasted_ = 0;   // This work on large cores has left out nothing.
 };
 
 }  // namespace

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cassert>
 
+#include "checkers/guided/racer.hpp"
 #include "checkers/linearizability/breadth_first.hpp"
 #include "checkers/linearizability/depth_first.hpp"
 #include "checkers/linearizability/narrow.hpp"
@@ -18,6 +19,8 @@ using SteadyClock = std::chrono::steady_clock;
 
 constexpr std::string_view kUniqueValues = "unique values";
 constexpr std::size_t kMostToExplain = 2000;  // ops
+constexpr std::size_t kMaxWalkedToExplain = 256;
+constexpr std::uint64_t kStepsToExplainWalk = 20'000;
 constexpr std::uint64_t kFirstSlice = 256;
 constexpr std::uint64_t kLongestSlice = 1 << 16;
 constexpr std::uint64_t kFirstOfRefutation = 1 << 13;  // before that the whole may be done as soon
@@ -28,11 +31,21 @@ Operation source(const ObjectHistory& object, std::uint32_t op) {
   return {object.ops[op].invoked, object.ops[op].returned};
 }
 
+// Says what makes a history hard, and what would make it easier.
+std::string advice_for(const Problem& problem) {
+  const auto crashed = std::ranges::count_if(problem.object->ops, &ObjectHistory::Op::crashed);
+  return fmt::format("up to {} ops ran at once{}, so try more keys{} fewer clients for each{}",
+                     problem.slots,
+                     crashed == 0 ? "" : fmt::format(" and {} have no known outcome", crashed),
+                     crashed == 0 ? " or" : ",", crashed == 0 ? "" : ", or longer time-outs");
+}
+
 class Race {
  public:
+  // The racer, if there is one, takes its turns after the other searches.
   Race(const Problem& problem, const Model& model, const Limits& limits,
-       const SearchOptions& options)
-      : problem_(problem), limits_(limits), table_(model, problem) {
+       const SearchOptions& options, guided::Racer* racer = nullptr)
+      : problem_(problem), limits_(limits), table_(model, problem), racer_(racer) {
     if (options.strategy != Strategy::breadth_first) {
       runners_.push_back(
           {"depth-first", std::make_unique<DepthFirst>(problem, table_, usages_, options.reductions,
@@ -52,7 +65,8 @@ class Race {
 
   Decision run() {
     for (std::uint64_t slice = kFirstSlice;; slice = std::min(2 * slice, kLongestSlice)) {
-      for (std::size_t i = 0; i < runners_.size(); ++i) {
+      bool gets_on = false;
+      for (std::size_t i = 0; i < runners_.size() && !gets_on; ++i) {
         Search& search = *runners_[i].search;
         if (&search == refutation_ && slice < kFirstOfRefutation) continue;
         const std::uint32_t before = search.obstacle().position;
@@ -66,7 +80,10 @@ class Race {
         }
         report_progress();
         // While the first gets on well the others need not try.
-        if ((search.obstacle().position - before) * kStepsAnEvent >= slice) break;
+        gets_on = (search.obstacle().position - before) * kStepsAnEvent >= slice;
+      }
+      if (racer_ != nullptr && !gets_on) {
+        if (auto decision = racer_->take_turn(slice)) return std::move(*decision);
       }
       if (memory_bytes() > limits_.memory_bytes && !drop_larger()) {
         return exhausted(fmt::format("{} MB of memory were spent", limits_.memory_bytes >> 20));
@@ -101,11 +118,14 @@ class Race {
   void report_progress() const {
     if (limits_.reached == nullptr || problem_.events.empty()) return;
     const std::uint64_t position = runners_[0].search->obstacle().position;
-    *limits_.reached = position * problem_.ops.size() / problem_.events.size();
+    *limits_.reached =
+        std::max<std::size_t>(position * problem_.ops.size() / problem_.events.size(),
+                              racer_ == nullptr ? 0 : racer_->longest());
   }
 
   std::size_t memory_bytes() const {
     std::size_t bytes = table_.memory_bytes() + usages_.memory_bytes();
+    if (racer_ != nullptr) bytes += racer_->memory_bytes();
     for (const Runner& runner : runners_) bytes += runner.search->memory_bytes();
     return bytes;
   }
@@ -141,16 +161,21 @@ class Race {
       }
     }
     report(*farthest, decision);
-    decision.reason = fmt::format(
-        "undecided after {} configurations, with {} of {} ops linearized: {}",
-        decision.configurations, decision.linearization.size(), problem_.ops.size(), what);
+    const std::size_t longest =
+        std::max(decision.linearization.size(), racer_ == nullptr ? 0 : racer_->longest());
+    decision.reason =
+        fmt::format("undecided after {} configurations, with {} of {} ops linearized: {}",
+                    decision.configurations, longest, problem_.ops.size(), what);
+    if (problem_.slots > 1 || !problem_.crash_classes.empty()) {
+      decision.reason += "; " + advice_for(problem_);
+    }
     decision.out_of_steps = spent_ >= limits_.steps && !limits_.stop.stop_requested();
     return decision;
   }
 
   void report(const Search& search, Decision& decision) const {
     decision.ops = problem_.ops.size();
-    decision.configurations = dropped_configurations_;
+    decision.configurations = dropped_configurations_ + (racer_ == nullptr ? 0 : racer_->visited());
     for (const Runner& runner : runners_) decision.configurations += runner.search->visited();
     for (std::uint32_t op : search.trace()) {
       decision.linearization.push_back(problem_.object->ops[op].invoked);
@@ -165,11 +190,12 @@ class Race {
     return failure;
   }
 
-  const SteadyClock::time_point start_ = SteadyClock::now();
   const Problem& problem_;
   const Limits& limits_;
   TransitionTable table_;
   CrashUsage usages_;
+  guided::Racer* racer_;
+  const SteadyClock::time_point start_ = racer_ == nullptr ? SteadyClock::now() : racer_->start();
   std::vector<Runner> runners_;
   Refutation* refutation_ = nullptr;  // the last of the runners, if there is one
   std::uint64_t spent_ = 0;
@@ -233,8 +259,14 @@ Decision search(const ObjectHistory& object, const Model& model, const Limits& l
     if (found) return without_search(object, *found);
     left.time -= std::chrono::duration_cast<std::chrono::milliseconds>(SteadyClock::now() - start);
   }
+  std::optional<guided::Racer> racer;
+  if (options.strategy == Strategy::race && !object.has_rules()) {
+    racer.emplace(object, model, left, options.reductions);
+    if (auto decision = racer->take_head_start()) return std::move(*decision);
+  }
   const Problem problem = compile(object, model, options.reductions);
-  if (!problem.impossible) return Race(problem, model, left, options).run();
+  if (!problem.impossible)
+    return Race(problem, model, left, options, racer ? &*racer : nullptr).run();
   Decision decision;
   decision.verdict = Verdict::invalid;
   decision.ops = object.ops.size();
@@ -248,12 +280,15 @@ Decision decide(const ObjectHistory& object, const Model& model, const Limits& l
   const auto start = SteadyClock::now();
   Decision decision = search(object, model, limits, options);
   // Where no search was needed, one for the sake of the explanation may be: states get large.
-  const bool unexplained = decision.search == kUniqueValues
+  const bool is_walked = decision.search == guided::kGuided || decision.search == guided::kPlain;
+  const bool unexplained = is_walked ? object.ops.size() <= kMaxWalkedToExplain
+                           : decision.search == kUniqueValues
                                ? object.ops.size() <= kMostToExplain
                                : object.has_rules() || model.distance != nullptr;
   if (decision.verdict == Verdict::invalid && unexplained) {
     Limits left = limits;
     left.time -= std::chrono::duration_cast<std::chrono::milliseconds>(SteadyClock::now() - start);
+    if (is_walked) left.steps = std::min(left.steps, kStepsToExplainWalk);
     explain_as_recorded(object, model, left, options.reductions, decision);
   }
   return decision;

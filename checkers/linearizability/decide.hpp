@@ -1,7 +1,8 @@
 // decide: is one partition of a history linearizable? Runs a depth-first and a breadth-first
 // search, and one for a part that is invalid on its own, against each other on the calling thread,
 // in slices that double, so that the work of the losers is bounded by that of the winner, and the
-// answer is the same every time.
+// answer is the same every time. Where states are more than plain values, the plain algorithm runs
+// too, and the model's guide, if it has one, gets a head start (checkers/guided).
 #pragma once
 
 #include <atomic>
@@ -56,12 +57,13 @@ struct Decision {
   std::vector<std::size_t> linearization;
   std::optional<Failure> failure;  // if invalid
   std::optional<View> refuted;     // the part that is invalid on its own, if that was found
-  // Ops of the object that are not linearizable when all the others are left out (of those about an
-  // item, all are there), if that was found; see checkers/unique.
+  // These ops of the object are not linearizable when all the others are left out, as
+  // relaxation.hpp allows. The list is sorted, and empty if no such ops were found.
   std::vector<std::uint32_t> conflict;
   std::size_t ops = 0;  // those that count: neither failed nor crashed without effect
   std::uint64_t configurations = 0;
-  // What decided: unique values, tightening, depth-first, breadth-first, refutation, or nothing.
+  // This names what decided, if anything did: unique values, tightening, guided, plain,
+  // depth-first, breadth-first or refutation.
   std::string_view search;
 };
 

@@ -80,13 +80,14 @@ std::optional<Cause> find_lost_update(const History& history, const ObjectHistor
   Limits limits;
   limits.steps = kMaxSteps / core.ops.size();
   if (limits.steps < core.ops.size()) return std::nullopt;
+  const ObjectHistory relaxed = relaxation.keep(kept);
   for (std::size_t i = kept.size(); i-- > 0;) {
     const ObjectHistory::Op& op = object.ops[relaxation.ops()[i]];
     const Call& call = object.calls[op.call];
     if (!kept[i] || op.returned >= core.to || model.pure(call) || uses[op.call] > 1) continue;
-    kept[i] = false;
-    const Decision rest = search(relaxation.keep(kept), model, limits, {{}, Strategy::depth_first});
-    kept[i] = true;
+    ObjectHistory without = relaxed;
+    std::erase_if(without.ops, [&](const auto& each) { return each.invoked == op.invoked; });
+    const Decision rest = search(without, model, limits, {{}, Strategy::depth_first});
     if (rest.verdict != Verdict::valid) continue;
     return Cause{fmt::format("Process {}'s {} was acknowledged, but seems to be lost: without it, "
                              "the other operations fit.",

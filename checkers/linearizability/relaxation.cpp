@@ -72,8 +72,11 @@ std::optional<std::vector<bool>> Relaxation::without_takers(std::vector<bool> ke
 
 std::vector<std::vector<std::uint32_t>> Relaxation::removable_ops() const {
   std::vector<std::vector<std::uint32_t>> ops;
+  const std::vector<bool> none(ops_.size(), false);
+  const bool is_any =
+      object_.has_rules() || (can_loosen() && model_.loosen(object_.initial, timed_calls(none)));
   for (std::uint32_t i = 0; i < ops_.size(); ++i) {
-    if (object_.has_rules() || model_.pure(object_.call_of(ops_[i]))) ops.push_back({i});
+    if (is_any || model_.pure(object_.call_of(ops_[i]))) ops.push_back({i});
   }
   return ops;
 }
@@ -121,7 +124,36 @@ ObjectHistory Relaxation::keep(const std::vector<bool>& kept) const {
     relaxed.ops.push_back(op);
   }
   if (object_.has_rules()) free_values(kept, relaxed);
+  if (can_loosen()) loosen(kept, relaxed);
   return relaxed;
+}
+
+std::vector<TimedCall> Relaxation::timed_calls(const std::vector<bool>& kept) const {
+  std::vector<TimedCall> calls;
+  calls.reserve(ops_.size());
+  for (std::uint32_t i = 0; i < ops_.size(); ++i) {
+    const ObjectHistory::Op& op = object_.ops[ops_[i]];
+    calls.push_back({&object_.calls[op.call], op.invoked,
+                     op.returned < view_.to ? op.returned : ObjectHistory::kNever, kept[i]});
+  }
+  return calls;
+}
+
+// If a change is left out and the model cannot loosen the other calls, nothing is left of them.
+void Relaxation::loosen(const std::vector<bool>& kept, ObjectHistory& relaxed) const {
+  const std::vector<TimedCall> all = timed_calls(kept);
+  const auto is_harmless = [&](const TimedCall& op) { return op.kept || model_.pure(*op.call); };
+  if (std::ranges::all_of(all, is_harmless)) return;
+  const auto calls = model_.loosen(object_.initial, all);
+  relaxed.calls.clear();
+  if (!calls) relaxed.ops.clear();
+  boost::unordered_flat_map<Call, std::uint32_t> numbers;
+  for (std::size_t i = 0; i < relaxed.ops.size(); ++i) {
+    const auto [known, is_new] =
+        numbers.try_emplace((*calls)[i], static_cast<std::uint32_t>(numbers.size()));
+    if (is_new) relaxed.calls.push_back((*calls)[i]);
+    relaxed.ops[i].call = known->second;
+  }
 }
 
 bool Relaxation::has_items() const {

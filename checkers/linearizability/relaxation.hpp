@@ -18,6 +18,8 @@
 //     belongs to `to`: what it took there, if anything, is an item that is left out, and it is one
 //     of the ops about that. (Removes that return after the place do not count: what they take may
 //     be added after it. The place need not be the same for all items.)
+//   loosened: if the model has `loosen` and the state is no plain value, any op may be left out,
+//     and the model weakens the calls of the others. Each model has its argument.
 // If every op has a ValueEffect, so that the state is a value:
 //   window: ops that returned before `from` are gone, and the state at `from` may be any that was
 //     made by then, or the initial one. Ops open at `from` may be left out: they may have been
@@ -71,6 +73,9 @@ class Relaxation {
   ObjectHistory keep(const std::vector<bool>& kept) const;
 
  private:
+  bool can_loosen() const { return model_.loosen != nullptr && !object_.has_rules(); }
+  std::vector<TimedCall> timed_calls(const std::vector<bool>& kept) const;
+  void loosen(const std::vector<bool>& kept, ObjectHistory& relaxed) const;
   bool has_items() const;
   bool is_taker(const ObjectHistory::Op& op) const;
   bool is_clear(const ObjectHistory::Op& op) const;

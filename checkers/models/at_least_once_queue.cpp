@@ -10,6 +10,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "checkers/guided/guides.hpp"
 #include "checkers/models/collection.hpp"
 #include "checkers/models/models.hpp"
 
@@ -154,7 +155,9 @@ Model at_least_once_queue() {
           .pure = says_nothing,
           .show_state = show_state,
           .describe = describe_items,
-          .item = item};
+          .item = item,
+          .guide = guided::guide_deliveries,
+          .loosen = guided::loosen_deliveries};
 }
 
 }  // namespace faultline::models

@@ -2,6 +2,7 @@
 // the total before or after it (harness/core/returned.hpp).
 #include <fmt/format.h>
 
+#include "checkers/guided/guides.hpp"
 #include "checkers/models/models.hpp"
 #include "harness/core/returned.hpp"
 
@@ -53,7 +54,16 @@ Call prepare(Call call, const ModelOptions&) {
   return call;
 }
 
+// Only histories with numbers that cannot wrap around are loosened; see guided/guides.hpp.
+std::optional<Value> step_after_others(const Value& state, const Call& call) {
+  const Value::List& parts = call.argument.list();
+  const Value gap = call.result.integer() - state.integer();
+  if (gap < parts[0] || gap > parts[1]) return std::nullopt;
+  return Value(call.result.integer() + parts[2].integer());
+}
+
 std::optional<Value> step(const Value& state, const Call& call) {
+  if (call.f == guided::kAfterOthers) return step_after_others(state, call);
   if (call.f == f::kRead) {
     if (call.outcome == Outcome::unknown || call.result == state) return state;
     return std::nullopt;
@@ -73,6 +83,12 @@ bool pure(const Call& call) {
 }
 
 Description describe(const Call& call) {
+  if (call.f == guided::kAfterOthers) {
+    const Value::List& parts = call.argument.list();
+    return {"read", "read",
+            fmt::format("found {}, of which they explain a change of {} to {}",
+                        call.result.integer(), parts[0].integer(), parts[1].integer())};
+  }
   if (call.f != kAdd) return describe_query(call);
   Description description = describe_update(call);
   for (const std::string_view when : {returned::kBefore, returned::kAfter}) {
@@ -101,7 +117,9 @@ Model counter() {
           .prepare = prepare,
           .step = step,
           .pure = pure,
-          .describe = describe};
+          .describe = describe,
+          .guide = guided::guide_counter,
+          .loosen = guided::loosen_counter};
 }
 
 }  // namespace faultline::models

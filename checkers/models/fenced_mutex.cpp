@@ -2,6 +2,7 @@
 // (Kleppmann, How to do distributed locking, 2016). An integer that an acquire returned is its
 // token, unless it was called with it. The owner is the op's value, or without one its process. A
 // state is the list [owner token]: nothing for a free lock, and the last token known.
+#include "checkers/guided/guides.hpp"
 #include "checkers/models/locks.hpp"
 #include "checkers/models/models.hpp"
 
@@ -36,6 +37,7 @@ Call prepare(Call call, const ModelOptions&) {
 }
 
 std::optional<Value> step(const Value& state, const Call& call) {
+  if (call.f == guided::kAfterOthers) return guided::step_after_releases(state, call, step);
   const Value::List parts = state.items();
   const Value& owner = parts[0];
   const Value& last = parts[1];
@@ -80,7 +82,9 @@ Model fenced_mutex() {
           .step = step,
           .pure = found_held,
           .show_state = show_state,
-          .describe = describe};
+          .describe = describe,
+          .guide = guided::guide_tokens,
+          .loosen = guided::loosen_owned_lock};
 }
 
 }  // namespace faultline::models

@@ -3,6 +3,7 @@
 // the key (harness/core/returned.hpp).
 #include <fmt/format.h>
 
+#include "checkers/guided/guides.hpp"
 #include "checkers/models/models.hpp"
 #include "harness/core/returned.hpp"
 
@@ -160,7 +161,9 @@ Model kv() {
           .pure = pure,
           .describe = describe,
           .distance = distance,
-          .value_effect = value_effect};
+          .value_effect = value_effect,
+          .guide = guided::guide_text,
+          .loosen = guided::loosen_text};
 }
 
 Model kv_append() {

@@ -1,6 +1,7 @@
 // lossy-register: a register whose writes may be lost even though they were acknowledged: each
 // takes effect while it runs, or never. What is read must still be what was written last and not
 // lost. The example of a nondeterministic model.
+#include "checkers/guided/guides.hpp"
 #include "checkers/models/models.hpp"
 #include "checkers/models/nondeterministic.hpp"
 
@@ -38,7 +39,9 @@ Model lossy_register() {
                             .functions = {"read", "write"},
                             .prepare = prepare,
                             .pure = pure,
-                            .describe = describe});
+                            .describe = describe,
+                            .guide = guided::guide_lossy_register,
+                            .loosen = guided::loosen_lossy_register});
 }
 
 }  // namespace faultline::models

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "checkers/guided/guides.hpp"
 #include "checkers/models/models.hpp"
 
 namespace faultline::models {
@@ -163,7 +164,9 @@ Model multi_register() {
           .step = step,
           .pure = pure,
           .show_state = show_state,
-          .describe = describe};
+          .describe = describe,
+          .guide = guided::guide_registers,
+          .loosen = guided::loosen_registers};
 }
 
 }  // namespace faultline::models

@@ -3,6 +3,7 @@
 // -1 if a writer has it.
 #include <fmt/format.h>
 
+#include "checkers/guided/guides.hpp"
 #include "checkers/models/models.hpp"
 
 namespace faultline::models {
@@ -35,6 +36,7 @@ Call prepare(Call call, const ModelOptions&) {
 }
 
 std::optional<Value> step(const Value& state, const Call& call) {
+  if (call.f == guided::kAfterOthers) return guided::step_after_releases(state, call, step);
   const std::int64_t holders = state.integer();
   const auto legal = [](bool is_legal, std::int64_t next) {
     return is_legal ? std::optional(Value(next)) : std::nullopt;
@@ -69,7 +71,8 @@ Model read_write_lock() {
       .prepare = prepare,
       .step = step,
       .show_state = show_state,
-      .describe = describe_update};
+      .describe = describe_update,
+      .loosen = guided::loosen_permits};
 }
 
 }  // namespace faultline::models

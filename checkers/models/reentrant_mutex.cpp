@@ -1,5 +1,6 @@
 // reentrant-mutex: its holder may acquire it again, and has to release it as often. The owner is
 // the op's value, or without one its process. A state is the list [owner times]; empty if free.
+#include "checkers/guided/guides.hpp"
 #include "checkers/models/locks.hpp"
 #include "checkers/models/models.hpp"
 
@@ -22,6 +23,7 @@ Call prepare(Call call, const ModelOptions&) {
 }
 
 std::optional<Value> step(const Value& state, const Call& call) {
+  if (call.f == guided::kAfterOthers) return guided::step_after_releases(state, call, step);
   const Value::List holder = state.items();
   const bool is_free = holder.empty();
   const bool by_holder = !is_free && holder[0] == call.argument;
@@ -58,7 +60,8 @@ Model reentrant_mutex() {
           .step = step,
           .pure = found_held,
           .show_state = show_state,
-          .describe = describe_lock_call};
+          .describe = describe_lock_call,
+          .loosen = guided::loosen_owned_lock};
 }
 
 }  // namespace faultline::models

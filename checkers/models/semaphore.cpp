@@ -2,6 +2,7 @@
 // A state is the pair [free permits].
 #include <fmt/format.h>
 
+#include "checkers/guided/guides.hpp"
 #include "checkers/models/models.hpp"
 
 namespace faultline::models {
@@ -32,6 +33,7 @@ Call prepare(Call call, const ModelOptions&) {
 }
 
 std::optional<Value> step(const Value& state, const Call& call) {
+  if (call.f == guided::kAfterOthers) return guided::step_after_releases(state, call, step);
   const auto [free, permits] = state.pair();
   const std::int64_t count = call.argument.integer();
   if (call.f == kAcquire) {
@@ -61,7 +63,8 @@ Model semaphore() {
           .prepare = prepare,
           .step = step,
           .show_state = show_state,
-          .describe = describe_update};
+          .describe = describe_update,
+          .loosen = guided::loosen_permits};
 }
 
 }  // namespace faultline::models

@@ -1,6 +1,8 @@
 // set: elements that are there or not. A state is the sorted list of those that are.
 #include <algorithm>
+#include <iterator>
 
+#include "checkers/guided/guides.hpp"
 #include "checkers/models/collection.hpp"
 #include "checkers/models/models.hpp"
 
@@ -11,6 +13,7 @@ namespace set_model {
 const Symbol kAdd = Symbol::of("add");
 const Symbol kRemove = Symbol::of("remove");
 const Symbol kContains = Symbol::of("contains");
+constexpr std::size_t kMaxSorted = 64;
 
 const Value& yes() {
   static const Value value("true");
@@ -50,8 +53,10 @@ std::optional<std::string> validate(const Call& call) {
 Call prepare(Call call, const ModelOptions& options) {
   if (call.f == f::kRead) {
     call = as_read(std::move(call), options);
-    // With what it lists twice, which no set has.
-    if (call.outcome == Outcome::ok) call.result = Value(sorted(call.result.items()));
+    // It keeps what it lists twice, which no set has. Sorted copies of long reads would double the
+    // memory that a history needs.
+    const bool is_long = call.result.is_list() && call.result.list().size() > kMaxSorted;
+    if (call.outcome == Outcome::ok && !is_long) call.result = Value(sorted(call.result.items()));
     return call;
   }
   if (call.f == kContains) return as_query(std::move(call));
@@ -63,9 +68,23 @@ Call prepare(Call call, const ModelOptions& options) {
   return call;
 }
 
+// A loosened read says nothing of the elements in its argument; see guided/guides.hpp.
+bool is_read_of(const Value& state, const Call& call) {
+  if (call.argument.is_nothing()) {
+    if (!call.result.is_list() || !state.is_list()) return call.result == state;
+    if (call.result.list().size() != state.list().size()) return false;
+    if (call.result == state) return true;
+  }
+  const Value::List read = sorted(call.result.items());
+  Value::List different;
+  std::ranges::set_symmetric_difference(read, state.items(), std::back_inserter(different));
+  return std::ranges::adjacent_find(read) == read.end() &&
+         std::ranges::includes(sorted(call.argument.items()), different);
+}
+
 std::optional<Value> step(const Value& state, const Call& call) {
   if (call.f == f::kRead) {
-    if (call.outcome == Outcome::unknown || call.result == state) return state;
+    if (call.outcome == Outcome::unknown || is_read_of(state, call)) return state;
     return std::nullopt;
   }
   Value::List items = state.items();
@@ -107,7 +126,8 @@ Description describe(const Call& call) {
 
 std::optional<Value> item(const Call& call) {
   if (call.f != f::kRead) return call.argument;
-  return call.result.items().empty() ? std::optional(Value()) : std::nullopt;
+  return call.result.is_nothing() || call.result == Value(Value::List()) ? std::optional(Value())
+                                                                         : std::nullopt;
 }
 
 }  // namespace set_model
@@ -129,7 +149,9 @@ Model set() {
           .describe = describe,
           .item = item,
           .item_order = ItemOrder::any,
-          .item_effect = item_effect};
+          .item_effect = item_effect,
+          .guide = guided::guide_set,
+          .loosen = guided::loosen_set};
 }
 
 }  // namespace faultline::models

@@ -3,6 +3,7 @@
 // next, and returns it. As the register test of Jepsen's etcd suite.
 #include <fmt/format.h>
 
+#include "checkers/guided/guides.hpp"
 #include "checkers/models/models.hpp"
 
 namespace faultline::models {
@@ -69,6 +70,11 @@ bool agrees(const Value& known, const Value& actual) {
 
 std::optional<Value> step(const Value& state, const Call& call) {
   const Value::List now = state.items();
+  if (call.f == guided::kAfterOthers) {
+    const Value::List found = call.argument.items();
+    const bool legal = now[0] < found[0] || (now[0] == found[0] && agrees(found[1], now[1]));
+    return legal ? std::optional(call.result) : std::nullopt;
+  }
   if (call.f == f::kRead) {
     if (call.outcome == Outcome::unknown) return state;
     const Value::List read = call.result.items();
@@ -143,7 +149,9 @@ Model versioned_register() {
           .pure = pure,
           .show_state = show_state,
           .describe = describe,
-          .distance = distance};
+          .distance = distance,
+          .guide = guided::guide_versions,
+          .loosen = guided::loosen_versions};
 }
 
 }  // namespace faultline::models

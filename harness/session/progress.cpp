@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <cmath>
 #include <utility>
 
 #include "harness/core/fault_kinds.hpp"
@@ -174,6 +175,25 @@ void RunProgress::print(Time now) {
   }
 }
 
+void CheckPace::see(double done, double seconds) {
+  constexpr double kMinChange = 0.001;
+  if (std::abs(done - done_) < kMinChange && done != 1 && done_ != 0) return;
+  done_ = done;
+  moved_ = seconds;
+}
+
+std::string CheckPace::line(double seconds) const {
+  std::string line = fmt::format("checking: {:.0f} % in {:.0f} s", 100 * done_, seconds);
+  const double still = seconds - moved_;
+  // A checker that reports nothing is not stuck, and neither is one that explains its verdict.
+  if (done_ == 0 || done_ == 1) return line;
+  if (still >= std::min(2.0, seconds / 2)) {
+    return line + fmt::format(", stuck there for {:.0f} s", still);
+  }
+  if (done_ <= 0.01) return line;
+  return line + fmt::format(", about {:.0f} s left", seconds / done_ - seconds);
+}
+
 CheckProgress::CheckProgress()
     : terminal_(::isatty(STDERR_FILENO) != 0),
       begin_(Clock::now()),
@@ -185,11 +205,11 @@ Watch CheckProgress::watch() {
 
 void CheckProgress::see(double done) {
   const auto now = Clock::now();
+  const double spent = std::chrono::duration<double>(now - begin_).count();
+  pace_.see(done, spent);
   if (now < next_print_) return;
   next_print_ = now + (terminal_ ? Clock::duration(200ms) : Clock::duration(5s));
-  const double spent = std::chrono::duration<double>(now - begin_).count();
-  std::string line = fmt::format("checking: {:.0f} % in {:.0f} s", 100 * done, spent);
-  if (done > 0.01) line += fmt::format(", about {:.0f} s left", spent / done - spent);
+  const std::string line = pace_.line(spent);
   if (terminal_) {
     show(kClearLine + line);
     line_open_ = true;

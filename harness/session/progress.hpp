@@ -93,6 +93,17 @@ class RunProgress {
   std::set<std::string_view> faults_;  // the nemeses whose faults are active now
 };
 
+// Words the progress of a check. It estimates the time that is left only while the check moves.
+class CheckPace {
+ public:
+  void see(double done, double seconds);  // `done` goes from 0 to 1.
+  std::string line(double seconds) const;
+
+ private:
+  double done_ = 0;
+  double moved_ = 0;  // It last moved after so many seconds.
+};
+
 class CheckProgress {
  public:
   CheckProgress();
@@ -111,6 +122,7 @@ class CheckProgress {
   using Clock = std::chrono::steady_clock;
   bool terminal_;
   bool line_open_ = false;
+  CheckPace pace_;
   Clock::time_point begin_;
   Clock::time_point next_print_;
 };

@@ -165,6 +165,7 @@ TABLES: dict[str, Callable[[argparse.Namespace], bool]] = {
     "explanations": explanations,
     "goals": lambda options: script("goals", options.program.parents[1]),
     "histories": histories,
+    "models": lambda options: script("models", options.program),
 }
 
 

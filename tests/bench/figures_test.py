@@ -1,7 +1,9 @@
+import re
 import unittest
 from pathlib import Path
 
 import figures
+import model_histories
 from scripted_program import ScriptedProgramTest
 
 FINDING_BENCH = """#!/bin/sh
@@ -35,6 +37,20 @@ class Figures(ScriptedProgramTest):
         history = list(figures.closed_loop(figures.Register(), 500))
         self.assertEqual(len(history), 500)
         self.assertTrue(any(b["call"] < a["return"] for a, b in zip(history, history[1:])))
+
+    def test_the_benchmark_of_models_has_every_model(self):
+        sources = (figures.HERE.parents[1] / "checkers/models").glob("*.cpp")
+        code = "".join(source.read_text() for source in sources)
+        named = set(re.findall(r'\.name = "([a-z-]+)"', code))
+        self.assertIn("counter", named)
+        self.assertEqual(named - set(model_histories.CASES), set())
+
+    def test_each_violation_changes_its_history(self):
+        for case in model_histories.CASES:
+            correct, wrong = (model_histories.history(case, 500, 5, 3, 1, wrong)
+                              for wrong in (False, True))
+            self.assertNotEqual(correct, wrong, case)
+            self.assertEqual(correct[:450], wrong[:450], case)
 
 
 if __name__ == "__main__":

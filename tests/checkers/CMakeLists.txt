@@ -73,6 +73,7 @@ faultline_test(checkers_property_test CORE LABEL property TIMEOUT 240 SOURCES
   crashed_removes_test.cpp
   drains_property_test.cpp
   evidence_property_test.cpp
+  guided_property_test.cpp
   linearizability/last_part_test.cpp
   linearizability/shortcuts_test.cpp
   linearizability/story_test.cpp

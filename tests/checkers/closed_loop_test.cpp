@@ -146,6 +146,8 @@ TEST(ClosedLoop, HeadingForWhatWasSeenIsNeeded) {
     return decide(*object, as, limits).verdict;
   };
   EXPECT_EQ(decide_it(model), Verdict::valid);
+  model.guide = nullptr;
+  EXPECT_EQ(decide_it(model), Verdict::valid);
   model.distance = nullptr;
   EXPECT_EQ(decide_it(model), Verdict::unknown);
 }

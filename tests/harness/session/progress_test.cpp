@@ -42,5 +42,18 @@ TEST(ProgressLine, SaysWhyNothingSucceeds) {
   EXPECT_THAT(progress_line(tally, 5 * kSecond, 1, {}, 200), HasSubstr("ok 1  fail 2"));
 }
 
+TEST(CheckPace, PromisesNoEndWhileTheSearchIsStuck) {
+  CheckPace pace;
+  EXPECT_EQ(pace.line(3), "checking: 0 % in 3 s");
+  pace.see(0.25, 5);
+  EXPECT_EQ(pace.line(5), "checking: 25 % in 5 s, about 15 s left");
+  pace.see(0.2501, 10);
+  EXPECT_EQ(pace.line(10), "checking: 25 % in 10 s, stuck there for 5 s");
+  pace.see(0.5, 15);
+  EXPECT_EQ(pace.line(15), "checking: 50 % in 15 s, about 15 s left");
+  pace.see(1, 16);
+  EXPECT_EQ(pace.line(20), "checking: 100 % in 20 s");
+}
+
 }  // namespace
 }  // namespace faultline
