@@ -2,9 +2,11 @@ faultline_library(faultline_checkers LIGHT SOURCES
   accesses.cpp
   check.cpp
   guided/cells.cpp
+  guided/counter_plan.cpp
   guided/counters.cpp
   guided/deliveries.cpp
   guided/guided_search.cpp
+  guided/guides.cpp
   guided/holds.cpp
   guided/op_lists.cpp
   guided/plain.cpp

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "checkers/drains.hpp"
+#include "checkers/guided/guide.hpp"
 #include "checkers/models/models.hpp"
 #include "checkers/outcome.hpp"
 
@@ -88,6 +89,15 @@ struct InTurn {
     };
     model.describe = [](const Call& call) { return queue().describe(without_turn(call)); };
     model.item = [](const Call& call) { return queue().item(without_turn(call)); };
+    if (model.guide == nullptr) return model;
+    // The guide knows of turns, and loosening only drops some. See guided::can_guide for why
+    // they have to be named again.
+    model.guide = [](const ObjectHistory& object, const Model& self) {
+      return queue().guide(object, self);
+    };
+    model.loosen = [](const Value& initial, const std::vector<TimedCall>& ops) {
+      return queue().loosen(initial, ops);
+    };
     return model;
   }
 };

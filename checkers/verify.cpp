@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "checkers/brute_force.hpp"
+#include "checkers/guided/guides.hpp"
 
 namespace faultline {
 namespace {
@@ -229,7 +230,7 @@ class CoreVerifier {
 
   // If the core leaves out a change, the model may say what the other calls still claim.
   void loosen() {
-    if (has_effects_ || model_.loosen == nullptr) return;
+    if (has_effects_ || !guided::can_loosen(model_)) return;
     std::vector<TimedCall> calls;
     bool lacks_change = false;
     for (const JudgedOp* op : in_view_) {

@@ -59,6 +59,7 @@ class CellGuide final : public Guide {
   }
 
   void undo(std::uint32_t op) override {
+    last_ = kNone;
     for (OpLists* lists : {&needers_, &needers_by_end_, &makers_, &writers_}) lists->restore(op);
     for (std::size_t left = cells_.ops[op].makes.size(); left > 0; --left) {
       cells_.holds[cells_.cell_of[replaced_.back()]] = replaced_.back();

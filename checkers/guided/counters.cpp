@@ -3,8 +3,10 @@
 // begin before it ends. That bounds the total which it can still find, whatever their signs are.
 #include <algorithm>
 #include <cstdlib>
+#include <set>
 #include <utility>
 
+#include "checkers/guided/counter_plan.hpp"
 #include "checkers/guided/guide.hpp"
 #include "checkers/guided/guides.hpp"
 #include "checkers/guided/visibility.hpp"
@@ -97,6 +99,7 @@ class CounterGuide final : public Guide {
       crashed_before_end_[entry.op] = crashed.before(tasks[entry.op].end);
     }
     observers_ = {1, size(), std::move(observers)};
+    if (only_grows_) find_fall();
   }
 
   // It goes through the next events, in their order.
@@ -135,14 +138,32 @@ class CounterGuide final : public Guide {
       if (gap == 0 && addition.amount == 0 && is_pure) return Move::forced();
       return Move::at(task.end);
     }
+    const auto planned = plan_.find(totals_.back());
+    if (planned != plan_.end() && planned->second == addition.amount) return Move::at(0);
     // Additions commute. So one may overtake all that are no observers, or wait behind them.
     const std::uint32_t observed = observers_.first()->time;
     if (!task.required()) {
       if (observed > pending.due()) return Move::refused();
       return Move::as_last_resort((std::uint64_t{1} << 60) - magnitude(addition.amount));
     }
-    if (addition.amount == 0 || observed > task.end) return Move::forced();
+    if (addition.amount == 0 || (observed > task.end && planned == plan_.end()))
+      return Move::forced();
     return Move::at(task.end);
+  }
+
+  bool reconsider() override {
+    std::vector<TimedNumber> additions;
+    std::vector<TimedNumber> reads;
+    for (std::uint32_t op = 0; op < size(); ++op) {
+      const Addition& addition = additions_[op];
+      const Task& task = tasks[op];
+      if (!only_grows_ || (addition.found && addition.reach().up > 0)) return false;
+      if (addition.amount > 0) additions.push_back({task.begin, task.end, addition.amount});
+      if (addition.found && task.required())
+        reads.push_back({task.begin, task.end, *addition.found});
+    }
+    plan_ = plan_additions(totals_.front(), additions, std::move(reads));
+    return !plan_.empty();
   }
 
   void take(std::uint32_t op) override {
@@ -158,12 +179,29 @@ class CounterGuide final : public Guide {
   }
 
  private:
+  // Looks for an observer that found less than one which had ended before it began.
+  void find_fall() {
+    std::set<std::pair<std::uint32_t, std::uint32_t>> running;  // They are sorted by their ends.
+    std::uint32_t highest = kNone;
+    const auto found = [&](std::uint32_t op) { return *additions_[op].found; };
+    for (std::uint32_t op = 0; op < size() && conflict.empty(); ++op) {
+      if (!additions_[op].found || !tasks[op].required()) continue;
+      running.emplace(tasks[op].end, op);
+      for (; running.begin()->first < tasks[op].begin; running.erase(running.begin())) {
+        const std::uint32_t ended = running.begin()->second;
+        if (highest == kNone || found(ended) >= found(highest)) highest = ended;
+      }
+      if (highest != kNone && found(op) < found(highest)) conflict = {op, highest};
+    }
+  }
+
   static std::uint64_t magnitude(std::int64_t number) {
     return static_cast<std::uint64_t>(std::abs(number));
   }
 
   const std::vector<Addition> additions_;
   bool only_grows_ = true;
+  CounterPlan plan_;
   OpLists observers_;
   std::vector<Sums> crashed_before_end_;
   Sums crashed_used_;

@@ -6,8 +6,10 @@
 #include <algorithm>
 #include <boost/unordered/unordered_flat_set.hpp>
 #include <set>
+#include <tuple>
 #include <utility>
 
+#include "checkers/drains.hpp"
 #include "checkers/guided/guide.hpp"
 #include "checkers/guided/guides.hpp"
 #include "checkers/models/collection.hpp"
@@ -16,8 +18,7 @@ namespace faultline::guided {
 namespace {
 
 bool is_drain(const Call& call) {
-  static const Symbol drain = Symbol::of("drain");
-  return call.f == drain;
+  return call.f == kDrain;
 }
 
 Value::List items_handed_out(const Call& call) {
@@ -31,7 +32,7 @@ using Enqueues = boost::unordered_flat_map<Value, std::uint32_t>;
 class DeliveryGuide final : public Guide {
  public:
   DeliveryGuide(const ObjectHistory& object, const Enqueues& enqueues)
-      : Guide(object), object_(object), enqueued_(size()), wanted_(size(), kNone) {
+      : Guide(object), object_(object), taken_(size()), wanted_(size(), kNone) {
     std::vector<OpLists::Entry> drains;
     for (std::uint32_t op = 0; op < size(); ++op) {
       const Call& call = object.call_of(op);
@@ -50,6 +51,7 @@ class DeliveryGuide final : public Guide {
       tasks[op].useless = !tasks[op].required() && wanted_[op] == kNone;
     }
     drains_ = {1, size(), std::move(drains)};
+    find_turns();
   }
 
   std::optional<Fingerprint> look(const Pending&) override {
@@ -59,11 +61,12 @@ class DeliveryGuide final : public Guide {
   Move judge(std::uint32_t op, const Pending& pending) override {
     const Call& call = object_.call_of(op);
     const Task& task = tasks[op];
+    if (turn_before_[op] != kNone && !taken_[turn_before_[op]]) return Move::refused();
     if (models::adds(call)) {
       if (drains_.first()->time >= task.end) return Move::forced();
       return Move::at(std::min(task.end, wanted_[op]));
     }
-    const auto is_there = [&](std::uint32_t item) -> bool { return enqueued_[item]; };
+    const auto is_there = [&](std::uint32_t item) -> bool { return taken_[item]; };
     if (!std::ranges::all_of(sources[op], is_there)) return Move::refused();
     if (!is_drain(call)) return Move::forced();
     if (call.outcome == Outcome::unknown) {
@@ -90,7 +93,6 @@ class DeliveryGuide final : public Guide {
       if (due_.contains(item)) flip(item);
     }
     if (models::adds(call)) {
-      enqueued_[op] = true;
       flip(op);
     } else if (is_drain(call)) {
       if (call.outcome == Outcome::ok) change.unseen -= due_.size();
@@ -99,11 +101,12 @@ class DeliveryGuide final : public Guide {
       ++change.unseen;
     }
     path_.push_back(std::move(change));
+    taken_[op] = true;
     drains_.remove(op);
   }
 
   void undo(std::uint32_t op) override {
-    enqueued_[op] = false;
+    taken_[op] = false;
     for (const std::uint32_t item : path_.back().flipped) toggle_due(item);
     path_.pop_back();
     drains_.restore(op);
@@ -115,15 +118,32 @@ class DeliveryGuide final : public Guide {
     std::vector<std::uint32_t> flipped;
   };
 
+  // The steps of a drain that was taken apart must keep their order; see checkers/drains.hpp.
+  void find_turns() {
+    std::vector<std::tuple<std::int64_t, std::int64_t, std::uint32_t>> turns;
+    for (std::uint32_t op = 0; op < size(); ++op) {
+      const Call& call = object_.call_of(op);
+      const auto turn = models::adds(call) ? std::nullopt : turn_of(call.argument);
+      if (turn) turns.emplace_back(turn->drain, turn->number, op);
+    }
+    std::ranges::sort(turns);
+    turn_before_.resize(size(), kNone);
+    for (std::size_t i = 1; i < turns.size(); ++i) {
+      const auto& [drain, number, op] = turns[i - 1];
+      if (drain == std::get<0>(turns[i])) turn_before_[std::get<2>(turns[i])] = op;
+    }
+  }
+
   void toggle_due(std::uint32_t item) {
     if (due_.erase(item) == 0) due_.insert(item);
     print_.toggle(item);
   }
 
   const ObjectHistory& object_;
-  std::vector<bool> enqueued_;
+  std::vector<bool> taken_;
   std::vector<std::uint32_t> wanted_;  // The first operation that hands the item out begins then.
   std::set<std::uint32_t> due_;        // These items have not come out yet.
+  std::vector<std::uint32_t> turn_before_;
   OpLists drains_;
   Fingerprint print_;
   std::vector<Change> path_ = std::vector<Change>(1);
@@ -138,6 +158,7 @@ std::unique_ptr<Guide> guide_deliveries(const ObjectHistory& object, const Model
     const Call& call = object.call_of(op);
     if (models::adds(call) && !enqueues.try_emplace(call.argument, op).second) return nullptr;
     if (call.outcome == Outcome::unknown && !object.ops[op].crashed()) return nullptr;
+    if (object.ops[op].crashed() && turn_of(call.argument)) return nullptr;
   }
   return std::make_unique<DeliveryGuide>(object, enqueues);
 }

@@ -41,13 +41,14 @@ struct Fingerprint {
 // all, that must be possible with any forced operation, and with one of those that are not refused.
 struct Move {
   enum class Is : std::uint8_t { refused, possible, forced };
+  static constexpr std::uint64_t kLastResort = std::uint64_t{1} << 62;
   Is is = Is::refused;
-  std::uint64_t cost = 0;  // The cheapest move is tried first.
+  std::uint64_t cost = 0;  // The cheapest move is tried first. Most costs are deadlines.
 
   static Move refused() { return {}; }
   static Move forced() { return {Is::forced}; }
   static Move at(std::uint64_t cost) { return {Is::possible, cost}; }
-  static Move as_last_resort(std::uint64_t cost) { return at(cost + (std::uint64_t{1} << 62)); }
+  static Move as_last_resort(std::uint64_t cost) { return at(cost + kLastResort); }
 };
 
 // These are the pending operations that must happen.
@@ -80,16 +81,22 @@ class Guide {
   virtual ~Guide() = default;
 
   // Returns a fingerprint of all that pending operations can see of the state. Returns nullopt if
-  // the state can no longer lead to a pending answer. It is called first, and after each `take`.
+  // the state can no longer lead to a pending answer. It is called at least after each `take`.
   virtual std::optional<guided::Fingerprint> look(const guided::Pending& pending) = 0;
   // Says whether an open operation may come next. It is called only right after `look`.
   virtual guided::Move judge(std::uint32_t op, const guided::Pending& pending) = 0;
   virtual void take(std::uint32_t op) = 0;
   virtual void undo(std::uint32_t op) = 0;  // It takes back the last operation of the order.
+  // This is called once, when the search has been stuck for long. If it returns true, the guide has
+  // worked out better costs, and the search begins again.
+  virtual bool reconsider() { return false; }
   // Returns the size of what grows while the search goes on.
   virtual std::size_t memory_bytes() const { return 0; }
 
-  std::vector<Task> tasks;  // There is one for each operation of the object.
+  std::vector<Task> tasks;      // There is one for each operation of the object.
+  bool allows_restarts = true;  // The search may then deviate from the costs where it is stuck.
+  // This says that `look` tells the whole state, and that no crashed operation is ever forced.
+  bool allows_dominance = false;
   // If the constructor found that there is no order, these operations have to do with it.
   std::vector<std::uint32_t> conflict;
   // The rest only helps to find a small part of the history that shows a violation. It says of each

@@ -4,6 +4,7 @@
 #include <array>
 #include <utility>
 
+#include "checkers/guided/guides.hpp"
 #include "checkers/guided/plain.hpp"
 #include "checkers/linearizability/relaxation.hpp"
 
@@ -12,7 +13,7 @@ namespace {
 
 // Parts have so many operations on either side of the obstacle. Each round through them allows
 // four times the steps of the one before.
-constexpr std::array<std::uint32_t, 6> kReaches = {0, 8, 24, 64, 256, 2048};
+constexpr std::array<std::uint32_t, 7> kReaches = {0, 1, 8, 24, 64, 256, 2048};
 constexpr std::uint64_t kFirstStepsOfPart = 8192;
 constexpr std::uint64_t kStepsUntilStuck = 2048;
 
@@ -22,7 +23,7 @@ GuidedSearch::GuidedSearch(const ObjectHistory& object, const Model& model,
                            std::unique_ptr<Guide> guide, bool with_parts)
     : object_(object),
       model_(model),
-      with_parts_(with_parts && model.loosen != nullptr),
+      with_parts_(with_parts && can_loosen(model)),
       whole_(std::move(guide)) {}
 
 Progress GuidedSearch::advance(std::uint64_t steps) {
@@ -58,7 +59,8 @@ bool GuidedSearch::refute(std::uint64_t steps) {
 
 void GuidedSearch::begin_part() {
   const std::size_t round = parts_ / kReaches.size();
-  const std::vector<bool> kept = ops_around_obstacle(kReaches[parts_++ % kReaches.size()]);
+  std::vector<bool> kept = ops_around_obstacle(kReaches[parts_++ % kReaches.size()]);
+  if (std::ranges::count(kept, false) == 0) kept.flip();  // The whole has its own walk.
   steps_left_in_part_ = kFirstStepsOfPart << 2 * round;
   // Making a part takes a pass over the history, so the whole gets its time between two rounds.
   if (parts_ % kReaches.size() == 0) steps_until_part_ *= 4;
@@ -67,7 +69,7 @@ void GuidedSearch::begin_part() {
     if (kept[op]) part_ops_.push_back(op);
   }
   part_history_ = Relaxation(object_, model_, {}).keep(kept);
-  auto guide = model_.guide == nullptr ? nullptr : model_.guide(part_history_, model_);
+  auto guide = can_guide(model_) ? model_.guide(part_history_, model_) : nullptr;
   part_.emplace(guide ? std::move(guide) : std::make_unique<PlainGuide>(part_history_, model_));
 }
 
@@ -86,7 +88,7 @@ std::vector<bool> GuidedSearch::ops_around_obstacle(std::uint32_t reach) const {
   };
   for (std::uint32_t op = 0; op < ops.size(); ++op) {
     const std::uint32_t last = ops[op].crashed() ? ops[op].invoked : ops[op].returned;
-    const bool is_near = op < middle + reach && last >= from;
+    const bool is_near = reach > 0 && op < middle + reach && last >= from;
     if (is_near || guide.blamed_at[op] >= std::max(from, 1U)) keep(op);
   }
   keep(obstacle_);

@@ -9,6 +9,12 @@ namespace faultline::guided {
 using TimedCalls = std::vector<TimedCall>;
 using Loosened = std::optional<std::vector<Call>>;
 
+// These return whether the model has such a function that can be trusted. A copy of a built-in
+// model with another `step` or `prepare` still has the functions of the original, which would judge
+// it by the original's rules.
+bool can_guide(const Model& model);
+bool can_loosen(const Model& model);
+
 std::unique_ptr<Guide> guide_registers(const ObjectHistory& object, const Model& model);
 Loosened loosen_registers(const Value& initial, const TimedCalls& ops);
 

@@ -111,7 +111,8 @@ Loosened loosen_holds(const TimedCalls& ops, bool has_owners) {
   return calls;
 }
 
-// Tokens only rise, so no acquire may overtake a required one with a lower token.
+// It tries first what ends first. Tokens only rise, so no acquire may overtake a
+// required one with a lower token.
 class TokenGuide final : public PlainGuide {
  public:
   TokenGuide(const ObjectHistory& object, const Model& model) : PlainGuide(object, model) {
@@ -123,6 +124,15 @@ class TokenGuide final : public PlainGuide {
       if (tasks[op].required() && tokens_[op].is_integer()) entries.push_back({0, 0, op});
     }
     std::ranges::stable_sort(entries, {}, [&](auto entry) { return tokens_[entry.op]; });
+    allows_restarts = allows_dominance = true;
+    std::uint32_t latest = kNone;  // Of those with lower tokens, this one began last.
+    for (std::size_t i = 1; i < entries.size(); ++i) {
+      const std::uint32_t lower = entries[i - 1].op;
+      const std::uint32_t op = entries[i].op;
+      if (latest == kNone || tasks[lower].begin > tasks[latest].begin) latest = lower;
+      if (tokens_[op] == tokens_[lower]) conflict = {op, lower};
+      if (tasks[op].end < tasks[latest].begin) conflict = {latest, op};
+    }
     by_token_ = {1, size(), std::move(entries)};
   }
 

@@ -10,6 +10,7 @@ PlainGuide::PlainGuide(const ObjectHistory& object, const Model& model)
     pure_.push_back(model.pure(object.call_of(op)));
     tasks[op].useless = pure_.back() && !tasks[op].required();
   }
+  allows_restarts = false;
   path_.push_back(number_of(object.initial));
 }
 

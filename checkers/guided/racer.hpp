@@ -19,8 +19,8 @@ class Racer {
   Racer(const ObjectHistory& object, const Model& model, const Limits& limits,
         const Reductions& reductions);
 
-  // Runs the guided search alone, for as long as nearly all histories need. This function and the
-  // next return nullopt if the history is not decided, also when a limit is reached.
+  // If there is a guide, this runs it alone and then beside the plain search, for as long as nearly
+  // all histories need. This function and the next return nullopt if the history is not decided.
   std::optional<Decision> take_head_start();
   // Runs each search for about the time that the other searches need for `slice` steps.
   std::optional<Decision> take_turn(std::uint64_t slice);
@@ -32,6 +32,7 @@ class Racer {
 
  private:
   std::optional<Decision> run(std::optional<GuidedSearch>& search, std::uint64_t steps);
+  bool is_within_limits() const;
   Decision decision_of(const GuidedSearch& search, Progress progress) const;
 
   const std::chrono::steady_clock::time_point start_ = std::chrono::steady_clock::now();

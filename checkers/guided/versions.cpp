@@ -34,6 +34,7 @@ class VersionGuide final : public PlainGuide {
   VersionGuide(const ObjectHistory& object, const Model& model)
       : PlainGuide(object, model), object_(object) {
     for (const auto& op : object.ops) accesses_.push_back(version_access(object.calls[op.call]));
+    allows_restarts = true;
     const auto is_loosened = [](const Call& call) { return call.f == kAfterOthers; };
     if (std::ranges::none_of(object.calls, is_loosened)) pin_writers();
     std::vector<OpLists::Entry> entries;

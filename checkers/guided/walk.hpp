@@ -2,6 +2,11 @@
 // 2017): it appends any open operation to the order, and takes it back at a dead end. Its guide
 // says which operations to try, and which first. Of open operations of one kind, it tries only the
 // one that ends first; see "symmetry" in linearizability/expansion.hpp. Only one thread may use it.
+//
+// The reason for a dead end may lie far back, with too many alternatives in between. So a walk that
+// is stuck restarts from an earlier place, with random changes to the costs. Distances and patience
+// follow the sequence of Luby, Sinclair and Zuckerman (1993). That loses no order: it forgets the
+// places on the way back, and remembers only those from which everything was tried.
 #pragma once
 
 #include <boost/unordered/unordered_flat_set.hpp>
@@ -9,6 +14,7 @@
 
 #include "checkers/guided/guide.hpp"
 #include "checkers/linearizability/search.hpp"
+#include "harness/core/rng.hpp"
 
 namespace faultline::guided {
 
@@ -25,7 +31,7 @@ class Walk {
   std::uint32_t obstacle() const { return obstacle_; }
   std::uint64_t steps_at_obstacle() const { return steps_at_obstacle_; }
   std::size_t longest() const { return longest_; }
-  std::uint64_t visited() const { return visited_.size(); }
+  std::uint64_t visited() const { return entered_; }
   std::size_t memory_bytes() const;
 
  private:
@@ -41,6 +47,10 @@ class Walk {
   };
 
   void enter();
+  bool is_dominated(Fingerprint place) const;
+  void restart();
+  void go_back_to(std::size_t depth);
+  std::uint64_t with_noise(std::uint64_t cost);
   void find_open();
   void take(std::uint32_t op);
   void undo();
@@ -52,11 +62,19 @@ class Walk {
   std::vector<std::uint32_t> open_;
   std::vector<Choice> choices_;  // The last one is tried next.
   Trace order_;
+  Trace crashed_;                    // These operations of the order are not required.
+  std::vector<Fingerprint> places_;  // It has one for each beginning of the order that was entered.
   Fingerprint taken_;
+  Rng rng_{1};
+  std::uint64_t restarts_ = 0;  // There were so many at the present obstacle.
+  std::uint64_t next_restart_ = 0;
+  std::uint64_t noise_ = 0;
+  std::uint64_t entered_ = 0;
   boost::unordered_flat_set<Fingerprint> visited_;
   std::uint32_t obstacle_ = kNone;
   std::uint64_t steps_at_obstacle_ = 0;
   std::size_t longest_ = 0;
+  bool has_reconsidered_ = false;
   bool complete_ = false;
 };
 

@@ -6,6 +6,7 @@
 #include <numeric>
 #include <utility>
 
+#include "checkers/guided/guides.hpp"
 #include "checkers/linearizability/refutation.hpp"
 #include "checkers/linearizability/relaxation.hpp"
 #include "checkers/unique/decide_unique.hpp"
@@ -40,11 +41,12 @@ class CoreFinder {
 
   std::optional<Core> find() {
     if (decision_.refuted) return find_within(*decision_.refuted);
-    if (!decision_.conflict.empty() && model_.loosen != nullptr) {
+    if (auto core = find_with_few_reads()) return core;
+    if (!decision_.conflict.empty() && guided::can_loosen(model_)) {
       if (auto core = find_in_part(decision_.conflict)) return core;
     }
     // Items may be left out of what begins empty.
-    if (model_.loosen == nullptr && !decision_.conflict.empty() &&
+    if (!guided::can_loosen(model_) && !decision_.conflict.empty() &&
         object_.initial.items().empty()) {
       const std::vector<std::uint32_t> simpler = conflict_without_takers();
       if (!simpler.empty()) {
@@ -53,7 +55,7 @@ class CoreFinder {
       if (auto core = find_in_conflict(decision_.conflict)) return core;
     }
     const auto all = static_cast<std::uint32_t>(object_.ops.size());
-    if (model_.loosen != nullptr && !object_.has_rules()) {
+    if (guided::can_loosen(model_) && !object_.has_rules()) {
       if (auto core = find_near_failure()) return core;
     }
     // With states the failure says that there is no linearization up to the return of its op.
@@ -104,6 +106,27 @@ class CoreFinder {
       kept.push_back(chosen || (item && item->is_nothing() && !model_.pure(call)));
     }
     return minimal(relaxation, std::move(kept), view);
+  }
+
+  // Two reads may show that an update was lost, but a person would rather see that update. So a
+  // short history first loses its reads, if a very small core is left then.
+  std::optional<Core> find_with_few_reads() {
+    constexpr std::size_t kMaxOps = 4;
+    if (object_.has_rules() || !guided::can_loosen(model_) || failing_ > kMaxReadable ||
+        decision_.failure->states.empty()) {
+      return std::nullopt;
+    }
+    const View view{0, decision_.failure->op.completion + 1};
+    const Relaxation relaxation(object_, model_, view);
+    std::vector<bool> kept = relaxation.most();
+    Units reads;
+    for (std::uint32_t i = 0; i < kept.size(); ++i) {
+      if (model_.pure(object_.call_of(relaxation.ops()[i]))) reads.push_back({i});
+    }
+    steps_ = kLeastSteps;
+    minimize(relaxation, std::move(reads), kept);
+    auto core = minimal(relaxation, std::move(kept), view);
+    return core && core->ops.size() <= kMaxOps ? core : std::nullopt;
   }
 
   std::optional<Core> find_near_failure() {
@@ -165,14 +188,16 @@ class CoreFinder {
     limits.time -=
         std::chrono::duration_cast<std::chrono::milliseconds>(SteadyClock::now() - start_);
     // What is part of a conflict needs no search either.
-    const bool is_guided = !object_.has_rules() && model_.guide != nullptr;
+    const bool is_guided = !object_.has_rules() && guided::can_guide(model_);
     const bool races = is_guided || !decision_.conflict.empty();
     const Decision decision =
         search(relaxed, model_, limits,
                {{.refute = false}, races ? Strategy::race : Strategy::depth_first});
     if (decision.verdict != Verdict::invalid) {
-      if (relaxed.ops.size() > kMaxReadable)
-        wasted_ += decision.configurations + relaxed.ops.size();
+      const bool is_decided = decision.verdict == Verdict::valid;
+      const std::uint64_t work =
+          relaxed.ops.size() + (is_decided || !object_.has_rules() ? decision.configurations : 0);
+      if (relaxed.ops.size() > kMaxReadable) wasted_ += work;
       return false;
     }
     steps_ = kLeastSteps + 4 * decision.configurations;
@@ -182,7 +207,7 @@ class CoreFinder {
   // A violation that rests on counting, such as one acquire more than all releases, needs nearly
   // all ops. Trying to leave out each of them would take quadratic time.
   bool is_hopeless() const {
-    return model_.loosen != nullptr && !object_.has_rules() &&
+    return (object_.has_rules() || guided::can_loosen(model_)) &&
            wasted_ > kMinWaste + 8 * object_.ops.size();
   }
 

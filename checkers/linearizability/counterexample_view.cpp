@@ -70,7 +70,7 @@ class Viewer {
 
  private:
   bool is_loosened() const {
-    return core_ && !core_->ops.empty() && model_.loosen != nullptr && !object_.has_rules();
+    return core_ && !core_->ops.empty() && guided::can_loosen(model_) && !object_.has_rules();
   }
 
   // A guided search may be stuck long before the wrong answer, so the core knows better.
@@ -106,7 +106,7 @@ class Viewer {
     }
     if (answers.empty()) return std::nullopt;
     return CounterexampleView::Cause{
-        fmt::format("Leaving the other operations aside, {}.", fmt::join(answers, "; "))};
+        fmt::format("Without the operations that are not shown, {}.", fmt::join(answers, "; "))};
   }
 
   std::string heading() const {
@@ -146,6 +146,13 @@ class Viewer {
   std::optional<CounterexampleView::Cause> cause() const {
     if (core_ && model_.pure(object_.call_of(failing_))) {
       if (auto lost = find_lost_update(history_, object_, model_, *core_)) return lost;
+    }
+    // Appends make texts that no single operation wrote.
+    if (is_loosened() && model_.value_effect != nullptr && core_->ops.size() > 1) {
+      auto cause = find_likely_cause(history_, key_, object_, model_, failing_);
+      const bool blames_failure = cause && cause->position != CounterexampleView::kOpen &&
+                                  history_[cause->position].type == OpType::fail;
+      return blames_failure ? cause : std::nullopt;
     }
     auto cause = find_likely_cause(history_, key_, object_, model_, failing_);
     if (cause || !core_) return cause;

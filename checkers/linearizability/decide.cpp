@@ -19,8 +19,8 @@ using SteadyClock = std::chrono::steady_clock;
 
 constexpr std::string_view kUniqueValues = "unique values";
 constexpr std::size_t kMostToExplain = 2000;  // ops
-constexpr std::size_t kMaxWalkedToExplain = 256;
-constexpr std::uint64_t kStepsToExplainWalk = 20'000;
+constexpr std::size_t kFewOps = 256;
+constexpr std::uint64_t kFewSteps = 20'000;
 constexpr std::uint64_t kFirstSlice = 256;
 constexpr std::uint64_t kLongestSlice = 1 << 16;
 constexpr std::uint64_t kFirstOfRefutation = 1 << 13;  // before that the whole may be done as soon
@@ -281,14 +281,15 @@ Decision decide(const ObjectHistory& object, const Model& model, const Limits& l
   Decision decision = search(object, model, limits, options);
   // Where no search was needed, one for the sake of the explanation may be: states get large.
   const bool is_walked = decision.search == guided::kGuided || decision.search == guided::kPlain;
-  const bool unexplained = is_walked ? object.ops.size() <= kMaxWalkedToExplain
+  const bool unexplained = is_walked ? object.ops.size() <= kFewOps
                            : decision.search == kUniqueValues
                                ? object.ops.size() <= kMostToExplain
                                : object.has_rules() || model.distance != nullptr;
   if (decision.verdict == Verdict::invalid && unexplained) {
     Limits left = limits;
     left.time -= std::chrono::duration_cast<std::chrono::milliseconds>(SteadyClock::now() - start);
-    if (is_walked) left.steps = std::min(left.steps, kStepsToExplainWalk);
+    const bool is_long = decision.search == kUniqueValues && object.ops.size() > kFewOps;
+    if (is_walked || is_long) left.steps = std::min(left.steps, kFewSteps / (is_long ? 4 : 1));
     explain_as_recorded(object, model, left, options.reductions, decision);
   }
   return decision;

@@ -75,7 +75,7 @@ std::optional<Cause> find_lost_update(const History& history, const ObjectHistor
   std::vector<int> uses(object.calls.size());
   for (const std::uint32_t op : relaxation.ops()) {
     kept.push_back(std::ranges::binary_search(core.ops, object.ops[op].invoked));
-    if (kept.back()) ++uses[object.ops[op].call];
+    ++uses[object.ops[op].call];
   }
   Limits limits;
   limits.steps = kMaxSteps / core.ops.size();

@@ -1,4 +1,5 @@
 #include "checkers/linearizability/relaxation.hpp"
+#include "checkers/guided/guides.hpp"
 
 #include <algorithm>
 #include <boost/unordered/unordered_flat_map.hpp>
@@ -126,6 +127,10 @@ ObjectHistory Relaxation::keep(const std::vector<bool>& kept) const {
   if (object_.has_rules()) free_values(kept, relaxed);
   if (can_loosen()) loosen(kept, relaxed);
   return relaxed;
+}
+
+bool Relaxation::can_loosen() const {
+  return !object_.has_rules() && guided::can_loosen(model_);
 }
 
 std::vector<TimedCall> Relaxation::timed_calls(const std::vector<bool>& kept) const {

@@ -73,7 +73,7 @@ class Relaxation {
   ObjectHistory keep(const std::vector<bool>& kept) const;
 
  private:
-  bool can_loosen() const { return model_.loosen != nullptr && !object_.has_rules(); }
+  bool can_loosen() const;
   std::vector<TimedCall> timed_calls(const std::vector<bool>& kept) const;
   void loosen(const std::vector<bool>& kept, ObjectHistory& relaxed) const;
   bool has_items() const;

@@ -13,21 +13,25 @@ namespace {
 namespace multi_register_model {
 
 bool is_read(const Value& action) {
-  return action == Value("read") || action == Value("r");
+  return action.is_text() && (action.text() == "read" || action.text() == "r");
 }
 
 bool is_write(const Value& action) {
-  return action == Value("write") || action == Value("w");
+  return action.is_text() && (action.text() == "write" || action.text() == "w");
+}
+
+Value key_of(const Value& entry) {
+  return entry.is_pair() ? Value(entry.pair().first) : entry.list().at(0);
 }
 
 // The entry of `key` in a sorted state, or where it would be.
 auto position_of(Value::List& state, const Value& key) {
   return std::lower_bound(state.begin(), state.end(), key,
-                          [](const Value& entry, const Value& k) { return entry.items()[0] < k; });
+                          [](const Value& entry, const Value& k) { return key_of(entry) < k; });
 }
 
 bool is_at(const Value::List& state, Value::List::const_iterator it, const Value& key) {
-  return it != state.end() && it->items()[0] == key;
+  return it != state.end() && key_of(*it) == key;
 }
 
 void write(Value::List& state, const Value& key, const Value& value) {
@@ -98,7 +102,7 @@ Call prepare(Call call, const ModelOptions& options) {
 std::optional<Value> step(const Value& state, const Call& call) {
   Value::List registers = state.list();
   for (const Value& action : call.argument.list()) {
-    const Value::List parts = action.items();
+    const Value::List& parts = action.list();
     if (is_write(parts[0])) {
       write(registers, parts[1], parts[2]);
       continue;

@@ -46,8 +46,8 @@ struct Caller {
 
   Call on_counter(const Value& state) {
     if (rng.chance(2, 5)) return call_of("read", {}, state);
-    const std::int64_t amount = values == 0 ? 1 + below(3) : number() - 1;
-    if (rng.chance(4, 5)) return call_of("add", amount);
+    const std::int64_t amount = values == 0 ? 1 + below(5) : number() - 1;
+    if (values == 0 || rng.chance(4, 5)) return call_of("add", amount);
     return call_of("add", amount,
                    rng.chance(1, 2) ? returned::as(returned::kBefore, state)
                                     : returned::as(returned::kAfter, state.integer() + amount));
@@ -241,6 +241,44 @@ TEST(GuidedProperty, ManyClientsWithTimeOutsAreDecidedInFewSteps) {
     ASSERT_EQ(decision.verdict, Verdict::invalid);
     EXPECT_LE(find_core(wrong, model, decision, limits).value().ops.size(), 8U);
   }
+}
+
+// Without a plan, a walk spends crashed additions too early in some of these.
+TEST(GuidedProperty, BusyCountersAreDecided) {
+  const Model& model = *find_model("counter");
+  Rng rng(1);
+  for (int i = 0; i < 12; ++i) {
+    const ObjectHistory object = busy_history({model, rng}, {2000, 30, 3});
+    EXPECT_EQ(guided::Walk(model.guide(object, model)).advance(200'000), Progress::valid) << i;
+  }
+}
+
+// These are too long for brute force, but long enough for restarts.
+TEST(GuidedProperty, RestartsLoseNoOrder) {
+  Rng rng(seed());
+  int decided = 0;
+  for (int i = 0; i < 100; ++i) {
+    const Model& model = *find_model(kBusyModels[rng.below(kBusyModels.size())]);
+    const ObjectHistory object = busy_history({model, rng, 4}, {150, 12, 3});
+    guided::Walk walk(model.guide(object, model));
+    const Progress progress = walk.advance(50'000);
+    ASSERT_NE(progress, Progress::invalid) << "FAULTLINE_SEED=" << seed();
+    if (progress == Progress::running) continue;
+    EXPECT_TRUE(is_linearization(object, model, walk.order()));
+    ++decided;
+  }
+  EXPECT_GT(decided, 70);
+}
+
+TEST(GuidedProperty, ACopyOfAModelIsJudgedByItsOwnStep) {
+  Model capped = *find_model("counter");
+  Rng rng(1);
+  const ObjectHistory object = busy_history({capped, rng}, {30, 1});
+  capped.step = [](const Value& state, const Call& call) -> std::optional<Value> {
+    const auto next = find_model("counter")->step(state, call);
+    return next && next->integer() <= 5 ? next : std::nullopt;
+  };
+  EXPECT_EQ(decide(object, capped).verdict, Verdict::invalid);
 }
 
 TEST(GuidedProperty, AModelWithOnlyAStepGainsFromThePlainOrder) {

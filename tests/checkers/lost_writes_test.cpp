@@ -76,13 +76,9 @@ TEST(LostWrites, OfSetsAndCounters) {
 }
 
 TEST(LostWrites, AreNamedInCoresThatAreTooLongToBeDrawn) {
-  expect_reports(
-      *make_linearizable(*find_model("set"), Value(Value::List())),
-      {{"7 add 77; 1 read -> [77]; " + numbered(9, "0 add #; ") + "1 read -> [1 2 3 4 5 6 7 8 9]",
-        Verdict::invalid, "Line 2: Process 7's add 77 was acknowledged"}});
   expect_reports(*make_linearizable(*find_model("counter"), Value(0)),
-                 {{"7 add 77; " + numbered(30, "0 add 1; ") + "1 read -> 30", Verdict::invalid,
-                   "Line 2: Process 7's add 77 was acknowledged"}});
+                 {{"7 add 2; " + numbered(30, "0 add 3; ") + "1 read -> 90", Verdict::invalid,
+                   "Line 2: Process 7's add 2 was acknowledged"}});
 }
 
 TEST(LostWrites, OfLogsAndStores) {

@@ -86,7 +86,8 @@ TEST(Verify, ACoreOfACollectionLeavesOutOnlyWholeItems) {
   expect_proof("fifo-queue", twice, core({4, 6}), "fails: op 0|must not be left out");
   expect_proof("fifo-queue", twice, core({4, 6}, 4), "fails|starts inside");
   expect_proof("fifo-queue", "0 dequeue -> 1; 0 dequeue -> 2", core({2}), "fails: op 0", "1,2");
-  expect_proof("counter", "0 add 1; 0 read -> 1", core({2}), "fails: op 0|must not be left out");
+  expect_proof("counter", "0 add 1; 0 read -> 1", core({2}), "fails|are linearizable");
+  expect_proof("counter", "0 add 1; 0 read -> 2", core({2}), "holds");
   expect_proof("set", "0 add 1; 0 add 2; 0 read -> [1 2]", core({0, 4}), "fails|are linearizable");
 }
 

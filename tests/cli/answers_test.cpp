@@ -173,15 +173,16 @@ TEST_F(AnswersTest, AWriteThatTimedOutAndIsCalledAFailureIsPointedOut) {
 // A key whose first read is wrong, and one that nobody can decide.
 std::string one_wrong_and_one_hopeless() {
   std::string text;
-  for (const char* type : {"invoke", "ok"}) {
+  for (const char* type : {"invoke", "info"}) {
     for (int i = 0; i < 40; ++i) {
-      text += fmt::format("{{:process {0}, :type :{1}, :f :add, :key 1, :value {0}}}\n", i, type);
+      text += fmt::format("{{:process {0}, :type :{1}, :f :add, :key 1, :value {2}}}\n", i, type,
+                          2 * i + 2);
     }
   }
-  for (const auto& [key, found] : {std::pair{1, 99}, {2, 7}}) {
+  for (const auto& [key, found] : {std::pair{1, 821}, {2, 7}}) {
     text += fmt::format(
-        "{{:process 0, :type :invoke, :f :read, :key {0}, :value nil}}\n"
-        "{{:process 0, :type :ok, :f :read, :key {0}, :value [{1}]}}\n",
+        "{{:process 40, :type :invoke, :f :read, :key {0}, :value nil}}\n"
+        "{{:process 40, :type :ok, :f :read, :key {0}, :value {1}}}\n",
         key, found);
   }
   return text;
@@ -189,13 +190,13 @@ std::string one_wrong_and_one_hopeless() {
 
 TEST_F(AnswersTest, OneWrongKeyIsEnoughAndCanBeVerified) {
   const Ended ended =
-      check(one_wrong_and_one_hopeless(), "--model set --time-limit 50 --evidence e.jsonl");
+      check(one_wrong_and_one_hopeless(), "--model counter --time-limit 50 --evidence e.jsonl");
   EXPECT_EQ(ended.code, 1) << ended.out;
   EXPECT_THAT(ended.out, HasSubstr("1 other key was not judged"));
   const Ended verified = program.run("verify e.jsonl");
   EXPECT_EQ(verified.code, 0) << verified.out;
   const Ended all =
-      check(one_wrong_and_one_hopeless(), "--model set --time-limit 1 --all-keys --json");
+      check(one_wrong_and_one_hopeless(), "--model counter --time-limit 1 --all-keys --json");
   EXPECT_EQ(all.code, 1);
   EXPECT_THAT(all.out, HasSubstr("\"unknown_keys\""));
 }

@@ -299,21 +299,22 @@ TEST_F(CheckTest, AClientOfTransactionsKeepsItsSessionAfterATimeout) {
   EXPECT_EQ(program.run("verify e").code, 0);
 }
 
-// Adds at the same time, and a read of what none of them made: there are 2^40 sets on the way.
+// Even amounts may have been added, and a read is odd. The search tries all 2^40 sets of them.
 std::string hopeless_history() {
   constexpr int kAdds = 40;
   std::string text;
-  for (const char* type : {"invoke", "ok"}) {
+  for (const char* type : {"invoke", "info"}) {
     for (int i = 0; i < kAdds; ++i) {
-      text += std::to_string(i) + "\t:" + type + "\t:add\t" + std::to_string(i) + "\n";
+      text += std::to_string(i) + "\t:" + type + "\t:add\t" + std::to_string(2 * i + 2) + "\n";
     }
   }
-  return text + "0\t:invoke\t:read\tnil\n0\t:ok\t:read\t[99]\n";
+  return text + "40\t:invoke\t:read\tnil\n40\t:ok\t:read\t821\n";
 }
 
 TEST_F(CheckTest, ATimeLimitEndsALongCheck) {
   program.write("h.txt", hopeless_history());
-  const Ended ended = program.run("check h.txt --model set --time-limit 0.2 --evidence e.jsonl");
+  const Ended ended =
+      program.run("check h.txt --model counter --time-limit 0.2 --evidence e.jsonl");
   EXPECT_EQ(ended.code, 2) << ended.err;
   EXPECT_THAT(ended.out, HasSubstr("ms were spent"));
   EXPECT_EQ(program.run("verify e.jsonl").code, 2) << "nothing is proved";
@@ -336,9 +337,9 @@ TEST_F(CheckTest, ClientsThatAreToldOfAreNamed) {
 
 TEST_F(CheckTest, AnInterruptionGivesTheStateSoFar) {
   program.write("h.txt", hopeless_history());
-  const Ended ended = program.shell(
-      kAwaitWork +
-      "\"$P\" check h.txt --model set --time-limit 100 & await_work $! 30; kill -TERM $!; wait $!");
+  const Ended ended = program.shell(kAwaitWork +
+                                    "\"$P\" check h.txt --model counter --time-limit 100 & "
+                                    "await_work $! 30; kill -TERM $!; wait $!");
   EXPECT_EQ(ended.code, 2) << ended.err;
   EXPECT_THAT(ended.out, HasSubstr("it was stopped"));
   EXPECT_THAT(ended.out, HasSubstr("undecided after"));

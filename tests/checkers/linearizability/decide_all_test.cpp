@@ -87,6 +87,14 @@ TEST_F(DecideAll, GivesEveryObjectItsVerdictInOrder) {
   EXPECT_TRUE(decide_all({}, model, {}).empty());
 }
 
+// Its guide would decide the following histories at once.
+Model unguided(const char* name) {
+  Model model = *find_model(name);
+  model.guide = nullptr;
+  model.loosen = nullptr;
+  return model;
+}
+
 // Adds at the same time, and a read of what none of them made: there are 2^40 sets on the way.
 History hopeless(int adds = 40) {
   HistoryBuilder history;
@@ -111,13 +119,13 @@ History hard_sum() {
 TEST_F(DecideAll, WhatTakesLongIsDecidedInALaterRound) {
   const Limits limits{.time = 600s, .stop_at_violation = true};
   constexpr std::uint64_t kFirstRound = 200'000;
-  const Model& counter = *find_model("counter");
+  const Model counter = unguided("counter");
   const auto hard = object_of(hard_sum(), counter);
   ASSERT_TRUE(decide(*hard, counter, {.steps = kFirstRound}).out_of_steps);
   for (const Judged& judged : decide_all({hard, hard, hard}, counter, limits)) {
     EXPECT_EQ(judged.decision.verdict, Verdict::valid) << judged.decision.reason;
   }
-  const Model& set = *find_model("set");
+  const Model set = unguided("set");
   const auto wrong = object_of(hopeless(15), set);
   ASSERT_TRUE(decide(*wrong, set, {.steps = kFirstRound}).out_of_steps);
   const auto easy = object_of(HistoryBuilder().done(0, "add", 1), set);
@@ -126,7 +134,7 @@ TEST_F(DecideAll, WhatTakesLongIsDecidedInALaterRound) {
 }
 
 TEST_F(DecideAll, OneViolationIsEnoughHoweverLongOthersTake) {
-  const Model& model = *find_model("set");
+  const Model model = unguided("set");
   Objects objects(4, object_of(hopeless(), model));
   objects.push_back(
       object_of(HistoryBuilder().done(0, "add", 1).done(1, "read", Value(Value::List())), model));

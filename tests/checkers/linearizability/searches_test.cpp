@@ -61,7 +61,8 @@ TEST(Searches, BreadthFirstFreesTheOrdersThatLedNowhere) {
 }
 
 TEST(Searches, TheFewestCrashedOperationsAreTriedFirst) {
-  const ScenarioObject sum("counter", sum_of_the_last_two());
+  ScenarioObject sum("counter", sum_of_the_last_two());
+  sum.model.guide = nullptr;
   const Decision decision = search(sum.object, sum.model, {.steps = 80'000});
   EXPECT_EQ(decision.verdict, Verdict::valid) << decision.reason;
 }
@@ -69,7 +70,9 @@ TEST(Searches, TheFewestCrashedOperationsAreTriedFirst) {
 TEST(Searches, AnUndecidedRaceReportsTheSearchThatGotFarthest) {
   // Only the breadth-first search gets past the first read, once the race has spent about 40,000
   // steps. A verdict takes millions.
-  const ScenarioObject sum("counter", sum_of_the_last_two() + "0 read -> -1");
+  ScenarioObject sum("counter", sum_of_the_last_two() + "0 read -> -1");
+  sum.model.guide = nullptr;
+  sum.model.loosen = nullptr;
   const Decision decision = search(sum.object, sum.model, {.steps = 60'000});
   EXPECT_EQ(decision.verdict, Verdict::unknown);
   // These are the invocations of the last two adds and of the first read.
