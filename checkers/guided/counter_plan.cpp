@@ -40,15 +40,17 @@ class CounterPlanner {
     ways_ = {{Way()}};
     std::size_t width = kMinWidth;
     std::size_t obstacle = 0;
+    CounterPlan farthest;
     while (ways_.size() <= gaps_.size() && work_left_ > 0) {
       if (ways_.size() > obstacle) width = kMinWidth;
       if (cross_gap(width)) continue;
-      if (width >= kMaxWidth) break;
+      if (ways_.size() > obstacle) farthest = best_plan();
       obstacle = std::max(obstacle, ways_.size());
+      if (width >= kMaxWidth) break;
       width *= 4;
       ways_.resize(ways_.size() - std::min(ways_.size() - 1, width / 2));
     }
-    return best_plan();
+    return ways_.size() > obstacle ? best_plan() : farthest;
   }
 
  private:

@@ -99,6 +99,7 @@ class CounterGuide final : public Guide {
       crashed_before_end_[entry.op] = crashed.before(tasks[entry.op].end);
     }
     observers_ = {1, size(), std::move(observers)};
+    find_unreachable();
     if (only_grows_) find_fall();
   }
 
@@ -179,6 +180,18 @@ class CounterGuide final : public Guide {
   }
 
  private:
+  // Looks for an observer whose total is beyond all additions that began before its end.
+  void find_unreachable() {
+    SumsByTime all;
+    for (std::uint32_t op = 0; op < size(); ++op) all.add(tasks[op].begin, additions_[op].reach());
+    for (std::uint32_t op = 0; op < size() && conflict.empty(); ++op) {
+      if (!additions_[op].found || !tasks[op].required()) continue;
+      const Sums may = all.before(tasks[op].end);
+      const std::int64_t gap = *additions_[op].found - totals_.front();
+      if (gap < may.down || gap > may.up) conflict = {op};
+    }
+  }
+
   // Looks for an observer that found less than one which had ended before it began.
   void find_fall() {
     std::set<std::pair<std::uint32_t, std::uint32_t>> running;  // They are sorted by their ends.

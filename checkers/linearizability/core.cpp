@@ -43,7 +43,7 @@ class CoreFinder {
     if (decision_.refuted) return find_within(*decision_.refuted);
     if (auto core = find_with_few_reads()) return core;
     if (!decision_.conflict.empty() && guided::can_loosen(model_)) {
-      if (auto core = find_in_part(decision_.conflict)) return core;
+      if (auto core = find_in_part(decision_.conflict, until_failure())) return core;
     }
     // Items may be left out of what begins empty.
     if (!guided::can_loosen(model_) && !decision_.conflict.empty() &&
@@ -58,12 +58,9 @@ class CoreFinder {
     if (guided::can_loosen(model_) && !object_.has_rules()) {
       if (auto core = find_near_failure()) return core;
     }
-    // With states the failure says that there is no linearization up to the return of its op.
-    const bool is_cut = !decision_.failure->states.empty();
-    const std::uint32_t cut = is_cut ? decision_.failure->op.completion + 1 : ObjectHistory::kNever;
     for (std::uint32_t reach = object_.has_rules() ? kFirstReach : all;; reach *= 4) {
       View view = view_around(object_, failing_, std::min(reach, all));
-      view.to = std::min(view.to, cut);
+      view.to = std::min(view.to, until_failure().to);
       if (auto core = find_within(view)) return core;
       if (reach >= all || spent()) return std::nullopt;
     }
@@ -116,7 +113,7 @@ class CoreFinder {
         decision_.failure->states.empty()) {
       return std::nullopt;
     }
-    const View view{0, decision_.failure->op.completion + 1};
+    const View view = until_failure();
     const Relaxation relaxation(object_, model_, view);
     std::vector<bool> kept = relaxation.most();
     Units reads;
@@ -134,16 +131,22 @@ class CoreFinder {
       if (reach >= failing_) break;
       std::vector<std::uint32_t> part(std::size_t{2} * reach);
       std::iota(part.begin(), part.end(), failing_ - reach);
-      if (auto core = find_in_part(part, kLeastSteps)) return core;
+      if (auto core = find_in_part(part, until_failure(), kLeastSteps)) return core;
+      // What came right after it may show with fewer ops that it was wrong.
+      auto core = find_in_part(part, {}, kLeastSteps);
+      if (core && std::ranges::count(core->ops, object_.ops[failing_].invoked) > 0) return core;
     }
     return std::nullopt;
   }
 
-  // The part ends with the failing op, if that is known.
-  std::optional<Core> find_in_part(const std::vector<std::uint32_t>& part,
+  // The view ends with the failing op, if no linearization gets past that.
+  View until_failure() const {
+    if (decision_.failure->states.empty()) return {};
+    return {0, decision_.failure->op.completion + 1};
+  }
+
+  std::optional<Core> find_in_part(const std::vector<std::uint32_t>& part, View view,
                                    std::uint64_t steps = 0) {
-    View view;
-    if (!decision_.failure->states.empty()) view.to = decision_.failure->op.completion + 1;
     const Relaxation relaxation(object_, model_, view);
     std::vector<bool> kept;
     for (const auto op : relaxation.ops()) kept.push_back(std::ranges::binary_search(part, op));

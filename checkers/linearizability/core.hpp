@@ -3,7 +3,7 @@
 // A core is a relaxation (relaxation.hpp) that is not linearizable either, and 1-minimal: without
 // any one of its ops it would be, or the search could not tell within its budget. Found by delta
 // debugging (Zeller and Hildebrandt 2002): leave out ever smaller parts of what is left, those
-// farthest from the failing op first.
+// farthest from the failing op first. A large core stays as it is once many attempts have failed.
 #pragma once
 
 #include <optional>

@@ -7,7 +7,6 @@
 #include <boost/unordered/unordered_flat_map.hpp>
 #include <boost/unordered/unordered_flat_set.hpp>
 #include <cassert>
-#include <tuple>
 
 #include "checkers/guided/guides.hpp"
 #include "checkers/linearizability/faults_until.hpp"
@@ -39,7 +38,9 @@ class Viewer {
       by_invocation_.emplace(object.ops[op].invoked, op);
     }
     failing_ = by_invocation_.at(decision.failure->op.invocation);
-    if (is_loosened() && decision.failure->states.empty()) blame_last_answer();
+    if (is_loosened() && decision.failure->states.empty()) {
+      failing_ = last_answer_in(object, model, *core);
+    }
   }
 
   CounterexampleView view() const {
@@ -56,7 +57,7 @@ class Viewer {
     view.more_states = states.size() - view.states.size();
     view.sentence = sentence(view);
     view.cause = cause();
-    if (!view.cause) view.cause = loosened_answers();
+    if (!view.cause && is_loosened()) view.cause = tell_loosened(history_, object_, model_, *core_);
     for (const std::uint32_t op : around()) view.around.push_back(operation(op));
     view.unused = unused();
     view.faults = faults_until(history_, object_.ops[failing_].returned);
@@ -71,42 +72,6 @@ class Viewer {
  private:
   bool is_loosened() const {
     return core_ && !core_->ops.empty() && guided::can_loosen(model_) && !object_.has_rules();
-  }
-
-  // A guided search may be stuck long before the wrong answer, so the core knows better.
-  void blame_last_answer() {
-    const auto rank = [&](std::size_t invoked) {
-      const std::uint32_t op = by_invocation_.at(static_cast<std::uint32_t>(invoked));
-      const Call& call = object_.call_of(op);
-      return std::tuple(!object_.ops[op].crashed(), model_.pure(call) || !call.result.is_nothing(),
-                        object_.ops[op].returned, op);
-    };
-    failing_ = std::get<3>(rank(std::ranges::max(core_->ops, {}, rank)));
-  }
-
-  // Says what is left of the answers in a loosened core, since the difference may be hard to see.
-  std::optional<CounterexampleView::Cause> loosened_answers() const {
-    if (!is_loosened() || core_->ops.size() > kMostBlamed) return std::nullopt;
-    const Relaxation relaxation(object_, model_, {core_->from, core_->to});
-    std::vector<bool> kept;
-    for (const std::uint32_t op : relaxation.ops()) {
-      kept.push_back(std::ranges::binary_search(core_->ops, object_.ops[op].invoked));
-    }
-    const ObjectHistory relaxed = relaxation.keep(kept);
-    std::vector<std::string> answers;
-    for (const ObjectHistory::Op& op : relaxed.ops) {
-      const Description recorded = model_.describe(object_.call_of(by_invocation_.at(op.invoked)));
-      const Call& call = relaxed.calls[op.call];
-      // Only a counter has something to say of the others.
-      if (call.f == guided::kAfterOthers && !call.result.is_integer()) continue;
-      const std::string claim = model_.describe(call).claim;
-      if (claim == recorded.claim) continue;
-      answers.push_back(
-          fmt::format("process {}'s {} {}", history_[op.invoked].process, recorded.subject, claim));
-    }
-    if (answers.empty()) return std::nullopt;
-    return CounterexampleView::Cause{
-        fmt::format("Without the operations that are not shown, {}.", fmt::join(answers, "; "))};
   }
 
   std::string heading() const {
@@ -147,14 +112,12 @@ class Viewer {
     if (core_ && model_.pure(object_.call_of(failing_))) {
       if (auto lost = find_lost_update(history_, object_, model_, *core_)) return lost;
     }
+    auto cause = find_likely_cause(history_, key_, object_, model_, failing_);
     // Appends make texts that no single operation wrote.
     if (is_loosened() && model_.value_effect != nullptr && core_->ops.size() > 1) {
-      auto cause = find_likely_cause(history_, key_, object_, model_, failing_);
-      const bool blames_failure = cause && cause->position != CounterexampleView::kOpen &&
-                                  history_[cause->position].type == OpType::fail;
-      return blames_failure ? cause : std::nullopt;
+      const bool has_event = cause && cause->position != CounterexampleView::kOpen;
+      return has_event && history_[cause->position].type == OpType::fail ? cause : std::nullopt;
     }
-    auto cause = find_likely_cause(history_, key_, object_, model_, failing_);
     if (cause || !core_) return cause;
     for (std::size_t i = 0; i < core_->ops.size() && i < kMostBlamed && !cause; ++i) {
       const auto op = by_invocation_.find(static_cast<std::uint32_t>(core_->ops[i]));

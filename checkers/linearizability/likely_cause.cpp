@@ -1,10 +1,13 @@
 #include "checkers/linearizability/likely_cause.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 
+#include "checkers/guided/guides.hpp"
 #include "checkers/linearizability/decide.hpp"
 #include "harness/core/tools/lost_answer.hpp"
 #include "harness/core/tools/utf8.hpp"
@@ -63,7 +66,45 @@ Cause recorded_as_failed(const Op& op, const std::string& value) {
                   printable(op.f.name()), value, op.process, error)};
 }
 
+std::uint32_t number_of_op(const ObjectHistory& object, std::size_t invoked) {
+  const auto op = std::ranges::lower_bound(object.ops, invoked, {}, &ObjectHistory::Op::invoked);
+  return static_cast<std::uint32_t>(op - object.ops.begin());
+}
+
 }  // namespace
+
+std::uint32_t last_answer_in(const ObjectHistory& object, const Model& model, const Core& core) {
+  const auto rank = [&](std::size_t invoked) {
+    const ObjectHistory::Op& op = object.ops[number_of_op(object, invoked)];
+    const Call& call = object.calls[op.call];
+    return std::tuple(!op.crashed(), model.pure(call) || !call.result.is_nothing(), op.returned);
+  };
+  return number_of_op(object, std::ranges::max(core.ops, {}, rank));
+}
+
+std::optional<Cause> tell_loosened(const History& history, const ObjectHistory& object,
+                                   const Model& model, const Core& core) {
+  constexpr std::size_t kMaxOps = 8;
+  if (core.ops.size() > kMaxOps) return std::nullopt;
+  const Relaxation relaxation(object, model, {core.from, core.to});
+  std::vector<bool> kept;
+  for (const std::uint32_t op : relaxation.ops()) {
+    kept.push_back(std::ranges::binary_search(core.ops, object.ops[op].invoked));
+  }
+  const ObjectHistory relaxed = relaxation.keep(kept);
+  std::vector<std::string> answers;
+  for (const ObjectHistory::Op& op : relaxed.ops) {
+    const Call& recorded = object.call_of(number_of_op(object, op.invoked));
+    const Call& call = relaxed.calls[op.call];
+    // Only a counter has something to say of the others.
+    if (call == recorded || (call.f == guided::kAfterOthers && !call.result.is_integer())) continue;
+    answers.push_back(fmt::format("process {}'s {} {}", history[op.invoked].process,
+                                  model.describe(recorded).subject, model.describe(call).claim));
+  }
+  if (answers.empty()) return std::nullopt;
+  return Cause{
+      fmt::format("Without the operations that are not shown, {}.", fmt::join(answers, "; "))};
+}
 
 std::optional<Cause> find_lost_update(const History& history, const ObjectHistory& object,
                                       const Model& model, const Core& core) {

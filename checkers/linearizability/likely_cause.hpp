@@ -37,4 +37,14 @@ std::optional<Value> value_seen(const Model& model, const Call& call);
 // The value that it makes: of a collection the item that it adds.
 std::optional<Value> value_made(const Model& model, const Call& call);
 
+// Returns the op of the object that gave the last answer in a core, which must not be empty. A
+// guided search may be stuck long before the wrong answer, so the core knows better.
+std::uint32_t last_answer_in(const ObjectHistory& object, const Model& model, const Core& core);
+
+// Says what is left of the answers in a small core that the model has loosened, since that may be
+// hard to see in a long answer. Returns nullopt if all are as they were recorded.
+std::optional<CounterexampleView::Cause> tell_loosened(const History& history,
+                                                       const ObjectHistory& object,
+                                                       const Model& model, const Core& core);
+
 }  // namespace faultline
