@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
+#include <numeric>
 #include <utility>
 
+#include "checkers/guided/guides.hpp"
 #include "checkers/linearizability/refutation.hpp"
 #include "checkers/linearizability/relaxation.hpp"
 #include "checkers/unique/decide_unique.hpp"
@@ -18,6 +20,8 @@ using SteadyClock = std::chrono::steady_clock;
 // multiple of what the last refutation took.
 constexpr std::uint64_t kFirstSteps = 200'000;
 constexpr std::uint64_t kLeastSteps = 20'000;
+constexpr std::size_t kMaxReadable = 64;  // A core with more ops need not be minimal.
+constexpr std::uint64_t kMinWaste = 300'000;
 
 class CoreFinder {
  public:
@@ -37,8 +41,13 @@ class CoreFinder {
 
   std::optional<Core> find() {
     if (decision_.refuted) return find_within(*decision_.refuted);
+    if (auto core = find_with_few_reads()) return core;
+    if (!decision_.conflict.empty() && guided::can_loosen(model_)) {
+      if (auto core = find_in_part(decision_.conflict, until_failure())) return core;
+    }
     // Items may be left out of what begins empty.
-    if (!decision_.conflict.empty() && object_.initial.items().empty()) {
+    if (!guided::can_loosen(model_) && !decision_.conflict.empty() &&
+        object_.initial.items().empty()) {
       const std::vector<std::uint32_t> simpler = conflict_without_takers();
       if (!simpler.empty()) {
         if (auto core = find_in_conflict(simpler)) return core;
@@ -46,12 +55,12 @@ class CoreFinder {
       if (auto core = find_in_conflict(decision_.conflict)) return core;
     }
     const auto all = static_cast<std::uint32_t>(object_.ops.size());
-    // With states the failure says that there is no linearization up to the return of its op.
-    const bool is_cut = !decision_.failure->states.empty();
-    const std::uint32_t cut = is_cut ? decision_.failure->op.completion + 1 : ObjectHistory::kNever;
+    if (guided::can_loosen(model_) && !object_.has_rules()) {
+      if (auto core = find_near_failure()) return core;
+    }
     for (std::uint32_t reach = object_.has_rules() ? kFirstReach : all;; reach *= 4) {
       View view = view_around(object_, failing_, std::min(reach, all));
-      view.to = std::min(view.to, cut);
+      view.to = std::min(view.to, until_failure().to);
       if (auto core = find_within(view)) return core;
       if (reach >= all || spent()) return std::nullopt;
     }
@@ -96,14 +105,65 @@ class CoreFinder {
     return minimal(relaxation, std::move(kept), view);
   }
 
+  // Two reads may show that an update was lost, but a person would rather see that update. So a
+  // short history first loses its reads, if a very small core is left then.
+  std::optional<Core> find_with_few_reads() {
+    constexpr std::size_t kMaxOps = 4;
+    if (object_.has_rules() || !guided::can_loosen(model_) || failing_ > kMaxReadable ||
+        decision_.failure->states.empty()) {
+      return std::nullopt;
+    }
+    const View view = until_failure();
+    const Relaxation relaxation(object_, model_, view);
+    std::vector<bool> kept = relaxation.most();
+    Units reads;
+    for (std::uint32_t i = 0; i < kept.size(); ++i) {
+      if (model_.pure(object_.call_of(relaxation.ops()[i]))) reads.push_back({i});
+    }
+    steps_ = kLeastSteps;
+    minimize(relaxation, std::move(reads), kept);
+    auto core = minimal(relaxation, std::move(kept), view);
+    return core && core->ops.size() <= kMaxOps ? core : std::nullopt;
+  }
+
+  std::optional<Core> find_near_failure() {
+    for (const std::uint32_t reach : {8U, kFirstReach, 4 * kFirstReach}) {
+      if (reach >= failing_) break;
+      std::vector<std::uint32_t> part(std::size_t{2} * reach);
+      std::iota(part.begin(), part.end(), failing_ - reach);
+      if (auto core = find_in_part(part, until_failure(), kLeastSteps)) return core;
+      // What came right after it may show with fewer ops that it was wrong.
+      auto core = find_in_part(part, {}, kLeastSteps);
+      if (core && std::ranges::count(core->ops, object_.ops[failing_].invoked) > 0) return core;
+    }
+    return std::nullopt;
+  }
+
+  // The view ends with the failing op, if no linearization gets past that.
+  View until_failure() const {
+    if (decision_.failure->states.empty()) return {};
+    return {0, decision_.failure->op.completion + 1};
+  }
+
+  std::optional<Core> find_in_part(const std::vector<std::uint32_t>& part, View view,
+                                   std::uint64_t steps = 0) {
+    const Relaxation relaxation(object_, model_, view);
+    std::vector<bool> kept;
+    for (const auto op : relaxation.ops()) kept.push_back(std::ranges::binary_search(part, op));
+    return minimal(relaxation, std::move(kept), view, steps);
+  }
+
   std::optional<Core> find_within(View view) {
     const Relaxation relaxation(object_, model_, view);
     return minimal(relaxation, relaxation.most(), view);
   }
 
-  std::optional<Core> minimal(const Relaxation& relaxation, std::vector<bool> kept, View view) {
-    steps_ = std::max(kFirstSteps, 4 * decision_.configurations);
+  // `steps`, unless it is 0, limits the first question.
+  std::optional<Core> minimal(const Relaxation& relaxation, std::vector<bool> kept, View view,
+                              std::uint64_t steps = 0) {
+    steps_ = steps > 0 ? steps : std::max(kFirstSteps, 4 * decision_.configurations);
     if (!refutes(relaxation, kept)) return std::nullopt;
+    wasted_ = 0;
     std::size_t before = 0;
     do {  // items may make way for ops, and the other way round
       before = count(kept);
@@ -131,11 +191,27 @@ class CoreFinder {
     limits.time -=
         std::chrono::duration_cast<std::chrono::milliseconds>(SteadyClock::now() - start_);
     // What is part of a conflict needs no search either.
-    const Strategy strategy = decision_.conflict.empty() ? Strategy::depth_first : Strategy::race;
-    const Decision decision = search(relaxed, model_, limits, {{}, strategy});
-    if (decision.verdict != Verdict::invalid) return false;
+    const bool is_guided = !object_.has_rules() && guided::can_guide(model_);
+    const bool races = is_guided || !decision_.conflict.empty();
+    const Decision decision =
+        search(relaxed, model_, limits,
+               {{.refute = false}, races ? Strategy::race : Strategy::depth_first});
+    if (decision.verdict != Verdict::invalid) {
+      const bool is_decided = decision.verdict == Verdict::valid;
+      const std::uint64_t work =
+          relaxed.ops.size() + (is_decided || !object_.has_rules() ? decision.configurations : 0);
+      if (relaxed.ops.size() > kMaxReadable) wasted_ += work;
+      return false;
+    }
     steps_ = kLeastSteps + 4 * decision.configurations;
     return true;
+  }
+
+  // A violation that rests on counting, such as one acquire more than all releases, needs nearly
+  // all ops. Trying to leave out each of them would take quadratic time.
+  bool is_hopeless() const {
+    return (object_.has_rules() || guided::can_loosen(model_)) &&
+           wasted_ > kMinWaste + 8 * object_.ops.size();
   }
 
   bool spent() const {
@@ -175,7 +251,7 @@ class CoreFinder {
       for (std::size_t i = begin; i < end; ++i) {
         for (const std::uint32_t op : units[i]) fewer[op] = false;
       }
-      if (refutes(relaxation, fewer)) {
+      if (!is_hopeless() && refutes(relaxation, fewer)) {
         kept = std::move(fewer);
       } else {
         for (std::size_t i = begin; i < end; ++i) needed.push_back(std::move(units[i]));
@@ -193,6 +269,7 @@ class CoreFinder {
   const SteadyClock::time_point start_;
   std::uint32_t failing_ = 0;  // in object_.ops
   std::uint64_t steps_ = 0;    // for the next question
+  std::uint64_t wasted_ = 0;   // This work on large cores has left out nothing.
 };
 
 }  // namespace

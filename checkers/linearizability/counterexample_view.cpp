@@ -8,6 +8,7 @@
 #include <boost/unordered/unordered_flat_set.hpp>
 #include <cassert>
 
+#include "checkers/guided/guides.hpp"
 #include "checkers/linearizability/faults_until.hpp"
 #include "checkers/linearizability/likely_cause.hpp"
 #include "checkers/linearizability/story.hpp"
@@ -37,6 +38,9 @@ class Viewer {
       by_invocation_.emplace(object.ops[op].invoked, op);
     }
     failing_ = by_invocation_.at(decision.failure->op.invocation);
+    if (is_loosened() && decision.failure->states.empty()) {
+      failing_ = last_answer_in(object, model, *core);
+    }
   }
 
   CounterexampleView view() const {
@@ -53,9 +57,10 @@ class Viewer {
     view.more_states = states.size() - view.states.size();
     view.sentence = sentence(view);
     view.cause = cause();
+    if (!view.cause && is_loosened()) view.cause = tell_loosened(history_, object_, model_, *core_);
     for (const std::uint32_t op : around()) view.around.push_back(operation(op));
     view.unused = unused();
-    view.faults = faults_until(history_, decision_.failure->op.completion);
+    view.faults = faults_until(history_, object_.ops[failing_].returned);
     view.counted = decision_.ops;
     view.linearized = decision_.linearization.size();
     view.path = path();
@@ -65,6 +70,10 @@ class Viewer {
   }
 
  private:
+  bool is_loosened() const {
+    return core_ && !core_->ops.empty() && guided::can_loosen(model_) && !object_.has_rules();
+  }
+
   std::string heading() const {
     const std::string key = key_.is_nothing() ? "" : fmt::format("key {}, ", key_.to_string());
     return fmt::format("{}model {}, initially {}", key, model_.name,
@@ -104,6 +113,11 @@ class Viewer {
       if (auto lost = find_lost_update(history_, object_, model_, *core_)) return lost;
     }
     auto cause = find_likely_cause(history_, key_, object_, model_, failing_);
+    // Appends make texts that no single operation wrote.
+    if (is_loosened() && model_.value_effect != nullptr && core_->ops.size() > 1) {
+      const bool has_event = cause && cause->position != CounterexampleView::kOpen;
+      return has_event && history_[cause->position].type == OpType::fail ? cause : std::nullopt;
+    }
     if (cause || !core_) return cause;
     for (std::size_t i = 0; i < core_->ops.size() && i < kMostBlamed && !cause; ++i) {
       const auto op = by_invocation_.find(static_cast<std::uint32_t>(core_->ops[i]));
