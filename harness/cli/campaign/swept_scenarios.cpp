@@ -150,7 +150,7 @@ bool is_swept_by_default(const PlanOptions& typed) {
   const Fields given = typed.given();
   for (const std::string& flag : scenario::words_of(
            "--nemesis-interval --sequences --burst --branches --require --data --keep-data "
-           "--prefer --reseed --lose --first-strike")) {
+           "--prefer --reseed --lose --first-strike --switches")) {
     if (given.contains(flag)) return false;
   }
   const TestPlan plan = typed.plan();
