@@ -34,7 +34,7 @@ Operation source(const ObjectHistory& object, std::uint32_t op) {
 // Says what makes a history hard, and what would make it easier.
 std::string advice_for(const Problem& problem) {
   const auto crashed = std::ranges::count_if(problem.object->ops, &ObjectHistory::Op::crashed);
-  return fmt::format("up to {} ops ran at once{}, so try more keys{} fewer clients for each{}",
+  return fmt::format("at most {} ran at once{}, so try more keys{} fewer clients for each{}",
                      problem.slots,
                      crashed == 0 ? "" : fmt::format(" and {} have no known outcome", crashed),
                      crashed == 0 ? " or" : ",", crashed == 0 ? "" : ", or longer time-outs");
