@@ -6,6 +6,7 @@
 // previous call. A release may find nothing to release, unless no call of its owner is missing.
 #include <algorithm>
 #include <map>
+#include <set>
 #include <utility>
 
 #include "checkers/guided/guides.hpp"
@@ -39,7 +40,7 @@ class HoldLoosener {
         kept_.add({0, op.invoked, op.returned});
         continue;
       }
-      first_missing_.try_emplace(owner_of(*op.call), op.invoked);
+      incomplete_.insert(owner_of(*op.call));
       if (!is_release(*op.call)) continue;
       Releases& releases = left_out_[{op.call->f.name(), op.call->argument}];
       releases.call = op.call;
@@ -60,9 +61,8 @@ class HoldLoosener {
           count_before(releases.invoked, op.returned) - count_before(releases.returned, since);
       if (times > 0) tried.push_back(attempts(*releases.call, times));
     }
-    const auto missing = first_missing_.find(owner_of(*op.call));
-    const bool may_fail =
-        is_release(*op.call) && missing != first_missing_.end() && missing->second < op.returned;
+    // Even a later missing call counts, since a slow call may have applied it too early.
+    const bool may_fail = is_release(*op.call) && incomplete_.contains(owner_of(*op.call));
     if (may_fail) tried.push_back(attempts(*op.call, 1));
     if (tried.empty()) return *op.call;
     return {kAfterOthers, Value::List{tried, may_fail ? Value() : packed(*op.call)}, {}};
@@ -91,7 +91,7 @@ class HoldLoosener {
 
   const bool has_owners_;
   Predecessors kept_;
-  std::map<Value, std::uint32_t> first_missing_;
+  std::set<Value> incomplete_;  // A call of each of these owners is left out.
   std::map<std::pair<std::string_view, Value>, Releases> left_out_;
 };
 

@@ -214,6 +214,16 @@ TEST(GuidedProperty, EveryModelAgreesWithBruteForce) {
   }
 }
 
+TEST(GuidedProperty, ALateReleaseThatIsLeftOutSpoilsNoEarlierOne) {
+  const Model& model = *find_model("semaphore");
+  ObjectHistory object;
+  object.initial = *model.parse_initial("2");
+  object.calls = {call_of("acquire", 1), call_of("release", 2), call_of("release", 1)};
+  object.ops = {{0, 0, 1}, {0, 2}, {1, 3, 4}, {2, 5}};
+  ASSERT_TRUE(compare_walks(object, model));
+  EXPECT_TRUE(compare_walks(Relaxation(object, model, {}).keep({true, true, true, false}), model));
+}
+
 constexpr std::array kBusyModels = {"kv-append", "kv", "counter", "set", "multi-register"};
 
 TEST(GuidedProperty, AmbiguousAnswersAgreeWithBruteForce) {
