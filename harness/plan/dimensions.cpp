@@ -201,7 +201,9 @@ void draw_swarm(const Fields& given, const Pool& pool, TestPlan& plan) {
 void draw_dimensions(const Fields& given, const Pool& pool, TestPlan& plan) {
   draw_table(given, pool, plan);
   const bool has_holds = std::ranges::count(plan.nemeses, kHoldNemesis) > 0;
-  if (has_holds && !given.contains("--switches") && Rng(plan.seed).split("--switches").chance(1, 3))
+  // Runs with switches share no start with the others, which a slow system cannot afford.
+  if (has_holds && !pool.needs_time && !given.contains("--switches") &&
+      Rng(plan.seed).split("--switches").chance(1, 3))
     plan.switches = 100;
   if (!has_holds || given.contains("--rate") || given.contains("--burst")) return;
   // Other threads must have work while one is held, so the load is steady, and the run short.

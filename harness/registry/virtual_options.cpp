@@ -85,6 +85,8 @@ Result<void> check_options_of_virtual_time(const TestPlan& plan) {
       (plan.resend_interval < 10 * kMillisecond || plan.resend_interval > kSecond)) {
     return Error{"--resend-interval: expected 0, or from 0.01 to 1 second"};
   }
+  if (plan.switches != 0 && !traits_of(plan.environment).emulates_kernel)
+    return Error{"--switches: threads can be switched only in --env virtual"};
   if (plan.trace && !plan.is_in_virtual_time()) {
     return Error{
         fmt::format("--trace: messages are traced only in virtual time; in {} use --capture",

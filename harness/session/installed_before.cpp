@@ -70,6 +70,7 @@ bool install_now(TestPlan plan) {
   // Only virtual time has these, so the plan would be refused with them.
   plan.start_seed.reset();
   plan.kills_gently = false;
+  plan.switches = 0;
   plan.first_strike.clear();
   plan.reseeds.clear();
   plan.lost_messages.clear();

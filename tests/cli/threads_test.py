@@ -205,6 +205,25 @@ class Work(Threads):
         self.write("results/latest/test.json", json.dumps(plan))
         self.assertRegex(self.run_program("replay", 255).stderr, r"the replay has \[30\d{6},")
 
+    def test_a_program_does_not_notice_that_its_work_is_counted(self) -> None:
+        self.compile("""
+            #include <signal.h>
+            volatile int traps;
+            void count(int number) { ++traps; }
+            int main(int words) {
+              sigset_t all;
+              sigfillset(&all);
+              signal(SIGTRAP, count);
+              for (int i = 0; i < 20100; ++i) {
+                write(1, "", 0);
+                if (words == 2) asm("pushfq; popfq");
+                if (words == 3) sigprocmask(SIG_BLOCK, &all, 0), sigprocmask(SIG_UNBLOCK, &all, 0);
+                asm("int3");
+              }
+              return traps != 20100; }""")
+        for arguments in ("", "flags", "blocked signals"):
+            self.run_program(f"run -- ./it {arguments}")
+
     def test_a_timer_that_a_computation_has_missed_is_named(self) -> None:
         self.compile("""int main(int count, char** words) {
             if (count > 1) ualarm(2000, 0);

@@ -27,7 +27,8 @@ struct FaultRow {
   std::vector<const char*> sequels;
 };
 
-// A crash before a call is the same as one after the call before it, so only one side is tried.
+// A crash before a call is the same as one after the call before it, so mostly only that one is
+// tried. But before a file is replaced, the last call is often one of many to a log.
 const std::vector<FaultRow>& fault_rows() {
   const char* const effects = "create write sync truncate rename unlink send answer";
   const char* const slow_calls = "create write sync truncate rename unlink send";
@@ -35,6 +36,7 @@ const std::vector<FaultRow>& fault_rows() {
   const auto after_error = {"live-on relay", "live-on comeback"};
   static const std::vector<FaultRow> kRows{
       {"kill", "kill-after", effects, after_crash},
+      {"kill-before", "kill-before", "truncate rename unlink", after_crash},
       {"enospc", "enospc", "create write rename", after_error},
       {"power", "power-after", effects, after_crash},
       {"eio", "eio", "open create write sync truncate rename unlink", after_error},

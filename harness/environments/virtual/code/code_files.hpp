@@ -25,7 +25,7 @@ class CodeFile {
   const ProgramFile& file() const { return file_; }
   const Places& places();  // A library of the system has none.
   Accesses& accesses();
-  // These look among both. A pattern means accesses only if its second word says so.
+  // These search places and accesses. A pattern means accesses only if its second word says so.
   const Place* place_at(std::uint64_t address);
   std::vector<const Place*> places_named(std::string_view pattern);
   std::optional<UnwindRule> rule_at(std::uint64_t address) const;

@@ -5,9 +5,8 @@
 //  * POS draws a priority again after an event that races with it. We do not know which events
 //    race, so all priorities are drawn again at random moments.
 //  * Half of the bursts are closer to PCT (Burckhardt et al., ASPLOS 2010). Threads start in a
-//  random
-//    order, and lose their priority only at some random places. All visits of such a place have one
-//    priority, so that a hundred like threads can wait there together.
+//    random order, and lose their priority only at some random places. All visits of such a place
+//    have one priority, so that a hundred like threads can wait there together.
 //  * Sometimes a thread that starts others is not overtaken meanwhile, so that they begin together.
 //  * A few visits are delayed for a fixed time, so that sleeping threads can overtake them, too.
 //

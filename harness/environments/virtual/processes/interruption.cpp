@@ -1,7 +1,10 @@
 // Interruptions of a thread between two system calls, as a processor's timer makes them: what it
 // has begun, such as to count something up, others see half done. The thread goes on instruction by
 // instruction until then, so that the same seed interrupts it at the same one.
+#include <sys/ptrace.h>
 #include <sys/syscall.h>
+
+#include <csignal>
 
 #include "harness/environments/virtual/supervisor.hpp"
 
@@ -12,6 +15,20 @@ namespace {
 bool is_leaving(const Tracee& tracee) {
   const long call = tracee.call();
   return call == SYS_exit || call == SYS_exit_group || call == SYS_execve || call == SYS_execveat;
+}
+
+// A single step would swallow the program's own int3, and pushf would copy the trap flag. If
+// SIGTRAP is blocked when the step ends, the kernel resets its handler.
+bool would_notice_step(const Tracee& tracee) {
+  constexpr long kSyscall = 0x050f;
+  std::uint64_t blocked = 0;
+  user_regs_struct regs{};
+  ::ptrace(PTRACE_GETSIGMASK, tracee.tid(), sizeof blocked, &blocked);
+  ::ptrace(PTRACE_GETREGS, tracee.tid(), 0, &regs);
+  const long code = ::ptrace(PTRACE_PEEKTEXT, tracee.tid(), regs.rip, 0);
+  const std::uint64_t call = (code & 0xffff) == kSyscall ? regs.rax : regs.orig_rax;
+  return (code & 0xff) == 0xcc || (code & 0xff) == 0x9c || call == SYS_rt_sigprocmask ||
+         (blocked & 1U << (SIGTRAP - 1)) != 0;
 }
 
 }  // namespace
@@ -46,7 +63,7 @@ bool Supervisor::go_steps(Thread& thread, std::uint64_t count) {
 
 void Supervisor::resume(Thread& thread) {
   const bool is_counted = work && !thread.process->is_timeless && !is_leaving(thread.tracee);
-  for (; is_counted && work->wants_step(); work->note_step()) {
+  for (; is_counted && work->wants_step() && !would_notice_step(thread.tracee); work->note_step()) {
     if (!thread.tracee.take_step()) return;
   }
   thread.tracee.resume();
