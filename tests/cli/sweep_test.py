@@ -84,7 +84,8 @@ class Programs(Sweep):
         self.assertEqual((sweep["complete"], sweep["left"], sweep["tried"], sweep["points"]),
                          (True, 0, len(runs) - 1, sweep["points-struck"]))
         self.assertEqual({run["sweep"]["fault"] for run in runs[1:]}, {
-            "kill", "kill-before", "power", "stop", "eio", "enospc", "short-write", "reset", "delay"})
+            "kill", "kill-before", "power", "stop", "eio", "enospc", "short-write", "reset",
+            "delay"})
 
     def test_a_failure_is_a_scenario_with_one_strike(self):
         self.make_server("gap")

@@ -120,7 +120,7 @@ bool Treatment::fits(const Site& site) const {
   if (site.is_repeated && !(is_crash && changes_file(site.point))) return false;
   if (is_among(fault, "enospc short-write") && !site.takes_space) return false;
   const std::string_view call =
-      site.point.starts_with("send client") ? "answer" : name_of(*call_of(site.point));
+      matches_point("send client", site.point) ? "answer" : name_of(*call_of(site.point));
   return is_among(call, std::ranges::find(fault_rows(), fault, &FaultRow::name)->calls);
 }
 
