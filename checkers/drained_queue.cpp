@@ -122,6 +122,16 @@ bool keeps_turns(const History& history, const Evidence::Part& part) {
                              [&](std::size_t op) { return turns.keeps(history[op].value); });
 }
 
+// Returns the evidence that a key is valid, or else a part that claims nothing.
+Evidence::Part order_of_key(const Report& report, const Value& key) {
+  if (report.evidence) {
+    for (const Evidence::Part& part : report.evidence->parts) {
+      if (part.key == key && part.verdict == Verdict::valid) return part;
+    }
+  }
+  return {.key = key, .reason = "no order was found in which drains take their items in turn"};
+}
+
 class DrainedQueue final : public Checker {
  public:
   DrainedQueue(Model model, Value initial, ModelOptions options, Limits limits, LineNumbers lines)
@@ -139,16 +149,22 @@ class DrainedQueue final : public Checker {
         make_linearizable(model_, initial_, options_, limits_, lines_)->check(history, watch);
     const auto strict = with_turns(model_);
     const auto is_in_turn = [&](const auto& part) { return keeps_turns(history, part); };
-    if (!strict || report.verdict == Verdict::invalid || !report.evidence ||
-        std::ranges::all_of(report.evidence->parts, is_in_turn)) {
+    if (!strict || !report.evidence || std::ranges::all_of(report.evidence->parts, is_in_turn)) {
       return report;
     }
     Limits left = limits_;
     left.time -= std::chrono::duration_cast<std::chrono::milliseconds>(
         std::chrono::steady_clock::now() - start);
     left.time = std::max(left.time, std::chrono::milliseconds(0));
-    report = make_linearizable(*strict, state_of({initial_, {}}), options_, left, lines_)
-                 ->check(history, watch);
+    Report in_turn = make_linearizable(*strict, state_of({initial_, {}}), options_, left, lines_)
+                         ->check(history, watch);
+    if (report.verdict == Verdict::invalid) {
+      for (Evidence::Part& part : report.evidence->parts) {
+        if (!is_in_turn(part)) part = order_of_key(in_turn, part.key);
+      }
+      return report;
+    }
+    report = std::move(in_turn);
     if (report.evidence) report.evidence->initial = initial_;
     if (report.verdict == Verdict::unknown) {
       set_unknown(report, report.doubts.front().kind,

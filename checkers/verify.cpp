@@ -202,7 +202,7 @@ class CoreVerifier {
       kept.ops.push_back({kept.calls.size(), attempt->invoked,
                           is_open ? kCrashed : attempt->returned,
                           is_open || attempt->invoked < core_.from});
-      kept.calls.push_back(loosened_ ? (*loosened_)[kept.calls.size()] : attempt->call);
+      kept.calls.push_back(loosened_ ? loosened_->at(kept.calls.size()) : attempt->call);
     }
     if (!has_effects_) {
       kept.starts = {0};

@@ -102,8 +102,8 @@ std::optional<Cause> tell_loosened(const History& history, const ObjectHistory& 
                                   model.describe(recorded).subject, model.describe(call).claim));
   }
   if (answers.empty()) return std::nullopt;
-  return Cause{
-      fmt::format("Without the operations that are not shown, {}.", fmt::join(answers, "; "))};
+  return Cause{fmt::format("Leaving aside the operations that are not shown, {}.",
+                           fmt::join(answers, "; "))};
 }
 
 std::optional<Cause> find_lost_update(const History& history, const ObjectHistory& object,

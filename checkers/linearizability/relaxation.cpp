@@ -155,7 +155,7 @@ void Relaxation::loosen(const std::vector<bool>& kept, ObjectHistory& relaxed) c
   boost::unordered_flat_map<Call, std::uint32_t> numbers;
   for (std::size_t i = 0; i < relaxed.ops.size(); ++i) {
     const auto [known, is_new] =
-        numbers.try_emplace((*calls)[i], static_cast<std::uint32_t>(numbers.size()));
+        numbers.try_emplace(calls->at(i), static_cast<std::uint32_t>(numbers.size()));
     if (is_new) relaxed.calls.push_back((*calls)[i]);
     relaxed.ops[i].call = known->second;
   }

@@ -86,8 +86,8 @@ Description describe(const Call& call) {
   if (call.f == guided::kAfterOthers) {
     const Value::List& parts = call.argument.list();
     return {"read", "read",
-            fmt::format("found {} (those can have added {} to {})", call.result.integer(),
-                        parts[0].integer(), parts[1].integer())};
+            fmt::format("found {}, to which those can have added only {} to {}",
+                        call.result.integer(), parts[0].integer(), parts[1].integer())};
   }
   if (call.f != kAdd) return describe_query(call);
   Description description = describe_update(call);

@@ -315,6 +315,19 @@ class Runs(ScratchTarget):
             self.run_program(f"check copy.jsonl --workload {workload} --evidence e.jsonl")
             self.run_program("verify e.jsonl")
 
+    def test_drains_keep_their_turns_beside_an_invalid_key(self) -> None:
+        history = History()
+        for event in ("4 invoke drain nil", "0 invoke enqueue 1", "0 ok enqueue 1",
+                      "1 invoke enqueue 3", "2 invoke drain nil", "3 invoke enqueue 2",
+                      "1 info enqueue 3", "2 ok drain [1]",
+                      "5 invoke drain nil", "3 info enqueue 2", "4 ok drain [1,2]",
+                      "5 ok drain [1,2]", "6 invoke drain nil", "6 ok drain [2]"):
+            history.event(*event.split(), more=", :key 0")
+        history.op(9, "dequeue", result=7, more=", :key 1")
+        self.write("q.edn", "".join(history.lines))
+        self.run_program("check q.edn --model at-least-once-queue --evidence e.jsonl", INVALID)
+        self.run_program("verify e.jsonl")
+
 
 if __name__ == "__main__":
     main()
