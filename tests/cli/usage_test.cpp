@@ -78,10 +78,10 @@ INSTANTIATE_TEST_SUITE_P(
     testing::Values(
         Bad{"test --env virtual --power-failure total", "--power-failure"},
         Bad{"test --power-failure last", "--power-failure"},
-        Bad{"", "no command was given; there are: test, campaign, maelstrom, check"},
+        Bad{"", "no command was given; there are: test, campaign, sweep, maelstrom, check"},
         Bad{"tset",
-            "there is no command 'tset'; there are: test, campaign, maelstrom, check, analyze, "
-            "replay, shrink"},
+            "there is no command 'tset'; there are: test, campaign, sweep, maelstrom, check, "
+            "analyze, replay, shrink"},
         Bad{"test --target foo", "--target foo: "}, Bad{"test --env foo", "--env foo: "},
         Bad{"test --workload foo", "--workload foo: "},
         Bad{"test --consistency foo", "--consistency foo: "},

@@ -240,7 +240,7 @@ class CampaignSession {
     return records;
   }
 
-  void see(const Campaign& campaign, const RunRecord& record, CampaignProgress& progress) {
+  void see(const Campaign& campaign, const RunRecord& record, CampaignProgress& progress) const {
     progress.see(record);
     const RunRecord here = located(record, setup_.directory);
     if (options_.json) {

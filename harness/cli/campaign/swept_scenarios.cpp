@@ -101,7 +101,8 @@ class SweptCatalogue {
   // With `verb`, it adds only the scenarios that have such a step.
   void add(const PlanOptions& options, const std::string& suffix, std::string_view verb = {}) {
     std::vector<NamedTest> tests = catalogue_tests(options);
-    std::ranges::stable_partition(tests, [](const auto& one) { return one.name == "first-start"; });
+    std::stable_partition(tests.begin(), tests.end(),
+                          [](const auto& one) { return one.name == "first-start"; });
     for (NamedTest& test : tests) {
       if (test.why_skipped.empty()) test.why_skipped = why_avoided(test.test.plan);
       if (!test.why_skipped.empty() && suffix.empty())

@@ -16,7 +16,8 @@ namespace {
 // Such a function begins with `push %rbp; mov %rsp, %rbp`, perhaps after endbr64.
 bool has_frame_pointer(Code code) {
   constexpr std::array<std::uint8_t, 4> kPrologue{0x55, 0x48, 0x89, 0xe5};
-  return !std::ranges::search(code.first(std::min<std::size_t>(code.size(), 8)), kPrologue).empty();
+  const Code head = code.first(std::min<std::size_t>(code.size(), 8));
+  return std::search(head.begin(), head.end(), kPrologue.begin(), kPrologue.end()) != head.end();
 }
 
 bool may_touch_shared_memory(const Instruction& decoded, bool has_frame) {
