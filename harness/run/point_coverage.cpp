@@ -68,6 +68,7 @@ void PointCoverage::add(const PointCoverage& other) {
     point.times += more.times;
     point.slots += more.slots;
     point.runs += more.runs;
+    point.burst = std::min(point.burst, more.burst);  // The order of the runs must not matter.
     for (const auto& [fault, times] : more.hits) point.hits[fault] += times;
     for (const auto& [fault, times] : more.preferred) point.preferred[fault] += times;
   }

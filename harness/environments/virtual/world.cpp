@@ -20,7 +20,8 @@ Duration World::delay_up_to(Duration most) {
   return chance().between(0, most);
 }
 
-void World::add(Events& events, Time when, std::uint64_t sequence, std::function<void()> action) {
+void World::add(Events& events, Time when, std::uint64_t sequence,
+                std::function<void()> action) const {
   events.push_back({std::max(when, now()), sequence, std::move(action)});
   std::push_heap(events.begin(), events.end(), Later());
 }

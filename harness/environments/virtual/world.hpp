@@ -98,7 +98,7 @@ class World {
   };
   using Events = std::vector<Event>;  // a heap by Later
 
-  void add(Events& events, Time when, std::uint64_t sequence, std::function<void()> action);
+  void add(Events& events, Time when, std::uint64_t sequence, std::function<void()> action) const;
   Events& with_earliest();  // of the two heaps; it is empty if both are
 
   Rng all_chance_;

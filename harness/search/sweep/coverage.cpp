@@ -104,7 +104,9 @@ Coverage coverage_of(const Campaign& campaign, const std::vector<RunRecord>& rec
 
 nlohmann::ordered_json to_json(const Coverage& coverage) {
   using Json = nlohmann::ordered_json;
-  const auto if_known = [&coverage](Json value) { return coverage.knows_cases ? value : Json(); };
+  const auto if_known = [&coverage](const Json& value) {
+    return coverage.knows_cases ? value : Json();
+  };
   return {
       {"complete", coverage.is_complete()},
       {"cases", if_known(coverage.cases.all)},

@@ -134,7 +134,7 @@ TEST(ModelReports, ALargeCoreIsCutShort) {
 
 TEST(ModelReports, ACoreSaysWhatIsLeftOfLongAnswers) {
   expect_model("counter",
-               {{numbered(40, "0 add 1;") + "0 read -> 41", invalid, "have added 0 to|40)"}});
+               {{numbered(40, "0 add 1;") + "0 read -> 41", invalid, "to which those|40."}});
   expect_model("set", {{numbered(4, "0 add #;") + "0 read -> [1 2 4]", invalid,
                         "add 3 finished; a later read|read returned []"}});
   expect_model("kv-append", {{numbered(4, "0 append a#;") + "0 get -> a1a3a2a4", invalid,
