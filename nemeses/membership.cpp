@@ -234,6 +234,10 @@ class Members final : public Nemesis {
         failures += (failures.empty() ? "" : "; ") + results[i].error().message;
       }
     }
+    // A trap may have killed the leader during the change, and its sequel restores the members at
+    // once. Other runs have no gentle kills, and do not wait, so that their schedules still replay.
+    if (!failures.empty() && changed_ && context_.kills_gently)
+      may_come_late_ = context_.target->has_leader();
     const bool is_half_done = std::ranges::any_of(results, [](auto& one) { return bool(one); });
     if (is_half_done && kind_of(Symbol::of(failures)) == ErrorKind::other)
       failures = unconfirmed(failures);
@@ -352,7 +356,7 @@ class Members final : public Nemesis {
   std::set<NodeId> due_;       // These must vote in the end: the victims, and all that lost a vote.
   Membership known_;           // as far as was last told
   bool changed_ = false;       // perhaps not every node is a voter
-  bool may_come_late_ = false;  // The other side of a cut has not elected a leader.
+  bool may_come_late_ = false;  // A change may lie in the log of a former leader.
   bool under_way_ = false;     // a change that was begun
   std::exception_ptr thrown_;  // by it
 };

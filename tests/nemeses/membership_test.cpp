@@ -309,6 +309,20 @@ TEST(MembershipNemesis, NeedsMembersThatCanBeChanged) {
 }
 
 // As one that was asked for long before, by a leader that was paused then.
+TEST_F(MembershipTest, AfterAFailedChangeASweepWaitsForALeaderBeforeItRestores) {
+  const auto time_to_restore = [this](bool is_swept) {
+    NemesisContext context = nemesis_context(environment, target);
+    context.kills_gently = is_swept;
+    nemesis = *make_membership(context);
+    cluster.refuses = 1;
+    change("remove", "n2");
+    const Time begin = environment.clock().now();
+    carry_out(invocation(kRestore));
+    return environment.clock().now() - begin;
+  };
+  EXPECT_GT(time_to_restore(true), time_to_restore(false));
+}
+
 TEST_F(MembershipTest, AChangeThatComesLateIsUndone) {
   change("remove", "n2");
   const auto cures = nemesis->healing();
