@@ -25,7 +25,7 @@ struct Interval {
 class Predecessors {
  public:
   void add(Interval added);
-  // Of the operations that returned before `time`, it returns the one that was invoked last. If
+  // Returns the operation that was invoked last among those that returned before `time`. If
   // there is none, it returns the default interval, which stands for the start of the history.
   Interval last_before(std::uint32_t time) const;
 

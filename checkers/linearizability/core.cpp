@@ -132,7 +132,7 @@ class CoreFinder {
       std::vector<std::uint32_t> part(std::size_t{2} * reach);
       std::iota(part.begin(), part.end(), failing_ - reach);
       if (auto core = find_in_part(part, until_failure(), kLeastSteps)) return core;
-      // What came right after it may show with fewer ops that it was wrong.
+      // The operations just after the failing one may give a smaller core.
       auto core = find_in_part(part, {}, kLeastSteps);
       if (core && std::ranges::count(core->ops, object_.ops[failing_].invoked) > 0) return core;
     }

@@ -48,7 +48,7 @@ struct CommandEnd {
   int status = 0;  // as a shell has it
   std::vector<std::string> failed_tests = {};
   std::string text = {};  // the stacks of a command that hangs, or else a part of its output
-  bool is_undelayed = false;  // The command has done nothing of what its pace makes slow.
+  bool is_undelayed = false;  // No timer, sync or message was delayed.
 
   Value value() const;
   static std::optional<CommandEnd> of(const Op& op);  // Returns nullopt for any other op.
