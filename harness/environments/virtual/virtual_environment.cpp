@@ -14,6 +14,7 @@
 #include <stdexcept>
 #include <utility>
 
+#include "harness/core/errors.hpp"
 #include "harness/core/nemesis_op.hpp"
 #include "harness/core/tools/log_note.hpp"
 #include "harness/core/tools/run_loop.hpp"
