@@ -217,6 +217,10 @@ class Viewer {
                                   : fmt::format("{}, which no order of these {} operations allows",
                                                 what_failed(), ops.size());
     story.sentence = tell(deeds, from_start ? std::optional(object_.initial) : std::nullopt, plain);
+    // The answers also show operations that are not told, so by themselves they may look right.
+    if (is_loosened() && ops.size() > 1 && story.sentence != plain &&
+        tell_loosened(history_, object_, model_, *core_))
+      story.sentence += ", which no order of the other operations explains";
     add_writes_seen(ops, story);
     return story;
   }

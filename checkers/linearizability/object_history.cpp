@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "checkers/linearizability/call_reader.hpp"
+#include "checkers/models/models.hpp"
 
 namespace faultline {
 namespace {
@@ -100,11 +101,12 @@ OpResult<ObjectHistory> read_object(const History& history, const Partition& par
   object.initial = initial;
   object.ops.reserve(partition.operations.size());
   CallNumbers numbers(object.calls);
+  const auto prepare = models::cheapest_prepare(model);
   for (const Operation& operation : partition.operations) {
     auto read = reader.read(operation);
     if (!read) return read.error();
     if (!*read) continue;
-    Call call = model.prepare(std::move(**read), options);
+    Call call = prepare(std::move(**read), options);
     const bool crashed = reader.is_crashed(operation);
     // A crashed op that can change nothing may always be left out.
     if (crashed && model.pure(call)) continue;

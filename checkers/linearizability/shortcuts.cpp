@@ -1,4 +1,5 @@
 #include "checkers/linearizability/shortcuts.hpp"
+#include "checkers/models/models.hpp"
 
 #include <algorithm>
 #include <cstdint>
@@ -148,7 +149,7 @@ std::optional<Decision> linearize_as_invoked(const ReadContext& with, const Call
     auto read = reader.read(operation);
     if (!read) return std::nullopt;
     if (!*read) continue;
-    const Call call = with.model.prepare(std::move(**read), with.options);
+    const Call call = models::cheapest_prepare(with.model)(std::move(**read), with.options);
     if (reader.is_crashed(operation)) {
       found.ops += with.model.pure(call) ? 0 : 1;
       continue;

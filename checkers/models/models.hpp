@@ -30,6 +30,10 @@ Model at_least_once_queue();
 Model priority_queue();
 Model stack();
 Model lossy_register();
+
+// Returns the model's `prepare`, or one that needs less memory if the model is a set with the usual
+// step. That one leaves long reads unsorted, which another step may not expect.
+decltype(Model::prepare) cheapest_prepare(const Model& model);
 }  // namespace models
 
 }  // namespace faultline

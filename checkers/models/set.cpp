@@ -53,10 +53,8 @@ std::optional<std::string> validate(const Call& call) {
 Call prepare(Call call, const ModelOptions& options) {
   if (call.f == f::kRead) {
     call = as_read(std::move(call), options);
-    // It keeps what it lists twice, which no set has. Sorted copies of long reads would double the
-    // memory that a history needs.
-    const bool is_long = call.result.is_list() && call.result.list().size() > kMaxSorted;
-    if (call.outcome == Outcome::ok && !is_long) call.result = Value(sorted(call.result.items()));
+    // It keeps what it lists twice, which no set has.
+    if (call.outcome == Outcome::ok) call.result = Value(sorted(call.result.items()));
     return call;
   }
   if (call.f == kContains) return as_query(std::move(call));
@@ -66,6 +64,13 @@ Call prepare(Call call, const ModelOptions& options) {
   call = as_update(std::move(call));
   if (known) call.result = result;
   return call;
+}
+
+// Sorted copies of long reads would double the memory that a history needs.
+Call prepare_without_copy(Call call, const ModelOptions& options) {
+  const bool is_long_read =
+      call.f == f::kRead && call.result.is_list() && call.result.list().size() > kMaxSorted;
+  return is_long_read ? as_read(std::move(call), options) : prepare(std::move(call), options);
 }
 
 // A loosened read says nothing of the elements in its argument; see guided/guides.hpp.
@@ -132,6 +137,11 @@ std::optional<Value> item(const Call& call) {
 
 }  // namespace set_model
 }  // namespace
+
+decltype(Model::prepare) cheapest_prepare(const Model& model) {
+  const bool is_set = model.prepare == set_model::prepare && model.step == set_model::step;
+  return is_set ? set_model::prepare_without_copy : model.prepare;
+}
 
 Model set() {
   using namespace set_model;

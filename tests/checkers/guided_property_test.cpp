@@ -291,6 +291,15 @@ TEST(GuidedProperty, ACopyOfAModelIsJudgedByItsOwnStep) {
   EXPECT_EQ(decide(object, capped).verdict, Verdict::invalid);
 }
 
+TEST(GuidedProperty, ACopyOfTheSetGetsItsLongReadsSorted) {
+  Model own = *find_model("set");
+  own.step = [](const Value& state, const Call& /*call*/) { return std::optional(state); };
+  Value::List falling;
+  for (int i = 100; i > 0; --i) falling.emplace_back(i);
+  const Call read{.f = f::kRead, .argument = {}, .result = falling, .outcome = Outcome::ok};
+  EXPECT_EQ(models::cheapest_prepare(own)(read, {}).result.list().front(), Value(1));
+}
+
 TEST(GuidedProperty, AModelWithOnlyAStepGainsFromThePlainOrder) {
   const Model& full = *find_model("kv-append");
   const Model own{.name = "own", .functions = full.functions, .step = full.step};
