@@ -17,6 +17,12 @@ constexpr std::string_view kOwnStrike = "inject:";
 constexpr std::string_view kOwnCure = "heal:";
 constexpr std::string_view kOwnBlow = "run:";
 
+// A handover changes no members, so nothing heals it.
+bool is_hand_over(const Op& op) {
+  return op.f.name() == "change-members" && op.value.is_list() && op.value.list().size() == 2 &&
+         op.value.list().front() == Value("lead");
+}
+
 // Pairs each fault with the operation that healed it.
 class PeriodCollector {
  public:
@@ -37,7 +43,7 @@ class PeriodCollector {
     // The other changes of members drop no packets.
     static const FaultKind kCutChange{"membership", "", "", {}, true, true, true};
     if (invoked.f == kCutAndChange) period.kind = &kCutChange;
-    if (kind != nullptr && kind->strike == invoked.f.name()) {
+    if (kind != nullptr && kind->strike == invoked.f.name() && !is_hand_over(invoked)) {
       std::set<std::string> nodes = nodes_in(done != nullptr ? done->value : invoked.value);
       // Another set of links, or another fault of packets, takes the place of the one before.
       if (nodes.empty() && done != nullptr) heal(kind, {}, done->time);

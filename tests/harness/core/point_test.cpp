@@ -86,6 +86,18 @@ TEST(Point, AFaultBeginsWhenItsTrapSnaps) {
   EXPECT_FALSE(periods[1].kind->drops_packets);
 }
 
+TEST(FaultPeriods, AHandoverEndsByItselfButARemovalDoesNot) {
+  const auto end_of = [](const char* change) {
+    Op asked = invocation(Symbol::of("change-members"), Value::List{change, "n2"});
+    asked.process = kNemesis;
+    Op done = completion(asked, OpType::info);
+    done.time = 5;
+    return fault_periods({asked, done}).at(0).to;
+  };
+  EXPECT_EQ(end_of("lead"), 5);
+  EXPECT_EQ(end_of("remove"), kNever);
+}
+
 TEST(PointTable, ABurstCountsOnce) {
   PointTable table;
   for (Time now = 0; now < 100; ++now) table.reach(static_cast<NodeId>(now % 2), "write a", now);
