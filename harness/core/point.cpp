@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <array>
 
+#include "harness/core/hold.hpp"
 #include "harness/core/tools/stable_hash.hpp"
 #include "harness/core/tools/utf8.hpp"
 
@@ -139,7 +140,19 @@ bool is_while_starting(std::string_view point) {
   return last != std::string_view::npos && point.substr(last + 1) == kStarting;
 }
 
+std::string point_at_place(std::string_view place) {
+  return fmt::format("{} {}", name_of(PointCall::hold), place);
+}
+
+std::string_view place_of(std::string_view point) {
+  if (call_of(point) != PointCall::hold || matches_point(point, kShortHoldPoint) ||
+      matches_point(point, kLongHoldPoint))
+    return {};
+  return point.substr(point.find(' ') + 1);
+}
+
 std::string call_and_subject(std::string_view point) {
+  if (!place_of(point).empty()) return std::string(point);
   std::string pattern(point.substr(0, point.find(' ', point.find(' ') + 1)));
   return is_while_starting(point) ? pattern.append(" ").append(kStarting) : pattern;
 }
@@ -175,7 +188,8 @@ std::optional<PointFault> PointFault::named(std::string_view name) {
 }
 
 bool PointFault::can_strike(PointCall call) const {
-  if (call == PointCall::hold) return strikes_node(effect) && !is_after;
+  if (call == PointCall::hold)
+    return (strikes_node(effect) && !is_after) || effect == Effect::delay;
   switch (effect) {
     case Effect::eio: return is_on_file(call);
     case Effect::enospc:
@@ -225,7 +239,12 @@ Result<Strike> Strike::parse(const Value& value) {
     return Error{fmt::format("'{}': a point has # in place of each number in the name of its file",
                              printable(point))};
   }
-  if (call && !fault->can_strike(*call)) {
+  const bool is_at_place = !place_of(point).empty();
+  if (is_at_place && parts[3].integer() > 1)
+    return Error{"only the next visit of a place can be struck, so the count must be 1"};
+  const bool delays_end_of_hold =
+      call == PointCall::hold && !is_at_place && fault->effect == Effect::delay;
+  if (call && (!fault->can_strike(*call) || delays_end_of_hold)) {
     return Error{fmt::format("{} cannot strike at {}", fault->name(), name_of(*call))};
   }
   const Duration delay = fault->effect == Effect::delay ? delay_ms * kMillisecond : 0;
@@ -243,6 +262,10 @@ std::optional<Strike> Strike::of(const Op& op) {
 
 std::string Strike::sentence() const {
   const std::string where = stack.empty() ? "" : " in " + printable(stack);
+  if (const std::string_view place = place_of(point);
+      fault.effect == Effect::delay && !place.empty())
+    return Hold{.place = std::string(place), .length = delay, .node = node, .stack = stack}
+        .sentence();
   if (call_of(point) == PointCall::hold) {
     return fmt::format("{} {} while a thread was held{}", printable(node), what_happened(*this),
                        where);

@@ -61,7 +61,12 @@ inline bool is_on_file(PointCall call) {
   return call < PointCall::connect;
 }
 bool is_while_starting(std::string_view point);
-// Returns the pattern of all points with that call and subject, as in "sync log starting".
+// A place in the code (hold.hpp) is a point, too, as in "hold add after pthread_mutex_unlock 1".
+std::string point_at_place(std::string_view place);
+// Returns the place of such a point or pattern, and an empty text for any other.
+std::string_view place_of(std::string_view point);
+// Returns the pattern of all points with that call and subject, as in "sync log starting". The
+// subject of a point at a place is the whole place.
 std::string call_and_subject(std::string_view point);
 // Returns six hexadecimal digits that stand for the name, in every run and on every machine.
 std::string point_id(std::string_view point);
@@ -80,7 +85,7 @@ enum class Effect : std::uint8_t {
   enospc,  // Writes to the same file that follow at once fail, too.
   short_write,
   reset,  // The connection is reset, or refused.
-  delay   // The call takes long, or the message is held back.
+  delay   // The call takes long, the message is held back, or the thread is held at its place.
 };
 std::string_view name_of(Effect effect);
 inline bool strikes_node(Effect effect) {

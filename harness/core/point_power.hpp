@@ -24,6 +24,8 @@ class PointPower {
   virtual void cancel_trap() = 0;
   // See PointTable::take_visits().
   virtual std::vector<PointVisit> take_visits() = 0;
+  // From now on those also have each node's first visit of each place in its code, if it has any.
+  virtual void survey_places() {}
   // Is like ProcessPower::kill(), but the node keeps all that it has written, synced or not.
   virtual bool kill_processes(NodeId node) = 0;
 };

@@ -165,6 +165,7 @@ faultline_library(faultline_virtual SOURCES
   virtual/holds/hold_requests.cpp
   virtual/holds/hold_search.cpp
   virtual/holds/holds.cpp
+  virtual/holds/place_points.cpp
   virtual/holds/switch_search.cpp
   virtual/holds/switches.cpp
   virtual/host_program.cpp

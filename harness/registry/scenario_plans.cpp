@@ -6,6 +6,7 @@
 #include <numeric>
 
 #include "harness/core/fault_kinds.hpp"
+#include "harness/core/hold.hpp"
 #include "harness/core/own_fault_power.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/registry/simulated_raft.hpp"
@@ -26,6 +27,7 @@ constexpr std::string_view kPowerFailures = "power-failures";
 std::vector<std::string> nemeses_of(const Step& step, const TargetEntry& target, const Pool& pool) {
   if (step.verb == "fault") return {plain_text(step.get("name"))};
   std::vector<std::string> names = words_of(verb_of(step).nemesis);
+  if (!place_of(plain_text(step.get("at"))).empty()) names.emplace_back(kHoldNemesis);
   if (step.verb == "nemesis") {
     const FaultKind* const kind = fault_kind_of(Symbol::of(plain_text(step.get("function"))));
     if (kind != nullptr) names.emplace_back(kind->name);
@@ -155,6 +157,12 @@ class DryRun {
   bool has_literal_ = false;
 };
 
+bool has_load_before_strike(const std::vector<Step>& steps) {
+  return std::ranges::any_of(steps, [](const Step& step) {
+    return step.verb == "load" || (step.verb != "trap" && has_load_before_strike(step.steps));
+  });
+}
+
 // A survey and all its trials have the same plan, whatever their faults and sequels, so that they
 // can share checkpoints.
 void fit_to_trap(const Scenario& scenario, const Fields& given, TestPlan& plan,
@@ -163,6 +171,9 @@ void fit_to_trap(const Scenario& scenario, const Fields& given, TestPlan& plan,
   if (plan.nodes > 1) nemeses.emplace("partition");
   if (!traits_of(plan.environment).emulates_kernel) return;
   nemeses.emplace("stop");
+  // A hold shows a race only if other threads have work meanwhile.
+  if (has_load_before_strike(scenario.steps) && std::ranges::count(plan.avoided, kHoldNemesis) == 0)
+    nemeses.emplace(kHoldNemesis);
   if (!given.contains("--gentle-kills"))
     plan.kills_gently = std::ranges::count(scenario.needs, kPowerFailures) == 0;
 }

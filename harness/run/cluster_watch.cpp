@@ -17,12 +17,13 @@ ClusterWatch::ClusterWatch(Target& target, Environment& environment, Listener li
 
 Task<> ClusterWatch::run(Duration between_questions, Duration interval) {
   Clock& clock = environment_.clock();
+  between_questions_ = std::max(between_questions_, between_questions);
   while (!stopped_) {
     // A term that has fallen shows only until the node has heard from the others.
     const bool has_new_node = std::ranges::any_of(
         nodes_, [&](const Node& node) { return clock.now() < node.life.started + 2 * interval; });
     if (has_new_node || clock.now() >= next_question_) {
-      next_question_ = clock.now() + (is_healed_ ? 4 : 1) * between_questions;
+      next_question_ = clock.now() + (is_healed_ ? 4 : 1) * between_questions_;
       const std::optional<Leader> leader = co_await target_.leader(environment_);
       if (stopped_) co_return;
       if (leader && leader != leader_) listener_.leads(*leader);

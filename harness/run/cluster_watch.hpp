@@ -40,6 +40,7 @@ class ClusterWatch {
   // `interval`. It asks who leads only `between_questions` apart, unless a node has just started.
   Task<> run(Duration between_questions = 0, Duration interval = 250 * kMillisecond);
   void stop() { stopped_ = true; }
+  void ask_rarely() { between_questions_ = kSecond; }
   void look_for_deaths();  // once, now
   // Takes each completion of the nemesis, to learn which nodes it may have started.
   void see(const Op& completion);
@@ -70,6 +71,7 @@ class ClusterWatch {
   std::optional<Leader> leader_;  // the last that was known
   std::vector<Node> nodes_;
   bool is_healed_ = false;
+  Duration between_questions_ = 0;
   Time next_question_ = 0;
   Time served_ = 0;
   bool stopped_ = false;

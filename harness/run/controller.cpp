@@ -237,6 +237,8 @@ class RunningTest {
     hooks_.record(op);
     if (parts_.uses_tcp) nemesis_ops_.push_back(op);
     if (director_) director_->see(op);
+    // No step counts elections after a strike, and a question costs more than an idle node does.
+    if (is_watched()) watch_.ask_rarely();
     if (op.type == OpType::invoke || !interpreter_) return;
     if (is_watched()) watch_.see(op);
     look_inside();
@@ -281,6 +283,7 @@ class RunningTest {
     Clock& clock = parts_.environment->clock();
     marks_.begin(f::kHealed);
     watch_.see_all_healed();
+    if (plan_.survey && is_watched()) watch_.ask_rarely();
     const Time now = clock.now();
     const Time end = end_of_healing(nemesis_ops_, now, plan_.recovery_bound, schedule(),
                                     plan_.resend_interval == 0);
@@ -345,9 +348,11 @@ class RunningTest {
     co_await interpreter_->run(gen::nemesis(gen::once(invocation(kCompare))));
   }
 
-  // A schedule with a final phase has all of this already.
+  // A schedule with a final phase has all of this already. After a crash at a trap, it is left to
+  // the sequel whether the node has to lead.
   Task<> read_under_each_leader() {
-    if (!plan_.all_lead || (schedule() != nullptr && schedule()->last)) co_return;
+    if (!plan_.all_lead || traps_.has_crashed() || (schedule() != nullptr && schedule()->last))
+      co_return;
     const std::function<Gen(int)> reads = [this](int turn) { return final_phase(turn); };
     const bool others_led = co_await let_all_lead(parts_, *interpreter_, reads, is_watched());
     if (others_led) co_await compare_nodes();

@@ -3,6 +3,7 @@
 #include <list>
 
 #include "harness/core/errors.hpp"
+#include "harness/core/hold.hpp"
 #include "harness/scenario/player/player.hpp"
 #include "harness/scenario/scenario_reader.hpp"
 #include "harness/scenario/survey.hpp"
@@ -69,6 +70,8 @@ class ScriptedRun final : public Director {
 
   Task<> play() {
     co_await player_.begin(scenario(), rng_for(setup_.plan, "scenario"));
+    if (is_surveyed() && std::ranges::count(setup_.plan.nemeses, kHoldNemesis) > 0)
+      surveyor_->include_places();
     for (std::size_t i = 0; i < scenario().steps.size(); ++i) {
       const Step& step = scenario().steps[i];
       if (step.verb == "trap") trap_ = &step;

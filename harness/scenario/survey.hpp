@@ -35,6 +35,7 @@ class Surveyor {
   explicit Surveyor(PointPower& power) : power_(power) {}
 
   void see(const Op& op);  // It takes every event of the run.
+  void include_places() { power_.survey_places(); }
   // Call this right before a step begins. What nodes did since end_step() is left out.
   void begin_step(std::size_t step, Time now, const Cast& cast);
   // Returns a line of JSON for each site since begin_step(), or since the start of the run.

@@ -38,6 +38,7 @@ faultline_library(faultline_searches COLD SOURCES
   shrink/shrink_search.cpp
   sweep/cases.cpp
   sweep/coverage.cpp
+  sweep/hold_cases.cpp
   sweep/scope.cpp
   sweep/sweep.cpp
   sweep/treatments.cpp

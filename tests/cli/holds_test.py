@@ -215,9 +215,23 @@ class StrippedGoServer(Holds):
                         & {150_000, 300_000, 600_000})
         self.run_program("replay --from-schedule", 1)
 
+    def test_a_sweep_holds_a_thread_at_each_place(self) -> None:
+        self.write("busy.yaml", "ops-per-key: 500\nsteps: [load, writes: 110, await: 500ms]")
+        sweep = "sweep --target kv --scenario busy.yaml --json --jobs 1"
+        covered = json.loads(self.run_program(sweep).stdout.splitlines()[-1])["summary"]["sweep"]
+        self.assertEqual((covered["complete"], covered["places-held"]), (True, covered["places"]))
+        sweep += " --set bug=rare-swap"
+        run = json.loads(self.run_program(sweep, 1).stdout.splitlines()[-2])
+        self.assertIn("n1 was held for 400 ms in `main.(*store).compact`",
+                      self.run_program(run["repeat"], 1).stdout)
+        self.assertIn("byte for byte", self.run_program("replay --from-schedule", 1).stdout)
+        self.run_program(sweep + " --avoid hold")
+
     def test_mistakes_in_a_schedule_are_named(self) -> None:
         self.assertIn("no thread got to `ad`", self.schedule([("hold-thread", ["ad", 50])], 0))
         self.assertIn("a hold lasts 10 to", self.schedule([("hold-thread", ["add", -1])], 254))
+        self.assertIn("must be 1", self.schedule([("strike", ["delay", "hold add", "n1", 2])], 254))
+        self.assertIn("cannot strike", self.schedule([("strike", ["delay", "hold thread"])], 254))
         self.assertIn("expected a place", self.schedule([("hold-thread", "add")], 254))
         self.assertIn("--env virtual can", self.run_program("test --nemesis hold", 254).stderr)
 

@@ -164,6 +164,12 @@ class Simulator(Sweep):
         self.write("short.yaml", "steps: [writes: 4]")
         self.assertIn("the scenarios", self.run_program(f"{SIMULATED} --dir whole", 254).stderr)
 
+    def test_a_scenario_reads_before_its_first_fault(self):
+        # Otherwise a cluster that stops serving could not be told from a client that cannot read.
+        self.run_program("test --scenario short.yaml")
+        history = (self.here / "results/latest/history.jsonl").read_text()
+        self.assertLess(history.index('"ok","read"'), history.index('"restart"'))
+
     def test_what_is_avoided_is_not_played(self):
         _, summary = self.search("sweep --avoid kill,partition --cpu 1")
         self.assertGreater(summary["faults"]["point"], 0)

@@ -83,6 +83,8 @@ std::vector<std::pair<std::string, std::string>> sweep_facts(const sweep::Covera
                                  share_text(coverage.classes)));
   facts.emplace_back("crashes", share_text(coverage.crashed_classes) +
                                     " classes that change a file had a kill or a power failure");
+  if (coverage.places.all > 0)
+    facts.emplace_back("holds", share_text(coverage.places) + " places in the code had a hold");
   return facts;
 }
 

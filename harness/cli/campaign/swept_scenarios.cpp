@@ -57,7 +57,9 @@ class SweptCatalogue {
   // The first choice of a setting is its default, which random runs have often. The last one mostly
   // makes rare work frequent, such as snapshots.
   explicit SweptCatalogue(const PlanOptions& typed)
-      : options_(in_virtual_time(typed, typed.plan())), usual_(options_.plan(TestPlan().seed)) {
+      : defaults_(in_virtual_time(typed, typed.plan())),
+        options_(defaults_),
+        usual_(options_.plan(TestPlan().seed)) {
     if (!traits_of(usual_.environment).emulates_kernel) return;
     for (std::vector<std::string> choices : pool_for(usual_).settings) {
       std::erase_if(choices, [this](const std::string& choice) { return avoids(choice); });
@@ -108,12 +110,17 @@ class SweptCatalogue {
       if (!test.why_skipped.empty() && suffix.empty())
         result_.skipped[test.name] = test.why_skipped;
       if (!test.why_skipped.empty() || (!verb.empty() && !has_step(test.test.plan, verb))) continue;
-      TestPlan& plan = result_.plans.emplace_back(survey_of(test.name, options));
+      // This one has no fault and costs most. It is played once, and covers the default settings.
+      const bool is_crowd = test.name == "crowd";
+      if (is_crowd && !suffix.empty()) continue;
+      TestPlan& plan =
+          result_.plans.emplace_back(survey_of(test.name, is_crowd ? defaults_ : options));
       plan.scenario_name += suffix;
       plan.time_limit = 3 * plan.recovery_bound;  // --time-limit is meant for the random runs.
     }
   }
 
+  const PlanOptions defaults_;
   PlanOptions options_;
   const TestPlan usual_;
   sweep::Scenarios result_;

@@ -317,7 +317,11 @@ json Service::change(NodeId node, const std::string& what) {
 json Service::at_points(const std::string& what, const json& request) {
   Points* const points = supervisor_.points.get();
   if (points == nullptr) return {{"points", json::array()}};
-  if (request.contains("visits")) return {{"points", points->table().take_visits()}};
+  if (request.contains("visits")) return {{"points", points->take_visits()}};
+  if (request.contains("places")) {
+    points->places().begin_survey();
+    return json::object();
+  }
   if (what == "points") return {{"points", points->table().counts()}};
   if (what == "trap") {
     points->set_trap(request.at("trap"),

@@ -296,8 +296,12 @@ std::vector<PointCount> VirtualEnvironment::points() {
 }
 
 std::vector<PointVisit> VirtualEnvironment::take_visits() {
-  const std::size_t room = PointTable::kMaxPoints * 512 * static_cast<std::size_t>(nodes_);
+  const std::size_t room = PointTable::kMaxPoints * 768 * static_cast<std::size_t>(nodes_);
   return require<EnvironmentLost>(ask({{"do", "points"}, {"visits", true}}, room)).at("points");
+}
+
+void VirtualEnvironment::survey_places() {
+  require_answer({{"do", "points"}, {"places", true}});
 }
 
 // The supervisor writes to a pipe when the trap snaps, which wakes us at that very instant.

@@ -118,6 +118,7 @@ class VirtualEnvironment final : public Environment,
   Task<std::optional<Strike>> await_trap(Trap trap, Time deadline) override;
   void cancel_trap() override { cancel_trap_(); }
   std::vector<PointVisit> take_visits() override;
+  void survey_places() override;
   bool kill_processes(NodeId node) override;
 
   Result<void> launch(NodeId node, std::vector<std::string> argv) override;

@@ -6,6 +6,8 @@ steps:
   - lag: away
   - writes: 2
   - heal
+  - load
   - await: {caught-up: away}
+  - load: off
   - writes: 2
   - read: everywhere

@@ -80,6 +80,16 @@ std::vector<std::optional<Op>> Player::calls_of(const Step& step) {
   return calls;
 }
 
+Task<> Player::read_at_start(int clients_of_node) {
+  const Step step{"read"};
+  const std::optional<Op> read = calls_of(step).front();
+  std::vector<Task<Outcome>> reads;
+  for (const NodeId node : with_clients({})) {
+    for (int i = 0; i < clients_of_node; ++i) reads.push_back(call_once(step, read, node));
+  }
+  co_await all_of(std::move(reads));
+}
+
 Task<Player::Outcome> Player::operate(const Step& step, const Roles& roles) {
   Outcome outcome;
   if (load_ == nullptr) {

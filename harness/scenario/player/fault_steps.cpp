@@ -138,7 +138,8 @@ struct FaultStep {
     return search;
   }
 
-  // `fault` runs one of the target's own faults. `maintain` runs all that need no heal.
+  // `fault` runs one of the target's own faults. `maintain` runs all that need no heal, and
+  // takes one node after the other, as an operator would.
   std::vector<Op> commands() const {
     std::vector<Op> all;
     for (const Symbol f : parts.nemesis->functions()) {
@@ -146,8 +147,12 @@ struct FaultStep {
       if (kind == nullptr || is_cure(f)) continue;
       const bool is_upkeep =
           kind->is_own ? f.name() != kind->strike : is_among(f.name(), "compact defragment");
-      if (step.verb == "fault" ? kind->name == plain_text(step.get("name")) : is_upkeep)
+      if (step.verb == "fault" ? kind->name != plain_text(step.get("name")) : !is_upkeep) continue;
+      if (step.verb == "maintain" && kind->is_own) {
+        for (const NodeId node : nodes()) all.push_back(invocation(f, node_name(node)));
+      } else {
         all.push_back(invocation(f, f.name() == "compact" ? Value(0) : Value(names_of(nodes()))));
+      }
     }
     return all;
   }

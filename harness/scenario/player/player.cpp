@@ -90,6 +90,11 @@ Task<> Player::prepare(const Scenario& scenario) {
   co_await await_leader(patience_);
   // The workload's generator must not meet the values in the file, so those get other keys.
   if (needs_.has_literals && has_drawn) needs_.first_key = 1'000'000;
+  // A cluster that stops serving is blamed only if a read has succeeded before. And the program of
+  // a client starts with its first operation, which each trial from a checkpoint would have to
+  // repeat.
+  if ((may_have_sequel || (has_drawn && !needs_.has_literals)) && load_->has(f::kRead))
+    co_await read_at_start(may_have_sequel && load_->layout().keeps_clients ? 2 : 1);
 }
 
 bool Player::can_play(const Step& step) const {

@@ -94,6 +94,7 @@ class Player {
   void take_lines();
   NodeSet candidates() const;
 
+  Task<> read_at_start(int clients_of_node);
   Task<Outcome> operate(const Step& step, const Roles& roles);
   Task<Outcome> write(std::int64_t count, NodeSet via, Duration patience, Time deadline = kNever);
   Task<Outcome> call_served(const Step& step, Op op);

@@ -13,6 +13,7 @@
 #include "harness/core/avoided.hpp"
 #include "harness/core/tools/stable_hash.hpp"
 #include "harness/scenario/language.hpp"
+#include "harness/search/sweep/hold_cases.hpp"
 
 namespace faultline::sweep {
 namespace {
@@ -53,16 +54,22 @@ auto rank_of(const Case& one) {
                     std::abs(one.survey->plan.nodes - 3), one.survey->plan.nodes, site.since);
 }
 
-// Returns the sites of each class, the best first, as cases without a treatment. What a node does
-// to its files about a fault depends on all earlier steps, so that counts once for each scenario.
-std::map<std::string, std::vector<Case>> sites_by_class(const std::vector<Survey>& surveys) {
+// Returns the sites at places or else the others, as cases without a treatment.
+std::vector<Case> sites_of(const std::vector<Survey>& surveys, bool wants_places) {
   std::vector<Case> all;
   for (const Survey& survey : surveys) {
     for (const Site& site : survey.sites) {
-      if (std::ranges::count(survey.plan.avoided, avoided_file_of(site.point)) == 0)
+      if (place_of(site.point).empty() != wants_places &&
+          std::ranges::count(survey.plan.avoided, avoided_file_of(site.point)) == 0)
         all.push_back({&survey, &site});
     }
   }
+  return all;
+}
+
+// Returns the sites of each class, the best first. What a node does to its files about a fault
+// depends on all earlier steps, so that counts once for each scenario.
+std::map<std::string, std::vector<Case>> sites_by_class(std::vector<Case> all) {
   std::ranges::stable_sort(all, {}, rank_of);
   std::set<std::tuple<std::string, bool, std::string, const Survey*>> seen;
   std::map<std::string, std::vector<Case>> classes;
@@ -133,11 +140,33 @@ std::vector<Candidate> candidates_of_class(const std::vector<Case>& sites) {
       if (treatment.fits(*at.site)) cases.push_back(candidate_of({at.survey, at.site, &treatment}));
     }
   }
+  // A message may promise that something is stored, and only a power failure shows that it is not.
+  if (call_of(sites.front().site->point) == PointCall::send) {
+    std::stable_partition(cases.begin(), cases.end(), [](const Candidate& one) {
+      return one.its.treatment->strike.effect == Effect::power;
+    });
+  }
   const std::size_t early = bring_new_forward(cases);
   const auto share = static_cast<std::size_t>(std::sqrt(points.size()));
   for (std::size_t i = 0; i < cases.size(); ++i)
     cases[i].round = i < early ? (i + share - 1) / share : kFirstLateRound + i / kCasesOfLateRound;
   return cases;
+}
+
+std::string subject_of_class(const std::string& name) {
+  const std::vector<std::string> words = scenario::words_of(name);
+  return words.size() > 1 ? words[1] : "";
+}
+
+// A file that a node never syncs, renames or opens again holds little that a crash could damage.
+// Examples are locks, and files that only test whether a folder can be written.
+std::set<std::string> files_with_state(const std::map<std::string, std::vector<Case>>& classes) {
+  std::set<std::string> files;
+  for (const auto& [name, sites] : classes) {
+    if (scenario::is_among(name_of(*call_of(name)), "sync rename open"))
+      files.insert(subject_of_class(name));
+  }
+  return files;
 }
 
 }  // namespace
@@ -148,6 +177,7 @@ std::string system_of(const TestPlan& plan) {
 }
 
 std::string class_of(std::string_view point) {
+  if (!place_of(point).empty()) return "places in the code";
   const bool is_of_file = is_on_file(call_of(point).value_or(PointCall::send));
   const std::vector<std::string> words = scenario::words_of(point);
   std::string name;
@@ -163,18 +193,31 @@ std::string class_of(std::string_view point) {
 
 // Within a round, the cases of one step are neighbours, so that they can use the same checkpoint.
 std::vector<Case> cases_of(const std::vector<Survey>& surveys) {
+  constexpr std::size_t kCasesPerHold = 4;
+  constexpr std::size_t kRoundsPerMinorCase = 4;
   std::vector<std::pair<std::tuple<std::size_t, bool, bool, const Survey*, std::size_t>, Case>> all;
-  for (const auto& [name, sites] : sites_by_class(surveys)) {
-    const bool comes_later = !changes_file(name);
-    for (const Candidate& one : candidates_of_class(sites))
-      all.push_back(
-          {{one.round, comes_later, one.its.site->step == 0, one.its.survey, one.its.site->step},
-           one.its});
+  const auto classes = sites_by_class(sites_of(surveys, false));
+  const std::set<std::string> stateful = files_with_state(classes);
+  for (const auto& [name, sites] : classes) {
+    const bool is_change = changes_file(name);
+    const bool matters =
+        is_change ? stateful.contains(subject_of_class(name)) : call_of(name) == PointCall::send;
+    for (const Candidate& one : candidates_of_class(sites)) {
+      const std::size_t round = one.round * (matters ? 1 : kRoundsPerMinorCase);
+      const Case& its = one.its;
+      all.push_back({{round, !is_change, its.site->step == 0, its.survey, its.site->step}, its});
+    }
   }
   std::ranges::stable_sort(all, {}, [](const auto& one) { return one.first; });
+  const std::vector<Case> holds = hold_cases_of(sites_of(surveys, true));
+  auto next_hold = holds.begin();
   std::vector<Case> cases;
-  cases.reserve(all.size());
-  for (const auto& [place, one] : all) cases.push_back(one);
+  for (const auto& [rank, one] : all) {
+    const bool is_turn_of_hold = std::get<0>(rank) > 0 && cases.size() % kCasesPerHold == 0;
+    if (is_turn_of_hold && next_hold != holds.end()) cases.push_back(*next_hold++);
+    cases.push_back(one);
+  }
+  cases.insert(cases.end(), next_hold, holds.end());
   return cases;
 }
 

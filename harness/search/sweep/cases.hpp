@@ -24,7 +24,7 @@ struct Case {
 
 // Returns the name of a point's class. It lacks the callers of a Go program, all but the first word
 // of a message, the word "starting", the numbers of folders, and the parts of a path that look
-// random.
+// random. All places in the code are one class.
 std::string class_of(std::string_view point);
 
 // Returns a text that is the same for plans that run the same programs with the same settings.
@@ -32,7 +32,7 @@ std::string system_of(const TestPlan& plan);
 
 // Returns the cases in the order in which they are to be tried. They point into the surveys. A site
 // counts once if several steps reach it in the same role and situation. Every class has one case
-// before any has a second, and those that change a file come first.
+// before any has a second, and those that change a file come first. Holds begin after that round.
 std::vector<Case> cases_of(const std::vector<Survey>& surveys);
 
 }  // namespace faultline::sweep

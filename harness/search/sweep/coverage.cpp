@@ -36,7 +36,7 @@ class CellCounter {
     if (is_worst || square.example.empty()) square.example = record.kept;
     if (record.verdict == Verdict::unknown) ++sum_.undecided;
     if (record.verdict == Verdict::unknown || !label.has_struck) return;
-    points_.insert(label.point);
+    (place_of(label.point).empty() ? points_ : places_).insert(label.point);
     classes_.insert(name);
     if (is_crash_at_change(name, label.fault)) crashed_.insert(name);
   }
@@ -58,6 +58,7 @@ class CellCounter {
     add(sum_.scenarios, 0, scope.scenarios);
     add(sum_.cases, tried_, scope.cases);
     add(sum_.points, points_.size(), scope.points);
+    add(sum_.places, places_.size(), scope.places);
     add(sum_.classes, classes_.size(), scope.classes.size());
     add(sum_.crashed_classes, crashed_.size(), to_crash.size());
     sum_.knows_cases &= !scope.hash.empty();
@@ -74,6 +75,7 @@ class CellCounter {
   std::set<std::string> failed_;
   std::set<std::string> gentler_;
   std::set<std::string> points_;
+  std::set<std::string> places_;
   std::set<std::string> classes_;
   std::set<std::string> crashed_;
 };
@@ -116,6 +118,8 @@ nlohmann::ordered_json to_json(const Coverage& coverage) {
       {"cpu-seconds-left", coverage.cases.done > 0 ? Json(coverage.cpu_seconds_left()) : Json()},
       {"points", if_known(coverage.points.all)},
       {"points-struck", coverage.points.done},
+      {"places", if_known(coverage.places.all)},
+      {"places-held", coverage.places.done},
       {"classes", if_known(coverage.classes.all)},
       {"classes-struck", coverage.classes.done},
       {"file-classes", if_known(coverage.crashed_classes.all)},

@@ -31,8 +31,9 @@ struct Coverage {
   Share cases;                                 // These are of all shards together.
   std::size_t left_in_shard = 0;
   std::size_t undecided = 0;  // So many of the cases that were tried have no verdict.
-  // A point or a class counts as done if a run has struck it and has a verdict.
+  // A point, a place or a class counts as done if a run has struck it and has a verdict.
   Share points;
+  Share places;
   Share classes;
   Share crashed_classes;   // These change a file, and need a kill or a power failure to count.
   double cpu_seconds = 0;  // The cases have used this CPU time.

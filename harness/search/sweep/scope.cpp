@@ -16,6 +16,7 @@ void for_each_field_of_scope(auto& scope, auto visit) {
   visit("hash", scope.hash);
   visit("cases", scope.cases);
   visit("points", scope.points);
+  visit("places", scope.places);
   visit("classes", scope.classes);
 }
 

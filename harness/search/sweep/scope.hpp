@@ -17,6 +17,7 @@ struct Scope {
   std::string hash;  // It is the same for the same cases in the same order, and empty until then.
   std::size_t cases = 0;
   std::size_t points = 0;
+  std::size_t places = 0;  // These are not counted among the points.
   std::map<std::string, std::map<std::string, std::size_t>> classes;  // This counts cases by fault.
 };
 

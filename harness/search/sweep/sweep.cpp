@@ -124,15 +124,17 @@ void Sweep::list_cases() {
   }
   cases_ = cases_of(surveys_);
   std::set<std::string_view> points;
+  std::set<std::string_view> places;
   std::uint64_t hash = 0;
   for (const Case& one : cases_) {
     const Site& site = *one.site;
-    points.insert(site.point);
+    (place_of(site.point).empty() ? points : places).insert(site.point);
     ++scope_.classes[class_of(site.point)][one.treatment->fault];
     hash = stable_hash(fmt::format("{} {} {} {}", hash, site.point, site.since, site.count));
   }
   scope_.cases = cases_.size();
   scope_.points = points.size();
+  scope_.places = places.size();
   scope_.hash = fmt::format("{:016x}", hash);
 }
 

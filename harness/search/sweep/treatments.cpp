@@ -45,6 +45,7 @@ const std::vector<FaultRow>& fault_rows() {
       {"reset", "reset", "connect accept send answer", {""}},
       {"stop", "pause-after", slow_calls, {"shutdown comeback"}},
       {"short-write", "short-write", "write", {"live-on comeback"}},
+      {"hold", "delay", "hold", {"late-kill comeback", ""}},
   };
   return kRows;
 }
@@ -155,6 +156,8 @@ TestPlan with_strike(TestPlan survey, const Site& site, const Treatment& treatme
             {{"at", at}, {"nodes", site.nodes}, {"fault", treatment.strike.name()}},
             sequel_of(treatment.sequel).steps};
   if (site.count > 1) trap.fields.push_back({"count", site.count});
+  // A hold outlasts the wait of `late-kill`, but not the usual time-outs.
+  if (!place_of(at).empty()) trap.fields.push_back({"delay", "400ms"});
   Scenario struck = steps_of(survey);
   const auto position = static_cast<std::ptrdiff_t>(std::min(site.step, struck.steps.size()) - 1);
   struck.steps.insert(struck.steps.begin() + position, trap);

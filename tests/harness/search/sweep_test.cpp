@@ -77,10 +77,26 @@ TEST(Sweep, EveryClassHasACaseBeforeAnyHasTwoAndNoCaseIsLost) {
       EXPECT_EQ(expected.erase({one.site->point, one.site->role, one.treatment}), 1);
       if (classes.empty()) continue;
       EXPECT_EQ(classes.erase(class_of(one.site->point)), 1);
-      EXPECT_EQ(one.treatment->fault, one.site->point.starts_with("open") ? "eio" : "kill");
+      const std::string crash = one.site->point.starts_with("send") ? "power" : "kill";
+      EXPECT_EQ(one.treatment->fault, one.site->point.starts_with("open") ? "eio" : crash);
     }
     EXPECT_THAT(expected, SizeIs(0));
   }
+}
+
+TEST(Sweep, HoldsFollowTheFirstRoundAndVisitEachFunctionFirst) {
+  std::vector<Survey> surveys{{plan_of_etcd(3), {}, treatments_for(plan_of_etcd(3))}};
+  for (const char* point : {"hold f before lock 1", "hold f before lock 2", "hold g before lock 1",
+                            "hold g before lock 1", "write a", "sync a"})
+    surveys[0].sites.push_back({.step = 1, .point = point});
+  const std::vector<Case> cases = cases_of(surveys);
+  EXPECT_TRUE(changes_file(cases[0].site->point) && changes_file(cases[1].site->point));
+  std::vector<std::string> held;
+  for (const Case& one : cases) {
+    if (one.treatment->fault == "hold") held.push_back(one.site->point);
+  }
+  ASSERT_THAT(held, SizeIs(6));
+  EXPECT_EQ(std::ranges::find(held, "hold f before lock 2") - held.begin(), 4);
 }
 
 TEST(Sweep, AGentlerFormFirstKeepsThePowerAndThenKillsNoNode) {

@@ -86,6 +86,7 @@ void Holds::prepare(Thread& thread) {
   if (may_race(process) && is_program_of(searched_, process))
     set_unknown_breakpoints(thread, memory);
   if (notes_missing_places_ && may_race(process)) note_missing_places(thread);
+  if (may_race(process) && !process.program->is_command) place_points_.prepare(thread);
   switches_.prepare(thread, resumed_);
 }
 
@@ -179,7 +180,10 @@ bool Holds::take_breakpoint(Thread& thread) {
       wanted = Hold{.length = *length,
                     .from = std::min(resumed_, memories_[process.memory].searched_since)};
   }
-  if (wanted) hold(thread, *place, std::move(*wanted));
+  if (wanted) done_.push_back(hold(thread, *place, std::move(*wanted)));
+  // The hold of a trap is recorded as its strike.
+  if (const Duration length = place_points_.visit(thread, *place); length > 0)
+    hold(thread, *place, {.length = length});
   const bool is_watched = switches_.visit(thread, place->name, place->is_after);
   if (thread.is_held) {
     if (is_watched) restore_breakpoint(thread.tracee);
@@ -214,7 +218,7 @@ std::optional<Hold> Holds::take_wanted(const Thread& thread, const Place& place)
   return taken;
 }
 
-void Holds::hold(Thread& thread, const Place& place, Hold hold) {
+Hold Holds::hold(Thread& thread, const Place& place, Hold hold) {
   hold.place = place.name;
   begin_hold(supervisor_, thread, place.is_after, hold);
   busy_until_[thread.process->host->node] = hold.until + hold.length;
@@ -224,7 +228,7 @@ void Holds::hold(Thread& thread, const Place& place, Hold hold) {
     release(thread);
   });
   wake_monitor_for(supervisor_, thread);
-  done_.push_back(std::move(hold));
+  return hold;
 }
 
 void Holds::release(Thread& thread) {

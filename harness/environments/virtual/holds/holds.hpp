@@ -15,6 +15,7 @@
 #include "harness/core/hold.hpp"
 #include "harness/environments/virtual/code/code_files.hpp"
 #include "harness/environments/virtual/holds/hold_search.hpp"
+#include "harness/environments/virtual/holds/place_points.hpp"
 #include "harness/environments/virtual/holds/switches.hpp"
 
 namespace faultline::virtual_time {
@@ -41,6 +42,7 @@ class Holds {
   // over.
   bool take_breakpoint(Thread& thread);
   Switches& switches() { return switches_; }
+  PlacePoints& place_points() { return place_points_; }
 
  private:
   struct Wanted {
@@ -62,7 +64,7 @@ class Holds {
   void set_wanted_breakpoints(const Thread& thread, Memory& memory);
   void set_unknown_breakpoints(const Thread& thread, Memory& memory);
   std::optional<Hold> take_wanted(const Thread& thread, const Place& place);
-  void hold(Thread& thread, const Place& place, Hold hold);
+  Hold hold(Thread& thread, const Place& place, Hold hold);  // Returns it as it has begun.
   void release(Thread& thread);
 
   Supervisor& supervisor_;
@@ -76,6 +78,7 @@ class Holds {
   std::map<NodeId, Time> busy_until_;      // The search holds one thread of a node at a time.
   std::vector<Hold> done_;
   Switches switches_{supervisor_, done_};
+  PlacePoints place_points_{supervisor_};
   std::set<std::uint64_t> checked_for_places_;  // by Process::loaded
   bool notes_missing_places_ = false;
   Time resumed_ = 0;              // The running thread went on then,

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <filesystem>
+#include <iterator>
 #include <utility>
 
 #include "harness/environments/virtual/calls/calls.hpp"
@@ -198,6 +199,31 @@ void Points::end_preview() {
   preview_.end(supervisor_.loading.pages.answers());
 }
 
+PlacePoints& Points::places() {
+  if (!supervisor_.holds) supervisor_.holds.emplace(supervisor_);
+  return supervisor_.holds->place_points();
+}
+
+Duration Points::reach_place(const Thread& thread, const Place& place) {
+  std::optional<Strike> strike =
+      table_.reach(thread.process->host->node, point_at_place(place.name), supervisor_.run_time());
+  if (!strike) return 0;
+  strike->stack = supervisor_.code.call_stack(thread, place.is_after);
+  const Duration length = std::max(strike->delay, Hold::kMinLength);
+  snap(std::move(*strike));
+  return length;
+}
+
+bool Points::is_starting(NodeId node) const {
+  return !nodes_.contains(node) || nodes_.at(node).is_starting;
+}
+
+std::vector<PointVisit> Points::take_visits() {
+  std::vector<PointVisit> visits = table_.take_visits();
+  if (supervisor_.holds) std::ranges::move(places().take_visits(), std::back_inserter(visits));
+  return visits;
+}
+
 void Points::end_hold(const Thread& thread, const Hold& hold) {
   const std::string point(hold.length >= kLongHold ? kLongHoldPoint : kShortHoldPoint);
   if (std::optional<Strike> strike =
@@ -218,6 +244,8 @@ void Points::set_trap(Trap trap, std::function<void()> ring) {
   const bool awaits_reset = std::ranges::any_of(
       trap.snares, [](const Trap::Snare& snare) { return snare.fault.effect == Effect::reset; });
   awaited_resets_ = awaits_reset ? trap.nodes : std::vector<NodeId>();
+  if (trap.snares.size() == 1 && !place_of(trap.snares.front().pattern).empty())
+    places().await(std::string(place_of(trap.snares.front().pattern)));
   table_.set_trap(std::move(trap));
   ring_ = std::move(ring);
 }
@@ -225,6 +253,7 @@ void Points::set_trap(Trap trap, std::function<void()> ring) {
 std::optional<Strike> Points::take_strike() {
   awaited_holds_.clear();
   awaited_resets_.clear();
+  if (supervisor_.holds) places().await("");
   table_.remove_trap();
   silenced_.reset();
   if (std::exchange(finishing_, nullptr) != nullptr) strike_.reset();  // Its call is not over.

@@ -13,6 +13,7 @@
 
 #include "harness/core/hold.hpp"
 #include "harness/core/point_table.hpp"
+#include "harness/environments/virtual/holds/place_points.hpp"
 #include "harness/environments/virtual/network/sockets.hpp"
 #include "harness/environments/virtual/points/file_call.hpp"
 #include "harness/environments/virtual/points/send_preview.hpp"
@@ -35,6 +36,11 @@ class Points {
   void begin_preview(const Process& process);
   bool lets_send_pass(Thread& thread);
   void end_preview();
+  // Returns what watches the places in the code.
+  PlacePoints& places();
+  // The thread has come to a place that the trap names. Returns for how long to hold it, or 0.
+  Duration reach_place(const Thread& thread, const Place& place);
+  bool is_starting(NodeId node) const;
   // The thread is about to go on after a hold, which is a point, too.
   void end_hold(const Thread& thread, const Hold& hold);
   // Returns the nodes on which the trap waits for the end of a hold. Mostly there are none.
@@ -44,7 +50,9 @@ class Points {
   void set_trap(Trap trap, std::function<void()> ring);
   // Removes the trap, and returns the fault if it has snapped.
   std::optional<Strike> take_strike();
-  PointTable& table() { return table_; }
+  const PointTable& table() const { return table_; }
+  // Returns the visits of the table, and those of the places.
+  std::vector<PointVisit> take_visits();
 
  private:
   struct Node {
