@@ -257,7 +257,7 @@ void PlanOptions::Adder::add_virtual_time() {
 
 void PlanOptions::Adder::add_cluster() {
   group_ = "Cluster, load and faults";
-  flag("--swarm", "let the seed choose each option below that is not given (default in sim)",
+  flag("--swarm", "let the seed choose the cluster, load and faults (default in sim)",
        &TestPlan::swarm);
   flag("--no-swarm", "use the same defaults for every seed (default in local)");
   list("--set", "NAME=VALUE", "a setting of the target, or none; see: list settings",

@@ -22,7 +22,7 @@ void SearchOptions::add_to(Command& command) {
       fmt::format("number of runs in --env virtual that share one start of the cluster "
                   "(default: {})",
                   kRunsPerStart));
-  command.add_value("--tree", tree, "N", "a number that has no effect any more");
+  command.add_value("--tree", tree, "N", "ignored; accepted for compatibility");
   checkpoints.add_to(command);
 }
 

@@ -3,10 +3,12 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <array>
 #include <functional>
 #include <memory>
 #include <nlohmann/json.hpp>
 #include <optional>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -333,6 +335,20 @@ Outcome test(TestOptions options) {
   }
 }
 
+// Makes --help begin with the dozen options that most people need.
+void put_common_options_first(Command& command) {
+  constexpr std::array<std::string_view, 12> kCommon = {
+      "--target", "--workload", "--nemesis", "--bug",      "--seed",      "--time-limit",
+      "--env",    "--set",      "--nodes",   "--scenario", "--schedules", "--test-count"};
+  for (Option& option : command.options) {
+    if (std::ranges::find(kCommon, std::string_view(option.name)) != kCommon.end()) {
+      option.group = kMainOptions;
+    } else if (std::string_view(option.group) == kMainOptions) {
+      option.group = "Schedules and series of runs";
+    }
+  }
+}
+
 }  // namespace
 
 void add_test_command(Command& program) {
@@ -346,8 +362,8 @@ void add_test_command(Command& program) {
   options->plan.add_to(command);
   for (const Option& flag : command.options) options->plan_flags.push_back(&flag);
   command.add_value("--scenario", options->scenario, "FILE",
-                    "play the steps of this file, of each file in a folder, of a name in: list "
-                    "scenarios, or all of those");
+                    "scenarios to play: a file, a folder, a name from the catalogue, or all for "
+                    "the whole catalogue; see: list scenarios");
   command.add_value("--schedule", options->schedule, "FILE",
                     "run the test in this file, as written by shrink or by hand");
   command.add_value("--schedules", options->schedules, "DIR",
@@ -365,6 +381,7 @@ void add_test_command(Command& program) {
       kOutputOptions;
   options->files.add_to(command);
   add_known_failures_option(options->known_failures, command);
+  put_common_options_first(command);
   command.run = [options] { return test(*options).exit_code(); };
 }
 
