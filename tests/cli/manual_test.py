@@ -174,6 +174,12 @@ class Commands(Manual):
         for kind in listed - {"identity", "events", "nodes", "time", "line"}:
             self.assertTrue(any(f'"{kind}"' in text for text in code.values()), kind)
 
+    def test_the_help_of_test_begins_with_a_dozen_options(self):
+        first = self.shell("faultline test --help").stdout.split("Options:\n")[1].split("\n\n")[0]
+        names = re.findall(r"^  (--[\w-]+)", first, re.MULTILINE)
+        self.assertEqual(len(names), 12, names)
+        self.assertLessEqual({"--target", "--env", "--scenario", "--nodes", "--set"}, set(names))
+
     def test_options_exist(self):
         known = self.options()
         every = FOREIGN.union(*known.values())
@@ -223,6 +229,7 @@ class Commands(Manual):
                 Path("tests/consistency").mkdir(parents=True)
                 for name, (source, index) in self.FILES.items():
                     Path(name).write_text(blocks(DOCS / source, "json")[index])
+                Path("deposed.yaml").write_text(blocks(ROOT / "README.md", "yaml")[0])
                 for name in ("known-failures.txt", "main.txt"):
                     Path(name).touch()
                 self.run_page(page)
@@ -289,35 +296,27 @@ class Maelstrom(Manual):
 class Tutorial(Manual):
     PAGE = DOCS / "tutorial.md"
 
-    @staticmethod
-    def keep_clients():
-        """Halves the time of a run, which otherwise starts Python again after each time-out."""
-        file = Path("mystore/target.json")
-        file.write_text(file.read_text().replace("{", '{"keep_clients": true,', 1))
-
-    def at_any_speed(self, command):
-        """Gives shrink ample time. explain gets 10 s, and its full time if that was too short."""
-        if command.startswith("faultline explain"):
-            ended = self.shell(re.sub(r"(--time-limit) \w+", r"\1 10", command))
-            if ended.returncode != 254:
-                return ended
-        return self.shell(re.sub(r"(shrink --time-limit) \w+", r"\1 30m", command))
-
-    def test_it_leads_from_an_empty_folder_to_a_regression_test(self):
+    def follow(self, page):
+        """Runs the page's commands as they stand. Returns the list of verdicts of each command."""
         self.skip_without_environment("virtual")
-        Path("test_worker.py").write_text(blocks(self.PAGE, "python")[0])
         verdicts = {}
-        for command, lines in commands(self.PAGE):
-            ended = self.at_any_speed(command)
+        for command, lines in commands(page):
+            ended = self.shell(command)
             verdict = verdict_in(lines)
             self.assertEqual(ended.returncode, CODES.get(verdict, 0),
                              f"{command}\n{ended.stdout}{ended.stderr}")
             self.assert_prints(lines, ended.stdout)
-            if command.startswith("faultline new-target"):
-                self.keep_clients()
-            if command.startswith("faultline explain"):
-                self.assertIn("== linearizable: key", ended.stdout)
             verdicts.setdefault(command, []).append(verdict)
+        return verdicts
+
+    def test_the_flaky_test_fails_and_replays(self):
+        page = DOCS / "your-tests.md"
+        Path("test_worker.py").write_text(blocks(page, "python")[0])
+        self.follow(page)
+        self.assertIn("INVALID: test_finishes failed", self.shell("faultline replay").stdout)
+
+    def test_it_leads_from_an_empty_folder_to_a_regression_test(self):
+        verdicts = self.follow(self.PAGE)
         # The step for CI fails before the fix, and passes after it.
         [arguments] = re.findall(r"args: (.*)", blocks(self.PAGE, "yaml")[0])
         self.assertEqual(verdicts[f"faultline {arguments}"], ["INVALID", "VALID"])
