@@ -76,7 +76,7 @@ def read_progress(folder: Path, max_cpu: float) -> Progress:
         progress.invalid += 1
         judged = json.loads(results.read_text())
         vague = [{"name": name, "fit": "not ruled out"} for name in judged.get("not_ruled_out", [])]
-        for bug in judged.get("known_bugs", []) + vague:
+        for bug in judged.get("known_bugs") or vague:
             cells = f"{bug['fit']} | {progress.runs} | {progress.cpu:.0f} | {run['kept']}"
             progress.found.setdefault(bug["name"], cells)
     return progress

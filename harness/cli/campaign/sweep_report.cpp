@@ -79,8 +79,8 @@ std::vector<std::pair<std::string, std::string>> sweep_facts(const sweep::Covera
                             rough_time(left)));
   }
   facts.emplace_back("points",
-                     fmt::format("{} were struck, in {} classes", share_text(coverage.points),
-                                 share_text(coverage.classes)));
+                     fmt::format("{} were struck, in {} classes of similar points",
+                                 share_text(coverage.points), share_text(coverage.classes)));
   facts.emplace_back("crashes", share_text(coverage.crashed_classes) +
                                     " classes that change a file had a kill or a power failure");
   if (coverage.places.all > 0)

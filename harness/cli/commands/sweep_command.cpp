@@ -17,6 +17,8 @@ void add_sweep_command(Command& program) {
                     "a file, a folder, a name from the catalogue, or all of the catalogue");
   options->add_to(command);
   for (Option& option : command.options) {
+    if (option.name == "--for") option.doc = "keep starting runs for this long, such as 90s or 10m";
+    if (option.name == "--keep-going") option.doc = "do not stop at the first failure";
     for (const char* name :
          {"--nemesis", "--nemesis-interval", "--sequences", "--burst", "--swarm", "--branches",
           "--prefer", "--runs-per-start", "--tree", "--survey", "--first-strike"}) {

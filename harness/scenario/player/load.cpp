@@ -33,6 +33,9 @@ bool Load::has(Symbol function) const {
 }
 
 bool Load::is_change(const Op& op) const {
+  // The other operations on a log only move a consumer.
+  if (const Symbol send = Symbol::of("send"); has(send) && op.f.name() != "txn")
+    return op.f == send;
   return is_meant_to_change(op) || workload_.functions() == std::vector{f::kRead};
 }
 

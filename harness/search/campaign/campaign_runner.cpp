@@ -185,7 +185,7 @@ void CampaignRunner::remove_unfinished() const {
 std::string CampaignRunner::folder_of(std::size_t number) const {
   const CampaignRun run = campaign_.run(number);
   const std::string cell = campaign_.cells.size() > 1 ? fmt::format("-{}", run.cell + 1) : "";
-  if (number >= kFirstSweptRun) return fmt::format("sweep-{}{}", run.position, cell);
+  if (number >= kFirstSweptRun) return sweeps_.name_of(number) + cell;
   return fmt::format("seed-{}{}", run.seed, cell);
 }
 
@@ -258,7 +258,8 @@ void CampaignRunner::add_case(const FinishedTrial& finished, RunRecord& record) 
   searches_[record.cell].add_points(outcome.points);
   record.swept = sweeps_.take(finished);
   record.is_optional = !campaign_.is_only_sweep;
-  const fs::path file = setup_.directory / "scenarios" / (folder_of(record.number) + ".yaml");
+  const char* const folder = record.verdict == Verdict::invalid ? "failures" : "scenarios";
+  const fs::path file = setup_.directory / folder / (folder_of(record.number) + ".yaml");
   std::error_code ignored;  // On a full disk, a stored run still has its own copy.
   fs::create_directories(file.parent_path(), ignored);
   std::ofstream(file) << scenario_text(finished.trial.test.plan);

@@ -4,8 +4,9 @@
 //   DIR/campaign.jsonl        the journal
 //   DIR/campaign-points.json  the points that the runs have reached
 //   DIR/runs/seed-7/          the runs that are kept; of several combinations also which: seed-7-2
-//   DIR/runs/sweep-40/        the same for a sweep, whose other files campaign_sweeps.hpp lists
-//   DIR/scenarios/            a file that repeats each run of a sweep
+//   DIR/runs/case-40/         the same for a sweep, whose other files campaign_sweeps.hpp lists
+//   DIR/failures/             a scenario that repeats each invalid run of a sweep
+//   DIR/scenarios/            the same for its other runs
 //
 // One thread.
 #pragma once

@@ -54,6 +54,11 @@ void CampaignSweeps::note(const RunRecord& record) {
   is_saved_ = false;
 }
 
+std::string CampaignSweeps::name_of(std::size_t number) const {
+  const CampaignRun run = campaign_.run(number);
+  return sweeps_.at(run.cell).name_of(run.position);
+}
+
 void CampaignSweeps::save() {
   if (sweeps_.empty() || std::exchange(is_saved_, true)) return;
   Json json = Json::array();

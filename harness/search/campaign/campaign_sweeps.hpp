@@ -19,10 +19,11 @@ class CampaignSweeps {
   CampaignSweeps(Campaign& campaign, const std::vector<sweep::Scenarios>& cells,
                  std::filesystem::path directory);
 
-  // These three work as those of Sweep do, but the id of a trial is the number of its run.
+  // These four work as those of Sweep do, but the id of a trial is the number of its run.
   std::optional<Trial> propose();
   sweep::Label take(const FinishedTrial& finished) const;
   void note(const RunRecord& record);
+  std::string name_of(std::size_t number) const;
   // Stores the scopes if they have changed. Throws SystemError.
   void save();
 

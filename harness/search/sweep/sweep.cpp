@@ -93,6 +93,11 @@ Label Sweep::take(std::size_t position, const TrialOutcome& outcome) const {
   return label;
 }
 
+std::string Sweep::name_of(std::size_t position) const {
+  if (position >= plans_.size()) return fmt::format("case-{}", position - plans_.size() + 1);
+  return fmt::format("{}-{}", position % 2 == 0 ? "scenario" : "gentle", position / 2 + 1);
+}
+
 std::filesystem::path Sweep::file_of(std::size_t position) const {
   return folder_ / fmt::format("{}.jsonl", position);
 }

@@ -41,6 +41,8 @@ class Sweep {
   // stored survey is missing or damaged.
   void note(std::size_t position, bool has_passed);
 
+  // Returns a name for the files of a run: "scenario-3", "gentle-3" or "case-40".
+  std::string name_of(std::size_t position) const;
   const Scope& scope() const { return scope_; }
 
  private:

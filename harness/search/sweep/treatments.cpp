@@ -159,6 +159,8 @@ TestPlan with_strike(TestPlan survey, const Site& site, const Treatment& treatme
   // A hold outlasts the wait of `late-kill`, but not the usual time-outs.
   if (!place_of(at).empty()) trap.fields.push_back({"delay", "400ms"});
   Scenario struck = steps_of(survey);
+  struck.about += fmt::format("{} sweep has added the fault {} at `{}`",
+                              struck.about.empty() ? "A" : "; a", treatment.fault, at);
   const auto position = static_cast<std::ptrdiff_t>(std::min(site.step, struck.steps.size()) - 1);
   struck.steps.insert(struck.steps.begin() + position, trap);
   survey.scenario = to_yaml(struck);
