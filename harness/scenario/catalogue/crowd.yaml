@@ -1,11 +1,11 @@
 about: Many clients work on the same fresh keys as fast as they can
 concurrency: 12
 threads-per-key: 12
-rate: 1000
+rate: 500
 key-count: 4
 max-writes-per-key: 8
 steps:
   - load
-  - await: 1500ms
+  - await: 4s
   - load: off
   - read: everywhere

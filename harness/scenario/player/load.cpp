@@ -34,8 +34,7 @@ bool Load::has(Symbol function) const {
 
 bool Load::is_change(const Op& op) const {
   // The other operations on a log only move a consumer.
-  if (const Symbol send = Symbol::of("send"); has(send) && op.f.name() != "txn")
-    return op.f == send;
+  if (workload_.object() == "log") return op.f.name() == "send";
   return is_meant_to_change(op) || workload_.functions() == std::vector{f::kRead};
 }
 
