@@ -135,6 +135,7 @@ faultline_library(faultline_virtual SOURCES
   virtual/command/work_meter.cpp
   virtual/debugging/core_file.cpp
   virtual/debugging/log_times.cpp
+  virtual/debugging/document_text.cpp
   virtual/debugging/message_text.cpp
   virtual/debugging/protobuf_text.cpp
   virtual/debugging/standstill_files.cpp

@@ -5,13 +5,17 @@
 #include <algorithm>
 #include <charconv>
 #include <cstddef>
+#include <optional>
+#include <utility>
 
+#include "harness/environments/virtual/debugging/document_text.hpp"
 #include "harness/environments/virtual/debugging/protobuf_text.hpp"
 
 namespace faultline::virtual_time {
 namespace {
 
 constexpr std::size_t kLongestSummary = 200;
+constexpr std::size_t kLongestWithValues = 400;
 constexpr std::size_t kLongestMessage = 4096;
 
 bool is_printable_ascii(char c) {
@@ -61,13 +65,21 @@ void append_hex(std::string& summary, std::string_view bytes) {
   }
 }
 
+std::optional<std::string> values_in(std::string_view bytes, std::size_t room) {
+  constexpr std::size_t kMaxDecoded = 65'536;
+  if (bytes.size() > kMaxDecoded) return std::nullopt;
+  if (auto text = document_text(bytes, room)) return text;
+  return protobuf_text(bytes);
+}
+
+std::string cut_to(std::size_t size, std::string text) {
+  if (text.size() > size) text.replace(size - 3, text.size(), "...");
+  return text;
+}
+
 void append_binary(std::string& summary, std::string_view bytes) {
   constexpr std::ptrdiff_t kShortestWord = 4;  // shorter runs occur in any binary data
   constexpr std::size_t kMinHex = 4;
-  if (const auto fields = bytes.size() <= kLongestMessage ? protobuf_text(bytes) : std::nullopt) {
-    summary += " " + *fields;
-    return;
-  }
   const std::size_t before = summary.size();
   append_words(summary, bytes.substr(0, kLongestMessage), kShortestWord);
   if (summary.size() == before && bytes.size() >= kMinHex) append_hex(summary, bytes);
@@ -88,11 +100,14 @@ std::string summarize_message(std::string_view bytes) {
     append_words(summary, first, 1);
   } else {
     summary += fmt::format("{}{} bytes", summary.empty() ? "" : " ", bytes.size());
+    const std::size_t room = kLongestWithValues - std::min(summary.size() + 1, kLongestSummary);
+    if (const auto values = values_in(without_chunk(bytes), room)) {
+      return cut_to(kLongestWithValues, summary + " " + *values);
+    }
     append_binary(summary, without_chunk(bytes));
   }
   if (summary.empty()) return fmt::format("{} bytes", bytes.size());
-  if (summary.size() > kLongestSummary) summary.replace(kLongestSummary - 3, summary.size(), "...");
-  return summary;
+  return cut_to(kLongestSummary, std::move(summary));
 }
 
 std::string escape_message(std::string_view bytes) {

@@ -8,8 +8,8 @@ namespace faultline::virtual_time {
 
 // Returns one short line, which labels the message in diagrams. Lines of text are joined, and the
 // headers of HTTP are left out: "POST /raft HTTP/1.1 {"term":3}". Binary data is shown by its size
-// and its fields if it is a protobuf, else by the words in it, "312 bytes /etcdserverpb.KV/Put",
-// else in hexadecimal with a dot for each run of zero bytes.
+// and its values if it has JSON, MessagePack, CBOR or a protobuf, else by the words in it, as in
+// "312 bytes /etcdserverpb.KV/Put", else in hexadecimal with a dot for each run of zero bytes.
 std::string summarize_message(std::string_view bytes);
 
 // Returns the first 4096 bytes, followed by "..." if there are more. A backslash and all bytes that

@@ -40,6 +40,42 @@ TEST(MessageText, AProtobufIsShownByTheNumbersOfItsFields) {
   EXPECT_EQ(summarize_message("\0\0\0\x02\x1a\x7f"s), "6 bytes .021a7f") << "a field is too long";
 }
 
+TEST(MessageText, GrpcIsDecodedBetweenOtherFrames) {
+  const std::string data = "\0\0\x07\0\0\0\0\0\x01\0\0\0\0\x02\x28\x07"s;
+  const std::string trailers = "\0\0\x01\x01\x05\0\0\0\x01\x88"s;
+  EXPECT_EQ(summarize_message(data + data + trailers), "42 bytes {5:7} {5:7}");
+}
+
+TEST(MessageText, AProtobufNeedsNoLengthIfItsFieldsAreInOrder) {
+  EXPECT_EQ(summarize_message("\x08\x05\x15\x01\x01\0\0"s), "7 bytes {1:5 2:257}");
+  EXPECT_EQ(summarize_message("\x04\x08\x05\x10\x06"), "5 bytes {1:5 2:6}");
+  EXPECT_EQ(summarize_message("\x10\x06\x08\x05"), "4 bytes 10060805");
+}
+
+TEST(MessageText, DocumentsShowTheirValuesAfterTheirHeader) {
+  const std::string vote = "\x01\x83\xacLastLogIndex\xcd\x01\x02\xa5Peers\xc0\xa4Term\x02";
+  EXPECT_EQ(summarize_message(vote), "31 bytes 01 {LastLogIndex:258 Term:2}");
+  EXPECT_EQ(summarize_message(vote + vote),
+            "62 bytes 01 {LastLogIndex:258 Term:2} 1 {LastLogIndex:258 Term:2}");
+  EXPECT_EQ(summarize_message(vote.substr(0, 30)), "30 bytes LastLogIndex Peers Term");
+  EXPECT_EQ(summarize_message("\xa2\x64term\x21\x63log\x82\xf5\x41\x1b"),
+            "15 bytes {term:-2 log:[true <1 bytes>]}");
+  EXPECT_EQ(summarize_message("\0\x0d{\"term\":\n 2}\n"s), "15 bytes 000d {term:2}");
+}
+
+TEST(MessageText, LongEntriesDoNotHideTheFieldsAfterThem) {
+  const std::string message =
+      "\x82\xa3Log\xdc\x20\x01" + std::string(0x2001, '\x07') + "\xa4Term\x02";
+  EXPECT_EQ(summarize_message(message), "8207 bytes {Log:[...] Term:2}");
+}
+
+TEST(MessageText, EndlessNestingIsRefused) {
+  for (const char opener : {'\x91', '\x81', '\x7f', '\xc6'}) {
+    const std::string text = summarize_message("\xa1\x61k" + std::string(65'000, opener));
+    EXPECT_TRUE(text.starts_with("65003 bytes a1616b")) << text;
+  }
+}
+
 TEST(MessageText, TheEscapedTextHasEveryByteUpToALimit) {
   EXPECT_EQ(escape_message("a\r\n\0\xff\\x"s), "a\r\n\\x00\\xff\\x5cx");
   EXPECT_EQ(escape_message(std::string(4096, 'x')), std::string(4096, 'x'));
