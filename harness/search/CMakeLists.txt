@@ -22,6 +22,7 @@ faultline_library(faultline_searches COLD SOURCES
   campaign/campaign_sweeps.cpp
   campaign/failure_causes.cpp
   campaign/seed_set.cpp
+  campaign/shared_traits.cpp
   regression/regression.cpp
   regression/regression_search.cpp
   regression/retelling.cpp

@@ -76,6 +76,15 @@ void add_broken(const Campaign& campaign, const RunRecord& record, std::vector<B
   }
 }
 
+// Several failed runs are compared with the valid ones, to find what they share.
+std::vector<RunRecord> with_valid_runs(std::vector<RunRecord> runs, const RecordsByNumber& all) {
+  if (runs.size() < 2) return runs;
+  for (const auto& [number, record] : all) {
+    if (record->verdict == Verdict::valid) runs.push_back(*record);
+  }
+  return runs;
+}
+
 // A sweep by itself needs all of its cases for a verdict. If its time is limited, it needs one.
 void add_sweep(const Campaign& campaign, const std::vector<RunRecord>& records,
                CampaignSummary& summary) {
@@ -140,7 +149,7 @@ CampaignSummary summarise(const Campaign& campaign, const std::vector<RunRecord>
     cell.missing = SeedSet(std::move(seeds[i].missing));
   }
   if (!campaign.sweep_hash.empty()) add_sweep(campaign, records, summary);
-  summary.causes = causes_of(campaign, failed);
+  summary.causes = causes_of(campaign, with_valid_runs(std::move(failed), by_number));
   return summary;
 }
 

@@ -39,9 +39,20 @@ struct RunsWithSign {
   const RunFailure& failure() const { return runs.begin()->second; }
 };
 
+// One lost write shows as a lost update, as cycles of several kinds, and as incompatible orders.
+bool are_anomalies_of_one_cell(const RunsWithSign& one, const RunsWithSign& other) {
+  if (one.failure().check != "transactions" || other.failure().check != "transactions")
+    return false;
+  std::set<std::size_t> cells;
+  for (const auto& run : other.runs) cells.insert(run.first->cell);
+  return std::ranges::all_of(one.runs,
+                             [&](const auto& run) { return cells.contains(run.first->cell); });
+}
+
 // Two checks that see wrong data in the same runs mostly see one bug, even if one of them sees it
 // far more often. A crash and wrong data are one bug only if neither is common without the other.
 bool come_together(const RunsWithSign& rarer, const RunsWithSign& commoner) {
+  if (are_anomalies_of_one_cell(rarer, commoner)) return true;
   const RunFailure& one = rarer.failure();
   const RunFailure& other = commoner.failure();
   if (one.kind.empty() || other.kind.empty() || one.check == other.check) return false;
@@ -78,7 +89,7 @@ std::set<std::string> known_bugs_of(const RunRecord& record, const SignGroup& gr
   return names;
 }
 
-FailureCause cause_of(const Campaign& campaign, const SignGroup& group) {
+FailureCause cause_of(const Campaign& campaign, const SignGroup& group, const TraitCounts& traits) {
   std::map<const RunRecord*, const RunFailure*> runs;
   for (const RunsWithSign* sign : group) {
     for (const auto& [record, failure] : sign->runs) runs.emplace(record, &failure);
@@ -95,11 +106,14 @@ FailureCause cause_of(const Campaign& campaign, const SignGroup& group) {
     if (own == sign->runs.end() || &own->second != failure)
       cause.also.push_back(sign->failure().line);
   }
+  std::vector<const RunRecord*> records;
   for (const auto& run : runs) {
+    records.push_back(run.first);
     const std::set<std::string> names = known_bugs_of(*run.first, group);
     for (const std::string& name : names) ++cause.known_bugs[name];
     if (!names.empty()) ++cause.runs_with_known_bug;
   }
+  cause.shared = traits.shared_by(records);
   return cause;
 }
 
@@ -131,8 +145,11 @@ std::vector<FailureCause> causes_of(const Campaign& campaign,
       its->second.runs.emplace(&record, std::move(sign.failure));
     }
   }
+  if (signs.empty()) return {};
+  const TraitCounts traits(campaign, records);
   std::vector<FailureCause> causes;
-  for (const SignGroup& group : groups_of(signs)) causes.push_back(cause_of(campaign, group));
+  for (const SignGroup& group : groups_of(signs))
+    causes.push_back(cause_of(campaign, group, traits));
   std::ranges::stable_sort(causes, [](const FailureCause& a, const FailureCause& b) {
     return std::tuple(b.verdict, b.runs, a.first.number) <
            std::tuple(a.verdict, a.runs, b.first.number);

@@ -1,6 +1,7 @@
 // FailureCauses: the failures of a campaign in groups, each of which should be one bug. Runs with
 // the same sign (failure_signs.hpp) are one group, and so are doubts of one kind. Signs of
-// different checks are joined if they mostly come together. Plain values and pure functions.
+// different checks are joined if they mostly come together, and so are the anomalies of
+// transactions in one combination. Plain values and pure functions.
 #pragma once
 
 #include <cstddef>
@@ -10,6 +11,7 @@
 
 #include "harness/core/verdict.hpp"
 #include "harness/search/campaign/campaign.hpp"
+#include "harness/search/campaign/shared_traits.hpp"
 
 namespace faultline {
 
@@ -25,6 +27,7 @@ struct FailureCause {
   std::vector<std::string> also = {};  // These are the lines of the group's other signs.
   std::map<std::string, std::size_t> known_bugs = {};  // So many of its runs fit each one.
   std::size_t runs_with_known_bug = 0;
+  std::vector<SharedTrait> shared = {};
 
   // Returns "2 of 3 runs may be etcd #14370" for each bug, and then how many runs fit none.
   std::vector<std::string> known_bug_lines() const;

@@ -57,6 +57,37 @@ TEST(CausesOf, AKnownBugHidesNoOtherFailure) {
   EXPECT_TRUE(causes[1].known_bug_lines().empty());
 }
 
+TEST(CausesOf, AnomaliesOfTransactionsInOneCombinationAreOneCause) {
+  Campaign campaign;
+  campaign.cells = {{"a append", "test"}, {"b append", "test"}};
+  std::vector<RunRecord> records;
+  for (const char* kind : {"G0", "G1c", "lost-update", "G2-item"}) {
+    const RunFailure anomaly{"transactions", kind, "", "why", kind, ""};
+    records.push_back(
+        {.number = records.size(), .verdict = Verdict::invalid, .failures = {{anomaly}}});
+  }
+  records.back().cell = 1;
+  const std::vector<FailureCause> causes = causes_of(campaign, records);
+  ASSERT_EQ(causes.size(), 2U);
+  EXPECT_EQ(causes[0].also, (std::vector<std::string>{"G1c", "lost-update"}));
+}
+
+TEST(CausesOf, RunsShareOnlyWhatValidRunsMostlyLack) {
+  Campaign campaign;
+  campaign.cells = {{"kv register", "test"}};
+  std::vector<RunRecord> records;
+  for (std::size_t i = 0; i < 40; ++i) {
+    records.push_back({.number = i, .verdict = i < 4 ? Verdict::invalid : Verdict::valid});
+    records.back().dimensions = {{"set snapshots", i < 10 ? "frequent" : "rare"},
+                                 {"rate", i < 30 ? "100" : "5"},
+                                 {"burst", i < 3 ? "5" : "0"}};
+  }
+  const std::vector<SharedTrait> shared = causes_of(campaign, records).at(0).shared;
+  ASSERT_EQ(shared.size(), 1U);
+  EXPECT_EQ(shared[0].text(),
+            "--set snapshots: frequent (4 of 4 failing runs, 6 of 36 valid ones)");
+}
+
 TEST(CausesOf, GoByKindAndIdentityWhateverTheWords) {
   Campaign campaign;
   campaign.cells = {{"raft register", "test"}};
