@@ -8,6 +8,7 @@
 #include "harness/cli/flag_values.hpp"
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/utf8.hpp"
+#include "harness/report/failure_story.hpp"
 #include "harness/report/junit.hpp"
 #include "harness/report/summary.hpp"
 #include "harness/store/atomic_file.hpp"
@@ -105,6 +106,7 @@ RunResult result_of(const Judgement& judgement, const TestPlan& plan, const RunD
   }
   for (const std::string& note : judgement.notes) result.facts.emplace_back("note", note);
   result.requirements = judgement.requirements;
+  if (result.verdict == Verdict::invalid) result.story = stored_story(run.path());
   result.repeat = repeat_command(plan, run);
   return result;
 }

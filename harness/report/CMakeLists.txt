@@ -6,6 +6,7 @@ set(FAULTLINE_PAGE_SCRIPTS
   theme.js
   data.js
   summary.js
+  story.js
   counterexample.js
   lanes.js
   raster.js
@@ -36,7 +37,7 @@ foreach(module d3-selection d3-axis)
   list(APPEND FAULTLINE_PAGE_D3 ${FAULTLINE_${module}})
 endforeach()
 # Those of the page of a campaign.
-set(FAULTLINE_CAMPAIGN_SCRIPTS text.js summary.js points.js sweep.js campaign.js)
+set(FAULTLINE_CAMPAIGN_SCRIPTS text.js summary.js points.js sweep.js bugs.js campaign.js)
 list(TRANSFORM FAULTLINE_CAMPAIGN_SCRIPTS PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/page/)
 set(FAULTLINE_PAGE_SOURCES ${CMAKE_CURRENT_BINARY_DIR}/page_sources.cpp)
 list(JOIN FAULTLINE_PAGE_SCRIPTS "+" scripts)
@@ -46,11 +47,13 @@ set(page ${CMAKE_CURRENT_SOURCE_DIR}/page)
 set(embed ${PROJECT_SOURCE_DIR}/cmake/embed.cmake)
 add_custom_command(OUTPUT ${FAULTLINE_PAGE_SOURCES}
   COMMAND ${CMAKE_COMMAND} -DOUTPUT=${FAULTLINE_PAGE_SOURCES} -DNAMESPACE=faultline::page -DSTRIP=ON
-    "-DTEXTS=kSkeleton=${page}/top.html+${page}/page.html;kStyle=${page}/page.css;kD3=${d3}\
+    "-DTEXTS=kSkeleton=${page}/top.html+${page}/page.html;kD3=${d3}\
+;kStyle=${page}/page.css+${page}/story.css+${page}/campaign.css\
 ;kScript=${scripts};kCampaignSkeleton=${page}/top.html+${page}/campaign.html\
 ;kCampaignScript=${campaign_scripts}"
     -P ${embed}
   DEPENDS ${page}/top.html ${page}/page.html ${page}/campaign.html ${page}/page.css
+    ${page}/story.css ${page}/campaign.css
     ${FAULTLINE_PAGE_SCRIPTS} ${FAULTLINE_CAMPAIGN_SCRIPTS} ${FAULTLINE_PAGE_D3} ${embed}
   VERBATIM)
 
@@ -60,6 +63,7 @@ faultline_library(faultline_report COLD SOURCES
   counterexample_layout.cpp
   counterexample_svg.cpp
   explanation.cpp
+  failure_story.cpp
   junit.cpp
   label_room.cpp
   node_states.cpp

@@ -117,6 +117,7 @@ JUnitSuite suite_of(const RunResult& run) {
     if (test.type != decisive) continue;
     for (const auto& [name, value] : run.facts) test.text += fmt::format("{}  {}\n", name, value);
     if (!run.repeat.empty()) test.text += fmt::format("repeat  {}\n", run.repeat);
+    if (!run.story.empty()) test.text += "\n" + run.story;
     if (!run.counterexample.empty()) test.text += "\n" + run.counterexample;
     break;
   }

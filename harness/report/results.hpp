@@ -43,6 +43,7 @@ struct RunResult {
   std::vector<RequirementResult> requirements = {};
   // Whether it failed only in ways that are known (--known-failures): then it passes.
   bool is_known_failure = false;
+  std::string story = {};  // These lines tell the steps that led to the failure, if there is one.
 
   bool passes() const;
 };

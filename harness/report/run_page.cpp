@@ -180,6 +180,7 @@ void add_cause(Json& json, const RunPage& page) {
         {{"time", each.begin}, {"process", each.process}, {"text", each.label}});
   }
   json["failed_at"] = time_or_null(page.failed_at.value_or(kNever));
+  json["story"] = page.story ? to_json(*page.story) : Json();
   json["known_bugs"] = page.known_bugs;
   json["explanation"] = page.explanation ? to_json(*page.explanation) : Json();
   json["unexplained"] = {{"note", page.unexplained.note}, {"command", page.unexplained.command}};

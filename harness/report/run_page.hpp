@@ -11,6 +11,7 @@
 #include "harness/core/counterexample_view.hpp"
 #include "harness/core/verdict.hpp"
 #include "harness/report/explanation.hpp"
+#include "harness/report/failure_story.hpp"
 #include "harness/report/operation_table.hpp"
 #include "harness/report/space_time.hpp"
 #include "harness/report/statistics.hpp"
@@ -109,6 +110,7 @@ struct RunPage {
   std::vector<Finding> findings;    // the first of each check, unless the counterexample shows it
   // The operations of the counterexample in words, if its bars only name them.
   std::vector<CounterexampleView::Operation> whole_operations;
+  std::optional<FailureStory> story;
   std::optional<Explanation> explanation;
   Hint unexplained;
   Json known_bugs;  // as in results.json, or null

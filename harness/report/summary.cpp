@@ -96,7 +96,8 @@ std::string outcome_of(const RunResult& run) {
 }
 
 std::string body_of(const RunResult& run) {
-  std::string text = checks_table(run) + requirements_table(run) + facts_table(run);
+  std::string text = run.story.empty() ? "" : markdown_block(run.story);
+  text += checks_table(run) + requirements_table(run) + facts_table(run);
   if (!run.counterexample.empty()) {
     text += markdown_details("Counterexample", markdown_block(run.counterexample));
   }

@@ -36,6 +36,10 @@ faultline_library(faultline_session COLD SOURCES
   standard_output.cpp
   stop_point.cpp
   stored_target.cpp
+  story/fault_words.cpp
+  story/finding_words.cpp
+  story/run_story.cpp
+  story/timeline.cpp
   version.cpp
   LINK faultline_registry faultline_report faultline_store faultline_verdict)
 target_compile_definitions(faultline_session PUBLIC FAULTLINE_VERSION="${PROJECT_VERSION}")

@@ -15,6 +15,7 @@
 #include "harness/environments/stack/copy_tree.hpp"
 #include "harness/environments/stack/file_list.hpp"
 #include "harness/environments/stack/secrets.hpp"
+#include "harness/report/failure_story.hpp"
 #include "harness/session/facts/run_report.hpp"
 #include "harness/session/restored_run.hpp"
 #include "targets/folder/checked_json.hpp"
@@ -230,7 +231,8 @@ class Redactor {
   void renew(const fs::path& page) {
     if (!changed_folders_.contains(page.parent_path())) return;
     fs::remove(page);
-    fs::remove(page.parent_path() / kDrawingFile);  // It breaks a long secret into several lines.
+    // These may have only a part of a long secret in a line.
+    for (const char* name : {kDrawingFile, kStoryFile}) fs::remove(page.parent_path() / name);
     try {
       if (page.filename() == kReportFile && runs_.contains(page.parent_path())) {
         const RecordedRun run = open_recorded("export", "", page.parent_path().string());

@@ -14,6 +14,7 @@
 #include "harness/plan/environment_traits.hpp"
 #include "harness/plan/node_naming.hpp"
 #include "harness/registry/registry.hpp"
+#include "harness/report/failure_story.hpp"
 #include "harness/report/results.hpp"
 #include "harness/session/client_nodes.hpp"
 #include "harness/session/events/repeated_lines.hpp"
@@ -84,6 +85,10 @@ void print_steps(const RunDirectory& run) {
     lines.front() = "  ... the earlier steps are in " + run.file(kStepsFile).string();
   }
   if (!lines.empty()) fmt::print("\n{}\n\n", fmt::join(lines, "\n"));
+}
+
+void print_story(const RunDirectory& run) {
+  if (const std::string story = stored_story(run.path()); !story.empty()) fmt::print("\n{}", story);
 }
 
 bool has_schedule(const RunDirectory& run) {
@@ -171,6 +176,7 @@ void save_report(const Judgement& judgement, const TestPlan& plan, const RunDire
   } catch (const std::exception& e) {
     fmt::print(stderr, "faultline: warning: no {}: {}\n", kReportFile, e.what());
     remove_file(run.file(kReportFile));
+    remove_file(run.file(kStoryFile));
   }
 }
 
@@ -187,7 +193,6 @@ Result<Judgement> judge_unsaved(const TestPlan& plan, const RunDirectory& run,
   std::ranges::move(checked->notes, std::back_inserter(judgement.notes));
   judgement.report = std::move(checked->report);
   judgement.last_strikes = last_strikes(history.ops, judgement.report);
-  add_to_evidence("faults", last_faults(history.ops, judgement.report), judgement.report);
   add_to_evidence("faults at points", judgement.last_strikes, judgement.report);
   const std::vector<std::string> holds = last_holds(history.ops, judgement.report);
   add_to_evidence("related holds of threads", holds, judgement.report);
@@ -289,6 +294,7 @@ void print_judgement(const Judgement& judgement, const TestPlan& plan, const Run
   }
   const std::string errors = errors_text(to_json(report).value("parts", Json::array()));
   if (!errors.empty()) fmt::print("  {:<14} {}\n", "errors", errors);
+  if (report.verdict == Verdict::invalid) print_story(run);
   fmt::print("\n{}\n", verdict_line(report.verdict, report.reason));
   for (const RequirementResult& each : judgement.requirements) {
     fmt::print("{}: {}\n", each.is_met ? "REQUIREMENT MET" : "REQUIREMENT NOT MET", each.reason());

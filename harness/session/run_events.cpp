@@ -15,9 +15,11 @@
 #include "harness/core/nemesis_op.hpp"
 #include "harness/core/node_marks.hpp"
 #include "harness/core/point.hpp"
+#include "harness/core/scenario_op.hpp"
 #include "harness/core/tools/fault_text.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/core/upgrade_op.hpp"
+#include "harness/scenario/player/cluster_waits.hpp"
 
 namespace faultline {
 namespace {
@@ -104,6 +106,25 @@ Op as_plain_fault(Op op) {
   return op;
 }
 
+// The controller looks for the leader only now and then. A wait or a hand-over often knows it
+// sooner, so this returns such a completion as a mark, and any other op as it is.
+Op as_leader_mark(Op op) {
+  if (op.f == kHandOver && op.error.empty() && op.value.is_text()) op.f = f::kLeader;
+  const auto wait = op.f == kAwait ? scenario::ClusterWait::of(op.value) : std::nullopt;
+  if (wait && wait->leader()) {
+    op.f = f::kLeader;
+    op.value = wait->found;
+  }
+  return op;
+}
+
+// Returns whether the mark only names the current leader again, whose term it may add.
+bool confirms(const LeaderMark& mark, RunPage::Leader& current) {
+  if (current.until != kNever || current.node != printable(mark.node)) return false;
+  if (!current.term) current.term = mark.term;
+  return !mark.term || mark.term == current.term;
+}
+
 // A node's clock: it goes `permille` thousandths as fast as it should since `since`.
 struct Going {
   std::vector<std::pair<Time, Duration>> points;
@@ -183,7 +204,7 @@ std::vector<RunPage::Mark> marks_of(const History& history) {
 
 // Nobody tells that there is no leader; but a node that was ended leads no more, nor does one that
 // stands still. If nobody else led meanwhile, it leads again when it goes on.
-std::vector<RunPage::Leader> leaders_of(const History& history) {
+std::vector<RunPage::Leader> leaders_seen(const History& history) {
   static const std::array kEnds{f::kDied,
                                 Symbol::of("kill"),
                                 Symbol::of("shut-down"),
@@ -195,9 +216,17 @@ std::vector<RunPage::Leader> leaders_of(const History& history) {
   static const Symbol kResume = Symbol::of("resume");
   std::vector<RunPage::Leader> leaders;
   bool paused = false;  // the last of them
+  Time asked = kNever;  // A wait or a hand-over has last found the leader then.
   for (const NemesisOp& of : nemesis_ops(history)) {
     if (!of.completion) continue;
-    const Op op = as_plain_fault(history[*of.completion]);
+    const Op op = as_leader_mark(as_plain_fault(history[*of.completion]));
+    if (op.f == f::kLeader) {
+      const bool is_marked = history[*of.completion].f == f::kLeader;
+      if (!is_marked) asked = op.time;
+      const bool may_repeat = asked != kNever && !leaders.empty();
+      if (may_repeat && confirms(LeaderMark::of(op.value), leaders.back())) continue;
+      if (is_marked && op.time == asked) continue;  // This older mark had to wait for that op.
+    }
     const Value::List named = op.value.items();
     const auto nodes = named.empty() ? std::set<std::string>() : nodes_in(named.front());
     const bool is_its = !leaders.empty() && nodes.contains(leaders.back().node);
@@ -219,6 +248,12 @@ std::vector<RunPage::Leader> leaders_of(const History& history) {
     leaders.push_back({op.time, kNever, printable(leader.node), leader.term});
   }
   return leaders;
+}
+
+std::vector<RunPage::Leader> leaders_of(const History& history) {
+  const bool is_watched = std::ranges::any_of(
+      history, [](const Op& op) { return op.is_nemesis() && op.f == f::kLeader; });
+  return is_watched ? leaders_seen(history) : std::vector<RunPage::Leader>();
 }
 
 std::vector<RunPage::Clock> clocks_of(const History& history) {

@@ -17,6 +17,9 @@ std::string nemesis_text(const Op& op);
 std::vector<RunPage::Fault> faults_of(const History& history);
 std::vector<Cure> cures_of(const History& history);
 std::vector<RunPage::Mark> marks_of(const History& history);
+// Returns who led according to the controller's marks, the waits of a scenario and the hand-overs.
+std::vector<RunPage::Leader> leaders_seen(const History& history);
+// Returns the same if the controller has watched the leaders throughout the run, and else none.
 std::vector<RunPage::Leader> leaders_of(const History& history);
 // How far the clocks are ahead of the run's, in so far as the nemesis clock made them wrong.
 std::vector<RunPage::Clock> clocks_of(const History& history);

@@ -10,8 +10,6 @@
 #include <set>
 #include <utility>
 
-#include "checkers/kinds.hpp"
-#include "checkers/linearizability/faults_until.hpp"
 #include "harness/core/hold.hpp"
 #include "harness/core/nemesis_op.hpp"
 #include "harness/core/node_marks.hpp"
@@ -104,27 +102,6 @@ std::vector<std::string> last_holds(const History& history, const Report& report
   lines.reserve(shown.size());
   for (const std::size_t i : shown)
     lines.push_back(fmt::format("{:.3f} s  {}", to_seconds(holds[i].until), holds[i].sentence()));
-  return lines;
-}
-
-std::vector<std::string> last_faults(const History& history, const Report& report) {
-  constexpr std::size_t kMaxFaults = 8;
-  std::vector<std::string> lines;
-  if (report.verdict != Verdict::invalid || report.findings.empty() || history.empty()) {
-    return lines;
-  }
-  const Finding& finding = report.findings.front();
-  const bool is_drawn = std::ranges::any_of(finding.events, [&](std::size_t event) {
-    return event < history.size() && !history[event].is_nemesis();
-  });
-  if (is_drawn && std::ranges::count(kinds::kOfCheckers, finding.kind) > 0) return lines;
-  const Time end = onset_of(finding, history);
-  for (const CounterexampleView::Fault& fault : faults_until(history, history.size() - 1)) {
-    const bool is_at_point = !fault.node.empty() || history[fault.position].f == kRecover;
-    if (fault.at > end || fault.is_mark || is_at_point) continue;
-    lines.push_back(fmt::format("{:.3f} s  {}", to_seconds(fault.at), fault.with_losses()));
-  }
-  if (lines.size() > kMaxFaults) lines.erase(lines.begin(), lines.end() - kMaxFaults);
   return lines;
 }
 

@@ -27,10 +27,6 @@ std::vector<std::string> last_strikes(const History& history, const Report& repo
 // for the last ones before it.
 std::vector<std::string> last_holds(const History& history, const Report& report);
 
-// Returns the last few other faults in the same way, unless a checker has drawn the violation with
-// its faults.
-std::vector<std::string> last_faults(const History& history, const Report& report);
-
 // Adds such lines to the evidence of the last check that is invalid, unless it has them all. `what`
 // names them in their heading.
 void add_to_evidence(std::string_view what, const std::vector<std::string>& lines, Report& report);

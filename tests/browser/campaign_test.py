@@ -70,6 +70,7 @@ class Pages(ReportTest):
         worst = self.rows("cells")[0]
         self.assertIn("follower-read", worst[0])
         self.assertEqual(worst[1], str(len(made.failed)))
+        self.browser.find("#failures summary").click()
         commands = self.text("#failures")
         for run in made.failed:
             self.assertIn("./faultline " + run["repeat"], commands.replace(runs.PROGRAM,
@@ -77,6 +78,29 @@ class Pages(ReportTest):
         self.browser.keep("campaign-invalid-1280")
         self.open_page(links[0])
         self.assertEqual(self.text("#verdict .badge").lower(), "\u2717invalid")
+
+    def test_the_first_screen_answers_three_questions_and_has_a_short_command(self):
+        made = Campaign("slow", "--bugs", "none,follower-read", "--seeds", "1-8", "--keep-going",
+                        code=1)
+        file = made.path / "campaign.jsonl"
+        lines = file.read_text(encoding="utf-8").splitlines()[:1]
+        for run in made.runs:
+            run.update(seconds=1920, repeat=run["repeat"] + " --prefer " + "3fa2c1:eio," * 40,
+                       dimensions={"set sync": "on" if run["verdict"] == "valid" else "off"})
+            lines.append(json.dumps(run))
+        file.write_text("\n".join(lines) + "\n", encoding="utf-8")
+        runs.program("report", str(made.path))
+        self.open_page(made.url)
+        bugs, shared, tried = (each.text for each in self.browser.find_all("#answers strong"))
+        self.assertRegex(bugs, r"^\d distinct failure")
+        self.assertEqual((shared, tried), ("--set sync=off", "16 runs"))
+        self.assertRegex(self.pairs("#facts")["speed"], r"^\d\d runs/h")
+        self.assertIn(f"off ({len(made.failed)})", self.text("#values"))
+        self.assert_in_window(self.js("return box(document.querySelector('.bug'))"), "a bug")
+        self.assertIn("--set sync=off", self.text(".bug .shared"))
+        command = self.text(".bug .command code").split()[1:]
+        self.assertEqual(len(command), 2)
+        self.assertIn("byte for byte", runs.program(*command, code=1))
 
     def test_is_readable_everywhere(self):
         for name, look in {"1280": {}, "390": PHONE, "dark": {"dark": True}}.items():

@@ -23,7 +23,9 @@ class BrowserTest(unittest.TestCase):
         return self.browser.find(selector).text
 
     def pairs(self, selector):
-        """A list of terms, as a dictionary."""
+        """A list of terms, as a dictionary. The list is unfolded first."""
+        self.js("document.querySelector(arguments[0])?.closest('#about')?.setAttribute('open', '')",
+                selector)
         return dict(self.js("return [...document.querySelectorAll(arguments[0] + ' > div')].map("
                             "(each) => [...each.children].map((part) => part.innerText.trim()))",
                             selector))

@@ -207,12 +207,14 @@ class Findings(CauseTest):
 
 
 class Explained(CauseTest):
-    def test_the_page_begins_with_the_story_and_shows_the_window_of_the_cause(self):
+    def test_the_page_has_the_experiments_and_shows_the_window_of_the_cause(self):
         run = explained()
         explanation = run.json("explanation.json")
         self.open_report(run)
-        self.assertEqual(self.sections()[:3], ["counterexample", "space-time", "passing"])
+        self.assertEqual(self.sections()[:4], ["counterexample", "cause", "space-time", "passing"])
         self.assertEqual(self.text("#unexplained"), "")
+        self.assertIn("needed: ", self.text("#steps"))
+        self.assert_in_window(self.js("return box(document.getElementById('steps'))"), "the story")
         self.assertEqual(self.js("return document.getElementById('cause-summary').textContent"),
                          explanation["summary"])
         self.assertEqual([row[2] for row in self.rows("#story li")],

@@ -77,7 +77,7 @@ class Hostile(ReportTest):
         self.assert_harmless()
         self.browser.keep("hostile-1280")
         self.assertEqual(self.js("return faultline.history.run.verdict"), "invalid")
-        self.assertIn("<script>alert(1)</script>", self.text("h1"))
+        self.assertIn("<script>alert(1)</script>", self.text("#sentence"))
         self.assert_in_window(self.figure_mark(".op.bad .bar"), "the failing operation")
 
     def test_on_a_telephone(self):

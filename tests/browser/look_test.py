@@ -42,7 +42,7 @@ class Phone(ReportTest):
                         "the failing operation is cut off")
         name = self.figure_mark(".lane")
         self.assertGreaterEqual(name["left"], frame["left"], "names are cut off")
-        self.assertLess(frame["top"], 844, "the drawing begins on the first screen")
+        self.assertLess(self.browser.find("#steps").rect["y"], 422, "the story begins at once")
         self.browser.keep("invalid-390")
 
     def test_a_wide_drawing_begins_with_the_failing_operation(self):

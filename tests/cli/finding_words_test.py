@@ -134,8 +134,8 @@ class FindingWords(ScratchTarget):
         self.fault(1, "pause", "n2")
         self.op("nemesis", "died", ["n1", "was ended by signal 11"], key=None)
         self.fault(2, "resume", "n2")
-        self.assertIn("The last faults before the violation: 1.000 s pause n2 note",
-                      self.analyze("register", "etcd", environment="local"))
+        self.assertRegex(self.analyze("register", "etcd", environment="local"),
+                         r"n1 crashed: 1. 0.999 s pause n2 2. [\d.]+ s n1 crashed")
 
     def test_a_known_bug_matches_only_if_its_fault_was_recent_and_alone(self) -> None:
         for resumed, other, fit in ((19, "kill", True), (10, "kill", False),

@@ -119,8 +119,7 @@ class Failures(PointSearch):
         ended = self.run_program(self.repeats("c")[-1] + " --junit out.xml", 1)
         self.assertRegex(ended.stdout, self.SENTENCE)
         self.assertRegex((self.here / "out.xml").read_text(), self.SENTENCE)
-        facts = dict(self.page("results/latest/report.html")["facts"])
-        self.assertIn("`state`", facts["last strike"])
+        self.assertIn("`state`", str(self.page("results/latest/report.html")["story"]))
         run = (self.here / "results/latest").resolve().name
         for command in ("replay", "replay --from-schedule"):
             self.assertIn("byte for byte", self.run_program(f"{command} {run}", 1).stdout)

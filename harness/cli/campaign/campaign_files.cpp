@@ -13,6 +13,7 @@
 #include "harness/cli/campaign/sweep_report.hpp"
 #include "harness/core/tools/own_command.hpp"
 #include "harness/core/tools/utf8.hpp"
+#include "harness/report/failure_story.hpp"
 #include "harness/report/junit.hpp"
 #include "harness/report/summary.hpp"
 #include "harness/session/judge.hpp"
@@ -44,6 +45,7 @@ JUnitCase case_of(const RunRecord& record) {
   test.text =
       fmt::format("{}\n\nrun     {}\nrepeat  {}\n", reason,
                   record.kept.empty() ? "not kept" : record.kept, own_command(record.repeat));
+  if (const std::string text = stored_story(record.kept); !text.empty()) test.text += "\n" + text;
   if (const std::string text = counterexample(record); !text.empty()) test.text += "\n" + text;
   return test;
 }
@@ -88,17 +90,22 @@ std::string failing_seeds(const CellSummary& cell) {
   return text;
 }
 
-// Nothing if all failures have the same one.
+// Returns an empty text if all failures have the same cause and share nothing else.
 std::string causes_table(const CampaignSummary& summary) {
-  if (summary.causes.size() < 2) return "";
-  std::string text = markdown_head({"runs", "verdict", "cause", "such as"});
+  if (summary.causes.empty()) return "";
+  if (summary.causes.size() == 1 && summary.causes.front().shared.empty()) return "";
+  std::string text = markdown_head({"runs", "verdict", "cause", "such as", "its runs share"});
   std::size_t shown = 0;
   for (const FailureCause& cause : summary.causes) {
     if (shown >= kMostSummaryRows || text.size() > kMostSummaryTable) break;
     ++shown;
+    std::string shared;
+    for (const SharedTrait& trait : cause.shared)
+      shared += (shared.empty() ? "" : "; ") + trait.text();
     text += markdown_row({std::to_string(cause.runs), std::string(to_string(cause.verdict)),
                           markdown_text(cause.first.reason),
-                          markdown_text(fmt::format("{}, {}", cause.first.name(), cause.cell))});
+                          markdown_text(fmt::format("{}, {}", cause.first.name(), cause.cell)),
+                          markdown_text(shared)});
   }
   if (shown < summary.causes.size()) {
     text += fmt::format("\n{} more causes are not shown.\n", summary.causes.size() - shown);
@@ -211,7 +218,9 @@ std::string markdown_of(const Campaign& campaign, const std::vector<RunRecord>& 
   std::vector<RunResult> runs;
   for (const RunRecord& record : failed) {
     RunResult& run = runs.emplace_back(result_of_record(campaign, record));
-    if (runs.size() <= kMostSummaryRuns) run.counterexample = counterexample(record);
+    if (runs.size() > kMostSummaryRuns) continue;
+    run.counterexample = counterexample(record);
+    run.story = stored_story(record.kept);
   }
   append_failures(text, runs);
   return text;

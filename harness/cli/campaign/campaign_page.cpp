@@ -11,11 +11,13 @@
 #include "harness/cli/campaign/campaign_failures.hpp"
 #include "harness/cli/campaign/campaign_report.hpp"
 #include "harness/cli/campaign/sweep_report.hpp"
+#include "harness/cli/campaign/tried_values.hpp"
 #include "harness/core/tools/own_command.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/report/campaign_html.hpp"
 #include "harness/report/operation_table.hpp"
 #include "harness/search/campaign/campaign_runner.hpp"
+#include "harness/session/facts/run_facts.hpp"
 #include "harness/session/facts/run_report.hpp"
 #include "harness/session/judge.hpp"
 #include "harness/store/atomic_file.hpp"
@@ -48,6 +50,7 @@ std::string link_to(const std::string& kept, const fs::path& folder) {
 }
 
 Json json_of(const Campaign& campaign, const RunRecord& record, const fs::path& folder) {
+  const std::string repeat = own_command(record.repeat);
   return {{"cell", campaign.cells[record.cell].name},
           {"seed", std::to_string(record.seed)},  // a page's numbers end at 2^53
           {"name", record.name()},
@@ -57,7 +60,25 @@ Json json_of(const Campaign& campaign, const RunRecord& record, const fs::path& 
           {"ops", record.ops},
           {"seconds", record.seconds},
           {"link", link_to(record.kept, folder)},
-          {"repeat", own_command(record.repeat)}};
+          {"repeat", repeat},
+          {"replay", shorter_replay(repeat, record.kept).value_or("")}};
+}
+
+Json traits_json(const std::vector<SharedTrait>& traits) {
+  Json all = Json::array();
+  for (const auto& [name, value, failing, valid_with, valid] : traits) {
+    all.push_back({name, value, failing, valid_with, valid});
+  }
+  return all;
+}
+
+Json shared_by_all_invalid(const CampaignState& state) {
+  std::vector<const RunRecord*> invalid;
+  for (const RunRecord& record : state.records) {
+    if (record.verdict == Verdict::invalid) invalid.push_back(&record);
+  }
+  if (invalid.empty()) return Json::array();
+  return traits_json(TraitCounts(state.campaign, state.records).shared_by(invalid));
 }
 
 // The commonest first, each with the run that is its example.
@@ -68,6 +89,8 @@ Json causes(const CampaignState& state, const CampaignSummary& summary, const fs
     if (all.size() == kMostCauses) break;
     Json json = json_of(state.campaign, cause.first, folder);
     json["runs"] = cause.runs;
+    json["kind"] = cause.kind;
+    json["shared"] = traits_json(cause.shared);
     json["also"] = cause.also;
     json["bugs"] = cause.known_bug_lines();
     all.push_back(std::move(json));
@@ -247,7 +270,18 @@ Json sweep_json(const sweep::Coverage& coverage, const fs::path& folder) {
                            {"link", link_to(square.example, folder)}};
     }
   }
-  return {{"facts", sweep_facts(coverage)}, {"grid", std::move(grid)}};
+  Json shares = Json::object();
+  for (const auto& [name, share] : {std::pair("scenarios", coverage.scenarios),
+                                    {"cases", coverage.cases},
+                                    {"points", coverage.points},
+                                    {"classes", coverage.classes},
+                                    {"crashes", coverage.crashed_classes}}) {
+    shares[name] = {share.done, share.all};
+  }
+  return {{"facts", sweep_facts(coverage)},
+          {"skipped", coverage.skipped.size() + coverage.left_out.size()},
+          {"shares", std::move(shares)},
+          {"grid", std::move(grid)}};
 }
 
 Json about(const CampaignState& state) {
@@ -316,6 +350,8 @@ std::string campaign_page(const CampaignState& state, const fs::path& folder) {
             {"summary", to_json(summary)},
             {"commands_of_cells", commands_of_cells(state.campaign)},
             {"causes", causes(state, summary, folder)},
+            {"shared", shared_by_all_invalid(state)},
+            {"values", tried_values(state.records)},
             {"failures", failures(state, folder)},
             {"slowest", slowest(state, folder)},
             {"coverage", coverage.json()},

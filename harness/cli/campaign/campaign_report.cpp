@@ -13,6 +13,7 @@
 #include "harness/core/tools/own_command.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/search/failure_signs.hpp"
+#include "harness/session/facts/run_facts.hpp"
 #include "harness/session/judge.hpp"
 #include "harness/session/report_json.hpp"
 
@@ -138,8 +139,11 @@ void print_causes(const CampaignSummary& summary) {
     for (const std::string& line : cause.also) fmt::print("{:16}also     {}\n", "", line);
     for (const std::string& line : cause.known_bug_lines())
       fmt::print("{:16}bug      {}\n", "", printable(line));
+    for (const SharedTrait& trait : cause.shared)
+      fmt::print("{:16}shared   {}\n", "", printable(trait.text()));
     if (!cause.first.kept.empty()) fmt::print("{:16}run      {}\n", "", cause.first.kept);
-    fmt::print("{:16}repeat   {}\n", "", own_command(cause.first.repeat));
+    const std::string repeat = own_command(cause.first.repeat);
+    fmt::print("{:16}repeat   {}\n", "", shorter_replay(repeat, cause.first.kept).value_or(repeat));
   }
   if (summary.causes.size() > kMost) {
     fmt::print("  and {} more\n", summary.causes.size() - kMost);

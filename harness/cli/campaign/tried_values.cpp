@@ -12,7 +12,7 @@
 
 namespace faultline::cli {
 
-void print_tried_values(const std::vector<RunRecord>& records) {
+std::map<std::string, std::string> tried_values(const std::vector<RunRecord>& records) {
   using Tried = std::pair<double, std::string>;  // Numbers are sorted by their size.
   std::map<std::string, std::map<Tried, int>> runs;
   for (const RunRecord& record : records) {
@@ -21,15 +21,21 @@ void print_tried_values(const std::vector<RunRecord>& records) {
       ++runs[name][{is_number ? std::strtod(value.c_str(), nullptr) : 0, value}];
     }
   }
-  if (std::ranges::all_of(runs, [](const auto& one) { return one.second.size() < 2; })) return;
-  fmt::print("\nvalues that were tried (runs)\n");
+  if (std::ranges::all_of(runs, [](const auto& one) { return one.second.size() < 2; })) return {};
+  std::map<std::string, std::string> texts;
   for (const auto& [name, values] : runs) {
-    std::string text;
+    std::string& text = texts[printable(name)];
     for (const auto& [value, count] : values) {
       text += fmt::format("{}{} ({})", text.empty() ? "" : ", ", printable(value.second), count);
     }
-    fmt::print("  {:<19} {}\n", printable(name), text);
   }
+  return texts;
+}
+
+void print_tried_values(const std::vector<RunRecord>& records) {
+  const std::map<std::string, std::string> texts = tried_values(records);
+  if (!texts.empty()) fmt::print("\nvalues that were tried (runs)\n");
+  for (const auto& [name, text] : texts) fmt::print("  {:<19} {}\n", name, text);
 }
 
 }  // namespace faultline::cli

@@ -15,6 +15,7 @@
 #include "harness/cli/plan_options.hpp"
 #include "harness/core/errors.hpp"
 #include "harness/plan/environment_traits.hpp"
+#include "harness/report/failure_story.hpp"
 #include "harness/search/explain/explain.hpp"
 #include "harness/session/facts/run_report.hpp"
 #include "harness/session/interruption.hpp"
@@ -59,9 +60,8 @@ FailedRun open_to_explain(const ExplainOptions& options) {
   return {std::move(recorded), std::move(history), std::move(report), std::move(failure)};
 }
 
-void print_explanation(const Explanation& explanation, const RunDirectory& run, double seconds) {
-  fmt::print("{} in {:.1f} s\n\n{}\n", counted(static_cast<std::size_t>(explanation.runs), "run"),
-             seconds, explanation_text(explanation));
+void print_story_and_places(const Explanation& explanation, const RunDirectory& run) {
+  fmt::print("{}\n", stored_story(run.path()));
   fmt::print("  report   {}\n", run.file(kReportFile).string());
   if (const auto& passing = explanation.passing) {
     fmt::print("  passing  {}\n  repeat   {}\n", passing->directory, passing->command);
@@ -101,10 +101,12 @@ void explain_stored_run(const ExplainOptions& options) {
     json["run"] = run.path().string();
     fmt::print("{}\n", json.dump(-1, ' ', false, Json::error_handler_t::replace));
   } else {
-    print_explanation(explanation, run, progress.seconds());
+    fmt::print("{} in {:.1f} s\n\n{}\n", counted(static_cast<std::size_t>(explanation.runs), "run"),
+               progress.seconds(), explanation_text(explanation));
   }
   flush_output();
   write_report(failed.recorded, failed.history);
+  if (!options.json) print_story_and_places(explanation, run);
 }
 
 }  // namespace

@@ -12,6 +12,7 @@
 #include "harness/core/tools/own_command.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/registry/command_plans.hpp"
+#include "harness/report/failure_story.hpp"
 #include "harness/report/results.hpp"
 #include "harness/session/judge.hpp"
 #include "harness/session/report_json.hpp"
@@ -130,7 +131,8 @@ Results SeedGroups::results() const {
          .reason = headline_of(*group),
          .facts = {{"run", example.directory}},
          .counterexample = group->is_first_finding ? brief_evidence(example.report()) : "",
-         .repeat = repeat_of_seed(*group->example)});
+         .repeat = repeat_of_seed(*group->example),
+         .story = group->is_first_finding ? stored_story(example.directory) : ""});
   }
   return all;
 }
@@ -147,7 +149,9 @@ void SeedGroups::print() const {
       continue;
     }
     // `go test` and others read our output, and must not take these lines for their own.
-    std::istringstream evidence(brief_evidence(example.outcome.report()));
+    const std::string story = stored_story(example.outcome.directory);
+    std::istringstream evidence(brief_evidence(example.outcome.report()) +
+                                (story.empty() ? "" : "\n") + story);
     for (std::string line; std::getline(evidence, line);) fmt::print("  | {}\n", line);
     std::istringstream notes(example.outcome.output);
     for (std::string line; std::getline(notes, line);) fmt::print("  {}\n", line);

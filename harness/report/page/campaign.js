@@ -20,9 +20,11 @@ function longTime(seconds) {
   return (seconds / 3600).toFixed(1) + '\u202fh';
 }
 
-function rate(number, seconds) {
-  const each = number / seconds;
-  return count(each < 10 ? each.toFixed(1) : Math.round(each));
+// Returns "12 runs/s", or "2.5 runs/min" if that would be less than one.
+function rate(number, seconds, things) {
+  const [size, unit] = [[1, 's'], [60, 'min']].find(([each]) => number * each >= seconds) ?? [3600, 'h'];
+  const each = number * size / seconds;
+  return `${count(each < 10 ? each.toPrecision(2) : Math.round(each))} ${things}/${unit}`;
 }
 
 function someSeeds(text) {
@@ -35,47 +37,43 @@ function factsOf({summary, seconds, seeds}) {
   const facts = [['runs', count(summary.runs)], ['combinations', count(summary.cells.length)],
     ['seeds', someSeeds(seeds)], ['operations', count(summary.ops)]];
   if (seconds > 0) {
-    facts.push(['time', longTime(seconds)], ['speed', rate(summary.runs, seconds) + ' runs/s, ' +
-      rate(summary.ops, seconds) + ' ops/s']);
+    facts.push(['time', longTime(seconds)], ['speed', rate(summary.runs, seconds, 'runs') + ', ' +
+      rate(summary.ops, seconds, 'ops')]);
   }
   return facts;
 }
 
-// A run by its name, which leads to what is kept of it.
-function runName(run) {
-  const name = fromRun(run.name + ', ' + run.cell);
-  if (!run.link) return name;
-  return element('a', {href: run.link.split('/').map(encodeURIComponent).join('/')}, name);
+function triedAnswer({summary, sweep, coverage, left_out: leftOut}) {
+  const gaps = [];
+  let headline = plural(summary.runs, 'run');
+  if (sweep) {
+    const unit = sweep.shares.cases[1] ? 'case' : 'scenario';
+    const [done, all] = sweep.shares[unit + 's'];
+    headline += `, ${count(done)} of ${plural(all, unit)}`;
+    if (done < all) gaps.push(plural(all - done, unit));
+    if (sweep.skipped) gaps.push(plural(sweep.skipped, 'skipped scenario'));
+  } else if (summary.missing) {
+    gaps.push(plural(summary.missing, 'planned run'));
+  }
+  if (leftOut.length) gaps.push(plural(leftOut.length, 'combination'));
+  const faults = coverage.runs ? `The runs had ${plural(coverage.faults.length, 'kind')} of fault. ` : '';
+  return [headline, faults + (gaps.length ? `Not tried: ${gaps.join(', ')}.` : '')];
 }
 
-// Of one failure its own reason says all.
-function showCauses({causes}) {
-  byId('causes').hidden = causes.length < 2 &&
-    !causes.some((cause) => cause.runs > 1 || cause.bugs.length || cause.also.length);
-  byId('causes-table').append(table('Causes of failures', ['cause, by its first run', 'runs', 'example'],
-    causes.map((cause) => [element('div', {}, badge(cause.verdict), ' ',
-      fromRun(cause.reason, 'span'),
-      ...cause.also.map((line) => element('div', {class: 'note'}, 'also ', fromRun(line, 'span'))),
-      ...cause.bugs.map((bug) => element('div', {class: 'note'}, fromRun(bug, 'span')))),
-    count(cause.runs), runName(cause)])));
+function showAnswers(campaign) {
+  const answer = (question, section, [headline, sentence]) =>
+    element(section ? 'a' : 'div', {href: section}, question,
+      element('strong', {}, fromRun(headline)), fromRun(sentence));
+  const bugs = campaign.causes.length ? '#causes' : null;
+  byId('facts').before(element('div', {id: 'answers'},
+    answer('Which bugs are there?', bugs, bugsAnswer(campaign)),
+    answer('What do the failing runs share?', bugs, sharedAnswer(campaign)),
+    answer('What was tried?', campaign.sweep ? '#sweep' : '#cells', triedAnswer(campaign))));
 }
 
-function showFailures({failures, more_failures: more}) {
-  byId('failures').hidden = !failures.length;
-  const shown = failures.map((run) => element('div', {class: 'failure'},
-    element('p', {}, badge(run.verdict), ' ', runName(run), ' ', fromRun(run.reason, 'span')),
-    ...run.strikes.map((strike) => element('div', {class: 'note strike'}, fromRun(strike))),
-    commandLine(['repeat', run.repeat])));
-  const first = 10;
-  byId('failures-list').append(...shown.slice(0, first));
-  if (shown.length > first) {
-    byId('failures-list').append(element('details', {},
-      element('summary', {}, count(shown.length - first) + ' more'), ...shown.slice(first)));
-  }
-  if (more) {
-    byId('failures-list').append(element('p', {class: 'note'}, 'Another ' + plural(more, 'run') +
-      ' failed. Their seeds are below; campaign.jsonl has a line for each.'));
-  }
+function showValues({values}) {
+  byId('values').hidden = !Object.keys(values).length;
+  byId('values-list').append(...terms(Object.entries(values)));
 }
 
 // The name of a cell, and the seeds of it that are not valid.
@@ -172,10 +170,12 @@ function showCampaign() {
   byId('verdict').after(share(campaign.summary));
   showFacts({...campaign, facts: factsOf(campaign)});
   showCommands(campaign);
+  showAnswers(campaign);
   showCauses(campaign);
   showFailures(campaign);
   showCells(campaign);
   showSweep(campaign);
+  showValues(campaign);
   showFaults(campaign);
   showPoints(campaign.points);
   showGrowth(campaign);

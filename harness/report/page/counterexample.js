@@ -41,7 +41,9 @@ function showFindings(run) {
   if (run.counterexample_note) list.append(element('p', {}, fromRun(run.counterexample_note)));
   for (const {check, kind, reason} of run.findings) {
     const text = run.checks.find((each) => each.checker === check)?.text?.trim();
-    list.append(element('p', {}, element('span', {class: 'kind'}, visible(kind)), ' ',
+    const isTold = run.story && text && reason === headlineOf(run);
+    list.append(element('p', {hidden: Boolean(isTold)},
+      element('span', {class: 'kind'}, visible(kind)), ' ',
       fromRun(reason)), text ? element('pre', {tabindex: '0', dir: 'ltr'}, visibleLines(text)) : '');
   }
 }

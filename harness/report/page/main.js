@@ -128,6 +128,7 @@ function showMeasures(run) {
 async function main() {
   const run = readRun(byId('run').textContent);
   showVerdict(run);
+  showStory(run);
   showFacts(run);
   showCommands(run);
   const drawings = [new Counterexample(run, 'counterexample', 'counterexample-drawing'),

@@ -40,6 +40,13 @@ function fromRun(text, tag = 'bdi') {
   return element(tag, {dir: 'auto'}, visible(text));
 }
 
+// Shows what stands between backticks as code.
+function withCode(text) {
+  const parts = String(text).split('`');
+  if (parts.length % 2 === 0) return [fromRun(text)];
+  return parts.map((part, i) => fromRun(part, i % 2 ? 'code' : 'bdi'));
+}
+
 function byId(id) {
   return document.getElementById(id);
 }

@@ -9,6 +9,8 @@
 #include "harness/session/facts/run_diagram.hpp"
 #include "harness/session/facts/run_focus.hpp"
 #include "harness/session/interruption.hpp"
+#include "harness/session/run_events.hpp"
+#include "harness/session/story/run_story.hpp"
 
 namespace faultline {
 namespace {
@@ -64,6 +66,14 @@ void add_findings(const Json& results, const History& history, RunPage& page) {
     }
   }
   page.known_bugs = results.value("known_bugs", Json());
+}
+
+void add_story(const JudgedRun& judged, RunPage& page) {
+  if (page.verdict != Verdict::invalid || !page.timed) return;
+  page.story =
+      failure_story({judged.history, judged.results, judged.plan.nodes, page.operations.nodes,
+                     page.leaders.empty() ? leaders_seen(judged.history) : page.leaders,
+                     judged.evidence, page.explanation ? &*page.explanation : nullptr});
 }
 
 void add_cause(const JudgedRun& judged, RunPage& page) {

@@ -15,4 +15,7 @@ void add_findings(const Json& results, const History& history, RunPage& page);
 // only a trace knows. If a file cannot be read, the page says so.
 void add_cause(const JudgedRun& judged, RunPage& page);
 
+// Adds the story of an invalid run. It uses the explanation and the leaders of add_cause().
+void add_story(const JudgedRun& judged, RunPage& page);
+
 }  // namespace faultline

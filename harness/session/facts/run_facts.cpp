@@ -74,6 +74,7 @@ void add_facts(const JudgedRun& judged, RunPage& page) {
                 {"seed", std::to_string(plan.seed)},
                 {"operations", grouped(page.operations.rows.size())},
                 {"duration", seconds(page.operations.end)}};
+  if (!plan.scenario.empty()) page.facts.emplace_back("scenario", plan.scenario_name);
   if (std::string errors = errors_text(judged.results.value("checks", Json::array()));
       !errors.empty()) {
     page.facts.emplace_back("errors of operations", std::move(errors));
@@ -87,6 +88,9 @@ void add_facts(const JudgedRun& judged, RunPage& page) {
 
   const std::string run = shell_word(judged.run.path().string());
   page.commands = {{"repeat", judged.results.value("repeat", std::string())}};
+  if (const auto replay = shorter_replay(page.commands.front().second, judged.run.path())) {
+    page.commands.emplace(page.commands.begin(), "replay", *replay);
+  }
   if (plan.is_in_virtual_time() && page.verdict == Verdict::invalid) {
     page.commands.emplace_back("shrink", own_command("shrink " + run));
     page.commands.emplace_back("diagram", own_command("diagram " + run));
@@ -112,6 +116,18 @@ void add_facts(const JudgedFile& judged, RunPage& page) {
         "is recorded as fail, if clients are missing, or if their clocks differ.";
   }
   page.commands = {{"repeat", judged.repeat}};
+}
+
+std::optional<std::string> shorter_replay(const std::string& repeat,
+                                          const std::filesystem::path& run) {
+  constexpr std::size_t kMinSaving = 60;
+  std::string replay = own_command("replay " + shell_word(run.string()));
+  std::error_code ignored;
+  if (run.empty() || replay.size() + kMinSaving > repeat.size() ||
+      !std::filesystem::exists(run / kHistoryFile, ignored)) {
+    return std::nullopt;
+  }
+  return replay;
 }
 
 void add_last_fault(RunPage& page) {

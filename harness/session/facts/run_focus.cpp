@@ -26,8 +26,9 @@ std::string text_member(const Json& object, const char* name) {
 
 StoredFinding stored_finding(const Json& json, const History& history) {
   constexpr Time kMaxTime = kNever / 2;  // so that a margin can be added
-  StoredFinding stored{text_member(json, "check"),
-                       {text_member(json, "kind"), text_member(json, "reason")}};
+  StoredFinding stored{
+      text_member(json, "check"),
+      {text_member(json, "kind"), text_member(json, "reason"), text_member(json, "identity")}};
   Finding& finding = stored.finding;
   for (const Json& event : member_of(json, "events")) {
     if (!event.is_number_integer() || event.get<std::size_t>() >= history.size()) continue;

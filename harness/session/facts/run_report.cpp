@@ -155,23 +155,12 @@ void add_failing_op(const Json& results, const History& history, RunPage& page) 
   add_failure(*position, results.value("reason", std::string()), page);
 }
 
-// A violation such as a crash has no failing operation, beside which the last fault would stand.
-void add_last_strike(const Json& results, const History& history, RunPage& page) {
-  if (page.failure || page.verdict != Verdict::invalid) return;
-  const std::vector<StoredFinding> findings = findings_in(results, history);
-  const Time end = findings.empty() ? kNever : onset_of(findings.front().finding, history);
-  const auto last = std::find_if(page.faults.rbegin(), page.faults.rend(), [end](const auto& each) {
-    return !each.node.empty() && each.from <= end;
-  });
-  if (last == page.faults.rend()) return;
-  page.facts.emplace(page.facts.begin(), "last strike",
-                     fmt::format("{}, at {:.3f} s", last->what, to_seconds(last->from)));
-}
-
 // Returns the drawing as a file of its own.
 std::string add_drawing(const CounterexampleView& view, RunPage& page) {
   const auto faults = page.timed ? page.faults : std::vector<RunPage::Fault>();
-  page.counterexample = story_svg(view, faults, page.operations, Heading::elsewhere);
+  // The faults of a story need not cover the operations again.
+  page.counterexample = story_svg(view, page.story ? std::vector<RunPage::Fault>() : faults,
+                                  page.operations, Heading::elsewhere);
   if (view.story && view.counted > 0) {
     page.linearization = counterexample_svg(view, faults, page.operations);
   }
@@ -283,17 +272,18 @@ void require_place_of_report(const std::string& out) {
 
 void write_report(const JudgedRun& judged) {
   RunPage page = page_of(judged);
+  add_cause(judged, page);
+  add_story(judged, page);
   const std::string drawing = add_violation(judged.history, judged.evidence, judged.results,
                                             shown_events(judged.results, judged.history), page);
   add_failing_op(judged.results, judged.history, page);
-  add_last_fault(page);
-  add_last_strike(judged.results, judged.history, page);
   add_findings(judged.results, judged.history, page);
-  add_cause(judged, page);
+  std::error_code error;  // The files of an earlier judgement may be there.
+  fs::remove(judged.run.file(kStoryFile), error);
+  if (page.story) require(judged.run.write_text(kStoryFile, story_text(*page.story)));
   if (!drawing.empty()) {
     require(judged.run.write_text(kDrawingFile, drawing));
   } else if (page.counterexample_note.empty()) {
-    std::error_code error;  // that of an earlier judgement may be there
     fs::remove(judged.run.file(kDrawingFile), error);
   }
   require(judged.run.write_text(kReportFile, report_html(page)));
