@@ -283,7 +283,7 @@ class Drawing {
   }
 
   void draw_label(const Bar& bar) {
-    const double y = middle(bar.lane) - kBar / 2 - 4;
+    const double y = middle(bar.lane) - kBar / 2 - (bar.failing ? 7 : 4);  // Its border is wider.
     const std::string label = (bar.failing ? "✗ " : "") + bar.operation.label;
     add(svg_text(bar.failing ? "never" : "label", {bar.begin, y}, label));
   }

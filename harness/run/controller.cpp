@@ -348,11 +348,9 @@ class RunningTest {
     co_await interpreter_->run(gen::nemesis(gen::once(invocation(kCompare))));
   }
 
-  // A schedule with a final phase has all of this already. After a crash at a trap, it is left to
-  // the sequel whether the node has to lead.
+  // A schedule with a final phase has all of this already.
   Task<> read_under_each_leader() {
-    if (!plan_.all_lead || traps_.has_crashed() || (schedule() != nullptr && schedule()->last))
-      co_return;
+    if (!plan_.all_lead || (schedule() != nullptr && schedule()->last)) co_return;
     const std::function<Gen(int)> reads = [this](int turn) { return final_phase(turn); };
     const bool others_led = co_await let_all_lead(parts_, *interpreter_, reads, is_watched());
     if (others_led) co_await compare_nodes();

@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "harness/core/errors.hpp"
-#include "harness/core/fault_kinds.hpp"
 #include "harness/core/tools/all_of.hpp"
 
 namespace faultline {
@@ -88,9 +87,7 @@ void Traps::write(Symbol f, const Value& value) {
   Op op{.time = parts_.environment->clock().now(), .process = kNemesis, .f = f, .value = kOfTrap};
   record_(op);
   op.value = value;
-  const Op done = completion(op, OpType::info);
-  has_crashed_ |= !nodes_taken_down(done).empty();
-  record_(done);
+  record_(completion(op, OpType::info));
 }
 
 }  // namespace faultline

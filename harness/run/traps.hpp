@@ -30,7 +30,6 @@ class Traps {
   // Removes a trap that has not snapped.
   void remove();
   bool has_struck() const { return has_struck_; }
-  bool has_crashed() const { return has_crashed_; }  // The strike was a kill or a power failure.
 
  private:
   Task<> guard(Task<> wait);
@@ -45,7 +44,6 @@ class Traps {
   asio::any_io_executor executor_;
   bool is_waiting_ = false;
   bool has_struck_ = false;
-  bool has_crashed_ = false;
 };
 
 }  // namespace faultline

@@ -1,5 +1,6 @@
 #include "harness/scenario/scripted_run.hpp"
 
+#include <algorithm>
 #include <list>
 
 #include "harness/core/errors.hpp"

@@ -78,7 +78,7 @@ class Story(ReportTest):
     def test_the_page_the_terminal_and_the_summary_tell_the_same_steps(self):
         run = scenario()
         self.open_report(run)
-        self.assertRegex(self.text("h1"), r"^Stale read while n\d led$")
+        self.assertRegex(self.text("h1"), r"^Stale read \(last known leader: n\d\)$")
         self.assertRegex("; ".join(self.steps()), r"^(n\d) leads; .*isolate \1 \(the leader\).*"
                          r" leads; .*read returns \w+$")
         summary = (runs.SCRATCH / "story.md").read_text(encoding="utf-8")

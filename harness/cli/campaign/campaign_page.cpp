@@ -275,11 +275,13 @@ Json sweep_json(const sweep::Coverage& coverage, const fs::path& folder) {
                                     {"cases", coverage.cases},
                                     {"points", coverage.points},
                                     {"classes", coverage.classes},
+                                    {"holds", coverage.places},
                                     {"crashes", coverage.crashed_classes}}) {
     shares[name] = {share.done, share.all};
   }
   return {{"facts", sweep_facts(coverage)},
           {"skipped", coverage.skipped.size() + coverage.left_out.size()},
+          {"undecided", coverage.undecided},
           {"shares", std::move(shares)},
           {"grid", std::move(grid)}};
 }

@@ -289,6 +289,9 @@ class CampaignSession {
       fmt::print("the {} has used {:.1f} s of CPU in all, and --cpu allows {} s\n", campaign.name(),
                  summary.total.cpu_seconds, seconds_text(*setup_.cpu_limit));
     }
+    if (summary.swept && !setup_.keep_going &&
+        std::ranges::any_of(records, &RunRecord::is_new_failure))
+      fmt::print("it has stopped at the first failure; pass --keep-going to try the other cases\n");
     print_conclusion(summary);
     if (guide_) {
       fmt::print("  guided   {} distinct outcomes reached, {} kept in {}\n", guide_->known(),

@@ -1,6 +1,6 @@
-// The failures of a campaign: which bugs there are, what their runs share, and each failed run.
+// Shows the failures of a campaign: which bugs there are, what their runs share, and each failed run.
 
-// A run by its name, which leads to what is kept of it.
+// Returns the name of a run, with a link if the run is stored.
 function runName(run) {
   const name = element('span', {}, ...withCode(run.name + ', ' + run.cell));
   if (!run.link) return name;
@@ -17,7 +17,7 @@ function traitName([name, value]) {
 
 function sharedBy(cause) {
   if (!cause.shared.length) {
-    return element('p', {class: 'note'}, 'No option or fault sets these runs apart from the valid ones.');
+    return element('p', {class: 'note'}, 'So far, no option or fault stands out in these runs.');
   }
   return table('What these runs share', ['these runs share', 'failing', 'valid'],
     cause.shared.map((trait) => {

@@ -1,5 +1,5 @@
-// The first screen of a failed run (harness/report/failure_story.hpp). Each step is one row of a
-// grid, with its part of the picture and its words, so no label can lie on another one.
+// Shows the first screen of a failed run (harness/report/failure_story.hpp). Each step is one row
+// of a grid, with its part of the picture and its words, so no label can lie on another one.
 
 const kConditionNames = {down: 'down', paused: 'paused', cut: 'links cut',
   disturbed: 'another fault'};

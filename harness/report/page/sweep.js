@@ -15,11 +15,12 @@ function squareOf(square) {
 
 const kMeters = {scenarios: 'scenarios were played', cases: 'cases were tried',
   points: 'points were struck', classes: 'classes of points were struck',
+  holds: 'places in the code had a hold',
   crashes: 'classes that change a file had a kill or a power failure'};
 const kSquareNames = {invalid: '\u2717 cases that failed', unknown: '? no verdict', valid: 'all passed',
   begun: 'partly tried', untried: 'not tried'};
 
-function showCoverage({shares, facts}) {
+function showCoverage({shares, facts, undecided}) {
   for (const [name, words] of Object.entries(kMeters)) {
     const [done, all] = shares[name];
     if (!all) continue;
@@ -28,8 +29,9 @@ function showCoverage({shares, facts}) {
       share({valid: done, missing: Math.max(0, all - done)}), element('div', {class: 'note'}, words)));
   }
   const gaps = facts.filter(([name]) => !Object.hasOwn(kMeters, name));
+  if (undecided) gaps.push(['unknown', `${plural(undecided, 'case')} ended without a verdict`]);
   if (!gaps.length) return;
-  byId('sweep-facts').append(element('h3', {}, 'Not tried'),
+  byId('sweep-facts').append(element('h3', {}, 'Not covered'),
     element('dl', {class: 'rows'}, ...terms(gaps)));
 }
 

@@ -52,7 +52,6 @@ bool are_anomalies_of_one_cell(const RunsWithSign& one, const RunsWithSign& othe
 // Two checks that see wrong data in the same runs mostly see one bug, even if one of them sees it
 // far more often. A crash and wrong data are one bug only if neither is common without the other.
 bool come_together(const RunsWithSign& rarer, const RunsWithSign& commoner) {
-  if (are_anomalies_of_one_cell(rarer, commoner)) return true;
   const RunFailure& one = rarer.failure();
   const RunFailure& other = commoner.failure();
   if (one.kind.empty() || other.kind.empty() || one.check == other.check) return false;
@@ -70,9 +69,11 @@ std::vector<SignGroup> groups_of(SignGroup signs) {
   std::vector<SignGroup> groups;
   for (const RunsWithSign* sign : signs) {
     const auto group = std::ranges::find_if(groups, [sign](const SignGroup& known) {
-      if (sign->is_cause && std::ranges::any_of(known, &RunsWithSign::is_cause)) return false;
-      return std::ranges::any_of(known,
-                                 [sign](const auto* one) { return come_together(*sign, *one); });
+      const bool has_cause = std::ranges::any_of(known, &RunsWithSign::is_cause);
+      if (sign->is_cause && has_cause) return false;
+      return std::ranges::any_of(known, [&](const auto* one) {
+        return come_together(*sign, *one) || (!has_cause && are_anomalies_of_one_cell(*sign, *one));
+      });
     });
     (group == groups.end() ? groups.emplace_back() : *group).push_back(sign);
   }

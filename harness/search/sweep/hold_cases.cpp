@@ -1,9 +1,11 @@
 #include "harness/search/sweep/hold_cases.hpp"
 
 #include <algorithm>
+#include <cstdint>
 #include <map>
 #include <set>
 #include <string>
+#include <string_view>
 #include <tuple>
 
 #include "harness/core/tools/stable_hash.hpp"

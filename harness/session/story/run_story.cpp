@@ -129,7 +129,8 @@ class StoryTeller {
       story_.title += fmt::format(", seen by a client of {}{}", is_at_leader ? "the leader " : "",
                                   wrong->lanes.front());
     }
-    if (!leaders.empty() && !is_at_leader) story_.title += " while " + listed(leaders) + " led";
+    if (!leaders.empty() && !is_at_leader)
+      story_.title += " (last known leader: " + listed(leaders) + ")";
     suspects_.push_back(wrong->lanes.front());
     std::ranges::copy(leaders, std::back_inserter(suspects_));
   }
@@ -157,13 +158,16 @@ class StoryTeller {
   void add_causes(const Explanation& explanation) {
     for (const Explanation::Line& line : explanation.story) {
       if (line.evidence.empty()) continue;
+      const Step told = cause_step(line);
       auto known = std::ranges::find_if(all(), [&](const Candidate& each) {
         if (!each.step.evidence.empty()) return false;
-        if (line.kind == "operation") return each.step.began == line.at;
+        // Several clients may begin at one instant, and the detail names the process.
+        if (line.kind == "operation")
+          return each.step.began == line.at && each.step.detail == told.detail;
         return line.kind == "fault" && each.step.kind == Kind::fault && each.op != nullptr &&
                (each.step.at == line.at || each.op->time == line.at);
       });
-      if (known == all().end()) known = all().insert(known, Candidate{cause_step(line)});
+      if (known == all().end()) known = all().insert(known, Candidate{told});
       known->step.evidence = printable(line.evidence);
       // Most needed operations only fill a log, so faults and messages come first.
       known->weight = std::max(known->weight, kAlwaysTold / (line.kind == "operation" ? 4 : 2));

@@ -39,6 +39,7 @@ class TimelineBuilder {
 
   void add(Time at, const Op& invoked, const Op& done) {
     if (const auto lost = LostWritesMark::of(done)) return add_loss(*lost);
+    if (done.f == kHandOver) last_end_.clear();  // It may kill the leader, which is not told.
     if (done.f == kHandOver && done.error.empty()) return add_hand_over(at, done);
     if (const auto death = DeathMark::of(done)) {
       add_death(*death, done);
@@ -102,13 +103,18 @@ class TimelineBuilder {
     const FaultWords words = fault_words(done, nodes_);
     const FaultKind* const kind = fault_kind_of(done.f);
     const std::string_view name = kind != nullptr ? kind->name : "";
+    // These kinds may hit another node although they ask for the leader.
+    const bool may_miss =
+        name == "membership" || name == "stall" || (kind != nullptr && kind->is_own);
     const bool aims_at_leader = std::ranges::count(invoked.value.items(), Value("leader")) > 0;
-    Candidate& told = tell(at, Kind::fault, words, done, aims_at_leader && name != "membership");
+    Candidate& told = tell(at, Kind::fault, words, done, aims_at_leader && !may_miss);
     if (!done.error.empty()) add_detail("it ended with: " + done.error.name(), told.step);
     const auto strike = Strike::of(done);
     const bool damages = name == "wipe" || name == "file-damage";
     if (strike) told.weight = kWeightOfStrike;
-    if (damages || (strike && is_disk_error(strike->fault.effect))) told.weight = kWeightOfDamage;
+    const bool fails_call = strike && is_disk_error(strike->fault.effect);
+    if (damages || fails_call) told.weight = kWeightOfDamage;
+    if (fails_call) with_failed_call_.insert(strike->node);
     if (!is_fault_or_cure(done)) return;
     // Another set of links takes the place of the one before.
     if (name == "partition" || name == "partition-clients" || name == "packet") heal(name, {});
@@ -126,6 +132,10 @@ class TimelineBuilder {
   void add_heal(Time at, const Op& done) {
     FaultWords words = fault_words(done, nodes_);
     const FaultKind& kind = *fault_kind_of(done.f);
+    // All disks are repaired at once, and the operation names only the nodes that it restarts.
+    const bool is_of_disks = kind.name == "disk";
+    if (is_of_disks || done.f == kRecover) add_restarts(at, done);
+    if (is_of_disks) words.nodes.clear();
     const auto [healed, worst] = heal(kind.name, words.nodes);
     // A strike may only have failed one call, and a kill ends a pause.
     if (healed.empty() && (done.f == kRecover || kind.name == "pause")) return;
@@ -138,6 +148,16 @@ class TimelineBuilder {
       for (const std::string& node : words.nodes) start(node);
     }
     tell(at, Kind::heal, std::move(words), done, false).weight = kWeightOfHeal;
+  }
+
+  // The end of a disk error restarts the node, and may cut its power for that.
+  void add_restarts(Time at, const Op& done) {
+    for (const std::string& node : nodes_in(done.value)) {
+      const bool has_ended = broken_.erase({node, kByItself}) > 0;
+      if (done.f == kRecover && with_failed_call_.erase(node) == 0 && !has_ended) continue;
+      tell(at, Kind::event, {"restart {}", "restarted", Condition::well, {node}}, done, false);
+      last_end_[node] = timeline_.candidates.size() - 1;
+    }
   }
 
   // The step of the new leader is there already.
@@ -196,6 +216,7 @@ class TimelineBuilder {
   std::map<std::pair<std::string, std::string_view>, Condition> broken_;
   std::map<std::string, std::size_t> last_end_;  // This candidate has last ended the node.
   std::set<std::string> ended_by_itself_;        // No fault has hit these nodes since then.
+  std::set<std::string> with_failed_call_;       // These nodes have not recovered from it yet.
 };
 
 }  // namespace

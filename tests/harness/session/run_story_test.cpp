@@ -43,7 +43,7 @@ TEST(RunStory, AStaleReadHasItsLeadersItsFaultAndBothOperations) {
   run.does(20, "await", List{"leader", "n1 n3", 1000, 40, Value(), List{"n1", 3}});
   run.writes(30, 31).reads(40, 41).does(50, "stop-partition");
   const FailureStory story = told(run.history(), R"({"kind": "stale-read", "events": [6, 7, 9]})");
-  EXPECT_EQ(story.title, "Stale read, seen by a client of n2 while n1 led");
+  EXPECT_EQ(story.title, "Stale read, seen by a client of n2 (last known leader: n1)");
   ASSERT_THAT(texts(story),
               ElementsAre("n2 leads", "isolate n2 (the leader) from the other nodes", "n1 leads",
                           "write 1 via n1 is acknowledged", "read via n2 returns nil"));
@@ -51,6 +51,16 @@ TEST(RunStory, AStaleReadHasItsLeadersItsFaultAndBothOperations) {
   EXPECT_EQ(story.steps[4].before[1].condition, Condition::cut);
   EXPECT_EQ(story.steps[4].before[0].condition, Condition::well);
   EXPECT_EQ(story.steps[4].kind, FailureStory::Kind::failure);
+}
+
+TEST(RunStory, TheRestartAfterAFailedCallIsToldWithWhatItLoses) {
+  Story run;
+  run.does(1, "kill", "n2").does(2, "start", "n2").does(3, "strike", List{"eio", "sync log", "n2"});
+  run.does(4, "recover", "n2").does(4, "lost-writes", List{"n2", 7});
+  const FailureStory story = told(run.history(), kCrashOfN2);
+  EXPECT_EQ(story.steps.at(0).detail, "");
+  EXPECT_EQ(story.steps.at(3).text, "restart n2");
+  EXPECT_THAT(story.steps.at(3).detail, HasSubstr("7"));
 }
 
 TEST(RunStory, AnOldRunHasItsOperationsFromTheEvidence) {
