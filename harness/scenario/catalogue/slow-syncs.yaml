@@ -1,0 +1,10 @@
+about: Syncs are slow, and all nodes lose power just after they have acknowledged a write
+needs: [power-failures]
+steps:
+  - writes: 1
+  - slow-disk: {nodes: all, fault: 50}
+  - repeat: 4
+    steps: [writes: 2, restart: all]
+  - heal
+  - writes: 1
+  - read: everywhere
