@@ -21,5 +21,7 @@ class ReadProgress(unittest.TestCase):
             (folder / "campaign.jsonl").write_text(text + '{"seed": 3, "ver')
             self.assertEqual(read_progress(folder, 10).row("#1"), "may-be | 2 | 9 | run")
             self.assertEqual(read_progress(folder, 10).row("#2"), "no | 2 | 9 | 1 invalid")
+            self.assertEqual(read_progress(folder, 10).row("#3"), "no | 2 | 9 | 1 invalid")
+            (folder / "run/results.json").write_text(json.dumps({"not_ruled_out": ["#3"]}))
             self.assertIn("not ruled out | 2", read_progress(folder, 10).row("#3"))
             self.assertEqual(read_progress(folder, 8).row("#1"), "no | 1 | 8 | 0 invalid")
