@@ -277,7 +277,9 @@ std::string missing_promise(const scenario::Scenario& scenario, const TestPlan& 
   const Survival survival =
       require<UsageError>(find_target(plan.target)).survival.with(plan.settings);
   const Pool pool = pool_for(plan);
-  const auto is_drawn = [&pool](const std::string& name) {
+  const auto is_drawn = [&](const std::string& name) {
+    // A slow disk needs no promise, although random runs draw it only for several nodes.
+    if (name == "slow-disk" && traits_of(plan.environment).emulates_kernel) return pool.has_points;
     const auto found = std::ranges::find(pool.nemeses, name, &Pool::Nemesis::name);
     return name == "none" || (found != pool.nemeses.end() && found->share > 0);
   };

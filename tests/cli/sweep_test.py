@@ -107,6 +107,12 @@ class Programs(Sweep):
         self.make_server("none", ("kills", "failing-calls"))
         self.run_program(run["repeat"])
 
+    def test_a_single_node_gets_slow_syncs(self):
+        self.make_server("none", ("kills", "power-failures"))
+        _, summary = self.search("sweep --target ./kv --cpu 0.001", 2)
+        skipped = summary["sweep"]["scenarios-skipped"]
+        self.assertEqual(("relay" in skipped, "slow-syncs" in skipped), (True, False))
+
     def test_the_first_start_is_swept(self):
         self.make_server("setup")
         run = self.first_failure()

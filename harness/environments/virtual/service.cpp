@@ -318,10 +318,6 @@ json Service::at_points(const std::string& what, const json& request) {
   Points* const points = supervisor_.points.get();
   if (points == nullptr) return {{"points", json::array()}};
   if (request.contains("visits")) return {{"points", points->take_visits()}};
-  if (request.contains("places")) {
-    points->places().begin_survey();
-    return json::object();
-  }
   if (what == "points") return {{"points", points->table().counts()}};
   if (what == "trap") {
     points->set_trap(request.at("trap"),

@@ -290,9 +290,7 @@ void VirtualEnvironment::reseed(std::uint64_t seed) {
 
 std::vector<PointCount> VirtualEnvironment::points() {
   const std::size_t room = PointTable::kMaxPoints * (256 + 32 * static_cast<std::size_t>(nodes_));
-  const auto answer = ask({{"do", "points"}}, room);
-  if (!answer) throw EnvironmentLost(answer.error().message);
-  return answer->at("points");
+  return require<EnvironmentLost>(ask({{"do", "points"}}, room)).at("points");
 }
 
 std::vector<PointVisit> VirtualEnvironment::take_visits() {
@@ -301,7 +299,7 @@ std::vector<PointVisit> VirtualEnvironment::take_visits() {
 }
 
 void VirtualEnvironment::survey_places() {
-  require_answer({{"do", "points"}, {"places", true}});
+  require_answer({{"do", "holds"}, {"survey", true}});
 }
 
 // The supervisor writes to a pipe when the trap snaps, which wakes us at that very instant.

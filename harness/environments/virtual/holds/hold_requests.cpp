@@ -44,6 +44,7 @@ nlohmann::json answer_about_holds(Supervisor& supervisor, const nlohmann::json& 
   if (request.contains("take")) return {{"done", holds.take_done(kMaxHoldsInAnswer)}};
   if (request.contains("add")) holds.add(request["add"], request.at("nodes"));
   if (request.contains("search")) holds.begin_search(request["search"]);
+  if (request.contains("survey") && supervisor.points) holds.place_points().begin_survey();
   if (request.contains("end")) holds.end();
   return nlohmann::json::object();
 }
