@@ -3,6 +3,7 @@
 usage: sweep_test.py [TEST] PROGRAM
 """
 import json
+import re
 
 from scratch_target import ScratchTarget, main
 
@@ -175,6 +176,14 @@ class Simulator(Sweep):
         self.run_program("test --scenario short.yaml")
         history = (self.here / "results/latest/history.jsonl").read_text()
         self.assertLess(history.index('"ok","read"'), history.index('"restart"'))
+
+    def test_writes_after_a_fault_do_not_hide_a_lost_write(self):
+        self.write("few.yaml", "ops-per-key: 50\nsteps: [writes: 6, restart: all, writes: 6]")
+        self.run_program("test --scenario few.yaml")
+        history = (self.here / "results/latest/history.jsonl").read_text()
+        before, after = (set(re.findall(r'"ok","write",(\d+)', part))
+                         for part in history.split('"info","restart"'))
+        self.assertTrue(before and after and not before & after, (before, after))
 
     def test_what_is_avoided_is_not_played(self):
         _, summary = self.search("sweep --avoid kill,partition --cpu 1")

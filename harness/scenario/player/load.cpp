@@ -4,6 +4,7 @@
 #include <numeric>
 
 #include "checkers/stats.hpp"
+#include "harness/core/nemesis_op.hpp"
 #include "harness/scenario/language.hpp"
 
 namespace faultline::scenario {
@@ -56,16 +57,21 @@ std::optional<Op> Load::place(Op op, const Context& context, const NodeSet& node
 
 std::optional<Op> Load::draw(const Context& context, const NodeSet& nodes, bool wants_change) {
   constexpr int kMaxSkipped = 30;
+  int sparing_left = 200;  // A key with more operations than this is overwritten after all.
   // The generators of other objects wait for the answers to their operations.
   const bool may_skip = wants_change && is_among(workload_.object(), "register set counter");
   const Context some = only_at(context, nodes);
   if (some.free().empty()) return std::nullopt;
   Gen rest = ops_;
-  for (int skipped = 0; skipped < kMaxSkipped; ++skipped) {
+  for (int skipped = 0, max_skipped = kMaxSkipped; skipped < max_skipped; ++skipped) {
     Next upcoming = next(rest, some);
     if (upcoming.kind == Next::Kind::pending && skipped == 0) ops_ = upcoming.rest;
     if (upcoming.kind != Next::Kind::op || upcoming.op.time > context.time) break;
     rest = std::move(upcoming.rest);
+    if (may_skip && std::ranges::count(spared_keys_, upcoming.op.key) > 0 && sparing_left-- > 0) {
+      ++max_skipped;
+      continue;
+    }
     if (may_skip && (upcoming.op.f == f::kRead || upcoming.op.f == f::kCas)) continue;
     ops_ = rest;
     open_.insert(upcoming.op.process);
@@ -90,6 +96,8 @@ Next Load::in_background(const Context& context) {
 
 void Load::see(const Context& context, const Op& event) {
   constexpr std::size_t kMaxKeys = 8;
+  if (event.is_nemesis() && is_fault_or_cure(event.f) && workload_.object() == "register")
+    spared_keys_ = recent_keys_;
   if (!open_.contains(event.process)) return;
   ops_ = update(ops_, of_clients(context), event);
   if (event.type == OpType::invoke) return;

@@ -46,6 +46,8 @@ class Load {
   Time due_ = 0;
   std::set<Process> open_;  // These carry out an operation that was drawn.
   std::vector<Value> recent_keys_;
+  // The latest fault may have lost the values of these keys, and another write would hide that.
+  std::vector<Value> spared_keys_;
 };
 
 }  // namespace faultline::scenario
