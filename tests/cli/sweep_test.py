@@ -109,8 +109,8 @@ class Programs(Sweep):
         self.run_program(run["repeat"])
 
     def test_a_single_node_gets_slow_syncs(self):
-        self.make_server("none", ("kills", "power-failures"))
-        _, summary = self.search("sweep --target ./kv --cpu 0.001", 2)
+        self.make_server("once", ("kills", "power-failures"))  # Its first scenario ends the sweep.
+        _, summary = self.search("sweep --target ./kv --jobs 1", 1)
         skipped = summary["sweep"]["scenarios-skipped"]
         self.assertEqual(("relay" in skipped, "slow-syncs" in skipped), (True, False))
 

@@ -21,6 +21,7 @@ Load::Load(const TestPlan& plan, const Parts& parts)
     : workload_(*parts.workload),
       layout_(parts.target->layout(plan.nodes)),
       interval_(kSecond / std::max(plan.rate, 1)),
+      has_fresh_registers_(is_among(plan.workload, "register rw-register")),
       ops_(workload_.generator()) {
   std::vector<Process> processes(static_cast<std::size_t>(plan.concurrency));
   std::iota(processes.begin(), processes.end(), 0);
@@ -96,7 +97,7 @@ Next Load::in_background(const Context& context) {
 
 void Load::see(const Context& context, const Op& event) {
   constexpr std::size_t kMaxKeys = 8;
-  if (event.is_nemesis() && is_fault_or_cure(event.f) && workload_.object() == "register")
+  if (event.is_nemesis() && is_fault_or_cure(event.f) && has_fresh_registers_)
     spared_keys_ = recent_keys_;
   if (!open_.contains(event.process)) return;
   ops_ = update(ops_, of_clients(context), event);
