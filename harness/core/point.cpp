@@ -145,9 +145,9 @@ std::string point_at_place(std::string_view place) {
 }
 
 std::string_view place_of(std::string_view point) {
-  if (call_of(point) != PointCall::hold || matches_point(point, kShortHoldPoint) ||
-      matches_point(point, kLongHoldPoint))
-    return {};
+  const bool is_end_of_hold = point == "hold" || point == "hold thread" ||
+                              point == kShortHoldPoint || point == kLongHoldPoint;
+  if (call_of(point) != PointCall::hold || is_end_of_hold) return {};
   return point.substr(point.find(' ') + 1);
 }
 
