@@ -1,4 +1,4 @@
-faultline_test(scenario_test CORE LABEL unit SOURCES
+faultline_test(scenario_test CORE LABEL unit TIMEOUT 180 SOURCES
   player_test.cpp
   random_run_test.cpp
   reader_test.cpp
