@@ -39,7 +39,7 @@ class Load {
 
   const Workload& workload_;
   const ClusterLayout layout_;
-  const Duration interval_;  // between two operations in the background
+  const Duration interval_;         // between two operations in the background
   const bool has_fresh_registers_;  // Any client may write, and can go on to another key.
   Gen ops_;
   bool has_keys_ = false;
