@@ -145,8 +145,9 @@ std::string point_at_place(std::string_view place) {
 }
 
 std::string_view place_of(std::string_view point) {
-  const bool is_end_of_hold = point == "hold" || point == "hold thread" ||
-                              point == kShortHoldPoint || point == kLongHoldPoint;
+  const std::string_view pattern = point;  // It may have only the first words of a name.
+  const bool is_end_of_hold =
+      matches_point(pattern, kShortHoldPoint) || matches_point(pattern, kLongHoldPoint);
   if (call_of(point) != PointCall::hold || is_end_of_hold) return {};
   return point.substr(point.find(' ') + 1);
 }
