@@ -100,7 +100,7 @@ class StoryTeller {
     all().push_back({finding_step(finding, at), kAlwaysTold});
   }
 
-  // What another check has found earlier is often nearer to the cause.
+  // An earlier finding of another check is often nearer to the cause.
   void add_other_findings() {
     std::set<std::string> checks{findings_.front().check};
     for (const auto& [check, finding] : findings_) {

@@ -36,7 +36,7 @@ class Points {
   void begin_preview(const Process& process);
   bool lets_send_pass(Thread& thread);
   void end_preview();
-  // Returns what watches the places in the code.
+  // Returns the part of Holds that treats places in the code as points.
   PlacePoints& places();
   // The thread has come to a place that the trap names. Returns for how long to hold it, or 0.
   Duration reach_place(const Thread& thread, const Place& place);
