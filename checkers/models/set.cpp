@@ -66,7 +66,8 @@ Call prepare(Call call, const ModelOptions& options) {
   return call;
 }
 
-// Sorted copies of long reads would double the memory that a history needs.
+// Sorted copies of long reads would double the memory that a history needs. Leaving them
+// unsorted is sound, since is_read_of() sorts a read before it rejects its elements.
 Call prepare_without_copy(Call call, const ModelOptions& options) {
   const bool is_long_read =
       call.f == f::kRead && call.result.is_list() && call.result.list().size() > kMaxSorted;
