@@ -16,6 +16,7 @@
 #include "harness/core/quiet_comparison.hpp"
 #include "harness/verdict/conclusion.hpp"
 #include "harness/verdict/kinds.hpp"
+#include "harness/core/scenario_op.hpp"
 
 namespace faultline {
 namespace {
@@ -97,8 +98,33 @@ std::vector<Standstill> explanations(const Excuses& excuses, const Faults& fault
   return all;
 }
 
+// Returns the nodes that a partition cuts off from a majority in both directions, if it leaves the
+// links of that majority and of the clients alone.
+std::set<std::string> nodes_cut_off(const Op& done, int nodes) {
+  if (done.f.name() != "start-partition" || done.value.items().empty()) return {};
+  const std::set<std::string> links = nodes_in(done.value.items().back());
+  const auto link = [](NodeId from, NodeId to) { return node_name(from) + ">" + node_name(to); };
+  std::set<std::string> minority;
+  for (NodeId from = 0; from < nodes; ++from) {
+    int unreachable = 0;
+    for (NodeId to = 0; to < nodes; ++to) unreachable += links.contains(link(from, to)) ? 1 : 0;
+    if (2 * unreachable > nodes) minority.insert(node_name(from));
+  }
+  std::set<std::string> expected;
+  for (NodeId from = 0; from < nodes; ++from) {
+    for (NodeId to = 0; to < nodes; ++to) {
+      const std::size_t ends = minority.count(node_name(from)) + minority.count(node_name(to));
+      if (ends == 1 || (ends == 2 && links.contains(link(from, to))))
+        expected.insert(link(from, to));
+    }
+  }
+  return links == expected ? minority : std::set<std::string>();
+}
+
 // If a system needs only a majority, a minority that is down counts as a fault only when it goes
 // and when it comes back. That holds until a fault may have left further nodes unable to vote.
+// A silent node may take much longer to notice than a dead one. So a minority that is cut off counts
+// as down only if the outage has lasted so long that a scenario gave up.
 Faults faults_against_writes(const CheckedRun& run, const Excuses& excuses) {
   if (!run.rules.needs_only_majority) return excuses.faults();
   constexpr int kMaxReplicas = 5;  // Larger clusters seldom keep data on every node.
@@ -106,11 +132,14 @@ Faults faults_against_writes(const CheckedRun& run, const Excuses& excuses) {
     return node_named(name).value_or(run.plan.nodes) < run.plan.nodes;
   };
   const Time all_vote_until = excuses.first_lasting_harm();
+  const auto missed = std::ranges::find(run.history, kMissedStep, &Op::f);
   Faults faults;
   std::multiset<Time> returns;  // of the nodes that are down
   for (FaultPeriod fault : excuses.faults()) {
     const Op& done = run.history[fault.completion.value_or(fault.invocation)];
-    const std::set<std::string> down = nodes_taken_down(done);
+    std::set<std::string> down = nodes_taken_down(done);
+    if (missed != run.history.end() && fault.from < missed->time && missed->time <= fault.to)
+      down.merge(nodes_cut_off(done, run.plan.nodes));
     returns.erase(returns.begin(), returns.upper_bound(fault.from));
     for (std::size_t i = 0; i < down.size(); ++i) returns.insert(fault.to);
     const bool leaves_majority = 2 * std::ssize(returns) < std::min(run.plan.nodes, kMaxReplicas);

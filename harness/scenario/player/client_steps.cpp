@@ -159,10 +159,15 @@ Task<Player::Called> Player::insist(std::optional<Op> op, NodeSet via, Duration 
   Called last;
   for (int tries = 0, other_ops = 0; tries == 0 || stage_.now() < begin + patience; ++tries) {
     const Duration waited = stage_.now() - begin;
-    const bool is_stuck = other_ops > kMaxOtherOps || waited > setup_.plan.recovery_bound;
-    NodeSet nodes = via.empty() ? with_clients(is_stuck && !op ? NodeSet() : candidates()) : via;
+    const bool is_stuck = !op && waited > setup_.plan.recovery_bound;
+    const bool asks_all = is_stuck || (!op && other_ops > kMaxOtherOps);
+    NodeSet nodes = via.empty() ? with_clients(asks_all ? NodeSet() : candidates()) : via;
     if (op) nodes = {rng_.pick(std::vector(nodes.begin(), nodes.end()))};
-    if (via.empty() && tries % 2 == 0) nodes = {usual_node()};
+    if (is_stuck) {
+      nodes = {*std::next(nodes.begin(), tries % std::ssize(nodes))};
+    } else if (via.empty() && tries % 2 == 0) {
+      nodes = {usual_node()};
+    }
     const Stage::Maker make = [&](const Context& context) {
       return op ? load_->place(*op, context, nodes) : load_->draw(context, nodes, true);
     };

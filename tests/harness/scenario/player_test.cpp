@@ -161,6 +161,24 @@ TEST(Player, DoesNotCountOnARemovalThatWasNotConfirmed) {
   }
 }
 
+// An outage counts only up to the earliest of the nodes' last failures.
+TEST(Player, AsksTheNodesOfAStuckClusterInTurn) {
+  const RunInMemory run = play("writes: 1, kill: [n1, n2], writes: {count: 1, within: 30s}");
+  std::vector<Process> nodes;
+  for (const Op& op : run.history) {
+    if (op.f == f::kWrite && op.type == OpType::invoke && op.time > 15 * kSecond)
+      nodes.push_back(op.process % 3);
+  }
+  ASSERT_GT(nodes.size(), 6);
+  for (std::size_t i = 1; i < nodes.size(); ++i) EXPECT_EQ(nodes[i], (nodes[i - 1] + 1) % 3);
+}
+
+TEST(Player, CountsOnlySendsAsTheWritesOfALog) {
+  const RunInMemory run = play("writes: 20", {.workload = "log", .nodes = 3});
+  const auto is_sent = [](const Op& op) { return op.type == OpType::ok && op.f.name() == "send"; };
+  EXPECT_GE(std::ranges::count_if(run.history, is_sent), 20);
+}
+
 TEST(Player, TakesARestOfItsClientsForNoOutage) {
   const RunInMemory run = play("write: 1, kill: all, read: all, read: all, start, await: 2m, read");
   EXPECT_EQ(run.report.verdict, Verdict::valid) << run.report.reason;

@@ -19,6 +19,17 @@ class ServiceTest : public StoredStory {
     const CheckedRun& checked = run();
     return check_service(checked, Excuses(checked));
   }
+
+  // The clients of three nodes write in vain from second 20 to second 50.
+  std::string half_minute_without_writes(Story story) {
+    story.writes(0, 20 * kSecond).writes(20 * kSecond, 50 * kSecond, "refused");
+    History history = story.writes(50 * kSecond, 60 * kSecond).in_order();
+    for (Op& op : history) {
+      if (!op.is_nemesis()) op.process = static_cast<Process>(op.time / (100 * kMillisecond) % 3);
+    }
+    const CheckedRun checked{.plan = plan_, .history = history, .rules = rules_};
+    return said(check_service(checked, Excuses(checked)));
+  }
 };
 
 TEST_F(ServiceTest, MustGoOnWhileNoFaultExplainsThatItDoesNot) {
@@ -56,14 +67,8 @@ TEST_F(ServiceTest, ReadsDoNotMakeUpForWrites) {
 TEST_F(ServiceTest, AMajorityMustTakeWritesIfTheTargetPromisesThat) {
   plan_.environment = "virtual";
   const auto verdict_without = [this](const char* nodes, Story story = {}) {
-    story.does(20 * kSecond, "kill", nodes).does(50 * kSecond, "start", nodes);
-    story.writes(0, 20 * kSecond).writes(20 * kSecond, 50 * kSecond, "refused");
-    History history = story.writes(50 * kSecond, 60 * kSecond).in_order();
-    for (Op& op : history) {
-      if (!op.is_nemesis()) op.process = static_cast<Process>(op.time / (100 * kMillisecond) % 3);
-    }
-    const CheckedRun checked{.plan = plan_, .history = history, .rules = rules_};
-    return said(check_service(checked, Excuses(checked)));
+    return half_minute_without_writes(
+        story.does(20 * kSecond, "kill", nodes).does(50 * kSecond, "start", nodes));
   };
   EXPECT_EQ(verdict_without("n1"), "nothing");
   rules_.needs_only_majority = true;
@@ -77,6 +82,26 @@ TEST_F(ServiceTest, AMajorityMustTakeWritesIfTheTargetPromisesThat) {
   EXPECT_EQ(verdict_without("n1", Story().does(kSecond, "kill", "n2")), "nothing");
   EXPECT_EQ(verdict_without("n1", Story().does(kSecond, "pause", "n2")), "nothing");
   EXPECT_EQ(verdict_without("n1", Story().does(kSecond, "wipe", "n2")), "nothing");
+}
+
+TEST_F(ServiceTest, AConnectedMajorityMustServeBeforeAScenarioGivesUp) {
+  plan_.environment = "virtual";
+  rules_.needs_only_majority = true;
+  const auto verdict_with_cut = [this](const char* links, Time gave_up = 49 * kSecond) {
+    Story story;
+    story.does(20 * kSecond, "start-partition", Value::List{"links", links});
+    return half_minute_without_writes(
+        story.does(gave_up, "missed-step").does(50 * kSecond, "stop-partition"));
+  };
+  const char* const isolation = "n1>n2 n1>n3 n2>n1 n3>n1";
+  EXPECT_THAT(verdict_with_cut(isolation), HasSubstr("no fault explains 19.7 s"));
+  EXPECT_EQ(verdict_with_cut(isolation, 55 * kSecond), "nothing");
+  for (const char* other : {"n1>n2 n1>n3", "n1>n2 n2>n1", "n1>n2 n1>n3 n2>n1 n3>n1 n2>n3",
+                            "n1>n2 n1>n3 n2>n1 n3>n1 n2>n3 n3>n2",
+                            "n1>n2 n1>n3 n2>n1 n3>n1 clients>n2"})
+    EXPECT_EQ(verdict_with_cut(other), "nothing") << other;
+  rules_.needs_only_majority = false;
+  EXPECT_EQ(verdict_with_cut(isolation), "nothing");
 }
 
 TEST_F(ServiceTest, MayRestWhileTcpBacksOff) {
