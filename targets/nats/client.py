@@ -153,6 +153,9 @@ class Client:
         told = self.sets.request("INFO", {"subjects_filter": f"sets.{key}.>"})
         if "error" in told:
             raise Refused("error")
+        # While the stream has no leader, any replica answers with what it has so far.
+        if not told.get("cluster", {}).get("leader"):
+            raise Refused("no-leader")
         subjects = told["state"].get("subjects") or {}
         return [int(subject.rsplit(".", 1)[1]) for subject in subjects]
 

@@ -32,7 +32,8 @@ class Connection(socketserver.StreamRequestHandler):
             return self.server.polled.pop(0)
         if ".MSG.GET." in subject:
             return {"message": {"seq": 7, "data": base64.b64encode(self.server.held).decode()}}
-        return {} if subject.startswith("$JS.") else self.server.answer
+        is_scripted = ".STREAM.INFO." in subject or not subject.startswith("$JS.")
+        return self.server.answer if is_scripted else {}
 
 
 class Server(socketserver.ThreadingTCPServer):
@@ -78,6 +79,13 @@ class NatsTest(unittest.TestCase):
                 with self.subTest(answer):
                     self.server.answer = answer
                     self.assertEqual(client.ask("cas", [3, 4]), expected)
+
+    def test_a_set_is_not_read_from_a_stream_without_a_leader(self):
+        with self.system.client("set") as client:
+            self.server.answer = {"state": {"subjects": {"sets.0.5": 1}}, "cluster": {}}
+            self.assertEqual(client.ask("read"), fail("no-leader"))
+            self.server.answer["cluster"]["leader"] = "n1"
+            self.assertEqual(client.ask("read"), {"type": "ok", "value": [5]})
 
     def test_a_poll_that_fails_skips_nothing(self):
         message = {"message": {"seq": 9, "data": base64.b64encode(b"5").decode()}}
