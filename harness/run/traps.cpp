@@ -5,6 +5,7 @@
 
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/all_of.hpp"
+#include "harness/core/tools/stable_hash.hpp"
 
 namespace faultline {
 
@@ -76,10 +77,15 @@ Task<> Traps::strike_at_start(Strike asked) {
   write(kRecover, hit->node);
 }
 
+// Strikes at neighbouring points come at the same instant. With the same random choices after them,
+// the same node would win every election, and a sweep would see only one of the possible outcomes.
 Task<> Traps::strike_beside() {
   const Op op{.process = kNemesis, .f = kStrike, .value = kOfTrap};
   const Op done = co_await parts_.nemesis->invoke(op);
-  if (done.error.empty()) write(kStrike, done.value);
+  if (!done.error.empty()) co_return;
+  const Time now = parts_.environment->clock().now();
+  parts_.environment->reseed(stable_hash(std::to_string(now) + Strike::of(done)->point));
+  write(kStrike, done.value);
 }
 
 void Traps::write(Symbol f, const Value& value) {

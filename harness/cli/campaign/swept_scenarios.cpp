@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
+#include <span>
 
 #include "harness/cli/scenario_tests.hpp"
 #include "harness/core/avoided.hpp"
@@ -18,9 +19,12 @@
 #include "harness/scenario/scenario_reader.hpp"
 #include "harness/search/seeds/ingredients.hpp"
 #include "harness/session/report_json.hpp"
+#include "harness/registry/workloads/transaction_workloads.hpp"
 
 namespace faultline::cli {
 namespace {
+
+constexpr const char* kCrowd = "crowd";
 
 PlanOptions with_default(PlanOptions options, const std::string& flag, const std::string& text) {
   require<UsageError>(options.give_default(flag, text));
@@ -110,14 +114,36 @@ class SweptCatalogue {
       if (!test.why_skipped.empty() && suffix.empty())
         result_.skipped[test.name] = test.why_skipped;
       if (!test.why_skipped.empty() || (!verb.empty() && !has_step(test.test.plan, verb))) continue;
-      // This one has no fault and costs most. It is played once, and covers the default settings.
-      const bool is_crowd = test.name == "crowd";
-      if (is_crowd && !suffix.empty()) continue;
-      TestPlan& plan =
-          result_.plans.emplace_back(survey_of(test.name, is_crowd ? defaults_ : options));
-      plan.scenario_name += suffix;
-      plan.time_limit = 3 * plan.recovery_bound;  // --time-limit is meant for the random runs.
+      if (test.name != kCrowd) {
+        add_survey(test.name, options, suffix);
+      } else if (suffix.empty()) {
+        add_crowds();
+      }
     }
+  }
+
+  // The crowd has no fault and costs most, so it is played once, with the default settings. But a
+  // race between transactions may need thousands of them, and settings choose how they are locked.
+  // So there each other choice of a setting gets a crowd of its own.
+  void add_crowds() {
+    add_survey(kCrowd, defaults_, "");
+    if (!is_of_transactions(usual_.workload) || !traits_of(usual_.environment).emulates_kernel) return;
+    const std::vector<std::string> defaults = result_.plans.back().settings;
+    std::uint64_t seed = result_.plans.back().seed;
+    for (const std::vector<std::string>& choices : pool_for(usual_).settings) {
+      for (const std::string& choice : std::span(choices).subspan(1)) {
+        if (avoids(choice)) continue;
+        add_survey(kCrowd, with_default(defaults_, "--set", choice), " with " + choice);
+        result_.plans.back().seed = ++seed;
+        if (result_.plans.back().settings == defaults) result_.plans.pop_back();  // --set fixes it.
+      }
+    }
+  }
+
+  void add_survey(const std::string& name, const PlanOptions& options, const std::string& suffix) {
+    TestPlan& plan = result_.plans.emplace_back(survey_of(name, options));
+    plan.scenario_name += suffix;
+    plan.time_limit = 3 * plan.recovery_bound;  // --time-limit is meant for the random runs.
   }
 
   const PlanOptions defaults_;

@@ -12,4 +12,5 @@ steps:
   - await: {snapshot: leader}
   - heal
   - await: 1s
+  - kill: follower except old
   - writes: 1

@@ -9,6 +9,7 @@
 #include <map>
 #include <set>
 #include <unordered_set>
+#include <unordered_map>
 
 #include "harness/core/avoided.hpp"
 #include "harness/core/tools/stable_hash.hpp"
@@ -47,11 +48,11 @@ std::string situation_of(const Survey& survey, const Site& site) {
 
 // A healthy majority repairs a damaged node. So a site is best if the cluster needs the node, and
 // if the node is just dealing with a fault. A small cluster shows more than a single node, and
-// costs less than a large one.
-auto rank_of(const Case& one) {
+// costs less than a large one. The fewer sites a point has, the less likely a random run hits it.
+auto rank_of(const Case& one, std::size_t sites_of_point) {
   const Site& site = *one.site;
   return std::tuple(site.step == 0, site.is_repeated, !site.is_needed, !site.is_subject,
-                    std::abs(one.survey->plan.nodes - 3), one.survey->plan.nodes, site.since);
+                    std::abs(one.survey->plan.nodes - 3), one.survey->plan.nodes, sites_of_point, site.since);
 }
 
 // Returns the sites at places or else the others, as cases without a treatment.
@@ -70,7 +71,10 @@ std::vector<Case> sites_of(const std::vector<Survey>& surveys, bool wants_places
 // Returns the sites of each class, the best first. What a node does to its files about a fault
 // depends on all earlier steps, so that counts once for each scenario.
 std::map<std::string, std::vector<Case>> sites_by_class(std::vector<Case> all) {
-  std::ranges::stable_sort(all, {}, rank_of);
+  std::unordered_map<std::string_view, std::size_t> sites;
+  for (const Case& one : all) ++sites[one.site->point];
+  std::ranges::stable_sort(
+      all, {}, [&sites](const Case& one) { return rank_of(one, sites.at(one.site->point)); });
   std::set<std::tuple<std::string, bool, std::string, const Survey*>> seen;
   std::map<std::string, std::vector<Case>> classes;
   for (const Case& one : all) {

@@ -84,6 +84,13 @@ TEST(Sweep, EveryClassHasACaseBeforeAnyHasTwoAndNoCaseIsLost) {
   }
 }
 
+TEST(Sweep, AClassBeginsWithItsRarestPoint) {
+  std::vector<Survey> surveys{{plan_of_etcd(3), {}, treatments_for(plan_of_etcd(3))}};
+  for (const char* point : {"write a @1", "write a @2", "write a @1"})
+    surveys[0].sites.push_back({.step = 1, .point = point});
+  EXPECT_EQ(cases_of(surveys).front().site->point, "write a @2");
+}
+
 TEST(Sweep, HoldsFollowTheFirstRoundAndVisitEachFunctionFirst) {
   std::vector<Survey> surveys{{plan_of_etcd(3), {}, treatments_for(plan_of_etcd(3))}};
   for (const char* point : {"hold f before lock 1", "hold f before lock 2", "hold g before lock 1",
