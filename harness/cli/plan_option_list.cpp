@@ -251,7 +251,7 @@ void PlanOptions::Adder::add_virtual_time() {
        word(&TestPlan::power_failure));
   flag("--gentle-kills",
        "a kill loses no write, and power fails only at a strike (virtual only; default in a "
-       "scenario with a trap)",
+       "scenario that does not need power-failures)",
        &TestPlan::kills_gently);
 }
 

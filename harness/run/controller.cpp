@@ -76,7 +76,7 @@ class RunningTest {
     Result<void> started;
     if (hooks_.prepare) started = co_await hooks_.prepare();
     const Time begin = parts_.environment->clock().now();
-    if (started) started = co_await traps_.start_target(plan_);
+    if (started) started = co_await traps_.start_target();
     if (!started) {
       end_without_start(started.error());
       co_return;
@@ -378,7 +378,7 @@ class RunningTest {
   QuietPeriods quiet_{parts_, [this] {
                         if (interpreter_) interpreter_->wake();
                       }};
-  Traps traps_{parts_, [this](const Op& op) { see_trapped(op); },
+  Traps traps_{plan_, parts_, [this](const Op& op) { see_trapped(op); },
                [this](std::exception_ptr thrown) { watch_failure_ = std::move(thrown); }};
   Result<void> result_;
 };

@@ -5,7 +5,6 @@
 
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/all_of.hpp"
-#include "harness/core/tools/stable_hash.hpp"
 
 namespace faultline {
 
@@ -22,18 +21,19 @@ Result<Strike> parse_first_strike(const std::string& text, int nodes) {
   return Strike::parse(Value::List{fault, point, node, count});
 }
 
-Traps::Traps(Parts& parts, std::function<void(const Op&)> record,
+Traps::Traps(const TestPlan& plan, Parts& parts, std::function<void(const Op&)> record,
              std::function<void(std::exception_ptr)> fail)
-    : parts_(parts),
+    : plan_(plan),
+      parts_(parts),
       power_(dynamic_cast<PointPower*>(parts.environment->powers().processes)),
       record_(std::move(record)),
       fail_(std::move(fail)) {}
 
-Task<Result<void>> Traps::start_target(const TestPlan& plan) {
+Task<Result<void>> Traps::start_target() {
   executor_ = co_await asio::this_coro::executor;
   NodeId node = 0;
-  if (!plan.first_strike.empty()) {
-    const Strike asked = require<UsageError>(parse_first_strike(plan.first_strike, plan.nodes));
+  if (!plan_.first_strike.empty()) {
+    const Strike asked = require<UsageError>(parse_first_strike(plan_.first_strike, plan_.nodes));
     node = *node_named(asked.node);
     detail::start(executor_, guard(strike_at_start(asked)));
   }
@@ -77,14 +77,18 @@ Task<> Traps::strike_at_start(Strike asked) {
   write(kRecover, hit->node);
 }
 
-// Strikes at neighbouring points come at the same instant. With the same random choices after them,
-// the same node would win every election, and a sweep would see only one of the possible outcomes.
+// Strikes at neighbouring points come at the same instant. If the same random numbers followed
+// them, the restarted nodes would draw the same time-outs, and a sweep would see the same election
+// again.
 Task<> Traps::strike_beside() {
   const Op op{.process = kNemesis, .f = kStrike, .value = kOfTrap};
   const Op done = co_await parts_.nemesis->invoke(op);
   if (!done.error.empty()) co_return;
-  const Time now = parts_.environment->clock().now();
-  parts_.environment->reseed(stable_hash(std::to_string(now) + Strike::of(done)->point));
+  Rng rng = Rng(plan_.seed).split(Strike::of(done)->point);
+  for (const Reseed& reseed : plan_.reseeds) {
+    if (reseed.time <= parts_.environment->clock().now()) rng = rng.split(reseed.seed);
+  }
+  parts_.environment->reseed(rng.next());
   write(kStrike, done.value);
 }
 

@@ -17,14 +17,14 @@ Result<Strike> parse_first_strike(const std::string& text, int nodes);
 
 class Traps {
  public:
-  // The parts must outlive it. `record` takes the invocation and the completion of each strike, and
-  // `fail` takes what a wait has thrown.
-  Traps(Parts& parts, std::function<void(const Op&)> record,
+  // The plan and the parts must outlive it. `record` takes the invocation and the completion of
+  // each strike, and `fail` takes what a wait has thrown.
+  Traps(const TestPlan& plan, Parts& parts, std::function<void(const Op&)> record,
         std::function<void(std::exception_ptr)> fail);
 
   // Starts the target. If the plan has a first strike, that kills a node and starts it again. A
   // start that fails because that node does not come up counts as done, so that the node is judged.
-  Task<Result<void>> start_target(const TestPlan& plan);
+  Task<Result<void>> start_target();
   // Takes every event of the nemesis.
   void see(const Op& op);
   // Removes a trap that has not snapped.
@@ -37,6 +37,7 @@ class Traps {
   Task<> strike_beside();
   void write(Symbol f, const Value& value);
 
+  const TestPlan& plan_;
   Parts& parts_;
   PointPower* const power_;
   const std::function<void(const Op&)> record_;

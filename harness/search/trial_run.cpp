@@ -19,6 +19,7 @@
 #include "harness/session/cpu_time.hpp"
 #include "harness/session/interruption.hpp"
 #include "harness/session/judge.hpp"
+#include "harness/session/run_changes.hpp"
 #include "harness/session/run_points.hpp"
 #include "harness/session/scenario_file.hpp"
 #include "harness/session/scratch_folder.hpp"
@@ -145,6 +146,10 @@ class TrialRun {
     outcome.tally = record_into(run, plan_, trial_.test.given());
     outcome.points = stored_points(run);
     if (const auto survey = Source::open(run.file(kSurveyFile))) outcome.survey = survey->text();
+    if (plan_.survey) {
+      if (const auto used = Source::open(run.file(kMachineFiles)))
+        outcome.machine_files = used->text();
+    }
     const RecordedHistory history = read_history(run);
     CheckProgress progress;
     outcome.judgement = require(judge_unsaved(plan_, run, history, progress.watch()));

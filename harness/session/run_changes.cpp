@@ -28,7 +28,6 @@
 namespace faultline {
 namespace {
 
-constexpr const char* kMachineFiles = "machine-files.json";
 constexpr const char* kSearchPath = "search-path.json";
 constexpr off_t kPiece = 64 << 10;  // of a file
 constexpr off_t kMaxPieces = 16;
@@ -183,6 +182,18 @@ void store_machine_files(const std::vector<std::string>& paths, const RunDirecto
     lines.push_back(fmt::format("{}: {}", Json(path).dump(), state_of_file(path).dump()));
   }
   require(run.write_text(kMachineFiles, fmt::format("{{\n{}\n}}\n", fmt::join(lines, ",\n"))));
+}
+
+std::string first_changed_file(std::string_view machine_files) {
+  const Json stored = Json::parse(machine_files, nullptr, false);
+  if (!stored.is_object()) return "";
+  for (const auto& [path, before] : stored.items()) {
+    std::error_code ignored;
+    if (before.is_null() || path.starts_with("/etc/")) continue;
+    if (std::filesystem::is_regular_file(path, ignored) && state_of_file(path) != before)
+      return path;
+  }
+  return "";
 }
 
 std::string what_changed(const RunDirectory& recorded, const RunDirectory& replayed) {

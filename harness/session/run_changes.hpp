@@ -3,14 +3,20 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "harness/store/run_directory.hpp"
 
 namespace faultline {
 
+inline constexpr const char* kMachineFiles = "machine-files.json";
+
 // Stores what is at these paths now. Throws SystemError.
 void store_machine_files(const std::vector<std::string>& paths, const RunDirectory& run);
+// Takes the text of such a list. Returns a file that has other contents now, or an empty text.
+// Files in /etc do not count, since they differ between like machines and after each installation.
+std::string first_changed_file(std::string_view machine_files);
 
 // A script makes one system call for each folder of PATH that it searches, so a run repeats only
 // with the same PATH. The second function gives that to all later virtual worlds, unless the run's

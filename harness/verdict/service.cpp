@@ -14,9 +14,9 @@
 #include "harness/core/node_numbering.hpp"
 #include "harness/core/op_error.hpp"
 #include "harness/core/quiet_comparison.hpp"
+#include "harness/core/scenario_op.hpp"
 #include "harness/verdict/conclusion.hpp"
 #include "harness/verdict/kinds.hpp"
-#include "harness/core/scenario_op.hpp"
 
 namespace faultline {
 namespace {
@@ -98,6 +98,22 @@ std::vector<Standstill> explanations(const Excuses& excuses, const Faults& fault
   return all;
 }
 
+// Reads may succeed while no write does. These writes have no condition that could refuse them.
+bool is_plain_write(const Op& op) {
+  static const std::array kWrites{f::kWrite, Symbol::of("add"), Symbol::of("put")};
+  return !op.is_nemesis() && std::ranges::count(kWrites, op.f) > 0;
+}
+
+// Returns when a scenario gave up while writes were still failing.
+std::optional<Time> time_of_giving_up(const History& history) {
+  bool is_failing = false;
+  for (const Op& op : history) {
+    if (op.type != OpType::invoke && is_plain_write(op)) is_failing = !is_answer(op);
+    if (op.f == kMissedStep && is_failing) return op.time;
+  }
+  return std::nullopt;
+}
+
 // Returns the nodes that a partition cuts off from a majority in both directions, if it leaves the
 // links of that majority and of the clients alone.
 std::set<std::string> nodes_cut_off(const Op& done, int nodes) {
@@ -123,8 +139,8 @@ std::set<std::string> nodes_cut_off(const Op& done, int nodes) {
 
 // If a system needs only a majority, a minority that is down counts as a fault only when it goes
 // and when it comes back. That holds until a fault may have left further nodes unable to vote.
-// A silent node may take much longer to notice than a dead one. So a minority that is cut off counts
-// as down only if the outage has lasted so long that a scenario gave up.
+// A silent node may take much longer to notice than a dead one. So a minority that is cut off
+// counts as down only if the outage has lasted so long that a scenario gave up.
 Faults faults_against_writes(const CheckedRun& run, const Excuses& excuses) {
   if (!run.rules.needs_only_majority) return excuses.faults();
   constexpr int kMaxReplicas = 5;  // Larger clusters seldom keep data on every node.
@@ -132,13 +148,13 @@ Faults faults_against_writes(const CheckedRun& run, const Excuses& excuses) {
     return node_named(name).value_or(run.plan.nodes) < run.plan.nodes;
   };
   const Time all_vote_until = excuses.first_lasting_harm();
-  const auto missed = std::ranges::find(run.history, kMissedStep, &Op::f);
+  const std::optional<Time> gave_up = time_of_giving_up(run.history);
   Faults faults;
   std::multiset<Time> returns;  // of the nodes that are down
   for (FaultPeriod fault : excuses.faults()) {
     const Op& done = run.history[fault.completion.value_or(fault.invocation)];
     std::set<std::string> down = nodes_taken_down(done);
-    if (missed != run.history.end() && fault.from < missed->time && missed->time <= fault.to)
+    if (gave_up && fault.from < *gave_up && *gave_up <= fault.to)
       down.merge(nodes_cut_off(done, run.plan.nodes));
     returns.erase(returns.begin(), returns.upper_bound(fault.from));
     for (std::size_t i = 0; i < down.size(); ++i) returns.insert(fault.to);
@@ -174,12 +190,6 @@ struct Silence {
         to_seconds(service.end - service.begin), to_seconds(longest));
   }
 };
-
-// Reads may succeed while no write does. These writes have no condition that could refuse them.
-bool is_plain_write(const Op& op) {
-  static const std::array kWrites{f::kWrite, Symbol::of("add"), Symbol::of("put")};
-  return !op.is_nemesis() && std::ranges::count(kWrites, op.f) > 0;
-}
 
 // Returns the times in which clients kept writing in vain, up to the first node that ended itself.
 // Followers may refuse writes by design, so they must have failed through every node.

@@ -108,6 +108,14 @@ class Programs(Sweep):
         self.make_server("none", ("kills", "failing-calls"))
         self.run_program(run["repeat"])
 
+    def test_a_sweep_is_not_resumed_with_another_server(self):
+        self.make_server("gap")
+        command = f"{self.OPTIONS} --jobs 1 --dir kept"
+        for _ in range(2):
+            self.run_program(command, 1)
+        self.write("kv/server.py", SERVER.replace('"gap"', '"fixed"'))
+        self.assertIn("server.py has changed", self.run_program(command, 254).stderr)
+
     def test_a_single_node_gets_slow_syncs(self):
         self.make_server("once", ("kills", "power-failures"))  # Its first scenario ends the sweep.
         _, summary = self.search("sweep --target ./kv --jobs 1", 1)

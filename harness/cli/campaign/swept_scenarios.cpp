@@ -15,11 +15,11 @@
 #include "harness/registry/plan_defaults.hpp"
 #include "harness/registry/registry.hpp"
 #include "harness/registry/scenario_plans.hpp"
+#include "harness/registry/workloads/transaction_workloads.hpp"
 #include "harness/scenario/language.hpp"
 #include "harness/scenario/scenario_reader.hpp"
 #include "harness/search/seeds/ingredients.hpp"
 #include "harness/session/report_json.hpp"
-#include "harness/registry/workloads/transaction_workloads.hpp"
 
 namespace faultline::cli {
 namespace {
@@ -127,7 +127,8 @@ class SweptCatalogue {
   // So there each other choice of a setting gets a crowd of its own.
   void add_crowds() {
     add_survey(kCrowd, defaults_, "");
-    if (!is_of_transactions(usual_.workload) || !traits_of(usual_.environment).emulates_kernel) return;
+    if (!is_of_transactions(usual_.workload) || !traits_of(usual_.environment).emulates_kernel)
+      return;
     const std::vector<std::string> defaults = result_.plans.back().settings;
     std::uint64_t seed = result_.plans.back().seed;
     for (const std::vector<std::string>& choices : pool_for(usual_).settings) {

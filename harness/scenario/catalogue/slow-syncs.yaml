@@ -2,7 +2,7 @@ about: Syncs are slow, and all nodes lose power just after they have acknowledge
 needs: [power-failures]
 steps:
   # A recovery may sync thousands of files, so the disks are fast again until a write succeeds.
-  - repeat: 4
+  - repeat: 8
     steps: [writes: 1, slow-disk: {nodes: all, fault: 50}, writes: 2, restart: all, heal]
   - writes: 1
   - read: everywhere

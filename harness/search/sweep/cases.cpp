@@ -8,8 +8,8 @@
 #include <cmath>
 #include <map>
 #include <set>
-#include <unordered_set>
 #include <unordered_map>
+#include <unordered_set>
 
 #include "harness/core/avoided.hpp"
 #include "harness/core/tools/stable_hash.hpp"
@@ -52,7 +52,8 @@ std::string situation_of(const Survey& survey, const Site& site) {
 auto rank_of(const Case& one, std::size_t sites_of_point) {
   const Site& site = *one.site;
   return std::tuple(site.step == 0, site.is_repeated, !site.is_needed, !site.is_subject,
-                    std::abs(one.survey->plan.nodes - 3), one.survey->plan.nodes, sites_of_point, site.since);
+                    std::abs(one.survey->plan.nodes - 3), one.survey->plan.nodes, sites_of_point,
+                    site.since);
 }
 
 // Returns the sites at places or else the others, as cases without a treatment.

@@ -27,7 +27,7 @@ struct Scenarios {
 class Sweep {
  public:
   // It stores the surveys in `folder`. Every shard plays all scenarios, and tries its share of the
-  // cases.
+  // cases. Throws UsageError if the programs have changed since an earlier sweep in that folder.
   Sweep(const Scenarios& scenarios, std::filesystem::path folder, Shard shard);
   Sweep(const Sweep&) = delete;
   Sweep& operator=(const Sweep&) = delete;

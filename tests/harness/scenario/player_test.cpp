@@ -173,6 +173,17 @@ TEST(Player, AsksTheNodesOfAStuckClusterInTurn) {
   for (std::size_t i = 1; i < nodes.size(); ++i) EXPECT_EQ(nodes[i], (nodes[i - 1] + 1) % 3);
 }
 
+TEST(Player, GoesOnDifferentlyAfterStrikesAtNeighbouringPoints) {
+  const auto end_after = [](const std::string& strike) {
+    const RunInMemory run =
+        play("trap: {" + strike + ", nodes: leader, steps: [heal, writes: 2]}, writes: 1");
+    EXPECT_EQ(run.report.verdict, Verdict::valid) << run.report.reason;
+    return run.history.back().time;
+  };
+  EXPECT_NE(end_after("at: write log, fault: kill-after"),
+            end_after("at: sync log, fault: kill-before"));
+}
+
 TEST(Player, CountsOnlySendsAsTheWritesOfALog) {
   const RunInMemory run = play("writes: 20", {.workload = "log", .nodes = 3});
   const auto is_sent = [](const Op& op) { return op.type == OpType::ok && op.f.name() == "send"; };

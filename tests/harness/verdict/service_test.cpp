@@ -91,14 +91,14 @@ TEST_F(ServiceTest, AConnectedMajorityMustServeBeforeAScenarioGivesUp) {
     Story story;
     story.does(20 * kSecond, "start-partition", Value::List{"links", links});
     return half_minute_without_writes(
-        story.does(gave_up, "missed-step").does(50 * kSecond, "stop-partition"));
+        story.does(gave_up, "missed-step").does(56 * kSecond, "stop-partition"));
   };
   const char* const isolation = "n1>n2 n1>n3 n2>n1 n3>n1";
   EXPECT_THAT(verdict_with_cut(isolation), HasSubstr("no fault explains 19.7 s"));
-  EXPECT_EQ(verdict_with_cut(isolation, 55 * kSecond), "nothing");
-  for (const char* other : {"n1>n2 n1>n3", "n1>n2 n2>n1", "n1>n2 n1>n3 n2>n1 n3>n1 n2>n3",
-                            "n1>n2 n1>n3 n2>n1 n3>n1 n2>n3 n3>n2",
-                            "n1>n2 n1>n3 n2>n1 n3>n1 clients>n2"})
+  EXPECT_EQ(verdict_with_cut(isolation, 55 * kSecond), "nothing") << "the failover was only slow";
+  for (const char* other :
+       {"n1>n2 n1>n3", "n1>n2 n2>n1", "n1>n2 n1>n3 n2>n1 n3>n1 n2>n3",
+        "n1>n2 n1>n3 n2>n1 n3>n1 n2>n3 n3>n2", "n1>n2 n1>n3 n2>n1 n3>n1 clients>n2"})
     EXPECT_EQ(verdict_with_cut(other), "nothing") << other;
   rules_.needs_only_majority = false;
   EXPECT_EQ(verdict_with_cut(isolation), "nothing");
