@@ -73,10 +73,7 @@ std::vector<std::string> last_holds(const History& history, const Report& report
   constexpr std::size_t kMaxHolds = 8;
   constexpr int kMaxHoldsOfOne = 3;
   if (report.verdict != Verdict::invalid || report.findings.empty()) return {};
-  std::vector<Hold> holds;
-  for (const Op& op : history) {
-    if (std::optional<Hold> hold = Hold::of(op)) holds.push_back(std::move(*hold));
-  }
+  const std::vector<Hold> holds = holds_to_show(history);
   std::set<std::size_t> shown;
   const auto add_latest = [&](Time from, Time to) {
     int count = 0;
@@ -103,6 +100,19 @@ std::vector<std::string> last_holds(const History& history, const Report& report
   for (const std::size_t i : shown)
     lines.push_back(fmt::format("{:.3f} s  {}", to_seconds(holds[i].until), holds[i].sentence()));
   return lines;
+}
+
+std::vector<Hold> holds_to_show(const History& history) {
+  std::vector<Hold> holds;
+  for (const Op& op : history) {
+    if (std::optional<Hold> hold = Hold::of(op)) holds.push_back(std::move(*hold));
+  }
+  const auto lacks_stack = [](const Hold& hold) { return hold.stack.empty(); };
+  // After `shrink` only a few holds are left, and each of them is needed.
+  constexpr std::size_t kFew = 3;
+  if (holds.size() > kFew && !std::ranges::all_of(holds, lacks_stack))
+    std::erase_if(holds, lacks_stack);
+  return holds;
 }
 
 void add_to_evidence(std::string_view what, const std::vector<std::string>& lines, Report& report) {

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "harness/core/checker.hpp"
+#include "harness/core/hold.hpp"
 #include "harness/core/op.hpp"
 #include "harness/run/point_coverage.hpp"
 #include "harness/store/run_directory.hpp"
@@ -33,5 +34,9 @@ void add_to_evidence(std::string_view what, const std::vector<std::string>& line
 // Does the same under any heading.
 void add_evidence_list(std::string_view heading, const std::vector<std::string>& lines,
                        Report& report);
+
+// Returns the holds of a run. If there are many, it leaves out those whose call stack has no
+// function of the program itself.
+std::vector<Hold> holds_to_show(const History& history);
 
 }  // namespace faultline

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <boost/algorithm/string/replace.hpp>
 #include <boost/property_tree/xml_parser.hpp>
 #include <set>
 #include <span>
@@ -143,7 +144,8 @@ std::string named_in_tap(const OutputLine& line) {
   for (const auto& detail : line.following.first(std::min(line.following.size(), kMaxDetails))) {
     if (trimmed(detail) == "failureType: 'subtestsFailed'") return "";
   }
-  return std::string(name.substr(name.starts_with("- ") ? 2 : 0));
+  const std::string escaped(name.substr(name.starts_with("- ") ? 2 : 0));
+  return boost::algorithm::replace_all_copy(escaped, "\\#", "#");
 }
 
 // "✖ appends twice (1.9ms)"

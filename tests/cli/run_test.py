@@ -8,6 +8,7 @@ import shlex
 import shutil
 import signal
 import subprocess
+import time
 from pathlib import Path
 from xml.etree import ElementTree
 
@@ -174,6 +175,25 @@ class OneSeed(Run):
             running.send_signal(signal.SIGINT)
             self.assertEqual(running.wait(), 130)
             self.assertEqual(running.stdout.read(), b"")
+
+    def test_an_interrupted_search_is_unknown(self) -> None:
+        ticks = self.here / "ticks"
+        ticks.mkdir()
+        command = [self.program, "run", "--test-count", "9999", "--json", "--share", "ticks", "--",
+                   "sh", "-c", "touch ticks/$(ls ticks | wc -l)"]
+        with subprocess.Popen(command, cwd=self.here, stdin=subprocess.DEVNULL,
+                              stdout=subprocess.PIPE) as running:
+            while running.poll() is None and not (ticks / "2").exists():
+                time.sleep(0.01)
+            running.send_signal(signal.SIGINT)
+            summary = json.loads(running.communicate()[0])
+        self.assertGreater(summary["seeds"], 0)
+        self.assertEqual((summary["verdict"], running.returncode), ("unknown", 2))
+
+    def test_the_excerpt_of_tap_has_the_reason_and_not_the_stack(self) -> None:
+        self.write("tap.txt", "    not ok 1 - adds\n      error: 1 != 2\n" + "        frame\n" * 30)
+        said = self.run_program("run --test-count 1 -- grep -h . tap.txt missing", 1).stdout
+        self.assertIn("error: 1 != 2", said)
 
     def test_mistakes_are_named(self) -> None:
         self.assertIn("no program nope", self.shell("faultline run -- nope", 254).stderr)

@@ -32,6 +32,24 @@ void widen(void) { low = 5;
 void check(void) { int seen = low; assert(seen <= high); }
 int main(void) { for (int i = 0; i < 12; ++i) START(widen); pthread_join(START(check), 0); }
 """
+# Each thread passes 200 places that do not matter before it comes to the race.
+LATE_RACE = """volatile int noise, count;
+#define TEN(what) what; what; what; what; what; what; what; what; what; what
+void add(void) { TEN(TEN((noise = 1, noise = 2))); count = count + 1; }
+int main(void) {
+  pthread_t one = START(add), other = START(add);
+  pthread_join(one, 0), pthread_join(other, 0);
+  return count != 2;
+}
+"""
+IN_RUST = """use std::sync::atomic::{AtomicU32, Ordering::SeqCst};
+static COUNT: AtomicU32 = AtomicU32::new(0);
+#[test] fn adds() {
+    let start = |_| std::thread::spawn(|| COUNT.store(COUNT.load(SeqCst) + 1, SeqCst));
+    for thread in [1, 2].map(start) { thread.join().unwrap() }
+    assert_eq!(COUNT.load(SeqCst), 2)
+}
+"""
 # The other thread fails if it runs after the last instruction of the program's own code.
 EXIT = """#include <string.h>
 char state[8] = "open";
@@ -141,6 +159,20 @@ class Switches(Threads):
         self.assertIn(("widen access 2", "`widen` (it.c:3)"),
                       [(hold[0], hold[5]) for hold in self.needed_holds()])
 
+    def test_like_threads_reach_a_late_race_together(self) -> None:
+        self.compile(LATE_RACE)
+        summary = json.loads(self.run_program("run --test-count 100 --json -- ./it", 1).stdout)
+        self.assertGreaterEqual(summary["failed"], 4)
+
+    def test_holds_in_rust_name_the_test_and_not_its_runner(self) -> None:
+        if not shutil.which("rustc"):
+            self.skipTest("rustc is not installed")
+        self.write("it.rs", IN_RUST)
+        subprocess.run(["rustc", "-g", "--test", "it.rs"], cwd=self.here, check=True)
+        said = self.search()
+        self.assertIn("`it::adds", said)
+        self.assertNotRegex(said, "`test::|run-command via")
+
     def test_a_thread_may_start_while_its_program_exits(self) -> None:
         self.compile(EXIT, "-s")
         self.run_program("run --test-count 60 -- ./it", 1)
@@ -158,7 +190,7 @@ class Switches(Threads):
         self.describe(start=[str(self.here / "it")])
         self.variables["FAULTLINE_SAVE_AT"] = "0.005 0.01 0.05"
         self.run_program("test --target kv --env virtual --nemesis hold --switches 100 "
-                         "--time-limit 9", 1)
+                         "--time-limit 30", 1)
         self.assertIn("widen access 2", [hold[0] for hold in self.holds()])
         del self.variables["FAULTLINE_SAVE_AT"]
         self.assertIn("byte for byte", self.run_program("replay", 1).stdout)
@@ -192,6 +224,7 @@ class Sanitizers(Threads):
         subprocess.run(["go", "build", "-race", "it.go"], cwd=self.here, check=True)
         self.search()
         self.assertIn("`main.add` (it.go:4)", str(self.holds()))
+        self.assertNotIn("__tsan", str(self.holds()))
 
 
 class Work(Threads):

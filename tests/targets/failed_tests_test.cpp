@@ -25,6 +25,7 @@ const std::vector<std::pair<std::string, std::string>> kNamingLines{
     {"        FAIL [   0.063s] (1/4) kv log::appends", "log::appends"},
     {"     SIGABRT [   0.063s] kv log::appends", "log::appends"},
     {"    not ok 1 - appends twice", "appends twice"},
+    {"not ok 1 - fixes \\#7", "fixes #7"},
     {"ERROR a.py::test_b", "a.py::test_b"},
     {"[  FAILED  ] Log.Appends (3 ms)", "Log.Appends"},
     {"[  FAILED  ] All/Log.Appends/1, where GetParam() = 4 (3 ms)", "All/Log.Appends/1"},

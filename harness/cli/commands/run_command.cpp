@@ -154,19 +154,17 @@ class CommandRuns {
     };
     options_.fails_fast ? runner.run_in_order(propose, read) : runner.run(propose, read);
     progress.clear();
+    if (has_seen_signal()) {
+      fmt::print(stderr, "faultline: the search was interrupted\n");
+      groups.interrupt();
+    }
     fmt::print(stderr, "{}", groups.notes());
     if (!no_tests.empty()) fmt::print(stderr, "{}\n", no_tests);
     for (FinishedTrial* const example : groups.examples()) command_.keep(*example);
     options_.json ? groups.print_json() : groups.print();
     runner.require_space(groups.verdict());
-    Results results = groups.results();
-    if (has_seen_signal()) {
-      fmt::print(stderr, "faultline: the search was interrupted\n");
-      results.verdict = worst(results.verdict, Verdict::unknown);
-      results.reason += "; the search was interrupted";
-    }
-    files.write(results);
-    return exit_code(results.verdict);
+    files.write(groups.results());
+    return exit_code(groups.verdict());
   }
 
  private:

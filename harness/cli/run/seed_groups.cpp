@@ -74,7 +74,7 @@ void SeedGroups::add_to(const Key& key, Group one) {
 
 Verdict SeedGroups::verdict() const {
   if (failed_ > 0) return Verdict::invalid;
-  return undecided_ > 0 || seeds_ == 0 ? Verdict::unknown : Verdict::valid;
+  return undecided_ > 0 || seeds_ == 0 || is_interrupted_ ? Verdict::unknown : Verdict::valid;
 }
 
 std::vector<const SeedGroups::Group*> SeedGroups::in_order() const {
@@ -100,6 +100,7 @@ std::string SeedGroups::summary() const {
   if (seeds_ == 0) return "no seed has ended";
   std::string text = fmt::format("{} of {} failed", failed_, counted(seeds_, "seed"));
   if (undecided_ > 0) text += fmt::format(", and {} had no result", undecided_);
+  if (is_interrupted_) return text + "; the search was interrupted";
   const auto is_constant = [this](const auto& group) {
     return group.second.seeds.size() == seeds_;
   };

@@ -16,6 +16,8 @@ namespace faultline::cli {
 class SeedGroups {
  public:
   void add(FinishedTrial run);
+  // Notes that a signal has ended the search, which is then not valid.
+  void interrupt() { is_interrupted_ = true; }
 
   std::size_t seeds() const { return seeds_; }
   std::size_t failed() const { return failed_; }
@@ -49,6 +51,7 @@ class SeedGroups {
   std::size_t seeds_ = 0;
   std::size_t failed_ = 0;
   std::size_t undecided_ = 0;
+  bool is_interrupted_ = false;
 };
 
 // Returns the lines that say where a stored run of a command is, and what can be done with it.

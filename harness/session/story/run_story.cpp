@@ -14,6 +14,7 @@
 #include "harness/core/hold.hpp"
 #include "harness/core/node.hpp"
 #include "harness/core/node_marks.hpp"
+#include "harness/core/tested_command.hpp"
 #include "harness/core/tools/op_text.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/session/facts/run_focus.hpp"
@@ -48,7 +49,10 @@ class StoryTeller {
   }
 
   FailureStory tell() && {
-    const std::vector<Step> operations = operation_steps(finding_, sources_);
+    // The command of `faultline run` is an operation only in the history. Its finding says more.
+    const bool is_of_command = std::ranges::count(sources_.history, kRunCommand, &Op::f) > 0;
+    const auto operations =
+        is_of_command ? std::vector<Step>() : operation_steps(finding_, sources_);
     end_ = finding_.time.value_or(operations.empty() ? sources_.history.back().time : 0);
     if (!operations.empty()) end_ = std::max(end_, operations.back().at);
     onset_ = std::min(end_, onset_of(finding_, sources_.history));
@@ -73,13 +77,12 @@ class StoryTeller {
     constexpr std::size_t kMaxHolds = 2;
     std::vector<Hold> earlier;
     std::vector<Hold> during;
-    for (const Op& op : sources_.history) {
-      const std::optional<Hold> hold = Hold::of(op);
-      if (!hold || hold->until > onset_) continue;
+    for (const Hold& hold : holds_to_show(sources_.history)) {
+      if (hold.until > onset_) continue;
       const bool overlaps = std::ranges::any_of(operations, [&](const Step& step) {
-        return hold->until <= step.at && step.began <= hold->until + hold->length;
+        return hold.until <= step.at && step.began <= hold.until + hold.length;
       });
-      (overlaps ? during : earlier).push_back(*hold);
+      (overlaps ? during : earlier).push_back(hold);
     }
     const std::vector<Hold>& holds = during.empty() ? earlier : during;
     for (std::size_t i = holds.size() - std::min(holds.size(), kMaxHolds); i < holds.size(); ++i) {

@@ -53,6 +53,13 @@ Dwarf_Word number_in(Dwarf_Die& entry, unsigned name) {
   return number;
 }
 
+// The units of the standard library and of the test runner are huge, and so are slow to search.
+bool is_shipped_with_rust(Dwarf_Die& unit) {
+  Dwarf_Attribute attribute;
+  return text_or_empty(dwarf_formstring(dwarf_attr(&unit, DW_AT_comp_dir, &attribute)))
+      .starts_with("/rustc/");
+}
+
 std::string name_of_inlined(Dwarf_Die& call) {
   Dwarf_Attribute attribute;
   const char* const symbol =
@@ -104,6 +111,7 @@ std::vector<SourceFrame> DebugInfo::frames_at(std::uint64_t address, std::string
   std::vector<SourceFrame> frames{{std::move(name), ""}};
   Dwarf_Die unit;
   if (*dwarf_ == nullptr || !find_unit(*dwarf_, address, unit)) return frames;
+  if (is_shipped_with_rust(unit)) return {};
   Dwarf_Files* files = nullptr;
   dwarf_getsrcfiles(&unit, &files, nullptr);
   for (Dwarf_Die& call : inlined_calls(unit, address)) {

@@ -37,7 +37,7 @@ class DebugInfo {
   // Returns nullopt if there is no rule, or one that needs other registers.
   std::optional<UnwindRule> rule_at(std::uint64_t address) const;
   // Returns the functions that were inlined at the address, the innermost first, and last the one
-  // that has this name.
+  // that has this name. Returns none for code that comes compiled with Rust.
   std::vector<SourceFrame> frames_at(std::uint64_t address, std::string name);
 
  private:

@@ -122,6 +122,7 @@ bool is_library_function(std::string_view plain) {
 bool is_go_library_function(std::string_view symbol) {
   const std::size_t end = symbol.find_first_of("./:");
   if (end == std::string_view::npos || symbol[end] == ':') return true;  // assembly, or generated
+  if (begins_with_any(symbol, {"_Z", "__"})) return true;  // The race detector is written in C++.
   if (begins_with_any(symbol, {"go/", "golang.org/", "google.golang.org/", "go.uber.org/",
                                "go.opentelemetry.io/", "github.com/prometheus/",
                                "github.com/golang/", "github.com/gogo/"}))

@@ -39,6 +39,9 @@ void SwitchSearch::begin_burst(Time now, Rng rng) {
   burst_.visits_per_delay = rng.pick(std::vector{0U, 0U, 8U, 32U, 256U});
   burst_.max_visits_of_place = rng.pick(std::vector{128, 512, 4096});
   draw_ = rng.next();
+  burst_.is_in_lockstep = burst_.ranks_places && rng.chance(1, 3);
+  if (burst_.is_in_lockstep) burst_.places_per_watched = 1;
+  ranks_.clear();
   visits_ = {{kThreadStart, 0}, {kProgramExit, 0}};
   const std::int64_t refill = std::min(options_.switches, kMaxRefill);
   switches_left_ = std::max(switches_left_, refill);
@@ -77,6 +80,12 @@ SwitchSearch::Visit SwitchSearch::visit(std::string_view place, Time now, Rng rn
   if (rng.chance(1, burst_.visits_per_draw)) draw_ = rng.next();
   Visit visit{.number = ++visits_.at(place), .lot = rng.next()};
   visit.key = !burst_.ranks_places ? visit.lot : place == kThreadStart ? 0 : stable_hash(place);
+  if (burst_.is_in_lockstep) {
+    // Stacks are aligned to this, so the remainder tells the callers of a function apart.
+    constexpr std::uint64_t kMinStack = 2048;
+    const std::uint64_t call = visit.key + thread.tracee.regs.rsp % kMinStack;
+    visit.key = ranks_.try_emplace(call, ranks_.size()).first->second;
+  }
   visit.is_urgent = &thread == parent_ && urgent_visits_left_-- > 0 && place != kProgramExit;
   if (burst_.visits_per_delay > 0 && rng.chance(1, burst_.visits_per_delay) &&
       delayed_ < 2 * options_.delay + (now - begun_) / 4) {
@@ -92,6 +101,7 @@ void SwitchSearch::note_start_by(const Thread& parent) {
 }
 
 std::pair<std::uint64_t, std::uint64_t> SwitchSearch::priority_of(const Visit& visit) const {
+  if (burst_.is_in_lockstep) return {UINT64_MAX - visit.key, visit.lot};
   return {visit.key == 0 ? UINT64_MAX : Rng(draw_ ^ visit.key).next(), visit.lot};
 }
 

@@ -1,12 +1,14 @@
 // SwitchSearch: chooses the next thread by partial order sampling (POS; Yuan et al., CAV 2018). A
 // thread that comes to a place gets a random priority, and the thread with the highest one goes on.
 //
-// It differs from the paper in four ways:
+// It differs from the paper in five ways:
 //  * POS draws a priority again after an event that races with it. We do not know which events
 //    race, so all priorities are drawn again at random moments.
 //  * Half of the bursts are closer to PCT (Burckhardt et al., ASPLOS 2010). Threads start in a
 //    random order, and lose their priority only at some random places. All visits of such a place
 //    have one priority, so that a hundred like threads can wait there together.
+//  * In a third of those, a place ranks below all that were visited before it. So threads that run
+//    the same code move in lockstep, however much code of libraries comes before their race.
 //  * Sometimes a thread that starts others is not overtaken meanwhile, so that they begin together.
 //  * A few visits are delayed for a fixed time, so that sleeping threads can overtake them, too.
 //
@@ -69,6 +71,7 @@ class SwitchSearch {
     bool has_calls = false;
     bool has_accesses = false;
     bool ranks_places = false;
+    bool is_in_lockstep = false;
     std::uint32_t places_per_watched = 1;
     int urgent_visits = 0;  // A thread has so many after it has started another.
     std::uint32_t visits_per_draw = 1;
@@ -82,6 +85,7 @@ class SwitchSearch {
   Burst burst_;
   std::unordered_map<std::string_view, std::int64_t> visits_;  // by the watched places
   std::uint64_t draw_ = 0;                                     // It turns keys into priorities.
+  std::unordered_map<std::uint64_t, std::uint64_t> ranks_;  // In lockstep, these replace the keys.
   std::int64_t switches_left_;
   std::int64_t visits_left_;
   Duration delayed_ = 0;
