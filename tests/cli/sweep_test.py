@@ -116,6 +116,14 @@ class Programs(Sweep):
         self.write("kv/server.py", SERVER.replace('"gap"', '"fixed"'))
         self.assertIn("server.py has changed", self.run_program(command, 254).stderr)
 
+    def test_an_operator_maintains_one_node_after_the_other(self):
+        self.need_virtual_time()
+        self.describe(nodes=2, faults={"tidy": {"inject": ["true"], "default": True}})
+        self.write("tidy.yaml", "nodes: 2\nsteps: [writes: 1, maintain: all]")
+        self.run_program("test --target ./kv --env virtual --scenario tidy.yaml")
+        history = (self.here / "results/latest/history.jsonl").read_text()
+        self.assertEqual(re.findall(r'"invoke","[^"]*tidy",null,"(.*?)"', history), ["n1", "n2"])
+
     def test_a_single_node_gets_slow_syncs(self):
         self.make_server("once", ("kills", "power-failures"))  # Its first scenario ends the sweep.
         _, summary = self.search("sweep --target ./kv --jobs 1", 1)
