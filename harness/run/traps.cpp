@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "harness/core/errors.hpp"
+#include "harness/core/node_numbering.hpp"
 #include "harness/core/tools/all_of.hpp"
 
 namespace faultline {

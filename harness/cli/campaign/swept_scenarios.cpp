@@ -124,7 +124,7 @@ class SweptCatalogue {
 
   // The crowd has no fault and costs most, so it is played once, with the default settings. But a
   // race between transactions may need thousands of them, and settings choose how they are locked.
-  // So there each other choice of a setting gets a crowd of its own.
+  // So with transactions, each further choice of a setting gets a crowd of its own.
   void add_crowds() {
     add_survey(kCrowd, defaults_, "");
     if (!is_of_transactions(usual_.workload) || !traits_of(usual_.environment).emulates_kernel)
