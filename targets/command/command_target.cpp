@@ -6,7 +6,6 @@
 #include <set>
 #include <sstream>
 
-#include "harness/core/tools/trimmed.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "targets/command/failed_tests.hpp"
 
@@ -95,9 +94,7 @@ class CommandClient final : public Client {
                            ? lines.size()
                            : std::min(lines.size(), failed.first_line + kLinesAfterName);
     // Go indents a test's log, which ends with the reason. In TAP, a long stack follows the reason.
-    const bool is_tap =
-        last < lines.size() && trimmed(lines[failed.first_line]).starts_with("not ok ");
-    while (!is_tap && last < lines.size() && lines[last].starts_with("    ")) ++last;
+    while (!failed.is_in_tap && last < lines.size() && lines[last].starts_with("    ")) ++last;
     end.text = lines_until(lines, last);
     if (failed.names.empty()) failed.names = failed_in_reports(command_, begun);
     if (failed.names.empty()) failed.names = failed_in_printed_report(lines);

@@ -188,7 +188,10 @@ FailedTests read_names(std::span<const std::string> lines,
     for (const auto read : readers) {
       std::string name = read({text, lines[i > 0 ? i - 1 : 0], heading, lines.subspan(i + 1)});
       if (name.empty() || !seen.insert(name).second) continue;
-      if (failed.names.empty()) failed.first_line = i;
+      if (failed.names.empty()) {
+        failed.first_line = i;
+        failed.is_in_tap = read == named_in_tap;
+      }
       failed.names.push_back(std::move(name));
     }
     if (is_heading(text)) heading = text;

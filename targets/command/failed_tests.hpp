@@ -11,6 +11,7 @@ namespace faultline::command {
 struct FailedTests {
   std::vector<std::string> names;  // Each is there once, in the order of the output.
   std::size_t first_line = 0;      // The first of them has failed at this line.
+  bool is_in_tap = false;          // That line follows the Test Anything Protocol.
 };
 
 // Knows `go test`, `cargo test`, nextest, pytest, unittest, GoogleTest, the console of JUnit 4,

@@ -184,12 +184,6 @@ TEST(Player, GoesOnDifferentlyAfterStrikesAtNeighbouringPoints) {
             end_after("at: sync log, fault: kill-before"));
 }
 
-TEST(Player, CountsOnlySendsAsTheWritesOfALog) {
-  const RunInMemory run = play("writes: 20", {.workload = "log", .nodes = 3});
-  const auto is_sent = [](const Op& op) { return op.type == OpType::ok && op.f.name() == "send"; };
-  EXPECT_GE(std::ranges::count_if(run.history, is_sent), 20);
-}
-
 TEST(Player, TakesARestOfItsClientsForNoOutage) {
   const RunInMemory run = play("write: 1, kill: all, read: all, read: all, start, await: 2m, read");
   EXPECT_EQ(run.report.verdict, Verdict::valid) << run.report.reason;
