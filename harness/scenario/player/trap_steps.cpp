@@ -1,6 +1,7 @@
 // The part of the Player that sets a trap, and goes on after its strike.
 #include <fmt/format.h>
 
+#include "harness/core/node_numbering.hpp"
 #include "harness/core/point.hpp"
 #include "harness/scenario/player/fault_steps.hpp"
 #include "harness/scenario/player/player.hpp"
