@@ -41,6 +41,7 @@ namespace {
 // In the run's directory: how the virtual world went.
 constexpr const char* kVirtualFile = "virtual.json";
 constexpr const char* kWhyForced = "why_forced";
+constexpr const char* kRefused = "refused";
 
 std::unique_ptr<Environment> make_virtual(const TestPlan& plan) {
   const auto stack = stack_of(plan);  // check_stack() reports an error
@@ -98,7 +99,7 @@ bool keep_end(const virtual_time::VirtualEnd& end, const RunDirectory& run) {
             {"stops", end.stops},
             {"forced", end.forced},
             {"processor", features()},
-            {"refused", end.refusals}};
+            {kRefused, end.refusals}};
   if (!end.why_forced.empty()) told[kWhyForced] = end.why_forced;
   require(run.write_json(kVirtualFile, told));
   store_machine_files(end.machine_files, run);
@@ -226,6 +227,16 @@ std::string why_unrepeatable(const RunDirectory& run) {
   const Json why = told->value(kWhyForced, Json());
   return why.is_string() ? printable(why.get<std::string>())
                          : "a thread was interrupted by the real clock";
+}
+
+std::string refused_features(const RunDirectory& run) {
+  const auto told = run.read_json(kVirtualFile);
+  if (!told || !told->is_object()) return {};
+  std::string all;
+  for (const Json& one : told->value(kRefused, Json())) {
+    if (one.is_string()) all += (all.empty() ? "" : "; ") + one.get<std::string>();
+  }
+  return printable(all);
 }
 
 local::Finding look_at_virtual_time() {

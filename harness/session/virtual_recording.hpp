@@ -22,4 +22,7 @@ std::string missing_features(const RunDirectory& run);
 // Returns why the seed of the stored run may give another run, or an empty text.
 std::string why_unrepeatable(const RunDirectory& run);
 
+// Returns what virtual time has refused to the programs of the stored run, or an empty text.
+std::string refused_features(const RunDirectory& run);
+
 }  // namespace faultline

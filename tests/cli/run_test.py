@@ -7,6 +7,7 @@ import os
 import shlex
 import shutil
 import signal
+import struct
 import subprocess
 import time
 from pathlib import Path
@@ -195,6 +196,22 @@ class OneSeed(Run):
                    + "      error: 1 != 2\n" + "        frame\n" * 30)
         said = self.run_program("run --test-count 1 -- grep -h . tap.txt missing", 1).stdout
         self.assertIn("error: 1 != 2", said)
+
+    def test_a_32_bit_program_has_no_verdict_unless_it_is_dispensable(self) -> None:
+        header = struct.pack("<16s2H5I3H6x", b"\x7fELF\1\1\1",
+                             2, 3, 1, 0x8048054, 52, 0, 0, 52, 32, 1)
+        segment = struct.pack("<8I", 1, 0, 0x8048000, 0, 93, 93, 5, 4096)
+        exit_with_zero = bytes.fromhex("b801000000 31db cd80")
+        (self.here / "old").write_bytes(header + segment + exit_with_zero)
+        if self.shell("chmod +x old; ./old; echo $?").stdout != "0\n":
+            self.skipTest("this kernel runs no 32-bit programs")
+        self.assertIn("32-bit program", self.shell("faultline run -- ./old", 2).stderr)
+        self.script("./old || true")
+
+    def test_a_failure_of_the_first_seed_names_what_virtual_time_lacks(self) -> None:
+        self.assertIn("a pseudo-terminal", self.script("cat /dev/ptmx", code=1).stderr)
+        self.assertNotIn("lacks", self.script("cat /dev/ptmx", "--seed 2", 1).stderr)
+        self.assertNotIn("lacks", self.script("false", code=1).stderr)
 
     def test_mistakes_are_named(self) -> None:
         self.assertIn("no program nope", self.shell("faultline run -- nope", 254).stderr)

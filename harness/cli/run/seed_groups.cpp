@@ -16,12 +16,24 @@
 #include "harness/report/results.hpp"
 #include "harness/session/judge.hpp"
 #include "harness/session/report_json.hpp"
+#include "harness/session/virtual_recording.hpp"
 
 namespace faultline::cli {
 namespace {
 
 std::string repeat_of_seed(const FinishedTrial& run) {
   return own_command(command_target().arguments(run.trial.test.plan));
+}
+
+// Many programs probe for a feature and then do without it. A feature that they need is missing
+// under every seed, so only a failure of the first seed gets this note.
+std::string note_on_refusals(const FinishedTrial& run) {
+  const auto stored = RunDirectory::open("", run.outcome.directory);
+  if (!stored || !is_first_run(run.trial.test.plan)) return "";
+  const std::string refused = refused_features(*stored);
+  if (refused.empty()) return "";
+  return fmt::format("  note: the command asked for something that virtual time lacks ({})\n",
+                     refused);
 }
 
 }  // namespace
@@ -34,8 +46,9 @@ std::string next_steps_of(const FinishedTrial& run) {
       place, repeat_of_seed(run), printable(std::filesystem::current_path().string()),
       own_command("replay " + place));
   if (run.outcome.verdict() != Verdict::invalid) return text;
-  return text + fmt::format("  shrink   {}\n  explain  {}\n", own_command("shrink " + place),
-                            own_command("explain " + place));
+  return note_on_refusals(run) + text +
+         fmt::format("  shrink   {}\n  explain  {}\n", own_command("shrink " + place),
+                     own_command("explain " + place));
 }
 
 void SeedGroups::add(FinishedTrial run) {

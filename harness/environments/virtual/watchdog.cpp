@@ -133,14 +133,14 @@ void Watchdog::check() {
   constexpr std::uint64_t kMaxCallsWithFiles = 5'000'000;
   if (supervisor_.world.now() < next_check_ || !reason_.empty()) return;
   next_check_ = supervisor_.world.now() + kCheckInterval;
-  const auto give_up = [&](const Window& window) {
-    reason_ = "the run made no progress: " + describe(window, false);
+  const auto note_stall = [&](const Window& window) {
+    give_up("the run made no progress: " + describe(window, false));
   };
   // A tested command may be busy until a deadline, which its work brings nearer.
   if (!supervisor_.work && is_stalled(stuck_, kMaxCalls, kMaxMessages)) {
-    give_up(*stuck_);
+    note_stall(*stuck_);
   } else if (is_stalled(busy_, kMaxCallsWithFiles, UINT64_MAX)) {
-    give_up(*busy_);
+    note_stall(*busy_);
   }
 }
 

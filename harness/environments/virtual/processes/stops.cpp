@@ -335,6 +335,8 @@ void Supervisor::after_exec(Thread& thread) {
   } catch (const std::runtime_error& e) {  // it must not go on as it is
     if (&process == processes.all.front().get()) throw;  // No other one would fare better.
     refuse(thread, fmt::format("to be run: {}", e.what()));
+    if (process.program == &process)  // A child may be dispensable, as the probes of `ldd` are.
+      watchdog.give_up(fmt::format("virtual time cannot run {}: {}", name_of(process), e.what()));
     ::kill(process.number, SIGKILL);
   }
 }
