@@ -20,6 +20,7 @@ struct Hardship {
 };
 
 inline constexpr const char* kKills = "kills";
+inline constexpr const char* kPowerFailures = "power-failures";
 // This adds no fault. It promises that the other nodes take writes while a minority is down.
 inline constexpr const char* kMinorityDown = "minority-down";
 
@@ -27,7 +28,7 @@ inline const std::vector<Hardship>& hardships() {
   static const std::vector<Hardship> kAll{
       {kKills, {"kill", avoided_name(Effect::kill)}},
       {"shutdowns", {"stop"}},
-      {"power-failures", {kAvoidedLoss, avoided_name(Effect::power)}, true},
+      {kPowerFailures, {kAvoidedLoss, avoided_name(Effect::power)}, true},
       {"failing-calls",
        {"disk", avoided_name(Effect::eio), avoided_name(Effect::enospc),
         avoided_name(Effect::short_write)},

@@ -22,8 +22,6 @@ namespace faultline {
 namespace scenario {
 namespace {
 
-constexpr std::string_view kPowerFailures = "power-failures";
-
 std::vector<std::string> nemeses_of(const Step& step, const TargetEntry& target, const Pool& pool) {
   if (step.verb == "fault") return {plain_text(step.get("name"))};
   std::vector<std::string> names = words_of(verb_of(step).nemesis);
@@ -197,7 +195,7 @@ Result<void> fit_to_scenario(const TargetEntry& target, const Pool& pool, TestPl
   std::set<std::string> names;
   bool has_load = false;
   bool has_snapshots = false;
-  bool cuts_power = std::ranges::count(read->needs, scenario::kPowerFailures) > 0;
+  bool cuts_power = std::ranges::count(read->needs, kPowerFailures) > 0;
   for (const scenario::Step* step : all_steps(read->steps)) {
     for (std::string& name : scenario::nemeses_of(*step, target, pool))
       names.insert(std::move(name));
@@ -288,7 +286,7 @@ std::string missing_promise(const scenario::Scenario& scenario, const TestPlan& 
     const bool is_needed = std::ranges::count(scenario.needs, hardship.name) > 0;
     if (is_needed && hardship.name == kMinorityDown && plan.nodes < 3)
       return "it needs three nodes";
-    if (is_needed && hardship.name == scenario::kPowerFailures && !plan.is_in_virtual_time())
+    if (is_needed && hardship.name == kPowerFailures && !plan.is_in_virtual_time())
       return "power fails only in virtual time";
     if ((is_needed && survival.excludes(ingredient)) ||
         (std::ranges::count(plan.nemeses, ingredient) > 0 && !is_drawn(ingredient)))

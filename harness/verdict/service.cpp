@@ -106,7 +106,7 @@ bool is_plain_write(const Op& op) {
 
 // If a scenario gave up while writes were still failing, this returns the time from the last
 // answered write until then.
-std::optional<Standstill> time_of_giving_up(const History& history) {
+std::optional<Standstill> standstill_before_giving_up(const History& history) {
   bool is_failing = false;
   Time answered = 0;
   for (const Op& op : history) {
@@ -152,7 +152,7 @@ Faults faults_against_writes(const CheckedRun& run, const Excuses& excuses) {
     return node_named(name).value_or(run.plan.nodes) < run.plan.nodes;
   };
   const Time all_vote_until = excuses.first_lasting_harm();
-  const std::optional<Standstill> gave_up = time_of_giving_up(run.history);
+  const std::optional<Standstill> gave_up = standstill_before_giving_up(run.history);
   Faults faults;
   std::multiset<Time> returns;  // of the nodes that are down
   for (FaultPeriod fault : excuses.faults()) {

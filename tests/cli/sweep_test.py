@@ -65,7 +65,7 @@ try:
     lines = []
     while len(line := os.read(log, 16)) == 16 and line[0] == 43 and line[-1] == 10:
         lines.append(line)
-    if bug != "torn":
+    if line and bug != "torn":
         os.ftruncate(log, 16 * len(lines))
     if bug != "unsynced":
         os.fsync(log)
@@ -180,20 +180,36 @@ class Programs(Sweep):
             link.symlink_to("/bin/true")
             self.assertIn(f"{link} has changed", self.run_program(command, 254).stderr)
 
-    def test_sequels_show_what_one_restart_hides(self):
+    def sweep_log_server(self, bug, options, code):
         self.need_virtual_time()
         self.write("kv/server.py", LOG_SERVER)
         url = "http://{address}:7000/{key}"
         client = {"http": {"write": {"url": url + "/{value}"}, "read": {"url": url, "json": ""}}}
-        for bug, sequel in (("torn", "relapse"), ("retry", "idle"), ("unsynced", "aftershock")):
-            needs = "power-failures" if bug == "unsynced" else "kills"
-            self.write("short.yaml", f"needs: [{needs}]\nsteps: [writes: 3, restart: any, writes]")
-            self.describe(start=["/usr/bin/python3", "-S", "{target}/server.py", bug],
-                          workloads=["rw-register"], client=client)
-            runs, _ = self.search(f"{self.OPTIONS} --keep-going --avoid point:reset,point:delay", 1)
-            failed = [run["sweep"]["sequel"] for run in runs if run["verdict"] == "invalid"]
-            self.assertIn(sequel, " ".join(failed), bug)
-            self.assertNotIn("unknown", [run["verdict"] for run in runs])
+        self.describe(start=["/usr/bin/python3", "-S", "{target}/server.py", bug],
+                      workloads=["rw-register"], client=client)
+        runs, _ = self.search(f"{options} --keep-going --avoid point:reset,point:delay", code)
+        self.assertNotIn("unknown", [run["verdict"] for run in runs])
+        return {(run["sweep"].get("fault"), run["sweep"].get("sequel"), run["verdict"])
+                for run in runs}
+
+    def test_sequels_show_what_one_restart_hides(self):
+        for bug, fault, sequel in (("torn", "short-write", "live-on relapse comeback"),
+                                   ("retry", "eio", "idle comeback")):
+            self.assertIn((fault, sequel, "invalid"), self.sweep_log_server(bug, self.OPTIONS, 1))
+
+    def test_a_correct_log_survives_a_second_restart(self):
+        self.write("short.yaml", "needs: [power-failures]\nsteps: [writes: 3]")
+        cases = self.sweep_log_server("none", self.OPTIONS, 0)
+        for fault, sequel in (("kill", "relapse"), ("power", "relapse"), ("kill", "aftershock"),
+                              ("eio", "idle")):
+            self.assertIn((fault, f"{sequel} comeback", "valid"), cases)
+
+    def test_a_gentler_scenario_does_not_take_a_sequel_away_from_another(self):
+        steps = "steps: [writes: 3, restart: any, await: ready]"
+        self.write("both/a.yaml", steps)
+        self.write("both/b.yaml", f"needs: [power-failures]\n{steps}")
+        cases = self.sweep_log_server("unsynced", "sweep --target ./kv --scenario both", 1)
+        self.assertIn(("kill", "aftershock comeback", "invalid"), cases)
 
     def test_a_new_link_is_a_point(self):
         for call in ("link", "symlink"):

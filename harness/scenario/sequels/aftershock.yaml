@@ -1,4 +1,4 @@
-about: The node answers from what it has recovered, and power fails before a write can sync that
+about: The node serves the data that it has recovered, and loses power before its next write
 needs: [kills, power-failures]
 steps:
   - heal

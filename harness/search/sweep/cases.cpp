@@ -69,22 +69,34 @@ std::vector<Case> sites_of(const std::vector<Survey>& surveys, bool wants_places
   return all;
 }
 
-// Returns the sites of each class, the best first. What a node does to its files about a fault
-// depends on all earlier steps, so that counts once for each scenario.
+// Returns the sites of each class, the best first.
 std::map<std::string, std::vector<Case>> sites_by_class(std::vector<Case> all) {
   std::unordered_map<std::string_view, std::size_t> sites;
   for (const Case& one : all) ++sites[one.site->point];
   std::ranges::stable_sort(
       all, {}, [&sites](const Case& one) { return rank_of(one, sites.at(one.site->point)); });
-  std::set<std::tuple<std::string, bool, std::string, const Survey*>> seen;
   std::map<std::string, std::vector<Case>> classes;
-  for (const Case& one : all) {
-    const Site& site = *one.site;
-    const Survey* const own = site.is_subject && changes_file(site.point) ? one.survey : nullptr;
-    if (seen.emplace(site.point, site.takes_space, situation_of(*one.survey, site), own).second)
-      classes[class_of(site.point)].push_back(one);
-  }
+  for (const Case& one : all) classes[class_of(one.site->point)].push_back(one);
   return classes;
+}
+
+// Among sites that are alike, each treatment goes to the first one whose scenario allows it. How a
+// node changes its files after a fault depends on all earlier steps, so such sites are alike only
+// within a scenario.
+std::vector<Case> distinct_cases(const std::vector<Case>& sites) {
+  using Likeness = std::tuple<std::string_view, bool, std::string, const Survey*>;
+  std::map<Likeness, std::set<std::pair<std::string_view, std::string_view>>> treated;
+  std::vector<Case> cases;
+  for (const Case& at : sites) {
+    const Site& site = *at.site;
+    const Survey* const own = site.is_subject && changes_file(site.point) ? at.survey : nullptr;
+    auto& seen = treated[{site.point, site.takes_space, situation_of(*at.survey, site), own}];
+    for (const Treatment& treatment : at.survey->treatments) {
+      if (seen.emplace(treatment.fault, treatment.sequel).second && treatment.fits(site))
+        cases.push_back({at.survey, at.site, &treatment});
+    }
+  }
+  return cases;
 }
 
 // A case is new in an aspect if no earlier case of its class has the same value there.
@@ -139,12 +151,8 @@ std::vector<Candidate> candidates_of_class(const std::vector<Case>& sites) {
   constexpr std::size_t kCasesOfLateRound = 64;
   std::vector<Candidate> cases;
   std::set<std::string_view> points;
-  for (const Case& at : sites) {
-    points.insert(at.site->point);
-    for (const Treatment& treatment : at.survey->treatments) {
-      if (treatment.fits(*at.site)) cases.push_back(candidate_of({at.survey, at.site, &treatment}));
-    }
-  }
+  for (const Case& at : sites) points.insert(at.site->point);
+  for (const Case& one : distinct_cases(sites)) cases.push_back(candidate_of(one));
   // A message may promise that something is stored, and only a power failure shows that it is not.
   if (call_of(sites.front().site->point) == PointCall::send) {
     std::stable_partition(cases.begin(), cases.end(), [](const Candidate& one) {

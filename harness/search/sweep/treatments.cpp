@@ -47,9 +47,10 @@ const std::vector<FaultRow>& fault_rows() {
       {"stop", "pause-after", slow_calls, {"shutdown comeback"}},
       {"short-write", "short-write", "write", {"live-on comeback", "live-on relapse comeback"}},
       {"hold", "delay", "hold", {"late-kill comeback", ""}},
-      // A recovery may leave a flaw in a file that only the next recovery meets.
+      // A recovery may leave a file torn or unsynced, which only the next recovery notices.
       {"kill", "kill-after", changes, {"relapse comeback", "aftershock comeback"}},
       {"power", "power-after", "write", {"relapse comeback"}},
+      // Another write to the same page would store the data that a failed sync has dropped.
       {"eio", "eio", "sync", {"idle comeback"}},
   };
   return kRows;
@@ -86,7 +87,7 @@ class Promises {
 
   bool allow(const std::string& need) const {
     if (need == kKills) return !avoids("kill");
-    if (need == "power-failures") return !plan_.kills_gently && allow(Effect::power);
+    if (need == kPowerFailures) return !plan_.kills_gently && allow(Effect::power);
     if (need == kMinorityDown) return plan_.nodes >= 3 && !avoids(need) && !avoids("partition");
     return survival_.promises("stop") && !avoids("stop") &&
            traits_of(plan_.environment).emulates_kernel;

@@ -17,7 +17,7 @@ struct Treatment {
   std::string fault;   // A user knows it by this name.
   PointFault strike;   // The trap injects this.
   std::string sequel;  // These files of scenario/sequels follow. Without any, the scenario goes on.
-  std::string calls;   // It strikes at these. "answer" stands for a message to a client.
+  std::string calls;   // It strikes at these calls. "answer" means a message to a client.
 
   // Returns whether it is worth a trial at the site.
   bool fits(const Site& site) const;
