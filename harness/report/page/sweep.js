@@ -39,6 +39,8 @@ function showSweep({sweep}) {
   byId('sweep').hidden = !sweep;
   if (!sweep) return;
   showCoverage(sweep);
+  byId('points-note').after(element('p', {class: 'note'},
+    'This list can have more points than the sweep, which does not strike during sequels or final checks.'));
   const rows = Object.entries(sweep.grid);
   if (!rows.length) return;
   const faults = [...new Set(rows.flatMap(([, row]) => Object.keys(row)))].sort();

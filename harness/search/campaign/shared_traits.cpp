@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <set>
 #include <utility>
 
 #include "harness/core/point.hpp"
@@ -16,6 +17,19 @@ double probability_of(const SharedTrait& trait) {
     probability *= static_cast<double>(trait.valid_with + i) / static_cast<double>(trait.valid + i);
   }
   return probability;
+}
+
+// The coverage calls every strike "point". But a run whose strike killed a node must not count as
+// a run without a kill.
+std::set<std::string> faults_of(const RunRecord& record) {
+  std::set<std::string> names;
+  for (const auto& [name, times] : record.coverage.faults) {
+    if (times > 0) names.insert(name);
+  }
+  for (const char* const name : {"kill", "stop"}) {
+    if (record.swept && record.swept->fault.starts_with(name)) names.emplace(name);
+  }
+  return names;
 }
 
 }  // namespace
@@ -45,9 +59,7 @@ void TraitCounts::count(const RunRecord& record, CountsByName& counts) const {
   if (record.coverage.nodes > 0) {
     add("nodes", std::to_string(record.coverage.nodes));
     add("fault", "");
-    for (const auto& [name, times] : record.coverage.faults) {
-      if (times > 0) ++counts["fault"].by_value[name];
-    }
+    for (const std::string& name : faults_of(record)) ++counts["fault"].by_value[name];
   }
   if (!record.swept) return;
   add("scenario", record.swept->scenario);

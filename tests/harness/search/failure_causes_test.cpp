@@ -88,6 +88,23 @@ TEST(CausesOf, RunsShareOnlyWhatValidRunsMostlyLack) {
             "--set snapshots: frequent (4 of 4 failing runs, 6 of 36 valid ones)");
 }
 
+TEST(CausesOf, AKillAtAPointCountsAsAKill) {
+  Campaign campaign;
+  campaign.cells = {{"kv register", "test"}};
+  const auto shared_if_struck_by = [&campaign](const char* fault) {
+    std::vector<RunRecord> records;
+    for (std::size_t i = 0; i < 40; ++i) {
+      records.push_back({.number = i, .verdict = i < 4 ? Verdict::invalid : Verdict::valid});
+      records.back().swept.emplace().fault = fault;
+      records.back().coverage.nodes = 3;
+      records.back().coverage.faults = {{"point", 1}, {"kill", i < 4 ? 1 : 0}};
+    }
+    return causes_of(campaign, records).at(0).shared;
+  };
+  EXPECT_EQ(shared_if_struck_by("reset").at(0).value, "kill");
+  EXPECT_TRUE(shared_if_struck_by("kill").empty());
+}
+
 TEST(CausesOf, GoByKindAndIdentityWhateverTheWords) {
   Campaign campaign;
   campaign.cells = {{"raft register", "test"}};
