@@ -92,7 +92,8 @@ Result<TestPlan> checked_plan(const PlanOptions& options) {
 std::string wrong_size(const TestPlan& plan) {
   const TargetEntry target = require<UsageError>(find_target(plan.target));
   if (target.nodes == 0 || target.min_nodes > 0 || plan.nodes == target.nodes) return "";
-  return fmt::format("it needs {} nodes, and target.json has no 'min_nodes'", plan.nodes);
+  return fmt::format("it needs {} nodes, but target.json has {} and no 'min_nodes'", plan.nodes,
+                     target.nodes);
 }
 
 }  // namespace

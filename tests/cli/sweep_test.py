@@ -273,6 +273,12 @@ class Programs(Sweep):
             runs, summary = self.search(f"{campaign} {options}")
             self.assertEqual((len(runs), "sweep" in summary), (1, False))
 
+    def test_random_runs_wait_for_the_first_crash_in_each_class(self):
+        self.make_server("setup")
+        runs, _ = self.search("campaign --target ./kv --env virtual --time-limit 0.2 "
+                              "--cpu 10m --jobs 1", 1)
+        self.assertEqual(sum("sweep" not in run for run in runs), 1)
+
 
 class Simulator(Sweep):
     def test_shards_and_resumed_sweeps_have_the_same_cases(self):

@@ -7,8 +7,10 @@ steps:
   - writes: {count: 2, via: old, expect: any}
   - await: new-leader
   - writes: 3
+  # The next writes need the old leader, so it has repaired its log before it restarts.
+  - partition: [follower except old]
+  - writes: 2
   - heal
-  - await: ready
   - restart: old
   - await: ready
   - writes: 2

@@ -229,11 +229,13 @@ std::optional<Trial> CampaignRunner::propose(bool is_in_step) {
 
 // The sweep gets at most one of its short runs for each seed, and two thirds of a limited time. The
 // scenarios come before that, but those of a slow system must not keep all random runs waiting.
+// The first crash in each class finds most, so further random runs get their share after those.
 bool CampaignRunner::is_turn_of_sweep() const {
   constexpr double kMaxHeadStartSeconds = 150;
   if (campaign_.is_only_sweep) return true;
   if (sweeps_.runs() * static_cast<std::size_t>(campaign_.shard.count) >= campaign_.size())
     return false;
+  if (cpu_seconds_of_seeds_ > 0 && sweeps_.is_any_at_first_crashes()) return true;
   const double of_cases = sweeps_.cpu_seconds_of_cases();
   const double of_surveys = cpu_seconds_ - cpu_seconds_of_seeds_ - of_cases;
   return !campaign_.timed ||

@@ -1,5 +1,6 @@
 #include "harness/search/campaign/campaign_sweeps.hpp"
 
+#include <algorithm>
 #include <nlohmann/json.hpp>
 
 #include "harness/core/errors.hpp"
@@ -57,6 +58,10 @@ void CampaignSweeps::note(const RunRecord& record) {
 std::string CampaignSweeps::name_of(std::size_t number) const {
   const CampaignRun run = campaign_.run(number);
   return sweeps_.at(run.cell).name_of(run.position);
+}
+
+bool CampaignSweeps::is_any_at_first_crashes() const {
+  return std::ranges::any_of(sweeps_, &sweep::Sweep::is_at_first_crashes);
 }
 
 void CampaignSweeps::save() {

@@ -29,6 +29,7 @@ class CampaignSweeps {
 
   std::size_t runs() const { return runs_.size(); }  // So many were proposed or noted.
   double cpu_seconds_of_cases() const { return cpu_seconds_of_cases_; }
+  bool is_any_at_first_crashes() const;
 
  private:
   Campaign& campaign_;

@@ -99,8 +99,17 @@ std::vector<Case> distinct_cases(const std::vector<Case>& sites) {
   return cases;
 }
 
-// A case is new in an aspect if no earlier case of its class has the same value there.
-enum Aspect : std::uint8_t { kRole, kFault, kPoint, kSituation, kTreatment, kAspects };
+// A case is new in an aspect if no earlier case of its class has the same value there. Each point
+// needs a plain restart, since a new leader forgets what the old one wrongly believed about a node.
+enum Aspect : std::uint8_t {
+  kRole,
+  kFault,
+  kPoint,
+  kPlainRestart,
+  kSituation,
+  kTreatment,
+  kAspects
+};
 
 struct Candidate {
   Case its;
@@ -113,6 +122,7 @@ Candidate candidate_of(const Case& one) {
   const Treatment& treatment = *one.treatment;
   return {one,
           {stable_hash(site.role), stable_hash(treatment.fault), stable_hash(site.point),
+           treatment.sequel == "comeback" ? stable_hash(site.point) : 0,
            stable_hash(situation_of(*one.survey, site)),
            stable_hash(site.role + treatment.fault + treatment.sequel)}};
 }

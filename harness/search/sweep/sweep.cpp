@@ -150,6 +150,8 @@ void Sweep::list_cases() {
     ++scope_.classes[class_of(site.point)][one.treatment->fault];
     hash = stable_hash(fmt::format("{} {} {} {}", hash, site.point, site.since, site.count));
   }
+  for (const auto& [name, faults] : scope_.classes)
+    changing_classes_ += changes_file(name) ? 1U : 0U;
   scope_.cases = cases_.size();
   scope_.points = points.size();
   scope_.places = places.size();

@@ -44,6 +44,8 @@ class Sweep {
   // Returns a name for the files of a run: "scenario-3", "gentle-3" or "case-40".
   std::string name_of(std::size_t position) const;
   const Scope& scope() const { return scope_; }
+  // Returns whether the next case is the first crash in a class of points that change a file.
+  bool is_at_first_crashes() const { return next_case_ < changing_classes_; }
 
  private:
   bool is_surveying() const { return scope_.hash.empty(); }
@@ -61,6 +63,7 @@ class Sweep {
   std::vector<Survey> surveys_;                 // A survey that has failed has no sites here.
   std::vector<Case> cases_;
   std::size_t next_case_;
+  std::size_t changing_classes_ = 0;
   Scope scope_;
 };
 

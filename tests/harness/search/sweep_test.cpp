@@ -91,6 +91,18 @@ TEST(Sweep, AClassBeginsWithItsRarestPoint) {
   EXPECT_EQ(cases_of(surveys).front().site->point, "write a @2");
 }
 
+TEST(Sweep, EachPointGetsAPlainRestartEarly) {
+  std::vector<Survey> surveys{{plan_of_etcd(3), {}, treatments_for(plan_of_etcd(3))}};
+  for (const char* point : {"write a @1", "write a @2", "write a @3"})
+    surveys[0].sites.push_back({.step = 1, .point = point});
+  const std::vector<Case> cases = cases_of(surveys);
+  std::set<std::string> restarted;
+  for (std::size_t i = 0; i < cases.size() / 3; ++i) {
+    if (cases[i].treatment->sequel == "comeback") restarted.insert(cases[i].site->point);
+  }
+  EXPECT_THAT(restarted, SizeIs(3));
+}
+
 TEST(Sweep, HoldsFollowTheFirstRoundAndVisitEachFunctionFirst) {
   std::vector<Survey> surveys{{plan_of_etcd(3), {}, treatments_for(plan_of_etcd(3))}};
   for (const char* point : {"hold f before lock 1", "hold f before lock 2", "hold g before lock 1",
