@@ -197,6 +197,18 @@ class OneSeed(Run):
         said = self.run_program("run --test-count 1 -- grep -h . tap.txt missing", 1).stdout
         self.assertIn("error: 1 != 2", said)
 
+    def test_a_command_that_kills_itself_fails(self) -> None:
+        self.script("kill -9 $$", code=137)
+        self.shell("faultline run -- timeout -s KILL 1 sleep 5", 137)
+        # The whole group dies at once, so `cat` does not wait for `sleep`.
+        self.script("setsid sh -c 'sleep 99 & sleep 1; kill -9 0' | cat", "--time-limit 10")
+        for call in ("os.kill(os.getpid(), 9)", "signal.raise_signal(9)",
+                     "signal.pidfd_send_signal(os.pidfd_open(os.getpid()), 9)"):
+            for first, second in ((call, "time.sleep(5)"), ("time.sleep(5)", call)):
+                self.write("die.py", "import os, signal, threading, time\n"
+                           f"threading.Thread(target=lambda: {first}).start()\n{second}")
+                self.shell("faultline run -- /usr/bin/python3 -S die.py", 137)
+
     def test_a_32_bit_program_has_no_verdict_unless_it_is_dispensable(self) -> None:
         header = struct.pack("<16s2H5I3H6x", b"\x7fELF\1\1\1",
                              2, 3, 1, 0x8048054, 52, 0, 0, 52, 32, 1)

@@ -52,6 +52,7 @@ class Supervisor {
   // Error: it cannot be started.
   Result<Process*> start(const ProgramToStart& program);
   void kill(Process& program);  // and all that it started, as pause()
+  void end_all(const std::function<bool(const Process&)>& are_meant);
   void pause(Process& program, bool pauses);
   enum class Wish : std::uint8_t {
     go_on,
@@ -154,7 +155,6 @@ class Supervisor {
   Thread& add_thread(Process& process, pid_t tid);
   void end(Thread& thread);
   void end(Process& process);
-  void end_all(const std::function<bool(const Process&)>& are_meant);
   bool has_died(Thread& thread);
   Process& add_process(Host& host, Process* parent, pid_t number);
 

@@ -39,7 +39,10 @@ class Watchdog {
   // Returns a number that grows with each of the first two.
   std::uint64_t progress() const { return progress_; }
 
-  void give_up(const std::string& why) { reason_ = why; }
+  // Halts the run, which then has no verdict. The first reason is kept.
+  void give_up(const std::string& why) {
+    if (reason_.empty()) reason_ = why;
+  }
   // Returns why the run is to be given up, or an empty text.
   const std::string& reason() const { return reason_; }
 

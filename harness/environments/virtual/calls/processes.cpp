@@ -83,6 +83,20 @@ long signal_one_by_one(const Supervisor& supervisor, Thread& thread, pid_t targe
   return result;
 }
 
+// A thread does not return from a SIGKILL that hits its own process, so we must not wait for it.
+// Returns whether that is the case, and all receivers have been ended. The first process of a
+// namespace cannot kill itself.
+bool end_with_sender(Supervisor& supervisor, Thread& sender,
+                     const std::vector<Process*>& receivers) {
+  const auto is_hit = [&](const Process& one) {
+    return one.name.number != 1 && std::ranges::count(receivers, &one) > 0;
+  };
+  if (!is_hit(*sender.process)) return false;
+  supervisor.end_all(is_hit);
+  sender.signalled = false;
+  return true;
+}
+
 Reply send_signal(Supervisor& supervisor, Thread& thread) {
   const Tracee& tracee = thread.tracee;
   const bool names_group = tracee.call() == SYS_tgkill || tracee.call() == SYS_rt_tgsigqueueinfo;
@@ -101,6 +115,13 @@ Reply send_signal(Supervisor& supervisor, Thread& thread) {
     if (signal == SIGSTOP)
       return receivers.empty() ? -ESRCH : 0L;  // who is traced is not stopped by the kernel
   }
+  const bool is_to_thread = tracee.call() != SYS_kill && tracee.call() != SYS_rt_sigqueueinfo;
+  Thread* const receiver = is_to_thread ? supervisor.find_thread(target, *thread.process) : nullptr;
+  if (signal == SIGKILL && (is_to_thread ? receiver != nullptr : target != -1)) {
+    const auto receivers =
+        is_to_thread ? std::vector{receiver->process} : supervisor.find_group(target, thread);
+    if (end_with_sender(supervisor, thread, receivers)) return Reply::waits();
+  }
   // A signal can be sent to a zombie, but the kernel has none for an adopted child.
   const Process* const adopted = supervisor.processes.kinship.adopted(target);
   if (tracee.call() == SYS_kill && adopted != nullptr && adopted->ended) return 0;
@@ -110,8 +131,7 @@ Reply send_signal(Supervisor& supervisor, Thread& thread) {
   const long sent = is_to_restored_group ? signal_one_by_one(supervisor, thread, target, signal)
                                          : thread.tracee.carry_out();
   if (sent < 0 || signal == 0) return sent;
-  if (tracee.call() != SYS_kill && tracee.call() != SYS_rt_sigqueueinfo) {
-    Thread* const receiver = supervisor.find_thread(target, *thread.process);
+  if (is_to_thread) {
     if (receiver != nullptr && receiver != &thread) supervisor.signalled(*receiver, signal);
   } else {
     supervisor.signalled_group(target, thread, signal);
@@ -132,8 +152,11 @@ Reply open_process(Supervisor& supervisor, Thread& thread) {
 Reply signal_file(Supervisor& supervisor, Thread& thread) {
   const auto file = std::dynamic_pointer_cast<ProcessFile>(
       thread.process->file(static_cast<int>(thread.tracee.argument(0))));
-  const long sent = thread.tracee.carry_out();
   const auto signal = static_cast<int>(thread.tracee.argument(1));
+  const bool is_to_itself = file && &file->process() == thread.process;
+  if (is_to_itself && signal == SIGKILL && end_with_sender(supervisor, thread, {thread.process}))
+    return Reply::waits();
+  const long sent = thread.tracee.carry_out();
   if (file && sent == 0 && signal != 0) {
     supervisor.signalled_group(file->process().name.number, thread, signal);
   }

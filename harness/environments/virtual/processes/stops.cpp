@@ -206,7 +206,7 @@ bool Supervisor::run_to_stop(Thread& thread) {
       Process& process = *thread.process;
       end(thread);
       if (thread.tracee.tid() == process.number) {
-        process.status = status;
+        process.status = waited < 0 ? SIGKILL : status;  // See Tracee::wait().
         process.first_has_ended = true;
       }
       if (WIFSIGNALED(status) || process.threads.empty()) end(process);
@@ -334,7 +334,7 @@ void Supervisor::after_exec(Thread& thread) {
     }
   } catch (const std::runtime_error& e) {  // it must not go on as it is
     if (&process == processes.all.front().get()) throw;  // No other one would fare better.
-    refuse(thread, fmt::format("to be run: {}", e.what()));
+    refuse(thread, e.what());
     if (process.program == &process)  // A child may be dispensable, as the probes of `ldd` are.
       watchdog.give_up(fmt::format("virtual time cannot run {}: {}", name_of(process), e.what()));
     ::kill(process.number, SIGKILL);
