@@ -7,10 +7,11 @@ steps:
   - writes: {count: 2, via: old, expect: any}
   - await: new-leader
   - writes: 3
-  # The next writes need the old leader, so it has repaired its log before it restarts.
+  # With three nodes, the next writes need the old leader, so it repairs its log before it restarts.
   - partition: [follower except old]
   - writes: 2
   - heal
+  - await: ready
   - restart: old
   - await: ready
   - writes: 2

@@ -229,7 +229,8 @@ std::optional<Trial> CampaignRunner::propose(bool is_in_step) {
 
 // The sweep gets at most one of its short runs for each seed, and two thirds of a limited time. The
 // scenarios come before that, but those of a slow system must not keep all random runs waiting.
-// The first crash in each class finds most, so further random runs get their share after those.
+// The first crash in each class finds the most bugs, so only one random run may delay these
+// crashes.
 bool CampaignRunner::is_turn_of_sweep() const {
   constexpr double kMaxHeadStartSeconds = 150;
   if (campaign_.is_only_sweep) return true;

@@ -19,16 +19,15 @@ double probability_of(const SharedTrait& trait) {
   return probability;
 }
 
-// The coverage calls every strike "point". But a run whose strike killed a node must not count as
+// The coverage calls every strike "point". But a case whose strike killed a node must not count as
 // a run without a kill.
 std::set<std::string> faults_of(const RunRecord& record) {
   std::set<std::string> names;
   for (const auto& [name, times] : record.coverage.faults) {
     if (times > 0) names.insert(name);
   }
-  for (const char* const name : {"kill", "stop"}) {
-    if (record.swept && record.swept->fault.starts_with(name)) names.emplace(name);
-  }
+  const std::string strike = record.swept && record.swept->has_struck ? record.swept->fault : "";
+  if (strike.starts_with("kill") || strike == "power") names.emplace("kill");
   return names;
 }
 

@@ -100,7 +100,8 @@ std::vector<Case> distinct_cases(const std::vector<Case>& sites) {
 }
 
 // A case is new in an aspect if no earlier case of its class has the same value there. Each point
-// needs a plain restart, since a new leader forgets what the old one wrongly believed about a node.
+// needs a plain restart. Other sequels may depose the leader, which hides bugs in the leader's
+// state, such as a snapshot that it never sends again.
 enum Aspect : std::uint8_t {
   kRole,
   kFault,

@@ -95,14 +95,14 @@ TEST(CausesOf, AKillAtAPointCountsAsAKill) {
     std::vector<RunRecord> records;
     for (std::size_t i = 0; i < 40; ++i) {
       records.push_back({.number = i, .verdict = i < 4 ? Verdict::invalid : Verdict::valid});
-      records.back().swept.emplace().fault = fault;
+      records.back().swept = sweep::Label{.scenario = "a", .fault = fault, .has_struck = true};
       records.back().coverage.nodes = 3;
       records.back().coverage.faults = {{"point", 1}, {"kill", i < 4 ? 1 : 0}};
     }
     return causes_of(campaign, records).at(0).shared;
   };
   EXPECT_EQ(shared_if_struck_by("reset").at(0).value, "kill");
-  EXPECT_TRUE(shared_if_struck_by("kill").empty());
+  for (const char* crash : {"kill", "power"}) EXPECT_TRUE(shared_if_struck_by(crash).empty());
 }
 
 TEST(CausesOf, GoByKindAndIdentityWhateverTheWords) {
