@@ -78,8 +78,8 @@ TEST_F(TraceeTest, AValueThatIsThereInPartIsZero) {
   EXPECT_EQ(tracee.value<std::uint64_t>(end - 4), 0U);
 }
 
-TEST_F(TraceeTest, AThreadThatIsGoneCountsAsEnded) {
-  EXPECT_EQ(Tracee(::getpid()).wait(), 0);
+TEST_F(TraceeTest, AThreadThatIsGoneCountsAsKilled) {
+  EXPECT_EQ(Tracee(::getpid()).wait(), SIGKILL);
 }
 
 TEST_F(TraceeTest, ACoreFileHasTheMemoryAndTheThreadsThatAreStopped) {
