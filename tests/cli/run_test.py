@@ -210,6 +210,7 @@ class OneSeed(Run):
                 self.shell("faultline run -- /usr/bin/python3 -S die.py", 137)
 
     def test_a_32_bit_program_has_no_verdict_unless_it_is_dispensable(self) -> None:
+        # This is a minimal ELF file for i386, so the test needs no 32-bit compiler.
         header = struct.pack("<16s2H5I3H6x", b"\x7fELF\1\1\1",
                              2, 3, 1, 0x8048054, 52, 0, 0, 52, 32, 1)
         segment = struct.pack("<8I", 1, 0, 0x8048000, 0, 93, 93, 5, 4096)

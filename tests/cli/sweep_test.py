@@ -281,6 +281,11 @@ class Programs(Sweep):
 
 
 class Simulator(Sweep):
+    def test_a_trap_says_that_its_count_was_not_reached(self):
+        self.write("rare.yaml",
+                   "steps: [trap: {at: sync log, fault: kill-after, count: 999}, writes: 1]")
+        self.assertIn("often enough", self.run_program("test --scenario rare.yaml", 2).stdout)
+
     def test_shards_and_resumed_sweeps_have_the_same_cases(self):
         def outcomes(folders):
             runs, summary = self.search(f"sweep merge {folders}")

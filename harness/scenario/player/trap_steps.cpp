@@ -41,9 +41,8 @@ Task<> Player::await_strike(const Step& trap) {
   const std::function<bool()> is_struck = [this] { return is_struck_; };
   const bool has_snapped = co_await stage_.until(is_struck, setup_.plan.recovery_bound);
   if (has_snapped) co_return;
-  const Outcome outcome{trap.get("expect") == Value("any"), trap.get("count", 1) == Value(1)
-                                                                ? "no node got there"
-                                                                : "no node got there often enough"};
+  Outcome outcome{trap.get("expect") == Value("any"), "no node got there"};
+  if (trap.get("count", 1) != Value(1)) outcome.text += " often enough";
   number_ = trap_number_;
   co_await end_step(trap, outcome);
 }

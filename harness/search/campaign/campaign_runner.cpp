@@ -229,8 +229,7 @@ std::optional<Trial> CampaignRunner::propose(bool is_in_step) {
 
 // The sweep gets at most one of its short runs for each seed, and two thirds of a limited time. The
 // scenarios come before that, but those of a slow system must not keep all random runs waiting.
-// The first crash in each class finds the most bugs, so only one random run may delay these
-// crashes.
+// After the first random run, the others wait until each class has had its first crash.
 bool CampaignRunner::is_turn_of_sweep() const {
   constexpr double kMaxHeadStartSeconds = 150;
   if (campaign_.is_only_sweep) return true;

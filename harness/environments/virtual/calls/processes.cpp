@@ -84,8 +84,8 @@ long signal_one_by_one(const Supervisor& supervisor, Thread& thread, pid_t targe
 }
 
 // A thread does not return from a SIGKILL that hits its own process, so we must not wait for it.
-// Returns whether that is the case, and all receivers have been ended. The first process of a
-// namespace cannot kill itself.
+// If the sender is among the receivers, this ends them all and returns true. As on Linux, the first
+// process of a namespace survives the signal.
 bool end_with_sender(Supervisor& supervisor, Thread& sender,
                      const std::vector<Process*>& receivers) {
   const auto is_hit = [&](const Process& one) {
@@ -93,7 +93,7 @@ bool end_with_sender(Supervisor& supervisor, Thread& sender,
   };
   if (!is_hit(*sender.process)) return false;
   supervisor.end_all(is_hit);
-  sender.signalled = false;
+  sender.signalled = false;  // An earlier signal must not wake the dead thread.
   return true;
 }
 
@@ -117,6 +117,7 @@ Reply send_signal(Supervisor& supervisor, Thread& thread) {
   }
   const bool is_to_thread = tracee.call() != SYS_kill && tracee.call() != SYS_rt_sigqueueinfo;
   Thread* const receiver = is_to_thread ? supervisor.find_thread(target, *thread.process) : nullptr;
+  // The target -1 means every process except the sender.
   if (signal == SIGKILL && (is_to_thread ? receiver != nullptr : target != -1)) {
     const auto receivers =
         is_to_thread ? std::vector{receiver->process} : supervisor.find_group(target, thread);

@@ -335,7 +335,7 @@ void Supervisor::after_exec(Thread& thread) {
   } catch (const std::runtime_error& e) {  // it must not go on as it is
     if (&process == processes.all.front().get()) throw;  // No other one would fare better.
     refuse(thread, e.what());
-    if (process.program == &process)  // A child may be dispensable, as the probes of `ldd` are.
+    if (process.program == &process)  // A parent such as `ldd` can do without this child.
       watchdog.give_up(fmt::format("virtual time cannot run {}: {}", name_of(process), e.what()));
     ::kill(process.number, SIGKILL);
   }

@@ -22,7 +22,7 @@ int Tracee::wait() const {
   constexpr int kPatience = 3000;  // rings of the watchdog's alarm: a minute
   int status = 0;
   for (int rings = 0; ::waitpid(tid_, &status, __WALL) < 0; ++rings) {
-    if (errno != EINTR) return SIGKILL;  // It was reaped during a call, which only a kill ends.
+    if (errno != EINTR) return SIGKILL;  // Only SIGKILL makes a thread vanish during a call.
     if (rings > kPatience) throw std::runtime_error("a program does not return from the kernel");
   }
   return status;
