@@ -9,4 +9,6 @@ faultline_test(tidy_test CORE HOT LABEL unit SOURCES
   tokens.cpp
   tree.cpp
   tree_test.cpp
+  type_names.cpp
+  type_names_test.cpp
   LINK faultline_core)

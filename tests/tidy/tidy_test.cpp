@@ -6,6 +6,7 @@
 #include "tests/paths.hpp"
 #include "tests/tidy/decision_rules.hpp"
 #include "tests/tidy/rules.hpp"
+#include "tests/tidy/type_names.hpp"
 
 namespace faultline::tidy {
 namespace {
@@ -46,6 +47,9 @@ TEST(Tidy, Registered) {
 }
 TEST(Tidy, Names) {
   expect_none(check_names(tree()));
+}
+TEST(Tidy, TypeNames) {
+  expect_none(check_type_names(tree()));
 }
 TEST(Tidy, Headers) {
   expect_none(check_headers(tree()));

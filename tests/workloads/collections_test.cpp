@@ -45,32 +45,32 @@ TEST(Collections, AreValidOnACorrectSystem) {
 TEST(Collections, EveryFaultIsFoundAndNamed) {
   struct Case {
     const char* workload;
-    Fault fault;
+    StoreFlaw fault;
     Symbol f;
     const char* reason;  // a part of it; null: it is allowed
   };
   const std::vector<Case> cases{
-      {"set", Fault::forgets, f::kAdd, "in the end process"},
-      {"set", Fault::stale, f::kRead, nullptr},
-      {"set", Fault::repeats, f::kRead, "more than once in one set"},
-      {"set", Fault::invents, f::kRead, "which nobody added"},
-      {"set-full", Fault::forgets, f::kAdd, "nor did anybody later"},
-      {"set-full", Fault::stale, f::kRead, "though somebody did later"},
-      {"set-full", Fault::repeats, f::kRead, "more than once in one set"},
-      {"set-full", Fault::invents, f::kRead, "which nobody added"},
-      {"counter", Fault::forgets, f::kAdd, "key "},
-      {"counter", Fault::stale, f::kRead, "key "},
-      {"counter", Fault::invents, f::kRead, "was possible"},
-      {"queue", Fault::forgets, f::kEnqueue, "never came out"},
-      {"queue", Fault::repeats, f::kDequeue, "exactly once"},
-      {"queue", Fault::invents, f::kDequeue, "which nobody enqueued"},
-      {"at-least-once", Fault::repeats, f::kDequeue, nullptr},
-      {"at-least-once", Fault::forgets, f::kEnqueue, "never came out"},
-      {"unique-ids", Fault::repeats, f::kGenerate, "was given twice"},
-      {"bank", Fault::forgets, f::kTransfer, "it is always 80"},
-      {"bank", Fault::invents, f::kTransfer, "a balance of -"},
-      {"bank", Fault::invents, f::kRead, "the balances of 9 accounts"},
-      {"bank", Fault::stale, f::kRead, nullptr},
+      {"set", StoreFlaw::forgets, f::kAdd, "in the end process"},
+      {"set", StoreFlaw::stale, f::kRead, nullptr},
+      {"set", StoreFlaw::repeats, f::kRead, "more than once in one set"},
+      {"set", StoreFlaw::invents, f::kRead, "which nobody added"},
+      {"set-full", StoreFlaw::forgets, f::kAdd, "nor did anybody later"},
+      {"set-full", StoreFlaw::stale, f::kRead, "though somebody did later"},
+      {"set-full", StoreFlaw::repeats, f::kRead, "more than once in one set"},
+      {"set-full", StoreFlaw::invents, f::kRead, "which nobody added"},
+      {"counter", StoreFlaw::forgets, f::kAdd, "key "},
+      {"counter", StoreFlaw::stale, f::kRead, "key "},
+      {"counter", StoreFlaw::invents, f::kRead, "was possible"},
+      {"queue", StoreFlaw::forgets, f::kEnqueue, "never came out"},
+      {"queue", StoreFlaw::repeats, f::kDequeue, "exactly once"},
+      {"queue", StoreFlaw::invents, f::kDequeue, "which nobody enqueued"},
+      {"at-least-once", StoreFlaw::repeats, f::kDequeue, nullptr},
+      {"at-least-once", StoreFlaw::forgets, f::kEnqueue, "never came out"},
+      {"unique-ids", StoreFlaw::repeats, f::kGenerate, "was given twice"},
+      {"bank", StoreFlaw::forgets, f::kTransfer, "it is always 80"},
+      {"bank", StoreFlaw::invents, f::kTransfer, "a balance of -"},
+      {"bank", StoreFlaw::invents, f::kRead, "the balances of 9 accounts"},
+      {"bank", StoreFlaw::stale, f::kRead, nullptr},
   };
   for (const Case& one : cases) {
     const auto workload = collection_workload(one.workload);

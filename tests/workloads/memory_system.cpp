@@ -13,46 +13,46 @@ MemorySystem::State MemorySystem::first() const {
   return object_ == "counter" || object_ == "ids" ? State{0} : State{};
 }
 
-void MemorySystem::read(Op& op, Fault fault, const State& state) const {
+void MemorySystem::read(Op& op, StoreFlaw fault, const State& state) const {
   if (object_ == "counter") {
-    op.value = state.front() + (fault == Fault::invents ? 1000 : 0);
+    op.value = state.front() + (fault == StoreFlaw::invents ? 1000 : 0);
     return;
   }
   Value::List all(state.begin(), state.end());
-  if (fault == Fault::repeats && !all.empty()) all.push_back(all.front());
-  if (fault == Fault::invents) all.emplace_back(1'000'000);
+  if (fault == StoreFlaw::repeats && !all.empty()) all.push_back(all.front());
+  if (fault == StoreFlaw::invents) all.emplace_back(1'000'000);
   op.value = Value(std::move(all));
 }
 
-void MemorySystem::take_effect(Op& op, Fault fault, State& state) {
+void MemorySystem::take_effect(Op& op, StoreFlaw fault, State& state) {
   if (op.f == f::kRead) {
-    read(op, fault, fault == Fault::stale ? before_[op.key] : state);
+    read(op, fault, fault == StoreFlaw::stale ? before_[op.key] : state);
     return;
   }
   const State before = state;
   if (op.f == f::kGenerate) {
     op.value = Value(state.front());
-    if (fault != Fault::repeats) ++state.front();
+    if (fault != StoreFlaw::repeats) ++state.front();
   } else if (op.f == f::kDequeue) {
     if (state.empty()) {
       op.type = OpType::fail;
       op.error = kEmpty;
       return;
     }
-    op.value = fault == Fault::invents ? Value(1'000'000) : Value(state.front());
-    if (fault != Fault::repeats) state.erase(state.begin());
+    op.value = fault == StoreFlaw::invents ? Value(1'000'000) : Value(state.front());
+    if (fault != StoreFlaw::repeats) state.erase(state.begin());
   } else if (op.f == f::kTransfer) {
     const Value::List& parts = op.value.list();
     std::int64_t& from = state[static_cast<std::size_t>(parts[0].integer())];
     const std::int64_t amount = parts[2].integer();
-    if (from < amount && fault != Fault::invents) {
+    if (from < amount && fault != StoreFlaw::invents) {
       op.type = OpType::fail;
       op.error = Symbol::of("insufficient");
       return;
     }
     from -= amount;
-    if (fault != Fault::forgets) state[static_cast<std::size_t>(parts[1].integer())] += amount;
-  } else if (fault != Fault::forgets) {
+    if (fault != StoreFlaw::forgets) state[static_cast<std::size_t>(parts[1].integer())] += amount;
+  } else if (fault != StoreFlaw::forgets) {
     if (object_ == "counter") state.front() += op.value.integer();
     if (object_ != "counter") state.push_back(op.value.integer());
   }
@@ -72,7 +72,7 @@ Op MemorySystem::carry_out(const Op& invocation) {
     return op;
   }
   const bool happens = fate != 3 && fate != 4;  // of the unknown ones half do
-  if (happens) take_effect(op, faulty ? faulty_.fault : Fault::none, state);
+  if (happens) take_effect(op, faulty ? faulty_.fault : StoreFlaw::none, state);
   if (fate < 3 || fate > 6) return op;
   const Op lost = completion(invocation, op.f == f::kRead ? OpType::fail : OpType::info, kTimeout);
   op.type = lost.type;

@@ -13,7 +13,7 @@
 
 namespace faultline {
 
-enum class Fault : std::uint8_t {
+enum class StoreFlaw : std::uint8_t {
   none,
   forgets,  // an op is acknowledged but changes nothing; a transfer only takes
   stale,    // a read does not know of the last change
@@ -22,7 +22,7 @@ enum class Fault : std::uint8_t {
 };
 
 struct FaultyOp {
-  Fault fault = Fault::none;
+  StoreFlaw fault = StoreFlaw::none;
   Symbol f = {};   // the function that has it,
   int every = 97;  // every so many calls
 };
@@ -35,7 +35,7 @@ class MemorySystem {
   Op carry_out(const Op& invocation);
   // From now on reads know of all that was changed.
   void heal() {
-    if (faulty_.fault == Fault::stale) faulty_ = {};
+    if (faulty_.fault == StoreFlaw::stale) faulty_ = {};
   }
 
  private:
@@ -43,8 +43,8 @@ class MemorySystem {
 
   State first() const;
   // Fills in the type, the value and the error.
-  void take_effect(Op& op, Fault fault, State& state);
-  void read(Op& op, Fault fault, const State& state) const;
+  void take_effect(Op& op, StoreFlaw fault, State& state);
+  void read(Op& op, StoreFlaw fault, const State& state) const;
 
   const std::string object_;
   FaultyOp faulty_;

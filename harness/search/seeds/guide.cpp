@@ -36,7 +36,7 @@ std::uint64_t rest_after(const Reached& there, const TestPlan& plan) {
 
 }  // namespace
 
-std::vector<Reached> Guide::learn(const TestPlan& plan, const std::vector<Reached>& reached) {
+std::vector<Reached> RunGuide::learn(const TestPlan& plan, const std::vector<Reached>& reached) {
   std::vector<Reached> first;
   for (const Reached& each : reached) {
     if (each.score) {
@@ -57,7 +57,7 @@ std::vector<Reached> Guide::learn(const TestPlan& plan, const std::vector<Reache
 }
 
 // Returns whether the step is a record. It then belongs to the plan that is kept next.
-bool Guide::add_record(const Reached& step) {
+bool RunGuide::add_record(const Reached& step) {
   constexpr std::size_t kMostRecords = 8;
   if (known() >= kMost && !records_.contains(step.what)) return false;
   Records& records = records_[step.what];
@@ -76,7 +76,7 @@ bool Guide::add_record(const Reached& step) {
   return is_kept;
 }
 
-Guide::Known& Guide::choose_rare(Rng& rng) {
+RunGuide::Known& RunGuide::choose_rare(Rng& rng) {
   constexpr std::uint64_t kWhole = 1'000;
   std::vector<std::uint32_t> weights;
   for (const auto& [what, known] : known_) {
@@ -89,7 +89,7 @@ Guide::Known& Guide::choose_rare(Rng& rng) {
 
 // Each record counts a quarter as much as the next closer one, and less the more often it was tried
 // in vain. The guidance of a goal that some run has reached counts little.
-Guide::Known& Guide::choose_record(Rng& rng) {
+RunGuide::Known& RunGuide::choose_record(Rng& rng) {
   constexpr std::uint64_t kOfOpenGoal = 1'024;
   constexpr std::uint64_t kOfReachedGoal = 32;
   std::vector<Known*> all;
@@ -107,7 +107,7 @@ Guide::Known& Guide::choose_record(Rng& rng) {
   return *all[rng.weighted(weights)];
 }
 
-TestPlan Guide::next(const TestPlan& fresh) {
+TestPlan RunGuide::next(const TestPlan& fresh) {
   Rng rng = Rng(fresh.seed).split("guide");
   if (runs_ < kFreshAtFirst || known() == 0) return fresh;
   const bool climbs = !records_.empty() && rng.chance(1, 2);

@@ -1,4 +1,4 @@
-// Guide: which run is worth doing next, by what those before it reached. It remembers the runs that
+// RunGuide: chooses the next run by what those before it reached. It remembers the runs that
 // reached something first, as a fuzzer keeps a corpus, and leads others the same way to what few
 // have reached, where the faults become others: a Branch. It also keeps the runs that came closest
 // to the limit of a numeric assertion, and climbs on from them. A value; all random numbers come
@@ -22,7 +22,7 @@ struct Pioneer {
   std::vector<Reached> first;
 };
 
-class Guide {
+class RunGuide {
  public:
   static constexpr std::size_t kMost = 100'000;  // things that it knows of, and no more
 

@@ -39,7 +39,7 @@ class GuidedRuns {
 
   struct GuidedCell {
     Cell cell;
-    Guide guide;
+    RunGuide guide;
   };
   std::vector<GuidedCell> cells_;
   Corpus corpus_;

@@ -132,12 +132,12 @@ void expect_judged(const History& history, Verdict verdict, const char* phrases,
 TEST(TransactionEvidence, OfLargerHistoriesHolds) {
   Rng rng(41);
   for (int i = 0; i < 150; ++i) {
-    const TransactionShape shape{.lists = i % 6 == 0,
-                                 .transactions = 40,
-                                 .processes = 10,
-                                 .keys = 2 + i % 4,
-                                 .crashes_percent = 5,
-                                 .stale_percent = 10 * (i % 3)};
+    const RandomTransactionShape shape{.lists = i % 6 == 0,
+                                       .transactions = 40,
+                                       .processes = 10,
+                                       .keys = 2 + i % 4,
+                                       .crashes_percent = 5,
+                                       .stale_percent = 10 * (i % 3)};
     History history = random_transactions(shape, rng);
     if (i % 5 == 1) add_revisions(history, rng);
     for (const char* level : {"snapshot-isolation", "serializable", "strong-session-serializable",

@@ -67,7 +67,7 @@ TEST(TransactionFiles, AreReadAsTheirOpsAre) {
   int plain = 0;
   for (std::uint64_t i = 0; i < histories_per_model(3000); ++i) {
     Rng rng = root.split(i);
-    TransactionShape shape = random_shape(rng);
+    RandomTransactionShape shape = random_shape(rng);
     const bool has_revisions = rng.chance(1, 2);
     if (has_revisions) shape.repeated_percent = 0;
     History history = random_transactions(shape, rng);

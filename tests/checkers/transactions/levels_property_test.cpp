@@ -79,8 +79,8 @@ bool tells_something(const History& history) {
   return has_read && std::ranges::includes(written, read);
 }
 
-TransactionShape shape_of(Rng& rng) {
-  TransactionShape shape = random_shape(rng);
+RandomTransactionShape shape_of(Rng& rng) {
+  RandomTransactionShape shape = random_shape(rng);
   shape.transactions = static_cast<int>(rng.between(1, 8));
   shape.lists = rng.chance(1, 2);
   shape.repeated_percent = 0;  // nobody could tell whose write was read
@@ -169,7 +169,7 @@ enum class Compared : std::uint8_t { all_levels, with_revisions, weak_levels };
 
 Recording random_history(Compared compared, Rng& rng) {
   while (true) {
-    TransactionShape shape = shape_of(rng);
+    RandomTransactionShape shape = shape_of(rng);
     const bool has_views = rng.chance(compared == Compared::weak_levels ? 3 : 1, 5);
     if (has_views) shape.transactions = static_cast<int>(rng.between(4, 7));
     if (has_views) shape.keys = static_cast<int>(rng.between(2, 4));

@@ -16,7 +16,7 @@ using KeyValues = std::map<int, Value>;
 // not told.
 class RoughStore {
  public:
-  RoughStore(const TransactionShape& shape, Rng& rng)
+  RoughStore(const RandomTransactionShape& shape, Rng& rng)
       : shape_(shape), rng_(rng), clients_(static_cast<std::size_t>(shape.processes)) {
     for (std::size_t i = 0; i < clients_.size(); ++i) clients_[i].process = static_cast<int>(i);
   }
@@ -165,7 +165,7 @@ class RoughStore {
     record(reader, OpType::ok, seen);
   }
 
-  const TransactionShape& shape_;
+  const RandomTransactionShape& shape_;
   Rng& rng_;
   std::vector<Client> clients_;
   std::vector<KeyValues> states_ = std::vector<KeyValues>(1);
@@ -188,7 +188,7 @@ Value seen_value(const std::vector<std::pair<int, int>>& writes, const std::set<
 
 }  // namespace
 
-History random_views(const TransactionShape& shape, Rng& rng) {
+History random_views(const RandomTransactionShape& shape, Rng& rng) {
   History history;
   std::vector<Process> processes;
   std::map<int, std::vector<std::pair<int, int>>> writes;  // by key: transaction, value
@@ -219,8 +219,8 @@ History random_views(const TransactionShape& shape, Rng& rng) {
   return history;
 }
 
-TransactionShape random_shape(Rng& rng) {
-  TransactionShape shape;
+RandomTransactionShape random_shape(Rng& rng) {
+  RandomTransactionShape shape;
   shape.lists = rng.chance(2, 3);
   shape.transactions = static_cast<int>(rng.between(1, 5));
   shape.processes = static_cast<int>(rng.between(1, 4));
@@ -236,7 +236,7 @@ TransactionShape random_shape(Rng& rng) {
   return shape;
 }
 
-History random_transactions(const TransactionShape& shape, Rng& rng) {
+History random_transactions(const RandomTransactionShape& shape, Rng& rng) {
   return RoughStore(shape, rng).run();
 }
 

@@ -6,7 +6,7 @@
 
 namespace faultline {
 
-struct TransactionShape {
+struct RandomTransactionShape {
   bool lists = true;
   int transactions = 4;
   int processes = 3;
@@ -21,12 +21,12 @@ struct TransactionShape {
   bool reads_all = false;    // at the end one reads every key
 };
 
-TransactionShape random_shape(Rng& rng);
-History random_transactions(const TransactionShape& shape, Rng& rng);
+RandomTransactionShape random_shape(Rng& rng);
+History random_transactions(const RandomTransactionShape& shape, Rng& rng);
 
 // Each transaction sees a random set of the earlier ones, and mostly those of its own process, as
 // in a store that replicates in no order. Only the numbers of things in `shape` count.
-History random_views(const TransactionShape& shape, Rng& rng);
+History random_views(const RandomTransactionShape& shape, Rng& rng);
 
 // Gives most reads and writes a revision, as databases do: the more often the later a write was
 // asked for, so that some contradict what was read. Every value has to be written once.

@@ -59,7 +59,7 @@ TEST(Transactions, AgreeWithTheSlowTruth) {
   std::uint64_t allowed = 0;
   for (std::uint64_t i = 0; i < histories_per_model(kTransactionHistories); ++i) {
     Rng rng = root.split(i);
-    const TransactionShape shape = random_shape(rng);
+    const RandomTransactionShape shape = random_shape(rng);
     const History history = random_transactions(shape, rng);
     const auto encoded = transactions::encode(history);
     ASSERT_TRUE(encoded) << encoded.error().what;
@@ -94,7 +94,7 @@ TEST(Transactions, HaveEvidenceThatHolds) {
   int anomalies = 0;
   for (std::uint64_t i = 0; i < histories_per_model(kTransactionHistories); ++i) {
     Rng rng = root.split(i);
-    const TransactionShape shape = random_shape(rng);
+    const RandomTransactionShape shape = random_shape(rng);
     const Recording recording = random_recording(random_transactions(shape, rng), shape.lists, rng);
     const History& history = recording.ops;
     auto encoded = transactions::encode(history);

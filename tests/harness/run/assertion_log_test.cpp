@@ -180,7 +180,7 @@ TEST(Guidance, RunsGoOnFromTheClosestOnes) {
     plan.seed = seed;
     return plan;
   };
-  Guide guide;
+  RunGuide guide;
   for (std::uint64_t seed = 1; seed <= 20; ++seed) guide.learn(plan_of(seed), {{7, kSecond, 0, 1}});
   EXPECT_THAT(guide.learn(plan_of(21), {{7, 2 * kSecond, 0, 1}}), IsEmpty()) << "it is only later";
   TestPlan best = plan_of(22);

@@ -23,8 +23,8 @@ TestPlan plan_of(std::uint64_t seed) {
 }
 
 // It has seen twenty runs; the eleventh alone reached kRare.
-Guide experienced() {
-  Guide guide;
+RunGuide experienced() {
+  RunGuide guide;
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     std::vector<Reached> reached{{kUsual, kSecond, 1}};
     if (seed == 11) reached.push_back({kRare, 9 * kSecond, 5});
@@ -34,7 +34,7 @@ Guide experienced() {
 }
 
 TEST(Guide, KnowsWhatIsNew) {
-  Guide guide;
+  RunGuide guide;
   const Reached usual{kUsual, kSecond, 1};
   const Reached rare{kRare, 2 * kSecond, 2};
   EXPECT_THAT(guide.learn(plan_of(1), {usual}), ElementsAre(usual));
@@ -44,7 +44,7 @@ TEST(Guide, KnowsWhatIsNew) {
 }
 
 TEST(Guide, BeginsWithFreshRuns) {
-  Guide guide;
+  RunGuide guide;
   for (std::uint64_t seed = 1; seed <= 10; ++seed) {
     EXPECT_EQ(guide.next(plan_of(seed)), plan_of(seed));
     guide.learn(plan_of(seed), {{seed, kSecond, 1}});
@@ -52,7 +52,7 @@ TEST(Guide, BeginsWithFreshRuns) {
 }
 
 TEST(Guide, LeadsToWhatIsRareAndStrikesSoonAfter) {
-  Guide guide = experienced();
+  RunGuide guide = experienced();
   int fresh = 0;
   int to_rare = 0;
   for (std::uint64_t seed = 100; seed < 130; ++seed) {
@@ -71,7 +71,7 @@ TEST(Guide, LeadsToWhatIsRareAndStrikesSoonAfter) {
 
 // Whatever comes of branches of branches can be run, and typed.
 TEST(Guide, EveryPlanIsOne) {
-  Guide guide = experienced();
+  RunGuide guide = experienced();
   std::size_t most = 0;
   for (std::uint64_t seed = 100; seed < 400; ++seed) {
     const TestPlan next = guide.next(plan_of(seed));
@@ -87,8 +87,8 @@ TEST(Guide, EveryPlanIsOne) {
 }
 
 TEST(Guide, ChoosesTheSameAgain) {
-  Guide one = experienced();
-  Guide other = experienced();
+  RunGuide one = experienced();
+  RunGuide other = experienced();
   for (std::uint64_t seed = 100; seed < 130; ++seed) {
     EXPECT_EQ(one.next(plan_of(seed)), other.next(plan_of(seed)));
   }
