@@ -126,16 +126,17 @@ class CrashJudge {
     return std::ranges::count(run_.rules.restarted_nodes, node) > 0;
   }
 
-  // Adds a failure that the program survived, or with which it was killed.
+  // Adds a failure that the program survived, or whose end has no mark: it was killed, or its
+  // target started it again at once, as etcd's does while a node joins.
   void add(const std::string& node, const LoggedCrash& crash) {
-    if (!crash.is_programming_error && excuses_.had_disk_errors(node, crash.after)) return;
+    const auto exact = run_.time_of_line ? run_.time_of_line(node, crash.line) : std::nullopt;
+    const Time at = exact.value_or(crash.after);
+    if (!crash.is_programming_error && excuses_.had_disk_errors(node, at)) return;
     if (crash.may_be_giving_up && excuses_.may_give_up(crash.after, crash.before)) return;
     // Many services wait for others by failing and being restarted.
     const bool is_before_test = !run_.history.empty() && crash.before <= run_.history.front().time;
     if (is_before_test && !crash.is_programming_error && has_restart_policy(node)) return;
     Incident incident;
-    const auto exact = run_.time_of_line ? run_.time_of_line(node, crash.line) : std::nullopt;
-    const Time at = exact.value_or(crash.after);
     incident.finding = {run_kind::kNodeCrashed, "", identity_of(crash.report), {}, {node}, at};
     incident.what = fmt::format("{} reported a failure {} {:.{}f} s", node, exact ? "at" : "after",
                                 to_seconds(at), exact ? 6 : 1);

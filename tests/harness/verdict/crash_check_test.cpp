@@ -107,6 +107,21 @@ TEST_F(CrashCheckTest, OnlyErrorsOfItsOwnDiskExcuseAnAbort) {
   EXPECT_THAT(verdict(), StartsWith("invalid: n2 was ended by signal 6 (SIGABRT)"));
 }
 
+TEST_F(CrashCheckTest, ADiskErrorExcusesOnlyTheReportsThatFollowItSoon) {
+  log("n2",
+      "-- faultline, at 0.500 s: started again\npanic: failed to create WAL\n\n"
+      "goroutine 1 [running]:\n");
+  story_.does(kSecond, "fail-disk", "n2=full").does(2 * kSecond, "restore-disk");
+  for (const auto& [tenths, wanted] :
+       {std::pair{7, Verdict::invalid}, {15, Verdict::valid}, {90, Verdict::invalid}}) {
+    CheckedRun timed = run();
+    timed.time_of_line = [at = tenths * kSecond / 10](const std::string&, std::size_t) {
+      return std::optional(at);
+    };
+    EXPECT_EQ(check_crashes(timed, Excuses(timed), notes_).verdict, wanted) << tenths;
+  }
+}
+
 TEST_F(CrashCheckTest, ASlowDiskMayMakeANodeGiveUp) {
   story_.does(kSecond, "fail-disk", "n2=slow").dies(3 * kSecond, "n2", "exited with status 1");
   EXPECT_EQ(verdict(), "valid: ");
