@@ -33,6 +33,7 @@ class ImpairedLink {
   // Behaves so from now on. What is under way keeps its times, and what is sent under another
   // fault may overtake it.
   void impair(const LinkFault& fault);
+  const LinkFault& fault() const { return fault_; }
   void cure() { impair(LinkFault{}); }
   bool is_impaired() const { return impaired_; }
 

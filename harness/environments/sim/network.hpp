@@ -48,6 +48,9 @@ class Network {
   std::optional<Duration> client_delay(NodeId from, NodeId to, Time now, std::size_t bytes);
 
   bool is_cut(NodeId from, NodeId to) const { return cut_[index(from, to)]; }
+  const LinkFault& fault_of(NodeId from, NodeId to) const {
+    return links_[index(from, to)].fault();
+  }
   // Returns how many messages nodes have sent to each other, which is the number of the latest.
   std::uint64_t messages() const { return messages_; }
   // Returns whether a cut takes the message with that number, if it arrives now.

@@ -109,8 +109,9 @@ void Datagrams::transmit(Received datagram, NodeId receiver) {
   const Fate fate = exchange_.fate_of({PointCall::send, host_, receiver, bytes});
   const bool is_dropped = fate.kind == Fate::Kind::dropped || fate.kind == Fate::Kind::reset;
   const auto traced = exchange_.note_sent(host_, receiver, bytes);
-  const auto delay = is_dropped ? std::nullopt : exchange_.delay(host_, receiver, bytes.size());
-  if (!delay) return exchange_.note_lost(traced, exchange_.why_lost(host_, receiver));
+  const auto delays =
+      is_dropped ? sim::Network::Delays() : exchange_.delays(host_, receiver, bytes.size());
+  if (delays.empty()) return exchange_.note_lost(traced, exchange_.why_lost(host_, receiver));
   auto arrive = [&exchange = exchange_, weak = weak_from_this(), from = host_, receiver, traced,
                  fate, datagram = std::move(datagram)] {
     if (exchange.is_cut(from, receiver) && fate.kind != Fate::Kind::passes_cuts) {
@@ -127,7 +128,9 @@ void Datagrams::transmit(Received datagram, NodeId receiver) {
       if (sender) sender->be_refused(datagram);
     });
   };
-  after_delay(exchange_, receiver == host_, *delay + fate.delay, std::move(arrive));
+  for (std::size_t i = 1; i < delays.size(); ++i)
+    after_delay(exchange_, false, delays[i] + fate.delay, arrive);
+  after_delay(exchange_, receiver == host_, delays.front() + fate.delay, std::move(arrive));
 }
 
 // As in Linux, a socket learns of it only if it is connected, or has IP_RECVERR.

@@ -141,16 +141,27 @@ void Exchange::release(Socket& socket) {
   if (found->second.empty()) bound_.erase(found);
 }
 
-std::optional<Duration> Exchange::delay(NodeId from, NodeId to, std::size_t bytes) {
-  if (from == to) return kWithinHost;
+sim::Network::Delays Exchange::delays(NodeId from, NodeId to, std::size_t bytes) {
+  if (from == to) return {kWithinHost};
   if (links.is_cut(from, to)) return {};
   if (std::exchange(round_, world.round()) != world.round()) {
     links.renew_chance(world.chance_of_round("network"));
   }
-  if (from == kClients || to == kClients) return links.client_delay(from, to, world.now(), bytes);
-  const auto delays = links.delays(from, to, world.now(), bytes);
-  if (delays.empty()) return {};
-  return *std::ranges::min_element(delays);
+  if (from == kClients || to == kClients) {
+    const std::optional<Duration> only = links.client_delay(from, to, world.now(), bytes);
+    if (!only) return {};
+    return {*only};
+  }
+  sim::Network::Delays copies = links.delays(from, to, world.now(), bytes);
+  std::sort(copies.begin(), copies.end());
+  if (copies.size() > 1 && links.fault_of(from, to).duplicate_chance == 0) copies.resize(1);
+  return copies;
+}
+
+std::optional<Duration> Exchange::delay(NodeId from, NodeId to, std::size_t bytes) {
+  const sim::Network::Delays copies = delays(from, to, bytes);
+  if (copies.empty()) return {};
+  return copies.front();
 }
 
 Fate Exchange::fate_of(const Transmission& transmission) {

@@ -107,6 +107,8 @@ class Exchange {
   void release(Socket& socket);
   // How long a packet needs; nothing: it is lost, or the link is cut.
   std::optional<Duration> delay(NodeId from, NodeId to, std::size_t bytes);
+  // Returns how long each copy needs, the fastest first. Only a packet fault makes several.
+  sim::Network::Delays delays(NodeId from, NodeId to, std::size_t bytes);
   bool is_cut(NodeId from, NodeId to) const { return from != to && links.is_cut(from, to); }
   Fate fate_of(const Transmission& transmission);
   // For the trace, if there is one; what stays within a host is not in it.
