@@ -4,6 +4,7 @@ When it is silent, a majority elects another one, which has all that any majorit
 """
 import http.client
 import json
+import os
 import random
 import sys
 import threading
@@ -30,12 +31,18 @@ class Node:
         # What outlives the process. A version is [term, round]: the greater one is the later one.
         self.kept: Message = {"term": 0, "vote": "", "version": [0, 0], "data": {}}
         if Path("store.json").exists():
-            self.kept = json.loads(Path("store.json").read_text())
+            # The last process may have been killed before this file reached the disk.
+            self.keep(**json.loads(Path("store.json").read_text()))
 
     def keep(self, **changes: Any) -> None:
+        """Stores the changes. A node that cannot do so exits, since it must not confirm them."""
         self.kept = self.kept | changes
-        Path("store.new").write_text(json.dumps(self.kept))
-        Path("store.new").replace("store.json")
+        try:
+            Path("store.new").write_text(json.dumps(self.kept))
+            Path("store.new").replace("store.json")
+        except OSError as error:
+            print(f"{self.name} cannot store its data: {error}", flush=True)
+            os._exit(1)
 
     def op(self, op: Message) -> Message:
         """Does what a client asks, and answers what the client is to say."""
@@ -111,6 +118,15 @@ class Node:
                     print(f"{self.name} is the primary of term {mine['term']}", flush=True)
                     self.primary = self.name
                     self.keep(version=[mine["term"], self.round])  # later than any before
+
+
+def sync(path: str) -> None:
+    """Waits until a file or a folder is on the disk. The tutorial shows where this is needed."""
+    descriptor = os.open(path, os.O_RDONLY)
+    try:
+        os.fsync(descriptor)
+    finally:
+        os.close(descriptor)
 
 
 def ask(peer: str, what: str, message: Message) -> bool:
