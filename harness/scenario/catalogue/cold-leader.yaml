@@ -7,6 +7,7 @@ steps:
   - writes: 20
   - stop: all except away
   - start: all except late
+  - read: {expect: any}
   - writes: 2
   - stop: away
   - start

@@ -8,6 +8,7 @@ steps:
   - name: {late: leader}
   - kill: all
   - start: all except late
+  - read: {expect: any}
   - writes: 3
   - kill: leader
   - start: late

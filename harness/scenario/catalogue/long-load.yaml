@@ -8,6 +8,9 @@ steps:
   - writes: 250
   - writes: 300
   - restart: all
+  - await: {ready, expect: any}
+  - read: everywhere
+  - read: {expect: any}
   - writes: 2
   - await: ready
   - read: everywhere

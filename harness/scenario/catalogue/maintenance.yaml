@@ -5,6 +5,8 @@ steps:
   - maintain: node
   - writes: 3
   - restart: node
+  - await: {ready: node, expect: any}
+  - read: {via: node}
   - writes: 2
   - await: ready
   - read: everywhere

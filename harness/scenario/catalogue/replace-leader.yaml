@@ -10,6 +10,9 @@ steps:
   - await: ready
   - writes: 2
   - restart: all
+  - await: {ready, expect: any}
+  - read: everywhere
+  - read: {expect: any}
   - writes: 2
   - await: ready
   - read: everywhere

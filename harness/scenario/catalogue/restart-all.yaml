@@ -5,6 +5,9 @@ steps:
   - kill: all
   - load: off
   - start
+  - await: {ready, expect: any}
+  - read: everywhere
+  - read: {expect: any}
   - writes: 3
   - await: ready
   - read: everywhere

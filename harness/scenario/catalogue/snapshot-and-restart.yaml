@@ -3,6 +3,9 @@ steps:
   - await: snapshot
   - writes: 3
   - restart: all
+  - await: {ready, expect: any}
+  - read: everywhere
+  - read: {expect: any}
   - writes: 2
   - await: ready
   - read: everywhere

@@ -10,6 +10,8 @@ steps:
   - writes: {count: 36, via: old, expect: any}
   - await: new-leader
   - await: {snapshot: leader}
+  # The new leader must give up its old requests, or one of them repairs the log after the heal.
+  - await: 6s
   - heal
   - await: 1s
   - kill: follower except old
