@@ -63,6 +63,10 @@ struct Wish {
   NodeId node;
 };
 
+bool leaves_too_few(const Membership& members, Wish wish) {
+  return takes_a_vote(members, wish.change, wish.node) && members.voters.size() <= kLeastVoters;
+}
+
 class Members final : public Nemesis {
  public:
   Members(const NemesisContext& context, std::unique_ptr<MembershipPower> power, bool proposes_cuts)
@@ -121,6 +125,8 @@ class Members final : public Nemesis {
       failure = "another change is under way";
     } else if (op.f == kCutAndChange) {
       failure = co_await cut_and_change(wishes.front(), done.value);
+    } else if (op.f == kBeginChange && leaves_too_few(known_, wishes.front())) {
+      failure = "too few voters";  // Nobody would hear of this once the change has begun.
     } else if (op.f == kBeginChange) {
       co_await begin(std::move(wishes));
     } else {
@@ -216,9 +222,7 @@ class Members final : public Nemesis {
     Membership then = known_;
     std::vector<Task<Result<void>>> changes;
     for (const auto& [change, node] : wishes) {
-      if (takes_a_vote(then, change, node) && then.voters.size() <= kLeastVoters) {
-        co_return "too few voters";
-      }
+      if (leaves_too_few(then, {change, node})) co_return "too few voters";
       if (takes_a_vote(then, change, node)) due_.insert(node);
       // An addition may fail, and some real systems cannot grow again from a single voter.
       if (change != Change::add_voter || !context_.is_slow) apply(change, node, then);
@@ -251,7 +255,7 @@ class Members final : public Nemesis {
     auto members = co_await power_->members();
     if (members) known_ = std::move(*members);
     const bool takes_vote = takes_a_vote(known_, wish.change, wish.node);
-    if (takes_vote && known_.voters.size() <= kLeastVoters) co_return "too few voters";
+    if (leaves_too_few(known_, wish)) co_return "too few voters";
     Nodes side;
     if (parts[2].text() == kLeader) {
       const std::optional<NodeId> leader = co_await node_meant(context_, kLeader);

@@ -18,6 +18,7 @@ faultline_library(faultline_first COLD SOURCES
   run_series.cpp
   scenario_tests.cpp
   schedule_folder.cpp
+  test_files.cpp
   search_options.cpp
   LINK faultline_search)
 add_executable(faultline-first first_main.cpp)

@@ -7,10 +7,13 @@
 
 #include "checkers/models/models.hpp"
 #include "checkers/transactions/levels.hpp"
+#include "harness/core/disk_power.hpp"
+#include "harness/core/point.hpp"
 #include "harness/import/judgement/transaction_judgement.hpp"
 #include "harness/registry/registry.hpp"
 #include "harness/registry/target_folders.hpp"
 #include "harness/registry/workloads/read_write_workloads.hpp"
+#include "harness/scenario/language.hpp"
 #include "harness/scenario/scenario_reader.hpp"
 #include "harness/scenario/shipped_files.hpp"
 
@@ -93,13 +96,40 @@ Section scenarios_section() {
   return section;
 }
 
+// Returns the values of the step's field `fault`, if it takes one of a few words.
+std::vector<std::string> faults_of(const scenario::Verb& verb) {
+  if (verb.name == "disk") return {kDiskFaults.begin() + 1, kDiskFaults.end()};
+  if (verb.name == "disk-corruption") return {kDiskDamages.begin(), kDiskDamages.end()};
+  if (verb.name == "file-damage") return {kFileDamages.begin(), kFileDamages.end()};
+  std::vector<std::string> names;
+  if (verb.nemesis != kPointNemesis) return names;
+  for (const PointFault fault : all_point_faults()) names.push_back(fault.name());
+  return names;
+}
+
+Section steps_section() {
+  Section section{"steps", {}};
+  const auto add = [&section](std::string_view name, const scenario::Verb& verb) {
+    const std::vector<std::string> fields = verb.field_names();
+    const std::vector<std::string> faults = faults_of(verb);
+    std::string doc =
+        fields.empty() ? "no fields" : fmt::format("fields: {}", fmt::join(fields, ", "));
+    if (!faults.empty()) doc += fmt::format("; faults: {}", fmt::join(faults, ", "));
+    section.rows.push_back({std::string(name), doc, {{"fields", fields}, {"faults", faults}}});
+  };
+  for (const scenario::Verb& verb : scenario::verbs()) add(verb.name, verb);
+  add("write", scenario::verb_of({"write"}));  // Every function of a workload has these fields.
+  return section;
+}
+
 // Every option of every command, from the list that the parser goes by.
 Section options_section(const Command& program) {
   Section section{"options", {}};
   const auto add = [&](const std::string& name, const Command& command) {
     for (const Option& option : command.options) {
-      section.rows.push_back(
-          {fmt::format("{} {}", name, option.usage()), option.full_doc(), {{"command", name}}});
+      section.rows.push_back({fmt::format("{} {}", name, option.usage()),
+                              option.full_doc(),
+                              {{"command", name}, {"group", option.group}}});
     }
   };
   for (const Command& command : program.commands) {
@@ -150,6 +180,7 @@ std::vector<Section> sections(const Command& program) {
   }
   all.push_back(std::move(settings));
   all.push_back(scenarios_section());
+  all.push_back(steps_section());
   all.push_back(options_section(program));
   return all;
 }

@@ -96,12 +96,24 @@ std::string wrong_size(const TestPlan& plan) {
                      target.nodes);
 }
 
-}  // namespace
-
-bool has_yaml_name(const std::string& file) {
-  const std::filesystem::path extension = std::filesystem::path(file).extension();
-  return extension == ".yaml" || extension == ".yml";
+// A file may have both the need and such an option, since a sweep tries each scenario in a gentler
+// form, too. But an option for a whole folder or catalogue must not empty a test of its meaning.
+std::optional<StepObstacle> obstacle_of(const Scenario& file, const TestPlan& plan,
+                                        const PlanOptions& typed) {
+  const auto is_added = [&](const std::string& option) {
+    return typed.is_typed("--" + option) &&
+           std::ranges::count(file.options, option, &scenario::Field::name) == 0;
+  };
+  const bool loses_nothing =
+      is_added("gentle-kills") || (is_added("power-failure") && plan.power_failure == "none");
+  if (!loses_nothing || std::ranges::count(file.needs, kPowerFailures) == 0)
+    return find_obstacle(file, plan);
+  return StepObstacle{file.position_of_needs,
+                      "it needs power failures, which --gentle-kills and --power-failure none "
+                      "switch off"};
 }
+
+}  // namespace
 
 ScenarioTest open_scenario(const std::string& name, const PlanOptions& typed) {
   Scenario file = read_named(name);
@@ -115,7 +127,7 @@ ScenarioTest open_scenario(const std::string& name, const PlanOptions& typed) {
       refuse_at(name, last, plan.error().message);
   }
   if (!plan) throw UsageError(printable(name) + ": " + plan.error().message);
-  if (const auto obstacle = find_obstacle(file, *plan))
+  if (const auto obstacle = obstacle_of(file, *plan, typed))
     refuse_at(name, obstacle->position, obstacle->what);
   return {options, {.plan = *plan, .random = true, .runs = file.runs}};
 }
@@ -143,7 +155,7 @@ std::vector<NamedTest> catalogue_tests(const PlanOptions& typed) {
     if (!plan) {
       test.why_skipped = plan.error().message;
     } else {
-      const auto obstacle = find_obstacle(file, *plan);
+      const auto obstacle = obstacle_of(file, *plan, typed);
       test.why_skipped = obstacle ? obstacle->what : missing_promise(file, *plan);
       if (test.why_skipped.empty() && !typed.is_typed("--nodes"))
         test.why_skipped = wrong_size(*plan);

@@ -14,8 +14,6 @@ struct ScenarioTest {
   ScheduledTest test;   // for the first seed
 };
 
-bool has_yaml_name(const std::string& file);
-
 // `name` is a file, or a scenario of the catalogue. Throws UsageError with the line and the column
 // of the first mistake, or of the first step that the target cannot play.
 ScenarioTest open_scenario(const std::string& name, const PlanOptions& typed);

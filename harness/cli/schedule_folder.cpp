@@ -4,7 +4,6 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <filesystem>
 #include <nlohmann/json.hpp>
 #include <utility>
 #include <vector>
@@ -12,6 +11,7 @@
 #include "harness/cli/accepted_failures.hpp"
 #include "harness/cli/flag_values.hpp"
 #include "harness/cli/run_line.hpp"
+#include "harness/cli/test_files.hpp"
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/own_command.hpp"
 #include "harness/core/tools/utf8.hpp"
@@ -22,53 +22,26 @@
 #include "harness/session/report_json.hpp"
 #include "harness/session/schedule_file.hpp"
 #include "harness/session/standard_output.hpp"
-#include "harness/yaml/yaml_node.hpp"
 
 namespace faultline::cli {
 namespace {
 
-namespace fs = std::filesystem;
-
-// A folder of schedules may have other YAML files, such as one of Compose.
-bool has_steps(const fs::path& file) {
-  const Result<Source> source = Source::open(file);
-  const auto root = source ? parse_yaml(std::string(source->text()), {}) : source.error();
-  return root ? root->has("steps") : !source || source->text().find("steps:") != std::string::npos;
-}
-
-std::vector<std::string> tests_in(const ScheduleFolderOptions& options) {
-  const std::string& folder = options.folder;
-  const char* const flag = options.is_of_scenarios ? "--scenario" : "--schedules";
-  std::error_code error;
-  std::vector<std::string> files;
-  for (fs::recursive_directory_iterator entry(folder, error), end; !error && entry != end;
-       entry.increment(error)) {
-    const fs::path& file = entry->path();
-    if (file.extension() == ".jsonl" ||
-        (has_yaml_name(file) && (options.is_of_scenarios || has_steps(file))))
-      files.push_back(file.string());
-  }
-  if (error) {
-    throw UsageError(fmt::format("{} {}: {}", flag, printable(folder), error.message()));
-  }
-  if (files.empty())
-    refuse(flag, folder, "a folder with schedules, named *.jsonl, or scenarios, named *.yaml");
-  std::ranges::sort(files);
-  return files;
-}
-
 std::vector<NamedTest> read_all(const ScheduleFolderOptions& options) {
   std::vector<NamedTest> tests;
   std::vector<std::string> mistakes;
-  const std::vector<std::string> files = tests_in(options);
-  if (std::ranges::none_of(files, has_yaml_name)) options.refuse_plan_flags();
+  const std::vector<TestFile> files = test_files_in(options.folder, options.is_of_scenarios);
+  if (files.empty()) {
+    refuse(options.is_of_scenarios ? "--scenario" : "--schedules", options.folder,
+           "a folder with schedules, named *.jsonl, or scenarios, named *.yaml");
+  }
+  if (std::ranges::none_of(files, &TestFile::is_scenario)) options.refuse_plan_flags();
   Fields flags = options.plan.given();
   flags.erase("--versions");
-  if (!flags.empty() && !std::ranges::all_of(files, has_yaml_name))
+  if (!flags.empty() && !std::ranges::all_of(files, &TestFile::is_scenario))
     fmt::print(stderr, "note: only the scenarios take {}; a schedule has its own plan\n",
                fmt::join(flags, ", "));
-  for (const std::string& file : files) {
-    if (has_yaml_name(file)) {
+  for (const auto& [file, is_scenario] : files) {
+    if (is_scenario) {
       try {
         tests.push_back(named_test(file, open_scenario(file, options.plan)));
       } catch (const UsageError& mistake) {

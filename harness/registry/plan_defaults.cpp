@@ -73,6 +73,10 @@ const Pool& pool_of_cluster(const TestPlan& plan, const TargetEntry& target) {
 std::string_view missing_field(const TestPlan& plan, const Fields& fields) {
   const Result<TestPlan> made = complete_plan(plan, fields);
   const std::string_view field = made ? first_difference(plan, *made) : "--workload";
+  // No flag switches gentle kills off, but they are not the default if this one is given.
+  if (field == "--gentle-kills" && !plan.kills_gently && !fields.contains("--power-failure") &&
+      plan.power_failure != "none")
+    return "--power-failure";
   // No flag can leave these to the workload. But the seed draws them only with the faults.
   const bool is_of_shape =
       field == "--key-count" || field == "--max-txn-length" || field == "--max-writes-per-key";

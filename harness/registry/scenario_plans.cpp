@@ -54,16 +54,24 @@ class DryRun {
     if (needs_leader && !parts_.target->has_leader()) return lacks("leader");
     const Result<Roles> roles = cast_.assign(step, rng_);
     if (!roles) return fmt::format("{} among {} nodes", roles.error().message, cast_.all().size());
-    for (const auto& [field, groups] : *roles) {
-      for (const NodeSet& nodes : groups) {
-        if (*nodes.rbegin() >= plan_.nodes) return "there is no node " + node_name(*nodes.rbegin());
-      }
+    for (const Field& field : step.fields) {
+      const NodeSet named = nodes_of(names_nodes(step, field) ? plain_text(field.value) : "");
+      if (!named.empty() && *named.rbegin() >= plan_.nodes)
+        return "there is no node " + node_name(*named.rbegin());
     }
     const Verb::Kind kind = verb_of(step).kind;
     const bool is_fault = kind == Verb::Kind::fault || kind == Verb::Kind::action;
     if ((is_fault || is_wait) && !cast_.all().empty()) cast_.see_event(*cast_.all().rbegin());
     has_drawn_ |= is_drawn(step, load_);
     has_literal_ |= is_literal(step, load_) && step.has("value");
+    drops_value_ |= is_drawn(step, load_) && step.has("value");
+    expects_result_ |= step.has("returns");
+    if (drops_value_ && expects_result_) {
+      return fmt::format(
+          "the workload {} chooses the values of 'write', so no result can be expected; call one "
+          "of its own functions instead",
+          plan_.workload);
+    }
     if (has_drawn_ && has_literal_ && !load_.has_keys()) {
       return fmt::format(
           "the workload {} has no keys, so its own operations cannot be mixed with "
@@ -115,8 +123,8 @@ class DryRun {
     if (step.has("key") && !load_.has_keys())
       return "the workload " + plan_.workload + " has no keys";
     const std::string_view object = parts_.workload->object();
-    const Op op = invocation(Symbol::of(step.verb), step.get("value"), 0);
-    const kv::Function* const function = kv::find_function(object, step.verb);
+    const Op op = invocation(function_of(step, load_), step.get("value"), 0);
+    const kv::Function* const function = kv::find_function(object, op.f.name());
     if (function == nullptr || kv::command_of(object, op)) return "";
     return fmt::format("'{}' cannot take {}; expected {}", step.verb, op.value.to_string(),
                        function->arguments == 1 ? "a whole number" : "a list, as a history has it");
@@ -131,13 +139,19 @@ class DryRun {
       return fmt::format("no nemesis has the function '{}'", name);
     if (step.verb == "lag" && roles.at("nodes").front().size() > 1)
       return "only one node can lag at a time";
-    if (!is_available(step, parts_)) return lacks("members." + std::string(verb_of(step).change));
+    if (!is_available(step, parts_)) {
+      if (step.verb == "demote") return "Faultline cannot make learners of this target's nodes";
+      return lacks("members." + std::string(verb_of(step).change));
+    }
     // Each item of a list is a choice of the seed.
     for (const Value& fault : step.get("fault", "").items()) {
       Step one = step;
       for (Field& field : one.fields) field.value = field.name == "fault" ? fault : field.value;
       const std::vector<Op> ops = ops_of(one, roles, cast_, parts_, rng_);
-      if (ops.empty() && step.verb == "maintain") return lacks("faults") + " for an operator";
+      if (ops.empty() && step.verb == "maintain")
+        return lacks("faults") + " for an operator that need no heal and are on by default";
+      if (ops.empty() && step.verb == "packet" && plan_.nodes == 1)
+        return "a single node has no links to other nodes; name 'clients' as one end";
       for (const Op& op : ops) {
         if (std::string why = parts_.nemesis->objection(op); !why.empty()) return why;
       }
@@ -153,6 +167,8 @@ class DryRun {
   Rng rng_{0};
   bool has_drawn_ = false;
   bool has_literal_ = false;
+  bool drops_value_ = false;
+  bool expects_result_ = false;
 };
 
 bool has_load_before_strike(const std::vector<Step>& steps) {
@@ -172,8 +188,9 @@ void fit_to_trap(const Scenario& scenario, const Fields& given, TestPlan& plan,
   // A hold shows a race only if other threads have work meanwhile.
   if (has_load_before_strike(scenario.steps) && std::ranges::count(plan.avoided, kHoldNemesis) == 0)
     nemeses.emplace(kHoldNemesis);
-  if (!given.contains("--gentle-kills"))
-    plan.kills_gently = std::ranges::count(scenario.needs, kPowerFailures) == 0;
+  const bool loses_writes = std::ranges::count(scenario.needs, kPowerFailures) > 0 ||
+                            (given.contains("--power-failure") && plan.power_failure != "none");
+  if (!given.contains("--gentle-kills")) plan.kills_gently = !loses_writes;
 }
 
 // Every node needs clients. Some workloads let only the first client of a key write. So the groups
@@ -251,6 +268,10 @@ std::optional<StepObstacle> find_obstacle(const scenario::Scenario& scenario,
                         fmt::format("no target can promise '{}'; {}", printable(need),
                                     scenario::suggestion(need, known))};
   }
+  if (std::ranges::count(scenario.needs, kPowerFailures) > 0 && !plan.is_in_virtual_time()) {
+    return StepObstacle{scenario.position_of_needs,
+                        "power fails only in virtual time; add --env virtual"};
+  }
   const std::vector<const scenario::Step*> steps = all_steps(scenario.steps);
   Result<Parts> parts = assemble(plan);
   if (!parts) {
@@ -286,8 +307,6 @@ std::string missing_promise(const scenario::Scenario& scenario, const TestPlan& 
     const bool is_needed = std::ranges::count(scenario.needs, hardship.name) > 0;
     if (is_needed && hardship.name == kMinorityDown && plan.nodes < 3)
       return "it needs three nodes";
-    if (is_needed && hardship.name == kPowerFailures && !plan.is_in_virtual_time())
-      return "power fails only in virtual time";
     if ((is_needed && survival.excludes(ingredient)) ||
         (std::ranges::count(plan.nemeses, ingredient) > 0 && !is_drawn(ingredient)))
       return fmt::format("'survives' of the target lacks '{}'", hardship.name);

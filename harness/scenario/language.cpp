@@ -7,6 +7,7 @@
 #include <charconv>
 #include <cmath>
 #include <functional>
+#include <utility>
 
 #include "harness/core/tools/closest_name.hpp"
 #include "harness/core/tools/trimmed.hpp"
@@ -30,18 +31,28 @@ std::int64_t read_count(std::string_view text) {
   return end == text.end() && count <= kMaxCount ? count : -1;
 }
 
+Duration unit_of(std::string_view word, Duration election) {
+  if (word == "ms") return kMillisecond;
+  if (word == "s") return kSecond;
+  if (word == "m" || word == "min") return 60 * kSecond;
+  return word == "e" ? election : 0;
+}
+
+// A time may have several parts, as in "1m30s".
 Duration read_time(std::string_view text, Duration election) {
-  double number = -1;
-  const char* const end =
-      std::from_chars(text.begin(), text.end(), number, std::chars_format::fixed).ptr;
-  const std::string_view word = trimmed({end, text.end()});
-  const Duration unit = word == "ms"                   ? kMillisecond
-                        : word == "s"                  ? kSecond
-                        : word == "m" || word == "min" ? 60 * kSecond
-                        : word == "e"                  ? election
-                                                       : 0;
-  const double time = number * static_cast<double>(unit);
-  return unit > 0 && time >= 0 && time <= 3600.0 * kSecond ? std::llround(time) : -1;
+  double total = text.empty() ? -1 : 0;
+  for (Duration larger = kNever; !text.empty();) {
+    double number = -1;
+    const char* const end =
+        std::from_chars(text.begin(), text.end(), number, std::chars_format::fixed).ptr;
+    const char* const next =
+        std::find_if(end, text.end(), [](char c) { return c >= '0' && c <= '9'; });
+    const Duration unit = unit_of(trimmed({end, next}), election);
+    if (unit == 0 || unit >= std::exchange(larger, unit) || number < 0) return -1;
+    total += number * static_cast<double>(unit);
+    text = {next, text.end()};
+  }
+  return total >= 0 && total <= 3600.0 * kSecond ? std::llround(total) : -1;
 }
 
 }  // namespace
@@ -77,7 +88,7 @@ std::span<const Verb> verbs() {
       {"wipe", fault, "nodes!", "wipe", "wipe"},
       {"lag", fault, "nodes!", "lag", "lag"},
       {"strike", fault, "at nodes fault count delay expect", "point", "strike"},
-      {"trap", fault, "at! nodes fault count delay expect", "point", "set-trap"},
+      {"trap", fault, "at! nodes fault count delay expect afterwards", "point", "set-trap"},
       {"nemesis", fault, "function value expect"},
       {"hand-over", action, "nodes! expect wait", "membership", "change-members", "lead"},
       {"add-member", action, "nodes! expect wait", "membership", "change-members", "add-voter"},
@@ -103,6 +114,12 @@ const Verb& verb_of(const Step& step) {
 
 std::string Verb::main_field() const {
   return std::string(fields.substr(0, fields.find_first_of("! ")));
+}
+
+std::vector<std::string> Verb::field_names() const {
+  std::string names(fields);
+  std::erase(names, '!');
+  return words_of(names);
 }
 
 std::vector<std::string> words_of(std::string_view text) {

@@ -33,6 +33,7 @@ struct Verb {
   std::string_view change = {};    // of the members
 
   std::string main_field() const;
+  std::vector<std::string> field_names() const;
 };
 
 std::span<const Verb> verbs();
@@ -72,7 +73,7 @@ inline constexpr std::int64_t kMaxCount = 100'000;
 
 // Reads "3" or "2..5". These return nullopt if the value is anything else, or too large.
 std::optional<Range> count_in(const Value& value);
-// Reads "300ms", "1.5m" or "1s..2s", up to an hour. "2e" is twice `election`, unless that is 0.
+// Reads "300ms", "1m30s" or "1s..2s", up to an hour. "2e" is twice `election`, unless that is 0.
 std::optional<Range> time_in(const Value& value, Duration election = 0);
 // Reads "elections <= 2", and returns the numbers that meet it.
 std::optional<Range> elections_in(const Value& value);

@@ -40,12 +40,6 @@ Value value_in(const YamlNode& node) {
   return items;
 }
 
-std::vector<std::string> fields_of(const Verb& verb) {
-  std::string fields(verb.fields);
-  std::erase(fields, '!');
-  return words_of(fields);
-}
-
 bool takes_steps(const Verb& verb) {
   return verb.kind == Verb::Kind::group || verb.name == "trap";
 }
@@ -66,7 +60,7 @@ const YamlNode& verb_among(const YamlNode& map) {
     const Verb& verb = verb_of({key.key});
     if (is_among(key.key, kFieldsOfSearch)) return -1;
     int count = 0;
-    for (const std::string& field : fields_of(verb))
+    for (const std::string& field : verb.field_names())
       count += field != key.key && map.has(field) ? 1 : 0;
     return count + (takes_steps(verb) && key.key != "steps" ? 1 : 0);
   };
@@ -213,7 +207,7 @@ class ScenarioReader {
       if (names_nodes(step, field)) check_nodes(step, field);
       step.verb == "name" ? add_name(field) : check_value(field);
     }
-    for (const std::string& field : fields_of(verb)) {
+    for (const std::string& field : verb.field_names()) {
       if (is_among(field + "!", verb.fields)) need(step, field);
     }
     if (verb.kind == Verb::Kind::group && step.steps.empty()) need(step, "steps");
@@ -221,6 +215,10 @@ class ScenarioReader {
     if (step.verb == "nemesis" && !is_of_search_) need(step, "function");
     if (is_among(step.verb, "cut connect packet")) check_links(step);
     if (step.verb == "await") check_wait(step);
+    if (step.has("delay") && std::ranges::count(step.get("fault").items(), Value("delay")) == 0)
+      refuse(step.find("delay")->position, "only 'fault: delay' has a length");
+    if (step.has("afterwards") && !step.steps.empty())
+      refuse(step.position, "the trap's own steps replace the later ones; leave 'afterwards' out");
     if (verb.kind != Verb::Kind::operation && step.get("expect") == Value("fail"))
       refuse(step.position, "only an operation of a client can expect to fail; 'any' allows it");
     if (step.has("returns") && step.get("expect") == Value("fail"))
@@ -233,12 +231,12 @@ class ScenarioReader {
   }
 
   static void check_is_known(const Step& step, const Field& field) {
-    const std::vector<std::string> known = fields_of(verb_of(step));
+    const std::vector<std::string> known = verb_of(step).field_names();
     if (std::ranges::count(known, field.name) > 0) return;
     std::vector<std::string> names;
     for (const Verb& verb : verbs()) names.emplace_back(verb.name);
     const auto has_it = [&](const Verb& verb) {
-      return field.name == "steps" || std::ranges::count(fields_of(verb), field.name) > 0;
+      return field.name == "steps" || std::ranges::count(verb.field_names(), field.name) > 0;
     };
     // The mistake is more likely in the verb, as in "awiat: {ready: old}".
     if (verb_of(step).name.empty() && step.verb != "write" &&
@@ -295,6 +293,8 @@ class ScenarioReader {
     };
     const auto count = count_in(field.value);
     takes("times keep", count.has_value(), "a number up to 100000, or a range such as 2..5");
+    takes("times", count && count->max > 0, "a number above 0, or the steps are never played");
+    takes("afterwards", field.value.is_text() && is_among(text, "ok any"), "ok or any");
     takes("count writes", (count && count->min > 0) || field.value.is_nothing(),
           "a number from 1 to 100000, or a range such as 2..5");
     takes("time within delay", time_in(field.value, is_of_search_ ? 1000 : 0).has_value(),

@@ -79,7 +79,9 @@ class ScriptedRun final : public Director {
       if (is_surveyed()) surveyor_->begin_step(i + 1, stage_.now(), player_.cast());
       const bool has_happened = co_await player_.play_next(step);
       end_surveyed_step();
-      if (!has_happened) co_return;
+      if (has_happened) continue;
+      co_await player_.repeat_after_first_write(scenario());
+      co_return;
     }
     if (trap_ != nullptr) co_await player_.await_strike(*trap_);
   }

@@ -12,7 +12,9 @@ faultline_library(faultline_verdict COLD SOURCES
   crashes/node_deaths.cpp
   crashes/programming_errors.cpp
   crashes/tracebacks.cpp
+  election_count.cpp
   excuses.cpp
+  expected_result.cpp
   failures.cpp
   health.cpp
   injected_faults.cpp

@@ -105,17 +105,19 @@ bool is_plain_write(const Op& op) {
 }
 
 // If a scenario gave up while writes were still failing, this returns the time from the last
-// answered write until then.
+// answered write until then. A scenario that was played twice may give up twice.
 std::optional<Standstill> standstill_before_giving_up(const History& history) {
   bool is_failing = false;
   Time answered = 0;
+  std::optional<Standstill> last;
   for (const Op& op : history) {
-    if (op.f == kMissedStep && is_failing) return Standstill{answered, op.time};
+    if (op.f == kMissedStep && is_failing && (!last || last->from != answered))
+      last = Standstill{answered, op.time};
     if (op.type == OpType::invoke || !is_plain_write(op)) continue;
     is_failing = !is_answer(op);
     if (!is_failing) answered = op.time;
   }
-  return std::nullopt;
+  return last;
 }
 
 // Returns the nodes that a partition cuts off from a majority in both directions, if it leaves the

@@ -10,18 +10,12 @@
 #include "harness/core/scenario_op.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/verdict/conclusion.hpp"
+#include "harness/verdict/election_count.hpp"
+#include "harness/verdict/expected_result.hpp"
 #include "harness/verdict/kinds.hpp"
 
 namespace faultline {
 namespace {
-
-// The members of a set come in any order.
-Value comparable_result(const Value& value, const CheckedRun& run) {
-  if (!run.plan.workload.starts_with("set")) return value;
-  Value::List items = value.items();
-  std::sort(items.begin(), items.end());
-  return items;
-}
 
 // Returns how the operation of a kExpectOutcome differs from it, or an empty text.
 std::string unexpected_outcome(const CheckedRun& run, const Value::List& parts, Finding& finding) {
@@ -41,8 +35,9 @@ std::string unexpected_outcome(const CheckedRun& run, const Value::List& parts, 
                                    : "";
   }
   if (parts[3] == Value("fail")) return "it succeeded";
-  if (parts.size() < 5 || comparable_result(done->value, run) == comparable_result(parts[4], run))
-    return "";
+  const bool is_set = run.plan.workload.starts_with("set") || run.plan.workload.ends_with("-set") ||
+                      run.plan.workload == "broadcast";
+  if (parts.size() < 5 || is_expected_result(parts[4], done->value, is_set)) return "";
   return "it returned " + done->value.to_string();
 }
 
@@ -61,6 +56,64 @@ std::optional<Doubt> wait_in_vain(const History& history) {
                                      to_seconds(failed->time), failed->error.name()))};
 }
 
+class StepJudge {
+ public:
+  explicit StepJudge(const CheckedRun& run) : run_(run) {}
+
+  void see(const Op& op) {
+    elections_.see(op);
+    if (op.type != OpType::invoke || !is_of_scenario(op.f)) return;
+    is_excused_ |= op.f == kExcuseExpectations;
+    const Value::List parts = op.value.items();
+    if (parts.size() < 2 || !parts[0].is_text()) return;
+    Finding finding{.kind = run_kind::kUnmetExpectation,
+                    .identity = printable(parts[0].text()),
+                    .time = op.time};
+    if (op.f == kMissedStep && parts[1].is_text()) {
+      if (parts.size() > 2) return blame(std::move(finding), parts[1].text());
+      return doubt(finding.identity + " did not happen: " + printable(parts[1].text()));
+    }
+    if (parts.size() < 3 || !parts[1].is_integer() || !parts[2].is_integer()) return;
+    if (op.f == kExpectElections)
+      return judge_elections(std::move(finding), parts[1].integer(), parts[2].integer());
+    const std::string how = op.f == kExpectOutcome ? unexpected_outcome(run_, parts, finding) : "";
+    if (!how.empty()) blame(std::move(finding), how);
+  }
+
+  Report report() && { return conclude("steps", std::move(findings_), std::move(doubts_)); }
+
+ private:
+  void doubt(std::string reason) { doubts_.push_back({DoubtKind::incomplete, std::move(reason)}); }
+
+  void blame(Finding finding, const std::string& how) {
+    finding.reason = fmt::format("{} is not met: {}", finding.identity, printable(how));
+    if (is_excused_) return doubt(finding.reason + "; the trap's fault may explain that");
+    if (std::ranges::count(findings_, finding.identity, &Finding::identity) == 0)
+      findings_.push_back(std::move(finding));
+  }
+
+  void judge_elections(Finding finding, std::int64_t min, std::int64_t max) {
+    const std::optional<ElectionCount::Bounds> count = elections_.take();
+    if (!count) return doubt(finding.identity + " cannot be judged: no leader was seen");
+    // The simulator marks every leader.
+    const std::int64_t most = run_.has_programs() ? count->possible : count->seen;
+    if (count->seen > max || most < min) {
+      blame(std::move(finding), fmt::format("the number of elections was {}", count->seen));
+    } else if (count->seen < min || most > max) {
+      doubt(
+          fmt::format("{} cannot be judged: the term rose by {}, but only {} of these elections "
+                      "had a winner that Faultline saw",
+                      finding.identity, most, count->seen));
+    }
+  }
+
+  const CheckedRun& run_;
+  ElectionCount elections_;
+  bool is_excused_ = false;
+  std::vector<Finding> findings_;
+  std::vector<Doubt> doubts_;
+};
+
 }  // namespace
 
 std::optional<Report> check_steps(const CheckedRun& run) {
@@ -71,33 +124,11 @@ std::optional<Report> check_steps(const CheckedRun& run) {
     const auto doubt = run.plan.requires_waits ? wait_in_vain(run.history) : std::nullopt;
     return doubt ? std::optional(conclude("steps", {}, {*doubt})) : std::nullopt;
   }
-  std::vector<Finding> findings;
-  std::vector<Doubt> doubts;
-  std::int64_t elections = -1;  // The first leader does not count.
+  StepJudge judge(run);
   for (const Op& op : run.history) {
-    if (!op.is_nemesis() || op.type != OpType::invoke) continue;
-    if (op.f == f::kLeader) ++elections;
-    const Value::List parts = is_of_scenario(op.f) ? op.value.items() : Value::List();
-    if (parts.size() < 2 || !parts[0].is_text()) continue;
-    const std::string step = printable(parts[0].text());
-    if (op.f == kMissedStep && parts[1].is_text())
-      doubts.push_back(
-          {DoubtKind::incomplete, step + " did not happen: " + printable(parts[1].text())});
-    if (parts.size() < 3 || !parts[1].is_integer() || !parts[2].is_integer()) continue;
-    Finding finding{.kind = run_kind::kUnmetExpectation, .identity = step, .time = op.time};
-    std::string how = op.f == kExpectOutcome ? unexpected_outcome(run, parts, finding) : "";
-    if (op.f == kExpectElections && elections < 0) {
-      doubts.push_back({DoubtKind::incomplete, step + " cannot be judged: no leader was seen"});
-    } else if (op.f == kExpectElections) {
-      if (elections < parts[1].integer() || elections > parts[2].integer())
-        how = fmt::format("the number of elections was {}", elections);
-      elections = 0;
-    }
-    finding.reason = fmt::format("{} is not met: {}", step, printable(how));
-    if (!how.empty() && std::ranges::count(findings, step, &Finding::identity) == 0)
-      findings.push_back(std::move(finding));
+    if (op.is_nemesis()) judge.see(op);
   }
-  return conclude("steps", std::move(findings), std::move(doubts));
+  return std::move(judge).report();
 }
 
 }  // namespace faultline

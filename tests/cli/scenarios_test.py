@@ -7,6 +7,34 @@ from scratch_target import ScratchTarget, main
 
 ROOT = Path(__file__).resolve().parents[2]
 DEPOSED = re.findall(r"```yaml\n(.*?)```", (ROOT / "docs/scenarios.md").read_text(), re.DOTALL)[0]
+# The data are on the first node, to which the others redirect. `loads-late` reads its file only at
+# the first write, and `needs-all` takes writes only if it reaches every node.
+STORE = """
+import http.server, os, socket, socketserver, sys
+flaw, addresses = sys.argv[1], sys.argv[2].split(",")
+data = {}
+class Handler(http.server.BaseHTTPRequestHandler):
+    def do_GET(self):
+        key, *value = self.path[1:].split("/")
+        try:
+            for address in addresses[1:] if value and flaw == "needs-all" else ():
+                socket.create_connection((address, 7000), 0.5).close()
+        except OSError:
+            return self.send_error(503)
+        is_first = self.connection.getsockname()[0] == addresses[0]
+        if value and is_first:
+            with open("log", "a") as log:
+                print(key, *value, file=log, flush=True)
+                os.fsync(log.fileno())
+            os.fsync(os.open(".", os.O_RDONLY))
+            data.update(line.split() for line in open("log"))
+        self.send_response(307 if not is_first else 200 if key in data else 404)
+        self.send_header("Location", f"http://{addresses[0]}:7000{self.path}")
+        self.end_headers()
+        self.wfile.write(data.get(key, "").encode())
+socketserver.ThreadingTCPServer.allow_reuse_address = True
+socketserver.ThreadingTCPServer(("", 7000), Handler).serve_forever()
+"""
 STALE = "test --scenario deposed.yaml --bug follower-read"
 
 
@@ -61,6 +89,11 @@ class Simulated(WithFile):
                 ("steps:\n  - isolat: leader", "2:5: .*did you mean 'isolate'"),
                 ("steps:\n  - write: one", "2:5: .*whole number"),
                 ("steps:\n  - kill: n4", "2:5: there is no node n4"),
+                ("steps:\n  - kill: all except n9", "2:5: there is no node n9"),
+                ("nodes: 1\nsteps: [packet: loss 5%]", "2:9: a single node has no links"),
+                ("env: local\nneeds: power-failures\nsteps: [read]", "2:1: .*--env virtual"),
+                ("env: local\npower-failure: any\nsteps: [read]", "2:1: .*--env virtual"),
+                ("workload: queue\nsteps: [write: 7, dequeue: {returns: 7}]", "2:.*chooses the"),
                 ("steps:\n  - kill: [follower, follower, follower]", "2:5: no node is left"),
                 ("steps:\n  - read\n  - stop: leader", "3:5: stop"),
                 ("steps:\n  - packet: lost", "2:5: .*lost"),
@@ -89,6 +122,17 @@ class Simulated(WithFile):
         self.write("known", "\n".join(self.result(STALE, 1)["failures"]))
         self.run_program("test --schedules t --known-failures known")
         self.run_program("test --scenario t", 254)
+
+    def test_a_folder_runs_or_names_every_file(self):
+        failing = json.dumps({"steps": [{"write": 1}, {"read": {"returns": 5}}]})
+        for name in "t/a.json", "t/B.YAML", "elsewhere/c.yml", "t/d.txt":
+            self.write(name, failing)
+        self.write("t/target.json", "{}")
+        (self.here / "t/linked").symlink_to("../elsewhere")
+        (self.here / "t/cycle").symlink_to(".")
+        ended = self.run_program("test --scenario t", 1)
+        self.assertIn("3 of 3 scenarios (t/B.YAML, t/a.json, t/linked/c.yml)", ended.stdout)
+        self.assertRegex(ended.stderr, "skipped 2 files .*: t/d.txt, t/target.json")
 
     def test_figure_8_of_the_raft_paper(self):
         self.write("8.yaml", (ROOT / "targets/raft/figure-8.yaml").read_text())
@@ -130,6 +174,34 @@ class Programs(WithFile):
         self.run_program(command + " --serializable", 1)
         self.assertIn("byte for byte", self.run_program("replay --from-schedule", 1).stdout)
 
+    def test_an_option_does_not_switch_off_what_a_scenario_needs(self):
+        self.need_virtual_time()
+        self.describe()
+        for option in "--gentle-kills", "--power-failure none":
+            command = f"test --scenario power-failure --target kv --env virtual {option}"
+            self.assertIn("needs power failures", self.run_program(command, 254).stderr)
+
+    def describe_store(self, flaw, **fields):
+        self.need_virtual_time()
+        self.write("kv/store.py", STORE)
+        url = "http://{address}:7000/{key}"
+        self.describe(start=["/usr/bin/python3", "{target}/store.py", flaw, "{addresses}"],
+                      ready={"tcp": 7000}, workloads=["rw-register"], **fields,
+                      client={"http": {"read": {"url": url, "nothing": 404},
+                                       "write": {"url": url + "/{value}"}}})
+
+    def test_the_catalogue_reads_before_it_writes_after_a_restart(self):
+        self.describe_store("loads-late", survives=["kills", "power-failures", "shutdowns"])
+        for name in "first-start", "restart-all", "stop-all", "power-failure", "slow-restart":
+            said = self.run_program(f"test --scenario {name} --target kv --env virtual", 1).stdout
+            self.assertIn("returned nil", said)
+
+    def test_an_outage_counts_although_the_fault_came_before_the_first_write(self):
+        self.describe_store("needs-all", nodes=3, survives=["kills", "minority-down"])
+        self.write("a.yaml", "steps: [isolate: n2, writes: 1]")
+        said = self.run_program("test --scenario a.yaml --target kv --env virtual", 1).stdout
+        self.assertIn("no write succeeded for", said)
+
     def test_the_catalogue_says_what_a_folder_lacks(self):
         self.need_virtual_time()
         self.describe(nodes=3, survives=["kills"])
@@ -155,6 +227,14 @@ class Schema(WithFile):
         for row in self.result("list scenarios")["scenarios"]:
             validator.validate(yaml.safe_load(row["text"]))
         self.assertFalse(validator.is_valid({"steps": [{"read": {"vai": "all"}}]}))
+        for step in ({"writes": 0}, {"writes": "0..1"}, {"writes": "1..2"}, {"await": "1..2s"},
+                     {"await": "1s..2s"}, {"await": "1m30s"}, {"await": ".5s"}, {"compact": -1},
+                     {"repeat": 0, "steps": ["read"]}, {"repeat": "0..1", "steps": ["read"]}):
+            scenario = {"steps": ["read", step]}
+            self.write("a.yaml", json.dumps(scenario))
+            self.run_program("test --scenario a.yaml", 0 if validator.is_valid(scenario) else 254)
+        for row in self.result("list steps")["steps"]:
+            self.assertLessEqual(set(row["fields"]), set(schema["$defs"]["fields"]["properties"]))
         self.write("a.yaml", "steps: [xxxxxxxxxx]")
         said = self.run_program("test --scenario a.yaml", 254).stderr
         for verb in said.split("there are: ")[1].splitlines()[0].split(", "):

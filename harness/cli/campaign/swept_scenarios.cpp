@@ -7,6 +7,7 @@
 #include <span>
 
 #include "harness/cli/scenario_tests.hpp"
+#include "harness/cli/test_files.hpp"
 #include "harness/core/avoided.hpp"
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/stable_hash.hpp"
@@ -157,15 +158,14 @@ std::vector<std::string> scenario_files(const std::string& name) {
   std::error_code error;
   if (!std::filesystem::is_directory(name, error)) return {name};
   std::vector<std::string> files;
-  for (std::filesystem::recursive_directory_iterator entry(name, error), end;
-       !error && entry != end; entry.increment(error)) {
-    if (has_yaml_name(entry->path())) files.push_back(entry->path());
+  for (const auto& [file, is_scenario] : test_files_in(name, true)) {
+    if (is_scenario) files.push_back(file);
+    if (!is_scenario) fmt::print(stderr, "note: a sweep skips the schedule {}\n", printable(file));
   }
-  if (error || files.empty()) {
-    throw UsageError(fmt::format("--scenario {}: {}", printable(name),
-                                 error ? error.message() : "the folder has no file named *.yaml"));
+  if (files.empty()) {
+    throw UsageError(
+        fmt::format("--scenario {}: the folder has no file named *.yaml", printable(name)));
   }
-  std::ranges::sort(files);
   return files;
 }
 

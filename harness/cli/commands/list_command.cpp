@@ -74,8 +74,8 @@ void add_list_command(Command& program) {
                       {"list options", "every option of every command"}};
   command.add_value(
       "what", options->what, "WHAT",
-      "targets, environments, workloads, consistency, nemeses, models, bugs, settings, scenarios "
-      "or options (default: all)");
+      "targets, environments, workloads, consistency, nemeses, models, bugs, settings, scenarios, "
+      "steps or options (default: all)");
   command.add_flag("--markdown", options->markdown, "print Markdown tables");
   command.add_flag("--json", options->json, "print one line of JSON").group = kOutputOptions;
   command.run = [options, &program] {

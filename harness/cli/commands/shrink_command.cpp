@@ -16,6 +16,7 @@
 #include "harness/cli/plan_options.hpp"
 #include "harness/cli/scenario_tests.hpp"
 #include "harness/cli/shrink_output.hpp"
+#include "harness/cli/test_files.hpp"
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/own_command.hpp"
 #include "harness/core/tools/utf8.hpp"

@@ -22,6 +22,7 @@
 #include "harness/cli/run_series.hpp"
 #include "harness/cli/schedule_folder.hpp"
 #include "harness/cli/search_options.hpp"
+#include "harness/cli/test_files.hpp"
 #include "harness/cli/test_output.hpp"
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/own_command.hpp"

@@ -97,19 +97,32 @@ void Cast::see(const Op& done) {
     if (ends_programs && harm.kind == Harm::Kind::paused && nodes.contains(harm.node))
       harm.kind = Harm::Kind::other;
   }
-  if (done.f.name() == "lag") heal({});
+  if (done.f.name() == "lag" || kind->name == "packet") heal({});
+  if (kind->name == "packet" && done.f != cure)
+    packets_ = {done.value.items().at(0), links_of(plain_text(done.value))};
+  if (kind->name == "membership" && done.f == cure) outsiders_.clear();
   if (done.f == cure) return heal(cure_names_nodes(cure) ? nodes : NodeSet());
   if (kind->name == "membership") {
-    const Value change = done.value.items().at(0);
-    if (change == Value("lead") || nodes.size() != 1) return;
-    heal(nodes);
-    // A node whose removal was not confirmed may still vote and lead.
-    const bool is_certain = done.error.empty() && done.f != kBeginChange;
-    if (is_certain && change != Value("add-voter"))
-      harms_.push_back({*nodes.begin(), Harm::Kind::removed, cure});
+    see_change(done, nodes, cure);
   } else if (done.f.name() == kind->strike) {
     for (const NodeId node : nodes) harms_.push_back({node, harm_of(done), cure});
   }
+}
+
+void Cast::see_change(const Op& done, const NodeSet& nodes, Symbol cure) {
+  const Value change = done.value.items().at(0);
+  if (nodes.size() != 1) outsiders_.insert(nodes.begin(), nodes.end());
+  if (change == Value("lead") || nodes.size() != 1) return;
+  const NodeId node = *nodes.begin();
+  std::erase_if(harms_, [&](const Harm& harm) { return harm.cure == cure && harm.node == node; });
+  // A node whose removal was not confirmed may still vote and lead.
+  const bool is_certain = done.error.empty() && done.f != kBeginChange;
+  if (change == Value("add-voter")) {
+    if (is_certain) outsiders_.erase(node);
+    return;
+  }
+  outsiders_.insert(node);
+  if (is_certain) harms_.push_back({node, Harm::Kind::removed, cure});
 }
 
 // Takes a partition such as "isolate n1 n1>n2 n2>n1".

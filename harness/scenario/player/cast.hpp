@@ -31,6 +31,12 @@ struct Harm {
   Symbol cure;
 };
 
+// At most one packet fault is in force.
+struct PacketFault {
+  Value fault;  // as in "delay 50ms"
+  LinkSet links;
+};
+
 // Returns whether the cure takes nodes. Each other one ends all faults of its kind.
 bool cure_names_nodes(Symbol cure);
 
@@ -65,11 +71,15 @@ class Cast {
   bool has_majority() const { return !in_majority().empty(); }
   const std::vector<Harm>& harms() const { return harms_; }  // The earliest comes first.
   const LinkSet& cut() const { return cut_; }
+  const PacketFault& packets() const { return packets_; }
+  // Returns false if a step has tried to take the node's vote, and none has given it back.
+  bool is_voter(NodeId node) const { return all_.contains(node) && !outsiders_.contains(node); }
   const std::optional<Leader>& leader() const { return leader_; }  // It was the last one seen.
   bool was_latest_down() const { return was_latest_down_; }
 
  private:
   void see_cut(const std::string& partition);
+  void see_change(const Op& done, const NodeSet& nodes, Symbol cure);
   NodeSet in_majority() const;
   NodeSet nodes_with_role(const std::string& role, const NodeSet& mentioned) const;
   NodeSet find(const std::string& roles, NodeSet& mentioned, Rng& rng) const;
@@ -77,6 +87,8 @@ class Cast {
   NodeSet all_;
   std::vector<Harm> harms_;
   LinkSet cut_;
+  PacketFault packets_;
+  NodeSet outsiders_;
   std::optional<Leader> leader_;
   std::map<std::string, NodeSet> names_;
   NodeSet latest_;                // The latest fault or heal was about these nodes,

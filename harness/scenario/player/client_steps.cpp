@@ -36,10 +36,16 @@ std::string text_of_refusal(const std::optional<Stage::Performed>& last, Duratio
 
 }  // namespace
 
+Symbol function_of(const Step& step, const Load& load) {
+  static const Symbol kAdd = Symbol::of("add");
+  const bool adds = step.verb == "write" && !load.has(f::kWrite) && load.has_keys();
+  return adds ? kAdd : Symbol::of(step.verb);
+}
+
 bool is_literal(const Step& step, const Load& load) {
   if (verb_of(step).kind != Verb::Kind::operation || is_among(step.verb, "writes load"))
     return false;
-  return load.has(Symbol::of(step.verb)) && (step.verb != "write" || step.has("value"));
+  return load.has(function_of(step, load)) && (step.verb != "write" || step.has("value"));
 }
 
 bool is_drawn(const Step& step, const Load& load) {
@@ -76,7 +82,7 @@ std::vector<std::optional<Op>> Player::calls_of(const Step& step) {
     keys = load_->recent_keys();
   std::vector<std::optional<Op>> calls;
   for (const Value& key : keys)
-    calls.emplace_back(invocation(Symbol::of(step.verb), step.get("value"), key));
+    calls.emplace_back(invocation(function_of(step, *load_), step.get("value"), key));
   return calls;
 }
 
@@ -90,7 +96,7 @@ Task<> Player::read_at_start(int clients_of_node) {
   co_await all_of(std::move(reads));
 }
 
-Task<Player::Outcome> Player::operate(const Step& step, const Roles& roles) {
+Task<Player::Outcome> Player::operate(const Step& step, const Roles& roles, Time begin) {
   Outcome outcome;
   if (load_ == nullptr) {
     co_await search_.await_writes(count_in(step.get("count"))->draw(rng_));
@@ -111,7 +117,7 @@ Task<Player::Outcome> Player::operate(const Step& step, const Roles& roles) {
   const std::vector<std::optional<Op>> calls = calls_of(step);
   const bool must_succeed = !step.has("expect") && (via.empty() || step.verb == "writes");
   // A write finds out by itself when the cluster serves, and shows an outage meanwhile.
-  const Duration patience = patience_of(step);
+  const Duration patience = patience_of(step, begin + kMoment);
   const Duration for_leader = must_succeed && !calls.front() ? 0 : patience;
   const Time deadline = step.has("within") ? stage_.now() + patience : kNever;
   // A strike beside this step keeps the nemesis busy, and may wait for these very operations.
@@ -134,6 +140,9 @@ Task<Player::Outcome> Player::operate(const Step& step, const Roles& roles) {
     if (i % calls.size() == 0)
       outcome.text += (outcome.text.empty() ? "" : ", ") + outcomes[i].text;
   }
+  if (step.has("value") && !calls.front()) outcome.text += " (the workload chose the value)";
+  if (stage_.now() > deadline && step.get("expect") != Value("any"))
+    outcome = {false, fmt::format("it took more than {} s", seconds_text(patience))};
   co_return outcome;
 }
 
@@ -159,10 +168,10 @@ Task<Player::Called> Player::insist(std::optional<Op> op, NodeSet via, Duration 
   Called last;
   for (int tries = 0, other_ops = 0; tries == 0 || stage_.now() < begin + patience; ++tries) {
     const Duration waited = stage_.now() - begin;
-    const bool is_stuck = !op && waited > setup_.plan.recovery_bound;
+    const bool is_stuck = (!op || op->f != f::kRead) && waited > setup_.plan.recovery_bound;
     const bool asks_all = is_stuck || (!op && other_ops > kMaxOtherOps);
     NodeSet nodes = via.empty() ? with_clients(asks_all ? NodeSet() : candidates()) : via;
-    if (op) nodes = {rng_.pick(std::vector(nodes.begin(), nodes.end()))};
+    if (op && !is_stuck) nodes = {rng_.pick(std::vector(nodes.begin(), nodes.end()))};
     if (is_stuck) {
       nodes = {*std::next(nodes.begin(), tries % std::ssize(nodes))};
     } else if (via.empty() && tries % 2 == 0) {
@@ -192,22 +201,27 @@ Task<Player::Called> Player::insist(std::optional<Op> op, NodeSet via, Duration 
 }
 
 // Most checkers take a value for one operation. So only reads and the writes of a linearizable
-// register are repeated; before any other operation, reads find a node that serves.
-Task<Player::Outcome> Player::call_served(const Step& step, Op op) {
+// register are repeated.
+bool Player::may_repeat(Symbol function) const {
   const TestPlan& plan = setup_.plan;
-  const bool may_repeat =
-      op.f == f::kRead || (op.f == f::kWrite && plan.consistency == TestPlan().consistency &&
-                           is_among(plan.workload, "register rw-register"));
+  return function == f::kRead ||
+         (function == f::kWrite && plan.consistency == TestPlan().consistency &&
+          is_among(plan.workload, "register rw-register"));
+}
+
+// Before an operation that cannot be repeated, reads find a node that serves.
+Task<Player::Outcome> Player::call_served(const Step& step, Op op) {
+  const bool is_repeated = may_repeat(op.f);
   NodeSet via;
   Called last;
-  if (may_repeat || (!is_served_ && load_->has(f::kRead))) {
-    const std::optional<Op> first = may_repeat ? op : invocation(f::kRead, {}, op.key);
+  if (is_repeated || (!is_served_ && load_->has(f::kRead))) {
+    const std::optional<Op> first = is_repeated ? op : invocation(f::kRead, {}, op.key);
     last = co_await insist(first, via, patience_);
   }
   Outcome outcome{false, text_of_refusal(last, patience_)};
   if (last && last->completion.type == OpType::info)
     outcome.text = "the last answer was " + text_of_answer(last->completion);
-  if (!may_repeat) {
+  if (!is_repeated) {
     via.insert(usual_node());
     const Stage::Maker make = [&](const Context& context) {
       return load_->place(op, context, via);
@@ -227,7 +241,7 @@ Task<Player::Outcome> Player::call_once(const Step& step, std::optional<Op> op, 
     return op ? load_->place(*op, context, nodes) : load_->draw(context, nodes, wants_change);
   };
   Outcome outcome{false, "no client of " + node_name(via) + " was free for such an operation"};
-  const Time deadline = stage_.now() + patience_of(step);
+  const Time deadline = stage_.now() + patience_of(step, stage_.now());
   for (int other_ops = 0; other_ops < kMaxOtherOps && stage_.now() <= deadline;) {
     const Called called = co_await stage_.call(make, kDrawPatience);
     if (!called) continue;
@@ -242,14 +256,13 @@ Task<Player::Outcome> Player::call_once(const Step& step, std::optional<Op> op, 
   co_return outcome;
 }
 
-// Puts what the step expects of the operation into the history, where the verdict finds it.
 Task<Player::Outcome> Player::conclude(const Step& step, Stage::Performed done) {
   const Op& asked = done.invocation;
-  if (!is_struck_ && (step.has("returns") || step.get("expect", "any") != Value("any"))) {
+  if (step.has("returns") || step.get("expect", "any") != Value("any")) {
     Value::List parts{label_of(step), asked.process, asked.time, step.get("expect", "ok")};
     if (step.has("returns")) parts.push_back(step.get("returns"));
     const Op op = invocation(kExpectOutcome, parts);
-    co_await stage_.inject(op);
+    co_await record_expectation(step, op);
   }
   Outcome outcome;
   outcome.text =

@@ -22,7 +22,8 @@ class ScenarioOps final : public Nemesis {
 
   std::vector<Symbol> functions() const override {
     std::vector<Symbol> all = nemesis_->functions();
-    all.insert(all.end(), {kAwait, kMissedStep, kExpectOutcome, kExpectElections});
+    all.insert(all.end(),
+               {kAwait, kMissedStep, kExpectOutcome, kExpectElections, kExcuseExpectations});
     return all;
   }
   std::optional<Op> propose(Rng& rng) const override { return nemesis_->propose(rng); }

@@ -10,6 +10,8 @@
 namespace faultline::scenario {
 namespace {
 
+const Symbol kChangeMembers = Symbol::of("change-members");
+
 // A partition of the nemesis replaces the one before, so the operation has all links that are cut.
 // Its shape names the nodes that a step has isolated: the links do not show these, since the last
 // of three nodes is alone as well if the other two are.
@@ -17,6 +19,11 @@ Op partition_with(const LinkSet& links, const NodeSet& isolated) {
   if (links.empty()) return invocation(Symbol::of("stop-partition"));
   const std::string shape = isolated.empty() ? "links" : "isolate " + names_of(isolated);
   return invocation(Symbol::of("start-partition"), Value::List{shape, names_of(links)});
+}
+
+Op packets_with(const Value& fault, const LinkSet& links) {
+  if (links.empty()) return invocation(Symbol::of("stop-packet"));
+  return invocation(Symbol::of("start-packet"), Value::List{fault, "links", names_of(links)});
 }
 
 void add_links(const NodeSet& senders, const NodeSet& receivers, LinkSet& links) {
@@ -49,7 +56,8 @@ struct FaultStep {
     if (verb.kind == Verb::Kind::heal) return heals();
     if (verb.nemesis == "partition") return partition();
     if (step.verb == "packet")
-      return {op(Value::List{choice("fault"), "links", names_of(links())})};
+      return links().empty() ? std::vector<Op>()
+                             : std::vector{packets_with(choice("fault"), links())};
     if (verb.nemesis == kPointNemesis) return {op(strike())};
     if (step.verb == "compact") return {op(count_in(step.get("keep", 0))->draw(rng))};
     if (step.verb == "nemesis") return step.has("function") ? raw_op() : drawn_op();
@@ -182,30 +190,54 @@ struct FaultStep {
 
   std::vector<Op> heals() const {
     if (step.verb == "heal" && !step.has("nodes")) return parts.nemesis->healing();
-    const NodeSet healed = nodes();
     std::vector<Op> all;
     for (const Op& due : parts.nemesis->healing()) {
-      if (due.f.name() == "stop-partition") {
-        LinkSet cut = cast.cut();
-        NodeSet alone = isolated();
-        for (const NodeId node : healed) alone.erase(node);
-        std::erase_if(cut, [&](const auto& link) {
-          return (healed.contains(link.first) || healed.contains(link.second)) &&
-                 !alone.contains(link.first) && !alone.contains(link.second);
-        });
-        if (step.verb == "heal" && (cut != cast.cut() || alone != isolated()))
-          all.push_back(partition_with(cut, alone));
-        continue;
-      }
-      NodeSet its;
-      for (const Harm& harm : cast.harms()) {
-        if (harm.cure == due.f && healed.contains(harm.node) && ends(harm)) its.insert(harm.node);
-      }
-      const bool has_side = step.has("with") && nodes("with") != its;
-      const std::string names = names_of(its) + (has_side ? "=" + names_of(nodes("with")) : "");
-      if (!its.empty()) all.push_back(cure_names_nodes(due.f) ? invocation(due.f, names) : due);
+      const bool is_of_cuts = due.f.name() == "stop-partition";
+      std::ranges::copy(is_of_cuts ? heal_cuts() : heal_nodes(due), std::back_inserter(all));
     }
     return all;
+  }
+
+  std::vector<Op> heal_cuts() const {
+    const NodeSet healed = nodes();
+    LinkSet cut = cast.cut();
+    NodeSet alone = isolated();
+    for (const NodeId node : healed) alone.erase(node);
+    std::erase_if(cut, [&](const auto& link) {
+      return (healed.contains(link.first) || healed.contains(link.second)) &&
+             !alone.contains(link.first) && !alone.contains(link.second);
+    });
+    if (step.verb != "heal" || (cut == cast.cut() && alone == isolated())) return {};
+    return {partition_with(cut, alone)};
+  }
+
+  // Narrows the cure `due` to the nodes of the step, as far as its nemesis allows.
+  std::vector<Op> heal_nodes(const Op& due) const {
+    const NodeSet healed = nodes();
+    NodeSet its;
+    bool are_others_harmed = false;
+    for (const Harm& harm : cast.harms()) {
+      if (harm.cure != due.f) continue;
+      if (healed.contains(harm.node) && ends(harm)) its.insert(harm.node);
+      are_others_harmed |= !healed.contains(harm.node);
+    }
+    if (its.empty()) return {};
+    if (due.f.name() == "stop-packet") {
+      LinkSet left = cast.packets().links;
+      std::erase_if(left, [&its](const auto& link) {
+        return its.contains(link.first) || its.contains(link.second);
+      });
+      return {packets_with(cast.packets().fault, left)};
+    }
+    if (due.f.name() == "restore-members" && are_others_harmed) {
+      std::vector<Op> additions;
+      for (const NodeId node : its)
+        additions.push_back(invocation(kChangeMembers, Value::List{"add-voter", node_name(node)}));
+      return additions;
+    }
+    const bool has_side = step.has("with") && nodes("with") != its;
+    const std::string names = names_of(its) + (has_side ? "=" + names_of(nodes("with")) : "");
+    return {cure_names_nodes(due.f) ? invocation(due.f, names) : due};
   }
 
   bool ends(const Harm& harm) const {
@@ -234,6 +266,10 @@ bool is_available(const Step& step, const Parts& parts) {
                         : verb.change == "add-voter" ? Change::add_voter
                                                      : Change::add_learner;
   return verb.change.empty() || parts.target->membership(*parts.environment)->can(change);
+}
+
+bool is_change_of_members(const Op& op) {
+  return op.f == kChangeMembers;
 }
 
 bool waits_for_action(const Step& step) {

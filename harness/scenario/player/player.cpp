@@ -11,6 +11,7 @@
 #include "harness/core/tools/all_of.hpp"
 #include "harness/core/tools/fault_text.hpp"
 #include "harness/core/tools/utf8.hpp"
+#include "harness/plan/environment_traits.hpp"
 #include "harness/scenario/language.hpp"
 #include "harness/scenario/player/fault_steps.hpp"
 
@@ -37,6 +38,10 @@ Player::Player(const DirectorSetup& setup, Stage& stage, Duration patience, Load
 
 void Player::see(const Op& op) {
   if (op.type == OpType::ok) is_served_ = true;
+  if (load_ != nullptr && !op.is_nemesis() && load_->is_change(op)) {
+    has_tried_write_ = true;
+    has_written_ |= op.type == OpType::ok;
+  }
   if (!op.is_nemesis() || !is_fault_or_cure(op.f)) return;
   if (op.type != OpType::invoke) cast_.see(op);
   disturbed_ = op.time;
@@ -66,6 +71,25 @@ Task<> Player::play(const Scenario& scenario, Rng rng) {
   }
 }
 
+Task<> Player::repeat_after_first_write(const Scenario& scenario) {
+  const bool could_be_outage = has_tried_write_ && !has_written_ &&
+                               std::ranges::count(scenario.steps, "trap", &Step::verb) == 0 &&
+                               traits_of(setup_.plan.environment).emulates_kernel;
+  if (!could_be_outage || needs_.has_literals || setup_.parts.nemesis->healing().empty()) co_return;
+  note("no write has succeeded so far, so the steps are played again after one");
+  has_missed_ = false;
+  const Step heal{"heal"};
+  co_await perform(heal);
+  // Nodes may back off for as long as the fault has lasted, which would excuse the next outage.
+  co_await stage_.sleep(stage_.now());
+  const NodeSet anywhere;
+  const Outcome written = co_await write(1, anywhere, patience_);
+  if (!written.has_happened) co_return;
+  repeats_ = true;
+  number_ = 0;
+  for (const Step& step : scenario.steps) co_await play_next(step);
+}
+
 // The first `new-leader` and the count of elections both need to know who led before. Some systems
 // elect a leader only when the first write has created their data.
 Task<> Player::prepare(const Scenario& scenario) {
@@ -78,7 +102,7 @@ Task<> Player::prepare(const Scenario& scenario) {
     needs_.has_literals |=
         is_literal(*step, *load_) && (step->verb != "read" || step->has("returns"));
     needs_.expects_results |= step->has("returns");
-    needs_.awaits_new_leaders |= step->has("new-leader");
+    needs_.follows_leaders |= step->has("new-leader") || step->verb == "expect";
     has_drawn |= is_drawn(*step, *load_);
   }
   const Outcome led = co_await await_leader(2 * kSecond);
@@ -115,8 +139,10 @@ Task<bool> Player::play_step(const Step& step) {
     co_return has_happened;
   }
   Task<Outcome> task = step.verb == "trap" ? set_trap(step) : perform(step);
-  const Outcome outcome = co_await std::move(task);
+  Outcome outcome = co_await std::move(task);
   if (load_ == nullptr) co_return outcome.has_happened || verb_of(step).kind != Verb::Kind::fault;
+  if (!outcome.has_happened && is_struck_ && is_judged_)
+    outcome = co_await retry_after_strike(step, outcome);
   co_await end_step(step, outcome);
   co_return outcome.has_happened;
 }
@@ -126,9 +152,21 @@ Task<> Player::end_step(const Step& step, Outcome outcome) {
                                     number_, to_string(step),
                                     outcome.has_happened ? "" : "DID NOT HAPPEN: ", outcome.text)));
   has_missed_ |= !outcome.has_happened;
-  if (outcome.has_happened || is_struck_) co_return;
-  const Op missed = invocation(kMissedStep, Value::List{label_of(step), outcome.text});
+  if (outcome.has_happened || !is_judged_) co_return;
+  Value::List parts{label_of(step), outcome.text};
+  if (outcome.is_unmet && !is_struck_ && !repeats_) parts.emplace_back("ok");
+  const Op missed = invocation(kMissedStep, parts);
   co_await stage_.inject(missed);
+}
+
+// Puts what the step expects into the history, where the verdict finds it.
+Task<> Player::record_expectation(const Step& step, Op expectation) {
+  if (!is_judged_ || repeats_) co_return;
+  if (is_struck_) {
+    const Op excuse = invocation(kExcuseExpectations, Value::List{label_of(step)});
+    co_await stage_.inject(excuse);
+  }
+  co_await stage_.inject(expectation);
 }
 
 std::string Player::label_of(const Step& step) const {
@@ -174,8 +212,11 @@ const Step* Player::choose(const Step& step) {
 
 Task<Player::Outcome> Player::perform(const Step& step) {
   Outcome outcome;
+  const Time begin = stage_.now();
   if (mentions(step, "leader follower followers")) {
-    const Duration patience = load_ != nullptr ? patience_ : 0;
+    const Duration patience = load_ == nullptr     ? 0
+                              : step.has("within") ? time_in(step.get("within"))->max
+                                                   : patience_;
     const Outcome found = co_await await_leader(patience);
     if (!found.has_happened && load_ != nullptr) co_return found;
   }
@@ -192,35 +233,36 @@ Task<Player::Outcome> Player::perform(const Step& step) {
     const Range allowed = *elections_in(step.get("that"));
     const Op op =
         invocation(kExpectElections, Value::List{label_of(step), allowed.min, allowed.max});
-    if (!is_struck_) co_await stage_.inject(op);
+    co_await record_expectation(step, op);
   } else if (step.verb == "await") {
-    outcome = co_await await(step, *roles);
+    outcome = co_await await(step, *roles, begin);
     outcome.has_happened |= step.get("expect") == Value("any");
+    outcome.is_unmet = !outcome.has_happened && step.get("expect") == Value("ok");
   } else if (verb_of(step).kind == Verb::Kind::operation) {
-    outcome = co_await operate(step, *roles);
+    outcome = co_await operate(step, *roles, begin);
   } else {
     outcome = co_await inject(step, *roles);
   }
   co_return outcome;
 }
 
-// A cluster may refuse an action while it elects a leader, so an operator tries again.
 Task<Player::Outcome> Player::inject(const Step& step, const Roles& roles) {
-  // `new-leader` must not take an earlier election for one that this fault has caused. But a look
-  // takes time, so faults that follow each other at once have none between them.
+  // `new-leader` must not take an earlier election for one that this fault has caused, and a count
+  // must not miss the leader that it deposes. But a look takes time, so faults that follow each
+  // other at once have none between them.
   const bool is_heal = verb_of(step).kind == Verb::Kind::heal;
-  if (needs_.awaits_new_leaders && !is_heal && stage_.now() > disturbed_ + kMillisecond)
+  if (needs_.follows_leaders && !is_heal && stage_.now() > disturbed_ + kMillisecond)
     co_await await_leader(0);
   // Faults build on those before them, also on one that a step beside this one is injecting.
   co_await stage_.await_nemesis();
   const std::vector<Op> ops = ops_of(step, roles, cast_, setup_.parts, rng_);
   Outcome outcome;
-  if (ops.empty())
-    outcome = {step.verb == "heal" && roles.empty(), "there was nothing to " + step.verb};
-  if (ops.empty() && !roles.empty() && is_heal)
+  if (ops.empty()) {
+    outcome = {step.verb == "heal" && roles.empty(),
+               step.verb == "packet" ? "it names no link" : "there was nothing to " + step.verb};
+  }
+  if (ops.empty() && is_heal && mentions(step, "leader follower followers any"))
     outcome.text += "; roles change, so use a name or 'latest'";
-  const bool must_work = load_ != nullptr && step.get("expect") != Value("any");
-  const bool insists = must_work && verb_of(step).kind == Verb::Kind::action;
   const bool was_led = cast_.leader() && cast_.up().contains(cast_.leader()->node);
   if (was_led && !is_heal) former_ = cast_.leader();
   if (needs_.reads_logs) take_lines();
@@ -228,23 +270,33 @@ Task<Player::Outcome> Player::inject(const Step& step, const Roles& roles) {
   const Time deadline = stage_.now() + patience_;
   for (const Op& op : ops) {
     if (search_.before_fault) co_await search_.before_fault(op);
-    Op done;
-    for (Duration pause = 50 * kMillisecond;; pause = std::min(2 * pause, kSecond)) {
-      done = co_await stage_.inject(op);
-      if (insists && step.verb == "hand-over" && waits_for_action(step)) {
-        const ClusterWait heir{"leader", nodes_of(plain_text(op.value))};
-        const Outcome led = co_await await_cluster(heir, 10 * pause);
-        if (led.has_happened || done.error.empty())
-          done.error = led.has_happened ? Symbol() : Symbol::of("it did not become the leader");
-      }
-      if (done.error.empty() || !insists || stage_.now() >= deadline) break;
-      co_await stage_.sleep(pause);
-    }
+    const Op done = co_await carry_out(step, op, deadline);
     outcome.text += (outcome.text.empty() ? "" : ", ") + text_of_fault(done);
     outcome.has_happened = done.error.empty() || step.get("expect") == Value("any");
     if (!outcome.has_happened) break;
   }
   co_return outcome;
+}
+
+// A cluster may refuse an action while it elects a leader, so an operator tries again.
+Task<Op> Player::carry_out(const Step& step, Op op, Time deadline) {
+  const bool is_action = verb_of(step).kind == Verb::Kind::action ||
+                         (verb_of(step).kind == Verb::Kind::heal && is_change_of_members(op));
+  const bool insists = is_action && load_ != nullptr && step.get("expect") != Value("any");
+  const NodeSet nodes = nodes_of(plain_text(op.value));
+  const bool is_needless = step.verb == "add-member" && cast_.is_voter(*nodes.begin());
+  for (Duration pause = 50 * kMillisecond;; pause = std::min(2 * pause, kSecond)) {
+    Op done = co_await stage_.inject(op);
+    if (insists && step.verb == "hand-over" && waits_for_action(step)) {
+      const ClusterWait heir{"leader", nodes};
+      const Outcome led = co_await await_cluster(heir, 10 * pause);
+      if (led.has_happened || done.error.empty())
+        done.error = led.has_happened ? Symbol() : Symbol::of("it did not become the leader");
+    }
+    if (is_needless && !done.error.empty()) done.error = Symbol::of("it is a voter already");
+    if (done.error.empty() || !insists || is_needless || stage_.now() >= deadline) co_return done;
+    co_await stage_.sleep(pause);
+  }
 }
 
 }  // namespace faultline::scenario

@@ -27,6 +27,8 @@ struct SearchHooks {
 
 // Returns whether the step is an operation that is called with the value in the file.
 bool is_literal(const Step& step, const Load& load);
+// Returns the function that a step of a client calls. `write: 7` adds 7 to a set or a counter.
+Symbol function_of(const Step& step, const Load& load);
 // Returns whether it takes operations of the workload's generator.
 bool is_drawn(const Step& step, const Load& load);
 
@@ -44,8 +46,11 @@ class Player {
   Task<bool> play_next(const Step& step);
 
   void note(const std::string& event) const;  // Adds a line between those of the steps.
-  // Takes the completion of a trap's strike. The steps were not written for that fault, so from now
-  // on they need not happen, and have no expectations.
+  // Plays the steps once more if they gave up during a fault before any write had succeeded. Such
+  // an outage could be the client's mistake, so this first heals all faults and writes.
+  Task<> repeat_after_first_write(const Scenario& scenario);
+  // Takes the completion of a trap's strike. The later steps were not written for that fault, so
+  // it may explain why one of them fails.
   void see_strike(const Op& done);
   // Waits for a trap after the last step. If it does not snap, it is a step that did not happen.
   Task<> await_strike(const Step& trap);
@@ -64,13 +69,14 @@ class Player {
   struct Outcome {
     bool has_happened = true;
     std::string text = {};  // This says what happened, or why it did not.
+    bool is_unmet = false;  // It is a wait that did not end although the step expects it to.
   };
   // These hold for the whole scenario.
   struct Needs {
     bool reads_logs = false;
     bool has_literals = false;
     bool expects_results = false;
-    bool awaits_new_leaders = false;
+    bool follows_leaders = false;  // It waits for new leaders, or counts them.
     std::int64_t first_key = 0;  // This is added to the keys in the file.
   };
   using Called = std::optional<Stage::Performed>;
@@ -78,25 +84,32 @@ class Player {
   Task<> prepare(const Scenario& scenario);
   Task<bool> play_step(const Step& step);
   Task<> end_step(const Step& step, Outcome outcome);
+  Task<> record_expectation(const Step& step, Op expectation);
   Task<Outcome> set_trap(const Step& step);
+  Task<Outcome> retry_after_strike(const Step& step, Outcome first);
   Task<bool> play_group(const Step& step);
   Task<bool> play_beside(const Step& step);
   const Step* choose(const Step& step);
   Task<Outcome> perform(const Step& step);
   Task<Outcome> inject(const Step& step, const Roles& roles);
+  Task<Op> carry_out(const Step& step, Op op, Time deadline);
   std::string label_of(const Step& step) const;
 
-  Duration patience_of(const Step& step);
-  Task<Outcome> await(const Step& step, const Roles& roles);
+  // The field `within` counts from `begin`, since finding the nodes of the roles takes time.
+  Duration patience_of(const Step& step, Time begin);
+  Task<Outcome> await(const Step& step, const Roles& roles, Time begin);
+  Task<Outcome> await_nodes(const Step& step, ClusterWait wait, Duration patience);
+  Task<Outcome> await_state(const Step& step, ClusterWait wait, Duration patience);
   Task<Outcome> await_cluster(ClusterWait wait, Duration patience);
   Task<Outcome> await_leader(Duration patience);
-  Task<Outcome> await_line(const Step& step, NodeSet nodes);
+  Task<Outcome> await_line(const Step& step, NodeSet nodes, Time begin);
   void take_lines();
   NodeSet candidates() const;
 
   Task<> read_at_start(int clients_of_node);
-  Task<Outcome> operate(const Step& step, const Roles& roles);
+  Task<Outcome> operate(const Step& step, const Roles& roles, Time begin);
   Task<Outcome> write(std::int64_t count, NodeSet via, Duration patience, Time deadline = kNever);
+  bool may_repeat(Symbol function) const;
   Task<Outcome> call_served(const Step& step, Op op);
   Task<Outcome> call_once(const Step& step, std::optional<Op> op, NodeId via);
   Task<Called> insist(std::optional<Op> op, NodeSet via, Duration patience);
@@ -123,6 +136,11 @@ class Player {
   std::size_t first_line_ = 0;  // The lines from here on came after the latest fault or heal.
   int trap_number_ = 0;
   bool is_struck_ = false;
+  bool is_judged_ = true;         // The steps must happen, and their expectations count.
+  bool ends_with_trap_ = false;   // They no longer do once the trap has fired.
+  bool repeats_ = false;          // The steps are played for the second time.
+  bool has_written_ = false;      // A change has succeeded,
+  bool has_tried_write_ = false;  // or one was at least sent.
   Needs needs_;
 };
 

@@ -3,6 +3,7 @@
 
 #include "harness/core/node_numbering.hpp"
 #include "harness/core/point.hpp"
+#include "harness/core/tools/utf8.hpp"
 #include "harness/scenario/player/fault_steps.hpp"
 #include "harness/scenario/player/player.hpp"
 
@@ -11,6 +12,7 @@ namespace faultline::scenario {
 // A trap asks no node and uses up no random number. So until it snaps, the run is the same as one
 // without it, in which a sweep has seen the point.
 Task<Player::Outcome> Player::set_trap(const Step& step) {
+  ends_with_trap_ = !step.steps.empty() || step.get("afterwards") == Value("any");
   Rng rng = rng_;
   const Result<Roles> roles = cast_.assign(step, rng);
   Outcome outcome;
@@ -34,7 +36,20 @@ void Player::see_strike(const Op& done) {
   cast_.name_struck(*node_named(strike.node));
   see(done);
   is_struck_ = true;
-  patience_ = std::min(patience_, setup_.plan.recovery_bound);
+  is_judged_ = !ends_with_trap_;
+  if (!is_judged_) patience_ = std::min(patience_, setup_.plan.recovery_bound);
+}
+
+// The step may have failed only because the struck node is still away.
+Task<Player::Outcome> Player::retry_after_strike(const Step& step, Outcome first) {
+  if (is_literal(step, *load_) && !may_repeat(function_of(step, *load_))) co_return first;
+  const Step recovery{"recover", {{"nodes", "struck"}}};
+  const Outcome recovered = co_await perform(recovery);
+  if (!recovered.has_happened) co_return first;
+  note(printable(fmt::format("{} is tried again after '{}', since {}", label_of(step),
+                             recovered.text, first.text)));
+  const Outcome second = co_await perform(step);
+  co_return second;
 }
 
 Task<> Player::await_strike(const Step& trap) {

@@ -12,12 +12,13 @@
 
 namespace faultline::scenario {
 
-Duration Player::patience_of(const Step& step) {
+Duration Player::patience_of(const Step& step, Time begin) {
   if (!step.has("within") && !step.has("time")) return patience_;
   const TestPlan& plan = setup_.plan;
   const Duration election =
       election_time(traits_of(plan.environment).runs_programs, plan.time_limit);
-  return time_in(step.get("within", step.get("time")), election)->draw(rng_);
+  const Duration time = time_in(step.get("within", step.get("time")), election)->draw(rng_);
+  return std::max<Duration>(0, begin + time - stage_.now());
 }
 
 // Returns the nodes that may lead now. The others may still believe that they do.
@@ -29,9 +30,9 @@ NodeSet Player::candidates() const {
   return nodes;
 }
 
-Task<Player::Outcome> Player::await(const Step& step, const Roles& roles) {
+Task<Player::Outcome> Player::await(const Step& step, const Roles& roles, Time begin) {
   const std::string& what = step.fields.front().name;
-  const Duration patience = patience_of(step);
+  const Duration patience = patience_of(step, begin);
   ClusterWait wait{what, roles.empty() ? cast_.up() : roles.begin()->second.front()};
   Outcome outcome;
   knows_leader_ = false;
@@ -39,28 +40,42 @@ Task<Player::Outcome> Player::await(const Step& step, const Roles& roles) {
     co_await stage_.sleep(patience);
   } else if (what == "log" || what == "snapshot") {
     if (roles.empty()) wait.nodes.clear();
-    outcome = co_await await_line(step, wait.nodes);
+    outcome = co_await await_line(step, wait.nodes, begin);
   } else if (what == "ready" || what == "caught-up") {
     if (what == "caught-up") wait.other = names_of(cast_.up());
-    // Not every target can be asked, and a step beside this one may still start a node.
-    const std::function<bool()> do_all_run = [&] {
-      NodeSet stopped = cast_.with(Harm::Kind::down);
-      stopped.merge(cast_.with(Harm::Kind::paused));
-      return !wait.nodes.empty() &&
-             std::ranges::find_first_of(stopped, wait.nodes) == stopped.end();
-    };
-    const bool all_run = co_await stage_.until(do_all_run, patience);
-    outcome = {false, "a node is down or paused"};
-    if (all_run) outcome = co_await await_cluster(wait, patience);
+    outcome = co_await await_nodes(step, wait, patience);
   } else if (setup_.parts.target->has_leader()) {
     wait.what = "leader";
     if (roles.empty()) wait.nodes = candidates();
     if (what == "new-leader" && former_)
       wait.other = LeaderMark{node_name(former_->node), former_->term}.value();
-    outcome = co_await await_cluster(wait, patience);
+    outcome = co_await await_state(step, wait, patience);
     if (what == "new-leader") former_ = cast_.leader();
   }
   co_return outcome;
+}
+
+// Not every target can be asked, and a step beside this one may still start a node.
+Task<Player::Outcome> Player::await_nodes(const Step& step, ClusterWait wait, Duration patience) {
+  const Time deadline = stage_.now() + patience;
+  const std::function<bool()> do_all_run = [&] {
+    NodeSet stopped = cast_.with(Harm::Kind::down);
+    stopped.merge(cast_.with(Harm::Kind::paused));
+    return !wait.nodes.empty() && std::ranges::find_first_of(stopped, wait.nodes) == stopped.end();
+  };
+  const bool all_run = co_await stage_.until(do_all_run, patience);
+  if (step.has("within")) patience = std::max<Duration>(0, deadline - stage_.now());
+  Outcome outcome{false, "a node is down or paused"};
+  if (all_run) outcome = co_await await_state(step, wait, patience);
+  co_return outcome;
+}
+
+// The last look of a wait comes before its end. So the system is blamed only after one more.
+Task<Player::Outcome> Player::await_state(const Step& step, ClusterWait wait, Duration patience) {
+  const Outcome outcome = co_await await_cluster(wait, patience);
+  if (outcome.has_happened || step.get("expect") != Value("ok")) co_return outcome;
+  const Outcome last = co_await await_cluster(wait, 0);
+  co_return last.has_happened ? last : outcome;
 }
 
 // The longer a wait lasts, the less often it asks.
@@ -113,11 +128,11 @@ void Player::take_lines() {
 }
 
 // Without nodes, a line of any node counts. Snapshots come only after writes, so clients write.
-Task<Player::Outcome> Player::await_line(const Step& step, NodeSet nodes) {
+Task<Player::Outcome> Player::await_line(const Step& step, NodeSet nodes, Time begin) {
   const bool is_snapshot = step.has("snapshot");
   const std::string wanted = is_snapshot ? setup_.parts.snapshot_line : plain_text(step.get("log"));
-  const Duration patience = patience_of(step);
-  const Time begin = stage_.now();
+  const Duration patience = patience_of(step, begin);
+  begin = stage_.now();
   take_lines();
   Outcome outcome;
   for (std::size_t next = is_snapshot ? lines_.size() : first_line_;; take_lines()) {
@@ -134,8 +149,9 @@ Task<Player::Outcome> Player::await_line(const Step& step, NodeSet nodes) {
     if (waited >= patience) break;
     if (is_snapshot) {
       const NodeSet anywhere;
-      const Outcome written = co_await write(1, anywhere, patience);
-      if (!written.has_happened) co_return written;
+      const Duration left = step.has("within") ? patience - waited : patience;
+      const Outcome written = co_await write(1, anywhere, left);
+      if (!written.has_happened && left == patience) co_return written;
     }
     co_await stage_.sleep(kMillisecond + waited / 200);
   }

@@ -163,6 +163,8 @@ TestPlan with_strike(TestPlan survey, const Site& site, const Treatment& treatme
             {{"at", at}, {"nodes", site.nodes}, {"fault", treatment.strike.name()}},
             sequel_of(treatment.sequel).steps};
   if (site.count > 1) trap.fields.push_back({"count", site.count});
+  // The later steps of the scenario were not written for this fault.
+  if (trap.steps.empty()) trap.fields.push_back({"afterwards", "any"});
   // A hold outlasts the wait of `late-kill`, but not the usual time-outs.
   if (!place_of(at).empty()) trap.fields.push_back({"delay", "400ms"});
   Scenario struck = steps_of(survey);

@@ -123,6 +123,13 @@ TEST(Player, JudgesExpectations) {
       {"read: {key: 1, returns: null}", ""},
       {"await: {new-leader, within: 1s, expect: any}, read: {returns: 3}", "it returned 1"},
       {"read: {returns: 2}", "it returned 1"},
+      {"read: {key: 1, returns: nil}", ""},
+      {"read: {returns: nil}", "it returned 1"},
+      {"read: {returns: 01}, read: {returns: +1}, read: {returns: 1.0}, read: {returns: '1'}", ""},
+      {"read: {returns: 1.5}", "it returned 1"},
+      {"cas: {value: [1, 2], returns: [1 2]}", ""},
+      {"await: {leader, within: 1s, expect: ok}", ""},
+      {"await: {new-leader, within: 1s, expect: ok}", "no new leader"},
       {"cas: {value: [5, 6], expect: fail}", ""},
       {"write: {value: 2, expect: fail}", "it succeeded"},
       {"kill: followers, write: {value: 2, expect: fail}", ""},
@@ -135,6 +142,63 @@ TEST(Player, JudgesExpectations) {
     const Report report = play("write: 1, " + steps).report;
     EXPECT_EQ(report.verdict, reason.empty() ? Verdict::valid : Verdict::invalid) << steps;
     EXPECT_THAT(report.reason, HasSubstr(reason));
+  }
+}
+
+TEST(Player, AddsTheValueOfAWriteToASetOrCounter) {
+  for (const auto& [workload, result] : {std::pair{"set", "[8, 7]"}, {"counter", "15"}}) {
+    const RunInMemory run =
+        play(std::string("write: 7, write: 8, writes: 2, read: {returns: ") + result + "}",
+             {.workload = workload, .nodes = 3});
+    EXPECT_EQ(run.report.verdict, Verdict::valid) << run.report.reason;
+  }
+}
+
+TEST(Player, HealsPacketsAndMembersOnlyForTheNamedNode) {
+  EXPECT_THAT(faults_of(play("write: 1, packet: {fault: delay 9ms, from: n1}, heal: n2, heal: n3")),
+              ElementsAre("start-packet n1>n2 n1>n3", "start-packet n1>n3", "stop-packet"));
+  EXPECT_THAT(faults_of(play("write: 1, remove-member: [n1, n2], heal: n2", {.nodes = 5})),
+              ElementsAre("change-members n1", "change-members n2", "change-members n2",
+                          HasSubstr("restore-members")));
+}
+
+TEST(Player, SaysWhyAStepHadNothingToDo) {
+  const std::vector<std::pair<std::string, std::string>> cases{
+      {"packet: {fault: loss 5%, from: n1, to: n1}", "it names no link$"},
+      {"name: {a: follower}, start: a", "nothing to start$"},
+      {"start: follower", "use a name"},
+      {"add-member: follower", "a voter already$"},
+      {"remove-member: follower, remove-member: {nodes: follower, wait: off}", "too few voters$"}};
+  for (const auto& [steps, reason] : cases) {
+    const Report report = play("write: 1, " + steps).report;
+    EXPECT_EQ(report.verdict, Verdict::unknown) << steps;
+    EXPECT_THAT(report.reason, testing::ContainsRegex(reason));
+  }
+}
+
+TEST(Player, CountsTheWholeWaitAgainstItsLimit) {
+  const RunInMemory run = play(
+      "writes: 1, kill: n1, isolate: n1, writes: 2, "
+      "beside: [[await: 900ms, start], await: {caught-up: n1, within: 1s}]");
+  const auto time_of = [&run](const char* f) {
+    return std::ranges::find(run.history, Symbol::of(f), &Op::f)->time;
+  };
+  ASSERT_EQ(run.report.verdict, Verdict::unknown);
+  EXPECT_LT(time_of("missed-step") - time_of("start"), 200 * kMillisecond);
+}
+
+TEST(Player, JudgesTheStepsAfterATrap) {
+  const auto report_of = [](const std::string& trap, const std::string& later) {
+    return play("write: 1, trap: {at: sync, nodes: all, " + trap + "}, " + later, {.nodes = 1})
+        .report;
+  };
+  // The write succeeds once the only node has recovered.
+  EXPECT_EQ(report_of("fault: kill-before", "write: 2, read: {returns: 2}").verdict,
+            Verdict::valid);
+  for (const char* later : {"write: 2, start: n1", "write: 2, read: {returns: 3}"}) {
+    EXPECT_EQ(report_of("fault: delay, delay: 1ms", later).verdict, Verdict::unknown) << later;
+    EXPECT_EQ(report_of("fault: delay, delay: 1ms, afterwards: any", later).verdict,
+              Verdict::valid);
   }
 }
 

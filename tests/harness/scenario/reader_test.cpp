@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 
 #include "harness/core/rng.hpp"
+#include "harness/scenario/language.hpp"
 #include "harness/scenario/scenario_reader.hpp"
 #include "harness/scenario/shipped_files.hpp"
 
@@ -50,6 +51,10 @@ TEST(ScenarioReader, NamesThePlaceOfAMistakeAndWhatWasMeant) {
       {"demote: {nodes: any, expect: fail}", "only an operation of a client"},
       {"cut: leader", "expected links"},
       {"expect: outage < 1s", "'require'"},
+      {"repeat: {times: 0, steps: [heal]}", "never played"},
+      {"await: 30s1m", "with its unit"},
+      {"strike: {at: sync, delay: 1s}", "only 'fault: delay'"},
+      {"trap: {at: sync, afterwards: any, steps: [heal]}", "leave 'afterwards' out"},
       {"repeat: 2", "needs the field 'steps'"},
       {"{repeat: 1000, steps: [{repeat: 1000, steps: [heal]}]}", "at most 100000 steps"},
       {"read: {via: all", "3:1: this is not valid YAML"}};
@@ -57,6 +62,13 @@ TEST(ScenarioReader, NamesThePlaceOfAMistakeAndWhatWasMeant) {
     EXPECT_THAT(reread("steps:\n  - " + step + "\n"), testing::ContainsRegex(message));
   EXPECT_THAT(reread(""), testing::StartsWith("1:1: a scenario needs"));
   EXPECT_THAT(reread(std::string(2 << 20, '#')), testing::HasSubstr("at most 1 MB"));
+}
+
+TEST(ScenarioReader, AddsThePartsOfATime) {
+  EXPECT_EQ(time_in("1m30s")->max, 90 * kSecond);
+  EXPECT_EQ(time_in("1 s 500 ms..2s")->min, 1500 * kMillisecond);
+  for (const char* wrong : {"", "s", "1m30", "1..2s", "1s1s", "60m1s", "1s-1ms", "nans"})
+    EXPECT_FALSE(time_in(wrong).has_value()) << wrong;
 }
 
 TEST(ScenarioReader, RefusesADamagedFileOrWritesItBackAsItReadIt) {

@@ -11,5 +11,6 @@ faultline_test(verdict_test CORE LABEL unit SOURCES
   recovery_test.cpp
   run_notes_test.cpp
   run_verdict_test.cpp
+  election_count_test.cpp
   service_test.cpp
   LINK faultline_verdict)
