@@ -92,6 +92,14 @@ block()
 endblock()
 set_tests_properties(scenario_schema PROPERTIES LABELS integration TIMEOUT 120)
 
+# Every step, field and option of faults has its effect in each environment, or is refused.
+foreach(part Tables Effects.test_sim Effects.test_virtual Effects.test_local Effects.test_ssh)
+  string(REGEX REPLACE ".*test_" "" name ${part})
+  string(TOLOWER effects_${name} name)
+  python_test(${name} effects/effects_test.py -v ${part} $<TARGET_FILE:faultline>)
+  set_tests_properties(${name} PROPERTIES LABELS integration TIMEOUT 1800 COST 300)
+endforeach()
+
 # README.md and docs/: links, options and commands; and the tutorial, which starts real processes.
 python_test(manual manual_test.py -v Links Commands Recording $<TARGET_FILE:faultline>)
 python_test(tutorial manual_test.py -v Tutorial Examples Maelstrom $<TARGET_FILE:faultline>)

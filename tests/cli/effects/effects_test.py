@@ -1,0 +1,206 @@
+"""Whatever a test asks for has its effect, is refused, or makes the run unknown.
+
+The tables of steps, fields, faults, options and environments come from the program, and each entry
+needs a case. Every case runs in every environment. Where runs repeat exactly, it also runs without
+its step, and without each of the fields that it tests, to show that its check can fail.
+
+usage: effects_test.py [TEST] PROGRAM
+"""
+import json
+import os
+import re
+import shutil
+import subprocess
+import sys
+import tempfile
+import unittest
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import replace
+from pathlib import Path
+
+from cases import CASES, EVERYWHERE, Either, step
+from observed import FIRST_KEY, ProbedRun, SimulatedRun
+from random_cases import RANDOM_CASES
+
+HERE = Path(__file__).resolve().parent
+FLEET = HERE.parents[1] / "harness/environments/ssh/fleet.sh"
+PROGRAM = os.path.abspath(sys.argv.pop())
+UNKNOWN, REFUSED, FAILED = 2, 254, 255
+FIRST_WRITE = step("write", value=50, key=FIRST_KEY)
+NAMES = step("name", a="leader", b=Either("follower", "n2"), c=Either("follower", "n3"))
+# These options of the group shape the cluster or the load, or only watch the run.
+NO_FAULTS = set("swarm no-swarm set nodes concurrency pin-clients rate burst threads-per-key "
+                "ops-per-key values key-count max-txn-length max-writes-per-key survey".split())
+
+
+def listed(section):
+    said = subprocess.run([PROGRAM, "list", section, "--json"], capture_output=True, check=True)
+    return json.loads(said.stdout)[section]
+
+
+def resolved(value, environment):
+    if isinstance(value, Either):
+        return resolved(value.simulated if environment == "sim" else value.probed, environment)
+    if isinstance(value, dict):
+        return {key: resolved(item, environment) for key, item in value.items()}
+    return [resolved(item, environment) for item in value] if isinstance(value, list) else value
+
+
+def verb_of(case):
+    return next(iter(case.step), None)
+
+
+def scenario_of(case):
+    steps = [case.step] * bool(case.step) + case.after
+    if case.beside and steps:
+        steps = [{"beside": [steps, case.beside]}]
+    steps = [FIRST_WRITE, NAMES, *case.before, *(steps or case.beside)]
+    return case.file | case.options | {"steps": steps}
+
+
+def command_of(case, environment, folder):
+    command = [PROGRAM, "test", "--env", environment, "--results", folder / "results"]
+    command += ["--trace"] if environment == "sim" else ["--target", HERE / "probe"]
+    if case.is_random:
+        for name, value in (case.file | case.options).items():
+            command += [f"--{name}", str(resolved(value, environment))]
+    else:
+        (folder / "case.yaml").write_text(json.dumps(resolved(scenario_of(case), environment)))
+        command += ["--scenario", folder / "case.yaml"]
+    if environment != "ssh":
+        return command
+    machines = '"$@" --nodes-file $FLEET/nodes --ssh-key $FLEET/id --ssh-known-hosts $FLEET/known'
+    return [FLEET, "3", "sh", "-c", machines, "-", *command]
+
+
+def observe(case, environment, folder):
+    """Returns the output, and the run unless it was refused."""
+    ended = subprocess.run(command_of(case, environment, folder), capture_output=True, text=True,
+                           env=os.environ | {"XDG_CACHE_HOME": str(folder)})
+    code, said = ended.returncode, ended.stdout + ended.stderr
+    # Only the machines can say that they lack netem, and then the run ends before it begins.
+    if code == REFUSED or (code == FAILED and environment == "ssh"):
+        return said, None
+    latest = (folder / "results/latest").resolve()
+    if environment == "sim":
+        return said, SimulatedRun(code, latest, PROGRAM)
+    return said, ProbedRun(code, latest)
+
+
+def try_case(case, environment):
+    """Returns the exit code, whether the effect was seen, and the output."""
+    with tempfile.TemporaryDirectory() as scratch:
+        folder = Path(scratch)
+        said, run = observe(case, environment, folder)
+        if run is None:
+            return REFUSED, False, said
+        code = run.code
+        run.without_options = lambda: observe(replace(case, options={}), environment, folder)[1]
+        try:
+            return code, bool(case.check(run)), said
+        except (AttributeError, LookupError, StopIteration, ValueError) as missing:
+            return code, False, f"{said}\nThe check lacks an observation: {missing!r}"
+
+
+def try_all(environment, cases, jobs):
+    with ThreadPoolExecutor(jobs) as pool:
+        return list(pool.map(lambda case: try_case(case, environment), cases))
+
+
+def name_of(case):
+    return f"{case.step} {case.options}"
+
+
+def selected(cases):
+    return [case for case in cases if re.search(os.getenv("FAULTLINE_CASES", ""), name_of(case))]
+
+
+def weakened(case):
+    """Returns the case without what it tests, one part at a time."""
+    verb = verb_of(case)
+    if verb is None:
+        return [replace(case, options={})]
+    fewer = [case.step | {verb: {name: value for name, value in case.step[verb].items()
+                                 if name != field}} for field in case.needs.split()]
+    return [replace(case, step=other) for other in [{}, *fewer]]
+
+
+class Tables(unittest.TestCase):
+    maxDiff = None
+
+    def test_every_step_field_and_fault_has_a_case(self):
+        missing = []
+        for row in listed("steps"):
+            cases = [case for case in CASES if verb_of(case) == row["name"]]
+            fields = {field for case in cases for field in case.needs.split()}
+            faults = [case.step[row["name"]].get("fault") for case in cases if row["faults"]]
+            missing += [row["name"]] * (not cases)
+            missing += [f"{row['name']}: {name}" for name in row["fields"] if name not in fields]
+            missing += [f"{row['name']}: {name}" for name in row["faults"] if name not in faults]
+        self.assertEqual(missing, [])
+
+    def test_every_option_of_faults_has_a_case(self):
+        options = {row["name"].split()[1][2:] for row in listed("options")
+                   if row["command"] == "test" and "faults" in row["group"]}
+        self.assertIn("power-failure", options)
+        tested = {name for case in CASES + RANDOM_CASES for name in case.options}
+        self.assertEqual(options - NO_FAULTS - tested, set())
+
+    def test_every_nemesis_has_a_case(self):
+        names = {row["name"] for row in listed("nemeses") if "target" not in row}
+        tested = {case.options.get("nemesis") for case in RANDOM_CASES}
+        # An upgrade needs versions; upgrade_test.cpp checks which program runs after it.
+        self.assertEqual(names - tested, {"none", "upgrade"})
+
+    def test_every_environment_is_tried(self):
+        # Containers are started by their user, so containers_test.py tries the faults there.
+        self.assertEqual({row["name"] for row in listed("environments")} - EVERYWHERE,
+                         {"containers"})
+
+
+class Effects(unittest.TestCase):
+    def need(self, environment):
+        said = subprocess.run([PROGRAM, "doctor"], capture_output=True, text=True).stdout
+        if f"{environment}: yes" not in said:
+            self.skipTest(f"this machine has no --env {environment}")
+
+    def check_effects(self, environment, jobs):
+        cases = selected(case for case in CASES + RANDOM_CASES if environment in case.observable)
+        for case, (code, is_seen, said) in zip(cases, try_all(environment, cases, jobs)):
+            if code in (REFUSED, UNKNOWN) and environment not in case.works:
+                continue
+            with self.subTest(name_of(case)):
+                self.assertTrue(is_seen, said)
+                self.assertIn(code, (0, 1) if case.code is None else (case.code,), said)
+
+    def check_controls(self, environment, cases):
+        controls = [(case, control) for case in selected(cases) for control in weakened(case)]
+        outcomes = try_all(environment, [control for _, control in controls], 2)
+        for (whole, case), (_, is_seen, said) in zip(controls, outcomes):
+            with self.subTest(name_of(whole), weakened=case.step):
+                self.assertFalse(is_seen, said)
+
+    def test_sim(self):
+        self.check_effects("sim", 2)
+        self.check_controls("sim", [case for case in CASES + RANDOM_CASES
+                                    if "virtual" not in case.works])
+
+    def test_virtual(self):
+        self.need("virtual")
+        self.check_effects("virtual", 2)
+        self.check_controls("virtual", [case for case in CASES + RANDOM_CASES
+                                        if "virtual" in case.works])
+
+    def test_local(self):
+        self.need("local")
+        self.check_effects("local", 4)
+
+    def test_ssh(self):
+        path = os.environ["PATH"] + ":/usr/sbin"
+        if os.geteuid() != 0 or not all(shutil.which(name, path=path) for name in ("sshd", "nft")):
+            self.skipTest("needs root, openssh-server, iproute2 and nftables")
+        self.check_effects("ssh", 4)
+
+
+if __name__ == "__main__":
+    unittest.main()
