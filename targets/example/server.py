@@ -35,14 +35,11 @@ class Node:
             self.keep(**json.loads(Path("store.json").read_text()))
 
     def keep(self, **changes: Any) -> None:
-        """Stores the changes. A node that cannot do so exits, since it must not confirm them."""
-        self.kept = self.kept | changes
-        try:
-            Path("store.new").write_text(json.dumps(self.kept))
-            Path("store.new").replace("store.json")
-        except OSError as error:
-            print(f"{self.name} cannot store its data: {error}", flush=True)
-            os._exit(1)
+        """Stores the changes. If that fails, it raises OSError, and they have not happened."""
+        kept = self.kept | changes
+        Path("store.new").write_text(json.dumps(kept))
+        Path("store.new").replace("store.json")
+        self.kept = kept
 
     def op(self, op: Message) -> Message:
         """Does what a client asks, and answers what the client is to say."""
@@ -103,21 +100,25 @@ class Node:
             return good
 
     def watch(self) -> None:
-        """Stands for primary when there is none."""
         while True:
             time.sleep(random.uniform(1, 2) * PATIENCE)
-            with self.changed:
-                if self.primary == self.name or time.monotonic() < self.heard + PATIENCE:
-                    continue
-                self.keep(term=self.kept["term"] + 1, vote=self.name)
-                mine = self.kept
-            with ThreadPoolExecutor() as pool:
-                votes = sum(pool.map(lambda peer: ask(peer, "vote", mine), self.confirmed))
-            with self.changed:
-                if 2 * votes >= len(self.confirmed) and self.kept["term"] == mine["term"]:
-                    print(f"{self.name} is the primary of term {mine['term']}", flush=True)
-                    self.primary = self.name
-                    self.keep(version=[mine["term"], self.round])  # later than any before
+            with suppress(OSError):  # The disk may work again next time.
+                self.stand()
+
+    def stand(self) -> None:
+        """Stands for primary if there is none."""
+        with self.changed:
+            if self.primary == self.name or time.monotonic() < self.heard + PATIENCE:
+                return
+            self.keep(term=self.kept["term"] + 1, vote=self.name)
+            mine = self.kept
+        with ThreadPoolExecutor() as pool:
+            votes = sum(pool.map(lambda peer: ask(peer, "vote", mine), self.confirmed))
+        with self.changed:
+            if 2 * votes >= len(self.confirmed) and self.kept["term"] == mine["term"]:
+                self.keep(version=[mine["term"], self.round])  # later than any before
+                self.primary = self.name
+                print(f"{self.name} is the primary of term {mine['term']}", flush=True)
 
 
 def sync(path: str) -> None:
