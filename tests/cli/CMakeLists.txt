@@ -93,7 +93,8 @@ endblock()
 set_tests_properties(scenario_schema PROPERTIES LABELS integration TIMEOUT 120)
 
 # Every step, field and option of faults has its effect in each environment, or is refused.
-foreach(part Tables Effects.test_sim Effects.test_virtual Effects.test_local Effects.test_ssh)
+foreach(part Tables Effects.test_sim Effects.test_virtual Effects.test_local Effects.test_ssh
+             Effects.test_containers)
   string(REGEX REPLACE ".*test_" "" name ${part})
   string(TOLOWER effects_${name} name)
   python_test(${name} effects/effects_test.py -v ${part} $<TARGET_FILE:faultline>)

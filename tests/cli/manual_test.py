@@ -5,6 +5,7 @@ Of tests with a seed, a line of a page is compared up to its first number or op:
 depends on chance, or on what a seed means. "..." stands for any lines. Only the tutorial and the
 READMEs of its examples start clusters of real programs; elsewhere such commands have their options
 checked. Long searches get fewer seeds; a test in real time that finds no bug is repeated.
+The tutorial's lines are compared whole, apart from their numbers, so it names the right failures.
 
 usage: manual_test.py [TEST] PROGRAM
 """
@@ -103,6 +104,13 @@ class Manual(unittest.TestCase):
             if exactly or certain != last:  # chance decides, too, how many processes are drawn
                 self.assertTrue(any(p.startswith(certain) for p in printed), f"{line}\n{output}")
             last = certain
+
+
+def shape_of(line):
+    """Returns a pattern for the whole line. Only numbers and "..." may stand for other text."""
+    parts = [re.sub(r"\d+", r"\\d+", r"\s+".join(map(re.escape, part.split())))
+             for part in line.split("...")]
+    return re.compile(r"\s*" + ".*".join(parts) + r"\s*")
 
 
 class Links(unittest.TestCase):
@@ -295,8 +303,32 @@ class Maelstrom(Manual):
 
 class Tutorial(Manual):
     PAGE = DOCS / "tutorial.md"
+    # The fixed store must survive this, too. After a failed write, the primary must not give the
+    # same version to other data.
+    FULL_DISK = """target: mystore
+env: virtual
+nodes: 3
+steps:
+  - write: 1
+  - name: {old: leader, away: follower}
+  - kill: away
+  - trap: {at: write store.new, nodes: old, fault: enospc}
+    steps:
+      - await: 500ms
+      - write: {value: 3, key: 1, via: old}
+      - kill: old
+      - start: away
+      - await: new-leader
+      - read: {key: 1}
+  - write: {value: 2, via: old}
+"""
 
-    def follow(self, page):
+    def assert_prints_whole(self, lines, output):
+        printed = iter(output.splitlines())
+        for line in lines:
+            self.assertTrue(any(map(shape_of(line).fullmatch, printed)), f"{line}\n{output}")
+
+    def follow(self, page, compare):
         """Runs the page's commands as they stand. Returns the list of verdicts of each command."""
         self.skip_without_environment("virtual")
         verdicts = {}
@@ -305,21 +337,24 @@ class Tutorial(Manual):
             verdict = verdict_in(lines)
             self.assertEqual(ended.returncode, CODES.get(verdict, 0),
                              f"{command}\n{ended.stdout}{ended.stderr}")
-            self.assert_prints(lines, ended.stdout)
+            compare(lines, ended.stdout)
             verdicts.setdefault(command, []).append(verdict)
         return verdicts
 
     def test_the_flaky_test_fails_and_replays(self):
         page = DOCS / "your-tests.md"
         Path("test_worker.py").write_text(blocks(page, "python")[0])
-        self.follow(page)
+        self.follow(page, self.assert_prints)
         self.assertIn("INVALID: test_finishes failed", self.shell("faultline replay").stdout)
 
     def test_it_leads_from_an_empty_folder_to_a_regression_test(self):
-        verdicts = self.follow(self.PAGE)
+        verdicts = self.follow(self.PAGE, self.assert_prints_whole)
         # The step for CI fails before the fix, and passes after it.
         [arguments] = re.findall(r"args: (.*)", blocks(self.PAGE, "yaml")[0])
         self.assertEqual(verdicts[f"faultline {arguments}"], ["INVALID", "VALID"])
+        Path("regressions/full-disk.yaml").write_text(self.FULL_DISK)
+        ended = self.shell(f"faultline {arguments}")
+        self.assertEqual(ended.returncode, 0, ended.stdout + ended.stderr)
 
 
 class Examples(Manual):

@@ -4,11 +4,11 @@ from dataclasses import dataclass, field
 
 from observed import LOOK_MS
 
-EVERYWHERE = {"sim", "virtual", "local", "ssh"}
+EVERYWHERE = {"sim", "virtual", "local", "ssh", "containers"}
 PROGRAMS = EVERYWHERE - {"sim"}
 VIRTUAL_TIME = {"sim", "virtual"}
-PACKETS = EVERYWHERE - {"ssh"}  # There it depends on the kernel, which may lack netem.
-LOGS = EVERYWHERE - {"ssh"}
+PACKETS = LOGS = {"sim", "virtual", "local"}  # Elsewhere the kernel may lack netem.
+STOPS = {"virtual", "local"}
 VIRTUAL = {"virtual"}
 Either = namedtuple("Either", "simulated probed")
 
@@ -39,7 +39,7 @@ def step(verb, steps=None, **fields):
 
 def look(number=0, via="all"):
     where = {"key": 1000 + number, "via": via}
-    return [Either(step("read", **where), write(0, **where)), wait(f"{LOOK_MS}ms")]
+    return [Either(step("read", **where), write(1000 + number, **where)), wait(f"{LOOK_MS}ms")]
 
 
 def wait(time):
@@ -143,7 +143,7 @@ def processes():
         down("pause", [1, 1, 1]),
         looks(step("stop", nodes="b"),
               lambda run: run.up() == "ac" and run.events("b", "shuts down") != [], "nodes",
-              works=PROGRAMS - {"ssh"}),
+              works=STOPS),
         Case(step("restart", nodes="b"), lambda run: (run.up(), run.lives()) == ("abc", [1, 2, 1]),
              "nodes", after=settle_and_look()),
         undoes("start", lambda name: step("kill", nodes=name)),
@@ -202,7 +202,7 @@ def packets():
         return places(run) != sorted(places(run)) and max(latencies) > min(latencies) + 0.05
 
     def is_incomplete(run):
-        return 0 < len(places(run)) < len(run.arrivals("ac")) or (
+        return 0 < len(places(run)) < 0.85 * len(run.arrivals("ac")) or (
             not run.is_simulated and run.events("b", "garbage") != [])
 
     return [
@@ -283,6 +283,9 @@ def points(verb):
     def has_trouble(trouble):
         return lambda run: trouble in run.looked("b")["troubles"]
 
+    def places(run):
+        return [arrival.place for arrival in run.arrivals("ba") + run.arrivals("bc")]
+
     def took(run, look):
         return run.looked("b", look)["took"]
 
@@ -298,8 +301,8 @@ def points(verb):
         case(has_trouble("mark 5"), works=VIRTUAL, fault="eio"),
         case(has_trouble("mark 28"), works=VIRTUAL, fault="enospc"),
         case(has_trouble("short write"), at="write scratch", works=VIRTUAL, fault="short-write"),
-        case(lambda run: len(run.arrivals("ba") + run.arrivals("bc")) == 59, at="send node",
-             works=VIRTUAL, fault="reset"),
+        case(lambda run: places(run).count(0) == 1,
+             at="send node", works=VIRTUAL, fault="reset"),
         case(lambda run: took(run, 0) < 0.1 and 0.3 <= took(run, 901) < 0.4, "count delay",
              works=VIRTUAL, fault="delay", count=2, delay="300ms"),
         Case(nowhere, lambda run: run.code == 0 and run.history[-1].time > 5e9, "expect",

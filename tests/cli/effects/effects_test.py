@@ -18,13 +18,16 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 from pathlib import Path
 
-from cases import CASES, EVERYWHERE, Either, step
+from cases import CASES, EVERYWHERE, PACKETS, Either, step
 from observed import FIRST_KEY, ProbedRun, SimulatedRun
+from probe_containers import probe_containers
 from random_cases import RANDOM_CASES
 
 HERE = Path(__file__).resolve().parent
+sys.path.append(str(HERE.parent))
+from containers_test import NEEDED, PROGRAM, Daemon, import_program  # noqa: E402
+
 FLEET = HERE.parents[1] / "harness/environments/ssh/fleet.sh"
-PROGRAM = os.path.abspath(sys.argv.pop())
 UNKNOWN, REFUSED, FAILED = 2, 254, 255
 FIRST_WRITE = step("write", value=50, key=FIRST_KEY)
 NAMES = step("name", a="leader", b=Either("follower", "n2"), c=Either("follower", "n3"))
@@ -73,13 +76,26 @@ def command_of(case, environment, folder):
     return [FLEET, "3", "sh", "-c", machines, "-", *command]
 
 
+def run_in_containers(command, is_supported):
+    if not is_supported:  # A refusal needs no new containers, which take seconds to start.
+        ended = Effects.daemon.run(*command, "--containers", Effects.spare, check=False)
+        if ended.returncode in (REFUSED, FAILED):
+            return ended
+    with probe_containers(Effects.daemon) as names:
+        return Effects.daemon.run(*command, "--containers", names, check=False)
+
+
 def observe(case, environment, folder):
     """Returns the output, and the run unless it was refused."""
-    ended = subprocess.run(command_of(case, environment, folder), capture_output=True, text=True,
-                           env=os.environ | {"XDG_CACHE_HOME": str(folder)})
+    command = command_of(case, environment, folder)
+    if environment != "containers":
+        ended = subprocess.run(command, capture_output=True, text=True,
+                               env=os.environ | {"XDG_CACHE_HOME": str(folder)})
+    else:
+        ended = run_in_containers(command, "containers" in case.works)
     code, said = ended.returncode, ended.stdout + ended.stderr
     # Only the machines can say that they lack netem, and then the run ends before it begins.
-    if code == REFUSED or (code == FAILED and environment == "ssh"):
+    if code == REFUSED or (code == FAILED and environment not in PACKETS):
         return said, None
     latest = (folder / "results/latest").resolve()
     if environment == "sim":
@@ -153,9 +169,8 @@ class Tables(unittest.TestCase):
         self.assertEqual(names - tested, {"none", "upgrade"})
 
     def test_every_environment_is_tried(self):
-        # Containers are started by their user, so containers_test.py tries the faults there.
-        self.assertEqual({row["name"] for row in listed("environments")} - EVERYWHERE,
-                         {"containers"})
+        self.assertEqual({row["name"] for row in listed("environments")}, EVERYWHERE)
+        self.assertEqual([name for name in EVERYWHERE if not hasattr(Effects, f"test_{name}")], [])
 
 
 class Effects(unittest.TestCase):
@@ -200,6 +215,17 @@ class Effects(unittest.TestCase):
         if os.geteuid() != 0 or not all(shutil.which(name, path=path) for name in ("sshd", "nft")):
             self.skipTest("needs root, openssh-server, iproute2 and nftables")
         self.check_effects("ssh", 4)
+
+    def test_containers(self):
+        if os.geteuid() != 0 or not all(map(shutil.which, NEEDED)):
+            self.skipTest("needs root and " + ", ".join(NEEDED))
+        daemon = Effects.daemon = Daemon(Path(tempfile.mkdtemp(prefix="containers-")))
+        self.addCleanup(daemon.end)
+        if not daemon.is_up():
+            self.skipTest("dockerd does not run here")
+        import_program(daemon, "true")
+        with probe_containers(daemon) as Effects.spare:
+            self.check_effects("containers", 3)
 
 
 if __name__ == "__main__":

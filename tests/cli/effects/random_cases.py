@@ -2,7 +2,7 @@
 show what the operations of a nemesis do, so most of these only ask which ones were carried out."""
 from dataclasses import replace
 
-from cases import EVERYWHERE, PACKETS, PROGRAMS, VIRTUAL, VIRTUAL_TIME, Case, Either
+from cases import EVERYWHERE, PACKETS, PROGRAMS, STOPS, VIRTUAL, VIRTUAL_TIME, Case, Either
 
 PLAIN = {"nemesis": "none", "nodes": 3, "time-limit": 4, "nemesis-interval": 0.3, "rate": 30}
 
@@ -28,7 +28,7 @@ def nemeses():
              nemesis="partition-clients"),
         injects("packet", PACKETS, "start-packet"),
         case(lambda run: max(run.lives()) > 1, EVERYWHERE, nemesis="kill"),
-        injects("stop", PROGRAMS - {"ssh"}, "shut-down"),
+        injects("stop", STOPS, "shut-down"),
         injects("pause", EVERYWHERE, "pause"),
         injects("point", VIRTUAL_TIME, "strike"),
         injects("stall", PACKETS, "stall"),

@@ -1,6 +1,6 @@
 """A node that logs what it experiences, as lines of JSON. The registers are on n1 alone.
 
-A write to a key from 1000 to 1999 is a *look*, and changes nothing: the node tries its disk, reads
+A write of a value from 1000 up is a *look*, and changes nothing: the node tries its disk, reads
 its clocks, and sends numbered datagrams to the other members, which log their arrival. After a
 write of 77, commands of the operator wait for a write of 9.
 
@@ -136,8 +136,8 @@ def answer(path):
         return "200 OK", json.dumps(status)
     if what == "admin":
         administer(*arguments)
-    elif what == "write" and int(arguments[0]) % 1_000_000 in range(1000, 2000):
-        look(int(arguments[0]) % 1000)
+    elif what == "write" and int(arguments[1]) >= 1000:
+        look(int(arguments[1]) - 1000)
         return "418 Looked", ""
     elif ME != "n1":
         log("redirects", path=path)
