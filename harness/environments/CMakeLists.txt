@@ -139,6 +139,7 @@ faultline_library(faultline_virtual SOURCES
   virtual/debugging/message_text.cpp
   virtual/debugging/protobuf_text.cpp
   virtual/debugging/standstill_files.cpp
+  virtual/disk/block_set.cpp
   virtual/disk/cached_file.cpp
   virtual/disk/cached_file_loss.cpp
   virtual/disk/corruption.cpp

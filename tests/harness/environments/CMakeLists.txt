@@ -126,6 +126,7 @@ faultline_test(virtual_differential_test HOT LABEL integration TIMEOUT 120 SOURC
   virtual/differential_test.cpp
   virtual/disk_scenarios.cpp
   virtual/random_file_calls.cpp
+  virtual/random_log_calls.cpp
   virtual/random_name_calls.cpp
   virtual/random_socket_calls.cpp
   LINK faultline_virtual)

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <iterator>
-#include <string_view>
 
 namespace faultline::virtual_time {
 
@@ -10,22 +9,25 @@ Extent CachedFile::Change::extent() const {
   return {offset, size_after > size_before ? size_after : offset + std::ssize(bytes)};
 }
 
-// Zeros may be a hole, or a block that fallocate() has only reserved.
 bool CachedFile::Change::needs_journal() const {
-  if (size_after != size_before || state == State::in_new_blocks) return true;
-  if (state == State::on_device) return false;
-  for (off_t at = offset; at < offset + std::ssize(bytes);) {
-    const off_t next = (at / kStoredPage + 1) * kStoredPage;
-    const auto in_page = std::string_view(bytes).substr(static_cast<std::size_t>(at - offset),
-                                                        static_cast<std::size_t>(next - at));
-    if (is_all_zeros(in_page)) return true;
-    at = next;
-  }
-  return false;
+  return size_after != size_before || state == State::in_new_blocks || fills_hole;
 }
 
-bool CachedFile::needs_journal() const {
-  return std::ranges::any_of(changes_, &Change::needs_journal);
+// ext4 gives blocks to a dirty page only when it writes that page back.
+bool CachedFile::needs_journal(Extent extent) const {
+  const Extent pages = extent.whole_pages();
+  return std::ranges::any_of(changes_, [&](const Change& one) {
+    const bool is_left_dirty = one.kind != Change::Kind::resize &&
+                               one.state == Change::State::dirty &&
+                               (one.offset >= pages.end || one.extent().end <= pages.begin);
+    return !is_left_dirty && one.needs_journal();
+  });
+}
+
+bool CachedFile::mark_written(Extent extent) {
+  if (written_.gaps_in(extent).empty()) return false;
+  written_.add(extent);
+  return true;
 }
 
 // A later comparison takes a plain overwrite for a mapped write, too. That does no harm, as it may
@@ -36,29 +38,33 @@ void CachedFile::before_write(Stamp stamp, Extent extent, bool is_synced) {
   if (is_synced || extent.end > size) mapped_.excuse(extent);
   changes_.push_back({Change::Kind::write, stamp, extent.begin, size, std::max(size, extent.end),
                       read_extent(file_, {extent.begin, std::min(size, extent.end)})});
-  Change& change = changes_.back();
-  change.fills_hole = extent.end <= size && change.needs_journal() && has_hole(file_, extent);
+  changes_.back().fills_hole = mark_written(extent);
 }
 
 // ext4 does it by its journal, which takes the blocks from the file or marks them as unwritten.
 void CachedFile::before_zeroing(Stamp stamp, Extent extent) {
   constexpr off_t kMaxRemembered = 4 << 20;  // If more is zeroed, that is safe at once.
   const off_t size = length_of(file_);
+  BlockSet left = written_;
+  left.remove(extent);
   extent.end = std::min(extent.end, size);
   if (extent.is_empty()) return;
   if (extent.end - extent.begin > kMaxRemembered) {
     find_mapped_writes(stamp, extent);
     mapped_.excuse(extent);
-    return save_pages(extent.whole_pages(), size, stamp.number + 1);
+    save_pages(extent.whole_pages(), size, stamp.number + 1);
+  } else {
+    before_write(stamp, extent, true);
+    changes_.back().state = Change::State::in_new_blocks;
   }
-  before_write(stamp, extent, true);
-  changes_.back().state = Change::State::in_new_blocks;
+  written_ = std::move(left);
 }
 
 void CachedFile::before_resize(Stamp stamp, off_t size, bool can_be_lost) {
   find_mapped_writes(stamp);
   const off_t before = length_of(file_);
   if (size < before) mapped_.excuse({size, before});
+  written_.remove({.begin = size});
   changes_.push_back({Change::Kind::resize, stamp, size, before, size,
                       can_be_lost ? read_extent(file_, {size, before}) : ""});
 }
@@ -80,6 +86,7 @@ void CachedFile::find_mapped_writes(Stamp stamp, Extent extent) {
                         size,
                         size,
                         std::move(former)});
+    changes_.back().fills_hole = mark_written(changes_.back().extent());
   });
   if (extent.begin == 0 && extent.end >= size) compared_at_ = stamp.at;
 }

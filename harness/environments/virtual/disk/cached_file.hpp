@@ -16,6 +16,7 @@
 
 #include "harness/core/lost_change.hpp"
 #include "harness/core/rng.hpp"
+#include "harness/environments/virtual/disk/block_set.hpp"
 #include "harness/environments/virtual/disk/inodes.hpp"
 #include "harness/environments/virtual/disk/journal.hpp"
 #include "harness/environments/virtual/disk/mapped_pages.hpp"
@@ -25,13 +26,17 @@ namespace faultline::virtual_time {
 
 class CachedFile {
  public:
-  explicit CachedFile(FileDescriptor file) : file_(std::move(file)) {}  // open for reading
+  // The file is open for reading. `written` has the blocks that programs have written, unlike
+  // holes and blocks that fallocate() has only reserved. It must outlive this object, which keeps
+  // it up to date.
+  CachedFile(FileDescriptor file, BlockSet& written) : file_(std::move(file)), written_(written) {}
 
   const FileDescriptor& file() const { return file_; }
   bool is_mapped() const { return !mapped_.is_empty(); }
   bool is_clean() const { return changes_.empty() && !is_mapped(); }
-  // Returns whether ext4 needs its journal to store the changes: for a new size or a new block.
-  bool needs_journal() const;
+  // Returns whether ext4 needs its journal to sync the extent: for a new size, or for a block that
+  // was never written before.
+  bool needs_journal(Extent extent) const;
 
   // Each is called before the kernel changes the file.
   void before_write(Stamp stamp, Extent extent, bool is_synced);
@@ -91,7 +96,7 @@ class CachedFile {
     off_t size_after;
     std::string bytes;  // that were there
     State state = State::dirty;
-    bool fills_hole = false;
+    bool fills_hole = false;  // It is the first write to one of its blocks.
 
     Extent extent() const;
     bool needs_journal() const;
@@ -100,14 +105,17 @@ class CachedFile {
   class Remains;
   using Choice = std::function<bool(const Change&)>;
 
+  bool mark_written(Extent extent);  // Returns whether any of its blocks was not written before.
   void save_if(const Choice& is_chosen);
   void save_pages(Extent pages, off_t size, std::uint64_t until);
   void save_size(off_t size);
+  void recount_written(Extent pages);
   void undo_from_first(const Choice& is_lost, Loss& loss);
   void undo(const Change& change, const std::function<bool(off_t)>& is_stored, off_t least_size,
             Loss& loss);
 
   FileDescriptor file_;
+  BlockSet& written_;
   std::vector<Change> changes_;
   MappedPages mapped_;
   Time compared_at_ = 0;  // All mapped pages were last compared then.

@@ -125,6 +125,15 @@ void CachedFile::undo_from_first(const Choice& is_lost, Loss& loss) {
   for (; std::ssize(changes_) > kept; changes_.pop_back()) undo(changes_.back(), nowhere, 0, loss);
 }
 
+// A block whose first write was lost reads as zeros.
+void CachedFile::recount_written(Extent pages) {
+  written_.remove(pages);
+  for (off_t at = pages.begin; at < pages.end; at += kStoredPage) {
+    const Extent block{at, at + kStoredPage};
+    if (!is_all_zeros(read_extent(file_, block))) written_.add(block);
+  }
+}
+
 CachedFile::Loss CachedFile::fail(const Failure& failure, Rng& chance) {
   Loss loss;
   FileDescriptor writable(::open(path_through(file_).c_str(), O_RDWR | O_CLOEXEC));
@@ -133,6 +142,10 @@ CachedFile::Loss CachedFile::fail(const Failure& failure, Rng& chance) {
   }
   if (!writable.is_open()) return loss;  // It is a program that runs.
   file_ = std::move(writable);
+  std::vector<Extent> in_doubt;  // The file may lose these blocks, or get them back.
+  for (const Change& change : changes_) {
+    if (change.needs_journal()) in_doubt.push_back(change.extent().whole_pages());
+  }
   // In ext4 a new size or block goes through the journal, after all earlier changes of names.
   const std::set<std::uint64_t>& records = failure.lost_records;
   const bool is_cut = failure.kind != PowerFailure::posix && !records.empty();
@@ -149,12 +162,14 @@ CachedFile::Loss CachedFile::fail(const Failure& failure, Rng& chance) {
            (one.kind == Change::Kind::mapped_write && failure.loses_mapped_pages);
   };
   undo_from_first(is_never_stored, loss);
-  if (changes_.empty()) return loss;
-  Remains remains(changes_, failure.kind, chance);
-  for (std::size_t i = changes_.size(); i-- > 0;) {
-    const auto is_stored = [&](off_t at) { return remains.has(i, at); };
-    undo(changes_[i], is_stored, remains.least_size(i), loss);
+  if (!changes_.empty()) {
+    Remains remains(changes_, failure.kind, chance);
+    for (std::size_t i = changes_.size(); i-- > 0;) {
+      const auto is_stored = [&](off_t at) { return remains.has(i, at); };
+      undo(changes_[i], is_stored, remains.least_size(i), loss);
+    }
   }
+  for (const Extent pages : in_doubt) recount_written(pages);
   return loss;
 }
 

@@ -81,7 +81,12 @@ Disk::Stored& Disk::open(NodeId host, const std::string& path, ino_t number) {
     throw std::system_error(errno, std::system_category(), "the disk cannot keep track of a file");
   }
   write_back_soon();
-  return files_.emplace(number, Stored{host, CachedFile(std::move(file))}).first->second;
+  disk_of(host).inode_changes.try_emplace(number, stamp());
+  // The kernel's holes are of use only at first: a mapping or a power failure fills them in.
+  const auto [written, is_new] = written_.try_emplace(number);
+  if (is_new) written->second = BlockSet::with_data(file);
+  return files_.emplace(number, Stored{host, CachedFile(std::move(file), written->second)})
+      .first->second;
 }
 
 bool Disk::store_other_writers(const Thread& thread, const std::string& path) {
@@ -163,7 +168,10 @@ bool Disk::needs_space(const Thread& thread, int descriptor, std::size_t size,
 }
 
 void Disk::reserve(const Thread& thread, int descriptor, Extent extent) {
-  if (const ino_t number = number_of(thread, descriptor)) space_.reserve(number, extent);
+  const ino_t number = number_of(thread, descriptor);
+  if (number == 0) return;
+  space_.reserve(number, extent);
+  disk_of(node_of(thread)).inode_changes[number] = stamp();
 }
 
 // Looking into /proc is slow, so nothing is asked there twice.
@@ -195,6 +203,7 @@ void Disk::before_punch(const Thread& thread, int descriptor, Extent extent) {
   if (number == 0) return;
   space_.punch_hole(number, extent);
   if (!can_fail()) return;
+  disk_of(node_of(thread)).inode_changes[number] = stamp();
   open(node_of(thread), path, number).cache.before_zeroing(stamp(), extent);
   if (failure_ != PowerFailure::posix) disk_of(node_of(thread)).on_device.insert(number);
 }
@@ -296,13 +305,14 @@ void Disk::finish(NodeId host, const Sync& sync) {
   bool commits = !sync.is_data_only;
   for (const FileExtent& part : sync.parts) {
     if (!sync.is_of_host) {
-      commits |= disk.synced_since_boot.insert(part.file).second;
+      const auto [changed, is_new] = disk.inode_changes.try_emplace(part.file);
+      commits |= is_new || !disk.journal.has_committed(changed->second, world_.now());
       disk.synced.insert(part.file);
       if (failure_ == PowerFailure::posix) disk.journal.save(part.file, sync.until);
     }
     const auto found = files_.find(part.file);
     if (found == files_.end()) continue;
-    commits = commits || found->second.cache.needs_journal();
+    commits = commits || found->second.cache.needs_journal(part.extent);
     found->second.cache.sync(part.extent, sync.until);
     if (found->second.cache.is_clean()) files_.erase(found);
   }

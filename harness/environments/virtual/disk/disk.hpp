@@ -123,7 +123,8 @@ class Disk {
 
     Journal journal;
     std::set<ino_t> synced;
-    std::set<ino_t> synced_since_boot;
+    // When each file was first used since the boot, or last changed by fallocate().
+    std::map<ino_t, Stamp> inode_changes;
     std::set<ino_t> on_device;  // These files have changes in the device's cache.
     bool has_failed = false;
   };
@@ -156,6 +157,7 @@ class Disk {
   bool was_moved_ = false;  // Then there are frozen processes, whose files do not count.
   std::uint64_t next_ = 1;
   bool will_write_back_ = false;
+  std::map<ino_t, BlockSet> written_;  // of each file that was ever in `files_`
   std::map<ino_t, Stored> files_;
   std::map<NodeId, HostDisk> hosts_;
   std::set<ino_t> emptied_;  // and not flushed since

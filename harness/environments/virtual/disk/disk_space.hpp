@@ -7,7 +7,7 @@
 #include <map>
 #include <string>
 
-#include "harness/environments/virtual/disk/inodes.hpp"
+#include "harness/environments/virtual/disk/block_set.hpp"
 
 namespace faultline::virtual_time {
 
@@ -23,10 +23,9 @@ class DiskSpace {
 
  private:
   struct Blocks {
-    std::map<off_t, off_t> reserved;  // the ends of extents by their beginnings; none touch
+    BlockSet reserved;
     bool has_holes = false;
   };
-  static void release(Blocks& blocks, Extent extent);
 
   std::map<ino_t, Blocks> files_;
 };

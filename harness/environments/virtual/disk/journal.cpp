@@ -26,6 +26,7 @@ void Journal::add(Record record, bool is_safe) {
 }
 
 void Journal::commit(std::uint64_t until) {
+  committed_until_ = std::max(committed_until_, until);
   std::erase_if(records_, [until](const Record& one) { return one.stamp.number < until; });
 }
 

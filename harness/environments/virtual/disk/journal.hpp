@@ -41,7 +41,12 @@ class Journal {
   void add(Record record, bool is_safe);
   // Saves all records whose numbers are below `until`.
   void commit(std::uint64_t until);
-  // Saves those of them that concern the names in this folder, or the size of this file.
+  // Returns whether an ordered journal has committed what was changed then.
+  bool has_committed(Stamp stamp, Time now) const {
+    return stamp.number < committed_until_ || stamp.at + kCommitInterval <= now;
+  }
+  // Saves the records below `until` that concern the names in this folder, or the size of this
+  // file.
   void save(ino_t inode, std::uint64_t until);
   // Returns the files that a power failure could give a name again.
   std::set<ino_t> removed_files() const;
@@ -57,6 +62,7 @@ class Journal {
   const bool is_ordered_;
   std::vector<Record> records_;
   std::uint64_t last_number_ = 0;
+  std::uint64_t committed_until_ = 0;
 };
 
 }  // namespace faultline::virtual_time

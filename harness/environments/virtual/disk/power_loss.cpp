@@ -66,7 +66,7 @@ Disk::Loss Disk::fail(NodeId host, Rng& chance) {
   constexpr std::size_t kMaxChanges = 200;
   flush_closed();
   HostDisk& disk = disk_of(host);
-  disk.synced_since_boot.clear();
+  disk.inode_changes.clear();
   // These draws leave `chance` alone, so that names do not change which writes a seed loses.
   Rng own = Rng(Rng(chance).next()).split(static_cast<std::uint64_t>(host));
   CachedFile::Failure failure{failure_};

@@ -9,6 +9,7 @@
 #include <sys/mount.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <chrono>
 #include <cstdlib>
@@ -23,6 +24,7 @@
 #include "harness/environments/virtual/virtual_run.hpp"
 #include "tests/harness/environments/virtual/disk_scenarios.hpp"
 #include "tests/harness/environments/virtual/random_file_calls.hpp"
+#include "tests/harness/environments/virtual/random_log_calls.hpp"
 #include "tests/harness/environments/virtual/random_name_calls.hpp"
 #include "tests/harness/environments/virtual/random_socket_calls.hpp"
 #include "tests/leave_out.hpp"
@@ -35,6 +37,7 @@ namespace fs = std::filesystem;
 using namespace std::chrono_literals;
 
 constexpr std::uint64_t kDiskSeeds = 60;
+constexpr std::uint64_t kLogSeeds = 60;
 constexpr std::uint64_t kSocketSeeds = 500;
 constexpr std::array kRoles{"files", "names"};
 constexpr const char* kAllKept = "some files lost writes";
@@ -90,6 +93,30 @@ Task<> lose_virtual_power(Environment& environment) {
   fmt::print("{}", findings.text(15));
 }
 
+// Prints the sequences after which the disk never loses all that ext4 loses, or loses more. A third
+// of the power failures lose all that they can.
+Task<> lose_virtual_renames(Environment& environment) {
+  constexpr int kMinTries = 6;
+  constexpr int kMaxTries = 40;
+  const Powers powers = environment.powers();
+  const fs::path folder = fs::path(powers.launching->directory(0)) / "logs";
+  for (std::uint64_t seed = 1; seed <= kLogSeeds; ++seed) {
+    const RandomLogCalls calls(seed);
+    int least = calls.renames();
+    for (int i = 0; i < kMinTries || (i < kMaxTries && least > calls.durable_renames()); ++i) {
+      const std::vector<std::string> command{"/proc/self/exe", "log", std::to_string(seed)};
+      if (!powers.launching->launch(0, command)) throw std::runtime_error("it cannot be launched");
+      co_await sleep_until(environment.clock(), environment.clock().now() + kSecond);
+      if (!powers.processes->kill(0)) throw std::runtime_error(environment.node_log(0).back());
+      least = std::min(least, calls.renames_in(folder));
+      fs::remove_all(folder);
+    }
+    if (least == calls.durable_renames()) continue;
+    fmt::print("{} renames, not {}, after {}\n", least, calls.durable_renames(), calls.text());
+  }
+  fmt::print("done");
+}
+
 // Prints each outcome that the scenario has had.
 Task<> break_virtual_disk(Environment& environment, std::size_t number) {
   const Powers powers = environment.powers();
@@ -125,14 +152,18 @@ int run_inside(std::string_view role, const std::string& argument) {
   } else if (role == "names") {
     RandomNameCalls(std::stoull(argument)).make("names" + argument);
     ::sleep(1000);
+  } else if (role == "log") {
+    RandomLogCalls(std::stoull(argument)).make("logs");
+    ::sleep(1000);
   } else if (role == "scenario") {
     disk_scenarios()[std::stoul(argument)].run_in(".", [] { ::sleep(1); });
     ::sleep(1000);
   } else {
     VirtualEnvironment environment(1, 1);
     if (!environment.prepare(kRunDirectory)) return 1;
-    environment.run(role == "power" ? lose_virtual_power(environment)
-                                    : break_virtual_disk(environment, std::stoul(argument)));
+    environment.run(role == "power"     ? lose_virtual_power(environment)
+                    : role == "renames" ? lose_virtual_renames(environment)
+                                        : break_virtual_disk(environment, std::stoul(argument)));
   }
   return 0;
 }
@@ -201,6 +232,38 @@ TEST(AfterAPowerFailure, Ext4HasAllThatWasSynced) {
   ::umount(disk.c_str());
   // So ext4 keeps no more names than the virtual disk must, unless its timer happens to commit.
   EXPECT_EQ(findings.text(90), kAllKept);
+}
+
+TEST(RenamesBetweenSyncedWrites, AreLostOnTheVirtualDiskUnlessTheLogGrows) {
+  const auto end = run_virtually("renames", "of logs");
+  if (lacks_virtual_time(end)) GTEST_SKIP() << end.error().message;
+  ASSERT_TRUE(end) << end.error().message;
+  EXPECT_EQ(end->said, "done");
+}
+
+// The timer of the journal is set so that it cannot commit during the test.
+TEST(RenamesBetweenSyncedWrites, AreLostOnExt4UnlessTheLogGrows) {
+  const ScratchDirectory scratch(kInMemory);
+  const fs::path disk = scratch / "disk";
+  const auto shell = [&](const char* script) { return shell_in(scratch, script); };
+  const bool is_mounted =
+      has_own_mounts() &&
+      shell(
+          "mkdir disk && mkfs.ext4 -q -b 4096 -E lazy_itable_init=0 image 24M >/dev/null && "
+          "mount -o loop,commit=600 image disk");
+  if (!is_mounted) GTEST_SKIP() << "needs root, mkfs.ext4 and a loop device";
+  std::uint64_t losses = 0;
+  for (std::uint64_t seed = 1; seed <= kLogSeeds; ++seed) {
+    const RandomLogCalls calls(seed);
+    const fs::path folder = disk / std::to_string(seed);
+    calls.make(folder);
+    ASSERT_TRUE(shut_down(disk));
+    ASSERT_TRUE(shell("umount disk && mount -o loop,commit=600 image disk"));
+    EXPECT_EQ(calls.renames_in(folder), calls.durable_renames()) << calls.text();
+    losses += calls.renames_in(folder) < calls.renames() ? 1 : 0;
+  }
+  ::umount(disk.c_str());
+  EXPECT_GT(losses, kLogSeeds / 4);
 }
 
 TEST(AfterABrokenDisk, TheVirtualDiskHasWhatTheScenariosExpect) {

@@ -97,6 +97,33 @@ TEST_F(DiskNames, AnAppendSurvivesOnlyWithTheNamesBeforeIt) {
               UnorderedElementsAre("a=old", "a=old b=", "a=older b="));
 }
 
+TEST_F(DiskNames, ABlockWhoseFirstWriteWasLostIsNewAgain) {
+  const auto sync_data = [&] {
+    disk.begin_sync(thread, log.get(), true);
+    disk.end_sync(thread);
+  };
+  int losses = 0;
+  for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+    for (const off_t size : {off_t{0}, kStoredPage}) {
+      disk.before_resize(thread, at("log"), size);
+      ASSERT_EQ(::ftruncate(log.get(), size), 0);
+    }
+    sync_data();
+    write_at(log.get(), "x", 0);
+    Rng chance(seed);
+    disk.fail(0, chance);
+    if (content()[0] == 'x') continue;
+    ++losses;
+    sync_data();
+    create("kept");
+    write_at(log.get(), "y", 1);
+    sync_data();
+    disk.fail(0, chance);
+    EXPECT_TRUE(std::filesystem::remove(at("kept"))) << seed;
+  }
+  EXPECT_GT(losses, 5);
+}
+
 TEST_F(DiskNames, ASyncSavesNoChangeThatWasMadeWhileItRan) {
   EXPECT_THAT(states_after([&] {
                 create("b");
