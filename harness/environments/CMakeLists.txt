@@ -185,6 +185,7 @@ faultline_library(faultline_virtual SOURCES
   virtual/network/interfaces.cpp
   virtual/network/local_datagrams.cpp
   virtual/network/netlink.cpp
+  virtual/network/power_failures.cpp
   virtual/network/socket_options.cpp
   virtual/network/socket_table.cpp
   virtual/network/sockets.cpp

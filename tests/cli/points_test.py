@@ -161,7 +161,8 @@ class Points(ScratchTarget):
         self.strike(["kill-before", SEND, "n1", 2])
         self.assertEqual(self.received()[:2], ["0a", "0a"])
         self.strike(["power-after", SEND, "n1", 2])
-        self.assertEqual(self.received()[:3], ["0a", "0b", "0a"])
+        # n2 serves one connection at a time, and a host without power does not close its own.
+        self.assertEqual(self.received(), ["0a", "0b"])
 
     def test_a_message_is_the_last_before_a_cut(self) -> None:
         self.strike(["isolate-after", SEND, "n1", 2], lasts=2)

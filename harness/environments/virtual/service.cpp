@@ -178,6 +178,7 @@ json Service::launch(NodeId node, const json& request) {
   Process*& known = nodes_[node];
   if (known != nullptr && !known->ended) return {{"changed", false}};
   ended_offline_.erase(node);
+  supervisor_.network.exchange.restore_power(node);
   const bool is_restart = !launched_.insert(node).second;
   if (is_restart && supervisor_.points) supervisor_.network.exchange.offline.insert(node);
   // It was installed long ago.
@@ -289,6 +290,7 @@ json Service::change(NodeId node, const std::string& what) {
     Disk::Loss loss;
     if (what == "kill") {
       loss = supervisor_.files.disk.fail(node, supervisor_.world.chance());
+      if (supervisor_.files.disk.can_fail()) supervisor_.network.exchange.cut_power(node);
     } else {
       with_cache_.insert(node);
     }

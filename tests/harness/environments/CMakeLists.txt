@@ -89,6 +89,7 @@ faultline_test(virtual_unit_test LABEL unit SOURCES
   virtual/message_text_test.cpp
   virtual/netlink_test.cpp
   virtual/point_names_test.cpp
+  virtual/power_failures_test.cpp
   virtual/scheduler_test.cpp
   virtual/sockets_test.cpp
   virtual/tracee_test.cpp

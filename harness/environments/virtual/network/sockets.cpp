@@ -56,7 +56,8 @@ void Exchange::note_lost(sim::Trace::MessageId message, std::string_view why) co
 }
 
 const char* Exchange::why_lost(NodeId from, NodeId to) const {
-  return is_cut(from, to) || is_cut(to, from) ? "the link is cut" : "lost on its way";
+  if (!has_power(to)) return "the receiver has no power";
+  return links.is_cut(from, to) || links.is_cut(to, from) ? "the link is cut" : "lost on its way";
 }
 
 void Exchange::note_arrived(sim::Trace::MessageId message) const {
@@ -143,7 +144,7 @@ void Exchange::release(Socket& socket) {
 
 std::optional<Duration> Exchange::delay(NodeId from, NodeId to, std::size_t bytes) {
   if (from == to) return kWithinHost;
-  if (links.is_cut(from, to)) return {};
+  if (is_cut(from, to) || !has_power(from)) return {};
   if (std::exchange(round_, world.round()) != world.round()) {
     links.renew_chance(world.chance_of_round("network"));
   }
@@ -156,6 +157,7 @@ std::optional<Duration> Exchange::delay(NodeId from, NodeId to, std::size_t byte
 Fate Exchange::fate_of(const Transmission& transmission) {
   if (transmission.host == transmission.other) return {};
   offline.erase(transmission.host);
+  restore_power(transmission.host);
   return inject ? inject(transmission) : Fate();
 }
 

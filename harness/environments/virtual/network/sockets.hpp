@@ -42,6 +42,7 @@ inline bool is_local(Transport transport) {
 }
 
 class Socket;
+class Stream;
 
 // What a program sends by one call.
 struct Message {
@@ -105,10 +106,24 @@ class Exchange {
   // The host's address, as who is at `peer` sees it.
   std::uint32_t ip_for(NodeId host, const Address& peer) const;
   void release(Socket& socket);
-  // How long a packet needs; nothing: it is lost, or the link is cut.
+  // Returns how long a new packet needs, or nullopt if it is lost or a host has no power.
   std::optional<Duration> delay(NodeId from, NodeId to, std::size_t bytes);
-  bool is_cut(NodeId from, NodeId to) const { return from != to && links.is_cut(from, to); }
+  // Returns whether a packet that is on its way would be lost if it arrived now.
+  bool is_cut(NodeId from, NodeId to) const {
+    return from != to && (links.is_cut(from, to) || !has_power(to));
+  }
   Fate fate_of(const Transmission& transmission);
+
+  // The host forgets its connections without a word to their other ends, and neither sends nor
+  // answers anything. Call this before its programs' sockets are closed. The power returns with
+  // restore_power(), or when a program of the host talks to another host.
+  void cut_power(NodeId host);
+  // Also resets the connections of the test's clients to the host, as their keepalive would if
+  // they had one. A client that waited forever for a watch event would test nothing.
+  void restore_power(NodeId host);
+  bool has_power(NodeId host) const { return !without_power_.contains(host); }
+  void add_connection(const std::shared_ptr<Stream>& end);  // between two hosts
+
   // For the trace, if there is one; what stays within a host is not in it.
   sim::Trace::MessageId note_sent(NodeId from, NodeId to, std::string_view bytes) const;
   void note_arrived(sim::Trace::MessageId message) const;
@@ -137,6 +152,8 @@ class Exchange {
   std::int64_t round_ = -1;  // whose chance the links have
   std::map<Place, std::vector<Socket*>> bound_;
   std::map<NodeId, std::uint16_t> next_ports_;
+  std::set<NodeId> without_power_;
+  std::vector<std::weak_ptr<Stream>> connections_;  // each end, even if its program has closed it
 };
 
 // What all sockets have.

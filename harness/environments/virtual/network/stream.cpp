@@ -167,6 +167,8 @@ long Stream::connect(const Address& address) {
   const Fate fate = exchange_.fate_of({PointCall::connect, host_, other_host()});
   if (fate.kind == Fate::Kind::reset) return -ECONNREFUSED;
   state_ = State::connecting;
+  has_lost_power_ = false;
+  if (other_host() != host_) exchange_.add_connection(self());
   if (fate.delay > 0) {
     exchange_.world.after(fate.delay, [me = self()] { me->knock(kFirstKnock); });
   } else {
@@ -194,6 +196,7 @@ std::shared_ptr<Stream> Stream::open_door() {
     accepted->deferred_from_ = listener->self();
     exchange_.world.after(seconds * kSecond, [accepted] { accepted->end_deferral(); });
   }
+  if (host != host_) exchange_.add_connection(accepted);
   listener->waiting_.push_back(accepted);
   listener->changed();
   return accepted;
@@ -226,7 +229,7 @@ void Stream::knock(Duration patience) {
 
 void Stream::be_answered(const std::shared_ptr<Stream>& accepted) {
   if (closed_ || state_ == State::broken) {
-    if (accepted) accepted->break_off(ECONNRESET);
+    if (accepted && !has_lost_power_) accepted->break_off(ECONNRESET);
   } else if (!accepted) {
     break_off(ECONNREFUSED);
   } else {

@@ -53,6 +53,8 @@ class Stream final : public Socket {
   void watch_silence();  // by keepalive, from now on, as `options` say
   int tcp_state() const;     // such as TCP_ESTABLISHED
   std::string info() const;  // the bytes of a tcp_info
+  void note_power_failure(NodeId host);  // of this host, the other one, or any
+  void note_boot(NodeId host);
 
  private:
   static constexpr std::size_t kDefaultBuffer = 256 << 10;
@@ -112,6 +114,11 @@ class Stream final : public Socket {
   void probe();
   void end_silence();
 
+  // power_failures.cpp
+  void lose_power();
+  bool deliver_last_packet();
+  void drop_unsent_input();
+
   State state_ = State::fresh;
   std::weak_ptr<Stream> other_;
   std::deque<std::shared_ptr<Stream>> waiting_;  // to be accepted
@@ -123,6 +130,7 @@ class Stream final : public Socket {
   bool closed_ = false;
   bool was_connected_ = false;
   bool aborts_ = false;
+  bool has_lost_power_ = false;
   // These are copies of options that each send or receive needs.
   std::size_t send_buffer_ = kDefaultBuffer;
   std::size_t receive_buffer_ = kDefaultBuffer;

@@ -93,8 +93,10 @@ void Stream::deliver() {
 }
 
 bool Stream::deliver_first() {
+  if (has_lost_power_) return deliver_last_packet();
   Segment& first = under_way_.front();
-  if (first.lost || (exchange_.is_cut(host_, other_host()) && !first.passes_cuts)) {
+  const bool passes_cuts = first.passes_cuts && exchange_.has_power(other_host());
+  if (first.lost || (exchange_.is_cut(host_, other_host()) && !passes_cuts)) {
     if (resending_since_ == kNever) note_all_lost(exchange_.why_lost(host_, other_host()));
     if (gives_up()) {
       break_off(ETIMEDOUT);
@@ -207,7 +209,8 @@ void Stream::probe() {
       exchange_.delay(host_, other_host(), kBytes) && exchange_.delay(other_host(), host_, kBytes);
   if (!is_answered) return;
   const auto other = other_.lock();
-  if (other && other->state_ == State::broken) return break_off(ECONNRESET);
+  const bool is_forgotten = other ? other->state_ == State::broken : !end_arrived_;
+  if (is_forgotten) return break_off(ECONNRESET);
   hear();
 }
 
