@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <bitset>
 #include <cstring>
 
 namespace faultline::virtual_time {
@@ -185,6 +186,36 @@ bool begins_instruction(Code code, std::size_t at) {
   return 2 * hits > kFar - kNear;
 }
 
+// Returns whether the bytes around `at` look random. OpenSSL keeps 150 KB of points of the curve
+// P-256 between its functions, and any two bytes may occur there. Of 256 random bytes about 162
+// differ, and in code far fewer do.
+bool is_in_random_table(Code code, std::size_t at) {
+  constexpr std::size_t kAround = 128;
+  constexpr std::size_t kMaxValuesInCode = 140;
+  std::bitset<256> values;
+  for (std::size_t i = at - std::min(at, kAround); i < std::min(code.size(), at + kAround); ++i) {
+    values.set(code[i]);
+  }
+  return values.count() > kMaxValuesInCode;
+}
+
+// Returns whether the bytes shortly before `at` could put a leaf of `cpuid` into eax.
+bool follows_choice_of_leaf(Code code, std::size_t at) {
+  constexpr std::size_t kNear = 48;
+  for (std::size_t begin = at - std::min(at, kNear); begin < at; ++begin) {
+    const Code rest = code.subspan(begin, at - begin);
+    const Instruction one = decode_instruction(rest);
+    if (one.length == 0) continue;
+    const int modrm = one.modrm.value_or(0);
+    const bool is_constant = one.opcode == 0xb8 && one.length == 5 && rest[2] == 0 && rest[3] == 0;
+    const bool is_zero = (one.opcode == 0x31 || one.opcode == 0x33) && modrm == 0xc0;  // xor
+    const bool is_copied = one.opcode == 0x89 && (modrm & 0xc7) == 0xc0;
+    const bool is_loaded = (one.opcode == 0x8b || one.opcode == 0x8d) && (modrm & 0x38) == 0;
+    if (is_constant || is_zero || is_copied || is_loaded) return true;
+  }
+  return false;
+}
+
 // What the bytes at `at`, taken as an instruction, would be.
 bool look(Code code, std::size_t at, Unrepeatable& found) {
   using Kind = Unrepeatable::Kind;
@@ -193,6 +224,15 @@ bool look(Code code, std::size_t at, Unrepeatable& found) {
   const std::uint8_t third = at + 2 < code.size() ? code[at + 2] : 0;
   if (code[at] == 0xf3 && second == 0x90) {
     found.kind = Kind::pause;
+    found.length = 2;
+  } else if (code[at] == 0xf3 && (second == 0x0f ? third == 0xc7 : (second & 0xf0) == 0x40)) {
+    const Instruction whole = decode_instruction(code.subspan(at));
+    if (whole.opcode != 0x1c7 || whole.modrm.value_or(0) < 0xf8) return false;
+    found.kind = Kind::processor;
+    found.length = static_cast<std::uint8_t>(whole.length);
+    found.to = static_cast<std::uint8_t>((whole.modrm.value_or(0) & 7) | (whole.rex & 1) << 3);
+  } else if (code[at] == 0x0f && second == 0xa2 && follows_choice_of_leaf(code, at)) {
+    found.kind = Kind::description;
     found.length = 2;
   } else if (code[at] == 0x0f && second == 0x31) {
     found.length = 2;
@@ -212,6 +252,7 @@ bool look(Code code, std::size_t at, Unrepeatable& found) {
 // Whether it is an instruction, with its prefix if it has one, and not a part of another.
 bool is_meant(Code code, Unrepeatable& found) {
   const std::size_t at = found.at;
+  if (is_in_random_table(code, at)) return false;
   const std::uint8_t prefix = at > 0 ? code[at - 1] : 0;
   const bool is_random = found.kind == Unrepeatable::Kind::random;
   if (is_random && prefix == 0x66) return false;
@@ -254,7 +295,12 @@ std::vector<Unrepeatable> find_unrepeatable(Code code) {
     }
   }
   std::ranges::sort(all, {}, &Unrepeatable::at);
-  return all;
+  // Without its first byte, `rdpid` reads as `rdseed`.
+  std::vector<Unrepeatable> apart;
+  for (const Unrepeatable& one : all) {
+    if (apart.empty() || one.at >= apart.back().at + apart.back().length) apart.push_back(one);
+  }
+  return apart;
 }
 
 }  // namespace faultline::virtual_time

@@ -1,6 +1,6 @@
 // Instructions of x86-64 whose effect is not the same twice, found in the code of programs: the
-// processor's counter and its random numbers; and `pause`, by which a thread says that it waits for
-// another. Pure functions.
+// processor's counter, its random numbers and the number of its core; and `pause`, by which a
+// thread says that it waits for another. Pure functions.
 #pragma once
 
 #include <cstddef>
@@ -35,11 +35,18 @@ struct Instruction {
 Instruction decode_instruction(Code code);
 
 struct Unrepeatable {
-  enum class Kind : std::uint8_t { counter, counter_and_processor, random, pause };
+  enum class Kind : std::uint8_t {
+    counter,                // rdtsc
+    counter_and_processor,  // rdtscp
+    processor,              // rdpid
+    description,            // cpuid
+    random,                 // rdrand and rdseed
+    pause
+  };
   std::size_t at = 0;
   Kind kind = Kind::counter;
   std::uint8_t length = 0;
-  std::uint8_t to = 0;  // random: the register, as it is numbered in code,
+  std::uint8_t to = 0;  // random, processor: the register, as it is numbered in code,
   bool wide = false;    // and whether it gets 64 bits
 };
 

@@ -80,6 +80,31 @@ TEST(Instructions, ThoseThatDoNotRepeatAreFound) {
   EXPECT_EQ(pause[0].kind, Kind::pause);
 }
 
+TEST(Instructions, ThoseThatShowTheCoreAreFound) {
+  const auto description = find_unrepeatable(after_code({0xb8, 1, 0, 0, 0, 0x0f, 0xa2}));
+  ASSERT_EQ(description.size(), 1U);
+  EXPECT_EQ(description[0].kind, Kind::description);
+  const auto core = find_unrepeatable(after_code({0xf3, 0x41, 0x0f, 0xc7, 0xf9}));  // rdpid %r9
+  ASSERT_EQ(core.size(), 1U);
+  EXPECT_EQ(core[0].kind, Kind::processor);
+  EXPECT_EQ(core[0].to, 9);
+  EXPECT_EQ(core[0].length, 5);
+  EXPECT_EQ(find_unrepeatable(Bytes{0xf3, 0x0f, 0xc7, 0xf8}).size(), 1U);
+}
+
+TEST(Instructions, ACpuidWithoutALeafIsTakenForData) {
+  Bytes table(200, 0x90);
+  table.insert(table.end(), {0x0f, 0xa2});
+  EXPECT_TRUE(find_unrepeatable(table).empty());
+}
+
+TEST(Instructions, BytesInATableOfRandomNumbersAreLeftAlone) {
+  Rng rng(1);
+  Bytes table(1 << 20);
+  for (std::uint8_t& byte : table) byte = static_cast<std::uint8_t>(rng.next());
+  EXPECT_TRUE(find_unrepeatable(table).empty());
+}
+
 TEST(Instructions, BytesWithinAnotherAreLeftAlone) {
   EXPECT_TRUE(find_unrepeatable(after_code({0xb8, 0x0f, 0x31, 0xf3, 0x90})).empty());  // mov $...
   EXPECT_TRUE(find_unrepeatable(after_code({0xe8, 0xf3, 0x90, 0x00, 0x00})).empty());  // call ...
