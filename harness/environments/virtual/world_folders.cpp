@@ -30,6 +30,24 @@ namespace {
 
 constexpr const char* kNotMounted = "the world's files cannot be mounted again";
 
+// Covers the folders in which programs look for the limits of their container, and for the number
+// of processors and the size of memory.
+Result<void> hide_limits() {
+  for (const char* folder :
+       {"/sys/fs/cgroup", "/sys/devices/system/cpu", "/sys/devices/system/node"}) {
+    if (::access(folder, F_OK) == 0 &&
+        ::mount("tmpfs", folder, "tmpfs", MS_NOSUID | MS_NODEV, "mode=0755") != 0) {
+      return local::system_failure(fmt::format("{} cannot be replaced", folder));
+    }
+  }
+  if (::access("/sys/devices/system/cpu", F_OK) != 0) return {};
+  for (const auto& [path, text] : kProcessorFiles) {
+    ::mkdir(std::filesystem::path(path).parent_path().c_str(), 0755);
+    std::ofstream(path) << text;
+  }
+  return {};
+}
+
 // Mounts constant texts over the files that describe the machine and would differ between runs.
 Result<void> mount_constants(const std::string& folder) {
   // Each host has its own uptime. This one is for programs that open the files by other paths.
@@ -37,9 +55,6 @@ Result<void> mount_constants(const std::string& folder) {
     return told_of_uptime(path, HostClock::with_uptime(kMinUptime), 0).value_or("");
   };
   const std::pair<const char*, std::string> constants[] = {
-      {"/sys/devices/system/cpu/online", "0-1\n"},
-      {"/sys/devices/system/cpu/possible", "0-1\n"},
-      {"/sys/devices/system/cpu/present", "0-1\n"},
       {"/proc/sys/kernel/random/boot_id", "00000000-0000-4000-a000-000000000000\n"},
       {"/proc/meminfo",
        "MemTotal:        4194304 kB\nMemFree:         3145728 kB\nMemAvailable:    3145728 kB\n"
@@ -113,6 +128,7 @@ Result<void> mount_new(int nodes) {
   if (!done) return done;
   if (const auto data = local::mount_data(); !data) return data.error();
   done = mount_constants(local::kDataDirectory);
+  if (done) done = hide_limits();
   if (done) done = local::NetworkInterface("lo").set_up();  // to be seen; packets are ours
   if (!done) return done;
   if (::mkdir(kScratch, 0700) != 0 ||

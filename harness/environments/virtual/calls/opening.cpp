@@ -10,6 +10,7 @@
 #include <array>
 #include <cerrno>
 #include <charconv>
+#include <filesystem>
 #include <optional>
 #include <string_view>
 
@@ -61,6 +62,21 @@ struct Opening {
   int access() const { return static_cast<int>(flags & O_ACCMODE); }
 };
 
+// Returns the usual spelling of a path in /proc, which `ps` opens as "stat" in a folder. Returns
+// any other path as it is.
+std::string plain_if_in_proc(const Thread& thread, int folder, const std::string& path) {
+  std::filesystem::path whole = path;
+  if (!path.empty() && whole.is_relative()) {
+    const std::string link = folder == AT_FDCWD ? fmt::format("/proc/{}/cwd", thread.tracee.tid())
+                                                : our_descriptor(thread, folder);
+    std::error_code ignored;
+    whole = std::filesystem::read_symlink(link, ignored) / path;
+  }
+  const bool may_follow_link = path.find("..") != std::string::npos;
+  if (!whole.native().starts_with("/proc/") || may_follow_link) return path;
+  return whole.lexically_normal();
+}
+
 Opening opening_of(const Thread& thread) {
   const Tracee& tracee = thread.tracee;
   const bool has_folder = tracee.call() == SYS_openat;
@@ -68,7 +84,9 @@ Opening opening_of(const Thread& thread) {
   const int folder = has_folder ? static_cast<int>(tracee.argument(0)) : AT_FDCWD;
   const std::uint64_t flags = tracee.call() == SYS_creat ? O_WRONLY | O_CREAT | O_TRUNC
                                                          : tracee.argument(has_folder ? 2 : 1);
-  if (!thread.process->root) return {path, our_path(thread, folder, path), flags};
+  if (!thread.process->root) {
+    return {plain_if_in_proc(thread, folder, path), our_path(thread, folder, path), flags};
+  }
   const std::string whole = path_in_image(thread, folder, path, (flags & O_NOFOLLOW) == 0);
   return {whole, fmt::format("/proc/{}/root{}", tracee.tid(), whole), flags};
 }
@@ -189,7 +207,7 @@ std::optional<std::string> text_about_host(const Supervisor& supervisor, const P
                                            const std::string& path) {
   if (process.root && !path.starts_with("/proc/")) return std::nullopt;
   auto text = told_of_host(path, process.host->name, supervisor.network.hosts_file);
-  return text || !process.root ? text : told_of_kernel(path);
+  return text ? text : told_of_kernel(path, process.root != nullptr);
 }
 
 // Returns the first name of the path below /proc, if a program of an image opens it there.
@@ -222,7 +240,7 @@ Reply open_file(Supervisor& supervisor, Thread& thread) {
   const Kinship& kinship = supervisor.processes.kinship;
   const std::string in_proc = name_in_proc(*thread.process, path);
   if (is_foreign_process(supervisor, *thread.process, in_proc)) return -ENOENT;
-  if (const auto text = told_of_process(path, *thread.process, kinship)) {
+  if (const auto text = told_of_process(path, thread, kinship, supervisor.processes.processors)) {
     return open_text(supervisor, thread, *text);
   }
   if (const auto text = told_of_sockets(supervisor, path, *thread.process->host)) {

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <fstream>
+
 #include "harness/environments/local/addresses.hpp"
 
 namespace faultline::virtual_time {
@@ -9,6 +11,24 @@ namespace {
 
 constexpr std::string_view kRelease = "6.1.0";
 constexpr std::string_view kVersion = "#1 SMP PREEMPT_DYNAMIC";
+
+std::string describe_processors(bool has_real_features) {
+  std::string features = "flags\t\t: fpu tsc sse sse2";
+  std::ifstream real(has_real_features ? "/proc/cpuinfo" : "");
+  for (std::string line; std::getline(real, line);) {
+    if (!line.starts_with("flags")) continue;
+    features = line;
+    break;
+  }
+  std::string text;
+  for (const int number : {0, 1}) {
+    text += fmt::format(
+        "processor\t: {0}\nmodel name\t: x86-64\ncpu MHz\t\t: 1000.000\nphysical id\t: 0\n"
+        "core id\t\t: {0}\n{1}\n\n",
+        number, features);
+  }
+  return text;
+}
 
 }  // namespace
 
@@ -20,13 +40,9 @@ std::string names_of_hosts(int nodes) {
   return text;
 }
 
-std::optional<std::string> told_of_kernel(std::string_view path) {
+std::optional<std::string> told_of_kernel(std::string_view path, bool is_of_image) {
+  if (path == "/proc/cpuinfo") return describe_processors(!is_of_image);
   constexpr std::pair<std::string_view, const char*> kTexts[] = {
-      {"/proc/cpuinfo",
-       "processor\t: 0\nmodel name\t: x86-64\ncpu MHz\t\t: 1000.000\nphysical id\t: 0\n"
-       "core id\t\t: 0\nflags\t\t: fpu tsc sse sse2\n\n"
-       "processor\t: 1\nmodel name\t: x86-64\ncpu MHz\t\t: 1000.000\nphysical id\t: 0\n"
-       "core id\t\t: 1\nflags\t\t: fpu tsc sse sse2\n\n"},
       {"/proc/cmdline", "root=/dev/vda1\n"},
       {"/proc/cgroups", "#subsys_name\thierarchy\tnum_cgroups\tenabled\n"},
       {"/proc/diskstats", ""},

@@ -1,16 +1,28 @@
-// Files by which a host's programs learn its name, those of others, and its uptime. Pure.
+// Files by which a host's programs learn its name, those of others, its processors and its uptime.
+// The functions are pure, except that one of them reads the features of the processor.
 #pragma once
 
 #include <sys/utsname.h>
 
+#include <array>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "harness/core/node.hpp"
 #include "harness/environments/virtual/loading/clock_pages.hpp"
 
 namespace faultline::virtual_time {
+
+// These paths and texts are all that /sys says about the processors of a host.
+inline constexpr std::array<std::pair<const char*, const char*>, 5> kProcessorFiles{{
+    {"/sys/devices/system/cpu/online", "0-1\n"},
+    {"/sys/devices/system/cpu/possible", "0-1\n"},
+    {"/sys/devices/system/cpu/present", "0-1\n"},
+    {"/sys/devices/system/cpu/cpu0/online", "1\n"},
+    {"/sys/devices/system/cpu/cpu1/online", "1\n"},
+}};
 
 // Returns the /etc/hosts of a world with so many nodes and no services.
 std::string names_of_hosts(int nodes);
@@ -19,9 +31,9 @@ std::string names_of_hosts(int nodes);
 std::optional<std::string> told_of_host(std::string_view path, const std::string& name,
                                         const std::string& hosts);
 
-// The same for the settings and features of the kernel, which programs of images must not learn
-// from the machine.
-std::optional<std::string> told_of_kernel(std::string_view path);
+// Does the same for the settings and features of the kernel. A program that is not of an image
+// also learns the features of the machine's processor, since it may have been built for them.
+std::optional<std::string> told_of_kernel(std::string_view path, bool is_of_image);
 
 // Returns the text of /proc/uptime or /proc/stat at the world's time `now`, or nullopt for another
 // path.

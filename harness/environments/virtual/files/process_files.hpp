@@ -1,5 +1,5 @@
 // What /proc says of a process, without what is not the same in every run: processor time, memory
-// that is really there, switches, mounts. Pure but for reading.
+// that is really there, switches, cores, mounts, control groups. Pure but for reading.
 #pragma once
 
 #include <optional>
@@ -10,8 +10,9 @@
 
 namespace faultline::virtual_time {
 
-// The text of "/proc/self/stat", "/proc/17/mounts" and the like; nothing: `path` is none of these.
-std::optional<std::string> told_of_process(const std::string& path, const Process& asking,
-                                           const Kinship& kinship);
+// Returns the text of "/proc/self/stat", "/proc/17/task/18/status", "/proc/17/mounts" and the like,
+// or nullopt for any other path. A host has so many `processors`.
+std::optional<std::string> told_of_process(const std::string& path, const Thread& asking,
+                                           const Kinship& kinship, int processors);
 
 }  // namespace faultline::virtual_time

@@ -12,6 +12,7 @@
 #include "harness/environments/images/rooted_path.hpp"
 #include "harness/environments/local/guardian.hpp"
 #include "harness/environments/stack/copy_tree.hpp"
+#include "harness/environments/virtual/files/host_files.hpp"
 #include "harness/environments/virtual/virtual_run.hpp"
 #include "harness/environments/virtual/world_folders.hpp"
 
@@ -42,16 +43,12 @@ void write_system_files(const std::string& root, const std::string& hostname,
   const std::pair<const char*, std::string> files[] = {
       {"/etc/hosts", hosts},
       {"/etc/hostname", hostname + "\n"},
-      {"/etc/resolv.conf", "# There is no name server.\n"},
-      {"/sys/devices/system/cpu/online", "0-1\n"},
-      {"/sys/devices/system/cpu/possible", "0-1\n"},
-      {"/sys/devices/system/cpu/present", "0-1\n"},
-      {"/sys/devices/system/cpu/cpu0/online", "1\n"},
-      {"/sys/devices/system/cpu/cpu1/online", "1\n"}};
+      {"/etc/resolv.conf", "# There is no name server.\n"}};
   // An image's links in these places could lead a mount to the machine's own files.
   for (const char* folder : {"/proc", "/dev", "/sys"})
     fs::create_directory(free_name_in(root, folder));
   for (const auto& [path, text] : files) std::ofstream(free_name_in(root, path)) << text;
+  for (const auto& [path, text] : kProcessorFiles) std::ofstream(free_name_in(root, path)) << text;
   const std::pair<const char*, const char*> links[] = {{"/dev/fd", "/proc/self/fd"},
                                                        {"/dev/stdin", "/proc/self/fd/0"},
                                                        {"/dev/stdout", "/proc/self/fd/1"},

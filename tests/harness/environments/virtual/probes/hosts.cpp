@@ -1,7 +1,9 @@
 // The host as its programs see it: its files, its network, and the runtime of Go.
+#include <cpuid.h>
 #include <elf.h>
 #include <fcntl.h>
 #include <poll.h>
+#include <sched.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
@@ -36,6 +38,75 @@ VIRTUAL_PROBE(FilesAboutTheMachineAreTheSameEverywhere) {
   READS(text_at("/proc/999/stat"), "ENOENT");
   READS(text_at("/proc/sys/mounts"), "ENOENT");
   READS(text_at("/none/1/mounts"), "ENOENT");
+}
+
+VIRTUAL_PROBE(TheLimitsOfTheMachineAndItsContainerAreHidden) {
+  for (const char* const folder : {"/sys/fs/cgroup", "/sys/devices/system/node"}) {
+    HOLDS(!std::filesystem::exists(folder) || std::filesystem::is_empty(folder));
+  }
+  READS(text_at("/sys/devices/system/cpu/online"), "0-1\n");
+  READS(text_at("/sys/devices/system/cpu/kernel_max"), "ENOENT");
+  GIVES(std::ranges::count(text_at("/proc/cpuinfo"), '\n'), 14);
+  CONTAINS(text_at("/proc/cpuinfo"), " sse2 ");
+  GIVES(std::ranges::count(text_at("/proc/cgroups"), '\n'), 1);
+  cpu_set_t allowed;
+  ::sched_getaffinity(0, sizeof allowed, &allowed);
+  GIVES(::chdir("/proc/self"), 0);
+  const std::string task = "/proc/self/task/" + std::to_string(::gettid()) + "/";
+  for (const char* const folder : {"/proc/self/", "/proc/thread-self/", task.c_str(), "", "./"}) {
+    READS(text_at(std::string(folder) + "cgroup"), "0::/\n");
+    CONTAINS(text_at(std::string(folder) + "mountinfo"), "/dev/vda1");
+    CONTAINS(text_at(std::string(folder) + "status"),
+             CPU_COUNT(&allowed) == 1 ? "Cpus_allowed_list:\t0\n" : "Cpus_allowed_list:\t0-1\n");
+    READS(text_at(std::string(folder) + "stat"), text_at("/proc/self/stat"));
+  }
+}
+
+// The real core may be the first one, too. In a virtual machine, the leaf of the hypervisor shows
+// even then whether `cpuid` is ours.
+VIRTUAL_PROBE(EveryThreadRunsOnTheFirstCore) {
+  unsigned eax = 0;
+  unsigned ebx = 0;
+  unsigned ecx = 0;
+  unsigned edx = 0;
+  __cpuid_count(1, 0, eax, ebx, ecx, edx);
+  GIVES(ebx >> 24, 0);
+  HOLDS(edx & bit_SSE2);
+  __cpuid_count(0xb, 0, eax, ebx, ecx, edx);
+  GIVES(edx, 0);
+  __cpuid_count(0x8000001e, 0, eax, ebx, ecx, edx);
+  GIVES(eax | (ebx & 0xff), 0);
+  __cpuid_count(0x40000000, 0, eax, ebx, ecx, edx);
+  GIVES(ebx, 0);
+  std::uint64_t core = 1;
+  asm volatile("rdpid %0" : "+r"(core));  // NOLINT(hicpp-no-assembler)
+  GIVES(core, 0);
+  __builtin_ia32_rdtscp(&ecx);
+  GIVES(ecx, 0);
+  GIVES(::sched_getcpu(), 0);
+}
+
+PROGRAM(AcceptAndWait) {
+  const int listener = ::socket(AF_INET, SOCK_STREAM, 0);
+  bind_to(listener, Name::inet("0.0.0.0", 80));
+  ::listen(listener, 1);
+  ::accept(listener, nullptr, nullptr);
+  ::pause();
+}
+
+VIRTUAL_PROBE(AKillEndsAConnectionButAPowerFailureLeavesItOpen) {
+  const Controller controller;
+  ProcessPower& nodes = *controller.powers.processes;
+  for (const bool loses_power : {true, false}) {
+    controller.start(0, "AcceptAndWait");
+    const int socket = ::socket(AF_INET, SOCK_STREAM, 0);
+    GIVES(connect_to(socket, Name::inet("10.99.0.1", 80)), 0);
+    sleep_ms(100);
+    HOLDS(loses_power ? nodes.kill(0) : dynamic_cast<PointPower&>(nodes).kill_processes(0));
+    sleep_ms(1000);
+    char byte = 0;
+    GIVES(::recv(socket, &byte, 1, MSG_DONTWAIT), loses_power ? -EAGAIN : 0);
+  }
 }
 
 PROGRAM(Echo) {
