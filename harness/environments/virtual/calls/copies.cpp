@@ -166,8 +166,25 @@ Reply splice(Supervisor& supervisor, Thread& thread) {
   return to ? or_wait_to_write(supervisor, thread, *to, written) : written;
 }
 
-Reply tee(Supervisor& /*supervisor*/, Thread& /*thread*/) {
-  return -EINVAL;  // programs read and write by themselves then
+// Copies from one pipe into another, and leaves the bytes in the first.
+Reply tee(Supervisor& supervisor, Thread& thread) {
+  constexpr unsigned kFlags = SPLICE_F_MOVE | SPLICE_F_NONBLOCK | SPLICE_F_MORE | SPLICE_F_GIFT;
+  const auto [in, out, wanted, flags, unused, unused_too] = thread.tracee.arguments();
+  if ((static_cast<unsigned>(flags) & ~kFlags) != 0) return -EINVAL;
+  if (wanted == 0) return 0;
+  const auto from = std::dynamic_pointer_cast<Pipe>(thread.process->file(static_cast<int>(in)));
+  const auto to = std::dynamic_pointer_cast<Pipe>(thread.process->file(static_cast<int>(out)));
+  if (!from || !to) return -EINVAL;
+  if (from->access_mode() == O_WRONLY || to->access_mode() == O_RDONLY) return -EBADF;
+  if (from->channel() == to->channel()) return -EINVAL;
+  const bool waits = (flags & SPLICE_F_NONBLOCK) == 0 && !from->nonblocking && !to->nonblocking;
+  if ((from->ready() & (kReadable | kHungUp)) == 0) {
+    return waits ? or_wait(supervisor, thread, *from, -EAGAIN, 0) : -EAGAIN;
+  }
+  const long written = to->write(std::string(from->channel()->buffer, 0, wanted));
+  to->forget();
+  return written == -EAGAIN && !waits ? written
+                                      : or_wait_to_write(supervisor, thread, *to, written);
 }
 
 }  // namespace

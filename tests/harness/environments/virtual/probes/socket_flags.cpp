@@ -122,6 +122,32 @@ PROBE(SpliceMovesBytesThroughAPipe) {
   }
 }
 
+PROBE(TeeCopiesBytesFromOnePipeIntoAnother) {
+  const Ends from = make_pipe();
+  const Ends to = make_pipe();
+  GIVES(::tee(from.in, to.out, 9, SPLICE_F_NONBLOCK), -EAGAIN);
+  GIVES_AFTER(put(from.out, "abc"), ::tee(from.in, to.out, 2, 0), 2);
+  GIVES(::tee(from.in, to.out, 9, 0), 3);
+  READS(take(to.in), "ababc");
+  GIVES(::tee(from.in, to.out, 0, 0), 0);
+  GIVES(::tee(from.in, to.out, 9, 0x100), -EINVAL);
+  GIVES(::tee(from.in, from.out, 9, 0), -EINVAL);
+  GIVES(::tee(from.in, make_file("file"), 9, 0), -EINVAL);
+  GIVES(::tee(from.out, to.out, 9, 0), -EBADF);
+  const Ends full = make_pipe(O_NONBLOCK);
+  fill(full.out);
+  GIVES(::tee(from.in, full.out, 9, 0), -EAGAIN);
+  ::fcntl(full.out, F_SETFL, 0);
+  GIVES_AFTER(take(full.in), ::tee(from.in, full.out, 9, 0), 3);
+  catch_signal(SIGPIPE);
+  ::close(full.in);
+  GIVES(::tee(from.in, full.out, 9, 0), -EPIPE);
+  GIVES(caught(), 1);
+  READS(take(from.in), "abc");
+  ::close(from.out);
+  GIVES(::tee(from.in, to.out, 9, 0), 0);
+}
+
 PROBE(ASocketOfUdpCanBeDisconnected) {
   const int socket = bound_socket(SOCK_DGRAM);
   GIVES(connect_to(socket, Name::of(socket)), 0);
