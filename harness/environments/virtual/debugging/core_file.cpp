@@ -70,9 +70,14 @@ std::string notes_of(const Process& process) {
   return notes + note(NT_AUXV, vector);
 }
 
+struct MemoryPart {
+  Elf64_Phdr header;
+  bool is_of_file;
+};
+
 // The parts of its memory that can be read.
-std::vector<Elf64_Phdr> parts_of(const Process& process) {
-  std::vector<Elf64_Phdr> parts;
+std::vector<MemoryPart> parts_of(const Process& process) {
+  std::vector<MemoryPart> parts;
   std::ifstream maps(fmt::format("/proc/{}/maps", process.number));
   for (std::string line; std::getline(maps, line);) {
     std::istringstream words(line);
@@ -87,25 +92,29 @@ std::vector<Elf64_Phdr> parts_of(const Process& process) {
     part.p_flags = PF_R | (rights[1] == 'w' ? PF_W : 0U) | (rights[2] == 'x' ? PF_X : 0U);
     part.p_filesz = part.p_memsz = end - part.p_vaddr;
     part.p_align = kPageSize;
-    parts.push_back(part);
+    parts.push_back({part, line.find('/') != std::string::npos});
   }
   return parts;
 }
 
-// What is only zeros stays a hole in the file.
-bool copy_memory(const local::FileDescriptor& memory, const Elf64_Phdr& part,
+// Zeros and pages that cannot be read stay holes in the file. Since glibc 2.42 the mapping of a
+// thread's stack begins with such a page, its guard. In the mapping of a file they lie behind the
+// end of the file, where gigabytes of them may follow.
+bool copy_memory(const local::FileDescriptor& memory, const MemoryPart& part,
                  const local::FileDescriptor& to) {
+  const Elf64_Phdr& header = part.header;
   std::string bytes(kPageSize * 64, '\0');
-  for (std::uint64_t done = 0; done < part.p_filesz; done += bytes.size()) {
-    const std::size_t size = std::min<std::uint64_t>(bytes.size(), part.p_filesz - done);
+  for (std::uint64_t done = 0; done < header.p_filesz;) {
+    const std::size_t size = std::min<std::uint64_t>(bytes.size(), header.p_filesz - done);
     const ssize_t read =
-        ::pread(memory.get(), bytes.data(), size, static_cast<off_t>(part.p_vaddr + done));
+        ::pread(memory.get(), bytes.data(), size, static_cast<off_t>(header.p_vaddr + done));
     const std::string_view got(bytes.data(), static_cast<std::size_t>(std::max<ssize_t>(read, 0)));
-    if (got.find_first_not_of('\0') == std::string_view::npos) continue;
-    if (::pwrite(to.get(), got.data(), got.size(), static_cast<off_t>(part.p_offset + done)) !=
-        std::ssize(got)) {
+    if (got.find_first_not_of('\0') != std::string_view::npos &&
+        ::pwrite(to.get(), got.data(), got.size(), static_cast<off_t>(header.p_offset + done)) !=
+            std::ssize(got)) {
       return false;
     }
+    done += !got.empty() ? got.size() : part.is_of_file ? size : kPageSize;
   }
   return true;
 }
@@ -114,7 +123,7 @@ bool copy_memory(const local::FileDescriptor& memory, const Elf64_Phdr& part,
 
 Result<void> write_core(const std::string& path, const Process& process) {
   const std::string notes = notes_of(process);
-  std::vector<Elf64_Phdr> parts = parts_of(process);
+  std::vector<MemoryPart> parts = parts_of(process);
   Elf64_Ehdr header{};
   std::memcpy(header.e_ident, ELFMAG, SELFMAG);
   header.e_ident[EI_CLASS] = ELFCLASS64;
@@ -133,7 +142,7 @@ Result<void> write_core(const std::string& path, const Process& process) {
   std::uint64_t next = about_notes.p_offset + notes.size();
   std::string beginning(raw_bytes(header));
   beginning += raw_bytes(about_notes);
-  for (Elf64_Phdr& part : parts) {
+  for (auto& [part, is_of_file] : parts) {
     part.p_offset = next = (next + kPageSize - 1) / kPageSize * kPageSize;
     next += part.p_filesz;
     beginning += raw_bytes(part);
@@ -143,7 +152,7 @@ Result<void> write_core(const std::string& path, const Process& process) {
   const local::FileDescriptor memory(
       ::open(fmt::format("/proc/{}/mem", process.number).c_str(), O_RDONLY | O_CLOEXEC));
   if (!file.is_open() || file.write(beginning + notes) != 0) return local::system_failure(path);
-  for (const Elf64_Phdr& part : parts) {
+  for (const MemoryPart& part : parts) {
     if (!copy_memory(memory, part, file)) return local::system_failure(path);
   }
   if (::ftruncate(file.get(), static_cast<off_t>(next)) != 0) return local::system_failure(path);

@@ -1,6 +1,7 @@
 // The memory and the core file of a program that is stopped.
 #include <elf.h>
 #include <gtest/gtest.h>
+#include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/ptrace.h>
 #include <sys/syscall.h>
@@ -11,6 +12,7 @@
 #include <cstring>
 #include <string>
 #include <thread>
+#include <tuple>
 #include <vector>
 
 #include "harness/environments/virtual/debugging/core_file.hpp"
@@ -96,6 +98,31 @@ TEST_F(TraceeTest, ACoreFileHasTheMemoryAndTheThreadsThatAreStopped) {
   const std::uint64_t kernels =
       std::stoull(maps.substr(maps.rfind('\n', maps.find("[vvar]")) + 1), nullptr, 16);
   for (int i = 1; i < header.e_phnum; ++i) EXPECT_NE(parts[i].p_vaddr, kernels);
+}
+
+TEST_F(TraceeTest, ACoreFileHasASmallStackBehindItsGuard) {
+  constexpr std::uint64_t kInstallGuard = 102;  // MADV_GUARD_INSTALL
+  const std::uint64_t start = tracee.regs.rip;
+  tracee.patch(start, "\x0f\x05", 2);  // syscall
+  const auto call = [&](std::uint64_t number, const Tracee::Arguments& arguments) {
+    user_regs_struct& regs = tracee.regs;
+    std::tie(regs.rdi, regs.rsi, regs.rdx, regs.r10, regs.r8, regs.r9) = std::tuple_cat(arguments);
+    regs.rip = start;
+    regs.rax = number;
+    ::ptrace(PTRACE_SETREGS, tracee.tid(), 0, &regs);
+    ::ptrace(PTRACE_SINGLESTEP, tracee.tid(), 0, 0);
+    (void)tracee.wait();
+    ::ptrace(PTRACE_GETREGS, tracee.tid(), 0, &regs);
+    return regs.rax;
+  };
+  const std::uint64_t stack =
+      call(SYS_mmap, {0, 8 * kPage, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, ~0ULL, 0});
+  if (call(SYS_madvise, {stack, 2 * kPage, kInstallGuard}) != 0) {
+    GTEST_SKIP() << "guard pages within a mapping need Linux 6.13";
+  }
+  ASSERT_TRUE(tracee.write(stack + 2 * kPage, "a deep frame", 12));
+  ASSERT_TRUE(write_core(folder / "core", process));
+  EXPECT_NE(slurp(folder / "core").find("a deep frame"), std::string::npos);
 }
 
 TEST_F(TraceeTest, ACoreFileThatDoesNotFitIsAnError) {
