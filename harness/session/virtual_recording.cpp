@@ -9,6 +9,7 @@
 #include <csignal>
 #include <cstdio>
 #include <cstdlib>
+#include <fstream>
 #include <memory>
 #include <nlohmann/json.hpp>
 #include <sstream>
@@ -34,6 +35,7 @@
 #include "harness/session/scratch_folder.hpp"
 #include "harness/session/single_run.hpp"
 #include "harness/session/virtual_stop.hpp"
+#include "harness/verdict/crashes/crash_form.hpp"
 
 namespace faultline {
 namespace {
@@ -91,6 +93,17 @@ int processors_for(const TestPlan& plan) {
 void print_note(const std::string& note) {
   const bool clears_progress = ::isatty(STDERR_FILENO) != 0;
   if (!note.empty()) fmt::print(stderr, "{}note: {}\n", clears_progress ? "\r\x1b[K" : "", note);
+}
+
+// A sanitizer computes for long while it prepares its report, which then is the known cause.
+void note_missed_timer(const virtual_time::VirtualEnd& end, const std::string& directory) {
+  if (end.missed_timer.empty()) return;
+  std::ifstream output(fmt::format("{}/{}.log", directory, node_name(0)));
+  for (std::string line; std::getline(output, line);) {
+    const CrashForm* const form = crash_form(line);
+    if (form != nullptr && form->is_memory_error) return;
+  }
+  print_note(end.missed_timer);
 }
 
 // Returns whether the run was halted. Until the target is up, SIGTERM ends the controller at once.
@@ -176,6 +189,7 @@ Result<void> record_virtually(const TestPlan& plan, const std::string& directory
   }
   const RunDirectory stored = require(RunDirectory::open("", directory));
   if (!stack && plan.target != kCommandTarget) store_search_path(stored);
+  note_missed_timer(*ended, directory);
   if (keep_end(*ended, stored)) return {};
   print_note(virtual_time::explain_slowness(*ended));
   if (ended->status == 0) return {};

@@ -217,6 +217,20 @@ class Sanitizers(Threads):
         self.run_program("run --test-count 9 -- ./it")
         self.assertIn("data race", self.run_program("run -- ./it bad", 66).stderr)
 
+    def test_a_report_is_not_blamed_on_a_missed_timer(self) -> None:
+        self.compile(SANITIZED.replace("if (count > 1)", """ualarm(2000, 0);
+            for (volatile unsigned i = 0, x = 1; i < 200000000; ++i) x = x * x + i;
+            ualarm(0, 0); if (count == 1) return 1; else"""), "-fsanitize=address")
+        self.assertIn("a timer was due", self.run_program("run -- ./it", 1).stderr)
+        self.assertNotIn("a timer", self.run_program("run -- ./it bad", 1).stderr)
+
+    def test_nodes_get_the_options_of_sanitizers(self) -> None:
+        self.variables |= {"ASAN_OPTIONS": "detect_leaks=0", "UBSAN_OPTIONS": "halt_on_error=1"}
+        self.describe(start=["sh", "-c", "echo $ASAN_OPTIONS $UBSAN_OPTIONS up; exec sleep 999"])
+        self.run_program("test --target kv --env virtual --nemesis none --time-limit 1")
+        self.assertIn("detect_leaks=0 halt_on_error=1 up",
+                      (self.here / "results/latest/n1.log").read_text())
+
     def test_go_has_places_with_its_race_detector(self) -> None:
         if not shutil.which("go"):
             self.skipTest("go is not installed")

@@ -75,7 +75,7 @@ class Attempt {
                       told["run time"],    told["busy"],
                       told["why forced"],  told["halted"],
                       told["stall"],       machine_files_in(*end),
-                      told["cpu"]};
+                      told["cpu"],         told["missed timer"]};
   }
 
   // Returns why the run has to be done again without checkpoints, or an empty text.

@@ -87,6 +87,8 @@ struct VirtualEnd {
   std::string stall = {};  // why the watchdog halted it; empty if `should_stop` did
   std::vector<std::string> machine_files = {};  // the paths that its programs depend on
   Duration cpu = 0;  // All processes of the world used so much CPU time for this run.
+  // A sentence, if the tested command has failed and has computed while a timer was due.
+  std::string missed_timer = {};
 };
 
 // Returns a sentence that names the programs which kept the processor busy, if the run took at

@@ -38,8 +38,10 @@ std::vector<std::string> environment_of_programs(const VirtualRun& run) {
   std::vector<std::string> environment{"LANG=C.UTF-8", "TZ=UTC", fmt::format("HOME={}", kHome),
                                        std::move(path),
                                        fmt::format("FAULTLINE_SCRATCH={}", kScratch)};
-  for (const char* name : {"PYTHONPATH", "JAVA_HOME", "CLASSPATH", "NODE_PATH", "GEM_HOME",
-                           "LD_LIBRARY_PATH", "XDG_CACHE_HOME"}) {
+  for (const char* name :
+       {"PYTHONPATH", "JAVA_HOME", "CLASSPATH", "NODE_PATH", "GEM_HOME", "LD_LIBRARY_PATH",
+        "XDG_CACHE_HOME", "ASAN_OPTIONS", "HWASAN_OPTIONS", "LSAN_OPTIONS", "MSAN_OPTIONS",
+        "TSAN_OPTIONS", "UBSAN_OPTIONS", "ASAN_SYMBOLIZER_PATH", "GORACE"}) {
     const char* const value = std::getenv(name);
     if (value != nullptr) environment.push_back(fmt::format("{}={}", name, value));
   }
@@ -88,6 +90,7 @@ json result_of(const Supervisor& supervisor, const Process& controller) {
   json refusals = json::array();
   for (const Refusal& one : tally.refusals) refusals.push_back(one.program + ": " + one.what);
   const int status = controller.status;
+  const bool has_failed = supervisor.command && supervisor.command->end().status != 0;
   return {{"status", WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status)},
           {"fingerprint", fmt::format("{:016x}", tally.fingerprint)},
           {"stops", tally.stops},
@@ -97,6 +100,7 @@ json result_of(const Supervisor& supervisor, const Process& controller) {
           {"busy", tally.busy},
           {"cpu", supervisor.cpu_time()},
           {"why forced", tally.why_forced},
+          {"missed timer", has_failed && supervisor.work ? supervisor.work->missed_timer() : ""},
           {"halted", supervisor.is_halted()},
           {"stall", supervisor.watchdog.reason()}};
 }

@@ -119,8 +119,6 @@ bool RunningCommand::give_up(const char* how) {
 void RunningCommand::finish() {
   supervisor_.kill(*program_);
   end_.is_undelayed = notes_delays_ && !supervisor_.world.has_pace_delayed;
-  if (end_.status != 0 && supervisor_.work && !supervisor_.work->missed_timer().empty())
-    supervisor_.say(supervisor_.work->missed_timer());
   ring_();
 }
 
