@@ -139,6 +139,7 @@ faultline_library(faultline_virtual SOURCES
   virtual/debugging/message_text.cpp
   virtual/debugging/protobuf_text.cpp
   virtual/debugging/standstill_files.cpp
+  virtual/disk/block_set.cpp
   virtual/disk/cached_file.cpp
   virtual/disk/cached_file_loss.cpp
   virtual/disk/corruption.cpp
@@ -184,6 +185,7 @@ faultline_library(faultline_virtual SOURCES
   virtual/network/interfaces.cpp
   virtual/network/local_datagrams.cpp
   virtual/network/netlink.cpp
+  virtual/network/power_failures.cpp
   virtual/network/socket_options.cpp
   virtual/network/socket_table.cpp
   virtual/network/sockets.cpp

@@ -89,6 +89,7 @@ faultline_test(virtual_unit_test LABEL unit SOURCES
   virtual/message_text_test.cpp
   virtual/netlink_test.cpp
   virtual/point_names_test.cpp
+  virtual/power_failures_test.cpp
   virtual/scheduler_test.cpp
   virtual/sockets_test.cpp
   virtual/tracee_test.cpp
@@ -126,6 +127,7 @@ faultline_test(virtual_differential_test HOT LABEL integration TIMEOUT 120 SOURC
   virtual/differential_test.cpp
   virtual/disk_scenarios.cpp
   virtual/random_file_calls.cpp
+  virtual/random_log_calls.cpp
   virtual/random_name_calls.cpp
   virtual/random_socket_calls.cpp
   LINK faultline_virtual)
