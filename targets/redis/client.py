@@ -3,6 +3,7 @@ import json
 import os
 import socket
 import sys
+from contextlib import suppress
 from typing import Any, Optional
 
 PATIENCE = 1  # seconds to wait for an answer
@@ -71,7 +72,10 @@ class Connection:
             return None
         if kind == b"*":
             return [self.reply() for _ in range(int(text))]
-        return self.replies.read(int(text) + 2)[:-2].decode()
+        data = self.replies.read(int(text) + 2)
+        if len(data) < int(text) + 2:
+            raise ConnectionError("closed")
+        return data[:-2].decode()
 
 
 def ok(value: Any = None) -> Message:
@@ -149,9 +153,11 @@ class Objects:
             entries = [[int(entry.split("-")[1]), int(fields[1])] for entry, fields in found]
             if entries:
                 polled.append([log, entries])
-        for log, entries in polled:
-            self.places[log] = entries[-1][0]
-            self.call("HSET", "committed", log, entries[-1][0])
+        self.places |= {log: entries[-1][0] for log, entries in polled}
+        # The client has moved on, so the poll stands even if a former master refuses the commit.
+        with suppress(Refused, OSError):
+            for log, _ in polled:
+                self.call("HSET", "committed", log, self.places[log])
         return polled
 
     def txn(self, _: str, __: str, steps: Any) -> Message:
