@@ -1,5 +1,8 @@
-// verify: does the evidence for a verdict hold? It asks the model and nobody else: it shares no
-// code with the search, and is far simpler. Any thread.
+// verify: does the evidence for a verdict hold? It tries orders by itself, and is far simpler than
+// the search. Both split the history with split_by_key(), and both trust the model: its steps, and
+// its rules for what a core may leave out (`pure`, `item` and `loosen`). A wrong rule would fool
+// both, so tests/checkers/evidence_property_test.cpp compares the verifier with brute force on
+// models that are written a second time. Any thread.
 #pragma once
 
 #include <string>

@@ -122,6 +122,7 @@ void Walk::restart() {
 void Walk::go_back_to(std::size_t depth) {
   const std::size_t unfinished = choices_.back().depth;
   if (depth > unfinished) return;
+  ++retreats_;
   for (std::size_t i = depth; i <= unfinished; ++i) visited_.erase(places_[i]);
   while (!choices_.empty() && choices_.back().depth >= depth) choices_.pop_back();
   while (order_.size() > depth) undo();

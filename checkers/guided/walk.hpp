@@ -32,6 +32,8 @@ class Walk {
   std::uint64_t steps_at_obstacle() const { return steps_at_obstacle_; }
   std::size_t longest() const { return longest_; }
   std::uint64_t visited() const { return entered_; }
+  // Returns how often a restart has taken back a part of the order.
+  std::uint64_t retreats() const { return retreats_; }
   std::size_t memory_bytes() const;
 
  private:
@@ -67,6 +69,7 @@ class Walk {
   Fingerprint taken_;
   Rng rng_{1};
   std::uint64_t restarts_ = 0;  // There were so many at the present obstacle.
+  std::uint64_t retreats_ = 0;
   std::uint64_t next_restart_ = 0;
   std::uint64_t noise_ = 0;
   std::uint64_t entered_ = 0;

@@ -42,7 +42,7 @@ an op) included; the maximum over the seeds. "core": ops in the core, the median
 Limits. A check is given 60 s and 8 GB; one that ends undecided is "unknown", and its time counts.
 
 Verified. The evidence of each verdict is checked by the verifier (checkers/verify.hpp), which
-shares no code with the search. A verdict that is wrong, or whose evidence does not hold, makes the
+does not use the search. A verdict that is wrong, or whose evidence does not hold, makes the
 program exit with 1.
 
 etcd logs. Those in etcd-logs/ of the shared data, or of the folder that FAULTLINE_DATA names: model

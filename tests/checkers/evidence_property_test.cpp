@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "checkers/linearizability/decide.hpp"
 #include "checkers/linearizability/relaxation.hpp"
@@ -168,6 +169,29 @@ TEST_P(EvidenceProperty, WhatIsNotLinearizableRelaxedIsNotAtAll) {
     ASSERT_FALSE(naive::linearizable(GetParam(), history, history.size()));
   }
   EXPECT_GT(refuted, histories_per_model(kHistories) / 50);
+}
+
+// The verifier trusts the model's rules for what a core may leave out, as the search does. These
+// cores are any operations, whether the search would propose them or not.
+TEST_P(EvidenceProperty, NoCoreOfALinearizableHistoryHolds) {
+  Rng rng = Rng(seed()).split(GetParam()).split("forged");
+  std::uint64_t loosened = 0;  // cores that hold only by Model::loosen
+  for (std::uint64_t i = 0; i < histories_per_model(kHistories); ++i) {
+    const History history = some_history(rng, 7);
+    Evidence::Part part{{}, Verdict::invalid, {}, Core{}, {}};
+    for (const naive::Attempt& attempt : naive::attempts(history)) {
+      if (rng.chance(3, 4)) part.core->ops.push_back(attempt.index);
+    }
+    if (verify_one(history, part).proof != Proof::holds) continue;
+    ASSERT_FALSE(naive::linearizable(GetParam(), history, history.size()))
+        << "FAULTLINE_SEED=" << seed() << ", kept " << testing::PrintToString(part.core->ops)
+        << "\n"
+        << print(history);
+    const auto loosen = std::exchange(model_.loosen, nullptr);
+    loosened += verify_one(history, part).proof == Proof::holds ? 0 : 1;
+    model_.loosen = loosen;
+  }
+  EXPECT_TRUE(model_.loosen == nullptr || loosened > 0) << "FAULTLINE_SEED=" << seed();
 }
 
 INSTANTIATE_TEST_SUITE_P(Models, EvidenceProperty, testing::ValuesIn(names_of_models()),

@@ -267,6 +267,7 @@ TEST(GuidedProperty, BusyCountersAreDecided) {
 TEST(GuidedProperty, RestartsLoseNoOrder) {
   Rng rng(seed());
   int decided = 0;
+  int decided_after_restart = 0;
   for (int i = 0; i < 100; ++i) {
     const Model& model = *find_model(kBusyModels[rng.below(kBusyModels.size())]);
     const ObjectHistory object = busy_history({model, rng, 4}, {150, 12, 3});
@@ -276,8 +277,10 @@ TEST(GuidedProperty, RestartsLoseNoOrder) {
     if (progress == Progress::running) continue;
     EXPECT_TRUE(is_linearization(object, model, walk.order()));
     ++decided;
+    decided_after_restart += walk.retreats() > 0 ? 1 : 0;
   }
   EXPECT_GT(decided, 70);
+  EXPECT_GT(decided_after_restart, 10) << "FAULTLINE_SEED=" << seed();
 }
 
 TEST(GuidedProperty, ACopyOfAModelIsJudgedByItsOwnStep) {

@@ -18,7 +18,7 @@ bool go_on(std::size_t) {
   return true;
 }
 
-// The verifier shares no code with the search.
+// The verifier uses the model, but not the search.
 bool holds(const History& history, const Model& model, const Evidence& evidence) {
   const auto all = verify(history, model, evidence);
   return all &&
