@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <boost/algorithm/string/predicate.hpp>
 #include <boost/algorithm/string/replace.hpp>
 #include <boost/property_tree/xml_parser.hpp>
 #include <set>
@@ -73,14 +74,16 @@ std::string named_in_one_line(const OutputLine& line) {
     std::string_view after;      // and this follows the name.
     std::string_view mark = {};  // If the name has this, the line may also end with it.
   };
-  static constexpr std::array<Form, 8> kForms{{
+  static constexpr std::array<Form, 9> kForms{{
       {"test ", " ... FAILED"},   // test log::appends ... FAILED
       {"---- ", " stdout ----"},  // Cargo has this line with --quiet, too.
       {"FAILED ", " - ", "::"},   // FAILED test_log.py::test_append - assert 1 == 2
       {"ERROR ", " - ", ".py::"},
       {"[  FAILED  ] ", ", where "},
       {"[  FAILED  ] ", " (", "."},  // [  FAILED  ] Log.Appends (3 ms)
-      {"FAIL: ", " ("},              // FAIL: test_append (test_log.LogTest.test_append)
+      {"[  FAILED  ] ", " SetUpTest",
+       ":"},             // [  FAILED  ] Log: SetUpTestSuite or TearDownTestSuite
+      {"FAIL: ", " ("},  // FAIL: test_append (test_log.LogTest.test_append)
       {"ERROR: ", " (", "test_"},
   }};
   for (const Form& form : kForms) {
@@ -89,9 +92,34 @@ std::string named_in_one_line(const OutputLine& line) {
     if (name.ends_with(',')) name.remove_suffix(1);
     const std::string_view rest = text.substr(name.size());
     const bool fits = rest.empty() ? !form.mark.empty() : rest.starts_with(form.after);
-    if (fits && name.find(form.mark) != kNowhere) return std::string(name);
+    if (fits && name.find(form.mark) != kNowhere)
+      return std::string(name.ends_with(':') ? text : name);
   }
   return "";
+}
+
+// "ERROR: testAppend (test_log.LogTest.testAppend)" follows a rule. A fixture, such as setUpClass,
+// is named with its class.
+std::string named_by_unittest(const OutputLine& line) {
+  constexpr std::size_t kRuleWidth = 70;
+  if (!line.previous.ends_with(std::string(kRuleWidth, '='))) return "";
+  for (const char* prefix : {"ERROR: ", "FAIL: ", "UNEXPECTED SUCCESS: "}) {
+    const std::string_view text = after_prefix(line.text, prefix);
+    if (text.starts_with("setUp") || text.starts_with("tearDown")) return std::string(text);
+    if (!text.empty()) return std::string(first_name_in(text));
+  }
+  return "";
+}
+
+// "SUBFAILED[why] (i=1) a.py::test_b - assert 0" may be the only line of its test. A file that
+// cannot be imported has "ERROR a.py".
+std::string named_in_summary_of_pytest(const OutputLine& line) {
+  if (line.heading.find("= short test summary info =") == kNowhere) return "";
+  const std::size_t file = line.text.find(".py::");
+  if (file != kNowhere && line.text.find("SUBFAIL") < file)
+    return std::string(first_name_in(line.text.substr(line.text.rfind(' ', file) + 1)));
+  const std::string_view name = first_name_in(after_prefix(line.text, "ERROR "));
+  return std::string(name.ends_with(".py") ? name : "");
 }
 
 // "--- FAIL: TestVote (0.25s)" may follow output that lacks its line feed. Subtests are left out.
@@ -135,17 +163,26 @@ std::string named_by_junit_4(const OutputLine& line) {
   return std::string(name.ends_with(')') && name.find(' ') == kNowhere ? name : "");
 }
 
-// "not ok 2 - appends twice". Node.js also reports each suite around a test that has failed.
-// A directive after "#" says that the failure is expected.
+// "not ok 2 - appends twice # time=3ms", of which all but "not ok" is optional. A comment that
+// begins with "todo" or "skip", in any case, says that the failure is expected. Node.js also
+// reports each suite around a failed test.
 std::string named_in_tap(const OutputLine& line) {
   constexpr std::size_t kMaxDetails = 5;
-  const std::string_view name = trimmed(after_number(after_prefix(trimmed(line.text), "not ok ")));
-  if (name.empty() || name.find(" # ") != kNowhere) return "";
+  const std::string_view point = trimmed(line.text);
+  if (point != "not ok" && !point.starts_with("not ok ")) return "";
+  std::string_view text = point.substr(std::string_view("not ok").size());
+  const std::string_view comment = trimmed(after_mark(text, " #"));
+  if (boost::istarts_with(comment, "todo") || boost::istarts_with(comment, "skip")) return "";
+  text = trimmed(text.substr(0, text.find(" # ")));
+  std::string_view number = text.substr(0, text.find(' '));
+  if (number.find_first_not_of("0123456789") != kNowhere) number = "";
+  std::string_view name = trimmed(text.substr(number.size()));
+  if (name == "-" || name.starts_with("- ")) name = trimmed(name.substr(1));
   for (const auto& detail : line.following.first(std::min(line.following.size(), kMaxDetails))) {
     if (trimmed(detail) == "failureType: 'subtestsFailed'") return "";
   }
-  const std::string escaped(name.substr(name.starts_with("- ") ? 2 : 0));
-  return boost::algorithm::replace_all_copy(escaped, "\\#", "#");
+  if (name.empty()) return number.empty() ? "test" : "test " + std::string(number);
+  return boost::algorithm::replace_all_copy(std::string(name), "\\#", "#");
 }
 
 // "✖ appends twice (1.9ms)"
@@ -175,7 +212,12 @@ std::string named_by_title_of_pytest(const OutputLine& line) {
   if (!line.text.starts_with('_') || !line.text.ends_with('_') || line.text.starts_with("_ _ "))
     return "";
   const std::string_view title = after_mark(line.text.substr(0, line.text.rfind(' ')), "_ ");
-  return std::string(is_error ? after_mark(title, " of ") : title);
+  if (title.starts_with("ERROR collecting ")) return std::string(after_mark(title, "collecting "));
+  if (is_error) return std::string(after_mark(title, " of "));
+  // A subtest follows the name of its test: "test_b [why] (i=1)".
+  const std::string_view test = first_name_in(title);
+  const std::string_view rest = title.substr(test.size());
+  return std::string(rest.starts_with(" [") || rest.starts_with(" (") ? test : title);
 }
 
 FailedTests read_names(std::span<const std::string> lines,
@@ -221,8 +263,9 @@ std::set<std::string> unfinished_google_tests(const std::vector<std::string>& li
 
 FailedTests failed_tests_in(const std::vector<std::string>& lines) {
   FailedTests failed =
-      read_names(lines, {named_in_one_line, named_by_go, named_by_cargo, named_by_nextest,
-                         named_by_junit_4, named_in_tap, named_by_node_js, named_by_mocha});
+      read_names(lines, {named_in_one_line, named_by_unittest, named_in_summary_of_pytest,
+                         named_by_go, named_by_cargo, named_by_nextest, named_by_junit_4,
+                         named_in_tap, named_by_node_js, named_by_mocha});
   // These titles lack the file, so they count only if pytest has no summary, as with -rs.
   if (failed.names.empty()) failed = read_names(lines, {named_by_title_of_pytest});
   for (const std::string& name : unfinished_google_tests(lines)) {

@@ -26,6 +26,14 @@ const std::vector<std::pair<std::string, std::string>> kNamingLines{
     {"     SIGABRT [   0.063s] kv log::appends", "log::appends"},
     {"    not ok 1 - appends twice", "appends twice"},
     {"not ok 1 - fixes \\#7", "fixes #7"},
+    {"not ok 1 - first # time=12.3ms", "first"},
+    {"not ok 2 keeps #7 # timeout after 1s", "keeps #7"},
+    {"not ok - 3 nodes", "3 nodes"},
+    {"not ok 3rd try", "3rd try"},
+    {"not ok 4", "test 4"},
+    {"not ok", "test"},
+    {"[  FAILED  ] All/Log: SetUpTestSuite or TearDownTestSuite",
+     "All/Log: SetUpTestSuite or TearDownTestSuite"},
     {"ERROR a.py::test_b", "a.py::test_b"},
     {"[  FAILED  ] Log.Appends (3 ms)", "Log.Appends"},
     {"[  FAILED  ] All/Log.Appends/1, where GetParam() = 4 (3 ms)", "All/Log.Appends/1"},
@@ -75,6 +83,34 @@ TEST(FailedTests, PytestHasTitlesIfItHasNoSummary) {
       "== PASSES ==\n__ test_fine __\n";
   EXPECT_THAT(names_in(titles), ElementsAre("test_e", "test_p[a - b]"));
   EXPECT_THAT(names_in(titles + "ERROR a.py::test_e"), ElementsAre("a.py::test_e"));
+}
+
+TEST(FailedTests, PytestNamesTheTestOfASubtestAndAFileThatItCannotImport) {
+  EXPECT_THAT(names_in("== short test summary info ==\n"
+                       "SUBFAILED[my msg] (i=1) a.py::A::test_a - KeyError\n"
+                       "SUBFAILED(<subtest>) a.py::test_b[x y] - assert 0\n"
+                       "FAILED a.py::test_b[x y] - contains 1 failed subtest\n"
+                       "SUBSKIPPED(i=1) a.py::test_c - no\nERROR b.py"),
+              ElementsAre("a.py::A::test_a", "a.py::test_b[x y]", "b.py"));
+  EXPECT_THAT(names_in("== ERRORS ==\n__ ERROR collecting b.py __\n== FAILURES ==\n"
+                       "__ test_a [my msg] (i=0) __\n__ test_a (i=1) __"),
+              ElementsAre("b.py", "test_a"));
+}
+
+TEST(FailedTests, UnittestNamesErrorsOfAnyTestAndOfFixtures) {
+  std::string output;
+  for (const char* line : {"ERROR: testCamel (m.A.testCamel)", "ERROR: runTest (m.C) [why] (i=1)",
+                           "ERROR: setUpClass (m.B)", "ERROR: tearDownModule (m)",
+                           "UNEXPECTED SUCCESS: test_c (m.A.test_c)"})
+    output += std::string(70, '=') + "\n" + line + "\nERROR: leader (term 3)\n";
+  EXPECT_THAT(names_in(output), ElementsAre("testCamel", "runTest", "setUpClass (m.B)",
+                                            "tearDownModule (m)", "test_c"));
+}
+
+TEST(FailedTests, TapExpectsOnlyFailuresWithADirective) {
+  EXPECT_THAT(names_in("not ok 1 # ToDo later\nnot ok - a #todo\nnot ok 3 b # Skipped: no\n"
+                       "not okay\nnot ok 4 c \\# ToDo"),
+              ElementsAre("c # ToDo"));
 }
 
 TEST(FailedTests, AGoogleTestThatAbortsHasNoEnd) {
