@@ -41,7 +41,18 @@ step_install() {
   fi
 }
 
+# The runner takes a line such as `::error::x` or `::add-mask::x` for a command, and we print what
+# nodes and tests have written. So the runner ignores commands until the rest of the step has ended.
+# Both streams share one pipe, since the runner reads two in any order.
+stop_commands() {
+  local token
+  token=$(od -An -N16 -tx1 /dev/urandom | tr -d ' ')
+  echo "::stop-commands::$token"
+  exec > >(trap '' INT TERM; cat; printf '\n::%s::\n' "$token") 2>&1
+}
+
 step_run() {
+  stop_commands
   # xargs splits the words and removes quotes, but expands nothing.
   xargs printf '%s\0' <<<"$ARGS" >"$folder/words"
   mapfile -d '' words <"$folder/words"
@@ -58,6 +69,7 @@ step_run() {
 # Copies what is to be uploaded. The job's page says which secrets were left out.
 step_export() {
   local path said words=()
+  stop_commands
   rm -rf "$folder/artifact" "$folder/unfinished"
   for path in faultline.xml results; do
     if [ -e "$path" ]; then words+=("$path"); fi
