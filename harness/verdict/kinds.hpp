@@ -14,6 +14,7 @@ inline constexpr const char* kBrokenPromise = "broken-promise";
 inline constexpr const char* kTermFell = "term-fell";
 inline constexpr const char* kNodeCrashed = "node-crashed";
 inline constexpr const char* kNodeExited = "node-exited";
+inline constexpr const char* kSanitizerReport = "sanitizer-report";
 inline constexpr const char* kNodeDown = "node-down";
 inline constexpr const char* kBrokenAssertion = "broken-assertion";
 inline constexpr const char* kFailedUpgrade = "failed-upgrade";

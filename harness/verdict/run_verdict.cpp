@@ -128,6 +128,13 @@ constexpr std::array kRunChecks{
              [](Checking& c) {
                if (c.has_logs()) c.add(check_crashes(c.run, c.excuses, c.notes));
              }},
+    RunCheck{CheckRole::cause,
+             [](Checking& c) {
+               const bool has_passed =
+                   c.run.plan.target == kCommandTarget && c.verdict() == Verdict::valid;
+               if (has_passed && c.has_logs()) c.add(check_sanitizers(c.run));
+             },
+             false},
     RunCheck{CheckRole::cause, [](Checking& c) { c.add(check_health(c.run, c.excuses, c.notes)); }},
     RunCheck{CheckRole::observation, add_checks_of_target},
     RunCheck{CheckRole::observation,

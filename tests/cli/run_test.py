@@ -260,6 +260,29 @@ class ManySeeds(Run):
             self.assertRegex((self.here / name).read_text(),
                              r"(?s)TestCoin failed under \d of 8 seeds.*run --seed")
 
+    def test_the_runner_obeys_no_command_in_what_the_action_prints(self) -> None:
+        self.write("faultline/loud", "echo ::error::out; printf ::error::err >&2; exit 3")
+        self.variables |= {"ARGS": "run -- sh faultline/loud", "RUNNER_TEMP": str(self.here),
+                           "GITHUB_STEP_SUMMARY": "summary"}
+        tokens = set()
+        for step, code in ("run", 3), ("export", 0):
+            ended = self.shell(f"{shlex.quote(str(ACTION))} {step}", code)
+            first, *said, last = ended.stdout.splitlines()
+            self.assertRegex(first, "^::stop-commands::[0-9a-f]{32}$")
+            self.assertEqual((last, ended.stderr), (f"::{first[-32:]}::", ""))
+            self.assertEqual("".join(said).count("::error::"), 2 if step == "run" else 0)
+            tokens.add(last)
+        self.assertEqual(len(tokens), 2)
+
+    def test_a_report_of_a_sanitizer_fails_a_command_that_exits_with_0(self) -> None:
+        overflow = "echo 'a.c:1:52: runtime error: signed integer overflow: 2147483647 + 1' >&2"
+        self.assertIn("signed integer overflow", self.script(overflow, code=1).stderr)
+        [group] = json.loads(self.script(overflow, "--test-count 2 --json", 1).stdout)["groups"]
+        self.assertEqual(group["seeds"], [1, 2])
+        self.script("echo '==7==ERROR: AddressSanitizer: heap-use-after-free on address'", code=1)
+        self.script(f"{overflow}; exit 3", code=3)
+        self.script("echo 'a.lua:1:5: runtime error: expected by this test'; echo 'panic: too'")
+
     def test_a_constant_failure_is_not_called_flaky_and_keeps_one_run(self) -> None:
         self.assertIn("it is not flaky", self.script("exit 3", "--test-count 5", 1).stdout)
         self.assertEqual(len(list(self.here.glob("results/*/2*"))), 1)

@@ -116,10 +116,11 @@ class CommandRuns {
       fmt::print(stderr, "faultline: seed {}: {}\n{}{}", first_seed_, run.outcome.report().reason,
                  end.how != CommandEnd::kExit ? end.text : "", next_steps_of(run));
     }
+    const bool has_hidden_failure = end.status == 0 && run.outcome.verdict() == Verdict::invalid;
     SeedGroups groups;
     groups.add(std::move(run));
     files.write(groups.results());
-    return end.status;
+    return has_hidden_failure ? exit_code(Verdict::invalid) : end.status;
   }
 
   int run_seeds(const ResultFiles& files) {
@@ -242,8 +243,10 @@ void add_run_command(Command& program) {
   command.examples = {{"run -- sleep 3600", "waiting takes no real time"},
                       {"run --test-count 100 -- pytest", "look for tests that depend on timing"}};
   command.footer =
-      "Exit codes: that of the command, or 124 if it hangs. With --test-count, --for or --json: 0 "
-      "all\nseeds passed, 1 some failed, 2 unknown. Always: 254 bad usage, 255 internal error.";
+      "Exit codes: that of the command, 124 if it hangs, or 1 if only a sanitizer reports an "
+      "error.\n"
+      "With --test-count, --for or --json: 0 all seeds passed, 1 some failed, 2 unknown.\n"
+      "Always: 254 bad usage, 255 internal error.";
   command
       .add_value("command", options->given.argv, "WORD", "the program and its arguments, after --")
       .required = true;

@@ -267,4 +267,17 @@ Report check_crashes(const CheckedRun& run, const Excuses& excuses,
   return judge.report();
 }
 
+std::optional<Report> check_sanitizers(const CheckedRun& run) {
+  const CrashLog log = read_crash_log(run.log_of(node_name(0)), {});
+  const auto crash = std::ranges::find_if(log.crashes, [](const LoggedCrash& each) {
+    return begins_sanitizer_report(each.report.front());
+  });
+  if (crash == log.crashes.end()) return std::nullopt;
+  const std::string reason = "a sanitizer reported " + printable(headline_of(crash->report));
+  Report report = conclude("sanitizers",
+                           {{run_kind::kSanitizerReport, reason, identity_of(crash->report)}}, {});
+  for (const std::string& line : crash->report) report.text += shown_line(line) + "\n";
+  return report;
+}
+
 }  // namespace faultline

@@ -12,6 +12,7 @@
 // while the machine had no processor for it.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -22,5 +23,9 @@ namespace faultline {
 // Adds the ends of nodes that are no failures to `notes`.
 Report check_crashes(const CheckedRun& run, const Excuses& excuses,
                      std::vector<std::string>& notes);
+
+// The command of `faultline run` may exit with 0 although a sanitizer has reported an error, in the
+// command itself or in a program that it started. Returns nullopt if its output has no such report.
+std::optional<Report> check_sanitizers(const CheckedRun& run);
 
 }  // namespace faultline

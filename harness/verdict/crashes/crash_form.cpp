@@ -176,6 +176,20 @@ const CrashForm* crash_form(std::string_view line) {
   return nullptr;
 }
 
+bool begins_sanitizer_report(std::string_view line) {
+  if (!is_of_undefined_behaviour(line)) {
+    return is_of_sanitizer(line) || line.starts_with("WARNING: ThreadSanitizer: ") ||
+           line.starts_with("WARNING: DATA RACE");
+  }
+  // The tests of an interpreter print the same about its scripts: "a.lua:1:5: runtime error: ...".
+  std::string_view file = line.substr(0, line.find(": runtime error: "));
+  file = file.substr(0, file.find_last_not_of(":0123456789") + 1);
+  const std::size_t dot = file.find_last_of("./");
+  if (dot == std::string_view::npos || file[dot] == '/') return true;  // such as <optional>
+  const std::string extension = std::string(file.substr(dot)) + ' ';
+  return contains(".c .cc .cpp .cxx .C .h .hh .hpp .hxx .inc .inl .ipp .tcc .m .mm ", extension);
+}
+
 bool continues_report(CrashExtent extent, const std::vector<std::string>& report,
                       std::string_view line) {
   constexpr std::size_t kMaxLines = 2000;

@@ -23,6 +23,7 @@ enum class CrashExtent {
 enum class CrashKind {
   failure,    // of the program, whatever happened to it
   exception,  // that nobody caught: a failure, unless it speaks of connections
+  logged,     // it ended a task: a failure only if it is a programming error or a failed assertion
   giving_up,  // as systems do by design that cannot reach the others
 };
 
@@ -34,6 +35,9 @@ struct CrashForm {
 
 // Returns the form of the report that begins with `line`, or null.
 const CrashForm* crash_form(std::string_view line);
+
+// Returns whether the line begins the report of a sanitizer, or of Go's race detector.
+bool begins_sanitizer_report(std::string_view line);
 
 // Returns whether the line is a part of the report, which has at least its first line.
 bool continues_report(CrashExtent extent, const std::vector<std::string>& report,

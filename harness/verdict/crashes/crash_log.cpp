@@ -14,6 +14,7 @@
 #include "harness/verdict/crashes/crash_form.hpp"
 #include "harness/verdict/crashes/final_exception.hpp"
 #include "harness/verdict/crashes/programming_errors.hpp"
+#include "harness/verdict/crashes/tracebacks.hpp"
 
 namespace faultline {
 namespace {
@@ -102,8 +103,9 @@ class Reader {
       close();
       open(form != nullptr ? *form : CrashForm{});
     }
+    see_announcement(line);
     if (is_open_) crash_.report.emplace_back(line);
-    final_.see(line, last_, is_open_);
+    final_.see(line, last_, is_open_ && form_.kind != CrashKind::logged);
     remember(line);
     if (!is_open_ && ends_node_js_exception(line)) {
       open({CrashExtent::indented, CrashKind::exception});
@@ -126,6 +128,17 @@ class Reader {
                          noted_,  kNever, form.is_memory_error};
   }
 
+  // Opens a report at the traceback that Python has announced as that of an uncaught exception.
+  void see_announcement(std::string_view line) {
+    if (!announced_.empty() && !is_open_ && begins_traceback(line)) {
+      open({CrashExtent::traceback, CrashKind::logged});
+      crash_.report = {std::string(std::exchange(announced_, {})) + ':'};
+    } else if (const std::string_view words = announcement_in(line);
+               !words.empty() || !is_context_of_announcement(line)) {
+      announced_ = words;
+    }
+  }
+
   // Whether the line is a part of the report that is open.
   bool belongs(std::string_view line) const {
     const std::size_t size = crash_.report.size();
@@ -145,6 +158,9 @@ class Reader {
     if (crash_.report.empty()) return;
     crash_.report = decisive_part_of(std::move(crash_.report));
     if (reports_programming_error(crash_.report)) crash_.is_programming_error = true;
+    if (form_.kind == CrashKind::logged && !crash_.is_programming_error &&
+        !unhandled_exceptions(crash_.report).front().starts_with("AssertionError"))
+      return;
     if (form_.extent != CrashExtent::traceback) drop_outer_frames(crash_.report);
     if (has_one_of(patterns_.ignore, crash_.report)) {
       ends_ignored_ = ends_program(crash_.report.front());
@@ -164,6 +180,7 @@ class Reader {
 
   void see(const LogNote& note) {
     close();
+    announced_ = {};
     noted_ = note.at;
     for (const std::size_t crash : std::exchange(open_times_, {})) {
       log_.crashes[crash].before = note.at;
@@ -246,6 +263,7 @@ class Reader {
   std::deque<std::string> last_;  // lines of this life
   bool is_open_ = false;          // a report, whose lines are still coming
   CrashForm form_;                // its form
+  std::string_view announced_;    // see announcement_in()
   LoggedCrash crash_;
   FinalException final_;
   std::optional<LoggedCrash> last_crash_;  // of this life

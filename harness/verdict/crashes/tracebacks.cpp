@@ -63,6 +63,27 @@ std::string_view without_margin(std::string_view line) {
   return has_margin ? line.substr(std::min(mark + 2, line.size())) : line;
 }
 
+std::string_view announcement_in(std::string_view line) {
+  if (line.starts_with("Process ") && line.ends_with(':')) return "Exception in process";
+  for (const std::string_view words :
+       {"Task exception was never retrieved", "Future exception was never retrieved",
+        "Exception in callback", "Unhandled exception in client_connected_cb",
+        "Fatal error: protocol", "unhandled exception during asyncio.run() shutdown",
+        "Exception ignored in thread started by", "exception calling callback for"}) {
+    if (line.find(words) != std::string_view::npos) return words;
+  }
+  return "";
+}
+
+bool is_context_of_announcement(std::string_view line) {
+  const std::size_t end = line.find_first_not_of("abcdefghijklmnopqrstuvwxyz_");
+  return is_indented(line) || (end != std::string_view::npos && line.substr(end).starts_with(": "));
+}
+
+bool begins_traceback(std::string_view line) {
+  return line.ends_with("Traceback (most recent call last):");
+}
+
 bool continues_traceback(const std::vector<std::string>& report, std::string_view line) {
   if (report.size() < 3) return true;
   const std::string& last = report.back();
@@ -79,7 +100,7 @@ std::vector<std::vector<std::string>> members_of_group(const std::vector<std::st
     const std::string_view line = without_margin(whole);
     if (separates_members(whole)) {
       members.emplace_back();
-    } else if (line.ends_with("Traceback (most recent call last):")) {
+    } else if (begins_traceback(line)) {
       members.back().emplace_back(line.substr(line.rfind('T')));
     } else if (!members.back().empty()) {
       members.back().emplace_back(line);

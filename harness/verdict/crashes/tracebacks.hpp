@@ -11,6 +11,16 @@ namespace faultline {
 // Returns the line without the margin that it has in a group: "  | KeyError: 7".
 std::string_view without_margin(std::string_view line);
 
+// Returns the words by which Python says that nobody caught the exception of a task, a callback or
+// a child process, or an empty text if the line has none. A logger may have put a prefix before
+// them.
+std::string_view announcement_in(std::string_view line);
+
+// Returns whether the line may stand between such words and their traceback: "future: <Task ...>".
+bool is_context_of_announcement(std::string_view line);
+
+bool begins_traceback(std::string_view line);
+
 // Returns whether the line is a part of the traceback that begins with `report`.
 bool continues_traceback(const std::vector<std::string>& report, std::string_view line);
 

@@ -109,6 +109,35 @@ TEST_F(CrashLogTest, KnowsTheReportsOfSanitizers) {
   }
 }
 
+TEST_F(CrashLogTest, AnExceptionThatEndsATaskCountsIfItIsAMistakeOfTheProgram) {
+  const std::string frames =
+      "Traceback (most recent call last):\n  File \"/srv/a.py\", line 3, in apply\n    log[1]\n";
+  for (const std::string beginning :
+       {"Task exception was never retrieved\nfuture: <Task finished name='Task-2'>\n",
+        "12:19:41,389 ERROR asyncio: Exception in callback cb() at a.py:4\nhandle: <Handle cb()>\n"
+        "source_traceback: Object created at (most recent call last):\n"
+        "  File \"/srv/a.py\", line 15, in <module>\n    asyncio.run(main())\n",
+        "Future exception was never retrieved\nfuture: <Future finished>\n",
+        "Unhandled exception in client_connected_cb\ntransport: <_SelectorSocketTransport fd=9>\n",
+        "Fatal error: protocol.data_received() call failed.\nprotocol: <Peer>\ntransport: <T>\n",
+        "Exception ignored in thread started by: <function cb at 0x7f>\n",
+        "Process Process-1:\n"}) {
+    SCOPED_TRACE(beginning);
+    const CrashLog log = read(beginning + frames + "IndexError: out of range\nserving\n");
+    ASSERT_EQ(log.crashes.size(), 1U);
+    EXPECT_TRUE(log.crashes[0].is_programming_error);
+    EXPECT_EQ(place_of(log.crashes[0].report), "a.py:3");
+    EXPECT_THAT(found(beginning + frames + "AssertionError\n"),
+                ElementsAre(testing::EndsWith(": AssertionError")));
+    EXPECT_THAT(found(beginning + frames + "ConnectionResetError: [Errno 104]\n"), IsEmpty());
+    EXPECT_THAT(found(beginning + frames + "asyncio.exceptions.IncompleteReadError: 0\n"),
+                IsEmpty());
+    // The program has handled this one itself.
+    EXPECT_THAT(found(beginning + "ERROR:root:cannot apply\n" + frames + "KeyError: 1\n"),
+                IsEmpty());
+  }
+}
+
 // Servers log exceptions that they handled with their traces, under partitions all the time.
 TEST_F(CrashLogTest, AnExceptionThatWasHandledIsNone) {
   EXPECT_THAT(
