@@ -200,17 +200,17 @@ std::optional<Cause> find_likely_cause(const History& history, const Value& key,
     return cause;
   }
   if (made_before) return std::nullopt;
+  // A run of our own has all clients, and its command has no --initial.
+  const bool is_own_run = history.back().is_nemesis() && history.back().f == f::kFinished;
   if (first) {
     return Cause{
         fmt::format("The first {} of {} was invoked only after that. Are the events in the "
-                    "order in which they happened?",
-                    printable(history[*first].f.name()), name),
+                    "order in which they happened?{}",
+                    printable(history[*first].f.name()), name,
+                    is_own_run ? "" : " Or did it begin with another state (--initial)?"),
         *first};
   }
-  // A run of our own has all clients, and its command has no --initial.
-  if (history.back().is_nemesis() && history.back().f == f::kFinished) {
-    return Cause{fmt::format("Nothing in the history makes it {}.", name)};
-  }
+  if (is_own_run) return Cause{fmt::format("Nothing in the history makes it {}.", name)};
   return Cause{
       fmt::format("Nothing in the history makes it {}. Is a client's part of the history "
                   "missing, or did it begin with another state (--initial)?",

@@ -12,9 +12,11 @@ void ReadingOptions::add_to(Command& command) {
   };
   add("--field", fields_, "ROLE=NAME,...",
       "which field is the f, process, key, value, args, expected, new, result, type, outcome, "
-      "error, call, return, duration, time or index, or is ignored");
+      "error, call, return, duration, time, index or id, or is ignored");
   add("--function", functions_, "FUNCTION=NAME,...",
       "what the file calls a function of the models, such as read=fetch");
+  add("--type", types_, "TYPE=WORD,...",
+      "what the file calls invoke, return, ok, fail or info, such as invoke=sent");
   add("--columns", columns_, "NAME,...", "the columns of a table that has no header");
   add("--time-unit", time_unit_, "UNIT",
       "ns, us, ms or s; two, such as s,ms, if returns or durations have another unit than calls");
@@ -36,6 +38,7 @@ Schema ReadingOptions::given() const {
   SchemaOptions options;
   for (const std::string& field : fields_) options.emplace_back("--field", field);
   for (const std::string& name : functions_) options.emplace_back("--function", name);
+  for (const std::string& word : types_) options.emplace_back("--type", word);
   if (keys_) options.emplace_back("--keys", *keys_);
   if (columns_) options.emplace_back("--columns", *columns_);
   if (time_unit_) options.emplace_back("--time-unit", *time_unit_);

@@ -21,6 +21,7 @@ class ReadingOptions {
  private:
   std::vector<std::string> fields_;
   std::vector<std::string> functions_;
+  std::vector<std::string> types_;
   std::optional<std::string> keys_;
   std::optional<std::string> columns_;
   std::optional<std::string> time_unit_;

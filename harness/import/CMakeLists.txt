@@ -33,6 +33,7 @@ faultline_library(faultline_import LIGHT SOURCES
   operations/parts.cpp
   operations/process_names.cpp
   operations/record_history.cpp
+  operations/requests.cpp
   operations/unused_fields.cpp
   order/index_order.cpp
   order/log_times.cpp
@@ -55,6 +56,7 @@ faultline_library(faultline_import LIGHT SOURCES
   records/table_cells.cpp
   records/test_sections.cpp
   records/yaml_list.cpp
+  schema/event_words.cpp
   schema/guessed_schema.cpp
   schema/missing_members.cpp
   schema/other_names.cpp
@@ -80,5 +82,6 @@ faultline_library(faultline_import_judgement COLD SOURCES
   judgement/other_readings.cpp
   judgement/recorded_judgement.cpp
   judgement/transaction_judgement.cpp
+  judgement/weakest_reading.cpp
   judgement/workload_judgement.cpp
   LINK faultline_checkers faultline_import faultline_verdict)

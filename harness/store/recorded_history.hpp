@@ -107,6 +107,12 @@ struct RecordedHistory {
   // By what the file says of how operations ended, where that may mean that nobody knows: their
   // lines, in ascending order.
   std::map<std::string, std::vector<std::uint32_t>> unclear_ends;
+  // The lines of reads that are said to be ok but have no value, though others have one. They found
+  // nothing, or a value such as 0 that the recorder leaves out.
+  std::vector<std::uint32_t> reads_without_value;
+  // The fields that may be the id of a request, by name. Each has the lines of the calls that share
+  // their id with another one, and for each the line of the first such call.
+  std::map<std::string, std::map<std::uint32_t, std::uint32_t>> retries;
   // What reads returned that was taken for an error, with which they failed.
   std::set<std::string> words_for_errors;
   // A table does not name its columns, and one was taken for the keys.

@@ -15,7 +15,8 @@ namespace {
 // Each list is in the order of its enumeration.
 constexpr std::string_view kRoleNames[] = {
     "f",       "process", "key",  "value",  "args",     "expected", "new",   "result", "type",
-    "outcome", "error",   "call", "return", "duration", "time",     "index", "ignored"};
+    "outcome", "error",   "call", "return", "duration", "time",     "index", "id",     "ignored"};
+constexpr std::string_view kTypeNames[] = {"invoke", "return", "ok", "fail", "info"};
 constexpr std::string_view kNilReadsNames[] = {"absent", "ignored"};
 constexpr std::string_view kWrittenValueNames[] = {"invoked", "completed"};
 constexpr std::string_view kKeysNames[] = {"in-values", "in-fields"};
@@ -83,15 +84,27 @@ bool take_fields(std::string_view text, Schema& schema) {
   return true;
 }
 
-bool take_functions(std::string_view text, Schema& schema) {
+bool take_names(std::string_view text, std::vector<FunctionName>& names) {
   for (const std::string& pair : split_at_commas(text)) {
     const std::size_t sign = pair.find('=');
     if (sign == std::string::npos || sign == 0 || sign + 1 == pair.size()) return false;
     FunctionName function{pair.substr(0, sign), pair.substr(sign + 1)};
-    if (std::ranges::count(schema.functions, function.name, &FunctionName::name) > 0) return false;
-    schema.functions.push_back(std::move(function));
+    if (std::ranges::count(names, function.name, &FunctionName::name) > 0) return false;
+    names.push_back(std::move(function));
   }
   return true;
+}
+
+std::string_view known_name(const std::vector<FunctionName>& names, std::string_view name) {
+  const auto found = std::ranges::find(names, name, &FunctionName::name);
+  return found == names.end() ? name : found->known;
+}
+
+std::vector<std::string> as_pairs(const std::vector<FunctionName>& names) {
+  std::vector<std::string> pairs;
+  pairs.reserve(names.size());
+  for (const FunctionName& each : names) pairs.push_back(each.known + '=' + each.name);
+  return pairs;
 }
 
 bool take_units(std::string_view text, Schema& schema) {
@@ -111,7 +124,16 @@ std::string take_option(std::string_view option, std::string_view value, Schema&
                        fmt::join(kRoleNames, ", "));
   }
   if (option == "--function") {
-    return take_functions(value, schema) ? "" : "FUNCTION=NAME, such as read=fetch, each name once";
+    return take_names(value, schema.functions)
+               ? ""
+               : "FUNCTION=NAME, such as read=fetch, each name once";
+  }
+  if (option == "--type") {
+    const auto is_type = [](const FunctionName& each) {
+      return named_in<int>(kTypeNames, each.known).has_value();
+    };
+    if (take_names(value, schema.types) && std::ranges::all_of(schema.types, is_type)) return "";
+    return fmt::format("TYPE=WORD, each word once; the types are {}", fmt::join(kTypeNames, ", "));
   }
   if (option == "--columns") {
     schema.columns = split_at_commas(value);
@@ -166,8 +188,11 @@ std::vector<std::string> Schema::names(Role role) const {
 }
 
 std::string_view Schema::function(std::string_view name) const {
-  const auto found = std::ranges::find(functions, name, &FunctionName::name);
-  return found == functions.end() ? name : found->known;
+  return known_name(functions, name);
+}
+
+std::string_view Schema::type(std::string_view word) const {
+  return known_name(types, word);
 }
 
 Schema Schema::with(std::string_view name, Role role) const {
@@ -184,7 +209,8 @@ bool Schema::is_of_operations() const {
 
 bool Schema::is_plain() const {
   const auto is_usual = [](const Field& field) { return field.name == name_of(field.role); };
-  return columns.empty() && functions.empty() && std::ranges::all_of(fields, is_usual);
+  return columns.empty() && functions.empty() && types.empty() &&
+         std::ranges::all_of(fields, is_usual);
 }
 
 Result<Schema> schema_of(const SchemaOptions& options) {
@@ -205,10 +231,6 @@ SchemaOptions options_of(const Schema& schema) {
     if (field.role == Role::unknown || field.name.empty()) continue;
     pairs.push_back(fmt::format("{}={}", name_of(field.role), field.name));
   }
-  std::vector<std::string> functions;
-  for (const FunctionName& function : schema.functions) {
-    functions.push_back(function.known + '=' + function.name);
-  }
   std::vector<std::string> units;
   for (const Duration unit : schema.time_units) {
     units.emplace_back(kUnitNames[std::ranges::find(kNamedUnits, unit) - std::begin(kNamedUnits)]);
@@ -219,7 +241,8 @@ SchemaOptions options_of(const Schema& schema) {
   };
   add("--columns", schema.columns);
   add("--field", pairs);
-  add("--function", functions);
+  add("--function", as_pairs(schema.functions));
+  add("--type", as_pairs(schema.types));
   add("--time-unit", units);
   for_each_choice(schema, [&](const char* option, auto choice, const auto& names) {
     if (choice) options.emplace_back(option, names[static_cast<std::size_t>(*choice)]);
@@ -256,6 +279,8 @@ std::string misfit_of(const Schema& given, const Schema& used) {
                        printable(fmt::to_string(fmt::join(names, ", "))));
   }
   if (!given.columns.empty() && used.columns.empty()) return "--columns: it is not a table";
+  if (!given.types.empty() && !used.has(Role::type))
+    return "--type: no field has the types; --field type=NAME names it";
   if (given.time_units.empty()) return "";
   if (used.time_units.empty()) return "--time-unit: no field has times that are plain numbers";
   const bool has_two = given.time_units.front() != given.time_units.back();

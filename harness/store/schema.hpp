@@ -34,6 +34,7 @@ enum class Role : std::uint8_t {
   duration,
   time,
   index,
+  id,       // the call and the return of an operation have the same one
   ignored,  // it is known to say nothing
   unknown,  // it is not used, but may say something
 };
@@ -63,7 +64,7 @@ enum class Returned : std::uint8_t { before, after, ignored };
 // Says what a word such as "ok":false means, which may be an answer or say that nobody knows.
 enum class UnclearEnds : std::uint8_t { info, answer };
 
-// The name that a file has for a function of the models.
+// The name that a file has for a function of the models, or for a type of events.
 struct FunctionName {
   std::string known;
   std::string name;
@@ -84,6 +85,8 @@ struct Schema {
   std::vector<FunctionName> functions = {};
   std::optional<Returned> returned = {};
   std::optional<UnclearEnds> unclear_ends = {};
+  // The file's words for the types invoke, return, ok, fail and info.
+  std::vector<FunctionName> types = {};
 
   // Returns the role of a field. A field that is not listed has the role that it is named after,
   // such as "key", unless another field has that role: then it is ignored.
@@ -96,6 +99,8 @@ struct Schema {
   std::vector<std::string> names(Role role) const;
   // Returns the name under which the models know a function of the file.
   std::string_view function(std::string_view name) const;
+  // Does the same for a word in the field with the role `type`.
+  std::string_view type(std::string_view word) const;
   // Returns a copy in which the field has this role.
   Schema with(std::string_view name, Role role) const;
 

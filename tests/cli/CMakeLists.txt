@@ -100,10 +100,11 @@ set_tests_properties(cluster_folder PROPERTIES LABELS integration TIMEOUT 600 CO
 # A verdict on a file accounts for all of its fields, results and outcomes.
 python_test(accounting accounting_test.py -v $<TARGET_FILE:faultline>)
 python_test(disguises disguises_test.py -v $<TARGET_FILE:faultline>)
+python_test(doubtful_guesses doubtful_guesses_test.py -v $<TARGET_FILE:faultline>)
 python_test(recorders recorders_test.py -v $<TARGET_FILE:faultline>)
 python_test(whole_operations whole_operations_test.py -v $<TARGET_FILE:faultline>)
 python_test(notations notations_test.py -v $<TARGET_FILE:faultline>)
-set_tests_properties(accounting disguises notations recorders whole_operations
+set_tests_properties(accounting disguises doubtful_guesses notations recorders whole_operations
   PROPERTIES LABELS integration TIMEOUT 600 COST 30)
 # The real SDKs of Antithesis, its files of assertions, and its quiet periods.
 python_test(sdk sdk_test.py -v $<TARGET_FILE:faultline>)

@@ -124,9 +124,10 @@ void save_evidence(const std::string& file, const CheckOptions& options, const C
         fs::proximate(file, out.parent_path().empty() ? "." : out.parent_path(), error);
     Schema given = options.given;
     given.returned = checked.history.schema.returned;
-    const auto written = write_evidence(
-        out, {error ? file : history.string(), options.independent, checked.events, *part.evidence,
-              part.checker, checked.report.verdict, checked.report.reason, given});
+    const auto written =
+        write_evidence(out, {error ? file : history.string(), options.independent, checked.events,
+                             checked.evidence_as_read.value_or(*part.evidence), part.checker,
+                             checked.report.verdict, checked.report.reason, given});
     if (!written) throw SystemError(written.error().message);
   }
 }

@@ -298,7 +298,8 @@ void check_notation(const History& history, RecordedJudgement& judgement) {
   std::set<Value> answers;
   for (const Op& op : history) {
     if (!is_reported_result(op) || op.value.is_nothing()) continue;
-    if (is_written(op.value) || std::ranges::any_of(op.value.items(), is_written)) return;
+    if (path_to_written(op.value, written) || std::ranges::any_of(op.value.items(), is_written))
+      return;
     answers.insert(op.value);
   }
   if (written.empty() || answers.size() < kSeveral) return;

@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "harness/core/tools/own_command.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/import/conventions/number_texts.hpp"
 #include "harness/import/operations/outcomes.hpp"
@@ -83,6 +84,9 @@ std::optional<OtherReading> a_word_for_nothing(const RecordedHistory& history,
   if (!is_nothing) return std::nullopt;
   OtherReading other{history, fmt::format("if {} means that the key was absent", word->to_string()),
                      "record null instead"};
+  if (model.ends_with("register") || model == "kv")
+    other.then +=
+        ", or, if the object held it at first, use --initial " + shell_word(word->to_string());
   for (Op& op : other.history.ops) {
     if (!op.is_nemesis() && returns_values(op.f) && op.value == *word) op.value = Value();
   }
@@ -220,7 +224,7 @@ void forget_endings(History& ops, const std::function<bool(std::size_t)>& is_mea
 }
 
 bool returns_values(Symbol f) {
-  return is_one_of(f.name(), {"read", "get", "dequeue"});
+  return is_one_of(f.name(), {"read", "get", "dequeue", "pop"});
 }
 
 bool is_reported_result(const Op& op) {
@@ -228,7 +232,7 @@ bool is_reported_result(const Op& op) {
 }
 
 bool leaves_values(Symbol f) {
-  return is_one_of(f.name(), {"write", "put", "enqueue", "add", "cas"});
+  return is_one_of(f.name(), {"write", "put", "enqueue", "push", "add", "cas"});
 }
 
 ValueSet written_values(const History& history) {
@@ -240,6 +244,23 @@ ValueSet written_values(const History& history) {
     }
   }
   return written;
+}
+
+bool is_object(const Value& value) {
+  const auto is_member = [](const Value& member) {
+    return member.is_list() && member.list().size() == 2 && member.list()[0].is_text();
+  };
+  return value.is_list() && !value.list().empty() && std::ranges::all_of(value.list(), is_member);
+}
+
+std::optional<std::string> path_to_written(const Value& answer, const ValueSet& written) {
+  if (written.contains(answer)) return "";
+  if (!is_object(answer)) return std::nullopt;
+  for (const Value& member : answer.list()) {
+    if (const auto rest = path_to_written(member.list()[1], written))
+      return '.' + member.list()[0].text() + *rest;
+  }
+  return std::nullopt;
 }
 
 const std::vector<MakeReading>& excuses() {

@@ -47,6 +47,12 @@ bool is_reported_result(const Op& op);
 
 // The values that were put in.
 boost::unordered_flat_set<Value> written_values(const History& history);
+// Returns whether the value is a list of [name value] pairs, as a JSON object becomes.
+bool is_object(const Value& value);
+// Returns where an answer has such a value: ".item" for {"empty":false,"item":4}, and an empty text
+// for 4. Returns nullopt if it has none.
+std::optional<std::string> path_to_written(const Value& answer,
+                                           const boost::unordered_flat_set<Value>& written);
 
 // Returns a note that names the first read of nil that missed a write, if nil means that there was
 // nothing. Empty if there is none. `begins_with_value`: the object held something from the

@@ -23,6 +23,7 @@
 #include "harness/import/judgement/transaction_judgement.hpp"
 #include "harness/import/judgement/workload_judgement.hpp"
 #include "harness/import/operations/process_names.hpp"
+#include "harness/import/operations/requests.hpp"
 #include "harness/verdict/agreement.hpp"
 #include "harness/verdict/conclusion.hpp"
 
@@ -89,6 +90,13 @@ void restate_for(const std::string& file, const Model& model, const Value& initi
       what += fmt::format("; if \"{}\" is the result, use {}", printable(result->name),
                           typed_options({.fields = {{result->name, Role::result}}}));
     }
+    if (history.schema.has(Role::result) && is_object(history.ops[misfit->op].value))
+      what += fmt::format("; if a member is the result, use --field result={}.MEMBER",
+                          printable(history.schema.first(Role::result)));
+    if (!history.schema.names(Role::unknown).empty() && !formats::are_events_paired(history.ops))
+      what +=
+          "; if a field pairs calls with their returns, use --field id=NAME, or --field "
+          "process=NAME";
     throw UsageError(fmt::format("{}:{}: {}", file, history.lines[misfit->op], what));
   }
 }

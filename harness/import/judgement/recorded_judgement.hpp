@@ -42,6 +42,8 @@ struct HowToJudge {
 struct RecordedJudgement {
   std::string_view model;  // or level
   Report report;
+  // If the report is about a weaker reading, this is the evidence for the file as it was read.
+  std::optional<Evidence> evidence_as_read = {};
 
   // Makes the verdict unknown, since the file can be read in another way.
   void doubt_reading(std::string reason);

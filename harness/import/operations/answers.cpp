@@ -157,6 +157,13 @@ bool is_no_error(const Value& error) {
          (error != "true" && outcome_in(error) == Outcome::ok);
 }
 
+bool is_state_of_swap(const Edn& result, const Parts& parts, unsigned traits) {
+  if ((traits & kSwaps) == 0 || result.is_map() || result.kind == Edn::Kind::boolean) return false;
+  const Value value = result.value();
+  return value.is_integer() ? parts.has_flag_of_swap || (value != 0 && value != 1)
+                            : outcome_in(value) == Outcome::other;
+}
+
 Answer answer_in(const Edn& result, const Asked& asked) {
   const std::optional<Variant> variant = variant_in(result);
   if (!variant) return answer_within(result, asked);

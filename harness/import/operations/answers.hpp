@@ -27,6 +27,10 @@ struct Asked {
 
 Answer answer_in(const Edn& result, const Asked& asked);
 
+// Returns whether the result of a cas is a value, and says nothing about its outcome. Without a
+// flag that says so, 0 and 1 may count the swaps.
+bool is_state_of_swap(const Edn& result, const Parts& parts, unsigned traits);
+
 // Returns whether programs write this error when there is none: "", "OK", or Go's <nil>.
 bool is_no_error(const Value& error);
 

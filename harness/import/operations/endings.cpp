@@ -59,12 +59,31 @@ bool Endings::fail(std::string expected) {
 
 bool Endings::decide(Parts& parts, unsigned traits, Operation operation, Op& completed) {
   finder_.take_flags(habits_, completed.f, traits, parts);
-  const bool is_bare = parts[Role::result] != nullptr && !parts[Role::result]->is_map();
+  const Edn* const result = parts[Role::result];
+  const bool is_state = result != nullptr && is_state_of_swap(*result, parts, traits);
+  const bool is_bare = result != nullptr && !result->is_map() && !is_state;
   omitted_ = is_bare ? std::string_view() : habits_.omitted_flag(parts, completed.f);
+  if (is_state && (parts.is_flagged || parts.outcome_field != nullptr || !omitted_.empty()))
+    drop_state_of_swap(parts, operation, completed);
   if (decide_strictly(parts, traits, operation, completed)) return true;
   if (schema_.unclear_ends != UnclearEnds::info) return false;
   completed.type = OpType::info;
   return true;
+}
+
+// A flag says whether the cas swapped, so its result is not needed. But "ok":true may only say that
+// an answer came, and a third value that the cas did not swap.
+void Endings::drop_state_of_swap(Parts& parts, Operation operation, const Op& completed) {
+  const Value state = parts[Role::result]->value();
+  if (parts.outcome == Outcome::ok && !parts.has_flag_of_swap && omitted_.empty() &&
+      std::ranges::count(completed.value.items(), state) == 0) {
+    doubt(operation, "the result " + state.to_string());
+    later_.see_possible_refusal(operation, "the result " + state.to_string());
+  }
+  if (note_on_ignored_.empty())
+    note_on_ignored_ =
+        fmt::format("the results of cas are not judged, such as {}", state.to_string());
+  parts.set(Role::result, nullptr);
 }
 
 bool Endings::decide_strictly(const Parts& parts, unsigned traits, Operation operation,
@@ -245,7 +264,8 @@ bool Endings::take_answer_of_change(const Parts& parts, unsigned traits, Operati
     later_.doubt(operation, "the result " + result.to_string());
   } else if (outcome == Outcome::other && result != "" && !result.items().empty()) {
     if ((traits & kSwaps) != 0)
-      return fail(R"(true or false as the "result" of a cas)" + found(&form));
+      return fail(R"(true or false as the "result" of a cas)" + found(&form) +
+                  "; if another field says whether it swapped, use --field outcome=NAME");
     completed.value = returned::as(kUnexplained, result);
     results_.are_there = true;
     if (schema_.returned && schema_.returned != Returned::ignored) return true;
@@ -279,7 +299,7 @@ void Endings::take_omitted_flag(const Parts& parts, unsigned traits, Operation o
                                 Op& completed) {
   if ((traits & kOnlyReturns) != 0) {
     if (completed.value == "" || completed.value == 0) completed.value = Value();
-    if (says_found(omitted_) || !completed.value.is_nothing()) return;
+    if (says_found(omitted_) || is_told(parts) || !completed.value.is_nothing()) return;
   } else if (traits == kReturnsMore) {
     if (completed.value != "true") completed.value = "false";
     if (says_found(omitted_)) return;
@@ -325,7 +345,14 @@ void Endings::see_fields(const Parts& parts, unsigned traits, Operation operatio
   // Other fields may say what it found, or that it was done.
   const bool says_more = parts[Role::error] != nullptr || parts.is_absent ||
                          parts.outcome != Outcome::ok || (!is_read && is_told(parts));
-  if (has_result || (is_ok && !says_more)) later_.results.see(operation, op.f, has_result);
+  const bool is_said_ok = is_read && (is_told(parts) || parts.names(Role::error));
+  if (is_said_ok && !has_result) {
+    if (is_ok && !says_more && habits_.omitted_flag(parts, op.f).empty())
+      later_.answers.see(operation, op.f, false);
+  } else if (has_result || (is_ok && !says_more)) {
+    later_.results.see(operation, op.f, has_result);
+  }
+  if (is_read && has_result) later_.answers.see(operation, op.f, true);
   // Habits know only the flags of the first records.
   const bool may_lack_flag = is_read ? op.value.is_nothing() && !is_told(parts)
                                      : !is_told(parts) || (traits & (kSwaps | kGrants)) != 0;

@@ -40,6 +40,7 @@ class Endings {
 
  private:
   bool fail(std::string expected);
+  void drop_state_of_swap(Parts& parts, Operation operation, const Op& completed);
   bool decide_strictly(const Parts& parts, unsigned traits, Operation operation, Op& completed);
   bool take_type(const Parts& parts, unsigned traits, Operation operation, Op& completed);
   void take_mismatch(const Parts& parts, Operation operation, Op& completed);

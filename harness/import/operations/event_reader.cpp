@@ -14,6 +14,7 @@
 #include "harness/import/formats/edn_ops.hpp"
 #include "harness/import/operations/endings.hpp"
 #include "harness/import/operations/process_names.hpp"
+#include "harness/import/operations/requests.hpp"
 #include "harness/import/order/index_order.hpp"
 #include "harness/import/schema/other_names.hpp"
 #include "harness/import/times/op_time.hpp"
@@ -49,15 +50,7 @@ bool is_mark_among_events(const Parts& parts, const Edn& map) {
   return has_text && (parts.has_unknown || (parts.names(Role::type) && parts.names(Role::time)));
 }
 
-// Returns the last invocation of the process, or an empty op.
-Op call_of(Process process, const History& before) {
-  constexpr std::size_t kMost = 10'000;
-  const auto last = before.size() > kMost ? before.rbegin() + kMost : before.rend();
-  const auto call =
-      std::find_if(before.rbegin(), last, [&](const Op& op) { return op.process == process; });
-  return call == last ? Op() : *call;
-}
-
+constexpr const char* kNameTypes = "; --type invoke=WORD,return=WORD,fail=WORD names others";
 const Symbol kFinalReadFunction = Symbol::of("final-read");
 const std::pair<std::string_view, Symbol> kFlagFields[] = {
     {"final?", kFinalRead},
@@ -72,9 +65,9 @@ class EventReader {
         schema_(schema),
         is_by_jepsen_(is_by_jepsen),
         pass_(records),
-        finder_(schema,
-                {Role::f, Role::process, Role::key, Role::value, Role::expected, Role::replacement,
-                 Role::result, Role::type, Role::outcome, Role::error, Role::time, Role::index}),
+        finder_(schema, {Role::f, Role::process, Role::key, Role::value, Role::expected,
+                         Role::replacement, Role::result, Role::type, Role::outcome, Role::error,
+                         Role::time, Role::index, Role::id}),
         times_(units) {
     history_.expect_op_a_line(records.source().text());
   }
@@ -251,7 +244,8 @@ class EventReader {
       if (event == EventWord::none && outcome_in(Value(other)) == Outcome::other) {
         return word == nullptr
                    ? fail(map, "expected a :type (:invoke, :ok, :fail or :info) in this op")
-                   : fail(*word, "expected the :type :invoke, :ok, :fail or :info" + found(word));
+                   : fail(*word, "expected the :type :invoke, :ok, :fail or :info" + found(word) +
+                                     kNameTypes);
       }
       type = event == EventWord::call ? OpType::invoke : OpType::ok;
       nil_is_absent_ |= event != EventWord::none;                   // Jepsen has no such words
@@ -259,6 +253,9 @@ class EventReader {
     }
     op.type = *type;
     if (op.type == OpType::invoke && op.f == f::kCas) finder_.take_swap(map, op.value);
+    if (has_ids_ && !op.is_nemesis() && !calls_.pair(parts, op, processes_, history_))
+      return fail(map,
+                  "expected an id that pairs one call with its return" + found(parts[Role::id]));
     const bool answers =
         parts.names(Role::result) && (op.f != f::kRead || parts[Role::result] != nullptr);
     const bool is_plain = is_jepsens_word && !parts.has_unknown && !answers &&
@@ -371,6 +368,8 @@ class EventReader {
   EventOrder order_;
   OpTimes times_;
   ProcessNames processes_;
+  const bool has_ids_ = schema_.has(Role::id);
+  OpenCalls calls_;
   SymbolCache symbols_;
   TraitsCache traits_;
   SkippedLines marks_;

@@ -192,6 +192,9 @@ void UnusedFields::add_roles(const std::string& name, const Usage& usage,
 }
 
 void UnusedFields::finish(RecordedHistory& history) const {
+  for (const auto& [field, usage] : usages_) {
+    if (usage.may_be_id && !usage.is_reported) usage.request_id.finish(field->name, history);
+  }
   for (const Field& field : history.schema.fields) {
     if (field.role != Role::unknown && field.role != Role::expected) continue;
     const auto found =

@@ -224,6 +224,9 @@ std::optional<LaterOutcomes::Fault> LaterOutcomes::decide(bool has_http_codes, c
       history.results.are_some_missing = true;
     }
   }
+  if (schema.unclear_ends != UnclearEnds::answer) {
+    for (const Operation& gap : answers.all()) history.reads_without_value.push_back(gap.line);
+  }
   if (has_http_codes) {
     for (const Operation& operation : zero_codes_) end_as(ops, operation, OpType::info);
   }

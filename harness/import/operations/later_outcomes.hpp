@@ -70,6 +70,7 @@ class LaterOutcomes {
     std::vector<Function> functions_;  // by the id of the name
   };
   Gaps results;
+  Gaps answers;  // of reads that are said to be ok, so that no option may drop them
   Gaps flags;  // such as "ok":true, which Go leaves out if it is false
 
   // Ends the `ops` as they ended, and gives `history` the notes and the doubts. Returns a fault if

@@ -68,7 +68,10 @@ bool names_fault(std::string_view f) {
 }  // namespace
 
 PartFinder::PartFinder(const Schema& schema, std::vector<Role> usable)
-    : schema_(schema), keys_(schema.names(Role::key)), fields_(schema, std::move(usable)) {}
+    : schema_(schema), keys_(schema.names(Role::key)), fields_(schema, std::move(usable)) {
+  for (const FunctionName& type : schema.types)
+    types_[type.name] = {Edn::Kind::text, type.known, {}};
+}
 
 Parts PartFinder::parts_of(const Edn& map) {
   Parts parts;
@@ -93,6 +96,11 @@ Parts PartFinder::parts_of(const Edn& map) {
     }
     parts.named |= bit(field.role);
     if (!value.is_nil() && parts[field.role] == nullptr) parts.set(field.role, &value);
+    if (field.role == Role::id && !value.is_nil()) unused_.add(field, value);
+  }
+  if (!types_.empty() && parts[Role::type] != nullptr) {
+    const auto type = types_.find(parts[Role::type]->spelling());
+    if (type != types_.end()) parts.set(Role::type, &type->second);
   }
   return parts;
 }
@@ -197,6 +205,9 @@ void PartFinder::take_flags(const Habits& habits, Symbol f, unsigned traits, Par
     if (bearing == Bearing::none || answers) continue;
     parts.is_absent = parts.is_absent || (is_presence && !is_true);
     parts.is_flagged = parts.is_flagged || (!is_presence && meaning->if_true == Outcome::ok);
+    // Only the user can have made a flag with an unknown name the outcome.
+    parts.has_flag_of_swap |=
+        functions_of_flag(field->name) == kSwaps || !is_outcome_name(own_name(field->name));
     if (is_presence || (outcome == Outcome::ok && (meaning->is_weak || meaning->functions != 0)))
       continue;
     // No flag alone drops a read that may have an answer.

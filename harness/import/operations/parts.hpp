@@ -42,6 +42,7 @@ struct Parts {
   std::string_view doubtful_flag;  // it may tell of a failure, but was not taken so
   bool has_flags = false;          // take_flags() has some to look at
   bool is_flagged = false;         // one of them tells whether the operation succeeded
+  bool has_flag_of_swap = false;   // one of them tells for certain whether a cas swapped
   bool is_given = false;          // the value is an argument, and not what came back
   bool is_absent = false;         // a read found nothing, whatever its value is
 };
@@ -98,6 +99,7 @@ class PartFinder {
 
   const Schema& schema_;
   std::vector<std::string> keys_;  // the names of such fields
+  std::map<std::string_view, Edn> types_;  // by the file's word; see Schema::types
   SeenFields fields_;
   UnusedFields unused_;
   std::vector<Flag> flags_;  // of the last record

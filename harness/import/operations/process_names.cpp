@@ -11,12 +11,11 @@ namespace faultline::formats {
 Process ProcessNames::of(std::string_view name) {
   const auto known = names_.find(name);
   if (known != names_.end()) return known->second;
-  const auto next = static_cast<Process>(kFirst + names_.size());
-  return names_.emplace(std::string(name), next).first->second;
+  return names_.emplace(std::string(name), unnamed()).first->second;
 }
 
 void ProcessNames::finish(RecordedHistory& history) const {
-  if (names_.empty()) return;
+  if (next_ == kFirst) return;
   boost::unordered_flat_map<Process, Process> numbers;
   Process next = greatest_ + 1;
   for (Op& op : history.ops) {
@@ -34,6 +33,7 @@ void ProcessNames::finish(RecordedHistory& history) const {
     clients.emplace(number_of(further), number_of(client));
   }
   history.clients = std::move(clients);
+  if (names_.empty()) return;
   std::string shown;
   std::size_t count = 0;
   for (const auto& [name, number] : names_) {

@@ -16,6 +16,8 @@ class ProcessNames {
 
   // A number for the time being; not for "nemesis".
   Process of(std::string_view name);
+  // Returns such a number for a further process of a client.
+  Process unnamed() { return next_++; }
   // Is told of those that have a number.
   void see(Process numbered) { greatest_ = std::max(greatest_, numbered); }
 
@@ -27,6 +29,7 @@ class ProcessNames {
   static constexpr Process kFirst = 900'000'000;
 
   std::map<std::string, Process, std::less<>> names_;
+  Process next_ = kFirst;
   Process greatest_ = -1;
 };
 

@@ -4,6 +4,8 @@
 #include <optional>
 
 #include "harness/import/conventions/conventions.hpp"
+#include "harness/import/operations/requests.hpp"
+#include "harness/import/schema/event_words.hpp"
 #include "harness/import/schema/guessed_schema.hpp"
 #include "harness/import/schema/two_clocks.hpp"
 
@@ -15,7 +17,7 @@ namespace {
 bool is_by_jepsen(const Records& records, const Schema& given) {
   if (!records.is_edn) return false;
   const Schema guessed = guessed_schema(records.members(), given);
-  if (guessed.is_of_operations()) return has_invocations(records.members());
+  if (guessed.is_of_operations()) return has_invocations(records.members(), given);
   return !guessed.has(Role::f) || guessed.first(Role::f) == name_of(Role::f) ||
          !guessed.has(Role::type);
 }
@@ -37,21 +39,45 @@ bool is_porcupines(const Op& op) {
   return op.value.is_text() || (unanswered && op.value.is_nothing());
 }
 
+// If the events of a process do not alternate, a field without a role may be the id that pairs
+// them.
+Result<RecordedHistory> read_paired(const Records& records, const Schema& schema, bool is_jepsens) {
+  Result<RecordedHistory> history = read_events(records, schema, is_jepsens);
+  if (!history || history->retries.empty() || are_events_paired(history->ops)) return history;
+  for (const auto& [name, lines] : history->retries) {
+    Result<RecordedHistory> by_id = read_events(records, schema.with(name, Role::id), is_jepsens);
+    if (by_id && are_events_paired(by_id->ops)) return by_id;
+  }
+  return history;
+}
+
+// `schema` gets the types that were guessed.
+Result<RecordedHistory> read_ops(const Records& records, Schema& schema, const Schema& given,
+                                 bool is_jepsens) {
+  if (!is_jepsens && schema.is_of_operations()) return read_operations(records, schema);
+  if (const auto typed = with_guessed_types(records.members(), schema)) {
+    Result<RecordedHistory> history = read_paired(records, *typed, is_jepsens);
+    if (history && are_events_paired(history->ops)) {
+      schema = *typed;
+      return history;
+    }
+  }
+  if (is_jepsens || schema.has(Role::type)) return read_paired(records, schema, is_jepsens);
+  const std::optional<Fault>& fault = records.first_fault();
+  if (fault) return records.source().error(fault->offset, fault->what);
+  return records.source().error(
+      records.first_offset(),
+      "this is not an operation: " + missing_members(records.members(), given));
+}
+
 Result<RecordedHistory> read_whole(const Records& records, const Schema& given,
                                    const ReadOptions& options, const LogPayload* log) {
   const bool is_jepsens = is_by_jepsen(records, given);
-  const Schema schema = is_jepsens ? given : guessed_schema(records.members(), given);
+  Schema schema = is_jepsens ? given : guessed_schema(records.members(), given);
   const bool are_operations = !is_jepsens && schema.is_of_operations();
-  if (!is_jepsens && !are_operations && !schema.has(Role::type)) {
-    const std::optional<Fault>& fault = records.first_fault();
-    if (fault) return records.source().error(fault->offset, fault->what);
-    return records.source().error(
-        records.first_offset(),
-        "this is not an operation: " + missing_members(records.members(), given));
-  }
-  Result<RecordedHistory> history =
-      are_operations ? read_operations(records, schema) : read_events(records, schema, is_jepsens);
+  Result<RecordedHistory> history = read_ops(records, schema, given, is_jepsens);
   if (!history) return history;
+  history->schema.types = schema.types;
   Dialect dialect = are_operations ? Dialect::others : Dialect::unclear;
   if (is_jepsens) {
     dialect = begins_like_porcupines(history->ops) ? Dialect::others : Dialect::jepsen;
@@ -91,7 +117,8 @@ RecordsAre what_they_are(const Records& records, const Schema& given) {
   if (schema.is_of_operations() || (records.first_fault() && schema.has(Role::f))) {
     return RecordsAre::operations;
   }
-  return schema.has(Role::type) ? RecordsAre::events : RecordsAre::others;
+  const bool has_types = schema.has(Role::type) || with_guessed_types(records.members(), schema);
+  return has_types ? RecordsAre::events : RecordsAre::others;
 }
 
 Result<RecordedHistory> history_of(const Records& records, const ReadOptions& options,

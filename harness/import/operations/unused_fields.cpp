@@ -83,6 +83,8 @@ UnusedFields::Usage& UnusedFields::usage_of(const Field& field, const Edn& value
   if (!is_first) return usage;
   usage.meaning = meaning_of_name(field.name, f);
   usage.has_dates = value.is_text() && time_of_text(value.spelling());
+  usage.may_be_id =
+      value.kind != Edn::Kind::boolean && !value.is_map() && !names_a_node(value.name());
   usage.is_reported = field.name.starts_with("result.");
   return usage;
 }
@@ -109,6 +111,7 @@ void UnusedFields::end(Kind kind, const Parts& parts, const Op& op, unsigned tra
     if (field->role == Role::expected && ((traits & kSwaps) != 0 || is_blank(value))) continue;
     Usage& usage = usage_of(*field, *value, op.f);
     usage.functions |= std::uint64_t{1} << function;
+    if (is_call && usage.may_be_id) usage.request_id.see_call(*value, parts, op, is_read, line);
     if (usage.meaning == Meaning::incidental) continue;
     const std::size_t hash = value->items.empty() ? std::hash<std::string_view>()(value->spelling())
                                                   : value->value().hash();

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "harness/import/formats/edn.hpp"
+#include "harness/import/operations/requests.hpp"
 #include "harness/import/schema/other_names.hpp"
 #include "harness/store/recorded_history.hpp"
 
@@ -62,6 +63,7 @@ class UnusedFields {
     void see_version(const Op& op, std::size_t hash, bool is_change);
 
     Meaning meaning = Meaning::other;
+    RequestId request_id;
     std::size_t calls = 0;  // records that have it
     std::size_t ends = 0;
     std::array<std::size_t, 64> successes{};  // that have it, by function
@@ -71,6 +73,7 @@ class UnusedFields {
     boost::unordered_flat_map<std::size_t, std::uint8_t> sample;
     std::size_t mask = 0;
     double last = 0;
+    bool may_be_id = true;  // its first value is no flag, object or name of a node
     bool repeats = false;
     bool has_words = false;  // so it is not an id
     bool has_texts = false;

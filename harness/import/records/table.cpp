@@ -11,6 +11,7 @@
 
 #include "harness/import/records/records.hpp"
 #include "harness/import/records/table_cells.hpp"
+#include "harness/import/schema/event_words.hpp"
 #include "harness/import/schema/guessed_schema.hpp"
 
 namespace faultline::formats {
@@ -187,6 +188,8 @@ std::optional<Records> records_if_named(Table table) {
   for (const std::string& name : table.names) columns.push_back({.name = name});
   if (!guessed_schema(columns, table.given).has(Role::f)) return std::nullopt;
   table.schema = guessed_schema(records_of(table).members(), table.given);
+  table.schema =
+      with_guessed_types(records_of(table).members(), table.schema).value_or(table.schema);
   const bool is_history = table.schema.is_of_operations() || has(table.schema, Role::type);
   if (!has(table.schema, Role::f) || !is_history) return std::nullopt;
   table.cells = TableCells(table.names, table.schema);

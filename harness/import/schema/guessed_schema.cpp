@@ -8,6 +8,7 @@
 
 #include "harness/import/conventions/function_names.hpp"
 #include "harness/import/operations/outcomes.hpp"
+#include "harness/import/schema/event_words.hpp"
 #include "harness/import/schema/other_names.hpp"
 #include "harness/import/schema/time_names.hpp"
 #include "harness/import/times/time_stamp.hpp"
@@ -25,23 +26,6 @@ constexpr std::pair<std::string_view, std::string_view> kUsualTimes[] = {
     {"invoked", "completed"},   {"invoke", "complete"},   {"invocation", "response"},
     {"start_ns", "end_ns"},     {"call_ns", "return_ns"}, {"call_us", "return_us"},
     {"call_ms", "return_ms"},   {"call_s", "return_s"}};
-
-std::optional<OpType> type_of_word(std::string_view word) {
-  const std::string letters = formats::letters_of(word);
-  switch (formats::event_word(letters)) {
-    case formats::EventWord::call: return OpType::invoke;
-    case formats::EventWord::end: return OpType::ok;
-    case formats::EventWord::none: return formats::op_type(letters);
-  }
-  return std::nullopt;
-}
-
-bool tells_invocation(const Member& member) {
-  const auto is_invocation = [](const std::pair<std::string, std::uint64_t>& word) {
-    return type_of_word(word.first) == OpType::invoke;
-  };
-  return std::ranges::any_of(member.words, is_invocation);
-}
 
 // A text may name a function, and so may a cell that is not known.
 bool may_name_function(const Member& member) {
@@ -254,10 +238,9 @@ class Naming {
   // {"event": "invoke", "op": "read"}
   void name_type() {
     for (std::size_t i = 0; i < members_.size() && !has(Role::type); ++i) {
-      const std::string letters = formats::letters_of(members_[i].name);
-      const bool has_type = type_of_word(members_[i].value) || tells_invocation(members_[i]);
-      if (is_one_of(letters, {"event", "kind", "action", "phase", "stage"}) && has_type)
-        take(i, Role::type);
+      const Member& member = members_[i];
+      const bool has_type = type_of_word(member.value) || has_invocations({member}, given_);
+      if (may_name_type(member.name) && has_type) take(i, Role::type);
     }
   }
 
@@ -304,7 +287,7 @@ class Naming {
     const bool has_duration = given_.has(Role::duration);
     const bool has_end = given_.has(Role::end);
     const bool is_given = given_.has(Role::call) || has_end || has_duration;
-    if (!is_given && given_.has(Role::time) && has_invocations(members_)) return false;
+    if (!is_given && given_.has(Role::time) && has_invocations(members_, given_)) return false;
     if (!is_given && name_usual_times()) return true;
     auto calls = candidates(Role::call, TimeRole::call);
     auto ends = candidates(Role::end, TimeRole::end);
@@ -328,7 +311,7 @@ class Naming {
         is_time_of_response(ends[0].member)) {
       durations.swap(ends);
     }
-    if (!is_given && has_invocations(members_)) return false;
+    if (!is_given && has_invocations(members_, given_)) return false;
     if (calls.empty() && !durations.empty()) return name_end(ends, durations[0].member);
     if (!calls.empty() && ends.empty() && !durations.empty()) {
       return take(calls[0].member, Role::call) && take(durations[0].member, Role::duration);
@@ -389,10 +372,6 @@ class Naming {
 
 Schema guessed_schema(const std::vector<Member>& members, const Schema& given) {
   return Naming(members, given).schema();
-}
-
-bool has_invocations(const std::vector<Member>& members) {
-  return std::ranges::any_of(members, tells_invocation);
 }
 
 }  // namespace faultline

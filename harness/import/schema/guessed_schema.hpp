@@ -14,9 +14,6 @@ namespace faultline {
 // Returns `given` and the roles that it leaves open, as far as they can be guessed.
 Schema guessed_schema(const std::vector<Member>& members, const Schema& given);
 
-// Returns whether any field has a word such as "invoke", so that the records are events.
-bool has_invocations(const std::vector<Member>& members);
-
 // Says what records lack to be operations, what they have instead, and which option helps.
 std::string missing_members(const std::vector<Member>& members, const Schema& given);
 // Does the same for one JSON object.

@@ -30,7 +30,9 @@ std::string missing_members(const std::vector<Member>& members, const Schema& gi
                      lacks_f ? "an \"f\" (the function)"
                              : "\"call\" and \"return\" (the times), or a \"type\" as in Jepsen",
                      names.empty() ? " no names" : names,
-                     lacks_f ? "f=NAME names it" : "call=NAME,return=NAME names them");
+                     lacks_f ? "f=NAME names it"
+                             : "call=NAME,return=NAME names them, or --field type=NAME with --type "
+                               "invoke=WORD,return=WORD");
 }
 
 }  // namespace faultline

@@ -124,7 +124,8 @@ TEST(MemberNames, AreFoundBehindManyOthers) {
 TEST(MemberNames, ThatAreMissingAreNamed) {
   EXPECT_EQ(missing_members(R"({"f":"read","who":3})"),
             R"(it lacks "call" and "return" (the times), or a "type" as in Jepsen, and has f who; )"
-            "--field call=NAME,return=NAME names them");
+            "--field call=NAME,return=NAME names them, or --field type=NAME with --type "
+            "invoke=WORD,return=WORD");
   EXPECT_THAT(missing_members(R"({"op":"read","at":3})"), HasSubstr("it lacks \"call\""));
   EXPECT_EQ(missing_members(R"({"what":"read"})"),
             R"(it lacks an "f" (the function), and has what; --field f=NAME names it)");
