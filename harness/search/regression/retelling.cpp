@@ -36,8 +36,8 @@ Step step_with(std::string verb, Value value) {
 class Reteller {
  public:
   // Under load the steps keep roughly their pauses. Otherwise they have the recorded operations.
-  Reteller(const TestPlan& plan, bool has_load)
-      : has_load_(has_load), cast_(first_nodes(plan.nodes)) {}
+  Reteller(const TestPlan& plan, bool has_load, bool keeps_contexts = false)
+      : has_load_(has_load), keeps_contexts_(keeps_contexts), cast_(first_nodes(plan.nodes)) {}
 
   std::vector<Step> retell(const History& history) {
     steps_ = {step_with("writes", 1)};
@@ -160,16 +160,26 @@ class Reteller {
     steps_.push_back(std::move(step));
   }
 
-  // Another build has other hashes of call stacks, so the point is named without its own.
-  void add_strike(const Strike& strike) {
-    std::string point;
-    for (const std::string& word : words_of(strike.point)) {
-      if (!word.starts_with('@')) point += (point.empty() ? "" : " ") + word;
+  // Another build has other hashes of call stacks, so the name lacks those. A harmless edit also
+  // changes the context of a call on a file ("after sync") and the size of a message.
+  std::string lasting_name(const std::string& point) const {
+    if (!keeps_contexts_ && is_on_file(call_of(point).value_or(PointCall::send)))
+      return call_and_subject(point);
+    std::string name;
+    bool is_size = false;
+    for (const std::string& word : words_of(point)) {
+      is_size = !keeps_contexts_ && word != kStarting && (is_size || word == "size");
+      if (!word.starts_with('@') && !is_size) name += (name.empty() ? "" : " ") + word;
     }
+    return name;
+  }
+
+  void add_strike(const Strike& strike) {
+    const std::string point = lasting_name(strike.point);
     const NodeId node = node_named(strike.node).value_or(0);
     Step step{"strike", {{"at", point}, {"fault", strike.fault.name()}}};
     if (names_.contains(node)) step.fields.push_back({"nodes", names_[node]});
-    if (strike.count > 1 || point != strike.point)
+    if (strike.count > 1 || strike.point.find(" @") != std::string::npos)
       step.fields.push_back({"count", fmt::format("1..{}", std::min(strike.count + 2, kMaxCount))});
     if (strike.fault.effect == Effect::delay)
       step.fields.push_back({"delay", fmt::format("{}ms", strike.delay / kMillisecond)});
@@ -199,6 +209,7 @@ class Reteller {
   }
 
   const bool has_load_;
+  const bool keeps_contexts_;  // See lasting_name().
   Cast cast_;
   std::vector<Step> steps_;
   std::map<NodeId, std::string> names_;
@@ -229,17 +240,24 @@ std::vector<std::vector<scenario::Step>> retellings_of(const TestPlan& plan,
   if (std::ranges::any_of(history, [](const Op& op) { return is_about_holds(op.f); })) return {};
   std::vector<Step> quiet = scenario::Reteller(plan, false).retell(history);
   if (quiet.back().verb != "read") quiet.push_back(step_with("read", "all"));
-  std::vector<Step> once = scenario::Reteller(plan, true).retell(history);
-  once.front() = step_with("writes", "1..10");
-  once.push_back(
-      step_with("await", traits_of(plan.environment).runs_programs ? "0s..4s" : "0s..1s"));
-  Step often = step_with("repeat", 5);
-  often.steps = once;
-  often.steps.push_back({"heal"});
-  once.insert(once.begin(), {"load"});
   // Without load, nodes may never get to a point.
-  if (std::ranges::count(history, kStrike, &Op::f) > 0) return {once, {{"load"}, often}};
-  return {quiet, once, {{"load"}, often}};
+  const bool has_strikes = std::ranges::count(history, kStrike, &Op::f) > 0;
+  std::vector<std::vector<Step>> all;
+  if (!has_strikes) all.push_back(std::move(quiet));
+  // The strikes name the contexts of their points only if they miss the bug without them.
+  for (const bool keeps_contexts : {false, true}) {
+    if (keeps_contexts && !has_strikes) break;
+    std::vector<Step> once = scenario::Reteller(plan, true, keeps_contexts).retell(history);
+    once.front() = step_with("writes", "1..10");
+    once.push_back(
+        step_with("await", traits_of(plan.environment).runs_programs ? "0s..4s" : "0s..1s"));
+    Step often = step_with("repeat", 5);
+    often.steps = once;
+    often.steps.push_back({"heal"});
+    once.insert(once.begin(), {"load"});
+    all.insert(all.end(), {once, {{"load"}, often}});
+  }
+  return all;
 }
 
 }  // namespace faultline
