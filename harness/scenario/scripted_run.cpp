@@ -5,6 +5,7 @@
 
 #include "harness/core/errors.hpp"
 #include "harness/core/hold.hpp"
+#include "harness/core/node_numbering.hpp"
 #include "harness/scenario/player/player.hpp"
 #include "harness/scenario/scenario_reader.hpp"
 #include "harness/scenario/survey.hpp"
@@ -24,24 +25,15 @@ class ScriptedRun final : public Director {
   Gen main_phase() override {
     end_surveyed_step();
     stage_.start(play());
-    const auto ask = [this](const Context& context) {
-      if (is_over_) return Next::finished();
-      if (has_sequel_ && !is_in_sequel_) {
-        if (!context.is_free(kNemesis)) return Next::wait(nullptr);
-        is_in_sequel_ = true;
-        sequel_stage_.start(sequel_player_.play_sequel(*trap_, player_));
-      }
-      Next step = (is_in_sequel_ ? sequel_stage_ : stage_).next(context);
-      if (step.kind != Next::Kind::pending) return step;
-      Next other = load_.in_background(context);
-      other.wake = std::min(other.wake, step.wake);
-      return other;
-    };
-    return stateful(ask, std::bind_front(&Load::see, &load_));
+    return stateful(std::bind_front(&ScriptedRun::ask, this), std::bind_front(&Load::see, &load_));
   }
 
   void see(const Op& op) override {
     if (surveyor_) surveyor_->see(op);
+    if (!op.is_nemesis() && load_.is_change(op)) {
+      has_tried_write_ = true;
+      has_written_ |= op.type == OpType::ok;
+    }
     if (std::exchange(is_in_strike_, is_of_trap(op))) return see_strike(op);
     if (is_in_strike_) return;
     (is_in_sequel_ ? sequel_stage_ : stage_).see(op);
@@ -60,6 +52,27 @@ class ScriptedRun final : public Director {
   }
 
  private:
+  Next ask(const Context& context) {
+    if (is_over_) return Next::finished();
+    if (has_sequel_ && !is_in_sequel_) {
+      if (!context.is_free(kNemesis)) return Next::wait(nullptr);
+      is_in_sequel_ = true;
+      sequel_stage_.start(sequel_player_.play_sequel(*trap_, player_));
+    }
+    Next step = (is_in_sequel_ ? sequel_stage_ : stage_).next(context);
+    // The strike may have spoiled the only write, and a run without a write has no verdict.
+    if (step.kind == Next::Kind::done && is_struck_ && !has_sequel_ && has_tried_write_ &&
+        !has_written_) {
+      trap_ = &last_write_;
+      has_sequel_ = true;
+      return ask(context);
+    }
+    if (step.kind != Next::Kind::pending) return step;
+    Next other = load_.in_background(context);
+    other.wake = std::min(other.wake, step.wake);
+    return other;
+  }
+
   // At a checkpoint the run may become one whose later steps are different.
   const Scenario& scenario() {
     if (text_ != setup_.plan.scenario) {
@@ -92,6 +105,7 @@ class ScriptedRun final : public Director {
 
   void see_strike(const Op& done) {
     struck_ = *node_named(Strike::of(done)->node);
+    is_struck_ = true;
     player_.see_strike(done);
     has_sequel_ = trap_ != nullptr && !trap_->steps.empty();
     if (has_sequel_) load_.set_background(false);
@@ -107,6 +121,10 @@ class ScriptedRun final : public Director {
   Player sequel_player_{setup_, sequel_stage_, setup_.plan.time_limit, &load_};
   std::optional<Surveyor> surveyor_;
   const Step* trap_ = nullptr;
+  const Step last_write_{"trap", {}, {{"heal"}, {"writes", {{"count", 1}}}}};
+  bool has_tried_write_ = false;
+  bool has_written_ = false;
+  bool is_struck_ = false;
   bool is_in_strike_ = false;  // The next event is the completion of the trap's strike.
   bool has_sequel_ = false;    // The trap has snapped, and has steps of its own.
   bool is_in_sequel_ = false;
