@@ -17,13 +17,14 @@ struct CallWords {
   std::string_view name;
   std::string_view past;
 };
-constexpr std::array<CallWords, 11> kCallWords{{{"open", "opened"},
+constexpr std::array<CallWords, 12> kCallWords{{{"open", "opened"},
                                                 {"create", "created"},
                                                 {"write", "wrote to"},
                                                 {"sync", "synced"},
                                                 {"truncate", "truncated"},
                                                 {"rename", "renamed"},
                                                 {"unlink", "removed"},
+                                                {"setattr", "changed the attributes of"},
                                                 {"connect", "connected to"},
                                                 {"accept", "accepted a connection of"},
                                                 {"send", "sent a message to"},
@@ -89,7 +90,8 @@ std::uint32_t weight_on_file(PointFault fault, PointCall call) {
   if (call == PointCall::open) return fault.effect == Effect::eio ? 1 : 0;
   const bool is_sync = call == PointCall::sync;
   const bool is_write = call == PointCall::write;
-  const bool destroys = !is_sync && !is_write && call != PointCall::create;
+  const bool destroys =
+      call == PointCall::truncate || call == PointCall::rename || call == PointCall::unlink;
   switch (fault.effect) {
     case Effect::kill:
       if (call == PointCall::truncate) return fault.is_after ? 10 : 0;
@@ -133,6 +135,11 @@ std::optional<PointCall> call_of(std::string_view point) {
       std::ranges::find(kCallWords, point.substr(0, point.find(' ')), &CallWords::name);
   if (found == kCallWords.end()) return std::nullopt;
   return static_cast<PointCall>(found - kCallWords.begin());
+}
+
+bool changes_file(std::string_view point) {
+  const PointCall call = call_of(point).value_or(PointCall::open);
+  return is_on_file(call) && call != PointCall::open;
 }
 
 bool is_while_starting(std::string_view point) {

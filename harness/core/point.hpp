@@ -49,6 +49,7 @@ enum class PointCall : std::uint8_t {
   truncate,
   rename,
   unlink,
+  setattr,  // It changes the mode, the owner, the times or an extended attribute.
   connect,
   accept,
   send,
@@ -60,6 +61,8 @@ std::optional<PointCall> call_of(std::string_view point);
 inline bool is_on_file(PointCall call) {
   return call < PointCall::connect;
 }
+// Returns whether the point is a call on a file other than `open`.
+bool changes_file(std::string_view point);
 bool is_while_starting(std::string_view point);
 // A place in the code (hold.hpp) is a point, too, as in "hold add after pthread_mutex_unlock 1".
 std::string point_at_place(std::string_view place);

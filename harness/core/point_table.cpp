@@ -3,12 +3,18 @@
 #include <algorithm>
 
 namespace faultline {
+namespace {
+
+std::string shared_name(const std::string& point) {
+  return point.substr(0, point.find(' ')) + " others";
+}
+
+}  // namespace
 
 PointCount& PointTable::entry_of(const std::string& point) {
   const auto found = points_.find(point);
   if (found != points_.end()) return found->second;
-  const std::string name =
-      points_.size() < kMaxPoints ? point : point.substr(0, point.find(' ')) + " others";
+  const std::string name = points_.size() < kMaxPoints ? point : shared_name(point);
   PointCount& entry = points_[name];
   entry.name = name;
   return entry;
@@ -37,8 +43,7 @@ std::optional<Strike> PointTable::reach(NodeId node, const std::string& point, T
   if (entry.times++ == 0) entry.first = now;
   entry.slots += is_in_new_slot ? 1 : 0;
   entry.last[node] = now;
-  const PointCall call = call_of(point).value_or(PointCall::open);
-  if (is_on_file(call) && call != PointCall::open) last_on_file_[node] = {&entry.name, now};
+  if (changes_file(point)) last_on_file_[node] = {&entry.name, now};
   // The node may be restarted now, and its next life has nothing to do with this call.
   if (strike && strike->fault.effect != Effect::delay) last_on_file_.erase(node);
   return strike;
@@ -69,16 +74,27 @@ std::optional<PointFault> PointTable::snap(NodeId node, const PointCount& point,
   return std::nullopt;
 }
 
-// Asking for space costs a system call, so only a first visit does that.
+// Asking for space costs a system call, so the visits of a frequent point do not ask.
 void PointTable::note_visit(NodeId node, const std::string& point, Time now,
                             const NeedsSpace& needs_space) {
   std::map<NodeId, std::int64_t>& counts = calls_[call_and_subject(point)];
-  std::vector<PointVisit>& known = first_and_last_[{node, point}];
-  if (known.size() < 2) {
+  std::vector<PointVisit>& known = listed_[{node, point}];
+  if (known.size() < 2 ||
+      (known.back().unlisted == 0 && known.size() < kFewVisits && between_ < kMaxBetween)) {
+    if (known.size() >= 2) {
+      known.back().is_between = true;
+      ++between_;
+    }
     known.push_back({.node = node,
                      .point = point,
-                     .takes_space = known.empty() && needs_space && needs_space(),
+                     .takes_space = needs_space && needs_space(),
                      .is_repeated = !known.empty()});
+  } else {
+    const std::int64_t unlisted = known.back().unlisted + std::ssize(known) - 1;
+    between_ -= known.size() - 2;
+    known.resize(2);
+    known.back().unlisted = unlisted;
+    known.back().takes_space = known.back().is_between = false;
   }
   PointVisit& visit = known.back();
   visit.time = now;
@@ -89,19 +105,35 @@ void PointTable::note_visit(NodeId node, const std::string& point, Time now,
   }
 }
 
+void PointTable::leave_out(NodeId node, const std::string& call, const char* obstacle,
+                           std::int64_t count) {
+  const bool has_room = left_out_.size() < kMaxPoints || left_out_.contains({node, obstacle, call});
+  left_out_[{node, obstacle, has_room ? call : shared_name(call)}] += count;
+}
+
 std::vector<PointVisit> PointTable::take_visits() {
   std::vector<PointVisit> all;
-  for (const auto& [key, its] : first_and_last_) all.insert(all.end(), its.begin(), its.end());
-  first_and_last_.clear();
-  calls_.clear();
+  for (const auto& [key, its] : listed_) all.insert(all.end(), its.begin(), its.end());
   std::ranges::stable_sort(all, {}, &PointVisit::time);
+  for (const auto& [key, count] : left_out_) {
+    const auto& [node, obstacle, call] = key;
+    all.push_back({.node = node, .point = call, .count = count, .obstacle = obstacle});
+  }
+  listed_.clear();
+  between_ = 0;
+  left_out_.clear();
+  calls_.clear();
   return all;
 }
 
 void PointTable::forget_visits(NodeId node, Time before) {
-  for (auto& [key, its] : first_and_last_)
-    std::erase_if(its,
-                  [&](const PointVisit& one) { return one.node == node && one.time < before; });
+  for (auto& [key, its] : listed_) {
+    std::erase_if(its, [&](const PointVisit& one) {
+      if (one.node != node || one.time >= before) return false;
+      if (changes_file(one.point)) leave_out(node, one.point, kOfOtherProgram, 1 + one.unlisted);
+      return true;
+    });
+  }
 }
 
 void PointTable::set_trap(Trap trap) {

@@ -8,6 +8,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -27,6 +28,11 @@ struct PointCount {
   std::map<NodeId, Time> last;  // when each node was there last
 };
 
+// These are the reasons why no trap can strike at a call that changes a file.
+inline constexpr const char* kOfOtherProgram = "programs";  // The server has not started it.
+inline constexpr const char* kOffDisk = "files";            // The file is not on the node's disk.
+inline constexpr const char* kNoPoint = "calls";            // An example is a write to a mapping.
+
 struct PointVisit {
   NodeId node = 0;
   std::string point;
@@ -35,7 +41,12 @@ struct PointVisit {
   std::int64_t count = 0;
   std::vector<NodeId> ahead = {};  // These nodes had reached that count earlier.
   bool takes_space = false;        // A full disk could have made the call fail.
-  bool is_repeated = false;
+  bool is_repeated = false;        // It is not the node's first visit.
+  bool is_between = false;         // It is neither the first nor the last one.
+  std::int64_t unlisted = 0;       // So many visits just before this one are not listed.
+  // If this is not empty, it says why the call has no point. The entry then stands for `count` such
+  // calls of the node.
+  std::string obstacle = {};
 };
 
 // A Trap waits for the first of several points, each with a fault of its own.
@@ -59,19 +70,28 @@ class PointTable {
   // A program that makes up file names for ever would fill the memory. Its further points share a
   // name for each call.
   static constexpr std::size_t kMaxPoints = 2'000;
+  // take_visits() lists all of a node's visits of a point if there are at most kFewVisits. It lists
+  // at most kMaxBetween visits that are neither the first nor the last of their point.
+  static constexpr std::size_t kFewVisits = 20;
+  static constexpr std::size_t kMaxBetween = 8'000;
 
   // Returns whether a full disk could make the call fail. If it is null, that is assumed.
   using NeedsSpace = std::function<bool()>;
   // Counts the point. Returns the fault if the trap snaps, which removes the trap.
   std::optional<Strike> reach(NodeId node, const std::string& point, Time now,
                               const NeedsSpace& needs_space = nullptr);
+  // Counts calls at which no trap can strike. `call` is named like a point.
+  void leave_out(NodeId node, const std::string& call, const char* obstacle,
+                 std::int64_t count = 1);
 
   void set_trap(Trap trap);
   void remove_trap() { trap_.reset(); }
   std::vector<PointCount> counts() const;  // in the order of their names
-  // Returns each node's first and last visit of each point since the previous call, in order. The
-  // counts then begin again.
+  // Returns the visits since the previous call in their order, and then the calls that were left
+  // out. Of a node's many visits of one point, it has only the first and the last. The counts then
+  // begin again.
   std::vector<PointVisit> take_visits();
+  // Treats the node's visits before that time as the calls of another program.
   void forget_visits(NodeId node, Time before);
 
  private:
@@ -93,7 +113,9 @@ class PointTable {
   std::map<std::string, PointCount, std::less<>> points_;
   std::map<NodeId, Visit> last_on_file_;
   std::map<std::string, std::map<NodeId, std::int64_t>> calls_;  // by call_and_subject()
-  std::map<std::pair<NodeId, std::string>, std::vector<PointVisit>> first_and_last_;
+  std::map<std::pair<NodeId, std::string>, std::vector<PointVisit>> listed_;
+  std::size_t between_ = 0;  // So many of those are neither first nor last.
+  std::map<std::tuple<NodeId, std::string, std::string>, std::int64_t> left_out_;  // obstacle, call
   std::optional<Trap> trap_;
   std::optional<Due> due_;
   // These count from the moment when the trap was set.

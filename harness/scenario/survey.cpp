@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
+#include <utility>
 
 #include "harness/core/nemesis_op.hpp"
 
@@ -23,10 +24,32 @@ void for_each_field_of_site(AnySite& site, Visit visit) {
   visit("repeated", site.is_repeated);
 }
 
+// A line has these fields only if they differ from their defaults.
+template <class AnySite, class Visit>
+void for_each_rare_field_of_site(AnySite& site, Visit visit) {
+  visit("between", site.is_between);
+  visit("unlisted", site.unlisted);
+  visit("obstacle", site.obstacle);
+}
+
 std::string line_of(const Site& site) {
   nlohmann::ordered_json json{{"at", call_and_subject(site.point)}};
   for_each_field_of_site(site, [&json](const char* name, const auto& its) { json[name] = its; });
+  for_each_rare_field_of_site(site, [&json]<class Field>(const char* name, const Field& its) {
+    if (its != Field()) json[name] = its;
+  });
   return json.dump(-1, ' ', false, nlohmann::ordered_json::error_handler_t::replace) + "\n";
+}
+
+std::string line_of_obstacle(std::size_t step, const PointVisit& visit) {
+  const bool has_point = visit.obstacle.empty();
+  return line_of({.step = step,
+                  .point = visit.point,
+                  .nodes = node_name(visit.node),
+                  .count = has_point ? 1 + visit.unlisted : visit.count,
+                  .role = {},
+                  .after = {},
+                  .obstacle = has_point ? kBeforeSteps : visit.obstacle});
 }
 
 }  // namespace
@@ -40,6 +63,8 @@ Result<std::vector<Site>> read_survey(std::string_view text) {
     try {
       const auto json = nlohmann::ordered_json::parse(line);
       for_each_field_of_site(site, [&](const char* name, auto& its) { json.at(name).get_to(its); });
+      for_each_rare_field_of_site(
+          site, [&](const char* name, auto& its) { its = json.value(name, its); });
     } catch (const nlohmann::ordered_json::exception&) {
       site.point.clear();
     }
@@ -53,7 +78,10 @@ void Surveyor::see(const Op& op) {
 }
 
 void Surveyor::begin_step(std::size_t step, Time now, const Cast& cast) {
-  power_.take_visits();
+  for (const PointVisit& visit : power_.take_visits()) {
+    if (cast.all().contains(visit.node) && changes_file(visit.point))
+      pending_ += line_of_obstacle(step_, visit);
+  }
   step_ = step;
   since_ = now;
   roles_ = cast.fixed_roles();
@@ -62,9 +90,13 @@ void Surveyor::begin_step(std::size_t step, Time now, const Cast& cast) {
 
 std::string Surveyor::end_step(const Cast& cast) {
   const NodeSet up = cast.up();
-  std::string lines;
+  std::string lines = std::exchange(pending_, {});
   for (const PointVisit& visit : power_.take_visits()) {
     if (!cast.all().contains(visit.node)) continue;
+    if (!visit.obstacle.empty()) {
+      lines += line_of_obstacle(step_, visit);
+      continue;
+    }
     lines += line_of({.step = step_,
                       .since = since_,
                       .point = visit.point,
@@ -75,7 +107,9 @@ std::string Surveyor::end_step(const Cast& cast) {
                       .is_subject = !latest_fault_.empty() && cast.latest().contains(visit.node),
                       .is_needed = 2 * (up.size() - up.count(visit.node)) <= cast.all().size(),
                       .takes_space = visit.takes_space,
-                      .is_repeated = visit.is_repeated});
+                      .is_repeated = visit.is_repeated,
+                      .is_between = visit.is_between,
+                      .unlisted = visit.unlisted});
   }
   return lines;
 }

@@ -11,6 +11,9 @@
 
 namespace faultline::scenario {
 
+// A node has changed a file after the cluster's start and before the first step.
+inline constexpr const char* kBeforeSteps = "before-steps";
+
 // A Site is one visit of a point by one node.
 struct Site {
   std::size_t step = 0;  // Steps count from 1. The first start of the cluster is step 0.
@@ -24,7 +27,12 @@ struct Site {
   bool is_subject = false;   // That fault, heal or action was about this node.
   bool is_needed = false;    // The other nodes have no majority without this one.
   bool takes_space = false;  // A full disk could make the call fail.
-  bool is_repeated = false;  // This is the node's last visit in the step, and not its first.
+  bool is_repeated = false;  // This is not the node's first visit in the step.
+  bool is_between = false;   // It is neither the first nor the last one.
+  std::int64_t unlisted = 0;  // So many visits just before this one have no site.
+  // If this is not empty, the site stands for `count` changes of a file at which no trap can
+  // strike. It is one of the obstacles of PointVisit, or kBeforeSteps.
+  std::string obstacle = {};
 };
 
 // Reads the lines that a Surveyor has made.
@@ -36,7 +44,7 @@ class Surveyor {
 
   void see(const Op& op);  // It takes every event of the run.
   void include_places() { power_.survey_places(); }
-  // Call this right before a step begins. What nodes did since end_step() is left out.
+  // Call this right before a step begins. No trap can strike at what nodes did since end_step().
   void begin_step(std::size_t step, Time now, const Cast& cast);
   // Returns a line of JSON for each site since begin_step(), or since the start of the run.
   std::string end_step(const Cast& cast);
@@ -51,6 +59,7 @@ class Surveyor {
   std::vector<std::pair<std::string, NodeSet>> roles_;  // They held when the step began.
   std::optional<Leader> leader_;                        // It led when the step began.
   Symbol latest_fault_;
+  std::string pending_;  // These lines are about the time since the previous step.
 };
 
 }  // namespace faultline::scenario

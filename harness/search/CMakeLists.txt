@@ -40,8 +40,10 @@ faultline_library(faultline_searches COLD SOURCES
   sweep/cases.cpp
   sweep/coverage.cpp
   sweep/hold_cases.cpp
+  sweep/omissions.cpp
   sweep/scope.cpp
   sweep/sweep.cpp
+  sweep/swept_programs.cpp
   sweep/treatments.cpp
   LINK faultline_search faultline_recordings)
 

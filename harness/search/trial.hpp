@@ -65,7 +65,7 @@ struct TrialOutcome {
   Ingredients ingredients = {};
   History history = {};     // It is empty unless the trial wants it.
   std::string survey = {};  // It is empty unless the plan asks for it.
-  std::string machine_files = {};  // A survey of real programs has this file of its run.
+  std::string machine_files = {};  // A scenario on real programs has this file of its run.
   std::string output = {};  // This is what its worker printed.
   double wall_seconds = 0;
   double cpu_seconds = 0;      // with that of all nodes and clients

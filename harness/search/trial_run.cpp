@@ -25,6 +25,7 @@
 #include "harness/session/scratch_folder.hpp"
 #include "harness/store/source.hpp"
 #include "harness/verdict/conclusion.hpp"
+#include "harness/verdict/failures.hpp"
 #include "harness/verdict/run_verdict.hpp"
 
 namespace faultline {
@@ -146,7 +147,7 @@ class TrialRun {
     outcome.tally = record_into(run, plan_, trial_.test.given());
     outcome.points = stored_points(run);
     if (const auto survey = Source::open(run.file(kSurveyFile))) outcome.survey = survey->text();
-    if (plan_.survey) {
+    if (!plan_.scenario.empty()) {
       if (const auto used = Source::open(run.file(kMachineFiles)))
         outcome.machine_files = used->text();
     }

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <cstdint>
 #include <cstdlib>
 #include <filesystem>
 #include <map>
@@ -34,11 +35,15 @@ constexpr const char* kSearchPath = "search-path.json";
 constexpr off_t kPiece = 64 << 10;  // of a file
 constexpr off_t kMaxPieces = 16;
 
-// Every run pays for this, so of a large file only some pieces are read. They include its
-// beginning, where a program has its build id, and its end, where an archive has its checksums.
-void add_pieces(const std::string& path, off_t size, images::Sha256& digest) {
+// Every run pays for its digests, so it reads only some pieces of a large file. They include its
+// beginning, where a program has its build id, and its end, where an archive has its checksums. A
+// search reads each file once, and reads all of it.
+enum class Reading : std::uint8_t { samples, whole };
+
+void add_pieces(const std::string& path, off_t size, Reading reading, images::Sha256& digest) {
   const FileDescriptor file(::open(path.c_str(), O_RDONLY | O_NONBLOCK | O_CLOEXEC));
-  const off_t step = std::max(kPiece, (size - kPiece) / (kMaxPieces - 1));
+  const off_t step =
+      reading == Reading::whole ? kPiece : std::max(kPiece, (size - kPiece) / (kMaxPieces - 1));
   std::string bytes(static_cast<std::size_t>(std::min(size, kPiece)), '\0');
   for (off_t offset = 0; offset < size; offset += step) {
     const ssize_t count = ::pread(file.get(), bytes.data(), bytes.size(), offset);
@@ -49,13 +54,13 @@ void add_pieces(const std::string& path, off_t size, images::Sha256& digest) {
 
 // Returns the size and a digest of a file, or a digest of the names in a folder. Returns null if
 // there is neither. Times are left out, since they differ between equal machines.
-Json state_of_file(const std::string& path) {
+Json state_of_file(const std::string& path, Reading reading = Reading::samples) {
   constexpr std::size_t kDigits = 12;
   struct stat about {};
   if (::stat(path.c_str(), &about) != 0) return nullptr;
   images::Sha256 digest;
   if (S_ISREG(about.st_mode)) {
-    add_pieces(path, about.st_size, digest);
+    add_pieces(path, about.st_size, reading, digest);
     return fmt::format("{} {}", about.st_size,
                        images::digits_of(digest.finish()).substr(0, kDigits));
   }
@@ -155,6 +160,33 @@ nlohmann::json json_in_file(const std::filesystem::path& file) {
   return nlohmann::json::parse(source ? source->text() : "", nullptr, false);
 }
 
+// Files in /etc differ between like machines and after each installation. A cache of Python comes
+// and goes without changing the program.
+bool is_part_of_program(const std::string& path) {
+  return !path.starts_with("/etc/") && path.find("/__pycache__/") == std::string::npos;
+}
+
+// Returns the states of the files in a search's list. Another machine may have them in other
+// folders, so a file is known by its name alone if no other one has that name.
+std::map<std::string, std::string> files_by_name(const std::filesystem::path& folder) {
+  const nlohmann::json used = json_in_file(folder / kMachineFiles);
+  if (!used.is_object()) return {};
+  std::map<std::string, std::map<std::string, std::string>> paths_by_name;
+  for (const auto& [path, state] : used.items()) {
+    // Only the state of a regular file has two words.
+    if (is_part_of_program(path) && state.is_string() &&
+        state.get<std::string>().find(' ') != std::string::npos)
+      paths_by_name[std::filesystem::path(path).filename()][path] = state;
+  }
+  std::map<std::string, std::string> files;
+  for (const auto& [name, paths] : paths_by_name) {
+    files.insert(paths.begin(), paths.end());
+    const auto is_same = [&](const auto& one) { return one.second == paths.begin()->second; };
+    if (std::ranges::all_of(paths, is_same)) files[name] = paths.begin()->second;
+  }
+  return files;
+}
+
 std::string& restored_search_path() {
   static std::string path;
   return path;
@@ -194,30 +226,52 @@ void store_machine_files(const std::vector<std::string>& paths, const RunDirecto
 }
 
 void add_machine_files(std::string_view of_run, const std::filesystem::path& folder) {
-  auto all = nlohmann::json::parse(of_run, nullptr, false);
-  if (!all.is_object()) return;
-  const nlohmann::json earlier = json_in_file(folder / kMachineFiles);
-  if (earlier.is_object()) all.update(earlier);
-  if (all == earlier) return;
+  const auto used = nlohmann::json::parse(of_run, nullptr, false);
+  if (!used.is_object()) return;
+  nlohmann::json all = json_in_file(folder / kMachineFiles);
+  if (!all.is_object()) all = nlohmann::json::object();
+  const std::size_t known = all.size();
+  for (const auto& [path, state] : used.items()) {
+    if (all.contains(path)) continue;
+    all[path] = path.starts_with('/') ? nlohmann::json(state_of_file(path, Reading::whole)) : state;
+  }
+  if (all.size() == known) return;
   require(replace_file(folder / kSearchPath, Json(printable(search_path_of_world())).dump()));
   require(replace_file(folder / kMachineFiles, all.dump(0)));
 }
 
-std::string first_change_of_files(const std::filesystem::path& folder) {
+std::string first_change_of_files(const std::filesystem::path& folder, std::string_view others) {
   const nlohmann::json used = json_in_file(folder / kMachineFiles);
   const nlohmann::json stored = json_in_file(folder / kSearchPath);
   const std::string search_path = stored.is_string() ? stored.get<std::string>() : "";
   if (!used.is_object()) return "";
+  const auto named = nlohmann::json::parse(others, nullptr, false);
   for (const auto& [path, before] : used.items()) {
+    if (!path.starts_with('/')) {
+      if (!named.contains(path) || named[path] != before) return path + " has changed";
+      continue;
+    }
     std::error_code ignored;
-    if (!before.is_string() || path.starts_with("/etc/")) continue;
-    if (std::filesystem::is_directory(path, ignored)) continue;
-    const Json now = state_of_file(path);
-    // Removing a cache of Python does not change the program.
-    if (now.is_null() && path.find("/__pycache__/") != std::string::npos) continue;
-    if (now.is_null()) return path + " has been removed";
+    if (path.starts_with("/etc/") || std::filesystem::is_directory(path, ignored)) continue;
+    const Json now = state_of_file(path, Reading::whole);
+    if (!before.is_string() || now.is_null()) {
+      if (before.is_string() == now.is_string() || !is_part_of_program(path)) continue;
+      return path + (now.is_null() ? " has been removed" : " has been added");
+    }
     if (now != before.get<std::string>()) return path + " has changed";
     if (is_displaced(path, search_path)) return "another program has replaced " + path + " in PATH";
+  }
+  return "";
+}
+
+std::string first_difference_of_files(const std::vector<std::filesystem::path>& folders) {
+  std::map<std::string, std::pair<std::string, const std::filesystem::path*>> seen;
+  for (const std::filesystem::path& folder : folders) {
+    for (const auto& [name, state] : files_by_name(folder)) {
+      const auto& [first_state, first] = seen.try_emplace(name, state, &folder).first->second;
+      if (state != first_state)
+        return fmt::format("{} differs between {} and {}", name, first->string(), folder.string());
+    }
   }
   return "";
 }

@@ -16,13 +16,18 @@ inline constexpr const char* kMachineFiles = "machine-files.json";
 // Stores what is at these paths now. Throws SystemError.
 void store_machine_files(const std::vector<std::string>& paths, const RunDirectory& run);
 
-// A search keeps one such list in a folder, together with its PATH. This adds the text of a run's
-// list to it. Throws SystemError.
+// A search keeps one such list in a folder, together with its PATH. This takes the text of a run's
+// list, and adds the new files in it with a digest of all their bytes. Throws SystemError.
 void add_machine_files(std::string_view of_run, const std::filesystem::path& folder);
-// Returns a sentence about a file of that list that has changed, is gone, or is hidden in PATH.
-// Returns an empty text if there is none. Files in /etc do not count, since they differ between
-// like machines and after each installation.
-std::string first_change_of_files(const std::filesystem::path& folder);
+// Returns a sentence about a file of that list that has changed, is new or gone, or is hidden in
+// PATH. Returns an empty text if there is none. Files in /etc do not count, since they differ
+// between like machines and after each installation.
+// An entry whose name is not a path, such as that of an image, is compared with the list `others`.
+std::string first_change_of_files(const std::filesystem::path& folder,
+                                  std::string_view others = {});
+// Returns a sentence about a file that differs between the lists in two of these folders, or an
+// empty text. It reads only the lists, which may come from other machines.
+std::string first_difference_of_files(const std::vector<std::filesystem::path>& folders);
 
 // A script makes one system call for each folder of PATH that it searches, so a run repeats only
 // with the same PATH. The second function gives that to all later virtual worlds, unless the run's

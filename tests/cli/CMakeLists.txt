@@ -147,6 +147,8 @@ set_tests_properties(power_failure PROPERTIES LABELS integration TIMEOUT 600 COS
 
 python_test(sweep sweep_test.py -v $<TARGET_FILE:faultline>)
 set_tests_properties(sweep PROPERTIES LABELS integration TIMEOUT 600 COST 40)
+python_test(sweep_omissions sweep_omissions_test.py -v $<TARGET_FILE:faultline>)
+set_tests_properties(sweep_omissions PROPERTIES LABELS integration TIMEOUT 600 COST 40)
 python_test(point_search point_search_test.py -v $<TARGET_FILE:faultline>)
 set_tests_properties(point_search PROPERTIES LABELS integration TIMEOUT 600 COST 40)
 # Runs leave the machine's files alone, and repeat whatever caches and addresses it has.

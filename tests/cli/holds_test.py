@@ -219,7 +219,7 @@ class StrippedGoServer(Holds):
         self.write("busy.yaml", "ops-per-key: 500\nsteps: [load, writes: 110, await: 500ms]")
         sweep = "sweep --target kv --scenario busy.yaml --json --jobs 1"
         covered = json.loads(self.run_program(sweep).stdout.splitlines()[-1])["summary"]["sweep"]
-        self.assertEqual((covered["complete"], covered["places-held"]), (True, covered["places"]))
+        self.assertEqual((covered["left"], covered["places-held"]), (0, covered["places"]))
         sweep += " --set bug=rare-swap"
         run = json.loads(self.run_program(sweep, 1).stdout.splitlines()[-2])
         self.assertIn("n1 was held for 400 ms in `main.(*store).compact`",

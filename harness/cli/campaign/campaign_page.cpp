@@ -280,7 +280,8 @@ Json sweep_json(const sweep::Coverage& coverage, const fs::path& folder) {
     shares[name] = {share.done, share.all};
   }
   return {{"facts", sweep_facts(coverage)},
-          {"skipped", coverage.skipped.size() + coverage.left_out.size()},
+          {"skipped", coverage.skipped.size() + coverage.left_out.size() + coverage.gentler.size()},
+          {"omissions", sweep_omissions(coverage)},
           {"undecided", coverage.undecided},
           {"shares", std::move(shares)},
           {"grid", std::move(grid)}};

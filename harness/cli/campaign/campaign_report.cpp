@@ -162,7 +162,9 @@ std::string reason_of(const CampaignSummary& summary) {
     reason = fmt::format("{} of {}", number, counted(total.runs(), "run"));
   }
   if (summary.swept && total.missing() > 0 && summary.cells.front().missing.empty()) {
-    if (total.invalid + total.unknown == 0) reason = "no run has failed so far";
+    const bool has_none = summary.swept->knows_cases && summary.swept->left_in_shard == 0;
+    if (total.invalid + total.unknown == 0)
+      reason = has_none ? "there was no case to try" : "no run has failed so far";
   } else if (total.planned == 0) {
     reason = "no run was completed: give the campaign more time or more seeds";
   } else if (total.missing() > 0 && total.invalid + total.unknown == 0) {

@@ -3,7 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
+#include <functional>
 
+#include "harness/scenario/survey.hpp"
 #include "harness/session/judge.hpp"
 
 namespace faultline::cli {
@@ -26,7 +29,48 @@ std::string bar_of(sweep::Share share) {
   return fmt::format("[{:-<{}}] {}", std::string(full, '#'), kWidth, share_text(share));
 }
 
+struct OmissionWords {
+  const char* reason;
+  const char* noun;
+  const char* rest;
+};
+constexpr std::array<OmissionWords, 6> kOmissionWords{{
+    {sweep::kUntriedVisits, "visit", "of frequent points"},
+    {kOfOtherProgram, "call", "of programs that the server has not started"},
+    {kOffDisk, "call", "on files outside the node's folder and its /tmp"},
+    {kNoPoint, "call", "without a point"},
+    {scenario::kBeforeSteps, "call", "between the cluster's start and the first step"},
+    {sweep::kUnswept, "kind", "of file change that no step reaches without a strike"},
+}};
+
+// Returns "12 visits of frequent points".
+std::string amount_of(const std::string& reason, const std::map<std::string, std::size_t>& calls) {
+  const auto* const words = std::ranges::find(kOmissionWords, reason, &OmissionWords::reason);
+  if (words == kOmissionWords.end()) return "calls that another version of faultline did not count";
+  std::size_t sum = 0;
+  for (const auto& [name, count] : calls) sum += count;
+  return fmt::format("{} {}", counted(sum, words->noun), words->rest);
+}
+
+// Returns ": `sync log`, `write log`, and 3 more", with the most frequent calls first.
+std::string examples_of(const std::map<std::string, std::size_t>& calls) {
+  constexpr std::size_t kMaxExamples = 3;
+  std::vector<std::pair<std::string, std::size_t>> all(calls.begin(), calls.end());
+  std::ranges::stable_sort(all, std::greater(), [](const auto& one) { return one.second; });
+  std::string text;
+  for (std::size_t i = 0; i < std::min(all.size(), kMaxExamples); ++i)
+    text += fmt::format("{} `{}`", i == 0 ? ":" : ",", all[i].first);
+  if (all.size() > kMaxExamples) text += fmt::format(", and {} more", all.size() - kMaxExamples);
+  return text;
+}
+
 }  // namespace
+
+std::vector<std::string> sweep_omissions(const sweep::Coverage& coverage) {
+  std::vector<std::string> all;
+  for (const auto& [reason, calls] : coverage.omissions) all.push_back(amount_of(reason, calls));
+  return all;
+}
 
 std::string sweep_progress(const Campaign& campaign, const std::vector<RunRecord>& records,
                            std::size_t jobs) {
@@ -53,8 +97,12 @@ std::string sweep_conclusion(const sweep::Coverage& coverage) {
   text += fmt::format("it has tried {} cases", share_text(coverage.cases));
   if (coverage.undecided > 0)
     text += fmt::format(", {} of them without a verdict", coverage.undecided);
-  if (!coverage.left_out.empty())
-    text += ", and has left out " + counted(coverage.left_out.size(), "scenario");
+  // While cases are left, these are the main gap, and sweep_facts() has the others.
+  std::vector<std::string> gaps;
+  if (coverage.cases.done == coverage.cases.all) gaps = sweep_omissions(coverage);
+  if (const std::size_t failed = coverage.left_out.size() + coverage.gentler.size(); failed > 0)
+    gaps.insert(gaps.begin(), counted(failed, "scenario"));
+  if (!gaps.empty()) text += fmt::format(", and has left out {}", fmt::join(gaps, ", and "));
   return text;
 }
 
@@ -85,6 +133,8 @@ std::vector<std::pair<std::string, std::string>> sweep_facts(const sweep::Covera
                                     " classes that change a file had a kill or a power failure");
   if (coverage.places.all > 0)
     facts.emplace_back("holds", share_text(coverage.places) + " places in the code had a hold");
+  for (const auto& [reason, calls] : coverage.omissions)
+    facts.emplace_back("left out", amount_of(reason, calls) + examples_of(calls));
   return facts;
 }
 

@@ -17,8 +17,10 @@
 #include "harness/cli/outcome.hpp"
 #include "harness/cli/result_files.hpp"
 #include "harness/core/errors.hpp"
+#include "harness/core/tools/utf8.hpp"
 #include "harness/search/campaign/campaign_points.hpp"
 #include "harness/search/campaign/campaign_runner.hpp"
+#include "harness/search/campaign/campaign_sweeps.hpp"
 #include "harness/session/facts/run_report.hpp"
 
 namespace faultline::cli {
@@ -95,6 +97,15 @@ Outcome merge_shards(const MergeOptions& options, const ResultFiles& files) {
   AcceptedFailures accepted(options.known_failures);
   Merged merged = require<UsageError>(
       merge(std::move(journals), options.any_build ? Builds::any : Builds::same));
+  const std::string other =
+      options.any_build ? ""
+                        : difference_of_programs(options.directories, merged.campaign.cells.size());
+  if (!other.empty()) {
+    throw UsageError(
+        fmt::format("the shards have tested different programs: {}; pass --allow-different-builds "
+                    "to merge them anyway",
+                    printable(other)));
+  }
   mark_known(accepted.known(), merged.records);
   const CampaignSummary summary = summarise(merged.campaign, merged.records);
   write_campaign_files(files, merged.campaign, merged.records);
@@ -130,9 +141,8 @@ void add_campaign_merge_command(Command& campaign) {
   command.add_value("--html", options->html, "FILE", "write an HTML report of all shards together");
   options->files.add_to(command);
   add_known_failures_option(options->known_failures, command);
-  command.add_flag(
-      "--allow-different-builds", options->any_build,
-      "accept shards of different builds of faultline, in which a seed may mean another test");
+  command.add_flag("--allow-different-builds", options->any_build,
+                   "accept shards of different builds of faultline or of the tested programs");
   command.add_flag("--json", options->json, "print one line of JSON per run, then a summary")
       .group = kOutputOptions;
   command.run = [options, &campaign] {

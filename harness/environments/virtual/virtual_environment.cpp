@@ -294,7 +294,8 @@ std::vector<PointCount> VirtualEnvironment::points() {
 }
 
 std::vector<PointVisit> VirtualEnvironment::take_visits() {
-  const std::size_t room = PointTable::kMaxPoints * 768 * static_cast<std::size_t>(nodes_);
+  const std::size_t room = PointTable::kMaxPoints * 768 * static_cast<std::size_t>(nodes_) +
+                           (PointTable::kMaxBetween + PointTable::kMaxPoints) * 256;
   return require<EnvironmentLost>(ask({{"do", "points"}, {"visits", true}}, room)).at("points");
 }
 

@@ -52,6 +52,7 @@ function triedAnswer({summary, sweep, coverage, left_out: leftOut}) {
     headline += `, ${count(done)} of ${plural(all, unit)}`;
     if (done < all) gaps.push(plural(all - done, unit));
     if (sweep.skipped) gaps.push(plural(sweep.skipped, 'skipped scenario'));
+    gaps.push(...sweep.omissions);
   } else if (summary.missing) {
     gaps.push(plural(summary.missing, 'planned run'));
   }

@@ -85,14 +85,16 @@ std::vector<RunRecord> with_valid_runs(std::vector<RunRecord> runs, const Record
   return runs;
 }
 
-// A sweep by itself needs all of its cases for a verdict. If its time is limited, it needs one.
+// A sweep by itself needs all cases of its shard for a verdict, and at least one. If its time is
+// limited, one is enough.
 void add_sweep(const Campaign& campaign, const std::vector<RunRecord>& records,
                CampaignSummary& summary) {
   const sweep::Coverage& coverage = summary.swept.emplace(sweep::coverage_of(campaign, records));
   for (const RunRecord& record : records)
     summary.total.cpu_seconds += record.is_ignored() ? record.cpu_seconds : 0;
   if (!campaign.is_only_sweep || (campaign.timed && coverage.cases.done > 0)) return;
-  const std::size_t missing = coverage.cases.all == 0 ? 1 : coverage.left_in_shard;
+  const std::size_t missing =
+      std::max<std::size_t>(coverage.left_in_shard, coverage.cases.done == 0 ? 1 : 0);
   summary.cells.front().counts.planned += missing;
   summary.total.planned += missing;
 }

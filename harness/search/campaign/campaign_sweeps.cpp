@@ -6,6 +6,7 @@
 #include "harness/core/errors.hpp"
 #include "harness/search/failure_signs.hpp"
 #include "harness/session/report_json.hpp"
+#include "harness/session/run_changes.hpp"
 #include "harness/store/atomic_file.hpp"
 #include "harness/store/source.hpp"
 
@@ -14,13 +15,17 @@ namespace {
 
 constexpr const char* kScopesFile = "sweep.json";
 
+std::filesystem::path surveys_of(const std::filesystem::path& directory, std::size_t cell) {
+  return directory / "surveys" / std::to_string(cell + 1);
+}
+
 }  // namespace
 
 CampaignSweeps::CampaignSweeps(Campaign& campaign, const std::vector<sweep::Scenarios>& cells,
                                std::filesystem::path directory)
     : campaign_(campaign), directory_(std::move(directory)) {
   for (const sweep::Scenarios& scenarios : cells) {
-    const auto folder = directory_ / "surveys" / std::to_string(sweeps_.size() + 1);
+    const auto folder = surveys_of(directory_, sweeps_.size());
     campaign.scopes.push_back(sweeps_.emplace_back(scenarios, folder, campaign.shard).scope());
   }
 }
@@ -82,6 +87,17 @@ std::vector<sweep::Scope> read_scopes(const std::filesystem::path& directory, st
     scopes[i] = std::move(*scope);
   }
   return scopes;
+}
+
+std::string difference_of_programs(const std::vector<std::string>& directories, std::size_t cells) {
+  std::string difference;
+  for (std::size_t cell = 0; cell < cells && difference.empty(); ++cell) {
+    std::vector<std::filesystem::path> folders;
+    folders.reserve(directories.size());
+    for (const std::string& directory : directories) folders.push_back(surveys_of(directory, cell));
+    difference = first_difference_of_files(folders);
+  }
+  return difference;
 }
 
 }  // namespace faultline

@@ -46,4 +46,8 @@ class CampaignSweeps {
 // if it is damaged.
 std::vector<sweep::Scope> read_scopes(const std::filesystem::path& directory, std::size_t cells);
 
+// Returns a sentence about a program or file that differed between the shards in these directories,
+// or an empty text.
+std::string difference_of_programs(const std::vector<std::string>& directories, std::size_t cells);
+
 }  // namespace faultline

@@ -19,17 +19,26 @@
 namespace faultline::sweep {
 namespace {
 
-// A random word such as "xKqTnWbe" has capitals in its middle. So has "currentEpoch", but only one.
+// A random word such as "xKqTnWbe" has several capitals in its middle, and few small letters. A
+// name such as "WiredTigerLog" has mostly small letters, and at least two for each of its parts.
+bool looks_random(std::string_view word) {
+  const auto is_capital = [](unsigned char c) { return std::isupper(c) != 0; };
+  const auto small =
+      std::ranges::count_if(word, [](unsigned char c) { return std::islower(c) != 0; });
+  if (small == 0 || std::ranges::count_if(word.substr(1), is_capital) < 2) return false;
+  std::ptrdiff_t parts = 0;
+  for (std::size_t i = 0; i < word.size(); ++i)
+    parts += is_capital(word[i]) && (i == 0 || !is_capital(word[i - 1])) ? 1 : 0;
+  return small < 2 * parts || small <= std::ranges::count_if(word, is_capital);
+}
+
 std::string without_random_words(const std::string& path) {
   const auto is_letter = [](unsigned char c) { return std::isalpha(c) != 0 || c == '#'; };
-  const auto is_capital = [](unsigned char c) { return std::isupper(c) != 0; };
-  const auto is_small = [](unsigned char c) { return std::islower(c) != 0; };
   std::string result;
   for (auto begin = path.begin(); begin != path.end();) {
     const auto end = std::max(std::find_if_not(begin, path.end(), is_letter), begin + 1);
-    const bool is_random =
-        std::count_if(begin + 1, end, is_capital) > 1 && std::any_of(begin, end, is_small);
-    result += is_random ? std::string("#") : std::string(begin, end);
+    const std::string_view word(begin, end);
+    result += looks_random(word) ? "#" : word;
     begin = end;
   }
   return result;
@@ -56,13 +65,14 @@ auto rank_of(const Case& one, std::size_t sites_of_point) {
                     site.since);
 }
 
-// Returns the sites at places or else the others, as cases without a treatment.
+// Returns the first and last visits of places or else of the other points, as cases without a
+// treatment.
 std::vector<Case> sites_of(const std::vector<Survey>& surveys, bool wants_places) {
   std::vector<Case> all;
   for (const Survey& survey : surveys) {
     for (const Site& site : survey.sites) {
-      if (place_of(site.point).empty() != wants_places &&
-          std::ranges::count(survey.plan.avoided, avoided_file_of(site.point)) == 0)
+      if (place_of(site.point).empty() != wants_places && site.obstacle.empty() &&
+          !site.is_between && !survey.avoids(site.point))
         all.push_back({&survey, &site});
     }
   }
@@ -82,7 +92,7 @@ std::map<std::string, std::vector<Case>> sites_by_class(std::vector<Case> all) {
 
 // Among sites that are alike, each treatment goes to the first one whose scenario allows it. How a
 // node changes its files after a fault depends on all earlier steps, so such sites are alike only
-// within a scenario.
+// within a scenario. The last visit in a step gets only crashes, and only if it changes a file.
 std::vector<Case> distinct_cases(const std::vector<Case>& sites) {
   using Likeness = std::tuple<std::string_view, bool, std::string, const Survey*>;
   std::map<Likeness, std::set<std::pair<std::string_view, std::string_view>>> treated;
@@ -92,6 +102,7 @@ std::vector<Case> distinct_cases(const std::vector<Case>& sites) {
     const Survey* const own = site.is_subject && changes_file(site.point) ? at.survey : nullptr;
     auto& seen = treated[{site.point, site.takes_space, situation_of(*at.survey, site), own}];
     for (const Treatment& treatment : at.survey->treatments) {
+      if (site.is_repeated && !(treatment.is_crash() && changes_file(site.point))) continue;
       if (seen.emplace(treatment.fault, treatment.sequel).second && treatment.fits(site))
         cases.push_back({at.survey, at.site, &treatment});
     }
@@ -194,6 +205,10 @@ std::set<std::string> files_with_state(const std::map<std::string, std::vector<C
 }
 
 }  // namespace
+
+bool Survey::avoids(std::string_view point) const {
+  return std::ranges::count(plan.avoided, avoided_file_of(point)) > 0;
+}
 
 std::string system_of(const TestPlan& plan) {
   return fmt::format("{} {} {} {}", plan.target, fmt::join(plan.versions, ","),

@@ -14,6 +14,9 @@ struct Survey {
   TestPlan plan;
   std::vector<Site> sites;
   std::vector<Treatment> treatments;
+
+  // Returns whether --avoid names the file of the point.
+  bool avoids(std::string_view point) const;
 };
 
 struct Case {
@@ -33,6 +36,7 @@ std::string system_of(const TestPlan& plan);
 // Returns the cases in the order in which they are to be tried. They point into the surveys. A site
 // counts once if several steps reach it in the same role and situation. Every class has one case
 // before any has a second, and those that change a file come first. Holds begin after that round.
+// See omissions.hpp for the visits that get no case here.
 std::vector<Case> cases_of(const std::vector<Survey>& surveys);
 
 }  // namespace faultline::sweep

@@ -27,6 +27,7 @@ class CellCounter {
     }
     const std::string name = class_of(label.point);
     Square& square = sum_.grid[prefix_ + name][label.fault];
+    for (const std::string& change : label.unswept) sum_.omissions[kUnswept][prefix_ + change] = 1;
     ++tried_;
     ++square.cases.done;
     sum_.cpu_seconds += record.cpu_seconds;
@@ -45,6 +46,10 @@ class CellCounter {
     for (const std::string& name : failed_)
       (gentler_.contains(name) ? sum_.gentler : sum_.left_out).push_back(prefix_ + name);
     for (const auto& [name, why] : scope.skipped) sum_.skipped[prefix_ + name] = why;
+    for (const auto& [reason, calls] : scope.omissions) {
+      auto& all = sum_.omissions[reason];
+      for (const auto& [name, count] : calls) all[prefix_ + name] = count;
+    }
     std::set<std::string> to_crash;
     for (const auto& [name, faults] : scope.classes) {
       for (const auto& [fault, cases] : faults) {
@@ -84,7 +89,7 @@ class CellCounter {
 
 bool Coverage::is_complete() const {
   return knows_cases && cases.all > 0 && cases.done == cases.all && undecided == 0 &&
-         left_out.empty();
+         left_out.empty() && gentler.empty() && omissions.empty();
 }
 
 double Coverage::cpu_seconds_left() const {
@@ -115,6 +120,7 @@ nlohmann::ordered_json to_json(const Coverage& coverage) {
       {"tried", coverage.cases.done},
       {"undecided", coverage.undecided},
       {"left", if_known(coverage.left_in_shard)},
+      {"left-out", if_known(coverage.omissions)},
       {"cpu-seconds-left", coverage.cases.done > 0 ? Json(coverage.cpu_seconds_left()) : Json()},
       {"points", if_known(coverage.points.all)},
       {"points-struck", coverage.points.done},

@@ -38,7 +38,9 @@ struct Coverage {
   Share crashed_classes;   // These change a file, and need a kill or a power failure to count.
   double cpu_seconds = 0;  // The cases have used this CPU time.
   std::map<std::string, std::map<std::string, Square>> grid;  // It is by class, and then by fault.
+  Omissions omissions;
 
+  // Returns whether each case has a verdict, and nothing was left out.
   bool is_complete() const;
   // Returns how long the cases of the shard that are left will take, or 0 if none was tried yet.
   double cpu_seconds_left() const;

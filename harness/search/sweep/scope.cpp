@@ -43,12 +43,14 @@ std::string Label::text() const {
 Json to_json(const Scope& scope) {
   Json json;
   for_each_field_of_scope(scope, [&json](const char* name, const auto& its) { json[name] = its; });
+  json["left-out"] = scope.omissions;
   return json;
 }
 
 Json to_json(const Label& label) {
   Json json;
   for_each_field_of_label(label, [&json](const char* name, const auto& its) { json[name] = its; });
+  if (!label.unswept.empty()) json["unswept"] = label.unswept;
   return json;
 }
 
@@ -56,6 +58,11 @@ Result<Scope> scope_from_json(const Json& json) {
   Scope scope;
   JsonFields fields(json);
   for_each_field_of_scope(scope, [&](const char* name, auto& its) { fields.read(name, its); });
+  if (fields.has("left-out")) {
+    fields.read("left-out", scope.omissions);
+  } else if (scope.cases > 0) {
+    scope.omissions[kUncounted] = {};
+  }
   if (fields.error()) return *fields.error();
   return scope;
 }
@@ -64,6 +71,7 @@ Result<Label> label_from_json(const Json& json) {
   Label label;
   JsonFields fields(json);
   for_each_field_of_label(label, [&](const char* name, auto& its) { fields.read(name, its); });
+  if (fields.has("unswept")) fields.read("unswept", label.unswept);
   if (fields.error()) return *fields.error();
   return label;
 }

@@ -5,10 +5,18 @@
 #include <map>
 #include <nlohmann/json_fwd.hpp>
 #include <string>
+#include <vector>
 
 #include "harness/core/result.hpp"
 
 namespace faultline::sweep {
+
+// Omissions count what a sweep leaves out: first by the reason, and then by the name of the call. A
+// reason is the obstacle of a Site, or one of the three below.
+using Omissions = std::map<std::string, std::map<std::string, std::size_t>>;
+inline constexpr const char* kUntriedVisits = "visits";  // Their point has too many.
+inline constexpr const char* kUnswept = "unswept";       // See Label::unswept.
+inline constexpr const char* kUncounted = "uncounted";   // An older version has stored the sweep.
 
 struct Scope {
   std::size_t scenarios = 0;                   // It is 0 if the combination is not swept.
@@ -19,6 +27,7 @@ struct Scope {
   std::size_t points = 0;
   std::size_t places = 0;  // These are not counted among the points.
   std::map<std::string, std::map<std::string, std::size_t>> classes;  // This counts cases by fault.
+  Omissions omissions = {};
 };
 
 // A Label says which scenario or case a run was.
@@ -31,6 +40,8 @@ struct Label {
   std::string fault = {};
   std::string sequel = {};
   bool has_struck = false;
+  // The run has changed files in these ways, which no step of any survey has shown.
+  std::vector<std::string> unswept = {};
 
   // Returns "case 12 (kill at `sync log` in relay)" or "scenario relay".
   std::string text() const;

@@ -6,9 +6,7 @@
 
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/stable_hash.hpp"
-#include "harness/core/tools/utf8.hpp"
 #include "harness/plan/environment_traits.hpp"
-#include "harness/session/run_changes.hpp"
 #include "harness/store/atomic_file.hpp"
 #include "harness/store/source.hpp"
 
@@ -23,20 +21,13 @@ std::vector<Site> stored_sites(const std::filesystem::path& file) {
       fmt::format("{}: {}; the sweep cannot be continued", file.string(), sites.error().message));
 }
 
-// The cases that another program has passed say nothing about this one.
-void require_same_programs(const std::filesystem::path& folder) {
-  const std::string changed = first_change_of_files(folder);
-  if (changed.empty()) return;
-  throw UsageError(
-      fmt::format("{} since this sweep began; choose another --dir, or remove {} to go on anyway",
-                  printable(changed), (folder / kMachineFiles).string()));
-}
-
 }  // namespace
 
 Sweep::Sweep(const Scenarios& scenarios, std::filesystem::path folder, Shard shard)
-    : folder_(std::move(folder)), shard_(shard), next_case_(static_cast<std::size_t>(shard.index)) {
-  require_same_programs(folder_);
+    : folder_(std::move(folder)),
+      programs_(scenarios.plans, folder_),
+      shard_(shard),
+      next_case_(static_cast<std::size_t>(shard.index)) {
   for (const TestPlan& plan : scenarios.plans)
     plans_.insert(plans_.end(), {plan, gentler_form(plan)});
   scope_.scenarios = scenarios.plans.size();
@@ -97,10 +88,13 @@ Label Sweep::take(std::size_t position, const TrialOutcome& outcome) const {
     std::error_code ignored;  // The next line fails then, too.
     std::filesystem::create_directories(folder_, ignored);
     require(replace_file(file_of(position), outcome.survey));
-    add_machine_files(outcome.machine_files, folder_);
+    programs_.add(outcome.machine_files);
     return {plans_[position]->scenario_name, position % 2 == 1};
   }
+  programs_.add(outcome.machine_files);  // A recovery may run further programs.
   Label label = label_of(position - plans_.size());
+  label.unswept =
+      known_changes_.others_in(outcome.points, *cases_[position - plans_.size()].survey);
   const auto point = outcome.points.points.find(point_id(label.point));
   label.has_struck = point != outcome.points.points.end() && !point->second.hits.empty();
   return label;
@@ -136,11 +130,16 @@ void Sweep::list_cases() {
     const TestPlan& plan = *plans_[position];
     surveys_[position] = {plan, stored_sites(file_of(position)),
                           treatments_for(plan, may_need_all)};
-    if (!clusters.emplace(plan.nodes, system_of(plan)).second ||
-        !traits_of(plan.environment).emulates_kernel)
-      std::erase_if(surveys_[position].sites, [](const Site& site) { return site.step == 0; });
+    // The first start of a cluster is swept once. In the simulator, a sweep begins with step 1.
+    const bool is_first = clusters.emplace(plan.nodes, system_of(plan)).second;
+    const bool is_simulated = !traits_of(plan.environment).emulates_kernel;
+    std::erase_if(surveys_[position].sites, [&](const Site& site) {
+      return site.step == 0 && (is_simulated || (!is_first && site.obstacle.empty()));
+    });
   }
   cases_ = cases_of(surveys_);
+  scope_.omissions = add_other_visits(surveys_, cases_);
+  known_changes_ = KnownChanges(surveys_);
   std::set<std::string_view> points;
   std::set<std::string_view> places;
   std::uint64_t hash = 0;

@@ -13,6 +13,8 @@
 
 #include "harness/search/campaign/campaign.hpp"
 #include "harness/search/sweep/cases.hpp"
+#include "harness/search/sweep/omissions.hpp"
+#include "harness/search/sweep/swept_programs.hpp"
 #include "harness/search/trial.hpp"
 
 namespace faultline::sweep {
@@ -56,12 +58,14 @@ class Sweep {
   Trial trial_of(std::size_t index) const;
 
   const std::filesystem::path folder_;
+  const SweptPrograms programs_;
   const Shard shard_;
   std::vector<std::optional<TestPlan>> plans_;  // These are the surveys, by position.
   std::map<std::size_t, bool> have_passed_;     // This has the runs that are recorded.
   std::set<std::size_t> begun_;                 // These surveys were proposed.
   std::vector<Survey> surveys_;                 // A survey that has failed has no sites here.
   std::vector<Case> cases_;
+  KnownChanges known_changes_;
   std::size_t next_case_;
   std::size_t changing_classes_ = 0;
   Scope scope_;

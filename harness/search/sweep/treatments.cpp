@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <stdexcept>
 
 #include "harness/core/avoided.hpp"
 #include "harness/core/errors.hpp"
@@ -30,9 +31,9 @@ struct FaultRow {
 // A crash before a call is the same as one after the call before it, so mostly only that one is
 // tried. But before a file is replaced, the last call is often one of many to a log.
 const std::vector<FaultRow>& fault_rows() {
-  const char* const effects = "create write sync truncate rename unlink send answer";
-  const char* const slow_calls = "create write sync truncate rename unlink send";
-  const char* const changes = "create write truncate rename unlink";
+  const char* const effects = "create write sync truncate rename unlink setattr send answer";
+  const char* const slow_calls = "create write sync truncate rename unlink setattr send";
+  const char* const changes = "create write truncate rename unlink setattr";
   const auto after_crash = {"relay", "blackout lead", "lead", "comeback"};
   const auto after_error = {"live-on relay", "live-on comeback"};
   static const std::vector<FaultRow> kRows{
@@ -40,7 +41,7 @@ const std::vector<FaultRow>& fault_rows() {
       {"kill-before", "kill-before", "truncate rename unlink", after_crash},
       {"enospc", "enospc", "create write rename", after_error},
       {"power", "power-after", effects, after_crash},
-      {"eio", "eio", "open create write sync truncate rename unlink", after_error},
+      {"eio", "eio", "open create write sync truncate rename unlink setattr", after_error},
       {"cut", "isolate-before", "send", {"absence", "relay"}},
       {"delay", "delay", slow_calls, {"late-kill comeback", ""}},
       {"reset", "reset", "connect accept send answer", {""}},
@@ -59,12 +60,14 @@ const std::vector<FaultRow>& fault_rows() {
 Scenario sequel_of(std::string_view names) {
   Scenario all;
   for (const std::string& name : scenario::words_of(names)) {
-    for (const scenario::ShippedFile& file : scenario::shipped_files()) {
-      if (file.folder != "sequels" || file.name != name) continue;
-      const Scenario one = require(read_scenario(file.text, scenario::Dialect::sequel));
-      all.needs.insert(all.needs.end(), one.needs.begin(), one.needs.end());
-      all.steps.insert(all.steps.end(), one.steps.begin(), one.steps.end());
-    }
+    const auto& files = scenario::shipped_files();
+    const auto file = std::ranges::find_if(files, [&name](const scenario::ShippedFile& one) {
+      return one.folder == "sequels" && one.name == name;
+    });
+    if (file == files.end()) throw std::invalid_argument("there is no sequel " + name);
+    const Scenario one = require(read_scenario(file->text, scenario::Dialect::sequel));
+    all.needs.insert(all.needs.end(), one.needs.begin(), one.needs.end());
+    all.steps.insert(all.steps.end(), one.steps.begin(), one.steps.end());
   }
   return all;
 }
@@ -89,6 +92,7 @@ class Promises {
     if (need == kKills) return !avoids("kill");
     if (need == kPowerFailures) return !plan_.kills_gently && allow(Effect::power);
     if (need == kMinorityDown) return plan_.nodes >= 3 && !avoids(need) && !avoids("partition");
+    if (need != "shutdowns") throw std::invalid_argument("a sequel cannot need " + need);
     return survival_.promises("stop") && !avoids("stop") &&
            traits_of(plan_.environment).emulates_kernel;
   }
@@ -116,16 +120,9 @@ void replace_kills(std::vector<Step>& steps) {
 
 }  // namespace
 
-bool changes_file(std::string_view point) {
-  const PointCall call = call_of(point).value_or(PointCall::open);
-  return is_on_file(call) && call != PointCall::open;
-}
-
 // A node has acknowledged nothing during its first start, so it only has to come up after a kill.
 bool Treatment::fits(const Site& site) const {
   if (site.step == 0) return fault == "kill" && sequel == "comeback" && changes_file(site.point);
-  const bool is_crash = strike.effect == Effect::kill || strike.effect == Effect::power;
-  if (site.is_repeated && !(is_crash && changes_file(site.point))) return false;
   if (is_among(fault, "enospc short-write") && !site.takes_space) return false;
   const std::string_view call =
       matches_point("send client", site.point) ? "answer" : name_of(*call_of(site.point));

@@ -11,6 +11,7 @@
 
 namespace faultline::sweep {
 
+using faultline::changes_file;
 using scenario::Site;
 
 struct Treatment {
@@ -19,8 +20,9 @@ struct Treatment {
   std::string sequel;  // These files of scenario/sequels follow. Without any, the scenario goes on.
   std::string calls;   // It strikes at these calls. "answer" means a message to a client.
 
-  // Returns whether it is worth a trial at the site.
+  // Returns whether it can strike at the site.
   bool fits(const Site& site) const;
+  bool is_crash() const { return strike.effect == Effect::kill || strike.effect == Effect::power; }
 };
 
 // Returns those that the plan's target promises to survive and that the plan does not avoid. Those
@@ -31,9 +33,8 @@ std::vector<Treatment> treatments_for(const TestPlan& plan, bool may_need_all = 
 // Returns whether the plan's scenario expects the cluster to serve while a minority is down.
 bool takes_minority_down(const TestPlan& plan);
 
-bool changes_file(std::string_view point);
-
-// Returns the plan of a survey with one strike at a site that the survey has listed.
+// Returns the plan of a survey with one strike at a site that the survey has listed. Throws
+// std::invalid_argument if the treatment names a sequel that does not exist.
 TestPlan with_strike(TestPlan survey, const Site& site, const Treatment& treatment);
 
 // Returns the plan of a survey in which nodes lose no power, or else are shut down instead of

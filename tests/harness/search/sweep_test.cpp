@@ -2,12 +2,16 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <map>
 #include <nlohmann/json.hpp>
+#include <numeric>
 #include <set>
+#include <stdexcept>
 
 #include "harness/core/point_table.hpp"
 #include "harness/run/point_coverage.hpp"
 #include "harness/search/sweep/cases.hpp"
+#include "harness/search/sweep/omissions.hpp"
 
 namespace faultline::sweep::sweep_test {
 namespace {
@@ -39,6 +43,8 @@ TEST(Sweep, AClassLacksCallersSizesAndRandomNames) {
   EXPECT_EQ(class_of("write currentEpoch.tmp after sync"), "write currentEpoch.tmp after sync");
   EXPECT_EQ(class_of("send node reply RAFT XQZ size 96"), "send node reply RAFT");
   EXPECT_EQ(class_of("write S-xKqTnWbe/LOG first"), "write S/LOG first");
+  for (const char* name : {"sync WiredTigerLog.#", "sync WiredTigerTmplog.#", "sync RocksDBLog"})
+    EXPECT_EQ(class_of(name), name);
 }
 
 TEST(Sweep, FaultsFitThePointAndThePlan) {
@@ -152,6 +158,52 @@ TEST(Sweep, EachVisitSaysHowToTrapIt) {
     PointTable table;
     table.set_trap(trap);
     EXPECT_EQ(time_of_snap(table), visit.time);
+  }
+}
+
+TEST(Sweep, AnUnknownSequelIsAnError) {
+  const Site site{.step = 1, .point = "write log", .nodes = "n1"};
+  EXPECT_NO_THROW(with_strike(plan_of_etcd(3), site, {"kill", {}, "relay comeback", "write"}));
+  EXPECT_THROW(with_strike(plan_of_etcd(3), site, {"kill", {}, "relya comeback", "write"}),
+               std::invalid_argument);
+}
+
+// Returns a survey in which one node reaches a point so many times in each step.
+Survey survey_with_visits(const std::vector<std::size_t>& steps) {
+  Survey survey{plan_of_etcd(3), {}, treatments_for(plan_of_etcd(3))};
+  PointTable table;
+  for (std::size_t step = 1; step <= steps.size(); ++step) {
+    for (std::size_t i = 0; i < steps[step - 1]; ++i) table.reach(0, "sync log", 0);
+    for (const PointVisit& visit : table.take_visits()) {
+      survey.sites.push_back({.step = step,
+                              .point = visit.point,
+                              .count = visit.count,
+                              .is_repeated = visit.is_repeated,
+                              .is_between = visit.is_between,
+                              .unlisted = visit.unlisted});
+    }
+  }
+  return survey;
+}
+
+TEST(Sweep, EachVisitGetsAllTreatmentsOrIsCounted) {
+  constexpr std::size_t kFew = kFewVisitsInCluster;
+  const std::vector<std::vector<std::size_t>> scenarios{
+      {1},        {8}, {1, 1, 1}, {kFew}, {kFew + 1}, {kFew, 1}, {PointTable::kFewVisits + 1},
+      {3, 500, 2}};
+  for (const std::vector<std::size_t>& steps : scenarios) {
+    const std::vector<Survey> surveys{survey_with_visits(steps)};
+    std::vector<Case> cases = cases_of(surveys);
+    Omissions omissions = add_other_visits(surveys, cases);
+    std::map<const Site*, std::ptrdiff_t> treated;
+    for (const Case& one : cases) ++treated[one.site];
+    const auto fits = [&](const Treatment& one) { return one.fits(surveys[0].sites[0]); };
+    std::size_t whole = 0;
+    for (const auto& [site, count] : treated)
+      whole += count == std::ranges::count_if(surveys[0].treatments, fits) ? 1U : 0U;
+    const std::size_t visits = std::accumulate(steps.begin(), steps.end(), std::size_t{0});
+    EXPECT_EQ(omissions.empty(), visits <= kFew) << visits;
+    EXPECT_EQ(whole + omissions[kUntriedVisits]["sync log"], visits);
   }
 }
 

@@ -131,6 +131,11 @@ Reply set_times(Supervisor& supervisor, Thread& thread) {
   return result;
 }
 
+// These calls stop only because they are points.
+Reply set_attribute(Supervisor& /*supervisor*/, Thread& /*thread*/) {
+  return Reply::kernel();
+}
+
 }  // namespace
 
 std::span<const Call> name_calls() {
@@ -155,6 +160,15 @@ std::span<const Call> name_calls() {
       {SYS_utimes, set_times},
       {SYS_futimesat, set_times},
       {SYS_utimensat, set_times},
+      {SYS_chmod, set_attribute},
+      {SYS_fchmod, set_attribute},
+      {SYS_fchmodat, set_attribute},
+      {SYS_setxattr, set_attribute},
+      {SYS_lsetxattr, set_attribute},
+      {SYS_fsetxattr, set_attribute},
+      {SYS_removexattr, set_attribute},
+      {SYS_lremovexattr, set_attribute},
+      {SYS_fremovexattr, set_attribute},
   };
   return kCalls;
 }

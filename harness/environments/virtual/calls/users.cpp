@@ -91,8 +91,10 @@ Reply set_groups(Supervisor& /*supervisor*/, Thread& thread) {
   return 0;
 }
 
-// Every file seems to belong to the user who asks, so the kernel only checks that it is there.
+// In an image, every file seems to belong to the user who asks, so the kernel only checks that it
+// is there.
 Reply change_owner(Supervisor& /*supervisor*/, Thread& thread) {
+  if (!thread.process->root) return Reply::kernel();
   Tracee::Arguments arguments = thread.tracee.arguments();
   const std::size_t owner = thread.tracee.call() == SYS_fchownat ? 2 : 1;
   arguments.at(owner) = arguments.at(owner + 1) = kSameId;

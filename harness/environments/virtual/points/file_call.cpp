@@ -4,15 +4,19 @@
 #include <fmt/format.h>
 #include <linux/aio_abi.h>
 #include <sys/mman.h>
+#include <sys/stat.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
 #include <array>
 #include <filesystem>
 
+#include "harness/core/point_table.hpp"
 #include "harness/environments/local/guardian.hpp"
 #include "harness/environments/virtual/calls/calls.hpp"
 #include "harness/environments/virtual/calls/changes.hpp"
+#include "harness/environments/virtual/virtual_run.hpp"
+#include "harness/environments/virtual/world_folders.hpp"
 
 namespace faultline::virtual_time {
 namespace {
@@ -25,20 +29,44 @@ std::string target_of_link(const std::string& link) {
   return path;
 }
 
-std::optional<FileCall> on_node(const Thread& thread, PointCall call, const std::string& path) {
+// Returns the name that points have for a file in the node's directory or on one of its volumes.
+std::optional<std::string> name_in_data(const Thread& thread, const std::string& path) {
   const std::string folder = local::node_directory(thread.process->host->node) + "/";
-  if (!(path + "/").starts_with(folder)) {
-    const HostRoot* const root = thread.process->root.get();
-    if (root == nullptr || root->volume_of(path) == nullptr) return std::nullopt;
-    return FileCall{call, path};
+  if ((path + "/").starts_with(folder))
+    return path.size() > folder.size() ? path.substr(folder.size()) : ".";
+  const HostRoot* const root = thread.process->root.get();
+  return root != nullptr && root->volume_of(path) != nullptr ? std::optional(path) : std::nullopt;
+}
+
+// Pipes, devices, the node's output, its assertions and Python's bytecode are not a server's data.
+bool may_hold_data(const std::string& path) {
+  for (const char* folder : {"/proc", "/sys", "/dev", kRunDirectory, kScratch}) {
+    if (is_at_or_below(path, folder)) return is_at_or_below(path, kSharedMemory);
   }
-  return FileCall{call, path.size() > folder.size() ? path.substr(folder.size()) : "."};
+  return path.starts_with('/') && !path.starts_with("/memfd:") &&
+         path.find("/__pycache__") == std::string::npos;
+}
+
+// Outside the node's data, only changes count. We find the file or its folder at `ours`.
+std::optional<FileCall> on_other_file(PointCall call, const std::string& path,
+                                      const std::string& ours) {
+  struct stat about {};
+  struct stat disk {};
+  if (call == PointCall::open || !may_hold_data(path) || ::stat(ours.c_str(), &about) != 0 ||
+      !(S_ISREG(about.st_mode) || S_ISDIR(about.st_mode))) {
+    return std::nullopt;
+  }
+  const bool is_on_disk = ::stat(local::kDataDirectory, &disk) == 0 && disk.st_dev == about.st_dev;
+  return FileCall{.call = call, .path = path, .obstacle = is_on_disk ? nullptr : kOffDisk};
 }
 
 std::optional<FileCall> on_descriptor(const Thread& thread, PointCall call, std::uint64_t number) {
   const auto descriptor = static_cast<int>(number);
   if (thread.process->file(descriptor)) return std::nullopt;
-  return on_node(thread, call, target_of_link(our_descriptor(thread, descriptor)));
+  const std::string ours = our_descriptor(thread, descriptor);
+  const std::string path = target_of_link(ours);
+  if (const auto name = name_in_data(thread, path)) return FileCall{call, *name};
+  return on_other_file(call, path, ours);
 }
 
 // Returns the absolute path that a call names. Its argument `first` is a path, or a folder that is
@@ -63,19 +91,69 @@ std::optional<FileCall> on_name(const Thread& thread, bool has_folder,
                                 std::optional<PointCall> if_there,
                                 std::optional<PointCall> if_not = std::nullopt, int first = 0) {
   const std::string path = named_path(thread, has_folder, first);
-  std::optional<FileCall> found = on_node(thread, PointCall::open, path);
-  if (!found) return std::nullopt;
-  const bool is_there = ::access(our_path(thread, AT_FDCWD, path, true).c_str(), F_OK) == 0;
-  const std::optional<PointCall> call = is_there ? if_there : if_not;
+  const std::optional<std::string> name = name_in_data(thread, path);
+  if (!name && if_there == PointCall::open && !if_not) return std::nullopt;
+  const std::string ours = our_path(thread, AT_FDCWD, path, true);
+  const std::optional<PointCall> call = ::access(ours.c_str(), F_OK) == 0 ? if_there : if_not;
   if (!call) return std::nullopt;
-  found->call = *call;
-  return found;
+  if (name) return FileCall{*call, *name};
+  return on_other_file(*call, path, ours.substr(0, ours.rfind('/') + 1));
 }
 
-std::optional<FileCall> on_link(const Thread& thread, bool has_folder, int first) {
-  auto found = on_name(thread, has_folder, std::nullopt, PointCall::create, first);
-  if (found) found->is_link = true;
-  return found;
+std::optional<FileCall> in_context(const char* context, std::optional<FileCall> call) {
+  if (call) call->context = context;
+  return call;
+}
+
+std::optional<FileCall> without_point(const char* context, std::optional<FileCall> call) {
+  if (call && call->obstacle == nullptr) call->obstacle = kNoPoint;
+  return in_context(context, std::move(call));
+}
+
+// The call makes a name for something other than a new file or folder.
+std::optional<FileCall> on_new(const char* kind, const Thread& thread, bool has_folder, int first) {
+  return in_context(kind, on_name(thread, has_folder, std::nullopt, PointCall::create, first));
+}
+
+// Returns nullopt unless the call changes the attributes of a file. With a null or empty path, a
+// call such as utimensat() means the file of its descriptor.
+std::optional<FileCall> on_attributes(const Thread& thread) {
+  const auto by_name = [&thread](const char* what, bool has_folder) {
+    return in_context(what, on_name(thread, has_folder, PointCall::setattr));
+  };
+  const auto by_descriptor = [&thread](const char* what) {
+    return in_context(what, on_descriptor(thread, PointCall::setattr, thread.tracee.argument(0)));
+  };
+  switch (thread.tracee.call()) {
+    case SYS_chmod: return by_name("mode", false);
+    case SYS_fchmodat: return by_name("mode", true);
+    case SYS_fchmod: return by_descriptor("mode");
+    case SYS_chown:
+    case SYS_lchown: return by_name("owner", false);
+    case SYS_fchownat: return by_name("owner", true);
+    case SYS_fchown: return by_descriptor("owner");
+    case SYS_setxattr:
+    case SYS_lsetxattr:
+    case SYS_removexattr:
+    case SYS_lremovexattr: return by_name("xattr", false);
+    case SYS_fsetxattr:
+    case SYS_fremovexattr: return by_descriptor("xattr");
+    case SYS_utime:
+    case SYS_utimes: return by_name("times", false);
+    case SYS_futimesat:
+    case SYS_utimensat: return by_name("times", true);
+    default: return std::nullopt;
+  }
+}
+
+// No system call shows when a program writes to its mapping, so this one stands for those writes.
+std::optional<FileCall> on_mapping(const Thread& thread) {
+  const Tracee& tracee = thread.tracee;
+  if ((tracee.argument(2) & PROT_WRITE) == 0 ||
+      (tracee.argument(3) & (MAP_SHARED | MAP_ANONYMOUS)) != MAP_SHARED) {
+    return std::nullopt;
+  }
+  return without_point("mapped", on_descriptor(thread, PointCall::write, tracee.argument(4)));
 }
 
 std::optional<FileCall> on_opening(const Thread& thread, bool has_folder, std::uint64_t flags) {
@@ -122,16 +200,21 @@ std::optional<FileCall> file_call_of(const Thread& thread) {
     case SYS_mkdir: return on_name(thread, false, std::nullopt, PointCall::create);
     case SYS_mkdirat: return on_name(thread, true, std::nullopt, PointCall::create);
     case SYS_link:
-    case SYS_symlink: return on_link(thread, false, 1);
-    case SYS_linkat: return on_link(thread, true, 2);
-    case SYS_symlinkat: return on_link(thread, true, 1);
+    case SYS_symlink: return on_new("link", thread, false, 1);
+    case SYS_linkat: return on_new("link", thread, true, 2);
+    case SYS_symlinkat: return on_new("link", thread, true, 1);
+    case SYS_mknod: return on_new("special", thread, false, 0);
+    case SYS_mknodat: return on_new("special", thread, true, 0);
     case SYS_rename: return on_name(thread, false, PointCall::rename);
     case SYS_renameat:
     case SYS_renameat2: return on_name(thread, true, PointCall::rename);
     case SYS_unlink:
     case SYS_rmdir: return on_name(thread, false, PointCall::unlink);
     case SYS_unlinkat: return on_name(thread, true, PointCall::unlink);
-    default: return std::nullopt;
+    case SYS_mmap: return on_mapping(thread);
+    case SYS_syncfs:
+      return without_point("syncfs", on_descriptor(thread, PointCall::sync, tracee.argument(0)));
+    default: return on_attributes(thread);
   }
 }
 

@@ -1,5 +1,5 @@
-// FileCall: a system call of a node on one of the files in its directory, and the ways in which it
-// can be made to fail. One thread.
+// FileCall: a system call of a node on a file, and the ways in which it can be made to fail. One
+// thread.
 #pragma once
 
 #include <optional>
@@ -15,11 +15,13 @@ class Supervisor;
 
 struct FileCall {
   PointCall call = PointCall::open;
-  std::string path;  // relative to the node's directory
-  bool is_link = false;  // The call creates a hard or symbolic link of that name.
+  std::string path;                // It is relative if the file is in the node's directory.
+  const char* context = nullptr;   // This word replaces the usual context of the point, as "link".
+  const char* obstacle = nullptr;  // This says why the call has no point; see PointVisit.
 };
 
-// Returns what the thread is about to do, or nullopt if its call is not on a file of its node.
+// Returns what the thread is about to do, or nullopt if its call neither opens a file in its node's
+// directory nor changes a file anywhere.
 std::optional<FileCall> file_call_of(const Thread& thread);
 
 // Returns four hexadecimal digits for the functions that led to the call. Only programs in Go are

@@ -47,13 +47,13 @@ void from_json(const nlohmann::json& json, Strike& strike) {
 }
 
 void to_json(nlohmann::json& json, const PointVisit& visit) {
-  json = {visit.node,  visit.point,       visit.time,       visit.count,
-          visit.ahead, visit.takes_space, visit.is_repeated};
+  json = {visit.node,        visit.point,       visit.time,       visit.count,    visit.ahead,
+          visit.takes_space, visit.is_repeated, visit.is_between, visit.unlisted, visit.obstacle};
 }
 
 void from_json(const nlohmann::json& json, PointVisit& visit) {
   read_array(json, visit.node, visit.point, visit.time, visit.count, visit.ahead, visit.takes_space,
-             visit.is_repeated);
+             visit.is_repeated, visit.is_between, visit.unlisted, visit.obstacle);
 }
 
 void to_json(nlohmann::json& json, const PointCount& count) {

@@ -49,26 +49,39 @@ void Points::note_running(const Process& process) {
   running_ = &process;
 }
 
-// A script that starts a server seldom checks its calls, and is not what is tested. So only the
-// programs count that have listened on a socket in some life, if there are any.
-bool Points::is_of_server(const Thread& thread) {
+// Returns null if the thread does not belong to the present life of a node.
+const Points::Loaded* Points::loaded_by(const Thread& thread) {
   const Process& process = *thread.process;
-  const auto node = nodes_.find(process.host->node);
-  if (node == nodes_.end() || node->second.program != process.program) return false;
-  const auto [executable, is_new] = executables_.try_emplace(process.loaded);
+  const Node& node = nodes_.at(process.host->node);
+  if (node.program != process.program) return nullptr;
+  const auto [entry, is_new] = loaded_.try_emplace(process.loaded);
+  Loaded& loaded = entry->second;
   if (is_new) {
-    first_calls_[process.loaded] = supervisor_.run_time();
     std::error_code ignored;
-    executable->second =
-        std::filesystem::read_symlink(fmt::format("/proc/{}/exe", thread.tracee.tid()), ignored);
+    loaded = {
+        std::filesystem::read_symlink(fmt::format("/proc/{}/exe", thread.tracee.tid()), ignored),
+        supervisor_.run_time(), executing_[&process]};
   }
-  if (thread.tracee.call() == SYS_listen) {
-    servers_.insert(executable->second);
+  const long call = thread.tracee.call();
+  if (call == SYS_execve || call == SYS_execveat) executing_[&process] = &loaded;
+  if (call == SYS_listen) {
+    servers_.insert(loaded.executable);
     // Earlier programs have only prepared the first start, as `initdb` does.
-    if (node->second.is_first_life && node->second.is_starting)
-      table_.forget_visits(node->first, first_calls_[process.loaded]);
+    if (node.is_first_life && node.is_starting)
+      table_.forget_visits(process.host->node, loaded.first_call);
   }
-  return servers_.empty() || servers_.contains(executable->second);
+  return &loaded;
+}
+
+// A script that starts a server seldom checks its calls, and is not what is tested. So the servers
+// are the programs that have listened on a socket in some life, if there are any.
+bool Points::is_server(const Loaded& loaded) const {
+  return servers_.empty() || servers_.contains(loaded.executable);
+}
+
+// The server itself has points, and so have the programs that it starts, such as `mv`.
+bool Points::has_points(const Loaded* loaded) const {
+  return loaded != nullptr && (is_server(*loaded) || has_points(loaded->before));
 }
 
 std::optional<Strike> Points::reach(NodeId node, std::string point,
@@ -85,10 +98,22 @@ Reply Points::answer_call(Thread& thread) {
     }
     held_.erase(&thread);
     thread.woken = Woken::not_yet;
-  } else if (thread.woken == Woken::not_yet && is_of_server(thread)) {
-    if (const std::optional<FileCall> call = file_call_of(thread)) return begin_call(thread, *call);
+  } else if (thread.woken == Woken::not_yet && nodes_.contains(thread.process->host->node)) {
+    const Loaded* const loaded = loaded_by(thread);
+    const std::optional<FileCall> call = file_call_of(thread);
+    if (call && call->obstacle == nullptr && has_points(loaded))
+      return begin_call(thread, *call, *loaded);
+    // A command beside the node, such as a client, may keep files of its own elsewhere.
+    if (call && call->call != PointCall::open && (loaded != nullptr || call->obstacle == nullptr))
+      leave_out(thread.process->host->node, *call);
   }
   return go_on(thread);
+}
+
+void Points::leave_out(NodeId node, const FileCall& call) {
+  std::string name = fmt::format("{} {}", name_of(call.call), without_numbers(call.path));
+  if (call.context != nullptr) name += fmt::format(" {}", call.context);
+  table_.leave_out(node, name, call.obstacle != nullptr ? call.obstacle : kOfOtherProgram);
 }
 
 Reply Points::go_on(Thread& thread) {
@@ -103,7 +128,7 @@ Reply Points::go_on(Thread& thread) {
   return reply;
 }
 
-Reply Points::begin_call(Thread& thread, const FileCall& call) {
+Reply Points::begin_call(Thread& thread, const FileCall& call, const Loaded& loaded) {
   const NodeId id = thread.process->host->node;
   Node& node = nodes_[id];
   const bool is_full = supervisor_.run_time() < node.full_until && call.path == node.full_file;
@@ -111,8 +136,14 @@ Reply Points::begin_call(Thread& thread, const FileCall& call) {
   if (is_full && call.call == PointCall::write && takes_space()) return -ENOSPC;
 
   const std::string file = without_numbers(call.path);
-  const std::string context =
-      call.is_link ? "link" : context_of(thread, call.call, file, node.last_calls);
+  std::string context;
+  if (!is_server(loaded)) {
+    context = "by " + without_numbers(std::filesystem::path(loaded.executable).filename().string());
+  } else if (call.context != nullptr) {
+    context = call.context;
+  } else {
+    context = context_of(thread, call.call, file, node.last_calls);
+  }
   std::optional<Strike> strike =
       reach(id, fmt::format("{} {} {}", name_of(call.call), file, context), takes_space);
   return strike ? inject(thread, call, std::move(*strike)) : go_on(thread);

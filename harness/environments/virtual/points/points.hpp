@@ -64,11 +64,21 @@ class Points {
     Time full_until = 0;                          // until then.
   };
 
-  bool is_of_server(const Thread& thread);
+  // This is what one exec has loaded. The forks of a process share it.
+  struct Loaded {
+    std::string executable;
+    Time first_call = 0;
+    const Loaded* before = nullptr;  // The process ran this until its exec.
+  };
+
+  const Loaded* loaded_by(const Thread& thread);
+  bool is_server(const Loaded& loaded) const;
+  bool has_points(const Loaded* loaded) const;
   std::optional<Strike> reach(NodeId node, std::string point,
                               const PointTable::NeedsSpace& needs_space = nullptr);
-  Reply begin_call(Thread& thread, const FileCall& call);
+  Reply begin_call(Thread& thread, const FileCall& call, const Loaded& loaded);
   Reply inject(Thread& thread, const FileCall& call, Strike strike);
+  void leave_out(NodeId node, const FileCall& call);
   Reply go_on(Thread& thread);
   void snap(Strike strike);
 
@@ -77,8 +87,8 @@ class Points {
   const Thread* calling_ = nullptr;  // Its call is being answered.
   PointTable table_;
   std::map<NodeId, Node> nodes_;
-  std::map<std::uint64_t, std::string> executables_;  // by Process::loaded
-  std::map<std::uint64_t, Time> first_calls_;         // by Process::loaded
+  std::map<std::uint64_t, Loaded> loaded_;             // by Process::loaded
+  std::map<const Process*, const Loaded*> executing_;  // what each ran when it called exec
   std::set<std::string> servers_;                     // executables that have listened
   std::set<const Thread*> held_;                      // They wait before a call that was counted.
   const Thread* finishing_ = nullptr;                 // The trap snaps when its call is over.
