@@ -30,10 +30,6 @@ class ScriptedRun final : public Director {
 
   void see(const Op& op) override {
     if (surveyor_) surveyor_->see(op);
-    if (!op.is_nemesis() && load_.is_change(op)) {
-      has_tried_write_ = true;
-      has_written_ |= op.type == OpType::ok;
-    }
     if (std::exchange(is_in_strike_, is_of_trap(op))) return see_strike(op);
     if (is_in_strike_) return;
     (is_in_sequel_ ? sequel_stage_ : stage_).see(op);
@@ -61,8 +57,8 @@ class ScriptedRun final : public Director {
     }
     Next step = (is_in_sequel_ ? sequel_stage_ : stage_).next(context);
     // The strike may have spoiled the only write, and a run without a write has no verdict.
-    if (step.kind == Next::Kind::done && is_struck_ && !has_sequel_ && has_tried_write_ &&
-        !has_written_) {
+    if (step.kind == Next::Kind::done && player_.is_struck() && !has_sequel_ &&
+        player_.have_all_writes_failed()) {
       trap_ = &last_write_;
       has_sequel_ = true;
       return ask(context);
@@ -107,7 +103,6 @@ class ScriptedRun final : public Director {
 
   void see_strike(const Op& done) {
     struck_ = *node_named(Strike::of(done)->node);
-    is_struck_ = true;
     player_.see_strike(done);
     has_sequel_ = trap_ != nullptr && !trap_->steps.empty();
     if (has_sequel_) load_.set_background(false);
@@ -124,9 +119,6 @@ class ScriptedRun final : public Director {
   std::optional<Surveyor> surveyor_;
   const Step* trap_ = nullptr;
   const Step last_write_{"trap", {}, {{"heal"}, {"writes", {{"count", 1}}}}};
-  bool has_tried_write_ = false;
-  bool has_written_ = false;
-  bool is_struck_ = false;
   bool is_in_strike_ = false;  // The next event is the completion of the trap's strike.
   bool has_sequel_ = false;    // The trap has snapped, and has steps of its own.
   bool is_in_sequel_ = false;

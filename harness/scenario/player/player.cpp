@@ -72,7 +72,7 @@ Task<> Player::play(const Scenario& scenario, Rng rng) {
 }
 
 Task<> Player::repeat_after_first_write(const Scenario& scenario) {
-  const bool could_be_outage = has_tried_write_ && !has_written_ &&
+  const bool could_be_outage = have_all_writes_failed() &&
                                std::ranges::count(scenario.steps, "trap", &Step::verb) == 0 &&
                                traits_of(setup_.plan.environment).emulates_kernel;
   if (!could_be_outage || needs_.has_literals || setup_.parts.nemesis->healing().empty()) co_return;

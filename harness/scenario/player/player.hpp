@@ -62,6 +62,8 @@ class Player {
   // Takes every event of the run, in order.
   void see(const Op& op);
   Cast& cast() { return cast_; }
+  bool is_struck() const { return is_struck_; }
+  bool have_all_writes_failed() const { return has_tried_write_ && !has_written_; }
   // Returns whether the run has the nemeses for the step, and its `if` holds.
   bool can_play(const Step& step) const;
 

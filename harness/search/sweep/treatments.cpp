@@ -208,6 +208,7 @@ TestPlan with_recovery(TestPlan survey) {
   whole.steps.insert(whole.steps.end(), {{"heal"},
                                          {"restart", {{"nodes", "all"}}},
                                          {"await", {{"ready"}}},
+                                         {"read", {{"via", "all"}}},
                                          {"writes", {{"count", 2}}}});
   survey.scenario = to_yaml(whole);
   return survey;
