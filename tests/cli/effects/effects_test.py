@@ -225,7 +225,8 @@ class Effects(unittest.TestCase):
             self.skipTest("dockerd does not run here")
         import_program(daemon, "true")
         with probe_containers(daemon) as Effects.spare:
-            self.check_effects("containers", 3)
+            # Docker 20.10 can deadlock if networks and containers come and go at the same time.
+            self.check_effects("containers", 1)
 
 
 if __name__ == "__main__":
