@@ -242,8 +242,6 @@ std::string question_on_objects(const RecordedHistory& history,
     const std::string path = path_to_written(history.ops[read].value, written).value_or("");
     if (!path.empty() && !object.empty()) members = members.with(object + path, Role::result);
   }
-  if (members.fields.empty() && is_object(history.ops[odd[0]].value) && !object.empty())
-    members = members.with(object + ".MEMBER", Role::result);
   if (members.fields.empty()) return "";
   return fmt::format(
       "reads returned objects that nobody wrote: if a member is the value, name it with {}",
@@ -258,8 +256,11 @@ std::string question_on_values(const RecordedHistory& history, const HowToJudge&
     return fmt::format(
         "if {} says how a read ended, and not what it returned, the history is valid: record it as "
         "the \"type\" or \"error\" instead; if it is a value in another form, record arguments and "
-        "results in the same form; if it is a wrong value, use --model {}",
-        history.ops[odd[0]].value.to_string(), model);
+        "results in the same form; if it is a wrong value, use --model {}{}",
+        history.ops[odd[0]].value.to_string(), model,
+        is_object(history.ops[odd[0]].value)
+            ? "; if a member is the value, use --field result=FIELD.MEMBER"
+            : "");
   }
   if (!writes_that_may_be_refused(history.ops).empty()) {
     return "if a write that returned false was refused, the history is valid: give it the type "
