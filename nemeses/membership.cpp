@@ -126,7 +126,7 @@ class Members final : public Nemesis {
     } else if (op.f == kCutAndChange) {
       failure = co_await cut_and_change(wishes.front(), done.value);
     } else if (op.f == kBeginChange && leaves_too_few(known_, wishes.front())) {
-      failure = "too few voters";  // Nobody would hear of this once the change has begun.
+      failure = "too few voters";  // A change that has begun could not report this.
     } else if (op.f == kBeginChange) {
       co_await begin(std::move(wishes));
     } else {

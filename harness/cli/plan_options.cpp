@@ -106,22 +106,6 @@ bool is_avoidable(const std::string& name, const TargetEntry& target) {
          Settings::parse(target.name, target.settings, std::span(&name, 1)).has_value();
 }
 
-// A complete plan does not show which of its values were asked for, so these are checked here.
-void refuse_idle_options(const TestPlan& plan, const Fields& given) {
-  for (const char* flag : {"--power-failure", "--latency", "--prefer"}) {
-    if (!given.contains(flag) || plan.is_in_virtual_time()) continue;
-    throw UsageError(fmt::format("{}: it works only in virtual time, not in {}; add --env virtual",
-                                 flag, printable(plan.environment)));
-  }
-  const auto lacks = [&](const char* nemesis) {
-    return given.contains("--nemesis") && std::ranges::count(plan.nemeses, nemesis) == 0;
-  };
-  if (!plan.preferred.empty() && lacks(kPointNemesis))
-    throw UsageError("--prefer: it has no effect unless --nemesis includes point");
-  if (plan.switches > 0 && lacks(kHoldNemesis))
-    throw UsageError("--switches: it has no effect unless --nemesis includes hold");
-}
-
 void choose_versions(TestPlan& plan, const TargetEntry& target, const Fields& given) {
   if (!given.contains("--versions")) plan.versions = default_versions(plan, target);
   const bool upgrades =
@@ -282,7 +266,6 @@ TestPlan PlanOptions::given_values(std::uint64_t seed) const {
   const TargetEntry target = given_target(plan.target);
   choose_environment(plan, target);
   for (const auto& read : readers_) read(*this, plan);
-  refuse_idle_options(plan, given());
   choose_versions(plan, target, given());
   const auto& workload = texts_.at("--workload");
   if (workload) plan.workload = *workload;
@@ -313,6 +296,21 @@ TestPlan PlanOptions::plan(std::uint64_t seed, const std::vector<std::string>& a
     plan.concurrency = parse_concurrency(*concurrency, nodes);
   }
   return require<UsageError>(complete_plan(plan, fields));
+}
+
+void PlanOptions::refuse_idle_options(const TestPlan& plan) const {
+  for (const char* flag : {"--power-failure", "--latency", "--prefer"}) {
+    if (!is_typed(flag) || plan.is_in_virtual_time()) continue;
+    throw UsageError(fmt::format("{}: it works only in virtual time, not in {}; add --env virtual",
+                                 flag, printable(plan.environment)));
+  }
+  const auto lacks = [&](const char* nemesis) {
+    return is_typed("--nemesis") && std::ranges::count(plan.nemeses, nemesis) == 0;
+  };
+  if (is_typed("--prefer") && !plan.preferred.empty() && lacks(kPointNemesis))
+    throw UsageError("--prefer: it has no effect unless --nemesis includes point");
+  if (plan.switches > 0 && lacks(kHoldNemesis))
+    throw UsageError("--switches: it has no effect unless --nemesis includes hold");
 }
 
 TestPlan PlanOptions::with_given_settings(TestPlan plan) const {

@@ -42,6 +42,9 @@ class PlanOptions {
   TestPlan plan(std::uint64_t seed, const std::vector<std::string>& avoided = {}) const;
   TestPlan plan() const { return plan(seed()); }
   Fields given() const;
+  // Throws UsageError if an option can have no effect in the plan. The plan alone cannot show that,
+  // since an option may ask for the default value.
+  void refuse_idle_options(const TestPlan& plan) const;
   std::vector<std::string> given_versions() const;
   // Returns the plan without the settings that its seed has drawn.
   TestPlan with_given_settings(TestPlan plan) const;

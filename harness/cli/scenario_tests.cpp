@@ -81,6 +81,7 @@ Result<TestPlan> checked_plan(const PlanOptions& options) {
     TestPlan calm = plan;
     if (calm.versions.size() < 2) calm.nemeses = {"none"};
     check_names(calm);
+    options.refuse_idle_options(plan);
     require<UsageError>(assemble(calm));
     return plan;
   } catch (const UsageError& error) {
@@ -104,13 +105,14 @@ std::optional<StepObstacle> obstacle_of(const Scenario& file, const TestPlan& pl
     return typed.is_typed("--" + option) &&
            std::ranges::count(file.options, option, &scenario::Field::name) == 0;
   };
-  const bool loses_nothing =
-      is_added("gentle-kills") || (is_added("power-failure") && plan.power_failure == "none");
-  if (!loses_nothing || std::ranges::count(file.needs, kPowerFailures) == 0)
-    return find_obstacle(file, plan);
-  return StepObstacle{file.position_of_needs,
-                      "it needs power failures, which --gentle-kills and --power-failure none "
-                      "switch off"};
+  const bool is_gentle =
+      is_added("gentle-kills") && std::ranges::count(file.needs, kPowerFailures) > 0;
+  const bool is_off =
+      is_added("power-failure") && plan.power_failure == "none" && needs_power_failures(file);
+  if (!is_gentle && !is_off) return find_obstacle(file, plan);
+  return StepObstacle{file.needs.empty() ? file.steps.front().position : file.position_of_needs,
+                      fmt::format("the scenario needs power failures, which {} switches off",
+                                  is_off ? "--power-failure none" : "--gentle-kills")};
 }
 
 }  // namespace

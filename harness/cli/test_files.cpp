@@ -32,7 +32,8 @@ bool has_steps(const fs::path& file) {
   const std::string text(source->text());
   if (text.find("steps") == std::string::npos) return false;
   const Result<YamlNode> root = parse_yaml(text, {});
-  return !root || root->has("steps");
+  if (root) return root->has("steps");
+  return text.find("steps:") != std::string::npos || text.find(R"("steps":)") != std::string::npos;
 }
 
 // `entered` has the folders that were listed already, since links may form a cycle.

@@ -145,11 +145,14 @@ class DryRun {
     }
     // Each item of a list is a choice of the seed.
     for (const Value& fault : step.get("fault", "").items()) {
+      const std::optional<PointFault> strike = PointFault::named(plain_text(fault));
+      if (strike && is_disk_error(strike->effect) && !traits_of(plan_.environment).emulates_kernel)
+        return "calls fail with " + plain_text(fault) + " only in --env virtual";
       Step one = step;
       for (Field& field : one.fields) field.value = field.name == "fault" ? fault : field.value;
       const std::vector<Op> ops = ops_of(one, roles, cast_, parts_, rng_);
       if (ops.empty() && step.verb == "maintain")
-        return lacks("faults") + " for an operator that need no heal and are on by default";
+        return lacks("faults") + " for an operator that are on by default";
       if (ops.empty() && step.verb == "packet" && plan_.nodes == 1)
         return "a single node has no links to other nodes; name 'clients' as one end";
       for (const Op& op : ops) {
@@ -205,6 +208,15 @@ void fit_clients(const Pool& pool, bool has_load, TestPlan& plan) {
 }  // namespace
 }  // namespace scenario
 
+bool needs_power_failures(const scenario::Scenario& scenario) {
+  for (const scenario::Step* step : all_steps(scenario.steps)) {
+    for (const Value& fault : step->get("fault").items()) {
+      if (scenario::is_among(scenario::plain_text(fault), "power-before power-after")) return true;
+    }
+  }
+  return std::ranges::count(scenario.needs, kPowerFailures) > 0;
+}
+
 Result<void> fit_to_scenario(const TargetEntry& target, const Pool& pool, TestPlan& plan,
                              Fields& given) {
   const auto read = scenario::read_scenario(plan.scenario);
@@ -212,12 +224,10 @@ Result<void> fit_to_scenario(const TargetEntry& target, const Pool& pool, TestPl
   std::set<std::string> names;
   bool has_load = false;
   bool has_snapshots = false;
-  bool cuts_power = std::ranges::count(read->needs, kPowerFailures) > 0;
+  bool cuts_power = needs_power_failures(*read);
   for (const scenario::Step* step : all_steps(read->steps)) {
     for (std::string& name : scenario::nemeses_of(*step, target, pool))
       names.insert(std::move(name));
-    for (const Value& fault : step->get("fault").items())
-      cuts_power |= scenario::is_among(scenario::plain_text(fault), "power-before power-after");
     has_load |= step->verb == "load";
     has_snapshots |= step->verb == "await" && step->has("snapshot");
   }

@@ -9,6 +9,9 @@
 
 namespace faultline {
 
+// Returns whether `needs` or a strike of the scenario asks for a power failure.
+bool needs_power_failures(const scenario::Scenario& scenario);
+
 // Sets the fields that the plan's scenario decides, unless they are given, and adds them to
 // `given`. Returns an error if the scenario cannot be read.
 Result<void> fit_to_scenario(const TargetEntry& target, const Pool& pool, TestPlan& plan,

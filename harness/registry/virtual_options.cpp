@@ -75,8 +75,9 @@ Result<void> check_options_of_virtual_time(const TestPlan& plan) {
   }
   if (plan.power_failure != TestPlan().power_failure &&
       !traits_of(plan.environment).emulates_kernel) {
-    return Error{fmt::format(
-        "--power-failure: power failures exist only in virtual time, not in {}", plan.environment)};
+    return Error{
+        fmt::format("--power-failure: only --env virtual can choose what a kill loses, not {}",
+                    plan.environment)};
   }
   if (plan.resend_interval != 0 && !traits_of(plan.environment).emulates_kernel) {
     return Error{"--resend-interval: the timers of TCP can be set only in --env virtual"};

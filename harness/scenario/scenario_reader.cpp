@@ -215,10 +215,7 @@ class ScenarioReader {
     if (step.verb == "nemesis" && !is_of_search_) need(step, "function");
     if (is_among(step.verb, "cut connect packet")) check_links(step);
     if (step.verb == "await") check_wait(step);
-    if (step.has("delay") && std::ranges::count(step.get("fault").items(), Value("delay")) == 0)
-      refuse(step.find("delay")->position, "only 'fault: delay' has a length");
-    if (step.has("afterwards") && !step.steps.empty())
-      refuse(step.position, "the trap's own steps replace the later ones; leave 'afterwards' out");
+    if (step.verb != "name") check_pairs(step);
     if (verb.kind != Verb::Kind::operation && step.get("expect") == Value("fail"))
       refuse(step.position, "only an operation of a client can expect to fail; 'any' allows it");
     if (step.has("returns") && step.get("expect") == Value("fail"))
@@ -306,6 +303,16 @@ class ScenarioReader {
     takes("log at fault name function", !text.empty(), "a text");
     takes("that", elections_in(field.value).has_value(),
           "a limit such as 'elections <= 2' (others belong to 'require' above the steps)");
+  }
+
+  // Refuses a field that another one would leave without effect.
+  static void check_pairs(const Step& step) {
+    if (step.has("delay") && std::ranges::count(step.get("fault").items(), Value("delay")) == 0)
+      refuse(step.find("delay")->position, "only 'fault: delay' has a length");
+    if (step.has("afterwards") && !step.steps.empty())
+      refuse(step.position, "the trap's own steps replace the later ones; leave 'afterwards' out");
+    if (step.get("expect") == Value("ok") && is_among(plain_text(step.get("wait")), "off false"))
+      refuse(step.position, "with 'wait: off' the outcome is not known, so it cannot be expected");
   }
 
   static void check_links(const Step& step) {

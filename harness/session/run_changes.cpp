@@ -258,7 +258,9 @@ std::string first_change_of_files(const std::filesystem::path& folder, std::stri
       if (before.is_string() == now.is_string() || !is_part_of_program(path)) continue;
       return path + (now.is_null() ? " has been removed" : " has been added");
     }
-    if (now != before.get<std::string>()) return path + " has changed";
+    // Older versions have stored digests of samples.
+    if (now != before.get<std::string>() && state_of_file(path) != before.get<std::string>())
+      return path + " has changed";
     if (is_displaced(path, search_path)) return "another program has replaced " + path + " in PATH";
   }
   return "";

@@ -190,6 +190,11 @@ class Events(Guesses):
                 for layout in LAYOUTS:
                     self.expect_of("invalid", layout(self.worded(name, pair * 3)))
 
+    def test_a_word_is_no_success_unless_data_came_with_it(self) -> None:
+        events = self.worded("type", ["req", "nack"] * 3)
+        events[-1]["value"] = None
+        self.expect_of("refused", as_json(events), said="--type")
+
     def test_other_words_need_the_option(self) -> None:
         events = self.worded("type", ["req", "yes", "req", "nope", "req", "yes"])
         for layout in LAYOUTS:
@@ -230,6 +235,8 @@ class Results(Guesses):
         ops = self.swaps("ok", ["a", "b", "c"], 1)
         ops[2]["ok"] = True
         self.expect("unknown", ops)
+        self.expect("unknown", [op("write", 5, ok=True), op("write", 7, ok=True),
+                                op("cas", [5, 7], result=7, ok=True)])
 
     def test_the_member_of_a_result_that_has_the_value_is_named(self) -> None:
         ops = [op("enqueue", item) for item in range(1, 5)]

@@ -282,6 +282,7 @@ class ManySeeds(Run):
         self.script("echo '==7==ERROR: AddressSanitizer: heap-use-after-free on address'", code=1)
         self.script(f"{overflow}; exit 3", code=3)
         self.script("echo 'a.lua:1:5: runtime error: expected by this test'; echo 'panic: too'")
+        self.script("echo '2027/01/01 12:30:45: runtime error: index out of range (recovered)'")
 
     def test_a_constant_failure_is_not_called_flaky_and_keeps_one_run(self) -> None:
         self.assertIn("it is not flaky", self.script("exit 3", "--test-count 5", 1).stdout)

@@ -87,6 +87,7 @@ class Simulated(WithFile):
                 ("nodes: 3\nrate: fast\nsteps: [read]", "2:1: --rate fast"),
                 ("needs: kils\nsteps: [read]", "1:1: .*did you mean 'kills'"),
                 ("steps:\n  - isolat: leader", "2:5: .*did you mean 'isolate'"),
+                ("steps:\n  - strike: {at: sync, fault: eio}", "2:5: .*only in --env virtual"),
                 ("steps:\n  - write: one", "2:5: .*whole number"),
                 ("steps:\n  - kill: n4", "2:5: there is no node n4"),
                 ("steps:\n  - kill: all except n9", "2:5: there is no node n9"),
@@ -127,7 +128,7 @@ class Simulated(WithFile):
         failing = json.dumps({"steps": [{"write": 1}, {"read": {"returns": 5}}]})
         for name in "t/a.json", "t/B.YAML", "elsewhere/c.yml", "t/d.txt":
             self.write(name, failing)
-        self.write("t/target.json", "{}")
+        self.write("t/target.json", "{ // It has no steps.\n[}")
         (self.here / "t/linked").symlink_to("../elsewhere")
         (self.here / "t/cycle").symlink_to(".")
         ended = self.run_program("test --scenario t", 1)
@@ -180,6 +181,23 @@ class Programs(WithFile):
         for option in "--gentle-kills", "--power-failure none":
             command = f"test --scenario power-failure --target kv --env virtual {option}"
             self.assertIn("needs power failures", self.run_program(command, 254).stderr)
+        self.write("a.yaml", "steps: [trap: {at: sync, fault: power-after}, read]")
+        self.run_program(command.replace("power-failure --target", "a.yaml --target"), 254)
+
+    def test_a_wait_for_a_line_ignores_the_notes_of_faultline(self):
+        self.need_virtual_time()
+        self.describe()
+        for text, code in ("up", 0), ("killed", 1):
+            wait = {"await": {"log": text, "within": "1s", "expect": "ok"}}
+            self.write("a.yaml", json.dumps({"steps": ["writes", {"restart": "n1"}, wait]}))
+            self.run_program("test --scenario a.yaml --target kv --env virtual", code)
+
+    def test_a_sweep_takes_the_options_of_virtual_time_and_counts_other_choices(self):
+        self.need_virtual_time()
+        self.describe()
+        self.write("a.yaml", "steps: [one-of: [writes: 1, writes: 2]]")
+        summary = self.result("sweep --scenario a.yaml --target kv --power-failure none --cpu 1", 2)
+        self.assertIn("choices", summary["sweep"]["left-out"])
 
     def describe_store(self, flaw, **fields):
         self.need_virtual_time()
@@ -201,6 +219,8 @@ class Programs(WithFile):
         self.write("a.yaml", "steps: [isolate: n2, writes: 1]")
         said = self.run_program("test --scenario a.yaml --target kv --env virtual", 1).stdout
         self.assertIn("no write succeeded for", said)
+        self.write("a.yaml", "steps: [wipe: n1, isolate: n2, writes: 1]")
+        self.run_program("test --scenario a.yaml --target kv --env virtual", 2)
 
     def test_the_catalogue_says_what_a_folder_lacks(self):
         self.need_virtual_time()

@@ -80,6 +80,7 @@ Misfit misfit(const PlanOptions& options, std::uint64_t seed) {
   try {
     const TestPlan plan = options.plan(seed);
     check_names(plan);
+    options.refuse_idle_options(plan);
     if (const auto bugs = checked_known_bugs(plan.target); !bugs)
       return {bugs.error().message, true};
     const auto parts = assemble(plan);

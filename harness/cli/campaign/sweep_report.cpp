@@ -34,13 +34,14 @@ struct OmissionWords {
   const char* noun;
   const char* rest;
 };
-constexpr std::array<OmissionWords, 6> kOmissionWords{{
+constexpr std::array<OmissionWords, 7> kOmissionWords{{
     {sweep::kUntriedVisits, "visit", "of frequent points"},
     {kOfOtherProgram, "call", "of programs that the server has not started"},
     {kOffDisk, "call", "on files outside the node's folder and its /tmp"},
     {kNoPoint, "call", "without a point"},
     {scenario::kBeforeSteps, "call", "between the cluster's start and the first step"},
     {sweep::kUnswept, "kind", "of file change that no step reaches without a strike"},
+    {sweep::kOtherChoices, "item", "of one-of that the seed may not have chosen"},
 }};
 
 // Returns "12 visits of frequent points".

@@ -91,6 +91,7 @@ ScheduledTest wanted(TestOptions& options) {
     ScheduledTest from_flags{options.plan.plan(), {}};
     from_flags.random = true;
     check_names(from_flags.plan);
+    options.plan.refuse_idle_options(from_flags.plan);
     // Options that do not fit together are reported before anything is printed or stored.
     require<UsageError>(assemble(from_flags.plan));
     return from_flags;

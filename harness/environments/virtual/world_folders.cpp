@@ -41,8 +41,9 @@ Result<void> hide_limits() {
     }
   }
   if (::access("/sys/devices/system/cpu", F_OK) != 0) return {};
-  for (const auto& [path, text] : kProcessorFiles) {
-    ::mkdir(std::filesystem::path(path).parent_path().c_str(), 0755);
+  for (const auto& [path, text] : processor_files()) {
+    std::error_code ignored;
+    std::filesystem::create_directories(std::filesystem::path(path).parent_path(), ignored);
     std::ofstream(path) << text;
   }
   return {};

@@ -330,8 +330,7 @@ std::optional<Weakest> judge_weakest(const std::string& file, const RecordedHist
     weakest.initial = how.initial = first->to_string();
     weakest.question = fmt::format(
         "if the object held {} at first, the history may be valid: use --initial {} in that case; "
-        "if "
-        "it was empty, --initial {}",
+        "if it was empty, --initial {}",
         *how.initial, shell_word(*how.initial), model == "kv-append" ? "empty" : "nil");
     weakest.judgement = judge_but_cut_end(file, weakest.history, how);
   } catch (const UsageError&) {

@@ -72,11 +72,12 @@ bool Endings::decide(Parts& parts, unsigned traits, Operation operation, Op& com
 }
 
 // A flag says whether the cas swapped, so its result is not needed. But "ok":true may only say that
-// an answer came, and a third value that the cas did not swap.
+// an answer came, and any value other than the expected one may be what the cas found instead.
 void Endings::drop_state_of_swap(Parts& parts, Operation operation, const Op& completed) {
   const Value state = parts[Role::result]->value();
+  const Value::List values = completed.value.items();
   if (parts.outcome == Outcome::ok && !parts.has_flag_of_swap && omitted_.empty() &&
-      std::ranges::count(completed.value.items(), state) == 0) {
+      (values.empty() || values.front() != state)) {
     doubt(operation, "the result " + state.to_string());
     later_.see_possible_refusal(operation, "the result " + state.to_string());
   }

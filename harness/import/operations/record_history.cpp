@@ -1,6 +1,7 @@
 #include "harness/import/operations/record_history.hpp"
 
 #include <algorithm>
+#include <map>
 #include <optional>
 
 #include "harness/import/conventions/conventions.hpp"
@@ -51,13 +52,24 @@ Result<RecordedHistory> read_paired(const Records& records, const Schema& schema
   return history;
 }
 
+// An unknown word may also mean a failure, such as "nack". But a failure returns no data.
+bool returns_data(const History& ops) {
+  std::map<Process, Value> arguments;
+  for (const Op& op : ops) {
+    if (op.type == OpType::invoke) arguments[op.process] = op.value;
+    if (op.type == OpType::ok && !op.value.is_nothing() && op.value != arguments[op.process])
+      return true;
+  }
+  return false;
+}
+
 // `schema` gets the types that were guessed.
 Result<RecordedHistory> read_ops(const Records& records, Schema& schema, const Schema& given,
                                  bool is_jepsens) {
   if (!is_jepsens && schema.is_of_operations()) return read_operations(records, schema);
   if (const auto typed = with_guessed_types(records.members(), schema)) {
     Result<RecordedHistory> history = read_paired(records, *typed, is_jepsens);
-    if (history && are_events_paired(history->ops)) {
+    if (history && are_events_paired(history->ops) && returns_data(history->ops)) {
       schema = *typed;
       return history;
     }

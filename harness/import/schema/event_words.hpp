@@ -22,7 +22,8 @@ bool has_invocations(const std::vector<Member>& members, const Schema& given);
 
 // Guesses what unknown words such as "req" and "resp" mean: the first event is a call, and if only
 // one other word can mean success, it marks the returns. Returns `schema` with these types, or
-// nullopt if there is nothing to guess. The guess holds only if all events then pair up.
+// nullopt if there is nothing to guess. The guess holds only if all events then pair up, and some
+// operation returns data.
 std::optional<Schema> with_guessed_types(const std::vector<Member>& members, Schema schema);
 
 }  // namespace faultline

@@ -134,6 +134,10 @@ Task<Player::Outcome> Player::operate(const Step& step, const Roles& roles, Time
   }
   const std::vector<Outcome> outcomes = co_await all_of(std::move(tasks));
   knows_leader_ = false;
+  if (stage_.now() > deadline && !must_succeed && step.get("expect") != Value("any")) {
+    outcome = {false, fmt::format("it took more than {} s", seconds_text(patience))};
+    co_return outcome;
+  }
   for (std::size_t i = 0; i < outcomes.size(); ++i) {
     if (!outcomes[i].has_happened) co_return outcomes[i];
     // The line of the step has only the first answer of each node.
@@ -141,8 +145,6 @@ Task<Player::Outcome> Player::operate(const Step& step, const Roles& roles, Time
       outcome.text += (outcome.text.empty() ? "" : ", ") + outcomes[i].text;
   }
   if (step.has("value") && !calls.front()) outcome.text += " (the workload chose the value)";
-  if (stage_.now() > deadline && step.get("expect") != Value("any"))
-    outcome = {false, fmt::format("it took more than {} s", seconds_text(patience))};
   co_return outcome;
 }
 

@@ -72,8 +72,11 @@ Task<> Player::play(const Scenario& scenario, Rng rng) {
 }
 
 Task<> Player::repeat_after_first_write(const Scenario& scenario) {
-  const bool could_be_outage = have_all_writes_failed() &&
-                               std::ranges::count(scenario.steps, "trap", &Step::verb) == 0 &&
+  // Some faults are harmless only while the nodes have no data.
+  const bool is_repeatable = std::ranges::none_of(all_steps(scenario.steps), [](const Step* step) {
+    return is_among(step->verb, "trap wipe file-damage disk-corruption nemesis fault");
+  });
+  const bool could_be_outage = have_all_writes_failed() && is_repeatable &&
                                traits_of(setup_.plan.environment).emulates_kernel;
   if (!could_be_outage || needs_.has_literals || setup_.parts.nemesis->healing().empty()) co_return;
   note("no write has succeeded so far, so the steps are played again after one");
@@ -237,7 +240,7 @@ Task<Player::Outcome> Player::perform(const Step& step) {
   } else if (step.verb == "await") {
     outcome = co_await await(step, *roles, begin);
     outcome.has_happened |= step.get("expect") == Value("any");
-    outcome.is_unmet = !outcome.has_happened && step.get("expect") == Value("ok");
+    outcome.is_unmet &= step.get("expect") == Value("ok");
   } else if (verb_of(step).kind == Verb::Kind::operation) {
     outcome = co_await operate(step, *roles, begin);
   } else {

@@ -71,7 +71,7 @@ class Player {
   struct Outcome {
     bool has_happened = true;
     std::string text = {};  // This says what happened, or why it did not.
-    bool is_unmet = false;  // It is a wait that did not end although the step expects it to.
+    bool is_unmet = false;  // The nodes could have ended a wait that the step expects to end.
   };
   // These hold for the whole scenario.
   struct Needs {

@@ -6,6 +6,7 @@
 #include "harness/core/election_time.hpp"
 #include "harness/core/nemesis_op.hpp"
 #include "harness/core/scenario_op.hpp"
+#include "harness/core/tools/log_note.hpp"
 #include "harness/plan/environment_traits.hpp"
 #include "harness/scenario/language.hpp"
 #include "harness/scenario/player/player.hpp"
@@ -72,7 +73,8 @@ Task<Player::Outcome> Player::await_nodes(const Step& step, ClusterWait wait, Du
 
 // The last look of a wait comes before its end. So the system is blamed only after one more.
 Task<Player::Outcome> Player::await_state(const Step& step, ClusterWait wait, Duration patience) {
-  const Outcome outcome = co_await await_cluster(wait, patience);
+  Outcome outcome = co_await await_cluster(wait, patience);
+  outcome.is_unmet = !outcome.has_happened;
   if (outcome.has_happened || step.get("expect") != Value("ok")) co_return outcome;
   const Outcome last = co_await await_cluster(wait, 0);
   co_return last.has_happened ? last : outcome;
@@ -139,7 +141,8 @@ Task<Player::Outcome> Player::await_line(const Step& step, NodeSet nodes, Time b
     for (; next < lines_.size(); ++next) {
       LogLine& line = lines_[next];
       if (!nodes.empty() && !nodes.contains(line.node)) continue;
-      if (line.text.find(wanted) == std::string::npos) continue;
+      if (is_own_line(line.text) || program_output_in(line.text).find(wanted) == std::string::npos)
+        continue;
       line.text.clear();  // The next wait needs another line.
       cast_.see_event(line.node);
       outcome.text = node_name(line.node);
@@ -156,7 +159,8 @@ Task<Player::Outcome> Player::await_line(const Step& step, NodeSet nodes, Time b
     co_await stage_.sleep(kMillisecond + waited / 200);
   }
   outcome = {false,
-             fmt::format("no line with '{}' was logged in {} s", wanted, seconds_text(patience))};
+             fmt::format("no line with '{}' was logged in {} s", wanted, seconds_text(patience)),
+             true};
   co_return outcome;
 }
 

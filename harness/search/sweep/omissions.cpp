@@ -4,6 +4,8 @@
 #include <map>
 #include <utility>
 
+#include "harness/scenario/scenario_reader.hpp"
+
 namespace faultline::sweep {
 namespace {
 
@@ -31,6 +33,15 @@ std::string change_of(const std::string& point) {
   return is_while_starting(point) ? name.append(" ").append(kStarting) : name;
 }
 
+std::size_t other_choices_of(const TestPlan& plan) {
+  const Result<scenario::Scenario> read = scenario::read_scenario(plan.scenario);
+  if (!read) return 0;
+  std::size_t others = 0;
+  for (const scenario::Step* step : all_steps(read->steps))
+    others += step->verb == "one-of" ? step->steps.size() - 1 : 0;
+  return others;
+}
+
 }  // namespace
 
 Omissions add_other_visits(const std::vector<Survey>& surveys, std::vector<Case>& cases) {
@@ -40,6 +51,8 @@ Omissions add_other_visits(const std::vector<Survey>& surveys, std::vector<Case>
   const auto first_added = std::ssize(cases);
   Omissions omissions;
   for (const Survey& survey : surveys) {
+    if (const std::size_t others = other_choices_of(survey.plan); others > 0)
+      omissions[kOtherChoices][survey.plan.scenario_name] += others;
     for (const Site& site : survey.sites) {
       if (survey.avoids(site.point) || !place_of(site.point).empty()) continue;
       if (!site.obstacle.empty()) {

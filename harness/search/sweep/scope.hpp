@@ -12,9 +12,10 @@
 namespace faultline::sweep {
 
 // Omissions count what a sweep leaves out: first by the reason, and then by the name of the call. A
-// reason is the obstacle of a Site, or one of the three below.
+// reason is the obstacle of a Site, or one of those below.
 using Omissions = std::map<std::string, std::map<std::string, std::size_t>>;
 inline constexpr const char* kUntriedVisits = "visits";  // Their point has too many.
+inline constexpr const char* kOtherChoices = "choices";  // One seed plays one item of `one-of`.
 inline constexpr const char* kUnswept = "unswept";       // See Label::unswept.
 inline constexpr const char* kUncounted = "uncounted";   // An older version has stored the sweep.
 

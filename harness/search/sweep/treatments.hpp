@@ -11,7 +11,6 @@
 
 namespace faultline::sweep {
 
-using faultline::changes_file;
 using scenario::Site;
 
 struct Treatment {

@@ -185,7 +185,8 @@ bool begins_sanitizer_report(std::string_view line) {
   std::string_view file = line.substr(0, line.find(": runtime error: "));
   file = file.substr(0, file.find_last_not_of(":0123456789") + 1);
   const std::size_t dot = file.find_last_of("./");
-  if (dot == std::string_view::npos || file[dot] == '/') return true;  // such as <optional>
+  if (dot == std::string_view::npos || file[dot] == '/')
+    return contains(file, "/include/");  // such as <optional>
   const std::string extension = std::string(file.substr(dot)) + ' ';
   return contains(".c .cc .cpp .cxx .C .h .hh .hpp .hxx .inc .inl .ipp .tcc .m .mm ", extension);
 }

@@ -105,7 +105,7 @@ TEST(Player, NamesAStepThatDidNotHappenAndPlaysNoFurtherOne) {
   for (const std::string step :
        {"await: {new-leader, within: 3s}", "await: {log: no such line}", "start: n1",
         "[isolate: leader, heal: leader]", "connect: [n1, n2]", "writes: {count: 500, within: 1s}",
-        "[kill: n1, await: {ready: n1}]",
+        "[kill: n1, await: {ready: n1}]", "[kill: n1, await: {ready: n1, expect: ok}]",
         "[restart: all, await: 5s, cut: [clients, n1], await: new-leader]",
         "strike: unlink nothing", "[kill: followers, write: 2]", "[kill: followers, writes: 1]",
         "[isolate: follower, writes: 2, await: {caught-up: latest}]"}) {

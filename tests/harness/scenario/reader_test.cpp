@@ -29,6 +29,7 @@ TEST(ScenarioReader, ReadsEachSpellingAlike) {
     EXPECT_THAT(reread("steps: [" + one + "]"), testing::StartsWith("steps:"));
     EXPECT_EQ(reread("steps: [" + one + "]"), reread("steps:\r\n- " + other + "\r\n"));
   }
+  EXPECT_THAT(reread("steps: [name: {delay: leader}]"), testing::StartsWith("steps:"));
   EXPECT_THAT(reread("steps: [put: ['2', 2]]"), testing::HasSubstr(R"(["2", 2])"));
   EXPECT_THAT(reread("versions: 3.10\nsteps: [heal]"), testing::StartsWith("versions: 3.10\n"));
 }
@@ -52,6 +53,7 @@ TEST(ScenarioReader, NamesThePlaceOfAMistakeAndWhatWasMeant) {
       {"cut: leader", "expected links"},
       {"expect: outage < 1s", "'require'"},
       {"repeat: {times: 0, steps: [heal]}", "never played"},
+      {"demote: {nodes: any, wait: off, expect: ok}", "cannot be expected"},
       {"await: 30s1m", "with its unit"},
       {"strike: {at: sync, delay: 1s}", "only 'fault: delay'"},
       {"trap: {at: sync, afterwards: any, steps: [heal]}", "leave 'afterwards' out"},

@@ -24,13 +24,40 @@ std::string describe_processors(bool has_real_features) {
   for (const int number : {0, 1}) {
     text += fmt::format(
         "processor\t: {0}\nmodel name\t: x86-64\ncpu MHz\t\t: 1000.000\nphysical id\t: 0\n"
-        "core id\t\t: {0}\n{1}\n\n",
+        "siblings\t: 2\ncore id\t\t: {0}\ncpu cores\t: 2\n{1}\n\n",
         number, features);
   }
   return text;
 }
 
 }  // namespace
+
+std::vector<std::pair<std::string, std::string>> processor_files() {
+  const std::string root = "/sys/devices/system/cpu/";
+  std::vector<std::pair<std::string, std::string>> files;
+  for (const char* name : {"online", "possible", "present"})
+    files.emplace_back(root + name, "0-1\n");
+  for (const int core : {0, 1}) {
+    const auto add = [&](std::string_view name, const auto& value) {
+      files.emplace_back(fmt::format("{}cpu{}/{}", root, core, name), fmt::format("{}\n", value));
+    };
+    add("online", 1);
+    add("topology/core_id", core);
+    add("topology/physical_package_id", 0);
+    add("topology/thread_siblings", 1 << core);
+    add("topology/thread_siblings_list", core);
+    add("topology/core_cpus_list", core);
+    add("topology/core_siblings", 3);
+    add("topology/core_siblings_list", "0-1");
+    add("cache/index0/level", 1);
+    add("cache/index0/type", "Data");
+    add("cache/index0/size", "32K");
+    add("cache/index0/coherency_line_size", 64);
+    add("cache/index0/shared_cpu_map", 1 << core);
+    add("cache/index0/shared_cpu_list", core);
+  }
+  return files;
+}
 
 std::string names_of_hosts(int nodes) {
   std::string text = "127.0.0.1\tlocalhost\n::1\tlocalhost ip6-localhost ip6-loopback\n";

@@ -4,25 +4,20 @@
 
 #include <sys/utsname.h>
 
-#include <array>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "harness/core/node.hpp"
 #include "harness/environments/virtual/loading/clock_pages.hpp"
 
 namespace faultline::virtual_time {
 
-// These paths and texts are all that /sys says about the processors of a host.
-inline constexpr std::array<std::pair<const char*, const char*>, 5> kProcessorFiles{{
-    {"/sys/devices/system/cpu/online", "0-1\n"},
-    {"/sys/devices/system/cpu/possible", "0-1\n"},
-    {"/sys/devices/system/cpu/present", "0-1\n"},
-    {"/sys/devices/system/cpu/cpu0/online", "1\n"},
-    {"/sys/devices/system/cpu/cpu1/online", "1\n"},
-}};
+// Returns the paths and texts of all that /sys says about the processors of a host: two cores with
+// one thread each, in one package.
+std::vector<std::pair<std::string, std::string>> processor_files();
 
 // Returns the /etc/hosts of a world with so many nodes and no services.
 std::string names_of_hosts(int nodes);

@@ -48,7 +48,8 @@ void write_system_files(const std::string& root, const std::string& hostname,
   for (const char* folder : {"/proc", "/dev", "/sys"})
     fs::create_directory(free_name_in(root, folder));
   for (const auto& [path, text] : files) std::ofstream(free_name_in(root, path)) << text;
-  for (const auto& [path, text] : kProcessorFiles) std::ofstream(free_name_in(root, path)) << text;
+  for (const auto& [path, text] : processor_files())
+    std::ofstream(free_name_in(root, path)) << text;
   const std::pair<const char*, const char*> links[] = {{"/dev/fd", "/proc/self/fd"},
                                                        {"/dev/stdin", "/proc/self/fd/0"},
                                                        {"/dev/stdout", "/proc/self/fd/1"},

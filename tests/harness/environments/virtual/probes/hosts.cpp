@@ -46,7 +46,8 @@ VIRTUAL_PROBE(TheLimitsOfTheMachineAndItsContainerAreHidden) {
   }
   READS(text_at("/sys/devices/system/cpu/online"), "0-1\n");
   READS(text_at("/sys/devices/system/cpu/kernel_max"), "ENOENT");
-  GIVES(std::ranges::count(text_at("/proc/cpuinfo"), '\n'), 14);
+  GIVES(std::ranges::count(text_at("/proc/cpuinfo"), '\n'), 18);
+  READS(text_at("/sys/devices/system/cpu/cpu1/topology/core_id"), "1\n");
   CONTAINS(text_at("/proc/cpuinfo"), " sse2 ");
   GIVES(std::ranges::count(text_at("/proc/cgroups"), '\n'), 1);
   cpu_set_t allowed;
