@@ -192,13 +192,6 @@ class Programs(WithFile):
             self.write("a.yaml", json.dumps({"steps": ["writes", {"restart": "n1"}, wait]}))
             self.run_program("test --scenario a.yaml --target kv --env virtual", code)
 
-    def test_a_sweep_takes_the_options_of_virtual_time_and_counts_other_choices(self):
-        self.need_virtual_time()
-        self.describe()
-        self.write("a.yaml", "steps: [one-of: [writes: 1, writes: 2]]")
-        summary = self.result("sweep --scenario a.yaml --target kv --power-failure none --cpu 1", 2)
-        self.assertIn("choices", summary["sweep"]["left-out"])
-
     def describe_store(self, flaw, **fields):
         self.need_virtual_time()
         self.write("kv/store.py", STORE)

@@ -68,6 +68,10 @@ class Omissions(Sweep):
         self.serve('def tidy(): os.system("touch a && mv a b"), os.chmod("b", 0o600)')
         self.assertEqual(self.left_out(), {})
 
+    def test_the_other_items_of_a_choice_are_counted(self) -> None:
+        self.serve("", steps="one-of: [writes: 1, writes: 2, writes: 3]")
+        self.assertEqual(self.left_out(" --power-failure none"), {"choices": {"steps.yaml": 2}})
+
     def test_the_programs_of_the_server_are_struck(self) -> None:
         self.serve('def tidy(): os.system("mv state aside && mv aside state")')
         self.assertRegex(self.failing_point(), "^rename state by mv")
