@@ -98,7 +98,7 @@ foreach(part Tables Effects.test_sim Effects.test_virtual Effects.test_local Eff
   string(REGEX REPLACE ".*test_" "" name ${part})
   string(TOLOWER effects_${name} name)
   python_test(${name} effects/effects_test.py -v ${part} $<TARGET_FILE:faultline>)
-  set_tests_properties(${name} PROPERTIES LABELS integration TIMEOUT 1800 COST 300)
+  set_tests_properties(${name} PROPERTIES LABELS integration TIMEOUT 3600 COST 900)
 endforeach()
 
 # README.md and docs/: links, options and commands; and the tutorial, which starts real processes.

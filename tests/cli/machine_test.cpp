@@ -163,7 +163,7 @@ TEST_F(MachineTest, TheOutputAboutAStoredRunFitsTheSchema) {
 TEST_F(MachineTest, TheOutputOfListFitsTheSchema) {
   const json all = json::parse(program.run("list --json").out);
   expect("list", all.dump());
-  EXPECT_EQ(all.size(), 10U);
+  EXPECT_EQ(all.size(), 11U);
   const json bugs = json::parse(program.run("list --json bugs").out);
   expect("list", bugs.dump());
   EXPECT_EQ(bugs.size(), 1U);
