@@ -299,17 +299,13 @@ TestPlan PlanOptions::plan(std::uint64_t seed, const std::vector<std::string>& a
 }
 
 void PlanOptions::refuse_idle_options(const TestPlan& plan) const {
-  for (const char* flag : {"--power-failure", "--latency", "--prefer"}) {
+  for (const char* flag : {"--power-failure", "--latency"}) {
     if (!is_typed(flag) || plan.is_in_virtual_time()) continue;
     throw UsageError(fmt::format("{}: it works only in virtual time, not in {}; add --env virtual",
                                  flag, printable(plan.environment)));
   }
-  const auto lacks = [&](const char* nemesis) {
-    return is_typed("--nemesis") && std::ranges::count(plan.nemeses, nemesis) == 0;
-  };
-  if (is_typed("--prefer") && !plan.preferred.empty() && lacks(kPointNemesis))
-    throw UsageError("--prefer: it has no effect unless --nemesis includes point");
-  if (plan.switches > 0 && lacks(kHoldNemesis))
+  if (plan.switches > 0 && is_typed("--nemesis") &&
+      std::ranges::count(plan.nemeses, kHoldNemesis) == 0)
     throw UsageError("--switches: it has no effect unless --nemesis includes hold");
 }
 

@@ -79,7 +79,9 @@ void Endings::drop_state_of_swap(Parts& parts, Operation operation, const Op& co
   if (parts.outcome == Outcome::ok && !parts.has_flag_of_swap && omitted_.empty() &&
       (values.empty() || values.front() != state)) {
     doubt(operation, "the result " + state.to_string());
-    later_.see_possible_refusal(operation, "the result " + state.to_string());
+    // The new value is also what many stores return after a swap.
+    if (std::ranges::count(values, state) == 0)
+      later_.see_possible_refusal(operation, "the result " + state.to_string());
   }
   if (note_on_ignored_.empty())
     note_on_ignored_ =
