@@ -181,8 +181,9 @@ std::map<std::string, std::string> files_by_name(const std::filesystem::path& fo
   std::map<std::string, std::string> files;
   for (const auto& [name, paths] : paths_by_name) {
     files.insert(paths.begin(), paths.end());
-    const auto is_same = [&](const auto& one) { return one.second == paths.begin()->second; };
-    if (std::ranges::all_of(paths, is_same)) files[name] = paths.begin()->second;
+    const std::string& state = paths.begin()->second;
+    const auto is_same = [&state](const auto& one) { return one.second == state; };
+    if (std::ranges::all_of(paths, is_same)) files[name] = state;
   }
   return files;
 }

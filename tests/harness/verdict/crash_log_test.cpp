@@ -112,11 +112,13 @@ TEST_F(CrashLogTest, KnowsTheReportsOfSanitizers) {
 TEST_F(CrashLogTest, AnExceptionThatEndsATaskCountsIfItIsAMistakeOfTheProgram) {
   const std::string frames =
       "Traceback (most recent call last):\n  File \"/srv/a.py\", line 3, in apply\n    log[1]\n";
+  const char* const of_callback =
+      "12:19:41,389 ERROR asyncio: Exception in callback cb() at a.py:4\nhandle: <Handle cb()>\n"
+      "source_traceback: Object created at (most recent call last):\n"
+      "  File \"/srv/a.py\", line 15, in <module>\n    asyncio.run(main())\n";
+  const std::string handled = "ERROR:root:cannot apply\n" + frames + "KeyError: 1\n";
   for (const std::string beginning :
-       {"Task exception was never retrieved\nfuture: <Task finished name='Task-2'>\n",
-        "12:19:41,389 ERROR asyncio: Exception in callback cb() at a.py:4\nhandle: <Handle cb()>\n"
-        "source_traceback: Object created at (most recent call last):\n"
-        "  File \"/srv/a.py\", line 15, in <module>\n    asyncio.run(main())\n",
+       {"Task exception was never retrieved\nfuture: <Task finished name='Task-2'>\n", of_callback,
         "Future exception was never retrieved\nfuture: <Future finished>\n",
         "Unhandled exception in client_connected_cb\ntransport: <_SelectorSocketTransport fd=9>\n",
         "Fatal error: protocol.data_received() call failed.\nprotocol: <Peer>\ntransport: <T>\n",
@@ -133,8 +135,7 @@ TEST_F(CrashLogTest, AnExceptionThatEndsATaskCountsIfItIsAMistakeOfTheProgram) {
     EXPECT_THAT(found(beginning + frames + "asyncio.exceptions.IncompleteReadError: 0\n"),
                 IsEmpty());
     // The program has handled this one itself.
-    EXPECT_THAT(found(beginning + "ERROR:root:cannot apply\n" + frames + "KeyError: 1\n"),
-                IsEmpty());
+    EXPECT_THAT(found(beginning + handled), IsEmpty());
   }
 }
 

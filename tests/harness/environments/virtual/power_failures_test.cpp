@@ -20,6 +20,7 @@ class WithoutPower : public SocketsTest {
   void fail(std::shared_ptr<Stream> of_host) {
     exchange.cut_power(0);
     of_host->end();
+    of_host.reset();
   }
   static void keep_alive(Stream& stream) {
     set(stream, IPPROTO_TCP, TCP_KEEPIDLE, 10);
