@@ -139,7 +139,7 @@ class Player {
   int trap_number_ = 0;
   bool is_struck_ = false;
   bool is_judged_ = true;         // The steps must happen, and their expectations count.
-  bool ends_with_trap_ = false;   // They no longer do once the trap has fired.
+  bool ends_with_trap_ = false;   // The trap's strike turns `is_judged_` off.
   bool repeats_ = false;          // The steps are played for the second time.
   bool has_written_ = false;      // A change has succeeded,
   bool has_tried_write_ = false;  // or one was at least sent.

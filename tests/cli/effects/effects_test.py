@@ -18,7 +18,8 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 from pathlib import Path
 
-from cases import CASES, EVERYWHERE, PACKETS, Either, step
+from case import EVERYWHERE, PACKETS, Either, step
+from cases import CASES
 from observed import FIRST_KEY, ProbedRun, SimulatedRun
 from probe_containers import probe_containers
 from random_cases import RANDOM_CASES

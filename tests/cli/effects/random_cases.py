@@ -2,7 +2,7 @@
 show what the operations of a nemesis do, so most of these only ask which ones were carried out."""
 from dataclasses import replace
 
-from cases import EVERYWHERE, PACKETS, PROGRAMS, STOPS, VIRTUAL, VIRTUAL_TIME, Case, Either
+from case import EVERYWHERE, PACKETS, PROGRAMS, STOPS, VIRTUAL, VIRTUAL_TIME, Case, Either
 
 PLAIN = {"nemesis": "none", "nodes": 3, "time-limit": 4, "nemesis-interval": 0.3, "rate": 30}
 

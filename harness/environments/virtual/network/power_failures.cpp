@@ -1,6 +1,6 @@
-// What a power failure does to connections. Packets that have left the host still arrive. All that
-// its kernel still had to send is gone, and the other side is not told: it finds out by a timeout,
-// or by the reset with which the host answers once it has booted again.
+// A power failure ends a host's connections silently. Packets that have left the host still arrive,
+// but its kernel loses all that it still had to send. The other side finds out by a timeout, or by
+// the reset with which the host answers once it has booted again.
 #include <algorithm>
 #include <cerrno>
 

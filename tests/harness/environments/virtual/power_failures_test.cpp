@@ -1,4 +1,4 @@
-// What the other hosts hear from a host whose power has failed.
+// Tests which packets the other hosts receive from a host whose power has failed.
 #include <gtest/gtest.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>

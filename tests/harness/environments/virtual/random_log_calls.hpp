@@ -36,7 +36,7 @@ class RandomLogCalls {
     punched,    // by writing zeros, and then punching a hole
   };
   enum class Sync : std::uint8_t { fdatasync, o_dsync, msync };
-  // What happens to a far part of the log just before a record is written.
+  // The program may change a distant part of the log just before it writes a record.
   enum class Extra : std::uint8_t { unsynced_write, reservation, nothing };
   struct Record {
     off_t offset;
