@@ -20,9 +20,9 @@
 #include "harness/core/tools/trimmed.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/environments/containers/selection.hpp"
-#include "harness/environments/local/file_descriptor.hpp"
-#include "harness/environments/local/find_program.hpp"
-#include "harness/environments/local/run_program.hpp"
+#include "harness/environments/linux/file_descriptor.hpp"
+#include "harness/environments/linux/find_program.hpp"
+#include "harness/environments/linux/run_program.hpp"
 
 namespace faultline {
 namespace {

@@ -5,7 +5,7 @@
 
 #include "harness/core/environment.hpp"
 #include "harness/core/target.hpp"
-#include "harness/environments/local/finding.hpp"
+#include "harness/environments/linux/finding.hpp"
 
 namespace faultline::cli {
 

@@ -7,8 +7,8 @@
 #include <sstream>
 
 #include "harness/core/errors.hpp"
-#include "harness/environments/local/find_program.hpp"
-#include "harness/environments/local/run_program.hpp"
+#include "harness/environments/linux/find_program.hpp"
+#include "harness/environments/linux/run_program.hpp"
 
 namespace faultline::cli {
 namespace {

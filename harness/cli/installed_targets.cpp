@@ -9,7 +9,7 @@
 #include "harness/cli/installation.hpp"
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/own_command.hpp"
-#include "harness/environments/local/try_apart.hpp"
+#include "harness/environments/linux/try_apart.hpp"
 #include "harness/registry/target_folders.hpp"
 #include "harness/session/version.hpp"
 #include "targets/folder/missing_packages.hpp"

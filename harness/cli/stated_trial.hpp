@@ -7,7 +7,7 @@
 #include "harness/core/client.hpp"
 #include "harness/core/clock.hpp"
 #include "harness/core/workload.hpp"
-#include "harness/environments/local/finding.hpp"
+#include "harness/environments/linux/finding.hpp"
 
 namespace faultline::cli {
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/environments/local/finding.hpp"
+#include "harness/environments/linux/finding.hpp"
 #include "harness/registry/registry.hpp"
 
 namespace faultline::cli {

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/environments/local/finding.hpp"
+#include "harness/environments/linux/finding.hpp"
 #include "harness/plan/plan.hpp"
 
 namespace faultline::cli {

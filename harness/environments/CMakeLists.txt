@@ -1,8 +1,8 @@
 faultline_library(faultline_sim SOURCES
   impaired_link.cpp
-  local/channel.cpp
-  local/memory_limit.cpp
-  local/system_failure.cpp
+  linux/channel.cpp
+  linux/memory_limit.cpp
+  linux/system_failure.cpp
   sim/disk.cpp
   sim/event_queue.cpp
   sim/hosted_node.cpp
@@ -28,42 +28,42 @@ faultline_library(faultline_environments COLD SOURCES
   containers/restoration.cpp
   containers/selection.cpp
   containers/timed_log.cpp
+  linux/error_stream.cpp
+  linux/file_view.cpp
+  linux/find_program.cpp
+  linux/finding.cpp
+  linux/guarded_node.cpp
+  linux/guarded_programs.cpp
+  linux/guardian.cpp
+  linux/guardian_process.cpp
+  linux/limited_log.cpp
+  linux/link_request.cpp
+  linux/local_program.cpp
+  linux/network_interface.cpp
+  linux/network_namespace.cpp
+  linux/node_logs.cpp
+  linux/own_namespaces.cpp
+  linux/pipe.cpp
+  linux/processor_waits.cpp
+  linux/program_starter.cpp
+  linux/run_program.cpp
+  linux/start_process.cpp
+  linux/try_apart.cpp
+  linux/veth.cpp
   local/capture.cpp
-  local/error_stream.cpp
-  local/file_view.cpp
-  local/find_program.cpp
-  local/finding.cpp
   local/forwarder.cpp
   local/frame.cpp
   local/frame_stream.cpp
-  local/guarded_node.cpp
-  local/guarded_programs.cpp
-  local/guardian.cpp
-  local/guardian_process.cpp
   local/held_packets.cpp
-  local/limited_log.cpp
-  local/link_request.cpp
   local/local_environment.cpp
-  local/local_program.cpp
-  local/network_interface.cpp
-  local/network_namespace.cpp
   local/node_connection.cpp
   local/node_host.cpp
-  local/node_logs.cpp
-  local/own_namespaces.cpp
   local/own_nodes.cpp
   local/packet.cpp
   local/peer_link.cpp
-  local/pipe.cpp
-  local/program_starter.cpp
   local/probes.cpp
-  local/processor_waits.cpp
   local/resources.cpp
-  local/run_program.cpp
-  local/start_process.cpp
   local/switch.cpp
-  local/try_apart.cpp
-  local/veth.cpp
   local/write_ahead_log.cpp
   remote/changes.cpp
   remote/links.cpp

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "harness/core/tools/own_command.hpp"
-#include "harness/environments/local/find_program.hpp"
+#include "harness/environments/linux/find_program.hpp"
 #include "harness/registry/registry.hpp"
 
 namespace faultline {

@@ -2,7 +2,7 @@
 // start nothing.
 #pragma once
 
-#include "harness/environments/local/obstacle.hpp"
+#include "harness/environments/linux/obstacle.hpp"
 #include "harness/registry/folder_versions.hpp"
 
 namespace faultline {

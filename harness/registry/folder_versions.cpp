@@ -16,8 +16,8 @@
 #include <utility>
 
 #include "harness/core/tools/utf8.hpp"
-#include "harness/environments/local/run_program.hpp"
-#include "harness/environments/local/try_apart.hpp"
+#include "harness/environments/linux/run_program.hpp"
+#include "harness/environments/linux/try_apart.hpp"
 #include "harness/registry/image_versions.hpp"
 #include "harness/registry/registry.hpp"
 

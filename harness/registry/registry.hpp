@@ -12,7 +12,7 @@
 
 #include "harness/core/checker.hpp"
 #include "harness/core/errors.hpp"
-#include "harness/environments/local/obstacle.hpp"
+#include "harness/environments/linux/obstacle.hpp"
 #include "harness/plan/environment_traits.hpp"
 #include "harness/plan/plan.hpp"
 #include "harness/plan/swarm.hpp"

@@ -11,7 +11,7 @@
 
 #include "harness/core/tools/utf8.hpp"
 #include "harness/environments/compose/compose_file.hpp"
-#include "harness/environments/local/guardian.hpp"
+#include "harness/environments/linux/guardian.hpp"
 #include "harness/registry/target_folders.hpp"
 #include "harness/registry/template_target.hpp"
 #include "targets/folder/roles.hpp"

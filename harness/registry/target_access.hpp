@@ -1,7 +1,7 @@
 // Which folders of this machine a target has its sources in, and which it may change.
 #pragma once
 
-#include "harness/environments/local/host_folders.hpp"
+#include "harness/environments/linux/host_folders.hpp"
 #include "harness/plan/plan.hpp"
 
 namespace faultline {

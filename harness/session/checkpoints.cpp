@@ -9,7 +9,7 @@
 
 #include "harness/core/tools/stable_hash.hpp"
 #include "harness/core/tools/utf8.hpp"
-#include "harness/environments/local/memory_limit.hpp"
+#include "harness/environments/linux/memory_limit.hpp"
 #include "harness/environments/virtual/checkpoints/shelf.hpp"
 #include "harness/registry/registry.hpp"
 

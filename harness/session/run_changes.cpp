@@ -19,7 +19,7 @@
 #include "harness/core/tools/file_descriptor.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/environments/images/digest.hpp"
-#include "harness/environments/local/find_program.hpp"
+#include "harness/environments/linux/find_program.hpp"
 #include "harness/session/recorded_run.hpp"
 #include "harness/session/stored_target.hpp"
 #include "harness/session/version.hpp"

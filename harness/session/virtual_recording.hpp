@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "harness/environments/local/finding.hpp"
+#include "harness/environments/linux/finding.hpp"
 #include "harness/registry/registry.hpp"
 #include "harness/store/run_directory.hpp"
 

@@ -10,9 +10,9 @@
 #include "harness/core/tools/assertion_files.hpp"
 #include "harness/core/tools/own_command.hpp"
 #include "harness/core/tools/shell_wrapper.hpp"
-#include "harness/environments/local/find_program.hpp"
-#include "harness/environments/local/run_program.hpp"
-#include "harness/environments/local/start_process.hpp"
+#include "harness/environments/linux/find_program.hpp"
+#include "harness/environments/linux/run_program.hpp"
+#include "harness/environments/linux/start_process.hpp"
 
 namespace faultline::etcd {
 namespace {

@@ -8,7 +8,7 @@
 
 #include "harness/core/environment.hpp"
 #include "harness/core/result.hpp"
-#include "harness/environments/local/obstacle.hpp"
+#include "harness/environments/linux/obstacle.hpp"
 #include "targets/etcd/etcd_options.hpp"
 
 namespace faultline::etcd {

@@ -16,8 +16,8 @@
 
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/utf8.hpp"
-#include "harness/environments/local/file_descriptor.hpp"
-#include "harness/environments/local/run_program.hpp"
+#include "harness/environments/linux/file_descriptor.hpp"
+#include "harness/environments/linux/run_program.hpp"
 #include "harness/json/json_value.hpp"
 
 namespace faultline {

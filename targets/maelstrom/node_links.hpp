@@ -11,7 +11,7 @@
 #include <string_view>
 
 #include "harness/core/clock.hpp"
-#include "harness/environments/local/stream_power.hpp"
+#include "harness/environments/linux/stream_power.hpp"
 
 namespace faultline::maelstrom {
 

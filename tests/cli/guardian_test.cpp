@@ -1,5 +1,5 @@
 // The guardian, as the controller uses it, with the real program.
-#include "harness/environments/local/guardian.hpp"
+#include "harness/environments/linux/guardian.hpp"
 
 #include <fcntl.h>
 #include <gmock/gmock.h>
@@ -12,7 +12,7 @@
 #include <fstream>
 #include <thread>
 
-#include "harness/environments/local/addresses.hpp"
+#include "harness/environments/linux/addresses.hpp"
 #include "tests/cli/program.hpp"
 #include "tests/paths.hpp"
 

@@ -6,7 +6,7 @@
 #include <stdexcept>
 #include <thread>
 
-#include "harness/environments/local/boost_process.hpp"
+#include "harness/environments/linux/boost_process.hpp"
 #include "tests/paths.hpp"
 
 namespace faultline {

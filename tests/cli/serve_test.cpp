@@ -14,7 +14,7 @@
 #include <string>
 #include <thread>
 
-#include "harness/environments/local/boost_process.hpp"
+#include "harness/environments/linux/boost_process.hpp"
 #include "tests/cli/program.hpp"
 #include "tests/paths.hpp"
 

@@ -85,7 +85,7 @@ set_tests_properties(target_folders PROPERTIES LABELS integration TIMEOUT 900 CO
                      ENVIRONMENT FAULTLINE=$<TARGET_FILE:faultline>)
 # Real processes; skipped without a local environment, or where etcd is not installed.
 faultline_test(target_processes_test LABEL integration SOURCES
-  ../harness/environments/local/guarded_main.cpp
+  ../harness/environments/linux/guarded_main.cpp
   etcd/loopback_environment.cpp
   etcd/real_etcd_test.cpp
   etcd/real_operator_test.cpp

@@ -21,7 +21,8 @@ constexpr std::size_t kMaxColumns = 100;
 constexpr std::size_t kMaxFileLines = 400;
 constexpr std::size_t kMaxFunctionLines = 70;
 
-// Which folders a folder may include, besides itself and harness/core.
+// Which folders a folder may include, besides itself and harness/core. The first entry that fits a
+// file counts.
 struct Layer {
   std::string_view folder;
   std::vector<std::string_view> may_include;
@@ -31,6 +32,7 @@ const std::array kLayers = {
     Layer{"harness/json", {}},
     Layer{"harness/generators", {}},
     Layer{"harness/yaml", {}},
+    Layer{"harness/environments/linux", {}},
     Layer{"harness/environments", {"harness/yaml"}},
     Layer{"harness/store", {"harness/json"}},
     Layer{"harness/import", {"harness/json", "harness/store", "harness/verdict", "checkers"}},

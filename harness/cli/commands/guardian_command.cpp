@@ -5,7 +5,7 @@
 #include "harness/cli/commands.hpp"
 #include "harness/cli/flag_values.hpp"
 #include "harness/core/node_numbering.hpp"
-#include "harness/environments/local/guardian.hpp"
+#include "harness/environments/linux/guardian.hpp"
 
 namespace faultline::cli {
 

@@ -10,7 +10,7 @@
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/stable_hash.hpp"
 #include "harness/core/tools/utf8.hpp"
-#include "harness/environments/local/find_program.hpp"
+#include "harness/environments/linux/find_program.hpp"
 #include "harness/environments/virtual/code/program_file.hpp"
 #include "harness/environments/virtual/command/command_variables.hpp"
 #include "harness/session/judge.hpp"

@@ -9,7 +9,7 @@
 #include <cstddef>
 #include <thread>
 
-#include "harness/environments/local/system_failure.hpp"
+#include "harness/environments/linux/system_failure.hpp"
 
 namespace faultline::containers {
 namespace {

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "harness/core/result.hpp"
-#include "harness/environments/local/file_descriptor.hpp"
+#include "harness/environments/linux/file_descriptor.hpp"
 
 namespace faultline::containers {
 

@@ -14,9 +14,9 @@
 #include "harness/core/tools/run_command.hpp"
 #include "harness/core/tools/run_loop.hpp"
 #include "harness/environments/containers/claim.hpp"
-#include "harness/environments/local/find_program.hpp"
-#include "harness/environments/local/run_program.hpp"
-#include "harness/environments/local/system_failure.hpp"
+#include "harness/environments/linux/find_program.hpp"
+#include "harness/environments/linux/run_program.hpp"
+#include "harness/environments/linux/system_failure.hpp"
 #include "harness/environments/remote/own_address.hpp"
 #include "harness/environments/remote/packet_delay.hpp"
 

@@ -21,8 +21,8 @@
 #include "harness/environments/containers/restoration.hpp"
 #include "harness/environments/containers/selection.hpp"
 #include "harness/environments/containers/timed_log.hpp"
-#include "harness/environments/local/processor_waits.hpp"
-#include "harness/environments/local/program_starter.hpp"
+#include "harness/environments/linux/processor_waits.hpp"
+#include "harness/environments/linux/program_starter.hpp"
 #include "harness/environments/remote/changes.hpp"
 #include "harness/environments/remote/links.hpp"
 

@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
-#include "harness/environments/local/run_program.hpp"
+#include "harness/environments/linux/run_program.hpp"
 #include "harness/environments/remote/packet_delay.hpp"
 
 namespace faultline::containers {

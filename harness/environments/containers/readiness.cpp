@@ -5,7 +5,7 @@
 
 #include "harness/environments/containers/entrance.hpp"
 #include "harness/environments/containers/selection.hpp"
-#include "harness/environments/local/find_program.hpp"
+#include "harness/environments/linux/find_program.hpp"
 
 namespace faultline::containers {
 namespace {

@@ -1,7 +1,7 @@
 // What this machine has for --env containers. Only looks.
 #pragma once
 
-#include "harness/environments/local/finding.hpp"
+#include "harness/environments/linux/finding.hpp"
 
 namespace faultline::containers {
 

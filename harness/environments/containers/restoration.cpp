@@ -12,7 +12,7 @@
 
 #include "harness/environments/containers/copy.hpp"
 #include "harness/environments/containers/selection.hpp"
-#include "harness/environments/local/run_program.hpp"
+#include "harness/environments/linux/run_program.hpp"
 
 namespace faultline::containers {
 namespace {

@@ -12,8 +12,8 @@
 #include <system_error>
 #include <utility>
 
-#include "harness/environments/local/find_program.hpp"
-#include "harness/environments/local/run_program.hpp"
+#include "harness/environments/linux/find_program.hpp"
+#include "harness/environments/linux/run_program.hpp"
 
 namespace faultline::containers {
 namespace {

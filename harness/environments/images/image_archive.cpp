@@ -11,7 +11,7 @@
 #include "harness/core/tools/utf8.hpp"
 #include "harness/environments/images/configuration.hpp"
 #include "harness/environments/images/digest.hpp"
-#include "harness/environments/local/system_failure.hpp"
+#include "harness/environments/linux/system_failure.hpp"
 
 namespace faultline::images {
 

@@ -10,7 +10,7 @@
 #include "harness/environments/images/configuration.hpp"
 #include "harness/environments/images/digest.hpp"
 #include "harness/environments/images/root_builder.hpp"
-#include "harness/environments/local/system_failure.hpp"
+#include "harness/environments/linux/system_failure.hpp"
 
 namespace faultline::images {
 

@@ -13,8 +13,8 @@
 #include "harness/environments/images/digest.hpp"
 #include "harness/environments/images/image_cache.hpp"
 #include "harness/environments/images/image_name.hpp"
-#include "harness/environments/local/find_program.hpp"
-#include "harness/environments/local/run_program.hpp"
+#include "harness/environments/linux/find_program.hpp"
+#include "harness/environments/linux/run_program.hpp"
 
 namespace faultline::images {
 

@@ -18,7 +18,7 @@
 
 #include "harness/core/result.hpp"
 #include "harness/core/time.hpp"
-#include "harness/environments/local/file_descriptor.hpp"
+#include "harness/environments/linux/file_descriptor.hpp"
 
 namespace faultline::local {
 

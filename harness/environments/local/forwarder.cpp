@@ -10,7 +10,7 @@
 #include <cerrno>
 #include <ctime>
 
-#include "harness/environments/local/addresses.hpp"
+#include "harness/environments/linux/addresses.hpp"
 #include "harness/environments/local/packet.hpp"
 
 namespace faultline::local {

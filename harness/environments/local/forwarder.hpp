@@ -16,9 +16,9 @@
 #include "harness/core/rng.hpp"
 #include "harness/core/time.hpp"
 #include "harness/environments/impaired_link.hpp"
+#include "harness/environments/linux/network_namespace.hpp"
 #include "harness/environments/local/capture.hpp"
 #include "harness/environments/local/held_packets.hpp"
-#include "harness/environments/local/network_namespace.hpp"
 
 namespace faultline::local {
 

@@ -13,7 +13,7 @@
 #include "harness/core/tools/log_note.hpp"
 #include "harness/core/tools/run_loop.hpp"
 #include "harness/core/tools/shell_wrapper.hpp"
-#include "harness/environments/local/addresses.hpp"
+#include "harness/environments/linux/addresses.hpp"
 
 namespace faultline::local {
 namespace {

@@ -22,12 +22,12 @@
 #include "harness/core/rng.hpp"
 #include "harness/core/termination_power.hpp"
 #include "harness/core/tools/real_clock.hpp"
-#include "harness/environments/local/guardian.hpp"
-#include "harness/environments/local/node_logs.hpp"
+#include "harness/environments/linux/guardian.hpp"
+#include "harness/environments/linux/node_logs.hpp"
+#include "harness/environments/linux/processor_waits.hpp"
+#include "harness/environments/linux/program_starter.hpp"
+#include "harness/environments/linux/stream_power.hpp"
 #include "harness/environments/local/own_nodes.hpp"
-#include "harness/environments/local/processor_waits.hpp"
-#include "harness/environments/local/program_starter.hpp"
-#include "harness/environments/local/stream_power.hpp"
 #include "harness/environments/local/switch.hpp"
 
 namespace faultline::local {

@@ -14,11 +14,11 @@
 #include <fstream>
 #include <utility>
 
-#include "harness/environments/local/addresses.hpp"
-#include "harness/environments/local/file_descriptor.hpp"
-#include "harness/environments/local/guardian.hpp"
-#include "harness/environments/local/own_namespaces.hpp"
-#include "harness/environments/local/try_apart.hpp"
+#include "harness/environments/linux/addresses.hpp"
+#include "harness/environments/linux/file_descriptor.hpp"
+#include "harness/environments/linux/guardian.hpp"
+#include "harness/environments/linux/own_namespaces.hpp"
+#include "harness/environments/linux/try_apart.hpp"
 
 namespace faultline::local {
 namespace {

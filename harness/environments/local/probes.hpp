@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "harness/environments/local/finding.hpp"
-#include "harness/environments/local/network_namespace.hpp"
+#include "harness/environments/linux/finding.hpp"
+#include "harness/environments/linux/network_namespace.hpp"
 
 namespace faultline::local {
 

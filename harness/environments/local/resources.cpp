@@ -16,7 +16,7 @@
 #include <optional>
 #include <string>
 
-#include "harness/environments/local/memory_limit.hpp"
+#include "harness/environments/linux/memory_limit.hpp"
 
 namespace faultline::local {
 namespace {

@@ -4,7 +4,7 @@
 #include <filesystem>
 #include <vector>
 
-#include "harness/environments/local/finding.hpp"
+#include "harness/environments/linux/finding.hpp"
 
 namespace faultline::local {
 

@@ -17,7 +17,7 @@
 
 #include "harness/core/node.hpp"
 #include "harness/core/result.hpp"
-#include "harness/environments/local/file_descriptor.hpp"
+#include "harness/environments/linux/file_descriptor.hpp"
 
 namespace faultline::local {
 

@@ -6,7 +6,7 @@
 
 #include <array>
 
-#include "harness/environments/local/file_descriptor.hpp"
+#include "harness/environments/linux/file_descriptor.hpp"
 
 namespace faultline::remote {
 

@@ -19,7 +19,7 @@
 #include <vector>
 
 #include "harness/core/clock.hpp"
-#include "harness/environments/local/file_descriptor.hpp"
+#include "harness/environments/linux/file_descriptor.hpp"
 #include "harness/environments/ssh/channel.hpp"
 #include "harness/environments/ssh/login.hpp"
 #include "harness/environments/ssh/order.hpp"

@@ -6,7 +6,7 @@
 #include <array>
 #include <utility>
 
-#include "harness/environments/local/system_failure.hpp"
+#include "harness/environments/linux/system_failure.hpp"
 #include "harness/environments/ssh/remote_words.hpp"
 
 namespace faultline::ssh {

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "harness/core/environment.hpp"
-#include "harness/environments/local/file_descriptor.hpp"
+#include "harness/environments/linux/file_descriptor.hpp"
 #include "harness/environments/ssh/connection.hpp"
 
 namespace faultline::ssh {

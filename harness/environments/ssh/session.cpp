@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "harness/core/tools/own_command.hpp"
-#include "harness/environments/local/find_program.hpp"
+#include "harness/environments/linux/find_program.hpp"
 #include "harness/environments/ssh/tcp_connect.hpp"
 
 namespace faultline::ssh {

@@ -17,7 +17,7 @@
 #include "harness/core/tools/all_of.hpp"
 #include "harness/core/tools/log_note.hpp"
 #include "harness/core/tools/run_loop.hpp"
-#include "harness/environments/local/system_failure.hpp"
+#include "harness/environments/linux/system_failure.hpp"
 #include "harness/environments/remote/own_address.hpp"
 #include "harness/environments/remote/packet_delay.hpp"
 #include "harness/environments/ssh/own_program.hpp"

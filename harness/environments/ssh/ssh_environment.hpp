@@ -14,9 +14,9 @@
 
 #include "harness/core/environment.hpp"
 #include "harness/core/tools/real_clock.hpp"
-#include "harness/environments/local/limited_log.hpp"
+#include "harness/environments/linux/limited_log.hpp"
+#include "harness/environments/linux/program_starter.hpp"
 #include "harness/environments/local/own_nodes.hpp"
-#include "harness/environments/local/program_starter.hpp"
 #include "harness/environments/remote/changes.hpp"
 #include "harness/environments/remote/links.hpp"
 #include "harness/environments/ssh/machine.hpp"

@@ -4,7 +4,7 @@
 #include <string>
 
 #include "harness/core/result.hpp"
-#include "harness/environments/local/file_descriptor.hpp"
+#include "harness/environments/linux/file_descriptor.hpp"
 
 namespace faultline::ssh {
 

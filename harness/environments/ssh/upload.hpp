@@ -8,7 +8,7 @@
 #include <optional>
 #include <string>
 
-#include "harness/environments/local/file_descriptor.hpp"
+#include "harness/environments/linux/file_descriptor.hpp"
 #include "harness/environments/ssh/order.hpp"
 
 namespace faultline::ssh {

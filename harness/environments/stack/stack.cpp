@@ -11,7 +11,7 @@
 #include "harness/core/tools/utf8.hpp"
 #include "harness/environments/images/image_name.hpp"
 #include "harness/environments/images/signal_name.hpp"
-#include "harness/environments/local/addresses.hpp"
+#include "harness/environments/linux/addresses.hpp"
 
 namespace faultline::stack {
 namespace {

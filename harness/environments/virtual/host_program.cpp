@@ -8,8 +8,8 @@
 #include <filesystem>
 
 #include "harness/core/tools/assertion_files.hpp"
-#include "harness/environments/local/find_program.hpp"
-#include "harness/environments/local/guardian.hpp"
+#include "harness/environments/linux/find_program.hpp"
+#include "harness/environments/linux/guardian.hpp"
 #include "harness/environments/virtual/network/stream.hpp"
 #include "harness/environments/virtual/virtual_run.hpp"
 #include "harness/environments/virtual/world_folders.hpp"

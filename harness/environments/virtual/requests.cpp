@@ -3,7 +3,7 @@
 #include <unistd.h>
 
 #include "harness/core/environment.hpp"
-#include "harness/environments/local/system_failure.hpp"
+#include "harness/environments/linux/system_failure.hpp"
 #include "harness/environments/virtual/calls/calls.hpp"
 
 namespace faultline::virtual_time {

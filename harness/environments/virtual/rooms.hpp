@@ -15,7 +15,7 @@
 #include <utility>
 #include <vector>
 
-#include "harness/environments/local/file_view.hpp"
+#include "harness/environments/linux/file_view.hpp"
 #include "harness/environments/sim/network.hpp"
 #include "harness/environments/virtual/calls/futexes.hpp"
 #include "harness/environments/virtual/debugging/log_times.hpp"

@@ -12,7 +12,7 @@
 #include <string_view>
 #include <vector>
 
-#include "harness/environments/local/error_stream.hpp"
+#include "harness/environments/linux/error_stream.hpp"
 #include "harness/environments/virtual/checkpoints/keeper.hpp"
 #include "harness/environments/virtual/supervisor.hpp"
 

@@ -26,9 +26,9 @@
 #include "harness/core/termination_power.hpp"
 #include "harness/core/thread_power.hpp"
 #include "harness/core/tools/real_clock.hpp"
-#include "harness/environments/local/node_logs.hpp"
+#include "harness/environments/linux/node_logs.hpp"
+#include "harness/environments/linux/stream_power.hpp"
 #include "harness/environments/local/own_nodes.hpp"
-#include "harness/environments/local/stream_power.hpp"
 #include "harness/environments/virtual/command/command_requests.hpp"
 #include "harness/environments/virtual/holds/hold_requests.hpp"
 

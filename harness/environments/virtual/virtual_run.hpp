@@ -15,7 +15,7 @@
 #include "harness/core/node.hpp"
 #include "harness/core/result.hpp"
 #include "harness/core/time.hpp"
-#include "harness/environments/local/host_folders.hpp"
+#include "harness/environments/linux/host_folders.hpp"
 #include "harness/environments/stack/stack.hpp"
 #include "harness/environments/virtual/checkpoints/shelf.hpp"
 #include "harness/environments/virtual/disk/power_failure.hpp"

@@ -18,9 +18,9 @@
 #include <utility>
 
 #include "harness/core/errors.hpp"
-#include "harness/environments/local/guardian.hpp"
-#include "harness/environments/local/network_interface.hpp"
-#include "harness/environments/local/system_failure.hpp"
+#include "harness/environments/linux/guardian.hpp"
+#include "harness/environments/linux/network_interface.hpp"
+#include "harness/environments/linux/system_failure.hpp"
 #include "harness/environments/virtual/checkpoints/must.hpp"
 #include "harness/environments/virtual/files/host_files.hpp"
 #include "harness/environments/virtual/virtual_run.hpp"

@@ -9,8 +9,8 @@
 
 #include "harness/core/result.hpp"
 #include "harness/core/tools/file_descriptor.hpp"
-#include "harness/environments/local/file_view.hpp"
-#include "harness/environments/local/own_namespaces.hpp"
+#include "harness/environments/linux/file_view.hpp"
+#include "harness/environments/linux/own_namespaces.hpp"
 #include "harness/environments/virtual/processes/process.hpp"
 
 namespace faultline::virtual_time {

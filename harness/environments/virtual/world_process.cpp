@@ -16,9 +16,9 @@
 #include <utility>
 
 #include "harness/core/errors.hpp"
-#include "harness/environments/local/guardian.hpp"
-#include "harness/environments/local/start_process.hpp"
-#include "harness/environments/local/system_failure.hpp"
+#include "harness/environments/linux/guardian.hpp"
+#include "harness/environments/linux/start_process.hpp"
+#include "harness/environments/linux/system_failure.hpp"
 #include "harness/environments/virtual/debugging/standstill_files.hpp"
 #include "harness/environments/virtual/files/python_caches.hpp"
 #include "harness/environments/virtual/service.hpp"

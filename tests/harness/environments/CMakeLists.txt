@@ -3,18 +3,18 @@ faultline_test(environments_test LABEL unit SOURCES
   containers/container_test.cpp
   containers/copy_test.cpp
   containers/entrance_test.cpp
+  linux/channel_test.cpp
+  linux/memory_limit_test.cpp
+  linux/node_logs_test.cpp
+  linux/processor_waits_test.cpp
+  linux/run_program_test.cpp
+  linux/try_apart_test.cpp
   local/capture_test.cpp
-  local/channel_test.cpp
   local/frame_test.cpp
   local/held_packets_test.cpp
   local/impaired_link_test.cpp
-  local/memory_limit_test.cpp
-  local/node_logs_test.cpp
   local/packet_test.cpp
   local/pcap_file.cpp
-  local/processor_waits_test.cpp
-  local/run_program_test.cpp
-  local/try_apart_test.cpp
   local/write_ahead_log_test.cpp
   remote/changes_test.cpp
   remote/links_test.cpp
@@ -44,11 +44,11 @@ faultline_library(faultline_local_tests COLD SOURCES
 
 # Real namespaces, sockets and processes; skipped where the kernel lacks them.
 faultline_test(local_environment_test LABEL integration SOURCES
-  local/guarded_main.cpp
-  local/network_namespace_test.cpp
+  linux/guarded_main.cpp
+  linux/network_namespace_test.cpp
+  linux/program_test.cpp
   local/node_connection_test.cpp
   local/node_host_test.cpp
-  local/program_test.cpp
   local/raft_cluster_test.cpp
   local/switch_capture_test.cpp
   local/switch_forwarder_test.cpp
@@ -60,7 +60,7 @@ faultline_library(faultline_ssh_tests COLD SOURCES ssh/ssh_server.cpp LINK fault
 
 # Most need an sshd, on the loopback interface or (as root) in namespaces, and are skipped without.
 faultline_test(ssh_environment_test LABEL integration SOURCES
-  local/guarded_main.cpp
+  linux/guarded_main.cpp
   ssh/connection_test.cpp
   ssh/hand_test.cpp
   ssh/login_test.cpp

@@ -9,7 +9,7 @@
 #include <span>
 #include <stdexcept>
 
-#include "harness/environments/local/channel.hpp"
+#include "harness/environments/linux/channel.hpp"
 #include "harness/environments/virtual/checkpoints/must.hpp"
 
 namespace faultline::virtual_time {

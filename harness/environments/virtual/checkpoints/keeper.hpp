@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "harness/core/checkpoint_power.hpp"
-#include "harness/environments/local/channel.hpp"
+#include "harness/environments/linux/channel.hpp"
 #include "harness/environments/virtual/supervisor.hpp"
 
 namespace faultline::virtual_time {

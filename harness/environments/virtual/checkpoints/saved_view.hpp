@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "harness/core/tools/file_descriptor.hpp"
-#include "harness/environments/local/file_view.hpp"
+#include "harness/environments/linux/file_view.hpp"
 #include "harness/environments/virtual/checkpoints/regions.hpp"
 
 namespace faultline::virtual_time {

@@ -14,7 +14,7 @@
 #include <utility>
 
 #include "harness/core/tools/stable_hash.hpp"
-#include "harness/environments/local/channel.hpp"
+#include "harness/environments/linux/channel.hpp"
 
 namespace faultline::virtual_time {
 namespace {

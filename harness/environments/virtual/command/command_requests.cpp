@@ -6,7 +6,7 @@
 #include <boost/asio/this_coro.hpp>
 
 #include "harness/core/environment.hpp"
-#include "harness/environments/local/pipe.hpp"
+#include "harness/environments/linux/pipe.hpp"
 #include "harness/environments/virtual/requests.hpp"
 #include "harness/environments/virtual/supervisor.hpp"
 #include "harness/environments/virtual/virtual_run.hpp"

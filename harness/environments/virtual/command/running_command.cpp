@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "harness/core/tools/utf8.hpp"
-#include "harness/environments/local/system_failure.hpp"
+#include "harness/environments/linux/system_failure.hpp"
 #include "harness/environments/virtual/command/command_streams.hpp"
 #include "harness/environments/virtual/command/command_variables.hpp"
 #include "harness/environments/virtual/supervisor.hpp"

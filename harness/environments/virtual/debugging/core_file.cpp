@@ -15,8 +15,8 @@
 #include <string_view>
 #include <vector>
 
-#include "harness/environments/local/file_descriptor.hpp"
-#include "harness/environments/local/system_failure.hpp"
+#include "harness/environments/linux/file_descriptor.hpp"
+#include "harness/environments/linux/system_failure.hpp"
 
 namespace faultline::virtual_time {
 namespace {

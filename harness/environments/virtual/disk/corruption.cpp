@@ -7,7 +7,7 @@
 #include <algorithm>
 #include <iterator>
 
-#include "harness/environments/local/file_descriptor.hpp"
+#include "harness/environments/linux/file_descriptor.hpp"
 
 namespace faultline::virtual_time {
 

@@ -18,7 +18,7 @@
 
 #include "harness/core/disk_power.hpp"
 #include "harness/core/node.hpp"
-#include "harness/environments/local/file_descriptor.hpp"
+#include "harness/environments/linux/file_descriptor.hpp"
 #include "harness/environments/virtual/disk/cached_file.hpp"
 #include "harness/environments/virtual/disk/disk_space.hpp"
 #include "harness/environments/virtual/disk/journal.hpp"

@@ -3,7 +3,7 @@
 // is stopped at a system call and notices nothing. One thread.
 #pragma once
 
-#include "harness/environments/local/file_descriptor.hpp"
+#include "harness/environments/linux/file_descriptor.hpp"
 #include "harness/environments/virtual/processes/tracee.hpp"
 
 namespace faultline::virtual_time {

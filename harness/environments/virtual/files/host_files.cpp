@@ -4,7 +4,7 @@
 
 #include <fstream>
 
-#include "harness/environments/local/addresses.hpp"
+#include "harness/environments/linux/addresses.hpp"
 
 namespace faultline::virtual_time {
 namespace {

@@ -8,7 +8,7 @@
 #include <cstdlib>
 #include <filesystem>
 
-#include "harness/environments/local/own_namespaces.hpp"
+#include "harness/environments/linux/own_namespaces.hpp"
 #include "harness/environments/virtual/roots/host_root.hpp"
 #include "harness/environments/virtual/world_folders.hpp"
 

@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "harness/environments/local/file_descriptor.hpp"
+#include "harness/environments/linux/file_descriptor.hpp"
 #include "harness/environments/virtual/files/file.hpp"
 
 namespace faultline::virtual_time {

@@ -12,7 +12,7 @@
 #include <iterator>
 #include <utility>
 
-#include "harness/environments/local/addresses.hpp"
+#include "harness/environments/linux/addresses.hpp"
 #include "harness/environments/virtual/debugging/message_text.hpp"
 
 namespace faultline::virtual_time {

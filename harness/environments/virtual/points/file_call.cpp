@@ -12,7 +12,7 @@
 #include <filesystem>
 
 #include "harness/core/point_table.hpp"
-#include "harness/environments/local/guardian.hpp"
+#include "harness/environments/linux/guardian.hpp"
 #include "harness/environments/virtual/calls/calls.hpp"
 #include "harness/environments/virtual/calls/changes.hpp"
 #include "harness/environments/virtual/virtual_run.hpp"

@@ -20,8 +20,8 @@
 #include <string_view>
 
 #include "harness/core/tools/utf8.hpp"
-#include "harness/environments/local/pipe.hpp"
-#include "harness/environments/local/system_failure.hpp"
+#include "harness/environments/linux/pipe.hpp"
+#include "harness/environments/linux/system_failure.hpp"
 #include "harness/environments/virtual/calls/calls.hpp"
 #include "harness/environments/virtual/supervisor.hpp"
 #include "harness/environments/virtual/world_folders.hpp"

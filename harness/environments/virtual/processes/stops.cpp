@@ -18,7 +18,7 @@
 #include <utility>
 
 #include "harness/core/tools/utf8.hpp"
-#include "harness/environments/local/start_process.hpp"
+#include "harness/environments/linux/start_process.hpp"
 #include "harness/environments/virtual/calls/calls.hpp"
 #include "harness/environments/virtual/checkpoints/process_numbers.hpp"
 #include "harness/environments/virtual/loading/answer_code.hpp"

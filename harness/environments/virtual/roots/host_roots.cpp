@@ -10,7 +10,7 @@
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/environments/images/rooted_path.hpp"
-#include "harness/environments/local/guardian.hpp"
+#include "harness/environments/linux/guardian.hpp"
 #include "harness/environments/stack/copy_tree.hpp"
 #include "harness/environments/virtual/files/host_files.hpp"
 #include "harness/environments/virtual/virtual_run.hpp"

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/environments/local/file_view.hpp"
+#include "harness/environments/linux/file_view.hpp"
 #include "harness/environments/stack/stack.hpp"
 #include "harness/environments/virtual/roots/host_root.hpp"
 

@@ -5,7 +5,7 @@
 
 #include <algorithm>
 
-#include "harness/environments/local/run_program.hpp"
+#include "harness/environments/linux/run_program.hpp"
 
 namespace faultline::containers {
 namespace {

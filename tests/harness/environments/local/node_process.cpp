@@ -17,7 +17,7 @@
 #include <stdexcept>
 #include <utility>
 
-#include "harness/environments/local/file_descriptor.hpp"
+#include "harness/environments/linux/file_descriptor.hpp"
 #include "tests/scratch_directory.hpp"
 
 namespace faultline::local {

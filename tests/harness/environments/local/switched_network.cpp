@@ -20,7 +20,7 @@
 #include <thread>
 #include <utility>
 
-#include "harness/environments/local/addresses.hpp"
+#include "harness/environments/linux/addresses.hpp"
 
 namespace faultline::local {
 namespace {

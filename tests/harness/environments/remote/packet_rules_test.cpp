@@ -3,8 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "harness/environments/local/find_program.hpp"
-#include "harness/environments/local/run_program.hpp"
+#include "harness/environments/linux/find_program.hpp"
+#include "harness/environments/linux/run_program.hpp"
 #include "harness/environments/remote/packet_delay.hpp"
 
 namespace faultline::remote {

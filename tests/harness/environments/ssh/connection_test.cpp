@@ -16,7 +16,7 @@
 #include <memory>
 
 #include "harness/core/tools/all_of.hpp"
-#include "harness/environments/local/try_apart.hpp"
+#include "harness/environments/linux/try_apart.hpp"
 #include "harness/environments/ssh/remote_program.hpp"
 #include "tests/harness/environments/ssh/server_test.hpp"
 

@@ -12,7 +12,7 @@
 #include <thread>
 #include <vector>
 
-#include "harness/environments/local/run_program.hpp"
+#include "harness/environments/linux/run_program.hpp"
 #include "tests/scratch_directory.hpp"
 
 namespace faultline::ssh {

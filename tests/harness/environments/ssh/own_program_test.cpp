@@ -6,7 +6,7 @@
 #include <filesystem>
 
 #include "harness/core/errors.hpp"
-#include "harness/environments/local/run_program.hpp"
+#include "harness/environments/linux/run_program.hpp"
 #include "tests/scratch_directory.hpp"
 
 namespace faultline::ssh {

@@ -2,8 +2,8 @@
 
 #include <gtest/gtest.h>
 
-#include "harness/environments/local/find_program.hpp"
-#include "harness/environments/local/run_program.hpp"
+#include "harness/environments/linux/find_program.hpp"
+#include "harness/environments/linux/run_program.hpp"
 #include "tests/leave_out.hpp"
 
 namespace faultline::ssh {

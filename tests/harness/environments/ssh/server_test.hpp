@@ -18,7 +18,7 @@
 
 #include "harness/core/tools/real_clock.hpp"
 #include "harness/core/tools/run_loop.hpp"
-#include "harness/environments/local/run_program.hpp"
+#include "harness/environments/linux/run_program.hpp"
 #include "harness/environments/ssh/connection.hpp"
 #include "tests/harness/environments/ssh/ssh_server.hpp"
 

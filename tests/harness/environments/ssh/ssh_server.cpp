@@ -18,8 +18,8 @@
 #include <thread>
 #include <vector>
 
-#include "harness/environments/local/find_program.hpp"
-#include "harness/environments/local/run_program.hpp"
+#include "harness/environments/linux/find_program.hpp"
+#include "harness/environments/linux/run_program.hpp"
 
 namespace faultline::ssh {
 namespace {

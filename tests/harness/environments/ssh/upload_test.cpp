@@ -9,7 +9,7 @@
 #include <optional>
 #include <string>
 
-#include "harness/environments/local/file_descriptor.hpp"
+#include "harness/environments/linux/file_descriptor.hpp"
 #include "tests/harness/environments/ssh/server_test.hpp"
 
 namespace faultline::ssh::upload_test {
