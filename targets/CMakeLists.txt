@@ -1,13 +1,15 @@
 # What targets share: bugs and settings, administration, the key-value application and its client.
 faultline_library(faultline_target_parts
   SOURCES
-    admin.cpp
-    early_death.cpp
-    folder/checked_json.cpp
-    hosted_cluster.cpp
-    hosted_versions.cpp
-    inspection.cpp
-    known_bugs.cpp
+    engine/admin.cpp
+    engine/early_death.cpp
+    engine/folder/checked_json.cpp
+    engine/hosted_cluster.cpp
+    engine/hosted_versions.cpp
+    engine/inspection.cpp
+    engine/known_bugs.cpp
+    engine/led_cluster.cpp
+    engine/setting.cpp
     kv/bytes.cpp
     kv/command.cpp
     kv/function.cpp
@@ -24,24 +26,22 @@ faultline_library(faultline_target_parts
     kv/state_log.cpp
     kv/store.cpp
     kv/translation.cpp
-    led_cluster.cpp
-    setting.cpp
   LINK faultline_core faultline_json)
 
 # Requests to nodes that speak HTTP.
-faultline_library(faultline_http COLD SOURCES http_connection.cpp LINK faultline_core)
+faultline_library(faultline_http COLD SOURCES engine/http_connection.cpp LINK faultline_core)
 
 # Where the versions of real programs come from.
 set(FAULTLINE_INSTALL_SCRIPT ${CMAKE_CURRENT_BINARY_DIR}/install_script.cpp)
 set(embed ${PROJECT_SOURCE_DIR}/cmake/embed.cmake)
-set(script ${CMAKE_CURRENT_SOURCE_DIR}/install_programs.sh)
+set(script ${CMAKE_CURRENT_SOURCE_DIR}/engine/install_programs.sh)
 add_custom_command(OUTPUT ${FAULTLINE_INSTALL_SCRIPT}
   COMMAND ${CMAKE_COMMAND} -DOUTPUT=${FAULTLINE_INSTALL_SCRIPT} -DNAMESPACE=faultline
     -DTEXTS=kInstallScript=${script} -P ${embed}
   DEPENDS ${script} ${embed} VERBATIM)
 faultline_library(faultline_versions COLD SOURCES
-  programs.cpp
-  version_source.cpp
+  engine/programs.cpp
+  engine/version_source.cpp
   ${FAULTLINE_INSTALL_SCRIPT}
   LINK faultline_environments)
 
@@ -100,40 +100,40 @@ faultline_library(faultline_dynamo
 # Systems that are a folder, not C++.
 faultline_library(faultline_folder COLD
   SOURCES
-    folder/asking.cpp
-    folder/client_description.cpp
-    folder/command_client.cpp
-    folder/contents.cpp
-    folder/description.cpp
-    folder/description_parts.cpp
-    folder/fault_commands.cpp
-    folder/fault_description.cpp
-    folder/folder_target.cpp
-    folder/http_client.cpp
-    folder/http_description.cpp
-    folder/http_outcome.cpp
-    folder/image_description.cpp
-    folder/known_bugs_file.cpp
-    folder/leadership.cpp
-    folder/line_client.cpp
-    folder/line_protocol.cpp
-    folder/members.cpp
-    folder/missing_packages.cpp
-    folder/node_description.cpp
-    folder/ok_value.cpp
-    folder/places.cpp
-    folder/preparation.cpp
-    folder/question_clients.cpp
-    folder/readiness.cpp
-    folder/roles.cpp
-    folder/port_probe.cpp
-    folder/program_checker.cpp
-    folder/stated_description.cpp
-    folder/store_value.cpp
-    folder/template.cpp
-    folder/unfilled_placeholders.cpp
-    folder/value_text.cpp
-    folder/versions_description.cpp
+    engine/folder/asking.cpp
+    engine/folder/client_description.cpp
+    engine/folder/command_client.cpp
+    engine/folder/contents.cpp
+    engine/folder/description.cpp
+    engine/folder/description_parts.cpp
+    engine/folder/fault_commands.cpp
+    engine/folder/fault_description.cpp
+    engine/folder/folder_target.cpp
+    engine/folder/http_client.cpp
+    engine/folder/http_description.cpp
+    engine/folder/http_outcome.cpp
+    engine/folder/image_description.cpp
+    engine/folder/known_bugs_file.cpp
+    engine/folder/leadership.cpp
+    engine/folder/line_client.cpp
+    engine/folder/line_protocol.cpp
+    engine/folder/members.cpp
+    engine/folder/missing_packages.cpp
+    engine/folder/node_description.cpp
+    engine/folder/ok_value.cpp
+    engine/folder/places.cpp
+    engine/folder/port_probe.cpp
+    engine/folder/preparation.cpp
+    engine/folder/program_checker.cpp
+    engine/folder/question_clients.cpp
+    engine/folder/readiness.cpp
+    engine/folder/roles.cpp
+    engine/folder/stated_description.cpp
+    engine/folder/store_value.cpp
+    engine/folder/template.cpp
+    engine/folder/unfilled_placeholders.cpp
+    engine/folder/value_text.cpp
+    engine/folder/versions_description.cpp
   LINK faultline_environments faultline_http faultline_json faultline_target_parts
        faultline_versions)
 

@@ -12,8 +12,8 @@
 #include "harness/environments/linux/try_apart.hpp"
 #include "harness/registry/target_folders.hpp"
 #include "harness/session/version.hpp"
-#include "targets/folder/missing_packages.hpp"
-#include "targets/programs.hpp"
+#include "targets/engine/folder/missing_packages.hpp"
+#include "targets/engine/programs.hpp"
 
 namespace faultline::cli {
 namespace {

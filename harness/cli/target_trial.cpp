@@ -19,8 +19,8 @@
 #include "harness/registry/service_stacks.hpp"
 #include "harness/registry/target_folders.hpp"
 #include "harness/session/stored_target.hpp"
-#include "targets/early_death.hpp"
-#include "targets/folder/port_probe.hpp"
+#include "targets/engine/early_death.hpp"
+#include "targets/engine/folder/port_probe.hpp"
 
 namespace faultline::cli {
 namespace {

@@ -8,9 +8,9 @@
 #include "harness/run/event_wait.hpp"
 #include "targets/dynamo/bugs.hpp"
 #include "targets/dynamo/dynamo_target.hpp"
+#include "targets/engine/folder/known_bugs_file.hpp"
 #include "targets/etcd/etcd_target.hpp"
 #include "targets/etcd/versions.hpp"
-#include "targets/folder/known_bugs_file.hpp"
 #include "targets/paxos/bugs.hpp"
 #include "targets/paxos/paxos_target.hpp"
 

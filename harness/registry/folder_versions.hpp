@@ -9,8 +9,8 @@
 
 #include "harness/core/result.hpp"
 #include "harness/plan/plan.hpp"
-#include "targets/folder/description.hpp"
-#include "targets/version_source.hpp"
+#include "targets/engine/folder/description.hpp"
+#include "targets/engine/version_source.hpp"
 
 namespace faultline {
 

@@ -18,16 +18,16 @@
 #include "harness/plan/swarm.hpp"
 #include "harness/run/controller.hpp"
 #include "nemeses/context.hpp"
-#include "targets/ability.hpp"
-#include "targets/bug.hpp"
-#include "targets/promised_levels.hpp"
-#include "targets/setting.hpp"
-#include "targets/snapshot_sign.hpp"
-#include "targets/survival.hpp"
+#include "targets/engine/ability.hpp"
+#include "targets/engine/bug.hpp"
+#include "targets/engine/promised_levels.hpp"
+#include "targets/engine/setting.hpp"
+#include "targets/engine/snapshot_sign.hpp"
+#include "targets/engine/survival.hpp"
 
 namespace faultline {
 
-struct KnownBugs;  // targets/known_bugs.hpp
+struct KnownBugs;  // targets/engine/known_bugs.hpp
 
 // The beginning of the error for a name that no registry has.
 inline constexpr std::string_view kNoSuchName = "there is none of that name";

@@ -14,8 +14,8 @@
 #include "harness/environments/linux/guardian.hpp"
 #include "harness/registry/target_folders.hpp"
 #include "harness/registry/template_target.hpp"
-#include "targets/folder/roles.hpp"
-#include "targets/version_source.hpp"
+#include "targets/engine/folder/roles.hpp"
+#include "targets/engine/version_source.hpp"
 
 namespace faultline {
 namespace {

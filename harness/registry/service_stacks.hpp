@@ -12,7 +12,7 @@
 
 #include "harness/environments/stack/stack.hpp"
 #include "harness/registry/registry.hpp"
-#include "targets/folder/description.hpp"
+#include "targets/engine/folder/description.hpp"
 
 namespace faultline {
 

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "harness/run/controller.hpp"
-#include "targets/folder/program_checker.hpp"
+#include "targets/engine/folder/program_checker.hpp"
 #include "workloads/commands.hpp"
 #include "workloads/stated.hpp"
 

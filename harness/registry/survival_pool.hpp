@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "harness/plan/swarm.hpp"
-#include "targets/survival.hpp"
+#include "targets/engine/survival.hpp"
 
 namespace faultline {
 

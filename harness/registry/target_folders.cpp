@@ -22,9 +22,9 @@
 #include "harness/registry/template_target.hpp"
 #include "harness/registry/workloads/read_write_workloads.hpp"
 #include "harness/run/event_wait.hpp"
-#include "targets/folder/folder_target.hpp"
-#include "targets/folder/known_bugs_file.hpp"
-#include "targets/folder/roles.hpp"
+#include "targets/engine/folder/folder_target.hpp"
+#include "targets/engine/folder/known_bugs_file.hpp"
+#include "targets/engine/folder/roles.hpp"
 
 namespace faultline {
 namespace {

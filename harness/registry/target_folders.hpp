@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "harness/registry/registry.hpp"
-#include "targets/folder/description.hpp"
+#include "targets/engine/folder/description.hpp"
 
 namespace faultline {
 

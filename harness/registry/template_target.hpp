@@ -4,7 +4,7 @@
 #include <span>
 #include <string>
 
-#include "targets/folder/description.hpp"
+#include "targets/engine/folder/description.hpp"
 
 namespace faultline {
 

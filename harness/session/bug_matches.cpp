@@ -20,7 +20,7 @@
 #include "harness/session/checked_known_bugs.hpp"
 #include "harness/store/source.hpp"
 #include "harness/verdict/kinds.hpp"
-#include "targets/known_bugs.hpp"
+#include "targets/engine/known_bugs.hpp"
 
 namespace faultline {
 namespace {

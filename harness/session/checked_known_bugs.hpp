@@ -5,7 +5,7 @@
 #include <string>
 
 #include "harness/core/result.hpp"
-#include "targets/known_bugs.hpp"
+#include "targets/engine/known_bugs.hpp"
 
 namespace faultline {
 

@@ -18,8 +18,8 @@
 #include "harness/report/failure_story.hpp"
 #include "harness/session/facts/run_report.hpp"
 #include "harness/session/restored_run.hpp"
-#include "targets/folder/checked_json.hpp"
-#include "targets/folder/description.hpp"
+#include "targets/engine/folder/checked_json.hpp"
+#include "targets/engine/folder/description.hpp"
 
 namespace faultline {
 namespace {

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "harness/registry/registry.hpp"
-#include "targets/version_source.hpp"
+#include "targets/engine/version_source.hpp"
 
 namespace faultline {
 

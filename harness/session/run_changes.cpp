@@ -26,7 +26,7 @@
 #include "harness/session/virtual_recording.hpp"
 #include "harness/store/atomic_file.hpp"
 #include "harness/store/source.hpp"
-#include "targets/folder/description.hpp"
+#include "targets/engine/folder/description.hpp"
 
 namespace faultline {
 namespace {

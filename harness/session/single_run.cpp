@@ -37,7 +37,7 @@
 #include "harness/store/journal_flusher.hpp"
 #include "harness/store/jsonl/jsonl.hpp"
 #include "harness/store/source.hpp"
-#include "targets/folder/description.hpp"
+#include "targets/engine/folder/description.hpp"
 
 namespace faultline {
 namespace {

@@ -6,9 +6,9 @@
 #include <sstream>
 
 #include "harness/core/tools/lost_answer.hpp"
-#include "targets/folder/checked_json.hpp"
-#include "targets/folder/description.hpp"
-#include "targets/survival.hpp"
+#include "targets/engine/folder/checked_json.hpp"
+#include "targets/engine/folder/description.hpp"
+#include "targets/engine/survival.hpp"
 
 namespace faultline {
 namespace {

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "targets/bug.hpp"
+#include "targets/engine/bug.hpp"
 
 namespace faultline::dynamo {
 

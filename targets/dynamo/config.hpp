@@ -4,7 +4,7 @@
 
 #include "harness/core/time.hpp"
 #include "targets/dynamo/bugs.hpp"
-#include "targets/setting.hpp"
+#include "targets/engine/setting.hpp"
 
 namespace faultline::dynamo {
 

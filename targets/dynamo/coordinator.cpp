@@ -5,7 +5,7 @@
 
 #include "targets/dynamo/dynamo_node.hpp"
 #include "targets/dynamo/promises.hpp"
-#include "targets/inspection.hpp"
+#include "targets/engine/inspection.hpp"
 
 namespace faultline::dynamo {
 

@@ -3,8 +3,8 @@
 #include <utility>
 
 #include "targets/dynamo/dynamo_node.hpp"
-#include "targets/hosted_cluster.hpp"
-#include "targets/inspection.hpp"
+#include "targets/engine/hosted_cluster.hpp"
+#include "targets/engine/inspection.hpp"
 
 namespace faultline {
 namespace dynamo {

@@ -5,8 +5,8 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
+#include "targets/engine/http_connection.hpp"
 #include "targets/etcd/fields.hpp"
-#include "targets/http_connection.hpp"
 
 namespace faultline::etcd {
 namespace {

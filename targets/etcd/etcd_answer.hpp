@@ -5,7 +5,7 @@
 #pragma once
 
 #include "harness/core/op.hpp"
-#include "targets/http_connection.hpp"
+#include "targets/engine/http_connection.hpp"
 
 namespace faultline::etcd {
 

@@ -8,7 +8,7 @@
 #include <string>
 
 #include "harness/core/op.hpp"
-#include "targets/http_connection.hpp"
+#include "targets/engine/http_connection.hpp"
 
 namespace faultline::etcd {
 

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "harness/core/environment.hpp"
-#include "targets/http_connection.hpp"
+#include "targets/engine/http_connection.hpp"
 
 namespace faultline::etcd {
 

@@ -11,7 +11,9 @@
 #include <vector>
 
 #include "harness/core/image_power.hpp"
-#include "targets/early_death.hpp"
+#include "targets/engine/early_death.hpp"
+#include "targets/engine/http_connection.hpp"
+#include "targets/engine/readiness_by.hpp"
 #include "targets/etcd/contents.hpp"
 #include "targets/etcd/election_client.hpp"
 #include "targets/etcd/etcd_client.hpp"
@@ -26,8 +28,6 @@
 #include "targets/etcd/transaction_client.hpp"
 #include "targets/etcd/versions.hpp"
 #include "targets/etcd/watch_client.hpp"
-#include "targets/http_connection.hpp"
-#include "targets/readiness_by.hpp"
 
 namespace faultline {
 namespace etcd {

@@ -8,10 +8,10 @@
 #include <vector>
 
 #include "harness/core/target.hpp"
-#include "targets/ability.hpp"
+#include "targets/engine/ability.hpp"
+#include "targets/engine/setting.hpp"
 #include "targets/etcd/etcd_options.hpp"
 #include "targets/etcd/etcd_program.hpp"
-#include "targets/setting.hpp"
 
 namespace faultline::etcd {
 

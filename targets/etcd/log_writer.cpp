@@ -5,9 +5,9 @@
 
 #include "harness/core/tools/all_of.hpp"
 #include "harness/core/tools/base64.hpp"
+#include "targets/engine/http_connection.hpp"
 #include "targets/etcd/fields.hpp"
 #include "targets/etcd/operating.hpp"
-#include "targets/http_connection.hpp"
 
 namespace faultline::etcd {
 namespace {

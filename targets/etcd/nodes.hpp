@@ -13,8 +13,8 @@
 
 #include "harness/core/environment.hpp"
 #include "harness/core/op.hpp"
+#include "targets/engine/http_connection.hpp"
 #include "targets/etcd/etcd_answer.hpp"
-#include "targets/http_connection.hpp"
 
 namespace faultline::etcd {
 

@@ -7,9 +7,9 @@
 #include <vector>
 
 #include "harness/core/environment.hpp"
+#include "targets/engine/http_connection.hpp"
 #include "targets/etcd/etcd_options.hpp"
 #include "targets/etcd/etcd_status.hpp"
-#include "targets/http_connection.hpp"
 
 namespace faultline::etcd {
 

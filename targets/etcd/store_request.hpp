@@ -5,8 +5,8 @@
 #include <optional>
 
 #include "harness/core/op.hpp"
+#include "targets/engine/http_connection.hpp"
 #include "targets/etcd/heard.hpp"
-#include "targets/http_connection.hpp"
 
 namespace faultline::etcd::store {
 

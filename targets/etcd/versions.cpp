@@ -10,9 +10,9 @@
 
 #include "harness/core/image_power.hpp"
 #include "harness/core/tools/utf8.hpp"
+#include "targets/engine/version_source.hpp"
 #include "targets/etcd/etcd_program.hpp"
 #include "targets/etcd/etcd_status.hpp"
-#include "targets/version_source.hpp"
 
 namespace faultline::etcd {
 namespace {

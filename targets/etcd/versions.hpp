@@ -12,7 +12,7 @@
 
 namespace faultline::etcd {
 
-// Returns the programs that the words of --versions name (targets/version_source.hpp). The
+// Returns the programs that the words of --versions name (targets/engine/version_source.hpp). The
 // installed etcd also has its number for a name, whole or without the patch: "3.4". Any other
 // number is a release that is built from Go's module. A package is unpacked if it never was, or if
 // `prepares` and it has changed. Returns an error if one is not an etcd, or if etcd cannot go from

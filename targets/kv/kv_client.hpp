@@ -18,7 +18,7 @@
 
 #include "harness/core/client.hpp"
 #include "harness/core/environment.hpp"
-#include "targets/ability.hpp"
+#include "targets/engine/ability.hpp"
 
 namespace faultline::kv {
 

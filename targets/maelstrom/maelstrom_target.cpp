@@ -15,7 +15,7 @@
 #include "harness/core/tools/all_of.hpp"
 #include "harness/core/tools/shell_wrapper.hpp"
 #include "harness/core/tools/utf8.hpp"
-#include "targets/early_death.hpp"
+#include "targets/engine/early_death.hpp"
 #include "targets/maelstrom/caller.hpp"
 #include "targets/maelstrom/enclosed_environment.hpp"
 #include "targets/maelstrom/log_client.hpp"

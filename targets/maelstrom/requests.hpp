@@ -8,7 +8,7 @@
 
 #include "harness/core/op.hpp"
 #include "harness/json/json_value.hpp"
-#include "targets/ability.hpp"
+#include "targets/engine/ability.hpp"
 
 namespace faultline::maelstrom {
 

@@ -4,8 +4,8 @@
 #include <cstdint>
 
 #include "harness/core/time.hpp"
+#include "targets/engine/setting.hpp"
 #include "targets/paxos/bugs.hpp"
-#include "targets/setting.hpp"
 
 namespace faultline::paxos {
 

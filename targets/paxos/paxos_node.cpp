@@ -6,7 +6,7 @@
 #include <cassert>
 #include <utility>
 
-#include "targets/inspection.hpp"
+#include "targets/engine/inspection.hpp"
 
 namespace faultline::paxos {
 

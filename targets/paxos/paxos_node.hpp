@@ -22,7 +22,7 @@
 #include <vector>
 
 #include "harness/core/node.hpp"
-#include "targets/admin.hpp"
+#include "targets/engine/admin.hpp"
 #include "targets/kv/command.hpp"
 #include "targets/kv/state_log.hpp"
 #include "targets/kv/store.hpp"

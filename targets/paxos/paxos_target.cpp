@@ -1,6 +1,6 @@
 #include "targets/paxos/paxos_target.hpp"
 
-#include "targets/led_cluster.hpp"
+#include "targets/engine/led_cluster.hpp"
 #include "targets/paxos/paxos_node.hpp"
 
 namespace faultline {

@@ -3,7 +3,7 @@
 
 #include <span>
 
-#include "targets/bug.hpp"
+#include "targets/engine/bug.hpp"
 
 namespace faultline::raft {
 

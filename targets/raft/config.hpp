@@ -6,8 +6,8 @@
 #include <cstdint>
 
 #include "harness/core/time.hpp"
+#include "targets/engine/setting.hpp"
 #include "targets/raft/bugs.hpp"
-#include "targets/setting.hpp"
 
 namespace faultline::raft {
 

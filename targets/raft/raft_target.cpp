@@ -1,6 +1,6 @@
 #include "targets/raft/raft_target.hpp"
 
-#include "targets/led_cluster.hpp"
+#include "targets/engine/led_cluster.hpp"
 #include "targets/raft/raft_node.hpp"
 
 namespace faultline {

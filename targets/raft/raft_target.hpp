@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "harness/core/target.hpp"
-#include "targets/hosted_versions.hpp"
+#include "targets/engine/hosted_versions.hpp"
 #include "targets/kv/kv_client.hpp"
 #include "targets/raft/config.hpp"
 

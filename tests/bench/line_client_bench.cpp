@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "harness/core/tools/all_of.hpp"
-#include "targets/folder/line_client.hpp"
+#include "targets/engine/folder/line_client.hpp"
 #include "tests/harness/environments/local/local_run.hpp"
 
 namespace faultline {

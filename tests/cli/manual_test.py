@@ -174,7 +174,7 @@ class Commands(Manual):
 
     def test_the_kinds_of_findings_are_those_in_the_code(self):
         sources = ["checkers/kinds.hpp", "harness/verdict/kinds.hpp", "harness/core/finding.cpp",
-                   "targets/folder/program_checker.cpp", "workloads/tested_command.cpp"]
+                   "targets/engine/folder/program_checker.cpp", "workloads/tested_command.cpp"]
         code = {name: (ROOT / name).read_text() for name in sources}
         listed = set(re.findall(r"^\| `([\w-]+)` \|", (DOCS / "findings.md").read_text(), re.M))
         for name in sources[:3]:

@@ -8,7 +8,6 @@ faultline_library(faultline_target_tests
 
 # The targets that are part of the program.
 faultline_test(targets_test CORE HOT LABEL unit SOURCES
-  admin_test.cpp
   bugs_test.cpp
   dynamo/cluster.cpp
   dynamo/config_test.cpp
@@ -18,6 +17,8 @@ faultline_test(targets_test CORE HOT LABEL unit SOURCES
   dynamo/quorum_test.cpp
   dynamo/replica_test.cpp
   dynamo/version_test.cpp
+  engine/admin_test.cpp
+  engine/setting_test.cpp
   failed_tests_test.cpp
   kv/command_test.cpp
   kv/kv_client_test.cpp
@@ -43,7 +44,6 @@ faultline_test(targets_test CORE HOT LABEL unit SOURCES
   raft/replication_test.cpp
   raft/snapshots_test.cpp
   raft/wire_format_test.cpp
-  setting_test.cpp
   LINK faultline_dynamo faultline_maelstrom faultline_paxos faultline_raft faultline_sim
     faultline_command faultline_target_tests)
 faultline_test(target_runs_test CORE LABEL property TIMEOUT 240 SOURCES
@@ -52,7 +52,17 @@ faultline_test(target_runs_test CORE LABEL property TIMEOUT 240 SOURCES
   LINK faultline_cli)
 # etcd and the targets that are folders, against scripted servers.
 faultline_test(target_clients_test LABEL unit SOURCES
-  etcd/early_death_test.cpp
+  engine/early_death_test.cpp
+  engine/folder/asking_test.cpp
+  engine/folder/description_test.cpp
+  engine/folder/http_client_test.cpp
+  engine/folder/line_protocol_test.cpp
+  engine/folder/missing_packages_test.cpp
+  engine/folder/node_description_test.cpp
+  engine/folder/program_checker_test.cpp
+  engine/folder/schema_test.cpp
+  engine/folder/template_test.cpp
+  engine/http_connection_test.cpp
   etcd/election_client_test.cpp
   etcd/etcd_answer_test.cpp
   etcd/etcd_client_test.cpp
@@ -67,16 +77,6 @@ faultline_test(target_clients_test LABEL unit SOURCES
   etcd/tellings_test.cpp
   etcd/transaction_client_test.cpp
   etcd/watch_client_test.cpp
-  folder/asking_test.cpp
-  folder/description_test.cpp
-  folder/http_client_test.cpp
-  folder/line_protocol_test.cpp
-  folder/missing_packages_test.cpp
-  folder/node_description_test.cpp
-  folder/program_checker_test.cpp
-  folder/schema_test.cpp
-  folder/template_test.cpp
-  http_connection_test.cpp
   LINK faultline_etcd faultline_folder faultline_session)
 
 # The targets that are folders; those whose packages or programs are not installed are skipped.
@@ -86,11 +86,11 @@ set_tests_properties(target_folders PROPERTIES LABELS integration TIMEOUT 900 CO
 # Real processes; skipped without a local environment, or where etcd is not installed.
 faultline_test(target_processes_test LABEL integration SOURCES
   ../harness/environments/linux/guarded_main.cpp
+  engine/folder/line_client_test.cpp
+  engine/folder/members_test.cpp
+  engine/folder/starting_test.cpp
   etcd/loopback_environment.cpp
   etcd/real_etcd_test.cpp
   etcd/real_operator_test.cpp
   etcd/real_store_test.cpp
-  folder/line_client_test.cpp
-  folder/members_test.cpp
-  folder/starting_test.cpp
   LINK faultline_etcd faultline_folder faultline_local_tests)

@@ -6,7 +6,7 @@
 #include <ostream>
 #include <string>
 
-#include "targets/bug.hpp"
+#include "targets/engine/bug.hpp"
 
 namespace faultline {
 

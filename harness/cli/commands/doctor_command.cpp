@@ -33,8 +33,8 @@
 #include "harness/session/report_json.hpp"
 #include "harness/session/version.hpp"
 #include "harness/session/virtual_recording.hpp"
-#include "targets/known_bugs.hpp"
-#include "targets/version_source.hpp"
+#include "targets/engine/known_bugs.hpp"
+#include "targets/engine/version_source.hpp"
 
 namespace faultline::cli {
 namespace {

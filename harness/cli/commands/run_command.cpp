@@ -23,7 +23,7 @@
 #include "harness/session/recorded_run.hpp"
 #include "harness/session/scratch_folder.hpp"
 #include "harness/session/version.hpp"
-#include "targets/version_source.hpp"
+#include "targets/engine/version_source.hpp"
 
 namespace faultline::cli {
 namespace {

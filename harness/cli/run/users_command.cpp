@@ -14,7 +14,7 @@
 #include "harness/environments/virtual/code/program_file.hpp"
 #include "harness/environments/virtual/command/command_variables.hpp"
 #include "harness/session/judge.hpp"
-#include "targets/version_source.hpp"
+#include "targets/engine/version_source.hpp"
 
 namespace faultline::cli {
 namespace {

@@ -7,7 +7,7 @@
 #include <fstream>
 #include <nlohmann/json.hpp>
 
-#include "targets/folder/ok_value.hpp"
+#include "targets/engine/folder/ok_value.hpp"
 #include "tests/paths.hpp"
 
 namespace faultline {

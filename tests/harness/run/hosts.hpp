@@ -9,7 +9,7 @@
 
 #include "harness/core/target.hpp"
 #include "harness/environments/sim/sim_environment.hpp"
-#include "targets/readiness_by.hpp"
+#include "targets/engine/readiness_by.hpp"
 #include "tests/noop.hpp"
 
 namespace faultline::watched {

@@ -7,7 +7,7 @@
 #include <optional>
 #include <utility>
 
-#include "targets/admin.hpp"
+#include "targets/engine/admin.hpp"
 #include "targets/kv/command.hpp"
 #include "targets/kv/store.hpp"
 #include "tests/targets/node_cluster.hpp"

@@ -1,0 +1,271 @@
+#include "targets/engine/folder/description.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+
+#include "harness/core/fault_kinds.hpp"
+#include "harness/core/tools/utf8.hpp"
+#include "targets/engine/folder/description_parts.hpp"
+
+namespace faultline::folder {
+namespace {
+
+// {"quick": "100", "usual": "5000"}: each choice stands for a text.
+void read_choices(const Place& place, Choice& setting) {
+  if (!place.value().is_object()) {
+    setting.values = place.texts("a list of strings, the default first");
+    return;
+  }
+  for (const auto& [choice, text] : Fields(place, "").all()) {
+    if (choice.empty() || !text.value().is_string()) {
+      text.refuse("expected the name of a choice, and the text that it stands for");
+      continue;
+    }
+    setting.values.push_back(choice);
+    setting.texts[choice] = text.value().get<std::string>();
+  }
+  if (place.value().empty()) place.refuse("expected at least one choice");
+}
+
+std::vector<Choice> read_settings(Fields& fields) {
+  std::vector<Choice> settings;
+  const auto place = fields.find("settings");
+  if (!place) return settings;
+  for (const auto& [name, value] :
+       Fields(*place, R"(an object such as {"reads": {"choices": ["log", "local"]}})").all()) {
+    check_name(name, value);
+    Choice setting;
+    setting.name = name;
+    Fields field(value, R"({"choices": [...]})");
+    if (const auto about = field.find("about")) setting.about = about->text("a line").value_or("");
+    if (const auto choices = field.need("choices", "the values it may have, the default first")) {
+      read_choices(*choices, setting);
+    }
+    for (const std::string& choice : setting.values) {
+      if (choice.find_first_of(", ") != std::string::npos)
+        value.refuse("a choice must not contain a comma or a space");
+    }
+    if (const auto drawn = field.find("drawn")) setting.drawn = drawn->flag().value_or(false);
+    field.refuse_unknown();
+    if (setting.values.empty()) setting.values.emplace_back();  // it was refused
+    settings.push_back(std::move(setting));
+  }
+  return settings;
+}
+
+SnapshotSign read_snapshot(const Place& place, const std::vector<Choice>& settings) {
+  SnapshotSign sign;
+  Fields fields(place, R"({"log": "saved a snapshot", "set": ["snapshots=frequent"]})");
+  if (const auto log = fields.need("log", "what a node logs when it takes a snapshot"))
+    sign.line = log->text("a part of a line").value_or("");
+  const auto set = fields.find("set");
+  if (set) sign.settings = set->texts(R"(settings, such as ["snapshots=frequent"])");
+  for (const std::string& text : sign.settings) {
+    const std::size_t equals = text.find('=');
+    const auto setting = std::ranges::find(settings, text.substr(0, equals), &Choice::name);
+    if (setting == settings.end() ||
+        std::ranges::count(setting->values, text.substr(equals + 1)) == 0)
+      set->refuse(fmt::format("'{}' is not a choice of one of the 'settings'", printable(text)));
+  }
+  fields.refuse_unknown();
+  return sign;
+}
+
+Timeouts read_timeouts(const Place& place, const DescriptionParts& parts) {
+  Timeouts timeouts;
+  Fields fields(place, R"(seconds, such as {"answer": 5, "start": 300, "recovery": 60})");
+  if (const auto found = fields.find("answer")) timeouts.answer = parts.seconds(*found);
+  if (const auto found = fields.find("start")) timeouts.start = parts.seconds(*found);
+  if (const auto found = fields.find("recovery")) timeouts.recovery = parts.seconds(*found);
+  fields.refuse_unknown();
+  return timeouts;
+}
+
+std::vector<Template> read_shared(const Place& place, const DescriptionParts& parts) {
+  std::vector<Template> folders;
+  for (const Place& folder : place.items(R"(a list of folders, such as ["{target}/out"])")) {
+    folders.push_back(
+        parts.text(folder, folder.text("the path of a folder").value_or(""), {"target"}));
+  }
+  return folders;
+}
+
+Members read_members(const Place& place, const DescriptionParts& parts,
+                     const TargetDescription& target) {
+  const Names names = with(names_of_nodes(), {"member", "member_index", "member_address"});
+  Members members;
+  Fields fields(place, R"({"list": {...}, "add": [...], "remove": [...]})");
+  if (const auto list = fields.need("list", "how to ask a node for the list of members")) {
+    Fields asking(*list, R"({"http": URL, "json": POINTER} or {"run": [...]})");
+    members.list = parts.question(*list, asking, "members", target.clients);
+    if (const auto json = asking.find("json")) members.list.json = parts.pointer(*json);
+    asking.refuse_unknown();
+  }
+  const auto command = [&](const char* name, const char* what) {
+    const auto found = fields.need(name, what);
+    return found ? parts.command(*found, names) : Command();
+  };
+  members.add = command("add", "the command that adds {member}");
+  members.remove = command("remove", "the command that removes {member}");
+  if (const auto lead = fields.find("lead")) members.lead = parts.command(*lead, names);
+  fields.refuse_unknown();
+  return members;
+}
+
+// The field is used when a run is judged, from the run's own copy of the file.
+void check_may_stay_down(const Place& place, const TargetDescription& target) {
+  if (place.value().is_boolean()) return;
+  std::vector<std::string_view> known;
+  for (const FaultKind& kind : fault_kinds()) known.push_back(kind.name);
+  for (const FaultDescription& own : target.faults) {
+    if (!has_built_in_nemesis(own.name)) known.push_back(own.name);
+  }
+  for (const std::string& name : place.texts(R"(true, or nemeses such as ["disk-corruption"])")) {
+    if (std::ranges::count(known, name) > 0) continue;
+    place.refuse(fmt::format("there is no nemesis '{}'; there are: {}", printable(name),
+                             fmt::join(known, ", ")));
+  }
+}
+
+FailureRules read_failures(const Place& place) {
+  FailureRules rules;
+  Fields fields(place, R"({"log": [TEXT, ...], "ignore": [TEXT, ...]})");
+  const auto texts = [&](const char* name) {
+    const auto found = fields.find(name);
+    return found ? found->texts("a list of strings, each a part of a line of the log")
+                 : std::vector<std::string>();
+  };
+  rules.log = texts("log");
+  rules.ignore = texts("ignore");
+  fields.refuse_unknown();
+  if (place.value().is_object() && place.value().empty()) place.refuse("it names no text");
+  return rules;
+}
+
+// Reads the condition of an entry such as "power-failures if sync=always".
+void add_conditional(const Place& place, const Hardship& hardship, const std::string& condition,
+                     const std::vector<Choice>& settings, Survival& survival) {
+  if (hardship.name == kKills || hardship.name == kMinorityDown) {
+    return place.refuse(fmt::format("'{}' cannot depend on a setting", hardship.name));
+  }
+  for (const Choice& setting : settings) {
+    for (const std::string& choice : setting.values) {
+      if (setting.drawn || condition != fmt::format("{}={}", setting.name, choice)) continue;
+      for (const std::string& ingredient : hardship.ingredients) {
+        survival.conditional.push_back({ingredient, condition, choice == setting.values.front()});
+      }
+      return;
+    }
+  }
+  place.refuse(fmt::format("'{}': expected NAME=CHOICE of a setting that is not drawn",
+                           printable(condition)));
+}
+
+Survival read_survival(const Place& place, const std::vector<Choice>& settings) {
+  std::vector<std::string> names;
+  if (!place.value().is_array() || !place.value().empty()) {
+    names = place.texts(R"(a list such as ["kills", "power-failures"])");
+  }
+  const bool has_kills = std::ranges::count(names, kKills) > 0;
+  Survival survival;
+  std::vector<std::string_view> known;
+  for (const Hardship& hardship : hardships()) {
+    known.push_back(hardship.name);
+    const bool is_named = std::erase(names, hardship.name) > 0;
+    const std::string start = hardship.name + " if ";
+    const auto has_condition = [&](const std::string& name) { return name.starts_with(start); };
+    for (const std::string& name : names) {
+      if (!has_condition(name)) continue;
+      add_conditional(place, hardship, name.substr(start.size()), settings, survival);
+    }
+    const bool is_conditional = std::erase_if(names, has_condition) > 0;
+    if ((is_named || is_conditional) && hardship.needs_kills && !has_kills) {
+      place.refuse(
+          fmt::format("'{}' needs 'kills', since it is tested by killing nodes", hardship.name));
+    }
+    if (is_conditional && !is_named) continue;
+    std::vector<std::string>& list = is_named ? survival.promised : survival.excluded;
+    list.insert(list.end(), hardship.ingredients.begin(), hardship.ingredients.end());
+  }
+  for (const std::string& name : names) {
+    place.refuse(fmt::format("'{}' is not one of: {}", printable(name), fmt::join(known, ", ")));
+  }
+  return survival;
+}
+
+TargetDescription read_target(const Place& all, const std::filesystem::path& folder,
+                              std::span<const KnownWorkload> workloads, bool has_own_nodes) {
+  TargetDescription target;
+  Fields fields(all, "an object: { ... }");
+  (void)fields.find("$schema");  // for editors
+  if (const auto about = fields.find("about")) target.about = about->text("a line").value_or("");
+  target.settings = read_settings(fields);
+  if (const auto sign = fields.find("snapshot"))
+    target.snapshot = read_snapshot(*sign, target.settings);
+  const auto install = fields.find("install");
+  DescriptionParts parts(folder, target.settings, install.has_value());
+  if (has_own_nodes) parts.expect_images();
+  read_images(fields, parts, target);
+  read_lists(fields, parts, target);
+  if (install) target.install = parts.command(*install, names_of_nodes());
+  if (const auto shared = fields.find("shared")) target.shared = read_shared(*shared, parts);
+  if (const auto restart = fields.find("restart")) {
+    target.restart = restart->flag().value_or(false);
+  }
+  if (const auto failures = fields.find("failures")) target.failures = read_failures(*failures);
+  if (const auto faults = fields.find("faults")) target.faults = read_faults(*faults, parts);
+  if (const auto allowed = fields.find("may_stay_down")) check_may_stay_down(*allowed, target);
+  if (const auto survives = fields.find("survives")) {
+    target.survival = read_survival(*survives, target.settings);
+    if (target.survival.promises(kMinorityDown) && fields.find("roles"))
+      survives->refuse(
+          "'minority-down' needs nodes that are all alike, so it cannot go with 'roles'");
+  }
+  read_clients(fields, parts, workloads, target);
+  read_nodes(fields, parts, target);
+  const auto sync = fields.find("sync");
+  target.states_sync = sync.has_value();
+  if (sync) target.sync = parts.flag(*sync);
+  if (const auto limits = fields.find("timeouts")) target.timeouts = read_timeouts(*limits, parts);
+  if (const auto keeps = fields.find("keep_clients")) {
+    target.keeps_clients = keeps->flag().value_or(false);
+  }
+  if (const auto packages = fields.find("packages")) {
+    target.packages = packages->texts(R"(names of Debian packages: ["redis-server"])");
+  }
+  if (const auto version = fields.find("version")) {
+    target.version = parts.command(*version, {"target", "version"});
+  }
+  read_versions(fields, parts, target);
+  if (const auto members = fields.find("members"))
+    target.members = read_members(*members, parts, target);
+  check_images(all, target);
+  fields.refuse_unknown();
+  return target;
+}
+
+}  // namespace
+
+const std::string& text_of_setting(const TargetDescription& target, const Settings& settings,
+                                   const std::string& name) {
+  return std::ranges::find(target.settings, name, &Choice::name)->text_of(settings.text(name));
+}
+
+Result<TargetDescription> read_description(const std::string& text,
+                                           const std::filesystem::path& folder,
+                                           std::span<const KnownWorkload> workloads,
+                                           bool has_own_nodes) {
+  Problems problems;
+  const auto document = parse_relaxed(text, problems);
+  if (!document) return document.error();
+  TargetDescription target =
+      read_target(Place(*document, problems), folder, workloads, has_own_nodes);
+  // After a mistake some fields have not been read, so their placeholders would seem unfilled.
+  if (problems.empty()) refuse_unfilled_placeholders(Place(*document, problems));
+  if (!problems.empty()) return Error{problems.text()};
+  return target;
+}
+
+}  // namespace faultline::folder

@@ -1,0 +1,183 @@
+#include "targets/engine/folder/http_client.hpp"
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+#include <map>
+#include <optional>
+#include <string_view>
+#include <utility>
+
+#include "targets/engine/folder/http_outcome.hpp"
+#include "targets/engine/folder/value_text.hpp"
+#include "targets/engine/http_connection.hpp"
+
+namespace faultline::folder {
+namespace {
+
+struct Server {
+  NodeId node;
+  std::uint16_t port;
+  friend auto operator<=>(const Server&, const Server&) = default;
+};
+
+// Where a part of an op's argument stands: {old} and {new} of [old, new].
+std::optional<std::size_t> position_of(std::string_view name) {
+  constexpr std::array<std::pair<std::string_view, std::size_t>, 5> kParts{
+      {{"old", 0}, {"new", 1}, {"from", 0}, {"to", 1}, {"amount", 2}}};
+  for (const auto& [part, position] : kParts) {
+    if (part == name) return position;
+  }
+  return std::nullopt;
+}
+
+bool is_redirection(const HttpAnswer& answer) {
+  return answer.kind == HttpAnswer::Kind::answered && !answer.location.empty() &&
+         (answer.status == 307 || answer.status == 308);
+}
+
+class HttpClient final : public Client {
+ public:
+  HttpClient(Environment& environment, NodeId home, const ClientDescription& client, Places places,
+             HttpClientOptions options)
+      : environment_(environment),
+        launching_(*environment.powers().launching),
+        home_(home),
+        client_(client),
+        places_(std::move(places)),
+        options_(std::move(options)) {}
+
+  Task<Op> invoke(Op op) override {
+    const auto found = client_.http.find(op.f.name());
+    if (found == client_.http.end()) {
+      co_return completion(op, OpType::fail, Symbol::of("unsupported"));
+    }
+    const HttpCall& call = found->second;
+    const Time deadline = environment_.clock().now() + options_.op_timeout;
+    TakenValues taken;
+    if (call.first) {
+      const std::optional<Symbol> error = co_await ask_first(op, *call.first, deadline, taken);
+      if (error) co_return completion(op, OpType::fail, *error);  // nothing was changed
+    }
+    const HttpAnswer answer = co_await ask(call, request_of(op, call, taken), deadline);
+    co_return outcome(op, options_.object, call, answer);
+  }
+
+ private:
+  // Returns an error if the main request is not to be sent.
+  Task<std::optional<Symbol>> ask_first(const Op& op, const FirstRequest& first, Time deadline,
+                                        TakenValues& taken) {
+    const HttpAnswer answer = co_await ask(first.call, request_of(op, first.call, taken), deadline);
+    const std::optional<Symbol> error = take_values(first, answer, taken);
+    if (error) co_return error;
+    for (const auto& [name, expected] : first.expect) {
+      if (value_text(taken.at(name), Quoting::none) != expected.fill(values_of(op, taken))) {
+        co_return Symbol::of(first.otherwise);
+      }
+    }
+    if (environment_.clock().now() >= deadline) co_return kTimeout;
+    co_return std::nullopt;
+  }
+
+  Task<HttpAnswer> ask(const HttpCall& call, HttpRequest request, Time deadline) {
+    constexpr int kMostHops = 5;
+    const Clock& clock = environment_.clock();
+    Server server{home_, call.url.port};
+    HttpAnswer answer;
+    for (int hops = 0; hops < kMostHops; ++hops) {
+      const HttpTimeouts timeouts{options_.connect_timeout,
+                                  std::max<Duration>(deadline - clock.now(), kMillisecond)};
+      HttpConnection& connection = connection_to(server);
+      answer = co_await connection.ask(request, timeouts);
+      const bool has_meaning = call.fail.contains(answer.status) || call.ok.contains(answer.status);
+      if (has_meaning || !is_redirection(answer) || !follow(answer.location, server, request)) {
+        break;
+      }
+    }
+    co_return answer;
+  }
+
+  // The result refers to both arguments.
+  Template::Fill values_of(const Op& op, const TakenValues& taken) const {
+    return [this, &op, &taken](const Placeholder& placeholder, Quoting quoting) {
+      const std::string& name = placeholder.name;
+      if (name == "key") return value_text(op.key, quoting);
+      if (name == "process") return value_text(op.process, quoting);
+      if (name == "request") return value_text(request_id_, quoting);
+      if (name == "value") return value_text(op.value, quoting);
+      if (name == "taken") return value_text(taken.at(placeholder.argument), quoting);
+      const auto position = position_of(name);
+      if (!position) return value_text(places_.value_of(placeholder, home_), quoting);
+      const Value::List parts = op.value.items();
+      return value_text(*position < parts.size() ? parts[*position] : Value(), quoting);
+    };
+  }
+
+  HttpRequest request_of(const Op& op, const HttpCall& call, const TakenValues& taken) {
+    // Ids follow the clock, since `doctor` uses several targets on one cluster, one after another.
+    std::int64_t& last = *options_.last_request;
+    request_id_ = last = std::max(last + 1, environment_.clock().now() / kMicrosecond);
+    const Template::Fill value = values_of(op, taken);
+    HttpRequest request{call.url.path.fill(value), call.body.fill(value), call.method};
+    for (const auto& [name, text] : call.headers) {
+      request.headers.emplace_back(name, text.fill(value));
+    }
+    return request;
+  }
+
+  HttpConnection& connection_to(const Server& server) {
+    auto& connection = connections_[server];
+    if (!connection) {
+      connection = std::make_unique<HttpConnection>(launching_, server.node, server.port);
+    }
+    return *connection;
+  }
+
+  // Where the location leads, if that is a node: "http://10.99.0.2:7000/kv/7", or "/kv/7" of the
+  // same.
+  bool follow(std::string_view location, Server& server, HttpRequest& request) const {
+    constexpr std::string_view kScheme = "http://";
+    if (location.starts_with('/') && !location.starts_with("//")) {
+      request.path = location;
+      return true;
+    }
+    if (!location.starts_with(kScheme)) return false;
+    location.remove_prefix(kScheme.size());
+    const std::string_view authority = location.substr(0, location.find('/'));
+    const std::size_t colon = std::min(authority.find(':'), authority.size());
+    std::uint16_t port = 80;
+    const char* const end = authority.data() + authority.size();
+    if (colon < authority.size() &&
+        std::from_chars(authority.data() + colon + 1, end, port).ptr != end) {
+      return false;
+    }
+    for (NodeId node = 0; node < environment_.size(); ++node) {
+      if (launching_.address(node) != authority.substr(0, colon)) continue;
+      server = {node, port};
+      location.remove_prefix(authority.size());
+      request.path = location.empty() ? "/" : location;
+      return true;
+    }
+    return false;
+  }
+
+  Environment& environment_;
+  LaunchingPower& launching_;
+  const NodeId home_;
+  const ClientDescription& client_;
+  const Places places_;
+  const HttpClientOptions options_;
+  std::int64_t request_id_ = 0;
+  std::map<Server, std::unique_ptr<HttpConnection>> connections_;
+};
+
+}  // namespace
+
+std::unique_ptr<Client> make_http_client(Environment& environment, NodeId home,
+                                         const ClientDescription& client, Places places,
+                                         HttpClientOptions options) {
+  return std::make_unique<HttpClient>(environment, home, client, std::move(places),
+                                      std::move(options));
+}
+
+}  // namespace faultline::folder

@@ -1,0 +1,24 @@
+// The commands that prepare a cluster: 'install' and 'files' before its nodes start, 'setup' and
+// 'sync' afterwards. On the event loop. An error says what failed on which node, and what it
+// printed.
+#pragma once
+
+#include "targets/engine/folder/asking.hpp"
+#include "targets/engine/folder/folder_target.hpp"
+
+namespace faultline::folder {
+
+// Runs 'install' for all nodes at the same time.
+Task<Result<void>> install_on_nodes(const FolderOptions& options, Asked asked);
+
+// Writes each node's configuration files, so that they survive a power failure.
+Task<Result<void>> write_files(const FolderOptions& options, Asked asked);
+
+// Runs the 'setup' of each role and then that of the target. A command that fails is tried again
+// until `deadline`, since a node that listens may not be able to work yet.
+Task<Result<void>> run_setup(const FolderOptions& options, Asked asked, Time deadline);
+
+// Makes all that the nodes have written durable. It does nothing where the power cannot fail.
+Task<Result<void>> sync_disks(const FolderOptions& options, Asked asked);
+
+}  // namespace faultline::folder
