@@ -1,4 +1,4 @@
-// The wait at the head of harness/run/campaign/kubernetes-job.yaml, with a kubectl that tells of
+// The wait at the head of packaging/jobs/kubernetes-job.yaml, with a kubectl that tells of
 // one job.
 #include <gtest/gtest.h>
 
@@ -11,7 +11,7 @@ namespace faultline {
 namespace {
 
 std::string wait_for_job() {
-  std::ifstream file(source_root() + "/harness/run/campaign/kubernetes-job.yaml");
+  std::ifstream file(source_root() + "/packaging/jobs/kubernetes-job.yaml");
   std::string commands;
   for (std::string line; std::getline(file, line) && line.starts_with('#');) {
     const std::string command = line.substr(std::min<std::size_t>(line.size(), 4));

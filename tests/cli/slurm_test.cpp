@@ -1,4 +1,4 @@
-// harness/run/campaign/slurm-array.sh under a Slurm of one node: four shards, merged afterwards.
+// packaging/jobs/slurm-array.sh under a Slurm of one node: four shards, merged afterwards.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -13,7 +13,7 @@ TEST(SlurmArray, FourTasksMakeACampaign) {
   const Program program;
   const Ended ended = program.shell(
       "D='" + source_root() +
-      "/harness/run/campaign'; export FAULTLINE=\"$P\"; "
+      "/packaging/jobs'; export FAULTLINE=\"$P\"; "
       "export CAMPAIGN=\"$PWD/shards\"; "
       "\"$D/try-slurm.sh\" \"$PWD/slurm\" sbatch --wait --cpus-per-task=1 --output=\"$PWD/%a.out\" "
       "\"$D/slurm-array.sh\" --seeds 1-8 --no-swarm --time-limit 2; code=$?; "
