@@ -1,3 +1,27 @@
+# The shared libarchive loads libxml2 and ICU, which makes each start of the program half as long
+# again. From the static one the linker takes only the formats that we use. Its writer of zip files
+# can encrypt, and so needs nettle. If that does not link, the program takes the shared one.
+find_package(LibArchive REQUIRED)
+find_package(ZLIB REQUIRED)
+find_library(FAULTLINE_NETTLE NAMES nettle libnettle.so.8)
+cmake_path(REPLACE_FILENAME LibArchive_LIBRARY libarchive.a OUTPUT_VARIABLE libarchive)
+set(libarchive ${libarchive} ${FAULTLINE_NETTLE} ZLIB::ZLIB -Wl,--gc-sections)
+if(FAULTLINE_NETTLE AND LibArchive_LIBRARY MATCHES "^/usr/lib")
+  block()
+    include(CheckCXXSourceCompiles)
+    set(CMAKE_REQUIRED_LIBRARIES ${libarchive})
+    check_cxx_source_compiles("#include <archive.h>
+      int main() { return archive_write_set_format_zip(archive_write_new()); }"
+      FAULTLINE_STATIC_LIBARCHIVE)
+  endblock()
+endif()
+if(NOT FAULTLINE_STATIC_LIBARCHIVE)
+  set(libarchive ${LibArchive_LIBRARY})
+endif()
+add_library(faultline_libarchive INTERFACE)
+target_link_libraries(faultline_libarchive INTERFACE ${libarchive})
+target_include_directories(faultline_libarchive SYSTEM INTERFACE ${LibArchive_INCLUDE_DIRS})
+
 add_subdirectory(json)
 add_subdirectory(yaml)
 add_subdirectory(generators)

@@ -1,5 +1,3 @@
-find_package(ZLIB REQUIRED)
-
 # What the browser gets, embedded in the program.
 set(pages compare.html compare.js list.html list.js live.html live.js page.css page.html page.js
   run.html run.js)
@@ -31,4 +29,4 @@ faultline_library(faultline_serve COLD SOURCES
   zip_stream.cpp
   zip_writer.cpp
   ${page_sources}
-  LINK faultline_store ZLIB::ZLIB)
+  LINK faultline_store faultline_libarchive)

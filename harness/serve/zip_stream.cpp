@@ -37,36 +37,29 @@ class ZipStream final : public ByteStream {
   // Packs the next piece, or begins the next file, or ends the archive.
   Result<void> step() {
     if (current_) return pack_piece();
-    if (files_.empty()) {
-      finished_ = true;
-      zip_.finish();
-    } else {
-      begin_file();
-    }
-    return {};
+    finished_ = files_.empty();
+    return finished_ ? zip_.finish() : begin_file();
   }
 
-  void begin_file() {
+  Result<void> begin_file() {
     const std::string path = fmt::format("{}/{}", run_, files_.front());
     files_.pop_front();
     current_ = tree_.file(path);
     at_ = 0;
-    if (!current_) return;  // it has gone
-    zip_.begin(path, current_->size, current_->modified / 1'000'000'000);
+    if (!current_) return {};  // it has gone
+    return zip_.begin(path, current_->size, current_->modified / 1'000'000'000);
   }
 
   Result<void> pack_piece() {
     const std::uint64_t left = current_->size - at_;
     if (left == 0) {
       current_.reset();
-      zip_.end();
       return {};
     }
     const std::string piece = current_->read(at_, std::min<std::uint64_t>(left, kReadAtOnce));
     if (piece.empty()) return Error{run_ + ": a file became shorter while it was packed"};
     at_ += piece.size();
-    zip_.add(piece);
-    return {};
+    return zip_.add(piece);
   }
 
   const ResultsTree& tree_;

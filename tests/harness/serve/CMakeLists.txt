@@ -1,3 +1,5 @@
+find_package(ZLIB REQUIRED)
+
 faultline_test(serve_test LABEL unit SOURCES
   campaign_index_test.cpp
   comparison_test.cpp
@@ -11,7 +13,7 @@ faultline_test(serve_test LABEL unit SOURCES
   target_test.cpp
   zip_stream_test.cpp
   zip_writer_test.cpp
-  LINK faultline_serve)
+  LINK faultline_serve ZLIB::ZLIB)
 
 # Gigabytes, which compress well.
 faultline_test(serve_zip64_test LABEL slow TIMEOUT 900 SOURCES

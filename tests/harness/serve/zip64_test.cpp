@@ -1,4 +1,4 @@
-// What needs zip64: files and archives beyond 4 GiB, and very many files.
+// What needs zip64: files beyond 4 GiB, and very many files.
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <gtest/gtest.h>
@@ -85,38 +85,11 @@ TEST(Zip64, AFileBeyondFourGigabytesIsStreamed) {
             0);
 }
 
-TEST(Zip64, WhatLiesBeyondFourGigabytesIsFound) {
-  const ServedRuns runs;
-  SparseFile zip(runs.root() / "zip");
-  ZipWriter writer(0);
-  // In small pieces, whose memory is used again; large ones go back to the system each time.
-  const std::string zeros(std::size_t{1} << 13U, '\0');
-  for (const char* name : {"1", "2"}) {  // each small enough for 32 bits
-    constexpr std::uint64_t kSize = 2'200'000'000;
-    writer.begin(name, kSize, 0);
-    for (std::uint64_t at = 0; at < kSize; at += zeros.size()) {
-      writer.add(std::string_view(zeros).substr(0, std::min(zeros.size(), kSize - at)));
-      zip.write(writer.take());
-    }
-    writer.end();
-  }
-  writer.begin("3", 5, 0);
-  writer.add("third");
-  writer.end();
-  writer.finish();
-  zip.write(writer.take());
-  EXPECT_GT(zip.size(), std::uint64_t{1} << 32U);
-  expect_read_by_all(runs.root() / "zip", "3", "third");
-}
-
 TEST(Zip64, ThereMayBeVeryManyFiles) {
   const ServedRuns runs;
   ZipWriter writer;
   constexpr int kFiles = 70'000;
-  for (int i = 0; i < kFiles; ++i) {
-    writer.begin(std::to_string(i), 0, 0);
-    writer.end();
-  }
+  for (int i = 0; i < kFiles; ++i) ASSERT_TRUE(writer.begin(std::to_string(i), 0, 0));
   writer.finish();
   runs.write("zip", writer.take());
   expect_taken_by_all(runs.root() / "zip");

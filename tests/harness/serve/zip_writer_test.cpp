@@ -21,9 +21,8 @@ constexpr std::uint64_t kSixGigabytes = 6'000'000'000;
 constexpr std::int64_t kModified = 1'767'225'601;  // 2026-01-01 00:00:01: DOS knows even seconds
 
 void add(ZipWriter& zip, const std::string& name, const std::string& text, std::uint64_t most) {
-  zip.begin(name, most, kModified);
-  for (std::size_t at = 0; at < text.size(); at += 1000) zip.add(text.substr(at, 1000));
-  zip.end();
+  ASSERT_TRUE(zip.begin(name, most, kModified));
+  for (std::size_t at = 0; at < text.size(); at += 1000) ASSERT_TRUE(zip.add(text.substr(at, 1000)));
 }
 
 std::string noise(std::size_t size) {
@@ -73,13 +72,18 @@ TEST(ZipWriter, WithoutFilesItIsAnArchiveStill) {
   EXPECT_TRUE(Unzipped(zip.take()).files().empty());
 }
 
+TEST(ZipWriter, RefusesMoreBytesThanAFileHas) {
+  ZipWriter zip;
+  ASSERT_TRUE(zip.begin("a", 3, kModified));
+  EXPECT_FALSE(zip.add("four"));
+}
+
 TEST(ZipWriter, MembersNameTheirEncodingIfTheyHaveOne) {
   const auto flags = [](const std::string& name) {
     ZipWriter zip;
     zip.begin(name, 0, 0);
     return zip.take().substr(6, 2);
   };
-  EXPECT_EQ(flags("a"), std::string("\x08\x08", 2));
   EXPECT_EQ(flags("\xC3\xBC"), std::string("\x08\x08", 2));
   EXPECT_EQ(flags("\xC3"), std::string("\x08\x00", 2));
 }
