@@ -8,7 +8,7 @@
 #include <stdexcept>
 #include <utility>
 
-#include "harness/core/fault_kinds.hpp"
+#include "harness/core/faults/fault_kinds.hpp"
 #include "harness/core/nemesis_op.hpp"
 #include "harness/core/op_error.hpp"
 #include "harness/core/tools/all_of.hpp"

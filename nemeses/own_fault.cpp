@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "harness/core/fault_kinds.hpp"
+#include "harness/core/faults/fault_kinds.hpp"
 #include "harness/core/op_error.hpp"
 #include "harness/core/tools/all_of.hpp"
 #include "nemeses/victims.hpp"

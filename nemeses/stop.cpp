@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "harness/core/fault_kinds.hpp"
+#include "harness/core/faults/fault_kinds.hpp"
 #include "harness/core/termination_power.hpp"
 #include "nemeses/victims.hpp"
 

@@ -1,43 +1,30 @@
 # What `faultline test` needs in the simulator is built first, as a program of its own, so that who
 # begins with it waits for half of the build only: it may need no more than these libraries.
 faultline_library(faultline_first COLD SOURCES
-  accepted_failures.cpp
   checkpoint_options.cpp
   command.cpp
   command_line.cpp
   commands/test_command.cpp
-  flag_values.cpp
   help_page.cpp
-  machine_options.cpp
-  plan_option_list.cpp
-  plan_options.cpp
+  judgement_output.cpp
+  plan_flags.cpp
   program.cpp
   result_files.cpp
   run_line.cpp
-  test_output.cpp
   run_series.cpp
-  scenario_tests.cpp
   schedule_folder.cpp
-  test_files.cpp
   search_options.cpp
+  test_output.cpp
   LINK faultline_search)
 add_executable(faultline-first first_main.cpp)
 target_link_libraries(faultline-first PRIVATE faultline_first faultline_options)
 
 # The program without its main(), which tests link.
 faultline_library(faultline_cli COLD SOURCES
-  campaign/campaign_cells.cpp
-  campaign/campaign_failures.cpp
-  campaign/campaign_files.cpp
-  campaign/campaign_page.cpp
   campaign/campaign_report.cpp
   campaign/campaign_session.cpp
-  campaign/sweep_report.cpp
-  campaign/swept_scenarios.cpp
-  campaign/tried_values.cpp
   catalogue.cpp
   check_output.cpp
-  check_workloads.cpp
   commands/analyze_command.cpp
   commands/campaign_command.cpp
   commands/campaign_merge_command.cpp
@@ -45,7 +32,6 @@ faultline_library(faultline_cli COLD SOURCES
   commands/completion_command.cpp
   commands/convert_command.cpp
   commands/diagram_command.cpp
-  commands/messages_command.cpp
   commands/doctor_command.cpp
   commands/explain_command.cpp
   commands/export_command.cpp
@@ -53,6 +39,7 @@ faultline_library(faultline_cli COLD SOURCES
   commands/list_command.cpp
   commands/maelstrom_command.cpp
   commands/manual_command.cpp
+  commands/messages_command.cpp
   commands/new_target_command.cpp
   commands/node_command.cpp
   commands/record_command.cpp
@@ -63,25 +50,17 @@ faultline_library(faultline_cli COLD SOURCES
   commands/serve_command.cpp
   commands/shrink_command.cpp
   commands/sweep_command.cpp
+  commands/trial_command.cpp
   commands/verify_command.cpp
   completion_words.cpp
-  explain_output.cpp
-  fault_trial.cpp
-  missing_abilities.cpp
-  full_registry.cpp
-  installation.cpp
-  installed_targets.cpp
   event_output.cpp
+  explain_output.cpp
+  full_registry.cpp
   reading_options.cpp
   run/seed_groups.cpp
   run/users_command.cpp
   shrink_output.cpp
-  stated_trial.cpp
-  target_trial.cpp
-  trial_samples.cpp
-  virtual_trial.cpp
-  LINK faultline_first faultline_full_registry faultline_import_judgement faultline_explain
-       faultline_recordings faultline_serve)
+  LINK faultline_first faultline_doctor faultline_explain faultline_serve)
 # `explain` is both a function of the checkers and a namespace of the search. No unit can have both.
 faultline_units(faultline_cli 20)
 add_executable(faultline main.cpp)

@@ -8,11 +8,11 @@
 #include <string_view>
 #include <vector>
 
+#include "harness/core/tools/counted.hpp"
 #include "harness/core/tools/utf8.hpp"
+#include "harness/recordings/version.hpp"
+#include "harness/report/content/report_json.hpp"
 #include "harness/report/results.hpp"
-#include "harness/session/judge.hpp"
-#include "harness/session/report_json.hpp"
-#include "harness/session/version.hpp"
 
 namespace faultline::cli {
 namespace {

@@ -1,6 +1,6 @@
 #include "harness/cli/checkpoint_options.hpp"
 
-#include "harness/cli/flag_values.hpp"
+#include "harness/plan/flag_values.hpp"
 #include "harness/session/checkpoints.hpp"
 
 namespace faultline::cli {

@@ -12,7 +12,7 @@
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/own_command.hpp"
 #include "harness/core/tools/utf8.hpp"
-#include "harness/session/version.hpp"
+#include "harness/recordings/version.hpp"
 
 namespace faultline::cli {
 namespace {

@@ -34,6 +34,6 @@ void add_guardian_command(Command& program);            // internal: of --env lo
 void add_restore_containers_command(Command& program);  // internal: of --env containers
 void add_record_command(Command& program);              // internal: of --env virtual
 void add_job_trial_command(Command& program);           // internal: of --compose
-void add_trial_command(Command& program);               // internal: of doctor, in virtual_trial.cpp
+void add_trial_command(Command& program);               // internal: of doctor
 
 }  // namespace faultline::cli

@@ -9,7 +9,7 @@
 #include "harness/core/errors.hpp"
 #include "harness/core/node.hpp"
 #include "harness/core/tools/utf8.hpp"
-#include "harness/session/report_json.hpp"
+#include "harness/report/content/report_json.hpp"
 
 namespace faultline::cli {
 namespace {

@@ -2,7 +2,7 @@
 // `maelstrom test`.
 #pragma once
 
-#include "harness/session/event_log.hpp"
+#include "harness/report/content/event_log.hpp"
 #include "harness/store/run_directory.hpp"
 
 namespace faultline::cli {

@@ -18,10 +18,10 @@
 #include "harness/cli/command_line.hpp"
 #include "harness/core/client.hpp"
 #include "harness/core/errors.hpp"
+#include "harness/core/tools/standard_output.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/core/verdict.hpp"
-#include "harness/session/report_json.hpp"
-#include "harness/session/standard_output.hpp"
+#include "harness/report/content/report_json.hpp"
 
 namespace faultline::cli {
 namespace {

@@ -5,9 +5,9 @@
 #include <filesystem>
 #include <utility>
 
-#include "harness/cli/flag_values.hpp"
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/utf8.hpp"
+#include "harness/plan/flag_values.hpp"
 #include "harness/report/failure_story.hpp"
 #include "harness/report/junit.hpp"
 #include "harness/report/summary.hpp"

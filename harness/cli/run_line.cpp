@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "harness/session/judge.hpp"
+#include "harness/core/tools/counted.hpp"
 #include "harness/verdict/injected_faults.hpp"
 
 namespace faultline::cli {

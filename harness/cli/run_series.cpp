@@ -5,7 +5,8 @@
 
 #include <algorithm>
 
-#include "harness/session/judge.hpp"
+#include "harness/core/tools/counted.hpp"
+#include "harness/report/results.hpp"
 
 namespace faultline::cli {
 

@@ -8,20 +8,22 @@
 #include <utility>
 #include <vector>
 
-#include "harness/cli/accepted_failures.hpp"
-#include "harness/cli/flag_values.hpp"
+#include "harness/cli/judgement_output.hpp"
 #include "harness/cli/run_line.hpp"
-#include "harness/cli/test_files.hpp"
 #include "harness/core/errors.hpp"
+#include "harness/core/tools/counted.hpp"
+#include "harness/core/tools/interruption.hpp"
 #include "harness/core/tools/own_command.hpp"
+#include "harness/core/tools/standard_output.hpp"
 #include "harness/core/tools/utf8.hpp"
+#include "harness/failures/accepted_failures.hpp"
+#include "harness/plan/flag_values.hpp"
+#include "harness/recordings/schedule_file.hpp"
+#include "harness/recordings/test_files.hpp"
 #include "harness/registry/registry.hpp"
+#include "harness/report/content/report_json.hpp"
 #include "harness/search/seeds/series.hpp"
-#include "harness/session/interruption.hpp"
 #include "harness/session/judge.hpp"
-#include "harness/session/report_json.hpp"
-#include "harness/session/schedule_file.hpp"
-#include "harness/session/standard_output.hpp"
 
 namespace faultline::cli {
 namespace {

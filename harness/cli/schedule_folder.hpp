@@ -9,7 +9,7 @@
 
 #include "harness/cli/outcome.hpp"
 #include "harness/cli/result_files.hpp"
-#include "harness/cli/scenario_tests.hpp"
+#include "harness/recordings/scenario_tests.hpp"
 #include "harness/search/runner.hpp"
 
 namespace faultline::cli {

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "harness/cli/flag_values.hpp"
+#include "harness/plan/flag_values.hpp"
 
 namespace faultline::cli {
 namespace {
@@ -82,6 +82,12 @@ void print_costs(Runner& runner) {
   const std::string summary = runner.checkpoints().summary();
   if (!summary.empty()) fmt::print("\ncheckpoints: {}\n", summary);
   fmt::print("\ncost: {}\n", runner.cost().text());
+}
+
+void add_known_failures_option(std::optional<std::string>& file, Command& command) {
+  command.add_value("--known-failures", file, "FILE",
+                    "accept the failures in this file, one per line; each new "
+                    "failure is printed with the line that accepts it");
 }
 
 }  // namespace faultline::cli

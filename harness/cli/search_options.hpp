@@ -14,6 +14,8 @@
 
 namespace faultline::cli {
 
+void add_known_failures_option(std::optional<std::string>& file, Command& command);
+
 // All functions throw UsageError if an option has a wrong value. `tests` has one plan of each test
 // whose runs a seed decides.
 struct SearchOptions {

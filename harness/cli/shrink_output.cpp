@@ -5,10 +5,11 @@
 #include <nlohmann/json.hpp>
 #include <string_view>
 
+#include "harness/cli/judgement_output.hpp"
+#include "harness/core/tools/counted.hpp"
 #include "harness/core/tools/own_command.hpp"
 #include "harness/core/tools/time_text.hpp"
-#include "harness/session/judge.hpp"
-#include "harness/session/report_json.hpp"
+#include "harness/report/content/report_json.hpp"
 
 namespace faultline::cli {
 namespace {

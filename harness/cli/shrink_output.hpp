@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/search/same_failure.hpp"
+#include "harness/failures/same_failure.hpp"
 #include "harness/search/shrink/other_failures.hpp"
 #include "harness/search/shrink/shrink.hpp"
 #include "harness/session/single_run.hpp"

@@ -5,7 +5,9 @@
 
 #include <string>
 
+#include "harness/cli/judgement_output.hpp"
 #include "harness/cli/run_line.hpp"
+#include "harness/core/tools/counted.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/session/judge.hpp"
 

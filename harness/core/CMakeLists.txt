@@ -1,46 +1,50 @@
 faultline_library(faultline_core SOURCES
-  tools/all_of.cpp
   asio.cpp
   assertion_mark.cpp
-  tools/assertion_files.cpp
-  tools/base64.cpp
-  tools/closest_name.cpp
   checker.cpp
   context.cpp
   counterexample_view.cpp
   environment.cpp
-  tools/exit_status.cpp
-  fault_kinds.cpp
-  tools/fault_text.cpp
+  faults/fault_kinds.cpp
+  faults/op_nodes.cpp
   finding.cpp
   generator.cpp
+  hold.cpp
+  tools/interruption.cpp
   link_fault.cpp
-  tools/log_event.cpp
-  tools/log_note.cpp
-  tools/lost_answer.cpp
+  lost_change.cpp
   nemesis_op.cpp
   node.cpp
   node_marks.cpp
-  lost_change.cpp
   op.cpp
   op_error.cpp
-  hold.cpp
   point.cpp
   point_table.cpp
-  tested_command.cpp
+  rng.cpp
   stated_operations.cpp
+  symbol.cpp
+  tested_command.cpp
+  tools/all_of.cpp
+  tools/assertion_files.cpp
+  tools/base64.cpp
+  tools/closest_name.cpp
+  tools/exit_status.cpp
+  tools/fault_text.cpp
+  tools/log_event.cpp
+  tools/log_note.cpp
+  tools/lost_answer.cpp
   tools/op_text.cpp
   tools/own_command.cpp
   tools/real_clock.cpp
-  rng.cpp
   tools/run_command.cpp
   tools/run_loop.cpp
   tools/shell_wrapper.cpp
+  tools/standard_output.cpp
   tools/store_words.cpp
-  symbol.cpp
+  tools/text_pattern.cpp
   tools/time_text.cpp
-  transaction_encoder.cpp
   tools/utf8.cpp
+  transaction_encoder.cpp
   validating.cpp
   value.cpp
   HEADERS

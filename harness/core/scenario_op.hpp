@@ -6,7 +6,7 @@
 
 namespace faultline {
 
-// Asks nodes until they are in a certain state; see harness/scenario/player/cluster_waits.hpp.
+// Asks nodes until they are in a certain state; see harness/run/own_ops/cluster_waits.hpp.
 inline const Symbol kAwait = Symbol::of("await");
 
 // Each of these has the text of its step as the first part of its value, and the verdict reads it.

@@ -3,6 +3,9 @@ faultline_library(faultline_plan COLD SOURCES
   dimensions.cpp
   environment_traits.cpp
   fault_mix.cpp
+  flag_values.cpp
+  option_readers.cpp
+  options.cpp
   plan.cpp
   requirement.cpp
   swarm.cpp

@@ -7,83 +7,25 @@
 #include <concepts>
 #include <limits>
 #include <nlohmann/json.hpp>
+#include <type_traits>
 #include <utility>
+#include <variant>
 
 #include "harness/core/tools/own_command.hpp"
+#include "harness/plan/options.hpp"
 
 namespace faultline {
 namespace {
 
-// Calls visit(json name, flag, pointer to member) for every field: the one list of them all. No
-// field's default depends on one further down.
+// Calls visit(option, pointer to member) for every option that has a field.
 template <class Visit>
 void for_each_field(Visit visit) {
-  visit("target", "--target", &TestPlan::target);
-  visit("environment", "--env", &TestPlan::environment);
-  visit("compose", "--compose", &TestPlan::compose);
-  visit("containers", "--containers", &TestPlan::containers);
-  visit("machines", "--nodes", &TestPlan::machines);
-  visit("ssh-key", "--ssh-key", &TestPlan::ssh_key);
-  visit("ssh-jump", "--ssh-jump", &TestPlan::ssh_jump);
-  visit("ssh-known-hosts", "--ssh-known-hosts", &TestPlan::ssh_known_hosts);
-  visit("scenario", "--scenario", &TestPlan::scenario_name);
-  visit("steps", "--scenario", &TestPlan::scenario);
-  visit("requires-waits", "--schedule", &TestPlan::requires_waits);
-  visit("survey", "--survey", &TestPlan::survey);
-  visit("first-strike", "--first-strike", &TestPlan::first_strike);
-  visit("swarm", "--swarm", &TestPlan::swarm);
-  visit("workload", "--workload", &TestPlan::workload);
-  visit("consistency", "--consistency", &TestPlan::consistency);
-  visit("versions", "--versions", &TestPlan::versions);
-  visit("data", "--data", &TestPlan::data);
-  visit("keep-data", "--keep-data", &TestPlan::keep_data);
-  visit("avoided", "--avoid", &TestPlan::avoided);
-  visit("nemeses", "--nemesis", &TestPlan::nemeses);
-  visit("bugs", "--bug", &TestPlan::bugs);
-  visit("settings", "--set", &TestPlan::settings);
-  visit("seed", "--seed", &TestPlan::seed);
-  visit("nodes", "--nodes", &TestPlan::nodes);
-  visit("concurrency", "--concurrency", &TestPlan::concurrency);
-  visit("rate", "--rate", &TestPlan::rate);
-  visit("sequences", "--sequences", &TestPlan::sequences);
-  visit("burst", "--burst", &TestPlan::burst);
-  visit("time-limit-ns", "--time-limit", &TestPlan::time_limit);
-  visit("nemesis-interval-ns", "--nemesis-interval", &TestPlan::nemesis_interval);
-  visit("recovery-bound-ns", "--recovery-bound", &TestPlan::recovery_bound);
-  visit("latency-ns", "--latency", &TestPlan::latency);
-  visit("resend-interval-ns", "--resend-interval", &TestPlan::resend_interval);
-  visit("switches", "--switches", &TestPlan::switches);
-  visit("power-failure", "--power-failure", &TestPlan::power_failure);
-  visit("gentle-kills", "--gentle-kills", &TestPlan::kills_gently);
-  visit("threads-per-key", "--threads-per-key", &TestPlan::threads_per_key);
-  visit("ops-per-key", "--ops-per-key", &TestPlan::ops_per_key);
-  visit("values", "--values", &TestPlan::values);
-  visit("key-count", "--key-count", &TestPlan::key_count);
-  visit("max-txn-length", "--max-txn-length", &TestPlan::max_txn_length);
-  visit("max-writes-per-key", "--max-writes-per-key", &TestPlan::max_writes_per_key);
-  visit("branches", "--branches", &TestPlan::branches);
-  visit("start-seed", "--start-seed", &TestPlan::start_seed);
-  visit("reseeds", "--reseed", &TestPlan::reseeds);
-  visit("lost-messages", "--lose", &TestPlan::lost_messages);
-  visit("preferred", "--prefer", &TestPlan::preferred);
-  visit("fail-fast", "--no-fail-fast", &TestPlan::fail_fast);
-  visit("all-lead", "--all-lead", &TestPlan::all_lead);
-  visit("compare", "--no-compare", &TestPlan::compare);
-  visit("agreement", "--agreement", &TestPlan::agreement);
-  visit("serializable", "--serializable", &TestPlan::serializable);
-  visit("pin-clients", "--pin-clients", &TestPlan::pins_clients);
-  visit("capture", "--capture", &TestPlan::capture);
-  visit("trace", "--trace", &TestPlan::trace);
-  visit("requirements", "--require", &TestPlan::requirements);
-}
-
-// A plan that was stored without it is from before there was such a field.
-bool may_be_missing(std::string_view name) {
-  return name == "all-lead" || name == "compare" || name == "agreement" || name == "consistency" ||
-         name == "branches" || name == "power-failure" || name == "compose" ||
-         name == "key-count" || name == "max-txn-length" || name == "max-writes-per-key" ||
-         name == "containers" || name == "requirements" || name == "machines" ||
-         name.starts_with("ssh-") || is_optional_field(name);
+  for (const PlanOption& option : plan_options()) {
+    const auto visit_member = [&](auto member) {
+      if constexpr (std::is_member_pointer_v<decltype(member)>) visit(option, member);
+    };
+    std::visit(visit_member, option.field);
+  }
 }
 
 std::string argument(const std::string& text) {
@@ -113,13 +55,13 @@ std::string argument(Duration duration) {
 }
 
 template <class Field>
-std::string option(const char* flag, const Field& field) {
+std::string given_as(const char* flag, const Field& field) {
   const std::string value = argument(field);
   // As a word of its own, such a value would be taken for the next option.
   return fmt::format(" {}{}{}", flag, value.starts_with("--") ? '=' : ' ', shell_word(value));
 }
 // A flag that takes no value and turns something on, or off; there may be one of each.
-std::string option(const char* flag, const bool& on) {
+std::string given_as(const char* flag, const bool& on) {
   constexpr std::string_view kOff = "--no-";
   const std::string_view given(flag);
   if (on != given.starts_with(kOff)) return fmt::format(" {}", given);
@@ -240,16 +182,32 @@ std::string seconds_text(Duration duration) {
 
 TestPlan with_only(const TestPlan& plan, const Fields& fields) {
   TestPlan result;
-  for_each_field([&](const char*, const char* flag, auto member) {
-    if (fields.contains(flag)) result.*member = plan.*member;
+  for_each_field([&](const PlanOption& option, auto member) {
+    if (fields.contains(option.flag)) result.*member = plan.*member;
   });
   return result;
 }
 
+TestPlan without_options(TestPlan plan, int traits) {
+  const TestPlan standard;
+  for_each_field([&](const PlanOption& option, auto member) {
+    if (option.has(traits)) plan.*member = standard.*member;
+  });
+  return plan;
+}
+
+std::string default_text(const PlanOption& wanted) {
+  std::string text;
+  for_each_field([&](const PlanOption& option, auto member) {
+    if (&option == &wanted) text = argument(TestPlan().*member);
+  });
+  return text;
+}
+
 std::string_view first_difference(const TestPlan& a, const TestPlan& b) {
   std::string_view first;
-  for_each_field([&](const char*, const char* flag, auto member) {
-    if (first.empty() && a.*member != b.*member) first = flag;
+  for_each_field([&](const PlanOption& option, auto member) {
+    if (first.empty() && a.*member != b.*member) first = option.flag;
   });
   return first;
 }
@@ -257,31 +215,29 @@ std::string_view first_difference(const TestPlan& a, const TestPlan& b) {
 nlohmann::ordered_json to_json(const TestPlan& plan) {
   nlohmann::ordered_json json;
   const TestPlan standard;
-  for_each_field([&](const char* name, const char*, auto member) {
-    if (is_optional_field(name) && plan.*member == standard.*member) return;
-    json[name] = stored_form(plan.*member);
+  for_each_field([&](const PlanOption& option, auto member) {
+    if (option.has(PlanOption::optional) && plan.*member == standard.*member) return;
+    json[option.stored] = stored_form(plan.*member);
   });
   return json;
 }
 
 bool is_optional_field(std::string_view name) {
-  return name == "versions" || name == "data" || name == "keep-data" || name == "preferred" ||
-         name == "start-seed" || name == "reseeds" || name == "lost-messages" ||
-         name == "avoided" || name == "burst" || name == "sequences" ||
-         name == "resend-interval-ns" || name == "scenario" || name == "steps" ||
-         name == "requires-waits" || name == "pin-clients" || name == "survey" ||
-         name == "first-strike" || name == "gentle-kills" || name == "switches";
+  return std::ranges::any_of(plan_options(), [name](const PlanOption& option) {
+    return option.stored == name && option.has(PlanOption::optional);
+  });
 }
 
 Result<TestPlan> plan_from_json(const nlohmann::ordered_json& json) {
   TestPlan plan;
   std::string error;
-  for_each_field([&](const char* name, const char*, auto member) {
+  for_each_field([&](const PlanOption& option, auto member) {
     if (!error.empty()) return;
-    const auto found = json.find(name);
-    if (found == json.end() && json.is_object() && may_be_missing(name)) return;
+    const auto found = json.find(option.stored);
+    const bool may_be_missing = option.has(PlanOption::later | PlanOption::optional);
+    if (found == json.end() && json.is_object() && may_be_missing) return;
     const std::string expected = found == json.end() ? "is missing" : read(*found, plan.*member);
-    if (!expected.empty()) error = fmt::format("field '{}' {}", name, expected);
+    if (!expected.empty()) error = fmt::format("field '{}' {}", option.stored, expected);
   });
   if (!error.empty()) return Error{error};
   // A run of before nodes were compared is done again without that, so that it is the same.
@@ -291,11 +247,13 @@ Result<TestPlan> plan_from_json(const nlohmann::ordered_json& json) {
 
 std::string arguments(const TestPlan& plan, const Fields& fields) {
   std::string text = "test";
-  for_each_field([&](std::string_view name, const char* flag, auto member) {
+  for_each_field([&](const PlanOption& option, auto member) {
+    const std::string_view name = option.stored;
     // Nodes are given by their number or, where they are machines, by their names.
     const bool is_said = name == (plan.machines.empty() ? "machines" : "nodes");
     const bool is_in_file = name == "steps" || name == "requires-waits";
-    if (fields.contains(flag) && !is_said && !is_in_file) text += option(flag, plan.*member);
+    if (fields.contains(option.flag) && !is_said && !is_in_file)
+      text += given_as(option.flag, plan.*member);
   });
   return text;
 }

@@ -1,7 +1,9 @@
 # What a test of Raft in the simulator needs, which is built first: see harness/cli/CMakeLists.txt.
 faultline_library(faultline_registry COLD SOURCES
+  machine_options.cpp
   nemesis_registry.cpp
   plan_defaults.cpp
+  plan_options.cpp
   pool.cpp
   registry.cpp
   scenario_plans.cpp

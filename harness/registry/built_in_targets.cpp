@@ -5,7 +5,7 @@
 
 #include "harness/registry/image_versions.hpp"
 #include "harness/registry/simulated_raft.hpp"
-#include "harness/run/event_wait.hpp"
+#include "harness/run/own_ops/event_wait.hpp"
 #include "targets/dynamo/bugs.hpp"
 #include "targets/dynamo/dynamo_target.hpp"
 #include "targets/engine/folder/known_bugs_file.hpp"

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "harness/plan/dimensions.hpp"
+#include "harness/plan/options.hpp"
 #include "harness/registry/scenario_plans.hpp"
 #include "harness/registry/survival_pool.hpp"
 #include "harness/registry/upgrade_plans.hpp"
@@ -55,7 +56,7 @@ const Pool& pool_of_cluster(const TestPlan& plan, const TargetEntry& target) {
     Pool pool;
   };
   thread_local Known known;
-  Fields fields = fields_of_cluster();
+  Fields fields = flags_with(PlanOption::of_cluster);
   fields.insert({"--nodes", "--set"});
   TestPlan cluster = with_only(plan, fields);
   if (known.pool.nemeses.empty() || known.cluster != cluster || known.file != target.file) {
@@ -85,24 +86,14 @@ std::string_view missing_field(const TestPlan& plan, const Fields& fields) {
 
 }  // namespace
 
-const Fields& fields_of_cluster() {
-  static const Fields kFields{"--target",   "--env",      "--compose",         "--containers",
-                              "--ssh-key",  "--ssh-jump", "--ssh-known-hosts", "--workload",
-                              "--versions", "--data",     "--keep-data",       "--consistency",
-                              "--bug"};
-  return kFields;
-}
-
 std::string default_environment(const TestPlan& plan, const TargetEntry& target) {
   if (target.has_images) return "virtual";
   if (!plan.compose.empty() || !plan.containers.empty()) return "containers";
   return target.program != nullptr ? "sim" : "local";
 }
 
-// Each of these options is about one workload, and might not fit another.
 bool draws_workload(const TestPlan& plan, const Fields& given, const TargetEntry& target) {
-  for (const char* flag : {"--workload", "--consistency", "--serializable", "--require", "--data",
-                           "--keep-data", "--concurrency", "--threads-per-key"}) {
+  for (const std::string& flag : flags_with(PlanOption::of_workload)) {
     if (given.contains(flag)) return false;
   }
   return target.workloads.size() > 1 && has_varied_cluster(plan, given, target);
@@ -148,7 +139,7 @@ Result<TestPlan> complete_plan(const TestPlan& plan, Fields given) {
 Fields unusual_fields(const TestPlan& plan) {
   Fields fields{"--seed"};
   if (!plan.scenario.empty()) fields.emplace("--scenario");
-  for (const std::string& field : fields_of_cluster()) {
+  for (const std::string& field : flags_with(PlanOption::of_cluster)) {
     if (with_only(plan, {field}) != TestPlan()) fields.insert(field);
   }
   for (;;) {

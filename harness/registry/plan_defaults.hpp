@@ -8,9 +8,6 @@
 
 namespace faultline {
 
-// These fields decide which faults a cluster can have. No seed draws them, except the workload.
-const Fields& fields_of_cluster();
-
 // Returns where the plan's nodes run if the user does not say.
 std::string default_environment(const TestPlan& plan, const TargetEntry& target);
 

@@ -146,7 +146,7 @@ struct WorkloadEntry {
   int min_threads_per_key = 2;
 };
 
-// harness/core/fault_kinds.cpp says what each one's ops are called, and what they can cause.
+// harness/core/faults/fault_kinds.cpp says what each one's ops are called, and what they can cause.
 struct NemesisEntry {
   std::string_view name;
   std::string_view doc;

@@ -5,12 +5,12 @@
 #include <algorithm>
 #include <numeric>
 
-#include "harness/core/fault_kinds.hpp"
+#include "harness/core/faults/fault_kinds.hpp"
+#include "harness/core/faults/op_nodes.hpp"
 #include "harness/core/hold.hpp"
 #include "harness/core/own_fault_power.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/registry/simulated_raft.hpp"
-#include "harness/run/op_nodes.hpp"
 #include "harness/scenario/language.hpp"
 #include "harness/scenario/player/fault_steps.hpp"
 #include "harness/scenario/player/player.hpp"

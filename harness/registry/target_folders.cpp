@@ -21,7 +21,7 @@
 #include "harness/registry/stated_workloads.hpp"
 #include "harness/registry/template_target.hpp"
 #include "harness/registry/workloads/read_write_workloads.hpp"
-#include "harness/run/event_wait.hpp"
+#include "harness/run/own_ops/event_wait.hpp"
 #include "targets/engine/folder/folder_target.hpp"
 #include "targets/engine/folder/known_bugs_file.hpp"
 #include "targets/engine/folder/roles.hpp"

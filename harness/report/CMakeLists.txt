@@ -60,6 +60,25 @@ add_custom_command(OUTPUT ${FAULTLINE_PAGE_SOURCES}
 faultline_library(faultline_report COLD SOURCES
   campaign_html.cpp
   columns.cpp
+  content/event_log.cpp
+  content/events/log_lines.cpp
+  content/events/repeated_lines.cpp
+  content/events/trace_messages.cpp
+  content/facts/drawable_history.cpp
+  content/facts/old_results.cpp
+  content/facts/readable_facts.cpp
+  content/facts/run_cause.cpp
+  content/facts/run_diagram.cpp
+  content/facts/run_facts.cpp
+  content/facts/run_focus.cpp
+  content/facts/run_report.cpp
+  content/report_json.cpp
+  content/run_events.cpp
+  content/run_points.cpp
+  content/story/fault_words.cpp
+  content/story/finding_words.cpp
+  content/story/run_story.cpp
+  content/story/timeline.cpp
   counterexample_layout.cpp
   counterexample_svg.cpp
   explanation.cpp
@@ -79,4 +98,4 @@ faultline_library(faultline_report COLD SOURCES
   summary.cpp
   transaction_svg.cpp
   ${FAULTLINE_PAGE_SOURCES}
-  LINK faultline_store ZLIB::ZLIB)
+  LINK faultline_failures faultline_test_files ZLIB::ZLIB)

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "harness/core/tools/utf8.hpp"
+#include "harness/store/run_directory.hpp"
 
 namespace faultline {
 namespace {

@@ -1,6 +1,6 @@
 // FailureStory: the few steps that led to the first finding of a run, and the state of each node
 // at each of them. The page, the terminal and the summary of a CI job all show this one value;
-// harness/session/story makes it. A plain value whose texts are printable and have one line.
+// harness/report/content/story makes it. A plain value whose texts are printable and have one line.
 #pragma once
 
 #include <cstddef>
@@ -13,8 +13,6 @@
 #include "harness/store/json_value.hpp"
 
 namespace faultline {
-
-inline constexpr const char* kStoryFile = "story.txt";
 
 struct FailureStory {
   enum class Kind : std::uint8_t { fault, heal, leader, operation, event, failure };

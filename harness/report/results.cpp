@@ -77,4 +77,10 @@ RunResult result_of(std::string name, const Report& report) {
   return run;
 }
 
+std::string verdict_line(Verdict verdict, const std::string& reason) {
+  std::string line(to_string(verdict));
+  for (char& c : line) c = static_cast<char>(c - 'a' + 'A');
+  return reason.empty() ? line : line + ": " + reason;
+}
+
 }  // namespace faultline

@@ -69,4 +69,7 @@ bool is_beside_the_point(Verdict of_all, std::string_view checker, Verdict verdi
 // Verdict, reason, checks and counterexample of a composed report.
 RunResult result_of(std::string name, const Report& report);
 
+// Returns "VALID: reason".
+std::string verdict_line(Verdict verdict, const std::string& reason);
+
 }  // namespace faultline

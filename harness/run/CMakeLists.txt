@@ -6,27 +6,22 @@ faultline_library(faultline_run SOURCES
   assertions.cpp
   back_off_wait.cpp
   cluster_watch.cpp
-  comparison.cpp
   controller.cpp
   crossroads.cpp
-  event_wait.cpp
-  failure.cpp
-  former_failures.cpp
-  known_failures.cpp
-  library_frames.cpp
   fresh_keys.cpp
-  handover.cpp
   health_wait.cpp
   hold_ops.cpp
   interpreter.cpp
   key_reader.cpp
   machine_watch.cpp
-  op_nodes.cpp
+  own_ops/cluster_waits.cpp
+  own_ops/comparison.cpp
+  own_ops/event_wait.cpp
+  own_ops/handover.cpp
+  own_ops/ready_wait.cpp
   point_coverage.cpp
   quiet_periods.cpp
-  ready_wait.cpp
-  schedule.cpp
   run_coverage.cpp
-  text_pattern.cpp
+  schedule.cpp
   traps.cpp
   LINK faultline_generators faultline_plan)

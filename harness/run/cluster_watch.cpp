@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <utility>
 
-#include "harness/core/fault_kinds.hpp"
+#include "harness/core/faults/fault_kinds.hpp"
+#include "harness/core/faults/op_nodes.hpp"
 #include "harness/core/image_power.hpp"
-#include "harness/run/op_nodes.hpp"
 
 namespace faultline {
 

@@ -1,7 +1,7 @@
 // Schedule: everything that happened in a run by decision: the ops that were invoked, the clients'
 // and the nemesis's, each with its time. With the plan it gives, in sim, the same history again,
 // because all other chance comes from streams of the plan's seed that no op draws from. Plain
-// values; a file of them is written and read by harness/session/schedule_file.hpp.
+// values; a file of them is written and read by harness/recordings/schedule_file.hpp.
 #pragma once
 
 #include <cstdint>

@@ -20,7 +20,6 @@ faultline_library(faultline_scenario COLD SOURCES
   language.cpp
   player/cast.cpp
   player/client_steps.cpp
-  player/cluster_waits.cpp
   player/fault_steps.cpp
   player/load.cpp
   player/player.cpp

@@ -1,7 +1,6 @@
 # `faultline test` needs this part, which is built first: see harness/cli/CMakeLists.txt.
 faultline_library(faultline_search COLD SOURCES
   disk_reserve.cpp
-  failure_signs.cpp
   runner.cpp
   seeds/failure_memory.cpp
   seeds/ingredients.cpp
@@ -21,12 +20,18 @@ faultline_library(faultline_searches COLD SOURCES
   campaign/campaign_summary.cpp
   campaign/campaign_sweeps.cpp
   campaign/failure_causes.cpp
+  campaign/pages/campaign_failures.cpp
+  campaign/pages/campaign_files.cpp
+  campaign/pages/campaign_page.cpp
+  campaign/pages/sweep_report.cpp
+  campaign/pages/tried_values.cpp
+  campaign/plans/campaign_cells.cpp
+  campaign/plans/swept_scenarios.cpp
   campaign/seed_set.cpp
   campaign/shared_traits.cpp
   regression/regression.cpp
   regression/regression_search.cpp
   regression/retelling.cpp
-  same_failure.cpp
   seeds/corpus.cpp
   seeds/guide.cpp
   seeds/guided_runs.cpp
@@ -45,7 +50,7 @@ faultline_library(faultline_searches COLD SOURCES
   sweep/sweep.cpp
   sweep/swept_programs.cpp
   sweep/treatments.cpp
-  LINK faultline_search faultline_recordings)
+  LINK faultline_search faultline_sessions)
 
 faultline_library(faultline_explain COLD SOURCES
   explain/cast.cpp

@@ -11,6 +11,7 @@
 #include "harness/core/errors.hpp"
 #include "harness/core/hold.hpp"
 #include "harness/core/tested_command.hpp"
+#include "harness/core/tools/counted.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/session/cpu_time.hpp"
 

@@ -15,10 +15,10 @@
 #include <set>
 #include <string>
 
+#include "harness/core/tools/interruption.hpp"
 #include "harness/search/trial_run.hpp"
 #include "harness/search/worker_pool.hpp"
 #include "harness/session/checkpoints.hpp"
-#include "harness/session/interruption.hpp"
 
 namespace faultline {
 

@@ -21,8 +21,8 @@
 #include <string_view>
 
 #include "harness/core/errors.hpp"
+#include "harness/core/tools/standard_output.hpp"
 #include "harness/core/tools/utf8.hpp"
-#include "harness/session/standard_output.hpp"
 
 namespace faultline {
 namespace {

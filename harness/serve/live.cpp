@@ -7,7 +7,7 @@
 #include <string>
 #include <utility>
 
-#include "harness/core/fault_kinds.hpp"
+#include "harness/core/faults/fault_kinds.hpp"
 #include "harness/core/nemesis_op.hpp"
 #include "harness/core/point.hpp"
 #include "harness/serve/tally.hpp"

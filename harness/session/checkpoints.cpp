@@ -11,6 +11,7 @@
 #include "harness/core/tools/utf8.hpp"
 #include "harness/environments/linux/memory_limit.hpp"
 #include "harness/environments/virtual/checkpoints/shelf.hpp"
+#include "harness/plan/options.hpp"
 #include "harness/registry/registry.hpp"
 
 namespace faultline {
@@ -20,33 +21,14 @@ const Checkpoints::Use* current_use = nullptr;
 
 // Leaves out what has no effect before the cluster is up.
 TestPlan deciding_the_start(const TestPlan& whole) {
-  const TestPlan usual;
-  TestPlan plan = plan_of_start(whole);
+  TestPlan plan = without_options(plan_of_start(whole), PlanOption::after_start);
   std::erase_if(plan.nemeses, [](const std::string& name) {
     const auto entry = std::ranges::find(nemeses(), name, &NemesisEntry::name);
     return entry == nemeses().end() || !entry->changes_start;
   });
   std::ranges::sort(plan.nemeses);
-  plan.rate = usual.rate;
-  plan.burst = usual.burst;
-  plan.sequences = usual.sequences;
-  for (const auto field : {&TestPlan::concurrency, &TestPlan::threads_per_key,
-                           &TestPlan::ops_per_key, &TestPlan::values, &TestPlan::key_count,
-                           &TestPlan::max_txn_length, &TestPlan::max_writes_per_key}) {
-    plan.*field = usual.*field;
-  }
   // Only the target's own commands are told when the main phase ends.
-  if (find_workload(plan.workload) != nullptr) plan.time_limit = usual.time_limit;
-  plan.nemesis_interval = usual.nemesis_interval;
-  plan.fail_fast = usual.fail_fast;
-  plan.survey = plan.kills_gently = false;
-  plan.scenario.clear();
-  plan.scenario_name.clear();
-  plan.preferred.clear();
-  plan.avoided.clear();
-  plan.branches.clear();
-  plan.reseeds.clear();
-  plan.lost_messages.clear();
+  if (find_workload(plan.workload) != nullptr) plan.time_limit = TestPlan().time_limit;
   return plan;
 }
 

@@ -9,8 +9,8 @@
 #include <utility>
 
 #include "harness/core/errors.hpp"
+#include "harness/core/tools/interruption.hpp"
 #include "harness/core/tools/run_loop.hpp"
-#include "harness/session/interruption.hpp"
 
 namespace faultline {
 namespace {

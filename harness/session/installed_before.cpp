@@ -11,8 +11,9 @@
 #include <string>
 
 #include "harness/core/tools/run_command.hpp"
+#include "harness/plan/options.hpp"
+#include "harness/recordings/scratch_folder.hpp"
 #include "harness/registry/registry.hpp"
-#include "harness/session/scratch_folder.hpp"
 
 namespace faultline {
 namespace {
@@ -59,21 +60,10 @@ Task<> install(const Parts& parts, bool& all) {
   all = co_await leaves_nothing(*parts.environment, *parts.target);
 }
 
-bool install_now(TestPlan plan) {
-  const TestPlan defaults;
+bool install_now(const TestPlan& wanted) {
+  TestPlan plan = without_options(wanted, PlanOption::only_virtual);
   plan.environment = "local";
   plan.nemeses = {"none"};
-  plan.latency = defaults.latency;
-  plan.resend_interval = defaults.resend_interval;
-  plan.power_failure = defaults.power_failure;
-  plan.trace = false;
-  // Only virtual time has these, so the plan would be refused with them.
-  plan.start_seed.reset();
-  plan.kills_gently = false;
-  plan.switches = 0;
-  plan.first_strike.clear();
-  plan.reseeds.clear();
-  plan.lost_messages.clear();
   bool all = false;
   try {
     const ScratchFolder folder("install");

@@ -5,10 +5,10 @@
 #include <utility>
 
 #include "harness/core/errors.hpp"
+#include "harness/core/tools/interruption.hpp"
 #include "harness/environments/virtual/stack_launcher.hpp"
 #include "harness/environments/virtual/virtual_run.hpp"
-#include "harness/session/interruption.hpp"
-#include "harness/session/scratch_folder.hpp"
+#include "harness/recordings/scratch_folder.hpp"
 #include "harness/store/run_directory.hpp"
 
 namespace faultline {

@@ -2,36 +2,29 @@
 
 #include <fmt/format.h>
 
-#include <fmt/ranges.h>
 #include <algorithm>
-#include <fstream>
 #include <iterator>
 #include <nlohmann/json.hpp>
 
 #include "checkers/labels.hpp"
 #include "harness/core/tools/own_command.hpp"
-#include "harness/core/tools/utf8.hpp"
+#include "harness/failures/run_failures.hpp"
 #include "harness/plan/environment_traits.hpp"
 #include "harness/plan/node_naming.hpp"
+#include "harness/recordings/client_nodes.hpp"
+#include "harness/recordings/recorded_run.hpp"
+#include "harness/recordings/repeat_arguments.hpp"
+#include "harness/recordings/scenario_file.hpp"
+#include "harness/recordings/schedule_file.hpp"
+#include "harness/recordings/version.hpp"
 #include "harness/registry/registry.hpp"
-#include "harness/report/failure_story.hpp"
+#include "harness/report/content/events/repeated_lines.hpp"
+#include "harness/report/content/facts/run_report.hpp"
+#include "harness/report/content/report_json.hpp"
+#include "harness/report/content/run_points.hpp"
 #include "harness/report/results.hpp"
-#include "harness/session/client_nodes.hpp"
-#include "harness/session/events/repeated_lines.hpp"
-#include "harness/session/facts/readable_facts.hpp"
-#include "harness/session/facts/run_facts.hpp"
-#include "harness/session/facts/run_report.hpp"
-#include "harness/session/recorded_run.hpp"
-#include "harness/session/repeat_arguments.hpp"
-#include "harness/session/report_json.hpp"
 #include "harness/session/run_check.hpp"
-#include "harness/session/run_points.hpp"
-#include "harness/session/scenario_file.hpp"
-#include "harness/session/schedule_file.hpp"
-#include "harness/session/version.hpp"
 #include "harness/store/evidence_file.hpp"
-#include "harness/verdict/failures.hpp"
-#include "harness/verdict/kinds.hpp"
 
 namespace faultline {
 namespace {
@@ -75,22 +68,6 @@ std::string save(const Judgement& judgement, const TestPlan& plan, const RunDire
   return saved ? "" : saved.error().message;
 }
 
-void print_steps(const RunDirectory& run) {
-  constexpr std::size_t kMaxLines = 60;
-  std::vector<std::string> lines;
-  std::ifstream file(run.file(kStepsFile));
-  for (std::string line; std::getline(file, line);) lines.push_back(printable(line));
-  if (lines.size() > kMaxLines) {
-    lines.erase(lines.begin(), lines.end() - kMaxLines);
-    lines.front() = "  ... the earlier steps are in " + run.file(kStepsFile).string();
-  }
-  if (!lines.empty()) fmt::print("\n{}\n\n", fmt::join(lines, "\n"));
-}
-
-void print_story(const RunDirectory& run) {
-  if (const std::string story = stored_story(run.path()); !story.empty()) fmt::print("\n{}", story);
-}
-
 bool has_schedule(const RunDirectory& run) {
   std::error_code error;
   return std::filesystem::exists(run.file(kScheduleFile), error);
@@ -111,34 +88,7 @@ bool Judgement::meets_requirements() const {
   return std::ranges::all_of(requirements, &RequirementResult::is_met);
 }
 
-std::string counted(std::size_t number, std::string_view thing) {
-  const std::string_view plural = thing.ends_with('s') ? "es" : "s";
-  return fmt::format("{} {}{}", number, thing, number == 1 ? "" : plural);
-}
-
-std::string verdict_line(Verdict verdict, const std::string& reason) {
-  std::string line(to_string(verdict));
-  for (char& c : line) c = static_cast<char>(c - 'a' + 'A');
-  return reason.empty() ? line : line + ": " + reason;
-}
-
 namespace {
-
-// A run that repeats exactly can be looked into, and tried in other ways.
-void print_next_steps(const Report& report, const TestPlan& plan, const RunDirectory& run) {
-  if (!plan.is_in_virtual_time()) return;
-  const std::string place = shell_word(run.path().string());
-  // A node that does not come back is found long after the crash that a debugger should see.
-  const auto crash = std::ranges::find(report.findings, run_kind::kNodeCrashed, &Finding::kind);
-  const auto shown = crash != report.findings.end() ? crash : report.findings.begin();
-  const Time at = report.findings.empty() ? 0 : shown->time.value_or(0);
-  if (at > 0 && traits_of(plan.environment).emulates_kernel) {
-    const double seconds = to_seconds(at - at % kMicrosecond);
-    fmt::print("  debug    {}\n",
-               own_command(fmt::format("replay {} --stop-at {:.6f}", place, seconds)));
-  }
-  fmt::print("  explain  {}\n", own_command("explain " + place));
-}
 
 // `arguments` of the program, which keeps its runs where `run` is.
 std::string command_beside(const std::string& arguments, const RunDirectory& run) {
@@ -269,56 +219,6 @@ Json results_json(const Judgement& judgement, const TestPlan& plan, const RunDir
   json["repeat"] = repeat_command(plan, run);
   json["checks"] = to_json(judgement.report).value("parts", Json::array());
   return json;
-}
-
-void print_judgement(const Judgement& judgement, const TestPlan& plan, const RunDirectory& run) {
-  const Report& report = judgement.report;
-  if (!plan.scenario.empty()) print_steps(run);
-  const std::string text = report.verdict == Verdict::valid ? "" : brief_evidence(report);
-  if (!text.empty()) fmt::print("\n{}\n", text);
-  for (const std::string& note : judgement.notes) fmt::print("note: {}\n", note);
-  const auto is_beside = [&](const Report& part) {
-    return is_beside_the_point(report.verdict, part.checker, part.verdict);
-  };
-  for (const Report& part : report.parts) {
-    if (is_beside(part)) fmt::print("note: {}\n", part.reason);
-  }
-  for (const Report& part : report.parts) {
-    if (is_beside(part)) continue;
-    const std::string_view verdict = to_string(part.verdict);
-    if (part.reason.empty()) {
-      fmt::print("  {:<14} {}\n", part.checker, verdict);
-    } else {
-      fmt::print("  {:<14} {:<8} {}\n", part.checker, verdict, part.reason);
-    }
-  }
-  const std::string errors = errors_text(to_json(report).value("parts", Json::array()));
-  if (!errors.empty()) fmt::print("  {:<14} {}\n", "errors", errors);
-  if (report.verdict == Verdict::invalid) print_story(run);
-  fmt::print("\n{}\n", verdict_line(report.verdict, report.reason));
-  for (const RequirementResult& each : judgement.requirements) {
-    fmt::print("{}: {}\n", each.is_met ? "REQUIREMENT MET" : "REQUIREMENT NOT MET", each.reason());
-  }
-  const std::string why = report.verdict == Verdict::invalid ? caution(plan) : "";
-  if (!why.empty()) fmt::print("  {}\n", why);
-  for (const BugMatch& bug : judgement.known_bugs.named) {
-    const bool is_other = report.findings.empty() || bug.kind != report.findings.front().kind;
-    fmt::print("  bug      {}{}\n           {}{}\n",
-               is_other ? fmt::format("the finding {} ", bug.kind) : "", bug.headline(),
-               bug.versions(), bug.link.empty() ? "" : " " + printable(bug.link));
-  }
-  fmt::print("  history  {}\n", run.file(kHistoryFile).string());
-  if (judgement.unsaved.empty()) {
-    fmt::print("  results  {}\n", run.file(kResultsFile).string());
-    if (std::filesystem::exists(run.file(kReportFile))) {
-      fmt::print("  report   {}\n", run.file(kReportFile).string());
-    }
-    if (!text.empty()) fmt::print("  details  {}\n", run.file(kCounterexampleFile).string());
-  }
-  fmt::print("  repeat   {}\n", repeat_command(plan, run));
-  if (judgement.proved)
-    fmt::print("  verify   {}\n", own_command("verify " + shell_word(run.path().string())));
-  if (report.verdict == Verdict::invalid) print_next_steps(report, plan, run);
 }
 
 }  // namespace faultline

@@ -9,9 +9,9 @@
 #include <vector>
 
 #include "harness/core/checker.hpp"
+#include "harness/failures/bug_matches.hpp"
 #include "harness/plan/plan.hpp"
 #include "harness/report/results.hpp"
-#include "harness/session/bug_matches.hpp"
 #include "harness/session/performance.hpp"
 #include "harness/store/recorded_history.hpp"
 #include "harness/store/run_directory.hpp"
@@ -51,20 +51,10 @@ void save_report(const Judgement& judgement, const TestPlan& plan, const RunDire
 
 Json results_json(const Judgement& judgement, const TestPlan& plan, const RunDirectory& run);
 
-// The end of a run as a person reads it, on standard output: evidence, verdict, reason, paths, and
-// the command that repeats it.
-void print_judgement(const Judgement& judgement, const TestPlan& plan, const RunDirectory& run);
-
 // The command that does the run again, as a user types it, and keeps it in the same place: by its
 // plan, or by its schedule if it had one.
 std::string repeat_command(const TestPlan& plan, const RunDirectory& run);
 // `test` with these arguments, as a user types it, and with runs kept where `run` is.
 std::string test_command(const std::string& arguments, const RunDirectory& run);
-
-// "1 node", "5 nodes", "2 processes"
-std::string counted(std::size_t number, std::string_view thing);
-
-// "VALID: reason"
-std::string verdict_line(Verdict verdict, const std::string& reason);
 
 }  // namespace faultline

@@ -11,14 +11,6 @@ constexpr const char* kWhyNot = "--env virtual needs an x86-64 processor; --env 
 
 }  // namespace
 
-std::string missing_features(const RunDirectory& /*run*/) {
-  return {};
-}
-
-std::string why_unrepeatable(const RunDirectory& /*run*/) {
-  return {};
-}
-
 local::Finding look_at_virtual_time() {
   return {"virtual time", false, kWhyNot, "use --env local", false};
 }

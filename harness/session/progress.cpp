@@ -9,11 +9,11 @@
 #include <cmath>
 #include <utility>
 
-#include "harness/core/fault_kinds.hpp"
+#include "harness/core/faults/fault_kinds.hpp"
 #include "harness/core/hold.hpp"
 #include "harness/core/node_marks.hpp"
 #include "harness/core/point.hpp"
-#include "harness/session/interruption.hpp"
+#include "harness/core/tools/interruption.hpp"
 #include "harness/verdict/injected_faults.hpp"
 
 namespace faultline {

@@ -3,7 +3,7 @@
 
 #include <optional>
 
-#include "harness/session/recorded_run.hpp"
+#include "harness/recordings/recorded_run.hpp"
 #include "harness/session/single_run.hpp"
 
 namespace faultline {

@@ -4,12 +4,12 @@
 #include <system_error>
 
 #include "harness/plan/node_naming.hpp"
+#include "harness/recordings/schedule_file.hpp"
+#include "harness/recordings/stored_target.hpp"
 #include "harness/registry/registry.hpp"
-#include "harness/session/events/log_lines.hpp"
+#include "harness/report/content/events/log_lines.hpp"
 #include "harness/session/halt.hpp"
 #include "harness/session/kept_data.hpp"
-#include "harness/session/schedule_file.hpp"
-#include "harness/session/stored_target.hpp"
 #include "harness/verdict/notes/run_notes.hpp"
 
 namespace faultline {

@@ -2,7 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "harness/session/interruption.hpp"
+#include "harness/core/tools/interruption.hpp"
 
 namespace faultline {
 namespace {

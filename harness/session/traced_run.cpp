@@ -6,11 +6,11 @@
 #include <string_view>
 
 #include "harness/core/errors.hpp"
+#include "harness/core/tools/interruption.hpp"
 #include "harness/environments/sim/trace.hpp"
-#include "harness/session/event_log.hpp"
-#include "harness/session/interruption.hpp"
+#include "harness/recordings/scratch_folder.hpp"
+#include "harness/report/content/event_log.hpp"
 #include "harness/session/repetition.hpp"
-#include "harness/session/scratch_folder.hpp"
 #include "harness/session/single_run.hpp"
 #include "harness/store/source.hpp"
 

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "harness/core/op.hpp"
-#include "harness/session/recorded_run.hpp"
+#include "harness/recordings/recorded_run.hpp"
 
 namespace faultline {
 

@@ -19,31 +19,27 @@
 #include "harness/core/hold.hpp"
 #include "harness/core/point.hpp"
 #include "harness/core/tested_command.hpp"
+#include "harness/core/tools/interruption.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/environments/virtual/virtual_environment.hpp"
 #include "harness/environments/virtual/virtual_run.hpp"
+#include "harness/recordings/run_changes.hpp"
+#include "harness/recordings/schedule_file.hpp"
+#include "harness/recordings/scratch_folder.hpp"
+#include "harness/recordings/virtual_end.hpp"
 #include "harness/registry/service_stacks.hpp"
 #include "harness/registry/target_access.hpp"
 #include "harness/session/checkpoints.hpp"
 #include "harness/session/cpu_time.hpp"
 #include "harness/session/halt.hpp"
 #include "harness/session/installed_before.hpp"
-#include "harness/session/interruption.hpp"
 #include "harness/session/job_trial.hpp"
-#include "harness/session/run_changes.hpp"
-#include "harness/session/schedule_file.hpp"
-#include "harness/session/scratch_folder.hpp"
 #include "harness/session/single_run.hpp"
 #include "harness/session/virtual_stop.hpp"
 #include "harness/verdict/crashes/crash_form.hpp"
 
 namespace faultline {
 namespace {
-
-// In the run's directory: how the virtual world went.
-constexpr const char* kVirtualFile = "virtual.json";
-constexpr const char* kWhyForced = "why_forced";
-constexpr const char* kRefused = "refused";
 
 std::unique_ptr<Environment> make_virtual(const TestPlan& plan) {
   const auto stack = stack_of(plan);  // check_stack() reports an error
@@ -65,16 +61,6 @@ Result<void> check_stack(const TestPlan& plan) {
   if (!stack) return stack.error();
   if (!*stack || (*stack)->nodes == plan.nodes) return {};
   return Error{fmt::format("--nodes {}: the services make {} nodes", plan.nodes, (*stack)->nodes)};
-}
-
-// Returns the features of the processor that programs ask for, and then behave differently. Others,
-// such as AVX, made no difference to any history.
-std::vector<std::string> features() {
-  std::vector<std::string> there;
-  if (__builtin_cpu_supports("aes")) there.emplace_back("aes");
-  if (__builtin_cpu_supports("popcnt")) there.emplace_back("popcnt");
-  if (__builtin_cpu_supports("sse4.1")) there.emplace_back("sse4.1");
-  return there;
 }
 
 bool breaks_disks(const TestPlan& plan) {
@@ -108,13 +94,7 @@ void note_missed_timer(const virtual_time::VirtualEnd& end, const std::string& d
 
 // Returns whether the run was halted. Until the target is up, SIGTERM ends the controller at once.
 bool keep_end(const virtual_time::VirtualEnd& end, const RunDirectory& run) {
-  Json told{{"fingerprint", end.fingerprint},
-            {"stops", end.stops},
-            {"forced", end.forced},
-            {"processor", features()},
-            {kRefused, end.refusals}};
-  if (!end.why_forced.empty()) told[kWhyForced] = end.why_forced;
-  require(run.write_json(kVirtualFile, told));
+  store_virtual_end(end, run);
   store_machine_files(end.machine_files, run);
   if (!end.is_halted && (!interrupted() || end.status != 128 + SIGTERM)) return false;
   store_halt(run, end.stall.empty() ? Halt::by_interruption() : Halt{end.stall});
@@ -221,37 +201,6 @@ Result<void> record_with_trial_saves(const TestPlan& plan, const std::string& di
 }
 
 }  // namespace
-
-std::string missing_features(const RunDirectory& run) {
-  const auto told = run.read_json(kVirtualFile);
-  if (!told || !told->contains("processor")) return {};
-  const std::vector<std::string> here = features();
-  std::string missing;
-  for (const Json& feature : (*told)["processor"]) {
-    const std::string name = feature;
-    if (std::ranges::find(here, name) == here.end())
-      missing += (missing.empty() ? "" : ", ") + name;
-  }
-  return missing;
-}
-
-std::string why_unrepeatable(const RunDirectory& run) {
-  const auto told = run.read_json(kVirtualFile);
-  if (!told || !told->is_object() || told->value("forced", Json(0)) == 0) return {};
-  const Json why = told->value(kWhyForced, Json());
-  return why.is_string() ? printable(why.get<std::string>())
-                         : "a thread was interrupted by the real clock";
-}
-
-std::string refused_features(const RunDirectory& run) {
-  const auto told = run.read_json(kVirtualFile);
-  if (!told || !told->is_object()) return {};
-  std::string all;
-  for (const Json& one : told->value(kRefused, Json())) {
-    if (one.is_string()) all += (all.empty() ? "" : "; ") + one.get<std::string>();
-  }
-  return printable(all);
-}
 
 local::Finding look_at_virtual_time() {
   const ScratchFolder folder("virtual");

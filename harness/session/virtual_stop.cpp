@@ -9,8 +9,8 @@
 #include <fstream>
 #include <map>
 
+#include "harness/core/tools/interruption.hpp"
 #include "harness/core/tools/utf8.hpp"
-#include "harness/session/interruption.hpp"
 
 namespace faultline {
 namespace {

@@ -19,6 +19,9 @@ namespace faultline {
 inline constexpr std::string_view kTestFile = "test.json";
 inline constexpr std::string_view kHistoryFile = "history.jsonl";
 inline constexpr std::string_view kResultsFile = "results.json";
+inline constexpr const char* kReportFile = "report.html";
+inline constexpr const char* kDrawingFile = "counterexample.svg";
+inline constexpr const char* kStoryFile = "story.txt";
 
 class RunDirectory {
  public:

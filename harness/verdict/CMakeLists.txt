@@ -9,13 +9,13 @@ faultline_library(faultline_verdict COLD SOURCES
   crashes/crash_form.cpp
   crashes/crash_log.cpp
   crashes/final_exception.cpp
+  crashes/library_frames.cpp
   crashes/node_deaths.cpp
   crashes/programming_errors.cpp
   crashes/tracebacks.cpp
   election_count.cpp
   excuses.cpp
   expected_result.cpp
-  failures.cpp
   health.cpp
   injected_faults.cpp
   notes/doubtful_failures.cpp

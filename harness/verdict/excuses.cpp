@@ -7,11 +7,11 @@
 #include <sstream>
 
 #include "harness/core/disk_power.hpp"
+#include "harness/core/faults/op_nodes.hpp"
 #include "harness/core/nemesis_op.hpp"
 #include "harness/core/point.hpp"
 #include "harness/core/slow_disk_op.hpp"
 #include "harness/core/upgrade_op.hpp"
-#include "harness/run/op_nodes.hpp"
 
 namespace faultline {
 namespace {

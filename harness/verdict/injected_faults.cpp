@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <set>
 
-#include "harness/core/fault_kinds.hpp"
+#include "harness/core/faults/fault_kinds.hpp"
 #include "harness/core/hold.hpp"
 #include "harness/core/nemesis_op.hpp"
 #include "harness/core/own_fault_power.hpp"

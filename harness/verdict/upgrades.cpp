@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "checkers/starvation.hpp"
-#include "harness/core/fault_kinds.hpp"
+#include "harness/core/faults/fault_kinds.hpp"
 #include "harness/core/nemesis_op.hpp"
 #include "harness/core/node_marks.hpp"
 #include "harness/core/tools/utf8.hpp"

@@ -7,9 +7,9 @@
 #include <nlohmann/json.hpp>
 #include <optional>
 
-#include "harness/cli/plan_options.hpp"
+#include "harness/cli/plan_flags.hpp"
+#include "harness/recordings/repeat_arguments.hpp"
 #include "harness/search/runner.hpp"
-#include "harness/session/repeat_arguments.hpp"
 
 namespace faultline::bench {
 namespace {

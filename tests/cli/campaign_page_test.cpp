@@ -1,5 +1,5 @@
 // index.html of a campaign: what stands in it, and when it is written.
-#include "harness/cli/campaign/campaign_page.hpp"
+#include "harness/search/campaign/pages/campaign_page.hpp"
 
 #include <fmt/format.h>
 #include <gmock/gmock.h>
@@ -51,7 +51,7 @@ TEST(CampaignPage, AddsUpWhatRunsCovered) {
     records.push_back(record_of(campaign, i, i == 3 ? Verdict::invalid : Verdict::valid));
   }
   records[0].coverage.faults.clear();
-  const json page = data_in(cli::campaign_page({campaign, records, "c"}, "c"));
+  const json page = data_in(campaign_page({campaign, records, "c"}, "c"));
   EXPECT_EQ(page.at("verdict"), "invalid");
   EXPECT_EQ(page.at("summary").at("missing"), 1);
   EXPECT_EQ(page.at("coverage").at("runs"), 5);
@@ -75,7 +75,7 @@ TEST(CampaignPage, NamesTheOtherFailuresOfACause) {
   const std::string crash = "kv set crashes: node-crashed: panic: torn";
   records[0].failures.all = {{"set", "lost-write", "", "why", "kv set set: lost-write"},
                              {"crashes", "node-crashed", "panic: torn", "n1 panicked", crash}};
-  const json page = data_in(cli::campaign_page({campaign, records, "c"}, "c"));
+  const json page = data_in(campaign_page({campaign, records, "c"}, "c"));
   EXPECT_EQ(page.at("causes").at(0).at("also"), json::array({crash}));
 }
 
@@ -85,11 +85,11 @@ TEST(CampaignPage, ShowsHowMuchGuidedRunsReached) {
   for (std::size_t i = 0; i < 3; ++i) {
     records.push_back(record_of(campaign, i, Verdict::valid));
   }
-  EXPECT_EQ(data_in(cli::campaign_page({campaign, records}, "")).at("growth"), json::array());
+  EXPECT_EQ(data_in(campaign_page({campaign, records}, "")).at("growth"), json::array());
   records[0].first_reached = 5;
   records[1].first_reached = 0;
   records[2].first_reached = 2;
-  const json page = data_in(cli::campaign_page({campaign, records}, ""));
+  const json page = data_in(campaign_page({campaign, records}, ""));
   EXPECT_EQ(page.at("growth"), json::parse("[[1,5],[2,5],[3,7]]"));
 }
 
@@ -101,7 +101,7 @@ TEST(CampaignPage, NothingInARunBecomesMarkup) {
   RunRecord record = record_of(campaign, 0, Verdict::invalid);
   record.reason = record.repeat = hostile;
   record.coverage.faults = {{hostile, 1}};
-  const std::string html = cli::campaign_page({campaign, {record}, hostile}, "");
+  const std::string html = campaign_page({campaign, {record}, hostile}, "");
   EXPECT_THAT(html, Not(HasSubstr("<script>alert")));
   EXPECT_THAT(data_in(html).at("failures").at(0).at("reason").get<std::string>(),
               HasSubstr("</script><script>alert(1)</script>@SCRIPT@"));
@@ -114,7 +114,7 @@ TEST(CampaignPage, OfTenThousandSeedsIsSmallAndSoonMade) {
     records.push_back(record_of(campaign, i, i % 2 == 0 ? Verdict::valid : Verdict::invalid));
   }
   const std::clock_t begin = std::clock();
-  const std::string html = cli::campaign_page({campaign, records, "c"}, "c");
+  const std::string html = campaign_page({campaign, records, "c"}, "c");
   EXPECT_LT(std::clock() - begin, 2 * CLOCKS_PER_SEC) << "it needs 10 ms of processor time";
   EXPECT_LT(html.size(), 500'000U);
   EXPECT_EQ(data_in(html).at("more_failures"), 4800);

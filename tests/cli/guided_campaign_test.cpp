@@ -6,9 +6,9 @@
 #include <nlohmann/json.hpp>
 #include <sstream>
 
-#include "harness/cli/plan_options.hpp"
+#include "harness/cli/plan_flags.hpp"
+#include "harness/recordings/repeat_arguments.hpp"
 #include "harness/search/seeds/corpus.hpp"
-#include "harness/session/repeat_arguments.hpp"
 #include "tests/cli/program.hpp"
 
 namespace faultline {

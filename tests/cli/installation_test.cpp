@@ -5,7 +5,7 @@
 #include <gtest/gtest.h>
 #include <unistd.h>
 
-#include "harness/cli/installation.hpp"
+#include "harness/doctor/installation.hpp"
 #include "tests/cli/program.hpp"
 
 namespace faultline {
@@ -68,9 +68,9 @@ class InstallationTest : public testing::Test {
 };
 
 TEST(Installation, FindsWhatWouldBeRemoved) {
-  EXPECT_THAT(cli::removals_in("NOTE: Remv is a word\nInst a (1)\nRemv b [1]\nPurg c [2]\nRemvd\n"),
+  EXPECT_THAT(removals_in("NOTE: Remv is a word\nInst a (1)\nRemv b [1]\nPurg c [2]\nRemvd\n"),
               ElementsAre("b", "c"));
-  EXPECT_THAT(cli::removals_in(""), IsEmpty());
+  EXPECT_THAT(removals_in(""), IsEmpty());
 }
 
 TEST_F(InstallationTest, InstallsWhatIsMissingAndStartsNoService) {

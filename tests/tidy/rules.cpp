@@ -60,7 +60,7 @@ const std::array kLayers = {
 };
 constexpr std::string_view kSeeAll[] = {"harness/cli", "tests"};
 // The names of its folders must differ from run to run.
-constexpr std::string_view kMakesNames = "harness/session/scratch_folder.cpp";
+constexpr std::string_view kMakesNames = "harness/recordings/scratch_folder.cpp";
 constexpr std::string_view kOutside = "tests/consumer";  // a project with a root of its own
 
 std::string at(const SourceFile& file, std::size_t line, std::string_view what) {

@@ -8,14 +8,19 @@
 #include <iterator>
 #include <nlohmann/json.hpp>
 
-#include "harness/cli/campaign/campaign_failures.hpp"
-#include "harness/cli/campaign/sweep_report.hpp"
+#include "harness/cli/plan_flags.hpp"
+#include "harness/core/errors.hpp"
+#include "harness/core/tools/counted.hpp"
 #include "harness/core/tools/own_command.hpp"
 #include "harness/core/tools/utf8.hpp"
-#include "harness/search/failure_signs.hpp"
-#include "harness/session/facts/run_facts.hpp"
-#include "harness/session/judge.hpp"
-#include "harness/session/report_json.hpp"
+#include "harness/failures/failure_signs.hpp"
+#include "harness/report/content/facts/run_facts.hpp"
+#include "harness/report/content/report_json.hpp"
+#include "harness/report/results.hpp"
+#include "harness/search/campaign/pages/campaign_failures.hpp"
+#include "harness/search/campaign/pages/campaign_files.hpp"
+#include "harness/search/campaign/pages/sweep_report.hpp"
+#include "harness/search/campaign/pages/tried_values.hpp"
 
 namespace faultline::cli {
 namespace {
@@ -45,6 +50,17 @@ std::string thousands(std::int64_t number) {
     text.insert(static_cast<std::size_t>(at), ",");
   }
   return text;
+}
+
+// Returns what a cell tests, as the file of known failures names it; empty if its target is not on
+// this machine, as it may be when shards are merged.
+std::string subject_of_cell(const CampaignCell& cell) {
+  try {
+    const TestPlan plan = plan_of(cell.options);
+    return subject_of(plan.target, plan.workload);
+  } catch (const UsageError&) {
+    return {};
+  }
 }
 
 }  // namespace
@@ -150,36 +166,6 @@ void print_causes(const CampaignSummary& summary) {
   }
 }
 
-std::string reason_of(const CampaignSummary& summary) {
-  const RunCounts& total = summary.total;
-  const Verdict verdict = total.verdict();
-  std::string reason;
-  if (verdict == Verdict::valid) {
-    reason = fmt::format("all {}", counted(total.runs(), "run"));
-    if (total.known > 0) reason += fmt::format(", {} of them with known failures", total.known);
-  } else {
-    const std::size_t number = verdict == Verdict::invalid ? total.invalid : total.unknown;
-    reason = fmt::format("{} of {}", number, counted(total.runs(), "run"));
-  }
-  if (summary.swept && total.missing() > 0 && summary.cells.front().missing.empty()) {
-    const bool has_none = summary.swept->knows_cases && summary.swept->left_in_shard == 0;
-    if (total.invalid + total.unknown == 0)
-      reason = has_none ? "there was no case to try" : "no run has failed so far";
-  } else if (total.planned == 0) {
-    reason = "no run was completed: give the campaign more time or more seeds";
-  } else if (total.missing() > 0 && total.invalid + total.unknown == 0) {
-    reason =
-        fmt::format("{} of {} did not take place", total.missing(), counted(total.planned, "run"));
-  } else if (total.missing() > 0) {
-    reason += fmt::format("; {} more did not take place", total.missing());
-  }
-  return summary.swept ? reason + "; " + sweep_conclusion(*summary.swept) : reason;
-}
-
-std::string conclusion(const CampaignSummary& summary) {
-  return verdict_line(summary.total.verdict(), reason_of(summary));
-}
-
 void print_conclusion(const CampaignSummary& summary) {
   fmt::print("\n{}\n", conclusion(summary));
   for (const BrokenInRuns& broken : summary.broken) {
@@ -207,6 +193,38 @@ void print_summary_json(const Campaign& campaign, const CampaignSummary& summary
     left_out.push_back({{"cell", cell.name}, {"reason", cell.why}});
   }
   fmt::print("{}\n", dump_line({{"summary", std::move(extra)}}));
+}
+
+void print_accepted(AcceptedFailures& accepted, const Campaign& campaign,
+                    const std::vector<RunRecord>& records, std::FILE* out) {
+  std::vector<std::string> subjects;
+  for (const CampaignCell& cell : campaign.cells) subjects.push_back(subject_of_cell(cell));
+  std::vector<std::string> fresh;
+  for (const RunRecord& record : records) {
+    for (const std::string& line : accepted.known().unknown_among(record.failures).lines()) {
+      if (std::ranges::count(fresh, line) == 0) fresh.push_back(line);
+    }
+    std::string subject = subjects[record.cell];
+    if (subject.empty()) continue;
+    if (const auto drawn = record.dimensions.find("workload"); drawn != record.dimensions.end()) {
+      subject = subject_of(subject.substr(0, subject.rfind(' ')), drawn->second);
+    }
+    accepted.accept(subject, record.verdict, record.failures);
+  }
+  accepted.print_new(fresh, out);
+  accepted.print_absent(out);
+}
+
+void print_tried_values(const std::vector<RunRecord>& records) {
+  const std::map<std::string, std::string> texts = tried_values(records);
+  if (!texts.empty()) fmt::print("\nvalues that were tried (runs)\n");
+  for (const auto& [name, text] : texts) fmt::print("  {:<19} {}\n", name, text);
+}
+
+void write_campaign_files(const ResultFiles& files, const Campaign& campaign,
+                          const std::vector<RunRecord>& records) {
+  if (!files.wanted()) return;
+  files.write_texts(junit_of(campaign, records), markdown_of(campaign, records));
 }
 
 }  // namespace faultline::cli

@@ -3,19 +3,19 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdio>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "harness/cli/result_files.hpp"
+#include "harness/failures/accepted_failures.hpp"
 #include "harness/search/campaign/campaign.hpp"
 #include "harness/search/campaign/campaign_summary.hpp"
 #include "harness/session/progress.hpp"
 #include "harness/store/json_value.hpp"
 
 namespace faultline::cli {
-
-inline constexpr std::size_t kMostRanges = 20;  // of seeds that are shown
 
 // On standard error: a live line on a terminal, otherwise a line now and then.
 class CampaignProgress {
@@ -58,11 +58,7 @@ void print_table(const CampaignSummary& summary);
 void print_sweep(const sweep::Coverage& coverage);
 // Why runs failed, with an example of each cause.
 void print_causes(const CampaignSummary& summary);
-// "3 of 1000 runs"
-std::string reason_of(const CampaignSummary& summary);
-// "INVALID: 3 of 1000 runs, 12 of them did not take place"
-std::string conclusion(const CampaignSummary& summary);
-// The same on a line of its own, with the requirements that were not met.
+// Prints the conclusion on a line of its own, with the requirements that were not met.
 void print_conclusion(const CampaignSummary& summary);
 
 void print_left_out(const Campaign& campaign);
@@ -70,4 +66,17 @@ void print_left_out(const Campaign& campaign);
 void print_failures(const Campaign& campaign, const std::vector<RunRecord>& records);
 // The last line of --json, with what is `extra`.
 void print_summary_json(const Campaign& campaign, const CampaignSummary& summary, Json extra);
+
+// Prints the lines that would accept new failures in the file of --known-failures, and the lines in
+// it that are no longer needed.
+void print_accepted(AcceptedFailures& accepted, const Campaign& campaign,
+                    const std::vector<RunRecord>& records, std::FILE* out);
+
+// Prints a line for each dimension in which the runs differ.
+void print_tried_values(const std::vector<RunRecord>& records);
+
+// Writes the files that --junit and --summary name.
+void write_campaign_files(const ResultFiles& files, const Campaign& campaign,
+                          const std::vector<RunRecord>& records);
+
 }  // namespace faultline::cli

@@ -7,26 +7,24 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
-#include "harness/cli/accepted_failures.hpp"
-#include "harness/cli/campaign/campaign_failures.hpp"
-#include "harness/cli/campaign/campaign_files.hpp"
-#include "harness/cli/campaign/campaign_page.hpp"
 #include "harness/cli/campaign/campaign_report.hpp"
-#include "harness/cli/campaign/sweep_report.hpp"
-#include "harness/cli/campaign/swept_scenarios.hpp"
-#include "harness/cli/campaign/tried_values.hpp"
-#include "harness/cli/flag_values.hpp"
+#include "harness/cli/plan_flags.hpp"
 #include "harness/core/errors.hpp"
+#include "harness/core/tools/counted.hpp"
+#include "harness/core/tools/interruption.hpp"
+#include "harness/core/tools/standard_output.hpp"
+#include "harness/failures/accepted_failures.hpp"
+#include "harness/plan/flag_values.hpp"
+#include "harness/recordings/recorded_run.hpp"
+#include "harness/recordings/version.hpp"
 #include "harness/registry/registry.hpp"
+#include "harness/report/content/report_json.hpp"
 #include "harness/search/campaign/campaign_points.hpp"
 #include "harness/search/campaign/campaign_runner.hpp"
+#include "harness/search/campaign/pages/campaign_page.hpp"
+#include "harness/search/campaign/pages/sweep_report.hpp"
+#include "harness/search/campaign/plans/swept_scenarios.hpp"
 #include "harness/search/seeds/guided_runs.hpp"
-#include "harness/session/interruption.hpp"
-#include "harness/session/judge.hpp"
-#include "harness/session/recorded_run.hpp"
-#include "harness/session/report_json.hpp"
-#include "harness/session/standard_output.hpp"
-#include "harness/session/version.hpp"
 #include "harness/store/run_directory.hpp"
 
 namespace faultline::cli {
@@ -351,7 +349,7 @@ void CampaignOptions::add_to(Command& command) {
   command.add_flag("--keep-all", keep_all, "store valid runs, too");
   command.add_flag("--json", json, "print one line of JSON per run, then a summary").group =
       kOutputOptions;
-  plan.add_to(command);
+  add_plan_options(plan, command);
 }
 
 Outcome run_campaign(const CampaignOptions& options, const Command& command,

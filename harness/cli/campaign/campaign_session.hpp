@@ -5,12 +5,12 @@
 #include <optional>
 #include <string>
 
-#include "harness/cli/campaign/campaign_cells.hpp"
 #include "harness/cli/command.hpp"
 #include "harness/cli/outcome.hpp"
 #include "harness/cli/result_files.hpp"
 #include "harness/cli/search_options.hpp"
-#include "harness/session/recorded_run.hpp"
+#include "harness/recordings/recorded_run.hpp"
+#include "harness/search/campaign/plans/campaign_cells.hpp"
 
 namespace faultline::cli {
 

@@ -7,20 +7,22 @@
 #include <utility>
 
 #include "harness/cli/commands.hpp"
-#include "harness/cli/flag_values.hpp"
+#include "harness/cli/judgement_output.hpp"
 #include "harness/cli/outcome.hpp"
 #include "harness/cli/result_files.hpp"
 #include "harness/core/errors.hpp"
+#include "harness/core/tools/counted.hpp"
+#include "harness/core/tools/interruption.hpp"
+#include "harness/core/tools/standard_output.hpp"
 #include "harness/import/history_reader.hpp"
+#include "harness/plan/flag_values.hpp"
+#include "harness/recordings/recorded_run.hpp"
+#include "harness/recordings/restored_run.hpp"
 #include "harness/registry/service_stacks.hpp"
 #include "harness/registry/template_target.hpp"
-#include "harness/session/interruption.hpp"
+#include "harness/report/content/report_json.hpp"
 #include "harness/session/judge.hpp"
 #include "harness/session/progress.hpp"
-#include "harness/session/recorded_run.hpp"
-#include "harness/session/report_json.hpp"
-#include "harness/session/restored_run.hpp"
-#include "harness/session/standard_output.hpp"
 
 namespace faultline::cli {
 namespace {

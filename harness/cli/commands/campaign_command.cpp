@@ -8,6 +8,19 @@
 #include "harness/core/errors.hpp"
 
 namespace faultline::cli {
+namespace {
+
+void add_matrix_options(MatrixOptions& matrix, Command& command) {
+  command.add_value("--targets", matrix.targets, "NAMES", "targets to try, separated by commas");
+  command.add_value("--workloads", matrix.workloads, "NAMES", "workloads to try, separated by commas");
+  command.add_value(
+      "--nemeses", matrix.nemeses, "MIXES",
+      "combinations of faults to try, separated by semicolons: 'partition,kill;pause;none'");
+  command.add_value("--bugs", matrix.bugs, "NAMES",
+                    "bugs to try one by one, separated by commas; none: without a bug");
+}
+
+}  // namespace
 
 void add_campaign_command(Command& program) {
   auto options = std::make_shared<CampaignOptions>();
@@ -18,7 +31,7 @@ void add_campaign_command(Command& program) {
       {"campaign --targets raft,paxos --nemeses 'kill;partition,clock' --keep-going",
        "each target with each mix of faults"},
       {"campaign --bugs none,stale-read,forget-vote --seeds 1-50", "compare known bugs"}};
-  options->matrix.add_to(command);
+  add_matrix_options(options->matrix, command);
   command.add_value("--seeds", options->seeds, "SEEDS",
                     "seeds for each combination: 1-1000, or 1-10,20");
   command.add_flag("--no-sweep", options->no_sweep,

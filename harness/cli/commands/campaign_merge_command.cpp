@@ -7,21 +7,20 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
-#include "harness/cli/accepted_failures.hpp"
-#include "harness/cli/campaign/campaign_failures.hpp"
-#include "harness/cli/campaign/campaign_files.hpp"
-#include "harness/cli/campaign/campaign_page.hpp"
 #include "harness/cli/campaign/campaign_report.hpp"
-#include "harness/cli/campaign/tried_values.hpp"
 #include "harness/cli/commands.hpp"
 #include "harness/cli/outcome.hpp"
 #include "harness/cli/result_files.hpp"
+#include "harness/cli/search_options.hpp"
 #include "harness/core/errors.hpp"
+#include "harness/core/tools/counted.hpp"
 #include "harness/core/tools/utf8.hpp"
+#include "harness/failures/accepted_failures.hpp"
+#include "harness/report/content/facts/run_report.hpp"
 #include "harness/search/campaign/campaign_points.hpp"
 #include "harness/search/campaign/campaign_runner.hpp"
 #include "harness/search/campaign/campaign_sweeps.hpp"
-#include "harness/session/facts/run_report.hpp"
+#include "harness/search/campaign/pages/campaign_page.hpp"
 
 namespace faultline::cli {
 namespace {

@@ -12,8 +12,8 @@
 
 #include "harness/cli/commands.hpp"
 #include "harness/cli/completion_words.hpp"
-#include "harness/cli/flag_values.hpp"
 #include "harness/core/tools/own_command.hpp"
+#include "harness/plan/flag_values.hpp"
 
 namespace faultline::cli {
 namespace {

@@ -9,18 +9,18 @@
 #include <nlohmann/json.hpp>
 #include <optional>
 
-#include "harness/cli/check_workloads.hpp"
 #include "harness/cli/commands.hpp"
-#include "harness/cli/flag_values.hpp"
 #include "harness/cli/reading_options.hpp"
 #include "harness/core/errors.hpp"
+#include "harness/core/tools/standard_output.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/import/history_reader.hpp"
 #include "harness/import/history_writer.hpp"
 #include "harness/import/judgement/check_inputs.hpp"
 #include "harness/import/judgement/open_questions.hpp"
-#include "harness/session/report_json.hpp"
-#include "harness/session/standard_output.hpp"
+#include "harness/plan/flag_values.hpp"
+#include "harness/report/content/report_json.hpp"
+#include "harness/session/check_workloads.hpp"
 #include "harness/store/atomic_file.hpp"
 
 namespace faultline::cli {

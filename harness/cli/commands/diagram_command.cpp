@@ -7,13 +7,13 @@
 #include <optional>
 
 #include "harness/cli/commands.hpp"
-#include "harness/cli/flag_values.hpp"
 #include "harness/core/errors.hpp"
+#include "harness/plan/flag_values.hpp"
+#include "harness/recordings/recorded_run.hpp"
+#include "harness/report/content/facts/run_diagram.hpp"
+#include "harness/report/content/facts/run_report.hpp"
+#include "harness/report/content/report_json.hpp"
 #include "harness/report/space_time.hpp"
-#include "harness/session/facts/run_diagram.hpp"
-#include "harness/session/facts/run_report.hpp"
-#include "harness/session/recorded_run.hpp"
-#include "harness/session/report_json.hpp"
 #include "harness/session/traced_run.hpp"
 #include "harness/store/atomic_file.hpp"
 

@@ -14,25 +14,21 @@
 #include <vector>
 
 #include "harness/cli/commands.hpp"
-#include "harness/cli/flag_values.hpp"
-#include "harness/cli/installed_targets.hpp"
-#include "harness/cli/missing_abilities.hpp"
-#include "harness/cli/plan_options.hpp"
-#include "harness/cli/target_trial.hpp"
-#include "harness/cli/virtual_trial.hpp"
+#include "harness/cli/plan_flags.hpp"
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/own_command.hpp"
-#include "harness/environments/containers/readiness.hpp"
-#include "harness/environments/local/probes.hpp"
-#include "harness/environments/local/resources.hpp"
+#include "harness/doctor/diagnosis.hpp"
+#include "harness/doctor/installed_targets.hpp"
+#include "harness/doctor/missing_abilities.hpp"
+#include "harness/doctor/target_trial.hpp"
+#include "harness/doctor/virtual_trial.hpp"
 #include "harness/environments/ssh/library_version.hpp"
+#include "harness/failures/checked_known_bugs.hpp"
+#include "harness/plan/flag_values.hpp"
+#include "harness/recordings/recorded_run.hpp"
+#include "harness/recordings/version.hpp"
 #include "harness/registry/registry.hpp"
-#include "harness/registry/target_folders.hpp"
-#include "harness/session/checked_known_bugs.hpp"
-#include "harness/session/recorded_run.hpp"
-#include "harness/session/report_json.hpp"
-#include "harness/session/version.hpp"
-#include "harness/session/virtual_recording.hpp"
+#include "harness/report/content/report_json.hpp"
 #include "targets/engine/known_bugs.hpp"
 #include "targets/engine/version_source.hpp"
 
@@ -41,7 +37,6 @@ namespace {
 
 using local::Finding;
 
-constexpr const char* kThisProgram = "/proc/self/exe";
 constexpr int kExitMissing = 2;
 constexpr std::array<std::string_view, 2> kTrialEnvironments{"local", "virtual"};
 
@@ -53,51 +48,6 @@ struct DoctorOptions {
   bool install = false;
   bool json = false;
 };
-
-std::vector<std::string> missing_in(const std::vector<Finding>& findings) {
-  std::vector<std::string> missing;
-  for (const Finding& finding : findings) {
-    if (finding.needed && !finding.works) missing.push_back(finding.name);
-  }
-  return missing;
-}
-
-struct Diagnosis {
-  std::vector<Finding> machine;  // for --env local, and for all runs
-  std::vector<Finding> targets;
-  std::string network;  // that --env local would use: "TUN", "veth"; empty: none
-  Finding containers;   // for --env containers
-  Finding virtual_time;
-
-  bool local_works() const { return missing_in(machine).empty(); }
-  bool all_works() const { return local_works() && missing_in(targets).empty(); }
-};
-
-Diagnosis diagnose(const DoctorOptions& options) {
-  Diagnosis found;
-  found.machine = {local::probe_namespaces(), local::probe_mounts(),
-                   local::probe_guardian(kThisProgram)};
-  const Finding tun = local::probe_network(kThisProgram, local::PortKind::tun);
-  const Finding veth = local::probe_network(kThisProgram, local::PortKind::packet);
-  if (tun.works || veth.works) found.network = tun.works ? tun.name : veth.name;
-  const std::string use = fmt::format("--env local uses {}", found.network);
-  found.machine.insert(
-      found.machine.end(),
-      {tun, veth,
-       Finding{"network", !found.network.empty(),
-               found.network.empty() ? "neither TUN nor veth" : use, "either one is enough", true},
-       local::probe_fuse(), local::probe_ptrace()});
-  for (Finding& finding : local::look_at_resources(options.results)) {
-    found.machine.push_back(std::move(finding));
-  }
-  found.containers = containers::look_at_containers();
-  found.virtual_time = look_at_virtual_time();
-  for (const TargetEntry& target : targets()) found.targets.push_back(look_at_program(target));
-  for (const TargetEntry& target : targets_in_folders()) {
-    found.targets.push_back(look_at_folder(target));
-  }
-  return found;
-}
 
 std::string system_name() {
   utsname about{};
@@ -212,6 +162,14 @@ Finding try_again_virtually(TestPlan plan, const std::string& directory) {
   return {"virtual time", true, "the same steps work there", "", false};
 }
 
+void print_missing_abilities(const TargetEntry& target) {
+  const std::vector<MissingAbility> missing = missing_abilities(target);
+  if (missing.empty()) return;
+  fmt::print("\nWith these fields in target.json, the search could also find\n");
+  for (const auto& [field, reaches] : missing) fmt::print("  {:<10} {}\n", field, reaches);
+  fmt::print("docs/your-system.md describes them.\n");
+}
+
 // Each command of a target once.
 int try_one(const DoctorOptions& options) {
   const char* const usual = given_target(*options.target).has_images ? "virtual" : "local";
@@ -301,7 +259,7 @@ void add_doctor_command(Command& program) {
     }
     if (options->install) install_missing(options->target);
     if (options->target) return try_one(*options);
-    const Diagnosis found = diagnose(*options);
+    const Diagnosis found = diagnose(options->results);
     if (options->json) {
       print_json(found);
     } else {

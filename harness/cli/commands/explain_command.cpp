@@ -11,17 +11,17 @@
 #include "harness/cli/checkpoint_options.hpp"
 #include "harness/cli/commands.hpp"
 #include "harness/cli/explain_output.hpp"
-#include "harness/cli/flag_values.hpp"
-#include "harness/cli/plan_options.hpp"
+#include "harness/cli/plan_flags.hpp"
 #include "harness/core/errors.hpp"
+#include "harness/core/tools/counted.hpp"
+#include "harness/core/tools/interruption.hpp"
+#include "harness/core/tools/standard_output.hpp"
 #include "harness/plan/environment_traits.hpp"
+#include "harness/plan/flag_values.hpp"
+#include "harness/report/content/facts/run_report.hpp"
 #include "harness/report/failure_story.hpp"
 #include "harness/search/explain/explain.hpp"
-#include "harness/session/facts/run_report.hpp"
-#include "harness/session/interruption.hpp"
-#include "harness/session/judge.hpp"
 #include "harness/session/run_check.hpp"
-#include "harness/session/standard_output.hpp"
 
 namespace faultline::cli {
 namespace {

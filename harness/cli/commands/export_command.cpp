@@ -7,8 +7,9 @@
 
 #include "harness/cli/commands.hpp"
 #include "harness/core/tools/utf8.hpp"
-#include "harness/session/exported_runs.hpp"
-#include "harness/session/recorded_run.hpp"
+#include "harness/recordings/exported_runs.hpp"
+#include "harness/recordings/recorded_run.hpp"
+#include "harness/report/content/facts/run_report.hpp"
 
 namespace faultline::cli {
 namespace {
@@ -44,7 +45,7 @@ void add_export_command(Command& program) {
   command.add_flag("--keep-secrets", options->keeps_secrets, "copy the secrets, too");
   command.run = [options] {
     if (options->paths.empty()) options->paths.emplace_back(kResultsRoot);
-    print_exported(export_results(options->paths, options->to, options->keeps_secrets));
+    print_exported(export_results(options->paths, options->to, options->keeps_secrets, write_report));
     return 0;
   };
 }

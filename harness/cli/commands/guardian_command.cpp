@@ -3,9 +3,9 @@
 #include <memory>
 
 #include "harness/cli/commands.hpp"
-#include "harness/cli/flag_values.hpp"
 #include "harness/core/node_numbering.hpp"
 #include "harness/environments/linux/guardian.hpp"
+#include "harness/plan/flag_values.hpp"
 
 namespace faultline::cli {
 

@@ -8,9 +8,9 @@
 
 #include "harness/cli/catalogue.hpp"
 #include "harness/cli/commands.hpp"
-#include "harness/cli/flag_values.hpp"
 #include "harness/core/errors.hpp"
-#include "harness/session/report_json.hpp"
+#include "harness/plan/flag_values.hpp"
+#include "harness/report/content/report_json.hpp"
 
 namespace faultline::cli {
 namespace {

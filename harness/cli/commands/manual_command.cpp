@@ -7,7 +7,7 @@
 
 #include "harness/cli/catalogue.hpp"
 #include "harness/cli/commands.hpp"
-#include "harness/session/version.hpp"
+#include "harness/recordings/version.hpp"
 
 namespace faultline::cli {
 namespace {

@@ -14,12 +14,12 @@
 
 #include "harness/cli/commands.hpp"
 #include "harness/cli/event_output.hpp"
-#include "harness/cli/flag_values.hpp"
 #include "harness/core/errors.hpp"
 #include "harness/core/node.hpp"
-#include "harness/session/client_nodes.hpp"
-#include "harness/session/event_log.hpp"
-#include "harness/session/recorded_run.hpp"
+#include "harness/plan/flag_values.hpp"
+#include "harness/recordings/client_nodes.hpp"
+#include "harness/recordings/recorded_run.hpp"
+#include "harness/report/content/event_log.hpp"
 #include "harness/session/traced_run.hpp"
 
 namespace faultline::cli {

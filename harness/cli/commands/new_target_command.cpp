@@ -12,9 +12,9 @@
 #include <vector>
 
 #include "harness/cli/commands.hpp"
-#include "harness/cli/flag_values.hpp"
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/own_command.hpp"
+#include "harness/plan/flag_values.hpp"
 #include "harness/registry/registry.hpp"
 #include "harness/registry/target_folders.hpp"
 

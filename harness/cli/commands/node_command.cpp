@@ -8,11 +8,11 @@
 #include <vector>
 
 #include "harness/cli/commands.hpp"
-#include "harness/cli/flag_values.hpp"
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/environments/local/frame_stream.hpp"
 #include "harness/environments/local/node_host.hpp"
+#include "harness/plan/flag_values.hpp"
 #include "harness/registry/registry.hpp"
 
 namespace faultline::cli {

@@ -10,7 +10,7 @@
 #include "harness/cli/commands.hpp"
 #include "harness/core/errors.hpp"
 #include "harness/core/verdict.hpp"
-#include "harness/session/recorded_run.hpp"
+#include "harness/recordings/recorded_run.hpp"
 #include "harness/session/single_run.hpp"
 
 namespace faultline::cli {

@@ -5,15 +5,15 @@
 #include <memory>
 #include <optional>
 
-#include "harness/cli/campaign/campaign_page.hpp"
 #include "harness/cli/commands.hpp"
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/own_command.hpp"
 #include "harness/core/tools/utf8.hpp"
+#include "harness/recordings/recorded_run.hpp"
+#include "harness/report/content/facts/run_report.hpp"
+#include "harness/report/content/report_json.hpp"
 #include "harness/search/campaign/campaign_runner.hpp"
-#include "harness/session/facts/run_report.hpp"
-#include "harness/session/recorded_run.hpp"
-#include "harness/session/report_json.hpp"
+#include "harness/search/campaign/pages/campaign_page.hpp"
 
 namespace faultline::cli {
 namespace {

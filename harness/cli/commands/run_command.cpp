@@ -8,21 +8,21 @@
 #include <optional>
 
 #include "harness/cli/commands.hpp"
-#include "harness/cli/flag_values.hpp"
-#include "harness/cli/plan_options.hpp"
 #include "harness/cli/result_files.hpp"
 #include "harness/cli/run/seed_groups.hpp"
 #include "harness/cli/run/users_command.hpp"
 #include "harness/core/errors.hpp"
+#include "harness/core/tools/counted.hpp"
 #include "harness/environments/images/digest.hpp"
 #include "harness/environments/virtual/command/command_streams.hpp"
 #include "harness/environments/virtual/loading/image.hpp"
+#include "harness/plan/flag_values.hpp"
+#include "harness/recordings/recorded_run.hpp"
+#include "harness/recordings/scratch_folder.hpp"
+#include "harness/recordings/version.hpp"
 #include "harness/registry/command_plans.hpp"
+#include "harness/registry/plan_options.hpp"
 #include "harness/search/runner.hpp"
-#include "harness/session/judge.hpp"
-#include "harness/session/recorded_run.hpp"
-#include "harness/session/scratch_folder.hpp"
-#include "harness/session/version.hpp"
 #include "targets/engine/version_source.hpp"
 
 namespace faultline::cli {

@@ -9,15 +9,15 @@
 #include <vector>
 
 #include "harness/cli/commands.hpp"
-#include "harness/cli/flag_values.hpp"
 #include "harness/core/errors.hpp"
-#include "harness/core/fault_kinds.hpp"
+#include "harness/core/faults/fault_kinds.hpp"
+#include "harness/core/tools/standard_output.hpp"
+#include "harness/plan/flag_values.hpp"
+#include "harness/recordings/recorded_run.hpp"
 #include "harness/registry/registry.hpp"
 #include "harness/serve/results_tree.hpp"
 #include "harness/serve/router.hpp"
 #include "harness/serve/server.hpp"
-#include "harness/session/recorded_run.hpp"
-#include "harness/session/standard_output.hpp"
 
 namespace faultline::cli {
 namespace {

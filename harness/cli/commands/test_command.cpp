@@ -12,32 +12,32 @@
 #include <utility>
 #include <vector>
 
-#include "harness/cli/accepted_failures.hpp"
 #include "harness/cli/commands.hpp"
-#include "harness/cli/flag_values.hpp"
 #include "harness/cli/outcome.hpp"
-#include "harness/cli/plan_options.hpp"
+#include "harness/cli/plan_flags.hpp"
 #include "harness/cli/result_files.hpp"
 #include "harness/cli/run_line.hpp"
 #include "harness/cli/run_series.hpp"
 #include "harness/cli/schedule_folder.hpp"
 #include "harness/cli/search_options.hpp"
-#include "harness/cli/test_files.hpp"
 #include "harness/cli/test_output.hpp"
 #include "harness/core/errors.hpp"
+#include "harness/core/tools/interruption.hpp"
 #include "harness/core/tools/own_command.hpp"
+#include "harness/core/tools/standard_output.hpp"
+#include "harness/failures/accepted_failures.hpp"
+#include "harness/failures/checked_known_bugs.hpp"
 #include "harness/plan/environment_traits.hpp"
+#include "harness/plan/flag_values.hpp"
+#include "harness/recordings/recorded_run.hpp"
+#include "harness/recordings/schedule_file.hpp"
+#include "harness/recordings/test_files.hpp"
 #include "harness/registry/registry.hpp"
+#include "harness/report/content/report_json.hpp"
 #include "harness/search/seeds/seed_search.hpp"
 #include "harness/search/seeds/series.hpp"
-#include "harness/session/checked_known_bugs.hpp"
-#include "harness/session/interruption.hpp"
 #include "harness/session/judge.hpp"
-#include "harness/session/recorded_run.hpp"
-#include "harness/session/report_json.hpp"
-#include "harness/session/schedule_file.hpp"
 #include "harness/session/single_run.hpp"
-#include "harness/session/standard_output.hpp"
 
 namespace faultline::cli {
 namespace {
@@ -361,7 +361,7 @@ void add_test_command(Command& program) {
       {"test --target etcd --scenario all", "play the catalogue of scenarios"},
       {"test --test-count 20 --seed random", "20 runs, each with other faults and another load"},
       {"test --target etcd --nemesis kill,partition", "test a real system with chosen faults"}};
-  options->plan.add_to(command);
+  add_plan_options(options->plan, command);
   for (const Option& flag : command.options) options->plan_flags.push_back(&flag);
   command.add_value("--scenario", options->scenario, "FILE",
                     "scenarios to play: a file, a folder, a name from the catalogue, or all for "

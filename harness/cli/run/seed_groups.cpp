@@ -9,14 +9,14 @@
 #include <sstream>
 #include <tuple>
 
+#include "harness/core/tools/counted.hpp"
 #include "harness/core/tools/own_command.hpp"
 #include "harness/core/tools/utf8.hpp"
+#include "harness/recordings/virtual_end.hpp"
 #include "harness/registry/command_plans.hpp"
+#include "harness/report/content/report_json.hpp"
 #include "harness/report/failure_story.hpp"
 #include "harness/report/results.hpp"
-#include "harness/session/judge.hpp"
-#include "harness/session/report_json.hpp"
-#include "harness/session/virtual_recording.hpp"
 
 namespace faultline::cli {
 namespace {

@@ -4,11 +4,11 @@
 
 #include <algorithm>
 
-#include "harness/core/fault_kinds.hpp"
+#include "harness/core/faults/fault_kinds.hpp"
+#include "harness/core/faults/op_nodes.hpp"
 #include "harness/core/nemesis_op.hpp"
 #include "harness/core/node_numbering.hpp"
 #include "harness/core/point.hpp"
-#include "harness/run/op_nodes.hpp"
 #include "harness/scenario/language.hpp"
 
 namespace faultline::scenario {

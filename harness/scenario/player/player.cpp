@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "harness/core/fault_kinds.hpp"
+#include "harness/core/faults/fault_kinds.hpp"
 #include "harness/core/nemesis_op.hpp"
 #include "harness/core/point.hpp"
 #include "harness/core/scenario_op.hpp"

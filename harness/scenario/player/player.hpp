@@ -10,8 +10,8 @@
 #include <string>
 #include <vector>
 
+#include "harness/run/own_ops/cluster_waits.hpp"
 #include "harness/scenario/player/cast.hpp"
-#include "harness/scenario/player/cluster_waits.hpp"
 #include "harness/scenario/player/load.hpp"
 #include "harness/scenario/player/stage.hpp"
 

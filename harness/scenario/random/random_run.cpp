@@ -4,7 +4,7 @@
 #include <map>
 
 #include "harness/core/errors.hpp"
-#include "harness/core/fault_kinds.hpp"
+#include "harness/core/faults/fault_kinds.hpp"
 #include "harness/core/hold.hpp"
 #include "harness/core/point.hpp"
 #include "harness/core/quiet_comparison.hpp"
@@ -12,7 +12,7 @@
 #include "harness/core/tested_command.hpp"
 #include "harness/generators/generators.hpp"
 #include "harness/plan/environment_traits.hpp"
-#include "harness/run/comparison.hpp"
+#include "harness/run/own_ops/comparison.hpp"
 #include "harness/scenario/player/player.hpp"
 #include "harness/scenario/random/idle_load.hpp"
 #include "harness/scenario/random/single_faults.hpp"

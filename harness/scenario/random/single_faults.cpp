@@ -7,8 +7,8 @@
 #include "harness/core/ready_op.hpp"
 #include "harness/generators/generators.hpp"
 #include "harness/plan/environment_traits.hpp"
-#include "harness/run/comparison.hpp"
-#include "harness/run/event_wait.hpp"
+#include "harness/run/own_ops/comparison.hpp"
+#include "harness/run/own_ops/event_wait.hpp"
 
 namespace faultline::scenario {
 

@@ -1,6 +1,6 @@
 #include "harness/scenario/random/slow_starts.hpp"
 
-#include "harness/core/fault_kinds.hpp"
+#include "harness/core/faults/fault_kinds.hpp"
 #include "harness/core/node.hpp"
 #include "harness/core/point.hpp"
 #include "harness/core/ready_op.hpp"

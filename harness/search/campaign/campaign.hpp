@@ -14,8 +14,8 @@
 
 #include "harness/core/result.hpp"
 #include "harness/core/verdict.hpp"
-#include "harness/run/failure.hpp"
-#include "harness/run/known_failures.hpp"
+#include "harness/failures/failure.hpp"
+#include "harness/failures/known_failures.hpp"
 #include "harness/run/point_coverage.hpp"
 #include "harness/run/run_coverage.hpp"
 #include "harness/search/campaign/seed_set.hpp"

@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "harness/core/tools/utf8.hpp"
-#include "harness/session/report_json.hpp"
+#include "harness/report/content/report_json.hpp"
 #include "harness/store/atomic_file.hpp"
 #include "harness/store/source.hpp"
 

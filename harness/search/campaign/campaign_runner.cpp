@@ -11,13 +11,13 @@
 
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/own_command.hpp"
+#include "harness/failures/run_failures.hpp"
 #include "harness/plan/dimensions.hpp"
 #include "harness/plan/environment_traits.hpp"
+#include "harness/recordings/repeat_arguments.hpp"
+#include "harness/recordings/scenario_file.hpp"
 #include "harness/search/campaign/campaign_points.hpp"
-#include "harness/session/repeat_arguments.hpp"
-#include "harness/session/scenario_file.hpp"
 #include "harness/store/atomic_file.hpp"
-#include "harness/verdict/failures.hpp"
 
 namespace faultline {
 namespace {

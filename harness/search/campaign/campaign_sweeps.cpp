@@ -4,9 +4,9 @@
 #include <nlohmann/json.hpp>
 
 #include "harness/core/errors.hpp"
-#include "harness/search/failure_signs.hpp"
-#include "harness/session/report_json.hpp"
-#include "harness/session/run_changes.hpp"
+#include "harness/failures/failure_signs.hpp"
+#include "harness/recordings/run_changes.hpp"
+#include "harness/report/content/report_json.hpp"
 #include "harness/store/atomic_file.hpp"
 #include "harness/store/source.hpp"
 

@@ -8,9 +8,9 @@
 #include <tuple>
 #include <utility>
 
-#include "harness/run/former_failures.hpp"
-#include "harness/run/text_pattern.hpp"
-#include "harness/search/failure_signs.hpp"
+#include "harness/core/tools/text_pattern.hpp"
+#include "harness/failures/failure_signs.hpp"
+#include "harness/failures/former_failures.hpp"
 
 namespace faultline {
 namespace {

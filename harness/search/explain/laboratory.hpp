@@ -10,10 +10,10 @@
 #include <string_view>
 #include <vector>
 
+#include "harness/failures/same_failure.hpp"
 #include "harness/report/explanation.hpp"
 #include "harness/run/schedule.hpp"
 #include "harness/search/runner.hpp"
-#include "harness/search/same_failure.hpp"
 
 namespace faultline::explain {
 

@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
+#include "harness/failures/same_failure.hpp"
+#include "harness/report/content/event_log.hpp"
 #include "harness/run/schedule.hpp"
-#include "harness/search/same_failure.hpp"
-#include "harness/session/event_log.hpp"
 
 namespace faultline::explain {
 

@@ -10,8 +10,8 @@
 
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/own_command.hpp"
+#include "harness/recordings/recorded_run.hpp"
 #include "harness/search/explain/story.hpp"
-#include "harness/session/recorded_run.hpp"
 
 namespace faultline::explain {
 namespace {

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/session/event_log.hpp"
+#include "harness/report/content/event_log.hpp"
 
 namespace faultline::explain {
 

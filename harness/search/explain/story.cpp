@@ -9,9 +9,9 @@
 #include <utility>
 
 #include "harness/core/node.hpp"
+#include "harness/core/tools/counted.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/search/explain/cast.hpp"
-#include "harness/session/judge.hpp"
 
 namespace faultline::explain {
 namespace {

@@ -5,8 +5,9 @@
 #include <utility>
 #include <vector>
 
-#include "harness/core/fault_kinds.hpp"
+#include "harness/core/faults/fault_kinds.hpp"
 #include "harness/plan/environment_traits.hpp"
+#include "harness/plan/options.hpp"
 #include "harness/registry/plan_defaults.hpp"
 #include "harness/registry/registry.hpp"
 #include "harness/registry/scenario_plans.hpp"
@@ -138,10 +139,8 @@ class RegressionSearch {
     plan.scenario = to_yaml(
         scenario::Scenario{.about = steps.about, .needs = steps.needs, .steps = steps.steps});
     plan.scenario_name = "regression";
-    Fields kept = fields_of_cluster();
-    kept.insert({"--scenario", "--nodes", "--set", "--swarm", "--latency", "--power-failure",
-                 "--recovery-bound", "--serializable", "--no-compare", "--agreement",
-                 "--all-lead"});
+    Fields kept = flags_with(PlanOption::of_cluster | PlanOption::of_system);
+    kept.insert({"--scenario", "--swarm"});
     if (steps.steps.front().verb == "load") kept.insert({"--rate", "--values"});
     const Result<TestPlan> whole = complete_plan(plan, kept);
     if (!whole || find_obstacle(steps, *whole)) return false;

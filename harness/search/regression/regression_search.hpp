@@ -5,9 +5,9 @@
 
 #include <optional>
 
+#include "harness/failures/same_failure.hpp"
 #include "harness/run/schedule.hpp"
 #include "harness/search/runner.hpp"
-#include "harness/search/same_failure.hpp"
 
 namespace faultline {
 

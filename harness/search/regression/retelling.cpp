@@ -6,16 +6,16 @@
 #include <numeric>
 
 #include "checkers/stats.hpp"
-#include "harness/core/fault_kinds.hpp"
+#include "harness/core/faults/fault_kinds.hpp"
+#include "harness/core/faults/op_nodes.hpp"
 #include "harness/core/hold.hpp"
 #include "harness/core/nemesis_op.hpp"
 #include "harness/core/node_numbering.hpp"
 #include "harness/core/point.hpp"
 #include "harness/core/scenario_op.hpp"
 #include "harness/plan/environment_traits.hpp"
-#include "harness/run/op_nodes.hpp"
+#include "harness/run/own_ops/cluster_waits.hpp"
 #include "harness/scenario/language.hpp"
-#include "harness/scenario/player/cluster_waits.hpp"
 
 namespace faultline {
 namespace scenario {

@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/search/failure_signs.hpp"
+#include "harness/failures/failure_signs.hpp"
 #include "harness/search/trial.hpp"
 
 namespace faultline {

@@ -6,10 +6,10 @@
 #include <vector>
 
 #include "harness/core/avoided.hpp"
-#include "harness/core/fault_kinds.hpp"
+#include "harness/core/faults/fault_kinds.hpp"
 #include "harness/core/nemesis_op.hpp"
 #include "harness/plan/environment_traits.hpp"
-#include "harness/session/run_points.hpp"
+#include "harness/report/content/run_points.hpp"
 
 namespace faultline {
 namespace {

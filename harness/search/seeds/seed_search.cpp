@@ -7,10 +7,11 @@
 #include <utility>
 
 #include "harness/core/errors.hpp"
+#include "harness/core/tools/counted.hpp"
 #include "harness/core/tools/utf8.hpp"
+#include "harness/failures/run_failures.hpp"
 #include "harness/search/seeds/ingredients.hpp"
 #include "harness/session/checkpoints.hpp"
-#include "harness/verdict/failures.hpp"
 
 namespace faultline {
 namespace {

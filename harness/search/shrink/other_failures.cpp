@@ -3,8 +3,8 @@
 #include <fmt/format.h>
 
 #include "harness/core/tools/utf8.hpp"
+#include "harness/recordings/schedule_file.hpp"
 #include "harness/search/shrink/shrink_candidates.hpp"
-#include "harness/session/schedule_file.hpp"
 
 namespace faultline {
 

@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
+#include "harness/failures/same_failure.hpp"
 #include "harness/run/schedule.hpp"
-#include "harness/search/same_failure.hpp"
 
 namespace faultline {
 

@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "harness/run/op_nodes.hpp"
+#include "harness/core/faults/op_nodes.hpp"
 #include "harness/search/shrink/shrink_candidates.hpp"
 #include "harness/search/shrink/shrink_list.hpp"
 

@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "harness/core/checker.hpp"
+#include "harness/failures/same_failure.hpp"
 #include "harness/run/schedule.hpp"
-#include "harness/search/same_failure.hpp"
 
 namespace faultline {
 

@@ -5,9 +5,9 @@
 #include <optional>
 #include <utility>
 
+#include "harness/core/faults/op_nodes.hpp"
 #include "harness/core/hold.hpp"
 #include "harness/core/point.hpp"
-#include "harness/run/op_nodes.hpp"
 
 namespace faultline {
 namespace {

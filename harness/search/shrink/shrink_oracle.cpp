@@ -14,9 +14,9 @@
 #include <vector>
 
 #include "harness/core/errors.hpp"
+#include "harness/core/tools/counted.hpp"
 #include "harness/plan/environment_traits.hpp"
 #include "harness/search/shrink/shrink_candidates.hpp"
-#include "harness/session/judge.hpp"
 
 namespace faultline {
 namespace {

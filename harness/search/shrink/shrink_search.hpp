@@ -7,11 +7,11 @@
 #include <string_view>
 #include <vector>
 
-#include "harness/search/same_failure.hpp"
+#include "harness/failures/same_failure.hpp"
+#include "harness/recordings/recorded_run.hpp"
 #include "harness/search/shrink/other_failures.hpp"
 #include "harness/search/shrink/shrink.hpp"
 #include "harness/search/shrink/shrink_oracle.hpp"
-#include "harness/session/recorded_run.hpp"
 
 namespace faultline {
 

@@ -9,10 +9,10 @@
 
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/utf8.hpp"
+#include "harness/recordings/run_changes.hpp"
 #include "harness/registry/registry.hpp"
 #include "harness/registry/service_stacks.hpp"
 #include "harness/session/installed_before.hpp"
-#include "harness/session/run_changes.hpp"
 #include "harness/store/campaign_journal.hpp"
 
 namespace faultline::sweep {

@@ -6,7 +6,7 @@
 #include <cstring>
 
 #include "harness/core/tools/trimmed.hpp"
-#include "harness/run/library_frames.hpp"
+#include "harness/verdict/crashes/library_frames.hpp"
 #include "harness/verdict/crashes/tracebacks.hpp"
 
 namespace faultline {

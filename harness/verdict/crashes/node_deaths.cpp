@@ -8,9 +8,9 @@
 #include <cstring>
 #include <utility>
 
+#include "harness/core/tools/text_pattern.hpp"
 #include "harness/core/tools/trimmed.hpp"
 #include "harness/core/tools/utf8.hpp"
-#include "harness/run/text_pattern.hpp"
 #include "harness/verdict/crashes/crash_form.hpp"
 
 namespace faultline {

@@ -5,7 +5,7 @@
 
 #include <algorithm>
 
-#include "harness/core/fault_kinds.hpp"
+#include "harness/core/faults/fault_kinds.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "targets/engine/folder/description_parts.hpp"
 

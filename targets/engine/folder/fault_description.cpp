@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <cctype>
 
-#include "harness/core/fault_kinds.hpp"
+#include "harness/core/faults/fault_kinds.hpp"
 #include "targets/engine/folder/description_parts.hpp"
 
 namespace faultline::folder {

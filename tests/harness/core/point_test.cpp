@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "harness/core/fault_kinds.hpp"
+#include "harness/core/faults/fault_kinds.hpp"
 #include "harness/core/point_table.hpp"
 #include "harness/core/rng.hpp"
 

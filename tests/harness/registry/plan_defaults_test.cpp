@@ -1,4 +1,5 @@
 // The faults that a seed draws fit the cluster, and a folder is read once.
+#include "harness/cli/plan_flags.hpp"
 #include "harness/registry/plan_defaults.hpp"
 
 #include <fmt/format.h>
@@ -9,12 +10,11 @@
 #include <chrono>
 #include <set>
 
-#include "harness/cli/plan_options.hpp"
 #include "harness/core/nemesis_op.hpp"
+#include "harness/recordings/repeat_arguments.hpp"
+#include "harness/recordings/schedule_file.hpp"
 #include "harness/registry/survival_pool.hpp"
-#include "harness/session/facts/run_facts.hpp"
-#include "harness/session/repeat_arguments.hpp"
-#include "harness/session/schedule_file.hpp"
+#include "harness/report/content/facts/run_facts.hpp"
 #include "harness/session/single_run.hpp"
 #include "tests/harness/registry/folders.hpp"
 #include "tests/paths.hpp"

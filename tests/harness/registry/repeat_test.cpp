@@ -9,12 +9,12 @@
 
 #include "harness/cli/command_line.hpp"
 #include "harness/cli/commands/maelstrom_command.hpp"
-#include "harness/cli/plan_options.hpp"
+#include "harness/cli/plan_flags.hpp"
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/own_command.hpp"
+#include "harness/recordings/repeat_arguments.hpp"
 #include "harness/registry/maelstrom_nodes.hpp"
 #include "harness/registry/plan_defaults.hpp"
-#include "harness/session/repeat_arguments.hpp"
 #include "tests/harness/registry/folders.hpp"
 
 namespace faultline::repeat_test {
@@ -182,19 +182,19 @@ TEST(Repeat, GivesTheSamePlan) {
 
 TEST(Repeat, OfASeriesGivesTheSamePlansForLaterSeeds) {
   const RandomTests tests;
-  const auto read = [](const std::string& arguments, cli::PlanOptions& options) {
+  const auto read = [](const std::string& arguments, PlanOptions& options) {
     cli::Command program{"faultline", ""};
-    options.add_to(program.add_command("test", ""));
+    cli::add_plan_options(options, program.add_command("test", ""));
     cli::read_arguments(program, shell_words(arguments));
   };
   for (std::uint64_t seed = 0; seed < 400; ++seed) {
     const auto typed = tests.draw(seed);
     if (!typed) continue;
-    cli::PlanOptions first;
+    PlanOptions first;
     read(*typed, first);
     const std::string repeat = first.arguments_from(first.plan());
     SCOPED_TRACE(fmt::format("seed {}: {}\nrepeat: {}", seed, *typed, repeat));
-    cli::PlanOptions again;
+    PlanOptions again;
     read(repeat, again);
     ASSERT_EQ(first_difference(again.plan(), first.plan()), "");
     ASSERT_EQ(first_difference(again.plan(77), first.plan(77)), "");

@@ -1,5 +1,9 @@
 faultline_test(report_test LABEL unit SOURCES
   columns_test.cpp
+  content/repeated_lines_test.cpp
+  content/run_events_test.cpp
+  content/run_focus_test.cpp
+  content/run_story_test.cpp
   counterexample_svg_test.cpp
   junit_test.cpp
   node_states_test.cpp
@@ -8,4 +12,4 @@ faultline_test(report_test LABEL unit SOURCES
   space_time_test.cpp
   statistics_test.cpp
   summary_test.cpp
-  LINK faultline_report)
+  LINK faultline_cli)

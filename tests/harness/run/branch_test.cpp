@@ -1,11 +1,11 @@
 // A branch of a run: the same up to its moment, then other faults.
+#include "harness/cli/plan_flags.hpp"
 #include "harness/plan/branch.hpp"
 
 #include <gtest/gtest.h>
 
 #include <algorithm>
 
-#include "harness/cli/plan_options.hpp"
 #include "harness/core/nemesis_op.hpp"
 #include "harness/session/single_run.hpp"
 

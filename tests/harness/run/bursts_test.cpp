@@ -1,10 +1,10 @@
+#include "harness/cli/plan_flags.hpp"
 #include "harness/scenario/random/bursts.hpp"
 
 #include <gtest/gtest.h>
 
 #include <algorithm>
 
-#include "harness/cli/plan_options.hpp"
 #include "harness/core/nemesis_op.hpp"
 #include "harness/session/single_run.hpp"
 

@@ -1,4 +1,5 @@
 // Tests which options the seed varies in virtual time, and which it leaves alone.
+#include "harness/cli/plan_flags.hpp"
 #include "harness/plan/dimensions.hpp"
 
 #include <fmt/format.h>
@@ -6,7 +7,6 @@
 
 #include <set>
 
-#include "harness/cli/plan_options.hpp"
 #include "tests/harness/registry/folders.hpp"
 
 namespace faultline::dimensions_test {

@@ -7,7 +7,7 @@
 #include <boost/asio/detached.hpp>
 #include <boost/asio/this_coro.hpp>
 
-#include "harness/core/fault_kinds.hpp"
+#include "harness/core/faults/fault_kinds.hpp"
 #include "harness/run/back_off_wait.hpp"
 #include "tests/harness/run/hosts.hpp"
 #include "tests/harness/verdict/story.hpp"

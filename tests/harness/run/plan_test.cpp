@@ -1,3 +1,4 @@
+#include "harness/cli/plan_flags.hpp"
 #include "harness/plan/plan.hpp"
 
 #include <gmock/gmock.h>
@@ -5,9 +6,8 @@
 
 #include <nlohmann/json.hpp>
 
-#include "harness/cli/plan_options.hpp"
 #include "harness/core/errors.hpp"
-#include "harness/session/repeat_arguments.hpp"
+#include "harness/recordings/repeat_arguments.hpp"
 
 namespace faultline {
 namespace {

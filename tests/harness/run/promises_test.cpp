@@ -4,7 +4,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "harness/cli/plan_options.hpp"
+#include "harness/cli/plan_flags.hpp"
 #include "harness/session/single_run.hpp"
 
 namespace faultline {

@@ -8,8 +8,8 @@
 
 #include <fmt/format.h>
 
+#include "harness/core/faults/op_nodes.hpp"
 #include "harness/registry/registry.hpp"
-#include "harness/run/op_nodes.hpp"
 
 namespace faultline {
 namespace {

@@ -7,10 +7,10 @@
 #include <algorithm>
 #include <map>
 
-#include "harness/core/fault_kinds.hpp"
+#include "harness/core/faults/fault_kinds.hpp"
 #include "harness/core/ready_op.hpp"
 #include "harness/registry/registry.hpp"
-#include "harness/run/ready_wait.hpp"
+#include "harness/run/own_ops/ready_wait.hpp"
 #include "harness/run/schedule.hpp"
 
 namespace faultline::slow_starts_test {

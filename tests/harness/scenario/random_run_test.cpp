@@ -1,7 +1,7 @@
 // Tests the scenarios that the random search plays.
 #include <gmock/gmock.h>
 
-#include "harness/cli/plan_options.hpp"
+#include "harness/cli/plan_flags.hpp"
 #include "harness/core/nemesis_op.hpp"
 #include "harness/core/point.hpp"
 #include "harness/registry/registry.hpp"

@@ -1,4 +1,5 @@
 // Which run a guided campaign does next.
+#include "harness/cli/plan_flags.hpp"
 #include "harness/search/seeds/guide.hpp"
 
 #include <gmock/gmock.h>
@@ -6,8 +7,7 @@
 
 #include <algorithm>
 
-#include "harness/cli/plan_options.hpp"
-#include "harness/session/repeat_arguments.hpp"
+#include "harness/recordings/repeat_arguments.hpp"
 
 namespace faultline::guide_test {
 namespace {

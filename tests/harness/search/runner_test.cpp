@@ -9,7 +9,7 @@
 #include <thread>
 
 #include "harness/core/errors.hpp"
-#include "harness/session/report_json.hpp"
+#include "harness/report/content/report_json.hpp"
 #include "tests/scratch_directory.hpp"
 
 namespace faultline::runner_test {

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/run/op_nodes.hpp"
+#include "harness/core/faults/op_nodes.hpp"
 #include "harness/search/shrink/shrink.hpp"
 #include "harness/search/shrink/shrink_candidates.hpp"
 #include "harness/search/shrink/shrink_list.hpp"

@@ -7,7 +7,7 @@
 #include <algorithm>
 #include <set>
 
-#include "harness/run/op_nodes.hpp"
+#include "harness/core/faults/op_nodes.hpp"
 #include "harness/search/shrink/shrink_candidates.hpp"
 #include "harness/search/shrink/shrink_list.hpp"
 

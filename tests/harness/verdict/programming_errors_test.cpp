@@ -1,7 +1,7 @@
 #include <gmock/gmock.h>
 
 #include "checkers/variants.hpp"
-#include "harness/run/known_failures.hpp"
+#include "harness/failures/known_failures.hpp"
 #include "harness/verdict/crashes/crash_check.hpp"
 #include "tests/harness/verdict/stored_story.hpp"
 

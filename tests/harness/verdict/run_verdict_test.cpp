@@ -4,9 +4,9 @@
 
 #include "harness/core/node_marks.hpp"
 #include "harness/core/rng.hpp"
-#include "harness/run/known_failures.hpp"
+#include "harness/failures/known_failures.hpp"
+#include "harness/failures/run_failures.hpp"
 #include "harness/verdict/conclusion.hpp"
-#include "harness/verdict/failures.hpp"
 #include "harness/verdict/injected_faults.hpp"
 #include "tests/harness/verdict/stored_story.hpp"
 

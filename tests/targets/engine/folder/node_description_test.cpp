@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "harness/session/stored_target.hpp"
+#include "harness/recordings/stored_target.hpp"
 #include "targets/engine/folder/description.hpp"
 #include "targets/engine/folder/question_clients.hpp"
 #include "targets/engine/folder/roles.hpp"

@@ -1,0 +1,11 @@
+faultline_library(faultline_doctor COLD SOURCES
+  diagnosis.cpp
+  fault_trial.cpp
+  installation.cpp
+  installed_targets.cpp
+  missing_abilities.cpp
+  stated_trial.cpp
+  target_trial.cpp
+  trial_samples.cpp
+  virtual_trial.cpp
+  LINK faultline_sessions)

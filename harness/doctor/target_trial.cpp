@@ -1,0 +1,387 @@
+#include "harness/doctor/target_trial.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <optional>
+#include <set>
+#include <system_error>
+#include <utility>
+
+#include "harness/core/assertion_powers.hpp"
+#include "harness/core/errors.hpp"
+#include "harness/core/validating.hpp"
+#include "harness/doctor/fault_trial.hpp"
+#include "harness/doctor/stated_trial.hpp"
+#include "harness/doctor/trial_samples.hpp"
+#include "harness/recordings/stored_target.hpp"
+#include "harness/registry/service_stacks.hpp"
+#include "harness/registry/target_folders.hpp"
+#include "targets/engine/early_death.hpp"
+#include "targets/engine/folder/port_probe.hpp"
+
+namespace faultline {
+namespace {
+
+using local::Finding;
+
+constexpr int kNodes = 3;  // if the target does not say
+// A node that cannot go on ends within this time, even if it seemed to be up.
+constexpr Duration kLeastTrial = 3 * kSecond;
+constexpr Duration kRetryInterval = 200 * kMillisecond;
+constexpr const char* kRemedyOfMembers =
+    "try the commands of 'members' by hand; the nemesis membership needs them";
+constexpr const char* kRemedyOfStart =
+    "correct what the message or the log names: 'start', 'files', 'setup' or 'ready'";
+
+Finding step(std::string name, bool works, std::string detail, std::string remedy) {
+  return {std::move(name), works, std::move(detail), std::move(remedy), true};
+}
+
+// Says how long the trial waits. The time limits of a target can only make that longer.
+struct Patience {
+  Duration election = 12 * kSecond;  // The step may need a leader that is yet to be elected.
+  Duration usual = 3 * kSecond;
+};
+
+Patience patience_with(const TargetEntry& entry, const TestPlan& plan) {
+  constexpr int kAttempts = 3;
+  Patience patience;
+  if (entry.folder.empty()) return patience;
+  const folder::Timeouts stated = require(description_of(entry)).timeouts;
+  const Settings settings =
+      require<UsageError>(Settings::parse(entry.name, entry.settings, plan.settings));
+  patience.usual = std::max(patience.usual, kAttempts * stated.answer.in(settings));
+  patience.election = std::max({patience.election, patience.usual, stated.recovery.in(settings)});
+  return patience;
+}
+
+// Returns true iff the target names the workload `append`, but not `wr`.
+bool only_appends(const TargetEntry& entry) {
+  if (entry.folder.empty()) return false;
+  const std::vector<folder::Service> services = require(description_of(entry)).services;
+  return std::ranges::count(services, "append", &folder::Service::workload) > 0 &&
+         std::ranges::count(services, "wr", &folder::Service::workload) == 0;
+}
+
+class Trial {
+ public:
+  explicit Trial(const TargetEntry& entry, TestPlan plan)
+      : entry_(entry),
+        plan_(std::move(plan)),
+        parts_(require<UsageError>(assemble(plan_))),
+        limits_(patience_with(entry, plan_)),
+        patience_(limits_.election) {}
+
+  std::vector<Finding> run(const std::string& directory) {
+    std::error_code ignored;  // The environment reports a directory that is missing.
+    std::filesystem::create_directories(directory, ignored);
+    require(parts_.environment->prepare(directory));
+    parts_.environment->run(try_all());
+    return std::move(findings_);
+  }
+
+ private:
+  Task<> try_all() {
+    Clock& clock = parts_.environment->clock();
+    const Time begin = clock.now();
+    const Result<void> started = co_await parts_.target->start(*parts_.environment);
+    if (!started) {
+      findings_.push_back(step("start", false, started.error().message, kRemedyOfStart));
+      co_return;
+    }
+    const std::string count =
+        plan_.nodes == 1 ? "1 node is" : fmt::format("{} nodes are", plan_.nodes);
+    findings_.push_back(
+        step("start", true,
+             fmt::format("{} up after {:.1f} s", count, to_seconds(clock.now() - begin)), ""));
+    up_since_ = clock.now();
+    std::set<std::string> objects;
+    for (const Ability& ability : entry_.abilities) {
+      // Many clients keep all kinds of object under the same names, so each has a key of its own.
+      const std::int64_t key = std::ssize(objects);
+      if (objects.insert(ability.object).second) co_await try_clients(ability.object, key);
+    }
+    for (const OwnWorkload& own : entry_.own_workloads) {
+      if (clients_work_ && !death()) co_await try_stated(own);
+    }
+    const bool can_be_asked = parts_.target->readiness(*parts_.environment) != nullptr;
+    if (!entry_.folder.empty() && !can_be_asked && !death()) look_at_delay();
+    if (!entry_.folder.empty() && !death()) co_await try_contents();
+    co_await try_leader();
+    if (!entry_.folder.empty() && !death()) co_await try_members();
+    if (!death()) {
+      const std::vector<Finding> faults =
+          co_await try_own_faults(*parts_.target, *parts_.environment, limits_.election);
+      findings_.insert(findings_.end(), faults.begin(), faults.end());
+    }
+    if (!entry_.folder.empty() && !death()) co_await sleep_until(clock, begin + kLeastTrial);
+    if (const auto died = death()) {
+      findings_.front() = step("start", false, died->message, kRemedyOfStart);
+    }
+  }
+
+  // Measures how long after the nodes seem to be up they answer: a test would begin with failures
+  // until then.
+  void look_at_delay() {
+    const Time end = served_since_.value_or(parts_.environment->clock().now());
+    if (!has_failed_ || end - up_since_ < kSecond) return;
+    findings_.push_back(
+        {"ready", false,
+         fmt::format(
+             "nothing says when a node is up, and {} {:.1f} s after it was assumed to be up",
+             served_since_ ? "the first operation succeeded" : "none had succeeded",
+             to_seconds(end - up_since_)),
+         "add 'ready' to target.json, or tests begin too early", false});
+  }
+
+  // Returns an error if a node has ended by itself although it seemed to be up.
+  std::optional<Error> death() { return early_death(*parts_.environment, entry_.name); }
+
+  Task<> try_contents() {
+    const std::unique_ptr<ContentsPower> contents = parts_.target->contents(*parts_.environment);
+    if (contents == nullptr) co_return;
+    Clock& clock = parts_.environment->clock();
+    const Time deadline = clock.now() + limits_.usual;
+    std::vector<NodeId> answered;
+    Result<Holdings> held;
+    NodeId node = 0;
+    for (; node < plan_.nodes; ++node) {
+      if (!contents->has_contents(node)) continue;
+      held = co_await contents->holdings(node);
+      while (!held && clock.now() < deadline) {
+        co_await sleep_until(clock, clock.now() + kRetryInterval);
+        held = co_await contents->holdings(node);
+      }
+      if (!held) break;
+      answered.push_back(node);
+    }
+    const bool is_only_some = !held && !answered.empty();
+    findings_.push_back(
+        step("contents", held.has_value(),
+             held ? node_name(answered.front()) + " reports its contents" : held.error().message,
+             is_only_some
+                 ? fmt::format(R"({} does not answer; a role without data needs "contents": false)",
+                               node_name(node))
+                 : "correct 'contents', and the places in the answer that it names"));
+    auto* const invariant = dynamic_cast<InvariantPower*>(contents.get());
+    if (!held || invariant == nullptr) co_return;
+    const std::optional<AssertionMark> mark = co_await invariant->check_invariant();
+    const std::string fault = mark ? mark->missing : "no node answered within a second";
+    findings_.push_back(step("always", fault.empty(), fault.empty() ? "it gave a verdict" : fault,
+                             "correct the program in 'always' of 'contents'"));
+  }
+
+  // Not every system has one, or tells: then faults are aimed at random.
+  Task<> try_leader() {
+    Clock& clock = parts_.environment->clock();
+    const Time deadline = clock.now() + limits_.usual;
+    for (;;) {
+      leader_ = co_await parts_.target->leader(*parts_.environment);
+      if (leader_ || !parts_.target->has_leader() || clock.now() >= deadline) break;
+      co_await sleep_until(clock, clock.now() + kRetryInterval);
+    }
+    const std::string why = parts_.target->why_no_leader();
+    const std::string term =
+        leader_ && leader_->term ? fmt::format(", in term {}", *leader_->term) : "";
+    findings_.push_back({"leader", leader_.has_value(),
+                         leader_       ? node_name(leader_->node) + term
+                         : why.empty() ? "no leader is known"
+                                       : why,
+                         "if the system has a leader, describe in 'leader' how to find it, so that "
+                         "faults can target it",
+                         false});
+  }
+
+  // One that does not lead goes, comes back, and leads.
+  Task<> try_members() {
+    using enum MembershipPower::Change;
+    const auto power = parts_.target->membership(*parts_.environment);
+    if (!power) co_return;
+    const std::optional<Membership> members = co_await power->members();
+    findings_.push_back(step("members list", members.has_value(),
+                             members ? names_of(members->voters) : power->why_no_members(),
+                             kRemedyOfMembers));
+    if (!members || members->voters.size() < 2) co_return;
+    NodeId who = members->voters.back();
+    if (leader_ && leader_->node == who) who = members->voters.front();
+    for (const auto& [change, name] :
+         {std::pair(remove, "remove"), std::pair(add_voter, "add"), std::pair(lead, "lead")}) {
+      if (findings_.back().works && power->can(change))
+        co_await try_change(*power, change, who, name);
+    }
+  }
+
+  // Until the command succeeds and the list is as it should be.
+  Task<> try_change(MembershipPower& power, MembershipPower::Change change, NodeId who,
+                    const char* name) {
+    Clock& clock = parts_.environment->clock();
+    const Time deadline = clock.now() + limits_.election;
+    bool told = false;
+    bool works = false;
+    std::string said;
+    for (;;) {
+      if (!told) {
+        const Result<void> done = co_await power.change(change, who);
+        told = done.has_value();
+        if (!told) said = done.error().message;
+      }
+      const std::optional<Membership> members = co_await power.members();
+      const bool stays = change != MembershipPower::Change::remove;
+      works = members && (std::ranges::count(members->voters, who) > 0) == stays &&
+              (told || change != MembershipPower::Change::lead);
+      if (works || told) {
+        said = members ? "now there are " + names_of(members->voters) : power.why_no_members();
+      }
+      if (works && change == MembershipPower::Change::lead) said = "it leads now";
+      if (works || clock.now() >= deadline) break;
+      co_await sleep_until(clock, clock.now() + kRetryInterval);
+    }
+    findings_.push_back(step(std::string("members ") + name, works,
+                             fmt::format("{}: {}", node_name(who), said), kRemedyOfMembers));
+  }
+
+  static std::string names_of(const std::vector<NodeId>& nodes) {
+    std::vector<std::string> names;
+    for (const NodeId node : nodes) names.push_back(node_name(node));
+    return fmt::format("{}", fmt::join(names, " "));
+  }
+
+  Task<> try_stated(const OwnWorkload& own) {
+    TestPlan plan = plan_;
+    plan.workload = own.name;
+    plan.concurrency = 1;
+    const std::unique_ptr<Workload> workload = require<UsageError>(own.make(plan));
+    const std::unique_ptr<Target> target = require<UsageError>(entry_.make(plan));
+    const auto client = target->connect(*parts_.environment, 0, next_process_++);
+    try {
+      const std::vector<Finding> found =
+          co_await try_stated_workload(*workload, *client, parts_.environment->clock(),
+                                       own.name == plan_.workload, limits_.election);
+      findings_.insert(findings_.end(), found.begin(), found.end());
+    } catch (const UsageError& wrong) {
+      findings_.push_back(step(own.name + " operations", false, wrong.what(),
+                               "correct the program that prints the operations"));
+    }
+  }
+
+  // One op of each function on that kind of object, by a client made for a workload on it.
+  Task<> try_clients(const std::string& object, std::int64_t key) {
+    TestPlan plan = plan_;
+    const std::vector<Op> samples = sample_operations(object, key, only_appends(entry_));
+    std::set<std::string_view> functions;
+    for (const WorkloadEntry& workload : workloads()) {
+      const auto made = workload.make(plan);
+      if (!made || (*made)->object() != object || !can_run(entry_, **made)) continue;
+      plan.workload = workload.name;
+      auto target = entry_.make(plan);
+      if (!target) continue;
+      // Each is somebody else: what a process has asked for once it is not given again.
+      const Process process = next_process_++;
+      const std::unique_ptr<Client> client = (*target)->connect(*parts_.environment, 0, process);
+      for (const Op& sample : samples) {
+        const bool wanted = std::ranges::count((*made)->functions(), sample.f) > 0;
+        if (!clients_work_ || death()) co_return;
+        if (!wanted || !functions.insert(sample.f.name()).second) continue;
+        co_await try_op(*client, process, object, sample);
+        if (object != "register" || sample.f != f::kCas || !findings_.back().works) continue;
+        written_ = sample.value.items().back();
+        co_await try_op(*client, process, object, invocation(f::kRead, Value(), sample.key));
+        findings_.back().name += " again";
+      }
+    }
+  }
+
+  // Until it succeeds, and a read of a register finds what was written; or for as long as one
+  // waits.
+  Task<> try_op(Client& client, Process process, const std::string& object, Op op) {
+    op.process = process;
+    Clock& clock = parts_.environment->clock();
+    const Time deadline = clock.now() + std::exchange(patience_, limits_.usual);
+    Op done;
+    try {
+      done = co_await client.invoke(op);
+      clients_work_ = done.type == OpType::ok || clock.now() < deadline;  // or else they hang
+      has_failed_ = has_failed_ || (!served_since_ && done.type != OpType::ok);
+      while (!judge_op(object, op, done).works && clock.now() < deadline && !death()) {
+        co_await sleep_until(clock, clock.now() + kRetryInterval);
+        done = co_await client.invoke(op);
+      }
+      if (!served_since_ && done.type == OpType::ok) served_since_ = clock.now();
+    } catch (const UntrustedClient& useless) {
+      done = completion(op, OpType::info, Symbol::of(useless.what()));
+      clients_work_ = false;
+    }
+    has_told_ports_ = has_told_ports_ || done.type == OpType::ok;  // then it was found
+    Finding finding = judge_op(object, op, done);
+    if (done.type != OpType::ok && !entry_.folder.empty() &&
+        !std::exchange(has_told_ports_, true)) {
+      const folder::Listening ports = co_await folder::where_it_listens(*parts_.environment, 0);
+      finding.detail += fmt::format(" ({}: {})", node_name(0), ports.text);
+    }
+    findings_.push_back(std::move(finding));
+  }
+
+  Finding judge_op(const std::string& object, const Op& op, const Op& done) const {
+    const std::string name = fmt::format("{} {}", object, op.f.name());
+    if (done.type != OpType::ok) {
+      return step(
+          name, false, fmt::format("{}: {}", to_string(done.type), done.error.name()),
+          "check the logs of the client and the nodes; an op that succeeds must have the type ok");
+    }
+    const bool says_nothing = done.value.is_nothing() && op.f != f::kRead;
+    const std::string said = says_nothing ? "ok" : "ok: " + done.value.to_string();
+    const std::string missing = missing_in_answer(object, done, written_);
+    if (missing.empty()) return step(name, true, said, "");
+    return step(name, false, fmt::format("{}, but {}", said, missing),
+                "is the answer read from the right place, and for the right key?");
+  }
+
+  const TargetEntry& entry_;
+  const TestPlan plan_;
+  Parts parts_;
+  const Patience limits_;
+  std::vector<Finding> findings_;
+  Duration patience_;              // of the next op
+  bool clients_work_ = true;       // as far as is known
+  Process next_process_ = 0;
+  std::optional<Leader> leader_;
+  Value written_ = 1;  // to the register
+  bool has_told_ports_ = false;
+  Time up_since_ = 0;                 // as the target has it
+  std::optional<Time> served_since_;  // the first operation that succeeded
+  bool has_failed_ = false;           // before that
+};
+
+}  // namespace
+
+TestPlan trial_plan(const std::string& name, const std::vector<std::string>& settings,
+                    const std::string& environment) {
+  const TargetEntry entry = given_target(name);
+  TestPlan plan;
+  plan.target = target_name(name);
+  plan.settings = settings;
+  plan.environment = environment;
+  plan.nodes = entry.nodes > 0 ? entry.nodes : kNodes;
+  if (const auto stack = require<UsageError>(stack_of(plan))) plan.nodes = stack->nodes;
+  plan.nemeses.clear();
+  if (entry.workload) plan.workload = require<UsageError>(entry.workload(plan));
+  return plan;
+}
+
+std::vector<Finding> try_target(const TestPlan& plan, const std::string& directory) {
+  const TargetEntry entry = given_target(plan.target);
+  return Trial(entry, plan).run(directory);
+}
+
+std::optional<Finding> try_version(const TestPlan& plan) {
+  const TargetEntry entry = given_target(plan.target);
+  if (entry.folder.empty() || !entry.version) return std::nullopt;
+  const Result<std::string> version = entry.version_for ? entry.version_for(plan) : entry.version();
+  return Finding{"version", version.has_value(), version ? *version : version.error().message,
+                 "correct 'version', so that reports say what was tested", false};
+}
+
+}  // namespace faultline

@@ -1,0 +1,27 @@
+#include "harness/recordings/scenario_file.hpp"
+
+#include "harness/core/errors.hpp"
+#include "harness/core/tools/own_command.hpp"
+#include "harness/registry/plan_defaults.hpp"
+#include "harness/scenario/scenario_reader.hpp"
+
+namespace faultline {
+
+std::string scenario_text(const TestPlan& plan, int runs) {
+  scenario::Scenario file = require<UsageError>(scenario::read_scenario(plan.scenario));
+  file.runs = runs;
+  Fields fields = unusual_fields(plan);
+  fields.erase("--scenario");
+  fields.insert({"--target", "--nodes"});
+  if (!plan.settings.empty()) fields.insert("--set");
+  for (const std::string& word : shell_words(arguments(plan, fields))) {
+    if (word.starts_with("--")) {
+      file.options.push_back({word.substr(2), "true"});
+    } else if (!file.options.empty()) {
+      file.options.back().value = word;
+    }
+  }
+  return to_yaml(file);
+}
+
+}  // namespace faultline

@@ -1,0 +1,25 @@
+// Reads the messages of a trace (harness/environments/sim/trace.hpp), for event_log. Pure.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "harness/core/result.hpp"
+#include "harness/report/content/event_log.hpp"
+#include "harness/store/source.hpp"
+
+namespace faultline {
+
+struct TraceMessages {
+  std::vector<std::string> names;  // see EventLog
+  std::vector<RunEvent> messages;  // in the order of sending
+  std::vector<Time> instants;      // of all lines of the trace in the window, ascending
+  bool is_torn = false;            // see EventLog
+};
+
+// Returns an error that names file and line if the trace cannot be understood. Only the lines of
+// messages in the window are parsed in full. `keep` may be null.
+Result<TraceMessages> read_messages(const Source& trace, const EventWindow& window,
+                                    const EventTest& keep);
+
+}  // namespace faultline

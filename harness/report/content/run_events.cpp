@@ -1,0 +1,293 @@
+#include "harness/report/content/run_events.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+#include <map>
+#include <optional>
+#include <set>
+#include <sstream>
+
+#include "harness/core/faults/fault_kinds.hpp"
+#include "harness/core/hold.hpp"
+#include "harness/core/nemesis_op.hpp"
+#include "harness/core/node_marks.hpp"
+#include "harness/core/point.hpp"
+#include "harness/core/scenario_op.hpp"
+#include "harness/core/tools/fault_text.hpp"
+#include "harness/core/tools/utf8.hpp"
+#include "harness/core/upgrade_op.hpp"
+#include "harness/run/own_ops/cluster_waits.hpp"
+
+namespace faultline {
+namespace {
+
+// Texts as they are, without quotes: "halves n1>n2 n2>n1".
+std::string text_of(const Value& value) {
+  if (value.is_text()) return printable(value.text());
+  if (!value.is_list()) return value.is_nothing() ? "" : value.to_string();
+  std::string text;
+  for (const Value& item : value.list()) text += (text.empty() ? "" : " ") + text_of(item);
+  return text;
+}
+
+std::string text_of_mark(const Op& op) {
+  std::string what =
+      op.f == f::kLeader ? printable(LeaderMark::of(op.value).text()) : text_of(op.value);
+  if (const auto down = DownMark::of(op)) what = printable(down->node);
+  if (const auto term = FallenTermMark::of(op)) {
+    what = fmt::format("{}, from {} to {}", printable(term->node), term->from, term->to);
+  }
+  if (const auto starved = StarvedMark::of(op)) {
+    what = fmt::format("(a program waited {:.3f} s for a processor)", to_seconds(starved->waited));
+  }
+  if (const Value::List parts = op.value.items(); op.f == kBrokenPromise && parts.size() == 2) {
+    what = fmt::format("({}): {}", text_of(parts[0]), text_of(parts[1]));
+  }
+  if (!op.error.empty()) what += (what.empty() ? "" : ": ") + printable(op.error.name());
+  return what;
+}
+
+// A strike begins with its completion: until then the nemesis has only waited for the point.
+RunPage::Fault band_of(const Strike& strike, Time at, Time healed) {
+  const Time end = strikes_node(strike.fault.effect) ? healed : at + strike.delay;
+  return {at, end, strike.fault.name(), kStrike.name(), strike.sentence(), "", at, strike.node};
+}
+
+RunPage::Fault band_of(const History& history, const FaultPeriod& period) {
+  const Op& invoked = history[period.invocation];
+  const Op& last = history[period.completion.value_or(period.invocation)];
+  if (const auto strike = Strike::of(last)) return band_of(*strike, last.time, period.to);
+  if (const auto hold = Hold::of(last))
+    return {period.from,      period.to, kHoldNemesis, kThreadHeld.name(),
+            hold->sentence(), "",        period.from};
+  const std::string f = printable(invoked.f.name());
+  RunPage::Fault fault{period.from, period.to, f, f, text_of(last.value)};
+  if (invoked.f == kHoldThread) fault.what = nemesis_text(last);
+  fault.told = told_by_links(last).value_or("");
+  if (period.kind != nullptr && period.kind->strike == f) fault.name = period.kind->name;
+  std::string outcome = " (unknown: no completion)";
+  if (period.completion) {
+    fault.struck = last.time;
+    outcome = last.error.empty() ? "" : " (" + printable(last.error.name()) + ")";
+  }
+  fault.what += outcome;
+  if (!fault.told.empty()) fault.told += outcome;
+  return fault;
+}
+
+// Shows the loss with the latest of these faults that ended the node. `cause` is the function of
+// the latest fault or cure.
+void add_lost_writes(const LostWritesMark& lost, Symbol cause, Time at,
+                     std::vector<RunPage::Fault>& faults) {
+  const std::string text = printable(lost.text());
+  const auto fault = std::find_if(faults.rbegin(), faults.rend(), [&](const auto& each) {
+    return cause == kStrike || cause == kRecover ? lost.node == each.node : lost.is_of(each.text());
+  });
+  if (fault != faults.rend()) {
+    fault->what += " (" + text + ")";
+  } else {
+    faults.push_back({at, at, kLostWrites.name(), kLostWrites.name(), text});
+  }
+}
+
+// Returns a strike that stops its node as the plain kill or pause that it amounts to, and the
+// recovery from it as a resumption. Returns any other op as it is.
+Op as_plain_fault(Op op) {
+  if (op.f == kRecover) op.f = Symbol::of("resume");
+  const std::optional<Strike> strike = Strike::of(op);
+  if (!strike) return op;
+  const Effect effect = strike->fault.effect;
+  if (effect == Effect::kill || effect == Effect::power) op.f = Symbol::of("kill");
+  if (effect == Effect::pause) op.f = Symbol::of("pause");
+  op.value = strike->node;
+  return op;
+}
+
+// The controller looks for the leader only now and then. A wait or a hand-over often knows it
+// sooner, so this returns such a completion as a mark, and any other op as it is.
+Op as_leader_mark(Op op) {
+  if (op.f == kHandOver && op.error.empty() && op.value.is_text()) op.f = f::kLeader;
+  const auto wait = op.f == kAwait ? scenario::ClusterWait::of(op.value) : std::nullopt;
+  if (wait && wait->leader()) {
+    op.f = f::kLeader;
+    op.value = wait->found;
+  }
+  return op;
+}
+
+// Returns whether the mark only names the current leader again, whose term it may add.
+bool confirms(const LeaderMark& mark, RunPage::Leader& current) {
+  if (current.until != kNever || current.node != printable(mark.node)) return false;
+  if (!current.term) current.term = mark.term;
+  return !mark.term || mark.term == current.term;
+}
+
+// A node's clock: it goes `permille` thousandths as fast as it should since `since`.
+struct Going {
+  std::vector<std::pair<Time, Duration>> points;
+  int permille = 1000;
+
+  void change(Time now, int to) {
+    const auto [since, ahead] = points.empty() ? std::pair<Time, Duration>(0, 0) : points.back();
+    if (points.empty()) points.emplace_back(0, 0);
+    points.emplace_back(now, ahead + (now - since) / 1000 * (permille - 1000));
+    permille = to;
+  }
+  void step(Time now, Duration by) {
+    change(now, permille);
+    points.emplace_back(now, points.back().second + by);
+  }
+};
+
+}  // namespace
+
+std::string nemesis_text(const Op& op) {
+  if (const auto strike = Strike::of(op)) return printable(strike->sentence());
+  if (const auto hold = Hold::of(op)) return hold->sentence();
+  if (const auto hold = op.f == kHoldThread ? Hold::parse(op.value) : Error{})
+    return hold->sentence("is to be held");
+  if (const auto lost = LostWritesMark::of(op)) return printable(lost->text());
+  if (const auto death = DeathMark::of(op)) {
+    return printable(fmt::format("{} is found dead: it {}", death->node, death->how));
+  }
+  if (auto links = told_by_links(op)) return *links;
+  const std::string what = text_of_mark(op);
+  return printable(op.f.name()) + (what.empty() ? "" : " ") + what;
+}
+
+std::vector<RunPage::Fault> faults_of(const History& history) {
+  const std::vector<FaultPeriod> periods = fault_periods(history);
+  auto period = periods.begin();
+  std::vector<RunPage::Fault> faults;
+  Symbol latest;
+  for (const NemesisOp& op : nemesis_ops(history)) {
+    const Op& invoked = history[op.invocation];
+    if (is_fault_or_cure(invoked.f)) latest = invoked.f;
+    if (const auto lost = LostWritesMark::of(invoked)) {
+      add_lost_writes(*lost, latest, invoked.time, faults);
+    }
+    if (period != periods.end() && period->invocation == op.invocation) {
+      if (op.completion || invoked.f != kStrike) faults.push_back(band_of(history, *period));
+      ++period;
+    }
+  }
+  return faults;
+}
+
+std::vector<Cure> cures_of(const History& history) {
+  std::vector<Cure> cures;
+  for (const NemesisOp& of : nemesis_ops(history)) {
+    if (!of.completion) continue;
+    const Op& op = history[*of.completion];
+    if ((is_fault_or_cure(op) && is_cure(op.f)) || op.f == f::kHealed) {
+      cures.push_back({op.time, *of.completion, op.f.name()});
+    }
+  }
+  return cures;
+}
+
+std::vector<RunPage::Mark> marks_of(const History& history) {
+  std::vector<RunPage::Mark> marks;
+  for (const NemesisOp& of : nemesis_ops(history)) {
+    if (!of.completion || !is_mark(history[*of.completion].f)) continue;
+    const Op& op = history[*of.completion];
+    // There may be a mark of starvation each second, and clients that were late because of it say
+    // so themselves. Lost writes are shown with their fault, and holds with the evidence.
+    if (op.f == kStarved || op.f == kThreadHeld || op.f == kLostWrites) continue;
+    marks.push_back({op.time, op.f.name(), text_of_mark(op)});
+  }
+  return marks;
+}
+
+// Nobody tells that there is no leader; but a node that was ended leads no more, nor does one that
+// stands still. If nobody else led meanwhile, it leads again when it goes on.
+std::vector<RunPage::Leader> leaders_seen(const History& history) {
+  static const std::array kEnds{f::kDied,
+                                Symbol::of("kill"),
+                                Symbol::of("shut-down"),
+                                Symbol::of("restart"),
+                                Symbol::of("pause"),
+                                kUpgrade,
+                                kDowngrade};
+  static const Symbol kPause = Symbol::of("pause");
+  static const Symbol kResume = Symbol::of("resume");
+  std::vector<RunPage::Leader> leaders;
+  bool paused = false;  // the last of them
+  Time asked = kNever;  // A wait or a hand-over has last found the leader then.
+  for (const NemesisOp& of : nemesis_ops(history)) {
+    if (!of.completion) continue;
+    const Op op = as_leader_mark(as_plain_fault(history[*of.completion]));
+    if (op.f == f::kLeader) {
+      const bool is_marked = history[*of.completion].f == f::kLeader;
+      if (!is_marked) asked = op.time;
+      const bool may_repeat = asked != kNever && !leaders.empty();
+      if (may_repeat && confirms(LeaderMark::of(op.value), leaders.back())) continue;
+      if (is_marked && op.time == asked) continue;  // This older mark had to wait for that op.
+    }
+    const Value::List named = op.value.items();
+    const auto nodes = named.empty() ? std::set<std::string>() : nodes_in(named.front());
+    const bool is_its = !leaders.empty() && nodes.contains(leaders.back().node);
+    // A replacement that was refused still names its node.
+    const bool was_refused = (op.f == kUpgrade || op.f == kDowngrade) && !op.error.empty();
+    const bool ends = is_its && !was_refused && std::ranges::find(kEnds, op.f) != kEnds.end();
+    if (!leaders.empty() && (op.f == f::kLeader || ends)) {
+      leaders.back().until = std::min(leaders.back().until, op.time);
+    }
+    if (paused && is_its && op.f == kResume) {
+      const RunPage::Leader again = leaders.back();
+      leaders.push_back({op.time, kNever, again.node, again.term});
+    }
+    if (ends || op.f == f::kLeader || (is_its && op.f == kResume)) {
+      paused = ends && op.f == kPause && (paused || leaders.back().until == op.time);
+    }
+    if (op.f != f::kLeader) continue;
+    const LeaderMark leader = LeaderMark::of(op.value);
+    leaders.push_back({op.time, kNever, printable(leader.node), leader.term});
+  }
+  return leaders;
+}
+
+std::vector<RunPage::Leader> leaders_of(const History& history) {
+  const bool is_watched = std::ranges::any_of(
+      history, [](const Op& op) { return op.is_nemesis() && op.f == f::kLeader; });
+  return is_watched ? leaders_seen(history) : std::vector<RunPage::Leader>();
+}
+
+std::vector<RunPage::Clock> clocks_of(const History& history) {
+  static const Symbol kSkew = Symbol::of("skew-clock");
+  static const Symbol kRestore = Symbol::of("restore-clock");
+  std::map<std::string, Going> clocks;
+  for (const Op& op : history) {
+    if (!is_fault_or_cure(op)) continue;
+    if (op.f == kRestore) {
+      for (auto& [node, clock] : clocks) clock.change(op.time, 1000);
+    }
+    if ((op.f != kSkew && op.f != kRestore) || !op.value.is_text()) continue;
+    std::istringstream words(op.value.text());
+    for (std::string word; words >> word;) {
+      const auto equals = std::min(word.find('='), word.size() - 1);
+      const bool is_ahead = word[equals + 1] == '+';
+      int amount = 1000;
+      const char* const end = word.data() + word.size();
+      const char* const read =
+          std::from_chars(word.data() + equals + (is_ahead ? 2 : 1), end, amount).ptr;
+      Going& clock = clocks[word.substr(0, equals)];
+      if (read == end) {
+        clock.change(op.time, amount);
+      } else if (std::string_view(read, static_cast<std::size_t>(end - read)) == "ms") {
+        clock.step(op.time, amount * kMillisecond);
+      }
+    }
+  }
+  std::vector<RunPage::Clock> all;
+  for (auto& [node, clock] : clocks) {
+    clock.change(history.back().time, 1000);
+    all.push_back({printable(node), std::move(clock.points)});
+  }
+  return all;
+}
+
+}  // namespace faultline

@@ -1,0 +1,29 @@
+// Puts a finding, and the operations that show it, into the steps of a story. Pure functions.
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <vector>
+
+#include "harness/core/finding.hpp"
+#include "harness/core/tools/op_text.hpp"
+#include "harness/report/content/story/run_story.hpp"
+#include "harness/report/failure_story.hpp"
+
+namespace faultline::storytelling {
+
+// Returns "n2 crashed" or "Stale read".
+std::string title_of(const Finding& finding);
+
+FailureStory::Step finding_step(const Finding& finding, Time at);
+
+// Returns the step of the client's operation that was invoked at this position of the history.
+FailureStory::Step operation_step(const StorySources& sources, const OpText& words,
+                                  std::size_t position, bool is_wrong);
+
+// Returns the first and the last few operations of the finding, in the order of their ends. If one
+// of them gave the wrong answer, it has the kind `failure`.
+std::vector<FailureStory::Step> operation_steps(const Finding& finding,
+                                                const StorySources& sources);
+
+}  // namespace faultline::storytelling

@@ -1,0 +1,60 @@
+#include "harness/search/campaign/pages/campaign_failures.hpp"
+
+#include <fmt/format.h>
+
+#include "harness/core/tools/counted.hpp"
+#include "harness/report/results.hpp"
+#include "harness/search/campaign/pages/sweep_report.hpp"
+
+namespace faultline {
+
+std::string failure_text(const RunRecord& record) {
+  std::string text = record.verdict == Verdict::valid ? "" : record.reason;
+  const auto add = [&text](const std::string& more) { text += (text.empty() ? "" : "; ") + more; };
+  const std::string& undecided = record.failures.undecided;
+  if (!undecided.empty()) add("another check could not decide: " + undecided);
+  for (const BrokenRequirement& each : record.broken) {
+    add(fmt::format("{}: {}", each.requirement, each.measured));
+  }
+  return text;
+}
+
+std::string faults_text(const RunCounts& counts) {
+  std::string text;
+  for (const auto& [kind, times] : counts.faults) {
+    text += fmt::format("{}{} {}", text.empty() ? "" : ", ", kind, times);
+  }
+  return text;
+}
+
+std::string reason_of(const CampaignSummary& summary) {
+  const RunCounts& total = summary.total;
+  const Verdict verdict = total.verdict();
+  std::string reason;
+  if (verdict == Verdict::valid) {
+    reason = fmt::format("all {}", counted(total.runs(), "run"));
+    if (total.known > 0) reason += fmt::format(", {} of them with known failures", total.known);
+  } else {
+    const std::size_t number = verdict == Verdict::invalid ? total.invalid : total.unknown;
+    reason = fmt::format("{} of {}", number, counted(total.runs(), "run"));
+  }
+  if (summary.swept && total.missing() > 0 && summary.cells.front().missing.empty()) {
+    const bool has_none = summary.swept->knows_cases && summary.swept->left_in_shard == 0;
+    if (total.invalid + total.unknown == 0)
+      reason = has_none ? "there was no case to try" : "no run has failed so far";
+  } else if (total.planned == 0) {
+    reason = "no run was completed: give the campaign more time or more seeds";
+  } else if (total.missing() > 0 && total.invalid + total.unknown == 0) {
+    reason =
+        fmt::format("{} of {} did not take place", total.missing(), counted(total.planned, "run"));
+  } else if (total.missing() > 0) {
+    reason += fmt::format("; {} more did not take place", total.missing());
+  }
+  return summary.swept ? reason + "; " + sweep_conclusion(*summary.swept) : reason;
+}
+
+std::string conclusion(const CampaignSummary& summary) {
+  return verdict_line(summary.total.verdict(), reason_of(summary));
+}
+
+}  // namespace faultline

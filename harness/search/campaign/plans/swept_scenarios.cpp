@@ -1,0 +1,228 @@
+#include "harness/search/campaign/plans/swept_scenarios.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+#include <span>
+
+#include "harness/core/avoided.hpp"
+#include "harness/core/errors.hpp"
+#include "harness/core/tools/stable_hash.hpp"
+#include "harness/core/tools/utf8.hpp"
+#include "harness/plan/environment_traits.hpp"
+#include "harness/plan/options.hpp"
+#include "harness/recordings/scenario_tests.hpp"
+#include "harness/recordings/test_files.hpp"
+#include "harness/registry/plan_defaults.hpp"
+#include "harness/registry/registry.hpp"
+#include "harness/registry/scenario_plans.hpp"
+#include "harness/registry/workloads/transaction_workloads.hpp"
+#include "harness/report/content/report_json.hpp"
+#include "harness/scenario/language.hpp"
+#include "harness/scenario/scenario_reader.hpp"
+#include "harness/search/seeds/ingredients.hpp"
+
+namespace faultline {
+namespace {
+
+constexpr const char* kCrowd = "crowd";
+
+PlanOptions with_default(PlanOptions options, const std::string& flag, const std::string& text) {
+  require<UsageError>(options.give_default(flag, text));
+  return options;
+}
+
+bool has_step(const TestPlan& plan, std::string_view verbs) {
+  const scenario::Scenario read = require<UsageError>(scenario::read_scenario(plan.scenario));
+  return std::ranges::any_of(all_steps(read.steps), [verbs](const scenario::Step* step) {
+    return scenario::is_among(step->verb, verbs);
+  });
+}
+
+TestPlan survey_of(const std::string& name, const PlanOptions& typed) {
+  return sweep::unrolled(open_scenario(name, with_default(typed, "--survey", "true")).test.plan);
+}
+
+PlanOptions in_virtual_time(const PlanOptions& typed, TestPlan plan) {
+  if (!plan.is_in_virtual_time() && typed.is_typed("--env"))
+    throw UsageError("--env: a sweep needs runs that repeat exactly, so take virtual or sim");
+  if (!plan.is_in_virtual_time()) plan.environment = "virtual";
+  check_names(plan);
+  plan.versions.resize(std::min<std::size_t>(plan.versions.size(), 1));
+  if (!pool_for(plan).has_points) {
+    plan.nemeses = {kPointNemesis};
+    require<UsageError>(assemble(plan));  // This mostly names the cause.
+    throw UsageError("the nodes of this target have no points, so it cannot be swept");
+  }
+  return with_default(typed, "--env", plan.environment);
+}
+
+class SweptCatalogue {
+ public:
+  // The first choice of a setting is its default, which random runs have often. The last one mostly
+  // makes rare work frequent, such as snapshots.
+  explicit SweptCatalogue(const PlanOptions& typed)
+      : defaults_(in_virtual_time(typed, typed.plan())),
+        options_(defaults_),
+        usual_(options_.plan(TestPlan().seed)) {
+    if (!traits_of(usual_.environment).emulates_kernel) return;
+    for (std::vector<std::string> choices : pool_for(usual_).settings) {
+      std::erase_if(choices, [this](const std::string& choice) { return avoids(choice); });
+      if (!choices.empty()) options_ = with_default(options_, "--set", choices.back());
+    }
+  }
+
+  // A single node is cheapest, and no other node can repair it. What an operator's action does
+  // depends on the data, so those scenarios are played with the other main workloads, too.
+  sweep::Scenarios scenarios() && {
+    constexpr std::size_t kMaxWorkloads = 4;
+    const TargetEntry target = require<UsageError>(find_target(usual_.target));
+    const bool may_be_alone = target.min_nodes == 1 && usual_.nodes > 1 &&
+                              !options_.is_typed("--nodes") && !avoids(avoided_nodes(1));
+    const PlanOptions smallest = may_be_alone ? with_default(options_, "--nodes", "1") : options_;
+    const std::string size = may_be_alone ? " on one node" : "";
+    if (may_be_alone) add(smallest, size);
+    add(options_, "");
+    for (std::size_t i = 1; i < std::min(target.workloads.size(), kMaxWorkloads); ++i) {
+      if (!draws_workload(usual_, options_.given(), target)) break;
+      const std::string& workload = target.workloads[i];
+      if (avoids(avoided_workload(workload))) continue;
+      add(with_default(smallest, "--workload", workload), fmt::format("{} with {}", size, workload),
+          "maintain");
+    }
+    return std::move(result_);
+  }
+
+ private:
+  bool avoids(const std::string& name) const {
+    return std::ranges::count(usual_.avoided, name) > 0;
+  }
+
+  std::string why_avoided(const TestPlan& plan) const {
+    for (const std::string& name : usual_.avoided) {
+      if (insists_on(plan, name)) return "it needs what --avoid names: " + name;
+    }
+    return "";
+  }
+
+  // With `verb`, it adds only the scenarios that have such a step.
+  void add(const PlanOptions& options, const std::string& suffix, std::string_view verb = {}) {
+    std::vector<NamedTest> tests = catalogue_tests(options);
+    std::stable_partition(tests.begin(), tests.end(),
+                          [](const auto& one) { return one.name == "first-start"; });
+    for (NamedTest& test : tests) {
+      if (test.why_skipped.empty()) test.why_skipped = why_avoided(test.test.plan);
+      if (!test.why_skipped.empty() && suffix.empty())
+        result_.skipped[test.name] = test.why_skipped;
+      if (!test.why_skipped.empty() || (!verb.empty() && !has_step(test.test.plan, verb))) continue;
+      if (test.name != kCrowd) {
+        add_survey(test.name, options, suffix);
+      } else if (suffix.empty()) {
+        add_crowds();
+      }
+    }
+  }
+
+  // The crowd has no fault and costs most, so it is played once, with the default settings. But a
+  // race between transactions may need thousands of them, and settings choose how they are locked.
+  // So with transactions, each further choice of a setting gets a crowd of its own.
+  void add_crowds() {
+    add_survey(kCrowd, defaults_, "");
+    if (!is_of_transactions(usual_.workload) || !traits_of(usual_.environment).emulates_kernel)
+      return;
+    const std::vector<std::string> defaults = result_.plans.back().settings;
+    std::uint64_t seed = result_.plans.back().seed;
+    for (const std::vector<std::string>& choices : pool_for(usual_).settings) {
+      for (const std::string& choice : std::span(choices).subspan(1)) {
+        if (avoids(choice)) continue;
+        add_survey(kCrowd, with_default(defaults_, "--set", choice), " with " + choice);
+        result_.plans.back().seed = ++seed;
+        if (result_.plans.back().settings == defaults) result_.plans.pop_back();  // --set fixes it.
+      }
+    }
+  }
+
+  void add_survey(const std::string& name, const PlanOptions& options, const std::string& suffix) {
+    TestPlan& plan = result_.plans.emplace_back(survey_of(name, options));
+    plan.scenario_name += suffix;
+    plan.time_limit = 3 * plan.recovery_bound;  // --time-limit is meant for the random runs.
+  }
+
+  const PlanOptions defaults_;
+  PlanOptions options_;
+  const TestPlan usual_;
+  sweep::Scenarios result_;
+};
+
+std::vector<std::string> scenario_files(const std::string& name) {
+  std::error_code error;
+  if (!std::filesystem::is_directory(name, error)) return {name};
+  std::vector<std::string> files;
+  for (const auto& [file, is_scenario] : test_files_in(name, true)) {
+    if (is_scenario) files.push_back(file);
+    if (!is_scenario) fmt::print(stderr, "note: a sweep skips the schedule {}\n", printable(file));
+  }
+  if (files.empty()) {
+    throw UsageError(
+        fmt::format("--scenario {}: the folder has no file named *.yaml", printable(name)));
+  }
+  return files;
+}
+
+TestPlan survey_of_file(const std::string& name, const PlanOptions& typed) {
+  const PlanOptions options = in_virtual_time(typed, plan_of_options(name, typed));
+  const TestPlan plan = survey_of(name, options);
+  if (has_step(plan, "strike trap") || !plan.first_strike.empty())
+    throw UsageError(printable(name) + ": a sweep adds the strike, so the scenario must have none");
+  scenario::Scenario with_sequel = require<UsageError>(scenario::read_scenario(plan.scenario));
+  with_sequel.steps.push_back({"writes"});
+  if (const auto obstacle = find_obstacle(with_sequel, plan))
+    throw UsageError(printable(name) + ": a sweep adds writes, but " + obstacle->what);
+  return sweep::with_recovery(plan);
+}
+
+bool is_swept_by_default(const PlanOptions& typed) {
+  const Fields given = typed.given();
+  for (const std::string& flag : flags_with(PlanOption::no_sweep)) {
+    if (given.contains(flag)) return false;
+  }
+  const TestPlan plan = typed.plan();
+  // A target's own test commands decide by themselves when they work.
+  return varies_dimensions(plan, given) && find_workload(plan.workload) != nullptr &&
+         pool_for(plan).has_points && std::ranges::count(plan.avoided, kPointNemesis) == 0;
+}
+
+}  // namespace
+
+std::vector<sweep::Scenarios> swept_cells(const Cells& cells, std::uint64_t seed,
+                                          bool wants_all_failures) {
+  std::vector<sweep::Scenarios> all;
+  for (const Cells::Cell& cell : cells.cells) {
+    sweep::Scenarios& its = all.emplace_back(cell.swept.value_or(sweep::Scenarios()));
+    const PlanOptions options = with_default(cell.options, "--seed", std::to_string(seed));
+    if (!cell.swept && is_swept_by_default(options)) its = swept_scenarios("all", options);
+    if (its.plans.empty() && its.skipped.empty()) its.skipped["all"] = "it has only random runs";
+    for (TestPlan& plan : its.plans) plan.fail_fast &= !wants_all_failures;
+  }
+  if (hash_of(all).empty()) all.clear();
+  return all;
+}
+
+sweep::Scenarios swept_scenarios(const std::string& name, const PlanOptions& typed) {
+  if (name == "all") return SweptCatalogue(typed).scenarios();
+  sweep::Scenarios scenarios;
+  for (const std::string& file : scenario_files(name))
+    scenarios.plans.push_back(survey_of_file(file, typed));
+  return scenarios;
+}
+
+std::string hash_of(const std::vector<sweep::Scenarios>& cells) {
+  std::string all;
+  for (const sweep::Scenarios& cell : cells) {
+    for (const TestPlan& plan : cell.plans) all += dump_line(to_json(plan));
+  }
+  return all.empty() ? "" : fmt::format("{:016x}", stable_hash(all));
+}
+
+}  // namespace faultline

@@ -1,0 +1,1 @@
+faultline_test(recordings_test LABEL unit SOURCES stored_target_test.cpp LINK faultline_cli)

@@ -1,0 +1,154 @@
+#include "harness/report/content/story/run_story.hpp"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <nlohmann/json.hpp>
+#include <string>
+#include <vector>
+
+#include "harness/core/faults/fault_kinds.hpp"
+#include "harness/core/hold.hpp"
+#include "harness/report/content/run_events.hpp"
+#include "harness/report/content/story/fault_words.hpp"
+#include "tests/harness/verdict/story.hpp"
+
+namespace faultline::run_story_test {
+namespace {
+
+using testing::Contains;
+using testing::ElementsAre;
+using testing::HasSubstr;
+using List = Value::List;
+using Condition = FailureStory::Condition;
+
+FailureStory told(const History& history, const char* finding,
+                  const Explanation* explanation = nullptr) {
+  const Json results{{"findings", Json::array({Json::parse(finding)})}};
+  return failure_story({history, results, 3, 3, leaders_seen(history), nullptr, explanation})
+      .value();
+}
+
+std::vector<std::string> texts(const FailureStory& story) {
+  std::vector<std::string> all;
+  for (const FailureStory::Step& step : story.steps) all.push_back(step.text);
+  return all;
+}
+
+constexpr const char* kCrashOfN2 = R"({"kind": "node-crashed", "nodes": ["n2"], "time": 5000})";
+
+TEST(RunStory, AStaleReadHasItsLeadersItsFaultAndBothOperations) {
+  Story run;
+  run.does(0, "leader", "n2");
+  run.does(10, "start-partition", List{"one", "n1>n2 n2>n1 n2>n3 n3>n2"});
+  run.does(20, "await", List{"leader", "n1 n3", 1000, 40, Value(), List{"n1", 3}});
+  run.writes(30, 31).reads(40, 41).does(50, "stop-partition");
+  const FailureStory story = told(run.history(), R"({"kind": "stale-read", "events": [6, 7, 9]})");
+  EXPECT_EQ(story.title, "Stale read, seen by a client of n2 (last known leader: n1)");
+  ASSERT_THAT(texts(story),
+              ElementsAre("n2 leads", "isolate n2 (the leader) from the other nodes", "n1 leads",
+                          "write 1 via n1 is acknowledged", "read via n2 returns nil"));
+  EXPECT_EQ(story.steps[1].before[1].condition, Condition::well);
+  EXPECT_EQ(story.steps[4].before[1].condition, Condition::cut);
+  EXPECT_EQ(story.steps[4].before[0].condition, Condition::well);
+  EXPECT_EQ(story.steps[4].kind, FailureStory::Kind::failure);
+}
+
+TEST(RunStory, AHoldWithoutAStackIsToldOnlyIfThereIsRoom) {
+  const auto holds_told = [](const std::vector<std::string>& stacks) {
+    Story run;
+    Time at = 0;
+    for (const std::string& stack : stacks) {
+      at += kMillisecond;
+      run.does(at, "thread-held", Hold{"lock", at, "n2", 0, at, stack}.value());
+    }
+    auto all = texts(told(run.history(), R"({"kind": "node-crashed", "time": 3500000})"));
+    all.pop_back();
+    return all;
+  };
+  EXPECT_THAT(holds_told({"`add`", "", ""}), ElementsAre(HasSubstr("1 ms"), HasSubstr("3 ms")));
+  EXPECT_THAT(holds_told({"", "", "", "`late`"}),
+              ElementsAre(HasSubstr("2 ms"), HasSubstr("3 ms")));
+}
+
+TEST(RunStory, TheRestartAfterAFailedCallIsToldWithWhatItLoses) {
+  Story run;
+  run.does(1, "kill", "n2").does(2, "start", "n2").does(3, "strike", List{"eio", "sync log", "n2"});
+  run.does(4, "recover", "n2").does(4, "lost-writes", List{"n2", 7});
+  const FailureStory story = told(run.history(), kCrashOfN2);
+  EXPECT_EQ(story.steps.at(0).detail, "");
+  EXPECT_EQ(story.steps.at(3).text, "restart n2");
+  EXPECT_THAT(story.steps.at(3).detail, HasSubstr("7"));
+}
+
+TEST(RunStory, AnOldRunHasItsOperationsFromTheEvidence) {
+  Story run;
+  run.writes(30, 31).reads(40, 41).does(50, "kill", "n1");
+  const Json results = Json::parse(R"({"checks": [{"verdict": "invalid"}]})");
+  Evidence evidence;
+  evidence.parts.emplace_back().core = Core{.ops = {0, 2}};
+  EXPECT_THAT(texts(failure_story({run.history(), results, 3, 0, {}, &evidence}).value()),
+              ElementsAre("write 1 is acknowledged", "read returns nil"));
+}
+
+TEST(RunStory, AHandOverNamesTheLeaderBeforeTheControllerDoes) {
+  Story run;
+  run.does(0, "leader", "n1").does(10, "hand-over", "n2").does(10, "leader", "n3");
+  run.does(20, "hand-over", "n3", "it does not lead").does(30, "leader", List{"n2", 6});
+  const auto leaders = leaders_of(run.history());
+  ASSERT_EQ(leaders.size(), 2U);
+  EXPECT_EQ(leaders[1].at, 11);
+  EXPECT_EQ(leaders[1].term, 6U);
+}
+
+TEST(RunStory, OfManyFaultsItKeepsThoseOfTheNodeThatFailedAndCountsTheRest) {
+  Story run;
+  run.does(0, "strike", List{"power-after", "write log", "n2"});
+  run.does(2, "lost-writes", List{"n2", 2}).does(4, "recover", "n2");
+  for (Time at = 10; at < 1010; at += 10) run.does(at, "restart", "n3");
+  const FailureStory story = told(run.history(), kCrashOfN2);
+  EXPECT_LE(story.steps.size(), 14U);
+  EXPECT_EQ(story.steps.front().text, "n2 lost power after it wrote to `log`");
+  EXPECT_EQ(story.steps.front().detail, "n2 lost 2 unsynced writes");
+  EXPECT_EQ(story.steps.back().text, "n2 crashed");
+  std::size_t steps = 0;
+  for (const FailureStory::Step& step : story.steps) steps += 1 + step.left_out;
+  EXPECT_EQ(steps, 103U);
+}
+
+TEST(RunStory, AProvedCauseIsToldHoweverEarlyItWas) {
+  Story run;
+  run.does(0, "pause", "n1");
+  for (Time at = 10; at < 1010; at += 10) run.does(at, "restart", "n3");
+  EXPECT_THAT(texts(told(run.history(), kCrashOfN2)), testing::Not(Contains("pause n1")));
+  Explanation explanation;
+  explanation.story = {{0, "fault", "nemesis", "pause n1", "needed: a"},
+                       {5, "message", "n2 -> n3", "Vote", "needed: b"}};
+  const FailureStory story = told(run.history(), kCrashOfN2, &explanation);
+  EXPECT_EQ(story.steps[0].text, "pause n1");
+  EXPECT_EQ(story.steps[1].text, "n2 -> n3: Vote");
+  EXPECT_THAT(story_text(story), HasSubstr("needed: a"));
+}
+
+TEST(RunStory, IdleFaultsAndRepeatedEndsAreNotToldAndAHealIsOnlyForItsNodes) {
+  Story run;
+  run.does(0, "kill", "n1 n2").does(5, "pause", "n1", "it is down").does(10, "start", "n2");
+  for (Time at = 20; at < 60; at += 10) {
+    run.dies(at, "n2", "exited with status 1").does(at + 5, "restarted", "n2");
+  }
+  const FailureStory story = told(run.history(), R"({"kind": "node-down", "nodes": ["n2"]})");
+  ASSERT_THAT(texts(story), ElementsAre("kill n1 and n2", "start n2", "n2 ends by itself",
+                                        "n2 did not come back after the faults"));
+  EXPECT_EQ(story.steps[1].after[0].condition, Condition::down);
+  EXPECT_EQ(story.steps[1].after[1].condition, Condition::well);
+}
+
+TEST(RunStory, EveryHealHasWords) {
+  for (const FaultKind& kind : fault_kinds()) {
+    if (kind.cure.empty()) continue;
+    EXPECT_NE(storytelling::fault_words(invocation(Symbol::of(kind.cure)), {}).text, kind.cure);
+  }
+}
+
+}  // namespace
+}  // namespace faultline::run_story_test
