@@ -13,6 +13,7 @@
 
 #include "checkers/findings.hpp"
 #include "checkers/starvation.hpp"
+#include "harness/core/faults/fault_kinds.hpp"
 #include "harness/core/nemesis_op.hpp"
 #include "harness/core/node.hpp"
 #include "harness/core/tools/quantile.hpp"
@@ -71,32 +72,35 @@ class Situation {
   static bool matters(Symbol f) { return is_fault_or_cure(f) || f == f::kHealed || f == f::kDied; }
 
   void apply(const Op& fault) {
-    const std::string_view f = fault.f.name();
+    const FaultKind* const kind = fault_kind_of(fault.f);
     const Names names = names_of(fault.value);
     if (fault.f == f::kHealed) {
       dead_.clear();
       paused_.clear();
       others_.clear();
       if (!fault.error.empty()) others_["what could not be healed"] = 1;
-    } else if (f == "kill" || f == "shut-down") {
-      dead_.insert(names.begin(), names.end());
-      killed_ = true;
-    } else if (f == "pause") {
-      paused_.insert(names.begin(), names.end());
     } else if (fault.f == f::kDied) {  // by itself, and nobody need start it again
       died_.insert(names.begin(), names.end());
-    } else if (f == "start" || f == "start-up" || f == "resume") {
-      started_ = f != "resume";
-      take_away(started_ ? dead_ : paused_, names);
-      if (started_) take_away(died_, names);
-    } else if (f == "slow-disk") {
+    } else if (kind != nullptr && kind->strike.leaves <= Harm::paused) {
+      apply_to_nodes(*kind, fault.f, names);
+    } else if (fault.f == kSlowDisk) {
       others_["slow disks"] = 1;
-    } else if (f == "speed-up-disks") {
+    } else if (fault.f == kSpeedUpDisks) {
       others_.erase("slow disks");
-    } else if (f != "restart" && f != "stall" && f != "wipe" && f != "file-damage") {
-      // Those four leave nothing broken.
-      apply_other(f);
+    } else if (fault.f != kStall && fault.f != kWipeDisk && fault.f != kDamageFile) {
+      // Those three leave nothing broken.
+      apply_other(fault.f.name());
     }
+  }
+
+  // The kind takes nodes down, or pauses them.
+  void apply_to_nodes(const FaultKind& kind, Symbol f, const Names& names) {
+    const bool is_down = kind.strike.leaves == Harm::down;
+    killed_ = is_down && f == kind.strike.f;
+    started_ = is_down && f == kind.cure.f;
+    if (f == kind.strike.f) (is_down ? dead_ : paused_).insert(names.begin(), names.end());
+    if (f == kind.cure.f) take_away(is_down ? dead_ : paused_, names);
+    if (started_) take_away(died_, names);
   }
 
   static void take_away(Names& from, const Names& names) {

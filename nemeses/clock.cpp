@@ -12,13 +12,11 @@
 #include <string_view>
 #include <utility>
 
+#include "harness/core/faults/functions.hpp"
 #include "nemeses/grudge.hpp"
 
 namespace faultline {
 namespace {
-
-const Symbol kSkew = Symbol::of("skew-clock");
-const Symbol kRestoreClock = Symbol::of("restore-clock");
 
 constexpr int kGood = 1000;  // permille
 constexpr int kSlowest = 500;
@@ -90,11 +88,11 @@ class Clocks final : public Nemesis {
  public:
   explicit Clocks(const NemesisContext& context) : context_(context) {}
 
-  std::vector<Symbol> functions() const override { return {kSkew, kRestoreClock}; }
+  std::vector<Symbol> functions() const override { return {kSkewClock, kRestoreClock}; }
 
   std::optional<Op> propose(Rng& rng) const override {
     if (!wrong_.empty() && rng.chance(1, 2)) return invocation(kRestoreClock);
-    return invocation(kSkew, Value(describe(draw_settings(rng))));
+    return invocation(kSkewClock, Value(describe(draw_settings(rng))));
   }
 
   Task<Op> invoke(Op op) override {
@@ -124,7 +122,7 @@ class Clocks final : public Nemesis {
   }
 
   std::string objection(const Op& op) const override {
-    if (op.f != kSkew) return "";
+    if (op.f != kSkewClock) return "";
     try {
       for (const Setting& setting : parse_settings(names_in(op))) {
         if (setting.node != kLeader) (void)node_of(setting);

@@ -10,14 +10,13 @@
 #include <utility>
 
 #include "harness/core/disk_power.hpp"
+#include "harness/core/faults/functions.hpp"
 #include "harness/core/point_power.hpp"
 #include "nemeses/grudge.hpp"
 
 namespace faultline {
 namespace {
 
-const Symbol kFail = Symbol::of("fail-disk");
-const Symbol kRestore = Symbol::of("restore-disk");
 constexpr Duration kTimeToThaw = 2 * kSecond;  // for a node to get ready again by itself
 
 struct Failure {
@@ -52,14 +51,14 @@ class Disks final : public Nemesis {
  public:
   Disks(NemesisContext context, DiskPower& power) : context_(std::move(context)), power_(power) {}
 
-  std::vector<Symbol> functions() const override { return {kFail, kRestore}; }
+  std::vector<Symbol> functions() const override { return {kFailDisk, kRestoreDisk}; }
 
   std::optional<Op> propose(Rng& rng) const override {
-    if (!bad_.empty()) return invocation(kRestore);
+    if (!bad_.empty()) return invocation(kRestoreDisk);
     const std::size_t kind = 1 + rng.below(kDiskFaults.size() - 1);
     const auto fault = static_cast<DiskFault>(kind);
     if (rng.chance(1, 2)) {
-      return invocation(kFail, Value(describe({{leader_or_any(context_, rng), fault}})));
+      return invocation(kFailDisk, Value(describe({{leader_or_any(context_, rng), fault}})));
     }
     Nodes nodes = context_.victims();
     const int size = static_cast<int>(nodes.size());
@@ -69,11 +68,11 @@ class Disks final : public Nemesis {
     std::ranges::sort(nodes);
     Failures failures;
     for (const NodeId node : nodes) failures.push_back({node_name(node), fault});
-    return invocation(kFail, Value(describe(failures)));
+    return invocation(kFailDisk, Value(describe(failures)));
   }
 
   std::string objection(const Op& op) const override {
-    if (op.f == kRestore) return {};
+    if (op.f == kRestoreDisk) return {};
     const auto failures = op.value.is_text() ? parse_failures(op.value.text()) : std::nullopt;
     if (!failures) {
       return fmt::format("expected nodes and their disk faults, as in \"n1=full\"; known are {}",
@@ -90,7 +89,7 @@ class Disks final : public Nemesis {
 
   Task<Op> invoke(Op op) override {
     Op done = completion(op, OpType::info);
-    if (op.f == kRestore) {
+    if (op.f == kRestoreDisk) {
       const Nodes started = co_await restore();
       done.value = started.empty() ? Value() : Value(node_names(started));
       co_return done;
@@ -117,7 +116,7 @@ class Disks final : public Nemesis {
 
   std::vector<Op> healing() const override {
     if (bad_.empty()) return {};
-    return {invocation(kRestore)};
+    return {invocation(kRestoreDisk)};
   }
 
  private:

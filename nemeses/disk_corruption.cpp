@@ -9,13 +9,11 @@
 #include <utility>
 
 #include "harness/core/disk_power.hpp"
+#include "harness/core/faults/functions.hpp"
 #include "nemeses/grudge.hpp"
 
 namespace faultline {
 namespace {
-
-const Symbol kStartCorruption = Symbol::of("start-corruption");
-const Symbol kStopCorruption = Symbol::of("stop-corruption");
 
 class DiskCorruption final : public Nemesis {
  public:

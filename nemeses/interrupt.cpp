@@ -1,12 +1,10 @@
 #include "nemeses/interrupt.hpp"
 
+#include "harness/core/faults/functions.hpp"
 #include "harness/core/thread_power.hpp"
 
 namespace faultline {
 namespace {
-
-const Symbol kStartInterrupt = Symbol::of("start-interrupt");
-const Symbol kStopInterrupt = Symbol::of("stop-interrupt");
 
 class Interruptions final : public Nemesis {
  public:

@@ -5,6 +5,7 @@
 #include <string_view>
 #include <utility>
 
+#include "harness/core/faults/functions.hpp"
 #include "harness/core/op_error.hpp"
 #include "nemeses/grudge.hpp"
 #include "nemeses/victims.hpp"
@@ -12,8 +13,6 @@
 namespace faultline {
 namespace {
 
-const Symbol kLag = Symbol::of("lag");
-const Symbol kCatchUp = Symbol::of("catch-up");
 constexpr const char* kPause = "pause";
 constexpr const char* kCut = "cut";
 constexpr std::int64_t kMostEntries = 1'000'000;

@@ -8,28 +8,26 @@
 #include <string>
 #include <utility>
 
+#include "harness/core/faults/functions.hpp"
 #include "nemeses/grudge.hpp"
 #include "nemeses/victims.hpp"
 
 namespace faultline {
 namespace {
 
-const Symbol kCompact = Symbol::of("compact");
-const Symbol kDefragment = Symbol::of("defragment");
-const Symbol kBeginDefragment = Symbol::of("begin-defragment");
 constexpr std::int64_t kLongestRepeatingMs = 60'000;
 
 class Compaction final : public Nemesis {
  public:
   explicit Compaction(std::unique_ptr<MaintenancePower> power) : power_(std::move(power)) {}
 
-  std::vector<Symbol> functions() const override { return {kCompact}; }
+  std::vector<Symbol> functions() const override { return {kCompactStore}; }
   std::vector<Op> healing() const override { return {}; }
 
   // Often so few that whoever follows the changes is behind, or none.
   std::optional<Op> propose(Rng& rng) const override {
     constexpr std::array<std::int64_t, 7> kKept{0, 0, 0, 1, 10, 100, 1'000};
-    return invocation(kCompact, Value(kKept[rng.below(kKept.size())]));
+    return invocation(kCompactStore, Value(kKept[rng.below(kKept.size())]));
   }
 
   Task<Op> invoke(Op op) override {

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "harness/core/faults/fault_kinds.hpp"
+#include "harness/core/faults/functions.hpp"
 #include "harness/core/nemesis_op.hpp"
 #include "harness/core/op_error.hpp"
 #include "harness/core/tools/all_of.hpp"
@@ -20,9 +21,6 @@ namespace faultline {
 namespace {
 
 using Change = MembershipPower::Change;
-
-const Symbol kChange = Symbol::of("change-members");
-const Symbol kRestoreMembers = Symbol::of("restore-members");
 
 // With one voter there is no quorum to get wrong, and its death is everybody's.
 constexpr std::size_t kLeastVoters = 2;
@@ -80,7 +78,7 @@ class Members final : public Nemesis {
         known_{victims_, {}} {}
 
   std::vector<Symbol> functions() const override {
-    return {kChange, kBeginChange, kCutAndChange, kRestoreMembers};
+    return {kChangeMembers, kBeginChange, kCutAndChange, kRestoreMembers};
   }
 
   // Now and then two changes at a time, of which the cluster should take one after the other.
@@ -97,7 +95,7 @@ class Members final : public Nemesis {
       changes.emplace_back(node_name(drawn->node));
     }
     if (changes.empty()) return std::nullopt;
-    return invocation(rng.chance(1, 2) ? kBeginChange : kChange, Value(std::move(changes)));
+    return invocation(rng.chance(1, 2) ? kBeginChange : kChangeMembers, Value(std::move(changes)));
   }
 
   std::string objection(const Op& op) const override {

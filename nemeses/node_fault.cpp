@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <set>
 #include <stdexcept>
+#include <utility>
 
+#include "harness/core/faults/fault_kinds.hpp"
 #include "harness/core/point_power.hpp"
 #include "nemeses/grudge.hpp"
 #include "nemeses/victims.hpp"
@@ -11,33 +13,30 @@
 namespace faultline {
 namespace {
 
-// One fault and its cure, as powers over a single node.
-struct Fault {
-  Symbol strike;
-  Symbol cure;
-  Symbol blow;  // strikes and is over at once; empty if there is none
-  bool (*do_strike)(ProcessPower&, NodeId);
-  bool (*do_cure)(ProcessPower&, NodeId);
-};
-
 class NodeFault final : public Nemesis {
  public:
-  NodeFault(const NemesisContext& context, const Fault& fault) : context_(context), fault_(fault) {}
+  NodeFault(NemesisContext context, const FaultKind& kind, NodeDeed strike, NodeDeed cure)
+      : context_(std::move(context)),
+        strike_(kind.strike.f),
+        cure_(kind.cure.f),
+        blow_(kind.blows.empty() ? Symbol() : kind.blows.front().f),
+        do_strike_(strike),
+        do_cure_(cure) {}
 
   std::vector<Symbol> functions() const override {
-    std::vector<Symbol> all{fault_.strike, fault_.cure};
-    if (!fault_.blow.empty()) all.push_back(fault_.blow);
+    std::vector<Symbol> all{strike_, cure_};
+    if (!blow_.empty()) all.push_back(blow_);
     return all;
   }
 
   std::optional<Op> propose(Rng& rng) const override {
-    if (!struck_.empty()) return invocation(fault_.cure, node_names(struck_));
-    const bool blow = !fault_.blow.empty() && rng.chance(1, 2);
-    return invocation(blow ? fault_.blow : fault_.strike, draw_process_victims(context_, rng));
+    if (!struck_.empty()) return invocation(cure_, node_names(struck_));
+    const bool blow = !blow_.empty() && rng.chance(1, 2);
+    return invocation(blow ? blow_ : strike_, draw_process_victims(context_, rng));
   }
 
   std::string objection(const Op& op) const override {
-    if (op.f == fault_.cure && op.value.is_nothing()) return {};
+    if (op.f == cure_ && op.value.is_nothing()) return {};
     if (!op.value.is_text()) return "expected nodes, as in \"n1 n3\", or \"leader\"";
     if (op.value.text() == kLeader || op.value.text() == kEvent) return {};
     const auto nodes = parse_nodes(op.value.text(), context_.environment->size());
@@ -50,13 +49,13 @@ class NodeFault final : public Nemesis {
     // Those struck earlier may be still, if the op is one of a schedule.
     const Nodes before = struck_;
     // Before it strikes: should that fail half-way, the cure is still due to all of them.
-    if (op.f == fault_.strike) struck_ = both(before, victims);
+    if (op.f == strike_) struck_ = both(before, victims);
     Nodes changed;
     for (const NodeId node : victims) {
       if (apply(op.f, node)) changed.push_back(node);
     }
-    if (op.f == fault_.strike) struck_ = both(before, changed);
-    if (op.f == fault_.cure) {
+    if (op.f == strike_) struck_ = both(before, changed);
+    if (op.f == cure_) {
       std::erase_if(struck_, [&victims](NodeId node) {
         return std::ranges::find(victims, node) != victims.end();
       });
@@ -69,7 +68,7 @@ class NodeFault final : public Nemesis {
 
   std::vector<Op> healing() const override {
     if (struck_.empty()) return {};
-    return {invocation(fault_.cure, node_names(struck_))};
+    return {invocation(cure_, node_names(struck_))};
   }
 
  private:
@@ -82,16 +81,16 @@ class NodeFault final : public Nemesis {
   // True if that changed the node.
   bool apply(Symbol f, NodeId node) const {
     ProcessPower& power = *context_.environment->powers().processes;
-    if (f == fault_.cure) return fault_.do_cure(power, node);
-    const bool struck = fault_.do_strike(power, node);
-    if (f == fault_.blow && struck) fault_.do_cure(power, node);
+    if (f == cure_) return do_cure_(power, node);
+    const bool struck = do_strike_(power, node);
+    if (f == blow_ && struck) do_cure_(power, node);
     return struck;
   }
 
   // Who is meant now: the leader, the node of an event, or the nodes named. A cure that names none
   // is for all.
   Task<Nodes> find_victims(const Op& op) const {
-    if (op.f == fault_.cure && op.value.is_nothing()) co_return struck_;
+    if (op.f == cure_ && op.value.is_nothing()) co_return struck_;
     const std::string names = names_in(op);
     if (names == kLeader || names == kEvent) {
       const std::optional<NodeId> node = co_await node_meant(context_, names);
@@ -103,36 +102,38 @@ class NodeFault final : public Nemesis {
   }
 
   NemesisContext context_;
-  Fault fault_;
+  const Symbol strike_;
+  const Symbol cure_;
+  const Symbol blow_;  // strikes and is over at once; empty if there is none
+  const NodeDeed do_strike_;
+  const NodeDeed do_cure_;
   Nodes struck_;
 };
 
-Result<std::unique_ptr<Nemesis>> make(const char* name, const NemesisContext& context,
-                                      const Fault& fault) {
-  if (context.environment->powers().processes == nullptr) {
-    return Error{std::string(name) + ": this environment cannot control its processes"};
-  }
-  return std::unique_ptr<Nemesis>(std::make_unique<NodeFault>(context, fault));
-}
-
 }  // namespace
+
+Result<std::unique_ptr<Nemesis>> make_node_fault(const NemesisContext& context, Symbol f,
+                                                 NodeDeed strike, NodeDeed cure) {
+  const FaultKind& kind = *fault_kind_of(f);
+  if (context.environment->powers().processes == nullptr) {
+    return Error{std::string(kind.name) + ": this environment cannot control its processes"};
+  }
+  return std::unique_ptr<Nemesis>(std::make_unique<NodeFault>(context, kind, strike, cure));
+}
 
 Result<std::unique_ptr<Nemesis>> make_kill(const NemesisContext& context) {
   const auto cut_power = [](ProcessPower& power, NodeId node) { return power.kill(node); };
   const auto kill_gently = [](ProcessPower& power, NodeId node) {
     return dynamic_cast<PointPower&>(power).kill_processes(node);
   };
-  return make("kill", context,
-              {Symbol::of("kill"), Symbol::of("start"), Symbol::of("restart"),
-               context.kills_gently ? +kill_gently : +cut_power,
-               [](ProcessPower& power, NodeId node) { return power.start(node); }});
+  return make_node_fault(context, kKillNodes, context.kills_gently ? +kill_gently : +cut_power,
+                         [](ProcessPower& power, NodeId node) { return power.start(node); });
 }
 
 Result<std::unique_ptr<Nemesis>> make_pause(const NemesisContext& context) {
-  return make("pause", context,
-              {Symbol::of("pause"), Symbol::of("resume"), Symbol(),
-               [](ProcessPower& power, NodeId node) { return power.pause(node); },
-               [](ProcessPower& power, NodeId node) { return power.resume(node); }});
+  return make_node_fault(
+      context, kPauseNodes, [](ProcessPower& power, NodeId node) { return power.pause(node); },
+      [](ProcessPower& power, NodeId node) { return power.resume(node); });
 }
 
 }  // namespace faultline

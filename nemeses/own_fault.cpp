@@ -24,8 +24,8 @@ class OwnFaultNemesis final : public Nemesis {
         power_(*context.target->own_faults(environment_)),
         fault_(std::move(fault)),
         victims_(victims_of(context, fault_.name)),
-        strike_(Symbol::of(fault_.lasts ? kind.strike : kind.blows.front())),
-        cure_(Symbol::of(kind.cure)) {}
+        strike_(fault_.lasts ? kind.strike.f : kind.blows.front().f),
+        cure_(kind.cure.f) {}
 
   std::vector<Symbol> functions() const override {
     return fault_.lasts ? std::vector{strike_, cure_} : std::vector{strike_};

@@ -4,13 +4,11 @@
 #include <array>
 #include <stdexcept>
 
+#include "harness/core/faults/functions.hpp"
 #include "nemeses/aim.hpp"
 
 namespace faultline {
 namespace {
-
-const Symbol kStart = Symbol::of("start-packet");
-const Symbol kStop = Symbol::of("stop-packet");
 
 constexpr std::array<Shape, 8> kAnyLinks{{{"all", all_links},
                                           {"one", isolate_one},
@@ -101,20 +99,20 @@ class Packet final : public Nemesis {
         impaired_(context.impaired),
         holds_(context.is_slow) {}
 
-  std::vector<Symbol> functions() const override { return {kStart, kStop}; }
+  std::vector<Symbol> functions() const override { return {kStartPacket, kStopPacket}; }
 
   std::optional<Op> propose(Rng& rng) const override {
-    if (active_) return invocation(kStop);
+    if (active_) return invocation(kStopPacket);
     const auto aim = aim_.draw(rng);
     if (!aim) return std::nullopt;
     const bool holds = holds_ && rng.chance(1, 2);
     Value::List what{describe(holds ? draw_hold(rng) : draw_link_fault(rng))};
     what.insert(what.end(), aim->begin(), aim->end());
-    return invocation(kStart, Value(std::move(what)));
+    return invocation(kStartPacket, Value(std::move(what)));
   }
 
   std::string objection(const Op& op) const override {
-    if (op.f == kStop) return {};
+    if (op.f == kStopPacket) return {};
     const Value::List what = op.value.items();
     if (what.size() < 2 || !what[0].is_text()) {
       return R"(expected a packet fault and its target, as in ["loss 20%","leader"])";
@@ -126,7 +124,7 @@ class Packet final : public Nemesis {
 
   Task<Op> invoke(Op op) override {
     Op done = completion(op, OpType::info);
-    if (op.f == kStop) {
+    if (op.f == kStopPacket) {
       impair({});
       active_ = false;
       co_return done;
@@ -151,7 +149,7 @@ class Packet final : public Nemesis {
 
   std::vector<Op> healing() const override {
     if (!active_) return {};
-    return {invocation(kStop)};
+    return {invocation(kStopPacket)};
   }
 
  private:

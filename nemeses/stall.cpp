@@ -5,13 +5,13 @@
 #include <string>
 #include <utility>
 
+#include "harness/core/faults/functions.hpp"
 #include "nemeses/grudge.hpp"
 #include "nemeses/victims.hpp"
 
 namespace faultline {
 namespace {
 
-const Symbol kStall = Symbol::of("stall");
 constexpr std::int64_t kLongestTimeMs = 60'000;
 
 // The three times of an op; see stall.hpp.

@@ -11,14 +11,13 @@
 #include <vector>
 
 #include "harness/core/faults/fault_kinds.hpp"
+#include "harness/core/faults/functions.hpp"
+#include "harness/core/faults/op_nodes.hpp"
 #include "harness/core/termination_power.hpp"
 #include "nemeses/victims.hpp"
 
 namespace faultline {
 namespace {
-
-const Symbol kShutDown = Symbol::of("shut-down");
-const Symbol kStartUp = Symbol::of("start-up");
 
 class GracefulStop final : public Nemesis {
  public:

@@ -8,12 +8,11 @@
 #include <utility>
 
 #include "checkers/store/functions.hpp"
+#include "harness/core/faults/functions.hpp"
 #include "harness/core/tools/utf8.hpp"
 
 namespace faultline::revisions {
 namespace {
-
-const Symbol kSkewClock = Symbol::of("skew-clock");
 
 // Thrown where a value is not what store.hpp says; read_records() adds where that was.
 struct WrongValue {};

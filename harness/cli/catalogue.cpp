@@ -98,9 +98,9 @@ Section scenarios_section() {
 
 // Returns the values of the step's field `fault`, if it takes one of a few words.
 std::vector<std::string> faults_of(const scenario::Verb& verb) {
-  if (verb.name == "disk") return {kDiskFaults.begin() + 1, kDiskFaults.end()};
-  if (verb.name == "disk-corruption") return {kDiskDamages.begin(), kDiskDamages.end()};
-  if (verb.name == "file-damage") return {kFileDamages.begin(), kFileDamages.end()};
+  if (verb.function == kFailDisk) return {kDiskFaults.begin() + 1, kDiskFaults.end()};
+  if (verb.function == kStartCorruption) return {kDiskDamages.begin(), kDiskDamages.end()};
+  if (verb.function == kDamageFile) return {kFileDamages.begin(), kFileDamages.end()};
   std::vector<std::string> names;
   if (verb.nemesis != kPointNemesis) return names;
   for (const PointFault fault : all_point_faults()) names.push_back(fault.name());

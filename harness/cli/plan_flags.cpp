@@ -12,12 +12,21 @@ namespace faultline::cli {
 void add_plan_options(PlanOptions& options, Command& command) {
   using enum PlanOption::Group;
   constexpr const char* kCluster = "Cluster, load and faults";
-  constexpr std::pair<PlanOption::Group, const char*> kHeadings[] = {{usual, kMainOptions}, {promises, "What must hold"}, {upgrades, "Upgrades"}, {containers, "Containers"}, {machines, "Machines reached over SSH"}, {cluster, kCluster}, {experiments, kCluster}, {output, kOutputOptions}};
+  constexpr std::pair<PlanOption::Group, const char*> kHeadings[] = {
+      {usual, kMainOptions},
+      {promises, "What must hold"},
+      {upgrades, "Upgrades"},
+      {containers, "Containers"},
+      {machines, "Machines reached over SSH"},
+      {cluster, kCluster},
+      {experiments, kCluster},
+      {output, kOutputOptions}};
   for (const auto& [group, heading] : kHeadings) {
     for (const PlanOption& option : plan_options()) {
       if (option.group != group || option.doc == nullptr) continue;
       const auto add = [&](auto* variable) {
-        return &command.add_value(option.flag, *variable, option.value == nullptr ? "" : option.value, option.doc);
+        return &command.add_value(option.flag, *variable,
+                                  option.value == nullptr ? "" : option.value, option.doc);
       };
       Option* const added = std::visit(add, options.variable(option.flag));
       added->group = heading;

@@ -5,7 +5,10 @@ faultline_library(faultline_core SOURCES
   context.cpp
   counterexample_view.cpp
   environment.cpp
+  faults/cluster_state.cpp
   faults/fault_kinds.cpp
+  faults/fault_op.cpp
+  faults/fault_periods.cpp
   faults/op_nodes.cpp
   finding.cpp
   generator.cpp

@@ -13,16 +13,13 @@
 #include <string_view>
 #include <vector>
 
+#include "harness/core/faults/functions.hpp"
 #include "harness/core/node.hpp"
 #include "harness/core/op.hpp"
 #include "harness/core/result.hpp"
 
 namespace faultline {
 
-inline constexpr const char* kHoldNemesis = "hold";
-inline const Symbol kStartHolds = Symbol::of("start-holds");  // The environment draws holds,
-inline const Symbol kStopHolds = Symbol::of("stop-holds");    // until this ends all of them.
-inline const Symbol kHoldThread = Symbol::of("hold-thread");  // It asks for one, and ends at once.
 inline const Symbol kThreadHeld = Symbol::of("thread-held");  // the controller's mark
 
 inline bool is_about_holds(Symbol f) {

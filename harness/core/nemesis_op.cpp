@@ -104,7 +104,7 @@ std::string LostWritesMark::text() const {
 
 bool LostWritesMark::is_of(std::string_view fault) const {
   const std::string_view function = fault.substr(0, fault.find(' '));
-  if (function != "kill" && function != "restart") return false;
+  if (function != kKillNodes.name() && function != kRestartNodes.name()) return false;
   const std::string words = std::string(fault) + " ";
   return words.find(" " + node + " ") != std::string::npos;
 }

@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "harness/core/faults/functions.hpp"
 #include "harness/core/lost_change.hpp"
 #include "harness/core/op.hpp"
 
@@ -20,10 +21,6 @@ inline const Symbol kAwaitElection = Symbol::of("await-election");
 inline const Symbol kAwaitEvent = Symbol::of("await-event");
 inline const Symbol kHandOver = Symbol::of("hand-over");
 inline const Symbol kCompare = Symbol::of("compare-nodes");
-
-// A change of the cluster's members that is still under way when the op ends: faults should strike
-// soon.
-inline const Symbol kBeginChange = Symbol::of("begin-change");
 
 // The controller's mark, after f::kHealed: when the cluster was asked at last for an op whose
 // client had to start first.

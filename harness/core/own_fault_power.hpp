@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "harness/core/clock.hpp"
+#include "harness/core/faults/functions.hpp"
 #include "harness/core/node.hpp"
 #include "harness/core/result.hpp"
 
@@ -32,7 +33,7 @@ struct OwnFault {
 // Returns whether a built-in nemesis carries out the target's fault of this name, through
 // MaintenancePower or LogPower. Only `nodes` and `is_default` of such a fault count.
 inline bool has_built_in_nemesis(std::string_view name) {
-  constexpr std::array<std::string_view, 3> kNames{"compaction", "defragmentation", "lag"};
+  constexpr std::array<std::string_view, 3> kNames{"compaction", "defragmentation", kLagNemesis};
   return std::ranges::count(kNames, name) > 0;
 }
 

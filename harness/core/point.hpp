@@ -13,15 +13,13 @@
 #include <string_view>
 #include <vector>
 
+#include "harness/core/faults/functions.hpp"
 #include "harness/core/op.hpp"
 #include "harness/core/result.hpp"
 #include "harness/core/time.hpp"
 
 namespace faultline {
 
-inline constexpr const char* kPointNemesis = "point";
-inline const Symbol kStrike = Symbol::of("strike");
-inline const Symbol kRecover = Symbol::of("recover");
 // This takes the value of a kStrike, and ends at once. The strike then waits beside all other
 // operations, and its invocation has the value kOfTrap (harness/run/traps.hpp).
 inline const Symbol kSetTrap = Symbol::of("set-trap");

@@ -2,17 +2,13 @@
 #pragma once
 
 #include <string>
-#include <string_view>
 #include <vector>
 
+#include "harness/core/faults/functions.hpp"
 #include "harness/core/nemesis.hpp"
 #include "harness/core/node_numbering.hpp"
 
 namespace faultline {
-
-inline constexpr std::string_view kSlowDiskNemesis = "slow-disk";
-inline const Symbol kSlowDisk = Symbol::of(kSlowDiskNemesis);
-inline const Symbol kSpeedUpDisks = Symbol::of("speed-up-disks");
 
 // A sync that has begun outlasts the heal, so it must be short against the recovery bound.
 inline constexpr int kMaxSyncMs = 2000;

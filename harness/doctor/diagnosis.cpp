@@ -30,12 +30,12 @@ Diagnosis diagnose(const std::string& results) {
   const local::Finding veth = local::probe_network(kThisProgram, local::PortKind::packet);
   if (tun.works || veth.works) found.network = tun.works ? tun.name : veth.name;
   const std::string use = fmt::format("--env local uses {}", found.network);
-  found.machine.insert(
-      found.machine.end(),
-      {tun, veth,
-       local::Finding{"network", !found.network.empty(),
-               found.network.empty() ? "neither TUN nor veth" : use, "either one is enough", true},
-       local::probe_fuse(), local::probe_ptrace()});
+  found.machine.insert(found.machine.end(),
+                       {tun, veth,
+                        local::Finding{"network", !found.network.empty(),
+                                       found.network.empty() ? "neither TUN nor veth" : use,
+                                       "either one is enough", true},
+                        local::probe_fuse(), local::probe_ptrace()});
   for (local::Finding& finding : local::look_at_resources(results)) {
     found.machine.push_back(std::move(finding));
   }

@@ -14,8 +14,8 @@ std::vector<std::string> missing_in(const std::vector<local::Finding>& findings)
 struct Diagnosis {
   std::vector<local::Finding> machine;  // for --env local, and for all runs
   std::vector<local::Finding> targets;
-  std::string network;  // that --env local would use: "TUN", "veth"; empty: none
-  local::Finding containers;   // for --env containers
+  std::string network;        // that --env local would use: "TUN", "veth"; empty: none
+  local::Finding containers;  // for --env containers
   local::Finding virtual_time;
 
   bool local_works() const { return missing_in(machine).empty(); }

@@ -7,6 +7,7 @@
 #include <string>
 #include <utility>
 
+#include "harness/core/faults/functions.hpp"
 #include "harness/core/own_fault_power.hpp"
 
 namespace faultline {
@@ -40,7 +41,7 @@ struct FaultTrial {
     Result<void> done;  // named: g++ 12 takes the temporary for uninitialized
     if (!has_built_in_nemesis(fault.name)) {
       done = co_await power.inject(fault.name, node);
-    } else if (fault.name == "lag") {
+    } else if (fault.name == kLagNemesis) {
       const std::unique_ptr<LogPower> log = target.log(environment);
       const std::int64_t written = co_await log->write(kFew, kClients);
       if (written == 0) done = Error{"its command failed on every node"};

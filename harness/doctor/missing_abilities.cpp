@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/core/faults/functions.hpp"
 #include "harness/registry/target_folders.hpp"
 
 namespace faultline {
@@ -32,8 +33,8 @@ std::vector<MissingAbility> missing_abilities(const TargetEntry& target) {
   unless(!file->faults.empty(), "faults", "bugs in what an operator does");
   unless(!target.survival.promised.empty() || !target.survival.excluded.empty(), "survives",
          "bugs after shutdowns, with wrong clocks, or in repairing damaged files");
-  unless(!target.survival.promises("kill") || !target.survival.excludes(kAvoidedLoss), "survives",
-         "missing syncs, if it also lists \"power-failures\"");
+  unless(!target.survival.promises(kKillNemesis) || !target.survival.excludes(kAvoidedLoss),
+         "survives", "missing syncs, if it also lists \"power-failures\"");
   unless(!file->programs.empty() || !file->releases.empty() || !file->versions.empty() ||
              target.has_images,
          "releases", "bugs in upgrades, and in other releases than the installed one");

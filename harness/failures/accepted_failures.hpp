@@ -1,6 +1,6 @@
-// --known-failures: failures that do not fail a build (harness/failures/known_failures.hpp). This tells
-// them from new ones, and says which line accepts a new one, and which lines are no longer needed.
-// For the main thread.
+// --known-failures: failures that do not fail a build (harness/failures/known_failures.hpp). This
+// tells them from new ones, and says which line accepts a new one, and which lines are no longer
+// needed. For the main thread.
 #pragma once
 
 #include <cstdio>

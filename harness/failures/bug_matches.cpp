@@ -12,7 +12,8 @@
 #include <utility>
 
 #include "checkers/variants.hpp"
-#include "harness/core/faults/fault_kinds.hpp"
+#include "harness/core/faults/fault_op.hpp"
+#include "harness/core/faults/fault_periods.hpp"
 #include "harness/core/nemesis_op.hpp"
 #include "harness/core/point.hpp"
 #include "harness/core/tools/utf8.hpp"
@@ -27,12 +28,13 @@ namespace {
 
 using NameSet = std::set<std::string>;
 
-// A strike at a point counts as the fault that it amounts to.
-const char* kind_of_strike(Effect effect) {
-  if (effect == Effect::kill || effect == Effect::power) return "kill";
-  if (effect == Effect::pause) return "pause";
-  if (effect == Effect::isolate) return "partition";
-  return is_disk_error(effect) ? "disk" : "point";
+// A strike at a point counts as the fault that it amounts to, unless it only delays or resets.
+std::string name_of_period(const History& history, const FaultPeriod& period) {
+  const auto fault = FaultOp::of(history[period.completion.value_or(period.invocation)]);
+  const bool is_like_another =
+      fault && fault->strike &&
+      (strikes_node(fault->strike->fault.effect) || is_disk_error(fault->strike->fault.effect));
+  return std::string(is_like_another ? fault->amounts_to() : period.kind->name);
 }
 
 // Returns the faults, marks and operations that took effect until `end`, or may have, each with the
@@ -55,9 +57,7 @@ std::map<std::string, Time> last_times(const History& history, Time end) {
   }
   for (const FaultPeriod& fault : fault_periods(history)) {
     if (fault.from > end || fault.kind == nullptr) continue;
-    const auto strike = Strike::of(history[fault.completion.value_or(fault.invocation)]);
-    Time& last =
-        times[std::string(strike ? kind_of_strike(strike->fault.effect) : fault.kind->name)];
+    Time& last = times[name_of_period(history, fault)];
     last = std::max(last, std::min(fault.to, end));
   }
   return times;

@@ -1,5 +1,5 @@
-// Finds the known bugs of a target (targets/engine/known_bugs.hpp) that the findings of a run fit. It goes
-// by the findings, the history and the logs of the nodes, and changes no verdict.
+// Finds the known bugs of a target (targets/engine/known_bugs.hpp) that the findings of a run fit.
+// It goes by the findings, the history and the logs of the nodes, and changes no verdict.
 #pragma once
 
 #include <filesystem>

@@ -42,7 +42,8 @@ std::vector<std::string> parse_lists(const char* flag, const std::vector<std::st
 }  // namespace
 
 void read_switch(const PlanOption& option, const Texts& /*texts*/, TestPlan& plan) {
-  plan.*std::get<bool TestPlan::*>(option.field) = !std::string_view(option.flag).starts_with("--no-");
+  plan.*std::get<bool TestPlan::*>(option.field) =
+      !std::string_view(option.flag).starts_with("--no-");
 }
 
 void read_word(const PlanOption& option, const Texts& texts, TestPlan& plan) {
@@ -73,19 +74,23 @@ void read_resend_interval(const PlanOption& option, const Texts& texts, TestPlan
 }
 
 void read_branches(const PlanOption& option, const Texts& texts, TestPlan& plan) {
-  plan.branches = parse_turns(option.flag, texts.front(), parse_branch, "TIME:FAULTS:SEED, such as 12.345678:17:99");
+  plan.branches = parse_turns(option.flag, texts.front(), parse_branch,
+                              "TIME:FAULTS:SEED, such as 12.345678:17:99");
 }
 
 void read_start_seed(const PlanOption& option, const Texts& texts, TestPlan& plan) {
-  if (texts.front() != "none") plan.start_seed = parse_whole(option.flag, texts.front(), 0, UINT64_MAX);
+  if (texts.front() != "none")
+    plan.start_seed = parse_whole(option.flag, texts.front(), 0, UINT64_MAX);
 }
 
 void read_reseeds(const PlanOption& option, const Texts& texts, TestPlan& plan) {
-  plan.reseeds = parse_turns(option.flag, texts.front(), parse_reseed, "TIME:SEED, such as 12.345678:99");
+  plan.reseeds =
+      parse_turns(option.flag, texts.front(), parse_reseed, "TIME:SEED, such as 12.345678:99");
 }
 
 void read_lost_messages(const PlanOption& option, const Texts& texts, TestPlan& plan) {
-  plan.lost_messages = parse_turns(option.flag, texts.front(), parse_lost_message, "TIME:FROM:TO, such as 12.345678:n1:n2");
+  plan.lost_messages = parse_turns(option.flag, texts.front(), parse_lost_message,
+                                   "TIME:FROM:TO, such as 12.345678:n1:n2");
 }
 
 void read_preferred(const PlanOption& option, const Texts& texts, TestPlan& plan) {

@@ -24,7 +24,8 @@ void read_whole(const PlanOption& option, const PlanOption::Texts& texts, TestPl
 
 template <Duration Min = 0>
 void read_seconds(const PlanOption& option, const PlanOption::Texts& texts, TestPlan& plan) {
-  plan.*std::get<Duration TestPlan::*>(option.field) = parse_seconds(option.flag, texts.front(), Min);
+  plan.*std::get<Duration TestPlan::*>(option.field) =
+      parse_seconds(option.flag, texts.front(), Min);
 }
 
 // Each of these is for one option.

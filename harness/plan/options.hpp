@@ -19,13 +19,13 @@ inline constexpr int kMostProcesses = 10'000;
 struct PlanOption {
   enum Trait : std::uint16_t {
     none = 0,
-    later = 1 << 0,          // The test.json of an older version may lack it.
-    optional = 1 << 1,       // test.json has it only if it differs from the default.
-    after_start = 1 << 2,    // It has no effect before the cluster is up, so runs can share a start.
-    only_virtual = 1 << 3,   // A run in real time is refused unless it has the default.
-    of_cluster = 1 << 4,     // It decides which faults there can be, and no seed draws it.
-    of_system = 1 << 5,      // It changes the system or its promise, so a regression test keeps it.
-    of_workload = 1 << 6,    // It may fit only one workload, so the seed draws none if it is given.
+    later = 1 << 0,         // The test.json of an older version may lack it.
+    optional = 1 << 1,      // test.json has it only if it differs from the default.
+    after_start = 1 << 2,   // It has no effect before the cluster is up, so runs can share a start.
+    only_virtual = 1 << 3,  // A run in real time is refused unless it has the default.
+    of_cluster = 1 << 4,    // It decides which faults there can be, and no seed draws it.
+    of_system = 1 << 5,     // It changes the system or its promise, so a regression test keeps it.
+    of_workload = 1 << 6,   // It may fit only one workload, so the seed draws none if it is given.
     random_faults = 1 << 7,  // It shapes random faults, which a scenario does not have.
     no_sweep = 1 << 8,       // A campaign that is given this has only random runs.
     of_search = 1 << 9,      // Like the seed, it only says where a search went.
@@ -43,11 +43,11 @@ struct PlanOption {
     output
   };
   // A flag without a field only changes what another flag means.
-  using Field = std::variant<std::monostate, bool TestPlan::*, int TestPlan::*, Duration TestPlan::*,
-                             std::uint64_t TestPlan::*, std::optional<std::uint64_t> TestPlan::*,
-                             std::string TestPlan::*, std::vector<std::string> TestPlan::*,
-                             std::vector<Branch> TestPlan::*, std::vector<Reseed> TestPlan::*,
-                             std::vector<LostMessage> TestPlan::*>;
+  using Field = std::variant<std::monostate, bool TestPlan::*, int TestPlan::*,
+                             Duration TestPlan::*, std::uint64_t TestPlan::*,
+                             std::optional<std::uint64_t> TestPlan::*, std::string TestPlan::*,
+                             std::vector<std::string> TestPlan::*, std::vector<Branch> TestPlan::*,
+                             std::vector<Reseed> TestPlan::*, std::vector<LostMessage> TestPlan::*>;
   using Texts = std::vector<std::string>;  // It has one for each time that the flag was given.
 
   const char* flag;

@@ -174,7 +174,8 @@ void drop_what_archives_drop(const fs::path& bundle) {
 
 class Redactor {
  public:
-  Redactor(fs::path top, const std::set<fs::path>& runs, const Secrets& secrets, ReportWriter write_report)
+  Redactor(fs::path top, const std::set<fs::path>& runs, const Secrets& secrets,
+           ReportWriter write_report)
       : top_(std::move(top)), runs_(runs), secrets_(secrets), write_report_(write_report) {}
 
   Exported redact() {
@@ -250,8 +251,8 @@ class Redactor {
   std::set<fs::path> changed_folders_;
 };
 
-Exported export_into(const std::vector<std::string>& paths, const fs::path& to,
-                     bool keeps_secrets, ReportWriter write_report) {
+Exported export_into(const std::vector<std::string>& paths, const fs::path& to, bool keeps_secrets,
+                     ReportWriter write_report) {
   const auto is_copy = [&to](const fs::path& folder) { return fs::equivalent(folder, to); };
   for (const std::string& path : paths) {
     require<UsageError>(stack::copy_tree(
@@ -273,7 +274,8 @@ Exported export_into(const std::vector<std::string>& paths, const fs::path& to,
   for (const fs::path& path : paths_below(to)) {
     if (fs::is_symlink(path)) fs::remove(path);
   }
-  Exported exported = keeps_secrets ? Exported() : Redactor(to, runs, secrets, write_report).redact();
+  Exported exported =
+      keeps_secrets ? Exported() : Redactor(to, runs, secrets, write_report).redact();
   exported.left_out.insert(exported.left_out.end(), unreadable.begin(), unreadable.end());
   return exported;
 }

@@ -223,7 +223,7 @@ Result<Known> known_of(const TestPlan& plan) {
   if (known.parts.workload->object() == "store") {
     for (const Symbol f : revisions::kOptional) known.of_clients.push_back(f.name());
   }
-  for (const Symbol f : known.parts.nemesis->functions()) {
+  for (const Symbol f : known.parts.functions()) {
     if (!is_of_scenario(f)) known.of_nemesis.push_back(f.name());
   }
   for (const Symbol f : {f::kHealed, f::kFinished}) known.of_nemesis.push_back(f.name());
@@ -270,7 +270,7 @@ std::string fault_of(const Op& op, const Known& known) {
     return fmt::format("expected nodes that the plan has, {} to {}; found {}", node_name(0),
                        node_name(known.nodes - 1), node_name(node));
   }
-  const std::string objection = known.parts.nemesis->objection(op);
+  const std::string objection = known.parts.objection(op);
   return objection.empty() ? "" : fmt::format("{} cannot be done: {}", op.f.name(), objection);
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "harness/core/faults/functions.hpp"
 #include "harness/registry/image_versions.hpp"
 #include "harness/registry/simulated_raft.hpp"
 #include "harness/run/own_ops/event_wait.hpp"
@@ -141,7 +142,7 @@ std::vector<TargetEntry> built_in_targets() {
        .abilities = etcd::client_abilities(),
        .election = kProgramElection,
        .prepare_versions = prepare_etcd_versions,
-       .may_stay_down_after = {"disk-corruption", "file-damage", "wipe"},
+       .may_stay_down_after = {"disk-corruption", kFileDamageNemesis, kWipeNemesis},
        .known_bugs = [] { return folder::parse_known_bugs(std::string(etcd::kKnownBugs)); },
        .survival = {.promised = {"stop", kMinorityDown}},
        .workloads = {"register", "append", "watch", "store"},

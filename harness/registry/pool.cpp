@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "harness/core/faults/functions.hpp"
 #include "harness/core/hold.hpp"
 #include "harness/registry/registry.hpp"
 #include "harness/registry/simulated_raft.hpp"
@@ -61,7 +62,7 @@ Pool pool_for(const TestPlan& plan) {
                         entry.make(context).has_value();
       continue;
     }
-    if (entry.name == "slow-disk" && !pool.has_points) continue;  // `point` comes earlier.
+    if (entry.name == kSlowDiskNemesis && !pool.has_points) continue;  // `point` comes earlier.
     // The simulator reorders messages anyway, and has `stall` only if it is asked for.
     if (entry.make == make_stall && !traits_of(plan.environment).runs_programs) continue;
     if (std::ssize(context.victims()) < entry.min_nodes) continue;

@@ -137,9 +137,30 @@ Result<std::unique_ptr<Workload>> make_workload(const TestPlan& plan) {
   return own->make(plan);
 }
 
-Result<std::unique_ptr<Nemesis>> make_nemeses(const TestPlan& plan, Parts& parts,
-                                              const TargetEntry& target) {
-  const Duration election = target.election;
+OwnOps make_own_ops(const TestPlan& plan, const Parts& parts, Duration election,
+                    const NemesisContext& context) {
+  Environment& environment = *parts.environment;
+  Target& target = *parts.target;
+  OwnOps ops;
+  // These waits only serve the faults that follow them.
+  if (!parts.nemesis->functions().empty()) {
+    add_ready_wait(ops, environment, target.readiness(environment));
+    const Duration patience = plan.requires_waits ? plan.recovery_bound : 0;
+    const WaitLimits limits{std::max(election, patience), 2 * plan.nemesis_interval,
+                            context.is_slow};
+    if (election > 0) add_event_waits(ops, environment, target, limits, context.event);
+  }
+  if (plan.compare) add_comparison(ops, environment, target, plan.recovery_bound);
+  add_scenario_ops(ops, environment, target);
+  // A real system may take its time, and what its nodes hold may be known without that.
+  if (plan.all_lead)
+    add_handover(ops, environment, target,
+                 context.is_slow ? Handover::worth_a_try : Handover::required);
+  return ops;
+}
+
+// Makes the nemesis of the parts, and the controller's own operations beside it.
+Result<void> make_nemeses(const TestPlan& plan, Parts& parts, const TargetEntry& target) {
   std::vector<std::unique_ptr<Nemesis>> members;
   std::vector<std::unique_ptr<Nemesis>> upkeep;
   std::set<std::string> seen;
@@ -170,23 +191,9 @@ Result<std::unique_ptr<Nemesis>> make_nemeses(const TestPlan& plan, Parts& parts
   }
   // However many there are of these, faults have half of the turns.
   if (!upkeep.empty()) members = two_of(std::move(members), std::move(upkeep));
-  auto all = settling(compose_nemeses(std::move(members)), *parts.environment);
-  all = with_ready_waits(std::move(all), *parts.environment,
-                         parts.target->readiness(*parts.environment));
-  const Duration patience = plan.requires_waits ? plan.recovery_bound : 0;
-  const WaitLimits limits{std::max(election, patience), 2 * plan.nemesis_interval, context.is_slow};
-  if (election > 0) {
-    all =
-        with_event_waits(std::move(all), *parts.environment, *parts.target, limits, context.event);
-  }
-  if (plan.compare) {
-    all = with_comparisons(std::move(all), *parts.environment, *parts.target, plan.recovery_bound);
-  }
-  all = scenario::with_scenario_ops(std::move(all), *parts.environment, *parts.target);
-  if (!plan.all_lead) return all;
-  // A real system may take its time, and what its nodes hold may be known without that.
-  return with_handovers(std::move(all), *parts.environment, *parts.target,
-                        context.is_slow ? Handover::worth_a_try : Handover::required);
+  parts.nemesis = settling(compose_nemeses(std::move(members)), *parts.environment);
+  parts.own_ops = make_own_ops(plan, parts, target.election, context);
+  return {};
 }
 
 }  // namespace
@@ -301,9 +308,7 @@ Result<Parts> assemble(const TestPlan& plan) {
   };
   parts.uses_tcp = launches && target->enclose == nullptr;
   parts.target = validating(std::move(*made_target));
-  auto made_nemesis = make_nemeses(plan, parts, *target);
-  if (!made_nemesis) return made_nemesis.error();
-  parts.nemesis = std::move(*made_nemesis);
+  if (const auto made = make_nemeses(plan, parts, *target); !made) return made.error();
   return parts;
 }
 
@@ -313,10 +318,7 @@ Result<void> reassemble(const TestPlan& plan, Parts& parts) {
   auto workload = make_workload(plan);
   if (!workload) return workload.error();
   parts.workload = validating(std::move(*workload));
-  auto nemesis = make_nemeses(plan, parts, *target);
-  if (!nemesis) return nemesis.error();
-  parts.nemesis = std::move(*nemesis);
-  return {};
+  return make_nemeses(plan, parts, *target);
 }
 
 Result<std::unique_ptr<Checker>> checker_of(const TestPlan& plan) {

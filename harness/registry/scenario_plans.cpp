@@ -137,7 +137,7 @@ class DryRun {
                          suggestion(name, target_.own_faults));
     if (step.verb == "nemesis" && fault_kind_of(Symbol::of(name)) == nullptr)
       return fmt::format("no nemesis has the function '{}'", name);
-    if (step.verb == "lag" && roles.at("nodes").front().size() > 1)
+    if (verb_of(step).function == kLag && roles.at("nodes").front().size() > 1)
       return "only one node can lag at a time";
     if (!is_available(step, parts_)) {
       if (step.verb == "demote") return "Faultline cannot make learners of this target's nodes";
@@ -156,7 +156,7 @@ class DryRun {
       if (ops.empty() && step.verb == "packet" && plan_.nodes == 1)
         return "a single node has no links to other nodes; name 'clients' as one end";
       for (const Op& op : ops) {
-        if (std::string why = parts_.nemesis->objection(op); !why.empty()) return why;
+        if (std::string why = parts_.objection(op); !why.empty()) return why;
       }
     }
     return "";
@@ -184,7 +184,7 @@ bool has_load_before_strike(const std::vector<Step>& steps) {
 // can share checkpoints.
 void fit_to_trap(const Scenario& scenario, const Fields& given, TestPlan& plan,
                  std::set<std::string>& nemeses) {
-  nemeses.insert({kPointNemesis, "kill"});
+  nemeses.insert({kPointNemesis, kKillNemesis});
   if (plan.nodes > 1) nemeses.emplace("partition");
   if (!traits_of(plan.environment).emulates_kernel) return;
   nemeses.emplace("stop");
@@ -308,7 +308,8 @@ std::string missing_promise(const scenario::Scenario& scenario, const TestPlan& 
   const Pool pool = pool_for(plan);
   const auto is_drawn = [&](const std::string& name) {
     // A slow disk needs no promise, although random runs draw it only for several nodes.
-    if (name == "slow-disk" && traits_of(plan.environment).emulates_kernel) return pool.has_points;
+    if (name == kSlowDiskNemesis && traits_of(plan.environment).emulates_kernel)
+      return pool.has_points;
     const auto found = std::ranges::find(pool.nemeses, name, &Pool::Nemesis::name);
     return name == "none" || (found != pool.nemeses.end() && found->share > 0);
   };

@@ -18,6 +18,7 @@ faultline_library(faultline_run SOURCES
   own_ops/comparison.cpp
   own_ops/event_wait.cpp
   own_ops/handover.cpp
+  own_ops/own_ops.cpp
   own_ops/ready_wait.cpp
   point_coverage.cpp
   quiet_periods.cpp

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "harness/core/faults/fault_kinds.hpp"
+#include "harness/core/faults/fault_periods.hpp"
 
 namespace faultline {
 

@@ -175,7 +175,10 @@ class RunningTest {
   InterpreterSetup setup() {
     InterpreterSetup setup;
     setup.clock = &parts_.environment->clock();
-    setup.nemesis = parts_.nemesis.get();
+    setup.nemesis = [this](const Op& op) {
+      return schedule() == nullptr ? parts_.invoke(op)
+                                   : parts_.own_ops.invoke_scheduled(*parts_.nemesis, op);
+    };
     setup.concurrency = plan_.concurrency;
     const LaunchingPower* const launching = parts_.environment->powers().launching;
     first_key_ = hooks_.first_key;
@@ -337,14 +340,9 @@ class RunningTest {
     return gen::time_limit(2 * plan_.recovery_bound, gen::clients(std::move(ops)));
   }
 
-  bool can_compare() const {
-    const std::vector<Symbol> known = parts_.nemesis->functions();
-    return std::ranges::find(known, kCompare) != known.end();
-  }
-
   // Asks each node what it holds, where that is possible.
   Task<> compare_nodes() {
-    if ((schedule() != nullptr && schedule()->last) || !can_compare()) co_return;
+    if ((schedule() != nullptr && schedule()->last) || !parts_.has(kCompare)) co_return;
     co_await interpreter_->run(gen::nemesis(gen::once(invocation(kCompare))));
   }
 

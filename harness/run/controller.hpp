@@ -3,6 +3,7 @@
 // judging it is another matter.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -13,6 +14,7 @@
 #include "harness/core/workload.hpp"
 #include "harness/plan/plan.hpp"
 #include "harness/run/director.hpp"
+#include "harness/run/own_ops/own_ops.hpp"
 #include "harness/run/schedule.hpp"
 
 namespace faultline {
@@ -27,6 +29,13 @@ struct Parts {
   bool needs_only_majority = false;     // The target takes writes while a minority is down.
   std::string snapshot_line = {};       // A node logs this when it takes a snapshot.
   std::unique_ptr<Director> (*make_director)(const DirectorSetup&) = nullptr;
+  OwnOps own_ops = {};
+
+  // These are about all operations of the nemesis's process: faults, and the controller's own.
+  std::vector<Symbol> functions() const { return own_ops.functions(*nemesis); }
+  bool has(Symbol f) const { return std::ranges::count(functions(), f) > 0; }
+  std::string objection(const Op& op) const { return own_ops.objection(*nemesis, op); }
+  Task<Op> invoke(Op op) const { return own_ops.invoke(*nemesis, std::move(op)); }
 };
 
 struct RunHooks {

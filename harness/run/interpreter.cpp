@@ -130,7 +130,7 @@ Task<> Interpreter::serve(int thread) {
 
 Task<Op> Interpreter::carry_out(int thread, const Op& op) {
   if (op.is_nemesis()) {
-    Op done = co_await setup_.nemesis->invoke(op);
+    Op done = co_await setup_.nemesis(op);
     co_return done;
   }
   auto& client = workers_[static_cast<std::size_t>(thread)].client;

@@ -13,14 +13,13 @@
 #include "harness/core/client.hpp"
 #include "harness/core/clock.hpp"
 #include "harness/core/generator.hpp"
-#include "harness/core/nemesis.hpp"
 
 namespace faultline {
 
 // What the interpreter drives. All must outlive it.
 struct InterpreterSetup {
   Clock* clock = nullptr;
-  Nemesis* nemesis = nullptr;
+  std::function<Task<Op>(const Op&)> nemesis;  // Carries out the ops of that process.
   int concurrency = 1;
   // After an info a thread's process number grows by the least common multiple of this and the
   // concurrency. So the number of nodes here keeps each thread with its node.

@@ -30,7 +30,6 @@ KeyReader::KeyReader(const TestPlan& plan, Parts& parts)
 InterpreterSetup KeyReader::setup() {
   InterpreterSetup setup;
   setup.clock = &parts_.environment->clock();
-  setup.nemesis = parts_.nemesis.get();
   setup.concurrency = plan_.concurrency;
   setup.connect = [this](Process process) {
     const NodeId node = parts_.target->layout(plan_.nodes).node_of(process);

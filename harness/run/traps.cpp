@@ -83,7 +83,7 @@ Task<> Traps::strike_at_start(Strike asked) {
 // again.
 Task<> Traps::strike_beside() {
   const Op op{.process = kNemesis, .f = kStrike, .value = kOfTrap};
-  const Op done = co_await parts_.nemesis->invoke(op);
+  const Op done = co_await parts_.invoke(op);
   if (!done.error.empty()) co_return;
   Rng rng = Rng(plan_.seed).split(Strike::of(done)->point);
   for (const Reseed& reseed : plan_.reseeds) {

@@ -9,6 +9,7 @@
 #include <functional>
 #include <utility>
 
+#include "harness/core/point.hpp"
 #include "harness/core/tools/closest_name.hpp"
 #include "harness/core/tools/trimmed.hpp"
 
@@ -55,11 +56,24 @@ Duration read_time(std::string_view text, Duration election) {
   return total >= 0 && total <= 3600.0 * kSecond ? std::llround(total) : -1;
 }
 
-}  // namespace
+// Returns the steps of the faults whose value is a list of nodes.
+std::vector<Verb> verbs_of_node_faults() {
+  std::vector<Verb> all;
+  for (const FaultKind& kind : fault_kinds()) {
+    const auto add = [&](const FaultFunction& function) {
+      if (function.step.empty()) return;
+      all.push_back({function.step, Verb::Kind::fault,
+                     function.has_settings ? "nodes! fault!" : "nodes!", kind.name, function.f});
+    };
+    add(kind.strike);
+    std::ranges::for_each(kind.blows, add);
+  }
+  return all;
+}
 
-std::span<const Verb> verbs() {
+std::vector<Verb> all_verbs() {
   using enum Verb::Kind;
-  static constexpr Verb kVerbs[] = {
+  std::vector<Verb> all{
       {"steps", group, ""},
       {"repeat", group, "times!"},
       {"beside", group, ""},
@@ -71,43 +85,42 @@ std::span<const Verb> verbs() {
       {"read", operation, "via key expect returns"},
       {"writes", operation, "count via expect within"},
       {"load", operation, "state"},
-      {"kill", fault, "nodes!", "kill", "kill"},
-      {"restart", fault, "nodes!", "kill", "restart"},
-      {"stop", fault, "nodes!", "stop", "shut-down"},
-      {"pause", fault, "nodes!", "pause", "pause"},
-      {"isolate", fault, "nodes!", "partition", "start-partition"},
-      {"partition", fault, "between!", "partition", "start-partition"},
-      {"cut", fault, "between from to", "partition", "start-partition"},
-      {"connect", fault, "between from to", "partition", "start-partition"},
-      {"packet", fault, "fault! between from to", "packet", "start-packet"},
-      {"clock", fault, "nodes! fault!", "clock", "skew-clock"},
-      {"disk", fault, "nodes! fault!", "disk", "fail-disk"},
-      {"slow-disk", fault, "nodes! fault!", "slow-disk", "slow-disk"},
-      {"disk-corruption", fault, "nodes! fault!", "disk-corruption", "start-corruption"},
-      {"file-damage", fault, "nodes! fault!", "file-damage", "file-damage"},
-      {"wipe", fault, "nodes!", "wipe", "wipe"},
-      {"lag", fault, "nodes!", "lag", "lag"},
-      {"strike", fault, "at nodes fault count delay expect", "point", "strike"},
-      {"trap", fault, "at! nodes fault count delay expect afterwards", "point", "set-trap"},
+      {"isolate", fault, "nodes!", "partition", kStartPartition},
+      {"partition", fault, "between!", "partition", kStartPartition},
+      {"cut", fault, "between from to", "partition", kStartPartition},
+      {"connect", fault, "between from to", "partition", kStartPartition},
+      {"packet", fault, "fault! between from to", "packet", kStartPacket},
+      {"lag", fault, "nodes!", kLagNemesis, kLag},
+      {"strike", fault, "at nodes fault count delay expect", kPointNemesis, kStrike},
+      {"trap", fault, "at! nodes fault count delay expect afterwards", kPointNemesis, kSetTrap},
       {"nemesis", fault, "function value expect"},
-      {"hand-over", action, "nodes! expect wait", "membership", "change-members", "lead"},
-      {"add-member", action, "nodes! expect wait", "membership", "change-members", "add-voter"},
-      {"demote", action, "nodes! expect wait", "membership", "change-members", "add-learner"},
-      {"remove-member", action, "nodes! expect wait", "membership", "change-members", "remove"},
-      {"compact", action, "keep expect", "compaction", "compact"},
-      {"defragment", action, "nodes! expect wait", "defragmentation", "defragment"},
+      {"hand-over", action, "nodes! expect wait", kMembershipNemesis, kChangeMembers, "lead"},
+      {"add-member", action, "nodes! expect wait", kMembershipNemesis, kChangeMembers, "add-voter"},
+      {"demote", action, "nodes! expect wait", kMembershipNemesis, kChangeMembers, "add-learner"},
+      {"remove-member", action, "nodes! expect wait", kMembershipNemesis, kChangeMembers, "remove"},
+      {"compact", action, "keep expect", "compaction", kCompactStore},
+      {"defragment", action, "nodes! expect wait", "defragmentation", kDefragment},
       {"fault", action, "name! nodes! expect"},
       {"maintain", action, "nodes! expect"},
-      {"start", heal, "nodes"},
-      {"resume", heal, "nodes"},
+      {.name = "start", .kind = heal, .fields = "nodes", .heals = Harm::down},
+      {.name = "resume", .kind = heal, .fields = "nodes", .heals = Harm::paused},
       {"recover", heal, "nodes"},
       {"heal", heal, "nodes"},
   };
+  const std::vector<Verb> on_nodes = verbs_of_node_faults();
+  all.insert(std::ranges::find(all, fault, &Verb::kind), on_nodes.begin(), on_nodes.end());
+  return all;
+}
+
+}  // namespace
+
+std::span<const Verb> verbs() {
+  static const std::vector<Verb> kVerbs = all_verbs();
   return kVerbs;
 }
 
 const Verb& verb_of(const Step& step) {
-  static constexpr Verb kFunction{"", Verb::Kind::operation, "value key via expect returns"};
+  static const Verb kFunction{"", Verb::Kind::operation, "value key via expect returns"};
   const auto found = std::ranges::find(verbs(), step.verb, &Verb::name);
   return found == verbs().end() ? kFunction : *found;
 }

@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include "harness/core/faults/fault_kinds.hpp"
 #include "harness/core/rng.hpp"
 #include "harness/scenario/scenario.hpp"
 
@@ -29,8 +30,9 @@ struct Verb {
   // The first field takes a value that follows the verb directly. A "!" marks required fields.
   std::string_view fields;
   std::string_view nemesis = {};
-  std::string_view function = {};  // of that nemesis
+  Symbol function = {};            // of that nemesis
   std::string_view change = {};    // of the members
+  std::optional<Harm> heals = {};  // It ends only the faults that have left a node so.
 
   std::string main_field() const;
   std::vector<std::string> field_names() const;

@@ -40,7 +40,7 @@ class ScriptedRun final : public Director {
   // sequel would only wait for it.
   void see_death() override {
     if (!is_in_sequel_ || is_over_ || setup_.parts.target->restarts_nodes()) return;
-    is_over_ = std::ranges::count(sequel_player_.cast().harms(), struck_, &Harm::node) == 0 &&
+    is_over_ = std::ranges::count(sequel_player_.cast().harms(), struck_, &NodeHarm::node) == 0 &&
                !setup_.parts.environment->powers().launching->death(struck_).empty();
     if (!is_over_) return;
     sequel_player_.note(node_name(struck_) + " has ended by itself, and so do the steps");

@@ -120,7 +120,7 @@ std::string Surveyor::role_of(const PointVisit& visit, const Cast& cast) const {
   if (step_ == 0) return "new";
   if (cast.all().size() == 1) return "alone";
   if (is_while_starting(visit.point)) return "starting";
-  const bool is_restarted = cast.was_latest_down() && cast.latest().contains(visit.node);
+  const bool is_restarted = cast.has_latest_started() && cast.latest().contains(visit.node);
   const bool led = leader_ && leader_->node == visit.node && !is_restarted;
   return led || (cast.leader() && cast.leader()->node == visit.node) ? "leader" : "follower";
 }

@@ -78,7 +78,7 @@ class Look {
     const auto* const own = fault_kind_of(op.f);
     if (own != nullptr && own->is_own &&
         std::ranges::count(kinds_, own->name, &FaultKind::name) == 0) {
-      kinds_.push_back({std::string(own->name), std::string(own->strike), std::string(own->cure)});
+      kinds_.push_back({std::string(own->name), own->strike.f.name(), own->cure.f.name()});
     }
     bool is_known = false;
     for (const FaultKind& kind : kinds_) {

@@ -122,8 +122,8 @@ void RunProgress::see(const Op& op) {
   if (const FaultKind* const kind = is_done ? fault_kind_of(op.f) : nullptr) {
     const std::optional<Strike> strike = Strike::of(op);
     const bool lasts = op.error.empty() && (!strike || strikes_node(strike->fault.effect));
-    if (op.f.name() == kind->strike && lasts) faults_.insert(kind->name);
-    if (op.f.name() == kind->cure) faults_.erase(kind->name);
+    if (op.f == kind->strike.f && lasts) faults_.insert(kind->name);
+    if (op.f == kind->cure.f) faults_.erase(kind->name);
   }
   constexpr std::int64_t kLookEvery = 64;  // events between two looks at the watch
   if (op.type != OpType::invoke && tally_.total() % kLookEvery != 0) return;

@@ -28,7 +28,6 @@
 #include "harness/registry/registry.hpp"
 #include "harness/registry/upgrade_plans.hpp"
 #include "harness/session/checkpoints.hpp"
-#include "harness/session/explaining_nemesis.hpp"
 #include "harness/session/halt.hpp"
 #include "harness/session/kept_data.hpp"
 #include "harness/session/run_check.hpp"
@@ -81,22 +80,13 @@ struct AssembledTest {
   AssembledTest(TestPlan its_plan, const Schedule* its_schedule)
       : plan(std::move(its_plan)),
         schedule(its_schedule),
-        parts(require<UsageError>(assemble(plan))) {
-    explain_nemesis();
-  }
+        parts(require<UsageError>(assemble(plan))) {}
 
   void adopt(ScheduledTest other, bool is_start) {
     adopted = std::move(other);
     plan = adopted.plan;
     schedule = adopted.given();
-    if (!is_start) return;
-    require<UsageError>(reassemble(plan, parts));
-    explain_nemesis();
-  }
-
-  void explain_nemesis() {
-    if (schedule != nullptr)
-      parts.nemesis = std::make_unique<ExplainingNemesis>(std::move(parts.nemesis));
+    if (is_start) require<UsageError>(reassemble(plan, parts));
   }
 
   TestPlan plan;

@@ -16,6 +16,7 @@
 #include <utility>
 
 #include "harness/core/errors.hpp"
+#include "harness/core/faults/functions.hpp"
 #include "harness/core/hold.hpp"
 #include "harness/core/point.hpp"
 #include "harness/core/tested_command.hpp"
@@ -131,7 +132,7 @@ Result<void> record_virtually(const TestPlan& plan, const std::string& directory
       .latency = plan.latency,
       .power_failure = *failure,
       .disks_fail = breaks_disks(plan),
-      .wipes_disks = std::ranges::count(plan.nemeses, "wipe") > 0,
+      .wipes_disks = std::ranges::count(plan.nemeses, kWipeNemesis) > 0,
       .has_points =
           std::ranges::count(plan.nemeses, kPointNemesis) > 0 || !plan.first_strike.empty(),
       .installed = installed,

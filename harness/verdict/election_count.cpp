@@ -3,15 +3,15 @@
 #include <algorithm>
 
 #include "harness/core/scenario_op.hpp"
+#include "harness/run/own_ops/cluster_waits.hpp"
 
 namespace faultline {
 
 void ElectionCount::see(const Op& op) {
   if (op.f == f::kLeader && op.type == OpType::invoke) see(op.value, controller_);
   if (op.f != kAwait || op.type == OpType::invoke) return;
-  constexpr std::size_t kFound = 5;  // See ClusterWait.
-  const Value::List parts = op.value.items();
-  if (parts.size() > kFound && parts.front() == Value("leader")) see(parts[kFound], scenario_);
+  const std::optional<ClusterWait> wait = ClusterWait::of(op.value);
+  if (wait && wait->what == "leader" && !wait->found.is_nothing()) see(wait->found, scenario_);
 }
 
 void ElectionCount::see(const Value& leader, Observer& observer) {

@@ -3,12 +3,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <set>
-#include <sstream>
 
 #include "harness/core/disk_power.hpp"
 #include "harness/core/faults/op_nodes.hpp"
 #include "harness/core/nemesis_op.hpp"
+#include "harness/core/node_numbering.hpp"
 #include "harness/core/point.hpp"
 #include "harness/core/slow_disk_op.hpp"
 #include "harness/core/upgrade_op.hpp"
@@ -16,51 +15,21 @@
 namespace faultline {
 namespace {
 
-const Symbol kFailDisk = Symbol::of("fail-disk");
-const Symbol kStartCorruption = Symbol::of("start-corruption");
-const Symbol kDamageFile = Symbol::of("file-damage");
-const Symbol kWipeDisk = Symbol::of("wipe");
-
-// Returns what a value such as "n1=full n2=slow" says about the node, or an empty text.
-std::string setting_of(const Value& value, const std::string& node) {
-  std::istringstream words(value.is_text() ? value.text() : "");
-  for (std::string word; words >> word;) {
-    if (word.starts_with(node + "=")) return word.substr(node.size() + 1);
-  }
-  return "";
-}
-
 // Returns false if the corruption that begins at this position ended without a damaged read.
 bool has_damaged_reads(const History& history, std::size_t begin) {
-  static const Symbol kStop = Symbol::of("stop-corruption");
   for (std::size_t i = begin; i < history.size(); ++i) {
     const Op& op = history[i];
-    if (!op.is_nemesis() || op.f != kStop || op.type != OpType::info) continue;
+    if (!op.is_nemesis() || op.f != kStopCorruption || op.type != OpType::info) continue;
     const Value::List parts = op.value.items();
     return parts.size() != 2 || parts[1] != Value(0);
   }
   return true;
 }
 
-// Returns the nemesis that does the same as a strike, or an empty text.
-std::string_view kind_like(const Op& done) {
-  const std::optional<Strike> strike = Strike::of(done);
-  if (!strike) return "";
-  switch (strike->fault.effect) {
-    case Effect::kill:
-    case Effect::power: return "kill";
-    case Effect::pause: return "pause";
-    case Effect::isolate: return "partition";
-    default:
-      return is_on_file(call_of(strike->point).value_or(PointCall::send)) ? "disk" : "packet";
-  }
-}
-
-bool has_after_effects(const FaultKind& kind) {
-  static const std::set<std::string_view> kWithout{"partition", "packet",      "kill",
-                                                   "stop",      "pause",       "stall",
-                                                   "lag",       kPointNemesis, kSlowDiskNemesis};
-  return kind.is_own || !kWithout.contains(kind.name);
+// Returns what the fault sets at the node, such as "full", or an empty text.
+std::string setting_of(const FaultOp& fault, const std::string& node) {
+  const auto found = fault.settings.find(node_named(node).value_or(kClients));
+  return found == fault.settings.end() ? "" : found->second;
 }
 
 }  // namespace
@@ -68,12 +37,16 @@ bool has_after_effects(const FaultKind& kind) {
 Excuses::Excuses(const CheckedRun& run) : run_(run), faults_(fault_periods(run.history)) {
   for (const Op& op : run.history) {
     const FaultKind* const kind = op.is_nemesis() ? fault_kind_of(op.f) : nullptr;
-    if (kind != nullptr && kind->name == "membership") changes_.push_back(&op);
+    if (kind != nullptr && kind->name == kMembershipNemesis) changes_.push_back(&op);
   }
 }
 
 const Op& Excuses::done(const FaultPeriod& fault) const {
   return run_.history[fault.completion.value_or(fault.invocation)];
+}
+
+FaultOp Excuses::op_of(const FaultPeriod& fault) const {
+  return FaultOp::of(done(fault)).value_or(FaultOp{.kind = fault.kind});
 }
 
 bool Excuses::may_give_up(Time from, Time to) const {
@@ -100,7 +73,7 @@ bool Excuses::may_give_up_offline(const std::string& node, Time at) const {
     // An end is marked when the nemesis's op is over, so a strike at that instant came after it.
     if (fault.kind == nullptr || !fault.kind->disturbs_nodes || fault.from >= at) return false;
     if (done(fault).f == kSlowDisk && !names(fault, node)) return false;
-    return fault.to > (has_after_effects(*fault.kind) ? at - run_.plan.recovery_bound : started);
+    return fault.to > (fault.kind->has_after_effects ? at - run_.plan.recovery_bound : started);
   });
 }
 
@@ -127,15 +100,12 @@ bool Excuses::names(const FaultPeriod& fault, const std::string& node) const {
 bool Excuses::had_disk_fault(const std::string& node, Time at, bool counts_slowness) const {
   return std::ranges::any_of(faults_, [&](const FaultPeriod& fault) {
     if (at < fault.from || at - kSecond > fault.to) return false;
-    if (const auto strike = Strike::of(done(fault)); strike && strike->node == node) {
-      const Effect effect = strike->fault.effect;
-      const bool is_slow =
-          effect == Effect::delay && is_on_file(call_of(strike->point).value_or(PointCall::send));
-      return is_disk_error(effect) || (counts_slowness && is_slow);
-    }
+    const FaultOp op = op_of(fault);
+    if (op.strike && op.strike->node == node)
+      return is_disk_error(op.strike->fault.effect) || (counts_slowness && op.leaves == Harm::slow);
     if (done(fault).f == kSlowDisk) return counts_slowness && names(fault, node);
     if (done(fault).f != kFailDisk) return false;
-    const auto how = parse_disk_fault(setting_of(done(fault).value, node));
+    const auto how = parse_disk_fault(setting_of(op, node));
     return how && (counts_slowness || how != DiskFault::slow);
   });
 }
@@ -154,10 +124,9 @@ bool Excuses::has_read_damaged_data(const std::string& node, Time at) const {
 
 std::string_view Excuses::nemesis_that_damaged(const std::string& node, Time at) const {
   const auto found = std::ranges::find_if(faults_, [&](const FaultPeriod& fault) {
-    if (fault.from > at) return false;
-    const Op& op = done(fault);
-    if (op.f == kDamageFile || op.f == kWipeDisk) return nodes_in(op.value).contains(node);
-    return op.f == kStartCorruption && !setting_of(op.value, node).empty() &&
+    if (fault.from > at || fault.kind == nullptr) return false;
+    if (fault.kind->damages_data) return names(fault, node);
+    return done(fault).f == kStartCorruption && !setting_of(op_of(fault), node).empty() &&
            has_damaged_reads(run_.history, fault.invocation);
   });
   return found == faults_.end() ? std::string_view() : found->kind->name;
@@ -175,9 +144,9 @@ bool Excuses::was_removed(const std::string& node, Time from, Time to) const {
     const bool begins = change->type == OpType::invoke;
     if (!begins && is_cure(change->f) && change->error.empty()) removed = false;
     if (!begins && change->f == kCutAndChange) continue;
-    const Value::List words = change->value.items();
-    for (std::size_t i = 0; i + 1 < words.size(); i += 2) {
-      if (words[i + 1] != Value(node) || begins != (words[i] == Value("remove"))) continue;
+    const FaultOp op = *FaultOp::of(*change);
+    for (const auto& [what, member] : op.changes) {
+      if (node_name(member) != node || begins != (what == "remove")) continue;
       removed = begins;
       grace = change->f == kCutAndChange ? kSecond : 0;
     }
@@ -190,8 +159,8 @@ bool Excuses::may_stay_down(const std::string& node) const {
     return std::ranges::count(run_.rules.may_stay_down_after, kind) > 0;
   };
   const auto allows_it = [&](const FaultPeriod& fault) {
-    const bool is_allowed =
-        fault.kind != nullptr && (is_listed(fault.kind->name) || is_listed(kind_like(done(fault))));
+    const bool is_allowed = fault.kind != nullptr &&
+                            (is_listed(fault.kind->name) || is_listed(op_of(fault).amounts_to()));
     if (!is_allowed) return false;
     if (done(fault).f == kStartCorruption) return has_read_damaged_data(node, fault.from);
     return names(fault, node);
@@ -208,7 +177,7 @@ Time Excuses::first_lasting_harm() const {
   const auto first = std::ranges::find_if(faults_, [this](const FaultPeriod& fault) {
     const std::optional<Strike> strike = Strike::of(done(fault));
     if (strike) return is_disk_error(strike->fault.effect);
-    return fault.kind == nullptr || (fault.kind->disturbs_nodes && has_after_effects(*fault.kind));
+    return fault.kind == nullptr || (fault.kind->disturbs_nodes && fault.kind->has_after_effects);
   });
   return first == faults_.end() ? kNever : first->from;
 }

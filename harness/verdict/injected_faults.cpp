@@ -18,7 +18,7 @@ namespace faultline {
 std::string_view name_of_fault(Symbol f) {
   if (is_cure(f) || f == kStartHolds || f == kHoldThread) return "";  // Their marks are counted.
   const FaultKind* const kind = fault_kind_of(f);
-  const bool has_its_name = kind != nullptr && (kind->strike == f.name() || kind->is_own);
+  const bool has_its_name = kind != nullptr && (kind->strike.f == f || kind->is_own);
   return has_its_name ? kind->name : std::string_view(f.name());
 }
 

@@ -122,25 +122,22 @@ std::optional<Standstill> standstill_before_giving_up(const History& history) {
 
 // Returns the nodes that a partition cuts off from a majority in both directions, if it leaves the
 // links of that majority and of the clients alone.
-std::set<std::string> nodes_cut_off(const Op& done, int nodes) {
-  if (done.f.name() != "start-partition" || done.value.items().empty()) return {};
-  const std::set<std::string> links = nodes_in(done.value.items().back());
-  const auto link = [](NodeId from, NodeId to) { return node_name(from) + ">" + node_name(to); };
-  std::set<std::string> minority;
+NodeSet nodes_cut_off(const FaultOp& fault, int nodes) {
+  if (fault.function->f != kStartPartition) return {};
+  NodeSet minority;
   for (NodeId from = 0; from < nodes; ++from) {
     int unreachable = 0;
-    for (NodeId to = 0; to < nodes; ++to) unreachable += links.contains(link(from, to)) ? 1 : 0;
-    if (2 * unreachable > nodes) minority.insert(node_name(from));
+    for (NodeId to = 0; to < nodes; ++to) unreachable += fault.links.contains({from, to}) ? 1 : 0;
+    if (2 * unreachable > nodes) minority.insert(from);
   }
-  std::set<std::string> expected;
+  LinkSet expected;
   for (NodeId from = 0; from < nodes; ++from) {
     for (NodeId to = 0; to < nodes; ++to) {
-      const std::size_t ends = minority.count(node_name(from)) + minority.count(node_name(to));
-      if (ends == 1 || (ends == 2 && links.contains(link(from, to))))
-        expected.insert(link(from, to));
+      const std::size_t ends = minority.count(from) + minority.count(to);
+      if (ends == 1 || (ends == 2 && fault.links.contains({from, to}))) expected.emplace(from, to);
     }
   }
-  return links == expected ? minority : std::set<std::string>();
+  return fault.links == expected ? minority : NodeSet();
 }
 
 // If a system needs only a majority, a minority that is down counts as a fault only when it goes
@@ -150,19 +147,18 @@ std::set<std::string> nodes_cut_off(const Op& done, int nodes) {
 Faults faults_against_writes(const CheckedRun& run, const Excuses& excuses) {
   if (!run.rules.needs_only_majority) return excuses.faults();
   constexpr int kMaxReplicas = 5;  // Larger clusters seldom keep data on every node.
-  const auto is_node = [&run](const std::string& name) {
-    return node_named(name).value_or(run.plan.nodes) < run.plan.nodes;
-  };
+  const auto is_node = [&run](NodeId node) { return node < run.plan.nodes; };
   const Time all_vote_until = excuses.first_lasting_harm();
   const std::optional<Standstill> gave_up = standstill_before_giving_up(run.history);
   Faults faults;
   std::multiset<Time> returns;  // of the nodes that are down
   for (FaultPeriod fault : excuses.faults()) {
     const Op& done = run.history[fault.completion.value_or(fault.invocation)];
-    std::set<std::string> down = nodes_taken_down(done);
+    const std::optional<FaultOp> op = FaultOp::of(done);
+    NodeSet down = op && op->leaves == Harm::down ? op->nodes : NodeSet();
     Time gone = done.time;
-    if (down.empty() && gave_up && fault.from < gave_up->to && gave_up->to <= fault.to) {
-      down = nodes_cut_off(done, run.plan.nodes);
+    if (op && down.empty() && gave_up && fault.from < gave_up->to && gave_up->to <= fault.to) {
+      down = nodes_cut_off(*op, run.plan.nodes);
       gone = std::max(gone, gave_up->from);
     }
     returns.erase(returns.begin(), returns.upper_bound(fault.from));

@@ -58,7 +58,7 @@ std::uint64_t record(std::int64_t ops, const std::filesystem::path& path) {
 
   InterpreterSetup setup;
   setup.clock = &environment.clock();
-  setup.nemesis = nemesis.get();
+  setup.nemesis = std::bind_front(&Nemesis::invoke, nemesis.get());
   setup.concurrency = kConcurrency;
   setup.connect = [](Process) { return std::make_unique<AtOnce>(); };
   std::int64_t recorded = 0;

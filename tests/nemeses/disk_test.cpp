@@ -1,4 +1,5 @@
 #include "nemeses/disk.hpp"
+#include "harness/core/faults/functions.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -13,9 +14,6 @@ namespace {
 using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::IsEmpty;
-
-const Symbol kFailDisk = Symbol::of("fail-disk");
-const Symbol kRestoreDisk = Symbol::of("restore-disk");
 
 struct DiskNemesisTest : testing::Test {
   RecordingEnvironment environment{5};

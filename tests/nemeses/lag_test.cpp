@@ -1,4 +1,5 @@
 #include "nemeses/lag.hpp"
+#include "harness/core/faults/functions.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -13,9 +14,6 @@ namespace {
 using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::IsEmpty;
-
-const Symbol kLag = Symbol::of("lag");
-const Symbol kCatchUp = Symbol::of("catch-up");
 
 class Log final : public LogPower {
  public:

@@ -1,4 +1,5 @@
 #include "nemeses/maintenance.hpp"
+#include "harness/core/faults/functions.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -15,7 +16,6 @@ using testing::HasSubstr;
 using testing::IsEmpty;
 
 const Symbol kCompact = Symbol::of("compact");
-const Symbol kDefragment = Symbol::of("defragment");
 
 struct Cluster {
   std::vector<std::string> deeds;

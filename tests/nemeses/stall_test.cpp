@@ -1,4 +1,5 @@
 #include "nemeses/stall.hpp"
+#include "harness/core/faults/functions.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -17,8 +18,6 @@ using testing::HasSubstr;
 using testing::IsEmpty;
 using testing::Not;
 using Values = Value::List;
-
-const Symbol kStall = Symbol::of("stall");
 
 struct StallTest : testing::Test {
   RecordingEnvironment environment{3};

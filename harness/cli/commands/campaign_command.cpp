@@ -12,7 +12,8 @@ namespace {
 
 void add_matrix_options(MatrixOptions& matrix, Command& command) {
   command.add_value("--targets", matrix.targets, "NAMES", "targets to try, separated by commas");
-  command.add_value("--workloads", matrix.workloads, "NAMES", "workloads to try, separated by commas");
+  command.add_value("--workloads", matrix.workloads, "NAMES",
+                    "workloads to try, separated by commas");
   command.add_value(
       "--nemeses", matrix.nemeses, "MIXES",
       "combinations of faults to try, separated by semicolons: 'partition,kill;pause;none'");

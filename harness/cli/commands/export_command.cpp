@@ -45,7 +45,8 @@ void add_export_command(Command& program) {
   command.add_flag("--keep-secrets", options->keeps_secrets, "copy the secrets, too");
   command.run = [options] {
     if (options->paths.empty()) options->paths.emplace_back(kResultsRoot);
-    print_exported(export_results(options->paths, options->to, options->keeps_secrets, write_report));
+    print_exported(
+        export_results(options->paths, options->to, options->keeps_secrets, write_report));
     return 0;
   };
 }

@@ -16,6 +16,7 @@
 #include "harness/cli/result_files.hpp"
 #include "harness/core/environment.hpp"
 #include "harness/core/errors.hpp"
+#include "harness/core/faults/functions.hpp"
 #include "harness/core/tools/counted.hpp"
 #include "harness/core/tools/interruption.hpp"
 #include "harness/core/tools/standard_output.hpp"
@@ -102,7 +103,7 @@ struct Difference {
 bool lacks_only_stack(std::string_view recorded, std::string_view replayed) {
   constexpr std::size_t kPartsWithStack = 7;
   Json op = Json::parse(replayed, nullptr, false);
-  if (!op.is_array() || op.size() != 6 || op[3] != "strike" || !op[5].is_array() ||
+  if (!op.is_array() || op.size() != 6 || op[3] != kStrike.name() || !op[5].is_array() ||
       op[5].size() != kPartsWithStack)
     return false;
   op[5].erase(kPartsWithStack - 1);

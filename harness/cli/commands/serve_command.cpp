@@ -32,9 +32,8 @@ struct ServeOptions {
 std::vector<serve::FaultKind> fault_kinds() {
   std::vector<serve::FaultKind> kinds;
   for (const FaultKind& nemesis : faultline::fault_kinds()) {
-    if (nemesis.strike.empty()) continue;
-    kinds.push_back(
-        {std::string(nemesis.name), std::string(nemesis.strike), std::string(nemesis.cure)});
+    if (nemesis.strike.f.empty()) continue;
+    kinds.push_back({std::string(nemesis.name), nemesis.strike.f.name(), nemesis.cure.f.name()});
   }
   return kinds;
 }

@@ -3,12 +3,9 @@
 #include <algorithm>
 #include <map>
 #include <mutex>
-#include <sstream>
-#include <utility>
+#include <string>
 
-#include "harness/core/hold.hpp"
-#include "harness/core/nemesis_op.hpp"
-#include "harness/core/point.hpp"
+#include "harness/core/tools/utf8.hpp"
 
 namespace faultline {
 namespace {
@@ -17,228 +14,270 @@ constexpr std::string_view kOwnStrike = "inject:";
 constexpr std::string_view kOwnCure = "heal:";
 constexpr std::string_view kOwnBlow = "run:";
 
-// A handover changes no members, so nothing heals it.
-bool is_hand_over(const Op& op) {
-  return op.f.name() == "change-members" && op.value.is_list() && op.value.list().size() == 2 &&
-         op.value.list().front() == Value("lead");
+// A story tells the strikes of these by their links.
+std::vector<FaultKind> faults_of_links() {
+  return {{.name = "partition",
+           .strike = {.f = kStartPartition, .label = "links cut", .leaves = Harm::isolated},
+           .cure = {kStopPartition, "heal the partition", "healed"},
+           .disturbs_nodes = true,
+           .drops_packets = true,
+           .takes_nodes_out = true,
+           .has_after_effects = false,
+           .replaces = true},
+          {.name = "partition-clients",
+           .strike = {.f = kStartClientPartition, .label = "no clients"},
+           .cure = {kStopClientPartition, "connect the clients again", "healed"},
+           .replaces = true},
+          {.name = "packet",
+           .strike = {.f = kStartPacket, .label = "packets"},
+           .cure = {kStopPacket, "heal the fault of packets", "healed"},
+           .disturbs_nodes = true,
+           .drops_packets = true,
+           .has_after_effects = false,
+           .replaces = true}};
 }
 
-// Pairs each fault with the operation that healed it.
-class PeriodCollector {
- public:
-  explicit PeriodCollector(const History& history) : history_(history) {}
+std::vector<FaultKind> faults_of_processes() {
+  return {{.name = kKillNemesis,
+           .strike = {.f = kKillNodes,
+                      .words = "kill {}",
+                      .label = "killed",
+                      .leaves = Harm::down,
+                      .step = "kill"},
+           .cure = {kStartNodes, "start {}", "started"},
+           .blows = {{.f = kRestartNodes,
+                      .words = "kill and restart {}",
+                      .label = "restarted",
+                      .restarts = true,
+                      .step = "restart"}},
+           .disturbs_nodes = true,
+           .starts_nodes = true,
+           .takes_nodes_out = true,
+           .has_after_effects = false,
+           .heals_by_node = true},
+          {.name = "stop",
+           .strike = {.f = kShutDown,
+                      .words = "stop {}",
+                      .label = "stopped",
+                      .leaves = Harm::down,
+                      .step = "stop"},
+           .cure = {kStartUp, "start {}", "started"},
+           .disturbs_nodes = true,
+           .starts_nodes = true,
+           .takes_nodes_out = true,
+           .has_after_effects = false,
+           .heals_by_node = true},
+          {.name = kPauseNemesis,
+           .strike = {.f = kPauseNodes,
+                      .words = "pause {}",
+                      .label = "paused",
+                      .leaves = Harm::paused,
+                      .step = "pause"},
+           .cure = {kResumeNodes, "resume {}", "resumed"},
+           .disturbs_nodes = true,
+           .takes_nodes_out = true,
+           .has_after_effects = false,
+           .heals_by_node = true}};
+}
 
-  void add(const NemesisOp& op) {
-    const Op& invoked = history_[op.invocation];
-    const Op* const done = op.completion ? &history_[*op.completion] : nullptr;
-    const FaultKind* const kind = fault_kind_of(invoked.f);
-    if (is_cure(invoked.f)) {
-      if (done != nullptr) heal(kind, nodes_in(done->value), done->time);
-      return;
-    }
-    FaultPeriod period{kind, op.invocation, op.completion, invoked.time};
-    if (const auto strike = done != nullptr ? Strike::of(*done) : std::nullopt) {
-      return add_strike(period, *strike, done->time);
-    }
-    // The other changes of members drop no packets.
-    static const FaultKind kCutChange{"membership", "", "", {}, true, true, true};
-    if (invoked.f == kCutAndChange) period.kind = &kCutChange;
-    if (kind != nullptr && kind->strike == invoked.f.name() && !is_hand_over(invoked)) {
-      std::set<std::string> nodes = nodes_in(done != nullptr ? done->value : invoked.value);
-      // Another set of links, or another fault of packets, takes the place of the one before.
-      if (nodes.empty() && done != nullptr) heal(kind, {}, done->time);
-      open_[kind->name].push_back({periods_.size(), std::move(nodes)});
-    } else if (done != nullptr) {
-      const Result<Hold> hold = invoked.f == kHoldThread ? Hold::parse(invoked.value) : Error{};
-      period.to = done->time + (hold ? hold->until + hold->length : 0);
-    }
-    periods_.push_back(period);
-  }
+// Each of these may pause a node or cut it off.
+std::vector<FaultKind> faults_of_timing() {
+  return {{.name = kPointNemesis,
+           .strike = {kStrike},  // Its value says what it does; see point.hpp.
+           .cure = {kRecover, "heal {}", "healed"},
+           .disturbs_nodes = true,
+           .starts_nodes = true,
+           .has_after_effects = false,
+           .heals_by_node = true},
+          {.name = "stall",
+           .blows = {{kStall, "pause {}, and then deliver old messages to it", "stalled"}},
+           .disturbs_nodes = true,
+           .drops_packets = true,
+           .has_after_effects = false,
+           .may_miss_leader = true},
+          {.name = kLagNemesis,
+           .strike = {kLag, "hold {} back until it needs a snapshot", "lags", Harm::isolated},
+           .cure = {kCatchUp, "let {} catch up", "healed"},
+           .disturbs_nodes = true,
+           .drops_packets = true,
+           .has_after_effects = false,
+           .replaces = true}};
+}
 
-  // Short holds only slow a node down. A long one may let a lease or a time-out expire.
-  void add_if_long(const NemesisOp& mark, const Hold& hold) {
-    constexpr Duration kMinDisturbing = 200 * kMillisecond;
-    static const FaultKind kDisturbing{kHoldNemesis, "", "", {}, true};
-    if (hold.length < kMinDisturbing) return;
-    periods_.push_back(
-        {&kDisturbing, mark.invocation, mark.completion, hold.until, hold.until + hold.length});
-  }
+std::vector<FaultKind> faults_of_devices() {
+  return {{.name = "clock",
+           .strike = {.f = kSkewClock,
+                      .words = "skew the clock of {}",
+                      .label = "clock",
+                      .leaves = Harm::disturbed,
+                      .step = "clock",
+                      .has_settings = true,
+                      .unit = "; the true speed is 1000"},
+           .cure = {kRestoreClock, "restore the clock of {}", "healed"},
+           .disturbs_nodes = true},
+          {.name = "disk",
+           .strike = {.f = kFailDisk,
+                      .words = "break the disk of {}",
+                      .label = "disk fails",
+                      .leaves = Harm::disturbed,
+                      .step = "disk",
+                      .has_settings = true},
+           .cure = {kRestoreDisk, "repair the disk of {}", "healed"},
+           .disturbs_nodes = true,
+           .starts_nodes = true},
+          {.name = kSlowDiskNemesis,
+           .strike = {.f = kSlowDisk,
+                      .words = "slow down the disk of {}",
+                      .label = "slow disk",
+                      .leaves = Harm::disturbed,
+                      .step = "slow-disk",
+                      .takes_one_node = true,
+                      .has_settings = true,
+                      .unit = " ms for a sync"},
+           .cure = {kSpeedUpDisks, "speed up the disk of {} again", "healed"},
+           .disturbs_nodes = true,
+           .has_after_effects = false}};
+}
 
-  std::vector<FaultPeriod> take() { return std::move(periods_); }
+std::vector<FaultKind> faults_of_data() {
+  return {{.name = "disk-corruption",
+           .strike = {.f = kStartCorruption,
+                      .words = "make the disk of {} return wrong data",
+                      .label = "bad reads",
+                      .leaves = Harm::disturbed,
+                      .restarts = true,
+                      .step = "disk-corruption",
+                      .takes_one_node = true,
+                      .has_settings = true},
+           .cure = {kStopCorruption, "repair the disk of {}", "healed"},
+           .disturbs_nodes = true,
+           .starts_nodes = true},
+          {.name = kFileDamageNemesis,
+           .blows = {{.f = kDamageFile,
+                      .words = "restart {} with a damaged file",
+                      .label = "damaged",
+                      .restarts = true,
+                      .step = "file-damage",
+                      .takes_one_node = true,
+                      .has_settings = true}},
+           .disturbs_nodes = true,
+           .starts_nodes = true,
+           .damages_data = true},
+          {.name = kWipeNemesis,
+           .blows = {{.f = kWipeDisk,
+                      .words = "restart {} with an empty disk",
+                      .label = "wiped",
+                      .restarts = true,
+                      .step = "wipe",
+                      .takes_one_node = true}},
+           .disturbs_nodes = true,
+           .starts_nodes = true,
+           .damages_data = true}};
+}
 
- private:
-  struct Open {
-    std::size_t period;
-    std::set<std::string> nodes;  // that are still struck; empty if the fault names no nodes
+std::vector<FaultKind> faults_of_threads() {
+  return {{.name = "interrupt",
+           .strike = {kStartInterrupt, "begin to interrupt threads", "interrupts", Harm::disturbed},
+           .cure = {kStopInterrupt, "stop interrupting threads", "healed"}},
+          {.name = kHoldNemesis,
+           .strike = {kStartHolds, "begin to hold threads at random places"},
+           .cure = {kStopHolds, "stop holding threads"},
+           .blows = {{kHoldThread}}}};
+}
+
+// A story tells a change of the members by its kind, such as "remove".
+std::vector<FaultKind> faults_of_operators() {
+  return {
+      {.name = "compaction",
+       .blows = {{kCompactStore, "compact the store", "compact"}},
+       .is_request = true},
+      {.name = "defragmentation",
+       .blows = {{kDefragment, "defragment {}", "defragment"},
+                 {kBeginDefragment, "begin to defragment {}", "defragment"}},
+       .is_request = true},
+      {.name = kMembershipNemesis,
+       .strike = {kChangeMembers},
+       .cure = {kRestoreMembers, "restore all members", "member"},
+       .blows = {{kBeginChange}, {kCutAndChange}},
+       .disturbs_nodes = true,
+       .starts_nodes = true,
+       .is_request = true,
+       .may_miss_leader = true},
+      {.name = kUpgradeNemesis,
+       .blows =
+           {{.f = kUpgrade, .words = "upgrade {}", .label = "upgraded", .restarts = true},
+            {.f = kDowngrade, .words = "downgrade {}", .label = "downgraded", .restarts = true}},
+       .disturbs_nodes = true,
+       .starts_nodes = true}};
+}
+
+// Nobody knows what the commands of a target do, so they may disturb nodes and drop packets.
+FaultKind make_own_kind(const std::string& name) {
+  // The text of a symbol lives as long as the program.
+  const auto kept = [](const std::string& text) -> std::string_view {
+    return Symbol::of(text).name();
   };
-
-  // A strike does nothing while it waits for its point, and only some strikes drop packets.
-  void add_strike(FaultPeriod period, const Strike& strike, Time hit) {
-    static const FaultKind kIsolation{kPointNemesis, "strike", "recover", {}, true, true, true};
-    if (strike.fault.effect == Effect::isolate) period.kind = &kIsolation;
-    period.from = hit;
-    open_[period.kind->name].push_back({periods_.size(), {strike.node}});
-    periods_.push_back(period);
-  }
-
-  // Without `healed` nodes, everything of that kind is healed.
-  void heal(const FaultKind* kind, const std::set<std::string>& healed, Time now) {
-    std::erase_if(open_[kind->name], [&](Open& open) {
-      std::erase_if(open.nodes, [&](const std::string& node) { return healed.contains(node); });
-      if (!open.nodes.empty() && !healed.empty()) return false;
-      periods_[open.period].to = now;
-      return true;
-    });
-  }
-
-  const History& history_;
-  std::vector<FaultPeriod> periods_;
-  std::map<std::string_view, std::vector<Open>> open_;  // by kind
-};
-
-constexpr Duration kMaxBackOff = 120 * kSecond;  // TCP_RTO_MAX of Linux
-
-struct TimeSpan {
-  Time from = 0;
-  Time to = 0;
-};
-
-// A gap between two cuts ends the back-off only if TCP happens to send during it, and a connection
-// may lose its first packet at any moment of a cut. So this follows all of those moments at once.
-Time last_resending(const std::vector<TimeSpan>& cuts, Duration wait) {
-  constexpr int kMaxResendings = 15;  // Then Linux gives the connection up.
-  Time last = 0;
-  std::vector<TimeSpan> lost = cuts;
-  for (int i = 0; i < kMaxResendings && !lost.empty(); ++i) {
-    last = std::max(last, lost.back().to + wait);
-    auto first = cuts.begin();
-    for (const TimeSpan& before : std::exchange(lost, {})) {
-      const TimeSpan sent{before.from + wait, before.to + wait};
-      while (first != cuts.end() && first->to <= sent.from) ++first;
-      for (auto cut = first; cut != cuts.end() && cut->from < sent.to; ++cut)
-        lost.push_back({std::max(sent.from, cut->from), std::min(sent.to, cut->to)});
-    }
-    wait = std::min(2 * wait, kMaxBackOff);
-  }
-  return last;
+  const auto f = [&name](std::string_view prefix) {
+    return Symbol::of(std::string(prefix) + name);
+  };
+  const std::string shown = printable(name);
+  return {
+      .name = kept(name),
+      .strike = {f(kOwnStrike), kept("inject " + shown + " on {}"), kept(shown), Harm::disturbed},
+      .cure = {f(kOwnCure), kept("heal " + shown + " on {}"), "healed"},
+      .blows = {{f(kOwnBlow), kept("run " + shown + " on {}"), kept(shown)}},
+      .disturbs_nodes = true,
+      .drops_packets = true,
+      .heals_by_node = true,
+      .is_request = true,
+      .may_miss_leader = true,
+      .is_own = true};
 }
 
 }  // namespace
 
+const FaultFunction* FaultKind::function(Symbol f) const {
+  if (f.empty()) return nullptr;
+  if (f == strike.f || f == cure.f) return f == strike.f ? &strike : &cure;
+  const auto blow = std::ranges::find(blows, f, &FaultFunction::f);
+  return blow == blows.end() ? nullptr : &*blow;
+}
+
 std::span<const FaultKind> fault_kinds() {
-  using enum FaultKind::Absence;
-  static const std::vector<FaultKind> kKinds{
-      // name, strike, cure, blows, disturbs nodes, drops packets, starts nodes, own, absence
-      {"partition", "start-partition", "stop-partition", {}, true, true, false, false, silent},
-      {"partition-clients", "start-partition-clients", "stop-partition-clients", {}},
-      {"packet", "start-packet", "stop-packet", {}, true, true},
-      {"kill", "kill", "start", {"restart"}, true, false, true, false, down},
-      {"stop", "shut-down", "start-up", {}, true, false, true, false, down},
-      {"pause", "pause", "resume", {}, true, false, false, false, silent},
-      {"point", "strike", "recover", {}, true, false, true},
-      {"stall", "", "", {"stall"}, true, true},
-      {"lag", "lag", "catch-up", {}, true, true},
-      {"clock", "skew-clock", "restore-clock", {}, true},
-      {"disk", "fail-disk", "restore-disk", {}, true, false, true},
-      {"slow-disk", "slow-disk", "speed-up-disks", {}, true},
-      {"disk-corruption", "start-corruption", "stop-corruption", {}, true, false, true},
-      {"file-damage", "", "", {"file-damage"}, true, false, true},
-      {"wipe", "", "", {"wipe"}, true, false, true},
-      {"interrupt", "start-interrupt", "stop-interrupt", {}},
-      {"hold", "start-holds", "stop-holds", {"hold-thread"}},
-      {"compaction", "", "", {"compact"}},
-      {"defragmentation", "", "", {"defragment", "begin-defragment"}},
-      {"membership",
-       "change-members",
-       "restore-members",
-       {"begin-change", "cut-and-change"},
-       true,
-       false,
-       true},
-      {"upgrade", "", "", {"upgrade", "downgrade"}, true, false, true},
-  };
+  static const std::vector<FaultKind> kKinds = [] {
+    std::vector<FaultKind> all;
+    for (const auto some :
+         {faults_of_links, faults_of_processes, faults_of_timing, faults_of_devices, faults_of_data,
+          faults_of_threads, faults_of_operators})
+      std::ranges::move(some(), std::back_inserter(all));
+    return all;
+  }();
   return kKinds;
 }
 
-// Nobody knows what the commands of a target do, so they may disturb nodes and drop packets.
 const FaultKind& own_fault_kind(std::string_view name) {
   static std::mutex mutex;
-  static std::map<std::string_view, FaultKind> known;
-  // The text of a symbol lives as long as the program.
-  const auto kept = [name](std::string_view prefix) -> std::string_view {
-    return Symbol::of(std::string(prefix).append(name)).name();
-  };
-  const FaultKind kind{
-      kept(""), kept(kOwnStrike), kept(kOwnCure), {kept(kOwnBlow)}, true, true, false, true};
+  static std::map<std::string, FaultKind, std::less<>> known;
   const std::lock_guard lock(mutex);
-  return known.try_emplace(kind.name, kind).first->second;
+  auto found = known.find(name);
+  if (found == known.end()) found = known.emplace(name, make_own_kind(std::string(name))).first;
+  return found->second;
 }
 
 const FaultKind* fault_kind_of(Symbol f) {
+  for (const FaultKind& kind : fault_kinds()) {
+    if (kind.function(f) != nullptr) return &kind;
+  }
   const std::string& name = f.name();
-  if (name.empty()) return nullptr;
   for (const std::string_view prefix : {kOwnStrike, kOwnCure, kOwnBlow}) {
     if (name.starts_with(prefix)) return &own_fault_kind(name.substr(prefix.size()));
-  }
-  for (const FaultKind& kind : fault_kinds()) {
-    if (name == kind.strike || name == kind.cure || std::ranges::count(kind.blows, name) > 0) {
-      return &kind;
-    }
   }
   return nullptr;
 }
 
 bool is_cure(Symbol f) {
   const FaultKind* const kind = fault_kind_of(f);
-  return kind != nullptr && kind->cure == f.name();
-}
-
-FaultKind::Absence absence_after(Symbol f) {
-  const FaultKind* const kind = fault_kind_of(f);
-  return kind != nullptr && kind->strike == f.name() ? kind->absence : FaultKind::Absence::none;
-}
-
-std::set<std::string> nodes_taken_down(const Op& done) {
-  const std::optional<Strike> strike = Strike::of(done);
-  if (strike && (strike->fault.effect == Effect::kill || strike->fault.effect == Effect::power))
-    return {strike->node};
-  return nodes_in(absence_after(done.f) == FaultKind::Absence::down ? done.value : Value());
-}
-
-std::vector<FaultPeriod> fault_periods(const History& history) {
-  PeriodCollector periods(history);
-  for (const NemesisOp& op : nemesis_ops(history)) {
-    if (const auto hold = Hold::of(history[op.completion.value_or(op.invocation)]))
-      periods.add_if_long(op, *hold);
-    if (!is_fault_or_cure(history[op.invocation].f)) continue;
-    if (!op.completion || is_fault_or_cure(history[*op.completion])) periods.add(op);
-  }
-  return periods.take();
-}
-
-std::set<std::string> nodes_in(const Value& value) {
-  std::set<std::string> nodes;
-  std::istringstream words(value.is_text() ? value.text() : "");
-  for (std::string word; words >> word;) nodes.insert(word.substr(0, word.find('=')));
-  return nodes;
-}
-
-Time end_of_back_off(std::span<const FaultPeriod> faults, Time now, bool tcp_backs_off) {
-  std::vector<TimeSpan> cuts;  // Those that follow one another without a gap count as one.
-  Time end = 0;
-  for (const FaultPeriod& fault : faults) {
-    if (fault.kind == nullptr || !fault.kind->drops_packets || fault.to > now) continue;
-    if (cuts.empty() || fault.from > cuts.back().to) cuts.push_back({fault.from, fault.to});
-    TimeSpan& cut = cuts.back();
-    cut.to = std::max(cut.to, fault.to);
-    end = std::max(end, cut.to + std::min(cut.to - cut.from, kMaxBackOff));
-  }
-  if (!tcp_backs_off) return end;
-  // Linux first resends data after 200 ms or a little more, and a request to connect after 1 s.
-  for (const Duration first_wait : {200 * kMillisecond, 400 * kMillisecond, kSecond}) {
-    end = std::max(end, last_resending(cuts, first_wait));
-  }
-  return end;
+  return kind != nullptr && kind->cure.f == f;
 }
 
 }  // namespace faultline

@@ -1,40 +1,64 @@
-// The kinds of faults as a history has them: the functions that inject and heal each one, what it
-// can do to a correct system, and for how long it was in force. A fault excuses only what it can
-// cause, so the verdict depends on this table. Pure functions.
+// The one table of the kinds of faults. A row has the functions that inject and heal a fault, their
+// steps in scenarios, their words in a story, and what they do to a correct system. A fault excuses
+// only what it can cause, so the verdict depends on this table. Pure functions.
 #pragma once
 
-#include <cstddef>
 #include <cstdint>
-#include <optional>
-#include <set>
 #include <span>
-#include <string>
 #include <string_view>
 #include <vector>
 
-#include "harness/core/op.hpp"
+#include "harness/core/faults/functions.hpp"
 
 namespace faultline {
 
-// The op of the nemesis `membership` that also cuts links while it lasts.
-inline const Symbol kCutAndChange = Symbol::of("cut-and-change");
+// A fault leaves a node in one of these states. Up to `removed`, they take it out of the cluster.
+enum class Harm : std::uint8_t {
+  down,
+  paused,
+  isolated,
+  removed,
+  slow,       // It waits for a call on a file.
+  disturbed,  // It runs, but something such as its clock or its disk is wrong.
+  other       // Nothing shows at the node, but a cure is due.
+};
+
+// One of the functions of a nemesis.
+struct FaultFunction {
+  Symbol f;
+  std::string_view words = {};  // A story says this, with the nodes in the place of "{}".
+  std::string_view label = {};  // This stands in the story's picture.
+  Harm leaves = Harm::other;    // This counts only for a strike.
+  bool restarts = false;        // It ends the programs of its nodes, and starts them again.
+  // Scenarios have this step for it. Its value is then a list of nodes, such as "n1 n2".
+  std::string_view step = {};
+  bool takes_one_node = false;  // The step makes an operation for each of its nodes.
+  bool has_settings = false;   // Each node has one, as in "n1=full", from the step's field `fault`.
+  std::string_view unit = {};  // A story adds this to the settings.
+};
 
 struct FaultKind {
-  std::string_view name;    // of its nemesis
-  std::string_view strike;  // the function after which something stays broken,
-  std::string_view cure;    // and the one that heals it
-  // The functions of faults that are over when their operation ends.
-  std::vector<std::string_view> blows;
+  std::string_view name;                  // of its nemesis
+  FaultFunction strike = {};              // Something stays broken after this,
+  FaultFunction cure = {};                // until this heals it.
+  std::vector<FaultFunction> blows = {};  // These are over when their operation ends.
   // Nodes may lose touch with each other, or their trust in a clock or a disk. Many programs exit
   // then by design.
   bool disturbs_nodes = false;
   // It drops packets between nodes, so that TCP waits longer and longer before it sends again.
   bool drops_packets = false;
-  bool starts_nodes = false;  // its ops may start the programs of the nodes that they name
-  bool is_own = false;        // only some target has it
-  // Its strike takes the nodes that it names out of the cluster: they are silent, or they are down.
-  enum class Absence : std::uint8_t { none, silent, down };
-  Absence absence = Absence::none;
+  bool starts_nodes = false;      // Its ops may start the programs of the nodes that they name.
+  bool takes_nodes_out = false;   // After its strike, the nodes are silent or down.
+  bool has_after_effects = true;  // A node may still suffer from it when it is healed.
+  bool heals_by_node = false;    // Its cure takes nodes. Any other one ends all faults of its kind.
+  bool replaces = false;         // A strike takes the place of the one before.
+  bool damages_data = false;     // The node may notice that at any later time.
+  bool is_request = false;       // It asks the system, so it may have an effect although it fails.
+  bool may_miss_leader = false;  // It may hit another node although it asks for the leader.
+  bool is_own = false;           // Only some target has it.
+
+  // Returns null if the kind has no such function.
+  const FaultFunction* function(Symbol f) const;
 };
 
 // Returns one entry for each built-in nemesis.
@@ -45,30 +69,5 @@ const FaultKind& own_fault_kind(std::string_view name);
 // Returns the kind that has this function, or null if none has.
 const FaultKind* fault_kind_of(Symbol f);
 bool is_cure(Symbol f);
-// Returns `none` unless the function is the strike of its kind.
-FaultKind::Absence absence_after(Symbol f);
-// Returns the nodes whose programs a completed operation has ended, and left down.
-std::set<std::string> nodes_taken_down(const Op& done);
-
-// A fault that was injected, or may have been.
-struct FaultPeriod {
-  const FaultKind* kind = nullptr;  // null in a history that somebody else recorded
-  std::size_t invocation = 0;       // its position in the history
-  std::optional<std::size_t> completion;
-  Time from = 0;     // of the invocation, since it may have struck at once
-  Time to = kNever;  // of the completion that healed it
-};
-
-// Returns the faults in the order in which they began. Those that did nothing are left out.
-std::vector<FaultPeriod> fault_periods(const History& history);
-
-// Returns the nodes in a value such as "n1 n2", or "n1=2000 n2=500".
-std::set<std::string> nodes_in(const Value& value);
-
-// Returns the time until which a connection between nodes may still be silent because of the faults
-// that were healed by `now`. TCP doubles its wait after each lost packet, up to two minutes, so
-// after a cut of 13 s it may send nothing for another 13 s. Many programs do the same with their
-// own retries, so that much is allowed even if TCP does not back off.
-Time end_of_back_off(std::span<const FaultPeriod> faults, Time now, bool tcp_backs_off = true);
 
 }  // namespace faultline

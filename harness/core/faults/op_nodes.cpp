@@ -1,6 +1,9 @@
 #include "harness/core/faults/op_nodes.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
+#include <sstream>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -70,9 +73,63 @@ Value renamed_value(const Value& value, const Renaming& renaming) {
   return Value(text);
 }
 
+// Calls visit(word) for what is between blanks and commas.
+template <class Visit>
+void for_each_word(std::string_view text, const Visit& visit) {
+  while (!text.empty()) {
+    const std::size_t end = std::min(text.find_first_of(" ,"), text.size());
+    if (end > 0) visit(text.substr(0, end));
+    text.remove_prefix(std::min(end + 1, text.size()));
+  }
+}
+
+std::optional<NodeId> end_named(std::string_view name) {
+  return name == "clients" ? kClients : node_named(name);
+}
+
 }  // namespace
 
-std::set<NodeId> nodes_named(const Op& op) {
+std::string names_of(const NodeSet& nodes) {
+  std::string names;
+  for (const NodeId node : nodes) names += (names.empty() ? "" : " ") + node_name(node);
+  return names;
+}
+
+std::string names_of(const LinkSet& links) {
+  std::string names;
+  for (const auto& [from, to] : links)
+    names += fmt::format("{}{}>{}", names.empty() ? "" : " ", node_name(from), node_name(to));
+  return names;
+}
+
+NodeSet nodes_of(std::string_view names) {
+  NodeSet nodes;
+  for_each_word(names, [&nodes](std::string_view word) {
+    if (const auto node = end_named(word)) nodes.insert(*node);
+  });
+  return nodes;
+}
+
+LinkSet links_of(std::string_view names) {
+  LinkSet links;
+  for_each_word(names, [&links](std::string_view word) {
+    const std::size_t arrow = word.find('>');
+    if (arrow == std::string_view::npos) return;
+    const auto from = end_named(word.substr(0, arrow));
+    const auto to = end_named(word.substr(arrow + 1));
+    if (from && to) links.emplace(*from, *to);
+  });
+  return links;
+}
+
+std::set<std::string> nodes_in(const Value& value) {
+  std::set<std::string> nodes;
+  std::istringstream words(value.is_text() ? value.text() : "");
+  for (std::string word; words >> word;) nodes.insert(word.substr(0, word.find('=')));
+  return nodes;
+}
+
+NodeSet nodes_named(const Op& op) {
   std::set<NodeId> nodes;
   for_each_node(op.value, [&nodes](NodeId node) { nodes.insert(node); });
   return nodes;

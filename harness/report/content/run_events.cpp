@@ -3,22 +3,21 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <charconv>
 #include <map>
 #include <optional>
-#include <set>
 #include <sstream>
 
-#include "harness/core/faults/fault_kinds.hpp"
+#include "harness/core/faults/fault_op.hpp"
+#include "harness/core/faults/fault_periods.hpp"
 #include "harness/core/hold.hpp"
 #include "harness/core/nemesis_op.hpp"
 #include "harness/core/node_marks.hpp"
+#include "harness/core/node_numbering.hpp"
 #include "harness/core/point.hpp"
 #include "harness/core/scenario_op.hpp"
 #include "harness/core/tools/fault_text.hpp"
 #include "harness/core/tools/utf8.hpp"
-#include "harness/core/upgrade_op.hpp"
 #include "harness/run/own_ops/cluster_waits.hpp"
 
 namespace faultline {
@@ -67,7 +66,7 @@ RunPage::Fault band_of(const History& history, const FaultPeriod& period) {
   RunPage::Fault fault{period.from, period.to, f, f, text_of(last.value)};
   if (invoked.f == kHoldThread) fault.what = nemesis_text(last);
   fault.told = told_by_links(last).value_or("");
-  if (period.kind != nullptr && period.kind->strike == f) fault.name = period.kind->name;
+  if (period.kind != nullptr && period.kind->strike.f == invoked.f) fault.name = period.kind->name;
   std::string outcome = " (unknown: no completion)";
   if (period.completion) {
     fault.struck = last.time;
@@ -93,24 +92,11 @@ void add_lost_writes(const LostWritesMark& lost, Symbol cause, Time at,
   }
 }
 
-// Returns a strike that stops its node as the plain kill or pause that it amounts to, and the
-// recovery from it as a resumption. Returns any other op as it is.
-Op as_plain_fault(Op op) {
-  if (op.f == kRecover) op.f = Symbol::of("resume");
-  const std::optional<Strike> strike = Strike::of(op);
-  if (!strike) return op;
-  const Effect effect = strike->fault.effect;
-  if (effect == Effect::kill || effect == Effect::power) op.f = Symbol::of("kill");
-  if (effect == Effect::pause) op.f = Symbol::of("pause");
-  op.value = strike->node;
-  return op;
-}
-
 // The controller looks for the leader only now and then. A wait or a hand-over often knows it
 // sooner, so this returns such a completion as a mark, and any other op as it is.
 Op as_leader_mark(Op op) {
   if (op.f == kHandOver && op.error.empty() && op.value.is_text()) op.f = f::kLeader;
-  const auto wait = op.f == kAwait ? scenario::ClusterWait::of(op.value) : std::nullopt;
+  const auto wait = op.f == kAwait ? ClusterWait::of(op.value) : std::nullopt;
   if (wait && wait->leader()) {
     op.f = f::kLeader;
     op.value = wait->found;
@@ -205,21 +191,12 @@ std::vector<RunPage::Mark> marks_of(const History& history) {
 // Nobody tells that there is no leader; but a node that was ended leads no more, nor does one that
 // stands still. If nobody else led meanwhile, it leads again when it goes on.
 std::vector<RunPage::Leader> leaders_seen(const History& history) {
-  static const std::array kEnds{f::kDied,
-                                Symbol::of("kill"),
-                                Symbol::of("shut-down"),
-                                Symbol::of("restart"),
-                                Symbol::of("pause"),
-                                kUpgrade,
-                                kDowngrade};
-  static const Symbol kPause = Symbol::of("pause");
-  static const Symbol kResume = Symbol::of("resume");
   std::vector<RunPage::Leader> leaders;
   bool paused = false;  // the last of them
   Time asked = kNever;  // A wait or a hand-over has last found the leader then.
   for (const NemesisOp& of : nemesis_ops(history)) {
     if (!of.completion) continue;
-    const Op op = as_leader_mark(as_plain_fault(history[*of.completion]));
+    const Op op = as_leader_mark(history[*of.completion]);
     if (op.f == f::kLeader) {
       const bool is_marked = history[*of.completion].f == f::kLeader;
       if (!is_marked) asked = op.time;
@@ -227,21 +204,25 @@ std::vector<RunPage::Leader> leaders_seen(const History& history) {
       if (may_repeat && confirms(LeaderMark::of(op.value), leaders.back())) continue;
       if (is_marked && op.time == asked) continue;  // This older mark had to wait for that op.
     }
-    const Value::List named = op.value.items();
-    const auto nodes = named.empty() ? std::set<std::string>() : nodes_in(named.front());
-    const bool is_its = !leaders.empty() && nodes.contains(leaders.back().node);
-    // A replacement that was refused still names its node.
-    const bool was_refused = (op.f == kUpgrade || op.f == kDowngrade) && !op.error.empty();
-    const bool ends = is_its && !was_refused && std::ranges::find(kEnds, op.f) != kEnds.end();
+    const std::optional<FaultOp> fault = FaultOp::of(op);
+    const std::optional<DeathMark> death = DeathMark::of(op);
+    const NodeSet nodes = fault ? fault->nodes : nodes_of(death ? death->node : "");
+    const bool is_its =
+        !leaders.empty() && nodes.contains(node_named(leaders.back().node).value_or(kClients));
+    // A restart that was refused may still name its node.
+    const bool was_refused = fault && fault->function->restarts && fault->has_error;
+    const bool pauses = fault && fault->leaves == Harm::paused;
+    const bool ends = is_its && !was_refused && (death || pauses || fault->ends_programs());
+    const bool resumes = is_its && (op.f == kResumeNodes || op.f == kRecover);
     if (!leaders.empty() && (op.f == f::kLeader || ends)) {
       leaders.back().until = std::min(leaders.back().until, op.time);
     }
-    if (paused && is_its && op.f == kResume) {
+    if (paused && resumes) {
       const RunPage::Leader again = leaders.back();
       leaders.push_back({op.time, kNever, again.node, again.term});
     }
-    if (ends || op.f == f::kLeader || (is_its && op.f == kResume)) {
-      paused = ends && op.f == kPause && (paused || leaders.back().until == op.time);
+    if (ends || op.f == f::kLeader || resumes) {
+      paused = ends && pauses && (paused || leaders.back().until == op.time);
     }
     if (op.f != f::kLeader) continue;
     const LeaderMark leader = LeaderMark::of(op.value);
@@ -257,15 +238,13 @@ std::vector<RunPage::Leader> leaders_of(const History& history) {
 }
 
 std::vector<RunPage::Clock> clocks_of(const History& history) {
-  static const Symbol kSkew = Symbol::of("skew-clock");
-  static const Symbol kRestore = Symbol::of("restore-clock");
   std::map<std::string, Going> clocks;
   for (const Op& op : history) {
     if (!is_fault_or_cure(op)) continue;
-    if (op.f == kRestore) {
+    if (op.f == kRestoreClock) {
       for (auto& [node, clock] : clocks) clock.change(op.time, 1000);
     }
-    if ((op.f != kSkew && op.f != kRestore) || !op.value.is_text()) continue;
+    if ((op.f != kSkewClock && op.f != kRestoreClock) || !op.value.is_text()) continue;
     std::istringstream words(op.value.text());
     for (std::string word; words >> word;) {
       const auto equals = std::min(word.find('='), word.size() - 1);

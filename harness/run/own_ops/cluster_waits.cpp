@@ -1,13 +1,15 @@
 #include "harness/run/own_ops/cluster_waits.hpp"
 
 #include <algorithm>
+#include <functional>
+#include <memory>
 
 #include "harness/core/nemesis_op.hpp"
 #include "harness/core/node_numbering.hpp"
 #include "harness/core/scenario_op.hpp"
-#include "harness/scenario/language.hpp"
+#include "harness/run/own_ops/polling.hpp"
 
-namespace faultline::scenario {
+namespace faultline {
 namespace {
 
 bool lags_behind(const Contents& held, const Contents& other) {
@@ -15,46 +17,40 @@ bool lags_behind(const Contents& held, const Contents& other) {
   return held.position && other.position ? held.position < other.position : held.data != other.data;
 }
 
-class ScenarioOps final : public Nemesis {
- public:
-  ScenarioOps(std::unique_ptr<Nemesis> nemesis, Environment& environment, Target& target)
-      : nemesis_(std::move(nemesis)), environment_(environment), target_(target) {}
+// Takes a text with names, or a list of such texts.
+NodeSet nodes_listed(const Value& value) {
+  NodeSet nodes;
+  for (const Value& item : value.items()) nodes.merge(nodes_of(item.is_text() ? item.text() : ""));
+  return nodes;
+}
 
-  std::vector<Symbol> functions() const override {
-    std::vector<Symbol> all = nemesis_->functions();
-    all.insert(all.end(),
-               {kAwait, kMissedStep, kExpectOutcome, kExpectElections, kExcuseExpectations});
-    return all;
-  }
-  std::optional<Op> propose(Rng& rng) const override { return nemesis_->propose(rng); }
-  std::vector<Op> healing() const override { return nemesis_->healing(); }
-  std::string objection(const Op& op) const override {
-    if (!is_of_scenario(op.f)) return nemesis_->objection(op);
-    if (op.f != kAwait || ClusterWait::of(op.value)) return "";
-    return "expected a wait as a scenario records it";
-  }
-  Task<Op> invoke(Op op) override {
-    return is_of_scenario(op.f) ? carry_out(std::move(op)) : nemesis_->invoke(std::move(op));
+// This is for the operations that only put something into the history.
+Task<Op> record_only(Op op) {
+  co_return completion(op, OpType::info);
+}
+
+class ClusterWaits {
+ public:
+  ClusterWaits(Environment& environment, Target& target)
+      : environment_(environment), target_(target) {}
+
+  Task<Op> carry_out(Op op) {
+    ClusterWait wait = ClusterWait::of(op.value).value();
+    Clock& clock = environment_.clock();
+    const PollTimes times{clock.now() + wait.patience, rest_for(wait.interval), wait.patience == 0};
+    const std::function<Task<bool>()> look = [&] { return look_at_cluster(wait); };
+    co_await poll_until(clock, times, look);
+    op.value = wait.value();
+    co_return completion(op, OpType::info);
   }
 
  private:
-  Task<Op> carry_out(Op op) {
-    Op done = completion(op, OpType::info);
-    std::optional<ClusterWait> wait = ClusterWait::of(op.value);
-    if (op.f != kAwait || !wait) co_return done;
-    Clock& clock = environment_.clock();
-    const Time deadline = clock.now() + wait->patience;
-    for (;;) {
-      Task<Value> look = wait->what == "leader"  ? look_for_leader(*wait)
-                         : wait->what == "ready" ? look_at_readiness(*wait)
-                                                 : look_at_contents(*wait);
-      wait->found = co_await std::move(look);
-      if (!wait->found.is_nothing() || wait->patience == 0) break;
-      co_await sleep_until(clock, clock.now() + wait->interval);
-      if (clock.now() >= deadline) break;
-    }
-    done.value = wait->value();
-    co_return done;
+  Task<bool> look_at_cluster(ClusterWait& wait) {
+    Task<Value> look = wait.what == "leader"  ? look_for_leader(wait)
+                       : wait.what == "ready" ? look_at_readiness(wait)
+                                              : look_at_contents(wait);
+    wait.found = co_await std::move(look);
+    co_return !wait.found.is_nothing();
   }
 
   Task<Value> look_for_leader(const ClusterWait& wait) {
@@ -80,7 +76,7 @@ class ScenarioOps final : public Nemesis {
   Task<Value> look_at_contents(const ClusterWait& wait) {
     if (!contents_) contents_ = target_.contents(environment_);
     if (!contents_) co_return Value();
-    const NodeSet others = nodes_of(plain_text(wait.other));
+    const NodeSet others = nodes_listed(wait.other);
     const std::optional<std::vector<Contents>> goal = co_await held_by(others);
     const std::optional<std::vector<Contents>> held = co_await held_by(wait.nodes);
     if (!goal || !held) co_return Value();
@@ -101,7 +97,6 @@ class ScenarioOps final : public Nemesis {
     co_return all;
   }
 
-  const std::unique_ptr<Nemesis> nemesis_;
   Environment& environment_;
   Target& target_;
   std::unique_ptr<ReadinessPower> readiness_;
@@ -119,18 +114,18 @@ Value ClusterWait::value() const {
 std::optional<ClusterWait> ClusterWait::of(const Value& value) {
   Value::List parts = value.items();
   parts.resize(6);
-  const std::string what = plain_text(parts[0]);
-  const std::optional<Range> patience = count_in(parts[2]);
-  const std::optional<Range> interval = count_in(parts[3]);
-  if (!is_among(what, "leader ready caught-up") || !patience || !interval || interval->min == 0 ||
-      is_among("clients", plain_text(value)))
-    return std::nullopt;
-  return ClusterWait{what,
-                     nodes_of(plain_text(parts[1])),
-                     patience->min * kMillisecond,
-                     interval->min * kMillisecond,
-                     parts[4],
-                     parts[5]};
+  constexpr std::int64_t kMaxMilliseconds = 100'000;
+  const auto is_time = [](const Value& ms, std::int64_t min) {
+    return ms.is_integer() && ms.integer() >= min && ms.integer() <= kMaxMilliseconds;
+  };
+  const std::string what = parts[0].is_text() ? parts[0].text() : "";
+  const bool is_known = what == "leader" || what == "ready" || what == "caught-up";
+  if (!is_known || !is_time(parts[2], 0) || !is_time(parts[3], 1)) return std::nullopt;
+  const NodeSet nodes = nodes_listed(parts[1]);
+  if (nodes.contains(kClients) || nodes_listed(parts[4]).contains(kClients)) return std::nullopt;
+  return ClusterWait{
+      what,     nodes,   parts[2].integer() * kMillisecond, parts[3].integer() * kMillisecond,
+      parts[4], parts[5]};
 }
 
 std::optional<Leader> ClusterWait::leader() const {
@@ -139,9 +134,14 @@ std::optional<Leader> ClusterWait::leader() const {
   return node ? std::optional(Leader(*node, mark.term)) : std::nullopt;
 }
 
-std::unique_ptr<Nemesis> with_scenario_ops(std::unique_ptr<Nemesis> nemesis,
-                                           Environment& environment, Target& target) {
-  return std::make_unique<ScenarioOps>(std::move(nemesis), environment, target);
+void add_scenario_ops(OwnOps& ops, Environment& environment, Target& target) {
+  const auto waits = std::make_shared<ClusterWaits>(environment, target);
+  const auto objection = [](const Op& op) {
+    return ClusterWait::of(op.value) ? "" : "expected a wait as a scenario records it";
+  };
+  ops.rows.push_back({kAwait, std::bind_front(&ClusterWaits::carry_out, waits), objection});
+  for (const Symbol f : {kMissedStep, kExpectOutcome, kExpectElections, kExcuseExpectations})
+    ops.rows.push_back({f, record_only});
 }
 
-}  // namespace faultline::scenario
+}  // namespace faultline

@@ -2,14 +2,14 @@
 // through this operation, which a schedule repeats. On the run's event loop.
 #pragma once
 
-#include <memory>
 #include <optional>
 #include <string>
 
-#include "harness/core/nemesis.hpp"
-#include "harness/scenario/player/cast.hpp"
+#include "harness/core/faults/op_nodes.hpp"
+#include "harness/core/target.hpp"
+#include "harness/run/own_ops/own_ops.hpp"
 
-namespace faultline::scenario {
+namespace faultline {
 
 // A longer wait takes several operations, so that a run can end or be interrupted in between.
 inline constexpr Duration kMaxClusterWait = kSecond;
@@ -32,9 +32,8 @@ struct ClusterWait {
   std::optional<Leader> leader() const;  // Returns the one that was found.
 };
 
-// Returns `nemesis` with the operations of harness/core/scenario_op.hpp, which it never proposes.
-// The environment and the target must outlive it.
-std::unique_ptr<Nemesis> with_scenario_ops(std::unique_ptr<Nemesis> nemesis,
-                                           Environment& environment, Target& target);
+// Adds the operations of harness/core/scenario_op.hpp. The environment and the target must outlive
+// the table.
+void add_scenario_ops(OwnOps& ops, Environment& environment, Target& target);
 
-}  // namespace faultline::scenario
+}  // namespace faultline

@@ -3,7 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <functional>
 #include <map>
+#include <memory>
 #include <numeric>
 #include <optional>
 #include <tuple>
@@ -12,6 +14,7 @@
 #include "harness/core/quiet_comparison.hpp"
 #include "harness/core/tools/all_of.hpp"
 #include "harness/core/tools/stable_hash.hpp"
+#include "harness/run/own_ops/polling.hpp"
 
 namespace faultline {
 namespace {
@@ -46,31 +49,16 @@ bool is_unchanged(const Marks& now, const Marks& before) {
   });
 }
 
-class Comparisons final : public Nemesis {
+class Comparisons {
  public:
-  Comparisons(std::unique_ptr<Nemesis> nemesis, std::unique_ptr<ContentsPower> contents,
-              Environment& environment, Target& target, Duration bound)
-      : nemesis_(std::move(nemesis)),
-        contents_(std::move(contents)),
+  Comparisons(std::unique_ptr<ContentsPower> contents, Environment& environment, Target& target,
+              Duration bound)
+      : contents_(std::move(contents)),
         members_(target.membership(environment)),
         environment_(environment),
         bound_(bound) {}
 
-  std::vector<Symbol> functions() const override {
-    std::vector<Symbol> all = nemesis_->functions();
-    all.push_back(kCompare);
-    return all;
-  }
-
-  std::string objection(const Op& op) const override { return nemesis_->objection(op); }
-  std::optional<Op> propose(Rng& rng) const override { return nemesis_->propose(rng); }
-  std::vector<Op> healing() const override { return nemesis_->healing(); }
-
-  Task<Op> invoke(Op op) override {
-    if (op.f != kCompare) {
-      Op done = co_await nemesis_->invoke(std::move(op));
-      co_return done;
-    }
+  Task<Op> carry_out(Op op) {
     Op done = completion(op, OpType::info);
     if (op.value == Value(kNow)) {
       const std::vector<NodeId> nodes = all_nodes();
@@ -105,47 +93,66 @@ class Comparisons final : public Nemesis {
     return nodes;
   }
 
+  // The state of a comparison that takes several looks.
+  struct Watching {
+    Time begin = 0;
+    Time changed = begin;  // The nodes' data have last changed then.
+    Look look = {};        // the latest
+    bool is_stuck = false;
+  };
+
+  // Returns whether the nodes contradict each other.
+  Task<bool> look_again(Watching& watching) {
+    Look look = co_await look_once();
+    if (!is_unchanged(look.latest, watching.look.latest))
+      watching.changed = environment_.clock().now();
+    watching.look = std::move(look);
+    co_return !watching.look.contradiction.empty();
+  }
+
+  Task<bool> look_for_agreement(Watching& watching) {
+    const bool contradict = co_await look_again(watching);
+    co_return contradict || (watching.look.missing.empty() && hold_the_same(watching.look.latest));
+  }
+
   // `why` it says nothing that they do not hold the same; empty: it does.
   Task<Marks> compare(std::string& why) {
     Clock& clock = environment_.clock();
-    const Time begin = clock.now();
-    Time changed = begin;
-    Marks before;
-    for (;;) {
-      Look look = co_await look_once();
-      if (!look.contradiction.empty()) co_return std::move(look.contradiction);
-      if (look.missing.empty() && hold_the_same(look.latest)) co_return std::move(look.latest);
-      if (!is_unchanged(look.latest, before)) changed = clock.now();
-      if (clock.now() - begin >= bound_) {
-        // Whoever is still catching up may hold the same in the end.
-        if (clock.now() - changed < bound_ / 2) why = "what nodes hold is still changing";
-        if (!look.missing.empty()) why = look.missing;
-        co_return std::move(look.latest);
-      }
-      before = std::move(look.latest);
-      co_await sleep_until(clock, clock.now() + kCompareInterval);
-    }
+    Watching watching{clock.now()};
+    const PollTimes times{watching.begin + bound_, rest_for(kCompareInterval)};
+    const std::function<Task<bool>()> look = [&] { return look_for_agreement(watching); };
+    const bool is_decided = co_await poll_until(clock, times, look);
+    Look& last = watching.look;
+    // Whoever is still catching up may hold the same in the end.
+    if (!is_decided && clock.now() - watching.changed < bound_ / 2)
+      why = "what nodes hold is still changing";
+    if (!is_decided && !last.missing.empty()) why = last.missing;
+    co_return std::move(last.contradiction.empty() ? last.latest : last.contradiction);
+  }
+
+  Task<bool> look_for_catch_up(Watching& watching) {
+    if (watching.changed - watching.begin >= bound_) co_return true;
+    const bool contradict = co_await look_again(watching);
+    const Look& look = watching.look;
+    const bool lacks_positions =
+        std::ranges::any_of(look.latest, [](const auto& mark) { return !mark.position; });
+    if (contradict || !look.missing.empty() || lacks_positions || hold_the_same(look.latest))
+      co_return true;
+    watching.is_stuck = environment_.clock().now() - watching.changed >= 2 * bound_;
+    co_return watching.is_stuck;
   }
 
   // Returns what the nodes hold if they contradict each other, or if they are at different
   // positions and nothing has changed for twice the bound.
   Task<Marks> await_catch_up() {
     Clock& clock = environment_.clock();
-    const Time begin = clock.now();
-    Time changed = begin;
-    Marks before;
-    while (changed - begin < bound_) {
-      Look look = co_await look_once();
-      if (!look.contradiction.empty()) co_return std::move(look.contradiction);
-      const bool lacks_positions =
-          std::ranges::any_of(look.latest, [](const auto& mark) { return !mark.position; });
-      if (!look.missing.empty() || lacks_positions || hold_the_same(look.latest)) break;
-      if (!is_unchanged(look.latest, before)) changed = clock.now();
-      if (clock.now() - changed >= 2 * bound_) co_return std::move(look.latest);
-      before = std::move(look.latest);
-      co_await sleep_until(clock, clock.now() + kCompareInterval + (clock.now() - begin) / 4);
-    }
-    co_return Marks();
+    Watching watching{clock.now()};
+    const PollTimes times{.rest = [&](Duration /*took*/) {
+      return kCompareInterval + (clock.now() - watching.begin) / 4;
+    }};
+    const std::function<Task<bool>()> look = [&] { return look_for_catch_up(watching); };
+    co_await poll_until(clock, times, look);
+    co_return std::move(watching.is_stuck ? watching.look.latest : watching.look.contradiction);
   }
 
   Task<Look> look_once() {
@@ -200,7 +207,6 @@ class Comparisons final : public Nemesis {
     if (other.data != mark.data && look.contradiction.empty()) look.contradiction = {other, mark};
   }
 
-  const std::unique_ptr<Nemesis> nemesis_;
   const std::unique_ptr<ContentsPower> contents_;
   const std::unique_ptr<MembershipPower> members_;  // null: they are fixed
   Environment& environment_;
@@ -246,13 +252,12 @@ void shorten(std::vector<ContentsMark>& marks) {
   }
 }
 
-std::unique_ptr<Nemesis> with_comparisons(std::unique_ptr<Nemesis> nemesis,
-                                          Environment& environment, Target& target,
-                                          Duration bound) {
+void add_comparison(OwnOps& ops, Environment& environment, Target& target, Duration bound) {
   auto contents = target.contents(environment);
-  if (contents == nullptr) return nemesis;
-  return std::make_unique<Comparisons>(std::move(nemesis), std::move(contents), environment, target,
-                                       bound);
+  if (contents == nullptr) return;
+  const auto comparisons =
+      std::make_shared<Comparisons>(std::move(contents), environment, target, bound);
+  ops.rows.push_back({kCompare, std::bind_front(&Comparisons::carry_out, comparisons)});
 }
 
 }  // namespace faultline

@@ -2,14 +2,14 @@
 
 #include <algorithm>
 #include <array>
-#include <cassert>
+#include <functional>
 #include <map>
-#include <stdexcept>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "harness/core/tools/log_event.hpp"
+#include "harness/run/own_ops/polling.hpp"
 
 namespace faultline {
 namespace {
@@ -53,59 +53,70 @@ struct Event {
   }
 };
 
-class EventWaits final : public Nemesis {
+class EventWaits {
  public:
-  EventWaits(std::unique_ptr<Nemesis> nemesis, Environment& environment, Target& target,
-             const WaitLimits& limits, std::shared_ptr<std::optional<NodeId>> place)
-      : nemesis_(std::move(nemesis)),
-        environment_(environment),
-        target_(target),
-        limits_(limits),
-        place_(std::move(place)) {}
+  EventWaits(Environment& environment, Target& target, const WaitLimits& limits,
+             std::shared_ptr<std::optional<NodeId>> place)
+      : environment_(environment), target_(target), limits_(limits), place_(std::move(place)) {}
 
-  std::vector<Symbol> functions() const override {
-    std::vector<Symbol> all = nemesis_->functions();
-    all.push_back(kAwaitElection);
-    if (environment_.hears_logs()) all.push_back(kAwaitEvent);  // else it would never come
-    return all;
+  std::string objection_to_election(const Op& op) const {
+    const bool is_known = op.value.is_integer() && is_patient(op.value.integer());
+    return is_known ? "" : "expected how long to go on after the election, in nanoseconds";
   }
 
-  std::optional<Op> propose(Rng& rng) const override { return nemesis_->propose(rng); }
-  std::vector<Op> healing() const override { return nemesis_->healing(); }
-
-  std::string objection(const Op& op) const override {
-    if (op.f == kAwaitElection) {
-      const bool is_known = op.value.is_integer() && is_patient(op.value.integer());
-      return is_known ? "" : "expected how long to go on after the election, in nanoseconds";
-    }
-    if (op.f == kAwaitEvent) {
-      const std::optional<Awaited> awaited = Awaited::of(op.value);
-      const bool is_known = awaited && is_patient(awaited->then);
-      return is_known ? ""
-                      : "expected an event, or how rare it is, and how long to go on after it, in "
-                        "nanoseconds";
-    }
-    return nemesis_->objection(op);
+  std::string objection_to_event(const Op& op) const {
+    const std::optional<Awaited> awaited = Awaited::of(op.value);
+    if (awaited && is_patient(awaited->then)) return "";
+    return "expected an event, or how rare it is, and how long to go on after it, in nanoseconds";
   }
 
-  Task<Op> invoke(Op op) override {
-    if (const std::string why = objection(op); !why.empty()) throw std::runtime_error(why);
-    if (op.f == kAwaitElection) {
-      Op done = co_await wait_for_election(op);
-      co_return done;
-    }
-    if (op.f == kAwaitEvent) {
-      Op done = co_await wait_for_event(op);
-      co_return done;
-    }
-    const bool was_well = nemesis_->healing().empty();
-    Op done = co_await nemesis_->invoke(std::move(op));
+  void see_fault(const Op& done, bool is_all_well) {
+    *place_ = limits_.is_slow && is_all_well ? node_of(done) : std::nullopt;
+  }
+
+  Task<Op> wait_for_election(Op op) {
     place_->reset();
-    if (limits_.is_slow && was_well && nemesis_->healing().empty()) *place_ = node_of(done);
-    co_return done;
+    Election election;
+    const std::function<Task<bool>()> look = [&] { return look_for_leader(election); };
+    const PollTimes times{environment_.clock().now() + limits_.election, rest_after};
+    co_await poll_until(environment_.clock(), times, look);
+    if (!election.is_won)
+      co_return completion(op, OpType::info, Symbol::of("nobody else came to lead"));
+    co_await sleep(op.value.integer());
+    co_return completion(op, OpType::info);
+  }
+
+  Task<Op> wait_for_event(Op op) {
+    place_->reset();
+    Listening listening{Awaited::of(op.value).value()};
+    const std::function<Task<bool>()> look = [&] { return look_for_event(listening); };
+    const PollTimes times{environment_.clock().now() + limits_.event, rest_after};
+    co_await poll_until(environment_.clock(), times, look);
+    if (!listening.heard) co_return completion(op, OpType::info, Symbol::of("it did not happen"));
+    const Event& event = *listening.heard;
+    *place_ = event.node;
+    op.value = Value::List{event.name, listening.awaited.then, node_name(event.node)};
+    co_await sleep(listening.awaited.then);
+    co_return completion(op, OpType::info);
   }
 
  private:
+  // The first look of each wait only finds out how things were before.
+  struct Election {
+    bool has_looked = false;
+    std::optional<Leader> before = {};
+    bool is_won = false;
+  };
+  struct Listening {
+    Awaited awaited;
+    bool has_looked = false;
+    std::optional<Event> heard = {};
+  };
+
+  static Duration rest_after(Duration took) {
+    return std::max(kPollInterval, kRestPerQuestion * took);
+  }
+
   // Nothing: it was about none, or more than one.
   std::optional<NodeId> node_of(const Op& done) const {
     for (NodeId node = 0; node < environment_.size(); ++node) {
@@ -114,76 +125,31 @@ class EventWaits final : public Nemesis {
     return std::nullopt;
   }
 
-  Task<Op> wait_for_election(const Op& op) {
-    place_->reset();
-    Op done = completion(op, OpType::info);
-    const bool elected = co_await election();
-    if (elected) {
-      co_await sleep(op.value.integer());
-    } else {
-      done.error = Symbol::of("nobody else came to lead");
-    }
-    co_return done;
-  }
-
-  Task<Op> wait_for_event(const Op& op) {
-    const std::optional<Awaited> awaited = Awaited::of(op.value);
-    assert(awaited && "invoke() has asked for objections");
-    place_->reset();
-    Op done = completion(op, OpType::info);
-    const std::optional<Event> seen = co_await event(*awaited);
-    if (!seen) {
-      done.error = Symbol::of("it did not happen");
-      co_return done;
-    }
-    *place_ = seen->node;
-    done.value = Value::List{seen->name, awaited->then, node_name(seen->node)};
-    co_await sleep(awaited->then);
-    co_return done;
-  }
-
   bool is_patient(Duration then) const { return then >= 0 && then <= limits_.election; }
 
   Task<> sleep(Duration duration) {
     Clock& clock = environment_.clock();
     co_await sleep_until(clock, clock.now() + duration);
   }
-  Task<> rest_since(Time asked) {
-    co_await sleep(
-        std::max(kPollInterval, kRestPerQuestion * (environment_.clock().now() - asked)));
+
+  Task<bool> look_for_leader(Election& election) {
+    const std::optional<Leader> leader = co_await target_.leader(environment_);
+    if (!std::exchange(election.has_looked, true)) {
+      election.before = leader;
+      had_leader_ = had_leader_ || leader;
+      co_return !had_leader_;  // Perhaps nobody ever leads.
+    }
+    election.is_won = leader && (!election.before || leader->node != election.before->node);
+    co_return election.is_won;
   }
 
-  // False: not within the time that there is.
-  Task<bool> election() {
-    const Clock& clock = environment_.clock();
-    Time asked = clock.now();
-    const Time deadline = asked + limits_.election;
-    const std::optional<Leader> before = co_await target_.leader(environment_);
-    had_leader_ = had_leader_ || before;
-    if (!had_leader_) co_return false;  // perhaps nobody ever leads
-    while (clock.now() < deadline) {
-      co_await rest_since(asked);
-      asked = clock.now();
-      const std::optional<Leader> now = co_await target_.leader(environment_);
-      if (now && (!before || now->node != before->node)) co_return true;
-    }
-    co_return false;
-  }
-
-  // The first such event from now on. Nothing: none within the time that there is.
-  Task<std::optional<Event>> event(const Awaited& awaited) {
-    const Clock& clock = environment_.clock();
-    Time asked = clock.now();
-    const Time deadline = asked + limits_.event;
-    (void)take_events();
-    while (clock.now() < deadline) {
-      co_await rest_since(asked);
-      asked = clock.now();
-      for (Event& one : take_events()) {
-        if (one.is(awaited)) co_return std::move(one);
-      }
-    }
-    co_return std::nullopt;
+  Task<bool> look_for_event(Listening& listening) {
+    const std::vector<Event> events = take_events();
+    if (!std::exchange(listening.has_looked, true)) co_return false;
+    const auto first =
+        std::ranges::find_if(events, [&](const Event& one) { return one.is(listening.awaited); });
+    if (first != events.end()) listening.heard = *first;
+    co_return first != events.end();
   }
 
   std::vector<Event> take_events() {
@@ -197,7 +163,6 @@ class EventWaits final : public Nemesis {
     return events;
   }
 
-  std::unique_ptr<Nemesis> nemesis_;
   Environment& environment_;
   Target& target_;
   const WaitLimits limits_;
@@ -228,18 +193,15 @@ Op draw_next_event_wait(Rng& rng) {
   return invocation(kAwaitEvent, Value::List{1, draw_then(rng)});
 }
 
-std::unique_ptr<Nemesis> with_event_waits(std::unique_ptr<Nemesis> nemesis,
-                                          Environment& environment, Target& target,
-                                          const WaitLimits& limits,
-                                          std::shared_ptr<std::optional<NodeId>> place) {
-  if (nemesis->functions().empty()) return nemesis;
-  return std::make_unique<EventWaits>(std::move(nemesis), environment, target, limits,
-                                      std::move(place));
-}
-
-bool waits_for_events(const Nemesis& nemesis) {
-  const std::vector<Symbol> functions = nemesis.functions();
-  return std::ranges::find(functions, kAwaitElection) != functions.end();
+void add_event_waits(OwnOps& ops, Environment& environment, Target& target,
+                     const WaitLimits& limits, std::shared_ptr<std::optional<NodeId>> place) {
+  const auto waits = std::make_shared<EventWaits>(environment, target, limits, std::move(place));
+  ops.after_fault = std::bind_front(&EventWaits::see_fault, waits);
+  ops.rows.push_back({kAwaitElection, std::bind_front(&EventWaits::wait_for_election, waits),
+                      std::bind_front(&EventWaits::objection_to_election, waits)});
+  if (!environment.hears_logs()) return;
+  ops.rows.push_back({kAwaitEvent, std::bind_front(&EventWaits::wait_for_event, waits),
+                      std::bind_front(&EventWaits::objection_to_event, waits)});
 }
 
 }  // namespace faultline

@@ -1,4 +1,4 @@
-// Waiting for an event: an op of the nemesis that breaks nothing and ends when something has
+// Waiting for an event: an op of the controller that ends when something has
 // happened to a node, so that the fault after it strikes while not everybody has coped with it.
 // Left to chance, few faults would: it is over in milliseconds. An event is that another node leads
 // (kAwaitElection), or a line of a node's log (kAwaitEvent), as log_event() names it. Nobody has to
@@ -9,9 +9,9 @@
 #include <optional>
 
 #include "harness/core/environment.hpp"
-#include "harness/core/nemesis.hpp"
 #include "harness/core/nemesis_op.hpp"
 #include "harness/core/target.hpp"
+#include "harness/run/own_ops/own_ops.hpp"
 
 namespace faultline {
 
@@ -35,16 +35,10 @@ struct WaitLimits {
   bool is_slow = false;
 };
 
-// `nemesis`, which waits for events, too, those of logs where they are heard; it proposes no such
-// op. It throws if an op's value is none of those above. From the end of kAwaitEvent to that of the
-// next op `place` has the node of the event. Environment and target must outlive it. A nemesis
-// without functions stays as it is: there is nothing that could strike.
-std::unique_ptr<Nemesis> with_event_waits(std::unique_ptr<Nemesis> nemesis,
-                                          Environment& environment, Target& target,
-                                          const WaitLimits& limits,
-                                          std::shared_ptr<std::optional<NodeId>> place);
-
-// Whether it was made so, and may be given those ops.
-bool waits_for_events(const Nemesis& nemesis);
+// Adds these operations, that for events only where logs are heard. From the end of kAwaitEvent to
+// that of the next fault, `place` has the node of the event. The environment and the target must
+// outlive the table.
+void add_event_waits(OwnOps& ops, Environment& environment, Target& target,
+                     const WaitLimits& limits, std::shared_ptr<std::optional<NodeId>> place);
 
 }  // namespace faultline

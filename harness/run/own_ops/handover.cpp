@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <memory>
 #include <set>
 #include <stdexcept>
 #include <utility>
@@ -12,6 +13,7 @@
 #include "harness/plan/environment_traits.hpp"
 #include "harness/run/controller.hpp"
 #include "harness/run/interpreter.hpp"
+#include "harness/run/own_ops/polling.hpp"
 #include "harness/run/schedule.hpp"
 
 namespace faultline {
@@ -41,31 +43,15 @@ class Stopped {
   const NodeId node_;
 };
 
-class Handovers final : public Nemesis {
+class Handovers {
  public:
-  Handovers(std::unique_ptr<Nemesis> nemesis, Environment& environment, Target& target,
-            Handover kind)
-      : nemesis_(std::move(nemesis)),
-        kind_(kind),
+  Handovers(Environment& environment, Target& target, Handover kind)
+      : kind_(kind),
         environment_(environment),
         target_(target),
         members_(target.membership(environment)) {}
 
-  std::vector<Symbol> functions() const override {
-    std::vector<Symbol> all = nemesis_->functions();
-    all.push_back(kHandOver);
-    return all;
-  }
-
-  std::string objection(const Op& op) const override { return nemesis_->objection(op); }
-  std::optional<Op> propose(Rng& rng) const override { return nemesis_->propose(rng); }
-  std::vector<Op> healing() const override { return nemesis_->healing(); }
-
-  Task<Op> invoke(Op op) override {
-    if (op.f != kHandOver) {
-      Op done = co_await nemesis_->invoke(std::move(op));
-      co_return done;
-    }
+  Task<Op> carry_out(Op op) {
     const std::set<NodeId> named = nodes_named(op);
     if (named.size() != 1 || *named.begin() >= environment_.size()) {
       throw std::runtime_error("expected the node that is to lead");
@@ -91,15 +77,17 @@ class Handovers final : public Nemesis {
  private:
   using Wanted = std::function<bool(NodeId)>;
 
+  Task<bool> does_lead(const Wanted& wanted) {
+    const std::optional<Leader> leader = co_await target_.leader(environment_);
+    co_return leader&& wanted(leader->node);
+  }
+
   // False: nobody who is wanted leads by then.
   Task<bool> await_leader(Wanted wanted, Time deadline) {
-    Clock& clock = environment_.clock();
-    for (;;) {
-      const std::optional<Leader> leader = co_await target_.leader(environment_);
-      if (leader && wanted(leader->node)) co_return true;
-      if (clock.now() >= deadline) co_return false;
-      co_await sleep_until(clock, clock.now() + kLookInterval);
-    }
+    const PollTimes times{deadline, rest_for(kLookInterval)};
+    const std::function<Task<bool>()> look = [&] { return does_lead(wanted); };
+    const bool has_come = co_await poll_until(environment_.clock(), times, look);
+    co_return has_come;
   }
 
   // False: it certainly does not. A change of members that was given up may be carried out late,
@@ -145,7 +133,6 @@ class Handovers final : public Nemesis {
     co_return replaced ? "" : "nobody else came to lead";
   }
 
-  const std::unique_ptr<Nemesis> nemesis_;
   const Handover kind_;
   Environment& environment_;
   Target& target_;
@@ -158,9 +145,9 @@ Op hand_over_to(NodeId node) {
   return invocation(kHandOver, Value(node_name(node)));
 }
 
-std::unique_ptr<Nemesis> with_handovers(std::unique_ptr<Nemesis> nemesis, Environment& environment,
-                                        Target& target, Handover kind) {
-  return std::make_unique<Handovers>(std::move(nemesis), environment, target, kind);
+void add_handover(OwnOps& ops, Environment& environment, Target& target, Handover kind) {
+  const auto handovers = std::make_shared<Handovers>(environment, target, kind);
+  ops.rows.push_back({kHandOver, std::bind_front(&Handovers::carry_out, handovers)});
 }
 
 Task<bool> let_all_lead(Parts& parts, Interpreter& interpreter,

@@ -1,27 +1,26 @@
-// Handing over: an op of the nemesis after which another node leads. What a node holds shows to
+// Handing over: an op of the controller after which another node leads. What a node holds shows to
 // clients only while it leads, so the controller has each lead once when all is healed.
 #pragma once
 
 #include <functional>
-#include <memory>
 
 #include "harness/core/generator.hpp"
-#include "harness/core/nemesis.hpp"
 #include "harness/core/nemesis_op.hpp"
 #include "harness/core/target.hpp"
+#include "harness/run/own_ops/own_ops.hpp"
 
 namespace faultline {
 
 // kHandOver: this node is to lead.
 Op hand_over_to(NodeId node);
 
-// `nemesis`, which carries out kHandOver, too, and proposes no such op. Its completion says who
-// leads now. Where the target cannot hand over, whoever leads is stopped until another node does,
-// whichever that is. It throws if an op names no node. Environment and target must outlive it.
 // Whether a node had to lead decides how its failure is told (ErrorKind::left_out).
 enum class Handover { required, worth_a_try };
-std::unique_ptr<Nemesis> with_handovers(std::unique_ptr<Nemesis> nemesis, Environment& environment,
-                                        Target& target, Handover kind = Handover::required);
+// Adds kHandOver, whose completion says who leads now. Where the target cannot hand over, the
+// leader is stopped until any other node leads. The environment and the target must outlive the
+// table.
+void add_handover(OwnOps& ops, Environment& environment, Target& target,
+                  Handover kind = Handover::required);
 
 class Interpreter;
 struct Parts;

@@ -5,18 +5,16 @@
 #include <memory>
 
 #include "harness/core/environment.hpp"
-#include "harness/core/nemesis.hpp"
 #include "harness/core/target.hpp"
+#include "harness/run/own_ops/own_ops.hpp"
 
 namespace faultline {
 
 // The operation asks no more after this time, so that a run can end or be interrupted.
 inline constexpr Duration kMaxReadyWait = 1'500 * kMillisecond;
 
-// Returns `nemesis` with that operation, which it never proposes. A nemesis without functions stays
-// as it is, and so does any nemesis if `readiness` is null. The environment must outlive it.
-std::unique_ptr<Nemesis> with_ready_waits(std::unique_ptr<Nemesis> nemesis,
-                                          Environment& environment,
-                                          std::unique_ptr<ReadinessPower> readiness);
+// Adds that operation, unless `readiness` is null. The environment must outlive the table.
+void add_ready_wait(OwnOps& ops, Environment& environment,
+                    std::unique_ptr<ReadinessPower> readiness);
 
 }  // namespace faultline

@@ -2,29 +2,13 @@
 
 #include <algorithm>
 
-#include "harness/core/faults/fault_kinds.hpp"
+#include "harness/core/faults/fault_op.hpp"
 #include "harness/core/nemesis_op.hpp"
 #include "harness/core/point.hpp"
 #include "harness/scenario/language.hpp"
 
 namespace faultline::scenario {
 namespace {
-
-const Symbol kChangeMembers = Symbol::of("change-members");
-
-// A partition of the nemesis replaces the one before, so the operation has all links that are cut.
-// Its shape names the nodes that a step has isolated: the links do not show these, since the last
-// of three nodes is alone as well if the other two are.
-Op partition_with(const LinkSet& links, const NodeSet& isolated) {
-  if (links.empty()) return invocation(Symbol::of("stop-partition"));
-  const std::string shape = isolated.empty() ? "links" : "isolate " + names_of(isolated);
-  return invocation(Symbol::of("start-partition"), Value::List{shape, names_of(links)});
-}
-
-Op packets_with(const Value& fault, const LinkSet& links) {
-  if (links.empty()) return invocation(Symbol::of("stop-packet"));
-  return invocation(Symbol::of("start-packet"), Value::List{fault, "links", names_of(links)});
-}
 
 void add_links(const NodeSet& senders, const NodeSet& receivers, LinkSet& links) {
   for (const NodeId from : senders) {
@@ -50,16 +34,16 @@ struct FaultStep {
   std::string choice(std::string_view field, const Value& standard = {}) const {
     return plain_text(rng.pick(step.get(field, standard).items()));
   }
-  Op op(Value value) const { return invocation(Symbol::of(verb.function), std::move(value)); }
+  Op op(Value value) const { return invocation(verb.function, std::move(value)); }
 
   std::vector<Op> ops() const {
     if (verb.kind == Verb::Kind::heal) return heals();
-    if (verb.nemesis == "partition") return partition();
-    if (step.verb == "packet")
+    if (verb.function == kStartPartition) return partition();
+    if (verb.function == kStartPacket)
       return links().empty() ? std::vector<Op>()
                              : std::vector{packets_with(choice("fault"), links())};
     if (verb.nemesis == kPointNemesis) return {op(strike())};
-    if (step.verb == "compact") return {op(count_in(step.get("keep", 0))->draw(rng))};
+    if (verb.function == kCompactStore) return {op(count_in(step.get("keep", 0))->draw(rng))};
     if (step.verb == "nemesis") return step.has("function") ? raw_op() : drawn_op();
     if (verb.function.empty()) return commands();
     std::vector<Op> each;
@@ -69,15 +53,15 @@ struct FaultStep {
       all += (all.empty() ? "" : " ") + name;
       each.push_back(op_on(name));
     }
-    return is_among(step.verb, "kill restart stop pause clock disk") ? std::vector{op(all)} : each;
+    const FaultFunction& function = *fault_kind_of(verb.function)->function(verb.function);
+    return function.step.empty() || function.takes_one_node ? each : std::vector{op(all)};
   }
 
   Op op_on(const std::string& node) const {
-    if (step.verb == "lag")
+    if (verb.function == kLag)
       return op(Value::List{"cut", node, parts.target->log(*parts.environment)->enough()});
     Op one = op(verb.change.empty() ? Value(node) : Value::List{verb.change, node});
-    if (!waits_for_action(step))
-      one.f = verb.change.empty() ? Symbol::of("begin-defragment") : kBeginChange;
+    if (!waits_for_action(step)) one.f = verb.change.empty() ? kBeginDefragment : kBeginChange;
     return one;
   }
 
@@ -129,8 +113,8 @@ struct FaultStep {
 
   NodeSet isolated() const {
     NodeSet alone;
-    for (const Harm& harm : cast.harms()) {
-      if (harm.cure.name() == "stop-partition") alone.insert(harm.node);
+    for (const NodeHarm& harm : cast.harms()) {
+      if (harm.cure == kStopPartition) alone.insert(harm.node);
     }
     return alone;
   }
@@ -154,12 +138,12 @@ struct FaultStep {
       const FaultKind* const kind = fault_kind_of(f);
       if (kind == nullptr || is_cure(f)) continue;
       const bool is_upkeep =
-          kind->is_own ? f.name() != kind->strike : is_among(f.name(), "compact defragment");
+          kind->is_own ? f != kind->strike.f : f == kCompactStore || f == kDefragment;
       if (step.verb == "fault" ? kind->name != plain_text(step.get("name")) : !is_upkeep) continue;
       if (step.verb == "maintain" && kind->is_own) {
         for (const NodeId node : nodes()) all.push_back(invocation(f, node_name(node)));
       } else {
-        all.push_back(invocation(f, f.name() == "compact" ? Value(0) : Value(names_of(nodes()))));
+        all.push_back(invocation(f, f == kCompactStore ? Value(0) : Value(names_of(nodes()))));
       }
     }
     return all;
@@ -183,7 +167,7 @@ struct FaultStep {
     for (int i = 0; i < kTries; ++i) {
       const std::optional<Op> drawn = parts.nemesis->propose(rng);
       const FaultKind* const kind = drawn ? fault_kind_of(drawn->f) : nullptr;
-      if (kind != nullptr && kind->absence == FaultKind::Absence::none) return {*drawn};
+      if (kind != nullptr && !kind->takes_nodes_out) return {*drawn};
     }
     return {};
   }
@@ -192,7 +176,7 @@ struct FaultStep {
     if (step.verb == "heal" && !step.has("nodes")) return parts.nemesis->healing();
     std::vector<Op> all;
     for (const Op& due : parts.nemesis->healing()) {
-      const bool is_of_cuts = due.f.name() == "stop-partition";
+      const bool is_of_cuts = due.f == kStopPartition;
       std::ranges::copy(is_of_cuts ? heal_cuts() : heal_nodes(due), std::back_inserter(all));
     }
     return all;
@@ -216,20 +200,20 @@ struct FaultStep {
     const NodeSet healed = nodes();
     NodeSet its;
     bool are_others_harmed = false;
-    for (const Harm& harm : cast.harms()) {
+    for (const NodeHarm& harm : cast.harms()) {
       if (harm.cure != due.f) continue;
       if (healed.contains(harm.node) && ends(harm)) its.insert(harm.node);
       are_others_harmed |= !healed.contains(harm.node);
     }
     if (its.empty()) return {};
-    if (due.f.name() == "stop-packet") {
-      LinkSet left = cast.packets().links;
+    if (due.f == kStopPacket) {
+      LinkSet left = cast.links(*fault_kind_of(due.f));
       std::erase_if(left, [&its](const auto& link) {
         return its.contains(link.first) || its.contains(link.second);
       });
-      return {packets_with(cast.packets().fault, left)};
+      return {packets_with(cast.packet_fault(), left)};
     }
-    if (due.f.name() == "restore-members" && are_others_harmed) {
+    if (due.f == kRestoreMembers && are_others_harmed) {
       std::vector<Op> additions;
       for (const NodeId node : its)
         additions.push_back(invocation(kChangeMembers, Value::List{"add-voter", node_name(node)}));
@@ -237,12 +221,11 @@ struct FaultStep {
     }
     const bool has_side = step.has("with") && nodes("with") != its;
     const std::string names = names_of(its) + (has_side ? "=" + names_of(nodes("with")) : "");
-    return {cure_names_nodes(due.f) ? invocation(due.f, names) : due};
+    return {fault_kind_of(due.f)->heals_by_node ? invocation(due.f, names) : due};
   }
 
-  bool ends(const Harm& harm) const {
-    if (step.verb == "start") return harm.kind == Harm::Kind::down;
-    if (step.verb == "resume") return harm.kind == Harm::Kind::paused;
+  bool ends(const NodeHarm& harm) const {
+    if (verb.heals) return harm.kind == verb.heals;
     return step.verb == "heal" || harm.cure == kRecover;
   }
 };
@@ -257,19 +240,15 @@ std::vector<Op> ops_of(const Step& step, const Roles& roles, const Cast& cast, c
 bool is_available(const Step& step, const Parts& parts) {
   using Change = MembershipPower::Change;
   const Verb& verb = verb_of(step);
-  const std::string function =
-      step.verb == "nemesis" ? plain_text(step.get("function")) : std::string(verb.function);
+  const Symbol function =
+      step.verb == "nemesis" ? Symbol::of(plain_text(step.get("function"))) : verb.function;
   if (function.empty()) return true;
-  if (std::ranges::count(parts.nemesis->functions(), Symbol::of(function)) == 0) return false;
+  if (!parts.has(function)) return false;
   const Change change = verb.change == "lead"        ? Change::lead
                         : verb.change == "remove"    ? Change::remove
                         : verb.change == "add-voter" ? Change::add_voter
                                                      : Change::add_learner;
   return verb.change.empty() || parts.target->membership(*parts.environment)->can(change);
-}
-
-bool is_change_of_members(const Op& op) {
-  return op.f == kChangeMembers;
 }
 
 bool waits_for_action(const Step& step) {

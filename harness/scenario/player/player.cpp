@@ -74,7 +74,10 @@ Task<> Player::play(const Scenario& scenario, Rng rng) {
 Task<> Player::repeat_after_first_write(const Scenario& scenario) {
   // Some faults are harmless only while the nodes have no data.
   const bool is_repeatable = std::ranges::none_of(all_steps(scenario.steps), [](const Step* step) {
-    return is_among(step->verb, "trap wipe file-damage disk-corruption nemesis fault");
+    const Symbol f = verb_of(*step).function;
+    const FaultKind* const kind = fault_kind_of(f);
+    return is_among(step->verb, "trap nemesis fault") || f == kStartCorruption ||
+           (kind != nullptr && kind->damages_data);
   });
   const bool could_be_outage = have_all_writes_failed() && is_repeatable &&
                                traits_of(setup_.plan.environment).emulates_kernel;
@@ -271,9 +274,12 @@ Task<Player::Outcome> Player::inject(const Step& step, const Roles& roles) {
   if (needs_.reads_logs) take_lines();
   first_line_ = lines_.size();
   const Time deadline = stage_.now() + patience_;
+  // A change of the members has one operation for each of its nodes.
+  NodeSet members = verb_of(step).change.empty() ? NodeSet() : roles.at("nodes").front();
   for (const Op& op : ops) {
     if (search_.before_fault) co_await search_.before_fault(op);
-    const Op done = co_await carry_out(step, op, deadline);
+    const NodeId member = members.empty() ? 0 : members.extract(members.begin()).value();
+    const Op done = co_await carry_out(step, op, member, deadline);
     outcome.text += (outcome.text.empty() ? "" : ", ") + text_of_fault(done);
     outcome.has_happened = done.error.empty() || step.get("expect") == Value("any");
     if (!outcome.has_happened) break;
@@ -282,16 +288,15 @@ Task<Player::Outcome> Player::inject(const Step& step, const Roles& roles) {
 }
 
 // A cluster may refuse an action while it elects a leader, so an operator tries again.
-Task<Op> Player::carry_out(const Step& step, Op op, Time deadline) {
+Task<Op> Player::carry_out(const Step& step, Op op, NodeId member, Time deadline) {
   const bool is_action = verb_of(step).kind == Verb::Kind::action ||
-                         (verb_of(step).kind == Verb::Kind::heal && is_change_of_members(op));
+                         (verb_of(step).kind == Verb::Kind::heal && op.f == kChangeMembers);
   const bool insists = is_action && load_ != nullptr && step.get("expect") != Value("any");
-  const NodeSet nodes = nodes_of(plain_text(op.value));
-  const bool is_needless = step.verb == "add-member" && cast_.is_voter(*nodes.begin());
+  const bool is_needless = step.verb == "add-member" && cast_.is_voter(member);
   for (Duration pause = 50 * kMillisecond;; pause = std::min(2 * pause, kSecond)) {
     Op done = co_await stage_.inject(op);
     if (insists && step.verb == "hand-over" && waits_for_action(step)) {
-      const ClusterWait heir{"leader", nodes};
+      const ClusterWait heir{"leader", {member}};
       const Outcome led = co_await await_cluster(heir, 10 * pause);
       if (led.has_happened || done.error.empty())
         done.error = led.has_happened ? Symbol() : Symbol::of("it did not become the leader");

@@ -94,7 +94,7 @@ class Player {
   const Step* choose(const Step& step);
   Task<Outcome> perform(const Step& step);
   Task<Outcome> inject(const Step& step, const Roles& roles);
-  Task<Op> carry_out(const Step& step, Op op, Time deadline);
+  Task<Op> carry_out(const Step& step, Op op, NodeId member, Time deadline);
   std::string label_of(const Step& step) const;
 
   // The field `within` counts from `begin`, since finding the nodes of the roles takes time.

@@ -60,8 +60,8 @@ Task<Player::Outcome> Player::await(const Step& step, const Roles& roles, Time b
 Task<Player::Outcome> Player::await_nodes(const Step& step, ClusterWait wait, Duration patience) {
   const Time deadline = stage_.now() + patience;
   const std::function<bool()> do_all_run = [&] {
-    NodeSet stopped = cast_.with(Harm::Kind::down);
-    stopped.merge(cast_.with(Harm::Kind::paused));
+    NodeSet stopped = cast_.with(Harm::down);
+    stopped.merge(cast_.with(Harm::paused));
     return !wait.nodes.empty() && std::ranges::find_first_of(stopped, wait.nodes) == stopped.end();
   };
   const bool all_run = co_await stage_.until(do_all_run, patience);

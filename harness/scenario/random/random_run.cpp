@@ -35,7 +35,8 @@ const Scenario& scenario_of_search(std::string_view name) {
 }
 
 bool takes_nodes_out(Symbol f) {
-  return f == kStrike || absence_after(f) != FaultKind::Absence::none;
+  const FaultKind* const kind = fault_kind_of(f);
+  return f == kStrike || (kind != nullptr && kind->takes_nodes_out && f == kind->strike.f);
 }
 
 class RandomRun final : public Director {
@@ -148,9 +149,7 @@ class RandomRun final : public Director {
     return rng.chance(eighths, 8) ? "points" : "";
   }
 
-  bool is_among_upkeep() const {
-    return latest_.name() == "catch-up" || latest_.name() == "defragment";
-  }
+  bool is_among_upkeep() const { return latest_ == kCatchUp || latest_ == kDefragment; }
 
   // Faults of a few seconds never outlast a lease of 30 s. So a leader that has stayed for a fifth
   // of the run is taken out for as long as it takes. A third of the runs leave that out, since some
@@ -195,7 +194,7 @@ class RandomRun final : public Director {
     const std::function<bool()> serves = [this] { return served_ > disturbed_; };
     co_await stage_.until(serves, disturbed_ + kIntervalsOfLongFault * interval - stage_.now());
     co_await stage_.sleep(rng.between(1, interval / 4 + 1));
-    const Op kill = invocation(Symbol::of("kill"));
+    const Op kill = invocation(kKillNodes);
     co_await spare_starting_nodes(kill);
   }
 
@@ -256,7 +255,7 @@ class RandomRun final : public Director {
     co_await until_written(count, patience_);
     // A cluster that is stuck must stay so for long enough to be judged.
     const bool must_serve = parts_.needs_only_majority && checks_progress() && !has(kBeginChange) &&
-                            cast.with(Harm::Kind::down).size() == cast.harms().size();
+                            cast.with(Harm::down).size() == cast.harms().size();
     if (must_serve) co_await until_written(1, 2 * plan_.recovery_bound);
     // If the cluster does not serve, a further fault would only waste time.
     const std::vector<Op> nothing;
@@ -284,10 +283,10 @@ class RandomRun final : public Director {
     if (fact == "spare") return 2 * cast.up().size() > cast.all().size() + 2;
     if (fact == "harm") return !cast.harms().empty();
     if (fact == "absence") return cast.up() != cast.all();
-    if (fact == "isolation") return !cast.with(Harm::Kind::isolated).empty();
-    if (fact == "slow-call") return !cast.with(Harm::Kind::slow).empty();
-    if (fact == "start") return cast.was_latest_down();
-    if (fact == "catch-up") return latest_.name() == fact;
+    if (fact == "isolation") return !cast.with(Harm::isolated).empty();
+    if (fact == "slow-call") return !cast.with(Harm::slow).empty();
+    if (fact == "start") return cast.has_latest_started();
+    if (fact == kCatchUp.name()) return latest_ == kCatchUp;
     throw std::logic_error("a scenario of the search has the unknown fact " + fact);
   }
 
@@ -295,7 +294,7 @@ class RandomRun final : public Director {
   const TestPlan& plan_ = setup_.plan;
   Parts& parts_ = setup_.parts;
   const EnvironmentTraits traits_ = traits_of(plan_.environment);
-  const std::vector<Symbol> functions_ = parts_.nemesis->functions();
+  const std::vector<Symbol> functions_ = parts_.functions();
   const Duration patience_ = std::min(plan_.recovery_bound, plan_.time_limit / 4);
   Bursts bursts_{plan_};
   SingleFaults singles_{setup_, bursts_};

@@ -16,8 +16,8 @@ SingleFaults::SingleFaults(const DirectorSetup& setup, Bursts& bursts)
     : plan_(setup.plan),
       parts_(setup.parts),
       bursts_(bursts),
-      waits_for_events_(waits_for_events(*parts_.nemesis)),
-      compares_(std::ranges::count(parts_.nemesis->functions(), kCompare) > 0) {
+      waits_for_events_(parts_.has(kAwaitElection)),
+      compares_(parts_.has(kCompare)) {
   const auto readiness = parts_.target->readiness(*parts_.environment);
   if (readiness == nullptr) return;
   const int nodes = parts_.target->layout(parts_.environment->size()).nodes_with_clients;

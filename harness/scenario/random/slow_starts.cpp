@@ -1,6 +1,7 @@
 #include "harness/scenario/random/slow_starts.hpp"
 
 #include "harness/core/faults/fault_kinds.hpp"
+#include "harness/core/faults/op_nodes.hpp"
 #include "harness/core/node.hpp"
 #include "harness/core/point.hpp"
 #include "harness/core/ready_op.hpp"
@@ -8,17 +9,22 @@
 namespace faultline {
 namespace {
 
-bool restarts_a_node(Symbol f) {
-  return f.name() == "restart" || f.name() == "start-corruption" || f.name() == "file-damage" ||
-         f.name() == "wipe";
+// An upgrade waits for its node by itself.
+bool restarts_a_node(const FaultKind& kind, Symbol f) {
+  return kind.function(f)->restarts && kind.name != kUpgradeNemesis;
 }
 
 bool kills_a_node(Symbol f) {
-  return f.name() == "kill" || f.name() == "shut-down" || f == kStrike || restarts_a_node(f);
+  const FaultKind* const kind = fault_kind_of(f);
+  if (kind == nullptr) return false;
+  return kind->function(f)->leaves == Harm::down || f == kStrike || restarts_a_node(*kind, f);
 }
 
 bool starts_a_node(Symbol f) {
-  return f.name() == "start" || f.name() == "start-up" || f == kRecover || restarts_a_node(f);
+  const FaultKind* const kind = fault_kind_of(f);
+  if (kind == nullptr) return false;
+  return (f == kind->cure.f && kind->strike.leaves == Harm::down) || f == kRecover ||
+         restarts_a_node(*kind, f);
 }
 
 }  // namespace

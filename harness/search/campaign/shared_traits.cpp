@@ -5,6 +5,7 @@
 #include <set>
 #include <utility>
 
+#include "harness/core/faults/functions.hpp"
 #include "harness/core/point.hpp"
 
 namespace faultline {
@@ -27,7 +28,7 @@ std::set<std::string> faults_of(const RunRecord& record) {
     if (times > 0) names.insert(name);
   }
   const std::string strike = record.swept && record.swept->has_struck ? record.swept->fault : "";
-  if (strike.starts_with("kill") || strike == "power") names.emplace("kill");
+  if (strike.starts_with("kill") || strike == "power") names.emplace(kKillNemesis);
   return names;
 }
 

@@ -4,7 +4,7 @@
 #include <cstdlib>
 #include <utility>
 
-#include "harness/core/faults/fault_kinds.hpp"
+#include "harness/core/faults/fault_periods.hpp"
 #include "harness/core/node.hpp"
 
 namespace faultline::explain {

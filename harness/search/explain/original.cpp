@@ -7,7 +7,7 @@
 #include <map>
 #include <utility>
 
-#include "harness/core/faults/fault_kinds.hpp"
+#include "harness/core/faults/fault_periods.hpp"
 #include "harness/core/nemesis_op.hpp"
 #include "harness/core/node_numbering.hpp"
 #include "harness/core/point.hpp"

@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "harness/core/faults/fault_kinds.hpp"
+#include "harness/core/faults/fault_periods.hpp"
 #include "harness/plan/environment_traits.hpp"
 #include "harness/plan/options.hpp"
 #include "harness/registry/plan_defaults.hpp"

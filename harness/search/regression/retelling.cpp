@@ -3,10 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <numeric>
 
 #include "checkers/stats.hpp"
-#include "harness/core/faults/fault_kinds.hpp"
+#include "harness/core/faults/cluster_state.hpp"
 #include "harness/core/faults/op_nodes.hpp"
 #include "harness/core/hold.hpp"
 #include "harness/core/nemesis_op.hpp"
@@ -21,9 +20,9 @@ namespace faultline {
 namespace scenario {
 namespace {
 
-std::vector<NodeId> first_nodes(int count) {
-  std::vector<NodeId> nodes(static_cast<std::size_t>(count));
-  std::iota(nodes.begin(), nodes.end(), 0);
+NodeSet first_nodes(int count) {
+  NodeSet nodes;
+  for (NodeId node = 0; node < count; ++node) nodes.insert(node);
   return nodes;
 }
 
@@ -37,7 +36,7 @@ class Reteller {
  public:
   // Under load the steps keep roughly their pauses. Otherwise they have the recorded operations.
   Reteller(const TestPlan& plan, bool has_load, bool keeps_contexts = false)
-      : has_load_(has_load), keeps_contexts_(keeps_contexts), cast_(first_nodes(plan.nodes)) {}
+      : has_load_(has_load), keeps_contexts_(keeps_contexts), cluster_(first_nodes(plan.nodes)) {}
 
   std::vector<Step> retell(const History& history) {
     steps_ = {step_with("writes", 1)};
@@ -54,7 +53,7 @@ class Reteller {
       } else if (is_fault_or_cure(op)) {
         add_pause(invoked_ - std::exchange(disturbed_, op.time));
         add_fault(op);
-        cast_.see(op);
+        cluster_.see(op);
       }
     }
     if (has_load_ && disturbed_ == kNever) add_pause(kSecond);
@@ -64,11 +63,11 @@ class Reteller {
  private:
   // Only a leader that was taken out is sure to be replaced, also when the bug is gone.
   void see_leader(NodeId node) {
-    const std::optional<Leader> former = cast_.leader();
+    const std::optional<Leader> former = cluster_.leader();
     if (former && former->node == node) return;
-    if (former && cast_.has_majority() && !cast_.up().contains(former->node))
+    if (former && cluster_.has_majority() && !cluster_.up().contains(former->node))
       steps_.push_back({"await", {{"leader"}}});
-    cast_.see_leader(node);
+    cluster_.see_leader(node);
     if (!names_.empty()) elected_ = node;
   }
 
@@ -76,8 +75,8 @@ class Reteller {
   std::string name_of(NodeId node) {
     if (node == kClients) return "clients";
     if (names_.contains(node) && elected_ != node) return names_[node];
-    const bool leads = cast_.leader() && cast_.leader()->node == node;
-    const std::string role = leads ? "leader" : cast_.leader() ? "follower" : "any";
+    const bool leads = cluster_.leader() && cluster_.leader()->node == node;
+    const std::string role = leads ? "leader" : cluster_.leader() ? "follower" : "any";
     if (leads) elected_.reset();
     return give_name(node, role);
   }
@@ -91,7 +90,7 @@ class Reteller {
   }
 
   Value roles_of(const NodeSet& nodes) {
-    if (nodes == cast_.all()) return "all";
+    if (nodes == cluster_.all()) return "all";
     Value::List names;
     for (const NodeId node : nodes) names.emplace_back(name_of(node));
     return names.size() == 1 ? names.front() : Value(names);
@@ -117,14 +116,15 @@ class Reteller {
 
   // A write must succeed only where it would in a correct system, too.
   void add_call(const Op& op, const Op* done) {
-    const NodeId node = op.process % static_cast<int>(cast_.all().size());
+    const NodeId node = op.process % static_cast<int>(cluster_.all().size());
     Step step = step_with("read", "all");
     if (is_meant_to_change(op)) {
       step = step_with("writes", 1);
-      const bool is_broken = !cast_.harms().empty() || !cast_.cut().empty();
+      const bool is_broken = !cluster_.harms().empty() || !cluster_.cut().empty();
       const bool is_answered =
           done != nullptr && (done->type == OpType::ok || is_refusal_by_rule(done->error));
-      if (is_broken && (!is_answered || !cast_.has_majority() || !cast_.up().contains(node))) {
+      if (is_broken &&
+          (!is_answered || !cluster_.has_majority() || !cluster_.up().contains(node))) {
         const bool is_known = names_.contains(node);
         step.fields.insert(step.fields.end(),
                            {{"via", is_known ? name_of(node) : "all"}, {"expect", "any"}});
@@ -140,18 +140,18 @@ class Reteller {
 
   void add_fault(const Op& done) {
     const std::string& f = done.f.name();
-    const auto verb = std::ranges::find(verbs(), f, &Verb::function);
-    if (const std::optional<Strike> strike = Strike::of(done)) return add_strike(*strike);
-    if (f == "start-partition") return add_partition(links_of(plain_text(done.value)));
+    const std::optional<FaultOp> fault = FaultOp::of(done);
+    if (fault && fault->strike) return add_strike(*fault->strike);
+    if (done.f == kStartPartition) return add_partition(fault->links);
     Step step;
-    if (is_among(f, "kill restart shut-down pause wipe")) {
-      step = step_with(std::string(verb->name), roles_of(nodes_named(done)));
-    } else if (is_cure(done.f)) {
-      Cast after = cast_;
+    if (fault && !fault->function->step.empty() && !fault->function->has_settings) {
+      step = step_with(std::string(fault->function->step), roles_of(fault->named));
+    } else if (fault && fault->is_cure()) {
+      ClusterState after = cluster_;
       after.see(done);
       step.verb = "heal";
       if (!after.harms().empty() || !after.cut().empty()) {
-        const bool has_nodes = cure_names_nodes(done.f) && !nodes_named(done).empty();
+        const bool has_nodes = fault->kind->heals_by_node && !nodes_named(done).empty();
         step = has_nodes ? step_with("heal", roles_of(nodes_named(done))) : step_with("nemesis", f);
       }
     } else {
@@ -194,15 +194,16 @@ class Reteller {
     for (const auto& [from, to] : receivers) senders[to].insert(from);
     for (const auto& [to, from] : senders) {
       const bool is_split = senders.size() == 2 && senders.contains(from) &&
-                            senders.at(from) == to && from.size() + to.size() == cast_.all().size();
+                            senders.at(from) == to &&
+                            from.size() + to.size() == cluster_.all().size();
       if (!is_split || from.size() > to.size()) continue;
       const Value side = roles_of(from);
-      const bool is_alone = from.size() == 1 && cast_.cut().empty();
+      const bool is_alone = from.size() == 1 && cluster_.cut().empty();
       return steps_.push_back(is_alone ? step_with("isolate", side)
                                        : step_with("partition", Value::List{side}));
     }
     std::vector<Step> cuts;
-    if (!cast_.cut().empty()) cuts.push_back({"connect", {{"from", "all"}}});
+    if (!cluster_.cut().empty()) cuts.push_back({"connect", {{"from", "all"}}});
     for (const auto& [to, from] : senders)
       cuts.push_back({"cut", {{"from", roles_of(from)}, {"to", roles_of(to)}}});
     std::ranges::move(cuts, std::back_inserter(steps_));
@@ -210,7 +211,7 @@ class Reteller {
 
   const bool has_load_;
   const bool keeps_contexts_;  // See lasting_name().
-  Cast cast_;
+  ClusterState cluster_;
   std::vector<Step> steps_;
   std::map<NodeId, std::string> names_;
   std::map<std::string, int> counts_;  // of the names of each kind
@@ -223,8 +224,7 @@ class Reteller {
 }  // namespace scenario
 
 ScheduledTest with_looks_for_leader(ScheduledTest test) {
-  const std::vector<NodeId> nodes = scenario::first_nodes(test.plan.nodes);
-  const Value look = scenario::ClusterWait{"leader", {nodes.begin(), nodes.end()}}.value();
+  const Value look = ClusterWait{"leader", scenario::first_nodes(test.plan.nodes)}.value();
   for (Op& op : std::exchange(test.schedule.main.ops, {})) {
     test.schedule.main.ops.push_back(
         {.time = op.time, .process = kNemesis, .f = kAwait, .value = look});

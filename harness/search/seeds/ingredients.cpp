@@ -6,7 +6,8 @@
 #include <vector>
 
 #include "harness/core/avoided.hpp"
-#include "harness/core/faults/fault_kinds.hpp"
+#include "harness/core/faults/fault_periods.hpp"
+#include "harness/core/faults/op_nodes.hpp"
 #include "harness/core/nemesis_op.hpp"
 #include "harness/plan/environment_traits.hpp"
 #include "harness/report/content/run_points.hpp"

@@ -115,7 +115,7 @@ TestPlan tidied(const ScheduledTest& test) {
     TestPlan alone = test.plan;
     alone.nemeses = {name};
     const Parts parts = require<UsageError>(assemble(alone));
-    for (const Symbol f : parts.nemesis->functions()) {
+    for (const Symbol f : parts.functions()) {
       if (left.contains(f.name()) && (plan.nemeses.empty() || plan.nemeses.back() != name)) {
         plan.nemeses.push_back(name);
       }

@@ -7,6 +7,7 @@
 
 #include "harness/core/avoided.hpp"
 #include "harness/core/errors.hpp"
+#include "harness/core/faults/functions.hpp"
 #include "harness/plan/environment_traits.hpp"
 #include "harness/registry/registry.hpp"
 #include "harness/registry/survival_pool.hpp"
@@ -89,7 +90,7 @@ class Promises {
   }
 
   bool allow(const std::string& need) const {
-    if (need == kKills) return !avoids("kill");
+    if (need == kKills) return !avoids(kKillNemesis);
     if (need == kPowerFailures) return !plan_.kills_gently && allow(Effect::power);
     if (need == kMinorityDown) return plan_.nodes >= 3 && !avoids(need) && !avoids("partition");
     if (need != "shutdowns") throw std::invalid_argument("a sequel cannot need " + need);

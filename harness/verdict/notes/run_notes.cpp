@@ -8,7 +8,7 @@
 #include <map>
 #include <optional>
 
-#include "harness/core/faults/fault_kinds.hpp"
+#include "harness/core/faults/fault_periods.hpp"
 #include "harness/core/hold.hpp"
 #include "harness/core/nemesis_op.hpp"
 #include "harness/core/op_error.hpp"

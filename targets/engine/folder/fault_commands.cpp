@@ -6,6 +6,7 @@
 #include <optional>
 #include <utility>
 
+#include "harness/core/faults/functions.hpp"
 #include "harness/core/op_error.hpp"
 #include "harness/core/tools/all_of.hpp"
 
@@ -125,7 +126,7 @@ std::unique_ptr<MaintenancePower> FaultCommands::maintenance() {
 }
 
 std::unique_ptr<LogPower> FaultCommands::log() {
-  const FaultDescription* const lag = find("lag");
+  const FaultDescription* const lag = find(kLagNemesis);
   return lag == nullptr ? nullptr : std::make_unique<EntryWriter>(*this, *lag);
 }
 

@@ -19,11 +19,13 @@ void check_fault_name(const std::string& name, const Place& place) {
   // A built-in fault is counted under the name of its nemesis, or of its function.
   const bool is_taken =
       name == "none" || std::ranges::any_of(fault_kinds(), [&](const FaultKind& kind) {
-        return kind.name == name || std::ranges::count(kind.blows, name) > 0;
+        return kind.name == name ||
+               std::ranges::count(kind.blows, Symbol::of(name), &FaultFunction::f) > 0;
       });
   // Folders had these names before the nemeses did. The folder's fault takes the place of ours.
-  const bool may_shadow = name == "point" || name == "wipe" || name == "file-damage" ||
-                          name == "slow-disk" || name == "hold";
+  const bool may_shadow = name == kPointNemesis || name == kWipeNemesis ||
+                          name == kFileDamageNemesis || name == kSlowDiskNemesis ||
+                          name == kHoldNemesis;
   if (is_taken && !may_shadow && !has_built_in_nemesis(name)) {
     place.refuse("a built-in fault has this name; choose another one");
   }
@@ -41,7 +43,7 @@ FaultDescription read_fault(const std::string& name, const Place& place,
   constexpr std::int64_t kMaxEntries = 1'000'000;
   constexpr std::int64_t kMaxSeconds = 3'600;
   check_fault_name(name, place);
-  const bool is_lag = name == "lag";
+  const bool is_lag = name == kLagNemesis;
   Names names = names_of_nodes();
   if (name == "compaction") names.emplace_back("kept");
   if (is_lag) names.emplace_back("entries");

@@ -1,9 +1,9 @@
 #include "harness/core/point.hpp"
+#include "harness/core/faults/fault_periods.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "harness/core/faults/fault_kinds.hpp"
 #include "harness/core/point_table.hpp"
 #include "harness/core/rng.hpp"
 

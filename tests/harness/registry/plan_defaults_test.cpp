@@ -1,6 +1,6 @@
 // The faults that a seed draws fit the cluster, and a folder is read once.
-#include "harness/cli/plan_flags.hpp"
 #include "harness/registry/plan_defaults.hpp"
+#include "harness/cli/plan_flags.hpp"
 
 #include <fmt/format.h>
 #include <gmock/gmock.h>

@@ -1,6 +1,6 @@
 // A branch of a run: the same up to its moment, then other faults.
-#include "harness/cli/plan_flags.hpp"
 #include "harness/plan/branch.hpp"
+#include "harness/cli/plan_flags.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
-#include "harness/cli/plan_flags.hpp"
 #include "harness/scenario/random/bursts.hpp"
+#include "harness/cli/plan_flags.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,6 +1,6 @@
 // Tests which options the seed varies in virtual time, and which it leaves alone.
-#include "harness/cli/plan_flags.hpp"
 #include "harness/plan/dimensions.hpp"
+#include "harness/cli/plan_flags.hpp"
 
 #include <fmt/format.h>
 #include <gmock/gmock.h>

@@ -1,4 +1,5 @@
 #include "harness/run/health_wait.hpp"
+#include "harness/core/faults/fault_periods.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -7,7 +8,6 @@
 #include <boost/asio/detached.hpp>
 #include <boost/asio/this_coro.hpp>
 
-#include "harness/core/faults/fault_kinds.hpp"
 #include "harness/run/back_off_wait.hpp"
 #include "tests/harness/run/hosts.hpp"
 #include "tests/harness/verdict/story.hpp"

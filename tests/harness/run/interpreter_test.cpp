@@ -57,7 +57,7 @@ struct InterpreterTest : testing::Test {
   void use(int concurrency) {
     InterpreterSetup setup;
     setup.clock = &environment.clock();
-    setup.nemesis = nemesis.get();
+    setup.nemesis = std::bind_front(&Nemesis::invoke, nemesis.get());
     setup.concurrency = concurrency;
     setup.connect = [this](Process process) {
       connected.push_back(process);

@@ -1,5 +1,5 @@
-#include "harness/cli/plan_flags.hpp"
 #include "harness/plan/plan.hpp"
+#include "harness/cli/plan_flags.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,6 +1,7 @@
 // Nodes that start slowly: the rule by itself, and whole runs of a simulated Raft whose nodes claim
 // to need some time.
 #include "harness/scenario/random/slow_starts.hpp"
+#include "harness/core/faults/op_nodes.hpp"
 
 #include <gtest/gtest.h>
 
@@ -98,8 +99,7 @@ class Cluster {
     clock_ = &parts.environment->clock();
     started_.clear();
     parts.target = std::make_unique<Slow>(*this, std::move(parts.target));
-    parts.nemesis = with_ready_waits(std::move(parts.nemesis), *parts.environment,
-                                     parts.target->readiness(*parts.environment));
+    add_ready_wait(parts.own_ops, *parts.environment, parts.target->readiness(*parts.environment));
     History history;
     RunHooks hooks;
     hooks.record = [&](const Op& op) {

@@ -1,6 +1,6 @@
 // Which run a guided campaign does next.
-#include "harness/cli/plan_flags.hpp"
 #include "harness/search/seeds/guide.hpp"
+#include "harness/cli/plan_flags.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -22,7 +22,8 @@ constexpr std::int64_t kModified = 1'767'225'601;  // 2026-01-01 00:00:01: DOS k
 
 void add(ZipWriter& zip, const std::string& name, const std::string& text, std::uint64_t most) {
   ASSERT_TRUE(zip.begin(name, most, kModified));
-  for (std::size_t at = 0; at < text.size(); at += 1000) ASSERT_TRUE(zip.add(text.substr(at, 1000)));
+  for (std::size_t at = 0; at < text.size(); at += 1000)
+    ASSERT_TRUE(zip.add(text.substr(at, 1000)));
 }
 
 std::string noise(std::size_t size) {

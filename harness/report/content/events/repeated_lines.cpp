@@ -6,7 +6,7 @@
 #include <map>
 #include <tuple>
 
-#include "harness/core/faults/fault_kinds.hpp"
+#include "harness/core/faults/fault_periods.hpp"
 #include "harness/core/tools/text_pattern.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/report/content/events/log_lines.hpp"

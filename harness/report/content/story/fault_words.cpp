@@ -6,10 +6,11 @@
 #include <algorithm>
 #include <map>
 #include <set>
-#include <sstream>
 #include <utility>
 
-#include "harness/core/faults/fault_kinds.hpp"
+#include "harness/core/faults/fault_op.hpp"
+#include "harness/core/faults/op_nodes.hpp"
+#include "harness/core/node_numbering.hpp"
 #include "harness/core/point.hpp"
 #include "harness/core/tools/fault_text.hpp"
 #include "harness/core/tools/utf8.hpp"
@@ -20,49 +21,15 @@ namespace {
 
 constexpr std::size_t kMaxFaultText = 100;
 
-// The key is the function of an operation, or the kind of a change of members.
-const std::map<std::string, FaultWords>& known_words() {
-  using enum FailureStory::Condition;
+// Returns null if the change is of no known kind.
+const FaultWords* change_words(const std::string& what) {
   static const std::map<std::string, FaultWords> kWords{
-      {"kill", {"kill {}", "killed", down}},
-      {"start", {"start {}", "started"}},
-      {"restart", {"kill and restart {}", "restarted"}},
-      {"shut-down", {"stop {}", "stopped", down}},
-      {"start-up", {"start {}", "started"}},
-      {"pause", {"pause {}", "paused", paused}},
-      {"resume", {"resume {}", "resumed"}},
-      {"recover", {"heal {}", "healed"}},
-      {"stop-partition", {"heal the partition", "healed"}},
-      {"stop-partition-clients", {"connect the clients again", "healed"}},
-      {"stop-packet", {"heal the fault of packets", "healed"}},
-      {"stall", {"pause {}, and then deliver old messages to it", "stalled"}},
-      {"lag", {"hold {} back until it needs a snapshot", "lags", cut}},
-      {"catch-up", {"let {} catch up", "healed"}},
-      {"skew-clock", {"skew the clock of {}", "clock", disturbed}},
-      {"restore-clock", {"restore the clock of {}", "healed"}},
-      {"fail-disk", {"break the disk of {}", "disk fails", disturbed}},
-      {"restore-disk", {"repair the disk of {}", "healed"}},
-      {"slow-disk", {"slow down the disk of {}", "slow disk", disturbed}},
-      {"speed-up-disks", {"speed up the disk of {} again", "healed"}},
-      {"start-corruption", {"make the disk of {} return wrong data", "bad reads", disturbed}},
-      {"stop-corruption", {"repair the disk of {}", "healed"}},
-      {"file-damage", {"restart {} with a damaged file", "damaged"}},
-      {"wipe", {"restart {} with an empty disk", "wiped"}},
-      {"start-interrupt", {"begin to interrupt threads", "interrupts", disturbed}},
-      {"stop-interrupt", {"stop interrupting threads", "healed"}},
-      {"start-holds", {"begin to hold threads at random places", ""}},
-      {"stop-holds", {"stop holding threads", ""}},
-      {"compact", {"compact the store", "compact"}},
-      {"defragment", {"defragment {}", "defragment"}},
-      {"begin-defragment", {"begin to defragment {}", "defragment"}},
-      {"upgrade", {"upgrade {}", "upgraded"}},
-      {"downgrade", {"downgrade {}", "downgraded"}},
       {"remove", {"remove the member {}", "remove"}},
       {"add-voter", {"add {} as a voter", "add"}},
       {"add-learner", {"make {} a learner", "learner"}},
-      {"lead", {"hand the leadership over to {}", "hand-over"}},
-      {"restore-members", {"restore all members", "member"}}};
-  return kWords;
+      {"lead", {"hand the leadership over to {}", "hand-over"}}};
+  const auto found = kWords.find(what);
+  return found == kWords.end() ? nullptr : &found->second;
 }
 
 std::string text_part(const Value& value, std::size_t index) {
@@ -82,74 +49,68 @@ Names named_nodes(const Value& value, const Names& nodes) {
 }
 
 FaultWords strike_words(Strike strike) {
-  using enum FailureStory::Condition;
-  static const std::map<Effect, std::pair<const char*, Condition>> kEffects{
-      {Effect::kill, {"killed", down}},    {Effect::power, {"power off", down}},
-      {Effect::pause, {"paused", paused}}, {Effect::isolate, {"isolated", cut}},
-      {Effect::eio, {"I/O error", well}},  {Effect::enospc, {"disk full", well}}};
+  static const std::map<Effect, const char*> kLabels{
+      {Effect::kill, "killed"},      {Effect::power, "power off"}, {Effect::pause, "paused"},
+      {Effect::isolate, "isolated"}, {Effect::eio, "I/O error"},   {Effect::enospc, "disk full"}};
   const std::string call = innermost_call(std::exchange(strike.stack, {}));
-  FaultWords words{strike.sentence(), strike.fault.name(), well, {strike.node}, call};
+  FaultWords words{strike.sentence(), strike.fault.name(), {strike.node}, call};
   words.text.replace(0, printable(strike.node).size(), "{}");
-  if (const auto known = kEffects.find(strike.fault.effect); known != kEffects.end()) {
-    words.label = known->second.first;
-    words.condition = known->second.second;
-  }
+  if (const auto known = kLabels.find(strike.fault.effect); known != kLabels.end())
+    words.label = known->second;
   return words;
 }
 
-// The last part of the value has the links: "n1>n2 n2>n1". The nodes with most of them are marked.
-FaultWords link_words(const Op& done, const std::string& told, const Names& nodes) {
-  std::string ends = done.value.list().back().text();
-  const auto links = static_cast<std::size_t>(std::ranges::count(ends, '>'));
-  std::ranges::replace(ends, '>', ' ');
-  std::map<std::string, std::size_t> counts;
-  std::istringstream names(ends);
-  for (std::string name; names >> name;) ++counts[name];
-  std::size_t max = 0;
-  for (const std::string& node : nodes) max = std::max(max, counts[node]);
-  Names hit = nodes;
-  std::erase_if(hit, [&](const std::string& node) { return counts[node] < max; });
-  const std::string text = abridged(told, kMaxFaultText);
-  if (done.f.name() == "start-packet") return {text, "packets", Condition::disturbed, hit};
-  if (done.f.name() != "start-partition") return {text, "no clients", Condition::disturbed, hit};
-  if (hit.size() == 1 && links == max && links == 2 * (nodes.size() - 1)) {
-    return {"isolate {} from the other nodes", "isolated", Condition::cut, hit};
-  }
-  return {text, "links cut", Condition::cut, hit};
-}
-
-FaultWords own_fault_words(const FaultKind& kind, Symbol f) {
-  const std::string name = printable(kind.name);
-  if (is_cure(f)) return {"heal " + name + " on {}", "healed"};
-  if (f.name() == kind.strike) return {"inject " + name + " on {}", name, Condition::disturbed};
-  return {"run " + name + " on {}", name};
+FaultWords link_words(const FaultOp& fault, const std::string& told, const Names& nodes) {
+  const NodeSet hit = most_linked(fault.links);
+  Names names = nodes;
+  std::erase_if(names, [&hit](const std::string& name) {
+    return !hit.contains(node_named(name).value_or(kClients));
+  });
+  const bool is_of_one =
+      hit.size() == 1 && std::ranges::all_of(fault.links, [&hit](const auto& link) {
+        return hit.contains(link.first) || hit.contains(link.second);
+      });
+  if (fault.leaves == Harm::isolated && is_of_one && fault.links.size() == 2 * (nodes.size() - 1))
+    return {"isolate {} from the other nodes", "isolated", names};
+  return {abridged(told, kMaxFaultText), std::string(fault.function->label), names};
 }
 
 // Returns what the value says besides its nodes, as far as a reader needs it.
-std::string detail_of(const Op& done, const FaultKind& kind) {
-  if (kind.name == "upgrade") return "to " + text_part(done.value, 1);
+std::string detail_of(const Op& done, const FaultOp& fault) {
+  if (fault.kind->name == kUpgradeNemesis) return "to " + text_part(done.value, 1);
   if (done.f == kCutAndChange) return "during a partition around " + text_part(done.value, 2);
   const std::string first = text_part(done.value, 0);
-  if (is_cure(done.f) || std::ranges::count(first, '=') == 0) return "";
-  if (kind.name == "slow-disk") return first + " ms for a sync";
-  return kind.name == "clock" ? first + "; the true speed is 1000" : first;
+  if (fault.is_cure() || std::ranges::count(first, '=') == 0) return "";
+  return first + std::string(fault.function->unit);
 }
 
 }  // namespace
 
+NodeSet most_linked(const LinkSet& links) {
+  std::map<NodeId, int> counts;
+  for (const auto& [from, to] : links) ++counts[from], ++counts[to];
+  counts.erase(kClients);
+  int max = 0;
+  for (const auto& [node, count] : counts) max = std::max(max, count);
+  NodeSet nodes;
+  for (const auto& [node, count] : counts) {
+    if (count == max) nodes.insert(node);
+  }
+  return nodes;
+}
+
 FaultWords fault_words(const Op& done, const Names& nodes) {
-  if (const auto strike = Strike::of(done)) return strike_words(*strike);
-  if (const auto told = told_by_links(done)) return link_words(done, *told, nodes);
   FaultWords words{abridged(nemesis_text(done), kMaxFaultText), "fault"};
-  if (const FaultKind* const kind = fault_kind_of(done.f)) {
-    const bool is_change = kind->name == "membership" && !is_cure(done.f);
-    const auto known = known_words().find(is_change ? text_part(done.value, 0) : done.f.name());
-    if (known != known_words().end()) words = known->second;
-    if (kind->is_own) words = own_fault_words(*kind, done.f);
-    if (kind->name == "lag" && text_part(done.value, 0) == "pause") {
-      words.condition = Condition::paused;
+  if (const std::optional<FaultOp> fault = FaultOp::of(done)) {
+    if (fault->strike) return strike_words(*fault->strike);
+    if (const auto told = told_by_links(done)) return link_words(*fault, *told, nodes);
+    const FaultFunction& function = *fault->function;
+    if (!function.words.empty()) {
+      words = {std::string(function.words), std::string(function.label)};
+    } else if (const FaultWords* const change = change_words(text_part(done.value, 0))) {
+      words = *change;
     }
-    words.detail = abridged(detail_of(done, *kind), kMaxFaultText);
+    words.detail = abridged(detail_of(done, *fault), kMaxFaultText);
   }
   words.nodes = named_nodes(done.value, nodes);
   return words;

@@ -5,6 +5,7 @@
 #include <string>
 #include <string_view>
 
+#include "harness/core/faults/op_nodes.hpp"
 #include "harness/core/op.hpp"
 #include "harness/report/content/story/timeline.hpp"
 
@@ -13,13 +14,15 @@ namespace faultline::storytelling {
 struct FaultWords {
   std::string text;  // It may have "{}" in the place of the nodes: "kill {}".
   std::string label;
-  Condition condition = Condition::well;  // The nodes stay in it until the fault is healed.
   Names nodes = {};                       // Of a partition these are the smaller side.
   std::string detail = {};
 };
 
 // `done` is the completion of a fault or a heal, and `nodes` are all nodes of the run.
 FaultWords fault_words(const Op& done, const Names& nodes);
+
+// Returns the nodes that are an end of most links. A story shows the fault at those.
+NodeSet most_linked(const LinkSet& links);
 
 // Returns "n1, n2 and n3".
 std::string listed(const Names& names);

@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "harness/core/faults/fault_kinds.hpp"
+#include "harness/core/faults/op_nodes.hpp"
 #include "harness/core/hold.hpp"
 #include "harness/core/node.hpp"
 #include "harness/core/node_marks.hpp"

@@ -4,10 +4,10 @@
 
 #include <algorithm>
 #include <set>
-#include <string_view>
 #include <utility>
 
-#include "harness/core/faults/fault_kinds.hpp"
+#include "harness/core/faults/cluster_state.hpp"
+#include "harness/core/faults/op_nodes.hpp"
 #include "harness/core/hold.hpp"
 #include "harness/core/nemesis_op.hpp"
 #include "harness/core/node_marks.hpp"
@@ -27,40 +27,58 @@ void add_detail(const std::string& more, FailureStory::Step& step) {
   step.detail += (step.detail.empty() ? "" : "; ") + abridged(more, kMaxDetail);
 }
 
-// A request to the system may have had an effect although it failed. Other such faults had none.
-bool is_request(const FaultKind* kind) {
-  return kind != nullptr && (kind->is_own || kind->name == "membership" ||
-                             kind->name == "defragmentation" || kind->name == "compaction");
+Condition condition_of(const NodeHarm& harm) {
+  switch (harm.holds_still ? Harm::paused : harm.kind) {
+    case Harm::down: return Condition::down;
+    case Harm::paused: return Condition::paused;
+    case Harm::isolated: return Condition::cut;
+    case Harm::disturbed: return Condition::disturbed;
+    default: return Condition::well;
+  }
+}
+
+// Returns the nodes that are not well. With a kind, only its faults count.
+std::map<std::string, Condition> conditions_in(const ClusterState& cluster,
+                                               const FaultKind* only = nullptr) {
+  std::map<std::string, Condition> conditions;
+  const auto add = [&](NodeId node, Symbol cure, Condition condition) {
+    if (condition == Condition::well || (only != nullptr && only->cure.f != cure)) return;
+    Condition& worst = conditions[node_name(node)];
+    worst = std::max(worst, condition);
+  };
+  for (const NodeHarm& harm : cluster.harms()) add(harm.node, harm.cure, condition_of(harm));
+  for (const FaultKind& kind : fault_kinds()) {
+    const Condition condition =
+        kind.strike.leaves == Harm::isolated ? Condition::cut : Condition::disturbed;
+    for (const NodeId node : most_linked(cluster.links(kind))) add(node, kind.cure.f, condition);
+  }
+  return conditions;
 }
 
 class TimelineBuilder {
  public:
-  TimelineBuilder(const Names& nodes, const Leaders& leaders) : nodes_(nodes), leaders_(leaders) {}
+  TimelineBuilder(const Names& nodes, const Leaders& leaders)
+      : nodes_(nodes), leaders_(leaders), cluster_(nodes_of(listed(nodes))) {}
 
   void add(Time at, const Op& invoked, const Op& done) {
     if (const auto lost = LostWritesMark::of(done)) return add_loss(*lost);
     if (done.f == kHandOver) last_end_.clear();  // It may kill the leader, which is not told.
     if (done.f == kHandOver && done.error.empty()) return add_hand_over(at, done);
-    if (const auto death = DeathMark::of(done)) {
-      add_death(*death, done);
-    } else if (done.f == f::kRestarted) {
-      for (const std::string& node : nodes_in(done.value)) start(node);
-    } else if (done.f == f::kHealed) {
-      std::erase_if(broken_, [](const auto& each) { return each.first.second != kByItself; });
-    } else if (!is_fault_or_cure(done.f) || done.f == kHoldThread) {
-      return;
+    const FaultKind* const kind = fault_kind_of(done.f);
+    const bool changes_nodes =
+        done.f == f::kDied || done.f == f::kRestarted || done.f == f::kHealed;
+    if (!changes_nodes && (!is_fault_or_cure(done.f) || done.f == kHoldThread)) return;
+    const ClusterState before = cluster_;
+    cluster_.see(done);
+    if (changes_nodes) {
+      if (const auto death = DeathMark::of(done)) add_death(*death, done);
     } else if (is_cure(done.f)) {
-      if (is_fault_or_cure(done)) add_heal(at, done);
-    } else if (is_fault_or_cure(done) || is_request(fault_kind_of(done.f)) ||
+      if (is_fault_or_cure(done)) add_heal(at, done, before);
+    } else if (is_fault_or_cure(done) || (kind != nullptr && kind->is_request) ||
                (&invoked == &done && done.f != kStrike)) {
       add_fault(at, invoked, done);
     }
-    Timeline::Change change{at, &done, {}};
-    for (const auto& [key, condition] : broken_) {
-      Condition& worst = change.conditions[key.first];
-      worst = std::max(worst, condition);
-    }
-    timeline_.changes.push_back(std::move(change));
+    timeline_.changes.push_back({at, &done, conditions_in(cluster_)});
   }
 
   void add_leaders() {
@@ -83,8 +101,6 @@ class TimelineBuilder {
   Timeline take() { return std::move(timeline_); }
 
  private:
-  static constexpr std::string_view kByItself = "died";
-
   Candidate& tell(Time at, Kind kind, FaultWords words, const Op& done, bool aims_at_leader) {
     Names names = words.nodes;
     for (std::string& name : names) {
@@ -101,61 +117,48 @@ class TimelineBuilder {
 
   void add_fault(Time at, const Op& invoked, const Op& done) {
     const FaultWords words = fault_words(done, nodes_);
-    const FaultKind* const kind = fault_kind_of(done.f);
-    const std::string_view name = kind != nullptr ? kind->name : "";
-    // These kinds may hit another node although they ask for the leader.
-    const bool may_miss =
-        name == "membership" || name == "stall" || (kind != nullptr && kind->is_own);
+    const std::optional<FaultOp> fault = FaultOp::of(done);
+    const bool may_miss = fault && fault->kind->may_miss_leader;
     const bool aims_at_leader = std::ranges::count(invoked.value.items(), Value("leader")) > 0;
     Candidate& told = tell(at, Kind::fault, words, done, aims_at_leader && !may_miss);
     if (!done.error.empty()) add_detail("it ended with: " + done.error.name(), told.step);
-    const auto strike = Strike::of(done);
-    const bool damages = name == "wipe" || name == "file-damage";
-    if (strike) told.weight = kWeightOfStrike;
-    const bool fails_call = strike && is_disk_error(strike->fault.effect);
-    if (damages || fails_call) told.weight = kWeightOfDamage;
-    if (fails_call) with_failed_call_.insert(strike->node);
+    if (fault && fault->strike) told.weight = kWeightOfStrike;
+    const bool fails_call = fault && fault->strike && is_disk_error(fault->strike->fault.effect);
+    if (fails_call || (fault && fault->kind->damages_data)) told.weight = kWeightOfDamage;
+    if (fails_call) with_failed_call_.insert(fault->strike->node);
     if (!is_fault_or_cure(done)) return;
-    // Another set of links takes the place of the one before.
-    if (name == "partition" || name == "partition-clients" || name == "packet") heal(name, {});
-    const bool restarts = damages || name == "upgrade" || done.f.name() == "restart";
     for (const std::string& node : words.nodes) {
-      if (restarts) start(node);
-      if (words.condition != Condition::well) broken_[{node, name}] = words.condition;
-      if (restarts || words.condition == Condition::down) {
-        last_end_[node] = timeline_.candidates.size() - 1;
-      }
+      if (fault && fault->ends_programs()) last_end_[node] = timeline_.candidates.size() - 1;
       ended_by_itself_.erase(node);
     }
   }
 
-  void add_heal(Time at, const Op& done) {
+  void add_heal(Time at, const Op& done, const ClusterState& before) {
     FaultWords words = fault_words(done, nodes_);
     const FaultKind& kind = *fault_kind_of(done.f);
     // All disks are repaired at once, and the operation names only the nodes that it restarts.
-    const bool is_of_disks = kind.name == "disk";
-    if (is_of_disks || done.f == kRecover) add_restarts(at, done);
-    if (is_of_disks) words.nodes.clear();
-    const auto [healed, worst] = heal(kind.name, words.nodes);
+    if (done.f == kRestoreDisk || done.f == kRecover) add_restarts(at, done, before);
+    const auto [healed, worst] = healed_since(before, kind);
     // A strike may only have failed one call, and a kill ends a pause.
-    if (healed.empty() && (done.f == kRecover || kind.name == "pause")) return;
-    if (words.nodes.empty() || kind.name == "membership") words.nodes = healed;
-    if (worst == Condition::paused && done.f == kRecover) {
-      words = {"resume {}", "resumed", Condition::well, words.nodes};
-    }
-    if (worst == Condition::down || kind.absence == FaultKind::Absence::down) {
-      words = {"start {}", "started", Condition::well, words.nodes};
-      for (const std::string& node : words.nodes) start(node);
+    if (healed.empty() && (done.f == kRecover || done.f == kResumeNodes)) return;
+    if (words.nodes.empty() || done.f == kRestoreDisk || done.f == kRestoreMembers)
+      words.nodes = healed;
+    if (done.f == kRecover && worst >= Condition::paused) {
+      const FaultFunction& like =
+          fault_kind_of(worst == Condition::down ? kStartNodes : kResumeNodes)->cure;
+      words = {std::string(like.words), std::string(like.label), words.nodes};
     }
     tell(at, Kind::heal, std::move(words), done, false).weight = kWeightOfHeal;
   }
 
   // The end of a disk error restarts the node, and may cut its power for that.
-  void add_restarts(Time at, const Op& done) {
+  void add_restarts(Time at, const Op& done, const ClusterState& before) {
     for (const std::string& node : nodes_in(done.value)) {
-      const bool has_ended = broken_.erase({node, kByItself}) > 0;
+      const bool has_ended = std::ranges::any_of(before.harms(), [&node](const NodeHarm& harm) {
+        return harm.cure.empty() && node_name(harm.node) == node;
+      });
       if (done.f == kRecover && with_failed_call_.erase(node) == 0 && !has_ended) continue;
-      tell(at, Kind::event, {"restart {}", "restarted", Condition::well, {node}}, done, false);
+      tell(at, Kind::event, {"restart {}", "restarted", {node}}, done, false);
       last_end_[node] = timeline_.candidates.size() - 1;
     }
   }
@@ -171,11 +174,9 @@ class TimelineBuilder {
 
   // A program that cannot start ends again and again, which is told once.
   void add_death(const DeathMark& death, const Op& done) {
-    broken_[{death.node, kByItself}] = Condition::down;
     if (!ended_by_itself_.insert(death.node).second) return;
     const FaultWords words{"{} ends by itself",
                            "ends",
-                           Condition::down,
                            {death.node},
                            abridged("it " + death.how, kMaxDetail)};
     tell(done.time, Kind::event, words, done, false).weight = kWeightOfStrike;
@@ -190,30 +191,25 @@ class TimelineBuilder {
     fault.weight = kWeightOfDamage;
   }
 
-  // Heals these nodes, or all if there are none. Returns those that were broken, and how badly.
-  std::pair<Names, Condition> heal(std::string_view kind, const Names& nodes) {
+  // Returns the nodes whose faults of this kind have ended, and the worst of their conditions.
+  std::pair<Names, Condition> healed_since(const ClusterState& before,
+                                           const FaultKind& kind) const {
+    const std::map<std::string, Condition> was = conditions_in(before, &kind);
+    const std::map<std::string, Condition> now = conditions_in(cluster_, &kind);
     Names healed;
     Condition worst = Condition::well;
-    for (const std::string& node : nodes.empty() ? nodes_ : nodes) {
-      const auto entry = broken_.extract({node, kind});
-      if (entry.empty()) continue;
+    for (const std::string& node : nodes_) {
+      if (!was.contains(node) || now.contains(node)) continue;
       healed.push_back(node);
-      worst = std::max(worst, entry.mapped());
+      worst = std::max(worst, was.at(node));
     }
     return {healed, worst};
-  }
-
-  void start(const std::string& node) {
-    std::erase_if(broken_, [&](const auto& each) {
-      return each.first.first == node && each.second >= Condition::paused;
-    });
   }
 
   const Names& nodes_;
   const Leaders& leaders_;
   Timeline timeline_;
-  // The key is a node and the kind of its fault.
-  std::map<std::pair<std::string, std::string_view>, Condition> broken_;
+  ClusterState cluster_;
   std::map<std::string, std::size_t> last_end_;  // This candidate has last ended the node.
   std::set<std::string> ended_by_itself_;        // No fault has hit these nodes since then.
   std::set<std::string> with_failed_call_;       // These nodes have not recovered from it yet.

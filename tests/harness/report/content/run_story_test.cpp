@@ -145,8 +145,8 @@ TEST(RunStory, IdleFaultsAndRepeatedEndsAreNotToldAndAHealIsOnlyForItsNodes) {
 
 TEST(RunStory, EveryHealHasWords) {
   for (const FaultKind& kind : fault_kinds()) {
-    if (kind.cure.empty()) continue;
-    EXPECT_NE(storytelling::fault_words(invocation(Symbol::of(kind.cure)), {}).text, kind.cure);
+    if (kind.cure.f.empty()) continue;
+    EXPECT_NE(storytelling::fault_words(invocation(kind.cure.f), {}).text, kind.cure.f.name());
   }
 }
 

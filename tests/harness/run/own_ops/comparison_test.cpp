@@ -6,7 +6,7 @@
 #include <set>
 
 #include "harness/core/quiet_comparison.hpp"
-#include "nemeses/compose.hpp"
+#include "tests/harness/run/own_ops/nemesis_process.hpp"
 #include "tests/nemeses/recording.hpp"
 
 namespace faultline {
@@ -60,8 +60,9 @@ struct Comparing : testing::Test {
   AskedTarget target;
 
   Op compare(Duration bound = 300 * kMillisecond) {
-    const auto nemesis = with_comparisons(compose_nemeses({}), environment, target, bound);
-    return carry_out(environment, *nemesis, invocation(kCompare));
+    NemesisProcess process;
+    add_comparison(process.ops, environment, target, bound);
+    return carry_out(environment, process, invocation(kCompare));
   }
   static std::set<std::string> data_in(const Op& done) {
     std::set<std::string> data;
@@ -103,8 +104,9 @@ TEST_F(Comparing, FindsAContradictionAtOnceAlsoInThePast) {
 
 TEST_F(Comparing, InTheMidstOfARunOnlyContradictionsCount) {
   const auto now = [this] {
-    const auto nemesis = with_comparisons(compose_nemeses({}), environment, target, kSecond);
-    return carry_out(environment, *nemesis, compare_now());
+    NemesisProcess process;
+    add_comparison(process.ops, environment, target, kSecond);
+    return carry_out(environment, process, compare_now());
   };
   target.says = [](NodeId node, int) {
     if (node == 2) return Told(Error{"busy"});
@@ -118,8 +120,9 @@ TEST_F(Comparing, InTheMidstOfARunOnlyContradictionsCount) {
 TEST_F(Comparing, AQuietOneListsNodesOnlyIfOneStandsStillBehind) {
   const auto lists = [this](std::function<Told(NodeId, int)> says) {
     target.says = std::move(says);
-    const auto nemesis = with_comparisons(compose_nemeses({}), environment, target, kSecond);
-    return ContentsMark::all_of(carry_out(environment, *nemesis, quiet_comparison())).has_value();
+    NemesisProcess process;
+    add_comparison(process.ops, environment, target, kSecond);
+    return ContentsMark::all_of(carry_out(environment, process, quiet_comparison())).has_value();
   };
   EXPECT_TRUE(lists([](NodeId node, int) { return holding("a", node == 1 ? 5 : 9); }));
   EXPECT_FALSE(lists([](NodeId node, int asked) { return holding("a", node > asked ? 5 : 9); }));

@@ -1,12 +1,13 @@
 #include "harness/run/own_ops/event_wait.hpp"
+#include "harness/registry/registry.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <algorithm>
 
-#include "nemeses/compose.hpp"
 #include "nemeses/node_fault.hpp"
+#include "tests/harness/run/own_ops/nemesis_process.hpp"
 #include "tests/nemeses/recording.hpp"
 
 namespace faultline {
@@ -16,7 +17,6 @@ using testing::Contains;
 using testing::ElementsAre;
 using testing::IsEmpty;
 using testing::Not;
-using testing::StartsWith;
 
 // Answers the n-th question for the leader with the n-th node of a list.
 class VotingTarget final : public Target {
@@ -55,15 +55,15 @@ struct EventWait : testing::Test {
   void writes(Time time, NodeId node, std::string text) {
     environment.writes.push_back({time, {node, std::move(text)}});
   }
-  Op await(Nemesis& nemesis, Value::List what) {
-    return carry_out(environment, nemesis, invocation(kAwaitEvent, Value(std::move(what))));
+  Op await(const NemesisProcess& process, Value::List what) {
+    return carry_out(environment, process, invocation(kAwaitEvent, Value(std::move(what))));
   }
 
-  std::unique_ptr<Nemesis> waiting(Target& target) {
+  NemesisProcess waiting(Target& target) {
     const NemesisContext context = nemesis_context(environment, target);
-    auto kill = make_kill(context);
-    return with_event_waits(std::move(*kill), environment, target, {patience, patience, is_slow},
-                            context.event);
+    NemesisProcess process{std::move(*make_kill(context))};
+    add_event_waits(process.ops, environment, target, {patience, patience, is_slow}, context.event);
+    return process;
   }
 
   // Waits for an election while `leaders` lead, one after the other.
@@ -71,9 +71,9 @@ struct EventWait : testing::Test {
               Duration answers_take = 0) {
     VotingTarget target(std::move(leaders));
     target.answers_take = answers_take;
-    const auto nemesis = waiting(target);
+    const NemesisProcess process = waiting(target);
     const Time begin = environment.clock().now();
-    Op done = carry_out(environment, *nemesis, invocation(kAwaitElection, Value(after)));
+    Op done = carry_out(environment, process, invocation(kAwaitElection, Value(after)));
     EXPECT_THAT(environment.take_deeds(), IsEmpty());
     return {environment.clock().now() - begin, target.asked, done};
   }
@@ -120,22 +120,17 @@ TEST_F(EventWait, IsOverAtOnceWhereNobodyEverLeads) {
 
 TEST_F(EventWait, PassesEverythingElseOn) {
   LedTarget target;
-  const auto nemesis = waiting(target);
-  EXPECT_TRUE(waits_for_events(*nemesis));
-  Rng rng(7);
-  for (int i = 0; i < 100; ++i) {
-    EXPECT_THAT(nemesis->propose(rng)->f.name(), Not(StartsWith("await-")));
-  }
-  carry_out(environment, *nemesis, invocation(Symbol::of("kill"), "n2"));
+  const NemesisProcess process = waiting(target);
+  carry_out(environment, process, invocation(Symbol::of("kill"), "n2"));
   EXPECT_THAT(environment.take_deeds(), Contains("kill n2"));
-  EXPECT_THAT(nemesis->healing(), Not(IsEmpty()));
+  EXPECT_THAT(process.nemesis->healing(), Not(IsEmpty()));
 }
 
 TEST_F(EventWait, WhatIsNoTimeIsRefused) {
   for (const Value& value : {Value("soon"), Value(-1), Value(kSecond * 3600)}) {
     LedTarget target;
-    const auto nemesis = waiting(target);
-    EXPECT_THROW(carry_out(environment, *nemesis, invocation(kAwaitElection, value)),
+    const NemesisProcess process = waiting(target);
+    EXPECT_THROW(carry_out(environment, process, invocation(kAwaitElection, value)),
                  std::runtime_error);
   }
   for (const Value& value :
@@ -143,8 +138,8 @@ TEST_F(EventWait, WhatIsNoTimeIsRefused) {
         Value(Value::List{0, 0}), Value(Value::List{"leads", -1}),
         Value(Value::List{"leads", kSecond * 3600}), Value(Value::List{"leads", 0, 2})}) {
     LedTarget target;
-    const auto nemesis = waiting(target);
-    EXPECT_THROW(carry_out(environment, *nemesis, invocation(kAwaitEvent, value)),
+    const NemesisProcess process = waiting(target);
+    EXPECT_THROW(carry_out(environment, process, invocation(kAwaitEvent, value)),
                  std::runtime_error)
         << value.to_string();
   }
@@ -152,19 +147,19 @@ TEST_F(EventWait, WhatIsNoTimeIsRefused) {
 
 TEST_F(EventWait, TheFaultAfterItStrikesTheNodeOfTheEvent) {
   LedTarget target;
-  const auto nemesis = waiting(target);
+  const NemesisProcess process = waiting(target);
   const Time begin = environment.clock().now();
   writes(begin, 0, "term 1: leads");
   writes(begin + 20 * kMillisecond, 1, "term 2: hears no leader");
   writes(begin + 20 * kMillisecond, 2, "term 2: leads");
-  const Op done = await(*nemesis, {"term 9: leads", 5 * kMillisecond});
+  const Op done = await(process, {"term 9: leads", 5 * kMillisecond});
   EXPECT_EQ(done.value, Value(Value::List{"leads", 5 * kMillisecond, "n3"}));
   EXPECT_TRUE(done.error.empty());
   EXPECT_GE(environment.clock().now(), begin + 25 * kMillisecond);
   const Op kill = invocation(Symbol::of("kill"), "event");
-  EXPECT_EQ(carry_out(environment, *nemesis, kill).value, Value("n3"));
+  EXPECT_EQ(carry_out(environment, process, kill).value, Value("n3"));
   EXPECT_THAT(environment.take_deeds(), ElementsAre("kill n3"));
-  EXPECT_EQ(carry_out(environment, *nemesis, kill).error.name(), "no such node now");
+  EXPECT_EQ(carry_out(environment, process, kill).error.name(), "no such node now");
 }
 
 TEST_F(EventWait, TheRestartOfARealProgramIsAnEventOfItsNode) {
@@ -172,64 +167,63 @@ TEST_F(EventWait, TheRestartOfARealProgramIsAnEventOfItsNode) {
   const Op kill = invocation(Symbol::of("kill"), "event");
   for (const bool slow : {false, true}) {
     is_slow = slow;
-    const auto nemesis = waiting(target);
-    carry_out(environment, *nemesis, invocation(Symbol::of("restart"), "n2"));
-    EXPECT_EQ(carry_out(environment, *nemesis, kill).error.empty(), slow);
-    carry_out(environment, *nemesis, invocation(Symbol::of("start"), "n2"));
-    EXPECT_FALSE(carry_out(environment, *nemesis, kill).error.empty()) << "it was a cure";
+    const NemesisProcess process = waiting(target);
+    carry_out(environment, process, invocation(Symbol::of("restart"), "n2"));
+    EXPECT_EQ(carry_out(environment, process, kill).error.empty(), slow);
+    carry_out(environment, process, invocation(Symbol::of("start"), "n2"));
+    EXPECT_FALSE(carry_out(environment, process, kill).error.empty()) << "it was a cure";
   }
 }
 
 TEST_F(EventWait, WhatHasHappenedOftenIsNotRare) {
   LedTarget target;
-  const auto nemesis = waiting(target);
+  const NemesisProcess process = waiting(target);
   const Time begin = environment.clock().now();
   for (int i = 0; i < 9; ++i) writes(begin, i % 3, "follows n" + std::to_string(i));
   writes(begin, 2, "leads");
   writes(begin + 10 * kMillisecond, 0, "follows n5");
   writes(begin + 10 * kMillisecond, 2, "leads");  // 10 others until then
   writes(begin + 15 * kMillisecond, 1, "installs a snapshot up to 40");
-  EXPECT_EQ(await(*nemesis, {11, 0}).value,
+  EXPECT_EQ(await(process, {11, 0}).value,
             Value(Value::List{"installs a snapshot up to #", 0, "n2"}));
   writes(environment.clock().now() + 5 * kMillisecond, 0, "follows n5");
   writes(environment.clock().now() + 5 * kMillisecond, 2, "leads");  // 12 others, and 2 of these
-  EXPECT_EQ(await(*nemesis, {6, 0}).value, Value(Value::List{"leads", 0, "n3"}));
+  EXPECT_EQ(await(process, {6, 0}).value, Value(Value::List{"leads", 0, "n3"}));
 }
 
 TEST_F(EventWait, MayBeForTheEventOfOneNode) {
   LedTarget target;
-  const auto nemesis = waiting(target);
+  const NemesisProcess process = waiting(target);
   const Time begin = environment.clock().now();
   writes(begin + 10 * kMillisecond, 0, "leads");
   writes(begin + 20 * kMillisecond, 1, "leads");
-  EXPECT_TRUE(await(*nemesis, {"leads", 0, "n2"}).error.empty());
+  EXPECT_TRUE(await(process, {"leads", 0, "n2"}).error.empty());
   EXPECT_GE(environment.clock().now(), begin + 20 * kMillisecond);
 }
 
 TEST_F(EventWait, ForWhatDoesNotHappenEndsToo) {
   LedTarget target;
   patience = 30 * kMillisecond;
-  const auto nemesis = waiting(target);
-  EXPECT_EQ(await(*nemesis, {"leads", 0}).error.name(), "it did not happen");
+  const NemesisProcess process = waiting(target);
+  EXPECT_EQ(await(process, {"leads", 0}).error.name(), "it did not happen");
   // Nor is there anything to aim at.
   EXPECT_FALSE(
-      carry_out(environment, *nemesis, invocation(Symbol::of("kill"), "event")).error.empty());
+      carry_out(environment, process, invocation(Symbol::of("kill"), "event")).error.empty());
 }
 
 TEST_F(EventWait, WhereLogsAreNotHeardElectionsAloneAreWaitedFor) {
   LedTarget target;
   environment.is_deaf = true;
-  const auto nemesis = waiting(target);
-  EXPECT_TRUE(waits_for_events(*nemesis));
-  EXPECT_THAT(nemesis->functions(), Contains(kAwaitElection));
-  EXPECT_THAT(nemesis->functions(), Not(Contains(kAwaitEvent)));
+  const NemesisProcess process = waiting(target);
+  EXPECT_THAT(process.ops.functions(*process.nemesis), Contains(kAwaitElection));
+  EXPECT_THAT(process.ops.functions(*process.nemesis), Not(Contains(kAwaitEvent)));
 }
 
-TEST_F(EventWait, WithNoFaultThereIsNothingToWaitFor) {
-  LedTarget target;
-  const auto nemesis =
-      with_event_waits(compose_nemeses({}), environment, target, {patience, patience}, nullptr);
-  EXPECT_FALSE(waits_for_events(*nemesis));
+TEST(EventWaitOp, WithNoFaultThereIsNothingToWaitFor) {
+  TestPlan plan;
+  EXPECT_TRUE(assemble(plan)->has(kAwaitElection));
+  plan.nemeses = {"none"};
+  EXPECT_FALSE(assemble(plan)->has(kAwaitElection));
 }
 
 TEST(EventWaitOp, IsDrawnShortAndLong) {

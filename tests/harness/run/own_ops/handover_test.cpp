@@ -6,7 +6,7 @@
 #include <set>
 
 #include "harness/registry/registry.hpp"
-#include "nemeses/compose.hpp"
+#include "tests/harness/run/own_ops/nemesis_process.hpp"
 #include "tests/nemeses/recording.hpp"
 
 namespace faultline {
@@ -60,50 +60,52 @@ class StubbornTarget final : public Target {
 struct Stopping : testing::Test {
   Stopping() { environment.skips_waits = true; }
 
+  Op hand_over(const Op& op, Handover kind = Handover::required) {
+    NemesisProcess process;
+    add_handover(process.ops, environment, target, kind);
+    return carry_out(environment, process, op);
+  }
+
   RecordingEnvironment environment{3};
   StubbornTarget target{environment};
-  std::unique_ptr<Nemesis> nemesis = with_handovers(compose_nemeses({}), environment, target);
 };
 
 TEST_F(Stopping, ALeaderThatCannotHandOverIsStoppedUntilAnotherNodeLeads) {
-  const Op done = carry_out(environment, *nemesis, hand_over_to(2));
+  const Op done = hand_over(hand_over_to(2));
   EXPECT_TRUE(done.error.empty());
   EXPECT_EQ(done.value, Value("n2"));
   EXPECT_THAT(target.deeds, ElementsAre("kill n1", "start n1"));
-  EXPECT_THAT(nemesis->healing(), IsEmpty());
 }
 
 TEST_F(Stopping, TheLeaderIsStartedAgainIfNobodyElseLeads) {
   target.has_others = false;
-  const Op done = carry_out(environment, *nemesis, hand_over_to(2));
+  const Op done = hand_over(hand_over_to(2));
   EXPECT_EQ(done.error.name(), "nobody else came to lead");
   EXPECT_THAT(target.deeds, ElementsAre("kill n1", "start n1"));
 }
 
 TEST_F(Stopping, ALeaderThatFaultsSpareIsNotStopped) {
   target.victims = {1, 2};
-  const Op done = carry_out(environment, *nemesis, hand_over_to(2));
+  const Op done = hand_over(hand_over_to(2));
   EXPECT_EQ(done.error.name(), "faults spare the node that leads");
   EXPECT_THAT(target.deeds, IsEmpty());
 }
 
 TEST_F(Stopping, ANodeThatNeedNotLeadIsLeftOutWithTheReason) {
   target.has_others = false;
-  nemesis = with_handovers(compose_nemeses({}), environment, target, Handover::worth_a_try);
-  const Op done = carry_out(environment, *nemesis, hand_over_to(2));
+  const Op done = hand_over(hand_over_to(2), Handover::worth_a_try);
   EXPECT_EQ(done.error.name(), "left out: nobody else came to lead");
 }
 
 TEST_F(Stopping, ANodeThatLostItsVoteIsLeftOut) {
   target.voters = {0, 1};
-  nemesis = with_handovers(compose_nemeses({}), environment, target);
-  EXPECT_EQ(carry_out(environment, *nemesis, hand_over_to(1)).error.name(), "refused");
-  EXPECT_EQ(carry_out(environment, *nemesis, hand_over_to(2)).error.name(), "left out: refused");
+  EXPECT_EQ(hand_over(hand_over_to(1)).error.name(), "refused");
+  EXPECT_EQ(hand_over(hand_over_to(2)).error.name(), "left out: refused");
 }
 
 TEST_F(Stopping, AnOpThatNamesNoNodeIsRefused) {
-  EXPECT_THROW(carry_out(environment, *nemesis, invocation(kHandOver)), std::runtime_error);
-  EXPECT_THROW(carry_out(environment, *nemesis, hand_over_to(3)), std::runtime_error);
+  EXPECT_THROW(hand_over(invocation(kHandOver)), std::runtime_error);
+  EXPECT_THROW(hand_over(hand_over_to(3)), std::runtime_error);
 }
 
 History run(const TestPlan& plan) {
