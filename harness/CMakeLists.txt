@@ -1,12 +1,13 @@
 # The shared libarchive loads libxml2 and ICU, which makes each start of the program half as long
-# again. From the static one the linker takes only the formats that we use. Its writer of zip files
-# can encrypt, and so needs nettle. If that does not link, the program takes the shared one.
+# again. From the static one the linker keeps only the formats that we use, but it wants to see nettle
+# and bzip2. If that does not link, the program takes the shared one.
 find_package(LibArchive REQUIRED)
 find_package(ZLIB REQUIRED)
+find_library(FAULTLINE_BZIP2 NAMES bz2 libbz2.so.1.0)
 find_library(FAULTLINE_NETTLE NAMES nettle libnettle.so.8)
 cmake_path(REPLACE_FILENAME LibArchive_LIBRARY libarchive.a OUTPUT_VARIABLE libarchive)
-set(libarchive ${libarchive} ${FAULTLINE_NETTLE} ZLIB::ZLIB -Wl,--gc-sections)
-if(FAULTLINE_NETTLE AND LibArchive_LIBRARY MATCHES "^/usr/lib")
+list(APPEND libarchive ${FAULTLINE_BZIP2} ${FAULTLINE_NETTLE} ZLIB::ZLIB -Wl,--gc-sections)
+if(FAULTLINE_BZIP2 AND FAULTLINE_NETTLE AND LibArchive_LIBRARY MATCHES "^/usr/lib")
   block()
     include(CheckCXXSourceCompiles)
     set(CMAKE_REQUIRED_LIBRARIES ${libarchive})

@@ -44,7 +44,6 @@ faultline_library(faultline_core SOURCES
   tools/shell_wrapper.cpp
   tools/standard_output.cpp
   tools/store_words.cpp
-  tools/text_pattern.cpp
   tools/time_text.cpp
   tools/utf8.cpp
   transaction_encoder.cpp

@@ -11,7 +11,7 @@
 #include "harness/registry/target_folders.hpp"
 #include "harness/session/virtual_recording.hpp"
 
-namespace faultline {
+namespace faultline::doctor {
 
 std::vector<std::string> missing_in(const std::vector<local::Finding>& findings) {
   std::vector<std::string> missing;
@@ -48,4 +48,4 @@ Diagnosis diagnose(const std::string& results) {
   return found;
 }
 
-}  // namespace faultline
+}  // namespace faultline::doctor

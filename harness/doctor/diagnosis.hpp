@@ -6,7 +6,7 @@
 
 #include "harness/environments/linux/finding.hpp"
 
-namespace faultline {
+namespace faultline::doctor {
 
 // Returns the names of the findings that are needed and do not work.
 std::vector<std::string> missing_in(const std::vector<local::Finding>& findings);
@@ -25,4 +25,4 @@ struct Diagnosis {
 // `results` is the folder in which runs would be stored.
 Diagnosis diagnose(const std::string& results);
 
-}  // namespace faultline
+}  // namespace faultline::doctor

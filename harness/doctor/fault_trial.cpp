@@ -10,7 +10,7 @@
 #include "harness/core/faults/functions.hpp"
 #include "harness/core/own_fault_power.hpp"
 
-namespace faultline {
+namespace faultline::doctor {
 namespace {
 
 struct FaultTrial {
@@ -98,4 +98,4 @@ Task<std::vector<local::Finding>> try_own_faults(Target& target, Environment& en
   co_return findings;
 }
 
-}  // namespace faultline
+}  // namespace faultline::doctor

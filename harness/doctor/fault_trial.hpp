@@ -7,11 +7,11 @@
 #include "harness/core/target.hpp"
 #include "harness/environments/linux/finding.hpp"
 
-namespace faultline {
+namespace faultline::doctor {
 
 // Injects each fault on one node and heals it. A command that fails is tried again for `patience`,
 // since the cluster may still be recovering from the fault before.
 Task<std::vector<local::Finding>> try_own_faults(Target& target, Environment& environment,
                                                  Duration patience);
 
-}  // namespace faultline
+}  // namespace faultline::doctor

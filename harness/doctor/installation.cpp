@@ -10,7 +10,7 @@
 #include "harness/environments/linux/find_program.hpp"
 #include "harness/environments/linux/run_program.hpp"
 
-namespace faultline {
+namespace faultline::doctor {
 namespace {
 
 constexpr std::size_t kLastLines = 5;  // of apt-get's output, if it fails
@@ -139,4 +139,4 @@ void install_packages(const std::vector<std::string>& packages) {
   }
 }
 
-}  // namespace faultline
+}  // namespace faultline::doctor

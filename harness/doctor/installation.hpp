@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-namespace faultline {
+namespace faultline::doctor {
 
 // The packages that apt-get would remove, from what `apt-get --simulate` says.
 std::vector<std::string> removals_in(std::string_view simulation);
@@ -15,4 +15,4 @@ std::vector<std::string> removals_in(std::string_view simulation);
 // Throws SystemError, with what the user can do, if that is not possible.
 void install_packages(const std::vector<std::string>& packages);
 
-}  // namespace faultline
+}  // namespace faultline::doctor

@@ -15,7 +15,7 @@
 #include "targets/engine/folder/missing_packages.hpp"
 #include "targets/engine/programs.hpp"
 
-namespace faultline {
+namespace faultline::doctor {
 namespace {
 
 // Libraries alone: a program is looked for by its name, and need not come from a package.
@@ -107,4 +107,4 @@ void install_missing(const std::optional<std::string>& name) {
   install_packages(packages);
 }
 
-}  // namespace faultline
+}  // namespace faultline::doctor

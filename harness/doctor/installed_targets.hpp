@@ -8,7 +8,7 @@
 #include "harness/environments/local/probes.hpp"
 #include "harness/registry/registry.hpp"
 
-namespace faultline {
+namespace faultline::doctor {
 
 // Returns the version of the target's program, or how to get that program.
 local::Finding look_at_program(const TargetEntry& target);
@@ -20,4 +20,4 @@ local::Finding look_at_folder(const TargetEntry& target);
 // Installs what the named target needs, or without a name what the built-in targets lack.
 void install_missing(const std::optional<std::string>& name);
 
-}  // namespace faultline
+}  // namespace faultline::doctor

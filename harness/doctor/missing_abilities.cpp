@@ -7,7 +7,7 @@
 #include "harness/core/faults/functions.hpp"
 #include "harness/registry/target_folders.hpp"
 
-namespace faultline {
+namespace faultline::doctor {
 
 std::vector<MissingAbility> missing_abilities(const TargetEntry& target) {
   if (target.folder.empty()) return {};
@@ -41,4 +41,4 @@ std::vector<MissingAbility> missing_abilities(const TargetEntry& target) {
   return missing;
 }
 
-}  // namespace faultline
+}  // namespace faultline::doctor

@@ -6,7 +6,7 @@
 
 #include "harness/registry/registry.hpp"
 
-namespace faultline {
+namespace faultline::doctor {
 
 struct MissingAbility {
   std::string field;    // of target.json
@@ -16,4 +16,4 @@ struct MissingAbility {
 // Returns none for a target that is not a folder.
 std::vector<MissingAbility> missing_abilities(const TargetEntry& target);
 
-}  // namespace faultline
+}  // namespace faultline::doctor

@@ -12,7 +12,7 @@
 #include "harness/core/test_commands.hpp"
 #include "harness/core/tools/utf8.hpp"
 
-namespace faultline {
+namespace faultline::doctor {
 namespace {
 
 struct StatedSamples {
@@ -136,4 +136,4 @@ Task<std::vector<local::Finding>> try_stated_workload(const Workload& workload, 
   co_return findings;
 }
 
-}  // namespace faultline
+}  // namespace faultline::doctor

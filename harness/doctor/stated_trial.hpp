@@ -9,7 +9,7 @@
 #include "harness/core/workload.hpp"
 #include "harness/environments/linux/finding.hpp"
 
-namespace faultline {
+namespace faultline::doctor {
 
 // `has_begun`: the target was started for this workload, and so has run a `first_` command.
 // Operations that do not succeed are tried again for `patience`.
@@ -17,4 +17,4 @@ Task<std::vector<local::Finding>> try_stated_workload(const Workload& workload, 
                                                       Clock& clock, bool has_begun,
                                                       Duration patience);
 
-}  // namespace faultline
+}  // namespace faultline::doctor

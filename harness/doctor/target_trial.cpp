@@ -22,7 +22,7 @@
 #include "targets/engine/early_death.hpp"
 #include "targets/engine/folder/port_probe.hpp"
 
-namespace faultline {
+namespace faultline::doctor {
 namespace {
 
 using local::Finding;
@@ -384,4 +384,4 @@ std::optional<Finding> try_version(const TestPlan& plan) {
                  "correct 'version', so that reports say what was tested", false};
 }
 
-}  // namespace faultline
+}  // namespace faultline::doctor

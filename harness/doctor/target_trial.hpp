@@ -9,7 +9,7 @@
 #include "harness/environments/linux/finding.hpp"
 #include "harness/registry/registry.hpp"
 
-namespace faultline {
+namespace faultline::doctor {
 
 // Returns the plan of a trial. `name` is what --target takes, `settings` what --set takes
 // ("isolation=serializable"). Throws UsageError if there is no such target.
@@ -24,4 +24,4 @@ std::vector<local::Finding> try_target(const TestPlan& plan, const std::string& 
 // Asks a folder for the version of its system. Returns nullopt if the target cannot say one.
 std::optional<local::Finding> try_version(const TestPlan& plan);
 
-}  // namespace faultline
+}  // namespace faultline::doctor

@@ -5,7 +5,7 @@
 
 #include "harness/core/node.hpp"
 
-namespace faultline {
+namespace faultline::doctor {
 
 std::vector<Op> sample_operations(std::string_view object, std::int64_t key, bool appends) {
   const Value::List change{appends ? "append" : "w", key, 1};
@@ -63,4 +63,4 @@ std::string missing_in_answer(std::string_view object, const Op& done, const Val
   return "";
 }
 
-}  // namespace faultline
+}  // namespace faultline::doctor

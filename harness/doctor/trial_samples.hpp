@@ -9,7 +9,7 @@
 
 #include "harness/core/op.hpp"
 
-namespace faultline {
+namespace faultline::doctor {
 
 // Returns an operation of each function that an object may have, on that key. In this order each
 // one finds something. `appends`: transactions append to lists, and do not write registers.
@@ -19,4 +19,4 @@ std::vector<Op> sample_operations(std::string_view object, std::int64_t key, boo
 // value that a register must have.
 std::string missing_in_answer(std::string_view object, const Op& done, const Value& written);
 
-}  // namespace faultline
+}  // namespace faultline::doctor

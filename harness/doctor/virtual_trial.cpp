@@ -17,7 +17,7 @@
 #include "harness/report/content/report_json.hpp"
 #include "harness/session/installed_before.hpp"
 
-namespace faultline {
+namespace faultline::doctor {
 namespace {
 
 // The controller in the virtual world leaves its findings in this file, beside the logs.
@@ -76,4 +76,4 @@ void control_virtual_trial(TestPlan given) {
   std::ofstream(directory + kTrialFile) << dump_line(steps) << '\n';
 }
 
-}  // namespace faultline
+}  // namespace faultline::doctor

@@ -8,7 +8,7 @@
 #include "harness/environments/linux/finding.hpp"
 #include "harness/plan/plan.hpp"
 
-namespace faultline {
+namespace faultline::doctor {
 
 // Does what try_target() does. If the virtual world itself fails, the only step says why.
 std::vector<local::Finding> try_in_virtual_time(const TestPlan& plan, const std::string& directory);
@@ -16,4 +16,4 @@ std::vector<local::Finding> try_in_virtual_time(const TestPlan& plan, const std:
 // This is the part inside the virtual world. Only the target and the settings of the plan count.
 void control_virtual_trial(TestPlan given);
 
-}  // namespace faultline
+}  // namespace faultline::doctor

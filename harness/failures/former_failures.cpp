@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
-#include "harness/core/tools/text_pattern.hpp"
 #include "harness/core/tools/trimmed.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/failures/failure.hpp"
+#include "harness/verdict/text_pattern.hpp"
 
 namespace faultline {
 namespace {

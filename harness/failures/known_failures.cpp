@@ -6,10 +6,10 @@
 #include <array>
 #include <utility>
 
-#include "harness/core/tools/text_pattern.hpp"
 #include "harness/core/tools/trimmed.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/verdict/crashes/library_frames.hpp"
+#include "harness/verdict/text_pattern.hpp"
 
 namespace faultline {
 namespace {

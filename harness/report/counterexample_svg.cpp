@@ -29,7 +29,7 @@ constexpr std::size_t kFaults = 6;  // rows of them
 constexpr std::size_t kFaultsOfStory = 4;
 constexpr double kTelephone = 360;  // wide
 
-std::string seconds(Time time) {
+std::string precise_seconds(Time time) {
   return fmt::format("{:.6f} s", to_seconds(time));
 }
 
@@ -187,8 +187,8 @@ class Drawing {
       const double top =
           row ? heading_ + 14 + kLine * static_cast<double>(rows_ - 1 - *row) : states_y_;
       const std::string what =
-          fmt::format("{}, {} to {}", fault->exact(), seconds(fault->from),
-                      fault->to == kNever ? std::string("the end") : seconds(fault->to));
+          fmt::format("{}, {} to {}", fault->exact(), precise_seconds(fault->from),
+                      fault->to == kNever ? std::string("the end") : precise_seconds(fault->to));
       add(svg_box("band", {from, top - 10}, std::max(3.0, to - from), bottom_ - top + 10, what));
       add(svg_line("edge", {from, top - 10}, {from, bottom_}));
       double y = top;
@@ -248,8 +248,8 @@ class Drawing {
     const std::string node = table_.node_of(operation.process);
     if (!node.empty()) text += fmt::format("whose own node is {}, ", node);
     if (view_.timed) {
-      text += fmt::format("{} to {}, ", seconds(operation.begin),
-                          bar.is_open() ? "the end" : seconds(operation.end));
+      text += fmt::format("{} to {}, ", precise_seconds(operation.begin),
+                          bar.is_open() ? "the end" : precise_seconds(operation.end));
     }
     text += fmt::format("line {} of the history", line_of(bar));
     if (bar.is_open()) text += "; its outcome is not known";

@@ -10,7 +10,7 @@ faultline_library(faultline_session COLD SOURCES
   run_check.cpp
   single_run.cpp
   stop_point.cpp
-  LINK faultline_report)
+  LINK faultline_known_bugs faultline_report)
 
 if(TARGET faultline_virtual)
   set(virtual installed_before.cpp job_trial.cpp virtual_recording.cpp)

@@ -26,5 +26,6 @@ faultline_library(faultline_verdict COLD SOURCES
   service.cpp
   steps.cpp
   terms.cpp
+  text_pattern.cpp
   upgrades.cpp
   LINK faultline_checkers faultline_run)

@@ -68,9 +68,10 @@ class InstallationTest : public testing::Test {
 };
 
 TEST(Installation, FindsWhatWouldBeRemoved) {
-  EXPECT_THAT(removals_in("NOTE: Remv is a word\nInst a (1)\nRemv b [1]\nPurg c [2]\nRemvd\n"),
-              ElementsAre("b", "c"));
-  EXPECT_THAT(removals_in(""), IsEmpty());
+  EXPECT_THAT(
+      doctor::removals_in("NOTE: Remv is a word\nInst a (1)\nRemv b [1]\nPurg c [2]\nRemvd\n"),
+      ElementsAre("b", "c"));
+  EXPECT_THAT(doctor::removals_in(""), IsEmpty());
 }
 
 TEST_F(InstallationTest, InstallsWhatIsMissingAndStartsNoService) {

@@ -37,6 +37,10 @@ const std::array kLayers = {
     Layer{"harness/store", {"harness/json"}},
     Layer{"harness/import", {"harness/json", "harness/store", "harness/verdict", "checkers"}},
     Layer{"harness/verdict", {"harness/plan", "harness/run", "checkers"}},
+    Layer{"harness/report/content",
+          {"harness/report", "harness/failures", "harness/recordings", "harness/registry",
+           "harness/environments", "harness/plan", "harness/run", "harness/store",
+           "harness/verdict", "checkers"}},
     Layer{"harness/report", {"harness/store"}},
     Layer{"harness/plan", {}},
     Layer{"harness/run", {"harness/generators", "harness/plan"}},
@@ -46,13 +50,24 @@ const std::array kLayers = {
     Layer{"harness/registry",
           {"harness/environments", "harness/generators", "harness/plan", "harness/run",
            "harness/scenario", "harness/verdict", "checkers", "nemeses", "targets", "workloads"}},
-    Layer{"harness/session",
-          {"harness/registry", "harness/environments", "harness/report", "harness/plan",
-           "harness/run", "harness/scenario", "harness/store", "harness/import", "harness/verdict",
+    Layer{"harness/failures",
+          {"harness/registry", "harness/plan", "harness/store", "harness/verdict", "checkers",
+           "targets"}},
+    Layer{"harness/recordings",
+          {"harness/registry", "harness/environments", "harness/plan", "harness/run",
+           "harness/scenario", "harness/store", "harness/import", "harness/verdict", "harness/yaml",
            "checkers", "targets"}},
+    Layer{"harness/session",
+          {"harness/failures", "harness/recordings", "harness/registry", "harness/environments",
+           "harness/report", "harness/plan", "harness/run", "harness/store", "harness/import",
+           "harness/verdict", "checkers", "targets", "workloads"}},
+    Layer{"harness/doctor",
+          {"harness/session", "harness/recordings", "harness/registry", "harness/environments",
+           "harness/report", "harness/plan", "harness/json", "targets"}},
     Layer{"harness/search",
-          {"harness/session", "harness/registry", "harness/report", "harness/plan", "harness/run",
-           "harness/scenario", "harness/store", "harness/verdict", "checkers"}},
+          {"harness/session", "harness/failures", "harness/recordings", "harness/registry",
+           "harness/report", "harness/plan", "harness/run", "harness/scenario", "harness/store",
+           "harness/verdict", "checkers"}},
     Layer{"checkers", {}},
     Layer{"nemeses", {}},
     Layer{"targets", {"harness/environments", "harness/json"}},
@@ -86,6 +101,8 @@ bool sees_all(std::string_view path) {
 }
 
 bool may_include(const Layer& layer, std::string_view path) {
+  // The drawing of a report must not know how its content was gathered.
+  if (lies_in(path, "harness/report/content") && layer.folder == "harness/report") return false;
   if (lies_in(path, "harness/core") || lies_in(path, layer.folder)) return true;
   return std::any_of(layer.may_include.begin(), layer.may_include.end(),
                      [&](std::string_view folder) { return lies_in(path, folder); });

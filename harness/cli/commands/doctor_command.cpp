@@ -88,11 +88,11 @@ std::string readiness_line(const std::vector<std::string>& missing,
       fmt::join(others, ", "));
 }
 
-void print_text(const Diagnosis& found) {
+void print_text(const doctor::Diagnosis& found) {
   fmt::print("faultline {} on {}, as {}\n", kVersion, system_name(), user_name());
   print_rows("machine", found.machine);
   print_rows("targets", found.targets);
-  std::vector<std::string> missing = missing_in(found.machine);
+  std::vector<std::string> missing = doctor::missing_in(found.machine);
   fmt::print("\nenvironments\n  sim: yes\n  local: {}\n",
              missing.empty() ? fmt::format("yes ({})", found.network)
                              : fmt::format("no ({})", fmt::join(missing, ", ")));
@@ -104,7 +104,7 @@ void print_text(const Diagnosis& found) {
   if (!found.virtual_time.works) fmt::print("    -> {}\n", found.virtual_time.remedy);
   fmt::print("  ssh: yes (libssh {}; the machines are checked when a run begins)\n",
              ssh::library_version());
-  for (const std::string& target : missing_in(found.targets)) missing.push_back(target);
+  for (const std::string& target : doctor::missing_in(found.targets)) missing.push_back(target);
   fmt::print("\n{}\n", readiness_line(missing, found.targets));
 }
 
@@ -122,7 +122,7 @@ Json to_json(const std::vector<Finding>& findings) {
   return list;
 }
 
-void print_json(const Diagnosis& found) {
+void print_json(const doctor::Diagnosis& found) {
   Json json;
   json["version"] = kVersion;
   json["system"] = system_name();
@@ -154,7 +154,7 @@ std::string directory_for_logs(const std::string& results, const TestPlan& plan)
 Finding try_again_virtually(TestPlan plan, const std::string& directory) {
   fmt::print(stderr, "faultline: it works in real time; trying it in virtual time ...\n");
   plan.environment = "virtual";
-  for (const Finding& step : try_in_virtual_time(plan, directory)) {
+  for (const Finding& step : doctor::try_in_virtual_time(plan, directory)) {
     if (step.works || !step.needed) continue;
     return {"virtual time", false, fmt::format("{}: {}", step.name, step.detail),
             "add --env virtual to see every step there", false};
@@ -163,7 +163,7 @@ Finding try_again_virtually(TestPlan plan, const std::string& directory) {
 }
 
 void print_missing_abilities(const TargetEntry& target) {
-  const std::vector<MissingAbility> missing = missing_abilities(target);
+  const std::vector<doctor::MissingAbility> missing = doctor::missing_abilities(target);
   if (missing.empty()) return;
   fmt::print("\nWith these fields in target.json, the search could also find\n");
   for (const auto& [field, reaches] : missing) fmt::print("  {:<10} {}\n", field, reaches);
@@ -174,16 +174,16 @@ void print_missing_abilities(const TargetEntry& target) {
 int try_one(const DoctorOptions& options) {
   const char* const usual = given_target(*options.target).has_images ? "virtual" : "local";
   const TestPlan plan =
-      trial_plan(*options.target, options.settings, options.environment.value_or(usual));
+      doctor::trial_plan(*options.target, options.settings, options.environment.value_or(usual));
   (void)require<UsageError>(assemble(plan));
   const std::string logs = directory_for_logs(options.results, plan);
-  const auto trial = plan.is_in_virtual_time() ? try_in_virtual_time : try_target;
+  const auto trial = plan.is_in_virtual_time() ? doctor::try_in_virtual_time : doctor::try_target;
   std::vector<Finding> steps = trial(plan, logs + "/" + plan.environment);
-  if (const auto version = try_version(plan)) steps.push_back(*version);
+  if (const auto version = doctor::try_version(plan)) steps.push_back(*version);
   if (const Result<KnownBugs> bugs = checked_known_bugs(plan.target); !bugs) {
     steps.push_back({"known bugs", false, bugs.error().message, "correct known-bugs.json", false});
   }
-  const bool works = missing_in(steps).empty();
+  const bool works = doctor::missing_in(steps).empty();
   if (works && !options.environment && !runs_images(plan)) {
     steps.push_back(try_again_virtually(plan, logs + "/virtual"));
   }
@@ -211,7 +211,7 @@ int try_one(const DoctorOptions& options) {
                                             fmt::join(others, " and ")),
                own_command(test));
   } else {
-    fmt::print("Does not work: {}\n", fmt::join(missing_in(steps), ", "));
+    fmt::print("Does not work: {}\n", fmt::join(doctor::missing_in(steps), ", "));
   }
   return works ? 0 : kExitMissing;
 }
@@ -257,9 +257,9 @@ void add_doctor_command(Command& program) {
         std::ranges::count(kTrialEnvironments, *options->environment) == 0) {
       refuse("--env", *options->environment, "local or virtual");
     }
-    if (options->install) install_missing(options->target);
+    if (options->install) doctor::install_missing(options->target);
     if (options->target) return try_one(*options);
-    const Diagnosis found = diagnose(options->results);
+    const doctor::Diagnosis found = doctor::diagnose(options->results);
     if (options->json) {
       print_json(found);
     } else {

@@ -14,7 +14,7 @@ void add_trial_command(Command& program) {
   command.add_value("--target", given->target, "NAME", "the target to try").required = true;
   command.add_value("--set", given->settings, "NAME=VALUE", "a setting of that target");
   command.run = [given] {
-    control_virtual_trial(*given);
+    doctor::control_virtual_trial(*given);
     return 0;
   };
 }

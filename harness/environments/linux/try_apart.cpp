@@ -20,7 +20,7 @@ namespace faultline::local {
 namespace {
 
 using nlohmann::json;
-using Clock = std::chrono::steady_clock;
+using SteadyClock = std::chrono::steady_clock;
 
 Finding broken(const std::string& name, const std::string& detail) {
   return {name, false, detail, "check the kernel's messages (dmesg), and try again", false};
@@ -47,10 +47,11 @@ Finding broken(const std::string& name, const std::string& detail) {
 }
 
 // Until the other end is closed, or `deadline`; whether it was closed.
-bool read_answer(int pipe, Clock::time_point deadline, std::string& text) {
+bool read_answer(int pipe, SteadyClock::time_point deadline, std::string& text) {
   std::array<char, 4096> buffer{};
   for (;;) {
-    const auto left = std::chrono::ceil<std::chrono::milliseconds>(deadline - Clock::now()).count();
+    const auto left =
+        std::chrono::ceil<std::chrono::milliseconds>(deadline - SteadyClock::now()).count();
     pollfd end{pipe, POLLIN, 0};
     if (left <= 0) return false;
     if (::poll(&end, 1, static_cast<int>(left)) <= 0) continue;
@@ -75,7 +76,7 @@ Finding try_apart(const std::string& name, const std::function<Finding()>& probe
   ::setpgid(child, child);  // here as well: it must be so before we kill
   theirs.close();
   std::string text;
-  const bool ended = read_answer(ours.get(), Clock::now() + patience, text);
+  const bool ended = read_answer(ours.get(), SteadyClock::now() + patience, text);
   int status = 0;
   if (ended) {
     siginfo_t ignored{};

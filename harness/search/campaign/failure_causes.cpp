@@ -8,9 +8,9 @@
 #include <tuple>
 #include <utility>
 
-#include "harness/core/tools/text_pattern.hpp"
 #include "harness/failures/failure_signs.hpp"
 #include "harness/failures/former_failures.hpp"
+#include "harness/verdict/text_pattern.hpp"
 
 namespace faultline {
 namespace {

@@ -8,10 +8,10 @@
 #include <cstring>
 #include <utility>
 
-#include "harness/core/tools/text_pattern.hpp"
 #include "harness/core/tools/trimmed.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/verdict/crashes/crash_form.hpp"
+#include "harness/verdict/text_pattern.hpp"
 
 namespace faultline {
 namespace {

@@ -4,6 +4,7 @@ faultline_test(core_test LABEL unit SOURCES
   context_test.cpp
   exit_status_test.cpp
   fault_text_test.cpp
+  faults/cluster_state_test.cpp
   link_fault_test.cpp
   log_event_test.cpp
   lost_answer_test.cpp

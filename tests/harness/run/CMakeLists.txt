@@ -12,9 +12,11 @@ faultline_test(run_test CORE LABEL unit SOURCES
   interpreter_test.cpp
   interrupted_run_test.cpp
   machine_watch_test.cpp
+  options_test.cpp
   own_ops/comparison_test.cpp
   own_ops/event_wait_test.cpp
   own_ops/handover_test.cpp
+  own_ops/polling_test.cpp
   plan_test.cpp
   requirement_test.cpp
   schedule_test.cpp

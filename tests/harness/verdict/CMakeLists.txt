@@ -13,4 +13,4 @@ faultline_test(verdict_test CORE LABEL unit SOURCES
   run_verdict_test.cpp
   election_count_test.cpp
   service_test.cpp
-  LINK faultline_verdict)
+  LINK faultline_failures)

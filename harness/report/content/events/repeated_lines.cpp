@@ -7,11 +7,11 @@
 #include <tuple>
 
 #include "harness/core/faults/fault_periods.hpp"
-#include "harness/core/tools/text_pattern.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/report/content/events/log_lines.hpp"
 #include "harness/report/content/run_points.hpp"
 #include "harness/verdict/kinds.hpp"
+#include "harness/verdict/text_pattern.hpp"
 
 namespace faultline {
 namespace {

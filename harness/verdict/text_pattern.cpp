@@ -1,4 +1,4 @@
-#include "harness/core/tools/text_pattern.hpp"
+#include "harness/verdict/text_pattern.hpp"
 
 #include <algorithm>
 #include <array>
