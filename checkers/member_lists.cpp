@@ -13,7 +13,7 @@
 
 #include "checkers/findings.hpp"
 #include "checkers/starvation.hpp"
-#include "harness/core/faults/fault_kinds.hpp"
+#include "harness/core/faults/cluster_state.hpp"
 #include "harness/core/nemesis_op.hpp"
 #include "harness/core/node.hpp"
 #include "harness/core/tools/quantile.hpp"
@@ -22,18 +22,6 @@ namespace faultline {
 namespace {
 
 using Names = std::set<std::string>;
-
-Names names_of(const Value& value) {
-  Names names;
-  const Value::List items = value.items();
-  const std::string text = !items.empty() && items[0].is_text() ? items[0].text() : "";
-  for (std::size_t at = 0; at < text.size();) {
-    const std::size_t end = std::min(text.find(' ', at), text.size());
-    if (end > at) names.insert(text.substr(at, std::min(text.find('=', at), end) - at));
-    at = end + 1;
-  }
-  return names;
-}
 
 // What is known to be done to the nodes, as the history goes on.
 class Situation {
@@ -63,49 +51,40 @@ class Situation {
   std::optional<std::uint32_t> last() const { return last_; }  // event: what was done last
   bool killed() const { return killed_; }                      // that was, some and nothing else
   bool started() const { return started_; }
-  const Names& dead() const { return dead_; }
+  bool is_dead(const std::string& node) const { return has(node, Harm::down, true); }
+  // Nobody need start a node again that has ended by itself.
   bool may_be_either(const std::string& node) const {
-    return paused_.contains(node) || died_.contains(node);
+    return has(node, Harm::paused, true) || has(node, Harm::down, false);
   }
 
  private:
   static bool matters(Symbol f) { return is_fault_or_cure(f) || f == f::kHealed || f == f::kDied; }
 
-  void apply(const Op& fault) {
-    const FaultKind* const kind = fault_kind_of(fault.f);
-    const Names names = names_of(fault.value);
-    if (fault.f == f::kHealed) {
-      dead_.clear();
-      paused_.clear();
+  bool has(const std::string& node, Harm kind, bool is_of_fault) const {
+    return std::ranges::any_of(cluster_.harms(), [&](const NodeHarm& harm) {
+      return harm.kind == kind && harm.cure.empty() != is_of_fault && node_name(harm.node) == node;
+    });
+  }
+
+  void apply(const Op& done) {
+    cluster_.see(done);
+    const std::optional<FaultOp> fault = FaultOp::of(done);
+    const Harm harm = fault ? fault->kind->strike.leaves : Harm::other;
+    if (done.f == f::kHealed) {
       others_.clear();
-      if (!fault.error.empty()) others_["what could not be healed"] = 1;
-    } else if (fault.f == f::kDied) {  // by itself, and nobody need start it again
-      died_.insert(names.begin(), names.end());
-    } else if (kind != nullptr && kind->strike.leaves <= Harm::paused) {
-      apply_to_nodes(*kind, fault.f, names);
-    } else if (fault.f == kSlowDisk) {
+      if (!done.error.empty()) others_["what could not be healed"] = 1;
+    } else if (harm == Harm::down || harm == Harm::paused) {
+      killed_ = harm == Harm::down && fault->is_strike();
+      started_ = harm == Harm::down && fault->is_cure();
+      if (fault->has_error && !fault->nodes.empty()) others_["what may have failed"] = 1;
+    } else if (done.f == kSlowDisk) {
       others_["slow disks"] = 1;
-    } else if (fault.f == kSpeedUpDisks) {
+    } else if (done.f == kSpeedUpDisks) {
       others_.erase("slow disks");
-    } else if (fault.f != kStall && fault.f != kWipeDisk && fault.f != kDamageFile) {
-      // Those three leave nothing broken.
-      apply_other(fault.f.name());
+    } else if (done.f != f::kDied && done.f != kStall && done.f != kWipeDisk &&
+               done.f != kDamageFile) {
+      apply_other(done.f.name());  // The last three leave nothing broken.
     }
-  }
-
-  // The kind takes nodes down, or pauses them.
-  void apply_to_nodes(const FaultKind& kind, Symbol f, const Names& names) {
-    const bool is_down = kind.strike.leaves == Harm::down;
-    killed_ = is_down && f == kind.strike.f;
-    started_ = is_down && f == kind.cure.f;
-    if (f == kind.strike.f) (is_down ? dead_ : paused_).insert(names.begin(), names.end());
-    if (f == kind.cure.f) take_away(is_down ? dead_ : paused_, names);
-    if (started_) take_away(died_, names);
-  }
-
-  static void take_away(Names& from, const Names& names) {
-    if (names.empty()) from.clear();
-    for (const std::string& name : names) from.erase(name);
   }
 
   // start-partition is over with stop-partition, skew-clock with restore-clock.
@@ -124,9 +103,7 @@ class Situation {
   std::optional<std::uint32_t> last_;
   bool killed_ = false;
   bool started_ = false;
-  Names dead_;
-  Names paused_;
-  Names died_;
+  ClusterState cluster_{NodeSet()};
   std::map<std::string, int> others_;
 };
 
@@ -232,12 +209,12 @@ class Lists {
   std::string what_is_wrong(const std::string& who, const Names& listed) const {
     for (const std::string& name : listed) {
       if (!all_.contains(name)) return fmt::format("{} lists {}, which is not a node", who, name);
-      if (situation_.dead().contains(name)) {
+      if (situation_.is_dead(name)) {
         return fmt::format("{} still lists {}, which is dead", who, name);
       }
     }
     for (const std::string& name : all_) {
-      const bool must = !situation_.dead().contains(name) && !situation_.may_be_either(name);
+      const bool must = !situation_.is_dead(name) && !situation_.may_be_either(name);
       if (must && !listed.contains(name)) {
         return fmt::format("{} does not list {}, which is there", who, name);
       }

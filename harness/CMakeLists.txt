@@ -1,6 +1,6 @@
 # The shared libarchive loads libxml2 and ICU, which makes each start of the program half as long
-# again. From the static one the linker keeps only the formats that we use, but it wants to see nettle
-# and bzip2. If that does not link, the program takes the shared one.
+# again. From the static one the linker keeps only the formats that we use, but it wants to see
+# nettle and bzip2. If that does not link, the program takes the shared one.
 find_package(LibArchive REQUIRED)
 find_package(ZLIB REQUIRED)
 find_library(FAULTLINE_BZIP2 NAMES bz2 libbz2.so.1.0)

@@ -8,7 +8,6 @@
 #include <stdexcept>
 #include <utility>
 
-#include "harness/core/faults/fault_kinds.hpp"
 #include "harness/core/faults/functions.hpp"
 #include "harness/core/nemesis_op.hpp"
 #include "harness/core/op_error.hpp"

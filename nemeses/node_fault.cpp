@@ -15,7 +15,7 @@ namespace {
 
 class NodeFault final : public Nemesis {
  public:
-  NodeFault(NemesisContext context, const FaultKind& kind, NodeDeed strike, NodeDeed cure)
+  NodeFault(NemesisContext context, const FaultKind& kind, NodeAction strike, NodeAction cure)
       : context_(std::move(context)),
         strike_(kind.strike.f),
         cure_(kind.cure.f),
@@ -105,15 +105,15 @@ class NodeFault final : public Nemesis {
   const Symbol strike_;
   const Symbol cure_;
   const Symbol blow_;  // strikes and is over at once; empty if there is none
-  const NodeDeed do_strike_;
-  const NodeDeed do_cure_;
+  const NodeAction do_strike_;
+  const NodeAction do_cure_;
   Nodes struck_;
 };
 
 }  // namespace
 
 Result<std::unique_ptr<Nemesis>> make_node_fault(const NemesisContext& context, Symbol f,
-                                                 NodeDeed strike, NodeDeed cure) {
+                                                 NodeAction strike, NodeAction cure) {
   const FaultKind& kind = *fault_kind_of(f);
   if (context.environment->powers().processes == nullptr) {
     return Error{std::string(kind.name) + ": this environment cannot control its processes"};

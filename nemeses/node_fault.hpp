@@ -7,12 +7,12 @@
 namespace faultline {
 
 // Returns true if it has changed the node.
-using NodeDeed = bool (*)(ProcessPower& power, NodeId node);
+using NodeAction = bool (*)(ProcessPower& power, NodeId node);
 
 // Makes the nemesis of the kind of fault that has the function `f` (harness/core/faults). Its blow,
 // if it has one, strikes and cures at once.
 Result<std::unique_ptr<Nemesis>> make_node_fault(const NemesisContext& context, Symbol f,
-                                                 NodeDeed strike, NodeDeed cure);
+                                                 NodeAction strike, NodeAction cure);
 
 // Ops, each with the names of its nodes ("n1 n3", or "leader" until it is carried out):
 //   kill: kill, start, and restart (killed and started again at once)

@@ -10,7 +10,6 @@
 #include <utility>
 #include <vector>
 
-#include "harness/core/faults/fault_kinds.hpp"
 #include "harness/core/faults/functions.hpp"
 #include "harness/core/faults/op_nodes.hpp"
 #include "harness/core/termination_power.hpp"

@@ -7,8 +7,8 @@
 #include <map>
 #include <stdexcept>
 
+#include "harness/core/nemesis_op.hpp"
 #include "harness/core/tools/lossless_stop.hpp"
-#include "harness/core/upgrade_op.hpp"
 #include "harness/core/version_power.hpp"
 #include "nemeses/grudge.hpp"
 

@@ -6,7 +6,7 @@
 
 namespace faultline {
 
-// The operations are those of harness/core/upgrade_op.hpp. `upgrade` and `downgrade` wait a little
+// The operations are `upgrade`, `downgrade` and kAwaitUpgrade. The first two wait a little
 // for the node to come up, unless their value ends in "no-wait". One that the rules forbid at that
 // moment does nothing, and its error says why. Returns an error if the run has no two versions.
 Result<std::unique_ptr<Nemesis>> make_upgrade(const NemesisContext& context);

@@ -13,7 +13,6 @@
 #include "harness/recordings/scenario_file.hpp"
 #include "harness/report/content/facts/readable_facts.hpp"
 #include "harness/report/content/facts/run_facts.hpp"
-#include "harness/report/content/facts/run_report.hpp"
 #include "harness/report/content/report_json.hpp"
 #include "harness/report/failure_story.hpp"
 #include "harness/verdict/kinds.hpp"

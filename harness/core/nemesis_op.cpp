@@ -10,9 +10,7 @@
 #include "harness/core/node_marks.hpp"
 #include "harness/core/op_error.hpp"
 #include "harness/core/point.hpp"
-#include "harness/core/ready_op.hpp"
 #include "harness/core/scenario_op.hpp"
-#include "harness/core/upgrade_op.hpp"
 
 namespace faultline {
 

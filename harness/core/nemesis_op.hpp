@@ -21,6 +21,10 @@ inline const Symbol kAwaitElection = Symbol::of("await-election");
 inline const Symbol kAwaitEvent = Symbol::of("await-event");
 inline const Symbol kHandOver = Symbol::of("hand-over");
 inline const Symbol kCompare = Symbol::of("compare-nodes");
+// These wait for nodes that are starting, and for the node that was replaced last. They have an
+// error if a node is still not ready when they end.
+inline const Symbol kAwaitReady = Symbol::of("await-ready");
+inline const Symbol kAwaitUpgrade = Symbol::of("await-upgrade");
 
 // The controller's mark, after f::kHealed: when the cluster was asked at last for an op whose
 // client had to start first.

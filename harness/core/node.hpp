@@ -29,6 +29,17 @@ inline constexpr NodeId kClients = -1;
 
 std::string node_name(NodeId node);  // "n1" for 0, "clients" for kClients
 
+// The node that leads, and its term (or ballot, or epoch) if that is known.
+struct Leader {
+  NodeId node = 0;
+  std::optional<std::uint64_t> term;
+  std::vector<NodeId> others;  // These lead, too, where each part of the data has its own leader.
+
+  // Not explicit: of most only the node is of interest.
+  Leader(NodeId who, std::optional<std::uint64_t> when = std::nullopt) : node(who), term(when) {}
+  friend bool operator==(const Leader&, const Leader&) = default;
+};
+
 struct Claim;
 
 // A statement that always holds inside a cluster, according to the protocol's paper. A node claims

@@ -126,7 +126,7 @@ std::vector<PointVisit> PointTable::take_visits() {
   return all;
 }
 
-void PointTable::forget_visits(NodeId node, Time before) {
+void PointTable::disown_visits(NodeId node, Time before) {
   for (auto& [key, its] : listed_) {
     std::erase_if(its, [&](const PointVisit& one) {
       if (one.node != node || one.time >= before) return false;

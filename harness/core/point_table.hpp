@@ -92,7 +92,7 @@ class PointTable {
   // begin again.
   std::vector<PointVisit> take_visits();
   // Treats the node's visits before that time as the calls of another program.
-  void forget_visits(NodeId node, Time before);
+  void disown_visits(NodeId node, Time before);
 
  private:
   struct Visit {

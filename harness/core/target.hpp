@@ -103,17 +103,6 @@ class LogPower {
   virtual Task<std::int64_t> write(std::int64_t entries, NodeId without) = 0;
 };
 
-// The node that leads, and its term (or ballot, or epoch) if that is known.
-struct Leader {
-  NodeId node = 0;
-  std::optional<std::uint64_t> term;
-  std::vector<NodeId> others;  // These lead, too, where each part of the data has its own leader.
-
-  // Not explicit: of most only the node is of interest.
-  Leader(NodeId who, std::optional<std::uint64_t> when = std::nullopt) : node(who), term(when) {}
-  friend bool operator==(const Leader&, const Leader&) = default;
-};
-
 // The term that a node reported as its own when it was asked who leads.
 struct ReportedTerm {
   NodeId node = 0;

@@ -6,6 +6,7 @@ faultline_library(faultline_failures LIGHT COLD SOURCES
   known_failures.cpp
   run_failures.cpp
   same_failure.cpp
+  sign_groups.cpp
   LINK faultline_store faultline_verdict)
 
 # This part needs the targets.

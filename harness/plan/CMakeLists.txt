@@ -4,7 +4,6 @@ faultline_library(faultline_plan COLD SOURCES
   environment_traits.cpp
   fault_mix.cpp
   flag_values.cpp
-  option_readers.cpp
   options.cpp
   plan.cpp
   requirement.cpp

@@ -23,7 +23,7 @@ struct PlanOption {
     optional = 1 << 1,      // test.json has it only if it differs from the default.
     after_start = 1 << 2,   // It has no effect before the cluster is up, so runs can share a start.
     only_virtual = 1 << 3,  // A run in real time is refused unless it has the default.
-    of_cluster = 1 << 4,    // It decides which faults there can be, and no seed draws it.
+    of_cluster = 1 << 4,    // It decides which faults the cluster can have.
     of_system = 1 << 5,     // It changes the system or its promise, so a regression test keeps it.
     of_workload = 1 << 6,   // It may fit only one workload, so the seed draws none if it is given.
     random_faults = 1 << 7,  // It shapes random faults, which a scenario does not have.

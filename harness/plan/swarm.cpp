@@ -3,10 +3,10 @@
 #include <algorithm>
 
 #include "harness/core/avoided.hpp"
+#include "harness/core/faults/functions.hpp"
 #include "harness/core/hold.hpp"
 #include "harness/core/point.hpp"
 #include "harness/core/rng.hpp"
-#include "harness/core/upgrade_op.hpp"
 #include "harness/plan/dimensions.hpp"
 #include "harness/plan/environment_traits.hpp"
 #include "harness/plan/fault_mix.hpp"

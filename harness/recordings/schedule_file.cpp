@@ -14,7 +14,6 @@
 #include "checkers/store/functions.hpp"
 #include "harness/core/faults/op_nodes.hpp"
 #include "harness/core/nemesis_op.hpp"
-#include "harness/core/ready_op.hpp"
 #include "harness/core/scenario_op.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/recordings/version.hpp"

@@ -9,10 +9,10 @@
 
 #include "harness/core/avoided.hpp"
 #include "harness/core/errors.hpp"
+#include "harness/core/faults/functions.hpp"
 #include "harness/core/hold.hpp"
 #include "harness/core/node.hpp"
 #include "harness/core/tools/utf8.hpp"
-#include "harness/core/upgrade_op.hpp"
 #include "harness/plan/environment_traits.hpp"
 #include "harness/plan/flag_values.hpp"
 #include "harness/registry/plan_defaults.hpp"

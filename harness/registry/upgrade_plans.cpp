@@ -9,7 +9,7 @@
 #include <string_view>
 
 #include "checkers/transactions/levels.hpp"
-#include "harness/core/upgrade_op.hpp"
+#include "harness/core/faults/functions.hpp"
 #include "harness/registry/workloads/read_write_workloads.hpp"
 #include "harness/registry/workloads/transaction_workloads.hpp"
 

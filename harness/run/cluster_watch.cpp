@@ -57,7 +57,7 @@ void ClusterWatch::look_for_deaths() {
 
 void ClusterWatch::see(const Op& completion) {
   const FaultKind* const kind = fault_kind_of(completion.f);
-  if (kind == nullptr || !kind->starts_nodes) return;
+  if (kind == nullptr || !kind->has(FaultKind::starts_nodes)) return;
   for (const NodeId node : nodes_named(completion)) {
     if (node >= std::ssize(nodes_)) continue;
     Life& life = nodes_[static_cast<std::size_t>(node)].life;

@@ -26,7 +26,6 @@
 #include "harness/run/interpreter.hpp"
 #include "harness/run/machine_watch.hpp"
 #include "harness/run/mark_writer.hpp"
-#include "harness/run/own_ops/comparison.hpp"
 #include "harness/run/own_ops/handover.hpp"
 #include "harness/run/quiet_periods.hpp"
 #include "harness/run/traps.hpp"

@@ -63,7 +63,8 @@ std::vector<Verb> verbs_of_node_faults() {
     const auto add = [&](const FaultFunction& function) {
       if (function.step.empty()) return;
       all.push_back({function.step, Verb::Kind::fault,
-                     function.has_settings ? "nodes! fault!" : "nodes!", kind.name, function.f});
+                     function.has(FaultFunction::has_settings) ? "nodes! fault!" : "nodes!",
+                     kind.name, function.f});
     };
     add(kind.strike);
     std::ranges::for_each(kind.blows, add);

@@ -14,11 +14,10 @@ namespace {
 
 constexpr std::size_t kMostResults = std::size_t{16} << 20U;
 
-Json numbers_of(const ResultsTree& tree, const RunId& run, const std::vector<FaultKind>& kinds,
-                std::uint64_t most) {
+Json numbers_of(const ResultsTree& tree, const RunId& run, std::uint64_t most) {
   const auto history = tree.file(fmt::format("{}/{}", run.path(), kHistoryFile));
   if (!history) return nullptr;
-  Tally tally(kinds);
+  Tally tally;
   const Span span = each_event(*history, 0, most,
                                [&](const Event& event, std::string_view) { tally.add(event); });
   Json numbers = tally.to_json();
@@ -69,19 +68,17 @@ Json checks_of(const Json& results) {
   return checks;
 }
 
-Json examine(const ResultsTree& tree, const RunId& run, const std::vector<FaultKind>& kinds,
-             std::uint64_t most) {
+Json examine(const ResultsTree& tree, const RunId& run, std::uint64_t most) {
   Json side;
   side["run"] = describe_run(tree, run);
   if (side["run"].is_null()) return nullptr;
   side["checks"] = checks_of(json_file(tree, run, kResultsFile));
-  side["history"] = numbers_of(tree, run, kinds, most);
+  side["history"] = numbers_of(tree, run, most);
   return side;
 }
 
-Json compare(const ResultsTree& tree, const RunId& a, const RunId& b,
-             const std::vector<FaultKind>& kinds) {
-  Json both{{"a", examine(tree, a, kinds)}, {"b", examine(tree, b, kinds)}};
+Json compare(const ResultsTree& tree, const RunId& a, const RunId& b) {
+  Json both{{"a", examine(tree, a)}, {"b", examine(tree, b)}};
   if (both["a"].is_null() || both["b"].is_null()) return nullptr;
   Json left = json_file(tree, a, kTestFile);
   Json right = json_file(tree, b, kTestFile);

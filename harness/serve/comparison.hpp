@@ -6,7 +6,6 @@
 
 #include <cstdint>
 #include <string_view>
-#include <vector>
 
 #include "harness/serve/journal_events.hpp"
 #include "harness/serve/run_index.hpp"
@@ -18,12 +17,10 @@ constexpr std::uint64_t kMostHistory = std::uint64_t{512} << 20U;  // bytes of h
 // What /compare says of one run: {"run": its line of the list, "checks", "history"}. The history's
 // numbers are those of tally.hpp and "damaged", "size" and "read": of so many bytes that many.
 // Null if it is no run.
-Json examine(const ResultsTree& tree, const RunId& run, const std::vector<FaultKind>& kinds,
-             std::uint64_t most = kMostHistory);
+Json examine(const ResultsTree& tree, const RunId& run, std::uint64_t most = kMostHistory);
 
 // {"a", "b": as examined, "options": [{"name", "a", "b", "differs"}]}. Null if one is no run.
-Json compare(const ResultsTree& tree, const RunId& a, const RunId& b,
-             const std::vector<FaultKind>& kinds);
+Json compare(const ResultsTree& tree, const RunId& a, const RunId& b);
 
 // A JSON file of a run; null if it is not there, too large, or damaged.
 Json json_file(const ResultsTree& tree, const RunId& run, std::string_view file);

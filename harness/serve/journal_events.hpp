@@ -16,13 +16,6 @@
 
 namespace faultline::serve {
 
-// How a nemesis breaks something and mends it: by which functions.
-struct FaultKind {
-  std::string name;
-  std::string strike;
-  std::string cure;
-};
-
 struct Event {
   Time time = 0;
   Process process = 0;

@@ -34,8 +34,6 @@ std::string plain(const Value& value) {
 
 class Look {
  public:
-  explicit Look(std::vector<FaultKind> kinds) : kinds_(std::move(kinds)) {}
-
   void see(const Event& event, std::string_view line) {
     time_ = event.time;
     lines_.emplace_back(line.substr(0, kMostLine));
@@ -75,39 +73,21 @@ class Look {
       leaders_.emplace_back(to_seconds(event.time), LeaderMark::of(event.value).text());
       if (leaders_.size() > kMostLeaders) leaders_.pop_front();
     }
-    const auto* const own = fault_kind_of(op.f);
-    if (own != nullptr && own->is_own &&
-        std::ranges::count(kinds_, own->name, &FaultKind::name) == 0) {
-      kinds_.push_back({std::string(own->name), own->strike.f.name(), own->cure.f.name()});
-    }
-    bool is_known = false;
-    for (const FaultKind& kind : kinds_) {
-      // A strike that failed broke nothing, unless nobody knows; a cure is the end of what can be
-      // hoped for.
-      const bool strikes = event.f == kind.strike && is_fault_or_cure(op);
-      if (!strikes && (kind.cure.empty() || event.f != kind.cure)) continue;
-      is_known = true;
-      Fault& fault = faults_[kind.name];
-      const Result<Strike> at_point = op.f == kStrike ? Strike::parse(event.value) : Error{};
-      if (at_point && !strikes_node(at_point->fault.effect)) {  // It is over with the call.
-        ++fault.strikes;
-        continue;
-      }
-      fault.open = strikes;
-      fault.time = event.time;
-      if (!strikes) continue;
-      ++fault.strikes;
-      fault.what = at_point ? at_point->sentence() : plain(event.value);
-    }
-    if (is_known || !is_fault_or_cure(op)) return;
-    Fault& fault = faults_[event.f];  // over at once: a restart, a change of members
-    ++fault.strikes;
-    fault.open = false;
+    // A strike that failed broke nothing, unless nobody knows; a cure is the end of what can be
+    // hoped for.
+    const bool cures = is_cure(op.f);
+    if (!cures && !is_fault_or_cure(op)) return;
+    const FaultKind* const kind = fault_kind_of(op.f);
+    const bool lasts = kind != nullptr && op.f == kind->strike.f;
+    Fault& fault = faults_[cures || lasts ? std::string(kind->name) : event.f];
+    if (!cures) ++fault.strikes;
+    const Result<Strike> at_point = op.f == kStrike ? Strike::parse(event.value) : Error{};
+    if (at_point && !strikes_node(at_point->fault.effect)) return;  // It is over with the call.
+    fault.open = lasts;
     fault.time = event.time;
-    fault.what = plain(event.value);
+    if (!cures) fault.what = at_point ? at_point->sentence() : plain(event.value);
   }
 
-  std::vector<FaultKind> kinds_;  // and those of the target's own faults that were seen
   Time time_ = 0;
   std::map<Time, std::array<std::uint64_t, 3>> by_second_;
   std::map<std::string, Fault> faults_;
@@ -118,8 +98,8 @@ class Look {
 
 }  // namespace
 
-Json look_at(const OpenFile& history, std::uint64_t from, const std::vector<FaultKind>& kinds) {
-  Look look(kinds);
+Json look_at(const OpenFile& history, std::uint64_t from) {
+  Look look;
   const Span span =
       each_event(history, from, kMostBytes,
                  [&](const Event& event, std::string_view line) { look.see(event, line); });

@@ -14,6 +14,6 @@ namespace faultline::serve {
 //  "seconds": [[second, ok, fail, info]], "time": of the last event, in seconds,
 //  "faults": [{"kind", "strikes": how many, "open": is it at the end, "what", "time"}],
 //  "leaders": [[time, node]], "elections": how many, "lines": the last lines}
-Json look_at(const OpenFile& history, std::uint64_t from, const std::vector<FaultKind>& kinds);
+Json look_at(const OpenFile& history, std::uint64_t from);
 
 }  // namespace faultline::serve

@@ -346,7 +346,7 @@ Response Router::live(const RunId& run, const Target& target) const {
     from = *offset;
   }
   const auto history = tree_.file(fmt::format("{}/{}", run.path(), kHistoryFile));
-  Json look = history ? look_at(*history, std::min(from, history->size), kinds_)
+  Json look = history ? look_at(*history, std::min(from, history->size))
                       : Json{{"next", 0}, {"more", false}};
   look["run"] = describe_run(tree_, run);
   look["run"]["state"] = to_string(*state);
@@ -362,7 +362,7 @@ Response Router::comparison(const Target& target) {
   const auto b = side("b");
   if (!a || !b) return refusal(404, "expected a=NAME/TIME and b=NAME/TIME");
   const std::unique_lock turn(comparing_, std::try_to_lock);
-  if (turn) return json(compare(tree_, *a, *b, kinds_));
+  if (turn) return json(compare(tree_, *a, *b));
   Response busy = refusal(503, "another comparison is being made; try again soon");
   busy.headers.emplace_back("Retry-After", "1");
   return busy;

@@ -28,13 +28,9 @@ namespace faultline::serve {
 
 class Router {
  public:
-  // `kinds`: of faults; `hosts`: names by which we may be called besides those of the loopback.
-  Router(const ResultsTree& tree, std::vector<FaultKind> kinds, std::vector<std::string> hosts = {})
-      : tree_(tree),
-        kinds_(std::move(kinds)),
-        hosts_(std::move(hosts)),
-        index_(tree),
-        campaigns_(tree) {}
+  // `hosts`: names by which we may be called besides those of the loopback.
+  explicit Router(const ResultsTree& tree, std::vector<std::string> hosts = {})
+      : tree_(tree), hosts_(std::move(hosts)), index_(tree), campaigns_(tree) {}
 
   Response answer(const Request& request);
 
@@ -52,7 +48,6 @@ class Router {
   Response comparison(const Target& target);
 
   const ResultsTree& tree_;
-  const std::vector<FaultKind> kinds_;
   const std::vector<std::string> hosts_;
   RunIndex index_;
   CampaignIndex campaigns_;

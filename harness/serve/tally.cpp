@@ -23,13 +23,6 @@ int outcome_of(OpType type) {
   return type == OpType::ok ? 0 : type == OpType::fail ? 1 : 2;
 }
 
-Tally::Tally(const std::vector<FaultKind>& kinds) {
-  for (const FaultKind& kind : kinds) {
-    if (!kind.strike.empty()) kind_of_strike_[kind.strike] = kind.name;
-    cures_.insert(kind.cure);
-  }
-}
-
 void Tally::add(const Event& event) {
   end_ = std::max(end_, event.time);
   if (event.is_nemesis()) return add_nemesis(event);
@@ -51,13 +44,11 @@ void Tally::add_nemesis(const Event& event) {
   if (event.type == OpType::invoke) return;
   const Op op = nemesis_op(event);
   if (op.f == f::kLeader && event.error.empty()) leaders_.see(event.value);
-  if (!is_fault_or_cure(op) || cures_.contains(event.f)) return;
-  if (const auto* own = fault_kind_of(op.f); own != nullptr && own->is_own) {
-    if (!is_cure(op.f)) ++faults_[std::string(own->name)];
-    return;
-  }
-  const auto kind = kind_of_strike_.find(event.f);
-  ++faults_[kind == kind_of_strike_.end() ? event.f : kind->second];
+  if (!is_fault_or_cure(op) || is_cure(op.f)) return;
+  const FaultKind* const kind = fault_kind_of(op.f);
+  const bool has_its_name =
+      kind != nullptr && (op.f == kind->strike.f || kind->has(FaultKind::is_own));
+  ++faults_[has_its_name ? std::string(kind->name) : event.f];
 }
 
 Json Tally::functions() {

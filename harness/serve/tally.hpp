@@ -5,7 +5,6 @@
 #include <array>
 #include <cstdint>
 #include <map>
-#include <set>
 #include <string>
 #include <unordered_map>
 #include <vector>
@@ -18,8 +17,6 @@ namespace faultline::serve {
 
 class Tally {
  public:
-  explicit Tally(const std::vector<FaultKind>& kinds);
-
   void add(const Event& event);
   // {"seconds", "ops", "rate", "functions":[{"f", "ok", "fail", "info", "p50_ms", ...}],
   //  "faults":{kind: count}, "leaders", "bin_seconds", "bins":[[ok, fail, info]]}
@@ -37,8 +34,6 @@ class Tally {
   Json functions();
   Json bins(Time bin) const;
 
-  std::map<std::string, std::string, std::less<>> kind_of_strike_;
-  std::set<std::string, std::less<>> cures_;
   std::map<std::string, Function, std::less<>> functions_;
   std::map<std::string, std::uint64_t, std::less<>> faults_;
   std::map<Time, Outcomes> by_slot_;

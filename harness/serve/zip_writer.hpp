@@ -20,7 +20,7 @@ class ZipWriter {
   ZipWriter(const ZipWriter&) = delete;
   ZipWriter& operator=(const ZipWriter&) = delete;
 
-  // Begins a regular file of at most `size` bytes. `modified` counts seconds since 1970. Its bytes
+  // Begins a regular file of exactly `size` bytes. `modified` counts seconds since 1970. Its bytes
   // follow in pieces of any length, and the next call of begin() or finish() ends it.
   Result<void> begin(const std::string& name, std::uint64_t size, std::int64_t modified);
   Result<void> add(std::string_view data);

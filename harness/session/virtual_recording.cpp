@@ -21,7 +21,6 @@
 #include "harness/core/point.hpp"
 #include "harness/core/tested_command.hpp"
 #include "harness/core/tools/interruption.hpp"
-#include "harness/core/tools/utf8.hpp"
 #include "harness/environments/virtual/virtual_environment.hpp"
 #include "harness/environments/virtual/virtual_run.hpp"
 #include "harness/recordings/run_changes.hpp"

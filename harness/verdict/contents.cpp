@@ -11,8 +11,8 @@
 #include "harness/core/nemesis_op.hpp"
 #include "harness/core/node.hpp"
 #include "harness/core/node_marks.hpp"
-#include "harness/core/quiet_comparison.hpp"
 #include "harness/core/tools/utf8.hpp"
+#include "harness/run/own_ops/comparison.hpp"
 #include "harness/verdict/conclusion.hpp"
 #include "harness/verdict/kinds.hpp"
 

@@ -5,12 +5,10 @@
 #include <algorithm>
 
 #include "harness/core/disk_power.hpp"
-#include "harness/core/faults/op_nodes.hpp"
+#include "harness/core/faults/fault_op.hpp"
 #include "harness/core/nemesis_op.hpp"
 #include "harness/core/node_numbering.hpp"
 #include "harness/core/point.hpp"
-#include "harness/core/slow_disk_op.hpp"
-#include "harness/core/upgrade_op.hpp"
 
 namespace faultline {
 namespace {
@@ -27,7 +25,8 @@ bool has_damaged_reads(const History& history, std::size_t begin) {
 }
 
 // Returns what the fault sets at the node, such as "full", or an empty text.
-std::string setting_of(const FaultOp& fault, const std::string& node) {
+std::string setting_of(const Op& done, const std::string& node) {
+  const FaultOp fault = FaultOp::of(done).value();
   const auto found = fault.settings.find(node_named(node).value_or(kClients));
   return found == fault.settings.end() ? "" : found->second;
 }
@@ -45,16 +44,12 @@ const Op& Excuses::done(const FaultPeriod& fault) const {
   return run_.history[fault.completion.value_or(fault.invocation)];
 }
 
-FaultOp Excuses::op_of(const FaultPeriod& fault) const {
-  return FaultOp::of(done(fault)).value_or(FaultOp{.kind = fault.kind});
-}
-
 bool Excuses::may_give_up(Time from, Time to) const {
   // A node without connections only reads messages, and no fault takes its input away.
   if (!run_.rules.uses_tcp) return false;
   const Time since = from - std::min(from, run_.plan.recovery_bound);
   return std::ranges::any_of(faults_, [&](const FaultPeriod& fault) {
-    if (fault.kind == nullptr || !fault.kind->disturbs_nodes) return false;
+    if (fault.kind == nullptr || !fault.kind->has(FaultKind::disturbs_nodes)) return false;
     // An upgrade takes one node away for a moment, which is no reason for a majority to give up.
     if (fault.kind->name == kUpgradeNemesis && run_.plan.nodes > 2) return false;
     const bool was_in_force = fault.to >= since || end_of_back_off(fault.to) >= since;
@@ -66,14 +61,17 @@ bool Excuses::may_give_up(Time from, Time to) const {
 bool Excuses::may_give_up_offline(const std::string& node, Time at) const {
   Time started = 0;
   for (const FaultPeriod& fault : faults_) {
-    const bool starts = fault.kind != nullptr && fault.kind->starts_nodes && fault.to <= at;
+    const bool starts =
+        fault.kind != nullptr && fault.kind->has(FaultKind::starts_nodes) && fault.to <= at;
     if (starts && names(fault, node)) started = std::max(started, fault.to);
   }
   return std::ranges::any_of(faults_, [&](const FaultPeriod& fault) {
     // An end is marked when the nemesis's op is over, so a strike at that instant came after it.
-    if (fault.kind == nullptr || !fault.kind->disturbs_nodes || fault.from >= at) return false;
+    if (fault.kind == nullptr || !fault.kind->has(FaultKind::disturbs_nodes) || fault.from >= at)
+      return false;
     if (done(fault).f == kSlowDisk && !names(fault, node)) return false;
-    return fault.to > (fault.kind->has_after_effects ? at - run_.plan.recovery_bound : started);
+    return fault.to >
+           (fault.kind->has(FaultKind::heals_fully) ? started : at - run_.plan.recovery_bound);
   });
 }
 
@@ -83,8 +81,8 @@ bool Excuses::may_await_other_service(const std::string& node, Time at) const {
     return false;
   const auto is_recent = [at](Time start) { return start <= at && at - start <= kFirstSeconds; };
   const auto starts_it = [&](const FaultPeriod& fault) {
-    return fault.kind != nullptr && fault.kind->starts_nodes && is_recent(fault.to) &&
-           names(fault, node);
+    return fault.kind != nullptr && fault.kind->has(FaultKind::starts_nodes) &&
+           is_recent(fault.to) && names(fault, node);
   };
   const auto restarts_it = [&](const Op& op) {
     return op.f == f::kRestarted && is_recent(op.time) && op.value == Value(node);
@@ -100,12 +98,12 @@ bool Excuses::names(const FaultPeriod& fault, const std::string& node) const {
 bool Excuses::had_disk_fault(const std::string& node, Time at, bool counts_slowness) const {
   return std::ranges::any_of(faults_, [&](const FaultPeriod& fault) {
     if (at < fault.from || at - kSecond > fault.to) return false;
-    const FaultOp op = op_of(fault);
-    if (op.strike && op.strike->node == node)
-      return is_disk_error(op.strike->fault.effect) || (counts_slowness && op.leaves == Harm::slow);
+    if (const auto op = FaultOp::of(done(fault)); op && op->strike && op->strike->node == node)
+      return is_disk_error(op->strike->fault.effect) ||
+             (counts_slowness && op->leaves == Harm::slow);
     if (done(fault).f == kSlowDisk) return counts_slowness && names(fault, node);
     if (done(fault).f != kFailDisk) return false;
-    const auto how = parse_disk_fault(setting_of(op, node));
+    const auto how = parse_disk_fault(setting_of(done(fault), node));
     return how && (counts_slowness || how != DiskFault::slow);
   });
 }
@@ -125,8 +123,8 @@ bool Excuses::has_read_damaged_data(const std::string& node, Time at) const {
 std::string_view Excuses::nemesis_that_damaged(const std::string& node, Time at) const {
   const auto found = std::ranges::find_if(faults_, [&](const FaultPeriod& fault) {
     if (fault.from > at || fault.kind == nullptr) return false;
-    if (fault.kind->damages_data) return names(fault, node);
-    return done(fault).f == kStartCorruption && !setting_of(op_of(fault), node).empty() &&
+    if (fault.kind->has(FaultKind::damages_data)) return names(fault, node);
+    return done(fault).f == kStartCorruption && !setting_of(done(fault), node).empty() &&
            has_damaged_reads(run_.history, fault.invocation);
   });
   return found == faults_.end() ? std::string_view() : found->kind->name;
@@ -159,9 +157,9 @@ bool Excuses::may_stay_down(const std::string& node) const {
     return std::ranges::count(run_.rules.may_stay_down_after, kind) > 0;
   };
   const auto allows_it = [&](const FaultPeriod& fault) {
-    const bool is_allowed = fault.kind != nullptr &&
-                            (is_listed(fault.kind->name) || is_listed(op_of(fault).amounts_to()));
-    if (!is_allowed) return false;
+    if (fault.kind == nullptr) return false;
+    const std::optional<FaultOp> op = FaultOp::of(done(fault));
+    if (!is_listed(fault.kind->name) && !(op && is_listed(op->amounts_to()))) return false;
     if (done(fault).f == kStartCorruption) return has_read_damaged_data(node, fault.from);
     return names(fault, node);
   };
@@ -177,7 +175,8 @@ Time Excuses::first_lasting_harm() const {
   const auto first = std::ranges::find_if(faults_, [this](const FaultPeriod& fault) {
     const std::optional<Strike> strike = Strike::of(done(fault));
     if (strike) return is_disk_error(strike->fault.effect);
-    return fault.kind == nullptr || (fault.kind->disturbs_nodes && fault.kind->has_after_effects);
+    return fault.kind == nullptr ||
+           (fault.kind->has(FaultKind::disturbs_nodes) && !fault.kind->has(FaultKind::heals_fully));
   });
   return first == faults_.end() ? kNever : first->from;
 }

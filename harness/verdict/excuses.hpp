@@ -7,7 +7,6 @@
 #include <string_view>
 #include <vector>
 
-#include "harness/core/faults/fault_op.hpp"
 #include "harness/core/faults/fault_periods.hpp"
 #include "harness/verdict/checked_run.hpp"
 
@@ -55,8 +54,6 @@ class Excuses {
 
  private:
   const Op& done(const FaultPeriod& fault) const;
-  // It has no function if the period is not that of an operation, or of none that we know.
-  FaultOp op_of(const FaultPeriod& fault) const;
   bool names(const FaultPeriod& fault, const std::string& node) const;
   bool had_disk_fault(const std::string& node, Time at, bool counts_slowness) const;
 

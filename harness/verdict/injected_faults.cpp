@@ -18,7 +18,8 @@ namespace faultline {
 std::string_view name_of_fault(Symbol f) {
   if (is_cure(f) || f == kStartHolds || f == kHoldThread) return "";  // Their marks are counted.
   const FaultKind* const kind = fault_kind_of(f);
-  const bool has_its_name = kind != nullptr && (kind->strike.f == f || kind->is_own);
+  const bool has_its_name =
+      kind != nullptr && (kind->strike.f == f || kind->has(FaultKind::is_own));
   return has_its_name ? kind->name : std::string_view(f.name());
 }
 
@@ -42,7 +43,7 @@ std::map<std::string, std::string> failed_fault_commands(const History& history)
   for (const Op& op : history) {
     const FaultKind* const kind = is_fault_or_cure(op) ? fault_kind_of(op.f) : nullptr;
     if (kind == nullptr || is_cure(op.f)) continue;
-    if (!kind->is_own && !has_built_in_nemesis(kind->name)) continue;
+    if (!kind->has(FaultKind::is_own) && !has_built_in_nemesis(kind->name)) continue;
     const std::string name(name_of_fault(op.f));
     if (op.error.empty()) succeeded.insert(name);
     failed.emplace(name, fmt::format("the command of the fault {} never succeeded: {}",

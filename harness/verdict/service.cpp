@@ -13,8 +13,8 @@
 #include "checkers/stats.hpp"
 #include "harness/core/node_numbering.hpp"
 #include "harness/core/op_error.hpp"
-#include "harness/core/quiet_comparison.hpp"
 #include "harness/core/scenario_op.hpp"
+#include "harness/run/own_ops/comparison.hpp"
 #include "harness/verdict/conclusion.hpp"
 #include "harness/verdict/kinds.hpp"
 

@@ -6,7 +6,6 @@
 
 #include "harness/core/nemesis_op.hpp"
 #include "harness/core/point.hpp"
-#include "harness/core/ready_op.hpp"
 #include "harness/core/scenario_op.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/verdict/conclusion.hpp"

@@ -14,7 +14,6 @@
 #include "harness/core/nemesis_op.hpp"
 #include "harness/core/node_marks.hpp"
 #include "harness/core/tools/utf8.hpp"
-#include "harness/core/upgrade_op.hpp"
 #include "harness/verdict/conclusion.hpp"
 #include "harness/verdict/kinds.hpp"
 

@@ -78,12 +78,6 @@ Trap trap_amid_work(Rng& rng) {
 
 }  // namespace
 
-Value Search::value() const {
-  Value::List parts{kAimNames.at(static_cast<std::size_t>(kind)), nodes, seed};
-  if (fault) parts.emplace_back(fault->name());
-  return parts;
-}
-
 std::optional<Search> Search::parse(const Value& value) {
   Value::List parts = value.items();
   std::optional<PointFault> fault;

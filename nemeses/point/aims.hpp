@@ -43,7 +43,6 @@ struct Search {
   std::int64_t seed = 0;
   std::optional<PointFault> fault;
 
-  Value value() const;
   static std::optional<Search> parse(const Value& value);
 };
 

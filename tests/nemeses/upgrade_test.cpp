@@ -1,4 +1,5 @@
 #include "nemeses/upgrade.hpp"
+#include "harness/core/nemesis_op.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -6,7 +7,6 @@
 #include <algorithm>
 #include <set>
 
-#include "harness/core/upgrade_op.hpp"
 #include "harness/core/version_power.hpp"
 #include "tests/nemeses/recording.hpp"
 

@@ -74,7 +74,7 @@ class Scan {
     const std::string closing = std::string(indent, ' ') + "}";
     for (std::size_t end = at_ + 1; end < code_.size(); ++end) {
       if (!code_[end].starts_with(closing)) continue;
-      found_.push_back({start_ + 1, end - start_ + 1});
+      if (!code_[at_].ends_with("[] = {")) found_.push_back({start_ + 1, end - start_ + 1});
       at_ = end;
       return;
     }

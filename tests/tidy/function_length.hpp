@@ -2,7 +2,8 @@
 //
 // No parser, but what clang-format guarantees: a declaration begins at its scope's indent, and its
 // closing brace stands there, too. Lines in raw strings are skipped; a lambda counts for the
-// function it stands in; what fits on one line is of no interest.
+// function it stands in; what fits on one line is of no interest. A table, that is an array with
+// its values outside of any function, is not a function.
 #pragma once
 
 #include <cstddef>

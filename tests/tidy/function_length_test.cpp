@@ -64,6 +64,10 @@ auto three(T t) -> int {
               ElementsAre(Pair(5, 8), Pair(16, 5), Pair(22, 3), Pair(32, 5)));
 }
 
+TEST(FunctionLengths, ATableIsNoFunction) {
+  EXPECT_TRUE(function_lengths({"const Row kRows[] = {", "    {1, 2},", "};"}).empty());
+}
+
 TEST(FunctionLengths, RawStringsDoNotEndAFunction) {
   EXPECT_THAT(lengths("TEST(A, B) {\n  parse(R\"x(\n}\nint f() {\n)x\");\n}\n"),
               ElementsAre(Pair(1, 6)));

@@ -74,8 +74,9 @@ const std::array kLayers = {
     Layer{"workloads", {"harness/generators", "checkers"}},
 };
 constexpr std::string_view kSeeAll[] = {"harness/cli", "tests"};
-// The names of its folders must differ from run to run.
-constexpr std::string_view kMakesNames = "harness/recordings/scratch_folder.cpp";
+// The names of scratch folders must differ from run to run, and so must `--seed random`.
+constexpr std::string_view kDifferEachTime[] = {"harness/recordings/scratch_folder.cpp",
+                                                "harness/registry/plan_options.cpp"};
 constexpr std::string_view kOutside = "tests/consumer";  // a project with a root of its own
 
 std::string at(const SourceFile& file, std::size_t line, std::string_view what) {
@@ -296,7 +297,8 @@ Findings check_chance(const Tree& tree) {
   const auto wanted = [](const SourceFile& file) {
     // This is a program under test. It has no Rng, and virtual time makes it repeat.
     if (file.path == "targets/craft/server.cpp") return false;
-    return file.is_code() && !sees_all(file.path) && file.path != kMakesNames;
+    return file.is_code() && !sees_all(file.path) &&
+           std::ranges::count(kDifferEachTime, file.path) == 0;
   };
   each_line(tree, wanted, [&](const SourceFile& file, std::size_t number, const auto& line) {
     const std::string code = line.substr(0, line.find("//"));

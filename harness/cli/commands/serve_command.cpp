@@ -10,7 +10,6 @@
 
 #include "harness/cli/commands.hpp"
 #include "harness/core/errors.hpp"
-#include "harness/core/faults/fault_kinds.hpp"
 #include "harness/core/tools/standard_output.hpp"
 #include "harness/plan/flag_values.hpp"
 #include "harness/recordings/recorded_run.hpp"
@@ -29,20 +28,11 @@ struct ServeOptions {
   std::optional<std::string> hosts;
 };
 
-std::vector<serve::FaultKind> fault_kinds() {
-  std::vector<serve::FaultKind> kinds;
-  for (const FaultKind& nemesis : faultline::fault_kinds()) {
-    if (nemesis.strike.f.empty()) continue;
-    kinds.push_back({std::string(nemesis.name), nemesis.strike.f.name(), nemesis.cure.f.name()});
-  }
-  return kinds;
-}
-
 void serve_runs(const ServeOptions& options) {
   const serve::ResultsTree tree = require<UsageError>(serve::ResultsTree::open(options.results));
   const auto hosts =
       options.hosts ? parse_names("--host", *options.hosts) : std::vector<std::string>();
-  serve::Router router(tree, fault_kinds(), hosts);
+  serve::Router router(tree, hosts);
   serve::ServerOptions listening;
   listening.address = options.address == "localhost" ? "127.0.0.1" : options.address;
   listening.port = static_cast<std::uint16_t>(parse_whole("--port", options.port, 0, 65535));

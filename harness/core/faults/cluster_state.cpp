@@ -40,16 +40,20 @@ void ClusterState::see_fault(const FaultOp& fault) {
   has_latest_started_ = fault.function->f == kRestartNodes;
   if (cure == kStopPartition) return see_cut(fault);
   if (!fault.named.empty()) latest_ = fault.named;
-  const bool starts = fault.function->restarts || (fault.is_cure() && kind.starts_nodes);
+  const bool starts = fault.function->has(FaultFunction::restarts) ||
+                      (fault.is_cure() && kind.has(FaultKind::starts_nodes));
   for (NodeHarm& harm : harms_) {
-    if (!fault.ends_programs() || !fault.nodes.contains(harm.node)) continue;
-    // The end of a program ends its pause.
-    harm.holds_still = false;
-    if (harm.kind == Harm::paused) harm.kind = Harm::other;
+    if (!fault.nodes.contains(harm.node)) continue;
+    // The end of a program ends its pause. A schedule may start a node with another kind's cure.
+    const bool is_started =
+        fault.is_cure() && kind.strike.leaves == Harm::down && harm.cure != cure;
+    if (fault.ends_programs()) harm.holds_still = false;
+    if (harm.kind == Harm::paused ? fault.ends_programs() : harm.kind == Harm::down && is_started)
+      harm.kind = Harm::other;
   }
   if (starts && !fault.nodes.empty()) heal({}, fault.nodes);
-  if (fault.is_cure() || kind.replaces) {
-    heal(cure, kind.heals_by_node ? fault.named : NodeSet());
+  if (fault.is_cure() || kind.has(FaultKind::replaces)) {
+    heal(cure, kind.has(FaultKind::heals_by_node) ? fault.named : NodeSet());
     links_.erase(kind.name);
   }
   if (kind.name == kMembershipNemesis) return see_change(fault);

@@ -8,7 +8,6 @@
 #include <vector>
 
 #include "harness/core/faults/fault_op.hpp"
-#include "harness/core/target.hpp"
 
 namespace faultline {
 

@@ -12,7 +12,7 @@
 
 namespace faultline {
 
-// A fault leaves a node in one of these states. Up to `removed`, they take it out of the cluster.
+// A fault leaves a node in one of these states. The first four take it out of the cluster.
 enum class Harm : std::uint8_t {
   down,
   paused,
@@ -25,38 +25,49 @@ enum class Harm : std::uint8_t {
 
 // One of the functions of a nemesis.
 struct FaultFunction {
+  enum Trait : std::uint8_t {
+    restarts = 1 << 0,        // It ends the programs of its nodes, and starts them again.
+    takes_one_node = 1 << 1,  // Its step makes an operation for each node.
+    has_settings = 1 << 2     // Each node has one, as in "n1=full", from the step's field `fault`.
+  };
+
   Symbol f;
   std::string_view words = {};  // A story says this, with the nodes in the place of "{}".
   std::string_view label = {};  // This stands in the story's picture.
   Harm leaves = Harm::other;    // This counts only for a strike.
-  bool restarts = false;        // It ends the programs of its nodes, and starts them again.
   // Scenarios have this step for it. Its value is then a list of nodes, such as "n1 n2".
   std::string_view step = {};
-  bool takes_one_node = false;  // The step makes an operation for each of its nodes.
-  bool has_settings = false;   // Each node has one, as in "n1=full", from the step's field `fault`.
+  int traits = 0;
   std::string_view unit = {};  // A story adds this to the settings.
+
+  bool has(Trait trait) const { return (traits & trait) != 0; }
 };
 
 struct FaultKind {
-  std::string_view name;                  // of its nemesis
+  enum Trait : std::uint16_t {
+    // Nodes may lose touch with each other, or their trust in a clock or a disk. Many programs exit
+    // then by design.
+    disturbs_nodes = 1 << 0,
+    // It drops packets between nodes, so that TCP waits longer and longer before it sends again.
+    drops_packets = 1 << 1,
+    starts_nodes = 1 << 2,     // Its ops may start the programs of the nodes that they name.
+    takes_nodes_out = 1 << 3,  // After its strike, the nodes are silent or down.
+    heals_fully = 1 << 4,      // No node suffers from it once it is healed.
+    heals_by_node = 1 << 5,    // Its cure takes nodes. Any other one ends all faults of its kind.
+    replaces = 1 << 6,         // A strike takes the place of the one before.
+    damages_data = 1 << 7,     // The node may notice that at any later time.
+    is_request = 1 << 8,       // It asks the system, so it may have an effect although it fails.
+    may_miss_leader = 1 << 9,  // It may hit another node although it asks for the leader.
+    is_own = 1 << 10           // Only some target has it.
+  };
+
+  std::string_view name;  // of its nemesis
+  int traits = 0;
   FaultFunction strike = {};              // Something stays broken after this,
   FaultFunction cure = {};                // until this heals it.
   std::vector<FaultFunction> blows = {};  // These are over when their operation ends.
-  // Nodes may lose touch with each other, or their trust in a clock or a disk. Many programs exit
-  // then by design.
-  bool disturbs_nodes = false;
-  // It drops packets between nodes, so that TCP waits longer and longer before it sends again.
-  bool drops_packets = false;
-  bool starts_nodes = false;      // Its ops may start the programs of the nodes that they name.
-  bool takes_nodes_out = false;   // After its strike, the nodes are silent or down.
-  bool has_after_effects = true;  // A node may still suffer from it when it is healed.
-  bool heals_by_node = false;    // Its cure takes nodes. Any other one ends all faults of its kind.
-  bool replaces = false;         // A strike takes the place of the one before.
-  bool damages_data = false;     // The node may notice that at any later time.
-  bool is_request = false;       // It asks the system, so it may have an effect although it fails.
-  bool may_miss_leader = false;  // It may hit another node although it asks for the leader.
-  bool is_own = false;           // Only some target has it.
 
+  bool has(Trait trait) const { return (traits & trait) != 0; }
   // Returns null if the kind has no such function.
   const FaultFunction* function(Symbol f) const;
 };

@@ -22,8 +22,7 @@ Harm harm_of(const Strike& strike) {
   }
 }
 
-// The first part of a value that names nodes, as in "n1 n2" or "n1=full", has those that it is
-// about.
+// Takes the nodes from the first part that names any, as "n1 n2" or "n1=full" does.
 void read_part(const std::string& text, FaultOp& fault) {
   fault.links.merge(links_of(text));
   if (!fault.nodes.empty() || !fault.links.empty()) return;

@@ -1,5 +1,5 @@
 // FaultOp: says what one operation of a fault or a cure does. Histories and schedules have it as
-// text, and this is the one place that reads that text. A plain value.
+// text. A plain value.
 #pragma once
 
 #include <map>
@@ -39,7 +39,9 @@ struct FaultOp {
 
   bool is_strike() const { return function == &kind->strike; }
   bool is_cure() const { return function == &kind->cure; }
-  bool ends_programs() const { return function->restarts || leaves == Harm::down; }
+  bool ends_programs() const {
+    return function->has(FaultFunction::restarts) || leaves == Harm::down;
+  }
   // Returns the name of its nemesis, or for a strike at a point that of the one that does the same.
   std::string_view amounts_to() const;
 };

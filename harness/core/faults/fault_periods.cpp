@@ -15,9 +15,9 @@ namespace faultline {
 namespace {
 
 // Returns the kind of that function for those of its faults that do more than the others.
-FaultKind with_trait(Symbol f, bool FaultKind::*trait) {
+FaultKind with_trait(Symbol f, FaultKind::Trait trait) {
   FaultKind kind = *fault_kind_of(f);
-  kind.*trait = true;
+  kind.traits |= trait;
   return kind;
 }
 
@@ -45,7 +45,7 @@ class PeriodCollector {
       return add_strike(period, *strike, done->time);
     }
     // The other changes of members drop no packets.
-    static const FaultKind kCutChange = with_trait(kCutAndChange, &FaultKind::drops_packets);
+    static const FaultKind kCutChange = with_trait(kCutAndChange, FaultKind::drops_packets);
     if (invoked.f == kCutAndChange) period.kind = &kCutChange;
     if (kind != nullptr && kind->strike.f == invoked.f && !is_hand_over(invoked)) {
       std::set<std::string> nodes = nodes_in(done != nullptr ? done->value : invoked.value);
@@ -62,7 +62,7 @@ class PeriodCollector {
   // Short holds only slow a node down. A long one may let a lease or a time-out expire.
   void add_if_long(const NemesisOp& mark, const Hold& hold) {
     constexpr Duration kMinDisturbing = 200 * kMillisecond;
-    static const FaultKind kDisturbing = with_trait(kHoldThread, &FaultKind::disturbs_nodes);
+    static const FaultKind kDisturbing = with_trait(kHoldThread, FaultKind::disturbs_nodes);
     if (hold.length < kMinDisturbing) return;
     periods_.push_back(
         {&kDisturbing, mark.invocation, mark.completion, hold.until, hold.until + hold.length});
@@ -78,7 +78,7 @@ class PeriodCollector {
 
   // A strike does nothing while it waits for its point, and only some strikes drop packets.
   void add_strike(FaultPeriod period, const Strike& strike, Time hit) {
-    static const FaultKind kIsolation = with_trait(kStrike, &FaultKind::drops_packets);
+    static const FaultKind kIsolation = with_trait(kStrike, FaultKind::drops_packets);
     if (strike.fault.effect == Effect::isolate) period.kind = &kIsolation;
     period.from = hit;
     open_[period.kind->name].push_back({periods_.size(), {strike.node}});
@@ -144,7 +144,8 @@ Time end_of_back_off(std::span<const FaultPeriod> faults, Time now, bool tcp_bac
   std::vector<TimeSpan> cuts;  // Those that follow one another without a gap count as one.
   Time end = 0;
   for (const FaultPeriod& fault : faults) {
-    if (fault.kind == nullptr || !fault.kind->drops_packets || fault.to > now) continue;
+    if (fault.kind == nullptr || !fault.kind->has(FaultKind::drops_packets) || fault.to > now)
+      continue;
     if (cuts.empty() || fault.from > cuts.back().to) cuts.push_back({fault.from, fault.to});
     TimeSpan& cut = cuts.back();
     cut.to = std::max(cut.to, fault.to);

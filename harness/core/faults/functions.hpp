@@ -3,8 +3,6 @@
 // operation or to single one out.
 #pragma once
 
-#include <string_view>
-
 #include "harness/core/symbol.hpp"
 
 namespace faultline {
@@ -60,11 +58,11 @@ inline constexpr const char* kKillNemesis = "kill";
 inline constexpr const char* kPauseNemesis = "pause";
 inline constexpr const char* kPointNemesis = "point";
 inline constexpr const char* kLagNemesis = "lag";
-inline constexpr std::string_view kSlowDiskNemesis = "slow-disk";
+inline constexpr const char* kSlowDiskNemesis = "slow-disk";
 inline constexpr const char* kFileDamageNemesis = "file-damage";
 inline constexpr const char* kWipeNemesis = "wipe";
 inline constexpr const char* kHoldNemesis = "hold";
 inline constexpr const char* kMembershipNemesis = "membership";
-inline constexpr std::string_view kUpgradeNemesis = "upgrade";
+inline constexpr const char* kUpgradeNemesis = "upgrade";
 
 }  // namespace faultline

@@ -27,10 +27,6 @@ Connection::Connection(asio::io_context& loop, Clock& clock, Login login)
 
 Connection::~Connection() = default;
 
-const Login& Connection::login() const {
-  return worker_->login;
-}
-
 std::string Connection::fault() const {
   return worker_->fault();
 }

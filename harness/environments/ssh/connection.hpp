@@ -43,7 +43,6 @@ class Connection {
   // A file of this machine, to `path` there, with the mode.
   Task<Result<void>> put(std::string file, std::string path, int mode, Duration timeout);
 
-  const Login& login() const;
   std::weak_ptr<const void> life() const { return alive_; }  // expires with it
   // Why there is no connection; empty if there is one, or none was needed yet.
   std::string fault() const;

@@ -210,7 +210,8 @@ std::vector<RunPage::Leader> leaders_seen(const History& history) {
     const bool is_its =
         !leaders.empty() && nodes.contains(node_named(leaders.back().node).value_or(kClients));
     // A restart that was refused may still name its node.
-    const bool was_refused = fault && fault->function->restarts && fault->has_error;
+    const bool was_refused =
+        fault && fault->function->has(FaultFunction::restarts) && fault->has_error;
     const bool pauses = fault && fault->leaves == Harm::paused;
     const bool ends = is_its && !was_refused && (death || pauses || fault->ends_programs());
     const bool resumes = is_its && (op.f == kResumeNodes || op.f == kRecover);

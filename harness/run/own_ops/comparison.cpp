@@ -11,7 +11,6 @@
 #include <tuple>
 #include <utility>
 
-#include "harness/core/quiet_comparison.hpp"
 #include "harness/core/tools/all_of.hpp"
 #include "harness/core/tools/stable_hash.hpp"
 #include "harness/run/own_ops/polling.hpp"

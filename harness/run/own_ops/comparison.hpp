@@ -15,6 +15,14 @@ namespace faultline {
 // kCompare in the midst of a run, while clients change what nodes hold: asks once, and finds only
 // what two held at one position.
 Op compare_now();
+// The form of kCompare that waits in the middle of a run until all nodes have caught up. Clients
+// rest meanwhile. Its completion lists what the nodes hold only if they still differ.
+inline Op quiet_comparison() {
+  return invocation(kCompare, Value("quiet"));
+}
+inline bool is_quiet_comparison(const Op& op) {
+  return op.f == kCompare && op.type == OpType::invoke && op.value == quiet_comparison().value;
+}
 
 // Adds kCompare, if the target can be asked (Target::contents). It asks all voters until they hold
 // the same, or two of them held different data at one position, or `bound` has passed. Its

@@ -79,7 +79,7 @@ class Handovers {
 
   Task<bool> does_lead(const Wanted& wanted) {
     const std::optional<Leader> leader = co_await target_.leader(environment_);
-    co_return leader&& wanted(leader->node);
+    co_return leader.has_value() && wanted(leader->node);
   }
 
   // False: nobody who is wanted leads by then.

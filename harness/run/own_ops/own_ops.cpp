@@ -26,7 +26,7 @@ std::string OwnOps::objection(const Nemesis& nemesis, const Op& op) const {
 Task<Op> OwnOps::invoke(Nemesis& nemesis, Op op) const {
   if (const std::string why = objection(nemesis, op); !why.empty()) throw std::runtime_error(why);
   const auto row = std::ranges::find(rows, op.f, &OwnOp::f);
-  const bool is_seen = after_fault && (row == rows.end() || row->is_like_fault);
+  const bool is_seen = after_fault && (row == rows.end() || row->notifies_after_fault);
   const bool was_well = is_seen && nemesis.healing().empty();
   Task<Op> task = row == rows.end() ? nemesis.invoke(op) : row->carry_out(op);
   Op done = co_await std::move(task);

@@ -16,7 +16,7 @@ struct OwnOp {
   std::function<Task<Op>(Op op)> carry_out;
   // Returns why it could never carry out the op, or an empty text. If it is null, any op will do.
   std::function<std::string(const Op& op)> objection = nullptr;
-  bool is_like_fault = false;  // `after_fault` sees it, too.
+  bool notifies_after_fault = false;  // `after_fault` sees it, too.
 };
 
 // Each method takes the nemesis, which gets the operations that no row has.

@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "harness/core/ready_op.hpp"
+#include "harness/core/nemesis_op.hpp"
 #include "harness/core/tools/all_of.hpp"
 #include "harness/run/own_ops/polling.hpp"
 
@@ -54,7 +54,7 @@ void add_ready_wait(OwnOps& ops, Environment& environment,
   const auto wait = std::make_shared<ReadyWait>(environment, std::move(readiness));
   ops.rows.push_back({.f = kAwaitReady,
                       .carry_out = std::bind_front(&ReadyWait::carry_out, wait),
-                      .is_like_fault = true});
+                      .notifies_after_fault = true});
 }
 
 }  // namespace faultline

@@ -54,7 +54,9 @@ struct FaultStep {
       each.push_back(op_on(name));
     }
     const FaultFunction& function = *fault_kind_of(verb.function)->function(verb.function);
-    return function.step.empty() || function.takes_one_node ? each : std::vector{op(all)};
+    return function.step.empty() || function.has(FaultFunction::takes_one_node)
+               ? each
+               : std::vector{op(all)};
   }
 
   Op op_on(const std::string& node) const {
@@ -137,10 +139,10 @@ struct FaultStep {
     for (const Symbol f : parts.nemesis->functions()) {
       const FaultKind* const kind = fault_kind_of(f);
       if (kind == nullptr || is_cure(f)) continue;
-      const bool is_upkeep =
-          kind->is_own ? f != kind->strike.f : f == kCompactStore || f == kDefragment;
+      const bool is_upkeep = kind->has(FaultKind::is_own) ? f != kind->strike.f
+                                                          : f == kCompactStore || f == kDefragment;
       if (step.verb == "fault" ? kind->name != plain_text(step.get("name")) : !is_upkeep) continue;
-      if (step.verb == "maintain" && kind->is_own) {
+      if (step.verb == "maintain" && kind->has(FaultKind::is_own)) {
         for (const NodeId node : nodes()) all.push_back(invocation(f, node_name(node)));
       } else {
         all.push_back(invocation(f, f == kCompactStore ? Value(0) : Value(names_of(nodes()))));
@@ -167,7 +169,7 @@ struct FaultStep {
     for (int i = 0; i < kTries; ++i) {
       const std::optional<Op> drawn = parts.nemesis->propose(rng);
       const FaultKind* const kind = drawn ? fault_kind_of(drawn->f) : nullptr;
-      if (kind != nullptr && !kind->takes_nodes_out) return {*drawn};
+      if (kind != nullptr && !kind->has(FaultKind::takes_nodes_out)) return {*drawn};
     }
     return {};
   }
@@ -221,7 +223,7 @@ struct FaultStep {
     }
     const bool has_side = step.has("with") && nodes("with") != its;
     const std::string names = names_of(its) + (has_side ? "=" + names_of(nodes("with")) : "");
-    return {fault_kind_of(due.f)->heals_by_node ? invocation(due.f, names) : due};
+    return {fault_kind_of(due.f)->has(FaultKind::heals_by_node) ? invocation(due.f, names) : due};
   }
 
   bool ends(const NodeHarm& harm) const {

@@ -77,7 +77,7 @@ Task<> Player::repeat_after_first_write(const Scenario& scenario) {
     const Symbol f = verb_of(*step).function;
     const FaultKind* const kind = fault_kind_of(f);
     return is_among(step->verb, "trap nemesis fault") || f == kStartCorruption ||
-           (kind != nullptr && kind->damages_data);
+           (kind != nullptr && kind->has(FaultKind::damages_data));
   });
   const bool could_be_outage = have_all_writes_failed() && is_repeatable &&
                                traits_of(setup_.plan.environment).emulates_kernel;

@@ -42,7 +42,7 @@ bool cuts_nodes_off(const Op& done) {
   if (!is_fault_or_cure(done) || is_cure(done.f)) return false;
   if (const auto strike = Strike::of(done)) return strike->fault.effect == Effect::isolate;
   const FaultKind* const kind = fault_kind_of(done.f);
-  return kind != nullptr && kind->drops_packets;
+  return kind != nullptr && kind->has(FaultKind::drops_packets);
 }
 
 }  // namespace

@@ -6,9 +6,8 @@
 #include "harness/core/errors.hpp"
 #include "harness/core/faults/fault_kinds.hpp"
 #include "harness/core/hold.hpp"
+#include "harness/core/nemesis_op.hpp"
 #include "harness/core/point.hpp"
-#include "harness/core/quiet_comparison.hpp"
-#include "harness/core/ready_op.hpp"
 #include "harness/core/tested_command.hpp"
 #include "harness/generators/generators.hpp"
 #include "harness/plan/environment_traits.hpp"
@@ -36,7 +35,8 @@ const Scenario& scenario_of_search(std::string_view name) {
 
 bool takes_nodes_out(Symbol f) {
   const FaultKind* const kind = fault_kind_of(f);
-  return f == kStrike || (kind != nullptr && kind->takes_nodes_out && f == kind->strike.f);
+  return f == kStrike ||
+         (kind != nullptr && kind->has(FaultKind::takes_nodes_out) && f == kind->strike.f);
 }
 
 class RandomRun final : public Director {

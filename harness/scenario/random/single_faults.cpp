@@ -4,7 +4,6 @@
 
 #include "harness/core/hold.hpp"
 #include "harness/core/nemesis_op.hpp"
-#include "harness/core/ready_op.hpp"
 #include "harness/generators/generators.hpp"
 #include "harness/plan/environment_traits.hpp"
 #include "harness/run/own_ops/comparison.hpp"

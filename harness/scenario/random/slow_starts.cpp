@@ -2,16 +2,16 @@
 
 #include "harness/core/faults/fault_kinds.hpp"
 #include "harness/core/faults/op_nodes.hpp"
+#include "harness/core/nemesis_op.hpp"
 #include "harness/core/node.hpp"
 #include "harness/core/point.hpp"
-#include "harness/core/ready_op.hpp"
 
 namespace faultline {
 namespace {
 
 // An upgrade waits for its node by itself.
 bool restarts_a_node(const FaultKind& kind, Symbol f) {
-  return kind.function(f)->restarts && kind.name != kUpgradeNemesis;
+  return kind.function(f)->has(FaultFunction::restarts) && kind.name != kUpgradeNemesis;
 }
 
 bool kills_a_node(Symbol f) {

@@ -10,6 +10,7 @@
 
 #include "harness/failures/failure_signs.hpp"
 #include "harness/failures/former_failures.hpp"
+#include "harness/failures/sign_groups.hpp"
 #include "harness/verdict/text_pattern.hpp"
 
 namespace faultline {
@@ -31,86 +32,40 @@ std::vector<FailureSign> signs_of_record(const RunRecord& record) {
   return signs;
 }
 
-// These runs have one sign, each with its own finding.
-struct RunsWithSign {
-  bool is_cause = false;
-  std::map<const RunRecord*, RunFailure> runs;
-
-  const RunFailure& failure() const { return runs.begin()->second; }
-};
-
-// One lost write shows as a lost update, as cycles of several kinds, and as incompatible orders.
-bool are_anomalies_of_one_cell(const RunsWithSign& one, const RunsWithSign& other) {
-  if (one.failure().check != "transactions" || other.failure().check != "transactions")
-    return false;
-  std::set<std::size_t> cells;
-  for (const auto& run : other.runs) cells.insert(run.first->cell);
-  return std::ranges::all_of(one.runs,
-                             [&](const auto& run) { return cells.contains(run.first->cell); });
-}
-
-// Two checks that see wrong data in the same runs mostly see one bug, even if one of them sees it
-// far more often. A crash and wrong data are one bug only if neither is common without the other.
-bool come_together(const RunsWithSign& rarer, const RunsWithSign& commoner) {
-  const RunFailure& one = rarer.failure();
-  const RunFailure& other = commoner.failure();
-  if (one.kind.empty() || other.kind.empty() || one.check == other.check) return false;
-  const auto together = static_cast<std::size_t>(std::ranges::count_if(
-      rarer.runs, [&](const auto& run) { return commoner.runs.contains(run.first); }));
-  return 3 * together >= 2 * (rarer.is_cause || commoner.is_cause ? commoner : rarer).runs.size();
-}
-
-using SignGroup = std::vector<const RunsWithSign*>;  // The commonest sign is first.
-
-// A group never has two causes, since those are told apart by the programs' own words.
-std::vector<SignGroup> groups_of(SignGroup signs) {
-  std::ranges::stable_sort(signs, std::greater(),
-                           [](const auto* sign) { return sign->runs.size(); });
-  std::vector<SignGroup> groups;
-  for (const RunsWithSign* sign : signs) {
-    const auto group = std::ranges::find_if(groups, [sign](const SignGroup& known) {
-      const bool has_cause = std::ranges::any_of(known, &RunsWithSign::is_cause);
-      if (sign->is_cause && has_cause) return false;
-      return std::ranges::any_of(known, [&](const auto* one) {
-        return come_together(*sign, *one) || (!has_cause && are_anomalies_of_one_cell(*sign, *one));
-      });
-    });
-    (group == groups.end() ? groups.emplace_back() : *group).push_back(sign);
-  }
-  return groups;
-}
-
-std::set<std::string> known_bugs_of(const RunRecord& record, const SignGroup& group) {
+std::set<std::string> known_bugs_of(std::size_t run, const SignGroup& group) {
   std::set<std::string> names;
   for (const RunsWithSign* sign : group) {
-    const auto own = sign->runs.find(&record);
+    const auto own = sign->runs.find(run);
     if (own == sign->runs.end()) continue;
     names.insert(own->second.known_bugs.begin(), own->second.known_bugs.end());
   }
   return names;
 }
 
-FailureCause cause_of(const Campaign& campaign, const SignGroup& group, const TraitCounts& traits) {
-  std::map<const RunRecord*, const RunFailure*> runs;
+FailureCause cause_of(const Campaign& campaign, const std::vector<RunRecord>& all,
+                      const SignGroup& group, const TraitCounts& traits) {
+  std::map<std::size_t, const RunFailure*> runs;  // by the position of their records
   for (const RunsWithSign* sign : group) {
-    for (const auto& [record, failure] : sign->runs) runs.emplace(record, &failure);
+    for (const auto& [run, failure] : sign->runs) runs.emplace(run, &failure);
   }
-  const auto [record, failure] = *std::ranges::min_element(runs, {}, [&](const auto& run) {
-    return std::tuple(!known_bugs_of(*run.first, group).empty(), run.first->kept.empty(),
-                      run.first->ops, run.first->number);
+  const auto [example, failure] = *std::ranges::min_element(runs, {}, [&](const auto& run) {
+    const RunRecord& its = all[run.first];
+    return std::tuple(!known_bugs_of(run.first, group).empty(), its.kept.empty(), its.ops,
+                      its.number);
   });
-  FailureCause cause{record->verdict,      runs.size(),  *record, campaign.cells[record->cell].name,
+  const RunRecord& record = all[example];
+  FailureCause cause{record.verdict,       runs.size(),  record, campaign.cells[record.cell].name,
                      failure->best_line(), failure->kind};
   cause.first.reason = failure->reason;
   for (const RunsWithSign* sign : group) {
-    const auto own = sign->runs.find(record);
+    const auto own = sign->runs.find(example);
     if (own == sign->runs.end() || &own->second != failure)
       cause.also.push_back(sign->failure().line);
   }
   std::vector<const RunRecord*> records;
   for (const auto& run : runs) {
-    records.push_back(run.first);
-    const std::set<std::string> names = known_bugs_of(*run.first, group);
+    records.push_back(&all[run.first]);
+    const std::set<std::string> names = known_bugs_of(run.first, group);
     for (const std::string& name : names) ++cause.known_bugs[name];
     if (!names.empty()) ++cause.runs_with_known_bug;
   }
@@ -137,20 +92,22 @@ std::vector<FailureCause> causes_of(const Campaign& campaign,
                                     const std::vector<RunRecord>& records) {
   std::map<std::pair<Verdict, std::string>, RunsWithSign> known;
   SignGroup signs;
-  for (const RunRecord& record : records) {
+  for (std::size_t run = 0; run < records.size(); ++run) {
+    const RunRecord& record = records[run];
     if (record.verdict == Verdict::valid) continue;
     for (FailureSign& sign : signs_of_record(record)) {
       const auto [its, is_new] =
-          known.try_emplace({record.verdict, sign.key}, RunsWithSign{sign.is_cause, {}});
+          known.try_emplace({record.verdict, sign.key}, RunsWithSign{sign.is_cause});
       if (is_new) signs.push_back(&its->second);
-      its->second.runs.emplace(&record, std::move(sign.failure));
+      its->second.runs.emplace(run, std::move(sign.failure));
+      its->second.cells.insert(record.cell);
     }
   }
   if (signs.empty()) return {};
   const TraitCounts traits(campaign, records);
   std::vector<FailureCause> causes;
   for (const SignGroup& group : groups_of(signs))
-    causes.push_back(cause_of(campaign, group, traits));
+    causes.push_back(cause_of(campaign, records, group, traits));
   std::ranges::stable_sort(causes, [](const FailureCause& a, const FailureCause& b) {
     return std::tuple(b.verdict, b.runs, a.first.number) <
            std::tuple(a.verdict, a.runs, b.first.number);

@@ -32,7 +32,8 @@ Time end_of_faults(const History& history, Time time) {
   constexpr Duration kMaxRest = 3 * kSecond;
   Time end = time;
   for (const FaultPeriod& period : fault_periods(history)) {
-    if (period.kind != nullptr && !period.kind->is_own && period.kind->name == kHoldNemesis)
+    if (period.kind != nullptr && !period.kind->has(FaultKind::is_own) &&
+        period.kind->name == kHoldNemesis)
       continue;
     if (period.from <= time) end = std::max(end, std::min(period.to, time + kMaxRest));
   }

@@ -144,14 +144,16 @@ class Reteller {
     if (fault && fault->strike) return add_strike(*fault->strike);
     if (done.f == kStartPartition) return add_partition(fault->links);
     Step step;
-    if (fault && !fault->function->step.empty() && !fault->function->has_settings) {
+    if (fault && !fault->function->step.empty() &&
+        !fault->function->has(FaultFunction::has_settings)) {
       step = step_with(std::string(fault->function->step), roles_of(fault->named));
     } else if (fault && fault->is_cure()) {
       ClusterState after = cluster_;
       after.see(done);
       step.verb = "heal";
       if (!after.harms().empty() || !after.cut().empty()) {
-        const bool has_nodes = fault->kind->heals_by_node && !nodes_named(done).empty();
+        const bool has_nodes =
+            fault->kind->has(FaultKind::heals_by_node) && !nodes_named(done).empty();
         step = has_nodes ? step_with("heal", roles_of(nodes_named(done))) : step_with("nemesis", f);
       }
     } else {

@@ -82,8 +82,8 @@ TEST(Point, AFaultBeginsWhenItsTrapSnaps) {
   ASSERT_EQ(periods.size(), 2U);
   EXPECT_EQ(std::pair(periods[0].from, periods[0].to), std::pair(Time{5}, Time{9}));
   EXPECT_EQ(std::pair(periods[1].from, periods[1].to), std::pair(Time{7}, kNever));
-  EXPECT_TRUE(periods[0].kind->drops_packets);
-  EXPECT_FALSE(periods[1].kind->drops_packets);
+  EXPECT_TRUE(periods[0].kind->has(FaultKind::drops_packets));
+  EXPECT_FALSE(periods[1].kind->has(FaultKind::drops_packets));
 }
 
 TEST(FaultPeriods, AHandoverEndsByItselfButARemovalDoesNot) {

@@ -2,6 +2,7 @@
 // to need some time.
 #include "harness/scenario/random/slow_starts.hpp"
 #include "harness/core/faults/op_nodes.hpp"
+#include "harness/core/nemesis_op.hpp"
 
 #include <gtest/gtest.h>
 
@@ -9,7 +10,6 @@
 #include <map>
 
 #include "harness/core/faults/fault_kinds.hpp"
-#include "harness/core/ready_op.hpp"
 #include "harness/registry/registry.hpp"
 #include "harness/run/own_ops/ready_wait.hpp"
 #include "harness/run/schedule.hpp"

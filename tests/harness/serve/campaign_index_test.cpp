@@ -47,7 +47,7 @@ class Campaigns : public ::testing::Test {
 
   const ServedRuns runs_;
   const ResultsTree tree_ = runs_.tree();
-  Router router_{tree_, {}};
+  Router router_{tree_};
 };
 
 TEST_F(Campaigns, AreListedWithWhatCameOfThem) {

@@ -34,10 +34,10 @@ TEST(Comparison, CountsSoMuchOfAHistoryAndSaysHowMuch) {
   const RunId run{"raft-register", "20261127T122656.973Z"};
   ASSERT_EQ(run.path(), ServedRuns::run());
 
-  const Json whole = examine(tree, run, {})["history"];
+  const Json whole = examine(tree, run)["history"];
   EXPECT_EQ(whole["ops"], 1000);
   EXPECT_EQ(whole["read"], whole["size"]);
-  const Json half = examine(tree, run, {}, journal.size() / 2)["history"];
+  const Json half = examine(tree, run, journal.size() / 2)["history"];
   EXPECT_NEAR(half["ops"].get<int>(), 500, 20);
   EXPECT_EQ(half["read"], journal.size() / 2);
   EXPECT_EQ(half["size"], whole["size"]);
@@ -51,7 +51,7 @@ TEST(Comparison, ALaterTermOfTheSameNodeIsNoOtherLeader) {
 [3,"nemesis","info","leader",null,["n2",5]]
 )");
   const ResultsTree tree = runs.tree();
-  EXPECT_EQ(examine(tree, {kName, kTime}, {})["history"]["leaders"], 2);
+  EXPECT_EQ(examine(tree, {kName, kTime})["history"]["leaders"], 2);
 }
 
 // Until somebody has been told to try again, by us or by the other one: with comparisons made
@@ -60,7 +60,7 @@ TEST(Comparison, OneIsMadeAtATimeAndTheOthersTryAgain) {
   const ServedRuns runs;
   runs.add_run(ServedRuns::run(), operations(20'000));
   const ResultsTree tree = runs.tree();
-  Router router(tree, {});
+  Router router(tree);
   std::atomic<int> busy = 0;
   std::atomic<int> compared = 0;
   const auto ask = [&] {

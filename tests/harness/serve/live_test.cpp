@@ -10,21 +10,18 @@
 namespace faultline::serve {
 namespace {
 
-const std::vector<FaultKind> kKinds = {
-    {"kill", "kill", "start"}, {"point", "strike", "recover"}, {"pause", "pause", "resume"}};
-
 Json look(const std::string& history, std::uint64_t from = 0) {
   const ServedRuns runs;
   runs.write("h", history);
   const ResultsTree tree = runs.tree();
-  return look_at(*tree.file("h"), from, kKinds);
+  return look_at(*tree.file("h"), from);
 }
 
 Json tally(const std::string& history) {
   const ServedRuns runs;
   runs.write("h", history);
   const ResultsTree tree = runs.tree();
-  Tally tally(kKinds);
+  Tally tally;
   each_event(*tree.file("h"), 0, 1U << 30U,
              [&](const Event& event, std::string_view) { tally.add(event); });
   return tally.to_json();
@@ -116,7 +113,7 @@ TEST(Live, AJudgedRunIsSeenToItsEnd) {
   const ServedRuns runs;
   runs.add_run(ServedRuns::run(), history);
   const ResultsTree tree = runs.tree();
-  Router router(tree, kKinds);
+  Router router(tree);
   std::uint64_t seen = 0;
   Json json{{"next", 0}, {"more", true}};
   for (int looks = 0; looks < 10 && json["more"] == true; ++looks) {

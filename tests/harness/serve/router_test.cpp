@@ -38,7 +38,7 @@ class Routing : public ::testing::Test {
 
   const ServedRuns runs_;
   const ResultsTree tree_ = runs_.tree();
-  Router router_{tree_, {{"kill", "kill", "start"}}};
+  Router router_{tree_};
   const std::string run_ = "/runs/" + ServedRuns::run();
 };
 

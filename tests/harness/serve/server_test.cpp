@@ -192,7 +192,7 @@ TEST(ServedTree, NothingOutsideLeavesTheMachine) {
   fs::create_directory_symlink("about", runs.root() / "round");
   fs::create_symlink("/proc/self/environ", runs.root() / ServedRuns::run() / "environ");
   const ResultsTree tree = runs.tree();
-  Router router(tree, {});
+  Router router(tree);
   Running server([&](const Request& request) { return router.answer(request); });
   ASSERT_THAT(server.get(run + "/test.json"), HasSubstr(kPlan));
   for (const std::string& target : ways_out(runs.secret())) {
@@ -214,7 +214,7 @@ TEST(ServedTree, NothingOutsideLeavesTheMachine) {
 TEST(ServedTree, OthersNamesAndMethodsAreRefused) {
   const ServedRuns runs;
   const ResultsTree tree = runs.tree();
-  Router router(tree, {});
+  Router router(tree);
   Running server([&](const Request& request) { return router.answer(request); });
   EXPECT_THAT(server.raw("GET / HTTP/1.1\r\nHost: evil.example\r\nConnection: close\r\n\r\n"),
               StartsWith("HTTP/1.1 403"));
@@ -237,7 +237,7 @@ TEST(ServedTree, ARangeIsAnsweredWithAllAndHeadWithNothing) {
   const ServedRuns runs;
   runs.add_run(ServedRuns::run());
   const ResultsTree tree = runs.tree();
-  Router router(tree, {});
+  Router router(tree);
   Running server([&](const Request& request) { return router.answer(request); });
   const std::string file = "/runs/" + ServedRuns::run() + "/test.json";
   for (const char* range : {"0-4", "-5", "5-", "0-0,2-3", "4-1", "99999999999999999999-", "x"}) {

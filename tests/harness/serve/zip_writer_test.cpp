@@ -17,11 +17,10 @@ namespace fs = std::filesystem;
 using ::testing::ElementsAre;
 using ::testing::Pair;
 
-constexpr std::uint64_t kSixGigabytes = 6'000'000'000;
 constexpr std::int64_t kModified = 1'767'225'601;  // 2026-01-01 00:00:01: DOS knows even seconds
 
-void add(ZipWriter& zip, const std::string& name, const std::string& text, std::uint64_t most) {
-  ASSERT_TRUE(zip.begin(name, most, kModified));
+void add(ZipWriter& zip, const std::string& name, const std::string& text) {
+  ASSERT_TRUE(zip.begin(name, text.size(), kModified));
   for (std::size_t at = 0; at < text.size(); at += 1000)
     ASSERT_TRUE(zip.add(text.substr(at, 1000)));
 }
@@ -47,17 +46,15 @@ std::map<std::string, std::string> samples() {
 
 std::string archive() {
   ZipWriter zip;
-  for (const auto& [name, text] : samples()) add(zip, name, text, text.size());
-  // As a file of that size would be, before anybody knows how well it can be packed.
-  add(zip, "run/large", "in 64 bits", kSixGigabytes);
+  for (const auto& [name, text] : samples()) add(zip, name, text);
   zip.finish();
   return zip.take();
 }
 
 TEST(ZipWriter, IsReadBackAsItIs) {
   ZipWriter zip;
-  for (const auto& [name, text] : samples()) add(zip, name, text, text.size());
-  add(zip, "\xFF", "a name in no encoding", 100);
+  for (const auto& [name, text] : samples()) add(zip, name, text);
+  add(zip, "\xFF", "a name in no encoding");
   std::string whole = zip.take();
   zip.finish();
   whole += zip.take();
@@ -105,8 +102,6 @@ TEST(ZipWriter, EveryArchiverTakesIt) {
 }
 
 TEST(ZipWriter, ExtractedFilesHaveTheirNamesAndTimes) {
-  auto expected = samples();
-  expected["run/large"] = "in 64 bits";
   for (const std::string tool : {"unzip", "bsdtar"}) {
     const ServedRuns runs;
     runs.write("a.zip", archive());
@@ -122,7 +117,7 @@ TEST(ZipWriter, ExtractedFilesHaveTheirNamesAndTimes) {
       found["run/" + each.name] = *tree.text("run/" + each.name, 1'000'000);
       EXPECT_EQ(each.modified / 1'000'000'000, kModified) << tool << " " << each.name;
     }
-    EXPECT_EQ(found, expected) << tool;
+    EXPECT_EQ(found, samples()) << tool;
   }
 }
 

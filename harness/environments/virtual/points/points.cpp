@@ -68,7 +68,7 @@ const Points::Loaded* Points::loaded_by(const Thread& thread) {
     servers_.insert(loaded.executable);
     // Earlier programs have only prepared the first start, as `initdb` does.
     if (node.is_first_life && node.is_starting)
-      table_.forget_visits(process.host->node, loaded.first_call);
+      table_.disown_visits(process.host->node, loaded.first_call);
   }
   return &loaded;
 }

@@ -5,7 +5,6 @@
 
 #include <algorithm>
 #include <map>
-#include <set>
 #include <utility>
 
 #include "harness/core/faults/fault_op.hpp"
@@ -37,15 +36,11 @@ std::string text_part(const Value& value, std::size_t index) {
   return index < parts.size() && parts[index].is_text() ? parts[index].text() : "";
 }
 
-// Returns the nodes of the first part of the value that names any.
-Names named_nodes(const Value& value, const Names& nodes) {
-  for (const Value& part : value.items()) {
-    const std::set<std::string> words = nodes_in(part);
-    Names named = nodes;
-    std::erase_if(named, [&](const std::string& node) { return !words.contains(node); });
-    if (!named.empty()) return named;
-  }
-  return {};
+Names names_among(const NodeSet& some, Names nodes) {
+  std::erase_if(nodes, [&some](const std::string& name) {
+    return !some.contains(node_named(name).value_or(kClients));
+  });
+  return nodes;
 }
 
 FaultWords strike_words(Strike strike) {
@@ -62,10 +57,7 @@ FaultWords strike_words(Strike strike) {
 
 FaultWords link_words(const FaultOp& fault, const std::string& told, const Names& nodes) {
   const NodeSet hit = most_linked(fault.links);
-  Names names = nodes;
-  std::erase_if(names, [&hit](const std::string& name) {
-    return !hit.contains(node_named(name).value_or(kClients));
-  });
+  const Names names = names_among(hit, nodes);
   const bool is_of_one =
       hit.size() == 1 && std::ranges::all_of(fault.links, [&hit](const auto& link) {
         return hit.contains(link.first) || hit.contains(link.second);
@@ -111,8 +103,8 @@ FaultWords fault_words(const Op& done, const Names& nodes) {
       words = *change;
     }
     words.detail = abridged(detail_of(done, *fault), kMaxFaultText);
+    words.nodes = names_among(fault->nodes, nodes);
   }
-  words.nodes = named_nodes(done.value, nodes);
   return words;
 }
 

@@ -10,7 +10,6 @@
 #include <set>
 #include <utility>
 
-#include "harness/core/faults/fault_kinds.hpp"
 #include "harness/core/faults/op_nodes.hpp"
 #include "harness/core/hold.hpp"
 #include "harness/core/node.hpp"

@@ -8,7 +8,6 @@
 
 #include "harness/core/faults/cluster_state.hpp"
 #include "harness/core/faults/op_nodes.hpp"
-#include "harness/core/hold.hpp"
 #include "harness/core/nemesis_op.hpp"
 #include "harness/core/node_marks.hpp"
 #include "harness/core/point.hpp"
@@ -74,7 +73,7 @@ class TimelineBuilder {
       if (const auto death = DeathMark::of(done)) add_death(*death, done);
     } else if (is_cure(done.f)) {
       if (is_fault_or_cure(done)) add_heal(at, done, before);
-    } else if (is_fault_or_cure(done) || (kind != nullptr && kind->is_request) ||
+    } else if (is_fault_or_cure(done) || (kind != nullptr && kind->has(FaultKind::is_request)) ||
                (&invoked == &done && done.f != kStrike)) {
       add_fault(at, invoked, done);
     }
@@ -118,13 +117,14 @@ class TimelineBuilder {
   void add_fault(Time at, const Op& invoked, const Op& done) {
     const FaultWords words = fault_words(done, nodes_);
     const std::optional<FaultOp> fault = FaultOp::of(done);
-    const bool may_miss = fault && fault->kind->may_miss_leader;
+    const bool may_miss = fault && fault->kind->has(FaultKind::may_miss_leader);
     const bool aims_at_leader = std::ranges::count(invoked.value.items(), Value("leader")) > 0;
     Candidate& told = tell(at, Kind::fault, words, done, aims_at_leader && !may_miss);
     if (!done.error.empty()) add_detail("it ended with: " + done.error.name(), told.step);
     if (fault && fault->strike) told.weight = kWeightOfStrike;
     const bool fails_call = fault && fault->strike && is_disk_error(fault->strike->fault.effect);
-    if (fails_call || (fault && fault->kind->damages_data)) told.weight = kWeightOfDamage;
+    if (fails_call || (fault && fault->kind->has(FaultKind::damages_data)))
+      told.weight = kWeightOfDamage;
     if (fails_call) with_failed_call_.insert(fault->strike->node);
     if (!is_fault_or_cure(done)) return;
     for (const std::string& node : words.nodes) {

@@ -62,7 +62,7 @@ TEST(ClusterState, ACureEndsOnlyItsOwnFaultsAndAKillEndsAPause) {
   cluster.see(done("kill", "n3", "no such node now"));
   EXPECT_THAT(cluster.with(Harm::paused), ElementsAre(1));
   EXPECT_THAT(cluster.with(Harm::down), ElementsAre(0));
-  cluster.see(done("start-up", "n1"));
+  cluster.see(done("resume", "n1"));
   EXPECT_FALSE(cluster.has_majority());
   cluster.see(done("start", "n1"));
   EXPECT_TRUE(cluster.has_latest_started());
@@ -75,6 +75,13 @@ TEST(ClusterState, AWipeRestartsAPausedNodeButNotOneThatIsDown) {
        {done("pause", "n1"), done("kill", "n2"), done("wipe", "n1"), done("wipe", "n2")})
     cluster.see(op);
   EXPECT_THAT(cluster.running(), ElementsAre(0, 2));
+}
+
+TEST(ClusterState, ASchedulesCureOfAnotherKindStartsANodeToo) {
+  ClusterState cluster({0});
+  cluster.see(done("shut-down", "n1"));
+  cluster.see(done("start", "n1"));
+  EXPECT_THAT(cluster.running(), ElementsAre(0));
 }
 
 TEST(ClusterState, APartitionTakesThePlaceOfTheOneBefore) {

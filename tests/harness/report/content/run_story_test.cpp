@@ -101,6 +101,13 @@ TEST(RunStory, AHandOverNamesTheLeaderBeforeTheControllerDoes) {
   EXPECT_EQ(leaders[1].term, 6U);
 }
 
+TEST(RunStory, ALeaderThatIsRestartedWithAnEmptyDiskLeadsNoLonger) {
+  Story run;
+  run.does(0, "leader", "n1").does(10, "file-damage", "n1=flipped", "no synced file");
+  run.does(20, "wipe", "n1");
+  EXPECT_EQ(leaders_of(run.history()).at(0).until, 21);
+}
+
 TEST(RunStory, OfManyFaultsItKeepsThoseOfTheNodeThatFailedAndCountsTheRest) {
   Story run;
   run.does(0, "strike", List{"power-after", "write log", "n2"});

@@ -5,7 +5,6 @@
 
 #include <set>
 
-#include "harness/core/quiet_comparison.hpp"
 #include "tests/harness/run/own_ops/nemesis_process.hpp"
 #include "tests/nemeses/recording.hpp"
 
