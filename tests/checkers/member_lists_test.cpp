@@ -116,6 +116,13 @@ TEST_F(MemberLists, NothingIsSaidOfListsWhileANetworkIsCut) {
   EXPECT_EQ(checked().verdict, Verdict::invalid);
 }
 
+TEST_F(MemberLists, NothingIsSaidAfterAKillThatMayHaveFailed) {
+  history_.invoke(kNemesis, "kill", "n2").info(kNemesis, "kill", "n2", Symbol::of("no answer"));
+  read(12 * kSecond, {"n1", "n3"});
+  read(13 * kSecond, {"n1", "n2", "n3"});
+  EXPECT_EQ(checked().verdict, Verdict::unknown);
+}
+
 TEST_F(MemberLists, APausedOneMayBeListedOrNot) {
   done("pause", 0, "n2");
   read(12 * kSecond, {"n1", "n3"});
