@@ -61,7 +61,7 @@ std::vector<local::Finding> try_in_virtual_time(const TestPlan& plan,
   return steps;
 }
 
-void control_virtual_trial(TestPlan given) {
+void control_virtual_trial(const TestPlan& given) {
   const std::string directory = virtual_time::kRunDirectory;
   use_stored_services(given, directory);
   const TestPlan plan = trial_plan(given.target, given.settings, "virtual");

@@ -14,6 +14,6 @@ namespace faultline::doctor {
 std::vector<local::Finding> try_in_virtual_time(const TestPlan& plan, const std::string& directory);
 
 // This is the part inside the virtual world. Only the target and the settings of the plan count.
-void control_virtual_trial(TestPlan given);
+void control_virtual_trial(const TestPlan& given);
 
 }  // namespace faultline::doctor

@@ -23,7 +23,6 @@ using enum PlanOption::Group;
 
 constexpr std::uint64_t kMaxOps = 1'000'000;  // a second, or on a key
 constexpr std::uint64_t kMaxKeys = 1000;      // in use at a time, or steps of a transaction
-constexpr bool kRepeatable = true;
 
 using Texts = PlanOption::Texts;
 
@@ -195,29 +194,30 @@ constexpr PlanOption kPlanOptions[] = {
      "consistency (default: what the target promises; without --workload it implies rw-register, "
      "or append for transactions)",
      read_word},
-    {"--versions", "versions", &TestPlan::versions, optional | of_cluster, upgrades, "OLD,NEW",
+    {"--versions", "versions", &TestPlan::versions, optional | of_cluster | repeatable, upgrades,
+     "OLD,NEW",
      "start with the first version and upgrade to the others: names from target.json, releases of "
      "its first program, installed, folders, .deb files, or images such as image:kv:2",
-     read_list, kRepeatable},
+     read_list},
     {"--data", "data", &TestPlan::data, optional | of_cluster | of_workload | no_sweep, upgrades,
      "DIR", "start from the data that the run in DIR kept, and check that none of it is lost",
      read_data},
     {"--keep-data", "keep-data", &TestPlan::keep_data,
      optional | of_cluster | of_workload | no_sweep, upgrades, nullptr,
      "store the nodes' data with the run, so that --data can start from it", read_switch},
-    {"--avoid", "avoided", &TestPlan::avoided, optional | after_start | of_search, experiments,
-     "NAMES",
+    {"--avoid", "avoided", &TestPlan::avoided, optional | after_start | of_search | repeatable,
+     experiments, "NAMES",
      "the seed does not draw these: a nemesis, SETTING=VALUE, lost-writes, point:FAULT, file:NAME, "
      "workload:NAME or nodes:N; a search chooses them after frequent failures, unless this is none",
-     read_list, kRepeatable},
+     read_list},
     {"--nemesis", "nemeses", &TestPlan::nemeses, random_faults, usual, "NAMES",
      "faults to inject, separated by commas, or none (default: random; with --no-swarm "
      "partition,kill,pause)",
      read_nemeses},
-    {"--bug", "bugs", &TestPlan::bugs, of_cluster, usual, "NAMES",
-     "known bugs to switch on in the target; see: list bugs", read_list, kRepeatable},
-    {"--set", "settings", &TestPlan::settings, of_system, cluster, "NAME=VALUE",
-     "a setting of the target, or none; see: list settings", read_list, kRepeatable},
+    {"--bug", "bugs", &TestPlan::bugs, of_cluster | repeatable, usual, "NAMES",
+     "known bugs to switch on in the target; see: list bugs", read_list},
+    {"--set", "settings", &TestPlan::settings, of_system | repeatable, cluster, "NAME=VALUE",
+     "a setting of the target, or none; see: list settings", read_list},
     {"--seed", "seed", &TestPlan::seed, shows_default, usual, "N",
      "seed of all random choices: a number, or random"},
     {"--nodes", "nodes", &TestPlan::nodes, of_system, cluster, "N",
@@ -342,11 +342,11 @@ constexpr PlanOption kPlanOptions[] = {
      "record the packets of nodes and clients: network.pcap (local only)", read_switch},
     {"--trace", "trace", &TestPlan::trace, only_virtual, output, nullptr,
      "record messages between nodes, for report.html (sim and virtual only)", read_switch},
-    {"--require", "requirements", &TestPlan::requirements, later | of_workload | no_sweep, promises,
-     "LIMITS",
+    {"--require", "requirements", &TestPlan::requirements,
+     later | of_workload | no_sweep | repeatable, promises, "LIMITS",
      "limits for latency, throughput, errors and outages: 'p99(read) < 1s, throughput > 9, errors "
      "< 1%, outage < 5s'",
-     read_requirements, kRepeatable},
+     read_requirements},
 };
 
 }  // namespace

@@ -29,7 +29,8 @@ struct PlanOption {
     random_faults = 1 << 7,  // It shapes random faults, which a scenario does not have.
     no_sweep = 1 << 8,       // A campaign that is given this has only random runs.
     of_search = 1 << 9,      // Like the seed, it only says where a search went.
-    shows_default = 1 << 10  // --help adds the default to its text.
+    repeatable = 1 << 10,    // Its flag may be given several times.
+    shows_default = 1 << 11  // --help adds the default to its text.
   };
   // --help has the groups in this order.
   enum class Group : std::uint8_t {
@@ -60,7 +61,6 @@ struct PlanOption {
   // Puts the texts into the field, or throws UsageError. It is null if reading needs the target or
   // other options; see harness/registry/plan_options.hpp.
   void (*read)(const PlanOption& option, const Texts& texts, TestPlan& plan) = nullptr;
-  bool is_repeatable = false;
 
   bool has(int trait) const { return (traits & trait) != 0; }
 };
@@ -73,6 +73,6 @@ Fields flags_with(int traits);
 // Returns the plan with the defaults in all options that have one of these traits.
 TestPlan without_options(TestPlan plan, int traits);
 // Returns the option's default as it would be typed.
-std::string default_text(const PlanOption& option);
+std::string default_text(const PlanOption& wanted);
 
 }  // namespace faultline

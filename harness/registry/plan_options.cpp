@@ -136,7 +136,7 @@ PlanOptions::PlanOptions() {
     if (option.doc == nullptr) continue;
     if (option.value == nullptr) {
       switches_[option.flag];
-    } else if (option.is_repeatable) {
+    } else if (option.has(PlanOption::repeatable)) {
       lists_[option.flag];
     } else {
       texts_[option.flag];
@@ -152,7 +152,7 @@ PlanOptions::Variable PlanOptions::variable(const std::string& flag) {
 
 void PlanOptions::read_option(const PlanOption& option, TestPlan& plan) const {
   if (option.read == nullptr || !is_typed(option.flag)) return;
-  if (option.is_repeatable) return option.read(option, lists_.at(option.flag), plan);
+  if (option.has(PlanOption::repeatable)) return option.read(option, lists_.at(option.flag), plan);
   option.read(option, {option.value == nullptr ? "" : *texts_.at(option.flag)}, plan);
 }
 
