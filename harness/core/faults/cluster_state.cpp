@@ -64,7 +64,8 @@ void ClusterState::see_fault(const FaultOp& fault) {
     harms_.push_back({node, fault.leaves, cure, fault.holds_still});
 }
 
-// Without nodes, it heals all that have a harm with this cure.
+// Ends the harms with this cure at these nodes, or at all nodes if none is given. An empty cure
+// stands for a program that has ended by itself.
 void ClusterState::heal(Symbol cure, const NodeSet& nodes) {
   std::erase_if(harms_, [&](const NodeHarm& harm) {
     const bool ends = harm.cure == cure && (nodes.empty() || nodes.contains(harm.node));

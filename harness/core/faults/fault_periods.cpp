@@ -14,7 +14,7 @@
 namespace faultline {
 namespace {
 
-// Returns the kind of that function for those of its faults that do more than the others.
+// Returns a copy of the function's kind with one more trait, which only some of its faults have.
 FaultKind with_trait(Symbol f, FaultKind::Trait trait) {
   FaultKind kind = *fault_kind_of(f);
   kind.traits |= trait;

@@ -122,7 +122,7 @@ class Comparisons {
     const std::function<Task<bool>()> look = [&] { return look_for_agreement(watching); };
     const bool is_decided = co_await poll_until(clock, times, look);
     Look& last = watching.look;
-    // Whoever is still catching up may hold the same in the end.
+    // A node that is still catching up may hold the same data in the end.
     if (!is_decided && clock.now() - watching.changed < bound_ / 2)
       why = "what nodes hold is still changing";
     if (!is_decided && !last.missing.empty()) why = last.missing;

@@ -20,7 +20,7 @@ constexpr Duration kPollInterval = kMillisecond;
 constexpr Duration kRestPerQuestion = 4;
 constexpr std::int64_t kRarest = 1'000'000;
 
-// What is waited for.
+// Describes the event that an operation waits for.
 struct Awaited {
   std::string name;       // empty: whatever is rare
   std::int64_t rare = 0;  // so many times as much else has happened
@@ -117,7 +117,7 @@ class EventWaits {
     return std::max(kPollInterval, kRestPerQuestion * took);
   }
 
-  // Nothing: it was about none, or more than one.
+  // Returns nullopt unless the operation has succeeded and names exactly one node.
   std::optional<NodeId> node_of(const Op& done) const {
     for (NodeId node = 0; node < environment_.size(); ++node) {
       if (done.error.empty() && done.value == Value(node_name(node))) return node;

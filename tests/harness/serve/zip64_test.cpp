@@ -1,4 +1,4 @@
-// What needs zip64: files beyond 4 GiB, and very many files.
+// Tests the archives that need zip64: one with a file beyond 4 GiB, and one with very many files.
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <gtest/gtest.h>
