@@ -201,17 +201,31 @@ func (n *Node) contents(writer http.ResponseWriter, _ *http.Request) {
 	answer(writer, map[string]any{"applied": applied, "hash": hash})
 }
 
-// GET /members: as the leader has them. POST /members/add/ADDRESS, also remove and lead.
+// demote makes a learner of a voter, or adds a node that is not a member as a learner.
+func (n *Node) demote(id raft.ServerID, address raft.ServerAddress) raft.Future {
+	for _, server := range n.raft.GetConfiguration().Configuration().Servers {
+		if server.ID == id && server.Suffrage == raft.Voter {
+			return n.raft.DemoteVoter(id, 0, patience)
+		}
+	}
+	return n.raft.AddNonvoter(id, address, 0, patience)
+}
+
+// GET /members and /members/learners return the leader's lists. POST /members/add/ADDRESS adds a
+// voter, and demote, remove and lead work likewise.
 func (n *Node) members(writer http.ResponseWriter, request *http.Request) {
 	parts := strings.Split(request.URL.Path, "/")
-	if len(parts) == 2 {
+	onlyLearners := request.URL.Path == "/members/learners"
+	if len(parts) == 2 || onlyLearners {
 		if err := n.raft.VerifyLeader().Error(); err != nil {
 			http.Error(writer, err.Error(), http.StatusServiceUnavailable)
 			return
 		}
 		addresses := []raft.ServerAddress{}
 		for _, server := range n.raft.GetConfiguration().Configuration().Servers {
-			addresses = append(addresses, server.Address)
+			if !onlyLearners || server.Suffrage != raft.Voter {
+				addresses = append(addresses, server.Address)
+			}
 		}
 		answer(writer, addresses)
 		return
@@ -225,6 +239,8 @@ func (n *Node) members(writer http.ResponseWriter, request *http.Request) {
 	switch parts[2] {
 	case "add":
 		done = n.raft.AddVoter(id, address, 0, patience)
+	case "demote":
+		done = n.demote(id, address)
 	case "remove":
 		done = n.raft.RemoveServer(id, 0, patience)
 	case "lead":

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <map>
+#include <utility>
 
 #include "harness/core/tools/all_of.hpp"
 #include "harness/json/json_value.hpp"
@@ -12,6 +13,17 @@ namespace faultline::folder {
 namespace {
 
 using Nodes = std::vector<NodeId>;
+using VotersAndLearners = std::pair<Nodes, Nodes>;
+
+// These may stand between the nodes of an answer.
+constexpr const char* kBetweenNodes = " \t\r\n,[]\"";
+
+// Go, for example, writes an empty list as null.
+bool is_empty_list(const std::string& answer) {
+  const std::size_t first = answer.find_first_not_of(kBetweenNodes);
+  if (first == std::string::npos) return true;
+  return answer.substr(first, answer.find_last_not_of(kBetweenNodes) + 1 - first) == "null";
+}
 
 // Of a question by HTTP: a node that is paused or cut off keeps everybody waiting.
 constexpr Duration kPatience = kSecond;
@@ -24,15 +36,15 @@ class CommandedMembers final : public MembershipPower {
 
   // As most of the nodes have it that answer: one that is cut off may not know better.
   Task<std::optional<Membership>> members() override {
-    std::vector<Task<Result<Nodes>>> questions;
+    std::vector<Task<Result<VotersAndLearners>>> questions;
     for (NodeId node = 0; node < asked_.environment->size(); ++node) {
-      questions.push_back(listed_by(node));
+      questions.push_back(members_at(node));
     }
-    const std::vector<Result<Nodes>> said = co_await all_of(std::move(questions));
-    std::map<Nodes, int> votes;
+    const std::vector<Result<VotersAndLearners>> said = co_await all_of(std::move(questions));
+    std::map<VotersAndLearners, int> votes;
     answering_.clear();
     for (NodeId node = 0; node < asked_.environment->size(); ++node) {
-      const Result<Nodes>& list = said[static_cast<std::size_t>(node)];
+      const Result<VotersAndLearners>& list = said[static_cast<std::size_t>(node)];
       if (!list) continue;
       ++votes[*list];
       answering_.push_back(node);
@@ -41,8 +53,8 @@ class CommandedMembers final : public MembershipPower {
       why_no_members_ = said.front().error().message;
       co_return std::nullopt;
     }
-    const auto most = std::ranges::max_element(votes, {}, &std::pair<const Nodes, int>::second);
-    co_return Membership{most->first, {}};
+    const auto most = std::ranges::max_element(votes, {}, &decltype(votes)::value_type::second);
+    co_return Membership{most->first.first, most->first.second};
   }
 
   std::string why_no_members() const override { return why_no_members_; }
@@ -79,19 +91,33 @@ class CommandedMembers final : public MembershipPower {
       case Change::add_voter: return members_.add;
       case Change::remove: return members_.remove;
       case Change::lead: return members_.lead;
-      case Change::add_learner: break;
+      case Change::add_learner: return members_.add_learner;
     }
     return kNone;
   }
 
-  Task<Result<Nodes>> listed_by(NodeId node) const {
+  // The list of the members may or may not have the learners.
+  Task<Result<VotersAndLearners>> members_at(NodeId node) const {
+    const Result<Nodes> listed = co_await listed_by(node, members_.list, false);
+    if (!listed) co_return listed.error();
+    VotersAndLearners found{*listed, {}};
+    if (members_.learners.empty()) co_return found;
+    const Result<Nodes> learners = co_await listed_by(node, members_.learners, true);
+    if (!learners) co_return learners.error();
+    found.second = *learners;
+    for (const NodeId learner : found.second) std::erase(found.first, learner);
+    co_return found;
+  }
+
+  Task<Result<Nodes>> listed_by(NodeId node, const Question& question, bool may_be_empty) const {
     Asked asked = asked_;
-    if (!members_.list.http.empty()) asked.timeout = std::min(asked.timeout, kPatience);
-    const auto answer = co_await ask_node(asked, members_.list, node);
+    if (!question.http.empty()) asked.timeout = std::min(asked.timeout, kPatience);
+    const auto answer = co_await ask_node(asked, question, node);
     if (!answer) co_return answer.error();
-    const std::string& pointer = members_.list.json;
+    const std::string& pointer = question.json;
     const auto part = part_of_answer(*answer, pointer);
     auto nodes = part ? nodes_in(*part, addresses_of(*asked_.environment)) : std::nullopt;
+    if (part && may_be_empty && is_empty_list(*part)) nodes.emplace();
     Result<Nodes> listed;
     if (nodes) {
       listed = std::move(*nodes);
@@ -125,13 +151,12 @@ class CommandedMembers final : public MembershipPower {
 std::optional<std::vector<NodeId>> nodes_in(const std::string& answer,
                                             const std::vector<std::string>& addresses) {
   std::vector<NodeId> nodes;
-  constexpr const char* kBetween = " \t\r\n,[]\"";
-  for (std::size_t at = answer.find_first_not_of(kBetween); at != std::string::npos;) {
-    const std::size_t end = std::min(answer.find_first_of(kBetween, at), answer.size());
+  for (std::size_t at = answer.find_first_not_of(kBetweenNodes); at != std::string::npos;) {
+    const std::size_t end = std::min(answer.find_first_of(kBetweenNodes, at), answer.size());
     const auto node = node_in(answer.substr(at, end - at), kClients, addresses);
     if (!node || *node == kClients) return std::nullopt;
     if (std::ranges::count(nodes, *node) == 0) nodes.push_back(*node);
-    at = answer.find_first_not_of(kBetween, end);
+    at = answer.find_first_not_of(kBetweenNodes, end);
   }
   if (nodes.empty()) return std::nullopt;
   std::ranges::sort(nodes);
