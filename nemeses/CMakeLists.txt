@@ -14,6 +14,7 @@ faultline_library(faultline_nemeses COLD SOURCES
   lag.cpp
   maintenance.cpp
   membership.cpp
+  message.cpp
   node_fault.cpp
   own_fault.cpp
   packet.cpp

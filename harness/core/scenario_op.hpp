@@ -20,10 +20,15 @@ inline const Symbol kExpectOutcome = Symbol::of("expect-outcome");
 inline const Symbol kExpectElections = Symbol::of("expect-elections");
 // [step]: the fault of a trap may explain why the expectations from this step on are not met.
 inline const Symbol kExcuseExpectations = Symbol::of("excuse-expectations");
+// [step, text, nodes]: from now on none of these nodes logs the text. Without nodes, no node does.
+inline const Symbol kForbidLine = Symbol::of("forbid-line");
+
+// [step, node, line]: this mark at the end of a run says that a node has logged a forbidden text.
+inline const Symbol kLoggedLine = Symbol::of("logged-line");
 
 inline bool is_of_scenario(Symbol f) {
   return f == kAwait || f == kMissedStep || f == kExpectOutcome || f == kExpectElections ||
-         f == kExcuseExpectations;
+         f == kExcuseExpectations || f == kForbidLine;
 }
 
 }  // namespace faultline

@@ -1,6 +1,8 @@
 // The list of nemeses. Faults are healed in its order.
+#include <limits>
 #include <vector>
 
+#include "harness/core/faults/functions.hpp"
 #include "harness/registry/registry.hpp"
 #include "nemeses/clock.hpp"
 #include "nemeses/disk.hpp"
@@ -11,6 +13,7 @@
 #include "nemeses/lag.hpp"
 #include "nemeses/maintenance.hpp"
 #include "nemeses/membership.hpp"
+#include "nemeses/message.hpp"
 #include "nemeses/node_fault.hpp"
 #include "nemeses/packet.hpp"
 #include "nemeses/partition.hpp"
@@ -23,6 +26,9 @@
 namespace faultline {
 
 constexpr bool kChangesStart = true;
+// As `min_nodes`, this keeps a nemesis out of every pool. One more entry there would change what
+// seeds mean, even with a chance of 0.
+constexpr int kInNoPool = std::numeric_limits<int>::max();
 
 const std::vector<NemesisEntry>& nemeses() {
   static const std::vector<NemesisEntry> list{
@@ -39,6 +45,10 @@ const std::vector<NemesisEntry>& nemeses() {
        "delays, loses, duplicates, reorders, corrupts or holds back packets: of all nodes, one "
        "node, between halves, of the leader or the clients",
        make_packet, 25, 3},
+      {kMessageNemesis,
+       "holds back or drops messages by their kind, sender and receiver; only the steps of a "
+       "scenario or a schedule use it",
+       make_message, 0, 0, kInNoPool, kChangesStart},
       {"kill",
        "kills nodes, and restarts them at once or later; in the simulator and in virtual time "
        "power fails, too, so unsynced writes may be lost; in real time only what the process had "

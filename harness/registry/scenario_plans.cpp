@@ -9,10 +9,12 @@
 #include "harness/core/faults/op_nodes.hpp"
 #include "harness/core/hold.hpp"
 #include "harness/core/own_fault_power.hpp"
+#include "harness/core/protocol/protocol_message.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/registry/simulated_raft.hpp"
 #include "harness/scenario/language.hpp"
 #include "harness/scenario/player/fault_steps.hpp"
+#include "harness/scenario/player/message_rules.hpp"
 #include "harness/scenario/player/player.hpp"
 #include "harness/scenario/scenario_reader.hpp"
 #include "targets/kv/function.hpp"
@@ -26,6 +28,7 @@ std::vector<std::string> nemeses_of(const Step& step, const TargetEntry& target,
   if (step.verb == "fault") return {plain_text(step.get("name"))};
   std::vector<std::string> names = words_of(verb_of(step).nemesis);
   if (!place_of(plain_text(step.get("at"))).empty()) names.emplace_back(kHoldNemesis);
+  if (step.verb == "await" && is_about_messages(step)) names.emplace_back(kMessageNemesis);
   if (step.verb == "nemesis") {
     const FaultKind* const kind = fault_kind_of(Symbol::of(plain_text(step.get("function"))));
     if (kind != nullptr) names.emplace_back(kind->name);
@@ -49,7 +52,8 @@ class DryRun {
 
   std::string check(const Step& step) {
     const bool is_wait = step.verb == "await";
-    const bool needs_leader = mentions(step, "leader") || is_among(step.verb, "expect hand-over") ||
+    const bool needs_leader = mentions(step, "leader") || step.verb == "hand-over" ||
+                              (step.verb == "expect" && step.has("that")) ||
                               (is_wait && (step.has("leader") || step.has("new-leader")));
     if (needs_leader && !parts_.target->has_leader()) return lacks("leader");
     const Result<Roles> roles = cast_.assign(step, rng_);
@@ -79,6 +83,8 @@ class DryRun {
           plan_.workload);
     }
     if (step.verb == "trap" && !cast_.all().empty()) cast_.name_struck(*cast_.all().rbegin());
+    if (is_about_messages(step)) return check_messages(step, *roles);
+    if (step.verb == "expect") return check_wait(step);
     if (is_fault) return check_fault(step, *roles);
     return is_wait ? check_wait(step) : kind == Verb::Kind::operation ? check_call(step) : "";
   }
@@ -93,8 +99,23 @@ class DryRun {
     Environment& environment = *parts_.environment;
     if (step.has("caught-up") && !parts_.target->contents(environment)) return lacks("contents");
     if (step.has("snapshot") && target_.snapshot.line.empty()) return lacks("snapshot");
-    if ((step.has("snapshot") || step.has("log")) && !environment.hears_logs())
+    if ((step.has("snapshot") || step.has("log") || step.has("never")) && !environment.hears_logs())
       return "logs cannot be followed in the environment " + plan_.environment;
+    return "";
+  }
+
+  std::string check_messages(const Step& step, const Roles& roles) const {
+    if (!parts_.has(kStartMessages)) return "the step needs the nemesis 'message'";
+    if (plan_.nodes == 1) return "a single node sends no messages to other nodes";
+    const bool steers = is_among(step.verb, "stand elect");
+    if (steers && roles.at("nodes").front().size() > 1)
+      return fmt::format("'{}' takes one node", step.verb);
+    if (target_.protocol != nullptr) return "";
+    if (steers) return lacks("protocol");
+    for (const std::string& kind : kinds_of(step)) {
+      if (message_kind_named(kind))
+        return fmt::format("{}, so no message is known to be a '{}'", lacks("protocol"), kind);
+    }
     return "";
   }
 
@@ -111,6 +132,8 @@ class DryRun {
       for (const Verb& verb : verbs()) known.emplace_back(verb.name);
       if (is_among(step.verb, "wait sleep"))
         return fmt::format("there is no step '{}'; did you mean 'await'?", step.verb);
+      if (step.verb == "release")
+        return "'release' is a function of locks; 'allow' lets messages through";
       if (!is_among(step.verb, "read write writes load")) {
         return fmt::format("'{}' is neither a step nor a function of the workload {}; {}",
                            step.verb, plan_.workload, suggestion(step.verb, known));
@@ -140,7 +163,8 @@ class DryRun {
     if (verb_of(step).function == kLag && roles.at("nodes").front().size() > 1)
       return "only one node can lag at a time";
     if (!is_available(step, parts_)) {
-      if (step.verb == "demote") return "Faultline cannot make learners of this target's nodes";
+      if (step.verb == "demote" && target_.folder.empty())
+        return "Faultline cannot make learners of this target's nodes";
       return lacks("members." + std::string(verb_of(step).change));
     }
     // Each item of a list is a choice of the seed.
@@ -310,7 +334,9 @@ std::string missing_promise(const scenario::Scenario& scenario, const TestPlan& 
     // A slow disk needs no promise, although random runs draw it only for several nodes.
     if (name == kSlowDiskNemesis && traits_of(plan.environment).emulates_kernel)
       return pool.has_points;
-    const auto found = std::ranges::find(pool.nemeses, name, &Pool::Nemesis::name);
+    // No pool has `message`, but a system that survives partitions survives that, too.
+    const std::string drawn = name == kMessageNemesis ? "partition" : name;
+    const auto found = std::ranges::find(pool.nemeses, drawn, &Pool::Nemesis::name);
     return name == "none" || (found != pool.nemeses.end() && found->share > 0);
   };
   for (const Hardship& hardship : hardships()) {

@@ -17,6 +17,7 @@ faultline_library(faultline_run SOURCES
   own_ops/cluster_waits.cpp
   own_ops/comparison.cpp
   own_ops/event_wait.cpp
+  own_ops/forbidden_lines.cpp
   own_ops/handover.cpp
   own_ops/own_ops.cpp
   own_ops/ready_wait.cpp

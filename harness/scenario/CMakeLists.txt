@@ -22,6 +22,8 @@ faultline_library(faultline_scenario COLD SOURCES
   player/client_steps.cpp
   player/fault_steps.cpp
   player/load.cpp
+  player/message_rules.cpp
+  player/message_steps.cpp
   player/player.cpp
   player/stage.cpp
   player/trap_steps.cpp

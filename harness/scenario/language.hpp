@@ -44,7 +44,7 @@ const Verb& verb_of(const Step& step);
 
 // `await` has exactly one of these fields.
 inline constexpr std::string_view kConditions =
-    "time leader new-leader ready caught-up snapshot log writes";
+    "time leader new-leader ready caught-up snapshot log writes message";
 inline constexpr std::string_view kRoles = "leader follower followers any all others latest";
 // The sequel of a trap has these, too.
 inline constexpr std::string_view kRolesOfSequel = "struck ahead";

@@ -213,7 +213,8 @@ class ScenarioReader {
     if (verb.kind == Verb::Kind::group && step.steps.empty()) need(step, "steps");
     if (step.verb == "strike" && !step.has("aim")) need(step, "at");
     if (step.verb == "nemesis" && !is_of_search_) need(step, "function");
-    if (is_among(step.verb, "cut connect packet")) check_links(step);
+    if (is_among(step.verb, "cut connect packet hold drop allow")) check_links(step);
+    if (step.verb == "expect") check_expectation(step);
     if (step.verb == "await") check_wait(step);
     if (step.verb != "name") check_pairs(step);
     if (verb.kind != Verb::Kind::operation && step.get("expect") == Value("fail"))
@@ -235,6 +236,8 @@ class ScenarioReader {
     const auto has_it = [&](const Verb& verb) {
       return field.name == "steps" || std::ranges::count(verb.field_names(), field.name) > 0;
     };
+    if (step.verb == "release" && is_among(field.name, "message between from to"))
+      refuse(step.position, "'release' is a function of locks; 'allow' lets messages through");
     // The mistake is more likely in the verb, as in "awiat: {ready: old}".
     if (verb_of(step).name.empty() && step.verb != "write" &&
         std::ranges::any_of(verbs(), has_it)) {
@@ -249,15 +252,19 @@ class ScenarioReader {
 
   void check_nodes(const Step& step, const Field& field) const {
     const std::vector<std::string> words = words_of(plain_text(field.value));
-    if (words.empty() && step.verb == "await" && field.value.is_nothing()) return;
+    if (step.verb == "await" && field.value.is_nothing() && !is_among(field.name, "from to"))
+      return;
     if (words.empty() || words.front() == "except" || words.back() == "except") {
       refuse(field.position, "expected nodes, as in 'leader' or 'all except leader'");
     }
     if (step.verb == "read" && field.value.is_integer())
       refuse(field.position, "expected nodes; a number belongs to the field 'returns' or 'key'");
     const bool has_links = is_among(step.verb, "partition cut connect packet");
+    const bool has_ends = is_among(field.name, "between from to");
     for (const std::string& word : words) {
-      if (word == "others" && !has_links && step.verb != "name")
+      if (word == "clients" && has_ends && !has_links && step.verb != "name")
+        refuse(field.position, "this step is about messages between nodes; 'cut' takes clients");
+      if (word == "others" && !has_ends && step.verb != "name")
         refuse(field.position, "this step names no other nodes; write 'all except NAME'");
       if (word == "except" || (word == "clients" && has_links) || node_named(word)) continue;
       if (std::ranges::count(roles_, word) > 0) continue;
@@ -300,7 +307,11 @@ class ScenarioReader {
           "ok, fail or any (a result belongs to 'returns')");
     takes("state wait", is_among(text, "on off true false"), "on or off");
     takes("key", field.value.is_integer() && count, "a key from 0 to 100000");
-    takes("log at fault name function", !text.empty(), "a text");
+    takes("log never at fault name function", !text.empty(), "a text");
+    takes("message",
+          field.value.is_nothing() ||
+              (!words_of(text).empty() && text.find_first_of("!>\t\n\v\f\r") == std::string::npos),
+          "kinds of messages, such as vote or [append, heartbeat]");
     takes("that", elections_in(field.value).has_value(),
           "a limit such as 'elections <= 2' (others belong to 'require' above the steps)");
   }
@@ -319,8 +330,15 @@ class ScenarioReader {
     const bool has_direction = step.has("from") || step.has("to");
     const bool is_good = step.has("between")
                              ? !has_direction && step.get("between").items().size() > 1
-                             : has_direction || step.verb == "packet";
+                             : has_direction || !is_among(step.verb, "cut connect");
     if (!is_good) refuse(step.position, "expected links as [a, b], or as {from: a, to: b}");
+  }
+
+  static void check_expectation(const Step& step) {
+    if (step.has("that") == step.has("never"))
+      refuse(step.position, "expected either a limit such as 'elections <= 2', or {never: TEXT}");
+    if (step.has("that") && step.has("nodes"))
+      refuse(step.position, "only 'never' has the field 'nodes'");
   }
 
   static void check_wait(Step& step) {
@@ -333,6 +351,8 @@ class ScenarioReader {
     Field& condition = step.fields.front();
     if (step.has("nodes") && condition.name != "log")
       refuse(step.position, "only 'log' has the field 'nodes'; write {ready: NAME}, for example");
+    if ((step.has("from") || step.has("to") || step.has("count")) && condition.name != "message")
+      refuse(step.position, "only 'message' has the fields 'from', 'to' and 'count'");
     if (step.has("within") && condition.name == "time")
       refuse(step.position, "a wait for a time has no field 'within'");
     if (condition.name != "writes") return;

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 
 #include "harness/core/nemesis_op.hpp"
 #include "harness/core/point.hpp"
@@ -61,6 +62,10 @@ class StepJudge {
 
   void see(const Op& op) {
     elections_.see(op);
+    if (op.f == kLoggedLine) return judge_line(op);
+    if (op.f == kStrike && is_of_trap(op)) {
+      for (auto& [step, is_excused] : forbidding_) is_excused = true;
+    }
     if (op.type != OpType::invoke || !is_of_scenario(op.f)) return;
     is_excused_ |= op.f == kExcuseExpectations;
     const Value::List parts = op.value.items();
@@ -68,6 +73,7 @@ class StepJudge {
     Finding finding{.kind = run_kind::kUnmetExpectation,
                     .identity = printable(parts[0].text()),
                     .time = op.time};
+    if (op.f == kForbidLine) forbidding_.emplace(parts[0].text(), is_excused_);
     if (op.f == kMissedStep && parts[1].is_text()) {
       if (parts.size() > 2) return blame(std::move(finding), parts[1].text());
       return doubt(finding.identity + " did not happen: " + printable(parts[1].text()));
@@ -91,6 +97,19 @@ class StepJudge {
       findings_.push_back(std::move(finding));
   }
 
+  // Only the first line of each step is reported.
+  void judge_line(const Op& mark) {
+    const Value::List parts = mark.value.items();
+    if (parts.size() != 3 || !std::ranges::all_of(parts, &Value::is_text)) return;
+    const auto step = forbidding_.extract(parts[0].text());
+    if (step.empty()) return;
+    is_excused_ = step.mapped();
+    blame({.kind = run_kind::kUnmetExpectation,
+           .identity = printable(parts[0].text()),
+           .time = mark.time},
+          fmt::format("{} logged '{}'", parts[1].text(), parts[2].text()));
+  }
+
   void judge_elections(Finding finding, std::int64_t min, std::int64_t max) {
     const std::optional<ElectionCount::Bounds> count = elections_.take();
     if (!count) return doubt(finding.identity + " cannot be judged: no leader was seen");
@@ -109,6 +128,8 @@ class StepJudge {
   const CheckedRun& run_;
   ElectionCount elections_;
   bool is_excused_ = false;
+  // These steps forbid lines. Each has whether the fault of a trap may explain such a line.
+  std::map<std::string, bool> forbidding_;
   std::vector<Finding> findings_;
   std::vector<Doubt> doubts_;
 };

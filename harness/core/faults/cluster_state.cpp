@@ -30,6 +30,7 @@ void ClusterState::see_mark(const Op& mark) {
   } else if (mark.f == f::kHealed) {
     std::erase_if(harms_, [](const NodeHarm& harm) { return !harm.cure.empty(); });
     links_.clear();
+    message_rules_.clear();
     outsiders_.clear();
   }
 }
@@ -57,6 +58,7 @@ void ClusterState::see_fault(const FaultOp& fault) {
     links_.erase(kind.name);
   }
   if (kind.name == kMembershipNemesis) return see_change(fault);
+  if (cure == kStopMessages) message_rules_ = fault.rules;
   if (!fault.is_strike()) return;
   if (!fault.links.empty()) links_[kind.name] = fault.links;
   if (cure == kStopPacket) packet_fault_ = fault.packet_fault;
@@ -134,7 +136,10 @@ NodeSet ClusterState::running() const {
 NodeSet ClusterState::in_majority() const {
   const NodeSet nodes = without(running(), with(Harm::isolated));
   const auto voters = std::ssize(without(all_, with(Harm::removed)));
-  const LinkSet& broken = cut();
+  LinkSet broken = cut();
+  for (const MessageRule& rule : message_rules_) {
+    if (rule.kinds.empty() && rule.count == 0) broken.insert(rule.links.begin(), rule.links.end());
+  }
   NodeSet result;
   for (const NodeId node : nodes) {
     const auto reached = std::ranges::count_if(nodes, [&](NodeId other) {

@@ -39,6 +39,7 @@ class ClusterState {
   const LinkSet& links(const FaultKind& kind) const;  // Faults of that kind have broken these.
   const LinkSet& cut() const { return links(*fault_kind_of(kStartPartition)); }
   const Value& packet_fault() const { return packet_fault_; }  // At most one is in force.
+  const std::vector<MessageRule>& message_rules() const { return message_rules_; }
   // Returns false if a change has tried to take the node's vote, and none has given it back.
   bool is_voter(NodeId node) const { return all_.contains(node) && !outsiders_.contains(node); }
   const std::optional<Leader>& leader() const { return leader_; }  // It was the last one seen.
@@ -58,6 +59,7 @@ class ClusterState {
   std::vector<NodeHarm> harms_;
   std::map<std::string_view, LinkSet> links_;  // by the name of their nemesis
   Value packet_fault_;
+  std::vector<MessageRule> message_rules_;
   NodeSet outsiders_;
   std::optional<Leader> leader_;
   NodeSet latest_;

@@ -44,6 +44,13 @@ void read_changes(const Value::List& parts, FaultOp& fault) {
   }
 }
 
+void read_message_rules(const Value::List& parts, FaultOp& fault) {
+  for (const Value& part : parts) {
+    const auto rule = MessageRule::parse(part.is_text() ? part.text() : "");
+    if (rule && !rule->links.empty()) fault.rules.push_back(*rule);
+  }
+}
+
 }  // namespace
 
 std::optional<FaultOp> FaultOp::of(const Op& op) {
@@ -66,6 +73,7 @@ std::optional<FaultOp> FaultOp::of(const Op& op) {
   fault.leaves = fault.function->leaves;
   if (kind->name == kMembershipNemesis) read_changes(parts, fault);
   if (op.f == kStartPacket && !parts.empty()) fault.packet_fault = parts.front();
+  if (op.f == kStartMessages) read_message_rules(parts, fault);
   fault.holds_still = op.f == kLag && !parts.empty() && parts.front() == Value(kPauseNodes.name());
   return fault;
 }
@@ -89,6 +97,13 @@ Op partition_with(const LinkSet& links, const NodeSet& isolated) {
 Op packets_with(const Value& fault, const LinkSet& links) {
   if (links.empty()) return invocation(kStopPacket);
   return invocation(kStartPacket, Value::List{fault, "links", names_of(links)});
+}
+
+Op messages_with(const std::vector<MessageRule>& rules) {
+  if (rules.empty()) return invocation(kStopMessages);
+  Value::List texts;
+  for (const MessageRule& rule : rules) texts.emplace_back(rule.text());
+  return invocation(kStartMessages, std::move(texts));
 }
 
 }  // namespace faultline

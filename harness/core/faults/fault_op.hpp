@@ -12,6 +12,7 @@
 #include "harness/core/faults/op_nodes.hpp"
 #include "harness/core/op.hpp"
 #include "harness/core/point.hpp"
+#include "harness/core/protocol/message_filter.hpp"
 
 namespace faultline {
 
@@ -28,6 +29,8 @@ struct FaultOp {
   LinkSet links = {};
   std::map<NodeId, std::string> settings = {};  // as in "n1=full"
   std::vector<MemberChange> changes = {};
+  std::vector<MessageRule> rules = {};  // Those without links are left out.
+
   Value packet_fault = {};            // as in "delay 50ms"
   std::optional<Strike> strike = {};  // It has hit this point.
   Harm leaves = Harm::other;
@@ -51,5 +54,7 @@ struct FaultOp {
 // as well if the other two are.
 Op partition_with(const LinkSet& links, const NodeSet& isolated);
 Op packets_with(const Value& fault, const LinkSet& links);
+// Returns the operation that puts exactly these rules in force, so without rules it heals.
+Op messages_with(const std::vector<MessageRule>& rules);
 
 }  // namespace faultline

@@ -13,6 +13,9 @@ inline const Symbol kStartClientPartition = Symbol::of("start-partition-clients"
 inline const Symbol kStopClientPartition = Symbol::of("stop-partition-clients");
 inline const Symbol kStartPacket = Symbol::of("start-packet");
 inline const Symbol kStopPacket = Symbol::of("stop-packet");
+// Its value is the list of all MessageRules that hold from now on.
+inline const Symbol kStartMessages = Symbol::of("start-messages");
+inline const Symbol kStopMessages = Symbol::of("stop-messages");
 inline const Symbol kKillNodes = Symbol::of("kill");
 inline const Symbol kStartNodes = Symbol::of("start");
 inline const Symbol kRestartNodes = Symbol::of("restart");
@@ -54,6 +57,7 @@ inline const Symbol kUpgrade = Symbol::of("upgrade");
 inline const Symbol kDowngrade = Symbol::of("downgrade");
 
 // The names of the nemeses that other code singles out.
+inline constexpr const char* kMessageNemesis = "message";
 inline constexpr const char* kKillNemesis = "kill";
 inline constexpr const char* kPauseNemesis = "pause";
 inline constexpr const char* kPointNemesis = "point";

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "harness/core/faults/fault_op.hpp"
 #include "harness/core/tools/utf8.hpp"
 
 namespace faultline {
@@ -84,9 +85,43 @@ std::string name_of(std::string name) {
   return name;
 }
 
+// The senders of a rule may be among its receivers, as in "from n1 n2 to n1 n2 n3".
+std::string words_for_rule_links(const LinkSet& links) {
+  if (auto groups = both_ways(links_in(names_of(links)))) return *groups;
+  NodeSet senders;
+  NodeSet receivers;
+  for (const auto& [from, to] : links) senders.insert(from), receivers.insert(to);
+  std::size_t possible = 0;
+  for (const NodeId from : senders) possible += receivers.size() - receivers.count(from);
+  if (possible != links.size()) return "on " + names_of(links);
+  return fmt::format("from {} to {}", names_of(senders), names_of(receivers));
+}
+
+std::string words_for_rule(const MessageRule& rule) {
+  std::vector<std::string> named;
+  std::vector<std::string> spared;
+  for (const std::string& kind : rule.kinds)
+    kind.starts_with('!') ? spared.push_back(kind.substr(1)) : named.push_back(kind);
+  std::string text = rule.drops ? "drop " : "hold ";
+  if (rule.count > 0)
+    text += rule.count == 1 ? "the next " : fmt::format("the next {} ", rule.count);
+  if (named.empty())
+    text += rule.count == 0 ? "all messages" : rule.count == 1 ? "message" : "messages";
+  text += fmt::format("{}", fmt::join(named, ", "));
+  if (!spared.empty()) text += fmt::format(" except {}", fmt::join(spared, ", "));
+  return text + " " + words_for_rule_links(rule.links);
+}
+
+std::optional<std::string> words_for_rules(const std::vector<MessageRule>& rules) {
+  std::string text;
+  for (const MessageRule& rule : rules) text += (text.empty() ? "" : "; ") + words_for_rule(rule);
+  return text.empty() ? std::nullopt : std::optional(printable(text));
+}
+
 }  // namespace
 
 std::optional<std::string> told_by_links(const Op& fault) {
+  if (fault.f == kStartMessages) return words_for_rules(FaultOp::of(fault)->rules);
   const Value::List parts = fault.value.items();
   const bool has_shape =
       fault.value.is_list() && parts.size() >= 2 && std::ranges::all_of(parts, &Value::is_text);

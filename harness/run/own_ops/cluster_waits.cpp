@@ -7,6 +7,7 @@
 #include "harness/core/nemesis_op.hpp"
 #include "harness/core/node_numbering.hpp"
 #include "harness/core/scenario_op.hpp"
+#include "harness/run/own_ops/forbidden_lines.hpp"
 #include "harness/run/own_ops/polling.hpp"
 
 namespace faultline {
@@ -142,6 +143,7 @@ void add_scenario_ops(OwnOps& ops, Environment& environment, Target& target) {
   ops.rows.push_back({kAwait, std::bind_front(&ClusterWaits::carry_out, waits), objection});
   for (const Symbol f : {kMissedStep, kExpectOutcome, kExpectElections, kExcuseExpectations})
     ops.rows.push_back({f, record_only});
+  add_forbidden_lines(ops, environment);
 }
 
 }  // namespace faultline

@@ -25,6 +25,8 @@ struct OwnOps {
   // Takes each completion of the nemesis, and whether nothing was broken before and after it. It
   // may be null.
   std::function<void(const Op& done, bool is_all_well)> after_fault = nullptr;
+  // Returns the functions and values of the marks to write at the end of the run. It may be null.
+  std::function<std::vector<Op>()> at_end = nullptr;
 
   std::vector<Symbol> functions(const Nemesis& nemesis) const;
   std::string objection(const Nemesis& nemesis, const Op& op) const;

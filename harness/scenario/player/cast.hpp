@@ -9,6 +9,7 @@
 
 #include "harness/core/faults/cluster_state.hpp"
 #include "harness/core/rng.hpp"
+#include "harness/scenario/player/message_rules.hpp"
 #include "harness/scenario/scenario.hpp"
 
 namespace faultline::scenario {
@@ -34,11 +35,16 @@ class Cast : public ClusterState {
   // Returns the names, and then the roles in which the seed has no choice.
   std::vector<std::pair<std::string, NodeSet>> fixed_roles() const;
 
+  // Returns the rules about messages that are in force.
+  RuleList rules() const { return RuleList::of(message_rules(), temporary_rules_); }
+  void set_temporary_rules(std::vector<MessageRule> rules) { temporary_rules_ = std::move(rules); }
+
  private:
   NodeSet nodes_with_role(const std::string& role, const NodeSet& mentioned) const;
   NodeSet find(const std::string& roles, NodeSet& mentioned, Rng& rng) const;
 
   std::map<std::string, NodeSet> names_;
+  std::vector<MessageRule> temporary_rules_;
 };
 
 }  // namespace faultline::scenario

@@ -42,6 +42,7 @@ struct FaultStep {
     if (verb.function == kStartPacket)
       return links().empty() ? std::vector<Op>()
                              : std::vector{packets_with(choice("fault"), links())};
+    if (verb.function == kStartMessages) return messages();
     if (verb.nemesis == kPointNemesis) return {op(strike())};
     if (verb.function == kCompactStore) return {op(count_in(step.get("keep", 0))->draw(rng))};
     if (step.verb == "nemesis") return step.has("function") ? raw_op() : drawn_op();
@@ -111,6 +112,20 @@ struct FaultStep {
       if (from != kClients && to != kClients) alone.erase(from), alone.erase(to);
     }
     return {partition_with(cut, alone)};
+  }
+
+  // The player makes the operations of `stand` and `elect` itself, since it waits between them.
+  std::vector<Op> messages() const {
+    if (step.has("nodes") || links().empty()) return {};
+    RuleList rules = cast.rules();
+    if (step.verb == "allow") {
+      rules.allow(kinds_of(step), links());
+      if (rules.lasting == cast.rules().lasting) return {};
+    } else {
+      const std::int64_t count = count_in(step.get("count", 0))->draw(rng);
+      rules.add({step.verb == "drop", kinds_of(step), links(), count});
+    }
+    return {rules.op()};
   }
 
   NodeSet isolated() const {
@@ -214,6 +229,14 @@ struct FaultStep {
         return its.contains(link.first) || its.contains(link.second);
       });
       return {packets_with(cast.packet_fault(), left)};
+    }
+    if (due.f == kStopMessages) {
+      LinkSet freed;
+      add_links(its, cast.all(), freed);
+      add_links(cast.all(), its, freed);
+      RuleList rules = cast.rules();
+      rules.allow({}, freed);
+      return {rules.op()};
     }
     if (due.f == kRestoreMembers && are_others_harmed) {
       std::vector<Op> additions;

@@ -108,7 +108,9 @@ Task<> Player::prepare(const Scenario& scenario) {
     needs_.has_literals |=
         is_literal(*step, *load_) && (step->verb != "read" || step->has("returns"));
     needs_.expects_results |= step->has("returns");
-    needs_.follows_leaders |= step->has("new-leader") || step->verb == "expect";
+    needs_.follows_leaders |=
+        step->has("new-leader") || (step->verb == "expect" && !step->has("never"));
+    needs_.counts_messages |= step->verb == "await" && step->has("message");
     has_drawn |= is_drawn(*step, *load_);
   }
   const Outcome led = co_await await_leader(2 * kSecond);
@@ -233,15 +235,11 @@ Task<Player::Outcome> Player::perform(const Step& step) {
     for (const auto& [name, nodes] : *roles)
       outcome.text += (outcome.text.empty() ? "" : ", ") + name + " is " + names_of(nodes.front());
   } else if (step.verb == "expect") {
-    // The controller looks for the leader four times a second, and must have seen the latest one.
-    co_await stage_.sleep(kSecond / 2);
-    outcome.text = "see the check 'steps'";
-    const Range allowed = *elections_in(step.get("that"));
-    const Op op =
-        invocation(kExpectElections, Value::List{label_of(step), allowed.min, allowed.max});
-    co_await record_expectation(step, op);
-  } else if (step.verb == "await") {
-    outcome = co_await await(step, *roles, begin);
+    outcome = co_await expect(step, *roles);
+  } else if (is_among(step.verb, "await stand elect")) {
+    Task<Outcome> wait =
+        step.verb == "await" ? await(step, *roles, begin) : steer_election(step, *roles, begin);
+    outcome = co_await std::move(wait);
     outcome.has_happened |= step.get("expect") == Value("any");
     outcome.is_unmet &= step.get("expect") == Value("ok");
   } else if (verb_of(step).kind == Verb::Kind::operation) {
@@ -250,6 +248,29 @@ Task<Player::Outcome> Player::perform(const Step& step) {
     outcome = co_await inject(step, *roles);
   }
   co_return outcome;
+}
+
+Task<Player::Outcome> Player::expect(const Step& step, const Roles& roles) {
+  Op op;
+  if (step.has("never")) {
+    Value::List parts{label_of(step), plain_text(step.get("never"))};
+    if (step.has("nodes")) parts.emplace_back(names_of(roles.at("nodes").front()));
+    op = invocation(kForbidLine, parts);
+  } else {
+    // The controller looks for the leader four times a second, and must have seen the latest one.
+    co_await stage_.sleep(kSecond / 2);
+    const Range allowed = *elections_in(step.get("that"));
+    op = invocation(kExpectElections, Value::List{label_of(step), allowed.min, allowed.max});
+  }
+  co_await record_expectation(step, op);
+  const Outcome outcome{true, "see the check 'steps'"};
+  co_return outcome;
+}
+
+void Player::forget_events() {
+  if (needs_.reads_logs) take_lines();
+  first_line_ = lines_.size();
+  if (needs_.counts_messages) past_messages_ = message_counts();
 }
 
 Task<Player::Outcome> Player::inject(const Step& step, const Roles& roles) {
@@ -264,15 +285,15 @@ Task<Player::Outcome> Player::inject(const Step& step, const Roles& roles) {
   const std::vector<Op> ops = ops_of(step, roles, cast_, setup_.parts, rng_);
   Outcome outcome;
   if (ops.empty()) {
-    outcome = {step.verb == "heal" && roles.empty(),
-               step.verb == "packet" ? "it names no link" : "there was nothing to " + step.verb};
+    const bool lacks_links = is_among(step.verb, "packet hold drop");
+    outcome = {step.verb == "allow" ? step.fields.empty() : step.verb == "heal" && roles.empty(),
+               lacks_links ? "it names no link" : "there was nothing to " + step.verb};
   }
   if (ops.empty() && is_heal && mentions(step, "leader follower followers any"))
     outcome.text += "; roles change, so use a name or 'latest'";
   const bool was_led = cast_.leader() && cast_.up().contains(cast_.leader()->node);
   if (was_led && !is_heal) former_ = cast_.leader();
-  if (needs_.reads_logs) take_lines();
-  first_line_ = lines_.size();
+  forget_events();
   const Time deadline = stage_.now() + patience_;
   // A change of the members has one operation for each of its nodes.
   NodeSet members = verb_of(step).change.empty() ? NodeSet() : roles.at("nodes").front();

@@ -2,7 +2,8 @@
 // scenario of a user and those that the random search draws. On the run's event loop.
 //
 // player.cpp has the order of steps and the faults, wait_steps.cpp the waits, client_steps.cpp
-// the operations of clients, and trap_steps.cpp the trap.
+// the operations of clients, message_steps.cpp the waits for messages and the steps that steer
+// elections, and trap_steps.cpp the trap.
 #pragma once
 
 #include <functional>
@@ -76,10 +77,11 @@ class Player {
   // These hold for the whole scenario.
   struct Needs {
     bool reads_logs = false;
+    bool counts_messages = false;
     bool has_literals = false;
     bool expects_results = false;
     bool follows_leaders = false;  // It waits for new leaders, or counts them.
-    std::int64_t first_key = 0;  // This is added to the keys in the file.
+    std::int64_t first_key = 0;    // This is added to the keys in the file.
   };
   using Called = std::optional<Stage::Performed>;
 
@@ -94,6 +96,8 @@ class Player {
   const Step* choose(const Step& step);
   Task<Outcome> perform(const Step& step);
   Task<Outcome> inject(const Step& step, const Roles& roles);
+  Task<Outcome> expect(const Step& step, const Roles& roles);
+  void forget_events();  // Later waits do not see the lines and messages that have come so far.
   Task<Op> carry_out(const Step& step, Op op, NodeId member, Time deadline);
   std::string label_of(const Step& step) const;
 
@@ -107,6 +111,11 @@ class Player {
   Task<Outcome> await_line(const Step& step, NodeSet nodes, Time begin);
   void take_lines();
   NodeSet candidates() const;
+
+  MessageCounts message_counts() const;
+  Task<Outcome> await_messages(const Step& step, const Roles& roles, Duration patience);
+  Task<Outcome> steer_election(const Step& step, const Roles& roles, Time begin);
+  Task<Outcome> await_election(const Step& step, NodeId node, Time deadline);
 
   Task<> read_at_start(int clients_of_node);
   Task<Outcome> operate(const Step& step, const Roles& roles, Time begin);
@@ -136,6 +145,8 @@ class Player {
   std::optional<Leader> former_;  // `new-leader` waits for another leader than this one.
   std::vector<LogLine> lines_;
   std::size_t first_line_ = 0;  // The lines from here on came after the latest fault or heal.
+  // These came before the latest fault or heal, or have ended a wait.
+  MessageCounts past_messages_;
   int trap_number_ = 0;
   bool is_struck_ = false;
   bool is_judged_ = true;         // The steps must happen, and their expectations count.

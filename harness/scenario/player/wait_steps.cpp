@@ -42,6 +42,8 @@ Task<Player::Outcome> Player::await(const Step& step, const Roles& roles, Time b
   } else if (what == "log" || what == "snapshot") {
     if (roles.empty()) wait.nodes.clear();
     outcome = co_await await_line(step, wait.nodes, begin);
+  } else if (what == "message") {
+    outcome = co_await await_messages(step, roles, patience);
   } else if (what == "ready" || what == "caught-up") {
     if (what == "caught-up") wait.other = names_of(cast_.up());
     outcome = co_await await_nodes(step, wait, patience);

@@ -1,6 +1,7 @@
 """One case for each step, field and fault of scenarios, and for each option of faults."""
 from case import (EVERYWHERE, LOGS, PACKETS, PROGRAMS, STOPS, VIRTUAL, VIRTUAL_TIME, Case, Either,
                   awaits, ends_with, look, looks, step, wait, write)
+from message_cases import MESSAGE_CASES
 
 
 def order_and_clients():
@@ -51,6 +52,11 @@ def waits():
              beside=[wait("1s"), step("restart", nodes="c")], works=LOGS),
         Case(step("await", snapshot="a"), lambda run: len(run.written()) >= 4, "snapshot",
              after=[step("read")], works=LOGS),
+        Case(step("expect", never="starts with"), lambda run: run.code == 1, "never", code=1,
+             after=[step("restart", nodes="b"), step("await", ready="b")], works=LOGS),
+        Case(step("expect", never="starts with", nodes="c"),
+             lambda run: run.code == 0 and run.calls("forbid-line") != [], "nodes",
+             after=[step("restart", nodes="b"), step("await", ready="b")], works=LOGS),
         Case(step("await", writes=4), lambda run: len(run.written()) == 4, "writes"),
         Case(step("await", ready="b", within="1s"), lambda run: run.code == 2, "within",
              before=[step("kill", nodes="b")], beside=[wait("2s"), step("start")], code=2),
@@ -352,4 +358,4 @@ def options():
 
 
 CASES = [*order_and_clients(), *waits(), *processes(), *network(), *packets(), *clocks_and_disks(),
-         *points("strike"), *points("trap"), *traps(), *actions(), *options()]
+         *points("strike"), *points("trap"), *traps(), *actions(), *options(), *MESSAGE_CASES]

@@ -167,7 +167,8 @@ class Tables(unittest.TestCase):
         names = {row["name"] for row in listed("nemeses") if "target" not in row}
         tested = {case.options.get("nemesis") for case in RANDOM_CASES}
         # An upgrade needs versions; upgrade_test.cpp checks which program runs after it.
-        self.assertEqual(names - tested, {"none", "upgrade"})
+        # Only the steps in cases.py use the nemesis `message`.
+        self.assertEqual(names - tested, {"none", "upgrade", "message"})
 
     def test_every_environment_is_tried(self):
         self.assertEqual({row["name"] for row in listed("environments")}, EVERYWHERE)

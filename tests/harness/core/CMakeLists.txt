@@ -12,6 +12,7 @@ faultline_test(core_test LABEL unit SOURCES
   nemesis_op_test.cpp
   own_command_test.cpp
   point_test.cpp
+  protocol/message_filter_test.cpp
   quantile_test.cpp
   real_clock_test.cpp
   rng_test.cpp

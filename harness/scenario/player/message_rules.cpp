@@ -1,0 +1,95 @@
+#include "harness/scenario/player/message_rules.hpp"
+
+#include <algorithm>
+#include <functional>
+#include <optional>
+#include <utility>
+
+#include "harness/core/faults/fault_op.hpp"
+
+namespace faultline::scenario {
+namespace {
+
+// Returns nullopt if the rule is about no other messages. A rule that is about all messages gets
+// exceptions, such as "!vote".
+std::optional<MessageRule> rule_without(MessageRule rule, const std::vector<std::string>& kinds) {
+  if (kinds.empty()) return std::nullopt;
+  const bool is_about_all = rule.kinds.empty() || rule.kinds.front().starts_with('!');
+  for (const std::string& kind : kinds) {
+    std::erase(rule.kinds, kind);
+    if (is_about_all && std::ranges::count(rule.kinds, "!" + kind) == 0)
+      rule.kinds.push_back("!" + kind);
+  }
+  return rule.kinds.empty() ? std::nullopt : std::optional(std::move(rule));
+}
+
+}  // namespace
+
+std::vector<std::string> kinds_of(const Step& step) {
+  std::vector<std::string> kinds;
+  for (std::string& kind : words_of(plain_text(step.get("message", "all")))) {
+    if (kind == "all") return {};
+    if (std::ranges::count(kinds, kind) == 0) kinds.push_back(std::move(kind));
+  }
+  return kinds;
+}
+
+bool is_about_messages(const Step& step) {
+  return verb_of(step).function == kStartMessages || (step.verb == "await" && step.has("message"));
+}
+
+std::vector<MessageRule> election_rules(const Step& step, NodeId favourite, const NodeSet& nodes) {
+  MessageRule of_candidates{true, words_of(kCandidateKinds)};
+  MessageRule of_leaders{true, words_of(kLeaderKinds)};
+  for (const NodeId from : nodes) {
+    for (const NodeId to : nodes) {
+      if (from == favourite || from == to) continue;
+      of_candidates.links.emplace(from, to);
+      if (to == favourite || step.verb == "elect") of_leaders.links.emplace(from, to);
+    }
+  }
+  return {of_candidates, of_leaders};
+}
+
+RuleList RuleList::of(std::vector<MessageRule> in_force, std::vector<MessageRule> known) {
+  RuleList list{std::move(in_force), {}};
+  while (!list.lasting.empty()) {
+    const auto found = std::ranges::find(known, list.lasting.back());
+    if (found == known.end()) break;
+    list.temporary.insert(list.temporary.begin(), *found);
+    list.lasting.pop_back();
+    known.erase(found);
+  }
+  return list;
+}
+
+// A rule with a count may be used up, so the same one is added again.
+void RuleList::add(MessageRule rule) {
+  if (rule.count == 0 && std::ranges::count(lasting, rule) > 0) return;
+  const auto first_hold = std::ranges::find(lasting, false, &MessageRule::drops);
+  const auto place = rule.drops ? first_hold : lasting.end();
+  lasting.insert(place, std::move(rule));
+}
+
+void RuleList::allow(const std::vector<std::string>& kinds, const LinkSet& links) {
+  const auto is_named = [&links](const auto& link) { return links.contains(link); };
+  for (MessageRule& rule : std::exchange(lasting, {})) {
+    std::optional<MessageRule> rest = rule_without(rule, kinds);
+    if (rest == rule) {
+      lasting.push_back(std::move(rule));
+      continue;
+    }
+    std::erase_if(rule.links, is_named);
+    if (!rule.links.empty()) lasting.push_back(std::move(rule));
+    if (rest) std::erase_if(rest->links, std::not_fn(is_named));
+    if (rest && !rest->links.empty()) lasting.push_back(std::move(*rest));
+  }
+}
+
+Op RuleList::op() const {
+  std::vector<MessageRule> all = lasting;
+  all.insert(all.end(), temporary.begin(), temporary.end());
+  return messages_with(all);
+}
+
+}  // namespace faultline::scenario

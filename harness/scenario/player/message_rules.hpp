@@ -1,0 +1,41 @@
+// The rules about messages that steps make, and how they add up. The first rule that fits a message
+// decides about it. Plain values and pure functions.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "harness/core/protocol/message_filter.hpp"
+#include "harness/scenario/language.hpp"
+
+namespace faultline::scenario {
+
+// A candidate sends the first kinds, and only a leader sends the second ones.
+inline constexpr std::string_view kCandidateKinds = "pre-vote vote prepare";
+inline constexpr std::string_view kLeaderKinds = "append heartbeat snapshot accept";
+
+// Returns the kinds in the step's field `message`, or none if it is about all messages.
+std::vector<std::string> kinds_of(const Step& step);
+// Returns whether the step needs the nemesis `message`.
+bool is_about_messages(const Step& step);
+// Returns the rules by which the step `stand` or `elect` favours one of the nodes.
+std::vector<MessageRule> election_rules(const Step& step, NodeId favourite, const NodeSet& nodes);
+
+struct RuleList {
+  // These are the rules of `drop`, and then those of `hold`. So a drop loses held messages, too.
+  std::vector<MessageRule> lasting;
+  // These are of a `stand` or `elect` that is under way. They come last, and so lose no message
+  // that the scenario holds.
+  std::vector<MessageRule> temporary;
+
+  // Splits the rules in force. `known` has the temporary ones, but a heal may have ended some.
+  static RuleList of(std::vector<MessageRule> in_force, std::vector<MessageRule> known);
+
+  void add(MessageRule rule);
+  // Takes these kinds on these links out of the lasting rules. Without kinds it takes out all.
+  void allow(const std::vector<std::string>& kinds, const LinkSet& links);
+  // Returns the operation that puts exactly these rules in force.
+  Op op() const;
+};
+
+}  // namespace faultline::scenario
