@@ -1,0 +1,55 @@
+// ValueDecoder: takes one value after another from a stream in a known format. This header lists
+// all formats, and each has a source file of its own. One thread.
+#pragma once
+
+#include <memory>
+#include <optional>
+
+#include "harness/messages/wire/wire_bytes.hpp"
+
+namespace faultline::messages {
+
+// If nothing is used and nothing is invalid, the decoder needs more bytes.
+struct DecodedValue {
+  std::size_t used = 0;
+  std::optional<WireMessage> message = {};  // A definition of a type or a heartbeat has none.
+  bool is_invalid = false;
+};
+
+class ValueDecoder {
+ public:
+  virtual ~ValueDecoder() = default;
+  // `bytes` are all that earlier calls have not used. The decoder does not scan them twice.
+  virtual DecodedValue next(std::string_view bytes) = 0;
+};
+
+enum class WireEncoding : std::uint8_t { json, gob, msgpack, protobuf, etcd_msgapp };
+
+struct WireFormat {
+  enum class Length : std::uint8_t { none, big8, little8, big4, little4, big2, varint };
+  enum class TypeByte : std::uint8_t { none, before, after };
+
+  WireEncoding encoding = WireEncoding::json;
+  Length length = Length::none;
+  TypeByte type_byte = TypeByte::none;
+  bool counts_itself = false;
+  bool counts_type_byte = false;
+};
+
+std::unique_ptr<ValueDecoder> make_json_decoder();
+std::unique_ptr<ValueDecoder> make_gob_decoder();
+std::unique_ptr<ValueDecoder> make_msgapp_decoder(const ProtoSchema* schema);
+// With `is_guess`, the first value must also be one that a real protocol would begin with.
+std::unique_ptr<ValueDecoder> make_msgpack_decoder(bool is_guess);
+std::unique_ptr<ValueDecoder> make_frame_decoder(WireFormat format, bool is_guess,
+                                                 const ProtoSchema* schema);
+
+// Each of these returns nullopt unless the bytes are exactly one value.
+std::optional<Json> read_json_value(std::string_view bytes);
+std::optional<Json> read_gob_value(std::string_view bytes);
+std::optional<Json> read_msgpack_value(std::string_view bytes);
+// A protobuf has the root type of the schema, which may be null.
+std::optional<WireMessage> read_payload(WireEncoding encoding, std::string_view bytes,
+                                        const ProtoSchema* schema);
+
+}  // namespace faultline::messages
