@@ -6,6 +6,8 @@
 namespace faultline::messages {
 namespace {
 
+constexpr std::size_t kMaxGuessedFrameBytes = 8192;
+
 std::uint64_t next_frame_length(WireCursor& in, WireFormat::Length length) {
   switch (length) {
     case WireFormat::Length::big8: return in.big_endian(8);
@@ -45,6 +47,10 @@ class LengthFrameDecoder final : public ValueDecoder {
     size -= counted;
     if (format_.type_byte == TypeByte::after) type = in.byte();
     const std::string_view payload = in.rest().substr(0, size);
+    // Any two bytes are a short length, so a first message with one must be small to be believed.
+    const bool is_short_length = format_.length >= WireFormat::Length::big2;
+    const bool is_weak = is_short_length && format_.encoding != WireEncoding::json;
+    if (is_guess_ && is_weak && size > kMaxGuessedFrameBytes) return {.is_invalid = true};
     if (is_guess_ && !is_likely(payload, size)) return {.is_invalid = true};
     in.take(size);
     if (in.is_short()) return {};

@@ -111,17 +111,28 @@ class MsgpackStreamDecoder final : public ValueDecoder {
     WireCursor in(bytes);
     const MsgpackToken first = next_msgpack_token(in);
     if (in.is_short()) return true;
-    if (first.type == Type::text) return first.size < 256;
+    const auto is_words = [&](const MsgpackToken& text) {
+      const auto is_printable = [](char c) { return c >= ' ' && c <= '~'; };
+      return std::ranges::all_of(in.rest().substr(0, std::min<std::size_t>(text.size, 8)),
+                                 is_printable);
+    };
+    if (first.type == Type::text) return is_words(first);
     if (first.type == Type::scalar) return static_cast<std::uint8_t>(bytes[0]) < 0x80;
     if (first.children() == 0) return false;
     const MsgpackToken second = next_msgpack_token(in);
     if (in.is_short()) return true;
-    if (first.type == Type::map && second.type == Type::text) return second.size < 256;
-    if (scalars_ > 0) return false;
+    if (first.type == Type::map && second.type == Type::text)
+      return second.size > 0 && is_words(second);
+    if (scalars_ > 0 || first.size > 32) return false;
+    if (second.type == Type::text) return is_words(second);
+    // A key that is a number, or the first item of a list, is a small one such as a type or a term.
+    const auto second_byte = static_cast<std::uint8_t>(bytes[1]);
+    const bool is_nested = first.type == Type::array && second.children() > 0 && second.size < 32;
+    if (second_byte > 15 && !is_nested) return false;
     if (bytes.size() >= 4 && bytes[2] == 0 && bytes[3] == 0) return false;
-    if (bytes.size() < 3 || bytes[1] == 0 || (bytes[1] & 0x80) != 0) return true;
+    if (bytes.size() < 3 || second_byte == 0 || is_nested) return true;
     if (bytes.size() >= 4 && (bytes[2] & 0xf0) == 0x80 && (bytes[3] & 0xe0) == 0xa0) {
-      return first.type == Type::array && bytes[1] > 8;
+      return first.type == Type::array && second_byte > 8;
     }
     return std::string_view("\x08\x0a\x10\x12{").find(bytes[2]) == std::string_view::npos;
   }

@@ -33,6 +33,9 @@ void ValueStream::add_length_candidates(WireEncoding encoding, WireFormat::Lengt
   using TypeByte = WireFormat::TypeByte;
   // The bare protobuf "0a 02 08 01" is also a type byte, a varint and another protobuf.
   if (is_body_ && length >= WireFormat::Length::big2 && encoding == WireEncoding::protobuf) return;
+  // A length of 4 or 8 bytes puts a zero among the first 5 bytes, which most bodies lack.
+  const bool may_be_wide = pending_.size() < 5 || pending().substr(0, 5).find('\0') < 5;
+  if (length < WireFormat::Length::big2 && !may_be_wide) return;
   for (const bool counts_itself : {false, true}) {
     add_candidate({encoding, length, TypeByte::none, counts_itself}, true);
     if (is_body_ && length == WireFormat::Length::varint) return;
@@ -78,16 +81,24 @@ void ValueStream::advance(Candidate& candidate) const {
                           format.length != WireFormat::Length::none;
     candidate.values.push_back(std::move(*decoded.message));
     if (is_proof) candidate.decided_at = candidate.used;
+    const bool is_protobuf = format.encoding == WireEncoding::protobuf;
+    const bool is_weak = is_protobuf || format.encoding == WireEncoding::msgpack;
+    if (round_ == 1 || !is_weak || format.length == WireFormat::Length::none) continue;
     // A protobuf is often still valid without its last fields. So a length that counts itself is
     // believed only once the longer payload has arrived, and has turned out to be invalid.
-    const bool is_guess = round_ > 1;
-    if (is_guess && format.encoding == WireEncoding::protobuf && format.counts_itself) {
+    if (is_protobuf && format.counts_itself) {
       candidate.decided_at += format.length <= WireFormat::Length::little8 ? 9 : 5;
+    }
+    // A short payload proves little: "02 00 00 00 20 10 .." has a type byte and 32 bytes, or else
+    // a little-endian length and 2 bytes. What has come after it must therefore fit, too.
+    const std::string_view after = pending().substr(candidate.used);
+    if (make_frame_decoder(format, false, schema_)->next(after).is_invalid) {
+      candidate.decoder = nullptr;
     }
   }
 }
 
-// The format whose first value ends first wins, however the bytes were divided into writes.
+// The format whose first value ends first wins.
 void ValueStream::detect(WireMessages& out) {
   Candidate* best = nullptr;
   do {
