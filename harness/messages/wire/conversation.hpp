@@ -28,8 +28,8 @@ struct WireMessage {
   // Bytes are a binary value. Protocol Buffers without a schema are an object with the keys "1",
   // "2" and so on, in which a nested message stays binary; see read_protobuf().
   Json fields = Json::object();
-  // A reply has the channel of its request. Each exchange of HTTP/1.1, stream of HTTP/2 and numbered
-  // call has its own, and all messages of a plain stream have 0.
+  // A reply has the channel of its request. Each exchange of HTTP/1.1, stream of HTTP/2 and
+  // numbered call has its own, and all messages of a plain stream have 0.
   std::uint64_t channel = 0;
   bool is_reply = false;     // The framing says so. A plain stream never does.
   bool is_failure = false;   // It is a reply with an error status or an error text.

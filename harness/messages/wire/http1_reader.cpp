@@ -24,9 +24,9 @@ bool Http1Reader::take_start_line(Side side, std::string_view line, Head& head) 
     head.status = leading_http_number(rest, 10).value_or(0);
     return line.starts_with("HTTP/1.") && head.status >= 100;
   }
-  const std::size_t version = rest.rfind(" HTTP/1.");
+  const std::size_t version = rest.rfind(' ');
   head.request = {std::string(line.substr(0, space)), std::string(rest.substr(0, version))};
-  return version != std::string_view::npos;
+  return rest.substr(version + 1).starts_with("HTTP/1.");
 }
 
 bool Http1Reader::take_header(std::string_view line, Head& head) {
