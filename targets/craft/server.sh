@@ -1,5 +1,5 @@
 #!/bin/sh
-# server.sh build CACHE VERSION INDEX         builds the server
+# server.sh build CACHE VERSION INDEX         builds the server and the decoder
 # server.sh start CACHE VERSION ARGUMENT...   runs it
 # server.sh version VERSION                   prints the release of the library
 #
@@ -17,6 +17,11 @@ server=$cache$root/server
 cd "$(dirname "$0")"
 exec 9>"$cache/lock"
 flock 9
+stamp=$(cksum <decoder.cpp)
+if ! [ -x "$cache/decoder" ] || ! grep -qsxF "$stamp" "$cache/decoder.stamp"; then
+  g++ -std=c++20 -O2 -o "$cache/decoder" decoder.cpp
+  echo "$stamp" >"$cache/decoder.stamp"
+fi
 stamp=$(cat server.sh server.cpp "$root"/usr/lib/*/libraft.* | cksum)
 if [ -x "$server" ] && grep -qsxF "$stamp" "$server.stamp"; then exit; fi
 set -- -lraft
