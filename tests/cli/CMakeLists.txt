@@ -188,6 +188,9 @@ set_tests_properties(sim_points PROPERTIES LABELS integration TIMEOUT 600 COST 3
 python_test(messages messages_test.py -v $<TARGET_FILE:faultline>)
 python_test(finding_words finding_words_test.py -v $<TARGET_FILE:faultline>)
 set_tests_properties(messages finding_words PROPERTIES LABELS integration TIMEOUT 300 COST 10)
+# The rules of Raft on the messages of real programs. The first build of its store takes longest.
+python_test(protocol protocol_test.py -v $<TARGET_FILE:faultline>)
+set_tests_properties(protocol PROPERTIES LABELS integration TIMEOUT 900 COST 60)
 # The field `programs` and its installers, and the trial of `doctor --target`.
 python_test(programs programs_test.py -v $<TARGET_FILE:faultline>)
 python_test(trial trial_test.py -v $<TARGET_FILE:faultline>)

@@ -1,6 +1,6 @@
 module rpcstore
 
-go 1.21
+go 1.19
 
 require (
 	google.golang.org/grpc v1.64.1

@@ -25,6 +25,14 @@ type Raft struct {
 	apply              func(index uint64, entry Entry)
 }
 
+// Go has this function only from release 1.21 on, and Debian 12 has 1.19.
+func min(a, b uint64) uint64 {
+	if a < b {
+		return a
+	}
+	return b
+}
+
 func (r *Raft) last() uint64 { return uint64(len(r.log) - 1) }
 
 func (r *Raft) isMajority(count int) bool { return 2*count > len(r.links)+1 }

@@ -1,0 +1,143 @@
+"""Tests the check `protocol` on real programs: net/rpc, gRPC, a decoder, and printed messages.
+
+usage: protocol_test.py [TEST] PROGRAM
+"""
+import json
+import os
+import shutil
+import subprocess
+from pathlib import Path
+from typing import Any
+
+from scratch_target import ScratchTarget, main
+
+STORE = Path(__file__).resolve().parent / "rpc_store"
+TRANSPORTS = ("rpc", "grpc")
+# The follower `stale` misses some writes, and then asks for the votes of those that have them.
+STALE_CANDIDATE = """
+about: A follower with a stale log stands for election
+steps:
+  - name: {stale: follower}
+  - drop: {message: append, to: stale}
+  - writes: 3
+  - stand: stale
+  - await: 1s
+  - heal
+"""
+# Each second n1 sends n2 an entry, and n2 acknowledges it. A hasty n2 acknowledges the next one.
+NODE = '''
+import json, socket, sys, time
+from decoder import neutral_form
+
+me, how, manner = sys.argv[1:]
+other = "10.99.0.2" if me == "n1" else "10.99.0.1"
+udp = socket.socket(type=socket.SOCK_DGRAM)
+udp.bind(("", 7000))
+print("up", flush=True)
+for index in range(1, 999):
+    if me == "n1":
+        time.sleep(1)
+        data = b"%d %d" % (index, index - 1)
+    else:
+        data = b"%d" % (int(udp.recv(99).split()[0]) + (manner == "hasty"))
+    if how == "prints":
+        print("faultline-message", json.dumps(neutral_form(data) | {"to": other}), flush=True)
+    udp.sendto(data, (other, 7000))
+'''
+DECODER = '''
+import base64, json, sys
+
+def neutral_form(data):
+    index, *commit = map(int, data.split())
+    if not commit:
+        return {"kind": "append-reply", "term": 1, "ok": True, "match_index": index}
+    return {"kind": "append", "term": 1, "prev_log_index": index - 1, "commit": commit[0],
+            "prev_log_term": min(index - 1, 1), "entries": [{"term": 1, "command": index}]}
+
+if __name__ == "__main__":
+    for write in map(json.loads, sys.stdin):
+        print(json.dumps([neutral_form(base64.b64decode(write["bytes"]))]), flush=True)
+'''
+
+
+class WithCheck(ScratchTarget):
+    def setUp(self) -> None:
+        super().setUp()
+        self.need_virtual_time()
+
+    def check_of(self, options: str, code: int = 0) -> Any:
+        """Makes a run, and returns the result of the check `protocol` with all findings."""
+        self.run_program(f"test --env virtual --seed 1 {options}", code)
+        results = json.loads((self.here / "results/latest/results.json").read_text())
+        check = next(one for one in results["checks"] if one["checker"] == "protocol")
+        return check | {"findings": results["findings"]}
+
+    def assert_breaks(self, rule: str, check: Any) -> None:
+        self.assertIn(("broken-rule", rule),
+                      [(one["kind"], one.get("identity")) for one in check["findings"]])
+
+
+class RpcStore(WithCheck):
+    def setUp(self) -> None:
+        super().setUp()
+        if shutil.which("go") is None:
+            self.skipTest("needs go")
+        # Nodes cannot reach the proxy of Go's modules.
+        subprocess.run(["go", "mod", "download"], cwd=STORE, check=True)
+        # The store is built once, in the user's cache, since gRPC takes long to compile.
+        self.variables = dict(os.environ)
+        (self.here / "store").symlink_to(STORE)
+
+    def test_the_correct_store_is_valid_and_all_of_its_messages_are_understood(self) -> None:
+        for transport in TRANSPORTS:
+            with self.subTest(transport):
+                check = self.check_of(f"--target ./store --set transport={transport} --rate 20 "
+                                      "--nemesis partition,kill --nemesis-interval 1 "
+                                      "--time-limit 8")
+                self.assertGreater(check["protocol_messages"], 300)
+                self.assertEqual((check["not_understood"], check["not_judged"]), (0, []))
+
+    def test_a_vote_that_ignores_the_log_is_a_stale_vote(self) -> None:
+        self.write("stale.yaml", STALE_CANDIDATE)
+        for transport in TRANSPORTS:
+            with self.subTest(transport):
+                options = f"--target ./store --scenario stale.yaml --set transport={transport}"
+                self.check_of(options)
+                self.assert_breaks("stale-vote",
+                                   self.check_of(f"{options} --set bug=vote-ignores-log", 1))
+
+    def test_a_leader_that_commits_alone_is_found_without_any_fault(self) -> None:
+        for transport in TRANSPORTS:
+            with self.subTest(transport):
+                self.assert_breaks("early-commit", self.check_of(
+                    f"--target ./store --set transport={transport} --set bug=commit-alone "
+                    "--nemesis none --rate 20 --time-limit 1", 1))
+
+
+class PrivateEncoding(WithCheck):
+    def check_with(self, how: str, manner: str, code: int, **protocol: Any) -> Any:
+        self.write("kv/node.py", NODE)
+        self.write("kv/decoder.py", DECODER)
+        self.describe(nodes=2, protocol={"name": "raft"} | protocol,
+                      start=["python3", "-SB", "{target}/node.py", "{node}", how, manner])
+        return self.check_of("--target kv --nemesis none --rate 5 --time-limit 3", code)
+
+    def assert_judged(self, how: str, **protocol: Any) -> None:
+        check = self.check_with(how, "patient", 0, **protocol)
+        self.assertGreater(check["protocol_messages"], 1)
+        self.assertEqual(check["not_understood"], 0)
+        self.assert_breaks("false-ack", self.check_with(how, "hasty", 1, **protocol))
+
+    def test_a_decoder_gives_the_messages(self) -> None:
+        self.assert_judged("sends", decoder=["python3", "-SB", "{target}/decoder.py"])
+
+    def test_nodes_print_their_messages(self) -> None:
+        self.assert_judged("prints", printed=True)
+
+    def test_a_decoder_that_fails_makes_the_verdict_unknown(self) -> None:
+        check = self.check_with("sends", "hasty", 2, decoder=["sh", "-c", "echo broken >&2"])
+        self.assertRegex(check["reason"], "the decoder has ended.*it said: broken")
+
+
+if __name__ == "__main__":
+    main()
