@@ -95,6 +95,18 @@ faultline_test(checkers_property_test CORE LABEL property TIMEOUT 240 SOURCES
   unique_histories.cpp
   unique_property_test.cpp
   LINK faultline_checkers)
+faultline_test(protocols_test CORE LABEL unit SOURCES
+  protocols/paxos_judge_test.cpp
+  protocols/raft_elections_test.cpp
+  protocols/raft_replication_test.cpp
+  LINK faultline_checkers)
+faultline_test(protocols_property_test CORE LABEL property SOURCES
+  protocols/log_tree_test.cpp
+  protocols/model_cluster.cpp
+  protocols/paxos_model.cpp
+  protocols/protocols_property_test.cpp
+  protocols/raft_model.cpp
+  LINK faultline_checkers)
 faultline_test(checkers_golden_test LABEL golden SOURCES
   golden_test.cpp
   LINK faultline_checkers faultline_import)

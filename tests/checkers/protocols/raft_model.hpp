@@ -1,0 +1,25 @@
+// A small Raft with pre-votes, pipelines, snapshots, and leaders that write while they send.
+#pragma once
+
+#include <cstdint>
+
+#include "tests/checkers/protocols/model_cluster.hpp"
+
+namespace faultline::protocols {
+
+enum class RaftMistake : std::uint8_t {
+  none,
+  forgets_vote,
+  forgets_term,
+  forgets_entry,
+  votes_for_any_log,
+  leads_with_minority,
+  follows_old_leader,
+  skips_consistency_check,
+  commits_with_minority,
+  commits_old_entries
+};
+
+ModelOutcome run_raft_model(const ModelSetup& setup, RaftMistake mistake);
+
+}  // namespace faultline::protocols
