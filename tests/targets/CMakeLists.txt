@@ -60,6 +60,7 @@ faultline_test(target_clients_test LABEL unit SOURCES
   engine/folder/missing_packages_test.cpp
   engine/folder/node_description_test.cpp
   engine/folder/program_checker_test.cpp
+  engine/folder/protocol_description_test.cpp
   engine/folder/schema_test.cpp
   engine/folder/template_test.cpp
   engine/http_connection_test.cpp

@@ -13,6 +13,7 @@ faultline_test(core_test LABEL unit SOURCES
   own_command_test.cpp
   point_test.cpp
   protocol/message_filter_test.cpp
+  protocol/protocol_check_test.cpp
   quantile_test.cpp
   real_clock_test.cpp
   rng_test.cpp

@@ -8,6 +8,7 @@ faultline_test(verdict_test CORE LABEL unit SOURCES
   health_test.cpp
   injected_faults_test.cpp
   programming_errors_test.cpp
+  protocol_test.cpp
   recovery_test.cpp
   run_notes_test.cpp
   run_verdict_test.cpp

@@ -1,0 +1,8 @@
+faultline_test(messages_test LABEL unit SOURCES
+  field_finder_test.cpp
+  message_tap_test.cpp
+  protocol_reader_test.cpp
+  wire/conversation_test.cpp
+  wire/fields_text_test.cpp
+  wire/proto_schema_test.cpp
+  LINK faultline_checkers faultline_messages)

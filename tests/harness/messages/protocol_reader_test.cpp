@@ -1,0 +1,307 @@
+#include "harness/messages/protocol_reader.hpp"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+namespace faultline::messages::protocol_reader_test {
+namespace {
+
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::IsEmpty;
+using Role = FieldRole;
+
+constexpr const char* kVote = R"({"term": 3, "lastLogIndex": 7, "lastLogTerm": 2})";
+constexpr const char* kAppend =
+    R"({"term": 3, "prevLogIndex": 7, "prevLogTerm": 2, "entries": [{"term": 3}], "commit": 6})";
+constexpr const char* kYes = R"({"term": 3, "success": true})";
+
+WireMessage wire(const std::string& fields, const char* kind = "") {
+  return {kind, Json::parse(fields)};
+}
+
+// All messages use one connection. n1 asks and n2 answers, a second apart.
+class ProtocolReaderTest : public testing::Test {
+ protected:
+  ProtocolReader::Reading read(const WireMessage& message, NodeId from) {
+    now_ += kSecond;
+    return reader_.read(
+        message, std::make_shared<SentMessage>(SentMessage{{}, from, 1 - from, now_}), open_);
+  }
+  MessagePtr ask(const WireMessage& message) { return read(message, 0).message; }
+  MessagePtr answer(const WireMessage& message) { return read(message, 1).message; }
+  std::string text(const std::string& fields, const char* kind = "") {
+    return ask(wire(fields, kind))->text(mapping_.protocol);
+  }
+  MessageTally tally() const {
+    MessageTally tally;
+    reader_.complete(tally);
+    return tally;
+  }
+
+  Mapping mapping_;
+  ProtocolReader reader_{mapping_};
+  OpenRequests open_;
+  Time now_ = 0;
+};
+
+TEST_F(ProtocolReaderTest, KnowsTheMessagesOfThePaperByTheirFields) {
+  EXPECT_EQ(text(kVote), "vote, term 3, log ends at 7 of term 2");
+  EXPECT_EQ(text(R"({"term": 3, "vote_granted": false})"), "vote-reply no, term 3");
+  EXPECT_EQ(text(kAppend), "append, term 3, entry 8 after 7 of term 2, commit 6");
+  EXPECT_EQ(text(R"({"Term": 3, "Reject": false, "MatchIndex": 8})"),
+            "append-reply yes, term 3, matches up to 8");
+  EXPECT_EQ(text(R"({"term": 3, "lastIncludedIndex": 5, "lastIncludedTerm": 1})"),
+            "snapshot, term 3, up to entry 5 of term 1");
+  EXPECT_EQ(tally().problem, "");
+  EXPECT_THAT(tally().skipped, IsEmpty());
+}
+
+TEST_F(ProtocolReaderTest, TakesTheKindFromTheWireATypeOrAWrapper) {
+  EXPECT_EQ(text(R"({"term": 3})", "Raft.PreVote"), "pre-vote, term 3");
+  EXPECT_EQ(text(R"({"body": {"type": "pre_vote", "term": 3}})"), "pre-vote, term 3");
+  EXPECT_EQ(text(R"({"PreVote": {"term": 3}})"), "pre-vote, term 3");
+}
+
+TEST_F(ProtocolReaderTest, AClientsAppendIsNoMessageOfTheProtocol) {
+  EXPECT_EQ(text(R"({"key": "a", "value": 1})", "KV.Append"), "other");
+  EXPECT_EQ(tally().others, 1);
+  EXPECT_EQ(tally().problem, "");
+}
+
+TEST_F(ProtocolReaderTest, AHeartbeatOfTerm0IsNoMessageOfTheProtocol) {
+  EXPECT_EQ(ask(wire(R"({"term": 0})", "heartbeat"))->kind, MessageKind::other);
+  EXPECT_EQ(ask(wire(R"({"term": 1})", "heartbeat"))->kind, MessageKind::heartbeat);
+  EXPECT_EQ(ask(wire(kAppend, "heartbeat"))->kind, MessageKind::append);
+  EXPECT_EQ(tally().others, 1);
+  EXPECT_EQ(tally().not_understood, 0);
+}
+
+TEST_F(ProtocolReaderTest, OnlyTheLastPartOfASnapshotNamesItsIndex) {
+  const std::string part = R"({"term": 3, "lastIncludedIndex": 5, "offset": 0)";
+  EXPECT_EQ(text(part + "}"), "snapshot, term 3");
+  EXPECT_EQ(text(part + R"(, "done": false})"), "snapshot, term 3");
+  EXPECT_EQ(text(part + R"(, "done": true})"), "snapshot, term 3, up to entry 5");
+}
+
+TEST_F(ProtocolReaderTest, EntriesHaveDigestsAndMayChangeTheMembers) {
+  const WireMessage request = wire(R"({"term": 3, "prev_index": 0, "entries": [
+      {"term": 3, "cmd": "a", "type": "ConfChange"}, {"term": 3, "cmd": "a", "type": 5}]})");
+  auto entries = ask(request)->entries;
+  ASSERT_EQ(entries.size(), 2U);
+  EXPECT_NE(entries[0].digest, 0U);
+  EXPECT_EQ(entries[0].digest, entries[1].digest);
+  EXPECT_TRUE(entries[0].changes_members && !entries[1].changes_members);
+  mapping_.member_entries = {"5"};
+  entries = ask(request)->entries;
+  EXPECT_TRUE(!entries[0].changes_members && entries[1].changes_members);
+}
+
+TEST_F(ProtocolReaderTest, AMappingNamesKindsAndFields) {
+  mapping_.fields = {{Role::term, {"epoch"}}};
+  mapping_.kinds[MessageKind::vote] = {{.names = {"Ask"}}, {{Role::last_log_index, {"at", "0"}}}};
+  mapping_.kinds[MessageKind::heartbeat] = {{.values = {{{"op"}, "8"}, {{"live"}, "1"}}}};
+  mapping_.labels = {{"proposal", {.values = {{{"op"}, "2"}}}}};
+  EXPECT_EQ(text(R"({"epoch": 3, "at": [7, 2]})", "Ask"), "vote, term 3, log ends at 7");
+  EXPECT_EQ(text(R"({"epoch": 3, "op": 8, "live": true})"), "heartbeat, term 3");
+  EXPECT_EQ(text(R"({"epoch": 3, "op": 8, "live": false})"), "other");
+  EXPECT_EQ(read(wire(R"({"op": 2})"), 0).label, "proposal");
+  WireMessage reply = wire(R"({"epoch": 3, "ok": true})", "Ask");
+  reply.is_reply = true;
+  reply.channel = 9;
+  EXPECT_EQ(answer(reply)->text(Protocol::raft), "vote-reply yes, term 3");
+}
+
+TEST_F(ProtocolReaderTest, APrefixLeavesOutTheMessagesOfAnotherGroup) {
+  mapping_.prefix = "/data/";
+  EXPECT_EQ(ask(wire(kVote, "/meta/vote"))->kind, MessageKind::other);
+  EXPECT_EQ(ask(wire(kVote, "/data/vote"))->kind, MessageKind::vote);
+  EXPECT_EQ(tally().problem, "");
+}
+
+TEST_F(ProtocolReaderTest, ProtocolBuffersWithoutASchemaNeedTheNumbersOfTheirFields) {
+  WireMessage request = wire(R"({"1": 3, "3": 7})", "raft.Raft/AppendEntries");
+  request.is_protobuf = true;
+  EXPECT_EQ(ask(request)->kind, MessageKind::other);
+  EXPECT_THAT(tally().problem, HasSubstr("the term is not found"));
+  request.fields["5"] = Json::binary({0x08, 0x03});
+  mapping_.fields = {{Role::term, {"1"}},    {Role::prev_log_index, {"3"}},
+                     {Role::entries, {"5"}}, {Role::prev_log_term, {"4"}},
+                     {Role::commit, {"6"}},  {Role::entry_term, {"1"}}};
+  EXPECT_EQ(ask(request)->text(Protocol::raft), "append, term 3, entry 8 after 7 of term 0");
+}
+
+TEST_F(ProtocolReaderTest, AFlagMakesAPreVote) {
+  EXPECT_EQ(text(R"({"term": 3, "is_pre_vote": true})", "vote"), "pre-vote, term 3");
+  EXPECT_EQ(text(R"({"term": 3, "PreVote": false, "urgent": true})", "vote"), "vote, term 3");
+  EXPECT_EQ(text(R"({"term": 3, "LeadershipTransfer": true, "dry": false})", "vote"),
+            "vote, term 3");
+  EXPECT_EQ(tally().problem, "");
+}
+
+TEST_F(ProtocolReaderTest, AVoteWithAnUnknownFlagIsNotUnderstood) {
+  ask(wire(kVote));
+  EXPECT_EQ(text(R"({"term": 3, "dry": true})", "vote"), "other");
+  EXPECT_EQ(tally().problem,
+            "vote from n1 to n2 is not understood: its flag dry may mark a pre-vote, so the "
+            "mapping must name pre_vote");
+  EXPECT_EQ(tally().problem_since, 2 * kSecond);
+  mapping_.fields = {{Role::pre_vote, {"dry"}}};
+  EXPECT_EQ(text(R"({"term": 3, "dry": true})", "vote"), "pre-vote, term 3");
+}
+
+TEST_F(ProtocolReaderTest, TwoKindsThatLookLikeVotesSpoilTheWholeRun) {
+  ask(wire(kVote, "Elect"));
+  EXPECT_EQ(tally().problem, "");
+  ask(wire(kVote, "Canvass"));
+  EXPECT_THAT(tally().problem, HasSubstr("Canvass and Elect all look like votes"));
+  EXPECT_EQ(tally().problem_since, 0);
+}
+
+TEST_F(ProtocolReaderTest, SaysWhatIsMissingInAMessage) {
+  const std::vector<std::pair<const char*, const char*>> cases{
+      {R"({"term": 1, "prev_index": 0, "entries": [{"cmd": 1}]})", "have no entry_term"},
+      {R"({"term": 1, "prev_index": 0, "batch": [{"term": 1}]})", "a list, but no entries"},
+      {R"({"type": "append", "term": 1, "entries": [{"term": 1}]})", "no prev_log_index"},
+      {R"({"type": "append", "term": "one"})", "the term is not found"},
+      {R"({"term": 1, "prev_index": 0, "success": false})", "the fields of several kinds"}};
+  for (const auto& [fields, problem] : cases) {
+    ProtocolReader reader(mapping_);
+    const auto reading = reader.read(wire(fields), std::make_shared<SentMessage>(), open_);
+    EXPECT_EQ(reading.message->kind, MessageKind::other) << fields;
+    MessageTally tally;
+    reader.complete(tally);
+    EXPECT_THAT(tally.problem, HasSubstr(problem));
+    EXPECT_EQ(tally.not_understood, 1) << fields;
+  }
+}
+
+TEST_F(ProtocolReaderTest, BytesThatCannotBeDecodedAreAProblemFromTheFirstOn) {
+  ask({.problem = "it is TLS"});
+  ask({.problem = "it is compressed"});
+  EXPECT_EQ(tally().problem,
+            "a message from n1 to n2 cannot be decoded: it is TLS; if it belongs to another "
+            "protocol, set other_traffic");
+  EXPECT_EQ(tally().problem_since, kSecond);
+  EXPECT_EQ(tally().not_understood, 2);
+}
+
+TEST_F(ProtocolReaderTest, OtherTrafficIsNoExcuseOnAConnectionOfTheProtocol) {
+  mapping_.has_other_traffic = true;
+  ask({.problem = "it is TLS"});
+  EXPECT_EQ(tally().problem, "");
+  ask(wire(kVote));
+  ask({.problem = "it is TLS"});
+  EXPECT_EQ(tally().problem_since, 3 * kSecond);
+}
+
+TEST_F(ProtocolReaderTest, RawBytesMayFollowASnapshot) {
+  ask(wire(R"({"term": 3, "lastIncludedIndex": 5})"));
+  ask({.problem = "its format is not known"});
+  EXPECT_EQ(tally().problem, "");
+}
+
+TEST_F(ProtocolReaderTest, WithoutACommitIndexItsRulesAreSkipped) {
+  mapping_.skipped = {"old-term"};
+  ask(wire(R"({"term": 3, "prev_index": 7})"));
+  EXPECT_THAT(tally().skipped, ElementsAre("old-term", "early-commit", "commit-replaced"));
+}
+
+TEST_F(ProtocolReaderTest, AReplyTakesItsKindFromTheOnlyOpenRequest) {
+  const MessagePtr request = ask(wire(R"({"term": 3, "lastIncludedIndex": 5})"));
+  const MessagePtr reply = answer(wire(R"({"term": 3})"));
+  EXPECT_EQ(reply->request, request);
+  EXPECT_EQ(reply->text(Protocol::raft), "snapshot-reply yes, term 3");
+  EXPECT_EQ(answer(wire(kYes))->request, nullptr) << "it is answered";
+}
+
+TEST_F(ProtocolReaderTest, OverlappingRequestsAreNotPairedUntilAllAreAnswered) {
+  ask(wire(kAppend));
+  ask(wire(kAppend));
+  EXPECT_EQ(answer(wire(kYes))->request, nullptr);
+  ask(wire(kAppend));
+  EXPECT_EQ(answer(wire(kYes))->request, nullptr);
+  EXPECT_EQ(answer(wire(kYes))->request, nullptr);
+  const MessagePtr alone = ask(wire(kAppend));
+  EXPECT_EQ(answer(wire(kYes))->request, alone);
+}
+
+TEST_F(ProtocolReaderTest, OverlappingRequestsArePairedIfRepliesAreInOrder) {
+  mapping_.replies_in_order = true;
+  const MessagePtr first = ask(wire(kAppend));
+  const MessagePtr second = ask(wire(kAppend));
+  EXPECT_EQ(answer(wire(kYes))->request, first);
+  EXPECT_EQ(answer(wire(kYes))->request, second);
+}
+
+TEST_F(ProtocolReaderTest, OverlappingRequestsArePairedByAMappedId) {
+  mapping_.fields = {{Role::id, {"seq"}}};
+  const MessagePtr first = ask(wire(R"({"term": 3, "prev_index": 7, "seq": 1})"));
+  const MessagePtr second = ask(wire(R"({"term": 3, "prev_index": 8, "seq": 2})"));
+  EXPECT_EQ(ask(wire(R"({"term": 3, "ok": true, "seq": 2})"))->request, nullptr) << "it is n1's";
+  EXPECT_EQ(answer(wire(R"({"term": 3, "ok": true, "seq": 2})"))->request, second);
+  EXPECT_EQ(answer(wire(R"({"term": 3, "ok": true, "seq": 1})"))->request, first);
+}
+
+TEST_F(ProtocolReaderTest, AVoteDoesNotAnswerAnAppendAndAFailureAnswersNothing) {
+  ask(wire(kAppend));
+  EXPECT_EQ(answer(wire(R"({"term": 3, "voteGranted": true})"))->request, nullptr);
+  ask(wire(kAppend));
+  WireMessage failure = wire(kYes);
+  failure.is_reply = failure.is_failure = true;
+  EXPECT_EQ(answer(failure)->kind, MessageKind::other);
+}
+
+// It may answer a request that came on an earlier connection.
+TEST_F(ProtocolReaderTest, AReplyThatNamesItsKindOrIndexIsNotPairedOnAPlainStream) {
+  ask(wire(kAppend));
+  EXPECT_EQ(answer(wire(kYes, "append_reply"))->request, nullptr);
+  open_ = {};
+  ask(wire(kAppend));
+  EXPECT_EQ(answer(wire(R"({"term": 3, "ok": true, "match_index": 7})"))->request, nullptr);
+}
+
+TEST_F(ProtocolReaderTest, TheNameOfAReplyMayGiveItsAnswer) {
+  EXPECT_EQ(text(R"({"type": "append_rejected", "term": 3})"), "append-reply no, term 3");
+  EXPECT_EQ(text(R"({"term": 3})", "VoteDenied"), "vote-reply no, term 3");
+  EXPECT_EQ(text(R"({"term": 3})", "VoteGranted"), "vote-reply yes, term 3");
+  mapping_.protocol = Protocol::paxos;
+  for (const char* const kind : {"accept_nack", "accept_reject"})
+    EXPECT_EQ(text(R"({"ballot": 9})", kind), "accept-reply no, ballot 9");
+}
+
+TEST_F(ProtocolReaderTest, APromiseNeedsNoFlagToSayYes) {
+  mapping_.protocol = Protocol::paxos;
+  ask(wire(R"({"ballot": 9, "from_slot": 1})", "prepare"));
+  EXPECT_TRUE(answer(wire(R"({"ballot": 9, "accepted": []})", "promise"))->is_ok);
+}
+
+TEST_F(ProtocolReaderTest, ReadsMultiPaxos) {
+  mapping_.protocol = Protocol::paxos;
+  EXPECT_EQ(text(R"({"ballot": [3, 1], "from_slot": 4})", "prepare"),
+            "prepare, ballot 3.1, from slot 4");
+  EXPECT_EQ(text(R"({"ballot": 9, "accepted": []})", "promise"),
+            "prepare-reply yes, ballot 9, reports nothing");
+  EXPECT_EQ(text(R"({"ballot": 9, "accepted": [{"slot": 5, "ballot": 2, "value": "b"},
+                                               {"slot": 4, "ballot": 2, "value": "a"}]})",
+                 "promise"),
+            "prepare-reply yes, ballot 9, reports slots 4..5");
+  EXPECT_EQ(text(R"({"ballot": 9, "slot": 4, "values": ["a", "b"], "commit": 4})", "accept"),
+            "accept, ballot 9, slots 4..5, commit 4");
+  EXPECT_EQ(text(R"({"slot": 4, "value": "a"})", "decide"), "chosen, slot 4");
+  EXPECT_EQ(tally().problem, "");
+  EXPECT_EQ(text(R"({"ballot": 9, "value": "a"})", "accept"), "other");
+  EXPECT_THAT(tally().problem, HasSubstr("it has a value, but no slot"));
+}
+
+TEST_F(ProtocolReaderTest, ReadsPaxosWithABallotForEachSlot) {
+  mapping_.protocol = Protocol::paxos;
+  EXPECT_EQ(text(R"({"Seq": 4, "N": 9})", "Paxos.Prepare"), "prepare, ballot 9, for slot 4");
+  const MessagePtr promise = answer(wire(R"({"OK": true, "Na": 2, "Va": "a"})"));
+  EXPECT_EQ(promise->text(Protocol::paxos), "prepare-reply yes, reports slot 4");
+  const MessagePtr accept = ask(wire(R"({"Seq": 4, "N": 9, "V": "a"})", "Paxos.Accept"));
+  EXPECT_EQ(accept->entries.at(0).digest, promise->entries.at(0).digest);
+}
+
+}  // namespace
+}  // namespace faultline::messages::protocol_reader_test
