@@ -141,6 +141,12 @@ faultline_library(faultline_checkers LIGHT SOURCES
   monotonic.cpp
   online.cpp
   outcome.cpp
+  protocols/log_tree.cpp
+  protocols/message_judge.cpp
+  protocols/paxos_judge.cpp
+  protocols/protocols.cpp
+  protocols/raft_elections.cpp
+  protocols/raft_replication.cpp
   queue.cpp
   recorder.cpp
   regular.cpp

@@ -26,6 +26,7 @@ target_include_directories(faultline_libarchive SYSTEM INTERFACE ${LibArchive_IN
 add_subdirectory(json)
 add_subdirectory(yaml)
 add_subdirectory(generators)
+add_subdirectory(messages)
 add_subdirectory(environments)
 add_subdirectory(store)
 add_subdirectory(import)

@@ -54,6 +54,7 @@ faultline_library(faultline_raft
     raft/election.cpp
     raft/membership.cpp
     raft/messages.cpp
+    raft/neutral_form.cpp
     raft/promises.cpp
     raft/raft_node.cpp
     raft/raft_target.cpp
@@ -74,6 +75,7 @@ faultline_library(faultline_paxos
     paxos/learning.cpp
     paxos/membership.cpp
     paxos/messages.cpp
+    paxos/neutral_form.cpp
     paxos/paxos_node.cpp
     paxos/paxos_target.cpp
     paxos/promises.cpp
@@ -125,6 +127,7 @@ faultline_library(faultline_folder COLD
     engine/folder/port_probe.cpp
     engine/folder/preparation.cpp
     engine/folder/program_checker.cpp
+    engine/folder/protocol_description.cpp
     engine/folder/question_clients.cpp
     engine/folder/readiness.cpp
     engine/folder/roles.cpp
@@ -134,8 +137,8 @@ faultline_library(faultline_folder COLD
     engine/folder/unfilled_placeholders.cpp
     engine/folder/value_text.cpp
     engine/folder/versions_description.cpp
-  LINK faultline_environments faultline_http faultline_json faultline_target_parts
-       faultline_versions)
+  LINK faultline_environments faultline_http faultline_json faultline_messages
+       faultline_target_parts faultline_versions)
 
 # The command of `faultline run`.
 faultline_library(faultline_command COLD
@@ -163,10 +166,11 @@ faultline_library(faultline_maelstrom
 
 set(FAULTLINE_ETCD_BUGS ${CMAKE_CURRENT_BINARY_DIR}/etcd_known_bugs.cpp)
 set(bugs ${CMAKE_CURRENT_SOURCE_DIR}/etcd/known-bugs.json)
+set(protocol ${CMAKE_CURRENT_SOURCE_DIR}/etcd/protocol.json)
 add_custom_command(OUTPUT ${FAULTLINE_ETCD_BUGS}
   COMMAND ${CMAKE_COMMAND} -DOUTPUT=${FAULTLINE_ETCD_BUGS} -DNAMESPACE=faultline::etcd
-    -DTEXTS=kKnownBugs=${bugs} -P ${embed}
-  DEPENDS ${bugs} ${embed} VERBATIM)
+    "-DTEXTS=kKnownBugs=${bugs};kProtocol=${protocol}" -P ${embed}
+  DEPENDS ${bugs} ${protocol} ${embed} VERBATIM)
 faultline_library(faultline_etcd COLD
   SOURCES
     etcd/claims.cpp

@@ -23,6 +23,9 @@ faultline_library(faultline_core SOURCES
   op_error.cpp
   point.cpp
   point_table.cpp
+  protocol/message_filter.cpp
+  protocol/protocol_check.cpp
+  protocol/protocol_message.cpp
   rng.cpp
   stated_operations.cpp
   symbol.cpp

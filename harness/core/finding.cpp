@@ -13,6 +13,7 @@ std::string_view to_string(DoubtKind kind) {
     case DoubtKind::busy_machine: return "busy-machine";
     case DoubtKind::out_of_memory: return "out-of-memory";
     case DoubtKind::unhealed_fault: return "unhealed-fault";
+    case DoubtKind::not_understood: return "not-understood";
   }
   return "undecided";
 }

@@ -37,6 +37,7 @@ enum class DoubtKind : std::uint8_t {
   busy_machine,       // programs of the run had to wait for a processor
   out_of_memory,      // the kernel ended a node, since the machine had no memory left
   unhealed_fault,     // a fault could not be healed
+  not_understood,     // the messages between the nodes could not be read
 };
 
 // Returns the name that results.json has for it: "busy-machine".

@@ -10,6 +10,7 @@
 #include "harness/core/node_marks.hpp"
 #include "harness/core/op_error.hpp"
 #include "harness/core/point.hpp"
+#include "harness/core/protocol/protocol_check.hpp"
 #include "harness/core/scenario_op.hpp"
 
 namespace faultline {
@@ -17,7 +18,8 @@ namespace faultline {
 bool is_mark(Symbol f) {
   return f == f::kLeader || f == f::kDied || f == f::kRestarted || f == kBrokenPromise ||
          f == kLostWrites || f == f::kHealed || f == kAsked || f == kAsserted || f == kStarved ||
-         f == kNodeDown || f == kTermFell || f == kThreadHeld || f == f::kFinished;
+         f == kNodeDown || f == kTermFell || f == kThreadHeld || f == kBrokenRule ||
+         f == kMessagesRead || f == kLoggedLine || f == f::kFinished;
 }
 
 bool is_fault_or_cure(Symbol f) {

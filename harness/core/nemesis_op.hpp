@@ -40,8 +40,8 @@ inline const Symbol kStarved = Symbol::of("starved");
 // The controller's mark: a node's power failed, and it lost writes that it had not synced.
 inline const Symbol kLostWrites = Symbol::of("lost-writes");
 
-// Whether `f` marks something that nobody did: leader, died, restarted, broken-promise,
-// lost-writes, healed, asked, starved, node-down, term-fell, finished.
+// Returns whether `f` marks something that was only observed, such as a new leader or a broken
+// rule.
 bool is_mark(Symbol f);
 
 // Whether an op of the nemesis with that function is no mark and breaks or mends something.

@@ -41,6 +41,7 @@ struct Leader {
 };
 
 struct Claim;
+struct ProtocolMessage;  // protocol/protocol_message.hpp
 
 // A statement that always holds inside a cluster, according to the protocol's paper. A node claims
 // what it does, and the simulator, which sees all nodes, compares the claims.
@@ -133,6 +134,9 @@ class Node {
   virtual std::string describe([[maybe_unused]] std::string_view message) const {
     return "message";
   }
+  // Puts a message of these nodes into the neutral form of their protocol, if it has one.
+  virtual void read_message([[maybe_unused]] std::string_view message,
+                            [[maybe_unused]] ProtocolMessage& neutral) const {}
 };
 
 // Makes the program of node `id` in a cluster of `size`; `rng` is the node's own stream.

@@ -301,7 +301,10 @@ std::uint32_t weight_of(PointFault fault, std::string_view point, int nodes) {
   if (!call || !fault.can_strike(*call)) return 0;
   if (call == PointCall::hold) return 0;  // These have an aim of their own.
   // A request whose answer is lost may be sent again, and carried out twice.
-  if (fault.effect == Effect::reset && matches_point("send node reply", point)) return 10;
+  const bool is_reply =
+      matches_point("send node reply", point) ||
+      (*call == PointCall::send && point.find("-reply") != std::string_view::npos);
+  if (fault.effect == Effect::reset && is_reply) return 10;
   if (!is_on_file(*call)) return weight_on_connection(fault, *call, subject_of(point) == "client");
   const std::uint32_t weight = weight_on_file(fault, *call);
   if (nodes > 1 && !is_while_starting(point)) return weight;

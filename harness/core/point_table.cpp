@@ -21,14 +21,17 @@ PointCount& PointTable::entry_of(const std::string& point) {
 }
 
 std::optional<Strike> PointTable::reach(NodeId node, const std::string& point, Time now,
-                                        const NeedsSpace& needs_space) {
+                                        const NeedsSpace& needs_space,
+                                        std::string_view other_name) {
   constexpr Duration kJustBefore = 100 * kMillisecond;
   PointCount& entry = entry_of(point);
   note_visit(node, entry.name, now, needs_space);
   std::optional<Strike> strike;
   if (trap_ && std::ranges::count(trap_->nodes, node) > 0) {
-    const std::int64_t count = ++visits_[{node, &entry}];
-    if (const std::optional<PointFault> fault = snap(node, entry, now, needs_space)) {
+    const std::int64_t count = ++visits_[{node, entry.name}];
+    // A schedule that names the other name will count this visit, too.
+    if (!other_name.empty()) ++visits_[{node, std::string(other_name)}];
+    if (const std::optional<PointFault> fault = snap(node, entry, now, needs_space, other_name)) {
       const Visit& before = last_on_file_[node];
       const bool is_near = before.point != nullptr && now - before.time <= kJustBefore &&
                            (is_while_starting(*before.point) || !is_while_starting(point));
@@ -50,7 +53,8 @@ std::optional<Strike> PointTable::reach(NodeId node, const std::string& point, T
 }
 
 std::optional<PointFault> PointTable::snap(NodeId node, const PointCount& point, Time now,
-                                           const NeedsSpace& needs_space) {
+                                           const NeedsSpace& needs_space,
+                                           std::string_view other_name) {
   if (due_) {
     const bool counts = due_->node == node && matches_point("send node", point.name);
     return counts && due_->messages-- == 0 ? std::optional(due_->fault) : std::nullopt;
@@ -64,8 +68,10 @@ std::optional<PointFault> PointTable::snap(NodeId node, const PointCount& point,
     return !is_of_full_disk || !needs_space || needs_space();
   };
   const auto snare = std::ranges::find_if(trap_->snares, [&](const Trap::Snare& one) {
+    const auto matches = [&](std::string_view name) { return matches_point(one.pattern, name); };
     return (point.times == 0 || !one.is_for_new) && one.fault.can_strike(call) &&
-           matches_point(one.pattern, point.name) && (trap_->counts_all_calls || can_fail(one));
+           (matches(point.name) || (!other_name.empty() && matches(other_name))) &&
+           (trap_->counts_all_calls || can_fail(one));
   });
   if (snare == trap_->snares.end() || ++matches_[node] < trap_->count || !can_fail(*snare))
     return std::nullopt;

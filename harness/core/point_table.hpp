@@ -77,9 +77,11 @@ class PointTable {
 
   // Returns whether a full disk could make the call fail. If it is null, that is assumed.
   using NeedsSpace = std::function<bool()>;
-  // Counts the point. Returns the fault if the trap snaps, which removes the trap.
+  // Counts the point. Returns the fault if the trap snaps, which removes the trap. The trap may
+  // also know the point by its other name, if it has one.
   std::optional<Strike> reach(NodeId node, const std::string& point, Time now,
-                              const NeedsSpace& needs_space = nullptr);
+                              const NeedsSpace& needs_space = nullptr,
+                              std::string_view other_name = {});
   // Counts calls at which no trap can strike. `call` is named like a point.
   void leave_out(NodeId node, const std::string& call, const char* obstacle,
                  std::int64_t count = 1);
@@ -108,7 +110,7 @@ class PointTable {
   void note_visit(NodeId node, const std::string& point, Time now, const NeedsSpace& needs_space);
   PointCount& entry_of(const std::string& point);
   std::optional<PointFault> snap(NodeId node, const PointCount& point, Time now,
-                                 const NeedsSpace& needs_space);
+                                 const NeedsSpace& needs_space, std::string_view other_name);
 
   std::map<std::string, PointCount, std::less<>> points_;
   std::map<NodeId, Visit> last_on_file_;
@@ -119,7 +121,7 @@ class PointTable {
   std::optional<Trap> trap_;
   std::optional<Due> due_;
   // These count from the moment when the trap was set.
-  std::map<std::pair<NodeId, const PointCount*>, std::int64_t> visits_;
+  std::map<std::pair<NodeId, std::string>, std::int64_t> visits_;
   std::map<NodeId, std::int64_t> matches_;
 };
 

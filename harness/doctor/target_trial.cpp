@@ -12,8 +12,10 @@
 
 #include "harness/core/assertion_powers.hpp"
 #include "harness/core/errors.hpp"
+#include "harness/core/protocol/message_power.hpp"
 #include "harness/core/validating.hpp"
 #include "harness/doctor/fault_trial.hpp"
+#include "harness/doctor/protocol_trial.hpp"
 #include "harness/doctor/stated_trial.hpp"
 #include "harness/doctor/trial_samples.hpp"
 #include "harness/recordings/stored_target.hpp"
@@ -121,6 +123,10 @@ class Trial {
     if (const auto died = death()) {
       findings_.front() = step("start", false, died->message, kRemedyOfStart);
     }
+    auto* const power = dynamic_cast<MessagePower*>(parts_.environment->powers().processes);
+    if (const auto report = power != nullptr ? power->protocol_report() : std::nullopt)
+      std::ranges::move(protocol_findings(*report, entry_.protocol != nullptr),
+                        back_inserter(findings_));
   }
 
   // Measures how long after the nodes seem to be up they answer: a test would begin with failures

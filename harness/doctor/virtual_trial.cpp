@@ -7,6 +7,7 @@
 #include <fstream>
 #include <system_error>
 
+#include "checkers/protocols/protocols.hpp"
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/trimmed.hpp"
 #include "harness/doctor/target_trial.hpp"
@@ -16,6 +17,7 @@
 #include "harness/registry/target_access.hpp"
 #include "harness/report/content/report_json.hpp"
 #include "harness/session/installed_before.hpp"
+#include "targets/engine/folder/protocol_description.hpp"
 
 namespace faultline::doctor {
 namespace {
@@ -25,6 +27,15 @@ constexpr const char* kTrialFile = "/steps.json";
 
 std::vector<local::Finding> failed_world(const std::string& why) {
   return {{"virtual world", false, why, "run doctor without --target", true}};
+}
+
+// Returns what "protocol": "raft" would mean in the target's folder.
+std::shared_ptr<const messages::Mapping> guessed_mapping(const TestPlan& plan) {
+  folder::Problems ignored;
+  const Json name = name_of(Protocol::raft);
+  return std::make_shared<messages::Mapping>(
+      folder::read_protocol(folder::Place(name, ignored), given_target(plan.target).folder)
+          .mapping);
 }
 
 }  // namespace
@@ -42,6 +53,13 @@ std::vector<local::Finding> try_in_virtual_time(const TestPlan& plan,
                                .arguments = {"trial", "--target=" + plan.target},
                                .folders = host_folders_of(plan),
                                .stack = require<UsageError>(store_services(plan, directory))};
+  // A target that names no protocol may still speak Raft.
+  const auto named = given_target(plan.target).protocol;
+  const auto mapping = named ? named : guessed_mapping(plan);
+  run.messages = {
+      .are_read = plan.nodes > 1,
+      .mapping = mapping,
+      .make_check = std::bind_front(make_protocol_check, mapping->protocol, plan.nodes)};
   for (const std::string& setting : plan.settings) run.arguments.push_back("--set=" + setting);
   const auto ended = run_in_virtual_time(run, [] { return false; });
   if (!ended) return failed_world(ended.error().message);

@@ -182,10 +182,14 @@ faultline_library(faultline_virtual SOURCES
   virtual/loading/known_answers.cpp
   virtual/loading/layout.cpp
   virtual/network/datagrams.cpp
+  virtual/network/decoder_program.cpp
   virtual/network/interfaces.cpp
   virtual/network/local_datagrams.cpp
+  virtual/network/message_faults.cpp
+  virtual/network/message_requests.cpp
   virtual/network/netlink.cpp
   virtual/network/power_failures.cpp
+  virtual/network/printed_messages.cpp
   virtual/network/socket_options.cpp
   virtual/network/socket_table.cpp
   virtual/network/sockets.cpp
@@ -225,7 +229,7 @@ faultline_library(faultline_virtual SOURCES
   virtual/world.cpp
   virtual/world_folders.cpp
   virtual/world_process.cpp
-  LINK faultline_environments faultline_stack ${FAULTLINE_DW} ${FAULTLINE_ELF})
+  LINK faultline_environments faultline_messages faultline_stack ${FAULTLINE_DW} ${FAULTLINE_ELF})
 # It runs inside other programs: without data, calls, and registers that it would have to keep.
 set(alone -O2 -U_GLIBCXX_ASSERTIONS -mno-sse -mno-mmx -fno-stack-protector -fno-jump-tables
   -fcf-protection=none -fno-sanitize=all -fno-profile-arcs -fno-test-coverage)

@@ -87,6 +87,8 @@ struct TestPlan {
   std::string first_strike = {};  // It comes during the first start; see run/traps.hpp.
   // The search for holds also switches threads, up to so many times in a burst (core/hold.hpp).
   int switches = 0;
+  bool protocol = false;  // The messages between the nodes are held to the rules of their protocol.
+  bool point_kinds = false;  // The point of a message is named by its kind, and not by its shape.
 
   bool is_in_virtual_time() const;                              // see environment_traits.hpp
   std::string name() const { return target + "-" + workload; }  // of the folder under results/

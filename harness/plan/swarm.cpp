@@ -77,6 +77,10 @@ TestPlan default_plan(const TestPlan& plan, const Fields& given, const Pool& who
   if (may_lose_writes && !pool.loses_writes) result.power_failure = "none";
   if (!given.contains("--all-lead")) result.all_lead = is_simulated || pool.hands_over;
   if (!given.contains("--agreement")) result.agreement = is_simulated;
+  if (!given.contains("--protocol"))
+    result.protocol = whole_pool.has_protocol && result.is_in_virtual_time();
+  if (!given.contains("--point-kinds"))
+    result.point_kinds = traits_of(result.environment).emulates_kernel;
   const bool is_varied =
       whole_pool.has_points && varies_dimensions(result, given) && !is_first_run(result);
   if (!given.contains("--nemesis")) {

@@ -30,6 +30,7 @@ struct Pool {
   int min_threads_per_key = 2;  // With fewer, the workload's clients cannot contend for a key.
   bool loses_writes = true;     // A kill in virtual time may lose what was not synced.
   bool has_transactions = false;
+  bool has_protocol = false;  // The target says which protocol its nodes speak.
   int nodes_with_clients = 0;
   bool needs_time = false;  // The system recovers slowly, or its workload runs commands.
   bool has_holds =

@@ -10,6 +10,7 @@
 #include "targets/dynamo/bugs.hpp"
 #include "targets/dynamo/dynamo_target.hpp"
 #include "targets/engine/folder/known_bugs_file.hpp"
+#include "targets/engine/folder/protocol_description.hpp"
 #include "targets/etcd/etcd_target.hpp"
 #include "targets/etcd/versions.hpp"
 #include "targets/paxos/bugs.hpp"
@@ -120,7 +121,8 @@ std::vector<TargetEntry> built_in_targets() {
        .program = paxos_program,
        .asks_leader = true,
        .abilities = kv::client_abilities(),
-       .snapshot = {"snapshot of", {"snapshot-every=20"}}},
+       .snapshot = {"snapshot of", {"snapshot-every=20"}},
+       .protocol = std::make_shared<messages::Mapping>(messages::Mapping{Protocol::paxos})},
       {.name = "dynamo",
        .doc = "a Dynamo-style store after DeCandia et al., built in: reads and writes, no leader",
        .bugs = bugs_of(dynamo::known_bugs()),
@@ -147,7 +149,8 @@ std::vector<TargetEntry> built_in_targets() {
        .survival = {.promised = {"stop", kMinorityDown}},
        .workloads = {"register", "append", "watch", "store"},
        .min_nodes = 1,
-       .snapshot = {"saved snapshot", {"snapshots=frequent"}}},
+       .snapshot = {"saved snapshot", {"snapshots=frequent"}},
+       .protocol = std::make_shared<messages::Mapping>(folder::built_in_mapping(etcd::kProtocol))},
   };
 }
 

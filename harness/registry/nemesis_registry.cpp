@@ -29,6 +29,9 @@ constexpr bool kChangesStart = true;
 // As `min_nodes`, this keeps a nemesis out of every pool. One more entry there would change what
 // seeds mean, even with a chance of 0.
 constexpr int kInNoPool = std::numeric_limits<int>::max();
+constexpr const char* kAboutMessage =
+    "holds back or drops messages by their kind, sender and receiver; only the steps of a scenario "
+    "or a schedule use it";
 
 const std::vector<NemesisEntry>& nemeses() {
   static const std::vector<NemesisEntry> list{
@@ -45,10 +48,7 @@ const std::vector<NemesisEntry>& nemeses() {
        "delays, loses, duplicates, reorders, corrupts or holds back packets: of all nodes, one "
        "node, between halves, of the leader or the clients",
        make_packet, 25, 3},
-      {kMessageNemesis,
-       "holds back or drops messages by their kind, sender and receiver; only the steps of a "
-       "scenario or a schedule use it",
-       make_message, 0, 0, kInNoPool, kChangesStart},
+      {kMessageNemesis, kAboutMessage, make_message, 0, 0, kInNoPool, kChangesStart},
       {"kill",
        "kills nodes, and restarts them at once or later; in the simulator and in virtual time "
        "power fails, too, so unsynced writes may be lost; in real time only what the process had "
@@ -96,8 +96,7 @@ const std::vector<NemesisEntry>& nemeses() {
        make_defragmentation, 33, 2, 1, !kChangesStart, 30},
       {"membership",
        "removes and adds nodes, takes away their vote, or moves the leadership; sometimes two "
-       "changes at once, often without waiting until that is done, or through a leader that was "
-       "just cut off",
+       "changes at once, often without waiting, or through a leader that was just cut off",
        make_membership, 33, 1, 3, !kChangesStart, 35},
       {"upgrade", "replaces the nodes one by one with the next of --versions", make_upgrade, 33, 0,
        1, kChangesStart},

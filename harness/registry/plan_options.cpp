@@ -227,9 +227,9 @@ Fields PlanOptions::given() const {
     if (is_typed(flag)) fields.insert(flag);
   }
   if (!scenario_.empty()) fields.insert("--scenario");
-  if (fields.erase("--no-swarm") > 0) fields.insert("--swarm");
-  if (fields.erase("--no-all-lead") > 0) fields.insert("--all-lead");
-  if (fields.erase("--no-agreement") > 0) fields.insert("--agreement");
+  for (const std::string name : {"swarm", "all-lead", "agreement", "protocol", "point-kinds"}) {
+    if (fields.erase("--no-" + name) > 0) fields.insert("--" + name);
+  }
   if (fields.contains("--nodes-file")) fields.insert({"--env", "--nodes"});
   return fields;
 }

@@ -36,6 +36,7 @@ Pool pool_for(const TestPlan& plan) {
       std::ranges::find(environments(), plan.environment, &EnvironmentEntry::name);
   const auto target_entry = find_target(plan.target);
   if (environment_entry == environments().end() || !target_entry) return pool;
+  pool.has_protocol = target_entry->protocol != nullptr;
   const auto environment = environment_entry->make(plan);
   const auto target = target_entry->make(plan);
   if (!target) return pool;

@@ -7,10 +7,12 @@
 #include <cassert>
 #include <set>
 
+#include "checkers/protocols/protocols.hpp"
 #include "harness/core/errors.hpp"
 #include "harness/core/hold.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/core/validating.hpp"
+#include "harness/messages/mapping.hpp"
 #include "harness/plan/environment_traits.hpp"
 #include "harness/plan/node_naming.hpp"
 #include "harness/plan/requirement.hpp"
@@ -319,6 +321,13 @@ Result<void> reassemble(const TestPlan& plan, Parts& parts) {
   if (!workload) return workload.error();
   parts.workload = validating(std::move(*workload));
   return make_nemeses(plan, parts, *target);
+}
+
+std::function<std::unique_ptr<ProtocolCheck>()> protocol_check_of(const TestPlan& plan) {
+  if (!plan.protocol) return nullptr;
+  const auto target = find_target(plan.target);
+  if (!target || !target->protocol) return nullptr;
+  return std::bind_front(make_protocol_check, target->protocol->protocol, plan.nodes);
 }
 
 Result<std::unique_ptr<Checker>> checker_of(const TestPlan& plan) {

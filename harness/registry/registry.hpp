@@ -12,6 +12,7 @@
 
 #include "harness/core/checker.hpp"
 #include "harness/core/errors.hpp"
+#include "harness/core/protocol/protocol_check.hpp"
 #include "harness/environments/linux/obstacle.hpp"
 #include "harness/plan/environment_traits.hpp"
 #include "harness/plan/plan.hpp"
@@ -28,6 +29,9 @@
 namespace faultline {
 
 struct KnownBugs;  // targets/engine/known_bugs.hpp
+namespace messages {
+struct Mapping;  // harness/messages/mapping.hpp
+}
 
 // The beginning of the error for a name that no registry has.
 inline constexpr std::string_view kNoSuchName = "there is none of that name";
@@ -109,6 +113,9 @@ struct TargetEntry {
   std::vector<std::string> workloads = {};  // The seed draws among these, mostly the first ones.
   int min_nodes = 0;  // The seed draws so many nodes or more. 0: `nodes`, or three or more.
   SnapshotSign snapshot = {};
+  // Says which protocol its nodes speak, and how to read their messages. It is null if that is not
+  // known.
+  std::shared_ptr<const messages::Mapping> protocol = nullptr;
 };
 
 // Returns the consistency level that the target promises for the workload, or kNoPromise.
@@ -228,6 +235,9 @@ bool can_reseed(const TestPlan& plan);
 // the powers and enough nodes, and the settings that do not change what is promised. Returns an
 // empty pool if the plan names something unknown.
 Pool pool_for(const TestPlan& plan);
+
+// Returns what makes the check `protocol` for the plan, or null if the plan has none.
+std::function<std::unique_ptr<ProtocolCheck>()> protocol_check_of(const TestPlan& plan);
 
 // Returns the checker of the plan's workload.
 Result<std::unique_ptr<Checker>> checker_of(const TestPlan& plan);

@@ -8,6 +8,7 @@
 
 #include "harness/core/tools/utf8.hpp"
 #include "harness/environments/sim/sim_environment.hpp"
+#include "harness/messages/mapping.hpp"
 #include "targets/raft/bugs.hpp"
 #include "targets/raft/raft_target.hpp"
 
@@ -61,6 +62,8 @@ std::unique_ptr<Environment> make_sim(const TestPlan& plan) {
   auto environment = std::make_unique<sim::SimEnvironment>(
       plan.nodes, links, rng_for(plan, "environment"), plan.trace, plan.agreement);
   if (std::ranges::count(plan.nemeses, kPointNemesis) > 0) environment->count_points();
+  if (std::ranges::count(plan.nemeses, kMessageNemesis) > 0) environment->filter_messages();
+  if (const auto make_check = protocol_check_of(plan)) environment->check_protocol(make_check());
   return environment;
 }
 
@@ -91,7 +94,8 @@ TargetEntry raft_target() {
           .abilities = kv::client_abilities(),
           .versions = {"1", "2"},
           .prepare_versions = [](const TestPlan&) { return Result<std::string>(); },
-          .snapshot = {"compacts its log", {"snapshot-every=20"}}};
+          .snapshot = {"compacts its log", {"snapshot-every=20"}},
+          .protocol = std::make_shared<messages::Mapping>()};
 }
 
 EnvironmentEntry simulator() {

@@ -213,6 +213,7 @@ TargetEntry entry_of(const ReadFolder& read) {
   };
   entry.workloads = promised_workloads(read, entry);
   entry.snapshot = description.snapshot;
+  entry.protocol = folder::mapping_of(description, read->path, cache_of(read->path));
   entry.min_nodes = description.min_nodes;
   entry.own_workloads =
       stated_workloads(description, [read](const folder::Command& command, const TestPlan& plan) {

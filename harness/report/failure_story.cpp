@@ -42,7 +42,8 @@ std::string step_lines(int number, const FailureStory::Step& step) {
 }  // namespace
 
 Json to_json(const FailureStory& story) {
-  constexpr std::array kNames{"fault", "heal", "leader", "operation", "event", "failure"};
+  constexpr std::array kNames{"fault", "heal",    "leader", "operation",
+                              "event", "failure", "message"};
   Json steps = Json::array();
   for (const FailureStory::Step& step : story.steps) {
     steps.push_back({{"at", step.at},

@@ -15,7 +15,7 @@
 namespace faultline {
 
 struct FailureStory {
-  enum class Kind : std::uint8_t { fault, heal, leader, operation, event, failure };
+  enum class Kind : std::uint8_t { fault, heal, leader, operation, event, failure, message };
   // A node that is in several conditions is shown in the last one of this list.
   enum class Condition : std::uint8_t { well, disturbed, cut, paused, down };
   struct State {
@@ -27,7 +27,8 @@ struct FailureStory {
     Kind kind = Kind::fault;
     std::string text = {};                // "isolate n2 (the leader)"
     std::string label = {};               // This stands in the picture: "isolated".
-    std::vector<std::string> lanes = {};  // These have the label.
+    std::vector<std::string> lanes =
+        {};  // These have the label. A message goes from the first to the second.
     std::string detail = {};
     std::string evidence = {};  // `explain` has shown by these counts that the step is needed.
     Time began = kNever;        // An operation is told when it ends, and was invoked at this time.

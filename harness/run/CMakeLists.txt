@@ -13,6 +13,7 @@ faultline_library(faultline_run SOURCES
   hold_ops.cpp
   interpreter.cpp
   key_reader.cpp
+  last_marks.cpp
   machine_watch.cpp
   own_ops/cluster_waits.cpp
   own_ops/comparison.cpp

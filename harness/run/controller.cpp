@@ -24,6 +24,7 @@
 #include "harness/run/fresh_keys.hpp"
 #include "harness/run/health_wait.hpp"
 #include "harness/run/interpreter.hpp"
+#include "harness/run/last_marks.hpp"
 #include "harness/run/machine_watch.hpp"
 #include "harness/run/mark_writer.hpp"
 #include "harness/run/own_ops/handover.hpp"
@@ -109,6 +110,7 @@ class RunningTest {
       watch_.look_for_deaths();
       if (is_watched()) machine_watch_.look();
       look_inside();
+      for (const Op& mark : last_marks(plan_, parts_)) marks_.add(mark.f, mark.value);
       // How long it takes to ask for assertions is no part of the run.
       const Time end = parts_.environment->clock().now();
       const std::vector<AssertionMark> all = co_await assertions_.finish();

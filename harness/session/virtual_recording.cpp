@@ -101,6 +101,15 @@ bool keep_end(const virtual_time::VirtualEnd& end, const RunDirectory& run) {
   return true;
 }
 
+virtual_time::VirtualRun::Messages messages_of(const TestPlan& plan) {
+  const auto target = find_target(plan.target);
+  return {.are_read = plan.nodes > 1,
+          .names_kinds = plan.point_kinds,
+          .are_filtered = std::ranges::count(plan.nemeses, kMessageNemesis) > 0,
+          .mapping = target ? target->protocol : nullptr,
+          .make_check = protocol_check_of(plan)};
+}
+
 virtual_time::Sharing sharing_of(const TestPlan& plan, const std::string& directory) {
   const Checkpoints::Use* const use = Checkpoints::Use::current();
   if (use == nullptr || use->shelf() == nullptr) return {};
@@ -155,7 +164,8 @@ Result<void> record_virtually(const TestPlan& plan, const std::string& directory
       .search_path = search_path_of_world(),
       .resend_interval = plan.resend_interval,
       .switches = plan.switches,
-      .has_idle_controller = plan.target == kCommandTarget};
+      .has_idle_controller = plan.target == kCommandTarget,
+      .messages = messages_of(plan)};
   const Duration counted = cpu_time_of_children();
   const auto ended = run_in_virtual_time(run, [&] {
     look();

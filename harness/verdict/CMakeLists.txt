@@ -21,6 +21,7 @@ faultline_library(faultline_verdict COLD SOURCES
   notes/doubtful_failures.cpp
   notes/run_notes.cpp
   notes/slow_start.cpp
+  protocol.cpp
   recovery.cpp
   run_verdict.cpp
   service.cpp

@@ -11,6 +11,7 @@ inline constexpr const char* kOutage = "outage";
 inline constexpr const char* kDifferentData = "different-data";
 inline constexpr const char* kNodeBehind = "node-behind";
 inline constexpr const char* kBrokenPromise = "broken-promise";
+inline constexpr const char* kBrokenRule = "broken-rule";
 inline constexpr const char* kTermFell = "term-fell";
 inline constexpr const char* kNodeCrashed = "node-crashed";
 inline constexpr const char* kNodeExited = "node-exited";
@@ -22,10 +23,10 @@ inline constexpr const char* kProtocolError = "protocol-error";
 inline constexpr const char* kLowAvailability = "low-availability";
 inline constexpr const char* kUnmetExpectation = "unmet-expectation";
 
-inline constexpr std::array kAll{kNoRecovery,     kOutage,          kDifferentData, kNodeBehind,
-                                 kBrokenPromise,  kTermFell,        kNodeCrashed,   kNodeExited,
-                                 kNodeDown,       kBrokenAssertion, kFailedUpgrade, kProtocolError,
-                                 kLowAvailability};
+inline constexpr std::array kAll{kNoRecovery,      kOutage,          kDifferentData, kNodeBehind,
+                                 kBrokenPromise,   kTermFell,        kNodeCrashed,   kNodeExited,
+                                 kNodeDown,        kBrokenAssertion, kFailedUpgrade, kProtocolError,
+                                 kLowAvailability, kBrokenRule};
 
 // This is the identity of kNodeDown if the program runs, but does not serve.
 inline constexpr const char* kNotReady = "not ready";

@@ -19,6 +19,7 @@
 #include "harness/verdict/health.hpp"
 #include "harness/verdict/injected_faults.hpp"
 #include "harness/verdict/notes/slow_start.hpp"
+#include "harness/verdict/protocol.hpp"
 #include "harness/verdict/recovery.hpp"
 #include "harness/verdict/service.hpp"
 #include "harness/verdict/steps.hpp"
@@ -122,6 +123,7 @@ constexpr std::array kRunChecks{
              [](Checking& c) {
                if (c.run.plan.agreement) c.add(check_agreement(c.run.history, c.parts));
              }},
+    RunCheck{CheckRole::observation, [](Checking& c) { c.add(check_protocol(c.run, c.excuses)); }},
     RunCheck{CheckRole::observation, [](Checking& c) { c.add(check_terms(c.run, c.excuses)); }},
     RunCheck{CheckRole::symptom, [](Checking& c) { c.add(check_service(c.run, c.excuses)); }},
     RunCheck{CheckRole::cause,

@@ -48,6 +48,7 @@ class PaxosNode : public Node {
   NodeStatus status() const override;
   void draw_from(const Rng& rng) override { rng_ = rng; }
   std::string describe(std::string_view message) const override;
+  void read_message(std::string_view message, ProtocolMessage& neutral) const override;
 
   Role role() const { return role_; }
   Ballot ballot() const { return ballot_; }

@@ -45,6 +45,7 @@ class RaftNode : public Node {
   NodeStatus status() const override { return {role_ == Role::leader, log_.term(), commit_}; }
   void draw_from(const Rng& rng) override { rng_ = rng; }
   std::string describe(std::string_view message) const override;
+  void read_message(std::string_view message, ProtocolMessage& neutral) const override;
 
   Role role() const { return role_; }
   const DurableLog& log() const { return log_; }

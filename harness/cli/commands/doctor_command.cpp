@@ -20,6 +20,7 @@
 #include "harness/doctor/diagnosis.hpp"
 #include "harness/doctor/installed_targets.hpp"
 #include "harness/doctor/missing_abilities.hpp"
+#include "harness/doctor/protocol_trial.hpp"
 #include "harness/doctor/target_trial.hpp"
 #include "harness/doctor/virtual_trial.hpp"
 #include "harness/environments/ssh/library_version.hpp"
@@ -150,16 +151,22 @@ std::string directory_for_logs(const std::string& results, const TestPlan& plan)
                      format_time(std::chrono::system_clock::now()));
 }
 
-// Repeats the trial in virtual time, and sums it up in one step. A test can do without it.
-Finding try_again_virtually(TestPlan plan, const std::string& directory) {
+// Repeats the trial in virtual time, and sums it up in one step. Only there are messages read, so
+// their steps follow. A test in real time can do without all of them.
+std::vector<Finding> try_again_virtually(TestPlan plan, const std::string& directory) {
   fmt::print(stderr, "faultline: it works in real time; trying it in virtual time ...\n");
   plan.environment = "virtual";
-  for (const Finding& step : doctor::try_in_virtual_time(plan, directory)) {
-    if (step.works || !step.needed) continue;
-    return {"virtual time", false, fmt::format("{}: {}", step.name, step.detail),
-            "add --env virtual to see every step there", false};
+  std::vector<Finding> steps{{"virtual time", true, "the same steps work there", "", false}};
+  for (Finding& step : doctor::try_in_virtual_time(plan, directory)) {
+    if (step.name.starts_with(doctor::kProtocolStep)) {
+      step.needed = false;
+      steps.push_back(std::move(step));
+    } else if (!step.works && step.needed) {
+      return {{"virtual time", false, fmt::format("{}: {}", step.name, step.detail),
+               "add --env virtual to see every step there", false}};
+    }
   }
-  return {"virtual time", true, "the same steps work there", "", false};
+  return steps;
 }
 
 void print_missing_abilities(const TargetEntry& target) {
@@ -185,7 +192,7 @@ int try_one(const DoctorOptions& options) {
   }
   const bool works = doctor::missing_in(steps).empty();
   if (works && !options.environment && !runs_images(plan)) {
-    steps.push_back(try_again_virtually(plan, logs + "/virtual"));
+    std::ranges::move(try_again_virtually(plan, logs + "/virtual"), std::back_inserter(steps));
   }
   if (options.json) {
     fmt::print("{}\n", dump_line({{"target", *options.target},

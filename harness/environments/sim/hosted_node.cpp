@@ -15,13 +15,12 @@ bool leaves_node(const Effects::Effect& effect) {
          std::holds_alternative<Effects::Reply>(effect);
 }
 
-// Returns "AppendEntries" for "AppendEntries 12..14 t3".
+}  // namespace
+
 std::string kind_of_message(const Node& program, std::string_view message) {
   const std::string description = program.describe(message);
   return description.substr(0, description.find_first_of(" ,"));
 }
-
-}  // namespace
 
 HostedNode::HostedNode(NodeId id, Clock& clock, Outlet& outlet, const Rng& rng)
     : id_(id), clock_(clock), outlet_(outlet), disk_(rng.split("disk")), rng_(rng.split("ticks")) {}
@@ -80,6 +79,7 @@ void HostedNode::start(std::unique_ptr<Node> program) {
   program_ = std::move(program);
   paused_ = blocked_ = tick_waiting_ = has_sent_ = has_reached_next_ = false;
   cause_ = "start";
+  handled_ = nullptr;
   ++life_;
   effects_ = {};
   effects_.witnessed = witness_ != nullptr;
@@ -126,8 +126,8 @@ bool HostedNode::resume() {
   return true;
 }
 
-void HostedNode::receive(NodeId from, Bytes message) {
-  enqueue({Input::Kind::message, from, 0, std::move(message)});
+void HostedNode::receive(NodeId from, Bytes message, MessagePtr seen) {
+  enqueue({Input::Kind::message, from, 0, std::move(message), std::move(seen)});
 }
 
 void HostedNode::request(RequestId id, Bytes request) {
@@ -156,8 +156,9 @@ void HostedNode::advance() {
   while (is_running() && !blocked_) {
     if (!carry_out()) return;
     if (inputs_.empty()) return;
-    const Input input = std::move(inputs_.front());
+    Input input = std::move(inputs_.front());
     inputs_.pop_front();
+    handled_ = std::move(input.seen);
     handle(input);
   }
 }

@@ -12,6 +12,7 @@
 
 #include "harness/core/clock.hpp"
 #include "harness/core/node.hpp"
+#include "harness/core/protocol/protocol_message.hpp"
 #include "harness/environments/sim/disk.hpp"
 #include "harness/environments/sim/points.hpp"
 #include "harness/environments/sim/trace.hpp"
@@ -30,6 +31,9 @@ class Outlet {
   // The node is about to be cut off at a point. All that it has sent so far still arrives.
   virtual void let_arrive(NodeId from) = 0;
 };
+
+// Returns "AppendEntries" for a message that the program describes as "AppendEntries 12..14 t3".
+std::string kind_of_message(const Node& program, std::string_view message);
 
 class HostedNode {
  public:
@@ -57,9 +61,11 @@ class HostedNode {
   const Node* program() const { return program_.get(); }
 
   // Inputs. Those to a node that is down vanish, those to a paused one wait.
-  void receive(NodeId from, Bytes message);
+  void receive(NodeId from, Bytes message, MessagePtr seen = nullptr);
   void request(RequestId id, Bytes request);
 
+  // Returns the message whose effects it is carrying out, if that was given to receive().
+  const MessagePtr& handled() const { return handled_; }
   const std::vector<std::string>& log() const { return log_; }
 
  private:
@@ -68,6 +74,7 @@ class HostedNode {
     NodeId from;
     RequestId request;
     Bytes bytes;
+    MessagePtr seen = {};
   };
 
   Time local_now() const;       // as this machine's clock has it
@@ -106,6 +113,7 @@ class HostedNode {
   bool has_sent_ = false;          // in this life
   bool has_reached_next_ = false;  // It stood still before the next effect, which is counted.
   std::string cause_;              // the kind of the input at hand, if points are counted
+  MessagePtr handled_;
   bool tick_waiting_ = false;
   std::deque<Input> inputs_;
   Effects effects_;

@@ -115,6 +115,7 @@ bool SimEnvironment::start(NodeId node) {
   if (at(node).is_up()) return false;
   const auto life = static_cast<std::uint64_t>(lives_[static_cast<std::size_t>(node)]++);
   const Rng program_rng = rng_.split("program").split(static_cast<std::uint64_t>(node)).split(life);
+  if (check_) check_->see_start(node);
   at(node).start(factories_[static_cast<std::size_t>(node)](node, size(), program_rng));
   return true;
 }
@@ -173,17 +174,35 @@ void SimEnvironment::trace_arrived(Trace::MessageId message) {
   if (trace_) trace_->arrived(message);
 }
 
+// A reply answers the message that its sender is handling, as it would on a connection.
+MessagePtr SimEnvironment::read_message(NodeId from, NodeId to, const Bytes& message) {
+  if (!check_ && !filter_) return nullptr;
+  auto seen = std::make_shared<SentMessage>();
+  at(from).program()->read_message(message, *seen);
+  seen->from = from;
+  seen->to = to;
+  seen->sent = clock_.now();
+  const MessagePtr& request = at(from).handled();
+  if (is_reply(seen->kind) && request && request->from == to) {
+    seen->request = request;
+    seen->kind = reply_to(request->kind);
+  }
+  if (check_) check_->see_sent(seen);
+  return seen;
+}
+
 void SimEnvironment::send_after(Duration held_back, NodeId from, NodeId to, Bytes message) {
   const Trace::MessageId traced = trace_sent(from, to, message);
+  MessagePtr seen = read_message(from, to, message);
   const Network::Delays delays = network_.delays(from, to, clock_.now(), message.size());
   const std::uint64_t number = network_.messages();
   if (delays.empty()) trace_lost(traced, "lost on its way");
   for (std::size_t i = 0; i < delays.size(); ++i) {
-    Bytes copy = i + 1 < delays.size() ? message : std::move(message);
+    Flight copy = i + 1 < delays.size()
+                      ? Flight{from, to, number, traced, message, seen}
+                      : Flight{from, to, number, traced, std::move(message), std::move(seen)};
     clock_.call_at(clock_.now() + held_back + delays[i],
-                   [this, from, to, number, traced, copy = std::move(copy)]() mutable {
-                     deliver(from, to, number, std::move(copy), traced);
-                   });
+                   [this, copy = std::move(copy)]() mutable { deliver(std::move(copy)); });
   }
 }
 
@@ -200,12 +219,42 @@ void SimEnvironment::mistreat(NodeId from, Effects::Effect effect, const Strike&
   });
 }
 
-void SimEnvironment::deliver(NodeId from, NodeId to, std::uint64_t number, Bytes message,
-                             Trace::MessageId traced) {
-  if (network_.drops(from, to, number)) return trace_lost(traced, "the link is cut");
-  if (!at(to).is_up()) return trace_lost(traced, "the node is down");
-  trace_arrived(traced);
-  at(to).receive(from, std::move(message));
+void SimEnvironment::deliver(Flight flight) {
+  const bool can_arrive =
+      !network_.drops(flight.from, flight.to, flight.number) && at(flight.to).is_up();
+  if (!filter_ || !can_arrive) return hand_over(std::move(flight));
+  std::vector<std::string> kinds{kind_of_message(*at(flight.to).program(), flight.bytes)};
+  if (flight.seen->kind != MessageKind::other) add_kinds(*flight.seen, kinds);
+  switch (filter_->decide(kinds, flight.from, flight.to)) {
+    case MessageFilter::Action::pass: return hand_over(std::move(flight));
+    case MessageFilter::Action::drop: return trace_lost(flight.traced, "a step drops it");
+    case MessageFilter::Action::hold: held_.emplace_back(std::move(flight), std::move(kinds));
+  }
+}
+
+void SimEnvironment::hand_over(Flight flight) {
+  if (network_.drops(flight.from, flight.to, flight.number))
+    return trace_lost(flight.traced, "the link is cut");
+  if (!at(flight.to).is_up()) return trace_lost(flight.traced, "the node is down");
+  trace_arrived(flight.traced);
+  if (check_) check_->see_arrived(flight.seen);
+  at(flight.to).receive(flight.from, std::move(flight.bytes), std::move(flight.seen));
+}
+
+void SimEnvironment::set_message_rules(const std::vector<MessageRule>& rules) {
+  if (!filter_) return;
+  filter_->set_rules(rules);
+  for (auto& [flight, kinds] : std::exchange(held_, {})) {
+    switch (filter_->reconsider(kinds, flight.from, flight.to)) {
+      case MessageFilter::Action::pass:
+        clock_.call_at(clock_.now(), [this, freed = std::move(flight)]() mutable {
+          hand_over(std::move(freed));
+        });
+        break;
+      case MessageFilter::Action::drop: trace_lost(flight.traced, "a step drops it"); break;
+      case MessageFilter::Action::hold: held_.emplace_back(std::move(flight), std::move(kinds));
+    }
+  }
 }
 
 void SimEnvironment::carry(NodeId from, NodeId to, std::size_t bytes, std::string_view what,

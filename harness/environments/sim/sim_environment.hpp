@@ -9,6 +9,7 @@
 
 #include "harness/core/environment.hpp"
 #include "harness/core/point_power.hpp"
+#include "harness/core/protocol/message_power.hpp"
 #include "harness/core/version_power.hpp"
 #include "harness/environments/sim/event_queue.hpp"
 #include "harness/environments/sim/hosted_node.hpp"
@@ -23,6 +24,7 @@ class SimEnvironment final : public Environment,
                              private NetworkPower,
                              public ProcessPower,  // by which the next one is found
                              public PointPower,
+                             public MessagePower,
                              private ClockPower,
                              public HostingPower,  // by which the next one is found
                              public ReplacingPower,
@@ -36,6 +38,9 @@ class SimEnvironment final : public Environment,
 
   // Makes nodes report their points, which takes time. Call it before they start.
   void count_points();
+  // These, too, take time, and must be called before the nodes start.
+  void check_protocol(std::unique_ptr<ProtocolCheck> check) { check_ = std::move(check); }
+  void filter_messages() { filter_.emplace(); }
 
   int size() const override { return static_cast<int>(nodes_.size()); }
   Clock& clock() override { return clock_; }
@@ -72,6 +77,12 @@ class SimEnvironment final : public Environment,
   void reset_connections(NodeId node);
   void reset_connection(NodeId node, RequestId request);
 
+  void set_message_rules(const std::vector<MessageRule>& rules) override;
+  MessageCounts message_counts() override { return filter_ ? filter_->counts() : MessageCounts(); }
+  std::optional<ProtocolReport> protocol_report() override {
+    return check_ ? std::optional(check_->report()) : std::nullopt;
+  }
+
   Result<void> install(HostedProgram program) override;
   Result<void> replace(NodeId node, const HostedProgram& program) override;
   Task<Answer> request(NodeId node, Bytes request, Duration timeout) override;
@@ -101,8 +112,19 @@ class SimEnvironment final : public Environment,
              std::function<void()> arrive);
   void transmit(Crossing crossing);
   void transmit_again(Crossing crossing);
-  void deliver(NodeId from, NodeId to, std::uint64_t number, Bytes message,
-               Trace::MessageId traced);
+
+  // This is one copy of a message between nodes on its way.
+  struct Flight {
+    NodeId from;
+    NodeId to;
+    std::uint64_t number;  // as the network counts
+    Trace::MessageId traced;
+    Bytes bytes;
+    MessagePtr seen;  // It is null if nobody reads the messages.
+  };
+  MessagePtr read_message(NodeId from, NodeId to, const Bytes& message);
+  void deliver(Flight flight);
+  void hand_over(Flight flight);
 
   // What is noted of a message, if there is a trace.
   Trace::MessageId trace_sent(NodeId from, NodeId to, const Bytes& message);
@@ -125,6 +147,9 @@ class SimEnvironment final : public Environment,
   Witness witness_;
   Network network_;
   std::unique_ptr<Points> points_;
+  std::unique_ptr<ProtocolCheck> check_;  // It may be null.
+  std::optional<MessageFilter> filter_;
+  std::vector<std::pair<Flight, std::vector<std::string>>> held_;  // with their kinds
   std::vector<NodeFactory> factories_;  // by node
   std::vector<std::unique_ptr<HostedNode>> nodes_;
   std::vector<int> lives_;          // how often each node was started

@@ -51,6 +51,7 @@ struct WorldOptions {
   std::string history;         // the file in which the controller records the run
   const stack::Stack* stack = nullptr;  // null: no host runs an image
   int processors = 0;                   // See VirtualRun.
+  bool names_kinds = false;             // See VirtualRun::Messages.
 };
 
 struct Loading {

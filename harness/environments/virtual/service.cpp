@@ -22,6 +22,7 @@
 #include "harness/environments/virtual/files/pipes.hpp"
 #include "harness/environments/virtual/holds/hold_requests.hpp"
 #include "harness/environments/virtual/host_program.hpp"
+#include "harness/environments/virtual/network/message_requests.hpp"
 #include "harness/environments/virtual/points/point_requests.hpp"
 #include "harness/environments/virtual/virtual_run.hpp"
 
@@ -99,10 +100,7 @@ json Service::carry_out(const json& request) {
     supervisor_.network.links.cut(links_of(request.at("links")));
     return json::object();
   }
-  if (what == "lose") {
-    supervisor_.network.links.lose_next(request.at("from"), request.at("to"));
-    return json::object();
-  }
+  if (what == "messages") return answer_about_messages(supervisor_.network.exchange, request);
   if (what == "impair") {
     const auto fault = parse_link_fault(request.at("fault"));
     if (!fault) return failure(fault.error().message);
@@ -208,6 +206,7 @@ json Service::launch(NodeId node, const json& request) {
   if (supervisor_.points && is_node(node)) supervisor_.points->launched(node, *known);
   terminated_.erase(node);
   note(node, "up");
+  supervisor_.network.exchange.note_start(node);
   return {{"changed", true}};
 }
 

@@ -70,7 +70,7 @@ Supervisor::Supervisor(const WorldOptions& options)
     network.exchange.trace = debugging.trace.get();
   }
   if (options.has_points) {
-    points = std::make_unique<Points>(*this);
+    points = std::make_unique<Points>(*this, options.names_kinds);
     network.exchange.inject = [this](const Transmission& one) { return points->fate_of(one); };
   }
   if (!options.calls.empty()) debugging.calls.open(options.calls);

@@ -133,7 +133,7 @@ void VirtualEnvironment::cut(const Grudge& links) {
 }
 
 void VirtualEnvironment::lose_next(NodeId from, NodeId to) {
-  require_answer({{"do", "lose"}, {"from", from}, {"to", to}});
+  require_answer({{"do", "messages"}, {"lose", {from, to}}});
 }
 
 void VirtualEnvironment::impair(const Links& links, const LinkFault& fault) {

@@ -31,6 +31,7 @@
 #include "harness/environments/local/own_nodes.hpp"
 #include "harness/environments/virtual/command/command_requests.hpp"
 #include "harness/environments/virtual/holds/hold_requests.hpp"
+#include "harness/environments/virtual/network/message_requests.hpp"
 
 namespace faultline::stack {
 struct Stack;
@@ -49,6 +50,7 @@ class VirtualEnvironment final : public Environment,
                                  public ThreadPower,
                                  public PointPower,
                                  public RequestedHolds,
+                                 public RequestedMessages,
                                  public RequestedCommand,
                                  public local::StreamPower,
                                  public ProcessPower,  // by which those above are found

@@ -13,6 +13,7 @@
 
 #include "harness/core/tools/utf8.hpp"
 #include "harness/environments/virtual/disk/inodes.hpp"
+#include "harness/environments/virtual/network/decoder_program.hpp"
 #include "harness/environments/virtual/world_process.hpp"
 
 namespace faultline::virtual_time {
@@ -154,6 +155,8 @@ class Attempt {
       (void)channel.send({{"is", "go on"}});
     } else if (is == "note") {
       if (run_.note) run_.note(body.at("text"));
+    } else if (is == "decode") {
+      decode(message.files.at(0), channel);
     } else if (is == "loop") {
       const std::vector<char> path = body.at("executable");  // It need not be UTF-8.
       loop_ = {body.at("since"), {path.begin(), path.end()}, body.at("address"), body.at("length")};
@@ -174,6 +177,18 @@ class Attempt {
     }
   }
 
+  // The answers take the place of the lines in their file.
+  void decode(const FileDescriptor& file, local::Channel& channel) {
+    if (!decoder_) decoder_.emplace(run_.messages.mapping->decoder);
+    const Result<std::string> answers = decoder_->answer(read_extent(file, {0, length_of(file)}));
+    json reply{{"is", "decoded"}};
+    if (!answers) reply["error"] = answers.error().message;
+    if (answers && (::ftruncate(file.get(), 0) != 0 || ::lseek(file.get(), 0, SEEK_SET) != 0 ||
+                    file.write(*answers) != 0))
+      reply["error"] = "the decoder's answers do not fit into the memory";
+    (void)channel.send(reply);
+  }
+
   const VirtualRun& run_;
   Shelf* const shelf_;  // null: the run has no checkpoints
   const std::function<bool()>& should_stop_;
@@ -182,6 +197,7 @@ class Attempt {
   std::optional<SteadyClock::time_point> told_;  // to stop
   std::string lost_;
   std::optional<CountingLoop> loop_;
+  std::optional<DecoderProgram> decoder_;  // A checkpoint cannot save it, so each run has its own.
 };
 
 }  // namespace

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "harness/core/node.hpp"
+#include "harness/core/protocol/protocol_check.hpp"
 #include "harness/core/result.hpp"
 #include "harness/core/time.hpp"
 #include "harness/environments/linux/host_folders.hpp"
@@ -20,6 +21,7 @@
 #include "harness/environments/virtual/checkpoints/shelf.hpp"
 #include "harness/environments/virtual/disk/power_failure.hpp"
 #include "harness/environments/virtual/processes/counting_loop.hpp"
+#include "harness/messages/mapping.hpp"
 
 namespace faultline::virtual_time {
 
@@ -38,6 +40,16 @@ struct Sharing {
 };
 
 struct VirtualRun {
+  // Says how the messages between its hosts are read.
+  struct Messages {
+    bool are_read = false;  // A run with a trace reads them in any case.
+    bool names_kinds =
+        false;  // Points are named by the kinds of messages, and not by their shapes.
+    bool are_filtered = false;  // The controller may hold, drop and count them.
+    std::shared_ptr<const messages::Mapping> mapping = nullptr;  // It is null without a protocol.
+    std::function<std::unique_ptr<ProtocolCheck>()> make_check = nullptr;  // It may be null.
+  };
+
   int nodes = 3;
   std::uint64_t seed = 1;
   Duration latency = 0;  // of a message between hosts, on average
@@ -70,6 +82,7 @@ struct VirtualRun {
   // The controller is no client and makes few calls. Its code is then left as it is, which saves
   // a fifth of the time of a short run.
   bool has_idle_controller = false;
+  Messages messages = {};
 };
 
 // How it went.

@@ -20,9 +20,12 @@
 #include "harness/environments/linux/start_process.hpp"
 #include "harness/environments/linux/system_failure.hpp"
 #include "harness/environments/virtual/debugging/standstill_files.hpp"
+#include "harness/environments/virtual/disk/inodes.hpp"
 #include "harness/environments/virtual/files/python_caches.hpp"
+#include "harness/environments/virtual/network/printed_messages.hpp"
 #include "harness/environments/virtual/service.hpp"
 #include "harness/environments/virtual/world_folders.hpp"
+#include "harness/messages/message_tap.hpp"
 
 namespace faultline::virtual_time {
 namespace {
@@ -52,13 +55,50 @@ std::string file_if(bool wanted, const char* name) {
   return wanted ? fmt::format("{}/{}", kRunDirectory, name) : "";
 }
 
-// Returns whether the message lets the world go on after a standstill.
-bool take_message(OrderedRun& ordered) {
+// Takes the next message of the process that has ordered the run. If it is gone, that says "halt".
+json take_message(OrderedRun& ordered) {
   const auto message = ordered.channel.receive();
-  const std::string is = message ? message->body.at("is") : "halt";
-  if (is == "stop") ordered.wish = Supervisor::Wish::stop;
-  if (is == "halt") ordered.wish = Supervisor::Wish::halt;
-  return is != "stop";
+  json body = message ? message->body : json{{"is", "halt"}};
+  if (body.at("is") == "stop") ordered.wish = Supervisor::Wish::stop;
+  if (body.at("is") == "halt") ordered.wish = Supervisor::Wish::halt;
+  return body;
+}
+
+// The decoder runs outside of the world. A run that goes on from a checkpoint is another process,
+// and has a new decoder, which must first see all earlier lines.
+messages::MessageTap::Decode decoder_behind(OrderedRun& ordered) {
+  return [&ordered, owner = pid_t{0}](const std::vector<std::string>& lines,
+                                      std::size_t first) mutable -> Result<std::string> {
+    const std::size_t begin = std::exchange(owner, ::getpid()) == ::getpid() ? first : 0;
+    const FileDescriptor file(::memfd_create("lines", MFD_CLOEXEC));
+    std::string text;
+    for (std::size_t i = begin; i < lines.size(); ++i) text.append(lines[i]).push_back('\n');
+    if (!file.is_open() || file.write(text) != 0 ||
+        !ordered.channel.send({{"is", "decode"}}, {file.get()}))
+      return local::system_failure("the decoder cannot be asked");
+    json said = take_message(ordered);
+    while (said["is"] == "stop") said = take_message(ordered);
+    if (said["is"] != "decoded" || said.contains("error"))
+      return Error{said.value("error", "the run was interrupted")};
+    text = read_extent(file, {0, length_of(file)});
+    std::size_t known = 0;
+    for (std::size_t i = begin; i < first; ++i) known = text.find('\n', known) + 1;
+    return {boost::system::in_place_value, text.substr(known)};
+  };
+}
+
+void tap_messages(const VirtualRun& run, Supervisor& supervisor, OrderedRun& ordered) {
+  const VirtualRun::Messages& wanted = run.messages;
+  if (!wanted.are_read && !run.trace) return;
+  Exchange& exchange = supervisor.network.exchange;
+  exchange.tap = std::make_shared<messages::MessageTap>(
+      messages::MessageTap::Setup{run.nodes, wanted.mapping, wanted.make_check, run.trace},
+      decoder_behind(ordered));
+  exchange.run_time = [&supervisor] { return supervisor.run_time(); };
+  exchange.filters_messages = wanted.are_filtered;
+  if (!exchange.tap->reads_logs()) return;
+  supervisor.debugging.log_times.on_growth =
+      std::bind_front(&PrintedMessages::read, std::make_shared<PrintedMessages>(exchange));
 }
 
 // Lets the supervisor talk to the process that has ordered the run.
@@ -82,7 +122,7 @@ void stand_still(const Supervisor& supervisor, OrderedRun& ordered) {
   ::mkdir(folder.c_str(), 0755);
   write_standstill(supervisor, folder);
   if (!ordered.channel.send({{"is", "still"}})) return;
-  while (!take_message(ordered)) continue;
+  while (take_message(ordered)["is"] == "stop") continue;
 }
 
 json result_of(const Supervisor& supervisor, const Process& controller) {
@@ -126,12 +166,14 @@ json supervise(const VirtualRun& run, OrderedRun& ordered, const FileDescriptor&
                          .calls = file_if(run.calls, "calls.txt"),
                          .history = file_if(!run.history.empty(), run.history.c_str()),
                          .stack = run.stack.get(),
-                         .processors = run.processors});
+                         .processors = run.processors,
+                         .names_kinds = run.messages.names_kinds});
   supervisor.network.exchange.resend_interval = run.resend_interval;
   supervisor.loading.has_idle_controller = run.has_idle_controller;
   supervisor.processes.switches = run.switches;
   supervisor.spinning.counting_loops = run.counting_loops;
   connect_supervisor(supervisor, ordered);
+  tap_messages(run, supervisor, ordered);
   supervisor.files.view = std::move(*made);
   supervisor.files.used.sources = run.folders.sources;
   if (run.stack) {

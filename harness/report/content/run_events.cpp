@@ -15,6 +15,7 @@
 #include "harness/core/node_marks.hpp"
 #include "harness/core/node_numbering.hpp"
 #include "harness/core/point.hpp"
+#include "harness/core/protocol/protocol_check.hpp"
 #include "harness/core/scenario_op.hpp"
 #include "harness/core/tools/fault_text.hpp"
 #include "harness/core/tools/utf8.hpp"
@@ -44,6 +45,14 @@ std::string text_of_mark(const Op& op) {
   }
   if (const Value::List parts = op.value.items(); op.f == kBrokenPromise && parts.size() == 2) {
     what = fmt::format("({}): {}", text_of(parts[0]), text_of(parts[1]));
+  }
+  if (const auto breach = op.f == kBrokenRule ? RuleBreach::parse(op.value) : std::nullopt) {
+    what = printable(fmt::format("({}) at {:.6f} s: {}", breach->rule, to_seconds(breach->at),
+                                 breach->sentence));
+  }
+  if (const auto tally = op.f == kMessagesRead ? MessageTally::parse(op.value) : std::nullopt) {
+    what = fmt::format("({} of {}, {} others, {} not understood)", tally->of_protocol,
+                       printable(tally->protocol), tally->others, tally->not_understood);
   }
   if (!op.error.empty()) what += (what.empty() ? "" : ": ") + printable(op.error.name());
   return what;
@@ -182,7 +191,8 @@ std::vector<RunPage::Mark> marks_of(const History& history) {
     const Op& op = history[*of.completion];
     // There may be a mark of starvation each second, and clients that were late because of it say
     // so themselves. Lost writes are shown with their fault, and holds with the evidence.
-    if (op.f == kStarved || op.f == kThreadHeld || op.f == kLostWrites) continue;
+    if (op.f == kStarved || op.f == kThreadHeld || op.f == kLostWrites || op.f == kMessagesRead)
+      continue;
     marks.push_back({op.time, op.f.name(), text_of_mark(op)});
   }
   return marks;

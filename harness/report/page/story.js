@@ -18,7 +18,19 @@ function stretchOf({condition, leads}) {
   return element('span', {class: `stretch ${condition}${leads ? ' leads' : ''}`});
 }
 
+// Returns the part of a message's arrow that lies in this lane, or null if there is none.
+function arrowIn(story, step, lane) {
+  const [from, to] = step.lanes.map((name) => story.lanes.indexOf(name));
+  if (lane < Math.min(from, to) || lane > Math.max(from, to)) return null;
+  const part = lane === from ? ' tail' : lane === to ? ' head' : '';
+  return element('span', {class: `arrow ${to > from ? 'right' : 'left'}${part}`});
+}
+
 function laneCell(story, step, lane) {
+  if (step.kind === 'message') {
+    return element('span', {class: 'track'}, stretchOf(step.before[lane]),
+      stretchOf(step.after[lane]), arrowIn(story, step, lane));
+  }
   const isOfCluster = step.kind === 'failure' && !step.lanes.length;
   const isNamed = step.label && (isOfCluster || step.lanes.includes(story.lanes[lane]));
   return element('span', {class: 'track'}, stretchOf(step.before[lane]), stretchOf(step.after[lane]),

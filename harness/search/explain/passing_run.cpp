@@ -116,10 +116,12 @@ std::optional<Change> find_passing_change(const Original& original, Laboratory& 
     using enum Outcome::Kind;
     Outcome::Kind kind = laboratory.run({change.experiment}).front().kind;
     // Many bugs of the simulator break a promise in nearly every run, mostly without harm.
-    bool& looks_inside = change.experiment.test.plan.agreement;
-    if (looks_inside && (kind == known_failure || kind == new_failure)) {
-      looks_inside = false;
-      change.sentence += " It has --no-agreement, since nodes still break a promise in it.";
+    TestPlan& plan = change.experiment.test.plan;
+    if (plan.agreement && (kind == known_failure || kind == new_failure)) {
+      change.sentence +=
+          fmt::format(" It has --no-agreement{}, since nodes still break a promise in it.",
+                      plan.protocol ? " and --no-protocol" : "");
+      plan.agreement = plan.protocol = false;
       kind = laboratory.run({change.experiment}).front().kind;
     }
     if (kind == no_failure) return std::move(change);

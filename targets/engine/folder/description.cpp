@@ -8,6 +8,7 @@
 #include "harness/core/faults/fault_kinds.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "targets/engine/folder/description_parts.hpp"
+#include "targets/engine/folder/protocol_description.hpp"
 
 namespace faultline::folder {
 namespace {
@@ -97,12 +98,16 @@ Members read_members(const Place& place, const DescriptionParts& parts,
   const Names names = with(names_of_nodes(), {"member", "member_index", "member_address"});
   Members members;
   Fields fields(place, R"({"list": {...}, "add": [...], "remove": [...]})");
-  if (const auto list = fields.need("list", "how to ask a node for the list of members")) {
-    Fields asking(*list, R"({"http": URL, "json": POINTER} or {"run": [...]})");
-    members.list = parts.question(*list, asking, "members", target.clients);
-    if (const auto json = asking.find("json")) members.list.json = parts.pointer(*json);
+  const auto question = [&](const Place& list, const char* function) {
+    Fields asking(list, R"({"http": URL, "json": POINTER} or {"run": [...]})");
+    Question read = parts.question(list, asking, function, target.clients);
+    if (const auto json = asking.find("json")) read.json = parts.pointer(*json);
     asking.refuse_unknown();
-  }
+    return read;
+  };
+  if (const auto list = fields.need("list", "how to ask a node for the list of members"))
+    members.list = question(*list, "members");
+  if (const auto list = fields.find("learners")) members.learners = question(*list, "learners");
   const auto command = [&](const char* name, const char* what) {
     const auto found = fields.need(name, what);
     return found ? parts.command(*found, names) : Command();
@@ -110,6 +115,7 @@ Members read_members(const Place& place, const DescriptionParts& parts,
   members.add = command("add", "the command that adds {member}");
   members.remove = command("remove", "the command that removes {member}");
   if (const auto lead = fields.find("lead")) members.lead = parts.command(*lead, names);
+  if (const auto add = fields.find("add_learner")) members.add_learner = parts.command(*add, names);
   fields.refuse_unknown();
   return members;
 }
@@ -241,6 +247,13 @@ TargetDescription read_target(const Place& all, const std::filesystem::path& fol
   read_versions(fields, parts, target);
   if (const auto members = fields.find("members"))
     target.members = read_members(*members, parts, target);
+  if (const auto protocol = fields.find("protocol")) {
+    ProtocolDescription read = read_protocol(*protocol, folder);
+    target.protocol = std::move(read.mapping);
+    if (read.decoder) target.decoder = parts.command(*read.decoder, {"target", "cache"});
+    if (uses_placeholder(target.decoder, "set"))
+      read.decoder->refuse("the decoder is the same for all settings, so {set:...} has no value");
+  }
   check_images(all, target);
   fields.refuse_unknown();
   return target;
@@ -266,6 +279,18 @@ Result<TargetDescription> read_description(const std::string& text,
   if (problems.empty()) refuse_unfilled_placeholders(Place(*document, problems));
   if (!problems.empty()) return Error{problems.text()};
   return target;
+}
+
+std::shared_ptr<const messages::Mapping> mapping_of(const TargetDescription& description,
+                                                    const std::string& folder,
+                                                    const std::string& cache) {
+  if (!description.protocol) return nullptr;
+  const auto mapping = std::make_shared<messages::Mapping>(*description.protocol);
+  const auto value = [&](const Placeholder& placeholder, Quoting) {
+    return placeholder.name == "cache" ? cache : folder;
+  };
+  for (const Template& word : description.decoder) mapping->decoder.push_back(word.fill(value));
+  return mapping;
 }
 
 }  // namespace faultline::folder

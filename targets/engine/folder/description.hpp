@@ -20,6 +20,7 @@
 #include "harness/core/stated_operations.hpp"
 #include "harness/core/symbol.hpp"
 #include "harness/core/version_power.hpp"
+#include "harness/messages/mapping.hpp"
 #include "targets/engine/ability.hpp"
 #include "targets/engine/folder/template.hpp"
 #include "targets/engine/programs.hpp"
@@ -129,6 +130,8 @@ struct Members {
   Command add;
   Command remove;
   Command lead;
+  Command add_learner;  // It also takes the vote from a voter.
+  Question learners;
 };
 
 // A fault that commands inject and heal. They run on the node that it strikes.
@@ -231,6 +234,8 @@ struct TargetDescription : NodeDescription {
   Survival survival;
   int min_nodes = 0;           // See TargetEntry.
   SnapshotSign snapshot;
+  std::optional<messages::Mapping> protocol;  // Its decoder is empty,
+  Command decoder;                            // since this is not filled in yet.
   std::string compose;         // the path of the Compose file of a run that names none
   std::string client_service;  // In this service of the file the clients' programs run,
   std::string client_image;    // or in this image.
@@ -263,5 +268,10 @@ Result<TargetDescription> read_description(const std::string& text,
                                            const std::filesystem::path& folder,
                                            std::span<const KnownWorkload> workloads,
                                            bool has_own_nodes = false);
+
+// Returns the target's field "protocol" with the command of its decoder, or null if it has none.
+std::shared_ptr<const messages::Mapping> mapping_of(const TargetDescription& description,
+                                                    const std::string& folder,
+                                                    const std::string& cache);
 
 }  // namespace faultline::folder

@@ -275,13 +275,20 @@ TEST_F(RaftElections, TheTallySaysWhichKindOfMessageIsMissing) {
   EXPECT_EQ(x_.report().tally.problem, "no message is a vote");
   EXPECT_EQ(x_.report().tally.problem_since, 0);
   x_.refuse(kN3, kN1, vote(3));
+  x_.send(kN3, kN1, append(3));
   EXPECT_EQ(x_.report().tally.problem, "no vote-reply says yes");
   x_.agree(kN3, kN2, vote(3));
   x_.send(kN3, kN2, {.kind = MessageKind::other});
   const MessageTally tally = x_.report().tally;
   EXPECT_EQ(tally.problem_since, kNever);
-  EXPECT_EQ(tally.of_protocol, 9);
+  EXPECT_EQ(tally.of_protocol, 10);
   EXPECT_EQ(tally.others, 1);
+}
+
+TEST_F(RaftElections, TheOnlyCandidateMayBeRefused) {
+  x_.agree(kN1, kN2, append(1, {}, {1}));
+  x_.refuse(kN3, kN2, vote(2));
+  EXPECT_EQ(x_.report().tally.problem, "");
 }
 
 TEST_F(RaftElections, MoreThan64NodesAreNotJudged) {

@@ -126,6 +126,16 @@ TEST_F(RaftReplication, AFormerLeaderHasItsOwnEntries) {
   EXPECT_EQ(x_.breaches(), Breaches{});
 }
 
+TEST_F(RaftReplication, AThreadOfAFormerLeaderMaySendTheLogOfItsSuccessor) {
+  x_.agree(kN1, kN2, append(1, {}, {1}));
+  x_.agree(kN1, kN3, append(1, {}, {1}));
+  elect(x_, kN2, vote(2, {1, 1}), {kN1});
+  x_.agree(kN2, kN1, append(2, {1, 1}, {2, 2}));
+  x_.agree(kN1, kN3, append(1, {1, 1}, {2}));
+  x_.agree(kN1, kN3, append(1, {2, 2}, {2}));
+  EXPECT_EQ(x_.breaches(), Breaches{});
+}
+
 TEST_F(RaftReplication, EntriesBeforeTheFirstLeaderWereThereFromTheStart) {
   Exchange x(Protocol::raft);
   elect(x, kN1, vote(2, {1, 3}), {kN2});

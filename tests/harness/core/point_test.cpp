@@ -141,6 +141,13 @@ TEST(PointTable, AFaultCanFollowTheFirstMessageOfANewLeader) {
   EXPECT_TRUE(table.reach(1, "send node other", 6));
 }
 
+TEST(PointTable, AStrikeCountsAllVisitsThatHaveItsName) {
+  PointTable table;
+  table.set_trap({.nodes = {0}, .snares = {{"send node size 64", kKillBefore}}, .count = 2});
+  EXPECT_FALSE(table.reach(0, "send node vote", 1, nullptr, "send node size 64"));
+  EXPECT_EQ(table.reach(0, "send node size 64", 2).value().count, 2);
+}
+
 TEST(PointTable, ItsSizeHasALimit) {
   PointTable table;
   for (std::size_t i = 0; i < 3 * PointTable::kMaxPoints; ++i) {

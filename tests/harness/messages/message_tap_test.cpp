@@ -94,7 +94,7 @@ TEST(MessageTap, NamesAWriteByTheMessagesThatItCompletes) {
   EXPECT_THAT(cluster.send(0, 1, bytes.substr(0, 20))->kinds, IsEmpty());
   const WritePtr rest = cluster.send(0, 1, bytes.substr(20));
   EXPECT_THAT(rest->kinds, testing::IsSupersetOf({"append", "entries"}));
-  EXPECT_EQ(rest->point, "append");
+  EXPECT_EQ(rest->point, "append entries");
   EXPECT_THAT(cluster.send(1, 0, kAck)->kinds, testing::Contains("entries-reply"));
   const WritePtr both = cluster.send(0, 1, R"({"type": "ping"} {"term": 1, "prev_index": 1})");
   EXPECT_THAT(both->kinds, ElementsAre("ping", "append", "heartbeat"));

@@ -243,6 +243,34 @@ TEST_F(ProtocolReaderTest, OverlappingRequestsArePairedByAMappedId) {
   EXPECT_EQ(answer(wire(R"({"term": 3, "ok": true, "seq": 1})"))->request, first);
 }
 
+TEST_F(ProtocolReaderTest, AnIdThatTwoOpenRequestsHavePairsNothing) {
+  mapping_.fields = {{Role::id, {"seq"}}};
+  ask(wire(R"({"term": 3, "prev_index": 7, "seq": 1})"));
+  ask(wire(R"({"term": 3, "prev_index": 8, "seq": 1})"));
+  for (int i = 0; i < 2; ++i)
+    EXPECT_EQ(answer(wire(R"({"term": 3, "ok": true, "seq": 1})"))->request, nullptr);
+  const MessagePtr third = ask(wire(R"({"term": 3, "prev_index": 9, "seq": 1})"));
+  EXPECT_EQ(answer(wire(R"({"term": 3, "ok": true, "seq": 1})"))->request, third);
+}
+
+TEST_F(ProtocolReaderTest, AMessageOutsideOfThePrefixIsNotOfTheProtocol) {
+  mapping_.prefix = "/raft";
+  EXPECT_EQ(ask(wire(kAppend, "/raft/message"))->kind, MessageKind::append);
+  EXPECT_EQ(ask(wire(kAppend, "/leases"))->kind, MessageKind::other);
+}
+
+TEST_F(ProtocolReaderTest, APromiseSaysYesEvenIfItIsPaired) {
+  mapping_.protocol = Protocol::paxos;
+  for (const bool is_paired : {false, true}) {
+    mapping_.replies_in_order = is_paired;
+    open_ = {};
+    ask(wire(R"({"ballot": 9, "from_slot": 1})", "prepare"));
+    const MessagePtr promise = answer(wire(R"({"ballot": 9, "accepted": []})", "promise"));
+    EXPECT_EQ(promise->request != nullptr, is_paired);
+    EXPECT_TRUE(promise->is_ok) << is_paired;
+  }
+}
+
 TEST_F(ProtocolReaderTest, AVoteDoesNotAnswerAnAppendAndAFailureAnswersNothing) {
   ask(wire(kAppend));
   EXPECT_EQ(answer(wire(R"({"term": 3, "voteGranted": true})"))->request, nullptr);

@@ -107,6 +107,8 @@ const std::vector<RandomOption>& common_options() {
       {"--no-fail-fast"},
       {"--no-compare"},
       {"--no-agreement"},
+      {"--no-protocol"},
+      {"--no-point-kinds"},
       {"--keep-data"},
       {"--data", {"/"}, 5},
       {"--trace"},

@@ -1,4 +1,5 @@
 #include "harness/verdict/protocol.hpp"
+#include "harness/core/faults/fault_kinds.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -55,6 +56,14 @@ TEST_F(ProtocolVerdict, IsNoPartOfARunWhoseMessagesWereNotRead) {
 TEST_F(ProtocolVerdict, IsValidWithoutABreach) {
   EXPECT_EQ(check().verdict, Verdict::valid);
   EXPECT_EQ(check().reason, "120 messages");
+}
+
+TEST_F(ProtocolVerdict, AnOwnFaultExcusesOnlyIfItLosesData) {
+  story_.does(3 * kSecond, own_fault_kind("rebuild").strike.f.name().c_str(), "n2");
+  EXPECT_TRUE(counts(breach(5, "forgotten-entry", "n2")));
+  tally_.wiping_faults = {"rebuild"};
+  EXPECT_FALSE(counts(breach(5, "forgotten-entry", "n2")));
+  EXPECT_TRUE(counts(breach(2, "forgotten-entry", "n2")));
 }
 
 TEST_F(ProtocolVerdict, TheFirstBreachIsTheFinding) {

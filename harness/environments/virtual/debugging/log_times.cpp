@@ -30,6 +30,7 @@ void LogTimes::note_growth(Log& log, Time now) {
   struct stat about {};
   if (::stat(log.path.c_str(), &about) != 0 || about.st_size == log.size) return;
   log.size = about.st_size;
+  if (on_growth) on_growth(log.hosts.front(), log.path, log.size);
   const std::size_t name = log.path.rfind('/') + 1;
   if (!file_.is_open()) {
     const std::string path = log.path.substr(0, name) + kLogTimesFile;

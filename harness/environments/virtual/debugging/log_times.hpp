@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -23,6 +24,9 @@ class LogTimes {
   // These note the logs that have grown since the last call.
   void look_at(NodeId host, Time now);
   void look_at_all(Time now);
+
+  // This gets the first host of a log that has grown, its path and its size. It may be null.
+  std::function<void(NodeId, const std::string&, std::int64_t)> on_growth;
 
  private:
   struct Log {

@@ -110,6 +110,10 @@ std::string summarize_message(std::string_view bytes) {
   return cut_to(kLongestSummary, std::move(summary));
 }
 
+bool is_plain_text(std::string_view bytes) {
+  return std::ranges::all_of(bytes.substr(0, kLongestMessage), is_ascii_text);
+}
+
 std::string escape_message(std::string_view bytes) {
   std::string text;
   for (const char c : bytes.substr(0, kLongestMessage)) {

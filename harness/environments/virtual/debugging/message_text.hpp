@@ -12,6 +12,9 @@ namespace faultline::virtual_time {
 // "312 bytes /etcdserverpb.KV/Put", else in hexadecimal with a dot for each run of zero bytes.
 std::string summarize_message(std::string_view bytes);
 
+// Returns whether the first 4096 bytes are lines of printable ASCII.
+bool is_plain_text(std::string_view bytes);
+
 // Returns the first 4096 bytes, followed by "..." if there are more. A backslash and all bytes that
 // are not printable ASCII, except for line ends and tabs, are written as \xNN.
 std::string escape_message(std::string_view bytes);

@@ -106,19 +106,22 @@ long Datagrams::send_now(const Message& message) {
 
 void Datagrams::transmit(Received datagram, NodeId receiver) {
   const std::string_view bytes = datagram.bytes;
-  const Fate fate = exchange_.fate_of({PointCall::send, host_, receiver, bytes});
+  Transmission transmission{PointCall::send, host_, receiver, bytes};
+  const Writes writes = exchange_.read(transmission, nullptr);
+  const Fate fate = exchange_.fate_of(transmission);
   const bool is_dropped = fate.kind == Fate::Kind::dropped || fate.kind == Fate::Kind::reset;
-  const auto traced = exchange_.note_sent(host_, receiver, bytes);
+  const auto traced = exchange_.note_sent(host_, receiver, bytes, writes);
+  if (!is_dropped) exchange_.note_taken(writes);
   const auto delays =
       is_dropped ? sim::Network::Delays() : exchange_.delays(host_, receiver, bytes.size());
   if (delays.empty()) return exchange_.note_lost(traced, exchange_.why_lost(host_, receiver));
-  auto arrive = [&exchange = exchange_, weak = weak_from_this(), from = host_, receiver, traced,
-                 fate, datagram = std::move(datagram)] {
+  auto deliver = [&exchange = exchange_, weak = weak_from_this(), from = host_, receiver, traced,
+                  fate, writes, datagram = std::move(datagram)] {
     if (exchange.is_cut(from, receiver) && fate.kind != Fate::Kind::passes_cuts) {
       return exchange.note_lost(traced, exchange.why_lost(from, receiver));
     }
     Socket* const socket = exchange.find(receiver, Transport::udp, datagram.to, datagram.from);
-    socket != nullptr ? exchange.note_arrived(traced)
+    socket != nullptr ? exchange.note_arrived(traced, writes)
                       : exchange.note_lost(traced, "no program has that port");
     if (socket != nullptr) return static_cast<Datagrams*>(socket)->arrive(datagram);
     const auto back = exchange.delay(receiver, from, datagram.bytes.size());
@@ -128,6 +131,13 @@ void Datagrams::transmit(Received datagram, NodeId receiver) {
       if (sender) sender->be_refused(datagram);
     });
   };
+  std::function<void()> arrive = std::move(deliver);
+  if (exchange_.filters_messages && !writes.empty()) {
+    arrive = [&exchange = exchange_,
+              held = Exchange::HeldDatagram{writes, traced, std::move(arrive)}] {
+      exchange.filter_datagram(held, exchange.decide(held.writes));
+    };
+  }
   for (std::size_t i = 1; i < delays.size(); ++i)
     after_delay(exchange_, false, delays[i] + fate.delay, arrive);
   after_delay(exchange_, receiver == host_, delays.front() + fate.delay, std::move(arrive));

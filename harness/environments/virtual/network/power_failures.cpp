@@ -59,16 +59,18 @@ void Stream::lose_power() {
 // Stands in for deliver_first(). Nothing is acknowledged or sent again.
 bool Stream::deliver_last_packet() {
   const auto other = other_.lock();
+  if (is_holding()) return false;
   const bool is_cut = exchange_.is_cut(host_, other_host()) && !under_way_.front().passes_cuts;
   if (is_cut || !other || other->closed_ || other->state_ == State::broken) {
     note_all_lost(is_cut ? exchange_.why_lost(host_, other_host()) : "the connection is closed");
     under_way_.clear();
     return false;
   }
+  if (!passes_filter()) return false;
   const Segment first = std::move(under_way_.front());
   under_way_.pop_front();
   if (first.taken) return true;
-  exchange_.note_arrived(first.traced);
+  exchange_.note_arrived(first.traced, first.writes);
   other->take_in(first);
   other->drop_unsent_input();
   return true;

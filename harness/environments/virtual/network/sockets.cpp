@@ -13,7 +13,6 @@
 #include <utility>
 
 #include "harness/environments/linux/addresses.hpp"
-#include "harness/environments/virtual/debugging/message_text.hpp"
 
 namespace faultline::virtual_time {
 namespace {
@@ -46,11 +45,6 @@ Exchange::Exchange(World& the_world, sim::Network& the_links, int nodes)
   }
 }
 
-sim::Trace::MessageId Exchange::note_sent(NodeId from, NodeId to, std::string_view bytes) const {
-  if (trace == nullptr || from == to) return 0;
-  return trace->sent_bytes(from, to, summarize_message(bytes), escape_message(bytes));
-}
-
 void Exchange::note_lost(sim::Trace::MessageId message, std::string_view why) const {
   if (message != 0) trace->lost(message, why);
 }
@@ -58,10 +52,6 @@ void Exchange::note_lost(sim::Trace::MessageId message, std::string_view why) co
 const char* Exchange::why_lost(NodeId from, NodeId to) const {
   if (!has_power(to)) return "the receiver has no power";
   return links.is_cut(from, to) || links.is_cut(to, from) ? "the link is cut" : "lost on its way";
-}
-
-void Exchange::note_arrived(sim::Trace::MessageId message) const {
-  if (message != 0) trace->arrived(message);
 }
 
 std::optional<NodeId> Exchange::host_of(const Address& address, NodeId seen_from) const {

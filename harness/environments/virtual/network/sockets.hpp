@@ -6,6 +6,7 @@
 
 #include <sys/socket.h>
 
+#include <boost/container/small_vector.hpp>
 #include <compare>
 #include <cstdint>
 #include <deque>
@@ -18,6 +19,7 @@
 #include <vector>
 
 #include "harness/core/point.hpp"
+#include "harness/core/protocol/message_filter.hpp"
 #include "harness/environments/sim/network.hpp"
 #include "harness/environments/sim/trace.hpp"
 #include "harness/environments/virtual/files/file.hpp"
@@ -25,7 +27,16 @@
 #include "harness/environments/virtual/network/socket_options.hpp"
 #include "harness/environments/virtual/world.hpp"
 
+namespace faultline::messages {
+class MessageTap;  // harness/messages/message_tap.hpp
+struct TappedConnection;
+struct TappedWrite;
+}  // namespace faultline::messages
+
 namespace faultline::virtual_time {
+
+// These are the writes that one packet or segment carries, as far as they were read.
+using Writes = boost::container::small_vector<std::shared_ptr<messages::TappedWrite>, 1>;
 
 struct Address {
   std::uint32_t ip = 0;  // 10.99.0.1 as a number; 0: any of the host's
@@ -80,6 +91,7 @@ struct Transmission {
   NodeId other;
   std::string_view bytes = {};
   bool is_reply = false;  // The other host has opened the connection.
+  std::string kind = {};  // These words name the message that the bytes complete, if it is known.
 };
 
 struct Fate {
@@ -127,13 +139,41 @@ class Exchange {
   void add_connection(const std::shared_ptr<Stream>& end);  // between two hosts
 
   // For the trace, if there is one; what stays within a host is not in it.
-  sim::Trace::MessageId note_sent(NodeId from, NodeId to, std::string_view bytes) const;
-  void note_arrived(sim::Trace::MessageId message) const;
+  sim::Trace::MessageId note_sent(NodeId from, NodeId to, std::string_view bytes,
+                                  const Writes& writes) const;
+  void note_arrived(sim::Trace::MessageId message, const Writes& writes) const;
   void note_lost(sim::Trace::MessageId message, std::string_view why) const;
   const char* why_lost(NodeId from, NodeId to) const;  // if a packet did not get through
 
+  // These are about single messages; see message_faults.cpp.
+  using Connection = std::shared_ptr<messages::TappedConnection>;
+  struct HeldDatagram {
+    Writes writes;
+    sim::Trace::MessageId traced;
+    std::function<void()> arrive;
+  };
+  static constexpr std::size_t kNotForeseen = SIZE_MAX;
+  // Reads the bytes of a send, and gives it its kind. The connection is null for a datagram. A send
+  // that is only foreseen comes after so many others on its connection.
+  Writes read(Transmission& send, const Connection& connection,
+              std::size_t foreseen = kNotForeseen);
+  void note_taken(const Writes& writes);  // The call that sends them has succeeded.
+  void note_start(NodeId node) const;
+  void set_message_rules(std::vector<MessageRule> rules);
+  // These ask the filter.
+  MessageFilter::Action decide(const Writes& writes);
+  MessageFilter::Action reconsider(const Writes& writes);
+  bool drops_all(const Writes& writes) const;
+  void filter_datagram(HeldDatagram datagram, MessageFilter::Action action);
+  // A held message outlives the program that has sent it.
+  void keep_holding(std::shared_ptr<Stream> end) { holding_.push_back(std::move(end)); }
+
   World& world;
   sim::Network& links;
+  std::shared_ptr<messages::MessageTap> tap;  // Without it, no message is read.
+  std::function<Time()> run_time;             // It is set if there is a tap.
+  MessageFilter filter;
+  bool filters_messages = false;
   Duration latency = 0;  // of a packet between hosts, on average
   int prefix = 24;       // the length of the subnet's
   sim::Trace* trace = nullptr;
@@ -149,6 +189,7 @@ class Exchange {
     friend auto operator<=>(const Place&, const Place&) = default;
   };
   bool is_taken(const Socket& socket, const Address& address) const;
+  std::vector<std::string> kinds_in(const Writes& writes) const;
 
   std::map<NodeId, std::uint32_t> ips_;
   std::int64_t round_ = -1;  // whose chance the links have
@@ -156,6 +197,8 @@ class Exchange {
   std::map<NodeId, std::uint16_t> next_ports_;
   std::set<NodeId> without_power_;
   std::vector<std::weak_ptr<Stream>> connections_;  // each end, even if its program has closed it
+  std::vector<std::shared_ptr<Stream>> holding_;
+  std::vector<HeldDatagram> held_datagrams_;
 };
 
 // What all sockets have.

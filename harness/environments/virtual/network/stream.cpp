@@ -7,6 +7,8 @@
 #include <algorithm>
 #include <cerrno>
 
+#include "harness/messages/message_tap.hpp"
+
 namespace faultline::virtual_time {
 namespace {
 
@@ -197,6 +199,7 @@ std::shared_ptr<Stream> Stream::open_door() {
     exchange_.world.after(seconds * kSecond, [accepted] { accepted->end_deferral(); });
   }
   if (host != host_) exchange_.add_connection(accepted);
+  if (exchange_.tap) accepted->tapped_ = tapped_ = exchange_.tap->connect(host_, host);
   listener->waiting_.push_back(accepted);
   listener->changed();
   return accepted;
@@ -258,7 +261,9 @@ long Stream::send(const Message& message) {
   }
   Message part = message;
   if (!has_packets()) part.bytes = message.bytes.substr(0, window() - not_taken_);
-  const Fate fate = exchange_.fate_of(transmission_of(part.bytes));
+  Transmission transmission = transmission_of(part.bytes);
+  Writes writes = tapped_ ? exchange_.read(transmission, tapped_) : Writes();
+  const Fate fate = exchange_.fate_of(transmission);
   if (fate.kind == Fate::Kind::reset) {
     reset_both();
     return fate.has_returned ? std::ssize(part.bytes) : -take_error();
@@ -266,7 +271,7 @@ long Stream::send(const Message& message) {
   if (fate.kind != Fate::Kind::dropped) {
     not_taken_ += part.bytes.size();
     wants_room_ = not_taken_ >= window();
-    send_data(part, fate);
+    send_data(part, std::move(writes), fate);
   }
   return std::ssize(part.bytes);
 }

@@ -40,6 +40,10 @@ class Stream final : public Socket {
   Transmission transmission_of(std::string_view bytes) const {
     return {PointCall::send, host_, other_host(), bytes, !was_connected_};
   }
+  // Also reads the bytes, which the program is about to send after so many other writes.
+  Transmission foresee(std::string_view bytes, std::size_t earlier) const;
+  void apply_message_rules();  // They have changed.
+  bool is_holding() const;
   long receive(Received& to, std::size_t most, bool only_look) override;
   long shutdown(int how) override;
   void close() override;
@@ -69,6 +73,8 @@ class Stream final : public Socket {
     sim::Trace::MessageId traced = 0;
     bool passes_cuts = false;
     std::optional<ucred> sender = {};
+    Writes writes = {};
+    std::optional<MessageFilter::Action> action = {};  // once the filter was asked
   };
 
   // Bytes that one read takes no more of than these: a packet, or what came with files or a sender.
@@ -97,7 +103,7 @@ class Stream final : public Socket {
   void tell_local_peer();
 
   // transmission.cpp
-  void send_data(const Message& message, const Fate& fate);
+  void send_data(const Message& message, Writes writes, const Fate& fate);
   void uncork() override { send_corked({}); }
   void send_corked(const Fate& fate);
   void send_segment(Segment segment, const Fate& fate = {});
@@ -114,6 +120,10 @@ class Stream final : public Socket {
   void probe();
   void end_silence();
 
+  // message_faults.cpp
+  bool passes_filter();  // Returns whether the first segment may arrive.
+  void drop_with_connection(Segment& segment);
+
   // power_failures.cpp
   void lose_power();
   bool deliver_last_packet();
@@ -121,6 +131,7 @@ class Stream final : public Socket {
 
   State state_ = State::fresh;
   std::weak_ptr<Stream> other_;
+  Exchange::Connection tapped_;                  // It is null if nobody reads its messages.
   std::deque<std::shared_ptr<Stream>> waiting_;  // to be accepted
   std::string in_;
   std::size_t taken_ = 0;  // of it
@@ -141,6 +152,7 @@ class Stream final : public Socket {
   std::array<int, 2> keepalive_{};  // whether it is on, and its idle time
 
   std::string corked_;                   // These bytes wait for more.
+  Writes corked_writes_;
   std::uint64_t corks_ = 0;              // as arrivals_
   std::weak_ptr<Stream> deferred_from_;  // the listener, as long as accept() cannot have this one
   Time last_arrival_ = kNever;           // of data

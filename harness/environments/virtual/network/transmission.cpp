@@ -34,16 +34,21 @@ void Stream::draw_arrival(Segment& segment) const {
 }
 
 // With TCP_CORK or MSG_MORE, less than a full segment waits for more, but only for 200 ms.
-void Stream::send_data(const Message& message, const Fate& fate) {
+void Stream::send_data(const Message& message, Writes writes, const Fate& fate) {
   constexpr Duration kMaxCorked = 200 * kMillisecond;
+  exchange_.note_taken(writes);
   const bool may_wait = transport_ == Transport::tcp && (is_corked_ || message.has_more);
   if (!may_wait && corked_.empty()) {
-    return send_segment(
-        {.bytes = std::string(message.bytes), .files = message.files, .sender = message.sender},
-        fate);
+    return send_segment({.bytes = std::string(message.bytes),
+                         .files = message.files,
+                         .sender = message.sender,
+                         .writes = std::move(writes)},
+                        fate);
   }
   const bool is_first = corked_.empty();
+  if (is_first) corked_writes_.clear();
   corked_ += message.bytes;
+  corked_writes_.insert(corked_writes_.end(), writes.begin(), writes.end());
   const bool is_struck = fate.kind != Fate::Kind::usual || fate.delay > 0;
   const bool is_full = std::ssize(corked_) >= options.number(IPPROTO_TCP, TCP_MAXSEG);
   if (!may_wait || is_struck || is_full) return send_corked(fate);
@@ -54,7 +59,9 @@ void Stream::send_data(const Message& message, const Fate& fate) {
 }
 
 void Stream::send_corked(const Fate& fate) {
-  if (!corked_.empty()) send_segment({Segment::Kind::data, std::exchange(corked_, {})}, fate);
+  if (corked_.empty()) return;
+  send_segment({.bytes = std::exchange(corked_, {}), .writes = std::exchange(corked_writes_, {})},
+               fate);
 }
 
 // In the order of sending: what arrives before something that was lost waits for it.
@@ -63,7 +70,7 @@ void Stream::send_segment(Segment segment, const Fate& fate) {
   draw_arrival(segment);
   segment.arrival += fate.delay;
   if (!segment.bytes.empty()) {
-    segment.traced = exchange_.note_sent(host_, other_host(), segment.bytes);
+    segment.traced = exchange_.note_sent(host_, other_host(), segment.bytes, segment.writes);
   }
   if (resending_since_ != kNever) {
     exchange_.note_lost(segment.traced, exchange_.is_cut(host_, other_host())
@@ -89,14 +96,19 @@ void Stream::wait_for_arrival() {
 void Stream::deliver() {
   const Time now = exchange_.world.now();
   while (!under_way_.empty() && under_way_.front().arrival <= now && deliver_first()) continue;
-  if (!under_way_.empty()) wait_for_arrival();
+  if (!under_way_.empty() && !is_holding()) wait_for_arrival();
 }
 
 bool Stream::deliver_first() {
   if (has_lost_power_) return deliver_last_packet();
   Segment& first = under_way_.front();
   const bool passes_cuts = first.passes_cuts && exchange_.has_power(other_host());
+  if (is_holding()) return false;
   if (first.lost || (exchange_.is_cut(host_, other_host()) && !passes_cuts)) {
+    if (!first.taken && exchange_.drops_all(first.writes)) {
+      drop_with_connection(first);
+      return false;
+    }
     if (resending_since_ == kNever) note_all_lost(exchange_.why_lost(host_, other_host()));
     if (gives_up()) {
       break_off(ETIMEDOUT);
@@ -114,8 +126,9 @@ bool Stream::deliver_first() {
     reset_both();
     return false;
   }
+  if (!passes_filter()) return false;
   if (other && !other->closed_ && !first.taken) {
-    exchange_.note_arrived(first.traced);
+    exchange_.note_arrived(first.traced, first.writes);
     other->take_in(first);
   }
   first.taken = true;

@@ -28,7 +28,7 @@ std::string context_of(const Thread& thread, PointCall call, const std::string& 
   return fmt::format("after {}", name_of(before));
 }
 
-std::string point_of_transmission(const Transmission& transmission) {
+std::string point_by_shape(const Transmission& transmission) {
   const bool is_of_client = transmission.other == kClients;
   std::string point =
       fmt::format("{} {}", name_of(transmission.call), is_of_client ? "client" : "node");
@@ -38,6 +38,17 @@ std::string point_of_transmission(const Transmission& transmission) {
 }
 
 }  // namespace
+
+// A message of a known kind has two names. Stored tests may have either.
+std::optional<Strike> Points::reach_transmission(PointTable& table, const Transmission& one) const {
+  std::string name = point_by_shape(one);
+  if (nodes_.at(one.host).is_starting && one.call != PointCall::send)
+    name += fmt::format(" {}", kStarting);
+  const bool has_kind = !one.kind.empty();
+  std::string other_name = has_kind ? "send node " + one.kind : "";
+  if (has_kind && names_kinds_) std::swap(name, other_name);
+  return table.reach(one.host, name, supervisor_.run_time(), nullptr, other_name);
+}
 
 void Points::launched(NodeId node, const Process& program) {
   const bool is_first_life = !nodes_.contains(node);
@@ -188,7 +199,7 @@ Fate Points::fate_of(const Transmission& transmission) {
   if (!nodes_.contains(node) || nodes_[node].program != running_->program) return {};
   if (silenced_ == node) return {Fate::Kind::dropped};
   if (transmission.call == PointCall::send) nodes_[node].is_starting = false;
-  std::optional<Strike> strike = reach(node, point_of_transmission(transmission));
+  std::optional<Strike> strike = reach_transmission(table_, transmission);
   if (!strike) return {};
   if (calling_ != nullptr) strike->stack = supervisor_.code.call_stack(*calling_, true);
   const PointFault fault = strike->fault;
@@ -219,9 +230,7 @@ bool Points::lets_send_pass(Thread& thread) {
   const auto will_fail = [this](const std::vector<Transmission>& sends) {
     PointTable copy = table_;
     std::optional<Strike> strike;
-    for (const Transmission& send : sends) {
-      strike = copy.reach(send.host, point_of_transmission(send), supervisor_.run_time());
-    }
+    for (const Transmission& send : sends) strike = reach_transmission(copy, send);
     return strike && strike->fault.effect == Effect::reset;
   };
   return preview_.lets_pass(thread, supervisor_.loading.pages.answers(), will_fail);

@@ -22,7 +22,9 @@ namespace faultline::virtual_time {
 
 class Points {
  public:
-  explicit Points(Supervisor& supervisor) : supervisor_(supervisor) {}
+  // `names_kinds` says whether a message is named by its kind, if that is known, or by its shape.
+  Points(Supervisor& supervisor, bool names_kinds)
+      : supervisor_(supervisor), names_kinds_(names_kinds) {}
 
   // The node begins a new life with this program. Other programs on its host have no points.
   void launched(NodeId node, const Process& program);
@@ -76,6 +78,7 @@ class Points {
   bool has_points(const Loaded* loaded) const;
   std::optional<Strike> reach(NodeId node, std::string point,
                               const PointTable::NeedsSpace& needs_space = nullptr);
+  std::optional<Strike> reach_transmission(PointTable& table, const Transmission& one) const;
   Reply begin_call(Thread& thread, const FileCall& call, const Loaded& loaded);
   Reply inject(Thread& thread, const FileCall& call, Strike strike);
   void leave_out(NodeId node, const FileCall& call);
@@ -83,6 +86,7 @@ class Points {
   void snap(Strike strike);
 
   Supervisor& supervisor_;
+  const bool names_kinds_;
   const Process* running_ = nullptr;
   const Thread* calling_ = nullptr;  // Its call is being answered.
   PointTable table_;

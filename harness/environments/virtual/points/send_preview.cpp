@@ -37,15 +37,20 @@ std::string bytes_to_send(const Thread& thread, const KnownAnswers::Registers& c
   return gather(thread, part_of(pieces, 0, KnownAnswers::kLongest)).value_or("");
 }
 
-std::vector<Transmission> pending_sends(const Process& process, const KnownAnswers& answers) {
+// Returns the sends that the thread has made since its last stop, and then the next one.
+std::vector<Transmission> pending_sends(const Process& process, const KnownAnswers& answers,
+                                        const Stream& next, std::string_view next_bytes) {
   std::vector<Transmission> sends;
+  std::map<const Stream*, std::size_t> earlier;
   for (std::size_t i = 0; i < answers.request_count; ++i) {
     const KnownAnswers::Request& request = answers.requests.at(i);
     if (request.kind != KnownAnswers::Request::write) continue;
     if (const Stream* const stream = remote_stream(process, request.where)) {
-      sends.push_back(stream->transmission_of({answers.buffers.at(i).data(), request.size}));
+      sends.push_back(
+          stream->foresee({answers.buffers.at(i).data(), request.size}, earlier[stream]++));
     }
   }
+  sends.push_back(next.foresee(next_bytes, earlier[&next]));
   return sends;
 }
 
@@ -81,9 +86,7 @@ bool SendPreview::lets_pass(Thread& thread, KnownAnswers& answers, const WillFai
   const Stream* const stream = remote_stream(*thread.process, answers.registers.rdi);
   const std::string bytes = bytes_to_send(thread, answers.registers);
   if (stream == nullptr || bytes.empty() || bytes.size() > hidden_room_[slot]) return false;
-  std::vector<Transmission> sends = pending_sends(*thread.process, answers);
-  sends.push_back(stream->transmission_of(bytes));
-  if (will_fail(sends)) return false;
+  if (will_fail(pending_sends(*thread.process, answers, *stream, bytes))) return false;
   hidden_room_[slot] -= bytes.size();
   answers.room.at(slot) = bytes.size();
   restart_answering_code(thread.tracee, answers);

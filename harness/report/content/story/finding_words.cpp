@@ -11,6 +11,7 @@
 
 #include "checkers/kinds.hpp"
 #include "harness/core/node.hpp"
+#include "harness/core/protocol/protocol_check.hpp"
 #include "harness/core/tools/op_text.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/report/content/facts/run_focus.hpp"
@@ -33,6 +34,7 @@ const KindWords* words_of_kind(const Finding& finding) {
       {run_kind::kNodeBehind, {"did not catch up", "behind"}},
       {run_kind::kDifferentData, {"held different data", "differs"}},
       {run_kind::kTermFell, {"went back to an earlier term", "term fell"}},
+      {run_kind::kBrokenRule, {"broke a rule of the protocol", "broke a rule"}},
       {run_kind::kFailedUpgrade, {"did not come up with the new version", "not back"}},
       {run_kind::kNoRecovery, {"did not recover after the faults", "stuck"}},
       {run_kind::kOutage, {"stopped serving", "stuck"}}};
@@ -168,6 +170,27 @@ FailureStory::Step finding_step(const Finding& finding, Time at) {
           words != nullptr ? words->label : "violation",
           finding.nodes,
           abridged(finding.identity, kMaxIdentity)};
+}
+
+std::vector<FailureStory::Step> breach_steps(const Finding& finding, const History& history) {
+  const bool has_mark = finding.kind == run_kind::kBrokenRule && !finding.events.empty() &&
+                        finding.events.front() < history.size();
+  const auto breach =
+      has_mark ? RuleBreach::parse(history[finding.events.front()].value) : std::nullopt;
+  if (!breach) return {};
+  std::vector<FailureStory::Step> steps;
+  for (const RuleBreach::Message& one : breach->messages) {
+    const std::string kind = printable(one.text.substr(0, one.text.find_first_of(" ,")));
+    steps.push_back({one.sent,
+                     Kind::message,
+                     printable(fmt::format("{} to {}: {}", one.from, one.to, one.text)),
+                     kind,
+                     {printable(one.from), printable(one.to)}});
+  }
+  steps.push_back(finding_step(finding, breach->at));
+  steps.back().text = printable(breach->sentence);
+  steps.back().detail = "this breaks the rule " + printable(breach->rule);
+  return steps;
 }
 
 std::vector<FailureStory::Step> operation_steps(const Finding& finding,

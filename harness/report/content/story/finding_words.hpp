@@ -17,6 +17,10 @@ std::string title_of(const Finding& finding);
 
 FailureStory::Step finding_step(const Finding& finding, Time at);
 
+// Returns the messages that break a rule of the protocol, and then the finding itself. Returns no
+// steps for any other finding.
+std::vector<FailureStory::Step> breach_steps(const Finding& finding, const History& history);
+
 // Returns the step of the client's operation that was invoked at this position of the history.
 FailureStory::Step operation_step(const StorySources& sources, const OpText& words,
                                   std::size_t position, bool is_wrong);

@@ -98,7 +98,9 @@ class StoryTeller {
       if (!is_end_of_program(finding) || !DeathMark::of(sources_.history[event])) continue;
       std::erase_if(all(), [&](const auto& each) { return each.op == &sources_.history[event]; });
     }
-    all().push_back({finding_step(finding, at), kAlwaysTold});
+    std::vector<Step> steps = breach_steps(finding, sources_.history);
+    if (steps.empty()) steps.push_back(finding_step(finding, at));
+    for (Step& step : steps) all().push_back({std::move(step), kAlwaysTold});
   }
 
   // An earlier finding of another check is often nearer to the cause.

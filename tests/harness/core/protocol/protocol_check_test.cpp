@@ -44,15 +44,15 @@ TEST(RuleBreach, HasTheFormOfStoredHistories) {
 }
 
 TEST(MessageTally, IsReadBackFromItsValue) {
-  const MessageTally tally{"raft", 1, 2, 3, "why", 0, 5, {"old-term", "false-ack"}};
-  EXPECT_EQ(tally.value().to_string(), R"(["raft" 1 2 3 "why" 0 5 ["old-term" "false-ack"]])");
+  const MessageTally tally{"raft", 1, 2, 3, "why", 0, 5, {"old-term"}, {"rebuild"}};
+  EXPECT_EQ(tally.value().to_string(), R"(["raft" 1 2 3 "why" 0 5 ["old-term"] ["rebuild"]])");
   EXPECT_EQ(MessageTally::parse(tally.value()).value().value(), tally.value());
   expect_damage_refused<MessageTally>(tally.value(), 5);
 }
 
 TEST(MessageTally, StoresNoNumberForNever) {
   const Value value = MessageTally{"paxos"}.value();
-  EXPECT_EQ(value.to_string(), R"(["paxos" 0 0 0 "" nil nil []])");
+  EXPECT_EQ(value.to_string(), R"(["paxos" 0 0 0 "" nil nil [] []])");
   const MessageTally read = MessageTally::parse(value).value();
   EXPECT_EQ(read.problem_since, kNever);
   EXPECT_EQ(read.members_changed, kNever);

@@ -1,0 +1,14 @@
+// The checks of the safety rules of Raft and of Multi-Paxos. README.md says why they are sound.
+#pragma once
+
+#include <memory>
+
+#include "harness/core/protocol/protocol_check.hpp"
+
+namespace faultline {
+
+// The check takes messages between the first `nodes` nodes. It judges at most 64, and otherwise
+// reports that as a problem.
+std::unique_ptr<ProtocolCheck> make_protocol_check(Protocol protocol, int nodes);
+
+}  // namespace faultline

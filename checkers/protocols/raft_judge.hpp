@@ -1,0 +1,109 @@
+// RaftJudge: the safety rules of Raft (Ongaro 2014, chapter 3), as far as messages show them.
+// raft_elections.cpp has the rules of terms and votes, and raft_replication.cpp those of the log.
+// One thread.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <vector>
+
+#include "checkers/protocols/log_tree.hpp"
+#include "checkers/protocols/message_judge.hpp"
+
+namespace faultline::protocols {
+
+class RaftJudge final : public MessageJudge {
+ public:
+  explicit RaftJudge(int nodes)
+      : MessageJudge(Protocol::raft, nodes), members_(index(nodes)), logs_(nodes) {}
+
+ private:
+  // A node has said in this message that it has the leader's log up to the index.
+  struct Ack {
+    std::int64_t index = kUnknown;
+    MessagePtr message = {};
+  };
+  // This is what one node has done in one term.
+  struct Part {
+    MessagePtr candidacy = {};  // its first request for votes
+    NodeMask asked = 0;         // Such a request has reached these nodes,
+    NodeMask granted = 0;       // and the votes of these have reached it.
+    MessagePtr vote = {};       // It has given this one to another node.
+    bool has_heard_leader = false;
+    std::int64_t reach = kUnknown;     // The leader's messages to it have gone up to this index.
+    std::int64_t credited = kUnknown;  // The leader may believe that it has so much.
+    Ack matched = {};
+    Ack stored = {};          // This leaves out snapshots, which a node may store later.
+    Ack stored_earlier = {};  // before its latest start
+    // It has refused an entry that it had acknowledged so many times, from the first to the last.
+    int refusals = 0;
+    Time first_refusal = 0;
+    std::uint64_t last_refusal = 0;
+  };
+  struct Term {
+    std::int64_t number = 0;
+    std::vector<Part> parts = {};  // by node
+    MessagePtr first_of_leader = {};
+    LogPosition last = {};          // The leader's log has at least this entry,
+    MessagePtr last_shown_by = {};  // as this message shows.
+    std::int64_t announced = kUnknown;
+    bool has_later_log = false;  // Its leader has sent parts of a later leader's log in it.
+  };
+  struct Member {
+    RisingTerm durable;                  // It must remember these terms after a restart,
+    RisingTerm of_life;                  // but not these.
+    std::int64_t snapshot = kUnknown;    // the highest index of those that have reached it
+    std::int64_t latest_led = kUnknown;  // It has led this term, or has heard from its leader.
+    bool has_other_messages = false;     // They may have brought it a snapshot.
+  };
+  // A node must still have this entry.
+  struct Duty {
+    LogPosition entry = {};
+    const SentMessage* message = nullptr;
+  };
+  struct Commit {
+    LogPosition entry = {};
+    std::int64_t term = 0;    // It was announced in this term,
+    MessagePtr message = {};  // and by this message.
+  };
+
+  void judge_sent(const MessagePtr& message) override;
+  void judge_arrived(const MessagePtr& message) override;
+  void judge_start(NodeId node) override;
+  Term& term(std::int64_t number);
+  // Returns the term in which the reply says yes, or null if it does not, or if that is not known.
+  Term* term_of_consent(const SentMessage& reply);
+  static std::string text_of(LogPosition entry);
+  static std::string text_of(const Duty& duty);
+
+  void judge_term(const MessagePtr& message, std::int64_t number, bool is_durable);
+  void judge_candidate(const MessagePtr& request);
+  void judge_vote(const MessagePtr& reply, Term& in);
+  void judge_leader(const MessagePtr& message, Term& in);
+  Duty duty_of(NodeId node, std::int64_t before_term) const;
+  static Caveat caveat_of(const Duty& duty);
+
+  void judge_entries(const MessagePtr& message, Term& in);
+  void judge_entry(const MessagePtr& message, LogPosition entry, LogPosition before);
+  void judge_last(const MessagePtr& message, Term& in, LogPosition last);
+  void judge_commit(const MessagePtr& message, Term& in, std::int64_t announced);
+  void flag_replacement(const SentMessage& message, LogPosition entry, const SentMessage* shown_by);
+  void note_entries_arrived(const SentMessage& message, Term& in);
+  void judge_ack(const MessagePtr& reply, Term& in);
+  void judge_receipt(const SentMessage& reply, const Term& in, std::int64_t claimed);
+  void judge_refusal(const SentMessage& reply);
+  void credit(const SentMessage& reply, Term& in);
+  int followers_with(const Term& in, std::int64_t wanted) const;
+
+  std::map<std::int64_t, Term> terms_;
+  std::vector<Member> members_;
+  LogTree logs_;
+  // Entries before the term of the first leader, or before the first index since then, were there
+  // from the beginning.
+  std::int64_t first_term_ = kUnknown;
+  std::int64_t first_index_ = INT64_MAX;
+  std::int64_t justified_ = kUnknown;  // Some leader may have committed up to this index.
+  Commit commit_;                      // the highest that was announced
+};
+
+}  // namespace faultline::protocols

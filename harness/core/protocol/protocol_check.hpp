@@ -1,0 +1,82 @@
+// ProtocolCheck: holds the messages of a cluster to the safety rules of its protocol. An
+// environment tells it of each message, and the controller writes its report into the history as
+// marks. checkers/protocols implements it. One thread.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "harness/core/op.hpp"
+#include "harness/core/protocol/protocol_message.hpp"
+
+namespace faultline {
+
+inline const Symbol kBrokenRule = Symbol::of("broken-rule");      // Its value is a RuleBreach.
+inline const Symbol kMessagesRead = Symbol::of("messages-read");  // Its value is a MessageTally.
+
+// Says that a node has broken a rule, if nothing excuses it.
+struct RuleBreach {
+  // The breach may be none if the voters have changed, or if the node's disk has failed.
+  enum class Caveat : std::uint8_t { none, voters, disk };
+  struct Message {
+    Time sent = 0;
+    std::string from;
+    std::string to;
+    std::string text;
+  };
+
+  std::string rule;
+  std::string node;
+  std::string sentence;
+  Time at = 0;
+  Caveat caveat = Caveat::none;
+  std::vector<Message> messages = {};  // These show it. They are in order of time.
+
+  Value value() const;
+  static std::optional<RuleBreach> parse(const Value& value);
+};
+
+// Says how far the messages between the nodes were understood.
+struct MessageTally {
+  struct Kind {
+    std::string meaning;  // the name of a MessageKind, or "not understood"
+    std::string on_wire;  // It may be empty.
+    std::int64_t count = 0;
+    std::string detail;  // the fields that were found, or what is missing
+  };
+
+  std::string protocol;
+  std::int64_t of_protocol = 0;
+  std::int64_t others = 0;  // These were decoded, and no rule is about them.
+  std::int64_t not_understood = 0;
+  std::string problem = {};               // why the rules cannot be judged from `problem_since` on
+  Time problem_since = kNever;            // It is 0 if the problem is about the whole run.
+  Time members_changed = kNever;          // Then the first entry was sent that changes the members.
+  std::vector<std::string> skipped = {};  // These rules do not apply to the target.
+  std::vector<std::string> wiping_faults = {};  // These faults of the target lose stored data.
+  std::vector<Kind> kinds = {};                 // These are for `doctor`, and no part of the value.
+
+  Value value() const;
+  static std::optional<MessageTally> parse(const Value& value);
+};
+
+struct ProtocolReport {
+  MessageTally tally;
+  std::vector<RuleBreach> breaches;  // It has the first of each rule, node and caveat.
+};
+
+class ProtocolCheck {
+ public:
+  virtual ~ProtocolCheck() = default;
+  // Both are called in the order of the events. A message may arrive several times, or never.
+  virtual void see_sent(const MessagePtr& message) = 0;
+  virtual void see_arrived(const MessagePtr& message) = 0;
+  // The node's program starts, and has forgotten all that it had not stored.
+  virtual void see_start(NodeId node) = 0;
+  // The tally has only what the check itself knows, and no count of messages that it has not seen.
+  virtual ProtocolReport report() const = 0;
+};
+
+}  // namespace faultline

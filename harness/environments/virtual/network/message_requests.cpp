@@ -1,0 +1,57 @@
+#include "harness/environments/virtual/network/message_requests.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include "harness/core/environment.hpp"
+#include "harness/core/errors.hpp"
+#include "harness/environments/virtual/network/sockets.hpp"
+#include "harness/environments/virtual/requests.hpp"
+#include "harness/messages/message_tap.hpp"
+
+namespace faultline {
+
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(RuleBreach::Message, sent, from, to, text)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(RuleBreach, rule, node, sentence, at, caveat, messages)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(MessageTally::Kind, meaning, on_wire, count, detail)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(MessageTally, protocol, of_protocol, others, not_understood,
+                                   problem, problem_since, members_changed, skipped, kinds)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ProtocolReport, tally, breaches)
+
+namespace virtual_time {
+
+void RequestedMessages::set_message_rules(const std::vector<MessageRule>& rules) {
+  std::vector<std::string> texts;
+  texts.reserve(rules.size());
+  for (const MessageRule& rule : rules) texts.push_back(rule.text());
+  require_answer({{"do", "messages"}, {"rules", texts}});
+}
+
+MessageCounts RequestedMessages::message_counts() {
+  constexpr std::size_t kRoom = 1 << 18;
+  return require<EnvironmentLost>(ask({{"do", "messages"}, {"counts", true}}, kRoom)).at("counts");
+}
+
+std::optional<ProtocolReport> RequestedMessages::protocol_report() {
+  constexpr std::size_t kRoom = 1 << 20;
+  const nlohmann::json said = require<EnvironmentLost>(ask({{"do", "messages"}}, kRoom));
+  if (!said.contains("report")) return std::nullopt;
+  return said["report"].get<ProtocolReport>();
+}
+
+nlohmann::json answer_about_messages(Exchange& exchange, const nlohmann::json& request) {
+  if (request.contains("counts")) return {{"counts", exchange.filter.counts()}};
+  if (request.contains("lose")) {
+    exchange.links.lose_next(request["lose"].at(0), request["lose"].at(1));
+  } else if (request.contains("rules")) {
+    std::vector<MessageRule> rules;
+    for (const std::string text : request["rules"])
+      rules.push_back(require(MessageRule::parse(text)));
+    exchange.set_message_rules(std::move(rules));
+  } else if (const auto report = exchange.tap ? exchange.tap->report() : std::nullopt) {
+    return {{"report", *report}};
+  }
+  return nlohmann::json::object();
+}
+
+}  // namespace virtual_time
+}  // namespace faultline

@@ -1,0 +1,22 @@
+// The controller's requests about single messages, and the supervisor's answers to them.
+#pragma once
+
+#include <nlohmann/json_fwd.hpp>
+
+#include "harness/core/protocol/message_power.hpp"
+
+namespace faultline::virtual_time {
+
+class Exchange;
+
+// This is the controller's side.
+class RequestedMessages : public MessagePower {
+ public:
+  void set_message_rules(const std::vector<MessageRule>& rules) override;
+  MessageCounts message_counts() override;
+  std::optional<ProtocolReport> protocol_report() override;
+};
+
+nlohmann::json answer_about_messages(Exchange& exchange, const nlohmann::json& request);
+
+}  // namespace faultline::virtual_time

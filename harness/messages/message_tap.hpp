@@ -1,0 +1,121 @@
+// MessageTap: reads all that the hosts of a run write to each other. It names the messages in each
+// write, and gives those of the protocol to its check. It changes nothing in the run. One thread.
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "harness/core/protocol/protocol_check.hpp"
+#include "harness/core/result.hpp"
+#include "harness/messages/protocol_reader.hpp"
+
+namespace faultline::messages {
+
+// This is one write to a socket, with the messages that its bytes complete.
+struct TappedWrite {
+  NodeId from = 0;
+  NodeId to = 0;
+  std::vector<MessagePtr> messages = {};
+  std::vector<std::string> kinds = {};  // A MessageFilter goes by these.
+  std::string point = {};        // These words follow "send node" in its point. It may have none.
+  std::string text = {};         // This stands in a trace, unless it is empty.
+  bool is_between_nodes = true;  // Other writes are read only for a trace.
+};
+using WritePtr = std::shared_ptr<TappedWrite>;
+
+// Both ends of a connection share this.
+struct TappedConnection {
+  struct Foreseen {
+    std::string bytes;
+    WritePtr write;
+  };
+
+  TappedConnection(std::uint64_t its_number, const ProtoSchema* schema)
+      : number(its_number), conversation(schema) {}
+
+  const std::uint64_t number;
+  Conversation conversation;
+  OpenRequests open;
+  std::deque<Foreseen> foreseen;  // These were read before they were sent.
+  int undecided_writes = 0;
+};
+using ConnectionPtr = std::shared_ptr<TappedConnection>;
+
+// Returns the value of a line of JSON, or a discarded one if it has none or is nested too deeply.
+Json parse_neutral(std::string_view line);
+
+class MessageTap {
+ public:
+  // Gives all lines so far to the target's decoder, and returns its answers to those from `first`
+  // on, a line each.
+  using Decode =
+      std::function<Result<std::string>(const std::vector<std::string>& lines, std::size_t first)>;
+  struct Setup {
+    int nodes = 0;                                     // The further hosts only help them.
+    std::shared_ptr<const Mapping> mapping = nullptr;  // Without it, kinds are those on the wire.
+    std::function<std::unique_ptr<ProtocolCheck>()> make_check = nullptr;  // It may be null.
+    bool makes_texts = false;  // Then the messages of clients are read, too.
+  };
+  // The connection is null for a datagram.
+  struct Route {
+    ConnectionPtr connection;
+    Side side;
+    NodeId from;
+    NodeId to;
+  };
+
+  MessageTap(Setup setup, Decode decode);
+
+  // Returns null if the messages between these hosts are of no interest.
+  ConnectionPtr connect(NodeId one, NodeId other);
+  // Reads bytes that are about to be sent. Returns null if they are of no interest.
+  WritePtr read(const Route& route, std::string_view bytes, Time now);
+  // Does the same ahead of time, for a write that will come after `earlier` others on its route.
+  WritePtr foresee(const Route& route, std::string_view bytes, std::size_t earlier, Time now);
+  // These tell the check of events, in their order.
+  void note_sent(const WritePtr& write, Time now);
+  void note_arrived(const WritePtr& write);
+  void note_start(NodeId node);
+  // Takes a message in the neutral form that a node has printed before it sent it.
+  void note_printed(NodeId from, NodeId to, const Json& message, Time now);
+  void give_up(const std::string& problem, Time now);
+
+  // A decoder is asked only when its answers are needed. This fills in all writes so far.
+  void catch_up();
+  std::optional<ProtocolReport> report();
+  bool reads_logs() const { return setup_.mapping && setup_.mapping->is_printed; }
+
+ private:
+  struct Event {
+    enum class Kind : std::uint8_t { read, sent, arrived, start } kind;
+    WritePtr write = {};
+    Time at = 0;
+    NodeId node = 0;
+  };
+
+  bool is_node(NodeId host) const { return host >= 0 && host < setup_.nodes; }
+  bool has_decoder() const { return setup_.mapping && !setup_.mapping->decoder.empty(); }
+  WritePtr read_anew(const Route& route, std::string_view bytes, Time now);
+  void add(const WireMessage& wire, OpenRequests* open, Time now, TappedWrite& write);
+  void add_neutral(const Json& fields, Time now, TappedWrite& write);
+  void note(Event event);
+  void tell_check(const Event& event);
+
+  const Setup setup_;
+  const Decode decode_;
+  std::unique_ptr<ProtocolCheck> check_;
+  std::optional<ProtocolReader> reader_;
+  std::uint64_t connections_ = 0;
+  std::vector<std::string> lines_;  // for the decoder
+  std::size_t answered_ = 0;        // of those
+  std::vector<Event> waiting_;      // for its answers
+  bool has_decoder_failed_ = false;
+};
+
+}  // namespace faultline::messages

@@ -1,0 +1,19 @@
+#include "harness/run/last_marks.hpp"
+
+#include "harness/core/protocol/message_power.hpp"
+
+namespace faultline {
+
+std::vector<Op> last_marks(const TestPlan& plan, const Parts& parts) {
+  std::vector<Op> marks = parts.own_ops.at_end ? parts.own_ops.at_end() : std::vector<Op>();
+  auto* const power = dynamic_cast<MessagePower*>(parts.environment->powers().processes);
+  if (!plan.protocol || plan.nodes < 2 || power == nullptr) return marks;
+  const std::optional<ProtocolReport> report = power->protocol_report();
+  if (!report) return marks;
+  for (const RuleBreach& breach : report->breaches)
+    marks.push_back(invocation(kBrokenRule, breach.value()));
+  marks.push_back(invocation(kMessagesRead, report->tally.value()));
+  return marks;
+}
+
+}  // namespace faultline

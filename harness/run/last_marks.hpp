@@ -1,0 +1,15 @@
+// The marks that the controller can write only at the end of a run. On the run's event loop.
+#pragma once
+
+#include <vector>
+
+#include "harness/core/op.hpp"
+#include "harness/run/controller.hpp"
+
+namespace faultline {
+
+// Returns the function and the value of each: what the controller's own operations have watched
+// for, and what the check `protocol` has found.
+std::vector<Op> last_marks(const TestPlan& plan, const Parts& parts);
+
+}  // namespace faultline

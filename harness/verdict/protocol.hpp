@@ -1,0 +1,17 @@
+// The check "protocol": the messages between the nodes kept the safety rules of Raft or Paxos. The
+// controller has written what checkers/protocols found into the history. This leaves out what the
+// faults excuse. Pure functions.
+#pragma once
+
+#include <optional>
+
+#include "harness/verdict/checked_run.hpp"
+#include "harness/verdict/excuses.hpp"
+
+namespace faultline {
+
+// Returns nullopt if nobody has read the messages. The finding is the first breach, since the later
+// ones mostly follow from it.
+std::optional<Report> check_protocol(const CheckedRun& run, const Excuses& excuses);
+
+}  // namespace faultline
