@@ -225,12 +225,20 @@ KindGuess guess_kind(const Mapping& mapping, const WireMessage& message, FieldFi
     const bool is_of_request = message.is_reply && !mapped.test.names.empty();
     return {is_of_request && kind < MessageKind::chosen ? reply_to(kind) : kind, true};
   }
+  const auto is_label = [&](const auto& one) { return fits(one.second, message, finder); };
+  if (std::ranges::any_of(mapping.labels, is_label)) return {MessageKind::other, true};
+  const bool has_no_names =
+      message.is_protobuf && (message.fields.empty() || message.fields.contains("1"));
   const bool is_raft = mapping.protocol == Protocol::raft;
   KindGuess named = guess_by_name(mapping.protocol, message, finder);
   const bool has_term = finder.has(is_raft ? Role::term : Role::ballot);
+  // A field that Protocol Buffers leave out counts as 0, so such a message seems to have all
+  // fields.
+  if (!named.is_named && has_no_names) {
+    const auto is_by_value = [](const auto& one) { return !one.second.test.values.empty(); };
+    return {MessageKind::other, std::ranges::any_of(mapping.kinds, is_by_value)};
+  }
   if (!named.is_named) return is_raft && has_term ? guess_by_fields(finder) : KindGuess();
-  const bool has_no_names =
-      message.is_protobuf && (message.fields.empty() || message.fields.contains("1"));
   const bool is_of_protocol = has_term || has_no_names || mapping.kinds.contains(named.kind) ||
                               (named.kind == MessageKind::chosen && finder.has(Role::value)) ||
                               (is_reply(named.kind) && finder.has(Role::ok));

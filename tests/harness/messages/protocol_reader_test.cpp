@@ -131,6 +131,18 @@ TEST_F(ProtocolReaderTest, ProtocolBuffersWithoutASchemaNeedTheNumbersOfTheirFie
   EXPECT_EQ(ask(request)->text(Protocol::raft), "append, term 3, entry 8 after 7 of term 0");
 }
 
+TEST_F(ProtocolReaderTest, AMessageOfAnotherTypeIsNoReplyAlthoughItsFieldsCountAsZero) {
+  mapping_.fields = {{Role::term, {"4"}}, {Role::refused, {"10"}}};
+  mapping_.kinds[MessageKind::heartbeat].test.values = {{{"1"}, "8"}};
+  const auto typed = [](const char* fields) {
+    WireMessage message = wire(fields);
+    message.is_protobuf = true;
+    return message;
+  };
+  EXPECT_EQ(ask(typed(R"({"1": 8, "4": 2})"))->kind, MessageKind::heartbeat);
+  EXPECT_EQ(answer(typed(R"({"1": 2})"))->kind, MessageKind::other);
+}
+
 TEST_F(ProtocolReaderTest, AFlagMakesAPreVote) {
   EXPECT_EQ(text(R"({"term": 3, "is_pre_vote": true})", "vote"), "pre-vote, term 3");
   EXPECT_EQ(text(R"({"term": 3, "PreVote": false, "urgent": true})", "vote"), "vote, term 3");
