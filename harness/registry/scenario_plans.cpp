@@ -165,6 +165,7 @@ class DryRun {
     if (!is_available(step, parts_)) {
       if (step.verb == "demote" && target_.folder.empty())
         return "Faultline cannot make learners of this target's nodes";
+      if (step.verb == "demote") return lacks("members.add_learner");
       return lacks("members." + std::string(verb_of(step).change));
     }
     // Each item of a list is a choice of the seed.

@@ -44,7 +44,9 @@ for count, line in enumerate(sys.stdin):
         answer["value"] = {"data": node if mode == "differs" else 7}
     elif op["f"] == "members":
         print("asked for members", file=sys.stderr)
-        answer["value"] = ["n1", "n3"]
+        answer["value"] = ["n1", "n2", "n3"] if mode == "learns" else ["n1", "n3"]
+    elif op["f"] == "learners":
+        answer["value"] = [name[8:] for name in os.listdir("/tmp") if name[:8] == "learner-"]
     elif mode == "slow":
         time.sleep(float(os.environ["FAULTLINE_TIMEOUT"]) - 1)
     elif mode == "doubts" and count % 3 == 2:
@@ -202,6 +204,17 @@ class Cluster(unittest.TestCase):
         self.run_test({"members": members}, seconds=6, nemesis="membership")
         self.assertIn("n2: added, but not listed", self.said)
         self.assertLess(self.file("clients.log").count("asked for members"), 5000)
+
+    def test_a_node_becomes_a_learner_and_is_a_voter_again_at_the_end(self):
+        scenario = self.folder / "demote.yaml"
+        scenario.write_text("steps: [demote: n3]")
+        test = ["test", "--target", str(self.folder), "--env", "virtual", "--scenario", str(scenario)]
+        members = {"list": {"client": True}, "learners": {"client": True}, "remove": ["false"],
+                   "add": ["rm", "/tmp/learner-{member}"],
+                   "add_learner": ["touch", "/tmp/learner-{member}"]}
+        self.assertEqual(self.run_faultline({"members": members}, *test, mode="learns"), 0, self.said)
+        self.assertEqual(self.values("change-members"), [["add-learner", "n3"]])
+        self.assertEqual(self.values("restore-members"), ["n1 n2 n3"])
 
     def test_faults_strike_each_of_several_leaders(self):
         schedule = self.folder / "leaders.jsonl"

@@ -4,6 +4,7 @@ usage: protocol_test.py [TEST] PROGRAM
 """
 import json
 import os
+import re
 import shutil
 import subprocess
 from pathlib import Path
@@ -36,13 +37,31 @@ udp.bind(("", 7000))
 print("up", flush=True)
 for index in range(1, 999):
     if me == "n1":
-        time.sleep(1)
+        time.sleep(0.01 if manner == "buffers" else 1)
         data = b"%d %d" % (index, index - 1)
     else:
         data = b"%d" % (int(udp.recv(99).split()[0]) + (manner == "hasty"))
     if how == "prints":
-        print("faultline-message", json.dumps(neutral_form(data) | {"to": other}), flush=True)
+        print("faultline-message", json.dumps(neutral_form(data) | {"to": other}),
+              flush=manner != "buffers")
     udp.sendto(data, (other, 7000))
+'''
+# n1 wins a vote and sends a heartbeat, in JSON with the names of the paper.
+VOTER = '''
+import json, socket, sys, time
+
+udp = socket.socket(type=socket.SOCK_DGRAM)
+udp.bind(("", 7000))
+for request in ({"lastLogIndex": 0, "lastLogTerm": 0}, {"prevLogIndex": 0, "prevLogTerm": 0}):
+    if sys.argv[1] == "n1":
+        time.sleep(0.5)
+        udp.sendto(json.dumps({"term": 1} | request).encode(), ("10.99.0.2", 7000))
+        udp.recv(99)
+    else:
+        answer = {"term": 1, "voteGranted" if "lastLogTerm" in request else "success": True}
+        udp.sendto(json.dumps(answer).encode(), udp.recvfrom(99)[1])
+print("up", flush=True)
+time.sleep(999)
 '''
 DECODER = '''
 import base64, json, sys
@@ -71,6 +90,10 @@ class WithCheck(ScratchTarget):
         results = json.loads((self.here / "results/latest/results.json").read_text())
         check = next(one for one in results["checks"] if one["checker"] == "protocol")
         return check | {"findings": results["findings"]}
+
+    def history(self) -> list[Any]:
+        lines = (self.here / "results/latest/history.jsonl").read_text().splitlines()
+        return [op for op in map(json.loads, lines) if isinstance(op, list)]
 
     def assert_breaks(self, rule: str, check: Any) -> None:
         self.assertIn(("broken-rule", rule),
@@ -113,6 +136,44 @@ class RpcStore(WithCheck):
                     f"--target ./store --set transport={transport} --set bug=commit-alone "
                     "--nemesis none --rate 20 --time-limit 1", 1))
 
+    def test_a_point_of_a_message_has_its_kind_and_keeps_its_former_name(self) -> None:
+        def struck(point: str, options: str = "") -> str:
+            self.write("strike.yaml", "steps: [load, strike: {at: %s, nodes: leader, "
+                       "fault: kill-before}, heal]" % point)
+            self.check_of(f"--target ./store --scenario strike.yaml {options}")
+            marks = [op[5] for op in self.history() if op[3] == "strike"]
+            return json.dumps(marks[-1])
+        self.assertIn("send node append entries", struck("send node append entries"))
+        former = re.search(r"send node[^\"]* size \d+", struck("send node", "--no-point-kinds"))
+        assert former is not None
+        self.assertIn("send node append", struck(former[0]))
+
+    def test_a_trace_does_not_change_which_messages_a_step_counts(self) -> None:
+        self.write("count.yaml", "steps: [load, await: {message: all, to: n2, count: 40}, kill: n2,"
+                   " heal]")
+        histories = []
+        for options in ("", "--trace"):
+            self.check_of(f"--target ./store --scenario count.yaml {options}")
+            histories.append(self.history())
+        self.assertEqual(histories[0], histories[1])
+
+
+class BrokenRule(ScratchTarget):
+    BUG = "--bug vote-without-log --no-agreement --seed 1 --time-limit 10"
+
+    def test_it_replays_and_shrinks(self) -> None:
+        self.run_program(f"test {self.BUG}", 1)
+        run = (self.here / "results/latest").resolve()
+        self.assertIn("this breaks the rule stale-vote", (run / "story.txt").read_text())
+        for command in ("replay", "shrink"):
+            self.assertIn("the rule stale-vote is broken",
+                          self.run_program(f"{command} {run}", 1).stdout)
+
+    def test_it_can_be_a_known_failure(self) -> None:
+        for rule, code in (("stale-vote", 0), ("two-votes", 1)):
+            self.write("known.txt", f"raft register protocol: broken-rule: {rule}\n")
+            self.run_program(f"test {self.BUG} --known-failures known.txt", code)
+
 
 class PrivateEncoding(WithCheck):
     def check_with(self, how: str, manner: str, code: int, **protocol: Any) -> Any:
@@ -128,11 +189,21 @@ class PrivateEncoding(WithCheck):
         self.assertEqual(check["not_understood"], 0)
         self.assert_breaks("false-ack", self.check_with(how, "hasty", 1, **protocol))
 
+    def test_doctor_suggests_the_line(self) -> None:
+        self.write("kv/node.py", VOTER)
+        self.describe(nodes=2, start=["python3", "-SB", "{target}/node.py", "{node}"])
+        self.assertIn('add this line to target.json: "protocol": "raft"',
+                      self.run_program("doctor --env virtual --target kv").stdout)
+
     def test_a_decoder_gives_the_messages(self) -> None:
         self.assert_judged("sends", decoder=["python3", "-SB", "{target}/decoder.py"])
 
     def test_nodes_print_their_messages(self) -> None:
         self.assert_judged("prints", printed=True)
+
+    def test_printing_through_a_buffer_makes_the_verdict_unknown(self) -> None:
+        check = self.check_with("prints", "buffers", 2, printed=True)
+        self.assertIn("must flush its output", check["reason"])
 
     def test_a_decoder_that_fails_makes_the_verdict_unknown(self) -> None:
         check = self.check_with("sends", "hasty", 2, decoder=["sh", "-c", "echo broken >&2"])

@@ -34,7 +34,8 @@ FIRST_WRITE = step("write", value=50, key=FIRST_KEY)
 NAMES = step("name", a="leader", b=Either("follower", "n2"), c=Either("follower", "n3"))
 # These options of the group shape the cluster or the load, or only watch the run.
 NO_FAULTS = set("swarm no-swarm set nodes concurrency pin-clients rate burst threads-per-key "
-                "ops-per-key values key-count max-txn-length max-writes-per-key survey".split())
+                "ops-per-key values key-count max-txn-length max-writes-per-key survey "
+                "no-point-kinds".split())
 
 
 def listed(section):
