@@ -57,7 +57,7 @@ std::vector<local::Finding> try_in_virtual_time(const TestPlan& plan,
   const auto named = given_target(plan.target).protocol;
   const auto mapping = named ? named : guessed_mapping(plan);
   run.messages = {
-      .are_read = plan.nodes > 1,
+      .are_read = plan.nodes > 1 && given_target(plan.target).program == nullptr,
       .mapping = mapping,
       .make_check = std::bind_front(make_protocol_check, mapping->protocol, plan.nodes)};
   for (const std::string& setting : plan.settings) run.arguments.push_back("--set=" + setting);

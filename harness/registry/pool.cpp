@@ -5,6 +5,7 @@
 
 #include "harness/core/faults/functions.hpp"
 #include "harness/core/hold.hpp"
+#include "harness/plan/environment_traits.hpp"
 #include "harness/registry/registry.hpp"
 #include "harness/registry/simulated_raft.hpp"
 #include "harness/registry/survival_pool.hpp"
@@ -18,6 +19,15 @@
 #include "nemeses/victims.hpp"
 
 namespace faultline {
+namespace {
+
+// Our own programs give their messages in the neutral form only in the simulator.
+bool has_readable_protocol(const TargetEntry& target, const TestPlan& plan) {
+  return target.protocol != nullptr &&
+         (target.program == nullptr || !traits_of(plan.environment).runs_programs);
+}
+
+}  // namespace
 
 bool is_upkeep(const NemesisEntry& nemesis) {
   return nemesis.make == make_compaction || nemesis.make == make_defragmentation;
@@ -36,7 +46,7 @@ Pool pool_for(const TestPlan& plan) {
       std::ranges::find(environments(), plan.environment, &EnvironmentEntry::name);
   const auto target_entry = find_target(plan.target);
   if (environment_entry == environments().end() || !target_entry) return pool;
-  pool.has_protocol = target_entry->protocol != nullptr;
+  pool.has_protocol = has_readable_protocol(*target_entry, plan);
   const auto environment = environment_entry->make(plan);
   const auto target = target_entry->make(plan);
   if (!target) return pool;

@@ -34,6 +34,11 @@ std::string facts_text(const Report& report) {
   return text;
 }
 
+void add_paragraphs(std::string& text, const std::string& more) {
+  if (!text.empty() && !more.empty() && !text.ends_with("\n\n")) text += '\n';
+  text += more;
+}
+
 }  // namespace
 
 bool RunResult::passes() const {
@@ -44,7 +49,7 @@ bool RunResult::passes() const {
 std::string evidence_text(const Report& report) {
   std::string text = report.text;
   for (const Report& part : report.parts) {
-    if (part.verdict == report.verdict) text += evidence_text(part);
+    if (part.verdict == report.verdict) add_paragraphs(text, evidence_text(part));
   }
   return text;
 }
@@ -52,7 +57,7 @@ std::string evidence_text(const Report& report) {
 std::string brief_evidence(const Report& report) {
   std::string text(without_details(report.text));
   for (const Report& part : report.parts) {
-    if (part.verdict == report.verdict) text += brief_evidence(part);
+    if (part.verdict == report.verdict) add_paragraphs(text, brief_evidence(part));
   }
   return text;
 }

@@ -1,9 +1,10 @@
-// RaftNode's messages in the neutral form, as somebody would read them who listens on the wire.
+// RaftNode's messages in the neutral form, as their sender means them.
 #include <functional>
 #include <string_view>
 
 #include "harness/core/protocol/protocol_message.hpp"
 #include "targets/raft/raft_node.hpp"
+#include "targets/raft/wire_format.hpp"
 
 namespace faultline::raft {
 namespace {
@@ -59,7 +60,7 @@ struct NeutralWriter {
 }  // namespace
 
 void RaftNode::read_message(std::string_view message, ProtocolMessage& neutral) const {
-  if (const Result<Message> decoded = decode_message(message))
+  if (const Result<Message> decoded = from_wire(message, config_))
     std::visit(NeutralWriter{neutral}, *decoded);
 }
 

@@ -37,7 +37,8 @@ class Valid(ReportTest):
         self.assertRegex(self.text("h1"), rf"^nothing wrong in {count} operations,"
                                           r" through \d+ faults?$")
         self.assertEqual(self.pairs("#facts")["checked"],
-                         "linearizable, recovery, contents, agreement", "what the system promises")
+                         "linearizable, recovery, contents, agreement, protocol",
+                         "what the system promises")
         self.assertLess(2, len(results["checks"]))
         self.assertNotIn("failing key", self.pairs("#facts"))
         self.assertNotIn("\u2717 Failure", self.text("#history-tools"))

@@ -208,11 +208,13 @@ class Cluster(unittest.TestCase):
     def test_a_node_becomes_a_learner_and_is_a_voter_again_at_the_end(self):
         scenario = self.folder / "demote.yaml"
         scenario.write_text("steps: [demote: n3]")
-        test = ["test", "--target", str(self.folder), "--env", "virtual", "--scenario", str(scenario)]
+        test = ["test", "--target", str(self.folder), "--env", "virtual",
+                "--scenario", str(scenario)]
         members = {"list": {"client": True}, "learners": {"client": True}, "remove": ["false"],
                    "add": ["rm", "/tmp/learner-{member}"],
                    "add_learner": ["touch", "/tmp/learner-{member}"]}
-        self.assertEqual(self.run_faultline({"members": members}, *test, mode="learns"), 0, self.said)
+        code = self.run_faultline({"members": members}, *test, mode="learns")
+        self.assertEqual(code, 0, self.said)
         self.assertEqual(self.values("change-members"), [["add-learner", "n3"]])
         self.assertEqual(self.values("restore-members"), ["n1 n2 n3"])
 

@@ -40,7 +40,8 @@ TEST_F(ResultFilesTest, AValidTestPassesInThem) {
   const Ended ended = program.run("test --seed 1 --time-limit 3" + kResultFiles);
   expect_agreement(ended);
   EXPECT_EQ(ended.code, 0);
-  EXPECT_EQ(count("tests"), 6) << "complete, stats, linearizable, recovery, contents, agreement";
+  EXPECT_EQ(count("tests"), 7)
+      << "complete, stats, linearizable, recovery, contents, agreement, protocol";
   EXPECT_EQ(junit().get<std::string>("testsuite.<xmlattr>.name"), "raft-register seed 1");
   EXPECT_THAT(summary(), StartsWith("## faultline test: ✅ valid\n\n**raft\\-register seed 1**\n"));
   EXPECT_THAT(summary(), HasSubstr("| linearizable | ✅ valid |"));

@@ -146,7 +146,8 @@ TEST(Usage, WhatIsTypedCannotSteerTheTerminal) {
 
 TEST(Usage, WhatDoesNotExistIsAnsweredWithWhatDoes) {
   const Program program;
-  EXPECT_THAT(program.run("test --nemesis foo").err, HasSubstr("packet, kill, stop, pause"));
+  EXPECT_THAT(program.run("test --nemesis foo").err,
+              HasSubstr("packet, message, kill, stop, pause"));
   EXPECT_THAT(program.run("test --bug foo").err, HasSubstr("stale-read"));
 }
 

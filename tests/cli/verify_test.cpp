@@ -118,7 +118,7 @@ TEST_F(VerifyTest, ItSaysWhichChecksLeaveNoEvidence) {
   ASSERT_EQ(program.run("test --workload set-full --seed 4 --time-limit 5").code, 0);
   const std::string left =
       "not verified, as they leave no evidence: complete, stats, recovery, "
-      "contents, agreement\n";
+      "contents, agreement, protocol\n";
   EXPECT_THAT(program.run("verify").out, HasSubstr(left));
   std::string results = slurp(program.latest("results.json"));
   const std::size_t at = results.find("\"checker\": \"set-full\"");

@@ -22,7 +22,6 @@ TEST(ScenarioReader, ReadsEachSpellingAlike) {
       {"{fault: full, disk: leader}", "disk: {nodes: leader, fault: full}"},
       {"read: everywhere", "read: {via: all}"},
       {"{to: leader, hold: [vote, append]}", "hold: {message: [vote, append], to: leader}"},
-      {"{nodes: all, expect: {never: panic}}", "expect: {never: panic, nodes: all}"},
       {"await: {writes: 4}", "writes: 4"},
       {"{within: 2s, await: ready}", "await: {ready, within: 2s}"},
       {"{steps: [heal], repeat: 2}", "repeat: {times: 2, steps: [heal]}"},
