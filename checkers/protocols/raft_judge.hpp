@@ -93,7 +93,7 @@ class RaftJudge final : public MessageJudge {
   void judge_receipt(const SentMessage& reply, const Term& in, std::int64_t claimed);
   void judge_refusal(const SentMessage& reply);
   void credit(const SentMessage& reply, Term& in);
-  int followers_with(const Term& in, std::int64_t wanted) const;
+  static int followers_with(const Term& in, std::int64_t wanted);
 
   std::map<std::int64_t, Term> terms_;
   std::vector<Member> members_;

@@ -83,7 +83,7 @@ void RaftJudge::flag_replacement(const SentMessage& message, LogPosition entry,
        {commit_.message.get(), shown_by, &message});
 }
 
-int RaftJudge::followers_with(const Term& in, std::int64_t wanted) const {
+int RaftJudge::followers_with(const Term& in, std::int64_t wanted) {
   return static_cast<int>(std::ranges::count_if(
       in.parts, [wanted](const Part& part) { return part.credited >= wanted; }));
 }

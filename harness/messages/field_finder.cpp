@@ -90,8 +90,9 @@ FieldFinder::FieldFinder(const Json& fields, bool is_protobuf, const FieldPaths&
   };
   fields_.reserve(2 * std::min(fields.size(), kMaxFields));
   if (fields.is_object()) add_all(fields, "");
-  for (std::size_t i = 0; i < fields_.size(); ++i) {
-    if (fields_[i].value->is_object()) add_all(*fields_[i].value, std::string(fields_[i].name));
+  for (std::size_t next = 0; next < fields_.size();) {  // The list grows meanwhile.
+    const Field& field = fields_[next++];
+    if (field.value->is_object()) add_all(*field.value, std::string(field.name));
   }
 }
 

@@ -111,7 +111,8 @@ std::span<const std::string> usual_names(FieldRole role) {
 std::optional<bool> answer_suggested_by(std::string_view name) {
   const std::string plain = plain_name(name);
   const auto has_any = [&](std::initializer_list<std::string_view> words) {
-    return std::ranges::any_of(words, [&](auto word) { return plain.find(word) != plain.npos; });
+    return std::ranges::any_of(words,
+                               [&](auto word) { return plain.find(word) != std::string::npos; });
   };
   if (has_any({"nack", "reject", "refus", "denied", "deny", "fail", "error", "notok"}))
     return false;

@@ -8,6 +8,7 @@
 #include <exception>
 #include <stdexcept>
 #include <system_error>
+#include <utility>
 
 namespace faultline::sim {
 namespace {
@@ -193,14 +194,13 @@ MessagePtr SimEnvironment::read_message(NodeId from, NodeId to, const Bytes& mes
 
 void SimEnvironment::send_after(Duration held_back, NodeId from, NodeId to, Bytes message) {
   const Trace::MessageId traced = trace_sent(from, to, message);
-  MessagePtr seen = read_message(from, to, message);
+  const MessagePtr seen = read_message(from, to, message);
   const Network::Delays delays = network_.delays(from, to, clock_.now(), message.size());
   const std::uint64_t number = network_.messages();
   if (delays.empty()) trace_lost(traced, "lost on its way");
   for (std::size_t i = 0; i < delays.size(); ++i) {
-    Flight copy = i + 1 < delays.size()
-                      ? Flight{from, to, number, traced, message, seen}
-                      : Flight{from, to, number, traced, std::move(message), std::move(seen)};
+    const bool is_last = i + 1 == delays.size();
+    Flight copy{from, to, number, traced, is_last ? std::exchange(message, {}) : message, seen};
     clock_.call_at(clock_.now() + held_back + delays[i],
                    [this, copy = std::move(copy)]() mutable { deliver(std::move(copy)); });
   }

@@ -115,7 +115,9 @@ void RpcEnvelopes::hold_scalar(Side side, const Json& scalar) {
   if (scalar.is_number_unsigned()) {
     prefix = WireMessage{.kind = "type-" + scalar.dump()};
   } else if (side == Side::acceptor) {
-    prefix = WireMessage{.is_reply = true, .is_failure = !scalar.is_null() && scalar != ""};
+    const auto* const error = scalar.get_ptr<const std::string*>();
+    const bool is_failure = error != nullptr ? !error->empty() : !scalar.is_null();
+    prefix = WireMessage{.is_reply = true, .is_failure = is_failure};
   }
 }
 

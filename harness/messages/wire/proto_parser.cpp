@@ -108,7 +108,8 @@ class ProtoSchema::FileParser {
   void skip_statement() {
     for (int depth = 0; !token_.empty();) {
       const std::string token = next();
-      depth += (token == "{" || token == "[") - (token == "}" || token == "]");
+      if (token == "{" || token == "[") ++depth;
+      if (token == "}" || token == "]") --depth;
       if (depth <= 0 && (token == ";" || token == "}")) return;
     }
     fail("';'");

@@ -24,7 +24,7 @@ bool is_valid_utf8(std::string_view bytes) {
 
 }  // namespace
 
-Json object_of(WireMembers members) {
+Json object_of(WireMembers&& members) {
   Json object = Json::object();
   auto& stored = object.get_ref<Json::object_t&>();
   stored.reserve(members.size());  // Growing would copy the values, because the keys are const.

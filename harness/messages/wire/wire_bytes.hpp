@@ -66,7 +66,7 @@ using WireMembers = std::vector<std::pair<std::string, Json>>;
 using WireMessages = std::vector<WireMessage>;
 
 // Makes an object in linear time, because it does not look for keys that occur twice.
-Json object_of(WireMembers members);
+Json object_of(WireMembers&& members);
 Json binary_of(std::string_view bytes);
 // Returns a string if the bytes are valid UTF-8, and otherwise a binary value.
 Json text_or_binary(std::string_view bytes);

@@ -51,7 +51,8 @@ class PaxosModel final : public ModelCluster {
   void work(NodeId node) override {
     Peer& self = peers_[node];
     if (!self.chosen.empty() && rng_.chance(1, 6)) {
-      const Entry known = std::next(self.chosen.begin(), rng_.below(self.chosen.size()))->second;
+      const auto place = static_cast<std::ptrdiff_t>(rng_.below(self.chosen.size()));
+      const Entry known = std::next(self.chosen.begin(), place)->second;
       post(node, other_than(node), {.kind = MessageKind::chosen, .entries = {known}}).committed = {
           known};
     }

@@ -1,5 +1,6 @@
 #include "harness/messages/wire/conversation.hpp"
 
+#include <fmt/format.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -252,12 +253,12 @@ TEST(Conversation, FindsEveryLengthWithEveryPayload) {
     const std::pair<std::string, std::string> headers[] = {
         {zeros + n, ""},
         {n + zeros, ""},
-        {zeros + zeros + '\0' + n, ""},
-        {n + zeros + zeros + '\0', ""},
+        {std::string(7, '\0') + n, ""},
+        {n + std::string(7, '\0'), ""},
         {'\0' + n, ""},
         {size < 128 ? n : n + '\1', ""},
-        {'\2' + zeros + n, "type-2"},
-        {zeros + n + '\2', "type-2"},
+        {std::string("\2\0\0\0", 4) + n, "type-2"},
+        {fmt::format("{}{}\2", zeros, n), "type-2"},
         {zeros + static_cast<char>(size + 1) + '\2', "type-2"},
         {zeros + static_cast<char>(size + 4), ""}};
     for (const auto& [header, kind] : headers) {
@@ -266,8 +267,9 @@ TEST(Conversation, FindsEveryLengthWithEveryPayload) {
         for (const std::size_t piece : {5, 999}) {
           // The start of a protobuf can be a whole message in another format.
           if (piece == 5 && payload == protobuf) continue;
-          EXPECT_THAT(lines_in_pieces({opener(header + payload + header + payload)}, piece),
-                      ElementsAre(line, line))
+          EXPECT_THAT(
+              lines_in_pieces({opener(fmt::format("{0}{1}{0}{1}", header, payload))}, piece),
+              ElementsAre(line, line))
               << testing::PrintToString(header + payload);
         }
       }
