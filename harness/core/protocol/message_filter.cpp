@@ -81,8 +81,8 @@ Result<MessageRule> MessageRule::parse(std::string_view text) {
   return rule;
 }
 
-// What is left of a rule that was narrowed keeps the count, too. Otherwise healing one node would
-// bring a rule that is used up back to life on the other links.
+// A rule keeps its count even if it now covers fewer links. Otherwise, healing one node would make
+// a rule that is used up take messages on the other links again.
 void MessageFilter::set_rules(std::vector<MessageRule> rules) {
   std::erase_if(rules, [](const MessageRule& rule) { return rule.links.empty(); });
   constexpr std::int64_t kIsNew = -1;

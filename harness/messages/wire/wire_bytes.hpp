@@ -1,4 +1,4 @@
-// What all decoders share: their limits, a cursor over bytes, and the making of values. Pure.
+// All decoders share these limits, this cursor over bytes, and these functions that make values.
 #pragma once
 
 #include <algorithm>
