@@ -107,6 +107,7 @@ void RaftJudge::judge_term(const MessagePtr& message, std::int64_t number, bool 
 // those terms came first, whenever they were sent. A later leader may have replaced the entries
 // that its own log lacks.
 RaftJudge::Duty RaftJudge::duty_of(NodeId node, std::int64_t before_term) const {
+  // Looking at fewer terms can only lower the duty, so it may miss a breach but never invents one.
   constexpr int kMaxAcks = 4;
   Duty duty;
   std::vector<LogPosition> later_logs;
