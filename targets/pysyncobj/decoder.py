@@ -13,11 +13,11 @@ import pickle
 import struct
 import sys
 import zlib
-from collections.abc import Container, Iterator
+from collections.abc import Iterator
+from typing import NamedTuple
 
 LENGTH = struct.Struct("i")
 CHANGE_OF_MEMBERS = b"\x02"  # This is the first byte of such a command.
-ANY_INDEX = range(sys.maxsize)
 
 
 class PlainUnpickler(pickle.Unpickler):
@@ -37,15 +37,29 @@ def neutral_entry(command: bytes, index: int, term: int) -> dict:
     return entry | {"type": "members"} if command.startswith(CHANGE_OF_MEMBERS) else entry
 
 
+class Request(NamedTuple):
+    """An `append_entries` that may still succeed."""
+
+    term: int
+    last: int | None = None  # The index at which a snapshot ends is not known.
+    has_entries: bool = False
+
+    def acknowledged_by(self, next_index: int) -> int | None:
+        """Returns the last index that this reply acknowledges, or None if it does not fit."""
+        if self.last is None:
+            return next_index - 1
+        # Release 0.3.11 answers entries with the last index, and not with the next one.
+        fits = next_index == self.last + 1 or (self.has_entries and next_index == self.last)
+        return self.last if fits else None
+
+
 class Stream:
     """Holds what one node sends on one connection."""
 
     def __init__(self) -> None:
         self.unread = bytearray()
         self.large_entry = b""
-        # Each request that may still succeed has its term here, and the `next_node_idx` that the
-        # reply to it can have.
-        self.requests: collections.deque[tuple[int, Container[int]]] = collections.deque()
+        self.requests: collections.deque[Request] = collections.deque()
 
     def frames(self, data: bytes) -> Iterator[bytearray]:
         self.unread += data
@@ -64,7 +78,7 @@ class Stream:
         if message.get("serialized") is not None:
             _data, _is_first, is_last = message["serialized"]
             if is_last:
-                self.requests.append((term, ANY_INDEX))
+                self.requests.append(Request(term))
             return {"kind": "snapshot"} | common
         part = message.get("transmission")
         if part is not None:
@@ -74,24 +88,31 @@ class Stream:
             return {"kind": "heartbeat"} | common
         entries = message["entries"] if part is None else [
             PlainUnpickler(io.BytesIO(self.large_entry)).load()]
-        last = previous + len(entries)
-        # Release 0.3.11 answers entries with the last index, and not with the next one.
-        self.requests.append((term, (last, last + 1) if entries else (last + 1,)))
+        self.requests.append(Request(term, previous + len(entries), bool(entries)))
         return {"kind": "append", "prev_log_index": previous,
                 "prev_log_term": message["prevLogTerm"],
                 "entries": [neutral_entry(*entry) for entry in entries]} | common
 
-    def term_of_success(self, next_index: int) -> int | None:
-        """Returns the term of the request that a success answers, or None if it is not certain.
+    def read_success(self, next_index: int) -> dict:
+        """Returns the index that a success acknowledges, and its term if that is certain.
 
         Replies have no term. They keep the order of the requests, but some requests get none. So a
         reply is to the first request that fits it, or to a later one.
         """
-        while self.requests:
-            term, next_indexes = self.requests.popleft()
-            if next_index in next_indexes:
-                return term if not self.requests or self.requests[-1][0] == term else None
-        return None
+        while self.requests and self.requests[0].acknowledged_by(next_index) is None:
+            self.requests.popleft()
+        if not self.requests:
+            return {"match_index": next_index - 1}
+        indexes = [index for request in self.requests
+                   if (index := request.acknowledged_by(next_index)) is not None]
+        fields = {"match_index": min(indexes)}
+        if max(indexes) > min(indexes):
+            # The check binds the follower to `match_index`, but lets the leader rely on any number.
+            fields["possible_index"] = max(indexes)
+        if self.requests[0].term == self.requests[-1].term:
+            fields["term"] = self.requests[0].term
+        self.requests.popleft()
+        return fields
 
 
 def neutral_form(message: dict, stream: Stream, opposite: Stream) -> dict:
@@ -99,10 +120,8 @@ def neutral_form(message: dict, stream: Stream, opposite: Stream) -> dict:
     if kind == "append_entries":
         return stream.read_request(message)
     if kind == "next_node_idx" and message["success"]:
-        next_index = message["next_node_idx"]
-        reply = {"kind": "append-reply", "ok": True, "match_index": next_index - 1}
-        term = opposite.term_of_success(next_index)
-        return reply if term is None else reply | {"term": term}
+        fields = opposite.read_success(message["next_node_idx"])
+        return {"kind": "append-reply", "ok": True} | fields
     if kind == "next_node_idx":
         return {"kind": "append-reply", "ok": False}
     if kind == "request_vote":

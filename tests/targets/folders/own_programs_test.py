@@ -72,6 +72,31 @@ class OwnProgramsTest(unittest.TestCase):
                 self.assertNotEqual(self.hash_after(name, [1, 3]), self.hash_after(name, [2, 3]))
 
 
+class PySyncObjDecoderTest(unittest.TestCase):
+    def reply_to(self, requests, next_index):
+        """Decodes a success after requests, each with its term, previous index and entry count."""
+        decoder = runpy.run_path(str(TARGETS / "pysyncobj/decoder.py"))
+        decode, leader, follower = decoder["neutral_form"], decoder["Stream"](), decoder["Stream"]()
+        for term, previous, count in requests:
+            entries = [(b"", previous + 1 + place, term) for place in range(count)]
+            decode({"type": "append_entries", "term": term, "commit_index": 1, "entries": entries,
+                    "prevLogIdx": previous, "prevLogTerm": 1}, leader, follower)
+        reply = decode({"type": "next_node_idx", "success": True, "next_node_idx": next_index},
+                       follower, leader)
+        return reply.get("term"), reply["match_index"], reply.get("possible_index")
+
+    def test_a_success_acknowledges_the_last_entry_in_every_release(self):
+        for next_index in (12, 13):
+            self.assertEqual(self.reply_to([(3, 10, 2)], next_index), (3, 12, None))
+
+    def test_a_success_after_a_heartbeat_acknowledges_the_previous_entry(self):
+        self.assertEqual(self.reply_to([(3, 11, 0)], 12), (3, 11, None))
+
+    def test_a_success_that_fits_two_requests_has_both_indexes(self):
+        self.assertEqual(self.reply_to([(3, 11, 0), (3, 11, 1)], 12), (3, 11, 12))
+        self.assertEqual(self.reply_to([(1, 11, 0), (3, 11, 1)], 12), (None, 11, 12))
+
+
 def contents_of(address):
     connection = http.client.HTTPConnection(address, 8000, timeout=PATIENCE)
     try:
