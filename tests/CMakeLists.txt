@@ -139,6 +139,11 @@ set_tests_properties(bench_findings PROPERTIES LABELS unit TIMEOUT 30 COST 30)
 python_test(bench_fidelity bench/fidelity/fidelity_test.py -v)
 set_tests_properties(bench_fidelity PROPERTIES LABELS unit TIMEOUT 30 COST 30)
 
+python_test(bench_mutants bench/mutants/mutants_test.py -v)
+set_tests_properties(bench_mutants PROPERTIES LABELS unit TIMEOUT 30 COST 30)
+python_test(bench_mutate bench/mutants/mutate_test.py -v)
+set_tests_properties(bench_mutate PROPERTIES LABELS integration TIMEOUT 300 COST 30)
+
 python_test(reword -m unittest discover -v -s reword -p *_test.py)
 set_tests_properties(reword PROPERTIES LABELS unit TIMEOUT 30 COST 30)
 
