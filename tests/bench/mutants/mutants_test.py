@@ -45,12 +45,13 @@ class ReadOutcome(InFolder):
         journal = self.folder / "campaign.jsonl"
         failure = {"verdict": "invalid", "cpu-seconds": 5, "reason": "why", "kept": "run",
                    "sweep": {"scenario": "relay", "case": 3},
-                   "findings": [{"check": "protocol", "kind": "broken-rule", "identity": ""}]}
+                   "findings": [{"check": "protocol", "kind": "broken-rule", "identity": "x"},
+                                {"check": "set", "kind": "lost", "identity": ""}]}
         lines = [{}, {"verdict": "unknown", "cpu-seconds": 4}, failure]
         journal.write_text("".join(json.dumps(line) + "\n" for line in lines) + '{"seed": 3, "ver')
         self.assertEqual(searching.read_outcome(journal, 10), {
             "found": True, "cpu": 9, "runs": 2, "unknown": 1, "by": "sweep of relay",
-            "finding": "protocol: broken-rule", "reason": "why", "kept": "run"})
+            "finding": "protocol: broken-rule: x; set: lost", "reason": "why", "kept": "run"})
         self.assertEqual(searching.read_outcome(journal, 8), {
             "found": False, "cpu": 8, "runs": 1, "unknown": 1,
             "note": "found too late, after 9.0 s"})

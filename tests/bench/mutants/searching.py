@@ -123,10 +123,10 @@ def read_outcome(journal: Path, max_cpu: float) -> Record:
         outcome["runs"] += 1
         outcome["unknown"] += run["verdict"] == "unknown"
         if run["verdict"] == "invalid":
-            finding = (run.get("findings") or [{}])[0]
+            findings = [": ".join(filter(None, map(one.get, ("check", "kind", "identity"))))
+                        for one in run.get("findings", [])]
             outcome.update(found=True, by=describe_run(run), reason=run["reason"], kept=run["kept"],
-                           finding=": ".join(finding[key] for key in ("check", "kind", "identity")
-                                             if finding.get(key)) or run["reason"])
+                           finding="; ".join(findings) or run["reason"])
             break
     outcome["cpu"] = round(outcome["cpu"], 2)
     return outcome
