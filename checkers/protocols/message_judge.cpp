@@ -42,6 +42,7 @@ void MessageJudge::see_sent(const MessagePtr& message) {
   };
   if (members_changed_ == kNever && std::ranges::any_of(message->entries, is_new_change))
     members_changed_ = now_;
+  situations_.see_sent(*message);
   judge_sent(message);
   if (kind == MessageKind::append || kind == MessageKind::accept || kind == MessageKind::heartbeat)
     leaders_ |= mask_of(message->from);
@@ -51,12 +52,14 @@ void MessageJudge::see_arrived(const MessagePtr& message) {
   if (message->sent_order == 0 || message->arrived_order != 0) return;
   message->arrived_order = ++order_;
   ++counts_.at(static_cast<std::size_t>(message->kind)).arrived;
+  situations_.see_arrived(*message);
   judge_arrived(message);
 }
 
 void MessageJudge::see_start(NodeId node) {
   if (nodes_ > kMaxNodes) return;
   started_[index(node)] = ++order_;
+  situations_.see_start(node);
   judge_start(node);
 }
 
@@ -134,6 +137,7 @@ ProtocolReport MessageJudge::report() const {
   tally.others = count_of(MessageKind::other).sent;
   tally.of_protocol -= tally.others;
   tally.members_changed = members_changed_;
+  tally.situations = situations_.all();
   tally.problem =
       nodes_ > kMaxNodes ? fmt::format("there are more than {} nodes", kMaxNodes) : missing_kind();
   if (!tally.problem.empty()) tally.problem_since = 0;

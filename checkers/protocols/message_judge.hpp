@@ -2,6 +2,7 @@
 // out who votes, keeps the breaches, and notices if a kind of message is missing. One thread.
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <bit>
 #include <cstdint>
@@ -9,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "checkers/protocols/situations.hpp"
 #include "harness/core/protocol/protocol_check.hpp"
 #include "harness/core/protocol/rules.hpp"
 
@@ -113,6 +115,7 @@ class MessageJudge : public ProtocolCheck {
   Time members_changed_ = kNever;
   std::array<KindCount, static_cast<std::size_t>(MessageKind::other) + 1> counts_{};
   std::vector<Noted> noted_;
+  Situations situations_{protocol_, std::min(nodes_, kMaxNodes)};
 };
 
 }  // namespace faultline::protocols

@@ -23,6 +23,11 @@ std::string faults(const TestPlan& plan) {
   return plan.nemeses.empty() ? "none" : fmt::format("{}", fmt::join(plan.nemeses, ", "));
 }
 
+std::string walk_of(const TestPlan& plan) {
+  return fmt::format("a walk of {} with the faults {}",
+                     counted(static_cast<std::size_t>(plan.walk), "round"), faults(plan));
+}
+
 // The rest of what a swarm draws.
 std::string load(const TestPlan& plan) {
   const std::string settings =
@@ -41,7 +46,9 @@ void print_heading(const TestPlan& plan, bool drawn, bool alone, bool random_fau
              plan.bugs.empty() ? "" : fmt::format(" with {}", fmt::join(plan.bugs, ", ")),
              plan.environment, plan.workload_and_level());
   const std::string limit = seconds_text(plan.time_limit);
-  if (!plan.scenario.empty()) {
+  if (plan.walk > 0) {
+    fmt::print("{}, {}\n", nodes_and_processes(plan), walk_of(plan));
+  } else if (!plan.scenario.empty()) {
     fmt::print("{}, scenario {}\n", nodes_and_processes(plan), printable(plan.scenario_name));
   } else if (drawn && !alone) {
     fmt::print("{} s; options that are not given are random, by the seed\n", limit);
@@ -53,6 +60,8 @@ void print_heading(const TestPlan& plan, bool drawn, bool alone, bool random_fau
 }
 
 void print_varied_run(const TestPlan& plan) {
+  if (plan.walk > 0)
+    return fmt::print("{}, {}, {}\n", plan.workload, nodes_and_processes(plan), walk_of(plan));
   fmt::print("{}, {}, faults {}{}, {} ops/s{}, {} s\n", plan.workload, nodes_and_processes(plan),
              faults(plan), plan.sequences > 0 ? " in sequences" : "", plan.rate,
              plan.burst > 0 ? " in bursts" : "", seconds_text(plan.time_limit));

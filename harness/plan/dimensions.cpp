@@ -136,7 +136,7 @@ void draw_table(Fields fixed, const Pool& pool, TestPlan& plan) {
     const Numbers& drawn = rng.chance(1, 5) ? dimension.extreme : dimension.usual;
     dimension.set(plan, rng.pick(is_heavy && !dimension.heavy.empty() ? dimension.heavy : drawn));
   }
-  fit_load(fixed, plan);
+  if (plan.walk == 0) fit_load(fixed, plan);
   if (!fixed.contains("--concurrency") && !fixed.contains("--threads-per-key")) {
     // A node that is cut off takes at most one operation from each of its clients.
     const bool has_crowd =
@@ -199,13 +199,22 @@ void draw_swarm(const Fields& given, const Pool& pool, TestPlan& plan) {
 }
 
 void draw_dimensions(const Fields& given, const Pool& pool, TestPlan& plan) {
-  draw_table(given, pool, plan);
+  Fields fixed = given;
+  // The steps of a walk decide on these.
+  if (plan.walk > 0) {
+    fixed.insert({"--burst", "--time-limit", "--nemesis-interval", "--resend-interval",
+                  "--ops-per-key", "--values", "--concurrency"});
+  }
+  draw_table(fixed, pool, plan);
+  // Each operation of a cluster costs several messages, and a walk has its load in short bursts.
+  if (plan.walk > 0 && plan.nodes > 1 && !given.contains("--rate"))
+    plan.rate = std::min(plan.rate, 2 * kSteadyRate);
   const bool has_holds = std::ranges::count(plan.nemeses, kHoldNemesis) > 0;
   // Runs with switches share no start with the others, which a slow system cannot afford.
   if (has_holds && !pool.needs_time && !given.contains("--switches") &&
       Rng(plan.seed).split("--switches").chance(1, 3))
     plan.switches = 100;
-  if (!has_holds || given.contains("--rate") || given.contains("--burst")) return;
+  if (!has_holds || plan.walk > 0 || given.contains("--rate") || given.contains("--burst")) return;
   // Other threads must have work while one is held, so the load is steady, and the run short.
   if (!given.contains("--time-limit") && !pool.needs_time)
     plan.time_limit = std::min(plan.time_limit, 20 * kSecond);
@@ -242,6 +251,7 @@ std::map<std::string, std::string> dimensions_of(const TestPlan& plan) {
       {"workload", plan.workload},
       {"concurrency", std::to_string(plan.concurrency)},
       {"threads-per-key", std::to_string(plan.threads_per_key)},
+      {"walk", std::to_string(plan.walk)},
       {"sequences", std::to_string(plan.sequences)},
       {"power-failure", plan.power_failure}};
   for (const Dimension& dimension : dimension_table())

@@ -38,11 +38,11 @@ Names usual_faults(const Pool& pool) {
   return those_of(pool, [&usual](const auto& one) { return has_name(usual, one.name); });
 }
 
-// Draws up to `count` kinds of faults by one of their shares.
-Names draw_kinds(Rng rng, const Pool& pool, int Pool::Nemesis::*share, std::size_t count) {
+// Draws up to `count` kinds of faults by their shares.
+Names draw_kinds(Rng rng, const Pool& pool, std::size_t count) {
   std::vector<std::uint32_t> shares;
   for (const Pool::Nemesis& one : pool.nemeses) {
-    shares.push_back(one.is_upkeep || one.share == 0 ? 0 : static_cast<std::uint32_t>(one.*share));
+    shares.push_back(one.is_upkeep ? 0 : static_cast<std::uint32_t>(one.share));
   }
   Names names;
   while (names.size() < count && std::ranges::count(shares, 0U) < std::ssize(shares)) {
@@ -53,8 +53,8 @@ Names draw_kinds(Rng rng, const Pool& pool, int Pool::Nemesis::*share, std::size
   return names;
 }
 
-// Each nemesis has its own odds. One simulated run in four aims its faults at points, and half of
-// those have no other fault. In a short run every trap might wait in vain.
+// Each nemesis has its own odds. But one simulated run in four takes walks, and then all have the
+// same. In a short run every trap might wait in vain.
 Names mix_of_swarm(const TestPlan& plan, const Pool& pool) {
   const Rng swarm = Rng(plan.seed).split("swarm");
   Rng rng = swarm.split("--nemesis");
@@ -66,8 +66,10 @@ Names mix_of_swarm(const TestPlan& plan, const Pool& pool) {
   if (!pool.has_points || traits_of(plan.environment).runs_programs ||
       !rng.split(kPointNemesis).chance(1, 4) || plan.time_limit < 10 * kSecond)
     return names;
-  if (rng.chance(1, 2)) names.clear();
+  if (!is_first_run(plan))
+    names = those_of(pool, [&rng](const auto& one) { return one.percent > 0 && rng.chance(2, 3); });
   names.emplace_back(kPointNemesis);
+  if (pool.has_messages) names.emplace_back(kMessageNemesis);
   return names;
 }
 
@@ -82,74 +84,55 @@ Names mix_of_real_time(const TestPlan& plan, const Pool& pool) {
   if (!upkeep.empty() && odds.chance(1, 4)) return upkeep;
   const auto count =
       std::max<std::size_t>(rng.weighted(kUsualOneTwo), usual_faults(pool).empty() ? 1 : 0);
-  Names faults = draw_kinds(rng, pool, &Pool::Nemesis::share, count);
+  Names faults = draw_kinds(rng, pool, count);
   if (faults.empty()) faults = usual_faults(pool);
   return those_of(pool, [&](const auto& one) {
     return has_name(upkeep, one.name) || has_name(faults, one.name);
   });
 }
 
-// Seeds take turns, so that even a short search has holds. Many of these runs have only upkeep
-// besides, since a restart may repair what a race did to the memory. As many kill nodes during
-// holds.
-void add_holds(const TestPlan& plan, const Fields& given, const Pool& pool, FaultMix& mix) {
-  Rng rng = stream_of(plan, kHoldNemesis);
-  if (!pool.has_holds || !plan.requirements.empty() || plan.seed % (plan.nodes == 1 ? 2 : 4) != 0)
-    return;
-  const bool is_alone = rng.chance(plan.nodes == 1 ? 3 : 2, 6);
-  if ((is_alone || rng.chance(2, 3)) && !given.contains("--sequences")) {
-    mix = {those_of(
-        pool, [&](const auto& one) { return one.is_upkeep && has_name(mix.nemeses, one.name); })};
-    if (!is_alone && pool.has_points) mix.nemeses.emplace_back(kPointNemesis);
+// The run has each kind of fault that the target survives with the same chance. One kind after the
+// other is certain, so that even a short search tries them all. `lag` and `hold` need thousands of
+// operations, so a run of a cluster has them only in their turn.
+Names uniform_mix(const TestPlan& plan, const Pool& pool) {
+  const Names all = survived_faults(plan, pool);
+  if (all.empty()) return usual_faults(pool);
+  Names drawn;
+  for (const std::string& name : all) {
+    const bool is_costly = name == kLagNemesis || (name == kHoldNemesis && plan.nodes > 1);
+    // A walk waits for messages, whichever faults it has.
+    const bool is_needed = name == kMessageNemesis && pool.has_protocol;
+    if (name == all[plan.seed % all.size()] || is_needed ||
+        (!is_costly && stream_of(plan, "nemesis").split(name).chance(1, 2)))
+      drawn.push_back(name);
   }
-  mix.nemeses.emplace_back(kHoldNemesis);
-}
-
-// Most runs have many sequences, and most have points. Few kinds of faults come with them, since a
-// further kind often hides what the others show: a restart cures a node that a cut has left stuck.
-// An operator acts beside all that.
-FaultMix mix_of_virtual_time(const TestPlan& plan, const Fields& given, const Pool& pool) {
-  constexpr std::uint32_t kRootOfSeven = 0xa54ff53a;
-  enum class Turn : std::uint8_t { sequences, both, points, neither };
-  const auto turn = static_cast<Turn>(take_turns(plan, kRootOfSeven, {7, 5, 7, 1}));
-  const Rng rng = stream_of(plan, "nemesis");
-  // All that can go wrong on a single node happens between two of its calls.
-  const bool has_points =
-      pool.has_points && (plan.nodes == 1 || turn == Turn::both || turn == Turn::points);
-  const bool has_many_sequences = turn == Turn::sequences || turn == Turn::both;
-  const std::size_t count = rng.split("count").chance(2, 3) ? 1 : 2;
-  Names kinds;
-  if (has_many_sequences) kinds = draw_kinds(rng, pool, &Pool::Nemesis::share_in_sequences, count);
-  if (kinds.empty()) kinds = draw_kinds(rng, pool, &Pool::Nemesis::share, has_points ? 1 : count);
-  FaultMix mix{.sequences = has_many_sequences ? 70 : has_points ? 0 : 10};
-  for (const Pool::Nemesis& one : pool.nemeses) {
-    const int percent = one.share > 0 ? one.percent_with_points : 0;
-    Rng odds = rng.split(one.name);
-    if (!has_name(kinds, one.name) && !has_chance(odds, percent)) continue;
-    mix.nemeses.push_back(one.name);
-    // Only a sequence strikes in the middle of what an operator or a slow disk does.
-    if (percent > 0) mix.sequences = std::max(mix.sequences, 40);
-  }
-  if (has_points) mix.nemeses.emplace_back(kPointNemesis);
-  add_holds(plan, given, pool, mix);
-  return mix;
+  std::ranges::sort(drawn);
+  return drawn;
 }
 
 }  // namespace
 
-FaultMix draw_fault_mix(const TestPlan& plan, const Fields& given, const Pool& pool,
-                        bool is_varied) {
-  if (is_varied) return mix_of_virtual_time(plan, given, pool);
+Names survived_faults(const TestPlan& plan, const Pool& pool) {
+  Names all = those_of(pool, [](const auto& one) { return one.share > 0; });
+  if (pool.has_points) all.emplace_back(kPointNemesis);
+  if (pool.has_messages) all.emplace_back(kMessageNemesis);
+  if (pool.has_holds && traits_of(plan.environment).emulates_kernel && plan.requirements.empty())
+    all.emplace_back(kHoldNemesis);
+  return all;
+}
+
+Names draw_fault_mix(const TestPlan& plan, const Fields& given, const Pool& pool, bool is_varied) {
+  if (is_varied) return uniform_mix(plan, pool);
   if (draws_nemeses(plan, given) && !pool.nemeses.empty()) {
-    if (plan.swarm) return {mix_of_swarm(plan, pool)};
-    if (!is_first_run(plan)) return {mix_of_real_time(plan, pool)};
+    if (plan.swarm) return mix_of_swarm(plan, pool);
+    if (!is_first_run(plan)) return mix_of_real_time(plan, pool);
   }
   Names names = usual_faults(pool);
   if (is_first_run(plan) && pool.has_points && varies_dimensions(plan, given)) {
     if (names.size() > 1) names.resize(1);
     names.emplace_back(kPointNemesis);
   }
-  return {names};
+  return names;
 }
 
 }  // namespace faultline

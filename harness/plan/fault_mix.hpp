@@ -8,14 +8,12 @@
 
 namespace faultline {
 
-struct FaultMix {
-  std::vector<std::string> nemeses;
-  int sequences = 0;  // See TestPlan.
-};
+// Returns the nemeses that a walk may have.
+std::vector<std::string> survived_faults(const TestPlan& plan, const Pool& pool);
 
-// Returns the default for the plan's seed, nodes and time limit. `is_varied` says that the run has
-// the dimensions of virtual time.
-FaultMix draw_fault_mix(const TestPlan& plan, const Fields& given, const Pool& pool,
-                        bool is_varied);
+// Returns the default for the plan's seed, nodes and time limit. `is_varied` says that the run is a
+// walk, or has the dimensions of virtual time.
+std::vector<std::string> draw_fault_mix(const TestPlan& plan, const Fields& given, const Pool& pool,
+                                        bool is_varied);
 
 }  // namespace faultline

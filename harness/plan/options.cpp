@@ -133,6 +133,8 @@ void read_requirements(const PlanOption& option, const Texts& texts, TestPlan& p
   }
 }
 
+constexpr int kMaxRoundsOfWalk = 1000;
+
 // A default that depends on another one, or on the seed, is said in words.
 constexpr PlanOption kPlanOptions[] = {
     {"--target", "target", &TestPlan::target, of_cluster | shows_default, usual, "NAME",
@@ -167,6 +169,10 @@ constexpr PlanOption kPlanOptions[] = {
      "connect through this jump host: [user@]host[:port]"},
     {"--ssh-known-hosts", "ssh-known-hosts", &TestPlan::ssh_known_hosts, later | of_cluster,
      machines, "FILE", "the file of known host keys, or none to accept any key"},
+    {"--walk", "walk", &TestPlan::walk, optional | after_start | random_faults, cluster, "ROUNDS",
+     "take a random walk of so many faults; 0: inject faults until the time limit (default: 0; in "
+     "virtual a walk, unless the faults, the rate or the time are given)",
+     read_whole<0, kMaxRoundsOfWalk>},
     {"--scenario", "scenario", &TestPlan::scenario_name, optional | after_start},
     {"--scenario", "steps", &TestPlan::scenario, optional | after_start},
     {"--schedule", "requires-waits", &TestPlan::requires_waits, optional},
@@ -232,8 +238,8 @@ constexpr PlanOption kPlanOptions[] = {
      read_whole<1, kMaxOps>},
     {"--sequences", "sequences", &TestPlan::sequences,
      optional | after_start | random_faults | no_sweep, cluster, "PERCENT",
-     "chance that faults come as a sequence aimed at roles, such as the leader or a node that lags "
-     "(default: 0; in virtual without --nemesis, random)",
+     "chance that the faults of a timed run come as a short walk, aimed at roles such as the "
+     "leader (default: 0; in virtual without --nemesis, 50)",
      read_whole<0, 100>},
     {"--burst", "burst", &TestPlan::burst, optional | after_start | random_faults | no_sweep,
      cluster, "N",

@@ -70,7 +70,7 @@ struct TestPlan {
   std::vector<std::string> avoided = {};  // The seed does not draw these; see core/avoided.hpp.
   // Clients send about so many operations around each fault (bursts.hpp). 0 is a steady load.
   int burst = 0;
-  // When all is healed, a sequence of faults begins with this chance in percent (sequences.hpp).
+  // When all is healed, a timed run takes a short walk with this chance in percent.
   int sequences = 0;
   // Virtual TCP resends a lost packet so often. With 0 it waits twice as long each time.
   Duration resend_interval = 0;
@@ -89,6 +89,8 @@ struct TestPlan {
   int switches = 0;
   bool protocol = false;  // The messages between the nodes are held to the rules of their protocol.
   bool point_kinds = false;  // The point of a message is named by its kind, and not by its shape.
+  // The seed draws `scenario` with so many rounds (scenario/random/walk.hpp). With 0 it does not.
+  int walk = 0;
 
   bool is_in_virtual_time() const;                              // see environment_traits.hpp
   std::string name() const { return target + "-" + workload; }  // of the folder under results/

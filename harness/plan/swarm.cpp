@@ -14,6 +14,10 @@
 namespace faultline {
 namespace {
 
+// Starting a cluster and checking it in the end cost about as much as ten rounds.
+constexpr int kRoundsOfWalk = 30;
+constexpr int kUsualSequences = 50;
+
 // Real programs draw settings only in virtual time, where a failure can be repeated. The first run
 // that somebody makes has the defaults, and so have runs with --no-swarm or --set none.
 void add_drawn_settings(const Fields& given, const Pool& pool, TestPlan& plan) {
@@ -38,6 +42,7 @@ Pool without_avoided(Pool pool, const TestPlan& plan, const Fields& given) {
       std::erase_if(pool.nemeses, [&](const Pool::Nemesis& one) { return one.name == name; });
     }
     if (name == kPointNemesis) pool.has_points = false;
+    if (name == kMessageNemesis) pool.has_messages = false;
     if (name == kHoldNemesis) pool.has_holds = false;
     if (name == kAvoidedLoss) pool.loses_writes = false;
     for (std::vector<std::string>& choices : pool.settings) {
@@ -65,12 +70,28 @@ void set_plain_load(const Fields& given, const Pool& pool, TestPlan& plan) {
   }
 }
 
+bool has_own_steps(const TestPlan& plan) {
+  return !plan.scenario.empty() && plan.walk == 0;
+}
+
+// A walk decides by itself when clients work and when faults come, and each node needs clients.
+bool may_walk(const TestPlan& plan, const Fields& given, const Pool& pool) {
+  const auto is_given = [&given](const char* flag) { return given.contains(flag); };
+  const auto of_timed_runs = {"--walk",     "--rate",     "--burst",           "--sequences",
+                              "--require",  "--branches", "--nemesis-interval", "--time-limit",
+                              "--threads-per-key", "--data", "--keep-data"};
+  const int nodes = std::max(pool.nodes_with_clients, 1);
+  return !pool.has_own_load && std::ranges::none_of(of_timed_runs, is_given) &&
+         (!is_given("--concurrency") || plan.concurrency % nodes == 0);
+}
+
 }  // namespace
 
 TestPlan default_plan(const TestPlan& plan, const Fields& given, const Pool& whole_pool) {
   TestPlan result = with_only(plan, given);
   const bool is_simulated = !traits_of(result.environment).runs_programs;
-  if (!given.contains("--swarm")) result.swarm = is_simulated && result.scenario.empty();
+  if (!given.contains("--swarm")) 
+    result.swarm = is_simulated && result.scenario.empty() && result.walk == 0;
   const Pool pool = without_avoided(whole_pool, result, given);
   const bool may_lose_writes =
       traits_of(result.environment).emulates_kernel && !given.contains("--power-failure");
@@ -83,11 +104,11 @@ TestPlan default_plan(const TestPlan& plan, const Fields& given, const Pool& who
     result.point_kinds = traits_of(result.environment).emulates_kernel;
   const bool is_varied =
       whole_pool.has_points && varies_dimensions(result, given) && !is_first_run(result);
-  if (!given.contains("--nemesis")) {
-    FaultMix mix = draw_fault_mix(result, given, pool, is_varied);
-    result.nemeses = std::move(mix.nemeses);
-    if (!given.contains("--sequences")) result.sequences = mix.sequences;
-  }
+  if (is_varied && may_walk(result, given, pool)) result.walk = kRoundsOfWalk;
+  if (is_varied && result.walk == 0 && !given.contains("--sequences"))
+    result.sequences = kUsualSequences;
+  if (!given.contains("--nemesis"))
+    result.nemeses = draw_fault_mix(result, given, pool, is_varied || result.walk > 0);
   if (result.swarm) {
     draw_swarm(given, pool, result);
   } else {
@@ -98,7 +119,7 @@ TestPlan default_plan(const TestPlan& plan, const Fields& given, const Pool& who
   if (result.versions.size() > 1 && !given.contains("--nemesis")) {
     result.nemeses.emplace_back(kUpgradeNemesis);
   }
-  if (!given.contains("--nemesis-interval")) {  // a run without faults shows nothing
+  if (!given.contains("--nemesis-interval") && result.walk == 0) {  // a run without faults shows nothing
     constexpr int kFaultsOfShortRun = 6;        // on average
     result.nemesis_interval =
         std::clamp(result.time_limit / kFaultsOfShortRun, kMillisecond, result.nemesis_interval);
@@ -107,13 +128,14 @@ TestPlan default_plan(const TestPlan& plan, const Fields& given, const Pool& who
 }
 
 bool draws_nemeses(const TestPlan& plan, const Fields& given) {
-  if (given.contains("--nemesis") || !plan.scenario.empty()) return false;
+  if (given.contains("--nemesis") || has_own_steps(plan)) return false;
+  if (plan.walk > 0) return true;
   return plan.swarm || (traits_of(plan.environment).runs_programs && !given.contains("--swarm"));
 }
 
 bool varies_dimensions(const TestPlan& plan, const Fields& given) {
   return traits_of(plan.environment).emulates_kernel && !given.contains("--nemesis") &&
-         !given.contains("--swarm") && plan.scenario.empty();
+         !given.contains("--swarm") && !has_own_steps(plan);
 }
 
 bool is_first_run(const TestPlan& plan) {

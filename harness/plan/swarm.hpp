@@ -20,8 +20,6 @@ struct Pool {
     // It breaks nothing, as when an operator looks after the data. So it comes along with those
     // that do, and its share is of sixteen runs.
     bool is_upkeep = false;
-    int percent_with_points = 0;  // See NemesisEntry for these two.
-    int share_in_sequences = 0;
   };
   std::vector<Nemesis> nemeses;                    // that can be used there
   std::vector<std::vector<std::string>> settings;  // of each setting that may be drawn, all choices
@@ -35,6 +33,9 @@ struct Pool {
   bool needs_time = false;  // The system recovers slowly, or its workload runs commands.
   bool has_holds =
       false;  // The nemesis `hold` may be drawn in virtual time. It is not among `nemeses`.
+  bool has_messages = false;  // The same goes for `message`, which the simulator has, too.
+  bool has_own_load = false;  // The workload runs commands, which no step can direct.
+  int walk_abilities = 0;     // See scenario::WalkSetup.
 };
 
 // `plan` with its fields `given`, and the defaults of that environment and seed in all others. With

@@ -2,16 +2,20 @@
 
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/own_command.hpp"
+#include "harness/plan/options.hpp"
 #include "harness/registry/plan_defaults.hpp"
 #include "harness/scenario/scenario_reader.hpp"
 
 namespace faultline {
 
-std::string scenario_text(const TestPlan& plan, int runs) {
+std::string scenario_text(TestPlan plan, int runs) {
+  plan.walk = 0;  // The file has the steps, so the seed need not draw them.
   scenario::Scenario file = require<UsageError>(scenario::read_scenario(plan.scenario));
   file.runs = runs;
   Fields fields = unusual_fields(plan);
   fields.erase("--scenario");
+  // A walk that is very short may lack the steps of some of its nemeses.
+  for (const std::string& flag : flags_with(PlanOption::random_faults)) fields.erase(flag);
   fields.insert({"--target", "--nodes"});
   if (!plan.settings.empty()) fields.insert("--set");
   for (const std::string& word : shell_words(arguments(plan, fields))) {

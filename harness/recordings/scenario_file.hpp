@@ -17,6 +17,6 @@ inline constexpr std::string_view kSurveyFile = "survey.jsonl";
 
 // Returns the text of kScenarioFile for a test of so many runs. Throws UsageError if the plan has
 // no scenario that can be read.
-std::string scenario_text(const TestPlan& plan, int runs = 1);
+std::string scenario_text(TestPlan plan, int runs = 1);
 
 }  // namespace faultline

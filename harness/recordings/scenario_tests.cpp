@@ -49,7 +49,7 @@ PlanOptions with_options_of(const Scenario& file, const std::string& name, PlanO
     if (options.is_typed(flag))
       throw UsageError(flag + ": with a scenario, its steps decide on the faults");
   }
-  std::vector<std::string> known{"about", "needs", "runs", "steps"};
+  std::vector<std::string> known{"about", "needs", "lenient", "runs", "steps"};
   for (const std::string& flag : options.flags()) {
     if (!of_random_faults.contains(flag)) known.push_back(flag.substr(2));
   }
@@ -66,8 +66,7 @@ PlanOptions with_options_of(const Scenario& file, const std::string& name, PlanO
     const Result<void> taken = options.give_default("--" + option.name, text);
     if (!taken) refuse_at(name, option.position, taken.error().message);
   }
-  options.give_scenario(
-      name, to_yaml(Scenario{.about = file.about, .needs = file.needs, .steps = file.steps}));
+  options.give_scenario(name, to_yaml(file.without_options()));
   return options;
 }
 

@@ -11,6 +11,7 @@ faultline_library(faultline_registry COLD SOURCES
   survival_pool.cpp
   upgrade_plans.cpp
   virtual_options.cpp
+  walk_plans.cpp
   workloads/collection_workloads.cpp
   workloads/read_write_workloads.cpp
   workloads/session_workloads.cpp

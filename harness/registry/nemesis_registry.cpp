@@ -30,8 +30,8 @@ constexpr bool kChangesStart = true;
 // seeds mean, even with a chance of 0.
 constexpr int kInNoPool = std::numeric_limits<int>::max();
 constexpr const char* kAboutMessage =
-    "holds back or drops messages by their kind, sender and receiver; only the steps of a scenario "
-    "or a schedule use it";
+    "holds back or drops messages by their kind, sender and receiver; only walks, scenarios and "
+    "schedules use it";
 
 const std::vector<NemesisEntry>& nemeses() {
   static const std::vector<NemesisEntry> list{
@@ -39,7 +39,7 @@ const std::vector<NemesisEntry>& nemeses() {
       {"partition",
        "cuts the network between nodes: isolates one node, a minority or the leader; splits it in "
        "halves, a majorities ring or a bridge; cuts one way only",
-       make_partition, 85, 3, 2, !kChangesStart, 0, 8},
+       make_partition, 85, 3, 2},
       {"partition-clients",
        "cuts the network between clients and one node, a minority, a majority or the leader; also "
        "one way only: requests or answers",
@@ -53,10 +53,10 @@ const std::vector<NemesisEntry>& nemeses() {
        "kills nodes, and restarts them at once or later; in the simulator and in virtual time "
        "power fails, too, so unsynced writes may be lost; in real time only what the process had "
        "not yet written is lost",
-       make_kill, 50, 3, 1, !kChangesStart, 0, 8},
+       make_kill, 50, 3},
       {"stop", "shuts nodes down with SIGTERM, waits until they exit, and restarts them later",
-       make_stop, 0, 0, 1, !kChangesStart, 0, 2},
-      {"pause", "pauses nodes and resumes them", make_pause, 33, 5, 1, !kChangesStart, 0, 2},
+       make_stop, 0},
+      {"pause", "pauses nodes and resumes them", make_pause, 33, 5},
       {"point",
        "kills, pauses or isolates a node between two of its system calls or messages, or makes one "
        "of them fail or take long; it prefers those that are rare",
@@ -77,7 +77,7 @@ const std::vector<NemesisEntry>& nemeses() {
        "makes the disks of one node, a minority, a majority or the leader fail: reads, writes or "
        "syncs give errors, files cannot grow, or syncs take seconds",
        make_disk, 0, 0, 1, kChangesStart},
-      {"slow-disk", "makes one node's syncs slow", make_slow_disk, 0, 1, 2, !kChangesStart, 35},
+      {"slow-disk", "makes one node's syncs slow", make_slow_disk, 0, 1, 2},
       {"disk-corruption",
        "restarts a node whose disk then returns flipped bits or old blocks without an error; for "
        "systems that promise to notice",
@@ -91,13 +91,13 @@ const std::vector<NemesisEntry>& nemeses() {
       {"interrupt", "interrupts threads between instructions, to show races", make_interrupt, 0},
       {"hold", "holds a thread inside the code", make_hold, 0, 0, 1, kChangesStart},
       {"compaction", "compacts the history, fully or up to the last few revisions", make_compaction,
-       33, 2, 1, kChangesStart, 30},
+       33, 2, 1, kChangesStart},
       {"defragmentation", "defragments the data of the leader, or of one node after the other",
-       make_defragmentation, 33, 2, 1, !kChangesStart, 30},
+       make_defragmentation, 33, 2},
       {"membership",
        "removes and adds nodes, takes away their vote, or moves the leadership; sometimes two "
        "changes at once, often without waiting, or through a leader that was just cut off",
-       make_membership, 33, 1, 3, !kChangesStart, 35},
+       make_membership, 33, 1, 3},
       {"upgrade", "replaces the nodes one by one with the next of --versions", make_upgrade, 33, 0,
        1, kChangesStart},
   };

@@ -9,6 +9,7 @@
 #include "harness/registry/scenario_plans.hpp"
 #include "harness/registry/survival_pool.hpp"
 #include "harness/registry/upgrade_plans.hpp"
+#include "harness/registry/walk_plans.hpp"
 #include "harness/registry/workloads/transaction_workloads.hpp"
 
 namespace faultline {
@@ -72,7 +73,9 @@ const Pool& pool_of_cluster(const TestPlan& plan, const TargetEntry& target) {
 
 // Returns a field that must be given besides `fields`, or an empty text if these make the plan.
 std::string_view missing_field(const TestPlan& plan, const Fields& fields) {
-  const Result<TestPlan> made = complete_plan(plan, fields);
+  Result<TestPlan> made = complete_plan(plan, fields);
+  // The steps of a walk follow from the other fields.
+  if (made && made->walk > 0 && plan.walk > 0) made->scenario = plan.scenario;
   const std::string_view field = made ? first_difference(plan, *made) : "--workload";
   // No flag switches gentle kills off, but they are not the default if this one is given.
   if (field == "--gentle-kills" && !plan.kills_gently && !fields.contains("--power-failure") &&
@@ -133,12 +136,15 @@ Result<TestPlan> complete_plan(const TestPlan& plan, Fields given) {
   if (target.recovery_bound && !given.contains("--recovery-bound")) {
     result.recovery_bound = target.recovery_bound(result);
   }
+  if (result.walk > 0 && result.scenario.empty()) {
+    if (const auto added = add_walk(target, pool, given, result); !added) return added.error();
+  }
   return result;
 }
 
 Fields unusual_fields(const TestPlan& plan) {
   Fields fields{"--seed"};
-  if (!plan.scenario.empty()) fields.emplace("--scenario");
+  if (!plan.scenario.empty() && plan.walk == 0) fields.emplace("--scenario");
   for (const std::string& field : flags_with(PlanOption::of_cluster)) {
     if (with_only(plan, {field}) != TestPlan()) fields.insert(field);
   }
@@ -149,8 +155,9 @@ Fields unusual_fields(const TestPlan& plan) {
     fields.emplace(fields.contains(missing) ? "--swarm" : missing);
   }
   // The faults are compared before the nodes are, but their default depends on the nodes.
-  if (fields.erase("--nemesis") > 0 && !missing_field(plan, fields).empty()) {
-    fields.emplace("--nemesis");
+  // Whether the run is a walk depends on later fields, too.
+  for (const char* early : {"--nemesis", "--walk"}) {
+    if (fields.erase(early) > 0 && !missing_field(plan, fields).empty()) fields.emplace(early);
   }
   return fields;
 }

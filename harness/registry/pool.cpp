@@ -10,8 +10,10 @@
 #include "harness/registry/simulated_raft.hpp"
 #include "harness/registry/survival_pool.hpp"
 #include "harness/registry/upgrade_plans.hpp"
+#include "harness/registry/walk_plans.hpp"
 #include "nemeses/lag.hpp"
 #include "nemeses/maintenance.hpp"
+#include "nemeses/message.hpp"
 #include "nemeses/node_fault.hpp"
 #include "nemeses/own_fault.hpp"
 #include "nemeses/point/point_nemesis.hpp"
@@ -19,15 +21,12 @@
 #include "nemeses/victims.hpp"
 
 namespace faultline {
-namespace {
 
 // Our own programs give their messages in the neutral form only in the simulator.
 bool has_readable_protocol(const TargetEntry& target, const TestPlan& plan) {
   return target.protocol != nullptr &&
          (target.program == nullptr || !traits_of(plan.environment).runs_programs);
 }
-
-}  // namespace
 
 bool is_upkeep(const NemesisEntry& nemesis) {
   return nemesis.make == make_compaction || nemesis.make == make_defragmentation;
@@ -85,14 +84,16 @@ Pool pool_for(const TestPlan& plan) {
       int weight = hangs_on_leases && entry.make == make_pause ? 3 : 1;
       if (object == "store" && is_upkeep(entry)) weight = 4;  // only its clients read old revisions
       const int share = is_ours || is_usual ? (is_costly ? 1 : weight * entry.share) : 0;
-      pool.nemeses.push_back({std::string(entry.name), entry.percent, share, is_upkeep(entry),
-                              entry.percent_with_points, entry.share_in_sequences});
+      pool.nemeses.push_back({std::string(entry.name), entry.percent, share, is_upkeep(entry)});
     }
   }
   for (const std::string& name : target_entry->own_faults) {
     if (!make_own_fault(context, name) || !own_fault_named(context, name)->is_default) continue;
-    pool.nemeses.push_back({name, NemesisEntry().percent, is_ours ? 3 : 0, false, 25});
+    pool.nemeses.push_back({name, NemesisEntry().percent, is_ours ? 3 : 0});
   }
+  pool.walk_abilities = walk_abilities_of(*target_entry, plan, *environment, **target);
+  pool.has_messages = pool.has_points && context.victims().size() > 1 && make_message(context);
+  pool.has_own_load = workload == nullptr;
   pool.nodes_with_clients = (*target)->layout(plan.nodes).nodes_with_clients;
   const auto members = (*target)->membership(*environment);
   pool.hands_over = members != nullptr && members->can(MembershipPower::Change::lead);

@@ -21,6 +21,7 @@
 #include "harness/registry/template_target.hpp"
 #include "harness/registry/upgrade_plans.hpp"
 #include "harness/registry/virtual_options.hpp"
+#include "harness/registry/walk_plans.hpp"
 #include "harness/registry/workloads/read_write_workloads.hpp"
 #include "harness/run/own_ops/cluster_waits.hpp"
 #include "harness/run/own_ops/comparison.hpp"
@@ -310,6 +311,7 @@ Result<Parts> assemble(const TestPlan& plan) {
   };
   parts.uses_tcp = launches && target->enclose == nullptr;
   parts.target = validating(std::move(*made_target));
+  parts.walk_abilities = walk_abilities_of(*target, plan, *parts.environment, *parts.target);
   if (const auto made = make_nemeses(plan, parts, *target); !made) return made.error();
   return parts;
 }

@@ -166,13 +166,12 @@ struct NemesisEntry {
   // It changes the nodes' command lines, or what is done about their disks from the beginning. So a
   // run with it cannot share its start with a run without it.
   bool changes_start = false;
-  // In virtual time so many percent of the runs have it beside their other faults.
-  int percent_with_points = 0;
-  int share_in_sequences = 0;  // It takes the place of `share` in runs with sequences.
 };
 
 // Returns whether it is upkeep, such as a compaction, that an operator has done while clients work.
 bool is_upkeep(const NemesisEntry& nemesis);
+// Returns whether the kinds of the messages between the nodes are known.
+bool has_readable_protocol(const TargetEntry& target, const TestPlan& plan);
 // Returns whether a command of the target carries out the nemesis of this name.
 bool is_own_fault(const TargetEntry& target, std::string_view name);
 

@@ -32,6 +32,7 @@ std::vector<std::string> nemeses_of(const Step& step, const TargetEntry& target,
   if (step.verb == "nemesis") {
     const FaultKind* const kind = fault_kind_of(Symbol::of(plain_text(step.get("function"))));
     if (kind != nullptr) names.emplace_back(kind->name);
+    if (step.has("any")) names.push_back(plain_text(step.get("any")));
   }
   for (const Pool::Nemesis& one : pool.nemeses) {
     const bool is_of_operator =
@@ -45,8 +46,8 @@ std::vector<std::string> nemeses_of(const Step& step, const TargetEntry& target,
 // lacking, or an empty text.
 class DryRun {
  public:
-  DryRun(const TestPlan& plan, const TargetEntry& target, Parts parts)
-      : plan_(plan), target_(target), parts_(std::move(parts)) {
+  DryRun(const TestPlan& plan, const TargetEntry& target, Parts parts, bool is_lenient)
+      : plan_(plan), target_(target), parts_(std::move(parts)), is_lenient_(is_lenient) {
     if (parts_.target->has_leader() && !cast_.all().empty()) cast_.see_leader(*cast_.all().begin());
   }
 
@@ -56,6 +57,7 @@ class DryRun {
                               (step.verb == "expect" && step.has("that")) ||
                               (is_wait && (step.has("leader") || step.has("new-leader")));
     if (needs_leader && !parts_.target->has_leader()) return lacks("leader");
+    if (verb_of(step).kind == Verb::Kind::heal && mentions(step, "earliest needed")) return "";
     const Result<Roles> roles = cast_.assign(step, rng_);
     if (!roles) return fmt::format("{} among {} nodes", roles.error().message, cast_.all().size());
     for (const Field& field : step.fields) {
@@ -85,6 +87,8 @@ class DryRun {
     if (step.verb == "trap" && !cast_.all().empty()) cast_.name_struck(*cast_.all().rbegin());
     if (is_about_messages(step)) return check_messages(step, *roles);
     if (step.verb == "expect") return check_wait(step);
+    if (step.verb == "compare" && !is_lenient_ && !parts_.has(kCompare))
+      return plan_.compare ? lacks("contents") : "--no-compare turns the step off";
     if (is_fault) return check_fault(step, *roles);
     return is_wait ? check_wait(step) : kind == Verb::Kind::operation ? check_call(step) : "";
   }
@@ -158,6 +162,7 @@ class DryRun {
     if (step.verb == "fault" && std::ranges::count(target_.own_faults, name) == 0)
       return fmt::format("the target has no fault '{}' of its own; {}", name,
                          suggestion(name, target_.own_faults));
+    if (step.has("any")) return "";
     if (step.verb == "nemesis" && fault_kind_of(Symbol::of(name)) == nullptr)
       return fmt::format("no nemesis has the function '{}'", name);
     if (verb_of(step).function == kLag && roles.at("nodes").front().size() > 1)
@@ -190,6 +195,7 @@ class DryRun {
   const TestPlan& plan_;
   const TargetEntry& target_;
   Parts parts_;
+  const bool is_lenient_;
   Load load_{plan_, parts_};
   Cast cast_{load_.layout().victims};
   Rng rng_{0};
@@ -319,7 +325,7 @@ std::optional<StepObstacle> find_obstacle(const scenario::Scenario& scenario,
     }
     return StepObstacle{steps.front()->position, parts.error().message};
   }
-  scenario::DryRun dry_run(plan, target, std::move(*parts));
+  scenario::DryRun dry_run(plan, target, std::move(*parts), scenario.is_lenient);
   for (const scenario::Step* step : steps) {
     const std::string what = dry_run.check(*step);
     if (!what.empty()) return StepObstacle{step->position, printable(what)};

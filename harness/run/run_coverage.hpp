@@ -24,11 +24,12 @@ struct RunCoverage {
   // The goals that programs under test state, by assertions such as `sometimes`, and whether this
   // run reached each.
   std::map<std::string, bool> goals;
+  std::map<std::string, bool> situations = {};  // The check `protocol` has these in the same way.
   friend bool operator==(const RunCoverage&, const RunCoverage&) = default;
 };
 
 // {"nodes": 5, "operations": {"read": [ok, fail, info]}, "faults": {"kill": 3},
-//  "goals": {"sometimes \"x\"": true}}, without goals if there are none.
+//  "goals": {"sometimes \"x\"": true}}, without goals if there are none. Situations are like goals.
 nlohmann::ordered_json to_json(const RunCoverage& coverage);
 Result<RunCoverage> coverage_from_json(const nlohmann::ordered_json& json);
 

@@ -34,6 +34,8 @@ faultline_library(faultline_scenario COLD SOURCES
   random/random_run.cpp
   random/single_faults.cpp
   random/slow_starts.cpp
+  random/walk.cpp
+  random/walk_rules.cpp
   scenario.cpp
   scenario_reader.cpp
   scripted_run.cpp

@@ -32,15 +32,14 @@ std::int64_t read_count(std::string_view text) {
   return end == text.end() && count <= kMaxCount ? count : -1;
 }
 
-Duration unit_of(std::string_view word, Duration election) {
+Duration unit_of(std::string_view word) {
   if (word == "ms") return kMillisecond;
   if (word == "s") return kSecond;
-  if (word == "m" || word == "min") return 60 * kSecond;
-  return word == "e" ? election : 0;
+  return word == "m" || word == "min" ? 60 * kSecond : 0;
 }
 
 // A time may have several parts, as in "1m30s".
-Duration read_time(std::string_view text, Duration election) {
+Duration read_time(std::string_view text) {
   double total = text.empty() ? -1 : 0;
   for (Duration larger = kNever; !text.empty();) {
     double number = -1;
@@ -48,7 +47,7 @@ Duration read_time(std::string_view text, Duration election) {
         std::from_chars(text.begin(), text.end(), number, std::chars_format::fixed).ptr;
     const char* const next =
         std::find_if(end, text.end(), [](char c) { return c >= '0' && c <= '9'; });
-    const Duration unit = unit_of(trimmed({end, next}), election);
+    const Duration unit = unit_of(trimmed({end, next}));
     if (unit == 0 || unit >= std::exchange(larger, unit) || number < 0) return -1;
     total += number * static_cast<double>(unit);
     text = {next, text.end()};
@@ -84,8 +83,9 @@ std::vector<Verb> all_verbs() {
        "time leader new-leader ready caught-up snapshot log writes message nodes from to count "
        "within expect"},
       {"expect", control, "that never nodes"},
-      {"read", operation, "via key expect returns"},
-      {"writes", operation, "count via expect within"},
+      {"compare", control, ""},
+      {"read", operation, "via key expect returns wait"},
+      {"writes", operation, "count via expect within wait"},
       {"load", operation, "state"},
       {"isolate", fault, "nodes!", "partition", kStartPartition},
       {"partition", fault, "between!", "partition", kStartPartition},
@@ -99,9 +99,9 @@ std::vector<Verb> all_verbs() {
       {"stand", fault, "nodes! within expect", kMessageNemesis, kStartMessages},
       {"elect", fault, "nodes! within expect", kMessageNemesis, kStartMessages},
       {"lag", fault, "nodes!", kLagNemesis, kLag},
-      {"strike", fault, "at nodes fault count delay expect", kPointNemesis, kStrike},
+      {"strike", fault, "at aim nodes fault count delay expect", kPointNemesis, kStrike},
       {"trap", fault, "at! nodes fault count delay expect afterwards", kPointNemesis, kSetTrap},
-      {"nemesis", fault, "function value expect"},
+      {"nemesis", fault, "function value any expect"},
       {"hand-over", action, "nodes! expect wait", kMembershipNemesis, kChangeMembers, "lead"},
       {"add-member", action, "nodes! expect wait", kMembershipNemesis, kChangeMembers, "add-voter"},
       {"demote", action, "nodes! expect wait", kMembershipNemesis, kChangeMembers, "add-learner"},
@@ -169,9 +169,9 @@ std::string with_words_replaced(const std::string& text,
 }
 
 bool names_nodes(const Step& step, const Field& field) {
-  if (step.verb == "name") return !is_among(field.name, kFieldsOfSearch);
+  if (step.verb == "name") return true;
   return is_among(field.name,
-                  "nodes via between from to with leader new-leader ready caught-up snapshot");
+                  "nodes via between from to leader new-leader ready caught-up snapshot");
 }
 
 bool mentions(const Step& step, std::string_view roles) {
@@ -180,6 +180,10 @@ bool mentions(const Step& step, std::string_view roles) {
            std::ranges::any_of(words_of(plain_text(field.value)),
                                [&](const std::string& word) { return is_among(word, roles); });
   });
+}
+
+bool waits_for_outcome(const Step& step) {
+  return !is_among(plain_text(step.get("wait")), "off false");
 }
 
 std::string suggestion(std::string_view word, const std::vector<std::string>& words) {
@@ -192,8 +196,8 @@ std::optional<Range> count_in(const Value& value) {
   return range_in(value, read_count);
 }
 
-std::optional<Range> time_in(const Value& value, Duration election) {
-  return range_in(value, [election](std::string_view text) { return read_time(text, election); });
+std::optional<Range> time_in(const Value& value) {
+  return range_in(value, read_time);
 }
 
 std::optional<Range> elections_in(const Value& value) {

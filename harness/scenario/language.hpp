@@ -48,9 +48,8 @@ inline constexpr std::string_view kConditions =
 inline constexpr std::string_view kRoles = "leader follower followers any all others latest";
 // The sequel of a trap has these, too.
 inline constexpr std::string_view kRolesOfSequel = "struck ahead";
-// Only the scenarios of the random search have these; see README.md.
-inline constexpr std::string_view kRolesOfSearch = "up earliest";
-inline constexpr std::string_view kFieldsOfSearch = "if chance weight habit aim with";
+// These are not reserved, since older files may use them as names.
+inline constexpr std::string_view kRolesByFaults = "up earliest needed";
 
 // Splits at blanks and commas.
 std::vector<std::string> words_of(std::string_view text);
@@ -62,6 +61,8 @@ std::string with_words_replaced(const std::string& text,
 bool names_nodes(const Step& step, const Field& field);
 // Returns whether the step names one of these roles.
 bool mentions(const Step& step, std::string_view roles);
+// Returns false if the step has `wait: off`.
+bool waits_for_outcome(const Step& step);
 // Returns "did you mean 'x'?", or else a list of the words.
 std::string suggestion(std::string_view word, const std::vector<std::string>& words);
 
@@ -75,8 +76,8 @@ inline constexpr std::int64_t kMaxCount = 100'000;
 
 // Reads "3" or "2..5". These return nullopt if the value is anything else, or too large.
 std::optional<Range> count_in(const Value& value);
-// Reads "300ms", "1m30s" or "1s..2s", up to an hour. "2e" is twice `election`, unless that is 0.
-std::optional<Range> time_in(const Value& value, Duration election = 0);
+// Reads "300ms", "1m30s" or "1s..2s", up to an hour.
+std::optional<Range> time_in(const Value& value);
 // Reads "elections <= 2", and returns the numbers that meet it.
 std::optional<Range> elections_in(const Value& value);
 

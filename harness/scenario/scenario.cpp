@@ -103,6 +103,7 @@ std::string to_yaml(const Scenario& scenario) {
     text += option.name + ": " + yaml_of(items.size() == 1 ? items.front() : option.value, false) +
             "\n";
   }
+  if (scenario.is_lenient) text += "lenient: true\n";
   if (scenario.runs != 1) text += fmt::format("runs: {}\n", scenario.runs);
   text += "steps:\n";
   append_steps(scenario.steps, "  ", text);

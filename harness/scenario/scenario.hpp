@@ -43,6 +43,12 @@ struct Scenario {
   std::vector<Field> options = {};      // of `test`, without their dashes; each is a list of texts
   std::vector<Step> steps = {};
   Position position_of_needs = {};
+  bool is_lenient = false;  // A step that cannot be carried out is skipped.
+
+  // A plan holds a scenario in this form.
+  Scenario without_options() const {
+    return {.about = about, .needs = needs, .steps = steps, .is_lenient = is_lenient};
+  }
 };
 
 // Returns all steps, also the nested ones, in the order of the file.

@@ -58,7 +58,6 @@ void check_traps(const std::vector<Step>& steps) {
 const YamlNode& verb_among(const YamlNode& map) {
   const auto fitting = [&map](const YamlNode& key) {
     const Verb& verb = verb_of({key.key});
-    if (is_among(key.key, kFieldsOfSearch)) return -1;
     int count = 0;
     for (const std::string& field : verb.field_names())
       count += field != key.key && map.has(field) ? 1 : 0;
@@ -81,8 +80,8 @@ std::int64_t length_of(const std::vector<Step>& steps) {
 
 class ScenarioReader {
  public:
-  explicit ScenarioReader(Dialect dialect) : is_of_search_(dialect == Dialect::search) {
-    if (is_of_search_) add_roles(kRolesOfSearch);
+  explicit ScenarioReader(Dialect dialect) {
+    add_roles(kRolesByFaults);
     if (dialect == Dialect::sequel) add_roles(kRolesOfSequel);
   }
 
@@ -102,6 +101,10 @@ class ScenarioReader {
         if (!runs || runs->min < 1 || runs->min != runs->max)
           refuse(position_of(node), fmt::format("'runs' takes a number from 1 to {}", kMaxCount));
         scenario.runs = static_cast<int>(runs->min);
+      } else if (node.key == "lenient") {
+        if (!is_among(node.text, "true false on off"))
+          refuse(position_of(node), "'lenient' is true or false");
+        scenario.is_lenient = is_among(node.text, "true on");
       } else if (node.key == "version") {
         if (node.text != "1") {
           refuse(position_of(node),
@@ -153,7 +156,7 @@ class ScenarioReader {
       read_argument(head, step);
       for (const YamlNode& other : node.children) {
         if (&other == &head) continue;
-        if (step.verb == "name" && !is_of_search_)
+        if (step.verb == "name")
           refuse(position_of(other), "indent this name further, or begin a new step with '- '");
         add_field(other, step);
       }
@@ -201,7 +204,6 @@ class ScenarioReader {
   void check(Step& step) {
     const Verb& verb = verb_of(step);
     for (Field& field : step.fields) {
-      if (is_of_search_ && is_among(field.name, kFieldsOfSearch)) continue;
       if (step.verb != "name") check_is_known(step, field);
       if (field.name == "via" && field.value == Value("everywhere")) field.value = "all";
       if (names_nodes(step, field)) check_nodes(step, field);
@@ -212,7 +214,7 @@ class ScenarioReader {
     }
     if (verb.kind == Verb::Kind::group && step.steps.empty()) need(step, "steps");
     if (step.verb == "strike" && !step.has("aim")) need(step, "at");
-    if (step.verb == "nemesis" && !is_of_search_) need(step, "function");
+    if (step.verb == "nemesis" && !step.has("any")) need(step, "function");
     if (is_among(step.verb, "cut connect packet hold drop allow")) check_links(step);
     if (step.verb == "expect") check_expectation(step);
     if (step.verb == "await") check_wait(step);
@@ -275,8 +277,7 @@ class ScenarioReader {
 
   void add_name(const Field& field) {
     const std::string& name = field.name;
-    const bool is_taken = is_among(name, kRoles) || is_among(name, kFieldsOfSearch) ||
-                          is_among(name, "except clients everywhere null") || node_named(name);
+    const bool is_taken = is_among(name, kRoles) || is_among(name, "except clients everywhere null") || node_named(name);
     const auto is_allowed = [](unsigned char c) {
       return std::isalnum(c) != 0 || c == '-' || c == '_';
     };
@@ -301,13 +302,15 @@ class ScenarioReader {
     takes("afterwards", field.value.is_text() && is_among(text, "ok any"), "ok or any");
     takes("count writes", (count && count->min > 0) || field.value.is_nothing(),
           "a number from 1 to 100000, or a range such as 2..5");
-    takes("time within delay", time_in(field.value, is_of_search_ ? 1000 : 0).has_value(),
+    takes("time within delay", time_in(field.value).has_value(),
           "a time with its unit, up to 60m, such as 300ms, 2s or 1s..3s");
     takes("expect", field.value.is_text() && is_among(text, "ok fail any"),
           "ok, fail or any (a result belongs to 'returns')");
     takes("state wait", is_among(text, "on off true false"), "on or off");
+    takes("aim", field.value.is_text() && is_among(text, "rare common starting amid message"),
+          "rare, common, starting, amid or message");
     takes("key", field.value.is_integer() && count, "a key from 0 to 100000");
-    takes("log never at fault name function", !text.empty(), "a text");
+    takes("log never at fault name function any", !text.empty(), "a text");
     takes("message",
           field.value.is_nothing() ||
               (!words_of(text).empty() && text.find_first_of("!>\t\n\v\f\r") == std::string::npos),
@@ -322,7 +325,12 @@ class ScenarioReader {
       refuse(step.find("delay")->position, "only 'fault: delay' has a length");
     if (step.has("afterwards") && !step.steps.empty())
       refuse(step.position, "the trap's own steps replace the later ones; leave 'afterwards' out");
-    if (step.get("expect") == Value("ok") && is_among(plain_text(step.get("wait")), "off false"))
+    if (step.has("aim") && (step.has("at") || step.has("count") || step.has("delay")))
+      refuse(step.position, "with 'aim' the seed chooses 'at', 'count' and 'delay'");
+    if (step.has("any") && (step.has("function") || step.has("value")))
+      refuse(step.position, "with 'any' the seed chooses 'function' and 'value'");
+    const bool is_judged = step.get("expect", "any") != Value("any") || step.has("returns");
+    if (is_judged && !waits_for_outcome(step))
       refuse(step.position, "with 'wait: off' the outcome is not known, so it cannot be expected");
   }
 
@@ -360,7 +368,6 @@ class ScenarioReader {
     condition.name = "count";
   }
 
-  const bool is_of_search_;
   std::vector<std::string> roles_ = words_of(kRoles);  // with the names that were given so far
 };
 

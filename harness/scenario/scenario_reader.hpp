@@ -8,9 +8,8 @@
 
 namespace faultline::scenario {
 
-// The scenarios of the random search have some more words; see README.md. A sequel has the roles
-// that the steps of a trap have.
-enum class Dialect : std::uint8_t { user, search, sequel };
+// A sequel has the roles that the steps of a trap have.
+enum class Dialect : std::uint8_t { user, sequel };
 
 // The text is YAML or JSON in UTF-8. The error names the first mistake, as mistake_at() does.
 Result<Scenario> read_scenario(std::string_view text, Dialect dialect = Dialect::user);

@@ -7,7 +7,7 @@
 namespace faultline::scenario {
 
 struct ShippedFile {
-  std::string_view folder;  // "catalogue", "random" or "sequels"
+  std::string_view folder;  // "catalogue" or "sequels"
   std::string_view name;    // without ".yaml"
   std::string_view text;
 

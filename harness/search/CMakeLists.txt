@@ -20,6 +20,7 @@ faultline_library(faultline_searches COLD SOURCES
   campaign/campaign_summary.cpp
   campaign/campaign_sweeps.cpp
   campaign/failure_causes.cpp
+  campaign/fair_shares.cpp
   campaign/pages/campaign_failures.cpp
   campaign/pages/campaign_files.cpp
   campaign/pages/campaign_page.cpp
@@ -46,6 +47,7 @@ faultline_library(faultline_searches COLD SOURCES
   sweep/coverage.cpp
   sweep/hold_cases.cpp
   sweep/omissions.cpp
+  sweep/opening.cpp
   sweep/scope.cpp
   sweep/sweep.cpp
   sweep/swept_programs.cpp

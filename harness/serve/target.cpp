@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "harness/core/tools/lower_ascii.hpp"
+
 namespace faultline::serve {
 namespace {
 
@@ -63,23 +65,15 @@ bool parse_query(std::string_view text, Target& target) {
   });
 }
 
-std::string lower(std::string_view text) {
-  std::string result(text);
-  for (char& c : result) {
-    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-  }
-  return result;
-}
-
 // The name in a Host header, without the port; "[::1]:80" -> "::1".
 std::string host_name(std::string_view host) {
   if (host.starts_with('[')) {
     const std::size_t end = host.find(']');
     if (end == std::string_view::npos) return {};
     const std::string_view rest = host.substr(end + 1);
-    return rest.empty() || rest.starts_with(':') ? lower(host.substr(1, end - 1)) : std::string();
+    return rest.empty() || rest.starts_with(':') ? lower_ascii(host.substr(1, end - 1)) : std::string();
   }
-  return lower(host.substr(0, host.find(':')));
+  return lower_ascii(host.substr(0, host.find(':')));
 }
 
 bool is_loopback(std::string_view name) {
@@ -140,7 +134,7 @@ bool is_own_host(std::string_view host, std::string_view local_address,
   if (name.empty()) return false;
   return is_loopback(name) || name == local_address ||
          std::any_of(allowed.begin(), allowed.end(),
-                     [&](const std::string& other) { return name == lower(other); });
+                     [&](const std::string& other) { return name == lower_ascii(other); });
 }
 
 }  // namespace faultline::serve

@@ -109,6 +109,24 @@ class RuleLimits {
   std::map<std::string, Time> removed_;  // when each node was first
 };
 
+Value::List situations_of(const MessageTally& tally, bool wants_reached) {
+  Value::List names;
+  for (const auto& [name, is_reached] : tally.situations) {
+    if (is_reached == wants_reached) names.emplace_back(name);
+  }
+  return names;
+}
+
+// Returns "; reached 11 of 13 situations, but never split-vote, snapshot".
+std::string clause_of_situations(const MessageTally& tally) {
+  if (tally.situations.empty()) return "";
+  std::vector<std::string> missed;
+  for (const Value& name : situations_of(tally, false)) missed.push_back(printable(name.text()));
+  const std::size_t all = tally.situations.size();
+  return fmt::format("; reached {} of {} situations{}{}", all - missed.size(), all,
+                     missed.empty() ? "" : ", but never ", fmt::join(missed, ", "));
+}
+
 Report report_of_breach(const RuleBreach& breach, std::size_t event) {
   const std::string name = printable(breach.rule);
   Report report =
@@ -161,7 +179,8 @@ std::optional<Report> check_protocol(const CheckedRun& run, const Excuses& excus
                       "is understood",
                       printable(tally->protocol), printable(tally->problem))}});
   } else if (!report) {
-    report = valid_with("protocol", fmt::format("{}{}{}", counted(tally->of_protocol, "message"),
+    report = valid_with("protocol", fmt::format("{}{}{}{}", counted(tally->of_protocol, "message"),
+                                                clause_of_situations(*tally),
                                                 not_judged.empty() ? "" : "; not judged: ",
                                                 fmt::join(not_judged, "; ")));
   }
@@ -170,6 +189,9 @@ std::optional<Report> check_protocol(const CheckedRun& run, const Excuses& excus
                    {"not_understood", tally->not_understood},
                    {"broken_rules", broken},
                    {"not_judged", Value::List(not_judged.begin(), not_judged.end())}};
+  if (tally->situations.empty() || !tally->problem.empty()) return report;
+  report->facts.emplace_back(kSituationsReached, situations_of(*tally, true));
+  report->facts.emplace_back(kSituationsMissed, situations_of(*tally, false));
   return report;
 }
 

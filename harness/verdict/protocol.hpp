@@ -10,6 +10,10 @@
 
 namespace faultline {
 
+// These facts of the report list the names of situations.
+inline constexpr const char* kSituationsReached = "situations_reached";
+inline constexpr const char* kSituationsMissed = "situations_missed";
+
 // Returns nullopt if nobody has read the messages. The finding is the first breach, since the later
 // ones mostly follow from it.
 std::optional<Report> check_protocol(const CheckedRun& run, const Excuses& excuses);

@@ -119,6 +119,8 @@ class RpcStore(WithCheck):
                                       "--time-limit 8")
                 self.assertGreater(check["protocol_messages"], 300)
                 self.assertEqual((check["not_understood"], check["not_judged"]), (0, []))
+                self.assertIn("refused-append", check["situations_reached"])
+                self.assertIn("snapshot", check["situations_missed"])
 
     def test_a_vote_that_ignores_the_log_is_a_stale_vote(self) -> None:
         self.write("stale.yaml", STALE_CANDIDATE)
@@ -200,6 +202,15 @@ class PrivateEncoding(WithCheck):
 
     def test_nodes_print_their_messages(self) -> None:
         self.assert_judged("prints", printed=True)
+
+    def test_no_rule_is_judged_after_a_fault_that_wipes_data(self) -> None:
+        self.write("kv/node.py", NODE)
+        self.write("wipe.yaml", "steps: [fault: {name: rebuild, nodes: n2}, writes: 1, await: 1s]")
+        self.describe(nodes=2, faults={"rebuild": {"inject": ["true"]}},
+                      protocol={"name": "raft", "printed": True, "wiping_faults": ["rebuild"]},
+                      start=["python3", "-SB", "{target}/node.py", "{node}", "prints", "patient"])
+        check = self.check_of("--target kv --scenario wipe.yaml")
+        self.assertRegex(" ".join(check["not_judged"]), "when a disk lost data")
 
     def test_printing_through_a_buffer_makes_the_verdict_unknown(self) -> None:
         check = self.check_with("prints", "buffers", 2, printed=True)

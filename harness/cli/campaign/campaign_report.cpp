@@ -1,6 +1,7 @@
 #include "harness/cli/campaign/campaign_report.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cstdio>
@@ -42,6 +43,18 @@ void print_goals(const RunCounts& total) {
     fmt::print("  never reached: {}\n", missed[i]);
   }
   if (missed.size() > kMost) fmt::print("  and {} more\n", missed.size() - kMost);
+}
+
+void print_situations(const RunCounts& total) {
+  std::string reached;
+  std::string missed;
+  for (const auto& [name, runs] : total.situations) {
+    std::string& text = runs > 0 ? reached : missed;
+    text += (text.empty() ? "" : ", ") + printable(name) + (runs > 0 ? fmt::format(" {}", runs) : "");
+  }
+  if (!total.situations.empty())
+    fmt::print("\nsituations of the protocol (runs): {}\n", reached.empty() ? "none" : reached);
+  if (!missed.empty()) fmt::print("  never reached: {}\n", missed);
 }
 
 std::string thousands(std::int64_t number) {
@@ -135,6 +148,9 @@ void print_table(const CampaignSummary& summary) {
   if (const std::string faults = faults_text(summary.total); !faults.empty()) {
     fmt::print("\nfaults: {}\n", faults);
   }
+  if (!summary.untried_faults.empty())
+    fmt::print("  never tried: {}\n", printable(fmt::format("{}", fmt::join(summary.untried_faults, ", "))));
+  print_situations(summary.total);
   print_goals(summary.total);
 }
 

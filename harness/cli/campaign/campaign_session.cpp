@@ -56,13 +56,22 @@ std::vector<TestPlan> plans_of(const Cells& cells, std::uint64_t seed) {
   return plans;
 }
 
+// The first seed of a test shows the usual faults for a whole minute, which costs as much as
+// several walks. So in a campaign it is a walk, if the next seed is one.
+TestPlan searching_plan(PlanOptions options, std::uint64_t seed,
+                        const std::vector<std::string>& avoided) {
+  if (const int rounds = seed == TestPlan().seed ? options.plan(seed + 1).walk : 0; rounds > 0)
+    require<UsageError>(options.give_default("--walk", std::to_string(rounds)));
+  return options.plan(seed, avoided);
+}
+
 CampaignSetup setup_of(const CampaignOptions& options, const Cells& cells, std::uint64_t seed) {
   CampaignSetup setup;
   setup.directory = options.directory.value_or(fmt::format(
       "{}/campaigns/{}", options.results, format_time(std::chrono::system_clock::now())));
   for (const Cells::Cell& cell : cells.cells) {
     setup.cells.emplace_back([&cell](std::uint64_t seed, const std::vector<std::string>& avoided) {
-      return cell.options.plan(seed, avoided);
+      return searching_plan(cell.options, seed, avoided);
     });
   }
   if (!options.no_sweep) setup.swept = swept_cells(cells, seed, options.known_failures.has_value());

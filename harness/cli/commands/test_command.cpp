@@ -198,7 +198,7 @@ class TestRuns {
  private:
   bool is_varied_series() const {
     return count_ > 1 && !options_.schedule &&
-           varies_dimensions(wanted_.plan, options_.plan.given());
+           (wanted_.plan.walk > 0 || varies_dimensions(wanted_.plan, options_.plan.given()));
   }
 
   RunnerOptions runner_with_progress() {

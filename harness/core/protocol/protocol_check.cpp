@@ -49,6 +49,9 @@ std::optional<RuleBreach> RuleBreach::parse(const Value& value) {
 }
 
 Value MessageTally::value() const {
+  Value::List reached;
+  Value::List missed;
+  for (const auto& [name, is_reached] : situations) (is_reached ? reached : missed).emplace_back(name);
   return Value::List{protocol,
                      of_protocol,
                      others,
@@ -57,12 +60,15 @@ Value MessageTally::value() const {
                      time_or_nothing(problem_since),
                      time_or_nothing(members_changed),
                      Value::List(skipped.begin(), skipped.end()),
-                     Value::List(wiping_faults.begin(), wiping_faults.end())};
+                     Value::List(wiping_faults.begin(), wiping_faults.end()),
+                     reached,
+                     missed};
 }
 
 std::optional<MessageTally> MessageTally::parse(const Value& value) {
-  const Value::List parts = value.items();
-  if (!has_shape(parts, "tnnnt****")) return std::nullopt;
+  Value::List parts = value.items();
+  if (has_shape(parts, "tnnnt****")) parts.resize(11);  // Older runs lack the situations.
+  if (!has_shape(parts, "tnnnt******")) return std::nullopt;
   MessageTally tally{parts[0].text(),        parts[1].integer(), parts[2].integer(),
                      parts[3].integer(),     parts[4].text(),    time_or_never(parts[5]),
                      time_or_never(parts[6])};
@@ -71,6 +77,11 @@ std::optional<MessageTally> MessageTally::parse(const Value& value) {
   }
   for (const Value& fault : parts[8].items()) {
     if (fault.is_text()) tally.wiping_faults.push_back(fault.text());
+  }
+  for (const std::size_t i : {9U, 10U}) {
+    for (const Value& name : parts[i].items()) {
+      if (name.is_text()) tally.situations[name.text()] = i == 9;
+    }
   }
   return tally;
 }

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -57,6 +58,7 @@ struct MessageTally {
   std::vector<std::string> skipped = {};  // These rules do not apply to the target.
   std::vector<std::string> wiping_faults = {};  // These faults of the target lose stored data.
   std::vector<Kind> kinds = {};                 // These are for `doctor`, and no part of the value.
+  std::map<std::string, bool> situations = {};  // This says whether the run has reached each.
 
   Value value() const;
   static std::optional<MessageTally> parse(const Value& value);

@@ -1,5 +1,7 @@
 #include "harness/messages/wire/envelopes.hpp"
 
+#include "harness/core/tools/lower_ascii.hpp"
+
 namespace faultline::messages {
 namespace {
 

@@ -2,6 +2,8 @@
 
 #include <charconv>
 
+#include "harness/core/tools/lower_ascii.hpp"
+
 namespace faultline::messages {
 namespace {
 

@@ -78,7 +78,6 @@ std::string key_text(Json key);
 bool is_plain_text(std::string_view bytes);
 // Cuts the text, and replaces its commas, spaces and unprintable bytes with '_'.
 std::string kind_word(std::string_view text);
-std::string lower_ascii(std::string_view text);
 
 inline std::size_t index_of(Side side) {
   return side == Side::opener ? 0 : 1;

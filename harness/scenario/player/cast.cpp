@@ -36,6 +36,20 @@ std::vector<std::pair<std::string, NodeSet>> Cast::fixed_roles() const {
   return roles;
 }
 
+// If no node is out, or only too few, then cuts keep the others from a majority.
+NodeSet Cast::needed() const {
+  if (has_majority()) return {};
+  NodeSet present = without(running(), with(Harm::isolated));
+  const std::size_t voters = without(all(), with(Harm::removed)).size();
+  NodeSet nodes;
+  for (const NodeHarm& harm : harms()) {
+    if (harm.kind >= Harm::removed || 2 * present.size() > voters) continue;
+    nodes.insert(harm.node);
+    present.insert(harm.node);
+  }
+  return nodes.empty() ? all() : nodes;
+}
+
 NodeSet Cast::nodes_with_role(const std::string& role, const NodeSet& mentioned) const {
   if (names_.contains(role)) return names_.at(role);
   NodeSet leaders = leader() ? NodeSet{leader()->node} : NodeSet();
@@ -46,6 +60,7 @@ NodeSet Cast::nodes_with_role(const std::string& role, const NodeSet& mentioned)
   if (role == "others") return without(all(), mentioned);
   if (role == "latest") return latest();
   if (role == "up") return without(running(), with(Harm::isolated));
+  if (role == "needed") return needed();
   if (role == "earliest" && !harms().empty()) {
     const auto out = std::ranges::find_if(
         harms(), [](const NodeHarm& harm) { return harm.kind <= Harm::removed; });

@@ -40,6 +40,7 @@ class Cast : public ClusterState {
   void set_temporary_rules(std::vector<MessageRule> rules) { temporary_rules_ = std::move(rules); }
 
  private:
+  NodeSet needed() const;
   NodeSet nodes_with_role(const std::string& role, const NodeSet& mentioned) const;
   NodeSet find(const std::string& roles, NodeSet& mentioned, Rng& rng) const;
 

@@ -114,6 +114,10 @@ Task<Player::Outcome> Player::operate(const Step& step, const Roles& roles, Time
     outcome = {!is_judged, "no client belongs to " + names_of(roles.at("via").front())};
     if (is_judged) co_return outcome;
   }
+  if (!waits_for_outcome(step)) {
+    outcome = co_await send(step, via);
+    co_return outcome;
+  }
   const std::vector<std::optional<Op>> calls = calls_of(step);
   const bool must_succeed = !step.has("expect") && (via.empty() || step.verb == "writes");
   // A write finds out by itself when the cluster serves, and shows an outage meanwhile.
@@ -124,7 +128,8 @@ Task<Player::Outcome> Player::operate(const Step& step, const Roles& roles, Time
   if (via.empty() && !stage_.is_nemesis_busy()) co_await await_leader(for_leader);
   std::vector<Task<Outcome>> tasks;
   if (must_succeed && !calls.front()) {
-    tasks.push_back(write(std::ssize(calls), via, patience, deadline));
+    tasks.push_back(is_lenient_ ? write_leniently(std::ssize(calls), via, patience)
+                                : write(std::ssize(calls), via, patience, deadline));
   } else {
     if (via.empty()) via.insert(usual_node());
     for (const NodeId node : via) {
@@ -145,6 +150,38 @@ Task<Player::Outcome> Player::operate(const Step& step, const Roles& roles, Time
       outcome.text += (outcome.text.empty() ? "" : ", ") + outcomes[i].text;
   }
   if (step.has("value") && !calls.front()) outcome.text += " (the workload chose the value)";
+  co_return outcome;
+}
+
+// A read asks only for the key that was written last, since each one keeps a client busy.
+Task<Player::Outcome> Player::send(const Step& step, NodeSet via) {
+  std::vector<std::optional<Op>> calls = calls_of(step);
+  if (calls.front()) calls.resize(1);
+  if (via.empty()) via.insert(usual_node());
+  int sent = 0;
+  for (const NodeId node : via) {
+    for (const std::optional<Op>& op : calls) {
+      const Stage::Maker make = [&](const Context& context) {
+        return op ? load_->place(*op, context, {node})
+                  : load_->draw(context, {node}, step.verb != "read");
+      };
+      const bool has_begun = co_await stage_.send(make);
+      if (!has_begun) break;
+      ++sent;
+    }
+  }
+  const Outcome outcome{true, fmt::format("{} sent", sent)};
+  co_return outcome;
+}
+
+// The next fault might cure a cluster that is stuck. So the step insists for long if no fault is an
+// excuse, and ends the scenario if that is in vain. The verdict judges the outage.
+Task<Player::Outcome> Player::write_leniently(std::int64_t count, NodeSet via, Duration patience) {
+  Outcome outcome{false, "no node reaches a majority"};
+  if (!cast_.has_majority()) co_return outcome;
+  const bool insists = must_serve() && via.empty();
+  outcome = co_await write(count, via, insists ? 3 * setup_.plan.recovery_bound : patience);
+  has_missed_ |= insists && !outcome.has_happened;
   co_return outcome;
 }
 

@@ -64,7 +64,7 @@ struct FaultStep {
     if (verb.function == kLag)
       return op(Value::List{"cut", node, parts.target->log(*parts.environment)->enough()});
     Op one = op(verb.change.empty() ? Value(node) : Value::List{verb.change, node});
-    if (!waits_for_action(step)) one.f = verb.change.empty() ? kBeginDefragment : kBeginChange;
+    if (!waits_for_outcome(step)) one.f = verb.change.empty() ? kBeginDefragment : kBeginChange;
     return one;
   }
 
@@ -178,13 +178,13 @@ struct FaultStep {
         invocation(Symbol::of(plain_text(step.get("function"))), with_nodes(step.get("value")))};
   }
 
-  // Draws a fault of the run that takes no node out.
+  // Lets the nemeses of the run draw, until the one of the step has its turn.
   std::vector<Op> drawn_op() const {
-    constexpr int kTries = 16;
+    constexpr int kTries = 64;
     for (int i = 0; i < kTries; ++i) {
       const std::optional<Op> drawn = parts.nemesis->propose(rng);
       const FaultKind* const kind = drawn ? fault_kind_of(drawn->f) : nullptr;
-      if (kind != nullptr && !kind->has(FaultKind::takes_nodes_out)) return {*drawn};
+      if (kind != nullptr && kind->name == plain_text(step.get("any"))) return {*drawn};
     }
     return {};
   }
@@ -244,8 +244,7 @@ struct FaultStep {
         additions.push_back(invocation(kChangeMembers, Value::List{"add-voter", node_name(node)}));
       return additions;
     }
-    const bool has_side = step.has("with") && nodes("with") != its;
-    const std::string names = names_of(its) + (has_side ? "=" + names_of(nodes("with")) : "");
+    const std::string names = names_of(its);
     return {fault_kind_of(due.f)->has(FaultKind::heals_by_node) ? invocation(due.f, names) : due};
   }
 
@@ -274,10 +273,6 @@ bool is_available(const Step& step, const Parts& parts) {
                         : verb.change == "add-voter" ? Change::add_voter
                                                      : Change::add_learner;
   return verb.change.empty() || parts.target->membership(*parts.environment)->can(change);
-}
-
-bool waits_for_action(const Step& step) {
-  return !is_among(plain_text(step.get("wait")), "off false");
 }
 
 }  // namespace faultline::scenario

@@ -15,7 +15,4 @@ std::vector<Op> ops_of(const Step& step, const Roles& roles, const Cast& cast, c
 // Returns whether the run has the nemesis and the power that the step needs.
 bool is_available(const Step& step, const Parts& parts);
 
-// Returns false if the step has `wait: off`, and so only begins its action.
-bool waits_for_action(const Step& step);
-
 }  // namespace faultline::scenario

@@ -18,6 +18,7 @@ class Load {
   // These two are for stateful(). The first gives the operations in the background, and never ends.
   Next in_background(const Context& context);
   void see(const Context& context, const Op& event);
+  bool is_on() const { return is_on_; }
   void set_background(bool is_on) { is_on_ = is_on; }
 
   // Returns the workload's next operation for a client of one of the nodes, or nullopt if it has

@@ -12,6 +12,7 @@
 #include "harness/core/tools/fault_text.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/plan/environment_traits.hpp"
+#include "harness/run/own_ops/comparison.hpp"
 #include "harness/scenario/language.hpp"
 #include "harness/scenario/player/fault_steps.hpp"
 
@@ -41,16 +42,17 @@ void Player::see(const Op& op) {
   if (load_ != nullptr && !op.is_nemesis() && load_->is_change(op)) {
     has_tried_write_ = true;
     has_written_ |= op.type == OpType::ok;
+    is_changed_ |= op.type == OpType::ok;
   }
   if (!op.is_nemesis() || !is_fault_or_cure(op.f)) return;
   if (op.type != OpType::invoke) cast_.see(op);
   disturbed_ = op.time;
-  knows_leader_ = is_served_ = false;
+  knows_leader_ = is_served_ = is_changed_ = false;
 }
 
 Task<> Player::begin(const Scenario& scenario, Rng rng) {
   rng_ = rng;
-  habits_ = rng.split("habits");
+  is_lenient_ = scenario.is_lenient;
   number_ = 0;
   knows_leader_ = false;
   if (load_ != nullptr) co_await prepare(scenario);
@@ -81,7 +83,7 @@ Task<> Player::repeat_after_first_write(const Scenario& scenario) {
   });
   const bool could_be_outage = have_all_writes_failed() && is_repeatable &&
                                traits_of(setup_.plan.environment).emulates_kernel;
-  if (!could_be_outage || needs_.has_literals || setup_.parts.nemesis->healing().empty()) co_return;
+  if (!could_be_outage || needs_.has_literals || is_lenient_ || setup_.parts.nemesis->healing().empty()) co_return;
   note("no write has succeeded so far, so the steps are played again after one");
   has_missed_ = false;
   const Step heal{"heal"};
@@ -129,30 +131,35 @@ Task<> Player::prepare(const Scenario& scenario) {
     co_await read_at_start(may_have_sequel && load_->layout().keeps_clients ? 2 : 1);
 }
 
-bool Player::can_play(const Step& step) const {
-  if (load_ != nullptr) return true;  // A user's scenario was checked before the run.
-  if (!std::ranges::all_of(words_of(plain_text(step.get("if"))), search_.holds)) return false;
-  if (step.steps.empty()) return is_available(step, setup_.parts);
-  const auto is_possible = [this](const Step& one) { return can_play(one); };
-  return step.verb == "one-of" ? std::ranges::any_of(step.steps, is_possible)
-                               : step.steps.front().has("if") || can_play(step.steps.front());
+// A node whose removal was not confirmed may still be needed, or no longer vote.
+bool Player::must_serve() const {
+  const std::vector<Op> cures = setup_.parts.nemesis->healing();
+  const auto starts_nodes = [](const Op& cure) {
+    return cure.f == kStartNodes || cure.f == kStartUp || cure.f == kRecover;
+  };
+  const auto is_down = [](const NodeHarm& harm) { return harm.kind == Harm::down; };
+  return cures.empty() || (setup_.parts.needs_only_majority && cast_.has_majority() &&
+                           std::ranges::all_of(cures, starts_nodes) &&
+                           std::ranges::all_of(cast_.harms(), is_down));
 }
 
 Task<bool> Player::play_step(const Step& step) {
   if (has_missed_) co_return false;
-  if (step.has("chance") && rng_.between(1, 100) > step.get("chance").integer()) co_return true;
-  if (!can_play(step)) co_return true;
   if (verb_of(step).kind == Verb::Kind::group) {
     const bool has_happened = co_await play_group(step);
     co_return has_happened;
   }
   Task<Outcome> task = step.verb == "trap" ? set_trap(step) : perform(step);
   Outcome outcome = co_await std::move(task);
-  if (load_ == nullptr) co_return outcome.has_happened || verb_of(step).kind != Verb::Kind::fault;
+  if (load_ == nullptr) co_return true;
+  if (is_lenient_ && !outcome.has_happened && step.get("expect") != Value("ok")) {
+    if (verb_of(step).kind == Verb::Kind::heal) co_return true;  // Many have nothing to do.
+    outcome = {true, (has_missed_ ? "the steps end here: " : "skipped: ") + outcome.text};
+  }
   if (!outcome.has_happened && is_struck_ && is_judged_)
     outcome = co_await retry_after_strike(step, outcome);
   co_await end_step(step, outcome);
-  co_return outcome.has_happened;
+  co_return !has_missed_;
 }
 
 Task<> Player::end_step(const Step& step, Outcome outcome) {
@@ -183,8 +190,9 @@ std::string Player::label_of(const Step& step) const {
 
 Task<bool> Player::play_group(const Step& step) {
   if (step.verb == "one-of") {
-    const bool has_happened = co_await play_step(*choose(step));
-    co_return has_happened || load_ == nullptr;
+    const std::vector<std::uint32_t> weights(step.steps.size(), 1);
+    const bool has_happened = co_await play_step(step.steps[rng_.weighted(weights)]);
+    co_return has_happened;
   }
   if (step.verb == "beside") {
     std::vector<Task<bool>> branches;
@@ -208,25 +216,15 @@ Task<bool> Player::play_beside(const Step& step) {
   co_return has_happened;
 }
 
-// A choice with a `habit` mostly comes out the same throughout one scenario.
-const Step* Player::choose(const Step& step) {
-  std::vector<std::uint32_t> weights;
-  for (const Step& one : step.steps)
-    weights.push_back(can_play(one) ? static_cast<std::uint32_t>(one.get("weight", 1).integer())
-                                    : 0);
-  Rng habit = habits_.split(plain_text(step.get("habit")));
-  return &step.steps[(step.has("habit") && rng_.chance(3, 4) ? habit : rng_).weighted(weights)];
-}
-
 Task<Player::Outcome> Player::perform(const Step& step) {
   Outcome outcome;
   const Time begin = stage_.now();
   if (mentions(step, "leader follower followers")) {
-    const Duration patience = load_ == nullptr     ? 0
+    const Duration patience = is_lenient_          ? 0
                               : step.has("within") ? time_in(step.get("within"))->max
                                                    : patience_;
     const Outcome found = co_await await_leader(patience);
-    if (!found.has_happened && load_ != nullptr) co_return found;
+    if (!found.has_happened && !is_lenient_) co_return found;
   }
   const Result<Roles> roles = cast_.assign(step, rng_);
   if (!roles) {
@@ -236,6 +234,8 @@ Task<Player::Outcome> Player::perform(const Step& step) {
       outcome.text += (outcome.text.empty() ? "" : ", ") + name + " is " + names_of(nodes.front());
   } else if (step.verb == "expect") {
     outcome = co_await expect(step, *roles);
+  } else if (step.verb == "compare") {
+    outcome = co_await compare();
   } else if (is_among(step.verb, "await stand elect")) {
     Task<Outcome> wait =
         step.verb == "await" ? await(step, *roles, begin) : steer_election(step, *roles, begin);
@@ -264,6 +264,17 @@ Task<Player::Outcome> Player::expect(const Step& step, const Roles& roles) {
   }
   co_await record_expectation(step, op);
   const Outcome outcome{true, "see the check 'steps'"};
+  co_return outcome;
+}
+
+// Some systems bring a node up to date only with the next write.
+Task<Player::Outcome> Player::compare() {
+  Outcome outcome{false, "the nodes cannot be asked what they hold"};
+  if (!setup_.parts.has(kCompare)) co_return outcome;
+  const bool waits = is_changed_ && setup_.parts.nemesis->healing().empty() && !load_->is_on();
+  const Op op = waits ? quiet_comparison() : compare_now();
+  co_await stage_.inject(op);
+  outcome = {true, "see the check 'contents'"};
   co_return outcome;
 }
 
@@ -312,11 +323,11 @@ Task<Player::Outcome> Player::inject(const Step& step, const Roles& roles) {
 Task<Op> Player::carry_out(const Step& step, Op op, NodeId member, Time deadline) {
   const bool is_action = verb_of(step).kind == Verb::Kind::action ||
                          (verb_of(step).kind == Verb::Kind::heal && op.f == kChangeMembers);
-  const bool insists = is_action && load_ != nullptr && step.get("expect") != Value("any");
+  const bool insists = is_action && !is_lenient_ && step.get("expect") != Value("any");
   const bool is_needless = step.verb == "add-member" && cast_.is_voter(member);
   for (Duration pause = 50 * kMillisecond;; pause = std::min(2 * pause, kSecond)) {
     Op done = co_await stage_.inject(op);
-    if (insists && step.verb == "hand-over" && waits_for_action(step)) {
+    if (insists && step.verb == "hand-over" && waits_for_outcome(step)) {
       const ClusterWait heir{"leader", {member}};
       const Outcome led = co_await await_cluster(heir, 10 * pause);
       if (led.has_happened || done.error.empty())

@@ -18,10 +18,8 @@
 
 namespace faultline::scenario {
 
-// The random search has its own load, and makes do with what the cluster offers: it goes on after
-// a wait in vain, and a fault that misses ends only the choice of `one-of` that it belongs to.
+// A timed run has its own load, so its steps only wait for what the clients do anyway.
 struct SearchHooks {
-  std::function<bool(const std::string& fact)> holds;  // for the field `if`
   std::function<Task<>(std::int64_t count)> await_writes;
   std::function<Task<>(Op fault)> before_fault;
 };
@@ -65,8 +63,8 @@ class Player {
   Cast& cast() { return cast_; }
   bool is_struck() const { return is_struck_; }
   bool have_all_writes_failed() const { return has_tried_write_ && !has_written_; }
-  // Returns whether the run has the nemeses for the step, and its `if` holds.
-  bool can_play(const Step& step) const;
+  // Returns whether the faults that are in force give the cluster no reason to refuse writes.
+  bool must_serve() const;
 
  private:
   struct Outcome {
@@ -93,10 +91,10 @@ class Player {
   Task<Outcome> retry_after_strike(const Step& step, Outcome first);
   Task<bool> play_group(const Step& step);
   Task<bool> play_beside(const Step& step);
-  const Step* choose(const Step& step);
   Task<Outcome> perform(const Step& step);
   Task<Outcome> inject(const Step& step, const Roles& roles);
   Task<Outcome> expect(const Step& step, const Roles& roles);
+  Task<Outcome> compare();
   void forget_events();  // Later waits do not see the lines and messages that have come so far.
   Task<Op> carry_out(const Step& step, Op op, NodeId member, Time deadline);
   std::string label_of(const Step& step) const;
@@ -119,6 +117,8 @@ class Player {
 
   Task<> read_at_start(int clients_of_node);
   Task<Outcome> operate(const Step& step, const Roles& roles, Time begin);
+  Task<Outcome> send(const Step& step, NodeSet via);
+  Task<Outcome> write_leniently(std::int64_t count, NodeSet via, Duration patience);
   Task<Outcome> write(std::int64_t count, NodeSet via, Duration patience, Time deadline = kNever);
   bool may_repeat(Symbol function) const;
   Task<Outcome> call_served(const Step& step, Op op);
@@ -136,11 +136,12 @@ class Player {
   const SearchHooks search_;
   Cast cast_;
   Rng rng_{0};
-  Rng habits_{0};
+  bool is_lenient_ = false;
   int number_ = 0;                // of the step at the top level, from 1
   bool has_missed_ = false;       // A step did not happen, so those beside it end, too.
   bool knows_leader_ = false;     // It was seen, and neither a fault nor a wait has come since.
   bool is_served_ = false;        // An operation has succeeded since the latest fault or heal.
+  bool is_changed_ = false;       // So has a change.
   Time disturbed_ = 0;            // by the latest fault or heal
   std::optional<Leader> former_;  // `new-leader` waits for another leader than this one.
   std::vector<LogLine> lines_;

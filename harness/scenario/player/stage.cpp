@@ -129,6 +129,14 @@ Task<Op> Stage::inject(Op op) {
   co_return performed->completion;
 }
 
+Task<bool> Stage::send(Maker make) {
+  const auto request = requests_.insert(requests_.end(), {std::move(make)});
+  co_await sleep(kMoment);
+  const bool has_begun = request->invocation.has_value();
+  requests_.erase(request);
+  co_return has_begun;
+}
+
 Task<std::optional<Stage::Performed>> Stage::call(Maker make, Duration patience) {
   co_await sleep(kMoment);
   std::optional<Performed> performed = co_await perform(std::move(make), now() + patience);

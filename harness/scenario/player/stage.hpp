@@ -52,6 +52,8 @@ class Stage {
   Task<Op> inject(Op op);
   // Has a client carry out an operation. Returns nullopt if none could begin in time.
   Task<std::optional<Performed>> call(Maker make, Duration patience);
+  // Has a client begin an operation if one can at once, and does not wait for its end.
+  Task<bool> send(Maker make);
 
  private:
   struct Waiter {

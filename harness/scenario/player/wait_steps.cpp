@@ -3,7 +3,6 @@
 
 #include <algorithm>
 
-#include "harness/core/election_time.hpp"
 #include "harness/core/nemesis_op.hpp"
 #include "harness/core/scenario_op.hpp"
 #include "harness/core/tools/log_note.hpp"
@@ -15,10 +14,7 @@ namespace faultline::scenario {
 
 Duration Player::patience_of(const Step& step, Time begin) {
   if (!step.has("within") && !step.has("time")) return patience_;
-  const TestPlan& plan = setup_.plan;
-  const Duration election =
-      election_time(traits_of(plan.environment).runs_programs, plan.time_limit);
-  const Duration time = time_in(step.get("within", step.get("time")), election)->draw(rng_);
+  const Duration time = time_in(step.get("within", step.get("time")))->draw(rng_);
   return std::max<Duration>(0, begin + time - stage_.now());
 }
 

@@ -1,9 +1,8 @@
 #include "harness/scenario/random/random_run.hpp"
 
 #include <algorithm>
-#include <map>
 
-#include "harness/core/errors.hpp"
+#include "harness/core/election_time.hpp"
 #include "harness/core/faults/fault_kinds.hpp"
 #include "harness/core/hold.hpp"
 #include "harness/core/nemesis_op.hpp"
@@ -15,23 +14,10 @@
 #include "harness/scenario/player/player.hpp"
 #include "harness/scenario/random/idle_load.hpp"
 #include "harness/scenario/random/single_faults.hpp"
-#include "harness/scenario/scenario_reader.hpp"
-#include "harness/scenario/shipped_files.hpp"
+#include "harness/scenario/random/walk.hpp"
 
 namespace faultline::scenario {
 namespace {
-
-const Scenario& scenario_of_search(std::string_view name) {
-  static const auto kAll = [] {
-    std::map<std::string_view, Scenario> all;
-    for (const ShippedFile& file : shipped_files()) {
-      if (file.folder == "random")
-        all[file.name] = require<std::logic_error>(read_scenario(file.text, Dialect::search));
-    }
-    return all;
-  }();
-  return kAll.at(name);
-}
 
 bool takes_nodes_out(Symbol f) {
   const FaultKind* const kind = fault_kind_of(f);
@@ -82,6 +68,8 @@ class RandomRun final : public Director {
   void see_death() override { has_seen_death_ = true; }
 
  private:
+  enum class Turn : std::uint8_t { single_fault, walk, failover };
+
   bool has(Symbol f) const { return std::ranges::count(functions_, f) > 0; }
   bool is_healed() const { return parts_.nemesis->healing().empty(); }
 
@@ -105,13 +93,7 @@ class RandomRun final : public Director {
 
   void see_fault(const Op& done) {
     if (is_fault_or_cure(done)) disturbed_ = done.time;
-    if (done.f == kStrike) has_missed_ = !done.error.empty();
-    if (const std::optional<Strike> strike = Strike::of(done)) {
-      has_hit_ = true;
-      has_hit_hold_ = strike->point == kLongHoldPoint;
-    }
     written_ = 0;
-    latest_ = done.f;
     ++faults_;
     if (stage_.is_busy()) {
       ++faults_of_scenarios_;
@@ -123,33 +105,31 @@ class RandomRun final : public Director {
   Rng rng_of_turn() const { return singles_.rng_before(faults_).split(turns_); }
 
   void begin_turn() {
-    if (is_check_due() || !choose().empty()) stage_.start(play_scenarios());
+    if (is_check_due() || choose() != Turn::single_fault) stage_.start(play_scenarios());
   }
 
-  // Returns the name of the scenario that comes next, or an empty text if a single fault does.
-  std::string_view choose() const {
+  Turn choose() const {
     Rng rng = rng_of_turn();
-    const auto is_possible = [this](std::string_view name) {
-      return player_.can_play(scenario_of_search(name).steps.front());
-    };
     const bool is_busy = singles_.is_change_under_way();
-    if (!is_busy && is_failover_due() && is_possible("failover")) return "failover";
-    if (is_among_upkeep() && rng.chance(3, 4) && is_possible("upkeep")) return "upkeep";
+    if (!is_busy && is_failover_due() && !draw_failover(walk_setup(), rng).steps.empty())
+      return Turn::failover;
     const auto percent = static_cast<std::uint32_t>(plan_.sequences);
     if (is_healed() && rng.chance(percent, 100) && std::ranges::any_of(functions_, takes_nodes_out))
-      return "sequence";
-    if (!has(kStrike)) return {};
-    if (is_busy || !parts_.nemesis->propose(rng)) return "points";
+      return Turn::walk;
+    // Strikes come only in walks.
+    if (!has(kStrike)) return Turn::single_fault;
+    if (is_busy || !parts_.nemesis->propose(rng)) return Turn::walk;
     // The program may have no points. Other faults are healed after their usual time.
-    if ((faults_ > 0 && disturbed_ == 0) || singles_.has_lasted()) return {};
-    // A run of a real cluster has time for only a few strikes, and needs its other faults, too.
-    const std::uint32_t eighths = !is_healed()                               ? 2
-                                  : traits_.runs_programs && plan_.nodes > 1 ? 5
-                                                                             : 7;
-    return rng.chance(eighths, 8) ? "points" : "";
+    if ((faults_ > 0 && disturbed_ == 0) || singles_.has_lasted()) return Turn::single_fault;
+    return rng.chance(1, 2) ? Turn::walk : Turn::single_fault;
   }
 
-  bool is_among_upkeep() const { return latest_ == kCatchUp || latest_ == kDefragment; }
+  WalkSetup walk_setup() const {
+    constexpr int kRounds = 8;
+    const int power = plan_.power_failure != "none" ? WalkSetup::power : WalkSetup::none;
+    return {plan_.nemeses, parts_.walk_abilities | power,
+            election_time(traits_.runs_programs, plan_.time_limit), kRounds};
+  }
 
   // Faults of a few seconds never outlast a lease of 30 s. So a leader that has stayed for a fifth
   // of the run is taken out for as long as it takes. A third of the runs leave that out, since some
@@ -165,22 +145,20 @@ class RandomRun final : public Director {
 
   Task<> play_scenarios() {
     for (;; ++turns_) {
-      const std::string_view name = choose();
+      const Turn turn = choose();
       if (is_check_due()) co_await check_progress();
-      if (name.empty()) co_return;
-      std::vector<Op> kept = parts_.nemesis->healing();
-      if (name == "failover") {  // Other faults may keep the other nodes from taking over.
-        kept.clear();
-        co_await heal_all_except(kept);
-      }
+      if (turn == Turn::single_fault) co_return;
+      const bool is_failover = turn == Turn::failover;
+      // Other faults may keep the other nodes from taking over.
+      if (is_failover) co_await heal_all();
       const Rng rng = rng_of_turn().split("steps");
-      if (name != "upkeep" && !singles_.is_change_under_way()) co_await await_calm(rng.split(0));
+      if (!singles_.is_change_under_way()) co_await await_calm(rng.split(0));
       const Time begin = stage_.now();
-      player_.set_patience(name == "failover" ? plan_.time_limit / 3 * 2 : patience_);
-      co_await player_.play(scenario_of_search(name), rng);
-      if (name == "failover") failover_took_ = (steady_since_ = stage_.now()) - begin;
-      co_await heal_all_except(kept);
-      latest_ = {};
+      const Scenario steps = (is_failover ? draw_failover : draw_walk)(walk_setup(), rng.split(1));
+      player_.set_patience(is_failover ? plan_.time_limit / 3 * 2 : patience_);
+      co_await player_.play(steps, rng);
+      if (is_failover) failover_took_ = (steady_since_ = stage_.now()) - begin;
+      co_await heal_all();
       if (stage_.now() == begin) co_await stage_.sleep(kMillisecond);
     }
   }
@@ -208,11 +186,9 @@ class RandomRun final : public Director {
     }
   }
 
-  Task<> heal_all_except(const std::vector<Op>& kept) {
+  Task<> heal_all() {
     const std::vector<Op> cures = parts_.nemesis->healing();
-    for (const Op& cure : cures) {
-      if (std::ranges::count(kept, cure.f, &Op::f) == 0) co_await stage_.inject(cure);
-    }
+    for (const Op& cure : cures) co_await stage_.inject(cure);
   }
 
   // The next fault often cures a node that is stuck, and so hides the bug. That matters only where
@@ -225,7 +201,7 @@ class RandomRun final : public Director {
 
   bool is_check_due() const {
     const bool is_starved = disturbed_ - served_ > kIntervalsOfLongFault * plan_.nemesis_interval;
-    return checks_progress() && faults_ > 0 && is_healed() && !is_among_upkeep() &&
+    return checks_progress() && faults_ > 0 && is_healed() &&
            (is_starved || rng_of_turn().split("progress").chance(3, 4));
   }
 
@@ -250,44 +226,12 @@ class RandomRun final : public Director {
   }
 
   Task<> await_writes(std::int64_t count) {
-    const Cast& cast = player_.cast();
-    if (!cast.has_majority()) co_return;
-    co_await until_written(count, patience_);
+    if (!player_.cast().has_majority()) co_return;
+    co_await until_written(count, std::min(patience_, 3 * walk_setup().election));
     // A cluster that is stuck must stay so for long enough to be judged.
-    const bool must_serve = parts_.needs_only_majority && checks_progress() && !has(kBeginChange) &&
-                            cast.with(Harm::down).size() == cast.harms().size();
-    if (must_serve) co_await until_written(1, 2 * plan_.recovery_bound);
-    // If the cluster does not serve, a further fault would only waste time.
-    const std::vector<Op> nothing;
-    if (served_ <= disturbed_) co_await heal_all_except(nothing);
+    if (checks_progress() && player_.must_serve())
+      co_await until_written(1, 2 * plan_.recovery_bound);
     if (is_check_due()) co_await check_progress();
-  }
-
-  // README.md explains the facts.
-  bool holds(const std::string& fact) {
-    constexpr int kHighRate = 100;  // This fills the log of a real program within seconds.
-    const Cast& cast = player_.cast();
-    if (fact.starts_with("no-")) return !holds(fact.substr(3));
-    if (fact.starts_with("can-")) return has(Symbol::of(fact.substr(4)));
-    if (fact == "programs") return traits_.runs_programs;
-    if (fact == "peers") return cast.all().size() > 1;
-    if (fact == "cluster") return cast.all().size() > 2;
-    if (fact == "load") return plan_.rate >= kHighRate;
-    if (fact == "holds") return has_hit_hold_;
-    if (fact == "patience") return rng_for(plan_, "patience").chance(1, 2);
-    if (fact == "hit") return has_hit_;
-    if (fact == "miss") return has_missed_;
-    if (fact == "majority") return cast.has_majority();
-    if (fact == "leader")
-      return cast.leader() ? cast.up().contains(cast.leader()->node) : holds("no-absence");
-    if (fact == "spare") return 2 * cast.up().size() > cast.all().size() + 2;
-    if (fact == "harm") return !cast.harms().empty();
-    if (fact == "absence") return cast.up() != cast.all();
-    if (fact == "isolation") return !cast.with(Harm::isolated).empty();
-    if (fact == "slow-call") return !cast.with(Harm::slow).empty();
-    if (fact == "start") return cast.has_latest_started();
-    if (fact == kCatchUp.name()) return latest_ == kCatchUp;
-    throw std::logic_error("a scenario of the search has the unknown fact " + fact);
   }
 
   const DirectorSetup setup_;
@@ -304,17 +248,13 @@ class RandomRun final : public Director {
       stage_,
       patience_,
       nullptr,
-      {std::bind_front(&RandomRun::holds, this), std::bind_front(&RandomRun::await_writes, this),
+      {std::bind_front(&RandomRun::await_writes, this),
        std::bind_front(&RandomRun::spare_starting_nodes, this)}};
 
   std::int64_t faults_ = 0;  // These two count faults and heals.
   std::int64_t faults_of_scenarios_ = 0;
   std::uint64_t turns_ = 0;   // So many scenarios were played.
   std::size_t branches_ = 0;  // So many branches of the plan have begun.
-  Symbol latest_;             // the function of the latest fault, unless a scenario has ended since
-  bool has_hit_ = false;      // Some strike has hit.
-  bool has_hit_hold_ = false;  // The latest one that did was at the end of a hold.
-  bool has_missed_ = false;    // The latest strike has missed.
   bool has_seen_death_ = false;
   Time disturbed_ = 0;        // The latest fault or heal ended then,
   std::int64_t written_ = 0;  // and so many changes have succeeded since.

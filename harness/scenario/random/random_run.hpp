@@ -1,5 +1,5 @@
-// The director of a run without a scenario. Clients follow the workload until the time is up. The
-// nemesis injects single faults, and between them it plays the scenarios in this folder.
+// The director of a timed run. Clients follow the workload until the time is up. The nemesis
+// injects single faults, and between them it may take short walks (walk.hpp).
 #pragma once
 
 #include <memory>

@@ -112,6 +112,7 @@ Json to_json(const Campaign& campaign) {
   for (const CampaignCell& cell : campaign.cells) {
     cells.push_back({{"name", cell.name}, {"options", cell.options}});
     if (!cell.target_file.empty()) cells.back()["target-file"] = cell.target_file;
+    if (!cell.faults.empty()) cells.back()["faults"] = cell.faults;
   }
   Json left_out = Json::array();
   for (const LeftOutCell& cell : campaign.left_out) {
@@ -154,6 +155,7 @@ Result<Campaign> campaign_from_json(const Json& json) {
     of_cell.read("name", read.name);
     of_cell.read("options", read.options);
     if (of_cell.has("target-file")) of_cell.read("target-file", read.target_file);
+    if (of_cell.has("faults")) of_cell.read("faults", read.faults);
     if (of_cell.error()) return *of_cell.error();
   }
   for (const Json& cell : *left_out) {

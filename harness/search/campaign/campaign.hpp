@@ -51,6 +51,7 @@ struct CampaignCell {
   std::string options;  // all that was given, as arguments of `faultline`, without the seed
   // A hash of the target.json, if the target is a folder; empty in campaigns of earlier versions.
   std::string target_file = {};
+  std::vector<std::string> faults = {};  // Its seeds can draw these nemeses.
   friend bool operator==(const CampaignCell&, const CampaignCell&) = default;
 };
 

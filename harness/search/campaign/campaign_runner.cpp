@@ -18,6 +18,7 @@
 #include "harness/recordings/scenario_file.hpp"
 #include "harness/search/campaign/campaign_points.hpp"
 #include "harness/store/atomic_file.hpp"
+#include "harness/verdict/protocol.hpp"
 
 namespace faultline {
 namespace {
@@ -79,6 +80,14 @@ std::string other_campaign(const Campaign& now, const Campaign& begun) {
   return now.build == begun.build ? "" : "it was started by another build of the program";
 }
 
+void add_situations(const Report& check, RunCoverage& coverage) {
+  for (const auto& [fact, names] : check.facts) {
+    if (fact != kSituationsReached && fact != kSituationsMissed) continue;
+    for (const Value& name : names.items())
+      coverage.situations[name.text()] = fact == kSituationsReached;
+  }
+}
+
 // Sets what the run itself has shown.
 void add_outcome(const TestPlan& plan, const TrialOutcome& outcome, RunRecord& record) {
   const Report& report = outcome.report();
@@ -100,6 +109,7 @@ void add_outcome(const TestPlan& plan, const TrialOutcome& outcome, RunRecord& r
   for (const Report& part : report.parts) {
     const bool fails = report.verdict == Verdict::invalid && part.verdict == Verdict::invalid;
     if (fails && part.reason != report.reason) record.other_reasons.push_back(part.reason);
+    add_situations(part, record.coverage);
   }
   record.last_strikes = outcome.judgement.last_strikes;
   record.failures = failures_of(plan, report);
@@ -140,7 +150,11 @@ CampaignRunner::CampaignRunner(Campaign campaign, CampaignSetup setup)
 
 void CampaignRunner::count(const RunRecord& record) {
   cpu_seconds_ += record.cpu_seconds;
-  if (!record.swept) cpu_seconds_of_seeds_ += record.cpu_seconds;
+  const FairShares::Kind kind = !record.swept              ? FairShares::seeds
+                                : record.swept->number > 0 ? FairShares::cases
+                                                           : FairShares::scenarios;
+  // Without a limit of time, the budget is a number of runs.
+  shares_.end(kind, campaign_.timed ? record.cpu_seconds : 1);
   failed_ = failed_ || record.is_new_failure();
   sweeps_.note(record);
 }
@@ -218,28 +232,21 @@ void CampaignRunner::run(Runner& runner, const std::function<void(const RunRecor
 std::optional<Trial> CampaignRunner::propose(bool is_in_step) {
   if (failed_ && !setup_.keep_going) return std::nullopt;
   if (setup_.cpu_limit && cpu_seconds_ >= to_seconds(*setup_.cpu_limit)) return std::nullopt;
-  std::optional<Trial> trial = is_turn_of_sweep() ? sweeps_.propose() : std::nullopt;
-  if (!trial) trial = propose_seed(is_in_step);
-  if (!trial) return std::nullopt;
-  trial->keep = setup_.keep_all ? Trial::Keep::all : Trial::Keep::failures;
-  trial->results = root_of(trial->id).string();
-  trial->is_confirmed = true;
-  return trial;
-}
-
-// The sweep gets at most one of its short runs for each seed, and two thirds of a limited time. The
-// scenarios come before that, but those of a slow system must not keep all random runs waiting.
-// After the first random run, the others wait until each class has had its first crash.
-bool CampaignRunner::is_turn_of_sweep() const {
-  constexpr double kMaxHeadStartSeconds = 150;
-  if (campaign_.is_only_sweep) return true;
-  if (sweeps_.runs() * static_cast<std::size_t>(campaign_.shard.count) >= campaign_.size())
-    return false;
-  if (cpu_seconds_of_seeds_ > 0 && sweeps_.is_any_at_first_crashes()) return true;
-  const double of_cases = sweeps_.cpu_seconds_of_cases();
-  const double of_surveys = cpu_seconds_ - cpu_seconds_of_seeds_ - of_cases;
-  return !campaign_.timed ||
-         of_cases + std::max(0.0, of_surveys - kMaxHeadStartSeconds) <= 2 * cpu_seconds_of_seeds_;
+  // Beside random runs, the sweep gets at most one of its short runs for each seed.
+  const auto shards = static_cast<std::size_t>(campaign_.shard.count);
+  const bool may_sweep = campaign_.is_only_sweep || sweeps_.runs() * shards < campaign_.size();
+  for (const FairShares::Kind kind : shares_.order()) {
+    if (kind != FairShares::seeds && !may_sweep) continue;
+    std::optional<Trial> trial = kind == FairShares::seeds ? propose_seed(is_in_step)
+                                                           : sweeps_.propose(kind == FairShares::cases);
+    if (!trial) continue;
+    shares_.begin(kind);
+    trial->keep = setup_.keep_all ? Trial::Keep::all : Trial::Keep::failures;
+    trial->results = root_of(trial->id).string();
+    trial->is_confirmed = true;
+    return trial;
+  }
+  return std::nullopt;
 }
 
 std::optional<Trial> CampaignRunner::propose_seed(bool is_in_step) {

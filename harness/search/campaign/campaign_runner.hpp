@@ -21,6 +21,7 @@
 
 #include "harness/search/campaign/campaign.hpp"
 #include "harness/search/campaign/campaign_sweeps.hpp"
+#include "harness/search/campaign/fair_shares.hpp"
 #include "harness/search/runner.hpp"
 #include "harness/search/seeds/guided_runs.hpp"
 #include "harness/search/seeds/seed_search.hpp"
@@ -74,7 +75,6 @@ class CampaignRunner {
   void remove_unfinished() const;
   std::optional<Trial> propose(bool is_in_step);
   std::optional<Trial> propose_seed(bool is_in_step);
-  bool is_turn_of_sweep() const;
   void count(const RunRecord& record);
   void add_case(const FinishedTrial& finished, RunRecord& record);
   RunRecord record_of(const FinishedTrial& finished);
@@ -91,7 +91,7 @@ class CampaignRunner {
   std::size_t next_ = 0;                      // the number from which on none was begun
   bool failed_ = false;                       // a run was invalid
   double cpu_seconds_ = 0;                    // of all records
-  double cpu_seconds_of_seeds_ = 0;
+  FairShares shares_;
 };
 
 // Reads a campaign's directory without touching it; what is kept is named with the directory.

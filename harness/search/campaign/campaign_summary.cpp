@@ -2,8 +2,11 @@
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
+#include <set>
 #include <unordered_map>
 #include <utility>
+
+#include "harness/core/faults/fault_kinds.hpp"
 
 namespace faultline {
 namespace {
@@ -47,7 +50,22 @@ Json to_json(const RunCounts& counts) {
             {"faults", std::move(faults)}};
   if (counts.cpu_seconds > 0) json["cpu-seconds"] = counts.cpu_seconds;
   for (const auto& [name, runs] : counts.goals) json["goals"][name] = runs;
+  for (const auto& [name, runs] : counts.situations) json["situations"][name] = runs;
   return json;
+}
+
+// A fault is counted by the name of its nemesis, or by that of its function.
+std::vector<std::string> untried_faults_of(const Campaign& campaign, const RunCounts& total) {
+  std::set<std::string> untried;
+  for (const CampaignCell& cell : campaign.cells)
+    untried.insert(cell.faults.begin(), cell.faults.end());
+  for (const auto& [name, times] : total.faults) {
+    if (times == 0) continue;
+    untried.erase(name);
+    if (const FaultKind* const kind = fault_kind_of(Symbol::of(name)))
+      untried.erase(std::string(kind->name));
+  }
+  return {untried.begin(), untried.end()};
 }
 
 using RecordsByNumber = std::unordered_map<std::size_t, const RunRecord*>;
@@ -110,6 +128,8 @@ void RunCounts::add(const RunRecord& record) {
   if (!record.broken.empty()) ++broken;
   for (const auto& [kind, times] : record.coverage.faults) faults[kind] += times;
   for (const auto& [name, is_reached] : record.coverage.goals) goals[name] += is_reached ? 1 : 0;
+  for (const auto& [name, is_reached] : record.coverage.situations)
+    situations[name] += is_reached ? 1 : 0;
   ops += record.ops;
   seconds += record.seconds;
   cpu_seconds += record.cpu_seconds;
@@ -151,6 +171,7 @@ CampaignSummary summarise(const Campaign& campaign, const std::vector<RunRecord>
     cell.missing = SeedSet(std::move(seeds[i].missing));
   }
   if (!campaign.sweep_hash.empty()) add_sweep(campaign, records, summary);
+  if (!campaign.is_only_sweep) summary.untried_faults = untried_faults_of(campaign, summary.total);
   summary.causes = causes_of(campaign, with_valid_runs(std::move(failed), by_number));
   return summary;
 }
@@ -168,6 +189,7 @@ Json to_json(const CampaignSummary& summary) {
   }
   Json json = to_json(summary.total);
   if (summary.swept) json["sweep"] = to_json(*summary.swept);
+  json["untried-faults"] = summary.untried_faults;
   json["cells"] = std::move(cells);
   json["causes"] = Json::array();
   for (const FailureCause& cause : summary.causes) {

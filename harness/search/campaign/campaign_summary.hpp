@@ -29,6 +29,7 @@ struct RunCounts {
   std::map<std::string, std::int64_t> faults = {};  // that were injected, by kind
   std::map<std::string, std::size_t> goals = {};    // how many runs reached each
   double cpu_seconds = 0;
+  std::map<std::string, std::size_t> situations = {};  // how many runs reached each
 
   std::size_t runs() const { return valid + invalid + unknown + known; }
   std::size_t missing() const { return planned - runs(); }
@@ -62,6 +63,7 @@ struct CampaignSummary {
   std::vector<FailureCause> causes;  // why runs failed, known failures apart
   std::vector<BrokenInRuns> broken;
   std::optional<sweep::Coverage> swept;
+  std::vector<std::string> untried_faults;  // The seeds could draw these, but no run has had them.
 };
 
 // Of the runs of `campaign.shard`. `records`: one a run at most, of the campaign's runs.

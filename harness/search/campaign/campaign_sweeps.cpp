@@ -30,10 +30,11 @@ CampaignSweeps::CampaignSweeps(Campaign& campaign, const std::vector<sweep::Scen
   }
 }
 
-std::optional<Trial> CampaignSweeps::propose() {
+std::optional<Trial> CampaignSweeps::propose(bool wants_case) {
   for (std::size_t tries = 0; tries < sweeps_.size(); ++tries) {
-    const std::size_t cell = turn_++ % sweeps_.size();
-    std::optional<Trial> trial = sweeps_[cell].propose();
+    const std::size_t cell = turns_.at(wants_case ? 1 : 0)++ % sweeps_.size();
+    std::optional<Trial> trial = 
+        wants_case ? sweeps_[cell].propose_case() : sweeps_[cell].propose_survey();
     if (!trial) continue;
     trial->id = kFirstSweptRun + trial->id * sweeps_.size() + cell;
     trial->confirmed_signs = confirmed_signs_;
@@ -52,7 +53,6 @@ void CampaignSweeps::note(const RunRecord& record) {
   if (!record.swept) return;
   runs_.insert(record.number);
   for (const FailureSign& sign : signs_of(record.failures)) confirmed_signs_.insert(sign.key);
-  if (record.swept->number > 0) cpu_seconds_of_cases_ += record.cpu_seconds;
   sweep::Sweep& its = sweeps_[record.cell];
   its.note(campaign_.run(record.number).position, record.passes_as_survey());
   if (campaign_.scopes[record.cell].hash == its.scope().hash) return;
@@ -63,10 +63,6 @@ void CampaignSweeps::note(const RunRecord& record) {
 std::string CampaignSweeps::name_of(std::size_t number) const {
   const CampaignRun run = campaign_.run(number);
   return sweeps_.at(run.cell).name_of(run.position);
-}
-
-bool CampaignSweeps::is_any_at_first_crashes() const {
-  return std::ranges::any_of(sweeps_, &sweep::Sweep::is_at_first_crashes);
 }
 
 void CampaignSweeps::save() {

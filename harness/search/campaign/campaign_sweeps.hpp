@@ -5,6 +5,7 @@
 //   DIR/surveys/1/     the sites that the scenarios of the first combination have reached
 #pragma once
 
+#include <array>
 #include <deque>
 #include <filesystem>
 
@@ -20,7 +21,7 @@ class CampaignSweeps {
                  std::filesystem::path directory);
 
   // These four work as those of Sweep do, but the id of a trial is the number of its run.
-  std::optional<Trial> propose();
+  std::optional<Trial> propose(bool wants_case);
   sweep::Label take(const FinishedTrial& finished) const;
   void note(const RunRecord& record);
   std::string name_of(std::size_t number) const;
@@ -28,17 +29,14 @@ class CampaignSweeps {
   void save();
 
   std::size_t runs() const { return runs_.size(); }  // So many were proposed or noted.
-  double cpu_seconds_of_cases() const { return cpu_seconds_of_cases_; }
-  bool is_any_at_first_crashes() const;
 
  private:
   Campaign& campaign_;
   const std::filesystem::path directory_;
   std::deque<sweep::Sweep> sweeps_;
-  std::size_t turn_ = 0;
+  std::array<std::size_t, 2> turns_{};  // of scenarios, and of cases
   std::set<std::size_t> runs_;
   std::set<std::string> confirmed_signs_;  // One bug may fail hundreds of cases.
-  double cpu_seconds_of_cases_ = 0;
   bool is_saved_ = false;
 };
 

@@ -89,6 +89,7 @@ ScheduledTest random_test(const TestPlan& plan, const History& recorded) {
   ScheduledTest test{plan, {}};
   test.random = true;
   test.plan.swarm = false;
+  test.plan.walk = 0;
   test.plan.requires_waits = false;
   test.plan.branches.clear();
   forget_other_seeds(test.plan);

@@ -137,7 +137,7 @@ class RegressionSearch {
     plan.nodes = nodes;
     plan.swarm = false;
     plan.scenario = to_yaml(
-        scenario::Scenario{.about = steps.about, .needs = steps.needs, .steps = steps.steps});
+        steps.without_options());
     plan.scenario_name = "regression";
     Fields kept = flags_with(PlanOption::of_cluster | PlanOption::of_system);
     kept.insert({"--scenario", "--swarm"});

@@ -107,6 +107,7 @@ TestPlan tidied(const ScheduledTest& test) {
   plan.avoided.clear();
   plan.burst = 0;
   plan.sequences = 0;
+  plan.walk = 0;
   std::set<std::string> left;
   for (const Op& op : test.schedule.main.ops) {
     if (op.is_nemesis() && !is_of_scenario(op.f)) left.insert(op.f.name());

@@ -67,7 +67,7 @@ auto rank_of(const Case& one, std::size_t sites_of_point) {
 
 // Returns the first and last visits of places or else of the other points, as cases without a
 // treatment.
-std::vector<Case> sites_of(const std::vector<Survey>& surveys, bool wants_places) {
+std::vector<Case> sites_of(std::span<const Survey> surveys, bool wants_places) {
   std::vector<Case> all;
   for (const Survey& survey : surveys) {
     for (const Site& site : survey.sites) {
@@ -150,10 +150,12 @@ int novelty_of(const Candidate& one, std::size_t aspect, const SeenValues& seen)
 }
 
 // The aspects take turns, and each brings a case forward that is new in it. Returns how many cases
-// were brought forward.
+// were brought forward. The first case keeps its place.
 std::size_t bring_new_forward(std::vector<Candidate>& cases) {
+  if (cases.empty()) return 0;
   SeenValues seen;
-  auto next = cases.begin();
+  for (std::size_t i = 0; i < kAspects; ++i) seen.at(i).insert(cases.front().values.at(i));
+  auto next = cases.begin() + 1;
   for (std::size_t aspect = kTreatment, idle = 0; idle < kAspects && next != cases.end();
        aspect = (aspect + 1) % kAspects) {
     const auto novelty = [&](const Candidate& one) { return novelty_of(one, aspect, seen); };
@@ -166,9 +168,19 @@ std::size_t bring_new_forward(std::vector<Candidate>& cases) {
   return static_cast<std::size_t>(next - cases.begin());
 }
 
+// The class begins with the fault that the fewest classes have begun with so far.
+void begin_with_rarest_fault(std::vector<Candidate>& cases, std::map<std::string, int>& of_fault) {
+  const auto first = std::ranges::min_element(
+      cases, {}, [&of_fault](const Candidate& one) { return of_fault[one.its.treatment->fault]; });
+  if (first == cases.end()) return;
+  ++of_fault[first->its.treatment->fault];
+  std::rotate(cases.begin(), first, first + 1);
+}
+
 // After the first round, a class of four points has twice the cases of a single point in each
 // round. Cases that are new in no aspect come after all others.
-std::vector<Candidate> candidates_of_class(const std::vector<Case>& sites) {
+std::vector<Candidate> candidates_of_class(const std::vector<Case>& sites,
+ std::map<std::string, int>& of_fault) {
   constexpr std::size_t kFirstLateRound = 1'000'000;
   constexpr std::size_t kCasesOfLateRound = 64;
   std::vector<Candidate> cases;
@@ -181,6 +193,7 @@ std::vector<Candidate> candidates_of_class(const std::vector<Case>& sites) {
       return one.its.treatment->strike.effect == Effect::power;
     });
   }
+  begin_with_rarest_fault(cases, of_fault);
   const std::size_t early = bring_new_forward(cases);
   const auto share = static_cast<std::size_t>(std::sqrt(points.size()));
   for (std::size_t i = 0; i < cases.size(); ++i)
@@ -231,20 +244,21 @@ std::string class_of(std::string_view point) {
 }
 
 // Within a round, the cases of one step are neighbours, so that they can use the same checkpoint.
-std::vector<Case> cases_of(const std::vector<Survey>& surveys) {
+std::vector<Case> cases_of(std::span<const Survey> surveys) {
   constexpr std::size_t kCasesPerHold = 4;
   constexpr std::size_t kRoundsPerMinorCase = 4;
-  std::vector<std::pair<std::tuple<std::size_t, bool, bool, const Survey*, std::size_t>, Case>> all;
+  std::vector<std::pair<std::tuple<std::size_t, bool, const Survey*, std::size_t>, Case>> all;
   const auto classes = sites_by_class(sites_of(surveys, false));
   const std::set<std::string> stateful = files_with_state(classes);
+  std::map<std::string, int> of_fault;
   for (const auto& [name, sites] : classes) {
     const bool is_change = changes_file(name);
     const bool matters =
         is_change ? stateful.contains(subject_of_class(name)) : call_of(name) == PointCall::send;
-    for (const Candidate& one : candidates_of_class(sites)) {
+    for (const Candidate& one : candidates_of_class(sites, of_fault)) {
       const std::size_t round = one.round * (matters ? 1 : kRoundsPerMinorCase);
       const Case& its = one.its;
-      all.push_back({{round, !is_change, its.site->step == 0, its.survey, its.site->step}, its});
+      all.push_back({{round, its.site->step == 0, its.survey, its.site->step}, its});
     }
   }
   std::ranges::stable_sort(all, {}, [](const auto& one) { return one.first; });
@@ -252,7 +266,7 @@ std::vector<Case> cases_of(const std::vector<Survey>& surveys) {
   auto next_hold = holds.begin();
   std::vector<Case> cases;
   for (const auto& [rank, one] : all) {
-    const bool is_turn_of_hold = std::get<0>(rank) > 0 && cases.size() % kCasesPerHold == 0;
+    const bool is_turn_of_hold = cases.size() % kCasesPerHold == kCasesPerHold - 1;
     if (is_turn_of_hold && next_hold != holds.end()) cases.push_back(*next_hold++);
     cases.push_back(one);
   }

@@ -2,6 +2,7 @@
 // shard and every resumed sweep gets the same list.
 #pragma once
 
+#include <span>
 #include <string>
 #include <vector>
 
@@ -14,6 +15,7 @@ struct Survey {
   TestPlan plan;
   std::vector<Site> sites;
   std::vector<Treatment> treatments;
+  std::size_t position = 0;  // among the runs of its sweep
 
   // Returns whether --avoid names the file of the point.
   bool avoids(std::string_view point) const;
@@ -35,8 +37,8 @@ std::string system_of(const TestPlan& plan);
 
 // Returns the cases in the order in which they are to be tried. They point into the surveys. A site
 // counts once if several steps reach it in the same role and situation. Every class has one case
-// before any has a second, and those that change a file come first. Holds begin after that round.
+// before any has a second, and the faults take turns in that first round.
 // See omissions.hpp for the visits that get no case here.
-std::vector<Case> cases_of(const std::vector<Survey>& surveys);
+std::vector<Case> cases_of(std::span<const Survey> surveys);
 
 }  // namespace faultline::sweep

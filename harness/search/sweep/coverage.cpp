@@ -29,6 +29,7 @@ class CellCounter {
     Square& square = sum_.grid[prefix_ + name][label.fault];
     for (const std::string& change : label.unswept) sum_.omissions[kUnswept][prefix_ + change] = 1;
     ++tried_;
+    ++sum_.faults[label.fault];
     ++square.cases.done;
     sum_.cpu_seconds += record.cpu_seconds;
     const bool is_worst =
@@ -50,10 +51,14 @@ class CellCounter {
       auto& all = sum_.omissions[reason];
       for (const auto& [name, count] : calls) all[prefix_ + name] = count;
     }
+    // Once the cases are known, a fault that fits no point is not missed.
+    for (const std::string& fault : scope.hash.empty() ? scope.faults : std::vector<std::string>())
+      sum_.faults.try_emplace(fault);
     std::set<std::string> to_crash;
     for (const auto& [name, faults] : scope.classes) {
       for (const auto& [fault, cases] : faults) {
         sum_.grid[prefix_ + name][fault].cases.all = cases;
+        sum_.faults.try_emplace(fault);
         if (is_crash_at_change(name, fault)) to_crash.insert(name);
       }
     }
@@ -119,6 +124,7 @@ nlohmann::ordered_json to_json(const Coverage& coverage) {
       {"cases", if_known(coverage.cases.all)},
       {"tried", coverage.cases.done},
       {"undecided", coverage.undecided},
+      {"faults", coverage.faults},
       {"left", if_known(coverage.left_in_shard)},
       {"left-out", if_known(coverage.omissions)},
       {"cpu-seconds-left", coverage.cases.done > 0 ? Json(coverage.cpu_seconds_left()) : Json()},

@@ -39,6 +39,7 @@ struct Coverage {
   double cpu_seconds = 0;  // The cases have used this CPU time.
   std::map<std::string, std::map<std::string, Square>> grid;  // It is by class, and then by fault.
   Omissions omissions;
+  std::map<std::string, std::size_t> faults;  // So many cases with each were tried.
 
   // Returns whether each case has a verdict, and nothing was left out.
   bool is_complete() const;

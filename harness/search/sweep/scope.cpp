@@ -44,6 +44,7 @@ Json to_json(const Scope& scope) {
   Json json;
   for_each_field_of_scope(scope, [&json](const char* name, const auto& its) { json[name] = its; });
   json["left-out"] = scope.omissions;
+  json["faults"] = scope.faults;
   return json;
 }
 
@@ -58,6 +59,7 @@ Result<Scope> scope_from_json(const Json& json) {
   Scope scope;
   JsonFields fields(json);
   for_each_field_of_scope(scope, [&](const char* name, auto& its) { fields.read(name, its); });
+  if (fields.has("faults")) fields.read("faults", scope.faults);
   if (fields.has("left-out")) {
     fields.read("left-out", scope.omissions);
   } else if (scope.cases > 0) {

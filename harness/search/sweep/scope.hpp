@@ -29,6 +29,7 @@ struct Scope {
   std::size_t places = 0;  // These are not counted among the points.
   std::map<std::string, std::map<std::string, std::size_t>> classes;  // This counts cases by fault.
   Omissions omissions = {};
+  std::vector<std::string> faults = {};  // The target survives these. They are known at once.
 };
 
 // A Label says which scenario or case a run was.

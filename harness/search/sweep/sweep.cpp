@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "harness/core/errors.hpp"
+#include "harness/core/hold.hpp"
 #include "harness/core/tools/stable_hash.hpp"
 #include "harness/plan/environment_traits.hpp"
 #include "harness/store/atomic_file.hpp"
@@ -30,8 +31,17 @@ Sweep::Sweep(const Scenarios& scenarios, std::filesystem::path folder, Shard sha
       next_case_(static_cast<std::size_t>(shard.index)) {
   for (const TestPlan& plan : scenarios.plans)
     plans_.insert(plans_.end(), {plan, gentler_form(plan)});
+  std::set<std::string> faults;
   scope_.scenarios = scenarios.plans.size();
   scope_.skipped = scenarios.skipped;
+  for (const TestPlan& plan : scenarios.plans) {
+    for (const Treatment& treatment : treatments_for(plan)) {
+      const bool needs_nemesis = treatment.calls == kHoldNemesis;
+      if (!needs_nemesis || std::ranges::count(plan.nemeses, kHoldNemesis) > 0)
+        faults.insert(treatment.fault);
+    }
+  }
+  scope_.faults.assign(faults.begin(), faults.end());
   if (plans_.empty()) list_cases();
 }
 
@@ -41,11 +51,15 @@ bool Sweep::is_wanted(std::size_t position) const {
          (have_passed_.contains(position - 1) && !have_passed_.at(position - 1));
 }
 
-std::optional<Trial> Sweep::propose() {
+std::optional<Trial> Sweep::propose_survey() {
   for (std::size_t position = 0; is_surveying() && position < plans_.size(); ++position) {
     if (is_wanted(position) && begun_.insert(position).second)
       return Trial{.test = {*plans_[position], {}, true}, .id = position, .saves = {0}};
   }
+  return std::nullopt;
+}
+
+std::optional<Trial> Sweep::propose_case() {
   while (next_case_ < cases_.size()) {
     const std::size_t index = next_case_;
     next_case_ += static_cast<std::size_t>(shard_.count);
@@ -67,7 +81,7 @@ Trial Sweep::trial_of(std::size_t index) const {
   const auto stride = static_cast<std::size_t>(shard_.count);
   for (std::size_t i = 1; i <= kLookAhead && index + i * stride < cases_.size(); ++i) {
     const Case& later = cases_[index + i * stride];
-    if (later.survey == one.survey && later.site->since >= one.site->since) trial.saves = {moment};
+    if (later.survey->position == one.survey->position && later.site->since >= one.site->since) trial.saves = {moment};
   }
   return trial;
 }
@@ -75,7 +89,7 @@ Trial Sweep::trial_of(std::size_t index) const {
 Label Sweep::label_of(std::size_t index) const {
   const Case& one = cases_[index];
   return {.scenario = one.survey->plan.scenario_name,
-          .is_gentle = (one.survey - surveys_.data()) % 2 == 1,
+          .is_gentle = one.survey->position % 2 == 1,
           .number = index + 1,
           .point = one.site->point,
           .role = one.site->role,
@@ -93,8 +107,9 @@ Label Sweep::take(std::size_t position, const TrialOutcome& outcome) const {
   }
   programs_.add(outcome.machine_files);  // A recovery may run further programs.
   Label label = label_of(position - plans_.size());
-  label.unswept =
-      known_changes_.others_in(outcome.points, *cases_[position - plans_.size()].survey);
+  // The main list has a case like each one of the opening, so nothing is lost meanwhile.
+  if (!is_surveying())
+    label.unswept = known_changes_.others_in(outcome.points, *cases_[label.number - 1].survey);
   const auto point = outcome.points.points.find(point_id(label.point));
   label.has_struck = point != outcome.points.points.end() && !point->second.hits.empty();
   return label;
@@ -112,8 +127,14 @@ std::filesystem::path Sweep::file_of(std::size_t position) const {
 void Sweep::note(std::size_t position, bool has_passed) {
   have_passed_[position] = has_passed;
   if (!is_surveying()) return;
-  for (std::size_t other = 0; other < plans_.size(); ++other) {
-    if (is_wanted(other)) return;
+  for (; opened_ < plans_.size(); ++opened_) {
+    if (is_wanted(opened_)) return;
+    const bool is_last = opened_ + 2 >= plans_.size();
+    if (is_last || !have_passed_.contains(opened_) || !have_passed_.at(opened_)) continue;
+    // A later scenario may still show that the cluster needs all of its nodes.
+    const TestPlan& plan = *plans_[opened_];
+    const Survey survey{plan, stored_sites(file_of(opened_)), treatments_for(plan, true), opened_};
+    std::ranges::copy(opening_.take(survey), std::back_inserter(cases_));
   }
   list_cases();
 }
@@ -129,7 +150,7 @@ void Sweep::list_cases() {
     if (position >= plans_.size() || !plans_[position] || !has_passed) continue;
     const TestPlan& plan = *plans_[position];
     surveys_[position] = {plan, stored_sites(file_of(position)),
-                          treatments_for(plan, may_need_all)};
+                          treatments_for(plan, may_need_all), position};
     // The first start of a cluster is swept once. In the simulator, a sweep begins with step 1.
     const bool is_first = clusters.emplace(plan.nodes, system_of(plan)).second;
     const bool is_simulated = !traits_of(plan.environment).emulates_kernel;
@@ -137,8 +158,9 @@ void Sweep::list_cases() {
       return site.step == 0 && (is_simulated || (!is_first && site.obstacle.empty()));
     });
   }
-  cases_ = cases_of(surveys_);
-  scope_.omissions = add_other_visits(surveys_, cases_);
+  std::vector<Case> all = cases_of(surveys_);
+  scope_.omissions = add_other_visits(surveys_, all);
+  cases_.insert(cases_.end(), all.begin(), all.end());
   known_changes_ = KnownChanges(surveys_);
   std::set<std::string_view> points;
   std::set<std::string_view> places;
@@ -149,8 +171,6 @@ void Sweep::list_cases() {
     ++scope_.classes[class_of(site.point)][one.treatment->fault];
     hash = stable_hash(fmt::format("{} {} {} {}", hash, site.point, site.since, site.count));
   }
-  for (const auto& [name, faults] : scope_.classes)
-    changing_classes_ += changes_file(name) ? 1U : 0U;
   scope_.cases = cases_.size();
   scope_.points = points.size();
   scope_.places = places.size();

@@ -1,5 +1,6 @@
-// Sweep: proposes the runs that try every point of some scenarios. It first plays each scenario
-// without a strike, and then tries the cases that those surveys give. One thread.
+// Sweep: proposes the runs that try every point of some scenarios. It plays each scenario without a
+// strike, and tries the cases that those surveys give: a few as each survey ends (opening.hpp), and
+// all others after the last one. One thread.
 //
 // Its runs have positions. Scenario i has 2i, its gentler form has 2i + 1, and the cases follow.
 #pragma once
@@ -14,6 +15,7 @@
 #include "harness/search/campaign/campaign.hpp"
 #include "harness/search/sweep/cases.hpp"
 #include "harness/search/sweep/omissions.hpp"
+#include "harness/search/sweep/opening.hpp"
 #include "harness/search/sweep/swept_programs.hpp"
 #include "harness/search/trial.hpp"
 
@@ -34,9 +36,10 @@ class Sweep {
   Sweep(const Sweep&) = delete;
   Sweep& operator=(const Sweep&) = delete;
 
-  // Returns the next trial, whose id is its position. Returns nullopt if all were proposed, or if
-  // the last surveys are still under way.
-  std::optional<Trial> propose();
+  // These return the next trial, whose id is its position. They return nullopt if all were
+  // proposed, or if the next one depends on a survey that is still under way.
+  std::optional<Trial> propose_survey();
+  std::optional<Trial> propose_case();
   // Returns the label of a trial that has ended, and stores its survey. Throws SystemError.
   Label take(std::size_t position, const TrialOutcome& outcome) const;
   // Notes that a run is recorded, now or before the sweep was resumed. Throws UsageError if a
@@ -46,8 +49,6 @@ class Sweep {
   // Returns a name for the files of a run: "scenario-3", "gentle-3" or "case-40".
   std::string name_of(std::size_t position) const;
   const Scope& scope() const { return scope_; }
-  // Returns whether the next case is the first crash in a class of points that change a file.
-  bool is_at_first_crashes() const { return next_case_ < changing_classes_; }
 
  private:
   bool is_surveying() const { return scope_.hash.empty(); }
@@ -64,10 +65,11 @@ class Sweep {
   std::map<std::size_t, bool> have_passed_;     // This has the runs that are recorded.
   std::set<std::size_t> begun_;                 // These surveys were proposed.
   std::vector<Survey> surveys_;                 // A survey that has failed has no sites here.
+  Opening opening_;
+  std::size_t opened_ = 0;  // The opening has seen the surveys before this position.
   std::vector<Case> cases_;
   KnownChanges known_changes_;
   std::size_t next_case_;
-  std::size_t changing_classes_ = 0;
   Scope scope_;
 };
 

@@ -5,7 +5,14 @@ from message_cases import MESSAGE_CASES
 
 
 def order_and_clients():
+    def ends_after_write(run):
+        """The operation of the paused node is still open when the next write begins."""
+        ops = [op for op in run.history if op.process != "nemesis"]
+        last = next(i for i, op in enumerate(ops) if op.type == "invoke" and op.value == 99)
+        return 2 * sum(op.type == "invoke" for op in ops[:last]) > last
+
     two = [write(1), write(2)]
+    paused = {"before": [step("pause", nodes="c")], "after": [write(99)]}
     return [
         Case({"steps": two}, lambda run: run.written() == [1, 2]),
         Case(step("repeat", [write(1)], times=3), lambda run: run.written() == [1, 1, 1], "times"),
@@ -31,6 +38,10 @@ def order_and_clients():
         *(ends_with(2, step("writes", count=1, via="a", within="50ms", **more), "within",
                     before=[step("pause", nodes="a")],
                     beside=[wait("120ms"), step("resume")]) for more in ({}, {"expect": "ok"})),
+        Case(step("read", key=3, via="c", wait="off"), ends_after_write, "wait", **paused),
+        Case(step("writes", count=1, via="c", wait="off"), ends_after_write, "wait", **paused),
+        Case(step("compare"), lambda run: any(op.f == "compare" for op in run.main),
+             before=[write(1)], works=VIRTUAL_TIME, observable={"sim"}),
         Case(step("load"), lambda run: run.written() != [], after=[wait("1s"), step("read")]),
         Case(step("load", state="off"), lambda run: len(run.calls("write")) < 3, "state",
              before=[step("load")], after=[wait("1s"), write(1)]),
@@ -96,6 +107,11 @@ def processes():
         undoes("recover", strike, works=VIRTUAL_TIME),
         looks(step("nemesis", function="kill", value="b"), lambda run: run.up() == "ac",
               "function value"),
+        Case(step("nemesis", any="pause"), lambda run: run.calls("pause") != [], "any",
+             after=[step("heal"), write(1)]),
+        Case(step("strike", aim="message", nodes="a", fault="pause-after"),
+             lambda run: [op.value[0] for op in run.calls("strike", "info")] == ["pause-after"],
+             "aim", before=[step("load")], after=[step("heal"), write(1)], works=VIRTUAL_TIME),
         Case(step("nemesis", function="kill", value="b", expect="any"),
              lambda run: run.written() == [1] and run.calls("kill")[1:] != [], "expect",
              before=[step("kill", nodes="b")], after=[write(1)]),

@@ -168,7 +168,7 @@ class Tables(unittest.TestCase):
         names = {row["name"] for row in listed("nemeses") if "target" not in row}
         tested = {case.options.get("nemesis") for case in RANDOM_CASES}
         # An upgrade needs versions; upgrade_test.cpp checks which program runs after it.
-        # Only the steps in cases.py use the nemesis `message`.
+        # Only steps, such as those in cases.py, use the nemesis `message`.
         self.assertEqual(names - tested, {"none", "upgrade", "message"})
 
     def test_every_environment_is_tried(self):

@@ -58,6 +58,7 @@ def shapes():
         case(lambda run: done(run, "pause"), EVERYWHERE,
              {"nemesis": "pause", "nemesis-interval": 100}, nemesis_interval=0.3),
         differs(VIRTUAL, {"nemesis": "partition,pause"}, sequences=100),
+        differs(VIRTUAL_TIME, partitions, walk=3),
         differs(VIRTUAL_TIME, partitions, branches="1:2:99"),
         differs(VIRTUAL_TIME, partitions, reseed="1:99"),
         differs(VIRTUAL, partitions, start_seed=99),

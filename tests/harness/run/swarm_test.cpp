@@ -50,7 +50,7 @@ TEST(Swarm, AGivenRateIsSteady) {
   plan.environment = "virtual";
   int with_bursts = 0;
   for (plan.seed = 1; plan.seed <= 100; ++plan.seed) {
-    with_bursts += default_plan(plan, {"--seed", "--env"}, pool).burst > 0 ? 1 : 0;
+    with_bursts += default_plan(plan, {"--seed", "--env", "--walk"}, pool).burst > 0 ? 1 : 0;
     EXPECT_EQ(default_plan(plan, {"--seed", "--env", "--rate"}, pool).burst, 0);
   }
   EXPECT_GT(with_bursts, 70);

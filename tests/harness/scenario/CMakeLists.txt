@@ -5,4 +5,5 @@ faultline_test(scenario_test CORE LABEL unit TIMEOUT 180 SOURCES
   random_run_test.cpp
   reader_test.cpp
   stage_test.cpp
+  walk_test.cpp
   LINK faultline_cli)

@@ -1,4 +1,4 @@
-// Tests the scenarios that the random search plays.
+// Tests the walks and failovers of timed runs.
 #include <gmock/gmock.h>
 
 #include "harness/cli/plan_flags.hpp"
@@ -46,15 +46,14 @@ TEST(Sequences, OftenMakeTheMajorityRelyOnANodeThatLags) {
   EXPECT_GT(count, 10);
 }
 
-TEST(Strikes, FollowEachOtherWithAllAimsOfTheSimulator) {
+TEST(Strikes, HaveTheAimsOfAWalk) {
   std::set<std::string> aims;
   for (int seed = 1; seed <= 20; ++seed) {
     for (const Op& op : run_in_memory(plan_with("--nemesis point", seed)).history) {
       if (op.f == kStrike && op.type == OpType::invoke) aims.insert(op.value.items()[0].text());
     }
   }
-  EXPECT_THAT(aims, testing::IsSupersetOf({"common", "rare", "leader", "successor", "starting",
-                                           "message", "follower", "first-change", "early-change"}));
+  EXPECT_THAT(aims, testing::ElementsAre("amid", "common", "message", "rare"));
 }
 
 // Two nodes of Raft never replace their leader. The plan names real programs, so that it is

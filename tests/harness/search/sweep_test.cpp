@@ -2,16 +2,20 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <array>
 #include <map>
 #include <nlohmann/json.hpp>
 #include <numeric>
 #include <set>
+#include <span>
 #include <stdexcept>
 
 #include "harness/core/point_table.hpp"
 #include "harness/run/point_coverage.hpp"
+#include "harness/search/campaign/fair_shares.hpp"
 #include "harness/search/sweep/cases.hpp"
 #include "harness/search/sweep/omissions.hpp"
+#include "harness/search/sweep/opening.hpp"
 
 namespace faultline::sweep::sweep_test {
 namespace {
@@ -83,11 +87,64 @@ TEST(Sweep, EveryClassHasACaseBeforeAnyHasTwoAndNoCaseIsLost) {
       EXPECT_EQ(expected.erase({one.site->point, one.site->role, one.treatment}), 1);
       if (classes.empty()) continue;
       EXPECT_EQ(classes.erase(class_of(one.site->point)), 1);
-      const std::string crash = one.site->point.starts_with("send") ? "power" : "kill";
-      EXPECT_EQ(one.treatment->fault, one.site->point.starts_with("open") ? "eio" : crash);
     }
     EXPECT_THAT(expected, SizeIs(0));
   }
+}
+
+std::map<std::string, int> faults_in(std::span<const Case> cases) {
+  std::map<std::string, int> faults;
+  for (const Case& one : cases) ++faults[one.treatment->fault];
+  return faults;
+}
+
+TEST(Sweep, TheFaultsTakeTurnsInTheFirstRound) {
+  std::vector<Survey> surveys{{plan_of_etcd(3), {}, treatments_for(plan_of_etcd(3))}};
+  for (char name = 'a'; name < 'a' + 14; ++name)
+    surveys[0].sites.push_back({.step = 1, .point = std::string("write ") + name, .takes_space = true});
+  const std::vector<Case> cases = cases_of(surveys);
+  const auto first_round = faults_in(std::span(cases).first(14));
+  EXPECT_THAT(first_round, SizeIs(7));
+  EXPECT_THAT(first_round, testing::Each(testing::Pair(testing::_, 2)));
+}
+
+TEST(Sweep, TheOpeningTriesEachFaultBeforeAnyTwice) {
+  Survey survey{plan_of_etcd(3), {}, treatments_for(plan_of_etcd(3))};
+  for (const char* point : {"write a", "rename a", "send node", "hold f before lock 1"})
+    survey.sites.push_back({.step = 1, .point = point, .takes_space = true});
+  survey.sites.push_back({.step = 0, .point = "write b"});
+  Opening opening;
+  std::vector<Case> cases;
+  for (; survey.position < 6; ++survey.position)
+    std::ranges::copy(opening.take(survey), std::back_inserter(cases));
+  survey.sites.clear();
+  ASSERT_THAT(cases, SizeIs(12));
+  EXPECT_THAT(faults_in(std::span(cases).first(11)), SizeIs(11));
+  EXPECT_EQ(cases.back().survey->position, 5U);
+  for (const Case& one : cases) EXPECT_EQ(one.site->step, 1U);
+}
+
+TEST(FairShares, GiveEachKindTheSameTimeFromTheStart) {
+  constexpr std::array<double, FairShares::kinds> kCosts{1, 7, 0.3};
+  FairShares shares;
+  std::array<double, FairShares::kinds> used{};
+  for (int i = 0; i < 200; ++i) {
+    const FairShares::Kind kind = shares.order().front();
+    shares.begin(kind);
+    shares.end(kind, kCosts.at(kind));
+    used.at(kind) += kCosts.at(kind);
+    EXPECT_LE(std::ranges::max(used) - std::ranges::min(used), 7.001);
+  }
+}
+
+TEST(FairShares, SpreadTheRunsThatBeginTogether) {
+  FairShares shares;
+  std::array<int, FairShares::kinds> begun{};
+  for (int i = 0; i < 6; ++i) {
+    ++begun.at(shares.order().front());
+    shares.begin(shares.order().front());
+  }
+  EXPECT_THAT(begun, ElementsAre(2, 2, 2));
 }
 
 TEST(Sweep, AClassBeginsWithItsRarestPoint) {
@@ -109,7 +166,7 @@ TEST(Sweep, EachPointGetsAPlainRestartEarly) {
   EXPECT_THAT(restarted, SizeIs(3));
 }
 
-TEST(Sweep, HoldsFollowTheFirstRoundAndVisitEachFunctionFirst) {
+TEST(Sweep, HoldsVisitEachFunctionFirst) {
   std::vector<Survey> surveys{{plan_of_etcd(3), {}, treatments_for(plan_of_etcd(3))}};
   for (const char* point : {"hold f before lock 1", "hold f before lock 2", "hold g before lock 1",
                             "hold g before lock 1", "write a", "sync a"})

@@ -14,7 +14,8 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(RuleBreach::Message, sent, from, to, text)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(RuleBreach, rule, node, sentence, at, caveat, messages)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(MessageTally::Kind, meaning, on_wire, count, detail)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(MessageTally, protocol, of_protocol, others, not_understood,
-                                   problem, problem_since, members_changed, skipped, kinds)
+                                   problem, problem_since, members_changed, skipped, kinds,
+                                   wiping_faults, situations)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ProtocolReport, tally, breaches)
 
 namespace virtual_time {

@@ -261,6 +261,7 @@ Json commands_of_cells(const Campaign& campaign) {
 Json sweep_json(const sweep::Coverage& coverage, const fs::path& folder) {
   Json grid = Json::object();
   for (const auto& [name, squares] : coverage.grid) {
+    if (!coverage.knows_cases) break;  // A square would seem complete with its first case.
     for (const auto& [fault, square] : squares) {
       grid[name][fault] = {{"cases", square.cases.all},
                            {"tried", square.cases.done},

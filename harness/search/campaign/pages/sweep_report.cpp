@@ -65,6 +65,16 @@ std::string examples_of(const std::map<std::string, std::size_t>& calls) {
   return text;
 }
 
+// Returns "kill 12, power 11; never tried: eio".
+std::string tried_faults_of(const sweep::Coverage& coverage) {
+  std::vector<std::string> tried;
+  std::vector<std::string> untried;
+  for (const auto& [fault, cases] : coverage.faults)
+    cases > 0 ? tried.push_back(fmt::format("{} {}", fault, cases)) : untried.push_back(fault);
+  return fmt::format("{}{}{}{}", fmt::join(tried, ", "), tried.empty() || untried.empty() ? "" : "; ",
+                     untried.empty() ? "" : "never tried: ", fmt::join(untried, ", "));
+}
+
 }  // namespace
 
 std::vector<std::string> sweep_omissions(const sweep::Coverage& coverage) {
@@ -76,9 +86,10 @@ std::vector<std::string> sweep_omissions(const sweep::Coverage& coverage) {
 std::string sweep_progress(const Campaign& campaign, const std::vector<RunRecord>& records,
                            std::size_t jobs) {
   const sweep::Coverage coverage = sweep::coverage_of(campaign, records);
-  if (!coverage.knows_cases) return bar_of(coverage.scenarios) + " scenarios";
-  const std::string bar =
-      bar_of({coverage.cases.done, coverage.cases.done + coverage.left_in_shard}) + " cases";
+  const std::size_t cases = coverage.cases.done;
+  const std::string bar = coverage.knows_cases
+          ? bar_of({cases, cases + coverage.left_in_shard}) + " cases"
+          : bar_of(coverage.scenarios) + " scenarios, " + counted(cases, "case");
   if (!campaign.is_only_sweep) {
     const auto seeds = std::ranges::count_if(records, [](const auto& one) { return !one.swept; });
     return bar + ", " + counted(static_cast<std::size_t>(seeds), "seed");
@@ -93,8 +104,10 @@ std::string sweep_conclusion(const sweep::Coverage& coverage) {
                        counted(coverage.cases.all, "case"), counted(coverage.points.all, "point"));
   }
   std::string text = "the sweep is not complete: ";
-  if (!coverage.knows_cases)
-    return fmt::format("{}it has played {} scenarios", text, share_text(coverage.scenarios));
+  if (!coverage.knows_cases) {
+    text += fmt::format("it has played {} scenarios", share_text(coverage.scenarios));
+    return text + (coverage.cases.done > 0 ? ", and tried " + counted(coverage.cases.done, "case") : "");
+  }
   text += fmt::format("it has tried {} cases", share_text(coverage.cases));
   if (coverage.undecided > 0)
     text += fmt::format(", {} of them without a verdict", coverage.undecided);
@@ -118,6 +131,7 @@ std::vector<std::pair<std::string, std::string>> sweep_facts(const sweep::Covera
     facts.emplace_back("gentler", name + " fails without a strike, so a gentler form is swept");
   for (const std::string& name : coverage.left_out)
     facts.emplace_back("left out", name + " fails without a strike");
+  if (!coverage.faults.empty()) facts.emplace_back("faults", tried_faults_of(coverage));
   if (!coverage.knows_cases) return facts;
   facts.emplace_back("cases", bar_of(coverage.cases) + " were tried");
   if (coverage.undecided > 0)

@@ -9,6 +9,7 @@
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/stable_hash.hpp"
 #include "harness/failures/checked_known_bugs.hpp"
+#include "harness/plan/fault_mix.hpp"
 #include "harness/plan/flag_values.hpp"
 #include "harness/registry/plan_defaults.hpp"
 #include "harness/registry/registry.hpp"
@@ -122,6 +123,10 @@ CampaignCell describe(const TestPlan& plan, const Fields& given) {
   const auto target = find_target(plan.target);
   if (target && !target->file.empty()) {
     cell.target_file = fmt::format("{:016x}", stable_hash(target->file));
+  }
+  if (varies_dimensions(plan, given)) {
+    if (const Pool pool = pool_for(plan); pool.has_points) cell.faults = survived_faults(plan, pool);
+    std::erase_if(cell.faults, [&](const auto& name) { return std::ranges::count(plan.avoided, name) > 0; });
   }
   return cell;
 }

@@ -40,6 +40,31 @@ bool has_step(const TestPlan& plan, std::string_view verbs) {
   });
 }
 
+// The unit is about a second of an idle node, or five operations.
+double cost_of(const std::vector<scenario::Step>& steps, int rate) {
+  constexpr double kOpsInUnit = 5;
+  constexpr double kOpsOfSnapshot = 100;
+  double cost = 0;
+  for (const scenario::Step& step : steps) {
+    const auto most = [&step](const char* field) {
+      return static_cast<double>(scenario::count_in(step.get(field, 1))->max);
+    };
+    cost += step.steps.empty() ? 1 : most("times") * cost_of(step.steps, rate);
+    if (step.has("time")) cost += to_seconds(scenario::time_in(step.get("time"))->max);
+    if (step.verb == "writes") cost += most("count") / kOpsInUnit;
+    if (step.verb == "load" && step.fields.empty()) cost += rate / kOpsInUnit / 4;
+    if (step.has("snapshot")) cost += kOpsOfSnapshot / kOpsInUnit;
+    if (step.verb == "lag") cost += 10 * kOpsOfSnapshot / kOpsInUnit;
+  }
+  return cost;
+}
+
+// Estimates the CPU time of a scenario from its steps, so that all shards agree on it.
+double cost_of(const TestPlan& plan) {
+  const Result<scenario::Scenario> read = scenario::read_scenario(plan.scenario);
+  return read ? plan.nodes * cost_of(read->steps, plan.rate) : 0;
+}
+
 TestPlan survey_of(const std::string& name, const PlanOptions& typed) {
   return sweep::unrolled(open_scenario(name, with_default(typed, "--survey", "true")).test.plan);
 }
@@ -73,8 +98,9 @@ class SweptCatalogue {
     }
   }
 
-  // A single node is cheapest, and no other node can repair it. What an operator's action does
-  // depends on the data, so those scenarios are played with the other main workloads, too.
+  // Most code is about the cluster, so that comes first. But no other node can repair a single one.
+  // What an operator's action does depends on the data, so those scenarios are played with the
+  // other main workloads, too.
   sweep::Scenarios scenarios() && {
     constexpr std::size_t kMaxWorkloads = 4;
     const TargetEntry target = require<UsageError>(find_target(usual_.target));
@@ -82,8 +108,8 @@ class SweptCatalogue {
                               !options_.is_typed("--nodes") && !avoids(avoided_nodes(1));
     const PlanOptions smallest = may_be_alone ? with_default(options_, "--nodes", "1") : options_;
     const std::string size = may_be_alone ? " on one node" : "";
-    if (may_be_alone) add(smallest, size);
     add(options_, "");
+    if (may_be_alone) add(smallest, size);
     for (std::size_t i = 1; i < std::min(target.workloads.size(), kMaxWorkloads); ++i) {
       if (!draws_workload(usual_, options_.given(), target)) break;
       const std::string& workload = target.workloads[i];
@@ -109,8 +135,11 @@ class SweptCatalogue {
   // With `verb`, it adds only the scenarios that have such a step.
   void add(const PlanOptions& options, const std::string& suffix, std::string_view verb = {}) {
     std::vector<NamedTest> tests = catalogue_tests(options);
-    std::stable_partition(tests.begin(), tests.end(),
-                          [](const auto& one) { return one.name == "first-start"; });
+    // The first start is swept with the first scenario, which must show what a kill has left.
+    std::map<std::string, double> costs;
+    for (const NamedTest& one : tests)
+      costs[one.name] = one.name == "first-start" ? 0 : cost_of(one.test.plan);
+    std::ranges::stable_sort(tests, {}, [&costs](const auto& one) { return costs.at(one.name); });
     for (NamedTest& test : tests) {
       if (test.why_skipped.empty()) test.why_skipped = why_avoided(test.test.plan);
       if (!test.why_skipped.empty() && suffix.empty())

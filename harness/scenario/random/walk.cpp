@@ -1,0 +1,151 @@
+#include "harness/scenario/random/walk.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <boost/algorithm/string/classification.hpp>
+#include <boost/algorithm/string/split.hpp>
+#include <cctype>
+#include <cmath>
+#include <functional>
+#include <stdexcept>
+
+#include "harness/core/errors.hpp"
+#include "harness/core/tools/trimmed.hpp"
+#include "harness/scenario/language.hpp"
+#include "harness/scenario/random/walk_rules.hpp"
+#include "harness/scenario/scenario_reader.hpp"
+
+namespace faultline::scenario {
+namespace {
+
+// Each of these faults takes several seconds or thousands of writes, so a walk has it only once.
+constexpr std::string_view kLongFaults = "lag stall";
+
+std::vector<std::string> parts_of(const std::string& text, const char* separator) {
+  std::vector<std::string> parts;
+  return boost::algorithm::split(parts, text, boost::algorithm::is_any_of(separator));
+}
+
+class Walker {
+ public:
+  Walker(const WalkSetup& setup, Rng rng) : setup_(setup), rng_(rng) {}
+
+  Scenario walk() {
+    std::vector<std::string> untried = setup_.nemeses;
+    std::erase_if(untried, [](const auto& name) { return is_among(name, "hold none"); });
+    rng_.shuffle(untried);
+    std::vector<std::string> nemeses;  // It has each one once for each of its rules.
+    for (const std::string& name : untried) {
+      if (!is_among(name, kLongFaults))
+        nemeses.insert(nemeses.end(), std::max<std::size_t>(meanings_of(name).size(), 1), name);
+    }
+    if (!holds("clients")) untried.clear();  // A timed run has single faults, too.
+    add("<BEGIN>");
+    for (int round = 0; round < setup_.rounds; ++round) {
+      add("<BEFORE>");
+      if (!untried.empty()) {
+        add_fault(untried.back());
+        untried.pop_back();
+      } else if (!nemeses.empty()) {
+        add_fault(rng_.pick(nemeses));
+      }
+      add("<AFTER>");
+    }
+    return scenario(fmt::format("A walk of {} rounds", setup_.rounds));
+  }
+
+  Scenario failover() {
+    if (meanings_of("AWAY").empty()) return {};
+    add("<FAILOVER>");
+    return scenario("");
+  }
+
+ private:
+  bool holds(const std::string& need) const {
+    using enum WalkSetup::Ability;
+    constexpr std::array<std::pair<std::string_view, int>, 11> kAbilities{{
+        {"peers", peers},
+        {"leader", leader},
+        {"raft", raft},
+        {"paxos", paxos},
+        {"protocol", raft | paxos},
+        {"clients", clients},
+        {"crowd", crowd},
+        {"snapshots", snapshots},
+        {"power", power},
+        {"hand-over", hand_over},
+        {"removal", removal},
+    }};
+    if (need.starts_with('!')) return !holds(need.substr(1));
+    if (need == "events") return holds("protocol") && holds("message");
+    for (const auto& [name, abilities] : kAbilities) {
+      if (name == need) return (setup_.abilities & abilities) != 0;
+    }
+    return std::ranges::count(setup_.nemeses, need) > 0;
+  }
+
+  std::vector<std::string> meanings_of(const std::string& symbol) const {
+    std::vector<std::string> all;
+    for (const WalkRule& rule : walk_rules()) {
+      if (rule.symbol == symbol &&
+          std::ranges::all_of(words_of(rule.needs), std::bind_front(&Walker::holds, this)))
+        all.emplace_back(rule.text);
+    }
+    return all;
+  }
+
+  std::string draw(const std::string& inner) {
+    if (inner.find('|') != std::string::npos) return rng_.pick(parts_of(inner, "|"));
+    if (std::isdigit(static_cast<unsigned char>(inner.front())) != 0) {
+      const double elections = std::stod(inner.substr(0, inner.size() - 1));
+      return fmt::format("{}ms", std::lround(elections * to_seconds(setup_.election) * 1000));
+    }
+    const std::vector<std::string> meanings = meanings_of(inner);
+    return meanings.empty() ? "" : rng_.pick(meanings);
+  }
+
+  // It replaces the innermost brackets first.
+  void add(std::string text) {
+    for (std::size_t end = 0; (end = text.find('>')) != std::string::npos;) {
+      const std::size_t begin = text.rfind('<', end);
+      text.replace(begin, end - begin + 1, draw(text.substr(begin + 1, end - begin - 1)));
+    }
+    for (const std::string& step : parts_of(text, ";")) {
+      if (!trimmed(step).empty()) steps_ += fmt::format("- {}\n", trimmed(step));
+    }
+  }
+
+  // A target's own fault may have any name, so that must not be read as a rule.
+  void add_fault(const std::string& nemesis) {
+    const bool has_rules = std::islower(static_cast<unsigned char>(nemesis.front())) != 0 &&
+                           !meanings_of(nemesis).empty();
+    if (has_rules) return add("<" + nemesis + ">");
+    steps_ += "- " + to_string(Step{"nemesis", {{"any", nemesis}}}) + "\n";
+  }
+
+  Scenario scenario(std::string about) const {
+    Scenario all = require<std::logic_error>(read_scenario("steps:\n" + steps_));
+    all.about = std::move(about);
+    all.is_lenient = true;
+    if (holds("power")) all.needs = {"power-failures"};
+    return all;
+  }
+
+  const WalkSetup& setup_;
+  Rng rng_;
+  std::string steps_;
+};
+
+}  // namespace
+
+Scenario draw_walk(const WalkSetup& setup, Rng rng) {
+  return Walker(setup, rng).walk();
+}
+
+Scenario draw_failover(const WalkSetup& setup, Rng rng) {
+  return Walker(setup, rng).failover();
+}
+
+}  // namespace faultline::scenario

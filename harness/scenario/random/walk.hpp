@@ -1,0 +1,43 @@
+// Draws a walk: a scenario of many short rounds, each with a fault, a few operations and a heal.
+// All choices are uniform, and none is made for a particular bug. Pure functions.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "harness/core/rng.hpp"
+#include "harness/core/time.hpp"
+#include "harness/scenario/scenario.hpp"
+
+namespace faultline::scenario {
+
+// Says which steps a walk may have.
+struct WalkSetup {
+  enum Ability : std::uint16_t {
+    none = 0,
+    peers = 1 << 0,      // There are at least two nodes.
+    leader = 1 << 1,     // The target can be asked for its leader.
+    raft = 1 << 2,       // The kinds of messages are known, and they are those of Raft,
+    paxos = 1 << 3,      // or those of Paxos.
+    clients = 1 << 4,    // The steps decide what clients do. Otherwise the run has its own load.
+    crowd = 1 << 5,      // Clients work at their full rate around each fault.
+    snapshots = 1 << 6,  // Nodes take snapshots often, and log that.
+    power = 1 << 7,      // A node may lose what it has not synced.
+    hand_over = 1 << 8,
+    removal = 1 << 9
+  };
+
+  std::vector<std::string> nemeses;
+  int abilities = none;
+  Duration election = kSecond;  // All waits are multiples of this time.
+  int rounds = 1;
+};
+
+// Returns a lenient scenario. Its first rounds use each of the nemeses once.
+Scenario draw_walk(const WalkSetup& setup, Rng rng);
+
+// Returns a lenient scenario that keeps the leader out until the others have replaced it. It has no
+// steps if none of the nemeses can do that.
+Scenario draw_failover(const WalkSetup& setup, Rng rng);
+
+}  // namespace faultline::scenario

@@ -1,0 +1,115 @@
+#include "harness/scenario/random/walk_rules.hpp"
+
+namespace faultline::scenario {
+namespace {
+
+constexpr WalkRule kWalkRules[] = {
+    {"BEGIN", "writes: 2;", "clients !hold"},
+    {"BEGIN", "nemesis: start-holds; writes: 2;", "clients hold"},
+
+    // A round has its fault between these two. A fault lasts at least until the cluster has dealt
+    // with it, unless a majority needs its node. Faults add up, since few rounds heal all of them.
+    {"BEFORE", "<HEAL> <LOAD>"},
+    {"AFTER", "<UNLOAD> <MEANWHILE> heal: needed; <EVENT> <CLIENTS>"},
+    {"HEAL", ""},
+    {"HEAL", "heal: earliest; <PAUSE>"},
+    {"HEAL", "heal; <PAUSE>"},
+    {"PAUSE", ""},
+    {"PAUSE", "await: 0ms..<<0.01|0.3>e>;"},
+    {"LOAD", "load; await: 0ms..<0.1e>;", "crowd"},
+    {"UNLOAD", "await: 0ms..<0.1e>; load: off;", "crowd"},
+
+    // A nemesis that has no rule here draws its own faults.
+    {"partition", "isolate: <NODE>;"},
+    {"partition", "partition: [<NODE>];"},
+    {"partition", "<<cut: [<NODE>, any]|partition: [[<NODE>, any]]>|cut: {<from|to>: <NODE>}>;"},
+    {"kill", "kill: <NODE>;"},
+    {"kill", "restart: <NODE>;"},
+    {"kill", "restart: <followers|all>;", "peers"},
+    {"stop", "stop: <NODE>;"},
+    {"pause", "pause: <NODE>;"},
+    // A lease depends on how fast one node's clock goes, compared with those of the others.
+    {"clock", "clock: {nodes: <NODE>, fault: <500|2000>}; clock: {nodes: <REST>};", "peers"},
+    {"clock", "nemesis: {any: clock};"},
+    {"REST", "all except latest, fault: <500|2000>"},
+    {"membership", "hand-over: {nodes: <follower|latest>, <WAIT>};", "hand-over"},
+    {"membership", "heal; remove-member: {nodes: <NODE>, <WAIT>};", "removal"},
+    {"membership", "nemesis: {any: membership};"},
+    {"WAIT", "<expect: any|wait: off>"},
+    {"NODE", "<leader|follower|latest>", "peers leader"},
+    {"NODE", "<any|latest>", "peers !leader"},
+    {"NODE", "any", "!peers"},
+
+    // A strike needs work to aim at: that of a client, or that of a node which has come back.
+    {"point", "<WORK> strike: {aim: message, nodes: <NODE>, fault: <STRIKE>};"},
+    {"point", "<WORK> strike: {aim: common};"},
+    {"point", "<heal;|<RESTART>> <WORK> strike: {aim: amid, nodes: latest, fault: <STRIKE>};"},
+    {"point", "<RESTART> strike: {aim: starting, nodes: latest};", "kill"},
+    {"point", "strike: {aim: rare};", "!clients"},
+    {"point", "strike: {aim: rare};", "crowd"},
+    {"RESTART", "restart: <NODE>;", "kill"},
+    {"WORK", "writes: {count: 1, via: leader, wait: off};", "clients leader"},
+    {"WORK", "writes: {count: 1, via: all, wait: off};", "clients !leader"},
+    {"STRIKE", "kill-<before|after>"},
+    {"STRIKE", "power-<before|after>", "power"},
+    {"STRIKE", "isolate-<before|after>", "peers"},
+    {"STRIKE", "<pause-after|delay>"},
+
+    {"message", "<hold|drop>: {<KIND><from|to>: <NODE>};"},
+    {"message", "hold: {<KIND>count: 1};"},
+    {"message", "stand: follower;", "protocol"},
+    {"message", "elect: {nodes: follower, within: <3e>};", "protocol"},
+    // The protocols promise safety however long messages take. So this holds all of them, and lets
+    // a few links through at a time.
+    {"message", "hold; <DELIVERIES> <DELIVERIES> <DELIVERIES> <DELIVERIES> allow;"},
+    {"DELIVERIES", "<DELIVERY> <DELIVERY> <DELIVERY>"},
+    {"DELIVERY", "<AMID> allow: {<LINKS>}; await: <0.02e>; hold;"},
+    {"LINKS", "<from: any, to: any|from: any|to: any|between: [any, any]>"},
+    {"AMID", ""},
+    {"AMID", "await: 0ms..<1e>;"},
+    {"AMID", "restart: any;", "kill"},
+    {"AMID", "<SEND>", "clients"},
+    {"KIND", "message: all, ", "protocol"},
+    {"KIND", "message: <[pre-vote, vote]|[pre-vote-reply, vote-reply]>, ", "raft"},
+    {"KIND", "message: <[append, heartbeat]|[append-reply, heartbeat-reply]>, ", "raft"},
+    {"KIND", "message: snapshot, ", "raft"},
+    {"KIND", "message: prepare<|-reply>, ", "paxos"},
+    {"KIND", "message: <accept|accept-reply|chosen>, ", "paxos"},
+
+    // A node that is cut off keeps these writes in its log.
+    {"MEANWHILE", ""},
+    {"MEANWHILE", "writes: {count: <1|3|10>, via: latest, wait: off};", "clients"},
+    // The wait ends with the next message of a leader, or already in the middle of an election.
+    {"EVENT", "await: {message: [<ELECTION>append, heartbeat, accept], from: up, within: <3e>};",
+     "events"},
+    {"EVENT", "await: {leader: , within: <3e>};", "!events leader"},
+    {"EVENT", "await: 0ms..<<0.01|0.3|2>e>;", "!events"},
+    {"ELECTION", "<|vote, prepare, |vote-reply, prepare-reply, >"},
+
+    // If clients do not wait for their answers, then their operations meet the next fault.
+    {"CLIENTS", ""},
+    {"CLIENTS", "<SEND>", "clients"},
+    {"CLIENTS", "writes: {count: <1|3>, within: <3e>}; <CHECK>"},
+    {"CLIENTS", "<SNAPSHOT> writes: {count: 1, within: <3e>}; <CHECK>"},
+    {"SEND", "writes: {count: 1, via: all, wait: off};"},
+    {"SEND", "read: {via: all, wait: off};"},
+    {"SEND", "load; await: 0ms..<0.1e>; load: off;"},
+    {"SNAPSHOT", "await: {snapshot: , within: <3e>};", "snapshots"},
+    {"CHECK", ""},
+    {"CHECK", "read: {via: all, wait: off};", "clients"},
+    {"CHECK", "read: {via: all, wait: off}; compare;", "clients"},
+
+    {"FAILOVER", "<AWAY>: leader; await: new-leader; await: <1e>..<4e>;"},
+    {"AWAY", "kill", "kill"},
+    {"AWAY", "stop", "stop"},
+    {"AWAY", "pause", "pause"},
+    {"AWAY", "isolate", "partition"},
+};
+
+}  // namespace
+
+std::span<const WalkRule> walk_rules() {
+  return kWalkRules;
+}
+
+}  // namespace faultline::scenario

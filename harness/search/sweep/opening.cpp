@@ -1,0 +1,31 @@
+#include "harness/search/sweep/opening.hpp"
+
+#include <algorithm>
+
+namespace faultline::sweep {
+
+// Cases get as much time as scenarios, and cost a little less. More of them would only delay those
+// that are chosen from all surveys, whose sites are better.
+std::vector<Case> Opening::take(const Survey& survey) {
+  constexpr std::size_t kCasesOfSurvey = 2;
+  std::vector<std::pair<Case, std::string>> candidates;
+  for (const Case& one : cases_of({&survey, 1})) {
+    if (one.site->step > 0) candidates.emplace_back(one, class_of(one.site->point));
+  }
+  std::vector<Case> cases;
+  while (cases.size() < kCasesOfSurvey && !candidates.empty()) {
+    const auto best = std::ranges::min_element(candidates, {}, [this](const auto& one) {
+      return std::pair(of_fault_[one.first.treatment->fault], of_class_[one.second]);
+    });
+    const Case& its = best->first;
+    ++of_fault_[its.treatment->fault];
+    ++of_class_[best->second];
+    const Survey& kept = kept_.emplace_back(
+        Survey{survey.plan, {*its.site}, {*its.treatment}, survey.position});
+    cases.push_back({&kept, kept.sites.data(), kept.treatments.data()});
+    candidates.erase(best);
+  }
+  return cases;
+}
+
+}  // namespace faultline::sweep

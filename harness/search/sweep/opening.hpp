@@ -1,0 +1,27 @@
+// Opening: chooses the cases that a sweep tries while it is still playing its scenarios. They
+// depend only on the surveys and their order, so every shard gets the same ones. One thread.
+#pragma once
+
+#include <deque>
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "harness/search/sweep/cases.hpp"
+
+namespace faultline::sweep {
+
+class Opening {
+ public:
+  // Returns a few cases of the next survey, with the faults and in the classes that have had fewest.
+  // They point into the opening.
+  std::vector<Case> take(const Survey& survey);
+
+ private:
+  std::deque<Survey> kept_;  // Each has the one site and the one treatment of a case.
+  std::map<std::string, int> of_fault_;
+  std::map<std::string, int> of_class_;
+};
+
+}  // namespace faultline::sweep

@@ -1,0 +1,163 @@
+// Tests which walks the seeds draw, and plays them in the simulator.
+#include "harness/scenario/random/walk.hpp"
+
+#include <gmock/gmock.h>
+
+#include <set>
+
+#include "harness/cli/plan_flags.hpp"
+#include "harness/core/nemesis_op.hpp"
+#include "harness/plan/fault_mix.hpp"
+#include "harness/recordings/repeat_arguments.hpp"
+#include "harness/recordings/scenario_file.hpp"
+#include "harness/recordings/scenario_tests.hpp"
+#include "harness/registry/plan_defaults.hpp"
+#include "harness/scenario/language.hpp"
+#include "harness/scenario/scenario_reader.hpp"
+#include "harness/session/single_run.hpp"
+#include "harness/store/atomic_file.hpp"
+#include "tests/scratch_directory.hpp"
+
+namespace faultline::scenario::walk_test {
+namespace {
+
+using testing::Contains;
+using testing::HasSubstr;
+using testing::Not;
+
+TestPlan walk_with(const std::string& options, int seed) {
+  return cli::plan_of("test --walk 20 " + options + " --seed " + std::to_string(seed));
+}
+
+RunInMemory play(const std::string& text) {
+  return run_in_memory(require(complete_plan({.nodes = 3, .scenario = text}, {"--scenario"})));
+}
+
+std::vector<std::string> faults_of(const RunInMemory& run) {
+  std::vector<std::string> faults;
+  for (const Op& op : run.history) {
+    if (op.f == f::kHealed) break;
+    if (is_fault_or_cure(op)) faults.push_back(op.f.name() + " " + plain_text(op.value));
+  }
+  return faults;
+}
+
+TEST(Walk, IsAScenarioWithAnyAbilitiesAndHasNoStepThatTheyForbid) {
+  const std::vector<std::string> all{"partition", "kill",  "stop",       "pause", "point", "hold",
+                                     "message",   "clock", "membership", "lag",   "NODE"};
+  for (std::uint64_t seed = 0; seed < 300; ++seed) {
+    Rng rng(seed);
+    WalkSetup setup{.abilities = static_cast<int>(rng.below(1024)), .rounds = 20};
+    std::ranges::copy_if(all, std::back_inserter(setup.nemeses),
+                         [&rng](const auto&) { return rng.chance(1, 2); });
+    const Scenario walk = draw_walk(setup, rng);
+    const std::string text = to_yaml(walk);
+    EXPECT_EQ(to_yaml(require(read_scenario(text))), text);
+    for (const Step* step : all_steps(walk.steps)) {
+      const std::string nemesis(verb_of(*step).nemesis);
+      if (nemesis.empty()) continue;
+      EXPECT_THAT(setup.nemeses, Contains(nemesis)) << to_string(*step);
+    }
+    const auto expect_only_with = [&](WalkSetup::Ability ability, const char* word) {
+      EXPECT_TRUE((setup.abilities & ability) != 0 || text.find(word) == std::string::npos) << word;
+    };
+    expect_only_with(WalkSetup::power, "power");
+    expect_only_with(WalkSetup::clients, "read");
+    expect_only_with(WalkSetup::snapshots, "await: {snapshot");
+    expect_only_with(WalkSetup::hand_over, "hand-over");
+    expect_only_with(WalkSetup::removal, "remove-member");
+  }
+}
+
+TEST(Walk, HasALongFaultExactlyOnce) {
+  const WalkSetup setup{{"kill", "lag"}, WalkSetup::clients, kSecond, 100};
+  const Scenario walk = draw_walk(setup, Rng(1));
+  EXPECT_EQ(std::ranges::count(walk.steps, "nemesis", &Step::verb), 1);
+}
+
+TEST(Walk, LeavesCorrectSystemsValidAndReplaysFromItsSchedule) {
+  for (int seed = 1; seed <= 40; ++seed) {
+    const TestPlan plan = walk_with(
+        fmt::format("--target {} --nodes {}", seed % 2 == 0 ? "raft" : "paxos", 1 + seed % 5), seed);
+    const RunInMemory run = run_in_memory(plan);
+    EXPECT_EQ(run.report.verdict, Verdict::valid) << seed << ": " << run.report.reason;
+    const Schedule schedule = schedule_of(run.history, Aims::as_given);
+    EXPECT_TRUE(run_in_memory(plan, &schedule).history == run.history) << seed;
+  }
+}
+
+TEST(Walk, IsRepeatedByItsCommandAndByItsFile) {
+  const ScratchDirectory folder;
+  const std::string file = folder.path() / "walk.yaml";
+  for (int seed = 1; seed <= 20; ++seed) {
+    const TestPlan plan = walk_with("--nodes 3", seed);
+    EXPECT_EQ(cli::plan_of(repeat_arguments(plan)), plan);
+    EXPECT_THAT(repeat_arguments(plan), Not(HasSubstr("--scenario")));
+    require(replace_file(file, scenario_text(plan)));
+    const TestPlan stored = open_scenario(file, PlanOptions()).test.plan;
+    EXPECT_TRUE(run_in_memory(stored).history == run_in_memory(plan).history) << seed;
+  }
+}
+
+TEST(Walk, FindsBugsThatNeedSeveralFaults) {
+  for (const std::string bug : {"commit-old-term", "forget-vote", "deposed-read"}) {
+    bool is_found = false;
+    for (int seed = 1; seed <= 40 && !is_found; ++seed) {
+      const TestPlan plan = walk_with("--nodes 3 --no-agreement --bug " + bug, seed);
+      is_found = run_in_memory(plan).report.verdict == Verdict::invalid;
+    }
+    EXPECT_TRUE(is_found) << bug;
+  }
+}
+
+TEST(Walk, IsTheDefaultInVirtualTimeUnlessTheRunIsTimed) {
+  const Pool pool{.nemeses = {{"kill", 50, 1}}, .has_points = true};
+  const TestPlan plan{.environment = "virtual", .seed = 2};
+  EXPECT_GT(default_plan(plan, {"--seed", "--env"}, pool).walk, 0);
+  EXPECT_EQ(default_plan(plan, {"--env"}, pool).walk, 0) << "the first seed";
+  EXPECT_EQ(default_plan(plan, {"--seed"}, pool).walk, 0) << "the simulator";
+  for (const char* flag : {"--walk", "--rate", "--time-limit", "--nemesis", "--sequences"})
+    EXPECT_EQ(default_plan(plan, {"--seed", "--env", flag}, pool).walk, 0) << flag;
+}
+
+TEST(Walk, HasEachKindOfFaultInAnyStretchOfSeeds) {
+  const Pool pool{.nemeses = {{"kill", 50, 1}, {"lag", 50, 1}, {"wipe", 50, 0}},
+                  .has_points = true,
+                  .has_holds = true,
+                  .has_messages = true};
+  TestPlan plan{.environment = "virtual"};
+  for (std::uint64_t first = 2; first < 50; ++first) {
+    std::set<std::string> drawn;
+    for (plan.seed = first; plan.seed < first + 5; ++plan.seed) {
+      for (const std::string& name : draw_fault_mix(plan, {}, pool, true)) drawn.insert(name);
+    }
+    EXPECT_THAT(drawn, testing::ElementsAre("hold", "kill", "lag", "message", "point"));
+  }
+}
+
+TEST(LenientScenario, SkipsWhatCannotBeDoneButKeepsItsExpectations) {
+  const std::string steps = "steps: [writes: 1, kill: [n1, n2], await: {leader: n1, within: 1s";
+  const std::string rest = "}, writes: {count: 1, within: 1s}, pause: n3]";
+  EXPECT_EQ(play(steps + rest).report.verdict, Verdict::unknown);
+  const RunInMemory run = play("lenient: true\n" + steps + rest);
+  EXPECT_EQ(run.report.verdict, Verdict::valid) << run.report.reason;
+  EXPECT_THAT(faults_of(run), Contains("pause n3"));
+  EXPECT_EQ(play("lenient: true\n" + steps + ", expect: ok" + rest).report.verdict,
+            Verdict::invalid);
+}
+
+TEST(Roles, NeededAreTheEarliestNodesThatMakeAMajority) {
+  const RunInMemory run = play(
+      "lenient: true\nsteps: [writes: 1, kill: n2, heal: needed, kill: n3, kill: n1, heal: needed,"
+      " pause: up, heal: earliest]");
+  EXPECT_THAT(faults_of(run), testing::ElementsAre("kill n2", "kill n3", "kill n1", "start n2 n3",
+                                                   "pause n2 n3", "start n1"));
+}
+
+TEST(Roles, MayStillBeUsedAsNames) {
+  const RunInMemory run = play("steps: [writes: 1, name: {needed: n2, up: n3}, pause: [needed, up]]");
+  EXPECT_THAT(faults_of(run), testing::ElementsAre("pause n2 n3"));
+}
+
+}  // namespace
+}  // namespace faultline::scenario::walk_test
