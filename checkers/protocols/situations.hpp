@@ -55,7 +55,7 @@ class Situations {
 
   const Protocol protocol_;
   std::vector<Node> nodes_;
-  std::int64_t latest_led_ = kUnknown;        // the highest term in which a node has led
+  std::int64_t latest_led_ = kUnknown;         // the highest term in which a node has led
   std::map<std::int64_t, NodeId> candidates_;  // the first one of each term
   std::bitset<count> reached_;
 };

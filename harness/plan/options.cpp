@@ -169,7 +169,8 @@ constexpr PlanOption kPlanOptions[] = {
      "connect through this jump host: [user@]host[:port]"},
     {"--ssh-known-hosts", "ssh-known-hosts", &TestPlan::ssh_known_hosts, later | of_cluster,
      machines, "FILE", "the file of known host keys, or none to accept any key"},
-    {"--walk", "walk", &TestPlan::walk, optional | after_start | random_faults, cluster, "ROUNDS",
+    {"--walk", "walk", &TestPlan::walk, optional | after_start | random_faults | no_sweep, cluster,
+     "ROUNDS",
      "take a random walk of so many faults; 0: inject faults until the time limit (default: 0; in "
      "virtual a walk, unless the faults, the rate or the time are given)",
      read_whole<0, kMaxRoundsOfWalk>},

@@ -77,9 +77,18 @@ bool has_own_steps(const TestPlan& plan) {
 // A walk decides by itself when clients work and when faults come, and each node needs clients.
 bool may_walk(const TestPlan& plan, const Fields& given, const Pool& pool) {
   const auto is_given = [&given](const char* flag) { return given.contains(flag); };
-  const auto of_timed_runs = {"--walk",     "--rate",     "--burst",           "--sequences",
-                              "--require",  "--branches", "--nemesis-interval", "--time-limit",
-                              "--threads-per-key", "--data", "--keep-data"};
+  const auto of_timed_runs = {"--walk",
+                              "--rate",
+                              "--burst",
+                              "--sequences",
+                              "--require",
+                              "--branches",
+                              "--nemesis-interval",
+                              "--time-limit",
+                              "--threads-per-key",
+                              "--data",
+                              "--keep-data",
+                              "--prefer"};
   const int nodes = std::max(pool.nodes_with_clients, 1);
   return !pool.has_own_load && std::ranges::none_of(of_timed_runs, is_given) &&
          (!is_given("--concurrency") || plan.concurrency % nodes == 0);
@@ -90,7 +99,7 @@ bool may_walk(const TestPlan& plan, const Fields& given, const Pool& pool) {
 TestPlan default_plan(const TestPlan& plan, const Fields& given, const Pool& whole_pool) {
   TestPlan result = with_only(plan, given);
   const bool is_simulated = !traits_of(result.environment).runs_programs;
-  if (!given.contains("--swarm")) 
+  if (!given.contains("--swarm"))
     result.swarm = is_simulated && result.scenario.empty() && result.walk == 0;
   const Pool pool = without_avoided(whole_pool, result, given);
   const bool may_lose_writes =
@@ -119,7 +128,8 @@ TestPlan default_plan(const TestPlan& plan, const Fields& given, const Pool& who
   if (result.versions.size() > 1 && !given.contains("--nemesis")) {
     result.nemeses.emplace_back(kUpgradeNemesis);
   }
-  if (!given.contains("--nemesis-interval") && result.walk == 0) {  // a run without faults shows nothing
+  if (!given.contains("--nemesis-interval") &&
+      result.walk == 0) {                       // a run without faults shows nothing
     constexpr int kFaultsOfShortRun = 6;        // on average
     result.nemesis_interval =
         std::clamp(result.time_limit / kFaultsOfShortRun, kMillisecond, result.nemesis_interval);

@@ -59,6 +59,7 @@ class DryRun {
     if (needs_leader && !parts_.target->has_leader()) return lacks("leader");
     if (verb_of(step).kind == Verb::Kind::heal && mentions(step, "earliest needed")) return "";
     const Result<Roles> roles = cast_.assign(step, rng_);
+    if (!roles && is_lenient_ && step.verb != "name") return "";
     if (!roles) return fmt::format("{} among {} nodes", roles.error().message, cast_.all().size());
     for (const Field& field : step.fields) {
       const NodeSet named = nodes_of(names_nodes(step, field) ? plain_text(field.value) : "");
@@ -341,7 +342,7 @@ std::string missing_promise(const scenario::Scenario& scenario, const TestPlan& 
     // A slow disk needs no promise, although random runs draw it only for several nodes.
     if (name == kSlowDiskNemesis && traits_of(plan.environment).emulates_kernel)
       return pool.has_points;
-    // No pool has `message`, but a system that survives partitions survives that, too.
+    // The list of a pool lacks `message`, but a system that survives partitions survives that, too.
     const std::string drawn = name == kMessageNemesis ? "partition" : name;
     const auto found = std::ranges::find(pool.nemeses, drawn, &Pool::Nemesis::name);
     return name == "none" || (found != pool.nemeses.end() && found->share > 0);

@@ -277,7 +277,8 @@ class ScenarioReader {
 
   void add_name(const Field& field) {
     const std::string& name = field.name;
-    const bool is_taken = is_among(name, kRoles) || is_among(name, "except clients everywhere null") || node_named(name);
+    const bool is_taken = is_among(name, kRoles) ||
+                          is_among(name, "except clients everywhere null") || node_named(name);
     const auto is_allowed = [](unsigned char c) {
       return std::isalnum(c) != 0 || c == '-' || c == '_';
     };

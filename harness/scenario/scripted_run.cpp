@@ -90,9 +90,11 @@ class ScriptedRun final : public Director {
       end_surveyed_step();
       if (has_happened) continue;
       co_await player_.repeat_after_first_write(scenario());
+      co_await player_.await_clients();
       co_return;
     }
     if (trap_ != nullptr) co_await player_.await_strike(*trap_);
+    co_await player_.await_clients();
   }
 
   bool is_surveyed() const { return surveyor_ && setup_.plan.survey; }

@@ -71,7 +71,8 @@ std::string host_name(std::string_view host) {
     const std::size_t end = host.find(']');
     if (end == std::string_view::npos) return {};
     const std::string_view rest = host.substr(end + 1);
-    return rest.empty() || rest.starts_with(':') ? lower_ascii(host.substr(1, end - 1)) : std::string();
+    return rest.empty() || rest.starts_with(':') ? lower_ascii(host.substr(1, end - 1))
+                                                 : std::string();
   }
   return lower_ascii(host.substr(0, host.find(':')));
 }

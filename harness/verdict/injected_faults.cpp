@@ -31,8 +31,9 @@ FaultCounts count_faults(const CheckedRun& run) {
     const std::string name(name_of_fault(op.f));
     if (!name.empty()) ++(is_fault_or_cure(op) ? counts.injected : counts.idle)[name];
   }
+  const bool are_drawn = !run.is_scripted() || (run.plan.walk > 0 && !run.has_schedule);
   for (const std::string& kind : run.plan.nemeses) {
-    if (!run.is_scripted() && kind != "none") counts.injected.emplace(kind, 0);
+    if (are_drawn && kind != "none") counts.injected.emplace(kind, 0);
   }
   return counts;
 }
@@ -68,8 +69,8 @@ std::optional<Report> check_injected_faults(const CheckedRun& run) {
   }
   const std::string reason = fmt::format(
       "none of the faults that were asked for was injected ({}): give the run a longer "
-      "--time-limit, or test without faults (--nemesis none)",
-      fmt::join(run.plan.nemeses, ", "));
+      "{}, or test without faults (--nemesis none)",
+      fmt::join(run.plan.nemeses, ", "), run.plan.walk > 0 ? "--walk" : "--time-limit");
   return conclude("faults", {}, {{DoubtKind::too_little_tested, reason}});
 }
 

@@ -93,12 +93,11 @@ constexpr Caught kCaught[] = {
 // of their targets.
 constexpr const char* kRare[] = {
     "member-change-early", "member-change-overlap", "members-at-once",
-    "drop-newer-hint",     "lease-no-promise",
+    "drop-newer-hint",     "lease-no-promise",      "compaction-drops-vote",
 };
 
 // Only faults at points catch these; sim_points_test.py searches for them.
-constexpr const char* kAtPoints[] = {"old-reply", "reuse-ballot", "step-down-frees-vote",
-                                     "compaction-drops-vote"};
+constexpr const char* kAtPoints[] = {"old-reply", "reuse-ballot", "step-down-frees-vote"};
 
 // Clients seldom see these; nodes break their promises all the same. The search begins at a seed
 // that is known to catch the bug.

@@ -67,7 +67,7 @@ class Survival(Series):
     def test_a_store_in_memory_is_killed_only_on_request(self):
         nemeses, power, histories = self.drawn([], 20)
         self.assertLessEqual(nemeses, {"partition", "partition-clients", "packet", "pause", "stall",
-                                       "point", "hold", "slow-disk"})
+                                       "point", "hold", "slow-disk", "message"})
         self.assertEqual(power, {"none"})
         self.assertRegex(histories, '"(pause|isolate)-(before|after)"')
         for log in self.here.glob("results/kv-*/2*/n?.log"):

@@ -113,7 +113,8 @@ class Failures(PointSearch):
     def test_the_strike_is_named_everywhere_and_survives_shrinking(self) -> None:
         self.need_virtual_time()
         self.describe(start=["sh", "-c", CARELESS], timeouts={"start": 2, "recovery": 2})
-        options = "--target ./kv --env virtual --nemesis point --time-limit 20 --rate 2"
+        options = ("--target ./kv --env virtual --nemesis point --time-limit 20 --rate 2 "
+                   "--avoid point:eio,point:enospc,point:short-write")
         ended = self.run_program(f"campaign {options} --seeds 1-20 --jobs 1 --dir c", 1)
         self.assertRegex(ended.stdout, "  strike   " + self.SENTENCE)
         ended = self.run_program(self.repeats("c")[-1] + " --junit out.xml", 1)

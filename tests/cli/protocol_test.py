@@ -205,6 +205,7 @@ class PrivateEncoding(WithCheck):
 
     def test_no_rule_is_judged_after_a_fault_that_wipes_data(self) -> None:
         self.write("kv/node.py", NODE)
+        self.write("kv/decoder.py", DECODER)
         self.write("wipe.yaml", "steps: [fault: {name: rebuild, nodes: n2}, writes: 1, await: 1s]")
         self.describe(nodes=2, faults={"rebuild": {"inject": ["true"]}},
                       protocol={"name": "raft", "printed": True, "wiping_faults": ["rebuild"]},

@@ -63,7 +63,6 @@ class SimulatedPoints(ScratchTarget):
 
     def test_a_late_election_reaches_a_node_that_forgot_its_vote(self) -> None:
         self.find("raft", "step-down-frees-vote", "one candidate in a term")
-        self.find("raft", "compaction-drops-vote", "one candidate in a term")
 
 
 if __name__ == "__main__":

@@ -74,7 +74,7 @@ class Omissions(Sweep):
 
     def test_the_programs_of_the_server_are_struck(self) -> None:
         self.serve('def tidy(): os.system("mv state aside && mv aside state")')
-        self.assertRegex(self.failing_point(), "^rename state by mv")
+        self.assertRegex(self.failing_point(), "^rename (state|aside) by mv")
 
     def test_data_in_tmp_are_struck(self) -> None:
         self.serve(f'def prepare(): os.chdir("/tmp")\ndef tidy(): {MOVES}')

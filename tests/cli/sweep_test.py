@@ -273,11 +273,16 @@ class Programs(Sweep):
             runs, summary = self.search(f"{campaign} {options}")
             self.assertEqual((len(runs), "sweep" in summary), (1, False))
 
-    def test_random_runs_wait_for_the_first_crash_in_each_class(self):
+    def test_scenarios_walks_and_cases_share_a_campaign_from_its_start(self):
         self.make_server("setup")
-        runs, _ = self.search("campaign --target ./kv --env virtual --time-limit 0.2 "
-                              "--cpu 10m --jobs 1", 1)
-        self.assertEqual(sum("sweep" not in run for run in runs), 1)
+        runs, summary = self.search("campaign --target ./kv --env virtual --seeds 1-3 --cpu 10m "
+                                    "--jobs 1")
+        cases = [run["sweep"]["case"] > 0 for run in runs if "sweep" in run]
+        self.assertEqual(sorted(set(cases)), [False, True])
+        self.assertEqual([run["dimensions"]["walk"] for run in runs if "sweep" not in run],
+                         ["30"] * 3)
+        self.assertIn(0, summary["sweep"]["faults"].values())
+        self.assertEqual(sum(summary["sweep"]["faults"].values()), sum(cases))
 
 
 class Simulator(Sweep):

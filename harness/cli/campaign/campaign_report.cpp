@@ -50,7 +50,8 @@ void print_situations(const RunCounts& total) {
   std::string missed;
   for (const auto& [name, runs] : total.situations) {
     std::string& text = runs > 0 ? reached : missed;
-    text += (text.empty() ? "" : ", ") + printable(name) + (runs > 0 ? fmt::format(" {}", runs) : "");
+    text +=
+        (text.empty() ? "" : ", ") + printable(name) + (runs > 0 ? fmt::format(" {}", runs) : "");
   }
   if (!total.situations.empty())
     fmt::print("\nsituations of the protocol (runs): {}\n", reached.empty() ? "none" : reached);
@@ -149,7 +150,8 @@ void print_table(const CampaignSummary& summary) {
     fmt::print("\nfaults: {}\n", faults);
   }
   if (!summary.untried_faults.empty())
-    fmt::print("  never tried: {}\n", printable(fmt::format("{}", fmt::join(summary.untried_faults, ", "))));
+    fmt::print("  never tried: {}\n",
+               printable(fmt::format("{}", fmt::join(summary.untried_faults, ", "))));
   print_situations(summary.total);
   print_goals(summary.total);
 }

@@ -57,10 +57,12 @@ std::vector<TestPlan> plans_of(const Cells& cells, std::uint64_t seed) {
 }
 
 // The first seed of a test shows the usual faults for a whole minute, which costs as much as
-// several walks. So in a campaign it is a walk, if the next seed is one.
+// several walks. So in a campaign it is a walk, if the next seed is one. But a guided run branches
+// off from an earlier one, whereas all steps of a walk are drawn at once.
 TestPlan searching_plan(PlanOptions options, std::uint64_t seed,
-                        const std::vector<std::string>& avoided) {
-  if (const int rounds = seed == TestPlan().seed ? options.plan(seed + 1).walk : 0; rounds > 0)
+                        const std::vector<std::string>& avoided, bool is_guided) {
+  const int rounds = !is_guided && seed == TestPlan().seed ? options.plan(seed + 1).walk : 0;
+  if (is_guided || rounds > 0)
     require<UsageError>(options.give_default("--walk", std::to_string(rounds)));
   return options.plan(seed, avoided);
 }
@@ -70,8 +72,9 @@ CampaignSetup setup_of(const CampaignOptions& options, const Cells& cells, std::
   setup.directory = options.directory.value_or(fmt::format(
       "{}/campaigns/{}", options.results, format_time(std::chrono::system_clock::now())));
   for (const Cells::Cell& cell : cells.cells) {
-    setup.cells.emplace_back([&cell](std::uint64_t seed, const std::vector<std::string>& avoided) {
-      return searching_plan(cell.options, seed, avoided);
+    setup.cells.emplace_back([&cell, is_guided = options.guided](
+                                 std::uint64_t seed, const std::vector<std::string>& avoided) {
+      return searching_plan(cell.options, seed, avoided, is_guided);
     });
   }
   if (!options.no_sweep) setup.swept = swept_cells(cells, seed, options.known_failures.has_value());
@@ -143,6 +146,10 @@ class CampaignSession {
     runner_options_.run_limit = setup_.run_limit;
     runner_options_.results = setup_.directory.string();
     if (options.guided) {
+      if (std::ranges::any_of(plans_, [&](const TestPlan& plan) {
+            return plan.walk > 0 && options.plan.is_typed("--walk");
+          }))
+        throw UsageError("--guided: it cannot be given with --walk");
       guide_.emplace(guided_cells(),
                      Corpus(options.corpus.value_or(setup_.directory / "corpus"), plan_of));
       setup_.guide = &*guide_;

@@ -63,8 +63,6 @@ void add_campaign_command(Command& program) {
       }
       const bool has_seeds = one_seed.count + command.find_option("--seeds")->count > 0;
       options->no_sweep |= options->guided || (has_seeds && !options->time && !options->cpu);
-      // A guided run branches off from an earlier one, whereas all steps of a walk are drawn at once.
-      if (options->guided) require<UsageError>(options->plan.give_default("--walk", "0"));
       return run_campaign(*options, command, files);
     });
     return outcome.exit_code();

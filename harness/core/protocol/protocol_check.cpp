@@ -51,23 +51,24 @@ std::optional<RuleBreach> RuleBreach::parse(const Value& value) {
 Value MessageTally::value() const {
   Value::List reached;
   Value::List missed;
-  for (const auto& [name, is_reached] : situations) (is_reached ? reached : missed).emplace_back(name);
-  return Value::List{protocol,
-                     of_protocol,
-                     others,
-                     not_understood,
-                     problem,
-                     time_or_nothing(problem_since),
-                     time_or_nothing(members_changed),
-                     Value::List(skipped.begin(), skipped.end()),
-                     Value::List(wiping_faults.begin(), wiping_faults.end()),
-                     reached,
-                     missed};
+  for (const auto& [name, is_reached] : situations)
+    (is_reached ? reached : missed).emplace_back(name);
+  Value::List parts{protocol,
+                    of_protocol,
+                    others,
+                    not_understood,
+                    problem,
+                    time_or_nothing(problem_since),
+                    time_or_nothing(members_changed),
+                    Value::List(skipped.begin(), skipped.end()),
+                    Value::List(wiping_faults.begin(), wiping_faults.end())};
+  if (!situations.empty()) parts.insert(parts.end(), {reached, missed});
+  return parts;
 }
 
 std::optional<MessageTally> MessageTally::parse(const Value& value) {
   Value::List parts = value.items();
-  if (has_shape(parts, "tnnnt****")) parts.resize(11);  // Older runs lack the situations.
+  if (has_shape(parts, "tnnnt****")) parts.resize(11);  // It has no situations.
   if (!has_shape(parts, "tnnnt******")) return std::nullopt;
   MessageTally tally{parts[0].text(),        parts[1].integer(), parts[2].integer(),
                      parts[3].integer(),     parts[4].text(),    time_or_never(parts[5]),

@@ -175,7 +175,7 @@ Task<Player::Outcome> Player::send(const Step& step, NodeSet via) {
 }
 
 // The next fault might cure a cluster that is stuck. So the step insists for long if no fault is an
-// excuse, and ends the scenario if that is in vain. The verdict judges the outage.
+// excuse, and is not skipped if that is in vain.
 Task<Player::Outcome> Player::write_leniently(std::int64_t count, NodeSet via, Duration patience) {
   Outcome outcome{false, "no node reaches a majority"};
   if (!cast_.has_majority()) co_return outcome;

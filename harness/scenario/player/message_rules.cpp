@@ -66,6 +66,11 @@ RuleList RuleList::of(std::vector<MessageRule> in_force, std::vector<MessageRule
 // A rule with a count may be used up, so the same one is added again.
 void RuleList::add(MessageRule rule) {
   if (rule.count == 0 && std::ranges::count(lasting, rule) > 0) return;
+  // Rules would pile up in a scenario that holds all messages again and again.
+  std::erase_if(lasting, [&rule](const MessageRule& old) {
+    return rule.count == 0 && rule.kinds.empty() && old.count == 0 && old.drops == rule.drops &&
+           std::ranges::includes(rule.links, old.links);
+  });
   const auto first_hold = std::ranges::find(lasting, false, &MessageRule::drops);
   const auto place = rule.drops ? first_hold : lasting.end();
   lasting.insert(place, std::move(rule));

@@ -39,6 +39,7 @@ Player::Player(const DirectorSetup& setup, Stage& stage, Duration patience, Load
 
 void Player::see(const Op& op) {
   if (op.type == OpType::ok) is_served_ = true;
+  if (!op.is_nemesis()) open_ops_ += op.type == OpType::invoke ? 1 : -1;
   if (load_ != nullptr && !op.is_nemesis() && load_->is_change(op)) {
     has_tried_write_ = true;
     has_written_ |= op.type == OpType::ok;
@@ -54,7 +55,7 @@ Task<> Player::begin(const Scenario& scenario, Rng rng) {
   rng_ = rng;
   is_lenient_ = scenario.is_lenient;
   number_ = 0;
-  knows_leader_ = false;
+  has_missed_ = knows_leader_ = false;
   if (load_ != nullptr) co_await prepare(scenario);
   former_ = cast_.leader();
 }
@@ -83,7 +84,9 @@ Task<> Player::repeat_after_first_write(const Scenario& scenario) {
   });
   const bool could_be_outage = have_all_writes_failed() && is_repeatable &&
                                traits_of(setup_.plan.environment).emulates_kernel;
-  if (!could_be_outage || needs_.has_literals || is_lenient_ || setup_.parts.nemesis->healing().empty()) co_return;
+  if (!could_be_outage || needs_.has_literals || is_lenient_ ||
+      setup_.parts.nemesis->healing().empty())
+    co_return;
   note("no write has succeeded so far, so the steps are played again after one");
   has_missed_ = false;
   const Step heal{"heal"};
@@ -98,6 +101,14 @@ Task<> Player::repeat_after_first_write(const Scenario& scenario) {
   for (const Step& step : scenario.steps) co_await play_next(step);
 }
 
+// A schedule could not repeat a run whose healing began in the instant in which an operation ended.
+Task<> Player::await_clients() {
+  if (!needs_.leaves_ops_open) co_return;
+  load_->set_background(false);
+  const std::function<bool()> are_idle = [this] { return open_ops_ <= 0; };
+  co_await stage_.until(are_idle, patience_);
+}
+
 // The first `new-leader` and the count of elections both need to know who led before. Some systems
 // elect a leader only when the first write has created their data.
 Task<> Player::prepare(const Scenario& scenario) {
@@ -110,6 +121,8 @@ Task<> Player::prepare(const Scenario& scenario) {
     needs_.has_literals |=
         is_literal(*step, *load_) && (step->verb != "read" || step->has("returns"));
     needs_.expects_results |= step->has("returns");
+    needs_.leaves_ops_open |=
+        is_lenient_ || (verb_of(*step).kind == Verb::Kind::operation && !waits_for_outcome(*step));
     needs_.follows_leaders |=
         step->has("new-leader") || (step->verb == "expect" && !step->has("never"));
     needs_.counts_messages |= step->verb == "await" && step->has("message");
@@ -138,9 +151,9 @@ bool Player::must_serve() const {
     return cure.f == kStartNodes || cure.f == kStartUp || cure.f == kRecover;
   };
   const auto is_down = [](const NodeHarm& harm) { return harm.kind == Harm::down; };
-  return cures.empty() || (setup_.parts.needs_only_majority && cast_.has_majority() &&
-                           std::ranges::all_of(cures, starts_nodes) &&
-                           std::ranges::all_of(cast_.harms(), is_down));
+  return cures.empty() ||
+         (setup_.parts.needs_only_majority && cast_.has_majority() &&
+          std::ranges::all_of(cures, starts_nodes) && std::ranges::all_of(cast_.harms(), is_down));
 }
 
 Task<bool> Player::play_step(const Step& step) {
@@ -152,14 +165,14 @@ Task<bool> Player::play_step(const Step& step) {
   Task<Outcome> task = step.verb == "trap" ? set_trap(step) : perform(step);
   Outcome outcome = co_await std::move(task);
   if (load_ == nullptr) co_return true;
-  if (is_lenient_ && !outcome.has_happened && step.get("expect") != Value("ok")) {
+  if (is_lenient_ && !outcome.has_happened && !has_missed_ && step.get("expect") != Value("ok")) {
     if (verb_of(step).kind == Verb::Kind::heal) co_return true;  // Many have nothing to do.
-    outcome = {true, (has_missed_ ? "the steps end here: " : "skipped: ") + outcome.text};
+    outcome = {true, "skipped: " + outcome.text};
   }
   if (!outcome.has_happened && is_struck_ && is_judged_)
     outcome = co_await retry_after_strike(step, outcome);
   co_await end_step(step, outcome);
-  co_return !has_missed_;
+  co_return outcome.has_happened;
 }
 
 Task<> Player::end_step(const Step& step, Outcome outcome) {

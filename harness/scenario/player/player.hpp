@@ -48,6 +48,8 @@ class Player {
   // Plays the steps once more if they gave up during a fault before any write had succeeded. Such
   // an outage could be the client's mistake, so this first heals all faults and writes.
   Task<> repeat_after_first_write(const Scenario& scenario);
+  // Waits for the operations that the steps have left behind.
+  Task<> await_clients();
   // Takes the completion of a trap's strike. The later steps were not written for that fault, so
   // it may explain why one of them fails.
   void see_strike(const Op& done);
@@ -57,7 +59,7 @@ class Player {
   Task<> play_sequel(const Step& trap, const Player& before);
 
   void set_patience(Duration patience) { patience_ = patience; }
-  void reseed(const Rng& rng) { rng_ = rng; }
+  void stop() { has_missed_ = true; }  // The scenario ends with the step that is under way.
   // Takes every event of the run, in order.
   void see(const Op& op);
   Cast& cast() { return cast_; }
@@ -78,6 +80,7 @@ class Player {
     bool counts_messages = false;
     bool has_literals = false;
     bool expects_results = false;
+    bool leaves_ops_open = false;
     bool follows_leaders = false;  // It waits for new leaders, or counts them.
     std::int64_t first_key = 0;    // This is added to the keys in the file.
   };
@@ -148,6 +151,7 @@ class Player {
   std::size_t first_line_ = 0;  // The lines from here on came after the latest fault or heal.
   // These came before the latest fault or heal, or have ended a wait.
   MessageCounts past_messages_;
+  int open_ops_ = 0;  // of all clients
   int trap_number_ = 0;
   bool is_struck_ = false;
   bool is_judged_ = true;         // The steps must happen, and their expectations count.

@@ -48,7 +48,7 @@ class RandomRun final : public Director {
     bursts_.see(op);
     for (; branches_ < plan_.branches.size() && plan_.branches[branches_].time <= op.time;
          ++branches_)
-      player_.reseed(Rng(plan_.branches[branches_].seed));
+      player_.stop();
     if (op.type == OpType::invoke) return;
     if (!op.is_nemesis()) {
       is_serving_ = op.type == OpType::ok;
@@ -102,7 +102,13 @@ class RandomRun final : public Director {
     }
   }
 
-  Rng rng_of_turn() const { return singles_.rng_before(faults_).split(turns_); }
+  // A branch ends the walk that is under way, and draws the next ones.
+  Rng rng_of_turn() const {
+    if (branches_ == 0) return singles_.rng_before(faults_).split(turns_);
+    return Rng(plan_.branches[branches_ - 1].seed)
+        .split(static_cast<std::uint64_t>(faults_))
+        .split(turns_);
+  }
 
   void begin_turn() {
     if (is_check_due() || choose() != Turn::single_fault) stage_.start(play_scenarios());
@@ -126,9 +132,11 @@ class RandomRun final : public Director {
 
   WalkSetup walk_setup() const {
     constexpr int kRounds = 8;
-    const int power = plan_.power_failure != "none" ? WalkSetup::power : WalkSetup::none;
-    return {plan_.nemeses, parts_.walk_abilities | power,
-            election_time(traits_.runs_programs, plan_.time_limit), kRounds};
+    int abilities = parts_.walk_abilities;
+    if (plan_.power_failure != "none") abilities |= WalkSetup::power;
+    if (!plan_.preferred.empty()) abilities |= WalkSetup::preferences;
+    return {plan_.nemeses, abilities, election_time(traits_.runs_programs, plan_.time_limit),
+            kRounds};
   }
 
   // Faults of a few seconds never outlast a lease of 30 s. So a leader that has stayed for a fifth
@@ -243,13 +251,12 @@ class RandomRun final : public Director {
   Bursts bursts_{plan_};
   SingleFaults singles_{setup_, bursts_};
   Stage stage_{setup_, parts_.environment->clock()};
-  Player player_{
-      setup_,
-      stage_,
-      patience_,
-      nullptr,
-      {std::bind_front(&RandomRun::await_writes, this),
-       std::bind_front(&RandomRun::spare_starting_nodes, this)}};
+  Player player_{setup_,
+                 stage_,
+                 patience_,
+                 nullptr,
+                 {std::bind_front(&RandomRun::await_writes, this),
+                  std::bind_front(&RandomRun::spare_starting_nodes, this)}};
 
   std::int64_t faults_ = 0;  // These two count faults and heals.
   std::int64_t faults_of_scenarios_ = 0;

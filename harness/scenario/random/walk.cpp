@@ -52,6 +52,7 @@ class Walker {
         add_fault(rng_.pick(nemeses));
       }
       add("<AFTER>");
+      is_first_round_ = false;
     }
     return scenario(fmt::format("A walk of {} rounds", setup_.rounds));
   }
@@ -65,7 +66,7 @@ class Walker {
  private:
   bool holds(const std::string& need) const {
     using enum WalkSetup::Ability;
-    constexpr std::array<std::pair<std::string_view, int>, 11> kAbilities{{
+    constexpr std::array<std::pair<std::string_view, int>, 12> kAbilities{{
         {"peers", peers},
         {"leader", leader},
         {"raft", raft},
@@ -77,8 +78,10 @@ class Walker {
         {"power", power},
         {"hand-over", hand_over},
         {"removal", removal},
+        {"preferences", preferences},
     }};
     if (need.starts_with('!')) return !holds(need.substr(1));
+    if (need == "first") return is_first_round_;
     if (need == "events") return holds("protocol") && holds("message");
     for (const auto& [name, abilities] : kAbilities) {
       if (name == need) return (setup_.abilities & abilities) != 0;
@@ -136,6 +139,7 @@ class Walker {
   const WalkSetup& setup_;
   Rng rng_;
   std::string steps_;
+  bool is_first_round_ = true;
 };
 
 }  // namespace

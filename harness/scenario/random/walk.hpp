@@ -24,7 +24,8 @@ struct WalkSetup {
     snapshots = 1 << 6,  // Nodes take snapshots often, and log that.
     power = 1 << 7,      // A node may lose what it has not synced.
     hand_over = 1 << 8,
-    removal = 1 << 9
+    removal = 1 << 9,
+    preferences = 1 << 10  // The user has named strikes that are to come first.
   };
 
   std::vector<std::string> nemeses;

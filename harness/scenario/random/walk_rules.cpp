@@ -6,6 +6,7 @@ namespace {
 constexpr WalkRule kWalkRules[] = {
     {"BEGIN", "writes: 2;", "clients !hold"},
     {"BEGIN", "nemesis: start-holds; writes: 2;", "clients hold"},
+    {"BEGIN", "strike: {aim: rare}; heal; strike: {aim: rare};", "!clients point preferences"},
 
     // A round has its fault between these two. A fault lasts at least until the cluster has dealt
     // with it, unless a majority needs its node. Faults add up, since few rounds heal all of them.
@@ -32,21 +33,25 @@ constexpr WalkRule kWalkRules[] = {
     {"clock", "clock: {nodes: <NODE>, fault: <500|2000>}; clock: {nodes: <REST>};", "peers"},
     {"clock", "nemesis: {any: clock};"},
     {"REST", "all except latest, fault: <500|2000>"},
-    {"membership", "hand-over: {nodes: <follower|latest>, <WAIT>};", "hand-over"},
+    {"membership", "hand-over: {nodes: follower, <WAIT>};", "hand-over"},
     {"membership", "heal; remove-member: {nodes: <NODE>, <WAIT>};", "removal"},
     {"membership", "nemesis: {any: membership};"},
     {"WAIT", "<expect: any|wait: off>"},
-    {"NODE", "<leader|follower|latest>", "peers leader"},
-    {"NODE", "<any|latest>", "peers !leader"},
+    {"NODE", "leader", "peers leader"},
+    {"NODE", "follower", "peers leader"},
+    {"NODE", "latest", "peers !first"},
+    {"NODE", "any", "peers !leader"},
     {"NODE", "any", "!peers"},
 
-    // A strike needs work to aim at: that of a client, or that of a node which has come back.
-    {"point", "<WORK> strike: {aim: message, nodes: <NODE>, fault: <STRIKE>};"},
+    // A strike needs work to aim at: that of a client, or that of a node which has come back. The
+    // first one aims at a common point, since a short run must not go by in a wait for a rare one.
+    {"point", "<WORK> strike: {aim: message, nodes: <NODE>, fault: <STRIKE>};", "!first"},
     {"point", "<WORK> strike: {aim: common};"},
-    {"point", "<heal;|<RESTART>> <WORK> strike: {aim: amid, nodes: latest, fault: <STRIKE>};"},
-    {"point", "<RESTART> strike: {aim: starting, nodes: latest};", "kill"},
-    {"point", "strike: {aim: rare};", "!clients"},
-    {"point", "strike: {aim: rare};", "crowd"},
+    {"point", "<heal;|<RESTART>> <WORK> strike: {aim: amid, nodes: latest, fault: <STRIKE>};",
+     "!first"},
+    {"point", "<RESTART> strike: {aim: starting, nodes: latest};", "!first kill"},
+    {"point", "strike: {aim: rare};", "!first !clients"},
+    {"point", "strike: {aim: rare};", "!first crowd"},
     {"RESTART", "restart: <NODE>;", "kill"},
     {"WORK", "writes: {count: 1, via: leader, wait: off};", "clients leader"},
     {"WORK", "writes: {count: 1, via: all, wait: off};", "clients !leader"},

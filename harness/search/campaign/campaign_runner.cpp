@@ -237,8 +237,9 @@ std::optional<Trial> CampaignRunner::propose(bool is_in_step) {
   const bool may_sweep = campaign_.is_only_sweep || sweeps_.runs() * shards < campaign_.size();
   for (const FairShares::Kind kind : shares_.order()) {
     if (kind != FairShares::seeds && !may_sweep) continue;
-    std::optional<Trial> trial = kind == FairShares::seeds ? propose_seed(is_in_step)
-                                                           : sweeps_.propose(kind == FairShares::cases);
+    std::optional<Trial> trial = kind == FairShares::seeds
+                                     ? propose_seed(is_in_step)
+                                     : sweeps_.propose(kind == FairShares::cases);
     if (!trial) continue;
     shares_.begin(kind);
     trial->keep = setup_.keep_all ? Trial::Keep::all : Trial::Keep::failures;

@@ -33,7 +33,7 @@ CampaignSweeps::CampaignSweeps(Campaign& campaign, const std::vector<sweep::Scen
 std::optional<Trial> CampaignSweeps::propose(bool wants_case) {
   for (std::size_t tries = 0; tries < sweeps_.size(); ++tries) {
     const std::size_t cell = turns_.at(wants_case ? 1 : 0)++ % sweeps_.size();
-    std::optional<Trial> trial = 
+    std::optional<Trial> trial =
         wants_case ? sweeps_[cell].propose_case() : sweeps_[cell].propose_survey();
     if (!trial) continue;
     trial->id = kFirstSweptRun + trial->id * sweeps_.size() + cell;

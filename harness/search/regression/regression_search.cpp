@@ -136,8 +136,7 @@ class RegressionSearch {
     TestPlan plan = failure_.plan;
     plan.nodes = nodes;
     plan.swarm = false;
-    plan.scenario = to_yaml(
-        steps.without_options());
+    plan.scenario = to_yaml(steps.without_options());
     plan.scenario_name = "regression";
     Fields kept = flags_with(PlanOption::of_cluster | PlanOption::of_system);
     kept.insert({"--scenario", "--swarm"});

@@ -180,7 +180,7 @@ void begin_with_rarest_fault(std::vector<Candidate>& cases, std::map<std::string
 // After the first round, a class of four points has twice the cases of a single point in each
 // round. Cases that are new in no aspect come after all others.
 std::vector<Candidate> candidates_of_class(const std::vector<Case>& sites,
- std::map<std::string, int>& of_fault) {
+                                           std::map<std::string, int>& of_fault) {
   constexpr std::size_t kFirstLateRound = 1'000'000;
   constexpr std::size_t kCasesOfLateRound = 64;
   std::vector<Candidate> cases;

@@ -20,8 +20,8 @@ std::vector<Case> Opening::take(const Survey& survey) {
     const Case& its = best->first;
     ++of_fault_[its.treatment->fault];
     ++of_class_[best->second];
-    const Survey& kept = kept_.emplace_back(
-        Survey{survey.plan, {*its.site}, {*its.treatment}, survey.position});
+    const Survey& kept =
+        kept_.emplace_back(Survey{survey.plan, {*its.site}, {*its.treatment}, survey.position});
     cases.push_back({&kept, kept.sites.data(), kept.treatments.data()});
     candidates.erase(best);
   }

@@ -4,7 +4,6 @@
 
 #include <deque>
 #include <map>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -14,9 +13,10 @@ namespace faultline::sweep {
 
 class Opening {
  public:
-  // Returns a few cases of the next survey, with the faults and in the classes that have had fewest.
-  // They point into the opening.
+  // Returns a few cases of the next survey, with the faults and in the classes that have had the
+  // fewest. They point into the opening.
   std::vector<Case> take(const Survey& survey);
+  std::size_t size() const { return kept_.size(); }  // It has given so many cases.
 
  private:
   std::deque<Survey> kept_;  // Each has the one site and the one treatment of a case.

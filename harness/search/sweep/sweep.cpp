@@ -81,7 +81,8 @@ Trial Sweep::trial_of(std::size_t index) const {
   const auto stride = static_cast<std::size_t>(shard_.count);
   for (std::size_t i = 1; i <= kLookAhead && index + i * stride < cases_.size(); ++i) {
     const Case& later = cases_[index + i * stride];
-    if (later.survey->position == one.survey->position && later.site->since >= one.site->since) trial.saves = {moment};
+    if (later.survey->position == one.survey->position && later.site->since >= one.site->since)
+      trial.saves = {moment};
   }
   return trial;
 }
@@ -107,8 +108,8 @@ Label Sweep::take(std::size_t position, const TrialOutcome& outcome) const {
   }
   programs_.add(outcome.machine_files);  // A recovery may run further programs.
   Label label = label_of(position - plans_.size());
-  // The main list has a case like each one of the opening, so nothing is lost meanwhile.
-  if (!is_surveying())
+  // A case of the opening may end before all changes are known, and the full list has its like.
+  if (!is_surveying() && label.number > opening_.size())
     label.unswept = known_changes_.others_in(outcome.points, *cases_[label.number - 1].survey);
   const auto point = outcome.points.points.find(point_id(label.point));
   label.has_struck = point != outcome.points.points.end() && !point->second.hits.empty();
@@ -149,8 +150,8 @@ void Sweep::list_cases() {
   for (const auto& [position, has_passed] : have_passed_) {
     if (position >= plans_.size() || !plans_[position] || !has_passed) continue;
     const TestPlan& plan = *plans_[position];
-    surveys_[position] = {plan, stored_sites(file_of(position)),
-                          treatments_for(plan, may_need_all), position};
+    surveys_[position] = {plan, stored_sites(file_of(position)), treatments_for(plan, may_need_all),
+                          position};
     // The first start of a cluster is swept once. In the simulator, a sweep begins with step 1.
     const bool is_first = clusters.emplace(plan.nodes, system_of(plan)).second;
     const bool is_simulated = !traits_of(plan.environment).emulates_kernel;

@@ -40,7 +40,7 @@ def order_and_clients():
                     beside=[wait("120ms"), step("resume")]) for more in ({}, {"expect": "ok"})),
         Case(step("read", key=3, via="c", wait="off"), ends_after_write, "wait", **paused),
         Case(step("writes", count=1, via="c", wait="off"), ends_after_write, "wait", **paused),
-        Case(step("compare"), lambda run: any(op.f == "compare" for op in run.main),
+        Case(step("compare"), lambda run: any(op.f == "compare-nodes" for op in run.main),
              before=[write(1)], works=VIRTUAL_TIME, observable={"sim"}),
         Case(step("load"), lambda run: run.written() != [], after=[wait("1s"), step("read")]),
         Case(step("load", state="off"), lambda run: len(run.calls("write")) < 3, "state",

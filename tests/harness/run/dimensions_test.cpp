@@ -43,10 +43,20 @@ TEST(Dimensions, AnyShortSearchHasASingleNodeAndEachWorkload) {
 }
 
 TEST(Dimensions, AreAllVariedWithinWhatTheTargetPromises) {
-  auto values = tried(kVaried);
+  auto values = tried(kVaried, "--walk 0");
+  EXPECT_THAT(values.extract("walk").mapped(), ElementsAre("0"));
+  EXPECT_THAT(values.extract("sequences").mapped(), ElementsAre("50"));
   for (const auto& [name, its] : values) EXPECT_GT(its.size(), 1U) << name;
   EXPECT_THAT(values["nodes"], ElementsAre("1", "2", "3", "4", "5"));
   EXPECT_THAT(values["workload"], ElementsAre("append", "set"));
+}
+
+TEST(Dimensions, OfWalksAreThoseThatTheStepsDoNotDecide) {
+  auto values = tried(kVaried);
+  EXPECT_THAT(values["walk"], ElementsAre("30"));
+  for (const char* name :
+       {"nodes", "workload", "concurrency", "latency", "power-failure", "values"})
+    EXPECT_GT(values[name].size(), 1U) << name;
 }
 
 TEST(Dimensions, KeepWhatIsGiven) {
@@ -76,7 +86,9 @@ TEST(Dimensions, HaveSmallClustersOnlyIfTheTargetAllowsThem) {
 }
 
 TEST(Dimensions, LeaveASlowSystemItsTime) {
-  EXPECT_THAT(tried(R"("timeouts": {"recovery": 45})")["time-limit"], ElementsAre("60"));
+  const std::string slow = R"("timeouts": {"recovery": 45})";
+  EXPECT_THAT(tried(slow, "--walk 0")["time-limit"], ElementsAre("60"));
+  EXPECT_THAT(tried(slow)["time-limit"], ElementsAre("135")) << "the longest wait of a step";
 }
 
 }  // namespace

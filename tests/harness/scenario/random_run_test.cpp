@@ -35,7 +35,7 @@ TEST(Sequences, LeaveACorrectSystemValidAndReplayFromTheirSchedule) {
 
 TEST(Sequences, OftenMakeTheMajorityRelyOnANodeThatLags) {
   int count = 0;
-  for (int seed = 1; seed <= 10; ++seed) {
+  for (int seed = 1; seed <= 20; ++seed) {
     const History faults = faults_in(
         run_in_memory(plan_with("--sequences 100 --nemesis kill --nodes 3", seed)).history);
     for (std::size_t i = 2; i < faults.size(); ++i) {

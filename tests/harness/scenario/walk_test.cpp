@@ -1,5 +1,6 @@
 // Tests which walks the seeds draw, and plays them in the simulator.
 #include "harness/scenario/random/walk.hpp"
+#include "harness/registry/scenario_plans.hpp"
 
 #include <gmock/gmock.h>
 
@@ -36,7 +37,6 @@ RunInMemory play(const std::string& text) {
 std::vector<std::string> faults_of(const RunInMemory& run) {
   std::vector<std::string> faults;
   for (const Op& op : run.history) {
-    if (op.f == f::kHealed) break;
     if (is_fault_or_cure(op)) faults.push_back(op.f.name() + " " + plain_text(op.value));
   }
   return faults;
@@ -47,7 +47,7 @@ TEST(Walk, IsAScenarioWithAnyAbilitiesAndHasNoStepThatTheyForbid) {
                                      "message",   "clock", "membership", "lag",   "NODE"};
   for (std::uint64_t seed = 0; seed < 300; ++seed) {
     Rng rng(seed);
-    WalkSetup setup{.abilities = static_cast<int>(rng.below(1024)), .rounds = 20};
+    WalkSetup setup{.abilities = static_cast<int>(rng.below(2048)), .rounds = 20};
     std::ranges::copy_if(all, std::back_inserter(setup.nemeses),
                          [&rng](const auto&) { return rng.chance(1, 2); });
     const Scenario walk = draw_walk(setup, rng);
@@ -78,7 +78,8 @@ TEST(Walk, HasALongFaultExactlyOnce) {
 TEST(Walk, LeavesCorrectSystemsValidAndReplaysFromItsSchedule) {
   for (int seed = 1; seed <= 40; ++seed) {
     const TestPlan plan = walk_with(
-        fmt::format("--target {} --nodes {}", seed % 2 == 0 ? "raft" : "paxos", 1 + seed % 5), seed);
+        fmt::format("--target {} --nodes {}", seed % 2 == 0 ? "raft" : "paxos", 1 + seed % 5),
+        seed);
     const RunInMemory run = run_in_memory(plan);
     EXPECT_EQ(run.report.verdict, Verdict::valid) << seed << ": " << run.report.reason;
     const Schedule schedule = schedule_of(run.history, Aims::as_given);
@@ -97,6 +98,23 @@ TEST(Walk, IsRepeatedByItsCommandAndByItsFile) {
     const TestPlan stored = open_scenario(file, PlanOptions()).test.plan;
     EXPECT_TRUE(run_in_memory(stored).history == run_in_memory(plan).history) << seed;
   }
+}
+
+TEST(Walk, HasAFileThatCanBeOpenedWhicheverRolesAreEmpty) {
+  const TestPlan plan = walk_with("--nodes 3", 1);
+  EXPECT_FALSE(find_obstacle(require(read_scenario("lenient: true\nsteps: [kill: latest]")), plan));
+  EXPECT_TRUE(find_obstacle(require(read_scenario("steps: [kill: latest]")), plan));
+}
+
+TEST(Walk, IsRefusedWithOptionsThatItsFileCouldNotHave) {
+  EXPECT_THROW(walk_with("--swarm", 3), UsageError);
+  EXPECT_THROW(walk_with("--nodes 3 --concurrency 2", 3), UsageError);
+}
+
+TEST(Walk, IsUnknownIfNoneOfItsFaultsWasInjected) {
+  TestPlan plan = walk_with("--nemesis pause", 2);
+  plan.scenario = "lenient: true\nsteps: [writes: 3, pause: latest]";
+  EXPECT_THAT(run_in_memory(plan).report.reason, HasSubstr("none of the faults"));
 }
 
 TEST(Walk, FindsBugsThatNeedSeveralFaults) {
@@ -151,12 +169,13 @@ TEST(Roles, NeededAreTheEarliestNodesThatMakeAMajority) {
       "lenient: true\nsteps: [writes: 1, kill: n2, heal: needed, kill: n3, kill: n1, heal: needed,"
       " pause: up, heal: earliest]");
   EXPECT_THAT(faults_of(run), testing::ElementsAre("kill n2", "kill n3", "kill n1", "start n2 n3",
-                                                   "pause n2 n3", "start n1"));
+                                                   "pause n2 n3", "start n1", "resume n2 n3"));
 }
 
 TEST(Roles, MayStillBeUsedAsNames) {
-  const RunInMemory run = play("steps: [writes: 1, name: {needed: n2, up: n3}, pause: [needed, up]]");
-  EXPECT_THAT(faults_of(run), testing::ElementsAre("pause n2 n3"));
+  const RunInMemory run =
+      play("steps: [writes: 1, name: {needed: n2, up: n3}, pause: [needed, up]]");
+  EXPECT_THAT(faults_of(run), testing::ElementsAre("pause n2 n3", "resume n2 n3"));
 }
 
 }  // namespace

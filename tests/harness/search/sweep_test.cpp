@@ -101,7 +101,8 @@ std::map<std::string, int> faults_in(std::span<const Case> cases) {
 TEST(Sweep, TheFaultsTakeTurnsInTheFirstRound) {
   std::vector<Survey> surveys{{plan_of_etcd(3), {}, treatments_for(plan_of_etcd(3))}};
   for (char name = 'a'; name < 'a' + 14; ++name)
-    surveys[0].sites.push_back({.step = 1, .point = std::string("write ") + name, .takes_space = true});
+    surveys[0].sites.push_back(
+        {.step = 1, .point = std::string("write ") + name, .takes_space = true});
   const std::vector<Case> cases = cases_of(surveys);
   const auto first_round = faults_in(std::span(cases).first(14));
   EXPECT_THAT(first_round, SizeIs(7));

@@ -71,7 +71,8 @@ std::string tried_faults_of(const sweep::Coverage& coverage) {
   std::vector<std::string> untried;
   for (const auto& [fault, cases] : coverage.faults)
     cases > 0 ? tried.push_back(fmt::format("{} {}", fault, cases)) : untried.push_back(fault);
-  return fmt::format("{}{}{}{}", fmt::join(tried, ", "), tried.empty() || untried.empty() ? "" : "; ",
+  return fmt::format("{}{}{}{}", fmt::join(tried, ", "),
+                     tried.empty() || untried.empty() ? "" : "; ",
                      untried.empty() ? "" : "never tried: ", fmt::join(untried, ", "));
 }
 
@@ -87,9 +88,9 @@ std::string sweep_progress(const Campaign& campaign, const std::vector<RunRecord
                            std::size_t jobs) {
   const sweep::Coverage coverage = sweep::coverage_of(campaign, records);
   const std::size_t cases = coverage.cases.done;
-  const std::string bar = coverage.knows_cases
-          ? bar_of({cases, cases + coverage.left_in_shard}) + " cases"
-          : bar_of(coverage.scenarios) + " scenarios, " + counted(cases, "case");
+  const std::string bar =
+      coverage.knows_cases ? bar_of({cases, cases + coverage.left_in_shard}) + " cases"
+                           : bar_of(coverage.scenarios) + " scenarios, " + counted(cases, "case");
   if (!campaign.is_only_sweep) {
     const auto seeds = std::ranges::count_if(records, [](const auto& one) { return !one.swept; });
     return bar + ", " + counted(static_cast<std::size_t>(seeds), "seed");
@@ -106,7 +107,8 @@ std::string sweep_conclusion(const sweep::Coverage& coverage) {
   std::string text = "the sweep is not complete: ";
   if (!coverage.knows_cases) {
     text += fmt::format("it has played {} scenarios", share_text(coverage.scenarios));
-    return text + (coverage.cases.done > 0 ? ", and tried " + counted(coverage.cases.done, "case") : "");
+    return text +
+           (coverage.cases.done > 0 ? ", and tried " + counted(coverage.cases.done, "case") : "");
   }
   text += fmt::format("it has tried {} cases", share_text(coverage.cases));
   if (coverage.undecided > 0)

@@ -125,8 +125,10 @@ CampaignCell describe(const TestPlan& plan, const Fields& given) {
     cell.target_file = fmt::format("{:016x}", stable_hash(target->file));
   }
   if (varies_dimensions(plan, given)) {
-    if (const Pool pool = pool_for(plan); pool.has_points) cell.faults = survived_faults(plan, pool);
-    std::erase_if(cell.faults, [&](const auto& name) { return std::ranges::count(plan.avoided, name) > 0; });
+    if (const Pool pool = pool_for(plan); pool.has_points)
+      cell.faults = survived_faults(plan, pool);
+    std::erase_if(cell.faults,
+                  [&](const auto& name) { return std::ranges::count(plan.avoided, name) > 0; });
   }
   return cell;
 }
