@@ -97,7 +97,7 @@ constexpr const char* kRare[] = {
 };
 
 // Only faults at points catch these; sim_points_test.py searches for them.
-constexpr const char* kAtPoints[] = {"old-reply", "reuse-ballot", "step-down-frees-vote"};
+constexpr const char* kAtPoints[] = {"old-reply", "reuse-ballot"};
 
 // Clients seldom see these; nodes break their promises all the same. The search begins at a seed
 // that is known to catch the bug.
@@ -110,6 +110,7 @@ constexpr Caught kInside[] = {
     {"paxos", "accept-without-promise", 2},  {"raft", "late-votes", 7},
     {"raft", "match-whole-log", 6},          {"dynamo", "digest-of-keys", 2},
     {"raft", "ack-names-next", 1},           {"raft", "swapped-fields", 1},
+    {"raft", "step-down-frees-vote", 33},
 };
 
 void PrintTo(const Caught& caught, std::ostream* out) {

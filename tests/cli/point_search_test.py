@@ -108,7 +108,7 @@ class Counts(PointSearch):
 
 
 class Failures(PointSearch):
-    SENTENCE = r"\d\.\d{3} s  n1 (was killed|lost power) [^\n]*`state`"
+    SENTENCE = r"\d+\.\d{3} s  n1 (was killed|lost power) [^\n]*`state`"
 
     def test_the_strike_is_named_everywhere_and_survives_shrinking(self) -> None:
         self.need_virtual_time()

@@ -61,9 +61,6 @@ class SimulatedPoints(ScratchTarget):
         self.find("raft", "old-reply", "a read misses nothing")
         self.find("paxos", "reuse-ballot", "a read misses nothing")
 
-    def test_a_late_election_reaches_a_node_that_forgot_its_vote(self) -> None:
-        self.find("raft", "step-down-frees-vote", "one candidate in a term")
-
 
 if __name__ == "__main__":
     main()

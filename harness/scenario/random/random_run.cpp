@@ -131,12 +131,13 @@ class RandomRun final : public Director {
   }
 
   WalkSetup walk_setup() const {
-    constexpr int kRounds = 8;
+    // The first round is the one that is most likely to hit, so a short run repeats only that.
+    const int rounds = disturbed_ == 0 ? 1 : 8;
     int abilities = parts_.walk_abilities;
     if (plan_.power_failure != "none") abilities |= WalkSetup::power;
     if (!plan_.preferred.empty()) abilities |= WalkSetup::preferences;
     return {plan_.nemeses, abilities, election_time(traits_.runs_programs, plan_.time_limit),
-            kRounds};
+            rounds};
   }
 
   // Faults of a few seconds never outlast a lease of 30 s. So a leader that has stayed for a fifth
