@@ -50,7 +50,7 @@ class Situations {
     std::vector<std::uint64_t> arrived;  // by sender: the latest order of sending that has arrived
   };
 
-  void see_vote(Node& voter, std::int64_t term);
+  static void see_vote(Node& voter, std::int64_t term);
   void see_entries_arrived(const SentMessage& message, const Node& to);
 
   const Protocol protocol_;

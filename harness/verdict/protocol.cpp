@@ -123,6 +123,7 @@ std::string clause_of_situations(const MessageTally& tally) {
   std::vector<std::string> missed;
   for (const Value& name : situations_of(tally, false)) missed.push_back(printable(name.text()));
   const std::size_t all = tally.situations.size();
+  if (missed.size() == all) return fmt::format("; reached none of {} situations", all);
   return fmt::format("; reached {} of {} situations{}{}", all - missed.size(), all,
                      missed.empty() ? "" : ", but never ", fmt::join(missed, ", "));
 }

@@ -212,10 +212,13 @@ int try_one(const DoctorOptions& options) {
     std::string test = "test --target " + shell_word(*options.target);
     for (const std::string& setting : options.settings) test += " --set " + shell_word(setting);
     if (options.environment) test += " --env " + *options.environment;
+    const char* const needed = std::ranges::count(others, "protocol") > 0
+                                   ? "tests in real time do not need"
+                                   : "tests do not need";
     fmt::print("{} Next: {}\n",
                others.empty() ? "Everything works."
-                              : fmt::format("Everything works except {}, which tests do not need.",
-                                            fmt::join(others, " and ")),
+                              : fmt::format("Everything works except {}, which {}.",
+                                            fmt::join(others, " and "), needed),
                own_command(test));
   } else {
     fmt::print("Does not work: {}\n", fmt::join(doctor::missing_in(steps), ", "));

@@ -6,6 +6,8 @@
 #include <set>
 
 #include "harness/core/protocol/message_power.hpp"
+#include "harness/core/protocol/protocol_message.hpp"
+#include "harness/core/tools/utf8.hpp"
 #include "harness/scenario/language.hpp"
 #include "harness/scenario/player/message_rules.hpp"
 #include "harness/scenario/player/player.hpp"
@@ -64,6 +66,21 @@ std::string hint_at_kinds(const std::vector<std::string>& wanted, const MessageC
 MessageCounts Player::message_counts() const {
   auto* const power = dynamic_cast<MessagePower*>(setup_.parts.environment->powers().processes);
   return power == nullptr ? MessageCounts() : power->message_counts();
+}
+
+// A kind of the protocol is spelt right, even if the run has had no such message.
+void Player::note_unknown_kinds(const Scenario& scenario) const {
+  for (const Step* step : all_steps(scenario.steps)) {
+    if (!is_among(step->verb, "hold drop")) continue;
+    for (const std::string& kind : kinds_of(*step)) {
+      if (message_kind_named(kind) || is_among(kind, "entries entries-reply")) continue;
+      const std::string hint = hint_at_kinds({kind}, message_counts());
+      if (hint.empty()) continue;
+      note(printable(
+          fmt::format("WARNING: '{}' did nothing for '{}', since no message had that name{}",
+                      step->verb, kind, hint)));
+    }
+  }
 }
 
 Task<Player::Outcome> Player::await_messages(const Step& step, const Roles& roles,

@@ -50,6 +50,8 @@ class Player {
   Task<> repeat_after_first_write(const Scenario& scenario);
   // Waits for the operations that the steps have left behind.
   Task<> await_clients();
+  // Adds a line for each `hold` or `drop` of a name that no message of the run has had.
+  void note_unknown_kinds(const Scenario& scenario) const;
   // Takes the completion of a trap's strike. The later steps were not written for that fault, so
   // it may explain why one of them fails.
   void see_strike(const Op& done);

@@ -61,6 +61,13 @@ TEST(MessageSteps, AddUpAndEndOneByOne) {
   for (std::size_t i = 1; i < periods.size(); ++i) EXPECT_LE(periods[i - 1].to, periods[i].from);
 }
 
+TEST(MessageSteps, WarnOfANameThatNoMessageHas) {
+  EXPECT_THAT(play("write: 1, hold: vote_reply, write: 2").steps,
+              testing::ContainsRegex("WARNING: 'hold' did nothing for 'vote_reply'.*vote-reply"));
+  EXPECT_THAT(play("write: 1, hold: [snapshot, entries-reply], allow, write: 2").steps,
+              testing::Not(testing::HasSubstr("WARNING")));
+}
+
 TEST(MessageSteps, ElectTheChosenNodeAndRestoreTheRules) {
   for (const char* target : {"raft", "paxos"}) {
     for (std::uint64_t seed = 1; seed <= 5; ++seed) {
