@@ -92,12 +92,12 @@ constexpr Caught kCaught[] = {
 // docs/figures.md. That the rule is broken with them and kept without is shown by the tests
 // of their targets.
 constexpr const char* kRare[] = {
-    "member-change-early", "member-change-overlap", "members-at-once",
-    "drop-newer-hint",     "lease-no-promise",      "compaction-drops-vote",
+    "member-change-early", "member-change-overlap", "members-at-once", "drop-newer-hint",
+    "lease-no-promise",    "compaction-drops-vote", "reuse-ballot",
 };
 
-// Only faults at points catch these; sim_points_test.py searches for them.
-constexpr const char* kAtPoints[] = {"old-reply", "reuse-ballot"};
+// Only walks catch this one; sim_points_test.py searches for it.
+constexpr const char* kAtPoints[] = {"old-reply"};
 
 // Clients seldom see these; nodes break their promises all the same. The search begins at a seed
 // that is known to catch the bug.

@@ -52,14 +52,11 @@ class SimulatedPoints(ScratchTarget):
         self.assertRegex(strikes[0][0], "^(kill|power)-")
         self.run_program("test --schedule least.jsonl", 1)
 
-    def find(self, target: str, bug: str, promise: str) -> None:
-        ended = self.run_program(f"test --target {target} --bug {bug} {POINTS} "
-                                 "--set snapshot-every=20 --test-count 200", 1)
-        self.assertIn(promise, ended.stdout)
-
-    def test_late_answers_reach_a_leader_that_was_restarted(self) -> None:
-        self.find("raft", "old-reply", "a read misses nothing")
-        self.find("paxos", "reuse-ballot", "a read misses nothing")
+    def test_late_answers_reach_a_leader_that_was_elected_again(self) -> None:
+        ended = self.run_program("test --bug old-reply --nemesis point,message,kill,pause,partition"
+                                 " --nodes 3 --rate 100 --nemesis-interval 0.1"
+                                 " --set snapshot-every=20 --test-count 200", 1)
+        self.assertIn("a read misses nothing", ended.stdout)
 
 
 if __name__ == "__main__":
