@@ -53,8 +53,8 @@ Names draw_kinds(Rng rng, const Pool& pool, std::size_t count) {
   return names;
 }
 
-// Each nemesis has its own odds. But one simulated run in four takes walks, and then all have the
-// same. In a short run every trap might wait in vain.
+// Each nemesis has its own odds. One simulated run in four takes walks, and gives all nemeses the
+// same odds. A short run takes no walks, since all its strikes might wait in vain.
 Names mix_of_swarm(const TestPlan& plan, const Pool& pool) {
   const Rng swarm = Rng(plan.seed).split("swarm");
   Rng rng = swarm.split("--nemesis");
@@ -91,8 +91,8 @@ Names mix_of_real_time(const TestPlan& plan, const Pool& pool) {
   });
 }
 
-// The run has each kind of fault that the target survives with the same chance. One kind after the
-// other is certain, so that even a short search tries them all. `lag` and `hold` need thousands of
+// The run has each kind of fault that the target survives with a chance of one half. The kinds also
+// take turns by the seed, so that a short search misses few. `lag` and `hold` need thousands of
 // operations, so a run of a cluster has them only in their turn.
 Names uniform_mix(const TestPlan& plan, const Pool& pool) {
   const Names all = survived_faults(plan, pool);

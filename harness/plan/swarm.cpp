@@ -14,7 +14,7 @@
 namespace faultline {
 namespace {
 
-// Starting a cluster and checking it in the end cost about as much as ten rounds.
+// Each run pays for starting the cluster and for checking it in the end, so a walk has many rounds.
 constexpr int kRoundsOfWalk = 30;
 constexpr int kUsualSequences = 50;
 
@@ -128,8 +128,8 @@ TestPlan default_plan(const TestPlan& plan, const Fields& given, const Pool& who
   if (result.versions.size() > 1 && !given.contains("--nemesis")) {
     result.nemeses.emplace_back(kUpgradeNemesis);
   }
-  if (!given.contains("--nemesis-interval") &&
-      result.walk == 0) {                       // a run without faults shows nothing
+  // A timed run without faults shows nothing, so a short one has shorter intervals.
+  if (!given.contains("--nemesis-interval") && result.walk == 0) {
     constexpr int kFaultsOfShortRun = 6;        // on average
     result.nemesis_interval =
         std::clamp(result.time_limit / kFaultsOfShortRun, kMillisecond, result.nemesis_interval);

@@ -212,7 +212,7 @@ int try_one(const DoctorOptions& options) {
     std::string test = "test --target " + shell_word(*options.target);
     for (const std::string& setting : options.settings) test += " --set " + shell_word(setting);
     if (options.environment) test += " --env " + *options.environment;
-    const char* const needed = std::ranges::count(others, "protocol") > 0
+    const char* const needed = std::ranges::count(others, doctor::kProtocolStep) > 0
                                    ? "tests in real time do not need"
                                    : "tests do not need";
     fmt::print("{} Next: {}\n",

@@ -36,7 +36,8 @@ std::vector<std::pair<std::string, NodeSet>> Cast::fixed_roles() const {
   return roles;
 }
 
-// If no node is out, or only too few, then cuts keep the others from a majority.
+// Returns the nodes that have been out longest, and only as many as a majority lacks. If enough
+// nodes are present, then cut links are the cause, and it returns all nodes.
 NodeSet Cast::needed() const {
   if (has_majority()) return {};
   NodeSet present = without(running(), with(Harm::isolated));

@@ -144,7 +144,8 @@ Task<> Player::prepare(const Scenario& scenario) {
     co_await read_at_start(may_have_sequel && load_->layout().keeps_clients ? 2 : 1);
 }
 
-// A node whose removal was not confirmed may still be needed, or no longer vote.
+// A cluster must serve if all is healed, or if only a minority is down and it promises that. This
+// asks the nemesis for its cures, since the cast misses some faults, such as a pending removal.
 bool Player::must_serve() const {
   const std::vector<Op> cures = setup_.parts.nemesis->healing();
   const auto starts_nodes = [](const Op& cure) {

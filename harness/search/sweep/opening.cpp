@@ -4,8 +4,8 @@
 
 namespace faultline::sweep {
 
-// Cases get as much time as scenarios, and cost a little less. More of them would only delay those
-// that are chosen from all surveys, whose sites are better.
+// Cases get as much time as scenarios, so the sweep can try only a few for each survey. More would
+// queue up and delay the full list, which chooses better sites.
 std::vector<Case> Opening::take(const Survey& survey) {
   constexpr std::size_t kCasesOfSurvey = 2;
   std::vector<std::pair<Case, std::string>> candidates;

@@ -98,9 +98,9 @@ class SweptCatalogue {
     }
   }
 
-  // Most code is about the cluster, so that comes first. But no other node can repair a single one.
-  // What an operator's action does depends on the data, so those scenarios are played with the
-  // other main workloads, too.
+  // The cluster comes first, since it reaches the most code. A single node follows, because there
+  // no peer can repair the damage. The effect of an operator's action depends on the data, so the
+  // scenarios with such actions are played with the other main workloads, too.
   sweep::Scenarios scenarios() && {
     constexpr std::size_t kMaxWorkloads = 4;
     const TargetEntry target = require<UsageError>(find_target(usual_.target));
