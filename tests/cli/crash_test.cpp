@@ -15,9 +15,9 @@ using testing::HasSubstr;
 // Each node keeps what its own client writes: the faults are none of consistency. After its 30th
 // answer n2 does what the first argument says.
 constexpr const char* kServer = R"(
-import http.server, os, signal, sys
+import http.server, itertools, os, signal, sys
 how, node, address = sys.argv[1:]
-answered = []
+numbers = itertools.count(1)  # Two threads must never get the same number.
 
 def fail():
     print("entry 30 is not there", flush=True)
@@ -28,17 +28,14 @@ def fail():
 
 class Handler(http.server.BaseHTTPRequestHandler):
     def do_GET(self):
-        self.answer(str(len(answered)))
-
-    do_POST = do_GET
-
-    def answer(self, text):
-        answered.append(1)
-        if node == "n2" and len(answered) == 30:
+        number = next(numbers)
+        if node == "n2" and number == 30:
             fail()
         self.send_response_only(200)
         self.end_headers()
-        self.wfile.write((node[1:] + "000" + text).encode())
+        self.wfile.write(f"{node[1:]}000{number}".encode())
+
+    do_POST = do_GET
 
     def log_message(self, *_):
         pass
