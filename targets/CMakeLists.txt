@@ -129,6 +129,7 @@ faultline_library(faultline_folder COLD
     engine/folder/program_checker.cpp
     engine/folder/protocol_description.cpp
     engine/folder/question_clients.cpp
+    engine/folder/question_connections.cpp
     engine/folder/readiness.cpp
     engine/folder/roles.cpp
     engine/folder/stated_description.cpp

@@ -39,6 +39,7 @@ faultline_library(faultline_core SOURCES
   tools/log_event.cpp
   tools/log_note.cpp
   tools/lost_answer.cpp
+  tools/once.cpp
   tools/op_text.cpp
   tools/own_command.cpp
   tools/real_clock.cpp

@@ -89,6 +89,9 @@ struct TestPlan {
   int switches = 0;
   bool protocol = false;  // The messages between the nodes are held to the rules of their protocol.
   bool point_kinds = false;  // The point of a message is named by its kind, and not by its shape.
+  // The start includes the first election and the clients' programs, and the controller asks and
+  // waits less. Older runs lack this, and must replay as they were.
+  bool lean = false;
   // The seed draws `scenario` with so many rounds (scenario/random/walk.hpp). With 0 it does not.
   int walk = 0;
 

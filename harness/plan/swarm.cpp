@@ -111,6 +111,7 @@ TestPlan default_plan(const TestPlan& plan, const Fields& given, const Pool& who
     result.protocol = whole_pool.has_protocol && result.is_in_virtual_time();
   if (!given.contains("--point-kinds"))
     result.point_kinds = traits_of(result.environment).emulates_kernel;
+  if (!given.contains("--lean")) result.lean = traits_of(result.environment).emulates_kernel;
   const bool is_varied =
       whole_pool.has_points && varies_dimensions(result, given) && !is_first_run(result);
   if (is_varied && may_walk(result, given, pool)) result.walk = kRoundsOfWalk;

@@ -9,6 +9,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <cstdlib>
+#include <ctime>
 #include <filesystem>
 #include <map>
 #include <nlohmann/json.hpp>
@@ -17,6 +18,7 @@
 
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/file_descriptor.hpp"
+#include "harness/core/tools/once.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/environments/images/digest.hpp"
 #include "harness/environments/linux/find_program.hpp"
@@ -35,7 +37,7 @@ constexpr const char* kSearchPath = "search-path.json";
 constexpr off_t kPiece = 64 << 10;  // of a file
 constexpr off_t kMaxPieces = 16;
 
-// Every run pays for its digests, so it reads only some pieces of a large file. They include its
+// A single run pays for its digests, so it reads only some pieces of a large file. They include its
 // beginning, where a program has its build id, and its end, where an archive has its checksums. A
 // search reads each file once, and reads all of it.
 enum class Reading : std::uint8_t { samples, whole };
@@ -52,18 +54,30 @@ void add_pieces(const std::string& path, off_t size, Reading reading, images::Sh
   }
 }
 
-// Returns the size and a digest of a file, or a digest of the names in a folder. Returns null if
-// there is neither. Times are left out, since they differ between equal machines.
-Json state_of_file(const std::string& path, Reading reading = Reading::samples) {
-  constexpr std::size_t kDigits = 12;
-  struct stat about {};
-  if (::stat(path.c_str(), &about) != 0) return nullptr;
-  images::Sha256 digest;
-  if (S_ISREG(about.st_mode)) {
+constexpr std::size_t kDigits = 12;
+
+// A file that has just been changed may change again within the same tick of the kernel's clock.
+std::string state_of_regular_file(const std::string& path, const struct stat& about,
+                                  Reading reading) {
+  const auto read = [&] {
+    images::Sha256 digest;
     add_pieces(path, about.st_size, reading, digest);
     return fmt::format("{} {}", about.st_size,
                        images::digits_of(digest.finish()).substr(0, kDigits));
-  }
+  };
+  if (about.st_ctim.tv_sec + 2 >= std::time(nullptr)) return read();
+  const std::string key =
+      fmt::format("digest {} {} {} {} {}.{}", reading == Reading::whole, path, about.st_ino,
+                  about.st_size, about.st_ctim.tv_sec, about.st_ctim.tv_nsec);
+  return once(key, read).value();
+}
+
+// Returns the size and a digest of a file, or a digest of the names in a folder. Returns null if
+// there is neither. Times are left out, since they differ between equal machines.
+Json state_of_file(const std::string& path, Reading reading = Reading::samples) {
+  struct stat about {};
+  if (::stat(path.c_str(), &about) != 0) return nullptr;
+  if (S_ISREG(about.st_mode)) return state_of_regular_file(path, about, reading);
   if (!S_ISDIR(about.st_mode)) return nullptr;
   std::set<std::string> names;
   std::error_code failed;
@@ -72,6 +86,7 @@ Json state_of_file(const std::string& path, Reading reading = Reading::samples) 
     names.insert(entry->path().filename());
   }
   names.erase("__pycache__");  // The world hides it.
+  images::Sha256 digest;
   for (const std::string& name : names) digest.add(name + "/");
   return images::digits_of(digest.finish()).substr(0, kDigits);
 }

@@ -227,7 +227,8 @@ Fields PlanOptions::given() const {
     if (is_typed(flag)) fields.insert(flag);
   }
   if (!scenario_.empty()) fields.insert("--scenario");
-  for (const std::string name : {"swarm", "all-lead", "agreement", "protocol", "point-kinds"}) {
+  for (const std::string name :
+       {"swarm", "all-lead", "agreement", "protocol", "point-kinds", "lean"}) {
     if (fields.erase("--no-" + name) > 0) fields.insert("--" + name);
   }
   if (fields.contains("--nodes-file")) fields.insert({"--env", "--nodes"});

@@ -121,6 +121,7 @@ Result<std::unique_ptr<Target>> make_target(const ReadFolder& read, const TestPl
   options.settings = *settings;
   options.workload = plan.workload;
   options.seed = plan.seed;
+  options.is_lean = plan.lean;
   options.time_limit = plan.time_limit;
   for (const folder::KnownWorkload& workload : known_workloads()) {
     if (workload.name == plan.workload) options.needs = workload.needs;

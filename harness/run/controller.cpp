@@ -287,7 +287,7 @@ class RunningTest {
     Clock& clock = parts_.environment->clock();
     marks_.begin(f::kHealed);
     watch_.see_all_healed();
-    if (plan_.survey && is_watched()) watch_.ask_rarely();
+    if ((plan_.survey || plan_.lean) && is_watched()) watch_.ask_rarely();
     const Time now = clock.now();
     const Time end = end_of_healing(nemesis_ops_, now, plan_.recovery_bound, schedule(),
                                     plan_.resend_interval == 0);

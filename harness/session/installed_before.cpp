@@ -1,15 +1,13 @@
 #include "harness/session/installed_before.hpp"
 
-#include <fcntl.h>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <sys/mman.h>
-#include <unistd.h>
 
 #include <cstdlib>
 #include <exception>
 #include <string>
 
+#include "harness/core/tools/once.hpp"
 #include "harness/core/tools/run_command.hpp"
 #include "harness/plan/options.hpp"
 #include "harness/recordings/scratch_folder.hpp"
@@ -17,32 +15,6 @@
 
 namespace faultline {
 namespace {
-
-// Known to all processes that are forked from this one: a line for each target, "yes FOLDER" or
-// "no FOLDER".
-const int kInstalled = ::memfd_create("installed", MFD_CLOEXEC);
-
-class Locked {  // until then others wait
- public:
-  Locked() { set(F_WRLCK); }
-  ~Locked() { set(F_UNLCK); }
-  Locked(const Locked&) = delete;
-  Locked& operator=(const Locked&) = delete;
-
- private:
-  static void set(short type) {
-    struct flock lock {};
-    lock.l_type = type;
-    ::fcntl(kInstalled, F_SETLKW, &lock);
-  }
-};
-
-std::string known() {
-  std::string text(static_cast<std::size_t>(::lseek(kInstalled, 0, SEEK_END)), '\0');
-  const ssize_t size = ::pread(kInstalled, text.data(), text.size(), 0);
-  text.resize(size < 0 ? 0 : static_cast<std::size_t>(size));
-  return text;
-}
 
 Task<bool> leaves_nothing(Environment& environment, Target& target) {
   const Result<void> installed = co_await target.install(environment);
@@ -82,17 +54,10 @@ bool installed_before(const TestPlan& plan) {
   const auto target = find_target(plan.target);
   if (!target || !target->installs || runs_images(plan) || std::getenv("HOME") == nullptr)
     return false;
-  const Locked locked;
-  const std::string before = known();
-  const std::string name = fmt::format(" {} {} {}\n", target->folder, fmt::join(plan.settings, " "),
-                                       fmt::join(plan.versions, ","));
-  if (before.find("yes" + name) != std::string::npos) return true;
-  if (before.find("no" + name) != std::string::npos) return false;
-  const bool all = install_now(plan);
-  const std::string line = (all ? "yes" : "no") + name;
-  [[maybe_unused]] const ssize_t written =
-      ::pwrite(kInstalled, line.data(), line.size(), static_cast<off_t>(before.size()));
-  return all;
+  const std::string key =
+      fmt::format("install {} {} {}", target->folder, fmt::join(plan.settings, " "),
+                  fmt::join(plan.versions, ","));
+  return once(key, [&] { return std::string(install_now(plan) ? "yes" : "no"); }) == "yes";
 }
 
 }  // namespace faultline

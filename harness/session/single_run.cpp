@@ -16,6 +16,7 @@
 #include "harness/core/errors.hpp"
 #include "harness/core/point_power.hpp"
 #include "harness/core/tools/interruption.hpp"
+#include "harness/core/tools/once.hpp"
 #include "harness/core/tools/run_loop.hpp"
 #include "harness/plan/environment_traits.hpp"
 #include "harness/plan/node_naming.hpp"
@@ -29,6 +30,7 @@
 #include "harness/registry/upgrade_plans.hpp"
 #include "harness/session/checkpoints.hpp"
 #include "harness/session/halt.hpp"
+#include "harness/session/installed_before.hpp"
 #include "harness/session/kept_data.hpp"
 #include "harness/session/run_check.hpp"
 #include "harness/session/stop_point.hpp"
@@ -238,14 +240,27 @@ class Follower {
   std::size_t seen_ = 0;
 };
 
+// The runs of a search in virtual time ask only once, when `install` has built the program.
+std::optional<std::string> version_of(const TestPlan& plan, const TargetEntry& target) {
+  const auto ask = [&]() -> std::optional<std::string> {
+    const auto version = target.version_for ? target.version_for(plan) : target.version();
+    return version ? std::optional(*version) : std::nullopt;
+  };
+  if (!traits_of(plan.environment).emulates_kernel) return ask();
+  installed_before(plan);
+  const auto settings = target.version_for ? plan.settings : decltype(plan.settings)();
+  return once(fmt::format("version {} {} {} {}", target.name, target.folder, target.file,
+                          fmt::join(settings, " ")),
+              ask);
+}
+
 // Stores facts about the target: the version of its program, if it is not ours and says one; and
 // for a folder, which may change or vanish, also its file and its path.
 void keep_target(const TestPlan& plan, const RunDirectory& run, Json& stored) {
   const auto target = find_target(plan.target);
   if (!target) throw UsageError(target.error().message);
   if (target->version && plan.versions.empty() && !has_own_programs(plan)) {
-    const auto version = target->version_for ? target->version_for(plan) : target->version();
-    if (version) stored[kTargetVersion] = *version;
+    if (const auto version = version_of(plan, *target)) stored[kTargetVersion] = *version;
   }
   if (target->folder.empty()) return;
   stored[kTargetFolder] = target->folder;

@@ -52,6 +52,7 @@ class HttpConnection {
 
   // Connects if need be, sends, waits for the answer.
   Task<HttpAnswer> ask(HttpRequest request, HttpTimeouts timeouts);
+  bool is_open() const { return link_ != nullptr; }  // as of the last answer
 
  private:
   friend class HttpStream;

@@ -2,6 +2,8 @@
 
 #include <unistd.h>
 
+#include <memory>
+
 #include "harness/core/environment.hpp"
 #include "harness/environments/linux/system_failure.hpp"
 #include "harness/environments/virtual/calls/calls.hpp"
@@ -10,11 +12,10 @@ namespace faultline::virtual_time {
 
 Result<nlohmann::json> ask(const nlohmann::json& request, std::size_t max_answer) {
   const std::string text = request.dump();
-  std::string answer(max_answer, '\0');
-  const long size = ::syscall(kServiceCall, text.data(), text.size(), answer.data(), answer.size());
+  const auto answer = std::make_unique_for_overwrite<char[]>(max_answer);
+  const long size = ::syscall(kServiceCall, text.data(), text.size(), answer.get(), max_answer);
   if (size < 0) return local::system_failure("the virtual world does not answer");
-  answer.resize(static_cast<std::size_t>(size));
-  nlohmann::json said = nlohmann::json::parse(answer);
+  nlohmann::json said = nlohmann::json::parse(answer.get(), answer.get() + size);
   if (said.contains("error")) return Error{said["error"]};
   return {boost::system::in_place_value, std::move(said)};
 }
@@ -23,6 +24,11 @@ nlohmann::json require_answer(const nlohmann::json& request) {
   auto answer = ask(request);
   if (!answer) throw EnvironmentLost(answer.error().message);
   return std::move(*answer);
+}
+
+std::uint64_t count_ended_processes() {
+  // NOLINTNEXTLINE(performance-no-int-to-ptr): every program of the world has it there.
+  return reinterpret_cast<const volatile KnownAnswers*>(kKnownAddress)->ended_processes;
 }
 
 }  // namespace faultline::virtual_time

@@ -2,6 +2,7 @@
 // service.hpp has the other end.
 #pragma once
 
+#include <cstdint>
 #include <nlohmann/json.hpp>
 
 #include "harness/core/result.hpp"
@@ -12,5 +13,8 @@ Result<nlohmann::json> ask(const nlohmann::json& request, std::size_t max_answer
 
 // Throws EnvironmentLost instead of returning an error.
 nlohmann::json require_answer(const nlohmann::json& request);
+
+// Returns how many processes of the world have ended. That costs no request.
+std::uint64_t count_ended_processes();
 
 }  // namespace faultline::virtual_time

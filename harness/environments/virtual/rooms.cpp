@@ -8,6 +8,7 @@ namespace faultline::virtual_time {
 Loading::Loading(const WorldOptions& options)
     : pages(options.directory + "/.clock", static_cast<std::size_t>(options.nodes) + 1),
       answers_inside(options.answers_inside),
+      takes_shortcuts(options.takes_shortcuts),
       known{{"", code_known_ahead()}} {}
 
 KnownCode& Loading::known_code(const Process& process) {

@@ -52,6 +52,7 @@ struct WorldOptions {
   const stack::Stack* stack = nullptr;  // null: no host runs an image
   int processors = 0;                   // See VirtualRun.
   bool names_kinds = false;             // See VirtualRun::Messages.
+  bool takes_shortcuts = true;          // See VirtualRun.
 };
 
 struct Loading {
@@ -61,6 +62,7 @@ struct Loading {
 
   ClockPages pages;
   const bool answers_inside;
+  const bool takes_shortcuts;
   bool has_idle_controller = false;        // See VirtualRun.
   std::map<std::string, KnownCode> known;  // by HostRoot::code; empty for the machine's files
   std::uint64_t count = 0;  // of the programs that were loaded

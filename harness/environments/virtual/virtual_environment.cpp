@@ -337,8 +337,11 @@ Result<void> VirtualEnvironment::launch(NodeId node, std::vector<std::string> ar
 }
 
 std::string VirtualEnvironment::death(NodeId node) {
+  const std::uint64_t ended = count_ended_processes();
+  if (alive_[node] == ended) return "";
   const auto answer = require_answer({{"do", "death"}, {"node", node}});
   std::string how = answer.at("how");
+  if (how.empty()) alive_[node] = ended;
   if (!how.empty() && deaths_[node] != how) {
     const Time at = answer.at("at");
     const bool is_exact = at != kNever;

@@ -150,6 +150,7 @@ class VirtualEnvironment final : public Environment,
   std::optional<local::NodeLogs> logs_;
   std::map<NodeId, std::vector<std::string>> launched_;
   std::map<NodeId, std::string> deaths_;  // as last seen
+  std::map<NodeId, std::uint64_t> alive_;  // The node lived when so many processes had ended.
   std::map<NodeId, std::uint64_t> lost_;  // writes, since they were told
   std::map<NodeId, std::vector<std::string>> lost_files_;
   std::map<NodeId, std::vector<LostChange>> lost_changes_;

@@ -61,6 +61,7 @@ struct VirtualRun {
   bool trace = false;                  // of the messages between hosts, in the run's directory
   bool calls = false;                  // of what stopped programs, there, too: calls.txt
   bool answers_inside = true;          // Programs answer some of their calls without a stop.
+  bool takes_shortcuts = true;         // They save work, and do not change the run.
   Time stop_at = kNever;               // then all stands still, until `stopped` returns
   // Called outside of the world, with the number of a process that sees its files. What is in it is
   // told by the files in `stopped`, in the run's directory (standstill_files.hpp).

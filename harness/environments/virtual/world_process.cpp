@@ -167,7 +167,8 @@ json supervise(const VirtualRun& run, OrderedRun& ordered, const FileDescriptor&
                          .history = file_if(!run.history.empty(), run.history.c_str()),
                          .stack = run.stack.get(),
                          .processors = run.processors,
-                         .names_kinds = run.messages.names_kinds});
+                         .names_kinds = run.messages.names_kinds,
+                         .takes_shortcuts = run.takes_shortcuts});
   supervisor.network.exchange.resend_interval = run.resend_interval;
   supervisor.loading.has_idle_controller = run.has_idle_controller;
   supervisor.processes.switches = run.switches;

@@ -11,7 +11,6 @@
 #include "harness/core/tools/run_command.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/json/json_value.hpp"
-#include "targets/engine/http_connection.hpp"
 
 namespace faultline::folder {
 
@@ -31,10 +30,8 @@ std::string fault_in(const HttpAnswer& answer) {
 
 Task<Result<std::string>> ask_by_http(Asked asked, const Url& url, NodeId node) {
   LaunchingPower& launching = *asked.environment->powers().launching;
-  HttpConnection connection(launching, node, url.port);
   const HttpRequest request{asked.places->fill(url.path, node), ""};
-  const HttpTimeouts timeouts{asked.timeout, asked.timeout};
-  HttpAnswer answer = co_await connection.ask(request, timeouts);
+  HttpAnswer answer = co_await asked.connections->ask(node, url.port, request, asked.timeout);
   const std::string fault = fault_in(answer);
   Result<std::string> result(boost::system::in_place_value, std::move(answer.body));
   if (!fault.empty()) {

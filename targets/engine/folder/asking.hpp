@@ -13,6 +13,7 @@
 #include "targets/engine/folder/description.hpp"
 #include "targets/engine/folder/places.hpp"
 #include "targets/engine/folder/question_clients.hpp"
+#include "targets/engine/folder/question_connections.hpp"
 
 namespace faultline::folder {
 
@@ -21,8 +22,9 @@ struct Asked {
   const Places* places;
   Duration timeout;
   QuestionClients* clients = nullptr;  // It is needed only for questions to a client.
-  const char* log =
-      "";  // The run keeps the standard error of commands in this file, if it is named.
+  QuestionConnections* connections = nullptr;  // It is needed only for questions by HTTP.
+  // The run keeps the standard error of commands in this file, if it is named.
+  const char* log = "";
 };
 
 // Error: no answer in time, a status other than 200, or an exit status other than 0; with what was

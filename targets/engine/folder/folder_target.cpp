@@ -54,6 +54,7 @@ class FolderTarget final : public Target, private VersionPower {
       started = Error{started.error().message + advice_to_install(description_.packages)};
     }
     if (started && commands_) started = co_await run_first_command(environment);
+    if (started && options_.is_lean) co_await warm_up(environment);
     co_return started;
   }
 
@@ -83,18 +84,8 @@ class FolderTarget final : public Target, private VersionPower {
       options.last_request = last_request_;
       return make_http_client(environment, node, client_, *places_, std::move(options));
     }
-    LineClientOptions options;
-    options.argv = places_->client_command(client_.program, node);
-    options.timeout = options_.answer_timeout;
-    if (description_.keeps_clients) {
-      if (!idle_programs_.contains(node)) idle_programs_[node] = std::make_shared<IdlePrograms>();
-      options.idle = idle_programs_[node];
-    }
-    options.object = options_.needs.object;
-    options.functions = options.object == "store" ? functions_of_store() : options_.needs.functions;
-    options.first_answer = first_answer_;
-    options.advice = [packages = description_.packages] { return advice_to_install(packages); };
-    return make_line_client(environment, node, process, std::move(options));
+    if (auto started = started_clients_.extract(process)) return std::move(started.mapped());
+    return make_line_client(environment, node, process, line_options(node));
   }
 
   Task<std::optional<Leader>> leader(Environment& environment) override {
@@ -207,6 +198,44 @@ class FolderTarget final : public Target, private VersionPower {
     co_return why;
   }
 
+  LineClientOptions line_options(NodeId node) {
+    LineClientOptions options;
+    options.argv = places_->client_command(client_.program, node);
+    options.timeout = options_.answer_timeout;
+    if (description_.keeps_clients) {
+      if (!idle_programs_.contains(node)) idle_programs_[node] = std::make_shared<IdlePrograms>();
+      options.idle = idle_programs_[node];
+    }
+    options.object = options_.needs.object;
+    options.functions = options.object == "store" ? functions_of_store() : options_.needs.functions;
+    options.first_answer = first_answer_;
+    options.advice = [packages = description_.packages] { return advice_to_install(packages); };
+    return options;
+  }
+
+  // Runs share their start through a checkpoint. So it includes what each of them would do first:
+  // the first election, and the start of two client programs for each node.
+  Task<> warm_up(Environment& environment) {
+    constexpr Duration kInterval = 40 * kMillisecond;
+    constexpr Duration kTimeToLoad = 100 * kMillisecond;
+    Clock& clock = environment.clock();
+    for (const Time end = clock.now() + 2 * kSecond; has_leader() && clock.now() < end;) {
+      const std::optional<Leader> elected = co_await leadership_->leader();
+      if (elected) break;
+      co_await sleep_until(clock, clock.now() + kInterval);
+    }
+    if (commands_ || client_.program.empty()) co_return;
+    const ClusterLayout nodes = layout(environment.size());
+    for (Process process = 0; process < 2 * nodes.nodes_with_clients; ++process) {
+      const NodeId node = nodes.node_of(process);
+      Task<std::unique_ptr<Client>> start =
+          start_line_client(environment, node, process, line_options(node));
+      std::unique_ptr<Client> client = co_await std::move(start);
+      started_clients_[process] = std::move(client);
+    }
+    co_await sleep_until(clock, clock.now() + kTimeToLoad);
+  }
+
   Task<Result<void>> start_nodes(Environment& environment) {
     const Powers powers = environment.powers();
     if (powers.launching == nullptr || powers.programs == nullptr) {
@@ -290,6 +319,7 @@ class FolderTarget final : public Target, private VersionPower {
     places_.emplace(*environment.powers().launching, environment.size(), options_.folder,
                     options_.cache, options_.settings, &description_, options_.programs);
     question_clients_ = std::make_unique<QuestionClients>(environment, options_.answer_timeout);
+    question_connections_.emplace(*environment.powers().launching, options_.is_lean);
     readiness_.emplace(options_, asked(environment, options_.command_timeout));
     leadership_.emplace(asked(environment, options_.status_timeout));
     environment_ = &environment;
@@ -323,7 +353,7 @@ class FolderTarget final : public Target, private VersionPower {
   }
 
   Asked asked(Environment& environment, Duration timeout) const {
-    return {&environment, &*places_, timeout, question_clients_.get()};
+    return {&environment, &*places_, timeout, question_clients_.get(), &*question_connections_};
   }
 
   const FolderOptions options_;
@@ -331,10 +361,12 @@ class FolderTarget final : public Target, private VersionPower {
   const ClientDescription& client_;
   std::optional<Places> places_;  // once there is an environment
   std::unique_ptr<QuestionClients> question_clients_;
+  mutable std::optional<QuestionConnections> question_connections_;
   std::optional<Readiness> readiness_;
   std::optional<Leadership> leadership_;
   std::optional<FaultCommands> faults_;
   std::map<NodeId, std::shared_ptr<IdlePrograms>> idle_programs_;
+  std::map<Process, std::unique_ptr<Client>> started_clients_;  // before they were needed
   Environment* environment_ = nullptr;
   Time replaced_at_ = 0;                   // when a node last got another version
   std::shared_ptr<CommandRuns> commands_;  // null: the workload has no test commands

@@ -181,7 +181,6 @@ class LineClient final : public Client {
     co_return done;
   }
 
- private:
   // Empty, or why it cannot be started.
   Task<std::string> begin() {
     const asio::any_io_executor executor = co_await asio::this_coro::executor;
@@ -192,6 +191,7 @@ class LineClient final : public Client {
     co_return "";
   }
 
+ private:
   // Then nothing is to be read, neither an end nor a line that nobody asked for. Empty, or what is
   // wrong.
   std::string look_between_questions() {
@@ -379,6 +379,13 @@ std::unique_ptr<Client> make_line_client(Environment& environment, NodeId node, 
                                          LineClientOptions options) {
   assert(environment.powers().programs != nullptr && environment.powers().launching != nullptr);
   return std::make_unique<LineClient>(environment, node, process, std::move(options));
+}
+
+Task<std::unique_ptr<Client>> start_line_client(Environment& environment, NodeId node,
+                                                Process process, LineClientOptions options) {
+  auto client = std::make_unique<LineClient>(environment, node, process, std::move(options));
+  co_await client->begin();  // If that fails, the first operation tries again and says why.
+  co_return client;
 }
 
 }  // namespace faultline::folder

@@ -69,5 +69,8 @@ std::vector<std::pair<std::string, std::string>> client_variables(Environment& e
 // The environment must run programs (Powers::programs and launching).
 std::unique_ptr<Client> make_line_client(Environment& environment, NodeId node, Process process,
                                          LineClientOptions options);
+// Does the same, but starts the program now instead of at the first operation.
+Task<std::unique_ptr<Client>> start_line_client(Environment& environment, NodeId node,
+                                                Process process, LineClientOptions options);
 
 }  // namespace faultline::folder

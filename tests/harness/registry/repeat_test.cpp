@@ -109,6 +109,7 @@ const std::vector<RandomOption>& common_options() {
       {"--no-agreement"},
       {"--no-protocol"},
       {"--no-point-kinds"},
+      {"--no-lean"},
       {"--keep-data"},
       {"--data", {"/"}, 5},
       {"--trace"},

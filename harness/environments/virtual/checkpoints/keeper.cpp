@@ -41,6 +41,15 @@ class HeldAlarm {
   sigset_t before_{};
 };
 
+// A strike names its call stack. Each run would read the symbols for that again.
+void read_code_of_nodes(Supervisor& supervisor) {
+  if (!supervisor.points) return;
+  for (const auto& thread : supervisor.processes.threads) {
+    if (!thread->ended && thread->process->host->node != kClients)
+      supervisor.code.call_stack(*thread, true);
+  }
+}
+
 Order order_from(const nlohmann::json& json) {
   return {json.at("directory"), json.at("given"), json.at("points"), json.at("saves"),
           json.at("room")};
@@ -70,6 +79,7 @@ CheckpointPower::Crossing Keeper::offer() {
 
 bool Keeper::save() {
   const HeldAlarm held;
+  read_code_of_nodes(supervisor_);
   Time begin = real_time();
   std::optional<Checkpoint> checkpoint;
   std::uint64_t bytes = 0;

@@ -1,18 +1,49 @@
 #include "harness/environments/virtual/files/observed_files.hpp"
 
+#include <fcntl.h>
 #include <sys/inotify.h>
 #include <unistd.h>
 
 #include <array>
 #include <cerrno>
+#include <csignal>
 #include <cstring>
 #include <string_view>
 
 namespace faultline::virtual_time {
 
+namespace {
+
+volatile std::sig_atomic_t change_signals = 0;
+
+void count_change_signal(int /*signal*/) {
+  change_signals = (change_signals + 1) % SIG_ATOMIC_MAX;
+}
+
+// The kernel sends the signal during the call that makes the event, so we have it by the next stop.
+bool signal_changes_of(const local::FileDescriptor& file) {
+  struct sigaction action {};
+  action.sa_handler = count_change_signal;
+  action.sa_flags = SA_RESTART;
+  sigset_t wanted;
+  ::sigemptyset(&wanted);
+  ::sigaddset(&wanted, SIGIO);
+  return ::sigaction(SIGIO, &action, nullptr) == 0 &&
+         ::sigprocmask(SIG_UNBLOCK, &wanted, nullptr) == 0 &&
+         ::fcntl(file.get(), F_SETOWN, ::getpid()) == 0 &&
+         ::fcntl(file.get(), F_SETFL, O_NONBLOCK | O_ASYNC) == 0;
+}
+
+}  // namespace
+
+ChangeFile::ChangeFile(local::FileDescriptor kernels, bool wants_signal)
+    : kernels_(std::move(kernels)), has_signal_(wants_signal && signal_changes_of(kernels_)) {}
+
 // Like the kernel, it drops an event that repeats the latest one.
 void ChangeFile::take_from_kernel() const {
-  static std::array<char, 4096> bytes;  // This is done after each stop.
+  static std::array<char, 4096> bytes;
+  const int signals = change_signals;
+  if (std::exchange(seen_signals_, signals) == signals && has_signal_) return;
   for (ssize_t size = 0; (size = ::read(kernels_.get(), bytes.data(), bytes.size())) > 0;) {
     inotify_event event{};
     for (const char* at = bytes.data(); at < bytes.data() + size; at += sizeof event + event.len) {
@@ -47,6 +78,7 @@ long ChangeFile::read(std::string& to, std::size_t most) {
 
 void ChangeFile::replace(local::FileDescriptor kernels) {
   kernels_ = std::move(kernels);
+  has_signal_ = has_signal_ && signal_changes_of(kernels_);
   std::array<char, 4096> ignored{};
   while (::read(kernels_.get(), ignored.data(), ignored.size()) > 0) continue;
 }

@@ -18,8 +18,9 @@ namespace faultline::virtual_time {
 
 class ChangeFile final : public File {
  public:
-  // `kernels`: the same open file, which does not wait.
-  explicit ChangeFile(local::FileDescriptor kernels) : kernels_(std::move(kernels)) {}
+  // `kernels` is the same open file, which does not wait. Without a signal that announces its
+  // events, it has to be read after each stop.
+  ChangeFile(local::FileDescriptor kernels, bool wants_signal);
 
   std::uint32_t ready() const override { return when(unread() > 0, kReadable); }
   std::size_t unread() const override;
@@ -35,6 +36,8 @@ class ChangeFile final : public File {
   void take_from_kernel() const;
 
   local::FileDescriptor kernels_;
+  bool has_signal_;
+  mutable int seen_signals_ = -1;
   mutable std::deque<std::string> events_;  // They are here and not in the kernel, to be saved.
   mutable std::size_t size_ = 0;            // of those
   std::size_t seen_ = 0;                            // of what could be read

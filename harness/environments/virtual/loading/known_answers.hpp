@@ -101,6 +101,9 @@ struct KnownAnswers {
   std::uint64_t told_count = 0;
   std::array<Notice, kMostNotices> told{};  // that epoll_wait() has not given yet
 
+  // The controller need not ask whether a node has died while this number stays the same.
+  std::uint64_t ended_processes = 0;
+
   Slots<std::uint64_t> descriptors{};  // of processes, with what is known of their input
   Slots<std::uint64_t> writable{};     // the same, for writing,
   Slots<std::uint64_t> room{};         // and how many bytes,

@@ -42,6 +42,7 @@ void Supervisor::end(Thread& thread) {
 // It has ended, or is about to: waits for the rest of it, and lets others know.
 void Supervisor::end(Process& process) {
   if (std::exchange(process.ended, true)) return;
+  ++loading.pages.answers().ended_processes;
   if (process.name.number == 1) {  // with it end all that are in its namespace
     end_all([&](const Process& other) { return other.name.space == process.name.space; });
   }
