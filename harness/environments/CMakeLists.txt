@@ -181,6 +181,7 @@ faultline_library(faultline_virtual SOURCES
   virtual/loading/instructions.cpp
   virtual/loading/known_answers.cpp
   virtual/loading/layout.cpp
+  virtual/loading/shortcut_code.cpp
   virtual/network/datagrams.cpp
   virtual/network/decoder_program.cpp
   virtual/network/interfaces.cpp
@@ -210,6 +211,7 @@ faultline_library(faultline_virtual SOURCES
   virtual/processes/scheduler.cpp
   virtual/processes/shared_processor.cpp
   virtual/processes/signals.cpp
+  virtual/processes/skipped_stops.cpp
   virtual/processes/spinning.cpp
   virtual/processes/start.cpp
   virtual/processes/stops.cpp
@@ -233,7 +235,7 @@ faultline_library(faultline_virtual SOURCES
 # It runs inside other programs: without data, calls, and registers that it would have to keep.
 set(alone -O2 -U_GLIBCXX_ASSERTIONS -mno-sse -mno-mmx -fno-stack-protector -fno-jump-tables
   -fcf-protection=none -fno-sanitize=all -fno-profile-arcs -fno-test-coverage)
-set_source_files_properties(virtual/loading/answer_code.cpp
+set_source_files_properties(virtual/loading/answer_code.cpp virtual/loading/shortcut_code.cpp
   PROPERTIES COMPILE_OPTIONS "${alone}" SKIP_PRECOMPILE_HEADERS ON)
 endif()
 

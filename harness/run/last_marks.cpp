@@ -6,6 +6,12 @@ namespace faultline {
 
 std::vector<Op> last_marks(const TestPlan& plan, const Parts& parts) {
   std::vector<Op> marks = parts.own_ops.at_end ? parts.own_ops.at_end() : std::vector<Op>();
+  for (Op& mark : marks_of_protocol(plan, parts)) marks.push_back(std::move(mark));
+  return marks;
+}
+
+std::vector<Op> marks_of_protocol(const TestPlan& plan, const Parts& parts) {
+  std::vector<Op> marks;
   auto* const power = dynamic_cast<MessagePower*>(parts.environment->powers().processes);
   if (!plan.protocol || plan.nodes < 2 || power == nullptr) return marks;
   const std::optional<ProtocolReport> report = power->protocol_report();

@@ -11,5 +11,7 @@ namespace faultline {
 // Returns the function and the value of each: what the controller's own operations have watched
 // for, and what the check `protocol` has found.
 std::vector<Op> last_marks(const TestPlan& plan, const Parts& parts);
+// Returns only the latter, as of now.
+std::vector<Op> marks_of_protocol(const TestPlan& plan, const Parts& parts);
 
 }  // namespace faultline

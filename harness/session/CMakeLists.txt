@@ -8,6 +8,7 @@ faultline_library(faultline_session COLD SOURCES
   performance.cpp
   progress.cpp
   run_check.cpp
+  look_out.cpp
   single_run.cpp
   stop_point.cpp
   LINK faultline_known_bugs faultline_report)

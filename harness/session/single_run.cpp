@@ -32,6 +32,7 @@
 #include "harness/session/halt.hpp"
 #include "harness/session/installed_before.hpp"
 #include "harness/session/kept_data.hpp"
+#include "harness/session/look_out.hpp"
 #include "harness/session/run_check.hpp"
 #include "harness/session/stop_point.hpp"
 #include "harness/store/journal.hpp"
@@ -50,32 +51,6 @@ void write_node_log(NodeId node, const std::function<std::vector<std::string>()>
   if (std::filesystem::exists(run.file(name))) return;
   require(run.write_text(name, fmt::format("{}\n", fmt::join(lines(), "\n"))));
 }
-
-// Looks at the run as it goes, and says whether it should end.
-class LookOut {
- public:
-  LookOut(const TestPlan& plan, const Workload& workload)
-      : monitor_(plan.fail_fast ? workload.monitor() : nullptr),
-        in_virtual_time_(plan.is_in_virtual_time()) {
-    if (monitor_ && !in_virtual_time_) monitor_->start();
-  }
-
-  void see(const Op& op) {
-    constexpr Duration kInterval = kSecond;
-    if (!monitor_) return;
-    monitor_->see(op);
-    if (!in_virtual_time_ || op.time < settled_ + kInterval) return;
-    settled_ = op.time;
-    monitor_->settle();
-  }
-
-  Symbol should_stop() const { return monitor_ && monitor_->violated() ? kViolation : Symbol(); }
-
- private:
-  const std::unique_ptr<Monitor> monitor_;
-  const bool in_virtual_time_;
-  Time settled_ = 0;
-};
 
 // A test with its parts. In virtual time it may become another one at a checkpoint.
 struct AssembledTest {
@@ -107,7 +82,7 @@ Result<PointCoverage> carry_out(AssembledTest& test, const RunDirectory* run,
                                 const std::function<ScheduledTest()>& reread = nullptr) {
   const TestPlan& plan = test.plan;
   Parts& parts = test.parts;
-  std::optional<LookOut> look_out(std::in_place, plan, *parts.workload);
+  std::optional<LookOut> look_out(std::in_place, plan, parts);
   std::vector<Strike> strikes;
   RunHooks hooks;
   if (run != nullptr) use_kept_data(plan, *run, parts, hooks);
@@ -128,7 +103,7 @@ Result<PointCoverage> carry_out(AssembledTest& test, const RunDirectory* run,
     hooks.adopt = [&](bool is_start) {
       if (is_start) look_out.reset();  // It belongs to the workload.
       test.adopt(reread(), is_start);
-      if (is_start) look_out.emplace(plan, *parts.workload);
+      if (is_start) look_out.emplace(plan, parts);
       return test.schedule;
     };
   }

@@ -147,6 +147,7 @@ Result<void> record_virtually(const TestPlan& plan, const std::string& directory
       .trace = plan.trace,
       .calls = std::getenv("FAULTLINE_CALLS") != nullptr,
       .answers_inside = std::getenv("FAULTLINE_NO_ANSWERS") == nullptr,
+      .has_shortcuts = plan.lean,
       .takes_shortcuts = std::getenv("FAULTLINE_NO_SHORTCUTS") == nullptr,
       .stop_at = virtual_stop(),
       .stopped =

@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 
+#include <cstdlib>
 #include <memory>
 
 #include "harness/core/environment.hpp"
@@ -11,6 +12,8 @@
 namespace faultline::virtual_time {
 
 Result<nlohmann::json> ask(const nlohmann::json& request, std::size_t max_answer) {
+  static const bool kIsTraced = std::getenv(kUnfiltered) == nullptr || install_filter(false);
+  if (!kIsTraced) return local::system_failure("the controller cannot filter its system calls");
   const std::string text = request.dump();
   const auto answer = std::make_unique_for_overwrite<char[]>(max_answer);
   const long size = ::syscall(kServiceCall, text.data(), text.size(), answer.get(), max_answer);

@@ -9,6 +9,9 @@
 
 namespace faultline::virtual_time {
 
+// A controller with this variable has to call install_filter() before its first request.
+inline constexpr const char* kUnfiltered = "FAULTLINE_UNFILTERED";
+
 Result<nlohmann::json> ask(const nlohmann::json& request, std::size_t max_answer = 1 << 16);
 
 // Throws EnvironmentLost instead of returning an error.

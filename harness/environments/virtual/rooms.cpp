@@ -1,6 +1,7 @@
 #include "harness/environments/virtual/rooms.hpp"
 
 #include "harness/environments/virtual/files/host_files.hpp"
+#include "harness/environments/virtual/loading/answer_code.hpp"
 #include "harness/environments/virtual/world_folders.hpp"
 
 namespace faultline::virtual_time {
@@ -8,12 +9,18 @@ namespace faultline::virtual_time {
 Loading::Loading(const WorldOptions& options)
     : pages(options.directory + "/.clock", static_cast<std::size_t>(options.nodes) + 1),
       answers_inside(options.answers_inside),
+      has_shortcuts(options.has_shortcuts),
       takes_shortcuts(options.takes_shortcuts),
-      known{{"", code_known_ahead()}} {}
+      known{{"", code_known_ahead()}} {
+  const AnswerCode code = answer_code();
+  pages.answers().function =
+      ClockPages::kCodeAddress + (has_shortcuts ? code.with_shortcuts : code.without_shortcuts);
+}
 
 KnownCode& Loading::known_code(const Process& process) {
   KnownCode& code = known[process.root ? process.root->code : ""];
   code.redirects_calls = answers_inside;
+  code.has_shortcuts = has_shortcuts;
   code.is_left_alone = has_idle_controller && process.index == 1;
   return code;
 }

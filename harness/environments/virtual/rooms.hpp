@@ -52,6 +52,7 @@ struct WorldOptions {
   const stack::Stack* stack = nullptr;  // null: no host runs an image
   int processors = 0;                   // See VirtualRun.
   bool names_kinds = false;             // See VirtualRun::Messages.
+  bool has_shortcuts = false;           // See VirtualRun.
   bool takes_shortcuts = true;          // See VirtualRun.
 };
 
@@ -62,6 +63,7 @@ struct Loading {
 
   ClockPages pages;
   const bool answers_inside;
+  const bool has_shortcuts;
   const bool takes_shortcuts;
   bool has_idle_controller = false;        // See VirtualRun.
   std::map<std::string, KnownCode> known;  // by HostRoot::code; empty for the machine's files
@@ -98,6 +100,7 @@ struct Files {
   Corruption corruption;
   FileTransfer transfer;
   std::vector<std::weak_ptr<ChangeFile>> watchers;  // They are looked at after each stop.
+  bool are_watched_by_program = false;              // Not only the controller has made one.
   std::map<std::pair<dev_t, ino_t>, std::weak_ptr<Pipe::Channel>> named_pipes;
 };
 

@@ -73,6 +73,9 @@ Supervisor::Supervisor(const WorldOptions& options)
     points = std::make_unique<Points>(*this, options.names_kinds);
     network.exchange.inject = [this](const Transmission& one) { return points->fate_of(one); };
   }
+  files.times.on_change = [this](ino_t number) {
+    loading.pages.answers().shortcuts.slot_of(number) = {};
+  };
   if (!options.calls.empty()) debugging.calls.open(options.calls);
   watchdog.start();
 }
@@ -173,6 +176,7 @@ bool Supervisor::prepare(Thread& thread, std::int64_t calls_left) {
   answers.timer = thread.process->own_timer;
   answers.calls_left = calls_left;
   answers.cost = is_timeless ? 0 : kStop;
+  allow_shortcuts(thread);
   return !thread.is_held;
 }
 
@@ -245,6 +249,7 @@ bool Supervisor::finish_call(Thread& thread) {
     return false;
   }
   thread.in_call = false;
+  thread.goes_to_kernel = reply.kind() != Reply::Kind::result;
   thread.progress = {};
   thread.woken = Woken::not_yet;
   if (reply.kind() == Reply::Kind::result) thread.tracee.answer(reply.result());
@@ -301,6 +306,7 @@ void Supervisor::begin_anew(Process& controller) {
   run_clock_.begin();
   if (stops_after_ != kNever) stop_at_ = world.now() + stops_after_;
   files.numbers = {};
+  loading.pages.answers().shortcuts.files = {};
   tally.fingerprint = 0;
   tally.stops = 0;
   watchdog.note_idle();

@@ -37,6 +37,8 @@ struct ProgramToStart {
   std::shared_ptr<const HostRoot> root = nullptr;
   // It has the rights of the user who started us, and we answer when it lists a folder.
   bool is_tested_command = false;
+  // It is not traced until it calls install_filter() itself, which makes its start cheaper.
+  bool filters_itself = false;
 };
 
 class Supervisor {
@@ -132,6 +134,10 @@ class Supervisor {
   void carry_out_requests(Thread& thread);
   void note_transfer(const Thread& thread, const Reply& reply);
   static void note_transfer(Process& process, const File& file, bool is_write, long bytes);
+  // skipped_stops.cpp
+  bool needs_next_stop(const Thread& thread) const;
+  void allow_shortcuts(const Thread& thread);
+  bool note_skipped_stops(Thread& thread);  // Returns whether there were any.
   // interruption.cpp
   std::uint64_t draw_steps(Thread& thread);  // instructions until it is interrupted; 0: it is not
   bool go_steps(Thread& thread, std::uint64_t count);

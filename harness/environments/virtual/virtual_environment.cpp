@@ -79,7 +79,8 @@ class VirtualProgram final : public RunningProgram {
   void close_input() override { place_.input.close(); }
   int output() const override { return place_.output.get(); }
   std::optional<End> ended() override {
-    if (end_) return end_;
+    const std::uint64_t ended = count_ended_processes();
+    if (end_ || std::exchange(ended_before_, ended) == ended) return end_;
     const json said = require_answer({{"do", "look"}, {"program", place_.number}});
     if (said.contains("status")) end_ = End{said["status"], said["last_lines"]};
     return end_;
@@ -91,6 +92,7 @@ class VirtualProgram final : public RunningProgram {
  private:
   Place place_;
   std::optional<End> end_;
+  std::uint64_t ended_before_ = 0;  // So many processes had ended at the last question.
 };
 
 }  // namespace

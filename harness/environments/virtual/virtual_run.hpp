@@ -61,7 +61,8 @@ struct VirtualRun {
   bool trace = false;                  // of the messages between hosts, in the run's directory
   bool calls = false;                  // of what stopped programs, there, too: calls.txt
   bool answers_inside = true;          // Programs answer some of their calls without a stop.
-  bool takes_shortcuts = true;         // They save work, and do not change the run.
+  bool has_shortcuts = false;          // Programs get the code for that (loading/shortcuts.hpp).
+  bool takes_shortcuts = true;         // These and other ways to save work do not change the run.
   Time stop_at = kNever;               // then all stands still, until `stopped` returns
   // Called outside of the world, with the number of a process that sees its files. What is in it is
   // told by the files in `stopped`, in the run's directory (standstill_files.hpp).
@@ -80,8 +81,8 @@ struct VirtualRun {
   std::string search_path = {};  // This is the PATH of its programs. If it is empty, they get ours.
   Duration resend_interval = 0;  // See TestPlan.
   int switches = 0;              // See TestPlan.
-  // The controller is no client and makes few calls. Its code is then left as it is, which saves
-  // a fifth of the time of a short run.
+  // The controller is no client and makes few calls. Its code is then left as it is, and it is not
+  // traced while it loads.
   bool has_idle_controller = false;
   Messages messages = {};
 };

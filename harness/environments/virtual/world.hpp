@@ -64,6 +64,9 @@ class World {
   std::optional<Time> run_next_due();  // returns when it was to happen; nothing: none is due
   // Returns when the running program has to stop, which it does not for quiet events.
   Time next_event() const { return events_.empty() ? kNever : events_.front().when; }
+  Time next_event_of_any_kind() const {
+    return std::min(next_event(), quiet_events_.empty() ? kNever : quiet_events_.front().when);
+  }
   bool skip_to_next();  // false: nothing is to happen any more
 
   // Chance begins anew in every round: what is left out of a run, or takes a moment longer, changes

@@ -23,6 +23,7 @@
 #include "harness/environments/virtual/disk/inodes.hpp"
 #include "harness/environments/virtual/files/python_caches.hpp"
 #include "harness/environments/virtual/network/printed_messages.hpp"
+#include "harness/environments/virtual/requests.hpp"
 #include "harness/environments/virtual/service.hpp"
 #include "harness/environments/virtual/world_folders.hpp"
 #include "harness/messages/message_tap.hpp"
@@ -168,6 +169,7 @@ json supervise(const VirtualRun& run, OrderedRun& ordered, const FileDescriptor&
                          .stack = run.stack.get(),
                          .processors = run.processors,
                          .names_kinds = run.messages.names_kinds,
+                         .has_shortcuts = run.has_shortcuts,
                          .takes_shortcuts = run.takes_shortcuts});
   supervisor.network.exchange.resend_interval = run.resend_interval;
   supervisor.loading.has_idle_controller = run.has_idle_controller;
@@ -192,6 +194,8 @@ json supervise(const VirtualRun& run, OrderedRun& ordered, const FileDescriptor&
   ProgramToStart controller{.directory = directory, .argv = {"/proc/self/exe"}};
   controller.argv.insert(controller.argv.end(), run.arguments.begin(), run.arguments.end());
   controller.environment = environment_of_programs(run);
+  controller.filters_itself = run.has_idle_controller && run.takes_shortcuts;
+  if (controller.filters_itself) controller.environment.push_back(fmt::format("{}=1", kUnfiltered));
   controller.output = controller.errors = said.get();
   const auto started = supervisor.start(controller);
   if (!started) return {{"error", started.error().message}};

@@ -91,7 +91,7 @@ Task<> Player::read_at_start(int clients_of_node) {
   const std::optional<Op> read = calls_of(step).front();
   std::vector<Task<Outcome>> reads;
   for (const NodeId node : with_clients({})) {
-    for (int i = 0; i < clients_of_node; ++i) reads.push_back(call_once(step, read, node));
+    for (int i = 0; i < clients_of_node; ++i) reads.push_back(call_once(step, read, node, true));
   }
   co_await all_of(std::move(reads));
 }
@@ -134,7 +134,7 @@ Task<Player::Outcome> Player::operate(const Step& step, const Roles& roles, Time
     if (via.empty()) via.insert(usual_node());
     for (const NodeId node : via) {
       for (const std::optional<Op>& op : calls)
-        tasks.push_back(must_succeed ? call_served(step, *op) : call_once(step, op, node));
+        tasks.push_back(must_succeed ? call_served(step, *op) : call_once(step, op, node, &op == calls.data()));
     }
   }
   const std::vector<Outcome> outcomes = co_await all_of(std::move(tasks));
@@ -273,16 +273,25 @@ Task<Player::Outcome> Player::call_served(const Step& step, Op op) {
 }
 
 // In place of a read, any operation of the workload will do.
-Task<Player::Outcome> Player::call_once(const Step& step, std::optional<Op> op, NodeId via) {
+Task<Player::Outcome> Player::call_once(const Step& step, std::optional<Op> op, NodeId via, bool is_first) {
   const NodeSet nodes{via};
   const bool wants_change = !op && step.verb != "read";
-  const Stage::Maker make = [&](const Context& context) {
+  // A node has had its chance once it has kept the first reads waiting in vain. The others would
+  // only idle through one time-out after another.
+  const bool may_leave_out = setup_.plan.lean && op && !is_first && step.verb == "read" &&
+                             !step.has("returns") && !step.has("expect");
+  const auto is_in_vain = [&, begin = stage_.now()] {
+    return may_leave_out && stage_.now() - begin >= kSecond && unanswering_.contains(via);
+  };
+  const Stage::Maker make = [&](const Context& context) -> std::optional<Op> {
+    if (is_in_vain()) return std::nullopt;
     return op ? load_->place(*op, context, nodes) : load_->draw(context, nodes, wants_change);
   };
   Outcome outcome{false, "no client of " + node_name(via) + " was free for such an operation"};
   const Time deadline = stage_.now() + patience_of(step, stage_.now());
   for (int other_ops = 0; other_ops < kMaxOtherOps && stage_.now() <= deadline;) {
     const Called called = co_await stage_.call(make, kDrawPatience);
+    if (!called && is_in_vain()) co_return Outcome();
     if (!called) continue;
     // Some workloads let only certain clients write. Their other operations are attempts, too.
     const bool is_last = ++other_ops == kMaxOtherOps || !is_answered(called->completion);

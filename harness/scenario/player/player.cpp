@@ -40,6 +40,11 @@ Player::Player(const DirectorSetup& setup, Stage& stage, Duration patience, Load
 void Player::see(const Op& op) {
   if (op.type == OpType::ok) is_served_ = true;
   if (!op.is_nemesis()) open_ops_ += op.type == OpType::invoke ? 1 : -1;
+  if (load_ != nullptr && !op.is_nemesis() && op.type != OpType::invoke) {
+    const NodeId node = load_->layout().node_of(op.process);
+    unanswering_.erase(node);
+    if (op.type != OpType::ok) unanswering_.insert(node);
+  }
   if (load_ != nullptr && !op.is_nemesis() && load_->is_change(op)) {
     has_tried_write_ = true;
     has_written_ |= op.type == OpType::ok;

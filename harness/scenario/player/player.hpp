@@ -127,7 +127,7 @@ class Player {
   Task<Outcome> write(std::int64_t count, NodeSet via, Duration patience, Time deadline = kNever);
   bool may_repeat(Symbol function) const;
   Task<Outcome> call_served(const Step& step, Op op);
-  Task<Outcome> call_once(const Step& step, std::optional<Op> op, NodeId via);
+  Task<Outcome> call_once(const Step& step, std::optional<Op> op, NodeId via, bool is_first);
   Task<Called> insist(std::optional<Op> op, NodeSet via, Duration patience);
   Task<Outcome> conclude(const Step& step, Stage::Performed done);
   std::vector<std::optional<Op>> calls_of(const Step& step);
@@ -154,6 +154,7 @@ class Player {
   // These came before the latest fault or heal, or have ended a wait.
   MessageCounts past_messages_;
   int open_ops_ = 0;  // of all clients
+  NodeSet unanswering_;  // The latest operation through each of these nodes got no answer.
   int trap_number_ = 0;
   bool is_struck_ = false;
   bool is_judged_ = true;         // The steps must happen, and their expectations count.

@@ -17,6 +17,7 @@
 #include <cstddef>
 #include <filesystem>
 #include <iterator>
+#include <set>
 #include <unordered_map>
 
 #include "harness/environments/images/rooted_path.hpp"
@@ -225,18 +226,23 @@ bool install_filter(bool reads_stop, bool is_in_image, bool listings_stop) {
       verdict(SECCOMP_RET_TRACE),
       verdict(SECCOMP_RET_ALLOW),
   };
-  const auto allow = [&](int call) {
-    filter.push_back(if_equal(call, 0, 1));
-    filter.push_back(verdict(SECCOMP_RET_ALLOW));
-  };
-  for (const int call : kFree) {
-    if (listings_stop && call == SYS_getdents64) continue;
-    if (!is_in_image || !answers().contains(call)) allow(call);
+  std::set<int> free(std::begin(kFree), std::end(kFree));
+  if (listings_stop) free.erase(SYS_getdents64);
+  if (is_in_image) std::erase_if(free, [](int call) { return answers().contains(call); });
+  if (!reads_stop) free.insert(std::begin(kReads), std::end(kReads));
+  // Installing a filter costs the kernel time for each instruction, so they share one verdict.
+  auto left = static_cast<std::uint8_t>(free.size());
+  for (const int call : free) {
+    --left;
+    filter.push_back(if_equal(call, left, left == 0 ? 1 : 0));
   }
-  if (!reads_stop) std::ranges::for_each(kReads, allow);
-  // Errands are our own calls.
+  filter.push_back(verdict(SECCOMP_RET_ALLOW));
+  // Errands and shortcuts are our own calls.
   constexpr std::uint64_t kBehindErrand = kErrandAddress + 2;
+  const std::uint64_t behind_shortcut = ClockPages::kCodeAddress + answer_code().passed;
+  static_assert(ClockPages::kCodeAddress >> 32 == kBehindErrand >> 32);
   filter.insert(filter.end(), {load(offsetof(seccomp_data, instruction_pointer)),
+                               if_equal(static_cast<int>(behind_shortcut & UINT32_MAX), 1, 0),
                                if_equal(kBehindErrand & UINT32_MAX, 0, 3),
                                load(offsetof(seccomp_data, instruction_pointer) + 4),
                                if_equal(kBehindErrand >> 32, 0, 1), verdict(SECCOMP_RET_ALLOW),

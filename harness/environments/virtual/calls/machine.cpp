@@ -177,29 +177,29 @@ Reply getcpu(Supervisor& /*supervisor*/, Thread& thread) {
   return put(thread, thread.tracee.argument(1), 0U);
 }
 
-// The parts of a file's status that the kernel would not give twice.
-struct Identity {
-  dev_t device = 0;
-  std::uint64_t number = 0;
-  timespec changed{};
-  timespec accessed{};
-};
-
 // Returns what the thread is told of the file that it has named by a descriptor and a path.
 Identity reported_identity(Supervisor& supervisor, const Thread& thread, Identity real,
                            int descriptor, const std::string& path) {
   Files& files = supervisor.files;
-  if (path.ends_with(".py")) date_python_source(files, our_path(thread, descriptor, path, true));
+  const bool is_python = path.ends_with(".py");
+  if (is_python) date_python_source(files, our_path(thread, descriptor, path, true));
   Identity told{files.numbers.device(real.device), real.number,
                 timespec_of(files.times.changed(real.device, real.number)),
                 timespec_of(files.times.accessed(real.device, real.number))};
   if ((path.empty() && thread.process->file(descriptor)) || path.starts_with("/proc/")) {
     told.number = files.numbers.stand_in(real.number);
-  } else if (thread.process->root) {  // Its logs and devices are files of the machine.
+    return told;
+  }
+  if (thread.process->root) {  // Its logs and devices are files of the machine.
     const bool is_ours = files.is_of_world(real.device);
     told.number = is_ours ? files.numbers.in_overlay(real.device, real.number) : 1;
   } else if (files.view.keeps_changes_on(real.device) && !thread.process->is_timeless) {
     told.number = files.numbers.in_overlay(real.device, real.number);
+  }
+  if (thread.process->is_told_usual_files()) {
+    Shortcuts::ToldFile& file = supervisor.loading.pages.answers().shortcuts.slot_of(real.number);
+    const bool was_dated = file.is_dated && file.device == real.device && file.number == real.number;
+    file = {real.device, real.number, told, is_python || was_dated};
   }
   return told;
 }

@@ -174,6 +174,7 @@ Reply observe_files(Supervisor& supervisor, Thread& thread) {
       supervisor.files.transfer.take(tracee, static_cast<int>(made)), supervisor.loading.takes_shortcuts);
   file->nonblocking = (flags & IN_NONBLOCK) != 0;
   supervisor.files.watchers.push_back(file);
+  supervisor.files.are_watched_by_program |= !thread.process->is_timeless;
   thread.process->open(static_cast<int>(made), file);
   return made;
 }

@@ -74,11 +74,16 @@ void Checkpoint::restore(const std::string& directory) {
   supervisor_.go_on_in_fork();
   await_free_numbers();
   files_.restore(directory);
-  for (const auto& [from, to] : files_.moves().devices) supervisor_.files.move(from, to);
+  supervisor_.loading.pages.map_again();
+  Shortcuts& shortcuts = supervisor_.loading.pages.answers().shortcuts;
+  for (const auto& [from, to] : files_.moves().devices) {
+    supervisor_.files.move(from, to);
+    shortcuts.move(from, to);
+  }
   for (const auto& [from, to] : files_.moves().inodes) {
     supervisor_.files.renumber(to.device, from.number, to.number);
+    shortcuts.slot_of(from.number) = shortcuts.slot_of(to.number) = {};
   }
-  supervisor_.loading.pages.map_again();
   segments_.restore();
 
   Kinship& kinship = supervisor_.processes.kinship;

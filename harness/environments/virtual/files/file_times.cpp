@@ -11,6 +11,7 @@ void FileTimes::note(const std::string& path, Time changed) {
   if (::stat(path.c_str(), &about) != 0) return;
   if (S_ISREG(about.st_mode) || S_ISDIR(about.st_mode)) {
     changed_[{about.st_dev, about.st_ino}] = changed;
+    on_change(about.st_ino);
   }
 }
 
@@ -25,6 +26,7 @@ void FileTimes::set_times(const std::string& path, std::optional<Time> accessed,
   if (::stat(path.c_str(), &about) != 0) return;
   const Time before = this->accessed(about.st_dev, about.st_ino);
   accessed_[{about.st_dev, about.st_ino}] = accessed.value_or(before);
+  on_change(about.st_ino);
   if (changed) note(path, *changed);
 }
 

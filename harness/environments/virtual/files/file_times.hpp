@@ -4,6 +4,7 @@
 
 #include <sys/types.h>
 
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -46,6 +47,9 @@ class FileTimes {
     move_key(changed_, device, from, to);
     move_key(accessed_, device, from, to);
   }
+
+  // It is called whenever a file gets other times, except by move() and renumber().
+  std::function<void(ino_t)> on_change = [](ino_t /*number*/) {};
 
  private:
   std::map<std::pair<dev_t, ino_t>, Time> changed_;

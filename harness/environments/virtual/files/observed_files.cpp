@@ -89,6 +89,10 @@ void ChangeFile::look() {
   seen_ = now;
 }
 
+bool ChangeFile::is_quiet() const {
+  return has_signal_ && seen_signals_ == change_signals && seen_ == size_;
+}
+
 std::shared_ptr<ProcessFile> file_of(Process& process) {
   if (!process.as_file) process.as_file = std::make_shared<ProcessFile>(process);
   return process.as_file;

@@ -26,6 +26,7 @@ class ChangeFile final : public File {
   std::size_t unread() const override;
   long read(std::string& to, std::size_t most) override;
   void look();  // whether there is more than before
+  bool is_quiet() const;  // Returns whether it is certain that look() would find nothing.
 
   // A checkpoint watches the same files again, and the kernel does not say their paths.
   std::map<int, std::string> watched;  // as the program named them, by watch descriptor

@@ -41,6 +41,10 @@ class Holds {
   // Otherwise the thread has gone on, unless it is_held now: then it is put back when its time is
   // over.
   bool take_breakpoint(Thread& thread);
+  // Returns whether no hold is searched for or wanted, so that the times of stops do not matter.
+  bool is_idle() const {
+    return !search_ && later_.empty() && wanted_.empty() && switches_.is_idle();
+  }
   Switches& switches() { return switches_; }
   PlacePoints& place_points() { return place_points_; }
 

@@ -43,6 +43,7 @@ class Switches {
 
   // Lets the thread with the highest priority go on, once its rivals have all come to a place.
   void choose();
+  bool is_idle() const { return !search_ && edition_ == 0 && later_.empty(); }
   bool holds_any() const { return !held_.empty(); }
 
  private:

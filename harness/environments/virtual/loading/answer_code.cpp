@@ -11,6 +11,7 @@
 #include <cerrno>
 
 #include "harness/environments/virtual/loading/clock_pages.hpp"
+#include "harness/environments/virtual/loading/inside.hpp"
 #include "harness/environments/virtual/loading/known_answers.hpp"
 
 // It changes what a system call changes: rax, rcx and r11.
@@ -37,7 +38,7 @@ faultline_answer_entry:
   mov %r14, 104(%r11)
   mov %r15, 112(%r11)
   mov %r11, %rsp
-  call faultline_answer
+  call *0x390(%r11)                     # KnownAnswers::function
   movabs $0x555000003800, %r11
   mov 16(%r11), %rdx
   mov 24(%r11), %rsi
@@ -82,8 +83,7 @@ using Known = KnownAnswers;
 // As the code above has them.
 static_assert(kKnownAddress == 0x5550'0000'3000 && offsetof(Known, registers) == 0x800);
 static_assert(offsetof(Known, answer) == 0x878 && offsetof(Known::Answer, words) == 24);
-static_assert(kAskCall == 1001);
-enum class Outcome : std::uint32_t { answered, leaves, asks };
+static_assert(offsetof(Known, function) == 0xb90 && kAskCall == 1001);
 
 constexpr std::size_t kNumber = 8;  // bytes, of a counter
 
@@ -93,15 +93,6 @@ struct Pieces {
   const iovec* all;
   std::size_t count;
 };
-
-template <class T>
-[[gnu::always_inline]] inline T* at(std::uint64_t address) {
-  return reinterpret_cast<T*>(address);  // NOLINT(performance-no-int-to-ptr)
-}
-
-[[gnu::always_inline]] inline void copy(void* to, const void* from, std::size_t size) {
-  asm volatile("rep movsb" : "+D"(to), "+S"(from), "+c"(size) : : "memory");
-}
 
 // The call costs time, and may be the last of this turn: then the supervisor answers it.
 [[gnu::always_inline]] inline bool pass(Known& known) {
@@ -113,11 +104,6 @@ template <class T>
   return true;
 }
 
-[[gnu::always_inline]] inline Outcome answer(Known& known, long result) {
-  known.registers.rax = static_cast<std::uint64_t>(result);
-  return Outcome::answered;
-}
-
 [[gnu::always_inline]] inline Outcome ask(Known& known) {
   if (known.may_ask == 0) return Outcome::leaves;
   known.is_asked = 1;
@@ -126,8 +112,8 @@ template <class T>
 
 // The same for a call that has a time to wait at `time`, or null.
 [[gnu::always_inline]] inline Outcome ask_to_wait(Known& known, std::uint64_t time) {
-  if (time != 0) known.time = *at<const std::array<std::uint64_t, 2>>(time);
-  known.time_at = time;
+  if (time != 0) known.shown = *at<const std::array<std::uint64_t, 2>>(time);
+  known.shown_at = time;
   return ask(known);
 }
 
@@ -326,6 +312,7 @@ extern "C" {
 extern const char faultline_answer_entry[];
 extern const char faultline_answer_asked[];
 extern const char faultline_answer_given[];
+extern const char faultline_kernel_called[];
 extern const char __start_faultline_inside[];  // NOLINT(bugprone-reserved-identifier): the linker's
 extern const char __stop_faultline_inside[];   // NOLINT(bugprone-reserved-identifier)
 
@@ -361,7 +348,10 @@ AnswerCode answer_code() {
   return {{begin, static_cast<std::size_t>(__stop_faultline_inside - begin)},
           static_cast<std::size_t>(faultline_answer_entry - begin),
           static_cast<std::size_t>(faultline_answer_asked - begin),
-          static_cast<std::size_t>(faultline_answer_given - begin)};
+          static_cast<std::size_t>(faultline_answer_given - begin),
+          static_cast<std::size_t>(faultline_kernel_called - begin),
+          static_cast<std::size_t>(reinterpret_cast<const char*>(faultline_answer) - begin),
+          static_cast<std::size_t>(reinterpret_cast<const char*>(faultline_skip_or_answer) - begin)};
 }
 
 }  // namespace faultline::virtual_time

@@ -16,6 +16,10 @@ struct AnswerCode {
   std::size_t entry;  // where it begins
   std::size_t asked;  // and where it goes on after asking,
   std::size_t given;  // until there
+  std::size_t passed;  // The system call just before this place does not stop.
+  // These are the two choices for KnownAnswers::function.
+  std::size_t without_shortcuts;
+  std::size_t with_shortcuts;
 };
 AnswerCode answer_code();
 

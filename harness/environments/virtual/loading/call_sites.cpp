@@ -1,5 +1,7 @@
 #include "harness/environments/virtual/loading/call_sites.hpp"
 
+#include <sys/syscall.h>
+
 #include <algorithm>
 #include <cstring>
 #include <span>
@@ -14,19 +16,19 @@ constexpr std::uint8_t kGo[] = {0x48, 0x89, 0xfa, 0x48, 0x89, 0xce, 0x48, 0x89, 
 constexpr std::size_t kBeforeInGo = 9;  // bytes, before `syscall`,
 constexpr std::size_t kLengthInGo = 6;  // of which these are moved
 
-// mov $number, %eax; syscall. Go's runtime and the C library have these: read, write, readv,
-// futex,
-// epoll_wait, epoll_pwait; nanosleep; sendto, recvfrom, sendmsg, recvmsg; timerfd_settime.
-constexpr std::uint32_t kNumbers[] = {0, 1, 19, 202, 232, 281, 35, 44, 45, 46, 47, 286};
+// mov $number, %eax; syscall. Go's runtime and the C library make these calls in that way.
+constexpr std::uint32_t kAnswered[] = {SYS_read,       SYS_write,       SYS_readv,     SYS_futex,
+                                       SYS_epoll_wait, SYS_epoll_pwait, SYS_nanosleep, SYS_sendto,
+                                       SYS_recvfrom,   SYS_sendmsg,     SYS_recvmsg,   SYS_timerfd_settime};
+constexpr std::uint32_t kSkipped[] = {SYS_rt_sigaction, SYS_close, SYS_ioctl,
+                                      SYS_fcntl,        SYS_fstat, SYS_newfstatat};
 constexpr std::size_t kLoadNumber = 5;  // bytes, which are moved
 
-bool is_plain(Code code) {
+bool loads_one_of(Code code, std::span<const std::uint32_t> numbers) {
   constexpr std::uint8_t kMove = 0xb8;
-  if (code.size() < kLoadNumber + 2 || code[0] != kMove) return false;
   std::uint32_t number = 0;
   std::memcpy(&number, &code[1], sizeof number);
-  return code[kLoadNumber] == 0x0f && code[kLoadNumber + 1] == 0x05 &&
-         std::ranges::find(kNumbers, number) != std::end(kNumbers);
+  return code[0] == kMove && std::ranges::count(numbers, number) > 0;
 }
 
 bool is_go(Code code) {
@@ -48,15 +50,17 @@ void append_number(std::vector<std::uint8_t>& to, T number) {
 
 std::vector<CallSite> find_call_sites(Code code) {
   std::vector<CallSite> found;
-  const auto add = [&](std::size_t at, std::size_t length) {
+  const auto add = [&](std::size_t at, std::size_t length, bool is_for_shortcut = false) {
     const Code moved = code.subspan(at, length);
-    found.push_back({at, {moved.begin(), moved.end()}});
+    found.push_back({at, {moved.begin(), moved.end()}, is_for_shortcut});
   };
   for (std::size_t at = find_byte(code, 0x0f, 0); at < code.size();
        at = find_byte(code, 0x0f, at + 1)) {
     if (at + 1 == code.size() || code[at + 1] != 0x05) continue;  // `syscall`
-    if (at >= kLoadNumber && is_plain(code.subspan(at - kLoadNumber))) {
+    if (at >= kLoadNumber && loads_one_of(code.subspan(at - kLoadNumber), kAnswered)) {
       add(at - kLoadNumber, kLoadNumber);
+    } else if (at >= kLoadNumber && loads_one_of(code.subspan(at - kLoadNumber), kSkipped)) {
+      add(at - kLoadNumber, kLoadNumber, true);
     } else if (at >= kBeforeInGo && is_go(code.subspan(at - kBeforeInGo))) {
       add(at - kLengthInGo, kLengthInGo);
     }

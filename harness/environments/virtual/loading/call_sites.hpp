@@ -14,6 +14,7 @@ namespace faultline::virtual_time {
 struct CallSite {
   std::size_t at = 0;
   std::vector<std::uint8_t> instructions;  // that are moved; `syscall` follows
+  bool is_for_shortcut = false;            // Only runs with shortcuts redirect it.
 };
 
 std::vector<CallSite> find_call_sites(Code code);

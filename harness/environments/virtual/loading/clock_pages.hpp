@@ -93,7 +93,7 @@ class ClockPages {
   // KnownAnswers and the code that uses them.
   std::size_t offset_of_answers() const { return size_ - kAnswersSize - kCodeSize; }
   static constexpr std::size_t kAnswersSize = (sizeof(KnownAnswers) + kPage - 1) / kPage * kPage;
-  static constexpr std::size_t kCodeSize = 2 * kPage;
+  static constexpr std::size_t kCodeSize = 3 * kPage;
   static constexpr std::uint64_t kCodeAddress = kKnownAddress + kAnswersSize;
   Duration ahead(std::size_t index) const;  // of the true time of day
   static std::size_t offset_of(std::size_t host) { return (2 + host) * kPage; }

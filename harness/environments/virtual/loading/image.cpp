@@ -11,6 +11,7 @@
 
 #include <algorithm>
 #include <cstring>
+#include <functional>
 #include <memory>
 #include <stdexcept>
 
@@ -126,7 +127,8 @@ void trap(const Tracee& thread, const Mapping& mapping, Image& image, KnownCode&
 
 // Leads the system calls at known places of the mapping through KnownAnswers.
 void redirect_calls(Tracee& thread, const Mapping& mapping, KnownCode& known) {
-  const std::vector<CallSite>& sites = known.call_sites[place_of(mapping)];
+  std::vector<CallSite> sites = known.call_sites[place_of(mapping)];
+  if (!known.has_shortcuts) std::erase_if(sites, std::mem_fn(&CallSite::is_for_shortcut));
   if (sites.empty() || !known.redirects_calls) return;
   const std::uint64_t memory = address_of_detours(mapping.begin);
   const std::size_t size = (sites.size() * Detour::kRoom + kPage - 1) / kPage * kPage;

@@ -42,6 +42,7 @@ class KnownCode {
   std::map<std::string, GoRuntime> runtimes;  // by Mapping::version
   std::map<std::string, std::vector<CallSite>> call_sites;
   bool redirects_calls = true;  // to KnownAnswers
+  bool has_shortcuts = false;   // Then it also redirects the calls that those need.
   bool is_left_alone = false;   // The code is neither searched nor changed.
 
  private:

@@ -17,6 +17,7 @@
 #include <cstdint>
 
 #include "harness/core/time.hpp"
+#include "harness/environments/virtual/loading/shortcuts.hpp"
 
 namespace faultline::virtual_time {
 
@@ -76,13 +77,16 @@ struct KnownAnswers {
   alignas(16) std::array<char, 2048> stack{};  // of the code
   Registers registers{};
   Answer answer{};
+  std::uint64_t function = 0;  // The address at which programs have it; see AnswerCode.
 
   // The state of the thread that runs now.
   std::uint64_t may_ask = 0;
   std::uint64_t is_asked = 0;  // it has stopped to ask for the answer to what `registers` say
-  // What some arguments of that call point to: a timespec, and the value of a futex. 0: nothing.
-  std::uint64_t time_at = 0;
-  std::array<std::uint64_t, 2> time{};
+  // What some arguments of that call point to: a few bytes such as a timespec, and the value of a
+  // futex. An address of 0 means nothing.
+  std::uint64_t shown_at = 0;
+  std::array<std::uint64_t, 2> shown{};
+  std::uint64_t shown_size = sizeof shown;
   std::uint64_t value_at = 0;
   std::uint32_t value = 0;
   std::int64_t calls_left = 0;    // so many it may make before it is another's turn
@@ -103,6 +107,7 @@ struct KnownAnswers {
 
   // The controller need not ask whether a node has died while this number stays the same.
   std::uint64_t ended_processes = 0;
+  Shortcuts shortcuts;
 
   Slots<std::uint64_t> descriptors{};  // of processes, with what is known of their input
   Slots<std::uint64_t> writable{};     // the same, for writing,

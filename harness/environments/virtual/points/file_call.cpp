@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include <array>
+#include <cstring>
 #include <filesystem>
 
 #include "harness/core/point_table.hpp"
@@ -219,12 +220,19 @@ std::optional<FileCall> file_call_of(const Thread& thread) {
 }
 
 std::string callers_of(const Thread& thread) {
-  constexpr int kMaxFrames = 12;  // About half of them belong to Go's library.
+  constexpr std::uint64_t kMaxFrames = 12;  // About half of them belong to Go's library.
   if (thread.process->image.monitor.end == 0) return "";
   std::uint64_t hash = 0;
   std::uint64_t frame = thread.tracee.regs.rbp;
-  for (int i = 0; i < kMaxFrames && frame != 0; ++i) {
-    const auto [outer, back] = thread.tracee.value<std::array<std::uint64_t, 2>>(frame);
+  std::array<std::uint64_t, 2> link{};
+  std::array<char, kPage> page;  // Most frames share it, and each reading costs a system call.
+  for (std::uint64_t i = 0, begin = 0; i < kMaxFrames && frame != 0; ++i) {
+    if (begin == 0 || frame + sizeof link > (begin | (kPage - 1)) + 1) {
+      const bool is_read = thread.tracee.read(frame, page.data(), kPage - frame % kPage);
+      begin = is_read && frame % kPage <= kPage - sizeof link ? frame : 0;
+    }
+    if (begin != 0) std::memcpy(link.data(), page.data() + (frame - begin), sizeof link);
+    const auto [outer, back] = begin != 0 ? link : thread.tracee.value<decltype(link)>(frame);
     hash = (hash ^ back) * 0x9e3779b97f4a7c15;
     frame = outer > frame ? outer : 0;
   }

@@ -20,6 +20,7 @@ void Process::open(int descriptor, std::shared_ptr<File> file) {
   file->descriptor = is_first ? Descriptor{index, descriptor} : Descriptor{};
   file->forget();
   files[descriptor] = std::move(file);
+  if (descriptor < Shortcuts::kDescriptors) low_files |= std::uint64_t{1} << descriptor;
 }
 
 void Process::close(int descriptor) {
@@ -29,6 +30,7 @@ void Process::close(int descriptor) {
   if (own_timer == static_cast<std::uint64_t>(descriptor)) own_timer = KnownAnswers::kNone;
   const std::shared_ptr<File> file = std::move(found->second);
   files.erase(found);
+  if (descriptor < Shortcuts::kDescriptors) low_files &= ~(std::uint64_t{1} << descriptor);
   file->forget();
   if (--file->descriptors == 0) file->end();
 }

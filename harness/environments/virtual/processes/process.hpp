@@ -112,6 +112,7 @@ struct Thread final : Sleeper {
   Tracee tracee;
   OwnName name;
   bool in_call = false;  // at the entry of a system call that is not answered yet
+  bool goes_to_kernel = false;  // Its last call that stopped was not answered by us.
   bool ended = false;
   int processor = -1;              // of the machine, to which it is held
   std::optional<bool> is_monitor;  // of Go's runtime; nothing: it has not been looked at
@@ -176,6 +177,7 @@ struct Process {
   std::uint64_t loaded = 0;      // the number of its exec, which its forks keep
   std::uint64_t memory = 0;      // the number of its address space
   std::map<int, std::shared_ptr<File>> files;  // that are ours, by descriptor
+  std::uint64_t low_files = 0;                 // It has a bit for each of these below 64.
   std::uint64_t threaded_memory = 0;           // It has started a thread in this address space.
   std::set<pid_t> attached;                    // It traces these threads of its parent.
   Image image;
@@ -210,6 +212,8 @@ struct Process {
   bool is_forked_worker() const {
     return parent != nullptr && parent->loaded == loaded && has_received;
   }
+  // All such processes are told the same numbers and times of a file.
+  bool is_told_usual_files() const { return !root && !is_timeless; }
   Rng& chance() const { return program->own_chance; }     // what it is told if it asks for some
   void open(int descriptor, std::shared_ptr<File> file);  // closes what was there
   void close(int descriptor);                             // no descriptor of ours: nothing

@@ -17,6 +17,7 @@ class Scheduler {
   void add(Thread& thread);  // it can run
   Thread* next();            // and it is not among them any more; null: all sleep
   Thread* next_timeless();  // the same for those whose work takes no time, which next() leaves out
+  bool has_timeless() const { return !timeless_.empty(); }
   const std::vector<Thread*>& ready() const { return ready_; }  // Some may have ended.
   // Returns whether a compiler of a JVM can run. It goes first: a loop in Java that waits for
   // another thread cannot be told from a computation until it is compiled (spinning.hpp).

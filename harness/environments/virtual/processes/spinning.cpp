@@ -225,6 +225,11 @@ void Spinning::note_turn(Thread& thread, Duration worked) const {
   thread.polling.clock_readings += allowed_readings_ - supervisor_.world.readings_left();
 }
 
+void Spinning::note_skipped_stop(Thread& thread, Time when) {
+  thread.polling = {};
+  thread.polling.begun = resumed_ = when;
+}
+
 void Spinning::note_pause(Thread& thread, std::uint64_t address) {
   thread.polling.pause = address;
   thread.yields = true;

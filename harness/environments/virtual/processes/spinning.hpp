@@ -44,6 +44,11 @@ class Spinning {
   void note_reply(Thread& thread, const Reply& reply);
   // It has come to a stop, after working for so long.
   void note_turn(Thread& thread, Duration worked) const;
+  // It has made a call at that time for which it would otherwise have stopped; see Shortcuts.
+  void note_skipped_stop(Thread& thread, Time when);
+  bool counts_stops_of(const Thread& thread) const {
+    return thread.slow_readings_left > 0 || !counting_loops.empty();
+  }
   // It has carried out the `pause` at that address.
   static void note_pause(Thread& thread, std::uint64_t address);
 

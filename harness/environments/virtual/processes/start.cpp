@@ -210,7 +210,7 @@ bool become_ordinary_user() {
   const std::vector<std::string> variables = evened(program.environment);
   const std::vector<char*> environment = pointers(variables);
   if (::chdir(program.directory.c_str()) == 0 &&
-      install_filter(reads_stop, false, program.is_tested_command)) {
+      (program.filters_itself || install_filter(reads_stop, false, program.is_tested_command))) {
     ::execve(argv[0], argv.data(), environment.data());
   }
   ::_exit(kNotStarted);

@@ -187,6 +187,8 @@ bool Supervisor::run_to_stop(Thread& thread) {
       if (!watch_long_run(thread, run)) return false;
       continue;
     }
+    if (note_skipped_stops(thread)) run.silent_calls = 0;
+    loading.pages.answers().shortcuts.until = 0;  // This stop may leave work for the next one.
     if (status >> 16 == PTRACE_EVENT_SECCOMP) {
       if (take_call(thread, run)) return true;
       continue;

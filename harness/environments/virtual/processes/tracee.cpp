@@ -73,8 +73,9 @@ std::uint64_t Tracee::instruction() {
 
 void Tracee::enter_call(KnownAnswers& answers) {
   carried_out_ = false;
-  seen_ = {std::exchange(answers.time_at, 0), answers.time, std::exchange(answers.value_at, 0),
-           answers.value};
+  seen_ = {std::exchange(answers.shown_at, 0), answers.shown,
+           std::exchange(answers.shown_size, sizeof answers.shown),
+           std::exchange(answers.value_at, 0), answers.value};
   if (std::exchange(answers.is_asked, 0) == 0) {
     load();
     call_ = static_cast<long>(regs.orig_rax);
@@ -197,11 +198,11 @@ void Tracee::make_again() {
 
 bool Tracee::read(std::uint64_t address, void* to, std::size_t size) const {
   if (asked_ != nullptr && address != 0) {
-    const bool is_time = address == seen_.time_at && size == sizeof seen_.time;
+    const bool is_shown = address == seen_.bytes_at && size == seen_.size;
     const bool is_value = address == seen_.value_at && size == sizeof seen_.value;
-    if (is_time) std::memcpy(to, seen_.time.data(), size);
+    if (is_shown) std::memcpy(to, seen_.bytes.data(), size);
     if (is_value) std::memcpy(to, &seen_.value, size);
-    if (is_time || is_value) return true;
+    if (is_shown || is_value) return true;
   }
   const iovec local{to, size};
   const iovec remote{reinterpret_cast<void*>(address), size};  // NOLINT(performance-no-int-to-ptr)
@@ -229,7 +230,7 @@ void Tracee::patch(std::uint64_t address, const void* from, std::size_t size) co
 std::string Tracee::text(std::uint64_t address) const {
   constexpr std::size_t kMost = 4096;
   // Each part is aligned, so that it never reaches into a page that is not there.
-  constexpr std::size_t kPart = 64;
+  constexpr std::size_t kPart = 512;
   std::string result;
   while (result.size() < kMost) {
     std::array<char, kPart> part{};

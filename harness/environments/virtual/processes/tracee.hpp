@@ -40,6 +40,7 @@ class Tracee {
 
   // Of the system call at whose entry it is.
   void enter_call(KnownAnswers& answers);  // it has stopped there, or asked for an answer
+  void note_skipped(long call) { call_ = call; }  // It has made that call without a stop.
   long call() const { return call_; }
   std::uint64_t argument(int index) const;
   Arguments arguments() const;
@@ -78,8 +79,9 @@ class Tracee {
  private:
   // What the thread showed when it asked, as in KnownAnswers.
   struct Seen {
-    std::uint64_t time_at = 0;
-    std::array<std::uint64_t, 2> time{};
+    std::uint64_t bytes_at = 0;
+    std::array<std::uint64_t, 2> bytes{};
+    std::uint64_t size = 0;
     std::uint64_t value_at = 0;
     std::uint32_t value = 0;
   };

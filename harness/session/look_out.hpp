@@ -1,0 +1,34 @@
+// LookOut: follows a run as it goes, and says when its verdict is certain to be invalid. On the
+// run's event loop.
+#pragma once
+
+#include <cstddef>
+#include <memory>
+
+#include "harness/run/controller.hpp"
+
+namespace faultline {
+
+class LookOut {
+ public:
+  // Both must outlive it.
+  LookOut(const TestPlan& plan, const Parts& parts);
+
+  void see(const Op& op);
+  Symbol should_stop() const;  // It is empty while the run is to go on.
+
+ private:
+  void look_at_rules(Time now);
+
+  const TestPlan& plan_;
+  const Parts& parts_;
+  const std::unique_ptr<Monitor> monitor_;
+  const bool in_virtual_time_;
+  Time settled_ = 0;
+  History nemesis_ops_;  // They may excuse a broken rule.
+  bool has_struck_ = false;
+  std::size_t judged_marks_ = 1;  // A run without a broken rule has one mark about the messages.
+  bool is_rule_broken_ = false;
+};
+
+}  // namespace faultline
