@@ -141,6 +141,8 @@ set_tests_properties(bench_fidelity PROPERTIES LABELS unit TIMEOUT 30 COST 30)
 
 python_test(bench_mutants bench/mutants/mutants_test.py -v)
 set_tests_properties(bench_mutants PROPERTIES LABELS unit TIMEOUT 30 COST 30)
+python_test(bench_cost bench/cost/cost_test.py -v)
+set_tests_properties(bench_cost PROPERTIES LABELS unit TIMEOUT 30 COST 30)
 python_test(bench_mutate bench/mutants/mutate_test.py -v)
 set_tests_properties(bench_mutate PROPERTIES LABELS integration TIMEOUT 300 COST 30)
 

@@ -3,18 +3,19 @@ faultline_library(faultline_session COLD SOURCES
   checkpoints.cpp
   cpu_time.cpp
   halt.cpp
+  installed_before.cpp
   judge.cpp
   kept_data.cpp
+  look_out.cpp
   performance.cpp
   progress.cpp
   run_check.cpp
-  look_out.cpp
   single_run.cpp
   stop_point.cpp
   LINK faultline_known_bugs faultline_report)
 
 if(TARGET faultline_virtual)
-  set(virtual installed_before.cpp job_trial.cpp virtual_recording.cpp)
+  set(virtual job_trial.cpp virtual_recording.cpp)
 else()
   set(virtual no_virtual_recording.cpp)
 endif()

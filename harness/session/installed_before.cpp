@@ -54,9 +54,8 @@ bool installed_before(const TestPlan& plan) {
   const auto target = find_target(plan.target);
   if (!target || !target->installs || runs_images(plan) || std::getenv("HOME") == nullptr)
     return false;
-  const std::string key =
-      fmt::format("install {} {} {}", target->folder, fmt::join(plan.settings, " "),
-                  fmt::join(plan.versions, ","));
+  const std::string key = fmt::format("install {} {} {}", target->folder,
+                                      fmt::join(plan.settings, " "), fmt::join(plan.versions, ","));
   return once(key, [&] { return std::string(install_now(plan) ? "yes" : "no"); }) == "yes";
 }
 

@@ -138,6 +138,16 @@ class RpcStore(WithCheck):
                     f"--target ./store --set transport={transport} --set bug=commit-alone "
                     "--nemesis none --rate 20 --time-limit 1", 1))
 
+    def test_a_random_run_ends_soon_after_a_broken_rule(self) -> None:
+        ends = {}
+        for flag in ("", "--no-fail-fast", "--no-lean"):
+            self.assert_breaks("early-commit", self.check_of(
+                "--target ./store --set bug=commit-alone --nemesis none --rate 20 "
+                f"--time-limit 8 {flag}", 1))
+            ends[flag] = self.history()[-1][0] / 1e9
+        self.assertLess(ends.pop(""), 4)
+        self.assertGreater(min(ends.values()), 8)
+
     def test_a_point_of_a_message_has_its_kind_and_keeps_its_former_name(self) -> None:
         def struck(point: str, options: str = "") -> str:
             self.write("strike.yaml", "steps: [load, strike: {at: %s, nodes: leader, "

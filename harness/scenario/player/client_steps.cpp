@@ -134,7 +134,8 @@ Task<Player::Outcome> Player::operate(const Step& step, const Roles& roles, Time
     if (via.empty()) via.insert(usual_node());
     for (const NodeId node : via) {
       for (const std::optional<Op>& op : calls)
-        tasks.push_back(must_succeed ? call_served(step, *op) : call_once(step, op, node, &op == calls.data()));
+        tasks.push_back(must_succeed ? call_served(step, *op)
+                                     : call_once(step, op, node, &op == calls.data()));
     }
   }
   const std::vector<Outcome> outcomes = co_await all_of(std::move(tasks));
@@ -273,7 +274,8 @@ Task<Player::Outcome> Player::call_served(const Step& step, Op op) {
 }
 
 // In place of a read, any operation of the workload will do.
-Task<Player::Outcome> Player::call_once(const Step& step, std::optional<Op> op, NodeId via, bool is_first) {
+Task<Player::Outcome> Player::call_once(const Step& step, std::optional<Op> op, NodeId via,
+                                        bool is_first) {
   const NodeSet nodes{via};
   const bool wants_change = !op && step.verb != "read";
   // A node has had its chance once it has kept the first reads waiting in vain. The others would

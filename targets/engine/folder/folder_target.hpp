@@ -30,7 +30,7 @@ struct FolderOptions {
   // the time limit.
   std::uint64_t seed = 0;
   Duration time_limit = 0;
-  bool is_lean = false;  // See TestPlan.
+  bool is_lean = false;                   // See TestPlan.
   Duration answer_timeout = 2 * kSecond;  // The description's 'timeouts' replace these defaults.
   Duration install_timeout = 300 * kSecond;
   Duration start_timeout = 60 * kSecond;         // for every node to be up

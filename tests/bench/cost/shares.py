@@ -1,7 +1,7 @@
 """Says who has used the CPU, from what `perf script` prints of a search.
 
-A process gets its part by its descent, since names do not tell a client in Python from a node in
-Python. A restored process is a fork of the saved one, and so keeps its part.
+Names do not tell a client in Python from a node in Python. But each program of the world maps the
+clock of its host. A fork keeps the part of its parent, and so does a restored process.
 """
 
 from __future__ import annotations
@@ -12,21 +12,20 @@ from typing import Iterable, Iterator, NamedTuple
 
 PERIOD_SECONDS = 0.001
 # It samples all processors, since a timer for each process would make every stop dearer.
-RECORD = ["record", "-q", "-a", "--synth=no", "-e", "cpu-clock", "-c",
+RECORD = ["record", "-q", "-a", "--synth=no", "--data", "-e", "cpu-clock", "-c",
           str(int(PERIOD_SECONDS * 1e9)), "-k", "realtime"]
-SCRIPT = ["script", "-F", "pid,time,ip", "--show-task-events"]
+SCRIPT = ["script", "-F", "pid,time,ip", "--show-task-events", "--show-mmap-events"]
 
 NODES, KERNEL, SUPERVISOR, CONTROLLER, CLIENTS, SEARCH = PARTS = (
     "nodes", "kernel", "supervisor", "controller", "clients", "search")
-# The search forks a worker, a guardian, the supervisor and the controller, one from the other.
-FORKS_TO_CONTROLLER = 4
+CLOCK_OF_CLIENTS = 0x2000  # This is its offset in the file of the clocks.
 FIRST_KERNEL_ADDRESS = 1 << 63
 # The code that answers system calls inside of programs is mapped here.
 ANSWERING_CODE = range(0x5550_0000_0000, 0x5550_0100_0000)
 
 LINE = re.compile(r"\s*(\d+)\s+(\d+\.\d+):\s+(.*)")
 FORK = re.compile(r"PERF_RECORD_FORK\((\d+):\d+\):\((\d+):\d+\)")
-EXEC = re.compile(r"PERF_RECORD_COMM exec: (.*):\d+/\d+")
+CLOCK = re.compile(r"PERF_RECORD_MMAP2? \S+ \[0x555000002000\(0x1000\) @ (0x[0-9a-f]+)")
 
 
 class Sample(NamedTuple):
@@ -37,7 +36,6 @@ class Sample(NamedTuple):
 class Process:
     def __init__(self, parent: Process | None) -> None:
         self.parent = parent
-        self.forks: int = parent.forks + 1 if parent else 0  # since a program was last loaded
         self.own_part: str | None = None  # Without one it has that of its parent.
 
     def part(self) -> str:
@@ -46,16 +44,14 @@ class Process:
             process = process.parent
         return process.own_part if process and process.own_part else SEARCH
 
-    def run(self, name: str) -> None:
-        """Notes that it has become another program."""
-        part = self.part()
-        if part == SEARCH and name == "exe" and self.parent and self.forks == FORKS_TO_CONTROLLER:
+    def map_clock(self, offset: int) -> None:
+        """The first program of a world is its controller."""
+        if self.part() == SEARCH and self.parent:
             self.own_part, self.parent.own_part = CONTROLLER, SUPERVISOR
-        elif part == SUPERVISOR:
+        elif offset != CLOCK_OF_CLIENTS:
             self.own_part = NODES
-        elif part == CONTROLLER:
+        elif self.part() != CONTROLLER:
             self.own_part = CLIENTS
-        self.forks = 0
 
 
 def samples_in(lines: Iterable[str], first: int) -> Iterator[Sample]:
@@ -76,8 +72,8 @@ def samples_in(lines: Iterable[str], first: int) -> Iterator[Sample]:
                 processes[fork[1]] = Process(processes[fork[2]])
         elif number not in processes:
             continue
-        elif started := EXEC.match(rest):
-            processes[number].run(started[1])
+        elif clock := CLOCK.match(rest):
+            processes[number].map_clock(int(clock[1], 16))
         elif not rest.startswith("PERF_RECORD"):
             found.append((float(time), processes[number], int(rest, 16)))
     for when, process, address in found:

@@ -10,6 +10,7 @@ faultline_test(core_test LABEL unit SOURCES
   lost_answer_test.cpp
   marks_test.cpp
   nemesis_op_test.cpp
+  once_test.cpp
   own_command_test.cpp
   point_test.cpp
   protocol/message_filter_test.cpp

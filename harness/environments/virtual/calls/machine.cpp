@@ -198,7 +198,8 @@ Identity reported_identity(Supervisor& supervisor, const Thread& thread, Identit
   }
   if (thread.process->is_told_usual_files()) {
     Shortcuts::ToldFile& file = supervisor.loading.pages.answers().shortcuts.slot_of(real.number);
-    const bool was_dated = file.is_dated && file.device == real.device && file.number == real.number;
+    const bool was_dated =
+        file.is_dated && file.device == real.device && file.number == real.number;
     file = {real.device, real.number, told, is_python || was_dated};
   }
   return told;

@@ -170,8 +170,9 @@ Reply observe_files(Supervisor& supervisor, Thread& thread) {
   const std::uint64_t flags = tracee.call() == SYS_inotify_init1 ? tracee.argument(0) : 0;
   const long made = tracee.carry_out(SYS_inotify_init1, {flags | IN_NONBLOCK});
   if (made < 0) return made;
-  const auto file = std::make_shared<ChangeFile>(
-      supervisor.files.transfer.take(tracee, static_cast<int>(made)), supervisor.loading.takes_shortcuts);
+  const auto file =
+      std::make_shared<ChangeFile>(supervisor.files.transfer.take(tracee, static_cast<int>(made)),
+                                   supervisor.loading.takes_shortcuts);
   file->nonblocking = (flags & IN_NONBLOCK) != 0;
   supervisor.files.watchers.push_back(file);
   supervisor.files.are_watched_by_program |= !thread.process->is_timeless;

@@ -345,13 +345,14 @@ extern const char __stop_faultline_inside[];   // NOLINT(bugprone-reserved-ident
 
 AnswerCode answer_code() {
   const char* const begin = __start_faultline_inside;
-  return {{begin, static_cast<std::size_t>(__stop_faultline_inside - begin)},
-          static_cast<std::size_t>(faultline_answer_entry - begin),
-          static_cast<std::size_t>(faultline_answer_asked - begin),
-          static_cast<std::size_t>(faultline_answer_given - begin),
-          static_cast<std::size_t>(faultline_kernel_called - begin),
-          static_cast<std::size_t>(reinterpret_cast<const char*>(faultline_answer) - begin),
-          static_cast<std::size_t>(reinterpret_cast<const char*>(faultline_skip_or_answer) - begin)};
+  return {
+      {begin, static_cast<std::size_t>(__stop_faultline_inside - begin)},
+      static_cast<std::size_t>(faultline_answer_entry - begin),
+      static_cast<std::size_t>(faultline_answer_asked - begin),
+      static_cast<std::size_t>(faultline_answer_given - begin),
+      static_cast<std::size_t>(faultline_kernel_called - begin),
+      static_cast<std::size_t>(reinterpret_cast<const char*>(faultline_answer) - begin),
+      static_cast<std::size_t>(reinterpret_cast<const char*>(faultline_skip_or_answer) - begin)};
 }
 
 }  // namespace faultline::virtual_time

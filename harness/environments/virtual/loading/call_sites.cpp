@@ -17,9 +17,9 @@ constexpr std::size_t kBeforeInGo = 9;  // bytes, before `syscall`,
 constexpr std::size_t kLengthInGo = 6;  // of which these are moved
 
 // mov $number, %eax; syscall. Go's runtime and the C library make these calls in that way.
-constexpr std::uint32_t kAnswered[] = {SYS_read,       SYS_write,       SYS_readv,     SYS_futex,
-                                       SYS_epoll_wait, SYS_epoll_pwait, SYS_nanosleep, SYS_sendto,
-                                       SYS_recvfrom,   SYS_sendmsg,     SYS_recvmsg,   SYS_timerfd_settime};
+constexpr std::uint32_t kAnswered[] = {
+    SYS_read,      SYS_write,  SYS_readv,    SYS_futex,   SYS_epoll_wait, SYS_epoll_pwait,
+    SYS_nanosleep, SYS_sendto, SYS_recvfrom, SYS_sendmsg, SYS_recvmsg,    SYS_timerfd_settime};
 constexpr std::uint32_t kSkipped[] = {SYS_rt_sigaction, SYS_close, SYS_ioctl,
                                       SYS_fcntl,        SYS_fstat, SYS_newfstatat};
 constexpr std::size_t kLoadNumber = 5;  // bytes, which are moved

@@ -12,7 +12,7 @@ namespace {
 
 // A write to a log or to a file of assertions is noticed at the next stop.
 bool may_change_file(const Thread& thread) {
-  constexpr long kHarmless[] = {SYS_read,  SYS_close,  SYS_ioctl,       SYS_fcntl,
+  constexpr long kHarmless[] = {SYS_read, SYS_close,  SYS_ioctl,       SYS_fcntl,
                                 SYS_mmap, SYS_openat, SYS_rt_sigaction};
   return thread.goes_to_kernel && std::ranges::count(kHarmless, thread.tracee.call()) == 0;
 }

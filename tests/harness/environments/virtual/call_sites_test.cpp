@@ -25,6 +25,14 @@ TEST(CallSites, AreFoundWhereTheCallIsKnownAndHasRoomForAJump) {
   EXPECT_EQ(found[1].instructions, (Bytes{0x48, 0x89, 0xce, 0x48, 0x89, 0xdf}));
 }
 
+TEST(CallSites, ThoseThatOnlyShortcutsNeedAreMarked) {
+  const auto found = find_call_sites(Bytes{0xb8, 0x03, 0, 0, 0, 0x0f, 0x05,    // close
+                                           0xb8, 0x01, 0, 0, 0, 0x0f, 0x05});  // write
+  ASSERT_EQ(found.size(), 2U);
+  EXPECT_TRUE(found[0].is_for_shortcut);
+  EXPECT_FALSE(found[1].is_for_shortcut);
+}
+
 TEST(CallSites, ANumberThatIsLoadedIntoAnotherRegisterNamesNoCall) {
   EXPECT_TRUE(find_call_sites(Bytes{0xbb, 0xca, 0, 0, 0, 0x0f, 0x05}).empty());  // mov $202, %ebx
 }
