@@ -122,6 +122,8 @@ Result<std::unique_ptr<Target>> make_target(const ReadFolder& read, const TestPl
   options.workload = plan.workload;
   options.seed = plan.seed;
   options.is_lean = plan.lean;
+  options.has_first_strike = !plan.first_strike.empty();
+  options.concurrency = plan.concurrency;
   options.time_limit = plan.time_limit;
   for (const folder::KnownWorkload& workload : known_workloads()) {
     if (workload.name == plan.workload) options.needs = workload.needs;

@@ -2,47 +2,53 @@
 
 #include <utility>
 
-#include "harness/core/point.hpp"
 #include "harness/run/last_marks.hpp"
+#include "harness/scenario/scenario_reader.hpp"
 #include "harness/verdict/protocol.hpp"
 
 namespace faultline {
+namespace {
+
+// Other scenarios go on after a broken rule, since their later steps are there to show the harm.
+bool is_walk(const TestPlan& plan) {
+  if (plan.scenario.empty()) return false;
+  const auto scenario = scenario::read_scenario(plan.scenario);
+  return scenario && scenario->is_lenient;
+}
+
+}  // namespace
 
 LookOut::LookOut(const TestPlan& plan, const Parts& parts)
     : plan_(plan),
       parts_(parts),
       monitor_(plan.fail_fast ? parts.workload->monitor() : nullptr),
-      in_virtual_time_(plan.is_in_virtual_time()) {
+      in_virtual_time_(plan.is_in_virtual_time()),
+      follows_rules_(plan.lean && plan.protocol && plan.fail_fast && is_walk(plan)) {
   if (monitor_ && !in_virtual_time_) monitor_->start();
 }
 
 void LookOut::see(const Op& op) {
   constexpr Duration kInterval = kSecond;
   if (monitor_) monitor_->see(op);
-  const bool follows_rules = plan_.lean && plan_.protocol && plan_.fail_fast;
-  if (follows_rules && op.is_nemesis()) {
-    nemesis_ops_.push_back(op);
-    has_struck_ = has_struck_ || Strike::of(op);
-  }
-  if (!in_virtual_time_ || op.time < settled_ + kInterval) return;
+  if (follows_rules_ && op.is_nemesis()) nemesis_ops_.push_back(op);
+  if (follows_rules_ && !is_rule_broken_ && op.time >= looked_ + kInterval) look_at_rules(op.time);
+  if (!monitor_ || !in_virtual_time_ || op.time < settled_ + kInterval) return;
   settled_ = op.time;
-  if (monitor_) monitor_->settle();
-  // A scenario that a person wrote goes on, since its later steps may show the harm.
-  if (follows_rules && (plan_.scenario.empty() || plan_.walk > 0 || has_struck_))
-    look_at_rules(op.time);
+  monitor_->settle();
 }
 
 Symbol LookOut::should_stop() const {
   return is_rule_broken_ || (monitor_ && monitor_->violated()) ? kViolation : Symbol();
 }
 
-// It judges the run as if it ended now.
+// It judges the run as if it ended now. A fault that is under way may still excuse a broken rule.
 void LookOut::look_at_rules(Time now) {
+  if (!nemesis_ops_.empty() && nemesis_ops_.back().type == OpType::invoke) return;
+  looked_ = now;
   std::vector<Op> marks = marks_of_protocol(plan_, parts_);
-  if (marks.size() <= judged_marks_ || is_rule_broken_) return;
+  if (marks.size() <= judged_marks_) return;
   judged_marks_ = marks.size();
   History history = nemesis_ops_;
-  if (!history.empty() && history.back().type == OpType::invoke) history.pop_back();
   for (Op& mark : marks) {
     mark.time = now;
     mark.process = kNemesis;

@@ -24,9 +24,10 @@ class LookOut {
   const Parts& parts_;
   const std::unique_ptr<Monitor> monitor_;
   const bool in_virtual_time_;
-  Time settled_ = 0;
-  History nemesis_ops_;  // They may excuse a broken rule.
-  bool has_struck_ = false;
+  const bool follows_rules_;
+  Time settled_ = 0;              // The monitor caught up then.
+  Time looked_ = 0;               // We asked for broken rules then.
+  History nemesis_ops_;           // They may excuse a broken rule.
   std::size_t judged_marks_ = 1;  // A run without a broken rule has one mark about the messages.
   bool is_rule_broken_ = false;
 };

@@ -4,6 +4,7 @@ usage: lean_test.py [TEST] PROGRAM
 """
 import json
 import re
+import resource
 
 from scratch_target import ScratchTarget, main
 
@@ -30,10 +31,14 @@ class Handler(http.server.BaseHTTPRequestHandler):
             _, key, *value = self.path.split("/")
             registers.update({key: value[0]} if value else {})
             text = registers.get(key, "null")
-        self.wfile.write(f"HTTP/1.1 200 OK\\r\\nContent-Length: {len(text)}\\r\\n\\r\\n{text}".encode())
+        head = f"HTTP/1.1 200 OK\\r\\nContent-Length: {len(text)}\\r\\n\\r\\n"
+        self.wfile.write((head + text).encode())
 
-kind = http.server.ThreadingHTTPServer if threads == "many" else http.server.HTTPServer
-kind(("", 7000), Handler).serve_forever()
+kind = http.server.HTTPServer if threads == "one" else http.server.ThreadingHTTPServer
+server = kind(("", 7000), Handler)
+while (threads, node) != ("deaf", "n2") or time.monotonic() < born + 3:
+    server.handle_request()
+time.sleep(999)
 """
 CLIENT = """
 import json, os, sys, urllib.request
@@ -98,9 +103,9 @@ class InVirtualTime(ScratchTarget):
     def stored(self, name):
         return (self.here / "results/latest" / name).read_text()
 
-    def play(self, steps, options=""):
+    def play(self, steps, options="", code=0):
         self.write("steps.yaml", f"steps: [{steps}]")
-        self.run_program(f"test --env virtual --target kv --scenario steps.yaml {options}")
+        self.run_program(f"test --env virtual --target kv --scenario steps.yaml {options}", code)
         return [op for op in map(json.loads, self.stored("history.jsonl").splitlines()[1:])]
 
 
@@ -130,10 +135,18 @@ class Store(InVirtualTime):
 
     def test_the_start_includes_the_election_and_the_clients(self):
         self.describe_store()
-        for flag, starts, is_elected in (("", 4, True), ("--no-lean", 2, False)):
-            history = self.play("writes: 1", f"{flag} --concurrency 2")
-            self.assertEqual(self.stored("clients.log").count("client starts"), starts)
-            self.assertEqual(history[0][0] > 1e9, is_elected)
+        for flags, is_warm in (("", True), ("--no-lean", False)):
+            history = self.play("writes: 1", f"{flags} --concurrency 2")
+            self.assertEqual(self.stored("clients.log").count("client starts"), 2)
+            self.assertEqual(history[0][0] > 1e9, is_warm)
+            first_line = next(line for line in self.stored("log-times.txt").splitlines()
+                              if line.endswith("clients.log"))
+            self.assertEqual(int(first_line.split()[0]) < history[0][0], is_warm)
+
+    def test_a_node_that_accepts_no_connection_any_more_is_not_ready(self):
+        self.describe_store("deaf")
+        self.play("writes: 1, await: 5s", "--concurrency 2", code=1)
+        self.assertIn("n2 did not come back", self.stored("results.json"))
 
     def test_a_node_that_does_not_answer_costs_one_time_out(self):
         self.describe_store()
@@ -159,17 +172,21 @@ class Store(InVirtualTime):
                          "--seeds 1-4 --jobs 2 --keep-all --dir search")
         self.assertEqual((self.here / "asked").read_text(), "\n")
         files = self.here.glob("search/runs/*/*/2*/test.json")
-        self.assertEqual([json.loads(one.read_text())["target-version"] for one in files], ["2"] * 4)
+        versions = [json.loads(one.read_text())["target-version"] for one in files]
+        self.assertEqual(versions, ["2"] * 4)
 
 
 class Shortcuts(InVirtualTime):
     def record(self, seed, **variables):
+        """Returns what the run has stored, and how often its processes had to wait."""
         usual, self.variables = self.variables, self.variables | variables
+        before = resource.getrusage(resource.RUSAGE_CHILDREN).ru_nvcsw
         history = self.play("writes: 1, await: 1500ms, restart: n1, await: 2s, writes: 1",
                             f"--seed {seed}")
         self.variables = usual
-        files = [self.stored(name) for name in ("n1.log", "n2.log", "log-times.txt")]
-        return [history, *files], json.loads(self.stored("virtual.json"))["stops"]
+        stops = resource.getrusage(resource.RUSAGE_CHILDREN).ru_nvcsw - before
+        names = ("n1.log", "n2.log", "log-times.txt", "virtual.json")
+        return [history, *map(self.stored, names)], stops
 
     def test_the_run_is_the_same_without_them_and_from_a_checkpoint(self):
         self.write("kv/observer.py", OBSERVER)

@@ -138,12 +138,12 @@ class RpcStore(WithCheck):
                     f"--target ./store --set transport={transport} --set bug=commit-alone "
                     "--nemesis none --rate 20 --time-limit 1", 1))
 
-    def test_a_random_run_ends_soon_after_a_broken_rule(self) -> None:
+    def test_a_walk_ends_soon_after_a_broken_rule(self) -> None:
+        self.write("walk.yaml", "{lenient: true, steps: [%s]}" % ("writes: 1, await: 1s, " * 8))
         ends = {}
         for flag in ("", "--no-fail-fast", "--no-lean"):
             self.assert_breaks("early-commit", self.check_of(
-                "--target ./store --set bug=commit-alone --nemesis none --rate 20 "
-                f"--time-limit 8 {flag}", 1))
+                f"--target ./store --set bug=commit-alone --scenario walk.yaml {flag}", 1))
             ends[flag] = self.history()[-1][0] / 1e9
         self.assertLess(ends.pop(""), 4)
         self.assertGreater(min(ends.values()), 8)

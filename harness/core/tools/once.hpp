@@ -1,6 +1,6 @@
 // once(): computes a short text only once for this process and all of its forks. Each run of a
 // search is a fork, and would otherwise install the target, ask its version and hash its files
-// anew. One thread.
+// again. One thread.
 #pragma once
 
 #include <functional>

@@ -271,7 +271,10 @@ void Supervisor::note_call(const Thread& thread, const Reply& reply) {
 }
 
 void Supervisor::note_stop(const Thread& thread) {
-  if (thread.process->is_timeless) return;
+  // Whether a shortcut is taken may depend on the machine's inode numbers, so those never count.
+  if (thread.process->is_timeless ||
+      (loading.has_shortcuts && may_be_skipped(thread.tracee.call())))
+    return;
   constexpr std::uint64_t kMix = 0x9e3779b97f4a7c15;
   std::array<std::uint64_t, sizeof(user_regs_struct) / 8> words{};
   std::memcpy(words.data(), &thread.tracee.regs, sizeof words);

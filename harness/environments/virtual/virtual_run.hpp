@@ -61,8 +61,8 @@ struct VirtualRun {
   bool trace = false;                  // of the messages between hosts, in the run's directory
   bool calls = false;                  // of what stopped programs, there, too: calls.txt
   bool answers_inside = true;          // Programs answer some of their calls without a stop.
-  bool has_shortcuts = false;          // Programs get the code for that (loading/shortcuts.hpp).
-  bool takes_shortcuts = true;         // These and other ways to save work do not change the run.
+  bool has_shortcuts = false;          // Programs can skip stops; see loading/shortcuts.hpp.
+  bool takes_shortcuts = true;         // Turning this off costs time, and must change nothing.
   Time stop_at = kNever;               // then all stands still, until `stopped` returns
   // Called outside of the world, with the number of a process that sees its files. What is in it is
   // told by the files in `stopped`, in the run's directory (standstill_files.hpp).

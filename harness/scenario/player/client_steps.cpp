@@ -17,10 +17,6 @@ constexpr Duration kDrawPatience = 50 * kMillisecond;
 // So many of its operations in a row may be of another kind than the step needs.
 constexpr int kMaxOtherOps = 20;
 
-bool is_answered(const Op& done) {
-  return done.type == OpType::ok || (done.type == OpType::fail && is_refusal_by_rule(done.error));
-}
-
 std::string text_of_answer(const Op& done) {
   constexpr std::size_t kMaxValue = 30;
   if (done.type != OpType::ok)
@@ -35,6 +31,10 @@ std::string text_of_refusal(const std::optional<Stage::Performed>& last, Duratio
 }
 
 }  // namespace
+
+bool is_answered(const Op& done) {
+  return done.type == OpType::ok || (done.type == OpType::fail && is_refusal_by_rule(done.error));
+}
 
 Symbol function_of(const Step& step, const Load& load) {
   static const Symbol kAdd = Symbol::of("add");

@@ -43,7 +43,7 @@ void Player::see(const Op& op) {
   if (load_ != nullptr && !op.is_nemesis() && op.type != OpType::invoke) {
     const NodeId node = load_->layout().node_of(op.process);
     unanswering_.erase(node);
-    if (op.type != OpType::ok) unanswering_.insert(node);
+    if (!is_answered(op)) unanswering_.insert(node);
   }
   if (load_ != nullptr && !op.is_nemesis() && load_->is_change(op)) {
     has_tried_write_ = true;

@@ -30,6 +30,8 @@ bool is_literal(const Step& step, const Load& load);
 Symbol function_of(const Step& step, const Load& load);
 // Returns whether it takes operations of the workload's generator.
 bool is_drawn(const Step& step, const Load& load);
+// Returns whether the system has answered the operation, even if with a refusal by its rules.
+bool is_answered(const Op& done);
 
 class Player {
  public:

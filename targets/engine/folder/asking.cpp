@@ -31,7 +31,9 @@ std::string fault_in(const HttpAnswer& answer) {
 Task<Result<std::string>> ask_by_http(Asked asked, const Url& url, NodeId node) {
   LaunchingPower& launching = *asked.environment->powers().launching;
   const HttpRequest request{asked.places->fill(url.path, node), ""};
-  HttpAnswer answer = co_await asked.connections->ask(node, url.port, request, asked.timeout);
+  const auto ask =
+      asked.keeps_connection ? &QuestionConnections::ask_again : &QuestionConnections::ask_once;
+  HttpAnswer answer = co_await (asked.connections->*ask)(node, url.port, request, asked.timeout);
   const std::string fault = fault_in(answer);
   Result<std::string> result(boost::system::in_place_value, std::move(answer.body));
   if (!fault.empty()) {

@@ -23,6 +23,7 @@ struct Asked {
   Duration timeout;
   QuestionClients* clients = nullptr;  // It is needed only for questions to a client.
   QuestionConnections* connections = nullptr;  // It is needed only for questions by HTTP.
+  bool keeps_connection = false;
   // The run keeps the standard error of commands in this file, if it is named.
   const char* log = "";
 };

@@ -53,8 +53,8 @@ class FolderTarget final : public Target, private VersionPower {
     if (!started) {
       started = Error{started.error().message + advice_to_install(description_.packages)};
     }
-    if (started && commands_) started = co_await run_first_command(environment);
     if (started && options_.is_lean) co_await warm_up(environment);
+    if (started && commands_) started = co_await run_first_command(environment);
     co_return started;
   }
 
@@ -214,19 +214,23 @@ class FolderTarget final : public Target, private VersionPower {
   }
 
   // Runs share their start through a checkpoint. So it includes what each of them would do first:
-  // the first election, and the start of two client programs for each node.
+  // the first election, and the start of up to two client programs for each node.
   Task<> warm_up(Environment& environment) {
     constexpr Duration kInterval = 40 * kMillisecond;
     constexpr Duration kTimeToLoad = 100 * kMillisecond;
     Clock& clock = environment.clock();
-    for (const Time end = clock.now() + 2 * kSecond; has_leader() && clock.now() < end;) {
+    const Time begin = clock.now();
+    while (has_leader() && clock.now() < begin + 2 * kSecond) {
       const std::optional<Leader> elected = co_await leadership_->leader();
       if (elected) break;
       co_await sleep_until(clock, clock.now() + kInterval);
     }
+    // A strike may have restarted a node meanwhile. If a node is dead instead, the run says so.
+    if (options_.has_first_strike) co_await readiness_->wait_until(Readiness::Stage::up, begin);
     if (commands_ || client_.program.empty()) co_return;
     const ClusterLayout nodes = layout(environment.size());
-    for (Process process = 0; process < 2 * nodes.nodes_with_clients; ++process) {
+    const int count = std::min(options_.concurrency, 2 * nodes.nodes_with_clients);
+    for (Process process = 0; process < count; ++process) {
       const NodeId node = nodes.node_of(process);
       Task<std::unique_ptr<Client>> start =
           start_line_client(environment, node, process, line_options(node));
@@ -319,9 +323,11 @@ class FolderTarget final : public Target, private VersionPower {
     places_.emplace(*environment.powers().launching, environment.size(), options_.folder,
                     options_.cache, options_.settings, &description_, options_.programs);
     question_clients_ = std::make_unique<QuestionClients>(environment, options_.answer_timeout);
-    question_connections_.emplace(*environment.powers().launching, options_.is_lean);
+    question_connections_.emplace(*environment.powers().launching);
     readiness_.emplace(options_, asked(environment, options_.command_timeout));
-    leadership_.emplace(asked(environment, options_.status_timeout));
+    Asked for_leader = asked(environment, options_.status_timeout);
+    for_leader.keeps_connection = options_.is_lean;
+    leadership_.emplace(for_leader);
     environment_ = &environment;
     const bool has_folders =
         !options_.versions.empty() && !environment.powers().launching->has_own_programs();

@@ -30,7 +30,10 @@ struct FolderOptions {
   // the time limit.
   std::uint64_t seed = 0;
   Duration time_limit = 0;
-  bool is_lean = false;                   // See TestPlan.
+  // These three are as in the plan, and shape the start.
+  bool is_lean = false;
+  bool has_first_strike = false;
+  int concurrency = 0;
   Duration answer_timeout = 2 * kSecond;  // The description's 'timeouts' replace these defaults.
   Duration install_timeout = 300 * kSecond;
   Duration start_timeout = 60 * kSecond;         // for every node to be up

@@ -2,8 +2,17 @@
 
 namespace faultline::folder {
 
-Task<HttpAnswer> QuestionConnections::ask(NodeId node, std::uint16_t port, HttpRequest request,
-                                          Duration timeout) {
+Task<HttpAnswer> QuestionConnections::ask_once(NodeId node, std::uint16_t port, HttpRequest request,
+                                               Duration timeout) {
+  ports_[{node, port}].idle.reset();
+  HttpConnection connection(launching_, node, port);
+  const HttpTimeouts timeouts{timeout, timeout};
+  HttpAnswer answer = co_await connection.ask(std::move(request), timeouts);
+  co_return answer;
+}
+
+Task<HttpAnswer> QuestionConnections::ask_again(NodeId node, std::uint16_t port,
+                                                HttpRequest request, Duration timeout) {
   using Kind = HttpAnswer::Kind;
   constexpr HttpTimeouts kOfProbe{250 * kMillisecond, 250 * kMillisecond};
   const HttpTimeouts timeouts{timeout, timeout};
@@ -14,7 +23,7 @@ Task<HttpAnswer> QuestionConnections::ask(NodeId node, std::uint16_t port, HttpR
   HttpAnswer answer = co_await connection->ask(request, timeouts);
   // A host that has lost power resets the old connection only when it is used.
   if (was_kept && answer.kind == Kind::lost) answer = co_await connection->ask(request, timeouts);
-  if (!keeps_ || !connection->is_open()) co_return answer;
+  if (!connection->is_open()) co_return answer;
   if (!known.serves_several) {
     HttpConnection second(launching_, node, port);
     const HttpAnswer beside = co_await second.ask(request, kOfProbe);

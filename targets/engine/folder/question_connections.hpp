@@ -15,22 +15,25 @@ namespace faultline::folder {
 
 class QuestionConnections {
  public:
-  // Unless it `keeps` them, each question has a connection of its own.
-  QuestionConnections(LaunchingPower& launching, bool keeps)
-      : launching_(launching), keeps_(keeps) {}
+  explicit QuestionConnections(LaunchingPower& launching) : launching_(launching) {}
 
-  // The request may be sent twice. Questions may overlap.
-  Task<HttpAnswer> ask(NodeId node, std::uint16_t port, HttpRequest request, Duration timeout);
+  // Asks on a new connection, which shows that the node still accepts one. The server may have no
+  // thread to spare, so the idle connection is closed first.
+  Task<HttpAnswer> ask_once(NodeId node, std::uint16_t port, HttpRequest request, Duration timeout);
+  // Asks on the idle connection if there is one, and leaves one open. The request may be sent
+  // twice.
+  Task<HttpAnswer> ask_again(NodeId node, std::uint16_t port, HttpRequest request,
+                             Duration timeout);
 
  private:
   struct Port {
     std::unique_ptr<HttpConnection> idle;
-    // Otherwise an idle connection would lock the clients out. It has no value until it is known.
+    // An idle connection would block a server that takes one at a time. This is empty until we
+    // know.
     std::optional<bool> serves_several;
   };
 
   LaunchingPower& launching_;
-  const bool keeps_;
   std::map<std::pair<NodeId, std::uint16_t>, Port> ports_;
 };
 

@@ -68,6 +68,10 @@ std::vector<CallSite> find_call_sites(Code code) {
   return found;
 }
 
+bool may_be_skipped(long call) {
+  return std::ranges::count(kSkipped, call) > 0;
+}
+
 Detour make_detour(Code instructions, std::uint64_t site, std::uint64_t to, std::uint64_t answer) {
   constexpr std::uint64_t kJump = 5;     // its length,
   constexpr std::uint64_t kLoad = 7;     // that of the first instruction below,

@@ -18,6 +18,7 @@ struct CallSite {
 };
 
 std::vector<CallSite> find_call_sites(Code code);
+bool may_be_skipped(long call);  // by a shortcut
 
 // The moved instructions, which go on at `answer`, for a site that is at `site` in memory, and the
 // jump to them from there.

@@ -77,7 +77,7 @@ struct KnownAnswers {
   alignas(16) std::array<char, 2048> stack{};  // of the code
   Registers registers{};
   Answer answer{};
-  std::uint64_t function = 0;  // The address at which programs have it; see AnswerCode.
+  std::uint64_t function = 0;  // The entry calls this address; see AnswerCode.
 
   // The state of the thread that runs now.
   std::uint64_t may_ask = 0;

@@ -128,7 +128,8 @@ namespace {
 extern "C" [[gnu::section("faultline_inside"), gnu::used]] Outcome faultline_skip_or_answer() {
   KnownAnswers& known = *at<KnownAnswers>(kKnownAddress);
   const KnownAnswers::Registers& its = known.registers;
-  if (its.rax == SYS_setsockopt || its.rax == SYS_epoll_ctl) show_argument(known);
+  if (known.shortcuts.until != 0 && (its.rax == SYS_setsockopt || its.rax == SYS_epoll_ctl))
+    show_argument(known);
   if (!may_skip(known)) return faultline_answer();
   if (its.rax == SYS_rt_sigaction) note_action(known);
   if (its.rax == SYS_rt_sigaction || is_only_for_kernel(known))
