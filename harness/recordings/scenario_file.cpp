@@ -28,4 +28,10 @@ std::string scenario_text(TestPlan plan, int runs) {
   return to_yaml(file);
 }
 
+bool plays_walk(const TestPlan& plan) {
+  if (plan.scenario.empty()) return false;
+  const auto read = scenario::read_scenario(plan.scenario);
+  return read && read->is_lenient;
+}
+
 }  // namespace faultline

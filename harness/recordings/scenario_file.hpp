@@ -19,4 +19,7 @@ inline constexpr std::string_view kSurveyFile = "survey.jsonl";
 // no scenario that can be read.
 std::string scenario_text(TestPlan plan, int runs = 1);
 
+// Returns whether the scenario of the plan is lenient, as a walk is, also one from a file.
+bool plays_walk(const TestPlan& plan);
+
 }  // namespace faultline

@@ -21,6 +21,7 @@
 #include <string_view>
 
 #include "harness/core/errors.hpp"
+#include "harness/core/tools/once.hpp"
 #include "harness/core/tools/standard_output.hpp"
 #include "harness/core/tools/utf8.hpp"
 
@@ -132,7 +133,9 @@ std::string failure_of(int status, const std::string& result, const std::string&
 }  // namespace
 
 WorkerPool::WorkerPool(std::size_t most, std::optional<Clock::duration> limit)
-    : most_(most), limit_(limit) {}
+    : most_(most), limit_(limit) {
+  share_once_with_forks();
+}
 
 WorkerPool::~WorkerPool() {
   for (const Worker& worker : workers_) ::kill(worker.pid, SIGKILL);

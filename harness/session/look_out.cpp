@@ -2,28 +2,19 @@
 
 #include <utility>
 
+#include "harness/recordings/scenario_file.hpp"
 #include "harness/run/last_marks.hpp"
-#include "harness/scenario/scenario_reader.hpp"
 #include "harness/verdict/protocol.hpp"
 
 namespace faultline {
-namespace {
 
-// Other scenarios go on after a broken rule, since their later steps are there to show the harm.
-bool is_walk(const TestPlan& plan) {
-  if (plan.scenario.empty()) return false;
-  const auto scenario = scenario::read_scenario(plan.scenario);
-  return scenario && scenario->is_lenient;
-}
-
-}  // namespace
-
+// Only a walk ends at a broken rule. The later steps of other scenarios are there to show the harm.
 LookOut::LookOut(const TestPlan& plan, const Parts& parts)
     : plan_(plan),
       parts_(parts),
       monitor_(plan.fail_fast ? parts.workload->monitor() : nullptr),
       in_virtual_time_(plan.is_in_virtual_time()),
-      follows_rules_(plan.lean && plan.protocol && plan.fail_fast && is_walk(plan)) {
+      follows_rules_(plan.lean && plan.protocol && plan.fail_fast && plays_walk(plan)) {
   if (monitor_ && !in_virtual_time_) monitor_->start();
 }
 

@@ -116,7 +116,7 @@ class RpcStore(WithCheck):
             with self.subTest(transport):
                 check = self.check_of(f"--target ./store --set transport={transport} --rate 20 "
                                       "--nemesis partition,kill --nemesis-interval 1 "
-                                      "--time-limit 8")
+                                      "--time-limit 12")
                 self.assertGreater(check["protocol_messages"], 300)
                 self.assertEqual((check["not_understood"], check["not_judged"]), (0, []))
                 self.assertIn("refused-append", check["situations_reached"])

@@ -23,20 +23,21 @@ struct Remembered {
 };
 static_assert(sizeof(Remembered) == 128);
 
-int open_memory() {
-  const int file = ::memfd_create("remembered", MFD_CLOEXEC);
-  ::fcntl(file, F_SETFL, O_APPEND);
-  return file;
+int memory() {
+  static const int kFile = [] {
+    const int file = ::memfd_create("remembered", MFD_CLOEXEC);
+    ::fcntl(file, F_SETFL, O_APPEND);
+    return file;
+  }();
+  return kFile;
 }
-
-const int kMemory = open_memory();  // It has to exist before the first fork.
 
 std::optional<std::string> recall(std::uint64_t key) {
   static std::unordered_map<std::uint64_t, std::string> known;
   static off_t offset = 0;
   while (!known.contains(key)) {
     std::array<Remembered, 64> entries;
-    const ssize_t size = ::pread(kMemory, entries.data(), sizeof entries, offset);
+    const ssize_t size = ::pread(memory(), entries.data(), sizeof entries, offset);
     if (size <= 0) return std::nullopt;
     offset += size;
     for (const Remembered& entry :
@@ -60,13 +61,17 @@ class KeyLock {
     lock.l_type = type;
     lock.l_start = byte_;
     lock.l_len = 1;
-    while (::fcntl(kMemory, F_SETLKW, &lock) != 0 && errno == EINTR) continue;
+    while (::fcntl(memory(), F_SETLKW, &lock) != 0 && errno == EINTR) continue;
   }
 
   const off_t byte_;
 };
 
 }  // namespace
+
+void share_once_with_forks() {
+  memory();
+}
 
 std::optional<std::string> once(std::string_view key,
                                 const std::function<std::optional<std::string>()>& make) {
@@ -77,7 +82,7 @@ std::optional<std::string> once(std::string_view key,
   std::optional<std::string> made = make();
   if (!made || made->size() > entry.text.size()) return made;
   entry.size = static_cast<std::uint8_t>(made->copy(entry.text.data(), entry.text.size()));
-  [[maybe_unused]] const ssize_t written = ::write(kMemory, &entry, sizeof entry);
+  [[maybe_unused]] const ssize_t written = ::write(memory(), &entry, sizeof entry);
   return made;
 }
 

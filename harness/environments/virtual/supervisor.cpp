@@ -12,6 +12,7 @@
 #include <optional>
 #include <stdexcept>
 
+#include "harness/core/tools/utf8.hpp"
 #include "harness/environments/virtual/calls/calls.hpp"
 #include "harness/environments/virtual/world_folders.hpp"
 
@@ -362,6 +363,15 @@ std::string Supervisor::program_of(const Thread& thread) {
   std::string name;
   std::getline(file, name);
   return name;
+}
+
+std::string Supervisor::name_of(const Process& process) {
+  std::string name;
+  std::getline(std::ifstream(fmt::format("/proc/{}/comm", process.number)), name);
+  if (name == "exe") name = "faultline";  // it starts itself as /proc/self/exe
+  const NodeId node = process.host->node;
+  return fmt::format("{} on {}", printable(name),
+                     node == kClients ? "the clients' host" : node_name(node));
 }
 
 void Supervisor::refuse(const Thread& thread, std::string what) {

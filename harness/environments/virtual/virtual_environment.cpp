@@ -2,7 +2,6 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
-#include <sys/ioctl.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -27,6 +26,7 @@
 #include "harness/environments/virtual/points/point_requests.hpp"
 #include "harness/environments/virtual/requests.hpp"
 #include "harness/environments/virtual/stack_launcher.hpp"
+#include "harness/environments/virtual/virtual_program.hpp"
 #include "harness/environments/virtual/virtual_run.hpp"
 
 namespace faultline::virtual_time {
@@ -53,47 +53,6 @@ std::optional<Strike> take_strike() {
   const json answer = require_answer({{"do", "strike"}});
   return answer.contains("strike") ? std::optional(answer["strike"].get<Strike>()) : std::nullopt;
 }
-
-// As LocalProgram, but that the supervisor is asked how it ended.
-class VirtualProgram final : public RunningProgram {
- public:
-  struct Place {
-    int number;  // as the supervisor knows it
-    local::FileDescriptor input;
-    local::FileDescriptor output;
-    std::optional<local::LimitedLog> log;
-    std::string label;
-    const Clock& clock;  // for notes
-  };
-  explicit VirtualProgram(Place place) : place_(std::move(place)) {}
-  VirtualProgram(const VirtualProgram&) = delete;
-  ~VirtualProgram() override { (void)ask({{"do", "end"}, {"program", place_.number}}); }
-
-  bool send(std::string_view bytes) override {
-    return ::write(place_.input.get(), bytes.data(), bytes.size()) == std::ssize(bytes);
-  }
-  bool has_read() const override {
-    int unread = 0;
-    return ::ioctl(place_.input.get(), FIONREAD, &unread) == 0 && unread == 0;
-  }
-  void close_input() override { place_.input.close(); }
-  int output() const override { return place_.output.get(); }
-  std::optional<End> ended() override {
-    const std::uint64_t ended = count_ended_processes();
-    if (end_ || std::exchange(ended_before_, ended) == ended) return end_;
-    const json said = require_answer({{"do", "look"}, {"program", place_.number}});
-    if (said.contains("status")) end_ = End{said["status"], said["last_lines"]};
-    return end_;
-  }
-  void note(std::string_view line) override {
-    if (place_.log) place_.log->note(place_.clock, place_.label, line);
-  }
-
- private:
-  Place place_;
-  std::optional<End> end_;
-  std::uint64_t ended_before_ = 0;  // So many processes had ended at the last question.
-};
 
 }  // namespace
 

@@ -216,15 +216,10 @@ class FolderTarget final : public Target, private VersionPower {
   // Runs share their start through a checkpoint. So it includes what each of them would do first:
   // the first election, and the start of up to two client programs for each node.
   Task<> warm_up(Environment& environment) {
-    constexpr Duration kInterval = 40 * kMillisecond;
     constexpr Duration kTimeToLoad = 100 * kMillisecond;
     Clock& clock = environment.clock();
     const Time begin = clock.now();
-    while (has_leader() && clock.now() < begin + 2 * kSecond) {
-      const std::optional<Leader> elected = co_await leadership_->leader();
-      if (elected) break;
-      co_await sleep_until(clock, clock.now() + kInterval);
-    }
+    if (has_leader()) co_await leadership_->await_leader(begin + 2 * kSecond);
     // A strike may have restarted a node meanwhile. If a node is dead instead, the run says so.
     if (options_.has_first_strike) co_await readiness_->wait_until(Readiness::Stage::up, begin);
     if (commands_ || client_.program.empty()) co_return;
@@ -232,8 +227,7 @@ class FolderTarget final : public Target, private VersionPower {
     const int count = std::min(options_.concurrency, 2 * nodes.nodes_with_clients);
     for (Process process = 0; process < count; ++process) {
       const NodeId node = nodes.node_of(process);
-      Task<std::unique_ptr<Client>> start =
-          start_line_client(environment, node, process, line_options(node));
+      auto start = start_line_client(environment, node, process, line_options(node));
       std::unique_ptr<Client> client = co_await std::move(start);
       started_clients_[process] = std::move(client);
     }

@@ -35,6 +35,16 @@ Task<std::optional<Leader>> Leadership::leader() {
   co_return leader_;
 }
 
+Task<> Leadership::await_leader(Time deadline) {
+  constexpr Duration kInterval = 40 * kMillisecond;
+  Clock& clock = asked_.environment->clock();
+  while (clock.now() < deadline) {
+    const std::optional<Leader> elected = co_await leader();
+    if (elected) break;
+    co_await sleep_until(clock, clock.now() + kInterval);
+  }
+}
+
 // The nodes of each role vote on one leader, and every node that a list names leads some part.
 std::optional<Leader> Leadership::combine(const std::vector<Answer>& answers) const {
   std::map<std::string, std::vector<std::optional<Leader>>> votes;

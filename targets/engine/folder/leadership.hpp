@@ -21,6 +21,7 @@ class Leadership {
   // Asks all nodes whose role has a 'leader'. If that is costly and was done a moment ago, it
   // returns the same answer again.
   Task<std::optional<Leader>> leader();
+  Task<> await_leader(Time deadline);  // It gives up silently.
   // After leader() knew of nobody, returns what one of the nodes said instead.
   const std::string& why_no_leader() const { return why_no_leader_; }
   std::vector<ReportedTerm> take_terms() { return std::exchange(terms_, {}); }

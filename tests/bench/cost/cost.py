@@ -23,7 +23,7 @@ import shares
 Costs = dict[str, list[dict[str, float]]]  # Each kind of run has the seconds of each run, by part.
 
 # A sweep tries one case in so many, which gives about 200 cases, or 50 of a slow system.
-ONE_IN = {"etcd": 251, "pysyncobj": 401, "zookeeper": 1501}
+ONE_IN = {"etcd": 293, "pysyncobj": 127, "zookeeper": 653}
 USUAL_ONE_IN = 127
 HEADER = f"{'':22}{'runs':>5}{'CPU each':>10}" + "".join(f"{part:>11}" for part in shares.PARTS)
 

@@ -33,6 +33,7 @@ TEST(Once, AFailureOrALongTextIsNotRemembered) {
 TEST(Once, AProcessWaitsForTheForkThatHasBegun) {
   std::array<int, 2> ends{};
   ASSERT_EQ(::pipe(ends.data()), 0);
+  share_once_with_forks();
   const pid_t child = ::fork();
   if (child == 0) {
     once("shared", [&] {

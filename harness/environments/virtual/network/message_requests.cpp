@@ -1,5 +1,7 @@
 #include "harness/environments/virtual/network/message_requests.hpp"
 
+#include <algorithm>
+#include <iterator>
 #include <nlohmann/json.hpp>
 
 #include "harness/core/environment.hpp"
@@ -29,7 +31,10 @@ void RequestedMessages::set_message_rules(const std::vector<MessageRule>& rules)
 
 MessageCounts RequestedMessages::message_counts() {
   constexpr std::size_t kRoom = 1 << 18;
-  return require<EnvironmentLost>(ask({{"do", "messages"}, {"counts", true}}, kRoom)).at("counts");
+  const nlohmann::json request{{"do", "messages"}, {"counts", counts_.empty() ? "all" : "new"}};
+  MessageCounts changed = require<EnvironmentLost>(ask(request, kRoom)).at("counts");
+  for (const auto& [key, count] : changed) counts_[key] = count;
+  return counts_;
 }
 
 std::optional<ProtocolReport> RequestedMessages::protocol_report() {
@@ -40,7 +45,14 @@ std::optional<ProtocolReport> RequestedMessages::protocol_report() {
 }
 
 nlohmann::json answer_about_messages(Exchange& exchange, const nlohmann::json& request) {
-  if (request.contains("counts")) return {{"counts", exchange.filter.counts()}};
+  if (request.contains("counts")) {
+    if (request["counts"] == "all") exchange.told_counts.clear();
+    MessageCounts changed;
+    std::ranges::set_difference(exchange.filter.counts(), exchange.told_counts,
+                                std::inserter(changed, changed.end()));
+    for (const auto& [key, count] : changed) exchange.told_counts[key] = count;
+    return {{"counts", changed}};
+  }
   if (request.contains("lose")) {
     exchange.links.lose_next(request["lose"].at(0), request["lose"].at(1));
   } else if (request.contains("rules")) {

@@ -15,6 +15,9 @@ class RequestedMessages : public MessagePower {
   void set_message_rules(const std::vector<MessageRule>& rules) override;
   MessageCounts message_counts() override;
   std::optional<ProtocolReport> protocol_report() override;
+
+ private:
+  MessageCounts counts_;  // A step that waits asks often, so it is told only what has changed.
 };
 
 nlohmann::json answer_about_messages(Exchange& exchange, const nlohmann::json& request);

@@ -173,6 +173,7 @@ class Exchange {
   std::shared_ptr<messages::MessageTap> tap;  // Without it, no message is read.
   std::function<Time()> run_time;             // It is set if there is a tap.
   MessageFilter filter;
+  MessageCounts told_counts;  // The controller has these counts of the filter already.
   bool filters_messages = false;
   Duration latency = 0;  // of a packet between hosts, on average
   int prefix = 24;       // the length of the subnet's

@@ -17,7 +17,6 @@
 #include <stdexcept>
 #include <utility>
 
-#include "harness/core/tools/utf8.hpp"
 #include "harness/environments/linux/start_process.hpp"
 #include "harness/environments/virtual/calls/calls.hpp"
 #include "harness/environments/virtual/checkpoints/process_numbers.hpp"
@@ -145,15 +144,6 @@ bool Supervisor::ends_turn(Thread& thread, Spinning::Outcome outcome) {
   carry_out_requests(thread);
   thread.yields = true;
   return true;
-}
-
-std::string Supervisor::name_of(const Process& process) {
-  std::string name;
-  std::getline(std::ifstream(fmt::format("/proc/{}/comm", process.number)), name);
-  if (name == "exe") name = "faultline";  // it starts itself as /proc/self/exe
-  const NodeId node = process.host->node;
-  return fmt::format("{} on {}", printable(name),
-                     node == kClients ? "the clients' host" : node_name(node));
 }
 
 bool Supervisor::take_call(Thread& thread, LongRun& run) {

@@ -16,7 +16,8 @@ import time
 
 ME = sys.argv[1]
 ADDRESSES = {f"n{i + 1}": address for i, address in enumerate(sys.argv[2].split(","))}
-IMAGE = b"".join(bytes([block]) * 4096 for block in range(8))
+# A disk that returns wrong data may damage only one block in 32.
+IMAGE = b"".join(bytes([block]) * 4096 for block in range(128))
 PADDING = " " * 500
 status = {"leader": "n1", "term": 1, "members": sorted(ADDRESSES), "position": 0}
 registers = {}
