@@ -116,11 +116,16 @@ class RpcStore(WithCheck):
             with self.subTest(transport):
                 check = self.check_of(f"--target ./store --set transport={transport} --rate 20 "
                                       "--nemesis partition,kill --nemesis-interval 1 "
-                                      "--time-limit 12")
+                                      "--time-limit 8")
                 self.assertGreater(check["protocol_messages"], 300)
                 self.assertEqual((check["not_understood"], check["not_judged"]), (0, []))
-                self.assertIn("refused-append", check["situations_reached"])
-                self.assertIn("snapshot", check["situations_missed"])
+
+    def test_a_new_leader_reaches_the_situation_of_a_refused_append(self) -> None:
+        self.write("behind.yaml", "steps: [kill: follower, writes: 3, restart: all, writes: 2, "
+                   "await: 1s]")
+        check = self.check_of("--target ./store --scenario behind.yaml")
+        self.assertIn("refused-append", check["situations_reached"])
+        self.assertIn("snapshot", check["situations_missed"])
 
     def test_a_vote_that_ignores_the_log_is_a_stale_vote(self) -> None:
         self.write("stale.yaml", STALE_CANDIDATE)

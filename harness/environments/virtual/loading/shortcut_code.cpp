@@ -90,6 +90,7 @@ namespace {
 [[gnu::always_inline]] inline Outcome tell_status(KnownAnswers& known) {
   const KnownAnswers::Registers& its = known.registers;
   const bool has_path = its.rax == SYS_newfstatat;
+  // NOLINTNEXTLINE(cppcoreguidelines-pro-type-member-init): clearing it might call memset().
   struct stat found;
   const auto place = reinterpret_cast<std::uint64_t>(&found);
   const long result =

@@ -225,7 +225,7 @@ std::string callers_of(const Thread& thread) {
   std::uint64_t hash = 0;
   std::uint64_t frame = thread.tracee.regs.rbp;
   std::array<std::uint64_t, 2> link{};
-  std::array<char, kPage> page;  // Most frames share it, and each reading costs a system call.
+  std::array<char, kPage> page{};  // Most frames share it, and each reading costs a system call.
   for (std::uint64_t i = 0, begin = 0; i < kMaxFrames && frame != 0; ++i) {
     if (begin == 0 || frame + sizeof link > (begin | (kPage - 1)) + 1) {
       const bool is_read = thread.tracee.read(frame, page.data(), kPage - frame % kPage);
