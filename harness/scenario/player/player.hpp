@@ -155,7 +155,7 @@ class Player {
   std::size_t first_line_ = 0;  // The lines from here on came after the latest fault or heal.
   // These came before the latest fault or heal, or have ended a wait.
   MessageCounts past_messages_;
-  int open_ops_ = 0;  // of all clients
+  int open_ops_ = 0;     // of all clients
   NodeSet unanswering_;  // The latest operation through each of these nodes got no answer.
   int trap_number_ = 0;
   bool is_struck_ = false;
