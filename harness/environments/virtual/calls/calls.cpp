@@ -230,7 +230,7 @@ bool install_filter(bool reads_stop, bool is_in_image, bool listings_stop) {
   if (listings_stop) free.erase(SYS_getdents64);
   if (is_in_image) std::erase_if(free, [](int call) { return answers().contains(call); });
   if (!reads_stop) free.insert(std::begin(kReads), std::end(kReads));
-  // Installing a filter costs the kernel time for each instruction, so they share one verdict.
+  // Installing a filter costs the kernel time for each instruction, so these share one verdict.
   auto left = static_cast<std::uint8_t>(free.size());
   for (const int call : free) {
     --left;

@@ -26,7 +26,8 @@ class ChangeFile final : public File {
   std::size_t unread() const override;
   long read(std::string& to, std::size_t most) override;
   void look();  // whether there is more than before
-  bool is_quiet() const;  // Returns whether it is certain that look() would find nothing.
+  // Returns whether it is certain that look() would find nothing.
+  bool is_quiet() const;
 
   // A checkpoint watches the same files again, and the kernel does not say their paths.
   std::map<int, std::string> watched;  // as the program named them, by watch descriptor

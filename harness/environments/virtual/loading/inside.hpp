@@ -1,4 +1,4 @@
-// What the two files share whose code runs inside other programs: answer_code and shortcut_code.
+// The code of answer_code.cpp and shortcut_code.cpp runs inside other programs, and shares this.
 #pragma once
 
 #include <cstddef>
@@ -10,7 +10,7 @@ namespace faultline::virtual_time {
 
 enum class Outcome : std::uint32_t { answered, leaves, asks };
 
-// One of them deals with the call in KnownAnswers::registers.
+// The entry calls one of these two, which deals with the call in KnownAnswers::registers.
 extern "C" [[gnu::visibility("hidden")]] Outcome faultline_answer();
 extern "C" [[gnu::visibility("hidden")]] Outcome faultline_skip_or_answer();
 

@@ -82,8 +82,8 @@ struct KnownAnswers {
   // The state of the thread that runs now.
   std::uint64_t may_ask = 0;
   std::uint64_t is_asked = 0;  // it has stopped to ask for the answer to what `registers` say
-  // What some arguments of that call point to: a few bytes such as a timespec, and the value of a
-  // futex. An address of 0 means nothing.
+  // The program copies here what some arguments of that call point to: a few bytes such as a
+  // timespec, and the value of a futex. An address is 0 if nothing was copied from there.
   std::uint64_t shown_at = 0;
   std::array<std::uint64_t, 2> shown{};
   std::uint64_t shown_size = sizeof shown;

@@ -109,7 +109,7 @@ namespace {
   return skip(known, 0);
 }
 
-// These calls stop, but the supervisor need not fetch what they point to.
+// setsockopt() and epoll_ctl() still stop, but the copy saves the supervisor a system call.
 [[gnu::always_inline]] inline void show_argument(KnownAnswers& known) {
   const KnownAnswers::Registers& its = known.registers;
   const std::uint64_t size = its.rax == SYS_setsockopt  ? its.r8

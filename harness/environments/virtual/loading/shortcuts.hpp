@@ -17,7 +17,7 @@
 
 namespace faultline::virtual_time {
 
-// The parts of a file's status that the kernel would not give twice.
+// These parts of a file's status differ from run to run, so the supervisor replaces them.
 struct Identity {
   dev_t device = 0;
   std::uint64_t number = 0;
@@ -39,8 +39,8 @@ struct Shortcuts {
 
   // The supervisor sets these for the thread that it lets go on.
   Time until = 0;                       // A call that would end at this time or later stops.
-  std::uint64_t plain_descriptors = 0;  // They have a bit each, and none of them is ours.
-  bool knows_files = false;             // `files` holds for this process.
+  std::uint64_t plain_descriptors = 0;  // A bit is set if that descriptor is not one of ours.
+  bool knows_files = false;             // This process may use the answers in `files`.
   std::uint64_t restarting = 0;         // See Process. The program keeps it up to date.
 
   // The program notes here which stop it has left out last.
