@@ -202,8 +202,11 @@ class Shortcuts(InVirtualTime):
     def test_a_tested_command_sees_the_same_without_them(self):
         self.write("observer.py", OBSERVER.replace("time.sleep(999)", ""))
         self.write("job.sh", f"#!/bin/sh\ncd /tmp && exec python3 -SB {self.here}/observer.py")
+        # The command inherits our variables, and their size changes its run. So the first run has
+        # one of the same size that means nothing.
+        self.variables["FAULTLINE_NO_SHORTCUTZ"] = "1"
         said = self.run_program("run --seed 2 -- ./job.sh").stdout
-        self.variables["FAULTLINE_NO_SHORTCUTS"] = "1"
+        self.variables["FAULTLINE_NO_SHORTCUTS"] = self.variables.pop("FAULTLINE_NO_SHORTCUTZ")
         again = self.run_program("run --seed 2 -- ./job.sh").stdout
         lines = [re.findall(r"(?m)^\d+ \(.*", text) for text in (said, again)]
         self.assertGreater(len(lines[0]), 1000)
