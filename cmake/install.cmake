@@ -61,8 +61,6 @@ foreach(target etcd raft paxos dynamo)
 endforeach()
 install(FILES ${PROJECT_SOURCE_DIR}/targets/target.schema.json
   DESTINATION ${CMAKE_INSTALL_DATADIR}/faultline/targets COMPONENT program)
-install(DIRECTORY ${PROJECT_SOURCE_DIR}/packaging/jobs USE_SOURCE_PERMISSIONS
-  DESTINATION ${CMAKE_INSTALL_DATADIR}/faultline/packaging COMPONENT program)
 install(CODE "
   set(share \"\$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}/${CMAKE_INSTALL_DATADIR}/faultline\")
   include(${PROJECT_SOURCE_DIR}/cmake/unlink_missing.cmake)" COMPONENT program)

@@ -74,3 +74,39 @@ prepare_fidelity() {
   version=$(/usr/bin/python3 -c 'import sys; print("%d.%d" % sys.version_info[:2])') || return 0
   install_optional "libpython$version-testsuite" || say "$obstacle"
 }
+
+# `selftest --arm64` installs a cross compiler. The libraries for arm64 are only unpacked, so the
+# machine's package manager gets no second architecture.
+prepare_arm64() {
+  : >"$log"
+  [ "$(uname -m)" = x86_64 ] || die 254 "selftest --arm64 is for x86-64; here, run selftest itself"
+  install_optional g++-aarch64-linux-gnu qemu-user python3 || die 254 "$obstacle"
+  sysroot=$build/arm64-root
+  [ ! -d "$sysroot" ] || return 0
+  libraries=$(echo "$dependencies" | awk '$1 != "bench" && $3 ~ /-dev$/ { print $3 }')
+  release_name=$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)
+  say "unpacking the libraries for arm64 ..."
+  rm -rf "$sysroot.new"
+  FAULTLINE_APT_ARCHITECTURE=arm64 "$root/targets/unpack.sh" "$release_name" "$sysroot.new" \
+    $libraries >>"$log" || exit
+  # An absolute link would lead to this machine's own files.
+  find "$sysroot.new" -type l -lname '/*' | while IFS= read -r link; do
+    ln -sfnr "$sysroot.new$(readlink "$link")" "$link"
+  done
+  mv "$sysroot.new" "$sysroot"
+}
+
+# `selftest --clusters` starts its own daemons.
+prepare_clusters() {
+  : >"$log"
+  [ "$(id -u)" = 0 ] || die 254 "selftest --clusters needs root"
+  export SYSTEMD_OFFLINE=1  # The packages then start no service.
+  install_optional slurm-wlm munge containerd runc containernetworking-plugins iproute2 openssl \
+    python3 || die 254 "$obstacle"
+  [ ! -x "$build/clusters/bin/kubelet" ] || return 0
+  find_conda || die 254 "selftest --clusters needs micromamba, mamba or conda for Kubernetes"
+  say "installing Kubernetes and actionlint from conda-forge into $build/clusters ..."
+  "$conda" create -y -p "$build/clusters" --override-channels -c conda-forge etcd actionlint \
+    kubernetes-server=1.34 kubernetes-node=1.34 kubernetes-client=1.34 >>"$log" 2>&1 ||
+    die 255 "${conda##*/} failed; see $log: $(tail -n 5 "$log")"
+}

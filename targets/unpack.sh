@@ -6,11 +6,12 @@
 #
 # The packages come from the Debian mirror that this machine uses. FAULTLINE_APT_SOURCE names
 # another one, as it stands between "deb" and the release in a sources.list.
+# FAULTLINE_APT_ARCHITECTURE names another architecture than the machine's, such as arm64.
 # shellcheck disable=SC2016,SC2086  # apt fills in $(...); lists are split into words
 set -eu
 die() { code=$1; shift; printf 'faultline unpack: %s\n' "$*" >&2; exit "$code"; }
 
-case ${1:-} in -h | --help) sed -n '2,8s/^# \{0,1\}//p' "$0"; exit ;; esac
+case ${1:-} in -h | --help) sed -n '2,9s/^# \{0,1\}//p' "$0"; exit ;; esac
 [ $# -ge 3 ] || die 254 "expected RELEASE FOLDER PACKAGE..., as in: trixie 3.5 etcd-server"
 release=$1
 folder=$2
@@ -56,6 +57,11 @@ APT::Sandbox::User "$(id -un)";
 APT::Update::Error-Mode "any";
 Acquire::Languages "none";
 Acquire::GzipIndexes "false";
+END
+[ -z "${FAULTLINE_APT_ARCHITECTURE:-}" ] || cat >>"$work/apt.conf" <<END
+#clear APT::Architectures;
+APT::Architecture "$FAULTLINE_APT_ARCHITECTURE";
+APT::Architectures { "$FAULTLINE_APT_ARCHITECTURE"; };
 END
 get() {
   LC_ALL=C apt-get -c "$work/apt.conf" "$@" >"$work/said" 2>&1 ||

@@ -21,10 +21,22 @@ faultline_library(faultline_first COLD SOURCES
 add_executable(faultline-first first_main.cpp)
 target_link_libraries(faultline-first PRIVATE faultline_first faultline_options)
 
+set(job_texts ${CMAKE_CURRENT_BINARY_DIR}/job_texts.cpp)
+set(jobs ${CMAKE_CURRENT_SOURCE_DIR}/jobs)
+set(embed ${PROJECT_SOURCE_DIR}/cmake/embed.cmake)
+add_custom_command(OUTPUT ${job_texts}
+  COMMAND ${CMAKE_COMMAND} -DOUTPUT=${job_texts} -DNAMESPACE=faultline::cli
+    "-DTEXTS=kSlurmJob=${jobs}/slurm.sh.in;kKubernetesJob=${jobs}/kubernetes.yaml.in\
+;kGithubJob=${jobs}/github.yaml.in" -P ${embed}
+  DEPENDS ${jobs}/slurm.sh.in ${jobs}/kubernetes.yaml.in ${jobs}/github.yaml.in ${embed} VERBATIM)
+
 # The program without its main(), which tests link.
 faultline_library(faultline_cli COLD SOURCES
+  campaign/campaign_merge.cpp
+  campaign/campaign_options.cpp
   campaign/campaign_report.cpp
   campaign/campaign_session.cpp
+  campaign/machine_rights.cpp
   catalogue.cpp
   check_output.cpp
   commands/analyze_command.cpp
@@ -58,11 +70,17 @@ faultline_library(faultline_cli COLD SOURCES
   event_output.cpp
   explain_output.cpp
   full_registry.cpp
+  jobs/job_file.cpp
+  jobs/job_template.cpp
+  jobs/packed_files.cpp
   reading_options.cpp
   run/seed_groups.cpp
   run/users_command.cpp
   shrink_output.cpp
+  ${job_texts}
   LINK faultline_first faultline_doctor faultline_explain faultline_serve)
+target_link_libraries(faultline_cli PRIVATE faultline_libarchive)
+set_source_files_properties(${job_texts} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 # `explain` is both a function of the checkers and a namespace of the search. No unit can have both.
 faultline_units(faultline_cli 20)
 add_executable(faultline main.cpp)

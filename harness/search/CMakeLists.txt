@@ -29,6 +29,7 @@ faultline_library(faultline_searches COLD SOURCES
   campaign/pages/tried_values.cpp
   campaign/plans/campaign_cells.cpp
   campaign/plans/swept_scenarios.cpp
+  campaign/shared_folder.cpp
   campaign/shared_traits.cpp
   regression/regression.cpp
   regression/regression_search.cpp
@@ -49,6 +50,7 @@ faultline_library(faultline_searches COLD SOURCES
   sweep/omissions.cpp
   sweep/opening.cpp
   sweep/scope.cpp
+  sweep/shares.cpp
   sweep/sweep.cpp
   sweep/swept_programs.cpp
   sweep/treatments.cpp

@@ -147,10 +147,8 @@ class TrialRun {
     outcome.tally = record_into(run, plan_, trial_.test.given());
     outcome.points = stored_points(run);
     if (const auto survey = Source::open(run.file(kSurveyFile))) outcome.survey = survey->text();
-    if (!plan_.scenario.empty()) {
-      if (const auto used = Source::open(run.file(kMachineFiles)))
-        outcome.machine_files = used->text();
-    }
+    if (const auto used = Source::open(run.file(kMachineFiles)))
+      outcome.machine_files = used->text();
     const RecordedHistory history = read_history(run);
     CheckProgress progress;
     outcome.judgement = require(judge_unsaved(plan_, run, history, progress.watch()));

@@ -11,6 +11,10 @@ constexpr const char* kWhyNot = "--env virtual needs an x86-64 processor; --env 
 
 }  // namespace
 
+Result<void> try_virtual_time() {
+  return Error{kWhyNot};
+}
+
 local::Finding look_at_virtual_time() {
   return {"virtual time", false, kWhyNot, "use --env local", false};
 }

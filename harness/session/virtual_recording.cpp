@@ -212,17 +212,27 @@ Result<void> record_with_trial_saves(const TestPlan& plan, const std::string& di
   return done;
 }
 
+Result<virtual_time::VirtualEnd> run_short_program(const ScratchFolder& folder) {
+  return virtual_time::run_in_virtual_time(
+      {.nodes = 1, .directory = folder.path(), .arguments = {"list", "models"}},
+      [] { return false; });
+}
+
 }  // namespace
+
+Result<void> try_virtual_time() {
+  const auto ended = run_short_program(ScratchFolder("virtual"));
+  if (ended) return {};
+  return Error{fmt::format(
+      "no program can run here ({}). In a container, virtual time needs the capabilities SYS_ADMIN "
+      "and NET_ADMIN, and the profile Unconfined for both AppArmor and seccomp",
+      ended.error().message)};
+}
 
 local::Finding look_at_virtual_time() {
   const ScratchFolder folder("virtual");
-  const auto run = [&] {
-    return virtual_time::run_in_virtual_time(
-        {.nodes = 1, .directory = folder.path(), .arguments = {"list", "models"}},
-        [] { return false; });
-  };
-  const auto first = run();
-  const auto second = run();
+  const auto first = run_short_program(folder);
+  const auto second = run_short_program(folder);
   for (const auto& one : {first, second}) {
     if (!one) {
       return {"virtual time", false, one.error().message,

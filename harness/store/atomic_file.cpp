@@ -47,8 +47,13 @@ Result<AtomicFile> AtomicFile::create(const fs::path& path, Existing existing) {
   // A link stays one: what it leads to is replaced.
   AtomicFile file(fs::exists(status) ? fs::canonical(path, error) : path, existing);
   if (error) return file_failure(path, "replace", error.value());
-  file.file_ = FileDescriptor(
-      ::open(file.temporary_.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0644));
+  // A process in another container may have our id, and may have been killed while it wrote.
+  for (int taken = 1;; ++taken) {
+    file.file_ = FileDescriptor(
+        ::open(file.temporary_.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0644));
+    if (file.file_.is_open() || errno != EEXIST) break;
+    file.temporary_ = fmt::format("{}.{}-{}.tmp", file.path_.string(), ::getpid(), taken);
+  }
   if (!file.file_.is_open()) return file_failure(path, "create", errno);
   return file;
 }

@@ -89,9 +89,12 @@ def search(options: argparse.Namespace, release: Release, version: str) -> Progr
     test = ["--target", release.target, "--versions", version, "--env", "virtual"]
     test += ["--set", release.setting] if release.setting else []
     with open(folder / "output.txt", "w") as output:
-        # This run installs the release, so that the search does not pay for that.
-        subprocess.run([options.program, "test", *test, "--nemesis", "none", "--time-limit", "1",
-                        "--results", folder / "trial"], stdout=output, stderr=output)
+        # This run installs the release, so that the search does not pay for that. If it fails, the
+        # machine lacks something, and all runs of the search would be unknown.
+        trial = subprocess.run([options.program, "test", *test, "--nemesis", "none", "--time-limit",
+                                "5", "--results", folder / "trial"], stdout=output, stderr=output)
+        if trial.returncode not in (0, 1):
+            return Progress()
         command = [options.program, "campaign", *test, "--keep-going", "--dir", folder, "--jobs",
                    str(options.jobs), "--seeds", f"{options.seed}-{options.seed + 9999}",
                    "--cpu", str(options.cpu)]

@@ -43,7 +43,6 @@ program_test(commands_test TIMEOUT 240 SOURCES
   guided_campaign_test.cpp
   installation_test.cpp
   known_failures_test.cpp
-  kubernetes_test.cpp
   machine_test.cpp
   maelstrom_test.cpp
   replay_test.cpp
@@ -53,7 +52,6 @@ program_test(commands_test TIMEOUT 240 SOURCES
   serve_test.cpp
   shrink_report_test.cpp
   shrink_test.cpp
-  slurm_test.cpp
   timed_campaign_test.cpp
   LINK faultline_cli)
 
@@ -89,8 +87,10 @@ block()
     set(python /usr/bin/python3)
   endif()
   python_test(scenario_schema scenarios_test.py -v Schema $<TARGET_FILE:faultline>)
+  python_test(jobs jobs_test.py -v $<TARGET_FILE:faultline>)
 endblock()
 set_tests_properties(scenario_schema PROPERTIES LABELS integration TIMEOUT 120)
+set_tests_properties(jobs PROPERTIES LABELS integration TIMEOUT 600 COST 20)
 
 # Every step, field and option of faults has its effect in each environment, or is refused.
 foreach(part Tables Effects.test_sim Effects.test_virtual Effects.test_local Effects.test_ssh
@@ -157,6 +157,8 @@ set_tests_properties(power_failure PROPERTIES LABELS integration TIMEOUT 600 COS
 
 python_test(sweep sweep_test.py -v $<TARGET_FILE:faultline>)
 set_tests_properties(sweep PROPERTIES LABELS integration TIMEOUT 600 COST 40)
+python_test(shards shards_test.py -v $<TARGET_FILE:faultline>)
+set_tests_properties(shards PROPERTIES LABELS integration TIMEOUT 600 COST 40)
 python_test(sweep_omissions sweep_omissions_test.py -v $<TARGET_FILE:faultline>)
 set_tests_properties(sweep_omissions PROPERTIES LABELS integration TIMEOUT 600 COST 40)
 python_test(point_search point_search_test.py -v $<TARGET_FILE:faultline>)

@@ -15,6 +15,7 @@
 #include "harness/core/tools/own_command.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/failures/failure_signs.hpp"
+#include "harness/plan/flag_values.hpp"
 #include "harness/report/content/facts/run_facts.hpp"
 #include "harness/report/content/report_json.hpp"
 #include "harness/report/results.hpp"
@@ -103,6 +104,38 @@ std::string CampaignProgress::text() const {
                         static_cast<double>(planned_ - before_ - done_) / a_second);
   }
   return line;
+}
+
+void print_heading(const Campaign& campaign, const RunnerOptions& runner,
+                   std::optional<Duration> time, std::optional<Duration> cpu,
+                   std::size_t done_before) {
+  const bool is_counted = !campaign.timed && campaign.sweep_hash.empty();
+  const std::size_t planned = is_counted ? campaign.runs().size() : 0;
+  fmt::print("{}: {}", campaign.name(),
+             campaign.is_only_sweep ? campaign.cells.front().name
+                                    : counted(campaign.cells.size(), "combination"));
+  if (time) fmt::print(" for {} s", seconds_text(*time));
+  if (cpu) fmt::print(" {} {} s of CPU", time ? "or" : "for", seconds_text(*cpu));
+  if (!campaign.timed && !campaign.is_only_sweep)
+    fmt::print(" x {}", counted(campaign.seeds.size(), "seed"));
+  if (campaign.shard.count > 1) {
+    fmt::print(", shard {}{}", to_string(campaign.shard),
+               !is_counted ? "" : ": " + counted(planned, "run"));
+  }
+  fmt::print(", {} at a time\n  directory {}\n", runner.jobs, runner.results);
+  const auto some_have = [&campaign](const char* word) {
+    return std::ranges::any_of(campaign.cells, [word](const CampaignCell& cell) {
+      return fmt::format("{} ", cell.name).find(word) != std::string::npos;
+    });
+  };
+  if (some_have(" swarm ")) fmt::print("  swarm     faults and load are random, by the seed\n");
+  if (some_have(" random ")) fmt::print("  random    faults are random, by the seed\n");
+  if (!campaign.sweep_hash.empty())
+    fmt::print("  sweep     each scenario is played once, and then with a fault at each point\n");
+  print_left_out(campaign);
+  if (done_before == 0) return;
+  fmt::print("  continued {}{} were done before\n", done_before,
+             !is_counted ? " runs" : fmt::format(" of {} runs", planned));
 }
 
 void print_failure(const Campaign& campaign, const RunRecord& record) {

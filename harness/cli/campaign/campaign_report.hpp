@@ -12,6 +12,7 @@
 #include "harness/failures/accepted_failures.hpp"
 #include "harness/search/campaign/campaign.hpp"
 #include "harness/search/campaign/campaign_summary.hpp"
+#include "harness/search/runner.hpp"
 #include "harness/session/progress.hpp"
 #include "harness/store/json_value.hpp"
 
@@ -60,6 +61,11 @@ void print_sweep(const sweep::Coverage& coverage);
 void print_causes(const CampaignSummary& summary);
 // Prints the conclusion on a line of its own, with the requirements that were not met.
 void print_conclusion(const CampaignSummary& summary);
+
+// Says what the search is going to do, with its limits of time and of CPU time.
+void print_heading(const Campaign& campaign, const RunnerOptions& runner,
+                   std::optional<Duration> time, std::optional<Duration> cpu,
+                   std::size_t done_before);
 
 void print_left_out(const Campaign& campaign);
 // Those that are not valid, or did not meet a requirement.

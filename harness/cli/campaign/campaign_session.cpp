@@ -7,11 +7,14 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
+#include "harness/cli/campaign/campaign_merge.hpp"
 #include "harness/cli/campaign/campaign_report.hpp"
+#include "harness/cli/campaign/machine_rights.hpp"
 #include "harness/cli/plan_flags.hpp"
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/counted.hpp"
 #include "harness/core/tools/interruption.hpp"
+#include "harness/core/tools/own_command.hpp"
 #include "harness/core/tools/standard_output.hpp"
 #include "harness/failures/accepted_failures.hpp"
 #include "harness/plan/flag_values.hpp"
@@ -84,42 +87,11 @@ CampaignSetup setup_of(const CampaignOptions& options, const Cells& cells, std::
   setup.search.wants_all_failures = options.known_failures.has_value();
   setup.keep_going = options.keep_going;
   setup.keep_all = options.keep_all;
+  setup.plays_only_surveys = options.only_surveys;
   if (options.run_limit)
     setup.run_limit = parse_seconds("--run-limit", *options.run_limit, kSecond);
   if (options.cpu) setup.cpu_limit = parse_seconds("--cpu", *options.cpu, kSecond);
   return setup;
-}
-
-void print_heading(const Campaign& campaign, const RunnerOptions& runner,
-                   std::optional<Duration> time, std::optional<Duration> cpu,
-                   std::size_t done_before) {
-  const bool is_counted = !campaign.timed && campaign.sweep_hash.empty();
-  const std::size_t planned = is_counted ? campaign.runs().size() : 0;
-  fmt::print("{}: {}", campaign.name(),
-             campaign.is_only_sweep ? campaign.cells.front().name
-                                    : counted(campaign.cells.size(), "combination"));
-  if (time) fmt::print(" for {} s", seconds_text(*time));
-  if (cpu) fmt::print(" {} {} s of CPU", time ? "or" : "for", seconds_text(*cpu));
-  if (!campaign.timed && !campaign.is_only_sweep)
-    fmt::print(" x {}", counted(campaign.seeds.size(), "seed"));
-  if (campaign.shard.count > 1) {
-    fmt::print(", shard {}{}", to_string(campaign.shard),
-               !is_counted ? "" : ": " + counted(planned, "run"));
-  }
-  fmt::print(", {} at a time\n  directory {}\n", runner.jobs, runner.results);
-  const auto some_have = [&campaign](const char* word) {
-    return std::ranges::any_of(campaign.cells, [word](const CampaignCell& cell) {
-      return fmt::format("{} ", cell.name).find(word) != std::string::npos;
-    });
-  };
-  if (some_have(" swarm ")) fmt::print("  swarm     faults and load are random, by the seed\n");
-  if (some_have(" random ")) fmt::print("  random    faults are random, by the seed\n");
-  if (!campaign.sweep_hash.empty())
-    fmt::print("  sweep     each scenario is played once, and then with a fault at each point\n");
-  print_left_out(campaign);
-  if (done_before == 0) return;
-  fmt::print("  continued {}{} were done before\n", done_before,
-             !is_counted ? " runs" : fmt::format(" of {} runs", planned));
 }
 
 RunRecord located(RunRecord record, const std::filesystem::path& directory) {
@@ -129,9 +101,9 @@ RunRecord located(RunRecord record, const std::filesystem::path& directory) {
 
 class CampaignSession {
  public:
-  CampaignSession(const CampaignOptions& options, std::string typed)
+  CampaignSession(const CampaignOptions& options, const Command& command)
       : options_(options),
-        typed_(std::move(typed)),
+        command_(command),
         seeds_(read_flag("--seeds", options.seeds, SeedSet::parse)),
         shard_(read_flag("--shard", options.shard, parse_shard)),
         cells_(options.scenario ? make_swept_cell(options.plan, *options.scenario)
@@ -144,22 +116,63 @@ class CampaignSession {
     if (options.time) time_ = parse_seconds("--for", *options.time, kSecond);
     runner_options_.jobs = options.search.jobs_or(default_jobs(plans_));
     runner_options_.run_limit = setup_.run_limit;
-    runner_options_.results = setup_.directory.string();
-    if (options.guided) {
-      if (std::ranges::any_of(plans_, [&](const TestPlan& plan) {
-            return plan.walk > 0 && options.plan.is_typed("--walk");
-          }))
-        throw UsageError("--guided: it cannot be given with --walk");
-      guide_.emplace(guided_cells(),
-                     Corpus(options.corpus.value_or(setup_.directory / "corpus"), plan_of));
-      setup_.guide = &*guide_;
-    } else if (options.corpus) {
-      throw UsageError("--corpus: it needs --guided");
-    }
+    setup_.plans = plans_;
+    const auto is_walk = [](const TestPlan& plan) { return plan.walk > 0; };
+    if (options.guided && options.plan.is_typed("--walk") && std::ranges::any_of(plans_, is_walk))
+      throw UsageError("--guided: it cannot be given with --walk");
+    if (options.corpus && !options.guided) throw UsageError("--corpus: it needs --guided");
   }
 
-  Outcome run(const ResultFiles& files) {
+  SearchFacts facts() const {
+    constexpr std::size_t kCoresOfShard = 4;
+    const bool is_real = !std::ranges::all_of(plans_, &TestPlan::is_in_virtual_time);
+    return {plans_, !setup_.swept.empty(), options_.search.jobs_or(is_real ? 1 : kCoresOfShard)};
+  }
+
+  int run(const ResultFiles& files) {
+    require_rights(plans_);
+    if (!options_.shared) return search(files).exit_code();
+    const std::string budget =
+        fmt::format("--for {} --cpu {}", time_.value_or(0), setup_.cpu_limit.value_or(0));
+    const SharedFolder shared(*options_.shared, shard_, budget);
+    setup_.shared = &shared;
+    setup_.directory = shared.directory_of(shard_.index);
+    const Outcome own = search(files);
+    if (has_seen_signal()) return kExitUnfinished;
+    if (options_.only_surveys) return 0;
+    // Only a violation is sure to be the verdict of all shards, too.
+    if (!shared.finish()) return own.verdict == Verdict::invalid ? own.exit_code() : 0;
+    if (!options_.json) fmt::print("\nAll shards have finished.\n");
+    MergeOptions merge{.html = shared.path() / kCampaignPageFile,
+                       .untried = shared.path() / "untried.txt",
+                       .json = options_.json,
+                       .known_failures = options_.known_failures};
+    for (int i = 0; i < shard_.count; ++i) merge.directories.push_back(shared.directory_of(i));
+    return merge_shards(merge, files).exit_code();
+  }
+
+ private:
+  std::string typed(const std::set<std::string_view>& without) const {
+    const std::string given = command_.given(without);
+    return command_.name + (given.empty() ? "" : " ") + given;
+  }
+
+  // A system may start a shard again at any time, which must not make the search longer.
+  void deduct_time_of(const std::vector<RunRecord>& records) {
+    double seconds = 0;
+    for (const RunRecord& record : records) seconds += record.seconds;
+    const double spent = seconds / static_cast<double>(runner_options_.jobs);
+    *time_ -= std::min(*time_, static_cast<Duration>(spent * static_cast<double>(kSecond)));
+  }
+
+  Outcome search(const ResultFiles& files) {
+    runner_options_.results = setup_.directory.string();
+    if (options_.guided) {
+      setup_.guide = &guide_.emplace(
+          guided_cells(), Corpus(options_.corpus.value_or(setup_.directory / "corpus"), plan_of));
+    }
     CampaignRunner runs(described(), setup_);
+    if (time_ && options_.shared) deduct_time_of(runs.records());
     const Campaign& campaign = runs.campaign();
     const std::size_t before = runs.records().size();
     const std::size_t planned = campaign.timed ? 0 : campaign.runs().size();
@@ -206,11 +219,10 @@ class CampaignSession {
     return conclude(campaign, runs, runner, progress, files);
   }
 
- private:
   Campaign described() const {
     Campaign campaign{kVersion, build_of_program(), {}, cells_.left_out, seeds_, shard_};
     for (const Cells::Cell& cell : cells_.cells) campaign.cells.push_back(cell.description);
-    campaign.command = typed_;
+    campaign.command = typed({"--dir", "--results", "--json", "--shared", "--only-surveys"});
     campaign.timed = time_ || setup_.cpu_limit;
     campaign.search = options_.search.description(plans_);
     campaign.sweep_hash = hash_of(setup_.swept);
@@ -317,15 +329,16 @@ class CampaignSession {
     fmt::print("  journal  {}\n", (setup_.directory / kCampaignFile).string());
     files.print_places();
     if (summary.total.missing() > 0) {
-      fmt::print("  continue {}\n",
-                 resume_command(campaign, summary.total, setup_.directory.string()));
+      fmt::print("  continue {}\n", options_.shared ? own_command(typed({"--only-surveys"}))
+                                                    : resume_command(campaign, summary.total,
+                                                                     setup_.directory.string()));
     }
     print_accepted(accepted_, campaign, records, stdout);
     return outcome;
   }
 
   const CampaignOptions& options_;
-  const std::string typed_;
+  const Command& command_;
   SeedSet seeds_;
   Shard shard_;
   Cells cells_;
@@ -339,39 +352,12 @@ class CampaignSession {
 
 }  // namespace
 
-void CampaignOptions::add_to(Command& command) {
-  command.add_value(
-      "--for", time, "TIME",
-      "keep starting runs for this long, such as 90s, 10m or 1h; a campaign then needs no --seeds");
-  command.add_value("--cpu", cpu, "TIME",
-                    "like --for, but until the runs have used this much CPU time, "
-                    "including those before it was resumed");
-  command.add_value("--shard", shard, "I/N",
-                    "do only part I of N, counted from 0, to share the work among machines");
-  command.add_value("--dir", directory, "DIR",
-                    "the search's directory; an existing search there is continued (default: "
-                    "a new directory)");
-  command.add_value("--results", results, "DIR",
-                    "without --dir, the search is stored in a new directory in DIR/campaigns");
-  search.add_to(command);
-  files.add_to(command);
-  add_known_failures_option(known_failures, command);
-  command.add_value(
-      "--run-limit", run_limit, "SECONDS",
-      "time limit for each run; a run that exceeds it is unknown (default: no limit)");
-  command.add_flag(
-      "--keep-going", keep_going,
-      "do not stop at the first invalid run; random runs steer away from frequent failures");
-  command.add_flag("--keep-all", keep_all, "store valid runs, too");
-  command.add_flag("--json", json, "print one line of JSON per run, then a summary").group =
-      kOutputOptions;
-  add_plan_options(plan, command);
-}
-
-Outcome run_campaign(const CampaignOptions& options, const Command& command,
-                     const ResultFiles& files) {
-  const std::string given = command.given({"--dir", "--results", "--json"});
-  return CampaignSession(options, command.name + (given.empty() ? "" : " ") + given).run(files);
+int run_campaign(const CampaignOptions& options, const Command& command, const ResultFiles& files) {
+  options.check(command);
+  CampaignSession session(options, command);
+  if (!options.job.system) return session.run(files);
+  fmt::print("{}", job_file(options.job, command, session.facts()));
+  return 0;
 }
 
 }  // namespace faultline::cli

@@ -31,9 +31,10 @@ void add_campaign_command(Command& program) {
       {"campaign --seeds 1-1000", "a thousand runs of the built-in Raft"},
       {"campaign --target etcd --env virtual --for 10m", "search a real system"},
       {"campaign isolated-leader --seeds 1-50", "search only within this scenario"}};
-  command.common = {
-      "--target",         "--env",  "--set", "--for", "--cpu", "--seeds", "--keep-going", "--dir",
-      "--known-failures", "--junit"};
+  command.common = {"--target",     "--env",      "--set",
+                    "--for",        "--cpu",      "--seeds",
+                    "--keep-going", "--dir",      "--known-failures",
+                    "--junit",      "--write-job"};
   command.add_value("scenarios", options->matrix.scenarios, "SCENARIO",
                     "search only within these files, folders or names from the catalogue");
   command.add_former_name("--scenario", "scenarios");
@@ -55,8 +56,8 @@ void add_campaign_command(Command& program) {
   }
   add_campaign_merge_command(command);
   command.run = [options, &command] {
-    const ResultFiles files("faultline campaign", options->files);
-    const Outcome outcome = files.watch([&] {
+    const ResultFiles files("faultline campaign", options->wanted_files());
+    return files.watch([&] {
       const Option& one_seed = *command.find_option("--seed");
       if (one_seed.count > 0) {
         if (command.find_option("--seeds")->count > 0) {
@@ -70,7 +71,6 @@ void add_campaign_command(Command& program) {
       options->no_sweep |= options->guided || (has_seeds && !options->time && !options->cpu);
       return run_campaign(*options, command, files);
     });
-    return outcome.exit_code();
   };
 }
 

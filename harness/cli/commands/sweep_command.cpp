@@ -18,7 +18,7 @@ void add_sweep_command(Command& program) {
   options->add_to(command);
   command.common = {"--target", "--scenario", "--env",        "--set", "--nodes",
                     "--for",    "--cpu",      "--keep-going", "--dir", "--known-failures",
-                    "--junit"};
+                    "--junit",  "--write-job"};
   for (Option& option : command.options) {
     if (option.name == "--for") option.doc = "keep starting runs for this long, such as 90s or 10m";
     if (option.name == "--env")
@@ -33,13 +33,13 @@ void add_sweep_command(Command& program) {
   }
   add_campaign_merge_command(command);
   command.run = [options, &command] {
-    const ResultFiles files("faultline sweep", options->files);
+    const ResultFiles files("faultline sweep", options->wanted_files());
     const auto sweep = [&] {
       options->seeds = std::to_string(options->plan.seed());
       options->plan.give("--seed", options->seeds);  // "random" is drawn only once.
       return run_campaign(*options, command, files);
     };
-    return files.watch(sweep).exit_code();
+    return files.watch(sweep);
   };
 }
 

@@ -8,6 +8,7 @@
 #include <charconv>
 #include <nlohmann/json.hpp>
 #include <optional>
+#include <tuple>
 
 #include "harness/search/campaign/json_fields.hpp"
 
@@ -260,6 +261,7 @@ Json to_json(const RunRecord& record) {
             {"seconds", record.seconds}, {"kept", record.kept},
             {"repeat", record.repeat}};
   if (record.swept) json["sweep"] = to_json(*record.swept);
+  if (record.is_adopted) json["adopted"] = true;
   if (record.cpu_seconds > 0) json["cpu-seconds"] = record.cpu_seconds;
   if (!record.ingredients.empty()) json["ingredients"] = record.ingredients;
   if (!record.dimensions.empty()) json["dimensions"] = record.dimensions;
@@ -289,6 +291,7 @@ Result<RunRecord> record_from_json(const Json& json, const Campaign& campaign) {
   fields.read("seconds", record.seconds);
   fields.read("kept", record.kept);
   fields.read("repeat", record.repeat);
+  if (fields.has("adopted")) fields.read("adopted", record.is_adopted);
   if (fields.has("cpu-seconds")) fields.read("cpu-seconds", record.cpu_seconds);
   if (fields.has("ingredients")) fields.read("ingredients", record.ingredients);
   if (fields.has("dimensions")) fields.read("dimensions", record.dimensions);
@@ -348,11 +351,12 @@ Result<Merged> merge(std::vector<ShardJournal> journals, Builds builds) {
   merged.campaign.timed = merged.campaign.timed && merged.shards.size() == shards;
   // The worst of each run first.
   std::stable_sort(all.begin(), all.end(), [](const RunRecord& a, const RunRecord& b) {
-    return a.number != b.number ? a.number < b.number : a.verdict > b.verdict;
+    return std::tuple(a.number, b.verdict, a.is_adopted) <
+           std::tuple(b.number, a.verdict, b.is_adopted);
   });
   for (RunRecord& record : all) {
     const bool again = !merged.records.empty() && merged.records.back().number == record.number;
-    if (again && record.swept && record.swept->number == 0) continue;  // Each shard plays those.
+    if (again && record.swept && record.swept->number == 0) continue;  // Each shard has those.
     (again ? merged.doubled : merged.records).push_back(std::move(record));
   }
   return merged;

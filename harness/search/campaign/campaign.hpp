@@ -133,6 +133,7 @@ struct RunRecord {
   // Beside random runs a sweep need not be complete. So there, an unknown run without a strike only
   // lowers the coverage. This is not stored.
   bool is_optional = false;
+  bool is_adopted = false;  // Another shard has played this survey, and has its stored run.
 
   std::string name() const { return swept ? swept->text() : "seed " + std::to_string(seed); }
   bool passes_as_survey() const { return verdict == Verdict::valid && broken.empty(); }

@@ -7,6 +7,7 @@
 #include <fstream>
 #include <nlohmann/json.hpp>
 #include <system_error>
+#include <thread>
 #include <utility>
 
 #include "harness/core/errors.hpp"
@@ -132,6 +133,8 @@ CampaignRunner::CampaignRunner(Campaign campaign, CampaignSetup setup)
       journal_(open_journal(setup_.directory)) {
   read_journal();
   remove_unfinished();
+  if (campaign_.shard.count > 1 && !campaign_.is_only_sweep)
+    programs_.emplace(setup_.plans, setup_.directory / kProgramsFolder);
   setup_.search.seed_at = [this](std::size_t position) { return campaign_.seeds.at(position); };
   const std::size_t cells = setup_.cells.size();
   std::vector<PointCoverage> earlier = records_.empty()
@@ -154,7 +157,7 @@ void CampaignRunner::count(const RunRecord& record) {
                                 : record.swept->number > 0 ? FairShares::cases
                                                            : FairShares::scenarios;
   // Without a limit of time, the budget is a number of runs.
-  shares_.end(kind, campaign_.timed ? record.cpu_seconds : 1);
+  if (!record.is_adopted) shares_.end(kind, campaign_.timed ? record.cpu_seconds : 1);
   failed_ = failed_ || record.is_new_failure();
   sweeps_.note(record);
 }
@@ -216,27 +219,52 @@ void CampaignRunner::run(Runner& runner, const std::function<void(const RunRecor
     if (outcome.was_cut_short && setup_.known.unknown_among(failures).all.empty()) {
       return remove_directory(root);
     }
-    const RunRecord& record = records_.emplace_back(record_of(finished));
+    RunRecord record = record_of(finished);
     if (record.kept.empty()) remove_directory(root);
-    const Result<void> written =
-        runner.with_reserve([&] { return journal_.append(to_json(record)); });
-    done(record);
-    require(written);
-    count(record);
-    sweeps_.save();
+    write_record(std::move(record), runner, done);
+    sweeps_.publish(records_.back());
   };
-  runner.run([&] { return propose(runner.jobs() <= kMaxJobsInStep); }, read);
+  const auto next = [&] {
+    while (auto record = sweeps_.adopt()) write_record(std::move(*record), runner, done);
+    return propose(runner.jobs() <= kMaxJobsInStep);
+  };
+  runner.run(next, read);
+  // The cases depend on the surveys that other shards are still playing.
+  while (sweeps_.has_open_surveys() && may_sweep() && !is_over() && !runner.is_stopped()) {
+    std::this_thread::sleep_for(std::chrono::milliseconds(200));
+    runner.run(next, read);
+  }
   save_points();
 }
 
-std::optional<Trial> CampaignRunner::propose(bool is_in_step) {
-  if (failed_ && !setup_.keep_going) return std::nullopt;
-  if (setup_.cpu_limit && cpu_seconds_ >= to_seconds(*setup_.cpu_limit)) return std::nullopt;
-  // Beside random runs, the sweep gets at most one of its short runs for each seed.
+void CampaignRunner::write_record(RunRecord record, Runner& runner,
+                                  const std::function<void(const RunRecord&)>& done) {
+  record.is_known_failure = setup_.known.excuse(record.failures);
+  const RunRecord& kept = records_.emplace_back(std::move(record));
+  const Result<void> written = runner.with_reserve([&] { return journal_.append(to_json(kept)); });
+  done(kept);
+  require(written);
+  count(kept);
+  sweeps_.save();
+}
+
+bool CampaignRunner::is_over() const {
+  return (failed_ && !setup_.keep_going) ||
+         (setup_.cpu_limit && cpu_seconds_ >= to_seconds(*setup_.cpu_limit));
+}
+
+// Beside random runs, the sweep gets at most one of its short runs for each seed.
+bool CampaignRunner::may_sweep() const {
   const auto shards = static_cast<std::size_t>(campaign_.shard.count);
-  const bool may_sweep = campaign_.is_only_sweep || sweeps_.runs() * shards < campaign_.size();
+  return campaign_.is_only_sweep || setup_.plays_only_surveys ||
+         sweeps_.runs() * shards < campaign_.size();
+}
+
+std::optional<Trial> CampaignRunner::propose(bool is_in_step) {
+  if (is_over()) return std::nullopt;
   for (const FairShares::Kind kind : shares_.order()) {
-    if (kind != FairShares::seeds && !may_sweep) continue;
+    if (kind != FairShares::seeds && !may_sweep()) continue;
+    if (kind != FairShares::scenarios && setup_.plays_only_surveys) continue;
     std::optional<Trial> trial = kind == FairShares::seeds
                                      ? propose_seed(is_in_step)
                                      : sweeps_.propose(kind == FairShares::cases);
@@ -287,11 +315,11 @@ RunRecord CampaignRunner::record_of(const FinishedTrial& finished) {
   RunRecord record{.number = run.number, .cell = run.cell, .seed = run.seed};
   record.ended = std::chrono::system_clock::now().time_since_epoch() / std::chrono::milliseconds(1);
   add_outcome(plan, outcome, record);
-  record.is_known_failure = setup_.known.excuse(record.failures);
   if (run.number >= kFirstSweptRun) {
     add_case(finished, record);
   } else {
     record.repeat = repeat_arguments(plan);
+    if (programs_) programs_->add(outcome.machine_files);
     if (traits_of(plan.environment).emulates_kernel) record.dimensions = dimensions_of(plan);
     record.ingredients = searches_[run.cell].end(run.position, plan, outcome);
   }

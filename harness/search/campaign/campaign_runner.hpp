@@ -5,6 +5,7 @@
 //   DIR/campaign-points.json  the points that the runs have reached
 //   DIR/runs/seed-7/          the runs that are kept; of several combinations also which: seed-7-2
 //   DIR/runs/case-40/         the same for a sweep, whose other files campaign_sweeps.hpp lists
+//   DIR/programs/             the files that the random runs of a shard have used
 //   DIR/failures/             a scenario that repeats each invalid run of a sweep
 //   DIR/scenarios/            the same for its other runs
 //
@@ -44,6 +45,9 @@ struct CampaignSetup {
   // No run begins once the recorded ones have used so much CPU time.
   std::optional<Duration> cpu_limit = {};
   std::vector<sweep::Scenarios> swept = {};  // It has an entry for each cell, or none at all.
+  std::vector<TestPlan> plans = {};          // A shard remembers the programs that these run.
+  const SharedFolder* shared = nullptr;      // If there is one, it must outlive the campaign.
+  bool plays_only_surveys = false;
 };
 
 class CampaignRunner {
@@ -73,6 +77,10 @@ class CampaignRunner {
  private:
   void read_journal();
   void remove_unfinished() const;
+  void write_record(RunRecord record, Runner& runner,
+                    const std::function<void(const RunRecord&)>& done);
+  bool is_over() const;
+  bool may_sweep() const;
   std::optional<Trial> propose(bool is_in_step);
   std::optional<Trial> propose_seed(bool is_in_step);
   void count(const RunRecord& record);
@@ -84,7 +92,8 @@ class CampaignRunner {
   Campaign campaign_;
   CampaignSetup setup_;
   CampaignJournal journal_;
-  CampaignSweeps sweeps_{campaign_, setup_.swept, setup_.directory};
+  CampaignSweeps sweeps_{campaign_, setup_.swept, setup_.directory, setup_.shared};
+  std::optional<sweep::SweptPrograms> programs_;  // Only a shard has it, for its random runs.
   std::vector<RunRecord> records_;
   std::vector<SeedSearch> searches_;
   std::unordered_set<std::size_t> finished_;  // numbers of runs that earlier times have done

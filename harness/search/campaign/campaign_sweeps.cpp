@@ -1,9 +1,13 @@
 #include "harness/search/campaign/campaign_sweeps.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
+#include <fstream>
 #include <nlohmann/json.hpp>
 
 #include "harness/core/errors.hpp"
+#include "harness/core/tools/utf8.hpp"
 #include "harness/failures/failure_signs.hpp"
 #include "harness/recordings/run_changes.hpp"
 #include "harness/report/content/report_json.hpp"
@@ -22,21 +26,28 @@ std::filesystem::path surveys_of(const std::filesystem::path& directory, std::si
 }  // namespace
 
 CampaignSweeps::CampaignSweeps(Campaign& campaign, const std::vector<sweep::Scenarios>& cells,
-                               std::filesystem::path directory)
-    : campaign_(campaign), directory_(std::move(directory)) {
+                               std::filesystem::path directory, const SharedFolder* shared)
+    : campaign_(campaign), directory_(std::move(directory)), shared_(shared) {
   for (const sweep::Scenarios& scenarios : cells) {
     const auto folder = surveys_of(directory_, sweeps_.size());
     campaign.scopes.push_back(sweeps_.emplace_back(scenarios, folder, campaign.shard).scope());
   }
 }
 
+std::size_t CampaignSweeps::number_of(std::size_t cell, std::size_t position) const {
+  return kFirstSweptRun + position * sweeps_.size() + cell;
+}
+
 std::optional<Trial> CampaignSweeps::propose(bool wants_case) {
   for (std::size_t tries = 0; tries < sweeps_.size(); ++tries) {
     const std::size_t cell = turns_.at(wants_case ? 1 : 0)++ % sweeps_.size();
+    const auto may_play = [&](std::size_t position) {
+      return shared_ == nullptr || shared_->claim(number_of(cell, position));
+    };
     std::optional<Trial> trial =
-        wants_case ? sweeps_[cell].propose_case() : sweeps_[cell].propose_survey();
+        wants_case ? sweeps_[cell].propose_case() : sweeps_[cell].propose_survey(may_play);
     if (!trial) continue;
-    trial->id = kFirstSweptRun + trial->id * sweeps_.size() + cell;
+    trial->id = number_of(cell, trial->id);
     trial->confirmed_signs = confirmed_signs_;
     runs_.insert(trial->id);
     return trial;
@@ -51,13 +62,39 @@ sweep::Label CampaignSweeps::take(const FinishedTrial& finished) const {
 
 void CampaignSweeps::note(const RunRecord& record) {
   if (!record.swept) return;
-  runs_.insert(record.number);
+  if (!record.is_adopted) runs_.insert(record.number);
   for (const FailureSign& sign : signs_of(record.failures)) confirmed_signs_.insert(sign.key);
   sweep::Sweep& its = sweeps_[record.cell];
   its.note(campaign_.run(record.number).position, record.passes_as_survey());
   if (campaign_.scopes[record.cell].hash == its.scope().hash) return;
   campaign_.scopes[record.cell] = its.scope();
   is_saved_ = false;
+}
+
+void CampaignSweeps::publish(const RunRecord& record) const {
+  if (shared_ == nullptr || !record.swept || record.swept->number > 0) return;
+  sweeps_[record.cell].export_survey(campaign_.run(record.number).position,
+                                     shared_->make_folder_of(record.number));
+  shared_->publish(campaign_, record);
+}
+
+std::optional<RunRecord> CampaignSweeps::adopt() const {
+  for (std::size_t cell = 0; shared_ != nullptr && cell < sweeps_.size(); ++cell) {
+    for (const std::size_t position : sweeps_[cell].open_surveys()) {
+      std::optional<RunRecord> record = shared_->published(campaign_, number_of(cell, position));
+      if (!record) continue;
+      sweeps_[cell].import_survey(position, shared_->folder_of(record->number));
+      record->is_adopted = true;
+      record->seconds = record->cpu_seconds = 0;
+      record->kept.clear();
+      return record;
+    }
+  }
+  return std::nullopt;
+}
+
+bool CampaignSweeps::has_open_surveys() const {
+  return std::ranges::any_of(sweeps_, [](const auto& one) { return !one.open_surveys().empty(); });
 }
 
 std::string CampaignSweeps::name_of(std::size_t number) const {
@@ -85,11 +122,38 @@ std::vector<sweep::Scope> read_scopes(const std::filesystem::path& directory, st
   return scopes;
 }
 
+std::vector<std::string> untried_cases(const std::vector<std::string>& directories,
+                                       const Merged& merged) {
+  const Campaign& campaign = merged.campaign;
+  std::set<std::pair<std::size_t, std::size_t>> tried;
+  for (const RunRecord& record : merged.records) {
+    if (record.swept) tried.emplace(record.cell, record.swept->number);
+  }
+  std::vector<std::string> untried;
+  for (std::size_t cell = 0; cell < campaign.scopes.size(); ++cell) {
+    const std::string prefix = campaign.cells.size() > 1 ? campaign.cells[cell].name + ": " : "";
+    std::ifstream names;
+    for (const std::string& directory : directories) {
+      if (!names.is_open()) names.open(surveys_of(directory, cell) / sweep::kNamesOfCases);
+    }
+    for (std::size_t number = 1; number <= campaign.scopes[cell].cases; ++number) {
+      // Shards of earlier versions have stored no names.
+      std::string name;
+      if (!std::getline(names, name)) name = fmt::format("case {}", number);
+      if (!tried.contains({cell, number})) untried.push_back(printable(prefix + name));
+    }
+  }
+  return untried;
+}
+
 std::string difference_of_programs(const std::vector<std::string>& directories, std::size_t cells) {
-  std::string difference;
+  std::vector<std::filesystem::path> folders;
+  for (const std::string& directory : directories) {
+    folders.push_back(std::filesystem::path(directory) / kProgramsFolder);
+  }
+  std::string difference = first_difference_of_files(folders);
   for (std::size_t cell = 0; cell < cells && difference.empty(); ++cell) {
-    std::vector<std::filesystem::path> folders;
-    folders.reserve(directories.size());
+    folders.clear();
     for (const std::string& directory : directories) folders.push_back(surveys_of(directory, cell));
     difference = first_difference_of_files(folders);
   }

@@ -9,6 +9,7 @@
 #include <deque>
 #include <filesystem>
 
+#include "harness/search/campaign/shared_folder.hpp"
 #include "harness/search/sweep/sweep.hpp"
 
 namespace faultline {
@@ -16,9 +17,9 @@ namespace faultline {
 class CampaignSweeps {
  public:
   // It keeps the scopes of the campaign up to date, which must outlive it. `cells` is empty if the
-  // campaign has no sweep.
+  // campaign has no sweep. With `shared`, it plays only the surveys that no other shard has taken.
   CampaignSweeps(Campaign& campaign, const std::vector<sweep::Scenarios>& cells,
-                 std::filesystem::path directory);
+                 std::filesystem::path directory, const SharedFolder* shared = nullptr);
 
   // These four work as those of Sweep do, but the id of a trial is the number of its run.
   std::optional<Trial> propose(bool wants_case);
@@ -28,11 +29,21 @@ class CampaignSweeps {
   // Stores the scopes if they have changed. Throws SystemError.
   void save();
 
-  std::size_t runs() const { return runs_.size(); }  // So many were proposed or noted.
+  // Offers the run to the other shards, if it is a survey. Throws SystemError.
+  void publish(const RunRecord& record) const;
+  // Returns the record of a survey that another shard has played, which is then to be noted. Throws
+  // UsageError if that shard has other programs.
+  std::optional<RunRecord> adopt() const;
+  bool has_open_surveys() const;
+
+  std::size_t runs() const { return runs_.size(); }  // This shard has proposed so many.
 
  private:
+  std::size_t number_of(std::size_t cell, std::size_t position) const;
+
   Campaign& campaign_;
   const std::filesystem::path directory_;
+  const SharedFolder* const shared_;
   std::deque<sweep::Sweep> sweeps_;
   std::array<std::size_t, 2> turns_{};  // of scenarios, and of cases
   std::set<std::size_t> runs_;
@@ -43,6 +54,13 @@ class CampaignSweeps {
 // Returns a scope for each cell. Its cases are not known if the file is missing. Throws UsageError
 // if it is damaged.
 std::vector<sweep::Scope> read_scopes(const std::filesystem::path& directory, std::size_t cells);
+
+// A shard lists the programs of its random runs in this folder of its directory.
+inline constexpr const char* kProgramsFolder = "programs";
+
+// Returns the name of each case that none of the shards in these directories has tried.
+std::vector<std::string> untried_cases(const std::vector<std::string>& directories,
+                                       const Merged& merged);
 
 // Returns a sentence about a program or file that differed between the shards in these directories,
 // or an empty text.

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "harness/search/sweep/cases.hpp"
+#include "harness/search/sweep/shares.hpp"
 
 namespace faultline::sweep {
 namespace {
@@ -72,9 +73,7 @@ class CellCounter {
     add(sum_.classes, classes_.size(), scope.classes.size());
     add(sum_.crashed_classes, crashed_.size(), to_crash.size());
     sum_.knows_cases &= !scope.hash.empty();
-    const auto shards = static_cast<std::size_t>(shard.count);
-    const std::size_t own =
-        (scope.cases + shards - 1 - static_cast<std::size_t>(shard.index)) / shards;
+    const std::size_t own = size_of_share(scope.cases, shard);
     sum_.left_in_shard += own - std::min(own, tried_);
   }
 

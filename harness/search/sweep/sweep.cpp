@@ -3,16 +3,20 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "harness/core/errors.hpp"
 #include "harness/core/hold.hpp"
 #include "harness/core/tools/stable_hash.hpp"
 #include "harness/plan/environment_traits.hpp"
+#include "harness/search/sweep/shares.hpp"
 #include "harness/store/atomic_file.hpp"
 #include "harness/store/source.hpp"
 
 namespace faultline::sweep {
 namespace {
+
+constexpr const char* kSharedSites = "sites.jsonl";
 
 std::vector<Site> stored_sites(const std::filesystem::path& file) {
   const Result<Source> source = Source::open(file);
@@ -25,10 +29,7 @@ std::vector<Site> stored_sites(const std::filesystem::path& file) {
 }  // namespace
 
 Sweep::Sweep(const Scenarios& scenarios, std::filesystem::path folder, Shard shard)
-    : folder_(std::move(folder)),
-      programs_(scenarios.plans, folder_),
-      shard_(shard),
-      next_case_(static_cast<std::size_t>(shard.index)) {
+    : folder_(std::move(folder)), programs_(scenarios.plans, folder_), shard_(shard) {
   for (const TestPlan& plan : scenarios.plans)
     plans_.insert(plans_.end(), {plan, gentler_form(plan)});
   std::set<std::string> faults;
@@ -51,18 +52,27 @@ bool Sweep::is_wanted(std::size_t position) const {
          (have_passed_.contains(position - 1) && !have_passed_.at(position - 1));
 }
 
-std::optional<Trial> Sweep::propose_survey() {
+std::vector<std::size_t> Sweep::open_surveys() const {
+  std::vector<std::size_t> positions;
   for (std::size_t position = 0; is_surveying() && position < plans_.size(); ++position) {
-    if (is_wanted(position) && begun_.insert(position).second)
-      return Trial{.test = {*plans_[position], {}, true}, .id = position, .saves = {0}};
+    if (is_wanted(position) && !begun_.contains(position)) positions.push_back(position);
+  }
+  return positions;
+}
+
+std::optional<Trial> Sweep::propose_survey(const std::function<bool(std::size_t)>& may_play) {
+  for (const std::size_t position : open_surveys()) {
+    if (may_play && !may_play(position)) continue;
+    begun_.insert(position);
+    return Trial{.test = {*plans_[position], {}, true}, .id = position, .saves = {0}};
   }
   return std::nullopt;
 }
 
 std::optional<Trial> Sweep::propose_case() {
-  while (next_case_ < cases_.size()) {
-    const std::size_t index = next_case_;
-    next_case_ += static_cast<std::size_t>(shard_.count);
+  while (!own_cases_.empty()) {
+    const std::size_t index = own_cases_.front();
+    own_cases_.pop_front();
     if (!have_passed_.contains(plans_.size() + index)) return trial_of(index);
   }
   return std::nullopt;
@@ -78,9 +88,8 @@ Trial Sweep::trial_of(std::size_t index) const {
               .uses_checkpoints = one.site->step > 0};
   const Time moment = std::max<Time>(0, one.site->since - 1) / kMicrosecond * kMicrosecond;
   trial.past = {one.survey->plan, moment};
-  const auto stride = static_cast<std::size_t>(shard_.count);
-  for (std::size_t i = 1; i <= kLookAhead && index + i * stride < cases_.size(); ++i) {
-    const Case& later = cases_[index + i * stride];
+  for (std::size_t i = 0; i < std::min(kLookAhead, own_cases_.size()); ++i) {
+    const Case& later = cases_[own_cases_[i]];
     if (later.survey->position == one.survey->position && later.site->since >= one.site->since)
       trial.saves = {moment};
   }
@@ -98,11 +107,25 @@ Label Sweep::label_of(std::size_t index) const {
           .sequel = one.treatment->sequel};
 }
 
+void Sweep::store_survey(std::size_t position, std::string_view sites) const {
+  std::error_code ignored;  // The next line fails then, too.
+  std::filesystem::create_directories(folder_, ignored);
+  require(replace_file(file_of(position), sites));
+}
+
+void Sweep::export_survey(std::size_t position, const std::filesystem::path& to) const {
+  require(replace_file(to / kSharedSites, require(Source::open(file_of(position))).text()));
+  programs_.export_list(to);
+}
+
+void Sweep::import_survey(std::size_t position, const std::filesystem::path& from) const {
+  programs_.import_list(from);
+  store_survey(position, require(Source::open(from / kSharedSites)).text());
+}
+
 Label Sweep::take(std::size_t position, const TrialOutcome& outcome) const {
   if (position < plans_.size()) {
-    std::error_code ignored;  // The next line fails then, too.
-    std::filesystem::create_directories(folder_, ignored);
-    require(replace_file(file_of(position), outcome.survey));
+    store_survey(position, outcome.survey);
     programs_.add(outcome.machine_files);
     return {plans_[position]->scenario_name, position % 2 == 1};
   }
@@ -135,9 +158,22 @@ void Sweep::note(std::size_t position, bool has_passed) {
     // A later scenario may still show that the cluster needs all of its nodes.
     const TestPlan& plan = *plans_[opened_];
     const Survey survey{plan, stored_sites(file_of(opened_)), treatments_for(plan, true), opened_};
-    std::ranges::copy(opening_.take(survey), std::back_inserter(cases_));
+    for (const Case& one : opening_.take(survey)) {
+      if (std::cmp_equal(cases_.size() % static_cast<std::size_t>(shard_.count), shard_.index))
+        own_cases_.push_back(cases_.size());
+      cases_.push_back(one);
+    }
   }
   list_cases();
+}
+
+void Sweep::store_names_of_cases() const {
+  std::string names;
+  for (std::size_t index = 0; index < cases_.size(); ++index) {
+    const Label label = label_of(index);
+    names += fmt::format("{}, role {}, sequel {}\n", label.text(), label.role, label.sequel);
+  }
+  require(replace_file(folder_ / kNamesOfCases, names));
 }
 
 void Sweep::list_cases() {
@@ -162,6 +198,8 @@ void Sweep::list_cases() {
   std::vector<Case> all = cases_of(surveys_);
   scope_.omissions = add_other_visits(surveys_, all);
   cases_.insert(cases_.end(), all.begin(), all.end());
+  std::ranges::copy(share_of(cases_, opening_.size(), shard_), std::back_inserter(own_cases_));
+  if (shard_.count > 1 && !cases_.empty()) store_names_of_cases();
   known_changes_ = KnownChanges(surveys_);
   std::set<std::string_view> points;
   std::set<std::string_view> places;

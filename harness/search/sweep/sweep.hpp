@@ -5,7 +5,9 @@
 // Its runs have positions. Scenario i has 2i, its gentler form has 2i + 1, and the cases follow.
 #pragma once
 
+#include <deque>
 #include <filesystem>
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -21,6 +23,9 @@
 
 namespace faultline::sweep {
 
+// A shard lists all cases of the sweep in this file beside its surveys, one on each line.
+inline constexpr const char* kNamesOfCases = "cases.txt";
+
 struct Scenarios {
   // These have `survey` set, and different names. The first start is swept with the first plan of
   // each cluster.
@@ -30,7 +35,7 @@ struct Scenarios {
 
 class Sweep {
  public:
-  // It stores the surveys in `folder`. Every shard plays all scenarios, and tries its share of the
+  // It stores the surveys in `folder`. Every shard needs all surveys, and tries its share of the
   // cases. Throws UsageError if the programs have changed since an earlier sweep in that folder.
   Sweep(const Scenarios& scenarios, std::filesystem::path folder, Shard shard);
   Sweep(const Sweep&) = delete;
@@ -38,13 +43,20 @@ class Sweep {
 
   // These return the next trial, whose id is its position. They return nullopt if all were
   // proposed, or if the next one depends on a survey that is still under way.
-  std::optional<Trial> propose_survey();
+  std::optional<Trial> propose_survey(const std::function<bool(std::size_t)>& may_play = {});
   std::optional<Trial> propose_case();
   // Returns the label of a trial that has ended, and stores its survey. Throws SystemError.
   Label take(std::size_t position, const TrialOutcome& outcome) const;
   // Notes that a run is recorded, now or before the sweep was resumed. Throws UsageError if a
   // stored survey is missing or damaged.
   void note(std::size_t position, bool has_passed);
+
+  // Returns the positions of the surveys that could be proposed now.
+  std::vector<std::size_t> open_surveys() const;
+  // These copy a survey to and from a folder of its own, through which it gets to other shards. The
+  // second one throws UsageError if this machine has other programs than the survey has used.
+  void export_survey(std::size_t position, const std::filesystem::path& to) const;
+  void import_survey(std::size_t position, const std::filesystem::path& from) const;
 
   // Returns a name for the files of a run: "scenario-3", "gentle-3" or "case-40".
   std::string name_of(std::size_t position) const;
@@ -54,7 +66,9 @@ class Sweep {
   bool is_surveying() const { return scope_.hash.empty(); }
   bool is_wanted(std::size_t position) const;
   std::filesystem::path file_of(std::size_t position) const;
+  void store_survey(std::size_t position, std::string_view sites) const;
   void list_cases();
+  void store_names_of_cases() const;
   Label label_of(std::size_t index) const;
   Trial trial_of(std::size_t index) const;
 
@@ -69,7 +83,7 @@ class Sweep {
   std::size_t opened_ = 0;  // The opening has seen the surveys before this position.
   std::vector<Case> cases_;
   KnownChanges known_changes_;
-  std::size_t next_case_;
+  std::deque<std::size_t> own_cases_;  // This shard has not proposed these yet.
   Scope scope_;
 };
 

@@ -13,7 +13,9 @@
 #include "harness/registry/registry.hpp"
 #include "harness/registry/service_stacks.hpp"
 #include "harness/session/installed_before.hpp"
+#include "harness/store/atomic_file.hpp"
 #include "harness/store/campaign_journal.hpp"
+#include "harness/store/source.hpp"
 
 namespace faultline::sweep {
 namespace {
@@ -60,28 +62,59 @@ void add_files(const fs::path& path, nlohmann::json& list) {
   }
 }
 
+// A run in real time does not tell which files it has used.
+void add_version(const TestPlan& plan, nlohmann::json& list) {
+  if (plan.is_in_virtual_time() || !plan.versions.empty() || has_own_programs(plan)) return;
+  const TargetEntry target = require<UsageError>(find_target(plan.target));
+  if (!target.version) return;
+  installed_before(plan);
+  const auto version = target.version_for ? target.version_for(plan) : target.version();
+  if (version) list[printable("the version of " + target.name)] = printable("version " + *version);
+}
+
 }  // namespace
 
-SweptPrograms::SweptPrograms(const std::vector<TestPlan>& plans, fs::path folder)
-    : folder_(std::move(folder)) {
-  const Services services = services_of(plans);
+SweptPrograms::SweptPrograms(std::vector<TestPlan> plans, fs::path folder)
+    : plans_(std::move(plans)), folder_(std::move(folder)) {
+  const Services services = services_of(plans_);
   nlohmann::json list;
   for (const auto& [name, digest] : services.images) list["the image " + name] = "digest " + digest;
   for (const fs::path& source : services.sources) add_files(source, list);
+  for (const TestPlan& plan : plans_) add_version(plan, list);
   services_ = list.dump();
-  if (std::error_code ignored; !exists(folder_ / kMachineFiles, ignored)) return;
-  // A target may build its programs from their source.
-  for (const TestPlan& plan : plans) installed_before(plan);
-  const std::string changed = first_change_of_files(folder_, services_);
+  const std::string changed = first_change_since(folder_);
   if (changed.empty()) return;
   throw UsageError(
-      fmt::format("{} since this sweep began; choose another --dir, or remove {} to go on anyway",
+      fmt::format("{} since this search began; choose another folder, or remove {} to go on anyway",
                   printable(changed), (folder_ / kMachineFiles).string()));
 }
 
+std::string SweptPrograms::first_change_since(const fs::path& folder) const {
+  if (std::error_code ignored; !exists(folder / kMachineFiles, ignored)) return "";
+  // A target may build its programs from their source.
+  for (const TestPlan& plan : plans_) installed_before(plan);
+  return first_change_of_files(folder, services_);
+}
+
 void SweptPrograms::add(std::string_view machine_files) const {
+  std::error_code ignored;  // The next lines fail then, too.
+  if (!machine_files.empty() || services_ != "null") fs::create_directories(folder_, ignored);
   add_machine_files(services_, folder_);
   add_machine_files(machine_files, folder_);
+}
+
+void SweptPrograms::export_list(const fs::path& to) const {
+  if (const auto list = Source::open(folder_ / kMachineFiles))
+    require(replace_file(to / kMachineFiles, list->text()));
+}
+
+void SweptPrograms::import_list(const fs::path& from) const {
+  if (const std::string changed = first_change_since(from); !changed.empty()) {
+    throw UsageError(fmt::format(
+        "{} since another shard played the scenario in {}; all shards need the same programs",
+        printable(changed), from.string()));
+  }
+  if (const auto list = Source::open(from / kMachineFiles)) add(list->text());
 }
 
 }  // namespace faultline::sweep

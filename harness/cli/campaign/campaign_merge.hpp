@@ -1,0 +1,25 @@
+// Puts the shards of a campaign or a sweep together, and shows the result. Used on the main thread.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "harness/cli/outcome.hpp"
+#include "harness/cli/result_files.hpp"
+
+namespace faultline::cli {
+
+struct MergeOptions {
+  std::vector<std::string> directories;  // Each is a shard, or a folder of shards.
+  std::optional<std::string> html;
+  std::optional<std::string> untried;
+  bool any_build = false;
+  bool json = false;
+  std::optional<std::string> known_failures;
+};
+
+// Throws UsageError or SystemError.
+Outcome merge_shards(const MergeOptions& options, const ResultFiles& files);
+
+}  // namespace faultline::cli

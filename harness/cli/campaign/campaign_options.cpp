@@ -1,0 +1,49 @@
+#include "harness/cli/campaign/campaign_options.hpp"
+
+#include "harness/cli/plan_flags.hpp"
+#include "harness/core/errors.hpp"
+
+namespace faultline::cli {
+
+void CampaignOptions::add_to(Command& command) {
+  command.add_value(
+      "--for", time, "TIME",
+      "keep starting runs for this long, such as 90s, 10m or 1h; a campaign then needs no --seeds");
+  command.add_value("--cpu", cpu, "TIME",
+                    "like --for, but until the runs have used this much CPU time, "
+                    "including those before it was resumed");
+  command.add_value("--shard", shard, "I/N",
+                    "do only part I of N, counted from 0, to share the work among machines");
+  command.add_value("--shared", shared, "DIR",
+                    "store this shard in a folder that all shards see; they then play each "
+                    "scenario only once, and the last one merges the results");
+  command.add_flag("--only-surveys", only_surveys,
+                   "with --shared, only play the scenarios that the shards will sweep");
+  job.add_to(command);
+  command.add_value("--dir", directory, "DIR",
+                    "the search's directory; an existing search there is continued (default: "
+                    "a new directory)");
+  command.add_value("--results", results, "DIR",
+                    "without --dir, the search is stored in a new directory in DIR/campaigns");
+  search.add_to(command);
+  files.add_to(command);
+  add_known_failures_option(known_failures, command);
+  command.add_value(
+      "--run-limit", run_limit, "SECONDS",
+      "time limit for each run; a run that exceeds it is unknown (default: no limit)");
+  command.add_flag(
+      "--keep-going", keep_going,
+      "do not stop at the first invalid run; random runs steer away from frequent failures");
+  command.add_flag("--keep-all", keep_all, "store valid runs, too");
+  command.add_flag("--json", json, "print one line of JSON per run, then a summary").group =
+      kOutputOptions;
+  add_plan_options(plan, command);
+}
+
+void CampaignOptions::check(const Command& command) const {
+  job.check(command);
+  if (shared && directory) throw UsageError("--shared: it cannot be given with --dir");
+  if (only_surveys && !shared) throw UsageError("--only-surveys: it needs --shared");
+}
+
+}  // namespace faultline::cli
