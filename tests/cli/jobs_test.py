@@ -64,13 +64,19 @@ class Options(Jobs):
 
 
 class Slurm(Jobs):
-    def test_the_tasks_of_the_array_make_the_search(self):
-        self.write("job.sh", self.write_job("slurm", *self.odd_sweep(), "--dir", "the search"))
-        codes = [subprocess.run([self.here / "job.sh"], cwd="/", capture_output=True,
-                                env=self.variables | {"SLURM_ARRAY_TASK_ID": task}).returncode
-                 for task in "01"]
-        self.assertEqual(codes, [0, 1])
+    def submit(self, sbatch):
+        self.write("bin/sbatch", "#!/bin/bash\n" + sbatch)
+        return subprocess.run(["bash", self.here / "job.sh"], cwd="/", capture_output=True,
+                              env=self.variables).returncode
+
+    def test_the_array_and_the_merge_make_the_search(self):
+        self.write("job.sh", self.write_job("slurm", *self.odd_sweep(), "--dir", "the search",
+                                            "--junit", "out.xml"))
+        self.assertEqual(self.submit(""), 2, "The jobs were cancelled before they began.")
+        self.assertEqual(self.submit("""[ $1 = --parsable ] || exec "${@: -2}"
+            for task in 0 1; do SLURM_ARRAY_TASK_ID=$task "${@: -2}" >&2; done; echo 7"""), 1)
         self.assertTrue((self.here / "the search/index.html").exists())
+        self.assertIn("<failure", (self.here / "out.xml").read_text())
 
 
 class Kubernetes(Jobs):
@@ -150,10 +156,10 @@ class Github(Jobs):
         shutil.copy(self.here / ODD_NAME, self.here / "repository")
         (self.here / "bin").mkdir()
         (self.here / "bin/faultline").symlink_to(self.program)
-        codes = [self.run_job(jobs["surveys"])]
+        self.assertEqual(self.run_job(jobs["surveys"]), 0)
         for shard in jobs["shard"]["strategy"]["matrix"]["shard"]:
-            codes.append(self.run_job(jobs["shard"], shard))
-        self.assertEqual(codes + [self.run_job(jobs["merge"])], [0, 0, 1, 1])
+            self.assertIn(self.run_job(jobs["shard"], shard), (0, 1))
+        self.assertEqual(self.run_job(jobs["merge"]), 1)
         search = self.here / "artifacts/faultline/results/search"
         self.assertTrue((search / "index.html").exists())
         self.assertEqual((search / "untried.txt").read_text(), "")

@@ -2,18 +2,28 @@
 
 usage: shards_test.py [TEST] PROGRAM
 """
+import contextlib
 import json
 import os
-import shutil
 import signal
 import subprocess
 import time
+from pathlib import Path
 
 from scratch_target import main
 from sweep_test import Sweep
 
 SIMULATED = "sweep --scenario few --avoid point:delay,point:power,point:reset --keep-going"
 REAL = "sweep --target ./kv --scenario short.yaml --avoid point:delay,point:reset --keep-going"
+
+
+def family_of(process):
+    """Returns the process, and then its descendants."""
+    family = [process]
+    with contextlib.suppress(OSError):
+        for child in Path(f"/proc/{process}/task/{process}/children").read_text().split():
+            family += family_of(int(child))
+    return family
 
 
 class Shards(Sweep):
@@ -84,6 +94,32 @@ class SharedFolder(Shards):
             self.assertIn("VALID: all 40 runs", self.run_program(command).stdout)
             self.assertEqual(len(self.runs_in(f"{ending.name}/shard-0")), 40)
 
+    def test_a_signal_to_all_processes_of_a_shard_is_no_crash_of_a_node(self):
+        self.need_virtual_time()
+        self.describe(start=["sh", "-c", "echo up; while sleep 0.01; do :; done"])
+        shard = self.start("campaign --target ./kv --env virtual --seeds 1 --nemesis none "
+                           "--time-limit 3600 --shared all")
+        while not any(log.stat().st_size for log in self.here.glob("all/shard-0/**/history*")):
+            time.sleep(0.01)
+        for process in family_of(shard.pid):
+            with contextlib.suppress(ProcessLookupError):
+                os.kill(process, signal.SIGTERM)
+        self.assertEqual((shard.wait(), self.runs_in("all/shard-0")), (75, []))
+
+    def test_shards_that_get_known_failures_have_to_finish_again(self):
+        command = "campaign --bug half-quorum --seeds 1-4 --no-swarm --time-limit 10 --jobs 1 " \
+            "--shared all --known-failures known --shard"
+        self.write("known", "")
+        self.write("all-known", "\n".join(
+            finding["line"] for run in self.search(
+                "campaign --bug half-quorum --seeds 1-4 --no-swarm --time-limit 10 --keep-going "
+                "--known-failures known", 1)[0] for finding in run.get("findings", [])))
+        for shard in ("0/2", "1/2"):
+            self.run_program(f"{command} {shard}", 1)
+        (self.here / "all-known").rename(self.here / "known")
+        self.assertNotIn("merged:", self.run_program(f"{command} 0/2").stdout)
+        self.assertIn("VALID: all 4 runs", self.run_program(f"{command} 1/2").stdout)
+
     def test_a_shard_takes_over_the_scenario_of_one_that_dies(self):
         (self.here / "all").mkdir()
         with open(self.here / "all/locks", "w") as locks:
@@ -107,9 +143,9 @@ class SharedFolder(Shards):
     def test_a_shard_refuses_the_scenarios_of_another_search_or_server(self):
         self.make_server("none")
         self.run_program(f"{REAL} --shard 0/2 --shared all --only-surveys")
-        self.assertIn("differ from this one", self.run_program(
-            f"{REAL} --seed 2 --shard 1/2 --shared all", 254).stderr)
-        shutil.rmtree(self.here / "all/shard-1")
+        for other in ("--seed 2 --shard 1/2", "--shard 1/3"):
+            ended = self.run_program(f"{REAL} {other} --shared all", 254)
+            self.assertIn("those in that folder differ", ended.stderr)
         self.write("kv/server.py", (self.here / "kv/server.py").read_text() + "# new\n")
         self.assertIn("server.py has changed since another shard", self.run_program(
             f"{REAL} --shard 1/2 --shared all", 254).stderr)
@@ -132,11 +168,20 @@ class Merge(Shards):
         cases = [run["sweep"] for run in self.runs_in("all/1") if run["sweep"]["case"]]
         _, summary = self.search("sweep merge all/0 --untried untried.txt", 2)
         names = [f"case {one['case']} ({one['fault']} at `{one['point']}` in {one['scenario']}), "
-                 f"role {one['role']}, sequel {one['sequel']}"
+                 f"role {one['role']}, sequel {one['sequel'] or 'none'}"
                  for one in sorted(cases, key=lambda one: one["case"])]
         self.assertEqual(summary["untried-cases"], names)
         self.assertEqual((self.here / "untried.txt").read_text().splitlines(), names)
         self.assertIn(f"untried  {names[0]}\n", self.run_program("sweep merge all/0", 2).stdout)
+
+    def test_a_limit_of_time_excuses_no_shard_that_is_missing_or_unfinished(self):
+        self.run_program(f"{SIMULATED} --cpu 1 --shard 0/2 --shared all")
+        self.run_program(f"{SIMULATED} --cpu 1 --shard 1/3 --dir third")
+        self.run_program("sweep merge all third", 2)
+        self.run_program(f"{SIMULATED} --cpu 1 --shard 1/2 --shared all --only-surveys")
+        self.assertEqual(self.search("sweep merge all", 2)[1]["unfinished-shards"], ["1/2"])
+        self.run_program(f"{SIMULATED} --cpu 1 --shard 1/2 --shared all")
+        self.run_program("sweep merge all")
 
     def test_it_finds_the_shards_among_the_other_entries_of_a_volume(self):
         for i in (0, 1):

@@ -80,17 +80,18 @@ class Slurm(Cluster):
     def test_shards_go_on_after_a_preemption_and_before_their_time_limit(self):
         shared = Path("slurm-search").resolve()
         Path("job.sh").write_text(self.write_job("slurm", "--dir", shared))
-        with subprocess.Popen(["sbatch", "--wait", "job.sh"], stdout=subprocess.DEVNULL) as job:
+        with subprocess.Popen(["bash", "job.sh"], stdout=subprocess.DEVNULL) as job:
             try:
                 self.wait_for_half_of(shared / "shard-1")
                 say("scontrol", "requeue", "1_1")
-                self.wait_for_half_of(shared / "shard-2")
-                say("scancel", "--batch", "--signal=USR1", "1_2")
+                # The last task has the id of the whole array.
+                self.wait_for_half_of(shared / "shard-3")
+                say("scancel", "--batch", "--signal=USR1", "1_3")
                 self.assertEqual(job.wait(), int(self.is_invalid))
             finally:
                 job.kill()
-        for shard in (1, 2):
-            self.assertIn("were done before", Path(f"slurm-1_{shard}.out").read_text())
+        self.assertEqual([(shared / f"shard-{shard}.log").read_text().count("were done before")
+                          for shard in range(SHARDS)], [0, 1, 0, 1])
         self.expect_the_same_search(shared)
 
 

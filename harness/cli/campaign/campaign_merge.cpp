@@ -72,26 +72,23 @@ std::vector<std::string> doubled_runs(const Merged& merged) {
   return lines;
 }
 
-// Shards of which nothing is there at all.
-std::vector<std::string> missing_shards(const Merged& merged) {
-  std::vector<std::string> missing;
-  const int count = merged.shards.front().count;
-  for (int index = 0; index < count; ++index) {
-    const Shard shard{index, count};
-    const auto& shards = merged.shards;
-    if (std::find(shards.begin(), shards.end(), shard) == shards.end()) {
-      missing.push_back(to_string(shard));
-    }
-  }
-  return missing;
+std::vector<std::string> names_of_shards(const std::vector<Shard>& shards) {
+  std::vector<std::string> names;
+  names.reserve(shards.size());
+  for (const Shard shard : shards) names.push_back(to_string(shard));
+  return names;
 }
 
 void print_gaps(const Merged& merged, std::size_t places) {
   constexpr std::size_t kMostLines = 20;
-  const auto missing = missing_shards(merged);
+  const auto missing = names_of_shards(merged.missing_shards());
   const auto doubled = doubled_runs(merged);
   fmt::print("merged: {}\n", counted(places, "journal"));
   if (!missing.empty()) fmt::print("  missing  shards {}\n", fmt::join(missing, ", "));
+  if (!merged.unfinished.empty()) {
+    fmt::print("  waiting  for shards {}, which have not finished\n",
+               fmt::join(names_of_shards(merged.unfinished), ", "));
+  }
   if (merged.builds.size() > 1) {
     fmt::print("  builds   {}: a seed may mean another test in each\n",
                fmt::join(merged.builds, ", "));
@@ -148,7 +145,8 @@ Outcome merge_shards(const MergeOptions& options, const ResultFiles& files) {
   if (options.json) {
     for (const RunRecord& record : merged.records) print_json(merged.campaign, record);
     print_summary_json(merged.campaign, summary,
-                       {{"missing-shards", missing_shards(merged)},
+                       {{"missing-shards", names_of_shards(merged.missing_shards())},
+                        {"unfinished-shards", names_of_shards(merged.unfinished)},
                         {"untried-cases", untried},
                         {"doubled", doubled_runs(merged)},
                         {"builds", merged.builds}});

@@ -29,6 +29,7 @@
 #include "harness/search/campaign/plans/swept_scenarios.hpp"
 #include "harness/search/seeds/guided_runs.hpp"
 #include "harness/store/run_directory.hpp"
+#include "harness/store/source.hpp"
 
 namespace faultline::cli {
 namespace {
@@ -132,16 +133,13 @@ class CampaignSession {
   int run(const ResultFiles& files) {
     require_rights(plans_);
     if (!options_.shared) return search(files).exit_code();
-    const std::string budget =
-        fmt::format("--for {} --cpu {}", time_.value_or(0), setup_.cpu_limit.value_or(0));
-    const SharedFolder shared(*options_.shared, shard_, budget);
+    const SharedFolder shared(*options_.shared, described(), limits());
     setup_.shared = &shared;
     setup_.directory = shared.directory_of(shard_.index);
-    const Outcome own = search(files);
+    const Outcome own = search(ResultFiles("", {}));  // Only the merge has a verdict for those.
     if (has_seen_signal()) return kExitUnfinished;
     if (options_.only_surveys) return 0;
-    // Only a violation is sure to be the verdict of all shards, too.
-    if (!shared.finish()) return own.verdict == Verdict::invalid ? own.exit_code() : 0;
+    if (!shared.finish()) return has_failed_run_ ? own.exit_code() : 0;
     if (!options_.json) fmt::print("\nAll shards have finished.\n");
     MergeOptions merge{.html = shared.path() / kCampaignPageFile,
                        .untried = shared.path() / "untried.txt",
@@ -155,6 +153,12 @@ class CampaignSession {
   std::string typed(const std::set<std::string_view>& without) const {
     const std::string given = command_.given(without);
     return command_.name + (given.empty() ? "" : " ") + given;
+  }
+
+  std::string limits() const {
+    const auto known = Source::open(options_.known_failures.value_or(""));
+    return fmt::format("for {}, cpu {}, keep going {}, known failures:\n{}", time_.value_or(0),
+                       setup_.cpu_limit.value_or(0), setup_.keep_going, known ? known->text() : "");
   }
 
   // A system may start a shard again at any time, which must not make the search longer.
@@ -212,6 +216,7 @@ class CampaignSession {
     });
     progress.clear();
     complain();
+    has_failed_run_ = !std::ranges::all_of(runs.records(), &RunRecord::passes);
     if (campaign.timed || !setup_.swept.empty() || runs.records().size() < planned) {
       const bool has_failed = std::ranges::any_of(runs.records(), &RunRecord::is_new_failure);
       runner.require_space(has_failed ? Verdict::invalid : Verdict::unknown);
@@ -348,6 +353,7 @@ class CampaignSession {
   AcceptedFailures accepted_;
   std::optional<GuidedRuns> guide_;
   std::optional<Duration> time_;  // for all runs together
+  bool has_failed_run_ = false;
 };
 
 }  // namespace

@@ -25,7 +25,6 @@
 #include "harness/plan/flag_values.hpp"
 #include "harness/recordings/version.hpp"
 #include "harness/registry/registry.hpp"
-#include "harness/search/campaign/pages/campaign_page.hpp"
 #include "harness/store/run_directory.hpp"
 
 namespace faultline::cli {
@@ -71,17 +70,17 @@ class JobWriter {
     const fs::path shared = absolute_path(
         typed("--dir").value_or(fmt::format("{}/campaigns/{}", value_of("--results"), time_)));
     values["last_shard"] = std::to_string(shards_ - 1);
-    values["page"] = on_one_line(shared / kCampaignPageFile);
-    values["shell_shared"] = shell_word(shared);
+    values["shell_shared"] = shell_word(on_one_line(shared));
     values["shell_folder"] = shell_word(on_one_line(fs::current_path()));
     values["shell_program"] = shell_word(on_one_line(fs::read_symlink("/proc/self/exe")));
-    values["shell_arguments"] = fmt::format("{} --jobs {}", arguments(true), search_.jobs);
+    values["shell_arguments"] = fmt::format("{} --jobs {}", arguments(), search_.jobs);
+    values["merge_options"] = with("--known-failures") + with("--junit") + with("--summary");
     return fill_template(kSlurmJob, values);
   }
 
   std::string for_kubernetes() const {
     JobValues values = common_values();
-    std::string line = fmt::format("{} --jobs {}", arguments(false), search_.jobs);
+    std::string line = fmt::format("{} --jobs {}", arguments(), search_.jobs);
     for (const char* flag : {"--junit", "--summary"}) {
       const fs::path file = fs::path("/faultline/search") / fs::path(value_of(flag)).filename();
       if (typed(flag)) line += fmt::format(" {} {}", flag, shell_word(file));
@@ -97,6 +96,8 @@ class JobWriter {
         }))
       values["virtual"] = "";
     add_files(values);
+    if (!options_.image)
+      fmt::print(stderr, "note: the job has the image {}; pass --image\n", values["image"]);
     for (const std::string& install : installations())
       fmt::print(stderr, "note: the image needs what this command installs: {}\n", install);
     return fill_template(kKubernetesJob, values);
@@ -116,10 +117,7 @@ class JobWriter {
     std::iota(all.begin(), all.end(), 0);
     values["all_shards"] = fmt::format("{}", fmt::join(all, ", "));
     values["action"] = fmt::format("OWNER/faultline@v{}", kVersion);
-    const auto with = [this](const char* flag) {
-      return typed(flag) ? fmt::format(" {} {}", flag, shell_word(value_of(flag))) : "";
-    };
-    values["action_arguments"] = without_expressions(arguments(false) + with("--jobs"));
+    values["action_arguments"] = without_expressions(arguments() + with("--jobs"));
     values["action_known_failures"] = without_expressions(with("--known-failures"));
     if (const auto installs = installations(); !installs.empty()) {
       values["install"] =
@@ -139,6 +137,10 @@ class JobWriter {
 
   std::optional<std::string> typed(std::string_view flag) const {
     return command_.find_option(flag)->count > 0 ? typed_or_default(flag) : std::nullopt;
+  }
+
+  std::string with(std::string_view flag) const {
+    return typed(flag) ? fmt::format(" {} {}", flag, shell_word(value_of(flag))) : "";
   }
 
   JobValues common_values() const {
@@ -164,11 +166,10 @@ class JobWriter {
   }
 
   // Returns what all shards have in common. They divide the CPU time among them.
-  std::string arguments(bool has_result_files) const {
-    std::set<std::string_view> without{"--write-job", "--shards", "--image", "--dir",
-                                       "--results",   "--jobs",   "--cpu"};
-    if (!has_result_files) without.insert({"--junit", "--summary"});
-    const std::string given = command_.given(without);
+  std::string arguments() const {
+    const std::string given =
+        command_.given({"--write-job", "--shards", "--image", "--dir", "--results", "--jobs",
+                        "--cpu", "--junit", "--summary"});
     std::string line = command_.name + (given.empty() ? "" : " ") + given;
     if (const auto cpu = typed("--cpu")) {
       const Duration each = parse_seconds("--cpu", *cpu, kSecond) / static_cast<Duration>(shards_);
@@ -209,6 +210,12 @@ class JobWriter {
     values["packed_files"] = base64_encode(packed.archive);
     values["yaml_folder"] = yaml_text(fs::current_path());
     for (const fs::path& path : paths) {
+      // A Compose file takes variables from there, but they may be secrets.
+      const fs::path variables = (is_directory(path) ? path : path.parent_path()) / ".env";
+      if (exists(variables) && std::ranges::any_of(search_.plans, runs_images)) {
+        fmt::print(stderr, "note: the job leaves out {}, so copy it to that path of the image\n",
+                   printable(variables.string()));
+      }
       const std::string name = printable(path.string());
       if (std::ranges::count(packed.left_out, path) == 0) {
         fmt::print(stderr, "note: the job has a copy of {}\n", name);

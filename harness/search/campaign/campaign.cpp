@@ -322,6 +322,14 @@ Result<RunRecord> record_from_json(const Json& json, const Campaign& campaign) {
   return placed_in(campaign, std::move(record));
 }
 
+std::vector<Shard> Merged::missing_shards() const {
+  std::vector<Shard> missing;
+  for (Shard shard{0, shards.front().count}; shard.index < shard.count; ++shard.index) {
+    if (std::ranges::count(shards, shard) == 0) missing.push_back(shard);
+  }
+  return missing;
+}
+
 Result<Merged> merge(std::vector<ShardJournal> journals, Builds builds) {
   assert(!journals.empty());
   Merged merged;
@@ -343,12 +351,12 @@ Result<Merged> merge(std::vector<ShardJournal> journals, Builds builds) {
     }
     merged.campaign.timed &= journal.campaign.timed;
     add(merged.shards, journal.campaign.shard);
+    if (journal.is_unfinished) add(merged.unfinished, journal.campaign.shard);
     add(merged.builds, journal.campaign.build);
     for (RunRecord& record : journal.records) all.push_back(std::move(record));
   }
-  // A shard that is not there had its time, too, and what it found is missing.
-  const auto shards = static_cast<std::size_t>(merged.shards.front().count);
-  merged.campaign.timed = merged.campaign.timed && merged.shards.size() == shards;
+  // A shard that is missing or unfinished has not used its time, and might have found something.
+  merged.campaign.timed &= merged.missing_shards().empty() && merged.unfinished.empty();
   // The worst of each run first.
   std::stable_sort(all.begin(), all.end(), [](const RunRecord& a, const RunRecord& b) {
     return std::tuple(a.number, b.verdict, a.is_adopted) <

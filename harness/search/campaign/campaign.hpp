@@ -165,6 +165,7 @@ struct ShardJournal {
   Campaign campaign;
   std::vector<RunRecord> records;
   std::vector<PointCoverage> points = {};  // by cell
+  bool is_unfinished = false;              // It is known only of a shard with --shared.
 };
 
 // Several put together.
@@ -175,6 +176,9 @@ struct Merged {
   std::vector<Shard> shards;          // that there were, none twice
   std::vector<std::string> builds;    // of the programs, none twice
   std::vector<PointCoverage> points;  // by cell; a shard that was done twice counts once
+  std::vector<Shard> unfinished = {};
+
+  std::vector<Shard> missing_shards() const;  // Nothing of these is there at all.
 };
 
 // Whether the journals may be of different builds of the program: then a seed need not mean the

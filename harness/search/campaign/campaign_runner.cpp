@@ -214,6 +214,9 @@ void CampaignRunner::run(Runner& runner, const std::function<void(const RunRecor
   const auto read = [&](const FinishedTrial& finished) {
     const TrialOutcome& outcome = finished.outcome;
     const fs::path root = root_of(finished.trial.id);
+    // A scheduler such as Slurm signals all processes of a shard, so a node may seem to crash.
+    const bool is_shard = setup_.shared != nullptr || campaign_.shard.count > 1;
+    if (is_shard && has_seen_signal()) return remove_directory(root);
     // A run that was cut short without a new failure is done again when the campaign is resumed.
     const RunFailures failures = failures_of(finished.trial.test.plan, outcome.report());
     if (outcome.was_cut_short && setup_.known.unknown_among(failures).all.empty()) {
@@ -349,6 +352,8 @@ ShardJournal read_campaign(const fs::path& directory) {
   const CampaignLines lines = require<UsageError>(CampaignJournal::read(file));
   ShardJournal journal{directory.string(), campaign_of(lines, file), {}};
   journal.records = records_of(lines, journal.campaign, file);
+  std::error_code ignored;
+  journal.is_unfinished = exists(directory / kUnfinishedFile, ignored);
   if (!journal.campaign.sweep_hash.empty())
     journal.campaign.scopes = read_scopes(directory, journal.campaign.cells.size());
   journal.points = read_campaign_points(directory, journal.campaign.cells.size());

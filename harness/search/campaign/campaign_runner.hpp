@@ -71,7 +71,7 @@ class CampaignRunner {
   // the first invalid run whose failures are not all known; those that were begun before it are
   // done to their end, so that the first seed that fails is the same with up to kMaxJobsInStep
   // jobs. If the runner is stopped, the runs that it cuts short count only if they have found a
-  // new failure.
+  // new failure. In a shard, no run counts that ends after a signal.
   void run(Runner& runner, const std::function<void(const RunRecord&)>& done);
 
  private:

@@ -75,7 +75,7 @@ void CampaignSweeps::publish(const RunRecord& record) const {
   if (shared_ == nullptr || !record.swept || record.swept->number > 0) return;
   sweeps_[record.cell].export_survey(campaign_.run(record.number).position,
                                      shared_->make_folder_of(record.number));
-  shared_->publish(campaign_, record);
+  shared_->publish(record);
 }
 
 std::optional<RunRecord> CampaignSweeps::adopt() const {

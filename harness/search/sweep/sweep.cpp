@@ -171,7 +171,8 @@ void Sweep::store_names_of_cases() const {
   std::string names;
   for (std::size_t index = 0; index < cases_.size(); ++index) {
     const Label label = label_of(index);
-    names += fmt::format("{}, role {}, sequel {}\n", label.text(), label.role, label.sequel);
+    names += fmt::format("{}, role {}, sequel {}\n", label.text(), label.role,
+                         label.sequel.empty() ? "none" : label.sequel);
   }
   require(replace_file(folder_ / kNamesOfCases, names));
 }
