@@ -17,7 +17,7 @@ faultline_library(faultline_session COLD SOURCES
 if(TARGET faultline_virtual)
   set(virtual job_trial.cpp virtual_recording.cpp)
 else()
-  set(virtual no_virtual_recording.cpp)
+  set(virtual no_virtual_recording.cpp ../environments/virtual/code/program_file.cpp)
 endif()
 
 # The rest: repetitions of stored runs, other people's histories, and tests in virtual time.

@@ -1,13 +1,19 @@
-// Instead of virtual_recording.cpp where the processor is none of x86-64's: --env virtual says so.
+// Takes the place of virtual time on other processors than x86-64. Whatever needs it says so.
 #include <memory>
 
+#include "harness/core/errors.hpp"
 #include "harness/environments/local/local_environment.hpp"
+#include "harness/environments/virtual/command/command_streams.hpp"
+#include "harness/environments/virtual/command/command_variables.hpp"
+#include "harness/environments/virtual/loading/image.hpp"
+#include "harness/environments/virtual/virtual_run.hpp"
+#include "harness/session/job_trial.hpp"
 #include "harness/session/virtual_recording.hpp"
 
 namespace faultline {
 namespace {
 
-constexpr const char* kWhyNot = "--env virtual needs an x86-64 processor; --env local does not";
+constexpr const char* kWhyNot = "virtual time needs an x86-64 processor; --env local does not";
 
 }  // namespace
 
@@ -27,7 +33,29 @@ EnvironmentEntry virtual_environment() {
                 local::LocalOptions{.nodes = plan.nodes}, Rng(plan.seed));
           },
           .record = [](const TestPlan&, const std::string&,
-                       const std::function<void()>&) -> Result<void> { return Error{kWhyNot}; }};
+                       const std::function<void()>&) -> Result<void> { throw UsageError(kWhyNot); },
+          .check = [](const TestPlan&) { return try_virtual_time(); }};
 }
 
+void control_job_trial() {
+  throw UsageError(kWhyNot);
+}
+
+namespace virtual_time {
+
+Result<VirtualEnd> run_in_virtual_time(const VirtualRun& /*run*/,
+                                       const std::function<bool()>& /*should_stop*/) {
+  return Error{kWhyNot};
+}
+
+// `faultline run` calls this first.
+std::string variables_to_store() {
+  throw UsageError("run needs virtual time, and so an x86-64 processor");
+}
+
+void pass_streams_through() {}
+
+void search_code_ahead() {}
+
+}  // namespace virtual_time
 }  // namespace faultline
