@@ -106,6 +106,41 @@ class Trial {
     if (const auto report = power != nullptr ? power->protocol_report() : std::nullopt)
       std::ranges::move(protocol_findings(*report, entry_.protocol != nullptr),
                         back_inserter(findings_));
+    if (!entry_.folder.empty() && !death()) co_await try_restarts();
+  }
+
+  // A command that founds or joins a cluster may fail the second time. A search would take that for
+  // a bug of the system. The first node often has another command than the last one.
+  Task<> try_restarts() {
+    if (!plan_.is_in_virtual_time() || entry_.survival.excludes("kill")) co_return;
+    std::string failure = co_await restart(plan_.nodes - 1);
+    if (failure.empty() && plan_.nodes > 1) failure = co_await restart(0);
+    findings_.push_back({"restart", failure.empty(),
+                         failure.empty() ? "a node that was killed comes up again" : failure,
+                         R"(make 'start' work on a node that has its data already; a system that )"
+                         R"(cannot restart needs a "survives" without "kills")",
+                         false});
+  }
+
+  // Returns why the node does not come back, or an empty text.
+  Task<std::string> restart(NodeId node) {
+    Environment& environment = *parts_.environment;
+    Clock& clock = environment.clock();
+    const std::unique_ptr<ReadinessPower> readiness = parts_.target->readiness(environment);
+    environment.powers().processes->kill(node);
+    co_await sleep_until(clock, clock.now() + kSecond);
+    environment.powers().processes->start(node);
+    const Time deadline = clock.now() + (readiness ? readiness->start_timeout() : 0);
+    co_await sleep_until(clock, clock.now() + kLeastTrial);
+    for (;;) {
+      if (const auto died = death()) co_return "after a kill, " + died->message;
+      std::string why;
+      if (readiness) why = co_await readiness->why_not_ready(node);
+      if (why.empty()) co_return why;
+      if (clock.now() >= deadline)
+        co_return fmt::format("{} is not ready after a kill: {}", node_name(node), why);
+      co_await sleep_until(clock, clock.now() + kRetryInterval);
+    }
   }
 
   // Measures how long after the nodes seem to be up they answer: a test would begin with failures

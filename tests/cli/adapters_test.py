@@ -74,6 +74,14 @@ class Adapters(ScratchTarget):
         self.describe_store(leader={"http": URL + "/leader"}, survives=["minority-down"])
         self.assertEqual(self.failed_steps(0), ["election"])
 
+    def test_doctor_sees_a_start_that_works_only_once(self):
+        for start, failed in (("mkdir data && echo up && exec sleep 999", ["leader", "restart"]),
+                              ("mkdir data && echo up; exec sleep 999", ["leader", "restart"]),
+                              ("mkdir -p data && echo up && exec sleep 999", ["leader"])):
+            self.need_virtual_time()
+            self.describe(start=["sh", "-c", start], survives=["kills"])
+            self.assertEqual(self.failed_steps(0), failed, start)
+
     def test_a_store_without_a_disk_is_partitioned_but_not_killed(self):
         self.describe_store(leader={"http": URL + "/leader"}, survives=["minority-down"])
         said = self.run_program("test all --target kv", 2).stdout  # This store has no failover.

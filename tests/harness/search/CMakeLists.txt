@@ -1,6 +1,7 @@
 faultline_test(search_test LABEL unit SOURCES
   campaign_test.cpp
   coverage_test.cpp
+  shares_test.cpp
   explain_test.cpp
   failure_causes_test.cpp
   guide_test.cpp

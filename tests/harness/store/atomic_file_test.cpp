@@ -30,6 +30,16 @@ TEST(AtomicFile, AppearsWhenItIsComplete) {
   EXPECT_EQ(files_in(scratch.path()), 1U);
 }
 
+TEST(AtomicFile, MayBeWrittenByTwoProcessesWithOneId) {
+  const ScratchDirectory scratch;
+  auto other = AtomicFile::create(scratch / "f", Existing::replace);
+  ASSERT_TRUE(other && other->write("later"));
+  ASSERT_TRUE(replace_file(scratch / "f", "sooner"));
+  EXPECT_EQ(slurp(scratch / "f"), "sooner");
+  ASSERT_TRUE(other->commit());
+  EXPECT_EQ(slurp(scratch / "f"), "later");
+}
+
 TEST(AtomicFile, LeavesNothingUnlessItIsCommitted) {
   const ScratchDirectory scratch;
   spill(scratch / "old", "old");
