@@ -19,7 +19,8 @@ constexpr const char* kRemedyOfRefusal =
     "most operations of a test will fail; let the client try the next node if its own does not "
     R"(lead. An HTTP client lists that status in "next")";
 constexpr const char* kRemedyOfSplit =
-    "the nodes do not share their data; check in their logs that they have formed one cluster";
+    "check in the nodes' logs that they have formed one cluster. If a redirect loses the key, list "
+    R"(its status in "next")";
 
 // Returns true iff the target names the workload `append`, but not `wr`.
 bool only_appends(const TargetEntry& entry) {

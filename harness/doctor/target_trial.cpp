@@ -347,6 +347,7 @@ TestPlan trial_plan(const std::string& name, const std::vector<std::string>& set
   plan.nodes = entry.nodes > 0 ? entry.nodes : kNodes;
   if (const auto stack = require<UsageError>(stack_of(plan))) plan.nodes = stack->nodes;
   plan.nemeses.clear();
+  plan.lean = plan.is_in_virtual_time();  // As in a test, the messages then show who leads.
   if (entry.workload) plan.workload = require<UsageError>(entry.workload(plan));
   return plan;
 }

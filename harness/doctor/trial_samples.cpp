@@ -86,6 +86,11 @@ std::vector<Probe> probes_after_samples(std::string_view object, std::int64_t ke
   if (is_register) {
     probes.push_back({"cas mismatch", invocation(f::kCas, Value(7, 8), key), OpType::fail,
                       std::nullopt, "the key does not hold 7", kOfCas});
+    for (const Value& value : {written, Value(5), written})
+      probes.push_back({"same value", invocation(f::kWrite, value, key)});
+    probes.push_back({"same value", invocation(f::kRead, {}, key), OpType::ok, written,
+                      "an earlier value was written again just before",
+                      "values repeat, so give each request an id of its own, such as {request}"});
   }
   if (has_one_key) return probes;
   const Value other = key + 100;

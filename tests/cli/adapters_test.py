@@ -38,7 +38,7 @@ class Adapters(ScratchTarget):
 
     def test_doctor_names_each_mistake(self):
         for quirk, step in (("one-key", "unwritten key"), ("blind-cas", "cas mismatch"),
-                            ("missing-is-zero", "cas on nothing"),
+                            ("missing-is-zero", "cas on nothing"), ("drops-repeats", "same value"),
                             ("zero-is-missing", "second key")):
             with self.subTest(quirk):
                 self.describe_store(quirk, leader={"http": URL + "/leader"})

@@ -10,6 +10,7 @@ from http.server import BaseHTTPRequestHandler
 address, addresses, *quirks = sys.argv[1:]
 leader = address if "alone" in quirks else addresses.split(",")[-1]
 data: dict[str, int] = {}
+seen: set[tuple[str, str]] = set()
 
 
 class Handler(BaseHTTPRequestHandler):
@@ -36,7 +37,9 @@ class Handler(BaseHTTPRequestHandler):
             return self.answer(404) if is_missing else self.answer(200, held)
         if f == "cas" and held != int(values.pop(0)) and "blind-cas" not in quirks:
             return self.answer(409)
-        data[key] = int(values[0])
+        if "drops-repeats" not in quirks or (key, values[0]) not in seen:
+            data[key] = int(values[0])
+        seen.add((key, values[0]))
         return self.answer(200)
 
 

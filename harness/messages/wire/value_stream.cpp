@@ -74,7 +74,11 @@ void ValueStream::advance(Candidate& candidate) const {
     if (decoded.is_invalid) candidate.decoder = nullptr;
     if (decoded.used == 0) return;
     candidate.used += decoded.used;
-    if (format.encoding == WireEncoding::etcd_msgapp) candidate.decided_at = candidate.used;
+    // Gob begins with the definition of a type. That is a proof, and must count as one, since the
+    // same bytes can also pass for a length, a type byte and a map of MessagePack.
+    if (format.encoding == WireEncoding::etcd_msgapp ||
+        (format.encoding == WireEncoding::gob && format.length == WireFormat::Length::none))
+      candidate.decided_at = candidate.used;
     if (!decoded.message) continue;
     const bool is_proof = decoded.message->fields.is_structured() ||
                           format.encoding == WireEncoding::gob ||

@@ -158,6 +158,19 @@ TEST(Conversation, ReadsEveryShapeOfGob) {
               ElementsAre(R"( 0 {F:1.5 M:{3:"x"} A:[0 300] B:"" T:<15 bytes>})"));
 }
 
+// A program numbers its types in the order in which it first uses them.
+TEST(Conversation, ReadsGoRpcWhateverNumberItsHeaderHas) {
+  for (int id = 0x82; id < 0x100; id += 2) {
+    const std::string bytes = wire_hex(fmt::format(
+        "2fff{0:02x}030101075265717565737401ff{1:02x}000102010d536572766963654d6574686f64010c0001"
+        "035365710106000000"
+        "10ff{1:02x}0109526166742e566f7465010100"
+        "0304000e",
+        id - 1, id));
+    EXPECT_THAT(lines_in_pieces({opener(bytes)}, 1 << 30), ElementsAre("Vote 2 7")) << id;
+  }
+}
+
 TEST(Conversation, ReadsJsonRpc) {
   EXPECT_THAT(
       wire_lines(
