@@ -32,7 +32,7 @@ json summary_in(const std::string& out) {
   for (json& cell : summary["cells"]) cell["seconds"] = cell["cpu-seconds"] = 0;
   for (json& cause : summary["causes"]) cause.erase("kept");
   for (const char* key : {"seconds", "cpu-seconds", "wall-seconds", "directory", "jobs", "builds",
-                          "doubled", "missing-shards"}) {
+                          "doubled", "missing-shards", "unfinished-shards", "untried-cases"}) {
     summary.erase(key);
   }
   return summary;

@@ -34,9 +34,9 @@ SIMULATED = {"raft", "paxos", "dynamo"}
 # ./faultline does these, not the program.
 OF_THE_SCRIPT = {"package", "selftest", "lint", "bench", "mutate", "unpack"}
 FOREIGN = {"--archive", "--auto-compaction-retention", "--cap-add", "--component", "--correct",
-           "--dependency", "--device", "--with", "--most-runs", "--no-install", "--nodaemon",
+           "--arm64", "--clusters", "--device", "--with", "--most-runs", "--no-install", "--nodaemon",
            "--plain", "--prefix", "--privileged", "--repetitions", "--rm", "--runs",
-           "--token", "--test", "--gtest_list_tests",
+           "--server-side", "--token", "--test", "--gtest_list_tests",
            "--security-opt", "--strict-reconfig-check", "--wait"}  # options of other programs
 
 

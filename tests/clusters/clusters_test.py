@@ -31,11 +31,12 @@ def say(*command, code=0, text=None):
 
 def wait_until(condition, seconds=3600):
     end = time.monotonic() + seconds
-    while not (found := condition()):
-        if time.monotonic() > end:
-            raise AssertionError("the cluster did not get there in time")
-        time.sleep(0.2)
-    return found
+    while (asked := time.monotonic()) < end:
+        if found := condition():
+            return found
+        # kubectl takes much CPU, which the shards need.
+        time.sleep(max(0.2, 10 * (time.monotonic() - asked)))
+    raise AssertionError("the cluster did not get there in time")
 
 
 def runs_in(shard):
