@@ -34,8 +34,8 @@ SIMULATED = {"raft", "paxos", "dynamo"}
 # ./faultline does these, not the program.
 OF_THE_SCRIPT = {"package", "selftest", "lint", "bench", "mutate", "unpack"}
 FOREIGN = {"--archive", "--auto-compaction-retention", "--cap-add", "--component", "--correct",
-           "--arm64", "--clusters", "--device", "--with", "--most-runs", "--no-install", "--nodaemon",
-           "--plain", "--prefix", "--privileged", "--repetitions", "--rm", "--runs",
+           "--arm64", "--clusters", "--device", "--with", "--most-runs", "--no-install",
+           "--nodaemon", "--plain", "--prefix", "--privileged", "--repetitions", "--rm", "--runs",
            "--server-side", "--token", "--test", "--gtest_list_tests",
            "--security-opt", "--strict-reconfig-check", "--wait"}  # options of other programs
 
