@@ -57,7 +57,8 @@ step_run() {
   xargs printf '%s\0' <<<"$ARGS" >"$folder/words"
   mapfile -d '' words <"$folder/words"
   # Some commands, such as maelstrom, write neither of these files, and a shard has no verdict.
-  if [[ " ${words[*]} " != *' --shared '* && $(faultline "${words[0]}" --help-all) == *--summary* ]]; then
+  if [[ " ${words[*]} " != *' --shared '* &&
+    $(faultline "${words[0]}" --help-all) == *--summary* ]]; then
     local ours=0  # The words after -- are the command that `run` tests.
     while [[ $ours -lt ${#words[@]} && ${words[ours]} != -- ]]; do ours=$((ours + 1)); done
     words=("${words[@]:0:ours}" --junit faultline.xml --summary "$GITHUB_STEP_SUMMARY"

@@ -136,9 +136,11 @@ class CampaignSession {
     const SharedFolder shared(*options_.shared, described(), limits());
     setup_.shared = &shared;
     setup_.directory = shared.directory_of(shard_.index);
-    const Outcome own = search(ResultFiles("", {}));  // Only the merge has a verdict for those.
+    // All shards name the same --junit and --summary, so only the merge writes a verdict there.
+    const Outcome own = search(ResultFiles("", {}));
     if (has_seen_signal()) return kExitUnfinished;
     if (options_.only_surveys) return 0;
+    // A shard that had no case to try is unknown by itself, but must not fail the job.
     if (!shared.finish()) return has_failed_run_ ? own.exit_code() : 0;
     if (!options_.json) fmt::print("\nAll shards have finished.\n");
     MergeOptions merge{.html = shared.path() / kCampaignPageFile,
@@ -155,6 +157,7 @@ class CampaignSession {
     return command_.name + (given.empty() ? "" : " ") + given;
   }
 
+  // Describes all that decides when a shard has finished.
   std::string limits() const {
     const auto known = Source::open(options_.known_failures.value_or(""));
     return fmt::format("for {}, cpu {}, keep going {}, known failures:\n{}", time_.value_or(0),

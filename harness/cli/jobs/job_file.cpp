@@ -139,12 +139,19 @@ class JobWriter {
     return command_.find_option(flag)->count > 0 ? typed_or_default(flag) : std::nullopt;
   }
 
+  // Returns " --flag VALUE" if the user has typed that option, and otherwise nothing.
   std::string with(std::string_view flag) const {
     return typed(flag) ? fmt::format(" {} {}", flag, shell_word(value_of(flag))) : "";
   }
 
+  // Returns the command as it was typed, but without these options and those of the job itself.
+  std::string search_without(std::set<std::string_view> flags) const {
+    flags.insert({"--write-job", "--shards", "--image"});
+    const std::string given = command_.given(flags);
+    return command_.name + (given.empty() ? "" : " ") + given;
+  }
+
   JobValues common_values() const {
-    const std::string given = command_.given({"--write-job", "--shards", "--image"});
     std::size_t cores = 1;
     JobValues values;
     for (const TestPlan& plan : search_.plans) {
@@ -156,7 +163,7 @@ class JobWriter {
         cores = std::max(cores, static_cast<std::size_t>(plan.nodes) + 1);
     }
     if (search_.has_sweep) values["sweep"] = "";
-    values["typed"] = on_one_line(command_.name + (given.empty() ? "" : " ") + given);
+    values["typed"] = on_one_line(search_without({}));
     values["name"] = "faultline-" + boost::algorithm::to_lower_copy(
                                         boost::algorithm::replace_all_copy(time_, ".", "-"));
     values["shards"] = std::to_string(shards_);
@@ -167,10 +174,8 @@ class JobWriter {
 
   // Returns what all shards have in common. They divide the CPU time among them.
   std::string arguments() const {
-    const std::string given =
-        command_.given({"--write-job", "--shards", "--image", "--dir", "--results", "--jobs",
-                        "--cpu", "--junit", "--summary"});
-    std::string line = command_.name + (given.empty() ? "" : " ") + given;
+    std::string line =
+        search_without({"--dir", "--results", "--jobs", "--cpu", "--junit", "--summary"});
     if (const auto cpu = typed("--cpu")) {
       const Duration each = parse_seconds("--cpu", *cpu, kSecond) / static_cast<Duration>(shards_);
       line += fmt::format(" --cpu {}", (each + kSecond - 1) / kSecond);

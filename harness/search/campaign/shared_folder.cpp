@@ -109,7 +109,7 @@ std::optional<RunRecord> SharedFolder::published(const Campaign& campaign,
   return std::move(*record);
 }
 
-// Each shard writes before it reads, so at least one of them sees all signs.
+// Each shard writes before it reads, so at least one of them sees that all have finished.
 bool SharedFolder::finish() const {
   std::error_code failed;
   const std::filesystem::path mark = directory_of(shard_.index) / kUnfinishedFile;

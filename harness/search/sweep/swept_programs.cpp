@@ -97,8 +97,9 @@ std::string SweptPrograms::first_change_since(const fs::path& folder) const {
 }
 
 void SweptPrograms::add(std::string_view machine_files) const {
-  std::error_code ignored;  // The next lines fail then, too.
-  if (!machine_files.empty() || services_ != "null") fs::create_directories(folder_, ignored);
+  if (machine_files.empty() && services_ == "null") return;  // The simulator uses no programs.
+  std::error_code ignored;  // If the folder cannot be made, the next lines report that.
+  fs::create_directories(folder_, ignored);
   add_machine_files(services_, folder_);
   add_machine_files(machine_files, folder_);
 }
