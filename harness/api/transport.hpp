@@ -1,0 +1,38 @@
+// Transport: sends the calls of an API to one node, one at a time. On the run's event loop.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "harness/api/api.hpp"
+#include "harness/core/clock.hpp"
+#include "harness/core/node.hpp"
+
+namespace faultline::api {
+
+struct Reply {
+  enum class Kind : std::uint8_t {
+    done,      // The call has succeeded.
+    refused,   // The system has said no by its rules, as with 404 or 409.
+    unserved,  // The call has had no effect, since the node is down or cannot serve now.
+    unknown,   // The system has answered with an error that leaves the effect open.
+    silent,    // The call was sent, and no answer came.
+  };
+
+  Kind kind = Kind::silent;
+  std::string status = {};  // "404", "NOT_FOUND", "timeout"
+  Json body = {};           // A body that is not JSON is a text.
+  std::optional<NodeId> redirected_to = {};
+
+  bool is_answer() const { return kind == Kind::done || kind == Kind::refused; }
+};
+
+class Transport {
+ public:
+  virtual ~Transport() = default;
+  // The references must outlive the task.
+  virtual Task<Reply> send(const Call& call, const Json& arguments, Duration timeout) = 0;
+};
+
+}  // namespace faultline::api
