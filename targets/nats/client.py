@@ -60,21 +60,25 @@ class Connection:
             self.socket = None
             raise
 
-    def answer(self, reply: str) -> Message:
+    def receive(self) -> tuple[list[bytes], bytes]:
+        """Returns the words of the next message's first line, and its headers and body."""
         while True:
             words = self.lines.readline().split()
             if not words:
                 raise ConnectionError("closed")
             if words[0] == b"PING" and self.socket is not None:
                 self.socket.sendall(b"PONG\r\n")
-            if words[0] not in (b"MSG", b"HMSG"):
-                continue
-            bytes_ = self.lines.read(int(words[-1]) + 2)[:-2]
+            if words[0] in (b"MSG", b"HMSG"):
+                return words, self.lines.read(int(words[-1]) + 2)[:-2]
+
+    def answer(self, reply: str) -> Message:
+        while True:
+            words, bytes_ = self.receive()
             if words[1].decode() != reply:
                 continue
             if words[0] == b"HMSG":  # a status alone: 503, nobody answers to that subject
                 raise Refused("no-responders")
-            return dict(json.loads(bytes_))
+            return dict(json.loads(bytes_ or b"{}"))  # An ack is confirmed without a body.
 
 
 class Stream:
