@@ -74,6 +74,7 @@ class Calls:
             if error.code != NO_STREAM or config is None:
                 raise
             self.create_stream(stream, config)
+            time.sleep(0.05)  # The answer may overtake the subscription of the new leader.
 
     def create_stream(self, stream: str, config: Message) -> Message:
         return self._request(f"STREAM.CREATE.{stream}", {
