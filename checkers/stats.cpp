@@ -220,7 +220,9 @@ class Stats final : public Checker {
         options_.requires_change && !changed && std::ranges::any_of(by_f, [](const auto& kind) {
           return is_update(Symbol::of(kind.first)) && !kind.second.was_answered();
         });
-    const bool unseen = options_.requires_change && changed && looks.are_blind();
+    // The reads that count in the workload `api` are those of its comparisons.
+    const bool unseen = options_.requires_change && changed && looks.are_blind() &&
+                        std::ranges::count(history, Symbol::of("compare-answers"), &Op::f) == 0;
     report.verdict = Verdict::valid;
     report.reason = without_success(by_f);
     if (in_vain) {
@@ -248,7 +250,8 @@ bool is_refusal_by_rule(Symbol error) {
                                  Symbol::of("insufficient"),
                                  Symbol::of("not-leading"),
                                  Symbol::of("gone"),
-                                 Symbol::of("compacted")};
+                                 Symbol::of("compacted"),
+                                 Symbol::of("refused-call")};
   return is_one_of(kRules, error);
 }
 

@@ -28,6 +28,8 @@ program include/openssl/evp.h       libssl-dev         openssl               Ope
 program include/yaml.h              libyaml-dev        yaml                  libyaml
 program include/elfutils/libdw.h    libdw-dev          elfutils              libdw
 program include/nghttp2/nghttp2.h   libnghttp2-dev     libnghttp2            libnghttp2
+program include/google/protobuf/message.h libprotobuf-dev libprotobuf=3.21   libprotobuf
+program include/google/protobuf/compiler/parser.h libprotoc-dev libprotobuf=3.21 libprotoc
 program d3-axis                     node-d3-axis       d3=5                  d3-axis 1 (npm)
 program d3-selection                node-d3-selection  d3=5                  d3-selection 1 (npm)
 tests   bin/python3                 python3            python                Python 3

@@ -47,6 +47,7 @@ for file in "$(cached Boost_INCLUDE_DIR)/boost/version.hpp" \
   "$(cached nlohmann_json_DIR)/nlohmann_jsonConfig.cmake" \
   "$(cached LibArchive_INCLUDE_DIR)/archive.h" \
   "$(cached FAULTLINE_NGHTTP2_INCLUDE_DIR)/nghttp2/nghttp2.h" \
+  "$(cached FAULTLINE_PROTOBUF_INCLUDE_DIR)/google/protobuf/message.h" \
   "$(cached FAULTLINE_d3-axis)" "$(cached FAULTLINE_d3-selection)"; do
   owner "$file"
 done >>"$work/packages"
@@ -60,7 +61,7 @@ cp -L /usr/share/common-licenses/* "$licences/common-licenses"
 cat >"$licences/README" <<END
 The libraries in lib/faultline are unchanged copies from the packages of
 $(sed -n 's/^PRETTY_NAME="\(.*\)"/\1/p' /etc/os-release). Boost, nlohmann/json, libarchive,
-libnghttp2 and D3 are compiled into the program.
+libnghttp2, libprotobuf and D3 are compiled into the program.
 Each package has its copyright file here, and common-licenses has the texts that those refer to.
 
 Some libraries, among them the GNU C Library and libssh, are under the GNU LGPL. They are linked

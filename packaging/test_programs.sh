@@ -82,8 +82,8 @@ prepare_arm64() {
   [ "$(uname -m)" = x86_64 ] || die 254 "selftest --arm64 is for x86-64; here, run selftest itself"
   install_optional g++-aarch64-linux-gnu qemu-user python3 || die 254 "$obstacle"
   sysroot=$build/arm64-root
-  [ ! -d "$sysroot" ] || return 0
   libraries=$(echo "$dependencies" | awk '$1 != "bench" && $3 ~ /-dev$/ { print $3 }')
+  [ "$(cat "$sysroot/packages" 2>/dev/null)" != "$libraries" ] || return 0
   release_name=$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)
   say "unpacking the libraries for arm64 ..."
   rm -rf "$sysroot.new"
@@ -93,6 +93,8 @@ prepare_arm64() {
   find "$sysroot.new" -type l -lname '/*' | while IFS= read -r link; do
     ln -sfnr "$sysroot.new$(readlink "$link")" "$link"
   done
+  echo "$libraries" >"$sysroot.new/packages"
+  rm -rf "$sysroot"
   mv "$sysroot.new" "$sysroot"
 }
 

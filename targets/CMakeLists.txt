@@ -29,7 +29,8 @@ faultline_library(faultline_target_parts
   LINK faultline_core faultline_json)
 
 # Requests to nodes that speak HTTP.
-faultline_library(faultline_http COLD SOURCES engine/http_connection.cpp LINK faultline_core)
+faultline_library(faultline_http COLD SOURCES engine/http_connection.cpp engine/node_requests.cpp
+  LINK faultline_core)
 
 # Where the versions of real programs come from.
 set(FAULTLINE_INSTALL_SCRIPT ${CMAKE_CURRENT_BINARY_DIR}/install_script.cpp)
@@ -102,6 +103,9 @@ faultline_library(faultline_dynamo
 # Systems that are a folder, not C++.
 faultline_library(faultline_folder COLD
   SOURCES
+    engine/api/api_description.cpp
+    engine/api/operation_list.cpp
+    engine/api/transports.cpp
     engine/folder/asking.cpp
     engine/folder/client_description.cpp
     engine/folder/command_client.cpp
@@ -111,6 +115,8 @@ faultline_library(faultline_folder COLD
     engine/folder/fault_commands.cpp
     engine/folder/fault_description.cpp
     engine/folder/folder_target.cpp
+    engine/folder/grpc_calls.cpp
+    engine/folder/grpc_description.cpp
     engine/folder/http_client.cpp
     engine/folder/http_description.cpp
     engine/folder/http_outcome.cpp
@@ -139,7 +145,7 @@ faultline_library(faultline_folder COLD
     engine/folder/value_text.cpp
     engine/folder/versions_description.cpp
   LINK faultline_environments faultline_http faultline_json faultline_messages
-       faultline_target_parts faultline_versions)
+       faultline_target_parts faultline_versions faultline_api faultline_grpc faultline_openapi)
 
 # The command of `faultline run`.
 faultline_library(faultline_command COLD
@@ -168,10 +174,11 @@ faultline_library(faultline_maelstrom
 set(FAULTLINE_ETCD_BUGS ${CMAKE_CURRENT_BINARY_DIR}/etcd_known_bugs.cpp)
 set(bugs ${CMAKE_CURRENT_SOURCE_DIR}/etcd/known-bugs.json)
 set(protocol ${CMAKE_CURRENT_SOURCE_DIR}/etcd/protocol.json)
+set(api ${CMAKE_CURRENT_SOURCE_DIR}/etcd/api.json)
 add_custom_command(OUTPUT ${FAULTLINE_ETCD_BUGS}
   COMMAND ${CMAKE_COMMAND} -DOUTPUT=${FAULTLINE_ETCD_BUGS} -DNAMESPACE=faultline::etcd
-    "-DTEXTS=kKnownBugs=${bugs};kProtocol=${protocol}" -P ${embed}
-  DEPENDS ${bugs} ${protocol} ${embed} VERBATIM)
+    "-DTEXTS=kKnownBugs=${bugs};kProtocol=${protocol};kApi=${api}" -P ${embed}
+  DEPENDS ${bugs} ${protocol} ${api} ${embed} VERBATIM)
 faultline_library(faultline_etcd COLD
   SOURCES
     etcd/claims.cpp

@@ -15,7 +15,8 @@ namespace faultline::api {
 inline constexpr std::size_t kMaxCalls = 5'000;
 inline constexpr std::size_t kMaxDescriptionBytes = std::size_t{16} << 20;  // of all its files
 
-using ShapeId = std::size_t;  // A position in Api::shapes. Shapes may refer to each other in cycles.
+using ShapeId =
+    std::size_t;  // A position in Api::shapes. Shapes may refer to each other in cycles.
 
 // Says which JSON values an argument, or a part of one, may have.
 struct Shape {
@@ -61,7 +62,8 @@ struct HttpRoute {
     std::string argument;  // It differs from `name` only if two parameters have the same name.
     std::string name;
     In in = In::query;
-    std::string separator = {};  // between the items of a list; without one, a query repeats the name
+    std::string separator =
+        {};  // between the items of a list; without one, a query repeats the name
     bool keeps_slashes = false;  // A slash in the value is not percent-encoded.
   };
 

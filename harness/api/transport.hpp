@@ -8,6 +8,7 @@
 #include "harness/api/api.hpp"
 #include "harness/core/clock.hpp"
 #include "harness/core/node.hpp"
+#include "harness/core/op.hpp"
 
 namespace faultline::api {
 
@@ -26,6 +27,11 @@ struct Reply {
   std::optional<NodeId> redirected_to = {};
 
   bool is_answer() const { return kind == Kind::done || kind == Kind::refused; }
+  // Returns the outcome of a write with this reply.
+  OpType type() const {
+    if (kind == Kind::done) return OpType::ok;
+    return kind == Kind::refused || kind == Kind::unserved ? OpType::fail : OpType::info;
+  }
 };
 
 class Transport {

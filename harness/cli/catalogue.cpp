@@ -69,6 +69,21 @@ Section workloads_section(const std::vector<TargetEntry>& targets) {
           {"targets", able},
           {"not_promised_by", unpromised}}});
   }
+  const char* const doc =
+      "random calls of the target's API; its reads must show the same at every node, under every "
+      "leader and after a restart";
+  std::vector<std::string_view> able;
+  for (const TargetEntry& target : targets) {
+    if (target.api) able.push_back(target.name);
+  }
+  section.rows.push_back(
+      {kApiWorkload,
+       fmt::format("{} (api: call, read). Targets: {}", doc, fmt::join(able, ", ")),
+       {{"doc", doc},
+        {"object", kApiWorkload},
+        {"functions", Json::array({"call", "read"})},
+        {"targets", able},
+        {"not_promised_by", Json::array()}}});
   return section;
 }
 

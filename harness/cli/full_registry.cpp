@@ -1,5 +1,6 @@
 #include "harness/cli/full_registry.hpp"
 
+#include "harness/api/answer_check.hpp"
 #include "harness/registry/built_in_targets.hpp"
 #include "harness/registry/command_plans.hpp"
 #include "harness/registry/maelstrom_nodes.hpp"
@@ -24,7 +25,8 @@ Registry full_registry() {
   Registry registry{.targets = built_in_targets(),
                     .environments = {simulator()},
                     .read_folder = find_unlisted_target,
-                    .folder_name = target_folder_name};
+                    .folder_name = target_folder_name,
+                    .make_api_checker = api::make_answer_check};
   for (const EnvironmentEntry& environment : real_environments()) {
     registry.environments.push_back(environment);
   }

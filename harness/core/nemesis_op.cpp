@@ -5,6 +5,7 @@
 #include <string_view>
 #include <utility>
 
+#include "harness/core/api_driver.hpp"
 #include "harness/core/assertion_mark.hpp"
 #include "harness/core/hold.hpp"
 #include "harness/core/node_marks.hpp"
@@ -25,7 +26,7 @@ bool is_mark(Symbol f) {
 bool is_fault_or_cure(Symbol f) {
   return !is_mark(f) && f != kAwaitElection && f != kAwaitEvent && f != kHandOver &&
          f != kCompare && f != kAwaitUpgrade && f != kAwaitReady && f != kSetTrap &&
-         !is_of_scenario(f);
+         f != kCompareAnswers && !is_of_scenario(f);
 }
 
 bool is_fault_or_cure(const Op& completion) {

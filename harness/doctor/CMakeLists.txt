@@ -1,4 +1,5 @@
 faultline_library(faultline_doctor COLD SOURCES
+  api_trial.cpp
   client_trial.cpp
   diagnosis.cpp
   fault_trial.cpp

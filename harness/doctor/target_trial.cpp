@@ -13,7 +13,9 @@
 #include "harness/core/errors.hpp"
 #include "harness/core/protocol/message_power.hpp"
 #include "harness/core/validating.hpp"
+#include "harness/doctor/api_trial.hpp"
 #include "harness/doctor/client_trial.hpp"
+#include "harness/doctor/diagnosis.hpp"
 #include "harness/doctor/fault_trial.hpp"
 #include "harness/doctor/protocol_trial.hpp"
 #include "harness/doctor/stated_trial.hpp"
@@ -84,6 +86,7 @@ class Trial {
     up_since_ = clock.now();
     co_await clients_.try_objects();
     for (const OwnWorkload& own : entry_.own_workloads) {
+      if (entry_.api && own.name == kApiWorkload) continue;
       if (clients_.do_clients_answer() && !death()) co_await try_stated(own);
     }
     const bool can_be_asked = parts_.target->readiness(*parts_.environment) != nullptr;
@@ -107,6 +110,14 @@ class Trial {
       std::ranges::move(protocol_findings(*report, entry_.protocol != nullptr),
                         back_inserter(findings_));
     if (!entry_.folder.empty() && !death()) co_await try_restarts();
+    if (!entry_.api || death() || !missing_in(findings_).empty()) co_return;
+    const std::vector<Finding> of_api = co_await try_api(entry_, plan_, *parts_.environment);
+    findings_.insert(findings_.end(), of_api.begin(), of_api.end());
+    if (const auto died = death()) {
+      findings_.push_back(
+          step("api nodes", false, died->message,
+               R"(this may be a bug; if a call stops a node by design, add it to "leave_out")"));
+    }
   }
 
   // A command that founds or joins a cluster may fail the second time. A search would take that for

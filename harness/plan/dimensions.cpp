@@ -4,6 +4,7 @@
 #include <numeric>
 #include <variant>
 
+#include "harness/core/api_driver.hpp"
 #include "harness/core/avoided.hpp"
 #include "harness/core/hold.hpp"
 #include "harness/core/rng.hpp"
@@ -242,7 +243,13 @@ std::string draw_workload(const TestPlan& plan, std::vector<std::string> workloa
   });
   if (workloads.empty()) return first;
   std::vector<std::uint32_t> weights{12, 8, 3};
+  const bool has_api = std::erase(workloads, kApiWorkload) > 0;
   weights.resize(workloads.size(), 1);
+  // It reaches more code than all others, so it gets half of the runs.
+  if (has_api) {
+    weights.push_back(std::max(std::accumulate(weights.begin(), weights.end(), 0U), 1U));
+    workloads.emplace_back(kApiWorkload);
+  }
   return workloads[take_turns(plan, kRootOfTwo, weights)];
 }
 

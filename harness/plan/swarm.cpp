@@ -114,7 +114,9 @@ TestPlan default_plan(const TestPlan& plan, const Fields& given, const Pool& who
   if (!given.contains("--lean")) result.lean = traits_of(result.environment).emulates_kernel;
   const bool is_varied =
       whole_pool.has_points && varies_dimensions(result, given) && !is_first_run(result);
-  if (is_varied && may_walk(result, given, pool)) result.walk = kRoundsOfWalk;
+  // A round that compares answers costs as much as several others.
+  if (is_varied && may_walk(result, given, pool))
+    result.walk = pool.has_api ? kRoundsOfWalk / 3 : kRoundsOfWalk;
   if (is_varied && result.walk == 0 && !given.contains("--sequences"))
     result.sequences = kUsualSequences;
   if (!given.contains("--nemesis"))

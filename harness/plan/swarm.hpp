@@ -36,6 +36,7 @@ struct Pool {
   bool has_messages = false;  // The same goes for `message`, which the simulator has, too.
   bool has_own_load = false;  // The workload runs commands, which no step can direct.
   int walk_abilities = 0;     // See scenario::WalkSetup.
+  bool has_api = false;       // The workload is `api`.
 };
 
 // `plan` with its fields `given`, and the defaults of that environment and seed in all others. With

@@ -111,6 +111,16 @@ std::optional<StepObstacle> obstacle_of(const Scenario& file, const TestPlan& pl
                                   is_off ? "--power-failure none" : "--gentle-kills")};
 }
 
+// Only the scenarios of the workload `api` name their workload. `all` has them if the target has an
+// API, unless the user wants another workload, or has not allowed random calls on these nodes.
+bool is_for_other_workload(const Scenario& file, const PlanOptions& typed) {
+  if (std::ranges::count(file.options, "workload", &scenario::Field::name) == 0) return false;
+  TestPlan plan = with_options_of({.steps = file.steps}, "all", typed).plan();
+  if (!typed.given().contains("--workload") && !has_foreign_nodes(plan))
+    plan.workload = kApiWorkload;
+  return !tests_api(plan);
+}
+
 }  // namespace
 
 ScenarioTest open_scenario(const std::string& name, const PlanOptions& typed) {
@@ -145,6 +155,7 @@ std::vector<NamedTest> catalogue_tests(const PlanOptions& typed) {
     if (!shipped.is_in_catalogue()) continue;
     const std::string name(shipped.name);
     const Scenario file = read_named(name);
+    if (is_for_other_workload(file, typed)) continue;
     const PlanOptions options = with_options_of(file, name, typed);
     const Result<TestPlan> plan = checked_plan(options);
     if (!plan && file.options.empty()) throw UsageError(plan.error().message);

@@ -22,6 +22,7 @@ faultline_library(faultline_registry COLD SOURCES
 
 # The other targets and environments.
 faultline_library(faultline_full_registry COLD SOURCES
+  api_targets.cpp
   built_in_targets.cpp
   command_plans.cpp
   folder_programs.cpp

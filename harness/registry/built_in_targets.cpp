@@ -4,11 +4,13 @@
 #include <utility>
 
 #include "harness/core/faults/functions.hpp"
+#include "harness/registry/api_targets.hpp"
 #include "harness/registry/image_versions.hpp"
 #include "harness/registry/simulated_raft.hpp"
 #include "harness/run/own_ops/event_wait.hpp"
 #include "targets/dynamo/bugs.hpp"
 #include "targets/dynamo/dynamo_target.hpp"
+#include "targets/engine/api/api_description.hpp"
 #include "targets/engine/folder/known_bugs_file.hpp"
 #include "targets/engine/folder/protocol_description.hpp"
 #include "targets/etcd/etcd_target.hpp"
@@ -107,10 +109,15 @@ Result<std::string> prepare_etcd_versions(const TestPlan& plan) {
   return {boost::system::in_place_value, std::move(numbers)};
 }
 
+std::shared_ptr<const folder::ApiDescription> api_of_etcd() {
+  static const auto kDescription = folder::built_in_api(etcd::kApi);
+  return kDescription;
+}
+
 }  // namespace
 
 std::vector<TargetEntry> built_in_targets() {
-  return {
+  std::vector<TargetEntry> all{
       raft_target(),
       {.name = "paxos",
        .doc = "Multi-Paxos (Lamport; van Renesse and Altinbuken), built in: a key-value store with "
@@ -152,6 +159,9 @@ std::vector<TargetEntry> built_in_targets() {
        .snapshot = {"saved snapshot", {"snapshots=frequent"}},
        .protocol = std::make_shared<messages::Mapping>(folder::built_in_mapping(etcd::kProtocol))},
   };
+  TargetEntry& etcd = *std::ranges::find(all, "etcd", &TargetEntry::name);
+  etcd = with_api(etcd, api_of_etcd);
+  return all;
 }
 
 }  // namespace faultline

@@ -30,7 +30,13 @@ Result<std::string> workload_by_default(const TestPlan& plan, const Fields& give
     const bool is_on = std::ranges::count(plan.bugs, bug.name) > 0;
     if (is_on && !bug.workload.empty()) return named(bug.workload);
   }
-  return target.workload != nullptr ? target.workload(plan) : named(plan.workload);
+  Result<std::string> usual =
+      target.workload != nullptr ? target.workload(plan) : named(plan.workload);
+  if (!usual || *usual != kApiWorkload || !target.api || !has_foreign_nodes(plan)) return usual;
+  if (target.workloads.size() > 1) return named(target.workloads[1]);
+  return Error{
+      "random calls of the API may destroy the data of these nodes; pass --workload api to allow "
+      "that"};
 }
 
 bool has_varied_cluster(const TestPlan& plan, const Fields& given, const TargetEntry& target) {
@@ -64,7 +70,7 @@ const Pool& pool_of_cluster(const TestPlan& plan, const TargetEntry& target) {
     Pool pool = pool_for(cluster);
     pool.has_transactions = is_of_transactions(plan.workload);
     pool.needs_time =
-        find_workload(plan.workload) == nullptr ||
+        has_stated_workload(plan) ||
         (target.recovery_bound && target.recovery_bound(cluster) > cluster.recovery_bound);
     known = {std::move(cluster), target.file, std::move(pool)};
   }

@@ -366,6 +366,10 @@ void check_names(const TestPlan& plan) {
   for (const WorkloadEntry& entry : workloads()) {
     known_workloads.push_back({std::string(entry.name), nullptr});
   }
+  if (plan.workload == kApiWorkload &&
+      std::ranges::count(known_workloads, kApiWorkload, &OwnWorkload::name) == 0)
+    throw UsageError(
+        fmt::format("--workload api: {} has no field 'api' that describes its calls", target.name));
   named("--workload", plan.workload, known_workloads);
   // Whether the workload can be held to a level that there is, `assemble` says.
   if (const auto known = check_isolation(plan.consistency); !known) {

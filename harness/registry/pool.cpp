@@ -52,7 +52,7 @@ Pool pool_for(const TestPlan& plan) {
   const NemesisContext context = nemesis_context(*environment, **target);
   // Nodes that others started have data of their owners, and machines may lack what some faults
   // need.
-  const bool is_ours = !has_own_nodes(plan.environment) && plan.machines.empty();
+  const bool is_ours = !has_foreign_nodes(plan);
   const std::vector<std::string> usual = TestPlan().nemeses;
   // Pauses find lost leases: time then passes for some nodes and not for others.
   const std::string object = object_of(plan);
@@ -93,10 +93,13 @@ Pool pool_for(const TestPlan& plan) {
   }
   pool.walk_abilities = walk_abilities_of(*target_entry, plan, *environment, **target);
   pool.has_messages = pool.has_points && context.victims().size() > 1 && make_message(context);
-  pool.has_own_load = workload == nullptr;
+  pool.has_own_load = has_stated_workload(plan);
+  pool.has_api = tests_api(plan);
   pool.nodes_with_clients = (*target)->layout(plan.nodes).nodes_with_clients;
   const auto members = (*target)->membership(*environment);
   pool.hands_over = members != nullptr && members->can(MembershipPower::Change::lead);
+  // Its last comparisons pause and kill nodes, which their owners must have asked for.
+  if (pool.has_api) pool.hands_over = is_ours;
   for (const Setting& setting : target_entry->settings) {
     if (!setting.drawn) continue;
     std::vector<std::string>& choices = pool.settings.emplace_back();

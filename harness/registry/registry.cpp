@@ -197,6 +197,11 @@ Result<void> make_nemeses(const TestPlan& plan, Parts& parts, const TargetEntry&
   if (!upkeep.empty()) members = two_of(std::move(members), std::move(upkeep));
   parts.nemesis = settling(compose_nemeses(std::move(members)), *parts.environment);
   parts.own_ops = make_own_ops(plan, parts, target.election, context);
+  if (!tests_api(plan)) return {};
+  parts.api = target.make_api_driver(target, plan, parts);
+  parts.own_ops.rows.push_back({kCompareAnswers,
+                                std::bind_front(&ApiDriver::compare, parts.api.get()),
+                                std::bind_front(&ApiDriver::objection, parts.api.get())});
   return {};
 }
 
@@ -241,6 +246,16 @@ Result<TargetEntry> find_target(const std::string& name) {
 
 std::string target_name(const std::string& given) {
   return in_use().folder_name == nullptr ? given : in_use().folder_name(given);
+}
+
+bool tests_api(const TestPlan& plan) {
+  if (plan.workload != kApiWorkload) return false;
+  const auto target = find_target(plan.target);
+  return target && target->api != nullptr;
+}
+
+bool has_stated_workload(const TestPlan& plan) {
+  return find_workload(plan.workload) == nullptr && !tests_api(plan);
 }
 
 bool is_built_in(const std::string& target) {
@@ -335,6 +350,8 @@ std::function<std::unique_ptr<ProtocolCheck>()> protocol_check_of(const TestPlan
 
 Result<std::unique_ptr<Checker>> checker_of(const TestPlan& plan) {
   auto made = make_workload(plan);
+  if (!made && plan.workload == kApiWorkload && in_use().make_api_checker != nullptr)
+    return in_use().make_api_checker();
   if (!made) return made.error();
   return validating(std::move(*made))->checker();
 }

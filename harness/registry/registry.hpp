@@ -29,6 +29,9 @@
 namespace faultline {
 
 struct KnownBugs;  // targets/engine/known_bugs.hpp
+namespace folder {
+struct ApiDescription;  // targets/engine/api/api_description.hpp
+}
 namespace messages {
 struct Mapping;  // harness/messages/mapping.hpp
 }
@@ -118,6 +121,10 @@ struct TargetEntry {
   std::shared_ptr<const messages::Mapping> protocol = nullptr;
   bool has_one_key = false;            // See ClusterLayout.
   std::string usual_environment = {};  // It replaces `local` as the default of --env.
+  // These are null unless the target describes its API; see api_targets.hpp.
+  std::function<std::shared_ptr<const folder::ApiDescription>()> api = nullptr;
+  std::unique_ptr<ApiDriver> (*make_api_driver)(const TargetEntry& target, const TestPlan& plan,
+                                                const Parts& parts) = nullptr;
 };
 
 // Returns the consistency level that the target promises for the workload, or kNoPromise.
@@ -186,6 +193,8 @@ struct Registry {
   // program knows no such targets.
   Result<TargetEntry> (*read_folder)(const std::string& name) = nullptr;
   std::string (*folder_name)(const std::string& given) = nullptr;
+  // Makes the checker of the workload `api`, for a run whose target is no longer there.
+  std::unique_ptr<Checker> (*make_api_checker)() = nullptr;
 };
 
 // The functions below are about this registry from then on. main() calls this once, before it does
@@ -221,6 +230,15 @@ std::vector<std::string>& image_archives();
 const std::vector<WorkloadEntry>& workloads();
 // Returns null if no workload has that name, or only one that a target states.
 const WorkloadEntry* find_workload(std::string_view name);
+// Returns whether the plan's workload sends the calls of its target's API.
+bool tests_api(const TestPlan& plan);
+// Returns whether the target states the plan's workload itself, so that no step can direct it.
+bool has_stated_workload(const TestPlan& plan);
+// Returns whether the nodes may hold data of their owners, as running containers and other machines
+// do.
+inline bool has_foreign_nodes(const TestPlan& plan) {
+  return has_own_nodes(plan.environment) || !plan.machines.empty();
+}
 const std::vector<NemesisEntry>& nemeses();
 
 // Makes everything a plan names. Error: a name that does not exist (and which do), or parts that

@@ -12,6 +12,7 @@
 #include "harness/core/protocol/protocol_message.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/registry/simulated_raft.hpp"
+#include "harness/scenario/call_arguments.hpp"
 #include "harness/scenario/language.hpp"
 #include "harness/scenario/player/fault_steps.hpp"
 #include "harness/scenario/player/message_rules.hpp"
@@ -79,7 +80,7 @@ class DryRun {
           "of its own functions instead",
           plan_.workload);
     }
-    if (has_drawn_ && has_literal_ && !load_.has_keys()) {
+    if (has_drawn_ && has_literal_ && !load_.has_keys() && !parts_.api) {
       return fmt::format(
           "the workload {} has no keys, so its own operations cannot be mixed with "
           "operations that have a value",
@@ -87,13 +88,12 @@ class DryRun {
     }
     const bool needs_own_key =
         expects_result_ || (has_literal_ && parts_.workload->object() != "register");
-    if (has_drawn_ && needs_own_key && target_.has_one_key)
+    if (has_drawn_ && needs_own_key && target_.has_one_key && !parts_.api)
       return "target.json has 'one_key', so the workload's own operations would spoil these values";
     if (step.verb == "trap" && !cast_.all().empty()) cast_.name_struck(*cast_.all().rbegin());
     if (is_about_messages(step)) return check_messages(step, *roles);
     if (step.verb == "expect") return check_wait(step);
-    if (step.verb == "compare" && !is_lenient_ && !parts_.has(kCompare))
-      return plan_.compare ? lacks("contents") : "--no-compare turns the step off";
+    if (step.verb == "compare") return is_lenient_ ? "" : check_comparison(step);
     if (is_fault) return check_fault(step, *roles);
     return is_wait ? check_wait(step) : kind == Verb::Kind::operation ? check_call(step) : "";
   }
@@ -114,6 +114,23 @@ class DryRun {
     if ((step.has("snapshot") || step.has("log") || step.has("never")) && !environment.hears_logs())
       return "logs cannot be followed in the environment " + plan_.environment;
     return "";
+  }
+
+  std::string check_comparison(const Step& step) {
+    if (parts_.api) return parts_.objection(invocation(kCompareAnswers, step.get("across")));
+    if (step.has("across")) return "only the workload api compares answers";
+    if (parts_.has(kCompare)) return "";
+    return plan_.compare ? lacks("contents") : "--no-compare turns the step off";
+  }
+
+  std::string check_api_call(const Step& step) {
+    if (step.has("returns")) return "the workload api has no 'returns'; it compares the answers";
+    if (step.verb != "call") return "";
+    for (const std::string& label : labels_used_in(plain_text(step.get("with")))) {
+      if (!labels_.contains(label)) return fmt::format("no earlier call has 'as: {}'", label);
+    }
+    labels_.insert(plain_text(step.get("as")));
+    return parts_.api->objection(api_call_of(step));
   }
 
   std::string check_messages(const Step& step, const Roles& roles) {
@@ -159,6 +176,8 @@ class DryRun {
       return "the workload " + plan_.workload + " has no keys";
     if (step.get("key", 0) != Value(0) && target_.has_one_key)
       return "target.json has 'one_key', so the only key is 0";
+    if (parts_.api) return check_api_call(step);
+    if (step.has("with") || step.has("as")) return "only the workload api has 'with' and 'as'";
     const std::string_view object = parts_.workload->object();
     const Op op = invocation(function_of(step, load_), step.get("value"), 0);
     const kv::Function* const function = kv::find_function(object, op.f.name());
@@ -210,6 +229,7 @@ class DryRun {
   Cast cast_{load_.layout().victims};
   Rng rng_{0};
   std::string lacking_field_;
+  std::set<std::string> labels_;  // of the calls so far
   bool has_drawn_ = false;
   bool has_literal_ = false;
   bool drops_value_ = false;

@@ -15,6 +15,7 @@
 
 #include "harness/core/tools/closest_name.hpp"
 #include "harness/core/tools/own_command.hpp"
+#include "harness/registry/api_targets.hpp"
 #include "harness/registry/folder_programs.hpp"
 #include "harness/registry/folder_versions.hpp"
 #include "harness/registry/service_stacks.hpp"
@@ -150,7 +151,8 @@ std::vector<Ability> abilities_of(const TargetDescription& description) {
 Result<std::string> workload_of(const ReadFolder& read, const folder::Service& service) {
   const std::vector<folder::KnownWorkload> known = known_workloads();
   const auto& stated = read->description.stated;
-  if (std::ranges::count(known, service.workload, &folder::KnownWorkload::name) > 0 ||
+  if (service.workload == kApiWorkload ||
+      std::ranges::count(known, service.workload, &folder::KnownWorkload::name) > 0 ||
       std::ranges::count(stated, service.workload, &folder::StatedDescription::name) > 0) {
     return {boost::system::in_place_value, service.workload};
   }
@@ -234,7 +236,7 @@ TargetEntry entry_of(const ReadFolder& read) {
   entry.recovery_bound = [read](const TestPlan& plan) { return recovery_bound_of(*read, plan); };
   entry.installs = !description.install.empty();
   entry.folder = read->path.string();
-  return entry;
+  return description.api ? with_api(entry, [read] { return read->description.api; }) : entry;
 }
 
 Result<TargetEntry> read_templates(const std::string& file) {

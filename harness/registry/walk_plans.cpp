@@ -44,6 +44,7 @@ WalkSetup setup_of_walk(const TargetEntry& target, const Pool& pool, const Field
   // A system that may take long to recover mostly takes long to elect a leader, too.
   setup.election *= std::max<Duration>(1, plan.recovery_bound / TestPlan().recovery_bound);
   if (has_crowd(plan)) setup.abilities |= WalkSetup::crowd;
+  if (pool.has_api) setup.abilities |= WalkSetup::api;
   const bool keeps_defaults = given.contains("--set") && plan.settings.empty();
   if (!keeps_defaults && may_snapshot_often(target, plan)) setup.abilities |= WalkSetup::snapshots;
   if (plan.is_in_virtual_time() && plan.power_failure != "none")

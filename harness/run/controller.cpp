@@ -98,10 +98,7 @@ class RunningTest {
         early_end_.begin_final_phase();
         co_await run_final_phase();
       }
-      if (early_end_.reason().empty()) {
-        co_await compare_nodes();
-        co_await read_under_each_leader();
-      }
+      if (early_end_.reason().empty()) co_await compare_at_end();
       co_await await_nodes();
       watch_.stop();
       machine_watch_.stop();
@@ -189,12 +186,13 @@ class RunningTest {
     const ClusterLayout layout = parts_.target->layout(parts_.environment->size());
     if (layout.keeps_clients) setup.process_period = layout.nodes_with_clients;
     setup.connect = [this, layout](Process process) {
+      if (parts_.api) return parts_.api->connect(layout.node_of(process));
       auto client = parts_.target->connect(*parts_.environment, layout.node_of(process), process);
       return first_key_ == 0 ? std::move(client) : with_fresh_keys(std::move(client), first_key_);
     };
     setup.record = [this](const Op& op) {
       if (!op.key.is_nothing()) keys_.insert(op.key);
-      hooks_.record(op);
+      record(op);
       early_end_.see(op);
       if (director_ && !early_end_.is_past_main_phase()) director_->see(op);
       if (op.type == OpType::ok) watch_.see_success(op.time);
@@ -237,8 +235,13 @@ class RunningTest {
     if (!begins && is_watched()) watch_.see(op);
   }
 
-  void see_trapped(const Op& op) {
+  void record(const Op& op) {
     hooks_.record(op);
+    if (parts_.api) parts_.api->see(op);
+  }
+
+  void see_trapped(const Op& op) {
+    record(op);
     if (parts_.uses_tcp) nemesis_ops_.push_back(op);
     if (director_) director_->see(op);
     // No step counts elections after a strike, and a question costs more than an idle node does.
@@ -341,18 +344,17 @@ class RunningTest {
     return gen::time_limit(2 * plan_.recovery_bound, gen::clients(std::move(ops)));
   }
 
-  // Asks each node what it holds, where that is possible.
-  Task<> compare_nodes() {
-    if ((schedule() != nullptr && schedule()->last) || !parts_.has(kCompare)) co_return;
-    co_await interpreter_->run(gen::nemesis(gen::once(invocation(kCompare))));
-  }
-
-  // A schedule with a final phase has all of this already.
-  Task<> read_under_each_leader() {
-    if (!plan_.all_lead || (schedule() != nullptr && schedule()->last)) co_return;
+  // Asks each node what it holds, and reads under each leader, as far as that is possible. A
+  // schedule with a final phase has all of this already.
+  Task<> compare_at_end() {
+    if (schedule() != nullptr && schedule()->last) co_return;
+    const Gen comparison = gen::nemesis(gen::once(invocation(kCompare)));
+    if (parts_.has(kCompare)) co_await interpreter_->run(comparison);
+    if (parts_.api) co_await interpreter_->run(parts_.api->last_comparisons());
+    if (parts_.api || !plan_.all_lead) co_return;
     const std::function<Gen(int)> reads = [this](int turn) { return final_phase(turn); };
     const bool others_led = co_await let_all_lead(parts_, *interpreter_, reads, is_watched());
-    if (others_led) co_await compare_nodes();
+    if (others_led && parts_.has(kCompare)) co_await interpreter_->run(comparison);
   }
 
   const TestPlan& plan_;

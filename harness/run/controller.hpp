@@ -8,6 +8,7 @@
 #include <functional>
 #include <memory>
 
+#include "harness/core/api_driver.hpp"
 #include "harness/core/environment.hpp"
 #include "harness/core/nemesis.hpp"
 #include "harness/core/target.hpp"
@@ -31,6 +32,7 @@ struct Parts {
   std::unique_ptr<Director> (*make_director)(const DirectorSetup&) = nullptr;
   OwnOps own_ops = {};
   int walk_abilities = 0;  // See scenario::WalkSetup.
+  std::unique_ptr<ApiDriver> api = nullptr;  // Only the workload `api` has one.
 
   // These are about all operations of the nemesis's process: faults, and the controller's own.
   std::vector<Symbol> functions() const { return own_ops.functions(*nemesis); }

@@ -4,6 +4,7 @@
 #include <memory>
 #include <utility>
 
+#include "harness/core/api_driver.hpp"
 #include "harness/core/nemesis_op.hpp"
 #include "harness/core/point.hpp"
 #include "harness/run/hold_ops.hpp"
@@ -147,7 +148,7 @@ Schedule schedule_of(const History& history, Aims aims) {
         !marks(op, f::kFinished)) {
       const Op* done = completion_of_fault(history, i);
       if (done == nullptr || !done->error.empty()) continue;
-      op.value = done->value;
+      if (op.f != kCompareAnswers) op.value = done->value;
     }
     ops.push_back(std::move(op));
   }

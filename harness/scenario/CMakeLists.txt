@@ -17,6 +17,7 @@ std::span<const faultline::scenario::ShippedFile> faultline::scenario::shipped_f
 ]])
 
 faultline_library(faultline_scenario COLD SOURCES
+  call_arguments.cpp
   language.cpp
   player/cast.cpp
   player/client_steps.cpp

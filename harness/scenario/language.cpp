@@ -83,7 +83,7 @@ std::vector<Verb> all_verbs() {
        "time leader new-leader ready caught-up snapshot log writes message nodes from to count "
        "within expect"},
       {"expect", control, "that never nodes"},
-      {"compare", control, ""},
+      {"compare", control, "across"},
       {"read", operation, "via key expect returns wait"},
       {"writes", operation, "count via expect within wait"},
       {"load", operation, "state"},
@@ -129,6 +129,8 @@ std::span<const Verb> verbs() {
 
 const Verb& verb_of(const Step& step) {
   static const Verb kFunction{"", Verb::Kind::operation, "value key via expect returns"};
+  static const Verb kCall{"", Verb::Kind::operation, "value with as key via expect returns"};
+  if (step.verb == "call") return kCall;
   const auto found = std::ranges::find(verbs(), step.verb, &Verb::name);
   return found == verbs().end() ? kFunction : *found;
 }

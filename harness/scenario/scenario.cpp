@@ -7,6 +7,7 @@
 #include <cctype>
 #include <nlohmann/json.hpp>
 
+#include "harness/scenario/call_arguments.hpp"
 #include "harness/scenario/language.hpp"
 
 namespace faultline::scenario {
@@ -37,9 +38,24 @@ std::string yaml_of(const Value& value, bool has_numbers = true) {
   return fmt::format("[{}]", fmt::join(items, ", "));
 }
 
+bool is_api_call(const Step& step) {
+  return step.verb == "call" && (step.has("with") || step.has("as"));
+}
+
+std::string text_of_call(const Step& step, const std::string& separator) {
+  std::string text = "call: " + yaml_of(step.get("value"));
+  for (const auto& [name, value, position] : step.fields) {
+    if (name == "value") continue;
+    text += fmt::format("{}{}: {}", separator, name,
+                        name == "with" ? arguments_as_yaml(value.text()) : yaml_of(value));
+  }
+  return text;
+}
+
 void append_steps(const std::vector<Step>& steps, const std::string& indent, std::string& text) {
   for (const Step& step : steps) {
-    text += indent + "- " + to_string(step);
+    text += indent + "- ";
+    text += is_api_call(step) ? text_of_call(step, "\n  " + indent) : to_string(step);
     if (!step.steps.empty()) text += step.fields.empty() ? ":" : "\n" + indent + "  steps:";
     text += "\n";
     append_steps(step.steps, indent + "    ", text);
@@ -78,6 +94,7 @@ std::string plain_text(const Value& value) {
 std::string to_string(const Step& step) {
   std::string verb = yaml_of(step.verb);
   if (step.fields.empty()) return verb;
+  if (is_api_call(step)) return "{" + text_of_call(step, ", ") + "}";
   if (const Field& only = step.fields.front(); step.fields.size() == 1) {
     if (step.verb == "read" && only.name == "via" && only.value == Value("all"))
       return "read: everywhere";

@@ -6,9 +6,11 @@
 #include <algorithm>
 #include <charconv>
 
+#include "harness/core/api_driver.hpp"
 #include "harness/core/errors.hpp"
 #include "harness/core/node_numbering.hpp"
 #include "harness/core/tools/utf8.hpp"
+#include "harness/scenario/call_arguments.hpp"
 #include "harness/scenario/language.hpp"
 #include "harness/yaml/yaml_node.hpp"
 
@@ -198,7 +200,9 @@ class ScenarioReader {
     }
     if (step.has(node.key)) refuse(position_of(node), fmt::format("'{}' is given twice", node.key));
     if (step.fields.size() > kMaxNames) refuse(position_of(node), "the step has too many fields");
-    step.fields.push_back({node.key, value_in(node), position_of(node)});
+    const bool is_json = step.verb == "call" && node.key == "with";
+    step.fields.push_back(
+        {node.key, is_json ? arguments_as_json(node) : value_in(node), position_of(node)});
   }
 
   void check(Step& step) {
@@ -300,6 +304,7 @@ class ScenarioReader {
     const auto count = count_in(field.value);
     takes("times keep", count.has_value(), "a number up to 100000, or a range such as 2..5");
     takes("times", count && count->max > 0, "a number above 0, or the steps are never played");
+    takes("across", is_among(text, kOccasions), "nodes, leaders, restart or snapshot");
     takes("afterwards", field.value.is_text() && is_among(text, "ok any"), "ok or any");
     takes("count writes", (count && count->min > 0) || field.value.is_nothing(),
           "a number from 1 to 100000, or a range such as 2..5");

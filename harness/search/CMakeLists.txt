@@ -40,6 +40,7 @@ faultline_library(faultline_searches COLD SOURCES
   shrink/other_failures.cpp
   shrink/shrink.cpp
   shrink/shrink_beginnings.cpp
+  shrink/shrink_calls.cpp
   shrink/shrink_candidates.cpp
   shrink/shrink_list.cpp
   shrink/shrink_oracle.cpp

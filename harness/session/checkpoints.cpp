@@ -29,7 +29,7 @@ TestPlan deciding_the_start(const TestPlan& whole) {
   std::ranges::sort(plan.nemeses);
   if (plan.lean) plan.concurrency = std::min(whole.concurrency, 2 * plan.nodes);  // Those start.
   // Only the target's own commands are told when the main phase ends.
-  if (find_workload(plan.workload) != nullptr) plan.time_limit = TestPlan().time_limit;
+  if (!has_stated_workload(plan)) plan.time_limit = TestPlan().time_limit;
   return plan;
 }
 

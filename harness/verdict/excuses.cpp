@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "harness/core/api_driver.hpp"
 #include "harness/core/disk_power.hpp"
 #include "harness/core/faults/fault_op.hpp"
 #include "harness/core/nemesis_op.hpp"
@@ -22,6 +23,16 @@ bool has_damaged_reads(const History& history, std::size_t begin) {
     return parts.size() != 2 || parts[1] != Value(0);
   }
   return true;
+}
+
+// Returns whether a comparison of answers may have paused or killed nodes between these times.
+bool has_disturbing_comparison(const History& history, Time from, Time to) {
+  Time begin = 0;
+  return std::ranges::any_of(history, [&](const Op& op) {
+    if (op.f != kCompareAnswers || occasion_of(op) == "nodes") return false;
+    if (op.type == OpType::invoke) begin = op.time;
+    return begin <= to && op.time >= from && op.time > begin;
+  });
 }
 
 // Returns what the fault sets at the node, such as "full", or an empty text.
@@ -48,6 +59,7 @@ bool Excuses::may_give_up(Time from, Time to) const {
   // A node without connections only reads messages, and no fault takes its input away.
   if (!run_.rules.uses_tcp) return false;
   const Time since = from - std::min(from, run_.plan.recovery_bound);
+  if (has_disturbing_comparison(run_.history, since, to)) return true;
   return std::ranges::any_of(faults_, [&](const FaultPeriod& fault) {
     if (fault.kind == nullptr || !fault.kind->has(FaultKind::disturbs_nodes)) return false;
     // An upgrade takes one node away for a moment, which is no reason for a majority to give up.

@@ -29,5 +29,6 @@ std::unique_ptr<VersionPower> make_versions(Environment& environment, const Etcd
 
 extern const std::string_view kKnownBugs;  // the text of known-bugs.json
 extern const std::string_view kProtocol;   // the text of protocol.json
+extern const std::string_view kApi;        // the text of api.json
 
 }  // namespace faultline::etcd

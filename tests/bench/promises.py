@@ -22,7 +22,7 @@ from findings import Case, Run, runs
 # Elsewhere the last one wins, as it should.
 LEFT_OUT = "no-lost-writes"
 # These have a bug on purpose, so any verdict will do.
-EXAMPLES = ("example", "example-go")
+EXAMPLES = ("example", "example-api", "example-go")
 
 
 @dataclass(frozen=True)

@@ -193,6 +193,8 @@ set_tests_properties(messages finding_words PROPERTIES LABELS integration TIMEOU
 # The rules of Raft on the messages of real programs. The first build of its store takes longest.
 python_test(protocol protocol_test.py -v $<TARGET_FILE:faultline>)
 set_tests_properties(protocol PROPERTIES LABELS integration TIMEOUT 900 COST 60)
+python_test(api api_test.py -v $<TARGET_FILE:faultline>)
+set_tests_properties(api PROPERTIES LABELS integration TIMEOUT 1200 COST 100)
 python_test(lean lean_test.py -v $<TARGET_FILE:faultline>)
 set_tests_properties(lean PROPERTIES LABELS integration TIMEOUT 600 COST 60)
 # The field `programs` and its installers, and the trial of `doctor --target`.

@@ -1,3 +1,4 @@
+add_subdirectory(api)
 add_subdirectory(core)
 add_subdirectory(json)
 add_subdirectory(store)

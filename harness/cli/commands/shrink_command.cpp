@@ -27,6 +27,7 @@
 #include "harness/recordings/test_files.hpp"
 #include "harness/registry/registry.hpp"
 #include "harness/search/regression/regression_search.hpp"
+#include "harness/search/shrink/shrink_calls.hpp"
 #include "harness/search/shrink/shrink_search.hpp"
 #include "harness/session/judge.hpp"
 #include "harness/session/run_check.hpp"
@@ -337,9 +338,29 @@ ShrinkResult run_search(const FailedRun& failed, const ShrinkOptions& options,
   return {std::move(*shrunk), oracle->runs_to_fail(), others.all()};
 }
 
+// If this succeeds, `failed` has the plan and the steps of the result.
+std::optional<ShrinkResult> search_calls(FailedRun& failed, const ShrinkOptions& options,
+                                         const ShrinkTime& time, ShrinkEnd& end) {
+  RunnerOptions wanted = runner_options(failed.recorded.plan, time.end_of_search());
+  if (can_reseed(failed.recorded.plan)) wanted.checkpoint_bytes = options.checkpoints.max_bytes();
+  Runner runner(wanted);
+  if (!options.json)
+    fmt::print("shrinking the calls of {}: {}\n", end.recorded, extent_text(end.before));
+  flush_output();
+  std::optional<ShrunkCalls> calls = shrink_calls(failed, runner);
+  if (!calls) return std::nullopt;
+  end.seconds = to_seconds(time.spent());
+  end.runs = calls->runs;
+  failed.scenario = std::exchange(calls->plan.scenario, "");
+  failed.recorded.plan = calls->plan;
+  calls->plan.scenario_name.clear();
+  const ScheduledTest test{calls->plan, schedule_of(calls->history, Aims::as_given)};
+  return ShrinkResult{{test, !runner.is_stopped()}, test.plan.is_in_virtual_time() ? 1 : 3};
+}
+
 Verdict shrink_run(const ShrinkOptions& options) {
   const ShrinkTime time(parse_seconds("--for", options.time_limit));
-  const FailedRun failed = open_failed(options, time);
+  FailedRun failed = open_failed(options, time);
   ShrinkEnd end;
   end.recorded = failed.recorded.run.path().string();
   end.before = extent_of(failed.as_test());
@@ -348,9 +369,11 @@ Verdict shrink_run(const ShrinkOptions& options) {
   // whole.
   const bool is_kept = failed.failure.name.kind == run_kind::kUnmetExpectation;
   const ScheduledTest whole{.plan = failed.recorded.plan, .random = true};
-  const ShrinkResult found =
-      is_kept ? ShrinkResult{{whole}} : run_search(failed, options, time, end);
-  return conclude(failed, found, options, time, std::move(end));
+  std::optional<ShrinkResult> found;
+  if (is_kept) found = ShrinkResult{{whole}};
+  if (!found && tests_api(whole.plan)) found = search_calls(failed, options, time, end);
+  if (!found) found = run_search(failed, options, time, end);
+  return conclude(failed, *found, options, time, std::move(end));
 }
 
 }  // namespace

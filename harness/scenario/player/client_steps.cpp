@@ -21,7 +21,9 @@ std::string text_of_answer(const Op& done) {
   constexpr std::size_t kMaxValue = 30;
   if (done.type != OpType::ok)
     return fmt::format("{} ({})", to_string(done.type), done.error.name());
-  const std::string value = done.value.to_string();
+  const bool has_answer = done.f == kApiCall && done.value.is_list() && !done.value.list().empty();
+  const std::string value =
+      has_answer ? plain_text(done.value.list().back()) : done.value.to_string();
   return "ok " + (value.size() > kMaxValue ? value.substr(0, kMaxValue) + "..." : value);
 }
 
@@ -40,6 +42,11 @@ Symbol function_of(const Step& step, const Load& load) {
   static const Symbol kAdd = Symbol::of("add");
   const bool adds = step.verb == "write" && !load.has(f::kWrite) && load.has_keys();
   return adds ? kAdd : Symbol::of(step.verb);
+}
+
+Op api_call_of(const Step& step) {
+  return invocation(kApiCall, Value::List{plain_text(step.get("value")), step.get("with", "{}"),
+                                          plain_text(step.get("as"))});
 }
 
 bool is_literal(const Step& step, const Load& load) {
@@ -74,8 +81,13 @@ NodeId Player::usual_node() const {
 std::vector<std::optional<Op>> Player::calls_of(const Step& step) {
   if (!is_literal(step, *load_)) {
     const Value count = step.get("count", step.verb == "writes" ? 3 : 1);
-    return std::vector<std::optional<Op>>(static_cast<std::size_t>(count_in(count)->draw(rng_)));
+    std::int64_t ops = count_in(count)->draw(rng_);
+    // Two random calls of an API hardly ever meet, so a plain `writes: 2` stands for eight.
+    if (setup_.parts.api && step.verb == "writes" && step.fields.size() <= 1)
+      ops = std::max(ops, std::min<std::int64_t>(4 * ops, 10));
+    return std::vector<std::optional<Op>>(static_cast<std::size_t>(ops));
   }
+  if (setup_.parts.api && step.verb == "call") return {api_call_of(step)};
   std::vector<Value> keys{load_->has_keys() ? needs_.first_key + step.get("key", 0).integer()
                                             : Value()};
   if (!needs_.has_literals && !step.has("key") && !load_->recent_keys().empty())

@@ -256,7 +256,7 @@ Task<Player::Outcome> Player::perform(const Step& step) {
   } else if (step.verb == "expect") {
     outcome = co_await expect(step, *roles);
   } else if (step.verb == "compare") {
-    outcome = co_await compare();
+    outcome = co_await compare(step);
   } else if (is_among(step.verb, "await stand elect")) {
     Task<Outcome> wait =
         step.verb == "await" ? await(step, *roles, begin) : steer_election(step, *roles, begin);
@@ -289,8 +289,17 @@ Task<Player::Outcome> Player::expect(const Step& step, const Roles& roles) {
 }
 
 // Some systems bring a node up to date only with the next write.
-Task<Player::Outcome> Player::compare() {
+Task<Player::Outcome> Player::compare(const Step& step) {
   Outcome outcome{false, "the nodes cannot be asked what they hold"};
+  if (setup_.parts.api) {
+    const Op comparison = invocation(kCompareAnswers, step.get("across", "nodes"));
+    outcome.text = load_->is_on() ? "the load is on" : setup_.parts.objection(comparison);
+    if (!outcome.text.empty()) co_return outcome;
+    const Op done = co_await stage_.inject(comparison);
+    knows_leader_ = false;
+    outcome = {done.error.empty(), done.error.empty() ? "see the check 'api'" : done.error.name()};
+    co_return outcome;
+  }
   if (!setup_.parts.has(kCompare)) co_return outcome;
   const bool waits = is_changed_ && setup_.parts.nemesis->healing().empty() && !load_->is_on();
   const Op op = waits ? quiet_comparison() : compare_now();

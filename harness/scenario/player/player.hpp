@@ -28,6 +28,8 @@ struct SearchHooks {
 bool is_literal(const Step& step, const Load& load);
 // Returns the function that a step of a client calls. `write: 7` adds 7 to a set or a counter.
 Symbol function_of(const Step& step, const Load& load);
+// Returns the operation of a step `call` of the workload `api`.
+Op api_call_of(const Step& step);
 // Returns whether it takes operations of the workload's generator.
 bool is_drawn(const Step& step, const Load& load);
 // Returns whether the system has answered the operation, even if with a refusal by its rules.
@@ -101,7 +103,7 @@ class Player {
   Task<Outcome> perform(const Step& step);
   Task<Outcome> inject(const Step& step, const Roles& roles);
   Task<Outcome> expect(const Step& step, const Roles& roles);
-  Task<Outcome> compare();
+  Task<Outcome> compare(const Step& step);
   void forget_events();  // Later waits do not see the lines and messages that have come so far.
   Task<Op> carry_out(const Step& step, Op op, NodeId member, Time deadline);
   std::string label_of(const Step& step) const;

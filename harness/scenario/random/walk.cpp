@@ -44,6 +44,10 @@ class Walker {
     if (!holds("clients")) untried.clear();  // A timed run has single faults, too.
     add("<BEGIN>");
     for (int round = 0; round < setup_.rounds; ++round) {
+      if (holds("api") && round % 2 == 0) {
+        add("<ANSWERS>");
+        continue;
+      }
       if (!meanings_of("TERM").empty() && rng_.chance(1, 2)) {
         add("<TERM>");
         continue;
@@ -70,7 +74,7 @@ class Walker {
  private:
   bool holds(const std::string& need) const {
     using enum WalkSetup::Ability;
-    constexpr std::array<std::pair<std::string_view, int>, 12> kAbilities{{
+    constexpr std::array<std::pair<std::string_view, int>, 13> kAbilities{{
         {"peers", peers},
         {"leader", leader},
         {"raft", raft},
@@ -83,9 +87,11 @@ class Walker {
         {"hand-over", hand_over},
         {"removal", removal},
         {"preferences", preferences},
+        {"api", api},
     }};
     if (need.starts_with('!')) return !holds(need.substr(1));
     if (need == "first") return is_first_round_;
+    if (need == "away") return !meanings_of("AWAY").empty();
     if (need == "events") return holds("protocol") && holds("message");
     for (const auto& [name, abilities] : kAbilities) {
       if (name == need) return (setup_.abilities & abilities) != 0;

@@ -25,7 +25,8 @@ struct WalkSetup {
     power = 1 << 7,      // A node may lose what it has not synced.
     hand_over = 1 << 8,
     removal = 1 << 9,
-    preferences = 1 << 10  // The user has named strikes that are to come first.
+    preferences = 1 << 10,  // The user has named strikes that are to come first.
+    api = 1 << 11           // The workload is `api`.
   };
 
   std::vector<std::string> nemeses;

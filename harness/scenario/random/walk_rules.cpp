@@ -129,6 +129,15 @@ constexpr WalkRule kWalkRules[] = {
     {"ORDERS", "message: [append, heartbeat, snapshot, accept, chosen], ", "events"},
     {"VOTES", "message: [vote, prepare], "},
 
+    // With the workload `api`, every other round compares the answers. A node can come by its data
+    // in three ways: from the leader's log, from the leader's snapshot, and from its own disk.
+    {"ANSWERS", "heal; writes: 10..40; <|<ABSENCE>> <|writes: 1..10;> compare: <ACROSS>;"},
+    {"ABSENCE", "<AWAY>: follower; writes: 10..40; <SNAPSHOT> heal;", "peers leader away"},
+    {"ACROSS", "leaders", "peers leader"},
+    {"ACROSS", "nodes", "!peers"},
+    {"ACROSS", "nodes", "!leader"},
+    {"ACROSS", "restart", "kill"},
+
     {"FAILOVER", "<AWAY>: leader; await: new-leader; await: <1e>..<4e>;"},
     {"AWAY", "kill", "kill"},
     {"AWAY", "stop", "stop"},

@@ -114,6 +114,8 @@ class RegressionSearch {
       played.time_limit = failure_.plan.time_limit;
       played.scenario = failure_.scenario;
       played.scenario_name = "regression";
+      // Such a scenario has been shrunk itself.
+      if (failure_.plan.scenario_name == "regression" && tests_api(played)) return {tests.back()};
     }
     std::set<std::string> faults;
     for (const FaultPeriod& fault : fault_periods(history)) {
@@ -122,6 +124,7 @@ class RegressionSearch {
     for (const scenario::ShippedFile& file : scenario::shipped_files()) {
       if (!file.is_in_catalogue() || !least.is_in_virtual_time()) continue;
       const scenario::Scenario shipped = require(scenario::read_scenario(file.text));
+      if (tests_api(least) || file.name.starts_with("api-")) continue;  // Those draw their calls.
       if (!add_scenario(shipped, std::max(least.nodes, 3), tests)) continue;
       const TestPlan& plan = tests.back().plan;
       if (!std::ranges::equal(plan.nemeses, faults) || !missing_promise(shipped, plan).empty())

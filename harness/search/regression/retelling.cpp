@@ -5,6 +5,8 @@
 #include <algorithm>
 
 #include "checkers/stats.hpp"
+#include "harness/api/call_op.hpp"
+#include "harness/api/compare/outcome.hpp"
 #include "harness/core/faults/cluster_state.hpp"
 #include "harness/core/faults/op_nodes.hpp"
 #include "harness/core/hold.hpp"
@@ -13,7 +15,9 @@
 #include "harness/core/point.hpp"
 #include "harness/core/scenario_op.hpp"
 #include "harness/plan/environment_traits.hpp"
+#include "harness/registry/registry.hpp"
 #include "harness/run/own_ops/cluster_waits.hpp"
+#include "harness/scenario/call_arguments.hpp"
 #include "harness/scenario/language.hpp"
 
 namespace faultline {
@@ -44,23 +48,59 @@ class Reteller {
       const Op& op = history[i];
       if (!op.is_nemesis()) {
         if (op.type == OpType::invoke && !has_load_) add_call(op, completion_of(history, i));
-      } else if (op.f == f::kLeader || op.f == kAwait) {
-        const auto wait = ClusterWait::of(op.value);
-        if (const auto node = node_named(LeaderMark::of(wait ? wait->found : op.value).node))
-          see_leader(*node);
-      } else if (op.type == OpType::invoke) {
-        invoked_ = op.time;
-      } else if (is_fault_or_cure(op)) {
-        add_pause(invoked_ - std::exchange(disturbed_, op.time));
-        add_fault(op);
-        cluster_.see(op);
+      } else {
+        see_nemesis(op);
       }
     }
     if (has_load_ && disturbed_ == kNever) add_pause(kSecond);
     return std::move(steps_);
   }
 
+  std::vector<Step> retell_calls(const History& history) {
+    for (std::size_t i = 0; i < history.size(); ++i) {
+      const Op& op = history[i];
+      if (const std::optional<api::Outcome> outcome = api::Outcome::of(op)) {
+        const bool has_failed = !outcome->anomalies.empty();
+        // Another run may not choose the same reads by itself.
+        if (has_failed)
+          add_api_call(outcome->anomalies[0].call, outcome->anomalies[0].drawn_arguments, "");
+        if (has_failed || op.error.empty())
+          steps_.push_back(step_with("compare", outcome->occasion));
+        if (has_failed) break;
+        if (outcome->occasion != "nodes" && cluster_.harms().empty()) names_.clear();
+      } else if (op.is_nemesis()) {
+        see_nemesis(op);
+      } else if (const auto call = api::CallOp::of(op); call && op.type == OpType::invoke) {
+        const Op* const done = completion_of(history, i);
+        if (done == nullptr || done->type != OpType::fail || done->error == kRefusedCall)
+          add_api_call(call->name, call->value().list()[1], call->label);
+      }
+    }
+    if (steps_.empty() || steps_.back().verb != "compare") steps_.push_back({"compare"});
+    return std::move(steps_);
+  }
+
  private:
+  void see_nemesis(const Op& op) {
+    if (op.f == f::kLeader || op.f == kAwait) {
+      const auto wait = ClusterWait::of(op.value);
+      if (const auto node = node_named(LeaderMark::of(wait ? wait->found : op.value).node))
+        see_leader(*node);
+    } else if (op.type == OpType::invoke) {
+      invoked_ = op.time;
+    } else if (is_fault_or_cure(op)) {
+      add_pause(invoked_ - std::exchange(disturbed_, op.time));
+      add_fault(op);
+      cluster_.see(op);
+    }
+  }
+
+  void add_api_call(const std::string& name, const Value& arguments, const std::string& label) {
+    Step& step = steps_.emplace_back(step_with("call", name));
+    if (arguments != Value("{}")) step.fields.push_back({"with", arguments});
+    if (!label.empty()) step.fields.push_back({"as", label});
+  }
+
   // Only a leader that was taken out is sure to be replaced, also when the bug is gone.
   void see_leader(NodeId node) {
     const std::optional<Leader> former = cluster_.leader();
@@ -83,7 +123,7 @@ class Reteller {
 
   std::string give_name(NodeId node, const std::string& role) {
     const std::string kind = role == "leader" || role == "follower" ? role : "node";
-    if (steps_.back().verb != "name") steps_.push_back({"name"});
+    if (steps_.empty() || steps_.back().verb != "name") steps_.push_back({"name"});
     names_[node] = fmt::format("{}{}", kind, ++counts_[kind]);
     steps_.back().fields.push_back({names_[node], role});
     return names_[node];
@@ -235,11 +275,36 @@ ScheduledTest with_looks_for_leader(ScheduledTest test) {
   return test;
 }
 
+std::vector<scenario::Step> retold_calls(const TestPlan& plan, const History& history) {
+  return with_tidy_labels(scenario::Reteller(plan, false).retell_calls(history));
+}
+
+std::vector<scenario::Step> with_tidy_labels(const std::vector<scenario::Step>& steps) {
+  std::vector<scenario::Step> kept;
+  std::set<std::string> given;
+  std::set<std::string> used;
+  for (const scenario::Step& step : steps) {
+    const auto labels = scenario::labels_used_in(scenario::plain_text(step.get("with")));
+    if (!std::ranges::all_of(labels, [&](const auto& one) { return given.contains(one); }))
+      continue;
+    used.insert(labels.begin(), labels.end());
+    given.insert(scenario::plain_text(step.get("as")));
+    kept.push_back(step);
+  }
+  for (scenario::Step& step : kept) {
+    std::erase_if(step.fields, [&](const scenario::Field& field) {
+      return field.name == "as" && !used.contains(scenario::plain_text(field.value));
+    });
+  }
+  return kept;
+}
+
 std::vector<std::vector<scenario::Step>> retellings_of(const TestPlan& plan,
                                                        const History& history) {
   using scenario::Step;
   using scenario::step_with;
   if (std::ranges::any_of(history, [](const Op& op) { return is_about_holds(op.f); })) return {};
+  if (tests_api(plan)) return {retold_calls(plan, history)};
   std::vector<Step> quiet = scenario::Reteller(plan, false).retell(history);
   if (quiet.back().verb != "read") quiet.push_back(step_with("read", "all"));
   // Without load, nodes may never get to a point.

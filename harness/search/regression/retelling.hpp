@@ -18,4 +18,10 @@ ScheduledTest with_looks_for_leader(ScheduledTest test);
 std::vector<std::vector<scenario::Step>> retellings_of(const TestPlan& plan,
                                                        const History& history);
 
+// Returns the steps of a run of the workload `api`, with each of its calls. The last one is a
+// comparison: the first that has failed, if any has.
+std::vector<scenario::Step> retold_calls(const TestPlan& plan, const History& history);
+// Leaves out the calls that need the answer of a missing call, and the labels that no call uses.
+std::vector<scenario::Step> with_tidy_labels(const std::vector<scenario::Step>& steps);
+
 }  // namespace faultline

@@ -46,8 +46,8 @@ History with_ending(History history, Schedule::Ending ending) {
     if (op.f == f::kFinished || op.f == kAsserted) return false;
     is_healed = is_healed || op.f == f::kHealed;
     if (ending == Schedule::Ending::at_once) return op.f == f::kHealed || op.f == kNodeDown;
-    is_over =
-        is_over || (is_healed && (op.f == kCompare || op.f == kHandOver || op.f == kNodeDown));
+    is_over = is_over || (is_healed && (op.f == kCompare || op.f == kCompareAnswers ||
+                                        op.f == kHandOver || op.f == kNodeDown));
     return is_over;
   });
   if (is_whole(history)) history.back().error = kCutShort;

@@ -8,6 +8,7 @@
 #include <map>
 #include <optional>
 
+#include "harness/core/api_driver.hpp"
 #include "harness/core/faults/fault_periods.hpp"
 #include "harness/core/hold.hpp"
 #include "harness/core/nemesis_op.hpp"
@@ -59,7 +60,8 @@ std::string note_on_missed_faults(const CheckedRun& run) {
     if (!of.completion) continue;
     const Op& op = run.history[*of.completion];
     if (is_mark(op.f) || op.error.empty() || kind_of(op.error) == ErrorKind::unconfirmed) continue;
-    if (op.f == kCompare) continue;  // The controller adds it to every schedule.
+    // The controller adds these to every schedule.
+    if (op.f == kCompare || op.f == kCompareAnswers) continue;
     if (count++ == 0) first = &op;
   }
   if (first == nullptr) return "";

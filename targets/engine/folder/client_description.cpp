@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "harness/core/api_driver.hpp"
 #include "harness/core/tools/closest_name.hpp"
 #include "targets/engine/folder/description_parts.hpp"
 #include "targets/engine/folder/http_description.hpp"
@@ -38,6 +39,9 @@ class ClientReader {
 
   void read(Fields& fields) {
     const auto served = fields.find("workloads");
+    has_api_ = fields.find("api").has_value();
+    const bool has_only_api = !served || served->value() == Json::array({kApiWorkload});
+    if (has_api_ && has_only_api && !fields.find("client")) return;
     if (served && served->value().is_object()) return read_each(fields, *served);
     const auto place = fields.need("client", "the command that runs a client, or {\"http\": ...}");
     const std::size_t client = place ? add(*place) : add_none();
@@ -126,7 +130,7 @@ class ClientReader {
     return target_.clients.size() - 1;
   }
 
-  // A command, or {"http": {...}}.
+  // A command, {"http": {...}} or {"grpc": {...}}.
   std::size_t add(const Place& place) {
     const std::size_t index = add_none();
     ClientDescription& client = target_.clients[index];
@@ -135,7 +139,9 @@ class ClientReader {
       return index;
     }
     Fields fields(place, "");
-    if (const auto http = fields.need("http", "a request for each function")) {
+    const auto grpc = fields.find("grpc");
+    if (grpc && fields.find("http")) grpc->refuse("a client has either 'http' or 'grpc'");
+    if (const auto calls = grpc ? grpc : fields.need("http", "a request for each function")) {
       std::vector<std::string> functions;
       for (const KnownWorkload& workload : workloads_) {
         for (const Symbol function : workload.needs.functions) functions.push_back(function.name());
@@ -143,7 +149,7 @@ class ClientReader {
       for (const StatedDescription& stated : target_.stated) {
         for (const Symbol function : stated.table.functions()) functions.push_back(function.name());
       }
-      client.http = read_http_calls(*http, parts_, functions);
+      client.http = (grpc ? read_grpc_calls : read_http_calls)(*calls, parts_, functions);
     }
     fields.refuse_unknown();
     return index;
@@ -158,6 +164,8 @@ class ClientReader {
   }
 
   void serve(const Place& place, const std::string& name, std::size_t client) {
+    // This keeps its place among the workloads, and read_api() does the rest.
+    if (has_api_ && name == kApiWorkload) return target_.services.push_back({name});
     const auto workload = std::ranges::find(workloads_, name, &KnownWorkload::name);
     const bool is_workload = workload != workloads_.end();
     const Ability wanted = is_workload ? workload->needs : everything_on(name, workloads_);
@@ -203,6 +211,7 @@ class ClientReader {
   const DescriptionParts& parts_;
   const std::span<const KnownWorkload> workloads_;
   TargetDescription& target_;
+  bool has_api_ = false;
 };
 
 }  // namespace

@@ -7,6 +7,7 @@
 
 #include "harness/core/faults/fault_kinds.hpp"
 #include "harness/core/tools/utf8.hpp"
+#include "targets/engine/api/api_description.hpp"
 #include "targets/engine/folder/description_parts.hpp"
 #include "targets/engine/folder/protocol_description.hpp"
 
@@ -262,6 +263,7 @@ TargetDescription read_target(const Place& all, const std::filesystem::path& fol
     if (uses_placeholder(target.decoder, "set"))
       read.decoder->refuse("the decoder is the same for all settings, so {set:...} has no value");
   }
+  if (const auto api = fields.find("api")) read_api(*api, parts, target);
   check_images(all, target);
   fields.refuse_unknown();
   return target;

@@ -29,6 +29,10 @@
 #include "targets/engine/snapshot_sign.hpp"
 #include "targets/engine/survival.hpp"
 
+namespace faultline::api {
+class ProtoFiles;
+}
+
 namespace faultline::folder {
 
 inline constexpr const char* kTargetFile = "target.json";
@@ -175,6 +179,7 @@ struct HttpCall {
   std::set<int> next;               // These are in `fail`, too, but another node may serve.
   std::shared_ptr<const BodyOutcomes> outcomes;  // null: the status alone decides
   std::shared_ptr<const FirstRequest> first;     // null: there is only this request
+  std::shared_ptr<const api::ProtoFiles> grpc;   // If it is set, see grpc_calls.hpp.
 };
 
 // A program that speaks lines of JSON, or a request for each function.
@@ -210,6 +215,8 @@ struct VersionDescription {
   std::string image;
 };
 
+struct ApiDescription;  // targets/engine/api/api_description.hpp
+
 struct TargetDescription : NodeDescription {
   std::string about;
   std::vector<std::string> packages;  // Debian's
@@ -240,6 +247,7 @@ struct TargetDescription : NodeDescription {
   std::vector<ClientDescription> clients;
   std::vector<Service> services;  // never empty; the first is the default
   std::vector<StatedDescription> stated;
+  std::shared_ptr<const ApiDescription> api;  // It is null unless the file has that field.
   PromisedLevels promises;
   Survival survival;
   int min_nodes = 0;           // See TargetEntry.

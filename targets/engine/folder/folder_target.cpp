@@ -8,9 +8,11 @@
 #include <utility>
 #include <vector>
 
+#include "harness/core/api_driver.hpp"
 #include "harness/core/image_power.hpp"
 #include "harness/core/rng.hpp"
 #include "harness/core/test_commands.hpp"
+#include "targets/engine/api/api_description.hpp"
 #include "targets/engine/folder/asking.hpp"
 #include "targets/engine/folder/command_client.hpp"
 #include "targets/engine/folder/contents.hpp"
@@ -31,6 +33,17 @@ namespace faultline {
 namespace folder {
 namespace {
 
+// With the workload `api`, a client program has the calls as its functions.
+FolderOptions fitted_to_api(FolderOptions options) {
+  std::shared_ptr<const ApiDescription>& api = options.description.api;
+  if (options.workload != kApiWorkload) api.reset();
+  if (!api) return options;
+  options.needs = {kApiWorkload, {}};
+  for (const api::Call& call : api->calls) options.needs.functions.push_back(Symbol::of(call.name));
+  if (!api->leader.empty()) options.description.roles.front().leader = api->leader;
+  return options;
+}
+
 FolderOptions with_stated_timeouts(FolderOptions options) {
   const Timeouts& stated = options.description.timeouts;
   if (const Duration start = stated.start.in(options.settings)) options.start_timeout = start;
@@ -44,7 +57,7 @@ FolderOptions with_stated_timeouts(FolderOptions options) {
 class FolderTarget final : public Target, private VersionPower {
  public:
   explicit FolderTarget(FolderOptions options)
-      : options_(with_stated_timeouts(std::move(options))),
+      : options_(with_stated_timeouts(fitted_to_api(std::move(options)))),
         description_(options_.description),
         client_(*client_for(description_, options_.workload, options_.needs)) {}
 
@@ -210,6 +223,7 @@ class FolderTarget final : public Target, private VersionPower {
     }
     options.object = options_.needs.object;
     options.functions = options.object == "store" ? functions_of_store() : options_.needs.functions;
+    options.has_json_values = description_.api != nullptr;
     options.first_answer = first_answer_;
     options.advice = [packages = description_.packages] { return advice_to_install(packages); };
     return options;

@@ -2,24 +2,18 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <map>
 #include <optional>
 #include <string_view>
 #include <utility>
 
+#include "targets/engine/folder/grpc_calls.hpp"
 #include "targets/engine/folder/http_outcome.hpp"
 #include "targets/engine/folder/value_text.hpp"
-#include "targets/engine/http_connection.hpp"
+#include "targets/engine/node_requests.hpp"
 
 namespace faultline::folder {
 namespace {
-
-struct Server {
-  NodeId node;
-  std::uint16_t port;
-  friend auto operator<=>(const Server&, const Server&) = default;
-};
 
 // Where a part of an op's argument stands: {old} and {new} of [old, new].
 std::optional<std::size_t> position_of(std::string_view name) {
@@ -29,11 +23,6 @@ std::optional<std::size_t> position_of(std::string_view name) {
     if (part == name) return position;
   }
   return std::nullopt;
-}
-
-bool is_redirection(const HttpAnswer& answer) {
-  return answer.kind == HttpAnswer::Kind::answered && !answer.location.empty() &&
-         (answer.status == 307 || answer.status == 308);
 }
 
 class HttpClient final : public Client {
@@ -94,20 +83,16 @@ class HttpClient final : public Client {
   }
 
   Task<HttpAnswer> ask_node(NodeId node, const HttpCall& call, HttpRequest request, Time deadline) {
-    constexpr int kMostHops = 5;
-    const Clock& clock = environment_.clock();
-    Server server{node, call.url.port};
-    HttpAnswer answer;
-    for (int hops = 0; hops < kMostHops; ++hops) {
-      const HttpTimeouts timeouts{options_.connect_timeout,
-                                  std::max<Duration>(deadline - clock.now(), kMillisecond)};
-      HttpConnection& connection = connection_to(server);
-      answer = co_await connection.ask(request, timeouts);
-      const bool has_meaning = call.fail.contains(answer.status) || call.ok.contains(answer.status);
-      if (has_meaning || !is_redirection(answer) || !follow(answer.location, server, request)) {
-        break;
-      }
-    }
+    NodePort server{node, call.url.port};
+    const std::function<bool(int)> follows = [&call](int status) {
+      return (status == 307 || status == 308) && !call.fail.contains(status) &&
+             !call.ok.contains(status);
+    };
+    const Duration left = std::max<Duration>(deadline - environment_.clock().now(), kMillisecond);
+    Task<HttpAnswer> asking = call.grpc
+                                  ? ask_by_grpc(grpc_connection_to(server, call), request, left)
+                                  : requests_.ask(server, request, deadline, follows);
+    HttpAnswer answer = co_await std::move(asking);
     co_return answer;
   }
 
@@ -139,40 +124,11 @@ class HttpClient final : public Client {
     return request;
   }
 
-  HttpConnection& connection_to(const Server& server) {
-    auto& connection = connections_[server];
-    if (!connection) {
-      connection = std::make_unique<HttpConnection>(launching_, server.node, server.port);
-    }
-    return *connection;
-  }
-
-  // Where the location leads, if that is a node: "http://10.99.0.2:7000/kv/7", or "/kv/7" of the
-  // same.
-  bool follow(std::string_view location, Server& server, HttpRequest& request) const {
-    constexpr std::string_view kScheme = "http://";
-    if (location.starts_with('/') && !location.starts_with("//")) {
-      request.path = location;
-      return true;
-    }
-    if (!location.starts_with(kScheme)) return false;
-    location.remove_prefix(kScheme.size());
-    const std::string_view authority = location.substr(0, location.find('/'));
-    const std::size_t colon = std::min(authority.find(':'), authority.size());
-    std::uint16_t port = 80;
-    const char* const end = authority.data() + authority.size();
-    if (colon < authority.size() &&
-        std::from_chars(authority.data() + colon + 1, end, port).ptr != end) {
-      return false;
-    }
-    for (NodeId node = 0; node < environment_.size(); ++node) {
-      if (launching_.address(node) != authority.substr(0, colon)) continue;
-      server = {node, port};
-      location.remove_prefix(authority.size());
-      request.path = location.empty() ? "/" : location;
-      return true;
-    }
-    return false;
+  api::GrpcConnection& grpc_connection_to(const NodePort& server, const HttpCall& call) {
+    const auto entry =
+        grpc_connections_.try_emplace(server, launching_, server.node, server.port, call.grpc,
+                                      api::BytesAs::text, options_.connect_timeout);
+    return entry.first->second;
   }
 
   Environment& environment_;
@@ -182,7 +138,8 @@ class HttpClient final : public Client {
   const Places places_;
   const HttpClientOptions options_;
   std::int64_t request_id_ = 0;
-  std::map<Server, std::unique_ptr<HttpConnection>> connections_;
+  NodeRequests requests_{environment_, options_.connect_timeout};
+  std::map<NodePort, api::GrpcConnection> grpc_connections_;
 };
 
 }  // namespace

@@ -9,6 +9,8 @@
 #include <memory>
 
 #include "harness/core/tools/closest_name.hpp"
+#include "targets/engine/folder/grpc_calls.hpp"
+#include "targets/engine/folder/grpc_description.hpp"
 #include "targets/engine/folder/http_steps.hpp"
 
 namespace faultline::folder {
@@ -125,19 +127,25 @@ FirstRequest::Take read_take(const Place& place, const DescriptionParts& parts) 
 
 class CallReader {
  public:
-  CallReader(const DescriptionParts& parts, Names names)
-      : parts_(parts), names_(std::move(names)) {}
+  // `grpc` is null for a call by HTTP.
+  CallReader(const DescriptionParts& parts, Names names, const GrpcService* grpc)
+      : parts_(parts), names_(std::move(names)), grpc_(grpc) {}
 
   HttpCall read(const Place& place) {
-    Fields fields(place, kExpected);
+    Fields fields(place, example());
     if (const auto first = fields.find("first")) {
-      call_.first = std::make_shared<FirstRequest>(CallReader(parts_, names_).read_first(*first));
+      call_.first =
+          std::make_shared<FirstRequest>(CallReader(parts_, names_, grpc_).read_first(*first));
       for (const auto& [name, take] : call_.first->take) names_.push_back("taken:" + name);
     }
     read_request(fields);
-    if (const auto json = fields.find("json")) call_.json = pointer_or_whole(*json, parts_);
+    if (const auto json = fields.find("json")) {
+      call_.json = pointer_or_whole(*json, parts_);
+      check_grpc_pointer(*json, call_, *call_.json);
+    }
     if (const auto outcomes = fields.find("outcomes")) {
       call_.outcomes = std::make_shared<BodyOutcomes>(read_body_outcomes(*outcomes, parts_));
+      check_grpc_pointer(*outcomes, call_, call_.outcomes->json.value_or(""));
     }
     if (const auto ok = fields.find("ok")) call_.ok = statuses(*ok);
     if (const auto nothing = fields.find("nothing")) {
@@ -151,14 +159,26 @@ class CallReader {
   }
 
  private:
-  static constexpr const char* kExpected =
-      R"({"method": "GET", "url": "http://{address}:PORT/...", ...})";
+  bool is_grpc() const { return grpc_ != nullptr; }
+  const char* example() const {
+    return is_grpc() ? R"({"method": "Get", "body": {...}, ...})"
+                     : R"({"method": "GET", "url": "http://{address}:PORT/...", ...})";
+  }
 
-  void read_request(Fields& fields) {
+  void read_destination(Fields& fields) {
+    if (is_grpc()) {
+      const auto method = fields.need("method", "the name of a method of the service");
+      if (method) grpc_->read_method(*method, call_);
+      return;
+    }
     if (const auto url = fields.need("url", "http://{address}:PORT/...")) {
       call_.url = parts_.url(*url, names_);
     }
     if (const auto method = fields.find("method")) read_method(*method);
+  }
+
+  void read_request(Fields& fields) {
+    read_destination(fields);
     if (const auto headers = fields.find("headers")) read_headers(*headers);
     if (const auto body = fields.find("body")) read_body(*body);
     if (const auto next = fields.find("next")) call_.next = statuses(*next);
@@ -167,13 +187,14 @@ class CallReader {
 
   FirstRequest read_first(const Place& place) {
     FirstRequest first;
-    Fields fields(place, kExpected);
+    Fields fields(place, example());
     read_request(fields);
     if (const auto ok = fields.find("ok")) call_.ok = statuses(*ok);
     if (const auto fail = fields.find("fail")) read_fail(*fail);
     if (const auto take = fields.find("take")) {
       for (const auto& [name, value] : Fields(*take, R"({"index": "/0/ModifyIndex"})").all()) {
         first.take[name] = read_take(value, parts_);
+        check_grpc_pointer(value, call_, first.take[name].json);
       }
     }
     if (const auto expect = fields.find("expect")) {
@@ -216,8 +237,9 @@ class CallReader {
 
   // A text goes as it is, everything else as JSON.
   void read_body(const Place& place) {
-    if (!place.value().is_string()) {
+    if (is_grpc() || !place.value().is_string()) {
       call_.body = JsonBody(parts_, names_).read(place);
+      check_grpc_body(place, call_);
       return;
     }
     const auto type = std::ranges::find_if(call_.headers, [](const auto& header) {
@@ -234,19 +256,41 @@ class CallReader {
   }
 
   void see(const Place& place, int status) {
-    if (!seen_.insert(status).second) place.refuse(fmt::format("{} has a meaning already", status));
+    if (seen_.insert(status).second) return;
+    const std::string name =
+        is_grpc() ? std::string(grpc_status_name(status)) : std::to_string(status);
+    place.refuse(name + " has a meaning already");
+  }
+
+  // Each of these two returns 0 if it refuses the place.
+  int status_named(const Place& place, const std::string& name) const {
+    if (is_grpc()) {
+      if (const std::optional<int> status = grpc_status_number(name)) return *status;
+      place.refuse(fmt::format("expected a gRPC status: {}", fmt::join(api::kGrpcStatuses, ", ")));
+      return 0;
+    }
+    const auto is_digit = [](unsigned char c) { return std::isdigit(c) != 0; };
+    if (name.size() == 3 && std::ranges::all_of(name, is_digit) && name >= "200" && name <= "599") {
+      return std::stoi(name);
+    }
+    place.refuse("expected an HTTP status in quotes, such as \"409\"");
+    return 0;
+  }
+  int status_at(const Place& place) const {
+    if (!is_grpc()) return static_cast<int>(place.whole(kLeastStatus, kMostStatus).value_or(0));
+    return status_named(place, place.value().is_string() ? place.value().get<std::string>() : "");
   }
 
   std::set<int> statuses(const Place& place) {
     std::set<int> all;
     const auto read = [&](const Place& one) {
-      const auto status = static_cast<int>(one.whole(kLeastStatus, kMostStatus).value_or(0));
+      const int status = status_at(one);
       if (status == 0) return;
       see(one, status);
       all.insert(status);
     };
     if (place.value().is_array()) {
-      for (const Place& one : place.items("an HTTP status, or a list of them")) read(one);
+      for (const Place& one : place.items("a status, or a list of them")) read(one);
     } else {
       read(place);
     }
@@ -254,34 +298,33 @@ class CallReader {
   }
 
   void read_fail(const Place& place) {
-    for (const auto& [name, value] : Fields(place, R"({"409": "mismatch"})").all()) {
-      const bool is_status =
-          name.size() == 3 &&
-          std::ranges::all_of(name, [](unsigned char c) { return std::isdigit(c) != 0; }) &&
-          name >= "200" && name <= "599";
-      if (!is_status) {
-        value.refuse("expected an HTTP status in quotes, such as \"409\"");
-        continue;
-      }
-      see(value, std::stoi(name));
+    const char* expected = is_grpc() ? R"({"ABORTED": "mismatch"})" : R"({"409": "mismatch"})";
+    for (const auto& [name, value] : Fields(place, expected).all()) {
+      const int status = status_named(value, name);
+      if (status == 0) continue;
+      see(value, status);
       if (const auto error = value.text("why it failed, in a word: \"mismatch\"")) {
-        call_.fail.emplace(std::stoi(name), *error);
+        call_.fail.emplace(status, *error);
       }
     }
   }
 
   const DescriptionParts& parts_;
   Names names_;
+  const GrpcService* grpc_;
   HttpCall call_;
   std::set<int> seen_;
 };
 
-}  // namespace
-
-std::map<std::string, HttpCall, std::less<>> read_http_calls(
-    const Place& place, const DescriptionParts& parts, std::span<const std::string> functions) {
+std::map<std::string, HttpCall, std::less<>> read_function_calls(
+    const Place& place, const DescriptionParts& parts, std::span<const std::string> functions,
+    const GrpcService* grpc) {
+  auto all = Fields(place, R"({"read": {...}, "write": {...}})").all();
+  if (grpc != nullptr) {
+    std::erase_if(all, [](const auto& field) { return GrpcService::is_own_field(field.first); });
+  }
   std::map<std::string, HttpCall, std::less<>> calls;
-  for (const auto& [name, value] : Fields(place, R"({"read": {...}, "write": {...}})").all()) {
+  for (const auto& [name, value] : all) {
     if (std::ranges::count(functions, name) == 0) {
       const std::string meant = closest_name(name, functions);
       const std::set<std::string> known(functions.begin(), functions.end());
@@ -290,10 +333,25 @@ std::map<std::string, HttpCall, std::less<>> read_http_calls(
                                fmt::join(known, ", ")));
       continue;
     }
-    calls.emplace(name, CallReader(parts, names_of_call(name)).read(value));
+    calls.emplace(name, CallReader(parts, names_of_call(name), grpc).read(value));
   }
-  if (place.value().is_object() && place.value().empty()) place.refuse("it has no function");
+  if (place.value().is_object() && all.empty()) place.refuse("it has no function");
   return calls;
+}
+
+}  // namespace
+
+std::map<std::string, HttpCall, std::less<>> read_http_calls(
+    const Place& place, const DescriptionParts& parts, std::span<const std::string> functions) {
+  return read_function_calls(place, parts, functions, nullptr);
+}
+
+std::map<std::string, HttpCall, std::less<>> read_grpc_calls(
+    const Place& place, const DescriptionParts& parts, std::span<const std::string> functions) {
+  Fields fields(place, R"({"proto": "kv.proto", "port": 7000, "read": {...}})");
+  if (!place.value().is_object()) return {};
+  const GrpcService service(fields, parts);
+  return read_function_calls(place, parts, functions, &service);
 }
 
 }  // namespace faultline::folder

@@ -1,5 +1,5 @@
-// The {"http": ...} client of a description: a request for each function. Includes JSON:
-// for the sources that read descriptions only.
+// The {"http": ...} or {"grpc": ...} client of a description: a request for each function.
+// Includes JSON: for the sources that read descriptions only.
 #pragma once
 
 #include <map>
@@ -12,6 +12,8 @@ namespace faultline::folder {
 
 // `functions` are the names that there are. Refuses what makes no sense.
 std::map<std::string, HttpCall, std::less<>> read_http_calls(
+    const Place& place, const DescriptionParts& parts, std::span<const std::string> functions);
+std::map<std::string, HttpCall, std::less<>> read_grpc_calls(
     const Place& place, const DescriptionParts& parts, std::span<const std::string> functions);
 
 }  // namespace faultline::folder

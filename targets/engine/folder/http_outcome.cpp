@@ -9,6 +9,7 @@
 #include "harness/core/op_error.hpp"
 #include "harness/core/tools/base64.hpp"
 #include "harness/json/json_value.hpp"
+#include "targets/engine/folder/grpc_calls.hpp"
 #include "targets/engine/folder/line_protocol.hpp"
 #include "targets/engine/folder/ok_value.hpp"
 
@@ -100,6 +101,36 @@ bool has_ok_status(const HttpCall& call, const HttpAnswer& answer) {
          (call.ok.empty() ? is_success : call.ok.contains(answer.status));
 }
 
+// Protocol Buffers have no null. In its place, a string is empty, a message is not set, or a list
+// lacks the item. The pointer is not misspelt, since it was checked against the .proto file.
+bool is_unset(const HttpCall& call, const HttpAnswer& answer, const std::string& pointer) {
+  if (!call.grpc) return false;
+  const Json json = Json::parse(answer.body, nullptr, false);
+  const Json::json_pointer where(pointer);
+  return !json.is_discarded() && (!json.contains(where) || json.at(where) == Json(""));
+}
+
+bool finds_nothing(const Op& op, const HttpCall& call, const HttpAnswer& answer) {
+  const bool may_find_nothing =
+      op.f == f::kRead || op.f.name() == "get" || op.f.name() == "dequeue";
+  return may_find_nothing && call.json && is_unset(call, answer, *call.json);
+}
+
+Op without_value(const Op& op, std::string_view object) {
+  Op done = completion(op, OpType::ok);
+  done.value = value_of_none(object, op);
+  return done;
+}
+
+Op with_unlisted_status(const Op& op, const HttpCall& call, const HttpAnswer& answer) {
+  if (!call.grpc) return unknown_outcome(op, Symbol::of(fmt::format("http-{}", answer.status)));
+  if (answer.status == kBadGrpcRequest) {
+    return completion(op, OpType::fail, Symbol::of("bad-arguments: " + answer.body));
+  }
+  if (answer.status == kBadGrpcAnswer) return unknown_outcome(op, malformed_answer(answer.body));
+  return unknown_outcome(op, Symbol::of(grpc_status_name(answer.status)));
+}
+
 // An answer of another shape says nothing of the op.
 Op malformed(const Op& op, std::string_view object, const HttpCall& call, const std::string& body) {
   const std::string place = call.json.value_or("").empty() ? "" : " at " + *call.json;
@@ -115,6 +146,7 @@ Value token_in(const std::string& body) {
 }
 
 Op success(const Op& op, std::string_view object, const HttpCall& call, const HttpAnswer& answer) {
+  if (finds_nothing(op, call, answer)) return without_value(op, object);
   std::optional<Value> said = Value();
   if (op.f.name() == "acquire" && !call.json) {
     said = token_in(answer.body);
@@ -141,14 +173,8 @@ Op outcome(const Op& op, std::string_view object, const HttpCall& call, const Ht
   if (const auto failed = call.fail.find(answer.status); failed != call.fail.end()) {
     return completion(op, OpType::fail, Symbol::of(failed->second));
   }
-  if (call.nothing.contains(answer.status)) {
-    Op done = completion(op, OpType::ok);
-    done.value = value_of_none(object, op);
-    return done;
-  }
-  if (!has_ok_status(call, answer)) {
-    return unknown_outcome(op, Symbol::of(fmt::format("http-{}", answer.status)));
-  }
+  if (call.nothing.contains(answer.status)) return without_value(op, object);
+  if (!has_ok_status(call, answer)) return with_unlisted_status(op, call, answer);
   const auto other = call.outcomes ? unless_ok(op, *call.outcomes, answer.body) : std::nullopt;
   return other ? *other : success(op, object, call, answer);
 }
@@ -159,7 +185,8 @@ std::optional<Symbol> take_values(const FirstRequest& first, const HttpAnswer& a
     return outcome(invocation(f::kRead), "register", first.call, answer).error;
   }
   for (const auto& [name, take] : first.take) {
-    const std::optional<Value> value = taken_from(answer.body, take);
+    const std::optional<Value> value =
+        is_unset(first.call, answer, take.json) ? Value() : taken_from(answer.body, take);
     if (!value) {
       return malformed_answer(fmt::format("expected {} at '{}', but the first answer is {}",
                                           take.is_base64 ? "base64" : "a value", take.json,

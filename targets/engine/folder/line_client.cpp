@@ -163,7 +163,7 @@ class LineClient final : public Client {
     }
     if (fault.empty() && done.type != OpType::info && done.error != kTimeout) {
       if (done.error == kUnsupported) std::erase(options_.functions, done.f);
-      keep_account(done);
+      if (!options_.has_json_values) keep_account(done);
       co_return done;
     }
     if (fault.empty() && options_.idle && held_.empty()) {
@@ -270,7 +270,7 @@ class LineClient final : public Client {
     talk->deadline = clock_.now() + (starts ? options_.begin : talk->patience);
     watch(clock_, talk);
     Line line;
-    if (talk->program->send(question(op, options_.idle != nullptr))) {
+    if (talk->program->send(question(op, options_.idle != nullptr, options_.has_json_values))) {
       if (starts) watch_start(clock_, talk);
       line = co_await next_line(*talk);
     } else {
@@ -280,7 +280,8 @@ class LineClient final : public Client {
     if (line.fault.empty()) talk->begun = std::min(talk->begun, clock_.now());
     if (starts) op.time = talk->begun;
     if (!line.fault.empty()) co_return LineAnswer{unanswered(op, line.fault), line.fault};
-    LineAnswer answer = read_answer(options_.object, op, line.text);
+    LineAnswer answer = options_.has_json_values ? read_json_answer(op, line.text)
+                                                 : read_answer(options_.object, op, line.text);
     // Is there a second one? If it is to another question, the one to this is still to come.
     if (talk->answers == 0 || !answer.fault.empty()) {
       co_await sleep_until(clock_, clock_.now() + kSecondAnswer);

@@ -56,6 +56,7 @@ struct LineClientOptions {
   std::function<std::string()> advice = [] { return std::string(); };
   // Unless this is null, a program lives on after an info of its own, if it holds no lock.
   std::shared_ptr<IdlePrograms> idle = nullptr;
+  bool has_json_values = false;  // See read_json_answer().
 };
 
 // Returns the variables of a client's program: FAULTLINE_NODE (n1), FAULTLINE_ADDRESS (of that

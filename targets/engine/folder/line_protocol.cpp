@@ -65,10 +65,11 @@ std::optional<Json> object_in(std::string_view line) {
   return json;
 }
 
-std::string question(const Op& op, bool names_process) {
+std::string question(const Op& op, bool names_process, bool has_json_value) {
   Json json{{"f", op.f.name()}};
   if (!op.key.is_nothing()) json["key"] = to_json(op.key);
   if (!op.value.is_nothing()) json["value"] = to_json(op.value);
+  if (has_json_value) json["value"] = Json::parse(op.value.text());
   if (names_process) json["process"] = op.process;
   return json.dump(-1, ' ', false, Json::error_handler_t::replace) + "\n";
 }
@@ -95,6 +96,19 @@ LineAnswer read_answer(std::string_view object, const Op& op, std::string_view l
   if (!said) return refuse("a value is null, an integer, a text, or a list of these");
   Op done = completion(op, OpType::ok);
   done.value = *value;
+  return {std::move(done), ""};
+}
+
+LineAnswer read_json_answer(const Op& op, std::string_view line) {
+  std::optional<Json> answer = object_in(line);
+  const bool is_refusal = answer && answer->value("type", Json()) == "refused";
+  if (is_refusal) (*answer)["type"] = "ok";
+  if (!answer || !fault_in(*answer, op).empty() || type_in(*answer) != OpType::ok)
+    return read_answer("", op, line);
+  Op done = completion(op, OpType::ok);
+  if (is_refusal)
+    done.error = error_in(*answer).empty() ? Symbol::of("refused") : error_in(*answer);
+  done.value = answer->value("value", Json()).dump();
   return {std::move(done), ""};
 }
 

@@ -19,7 +19,7 @@
 namespace faultline::folder {
 
 // Returns the line with its end. A program that outlives its process is told whose op it is.
-std::string question(const Op& op, bool names_process = false);
+std::string question(const Op& op, bool names_process = false, bool has_json_value = false);
 
 // Returns nullopt if the line is no JSON object, or is nested too deeply.
 std::optional<Json> object_in(std::string_view line);
@@ -33,6 +33,10 @@ struct LineAnswer {
 // `object` as in Workload::object(). A fail that says "timeout" is taken for info: of an op that
 // may write it is, by the rule in op.hpp, and whose program is ended is retired.
 LineAnswer read_answer(std::string_view object, const Op& op, std::string_view line);
+
+// Does the same for a call of an API, whose values are texts of any JSON. An answer of the type
+// "refused" becomes an ok that has an error.
+LineAnswer read_json_answer(const Op& op, std::string_view line);
 
 // The completion of an op that was asked and not answered: info.
 Op unanswered(const Op& op, std::string_view reason);

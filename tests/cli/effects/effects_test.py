@@ -155,7 +155,8 @@ class Tables(unittest.TestCase):
             missing += [row["name"]] * (not cases)
             missing += [f"{row['name']}: {name}" for name in row["fields"] if name not in fields]
             missing += [f"{row['name']}: {name}" for name in row["faults"] if name not in faults]
-        self.assertEqual(missing, [])
+        # This field needs a target with an API, so api_test.py shows its effect.
+        self.assertEqual(missing, ["compare: across"])
 
     def test_every_option_of_faults_has_a_case(self):
         options = {row["name"].split()[1][2:] for row in listed("options")

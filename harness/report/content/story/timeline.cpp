@@ -6,6 +6,7 @@
 #include <set>
 #include <utility>
 
+#include "harness/core/api_driver.hpp"
 #include "harness/core/faults/cluster_state.hpp"
 #include "harness/core/faults/op_nodes.hpp"
 #include "harness/core/nemesis_op.hpp"
@@ -87,6 +88,7 @@ class TimelineBuilder {
     if (const auto lost = LostWritesMark::of(done)) return add_loss(*lost);
     if (done.f == kHandOver) last_end_.clear();  // It may kill the leader, which is not told.
     if (done.f == kHandOver && done.error.empty()) return add_hand_over(at, done);
+    if (done.f == kCompareAnswers && done.error.empty()) return add_comparison(at, done);
     const FaultKind* const kind = fault_kind_of(done.f);
     const bool changes_nodes =
         done.f == f::kDied || done.f == f::kRestarted || done.f == f::kHealed;
@@ -201,6 +203,15 @@ class TimelineBuilder {
       tell(at, Kind::event, {"restart {}", "restarted", {node}}, done, false);
       last_end_[node] = timeline_.candidates.size() - 1;
     }
+  }
+
+  void add_comparison(Time at, const Op& done) {
+    const std::string occasion = occasion_of(done);
+    if (occasion == "nodes") return;
+    const std::string what = occasion == "leaders"   ? "under each leader"
+                             : occasion == "restart" ? "across a restart of all nodes"
+                                                     : "across a snapshot and a restart";
+    tell(at, Kind::event, {"compare the answers " + what, occasion, nodes_}, done, false);
   }
 
   // The step of the new leader is there already.

@@ -137,8 +137,11 @@ class SweptCatalogue {
     std::vector<NamedTest> tests = catalogue_tests(options);
     // The first start is swept with the first scenario, which must show what a kill has left.
     std::map<std::string, double> costs;
-    for (const NamedTest& one : tests)
-      costs[one.name] = one.name == "first-start" ? 0 : cost_of(one.test.plan);
+    for (const NamedTest& one : tests) {
+      // The few scenarios of the API follow, since they reach code that no other one does.
+      const bool is_early = one.name.starts_with("api-");
+      costs[one.name] = one.name == "first-start" ? 0 : is_early ? 1 : cost_of(one.test.plan);
+    }
     std::ranges::stable_sort(tests, {}, [&costs](const auto& one) { return costs.at(one.name); });
     for (NamedTest& test : tests) {
       if (test.why_skipped.empty()) test.why_skipped = why_avoided(test.test.plan);
@@ -203,7 +206,7 @@ bool is_swept_by_default(const PlanOptions& typed) {
   }
   const TestPlan plan = typed.plan();
   // A target's own test commands decide by themselves when they work.
-  return varies_dimensions(plan, given) && find_workload(plan.workload) != nullptr &&
+  return varies_dimensions(plan, given) && !has_stated_workload(plan) &&
          pool_for(plan).has_points && std::ranges::count(plan.avoided, kPointNemesis) == 0;
 }
 

@@ -1,0 +1,24 @@
+add_subdirectory(grpc)
+add_subdirectory(openapi)
+
+faultline_library(faultline_api COLD SOURCES
+  answer_check.cpp
+  api_workload.cpp
+  call_op.cpp
+  compare/cluster.cpp
+  compare/comparer.cpp
+  compare/noise.cpp
+  compare/outcome.cpp
+  compare/quiet.cpp
+  compare/read_choice.cpp
+  compare/readings.cpp
+  connections.cpp
+  draw/arguments.cpp
+  draw/call_mix.cpp
+  draw/lifetimes.cpp
+  draw/memory.cpp
+  driver.cpp
+  names.cpp
+  LINK faultline_checkers faultline_generators faultline_json)
+# With -O1, g++ 12 takes the frames of Asio's coroutines for a mismatch of new and delete.
+target_compile_options(faultline_api PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-mismatched-new-delete>)

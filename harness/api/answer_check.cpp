@@ -1,0 +1,156 @@
+#include "harness/api/answer_check.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "checkers/outcome.hpp"
+#include "checkers/starvation.hpp"
+#include "harness/api/call_op.hpp"
+#include "harness/api/names.hpp"
+#include "harness/core/api_driver.hpp"
+#include "harness/core/tools/utf8.hpp"
+
+namespace faultline::api {
+namespace {
+
+constexpr std::size_t kMaxExcerpt = 120;
+
+std::string excerpt_from(const std::string& text, std::size_t begin = 0) {
+  return printable(fmt::format("{}{}{}", begin > 0 ? "..." : "", text.substr(begin, kMaxExcerpt),
+                               text.size() - begin > kMaxExcerpt ? "..." : ""));
+}
+
+std::string request_of(const Anomaly& anomaly) {
+  return anomaly.call + (anomaly.arguments == "{}" ? "" : " " + anomaly.arguments);
+}
+
+std::string details_of(const Outcome& outcome) {
+  constexpr std::size_t kMaxShown = 20;
+  std::string text;
+  std::string request;
+  for (std::size_t i = 0; i < std::min(outcome.anomalies.size(), kMaxShown); ++i) {
+    const Anomaly& one = outcome.anomalies[i];
+    if (one.kind != kDifferentAnswers) continue;
+    if (std::exchange(request, request_of(one)) != request_of(one))
+      text += printable(request) + "\n";
+    for (const Sighting& seen : {one.first, one.second}) {
+      text += printable(fmt::format("  {:>8.3f} s  {}  {} = {}", to_seconds(seen.time), seen.node,
+                                    one.path.empty() ? "answer" : one.path,
+                                    one.path == "status" ? seen.answer : seen.value)) +
+              "\n";
+    }
+  }
+  if (text.empty())
+    return "If the call may block by design, add it to 'waits' in the target's 'api'.\n";
+  return text +
+         "Nothing was written in between. If a field is not data, add it to 'varies' or "
+         "'unordered' in the target's 'api'.\n";
+}
+
+class AnswerCheck final : public Checker {
+ public:
+  std::string name() const override { return kApiWorkload; }
+
+  Report check(const History& history, const Watch& /*watch*/) const override {
+    Report report{.checker = name(), .verdict = Verdict::valid};
+    std::int64_t answers = 0;
+    std::map<std::string, std::int64_t> occasions;
+    Value::List noise;
+    std::string why = "no two answers to one read came";
+    bool has_unread_writes = false;
+    for (std::size_t i = 0; i < history.size(); ++i) {
+      const Op& event = history[i];
+      has_unread_writes |= event.f == kApiCall && event.type == OpType::ok;
+      const std::optional<Outcome> outcome = Outcome::of(event);
+      if (!outcome) continue;
+      answers += outcome->answers;
+      has_unread_writes &= outcome->answers == 0;
+      if (event.error.empty()) ++occasions[occasion_of(event)];
+      if (!event.error.empty()) why = event.error.name();
+      for (const auto& [field, reason] : outcome->noise)
+        noise.push_back(Value::List{field, reason});
+      if (!outcome->anomalies.empty() && report.findings.empty())
+        judge(history, i, *outcome, report);
+    }
+    Value::List calls;
+    for (const auto& [call, count] : count_calls(history))
+      calls.push_back(Value::List{call, count.succeeded, count.sent});
+    report.facts = {{"compared_answers", answers}, {"calls", calls}, {"noise", noise}};
+    for (const auto& [occasion, count] : occasions)
+      report.facts.emplace_back("comparisons." + occasion, count);
+    if (report.verdict == Verdict::valid && (answers == 0 || has_unread_writes)) {
+      set_unknown(report, DoubtKind::too_little_tested,
+                  "no answers were compared after the last call: " + printable(why));
+    }
+    return report;
+  }
+
+ private:
+  // One bug can change many fields, and keep many calls from being answered.
+  static void judge(const History& history, std::size_t event, const Outcome& outcome,
+                    Report& report) {
+    constexpr int kMaxFieldsOfCall = 3;
+    std::vector<Finding> findings;
+    std::map<std::string, int> counts;
+    for (const Anomaly& one : outcome.anomalies) {
+      const bool is_silent = one.kind == kUnansweredCall;
+      if (++counts[is_silent ? "" : one.call] > (is_silent ? 1 : kMaxFieldsOfCall)) continue;
+      const std::string reason = describe(one, outcome.occasion);
+      const std::string excuse = Starvation(history).excuse(one.first.time, one.second.time);
+      if (!excuse.empty()) return set_unknown(report, DoubtKind::busy_machine, reason + excuse);
+      findings.push_back(
+          {one.kind, reason, printable(one.field()), {event}, {one.second.node}, one.second.time});
+    }
+    set_invalid(report, std::move(findings));
+    report.text = details_of(outcome);
+  }
+};
+
+}  // namespace
+
+std::map<std::string, CallCount> count_calls(const History& history) {
+  std::map<std::string, CallCount> counts;
+  for (const Op& event : history) {
+    const std::optional<CallOp> done =
+        event.type == OpType::invoke ? std::nullopt : CallOp::of(event);
+    if (!done) continue;
+    CallCount& count = counts[done->name];
+    ++count.sent;
+    if (event.type == OpType::ok) {
+      ++count.succeeded;
+    } else {
+      const std::string answer = done->answer.is_null() ? "" : " " + bare_text(done->answer);
+      count.last_error = excerpt_from(done->status + answer);
+    }
+  }
+  return counts;
+}
+
+std::string describe(const Anomaly& anomaly, const std::string& occasion) {
+  const auto& [kind, call, arguments, drawn, path, is_of_order, first, second] = anomaly;
+  const char* const when = occasion == "leaders"       ? " after a change of the leader"
+                           : occasion == "restart"     ? " after a restart of all nodes"
+                           : occasion == "snapshot"    ? " after a snapshot and a restart"
+                           : second.node == first.node ? " later"
+                                                       : "";
+  if (kind == kUnansweredCall) {
+    return fmt::format("{} got no answer for {:.0f} s{}, although all nodes were ready ({})",
+                       excerpt_from(request_of(anomaly)), to_seconds(second.time - first.time),
+                       when, excerpt_from(second.value));
+  }
+  const auto same = static_cast<std::size_t>(std::ranges::mismatch(first.value, second.value).in1 -
+                                             first.value.begin());
+  const std::size_t begin = same < kMaxExcerpt / 2 ? 0 : same - kMaxExcerpt / 4;
+  return fmt::format("{}: {}{} was {} at {}, but {} at {}{}", excerpt_from(request_of(anomaly)),
+                     is_of_order ? "the order of " : "",
+                     path.empty() ? "the answer" : printable(path),
+                     excerpt_from(first.value, begin), printable(first.node),
+                     excerpt_from(second.value, begin), printable(second.node), when);
+}
+
+std::unique_ptr<Checker> make_answer_check() {
+  return std::make_unique<AnswerCheck>();
+}
+
+}  // namespace faultline::api

@@ -1,0 +1,241 @@
+#include "harness/api/compare/comparer.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "harness/api/names.hpp"
+#include "harness/core/node_numbering.hpp"
+#include "harness/core/op_error.hpp"
+#include "harness/core/tools/interruption.hpp"
+
+namespace faultline::api {
+namespace {
+
+std::vector<std::string> names_and_addresses(Environment& environment) {
+  std::vector<std::string> all;
+  for (NodeId node = 0; node < environment.size(); ++node)
+    all.insert(all.end(), {node_name(node), environment.powers().launching->address(node)});
+  return all;
+}
+
+// Some answers have names or ids as their keys. A failure must be the same for each of them.
+std::string without_keys(const std::string& path, const Memory& memory) {
+  if (!path.starts_with('/')) return path;
+  std::string general;
+  for (std::size_t begin = 1; begin <= path.size();) {
+    const std::string key = path.substr(begin, path.find('/', begin) - begin);
+    const auto digits = std::ranges::count_if(key, [](char c) { return c >= '0' && c <= '9'; });
+    const bool is_data = memory.has_text(key) || digits > 3 || digits == std::ssize(key) ||
+                         key.find_first_of("~.") != std::string::npos;
+    general += is_data ? "/*" : "/" + key;
+    begin += key.size() + 1;
+  }
+  return general;
+}
+
+}  // namespace
+
+Comparer::Comparer(const DriverSetup& setup, Environment& environment, Target& target,
+                   Connections& connections, const Memory& memory, const LabelledAnswers& answers)
+    : setup_(setup),
+      environment_(environment),
+      target_(target),
+      clock_(environment.clock()),
+      connections_(connections),
+      memory_(memory),
+      answers_(answers),
+      quiet_(*setup.api, setup.tcp_backs_off),
+      cluster_(environment, target, 2 * setup.recovery_bound, [this] { return is_spoiled(); }),
+      choice_(*setup.api) {}
+
+void Comparer::see_reply(const Request& request, const Reply& reply, bool was_healed) {
+  const Call& call = *request.call;
+  if (call.is_read) return choice_.see(request);
+  if (reply.kind == Reply::Kind::silent && was_healed && !call.may_wait)
+    silent_[call.name] = request;
+}
+
+std::string Comparer::objection(const std::string& occasion) const {
+  if (occasion == "nodes") return "";
+  if (occasion == "leaders") {
+    if (!target_.has_leader()) return "target.json has no 'leader'";
+    const std::size_t nodes = target_.layout(environment_.size()).victims.size();
+    if (nodes < (cluster_.can_hand_over() ? 2 : 3)) return "there are too few nodes for that";
+    return cluster_.can_hand_over() || setup_.may_pause
+               ? ""
+               : "'survives' of the target lacks 'minority-down'";
+  }
+  if (occasion != "restart" && occasion != "snapshot")
+    return fmt::format("expected one of: {}", kOccasions);
+  if (!setup_.may_kill) return "'survives' of the target lacks 'kills'";
+  return occasion == "restart" || cluster_.can_snapshot() ? ""
+                                                          : "the target has no fault 'snapshot'";
+}
+
+bool Comparer::is_spoiled() const {
+  return now() != begun_ || interrupted();
+}
+
+bool Comparer::is_over() const {
+  return is_spoiled() || (!outcome_.anomalies.empty() && !setup_.goes_on);
+}
+
+Task<Op> Comparer::compare(Op op) {
+  if (!noise_) {
+    noise_.emplace(setup_.api->noise, names_and_addresses(environment_), setup_.has_versions);
+    readings_.emplace(*setup_.api, connections_, clock_, *noise_);
+  }
+  outcome_ = {"nodes"};
+  const std::string occasion = occasion_of(op);
+  std::string why = co_await carry_out(occasion);
+  if (why.empty() && is_spoiled()) why = "a write or a fault came in between";
+  tidy_outcome();
+  Op done = completion(op, OpType::info, why.empty() ? Symbol() : Symbol::of(left_out(why)));
+  done.value = outcome_.value(op);
+  co_return done;
+}
+
+// Returns why something was left out, or an empty text.
+Task<std::string> Comparer::carry_out(std::string occasion) {
+  if (has_found_) co_return "an earlier comparison has failed";
+  if (!setup_.is_healed() || quiet_.holds_threads()) co_return "a fault is in force";
+  const Time deadline = clock_.now() + 2 * setup_.timeout;
+  while (quiet_.is_writing() && clock_.now() < deadline)
+    co_await sleep_until(clock_, clock_.now() + 20 * kMillisecond);
+  if (quiet_.is_writing() || !setup_.is_healed()) co_return "clients are writing";
+  begun_ = now();
+  if (read_ != begun_ || clock_.now() > read_at_ + kSecond / 10) {
+    health_ = co_await cluster_.await_health();
+    if (health_.nodes.empty()) co_return "no node is ready";
+    co_await read_at_rest();
+    if (!is_over() && health_.is_whole) co_await retry_silent_calls();
+  }
+  if (is_over() || occasion == "nodes") co_return "";
+  if (!health_.is_whole) co_return "a node is not ready";
+  if (read_ != begun_) co_return "no write has succeeded since one with an unknown outcome";
+  outcome_.occasion = occasion;
+  Task<std::string> rest =
+      occasion == "leaders" ? read_under_each_leader() : read_after_restart(occasion == "snapshot");
+  std::string why = co_await std::move(rest);
+  co_return why;
+}
+
+// A late write cannot make nodes differ for long. But their answers are kept for later comparisons
+// only if there can be no such write.
+Task<> Comparer::read_at_rest() {
+  if (read_.changes != begun_.changes) {
+    const Time quiet = quiet_.begin(clock_.now());
+    while (clock_.now() < quiet && !is_spoiled())
+      co_await sleep_until(clock_, std::min(quiet, clock_.now() + kSecond));
+    readings_->begin(choice_.choose(memory_, answers_));
+  }
+  co_await read(health_.nodes, read_.faults != begun_.faults);
+  const bool is_final = health_.is_whole && !quiet_.needs_barrier() && !is_spoiled();
+  if (is_final) quiet_.see_wait();
+  if (is_final || read_.changes == begun_.changes) read_ = begun_;
+}
+
+Task<> Comparer::read(std::vector<NodeId> nodes, bool follows_fault) {
+  constexpr Duration kTimeToLearn = 6 * kSecond;
+  const Duration back_off = std::max<Duration>(0, quiet_.reconnected(clock_.now()) - clock_.now());
+  const Duration patience = std::max({setup_.recovery_bound, setup_.api->settle, kTimeToLearn});
+  const Readings::Setup setup{std::move(nodes), std::max(setup_.timeout, setup_.recovery_bound / 2),
+                              back_off + patience, follows_fault, [this] { return is_spoiled(); }};
+  co_await readings_->compare(setup, outcome_);
+  if (!health_.is_whole)
+    std::erase_if(outcome_.anomalies, [](const auto& one) { return one.kind == kUnansweredCall; });
+  read_at_ = clock_.now();
+}
+
+// A call may have timed out because of an election. Now the cluster is known to answer.
+Task<> Comparer::retry_silent_calls() {
+  if (silent_.empty() || !readings_->is_served()) co_return;
+  const std::map<std::string, Request> silent = std::exchange(silent_, {});
+  for (const auto& [name, request] : silent) {
+    Anomaly anomaly{kUnansweredCall, name, json_text(request.arguments),
+                    json_text(request.drawn_arguments)};
+    const bool hangs = co_await is_never_answered(request, anomaly);
+    if (hangs) outcome_.anomalies.push_back(anomaly);
+    if (is_spoiled() || (hangs && !setup_.goes_on)) co_return;
+  }
+  co_await read_at_rest();
+}
+
+Task<bool> Comparer::is_never_answered(const Request& request, Anomaly& anomaly) {
+  constexpr int kMinSilences = 3;
+  Op op = invocation(kApiCall, request.call->name);
+  anomaly.first.time = clock_.now();
+  const Time end = clock_.now() + 3 * setup_.recovery_bound;
+  int silences = 0;
+  for (std::size_t tries = 0; (clock_.now() < end || tries < kMinSilences) && !is_spoiled();
+       ++tries) {
+    const NodeId node = health_.nodes[tries % health_.nodes.size()];
+    op.time = clock_.now();
+    const Duration timeout = std::max(setup_.timeout, setup_.recovery_bound);
+    const Reply reply = co_await connections_.send(node, *request.call, request.arguments, timeout);
+    const bool was_spoiled = is_spoiled();
+    quiet_.see(op);
+    op.time = clock_.now();
+    quiet_.see(completion(op, reply.type()));
+    if (was_spoiled) co_return false;
+    begun_ = now();
+    if (reply.is_answer() || reply.kind == Reply::Kind::unknown) co_return false;
+    if (reply.kind == Reply::Kind::silent) {
+      ++silences;
+      anomaly.second = {node_name(node), clock_.now(), reply.status, ""};
+    }
+    co_await sleep_until(clock_, clock_.now() + kSecond);
+  }
+  co_return silences >= kMinSilences && !is_spoiled();
+}
+
+Task<std::string> Comparer::read_under_each_leader() {
+  if (!health_.leader) co_return "no leader is known";
+  std::set<NodeId> led{*health_.leader};
+  for (int turn = 0; turn < 2 * environment_.size() && health_.leader && !is_over(); ++turn) {
+    const std::optional<NodeId> next = co_await cluster_.change_leader(*health_.leader, led);
+    if (!next) break;
+    health_ = co_await cluster_.await_health();
+    if (!health_.is_whole) co_return "a node is not ready after a change of the leader";
+    if (!health_.leader || !led.insert(*health_.leader).second) continue;
+    const std::vector<NodeId> first(1, health_.nodes.front());
+    co_await read(first, true);
+  }
+  outcome_.leaders = std::ssize(led);
+  co_return led.size() > 1 ? "" : "no other node came to lead";
+}
+
+Task<std::string> Comparer::read_after_restart(bool takes_snapshots) {
+  if (takes_snapshots) {
+    const bool has_worked = co_await cluster_.take_snapshots();
+    if (!has_worked) co_return "the fault 'snapshot' has failed";
+    if (is_spoiled()) co_return "";
+  }
+  co_await cluster_.restart();
+  health_ = co_await cluster_.await_health();
+  if (health_.nodes.empty()) co_return "no node is ready after the restart";
+  // A node may show its old data at first, and damage them when it applies its log.
+  co_await sleep_until(clock_, clock_.now() + kSecond / 2);
+  co_await read(health_.nodes, true);
+  co_return "";
+}
+
+void Comparer::tidy_outcome() {
+  std::set<std::string> fields;
+  for (Anomaly& anomaly : std::exchange(outcome_.anomalies, {})) {
+    anomaly.path = without_keys(anomaly.path, memory_);
+    if (!fields.insert(anomaly.field()).second) continue;
+    noise_->ignore(anomaly.field());
+    outcome_.anomalies.push_back(std::move(anomaly));
+    has_found_ = !setup_.goes_on;
+  }
+  std::map<std::string, std::string> noise = noise_->learnt();
+  for (const std::string& call : readings_->expiring())
+    noise[call] = "it may expire, so it is compared only between nodes";
+  for (const auto& one : noise) {
+    if (reported_noise_.insert(one).second) outcome_.noise.insert(one);
+  }
+}
+
+}  // namespace faultline::api

@@ -1,0 +1,73 @@
+// Comparer: carries out kCompareAnswers. It waits until nothing may change, reads at every node,
+// does what the occasion names, and reads again. On the run's event loop.
+#pragma once
+
+#include <map>
+#include <string>
+
+#include "harness/api/compare/cluster.hpp"
+#include "harness/api/compare/quiet.hpp"
+#include "harness/api/compare/read_choice.hpp"
+#include "harness/api/driver.hpp"
+
+namespace faultline::api {
+
+class Comparer {
+ public:
+  // The references must outlive it.
+  Comparer(const DriverSetup& setup, Environment& environment, Target& target,
+           Connections& connections, const Memory& memory, const LabelledAnswers& answers);
+
+  void see(const Op& event) { quiet_.see(event); }
+  // Takes each call of a client, and whether no fault was in force meanwhile.
+  void see_reply(const Request& request, const Reply& reply, bool was_healed);
+  bool needs_barrier() const { return quiet_.needs_barrier(); }
+
+  // Returns why the target cannot have this occasion, or an empty text.
+  std::string objection(const std::string& occasion) const;
+  // The error of the completion says what was left out, and why.
+  Task<Op> compare(Op op);
+
+ private:
+  Task<std::string> carry_out(std::string occasion);
+  Task<> retry_silent_calls();
+  Task<bool> is_never_answered(const Request& request, Anomaly& anomaly);
+  Task<> read_at_rest();
+  Task<> read(std::vector<NodeId> nodes, bool follows_fault);
+  Task<std::string> read_under_each_leader();
+  Task<std::string> read_after_restart(bool takes_snapshots);
+  bool is_spoiled() const;
+  bool is_over() const;
+  void tidy_outcome();
+
+  const DriverSetup& setup_;
+  Environment& environment_;
+  Target& target_;
+  Clock& clock_;
+  Connections& connections_;
+  const Memory& memory_;
+  const LabelledAnswers& answers_;
+  Quiet quiet_;
+  Cluster cluster_;
+  ReadChoice choice_;
+  std::optional<Noise> noise_;  // The nodes have their addresses only once they run.
+  std::optional<Readings> readings_;
+  std::map<std::string, Request> silent_;  // the latest write of each name that got no answer
+  std::map<std::string, std::string> reported_noise_;
+  bool has_found_ = false;
+
+  // The counts of Quiet at some moment.
+  struct Moment {
+    std::int64_t changes = -1;
+    std::int64_t faults = -1;
+    friend bool operator==(const Moment&, const Moment&) = default;
+  };
+  Moment now() const { return {quiet_.changes(), quiet_.faults()}; }
+  Moment read_;  // The readings have the answers of this moment,
+  Time read_at_ = 0;
+  Moment begun_;  // and the comparison that is under way began at this one.
+  Cluster::Health health_;
+  Outcome outcome_;
+};
+
+}  // namespace faultline::api

@@ -1,0 +1,50 @@
+// What a comparison has found. Its completion holds this, so a run can be judged again without the
+// description of its API. Plain values.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "harness/core/api_driver.hpp"
+
+namespace faultline::api {
+
+struct Sighting {
+  std::string node;
+  Time time = 0;
+  std::string value;   // of the field that differs
+  std::string answer;  // all of it, unless it is long
+};
+
+struct Anomaly {
+  std::string kind;
+  std::string call;
+  std::string arguments;        // as they were sent
+  std::string drawn_arguments;  // with their references
+  std::string path = {};        // Ids and names in it are replaced by '*'.
+  bool is_of_order = false;
+  Sighting first = {};
+  Sighting second = {};
+
+  // Returns "getQueue /jobs/*/attempts".
+  std::string field() const { return path.empty() ? call : call + " " + path; }
+};
+
+struct Outcome {
+  std::string occasion;      // The anomalies have appeared on this one; see api_driver.hpp.
+  std::int64_t answers = 0;  // So many were compared with another one.
+  std::int64_t leaders = 0;  // So many nodes have led meanwhile.
+  std::vector<Anomaly> anomalies = {};
+  std::vector<std::string> expired = {};  // These calls' answers have changed without any fault.
+  std::map<std::string, std::string> noise = {};  // It was learnt since the last comparison.
+
+  // Returns [occasion of the operation, JSON].
+  Value value(const Op& comparison) const;
+  // Returns nullopt if the event is not the completion of a comparison. Throws if it is damaged.
+  static std::optional<Outcome> of(const Op& event);
+};
+
+}  // namespace faultline::api

@@ -1,0 +1,228 @@
+#include "harness/api/compare/readings.hpp"
+
+#include <algorithm>
+
+#include "harness/api/draw/arguments.hpp"
+#include "harness/api/draw/lifetimes.hpp"
+#include "harness/api/names.hpp"
+#include "harness/core/node_numbering.hpp"
+
+namespace faultline::api {
+namespace {
+
+// Followers may refuse to serve by design, so they are left out after this time.
+constexpr Duration kPatienceWithFollowers = kSecond;
+// An error, or a node that is still catching up, gets so many times the usual patience.
+constexpr int kPatienceWithErrors = 3;
+
+// The first repeats come at once. Several later ones are a second apart, for clocks that count
+// seconds.
+Duration pause_after(int round, Duration waited) {
+  if (round < 3) return 10 * kMillisecond;
+  return round < 5 ? 300 * kMillisecond : std::max(1'050 * kMillisecond, waited / 4);
+}
+
+std::string cut_short(std::string text) {
+  constexpr std::size_t kMaxBytes = 2'000;
+  if (text.size() > kMaxBytes) text.replace(kMaxBytes, std::string::npos, "...");
+  return text;
+}
+
+Anomaly anomaly_of(const char* kind, const Request& read) {
+  return {kind, read.call->name, json_text(read.arguments), json_text(read.drawn_arguments)};
+}
+
+Sighting sighting_of(const auto& seen, const std::string& value) {
+  return {node_name(seen.node), seen.time, cut_short(value),
+          cut_short(seen.reply.status + " " + json_text(seen.reply.body))};
+}
+
+}  // namespace
+
+Readings::Readings(const TestedApi& api, Connections& connections, Clock& clock, Noise& noise)
+    : api_(api), connections_(connections), clock_(clock), noise_(noise) {
+  constexpr std::size_t kMaxUnused = 4;
+  for (const Call& call : api.calls) {
+    if (!call.is_read || call.may_wait || unused_.size() == kMaxUnused) continue;
+    if (const auto arguments = unused_arguments(api, call)) unused_.push_back({&call, *arguments});
+  }
+}
+
+void Readings::begin(const std::vector<Request>& reads) {
+  readings_.clear();
+  for (const Request& read : reads) readings_.push_back({read});
+}
+
+Task<> Readings::compare(const Setup& setup, Outcome& outcome) {
+  serving_.clear();
+  for (Reading& reading : readings_) reading = {reading.read, reading.earlier, true};
+  Time begin = kNever;
+  for (int round = 0; std::ranges::any_of(readings_, &Reading::is_open); ++round) {
+    // Only the time before a round counts, since one read that hangs can make a round long.
+    const Duration waited = round == 0 ? 0 : clock_.now() - begin;
+    for (const NodeId node : setup.nodes) co_await ask_node(setup, node);
+    begin = std::min(begin, clock_.now());
+    for (Reading& reading : readings_) {
+      if (reading.is_open && (round == 1 || waited >= setup.patience))
+        co_await probe_order(setup, reading);
+      if (setup.is_spoiled()) co_return;
+      if (reading.is_open) decide(setup, reading, waited, outcome);
+    }
+    if (std::ranges::any_of(readings_, &Reading::is_open))
+      co_await sleep_until(clock_, clock_.now() + pause_after(round, waited));
+  }
+}
+
+bool Readings::is_asked(const Setup& setup, const Call& call, NodeId node) const {
+  return node == setup.nodes.front() || !redirecting_.contains(call.name);
+}
+
+Task<Readings::Seen> Readings::send(const Setup& setup, const Request& read, NodeId node) {
+  Seen seen;
+  seen.reply = co_await connections_.send(node, *read.call, read.arguments, setup.timeout);
+  seen.node = seen.reply.redirected_to.value_or(node);
+  seen.time = clock_.now();
+  if (seen.reply.is_answer()) serving_.insert(seen.node);
+  if (seen.reply.is_answer() && seen.node != node) redirecting_.insert(read.call->name);
+  co_return seen;
+}
+
+Task<> Readings::ask(const Setup& setup, Reading& reading, NodeId node) {
+  const Seen seen = co_await send(setup, reading.read, node);
+  const auto place = static_cast<std::size_t>(seen.node);
+  reading.repeats.resize(std::max(reading.repeats.size(), place + 1));
+  reading.repeats[place].push_back(seen.reply);
+  reading.latest[node] = seen;
+}
+
+// The unused names come first. So if a counter of the cluster grows during the round, they show it
+// in the next one.
+Task<> Readings::ask_node(const Setup& setup, NodeId node) {
+  for (const Request& read : unused_) {
+    if (!is_asked(setup, *read.call, node)) continue;
+    const Seen seen = co_await send(setup, read, node);
+    noise_.learn_from_unused(read.call->name, seen.reply);
+    if (seen.reply.kind == Reply::Kind::silent) break;
+  }
+  std::set<std::string> hanging;
+  for (Reading& reading : readings_) {
+    const Call& call = *reading.read.call;
+    const auto known = reading.latest.find(node);
+    const bool has_answer = known != reading.latest.end() && known->second.reply.is_answer();
+    if (!reading.is_open || (has_answer && !reading.differs) || setup.is_spoiled()) continue;
+    reading.latest.erase(node);
+    if (!is_asked(setup, call, node) || hanging.contains(call.name)) continue;
+    co_await ask(setup, reading, node);
+    if (reading.latest[node].reply.kind == Reply::Kind::silent) hanging.insert(call.name);
+  }
+}
+
+// Go returns a map of two entries in the same order seven times in eight, so this takes many tries.
+Task<> Readings::probe_order(const Setup& setup, Reading& reading) {
+  constexpr int kMaxTries = 80;
+  for (int tries = 0; tries < kMaxTries && !setup.is_spoiled(); ++tries) {
+    const Mismatch mismatch = mismatch_of(reading, true);
+    if (std::ranges::none_of(mismatch.fields, &FieldDifference::is_of_order)) break;
+    const NodeId node =
+        std::next(reading.latest.begin(), tries % std::ssize(reading.latest))->first;
+    co_await ask(setup, reading, node);
+    noise_.learn_from_repeats(reading.read.call->name, reading.repeats);
+  }
+}
+
+// An error counts as an answer only from a node that answers other reads.
+std::vector<const Readings::Seen*> Readings::witnesses(const Reading& reading) const {
+  std::vector<const Seen*> all;
+  for (const auto& [node, seen] : reading.latest) {
+    if (seen.reply.kind != Reply::Kind::unserved && serving_.contains(seen.node))
+      all.push_back(&seen);
+  }
+  return all;
+}
+
+Readings::Mismatch Readings::mismatch_of(const Reading& reading, bool with_earlier) {
+  const Seen* first = with_earlier && reading.earlier ? &*reading.earlier : nullptr;
+  for (const Seen* const seen : witnesses(reading)) {
+    if (first == nullptr) first = seen;
+    auto fields = noise_.differences(reading.read.call->name, first->reply, seen->reply);
+    if (!fields.empty()) return {first, seen, std::move(fields)};
+  }
+  return {};
+}
+
+bool Readings::is_changing(const Reading& reading) {
+  return std::ranges::any_of(reading.repeats, [&](const std::vector<Reply>& replies) {
+    return replies.size() > 1 &&
+           !noise_.differences(reading.read.call->name, replies.end()[-2], replies.back()).empty();
+  });
+}
+
+void Readings::decide(const Setup& setup, Reading& reading, Duration waited, Outcome& outcome) {
+  const Call& call = *reading.read.call;
+  const std::vector<const Seen*> all = witnesses(reading);
+  const auto answers = std::ranges::count_if(all, [](auto* one) { return one->reply.is_answer(); });
+  if (answers == 0) return decide_unanswered(setup, reading, waited, outcome);
+  noise_.learn_from_repeats(call.name, reading.repeats);
+  const Mismatch mismatch = mismatch_of(reading, !expiring_.contains(call.name));
+  const bool did_differ = std::exchange(reading.differs, !mismatch.fields.empty());
+  if (!reading.differs) {
+    const auto asked = std::ranges::count_if(
+        setup.nodes, [&](NodeId node) { return is_asked(setup, call, node); });
+    // A node does not get away with a wrong answer by failing once.
+    reading.differs = did_differ && answers < asked;
+    if (answers >= asked || waited >= (did_differ ? setup.patience : kPatienceWithFollowers))
+      accept(reading, outcome);
+    return;
+  }
+  const bool is_clear = did_differ && answers == std::ssize(all) && !is_changing(reading);
+  if (!did_differ || waited < (is_clear ? 1 : kPatienceWithErrors) * setup.patience) return;
+  reading.is_open = false;
+  const bool has_same_node = reading.earlier && std::ranges::any_of(all, [&](const Seen* seen) {
+                               return seen->node == reading.earlier->node;
+                             });
+  if (!setup.follows_fault && has_same_node && mismatch_of(reading, false).fields.empty()) {
+    outcome.expired.push_back(call.name);
+    expiring_.insert(call.name);
+    return;
+  }
+  for (const FieldDifference& field : mismatch.fields) {
+    Anomaly& anomaly = outcome.anomalies.emplace_back(anomaly_of(kDifferentAnswers, reading.read));
+    anomaly.path = field.path;
+    anomaly.is_of_order = field.is_of_order;
+    anomaly.first = sighting_of(*mismatch.first, field.first);
+    anomaly.second = sighting_of(*mismatch.second, field.second);
+  }
+}
+
+// Many systems answer arguments that they dislike with a server error. So an error matters only if
+// the same read was answered before.
+void Readings::decide_unanswered(const Setup& setup, Reading& reading, Duration waited,
+                                 Outcome& outcome) {
+  const auto are_all = [&](Reply::Kind kind) {
+    return !serving_.empty() && !reading.latest.empty() &&
+           std::ranges::all_of(reading.latest,
+                               [kind](const auto& one) { return one.second.reply.kind == kind; });
+  };
+  const bool was_answered = reading.earlier && !expiring_.contains(reading.read.call->name);
+  const bool matters = was_answered || are_all(Reply::Kind::silent);
+  const Duration patience = matters                         ? kPatienceWithErrors * setup.patience
+                            : are_all(Reply::Kind::unknown) ? 0
+                                                            : setup.patience;
+  reading.is_open = waited < patience;
+  if (reading.is_open || !matters || reading.latest.empty()) return;
+  const Seen& last = reading.latest.begin()->second;
+  Anomaly& anomaly = outcome.anomalies.emplace_back(anomaly_of(kUnansweredCall, reading.read));
+  anomaly.first.time = last.time - waited;
+  anomaly.second = sighting_of(last, last.reply.status);
+}
+
+void Readings::accept(Reading& reading, Outcome& outcome) {
+  const std::vector<const Seen*> all = witnesses(reading);
+  const std::string& call = reading.read.call->name;
+  outcome.answers += std::ssize(all) - (reading.earlier && !expiring_.contains(call) ? 0 : 1);
+  reading.is_open = false;
+  reading.earlier = *all.front();
+  if (!api_.knows_lifetimes && shows_lifetime(all.front()->reply.body)) expiring_.insert(call);
+}
+
+}  // namespace faultline::api

@@ -1,0 +1,22 @@
+// Draws the arguments of a call from small pools of values, and from earlier calls. Pure functions.
+#pragma once
+
+#include <optional>
+
+#include "harness/api/draw/memory.hpp"
+#include "harness/api/tested_api.hpp"
+#include "harness/core/rng.hpp"
+
+namespace faultline::api {
+
+enum class Optionals : std::uint8_t { none, some };
+
+// The result may have references (call_op.hpp). `number` is that of the call in its run.
+Json draw_arguments(const TestedApi& api, const Call& call, const Memory& memory, Rng& rng,
+                    Optionals optionals, std::int64_t number = 0);
+
+// Returns arguments that name something that no drawn call ever names. Returns nullopt if the call
+// requires no name.
+std::optional<Json> unused_arguments(const TestedApi& api, const Call& call);
+
+}  // namespace faultline::api

@@ -1,0 +1,71 @@
+#include "harness/api/draw/call_mix.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "harness/api/draw/arguments.hpp"
+#include "harness/core/api_driver.hpp"
+
+namespace faultline::api {
+
+CallMix::CallMix(std::shared_ptr<const TestedApi> api, std::optional<Rng> subset)
+    : api_(std::move(api)) {
+  const auto eighths = static_cast<std::uint32_t>(subset ? subset->between(4, 7) : 8);
+  for (const Call& call : api_->calls) {
+    Odds& odds = odds_.emplace_back(Odds{call.weight});
+    if (!subset || call.is_read) continue;
+    if (subset->chance(1, 4)) odds.weight *= 3;
+    if (!subset->chance(eighths, 8)) odds.weight = 0;
+  }
+}
+
+// A call that keeps being refused gets rarer. If all calls of the subset do, then they need one
+// that it lacks, such as the call that creates their object.
+const Call& CallMix::choose(bool is_read, Rng& rng) const {
+  constexpr int kMaxMisses = 6;
+  for (bool takes_all = misses_ >= kMaxMisses;; takes_all = true) {
+    std::vector<std::uint32_t> weights;
+    for (std::size_t i = 0; i < odds_.size(); ++i) {
+      const Call& call = api_->calls[i];
+      const std::uint32_t weight = takes_all ? call.weight : odds_[i].weight;
+      weights.push_back(call.is_read == is_read ? weight << std::max(0, 2 - odds_[i].misses / 3)
+                                                : 0);
+    }
+    if (takes_all || std::ranges::max(weights) > 0) return api_->calls[rng.weighted(weights)];
+  }
+}
+
+Op CallMix::draw(Rng& rng) const {
+  const bool is_read = rng.chance(1, 8);
+  return draw(choose(is_read, rng), rng);
+}
+
+Op CallMix::draw_write(Rng& rng) const {
+  return draw(choose(false, rng), rng);
+}
+
+Op CallMix::draw(const Call& call, Rng& rng) const {
+  const CallOp drawn{call.name,
+                     draw_arguments(*api_, call, memory_, rng, Optionals::some, invoked_),
+                     fmt::format("c{}", invoked_ + 1)};
+  return invocation(call.is_read ? f::kRead : kApiCall, drawn.value());
+}
+
+void CallMix::see(const Op& event) {
+  if (event.type == OpType::invoke) {
+    ++invoked_;
+    return;
+  }
+  const std::optional<CallOp> done = CallOp::of(event);
+  const Call* const call = done ? api_->find(done->name) : nullptr;
+  if (call == nullptr || (event.type == OpType::fail && event.error != kRefusedCall)) return;
+  const bool is_ok = event.type == OpType::ok;
+  if (is_ok) memory_.add(*call, *done);
+  Odds& odds = odds_[static_cast<std::size_t>(call - api_->calls.data())];
+  odds.misses = is_ok ? 0 : odds.misses + 1;
+  if (is_ok && odds.weight == 0) odds.weight = call->weight;
+  if (!call->is_read) misses_ = is_ok ? 0 : misses_ + 1;
+}
+
+}  // namespace faultline::api

@@ -1,0 +1,43 @@
+// CallMix: chooses the next call of a run. A run has its own subset of the calls, so that deletions
+// do not keep every run's state small, and one broken call does not end every run.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <vector>
+
+#include "harness/api/draw/memory.hpp"
+#include "harness/api/tested_api.hpp"
+#include "harness/core/rng.hpp"
+
+namespace faultline::api {
+
+class CallMix {
+ public:
+  // Without `subset`, it has all calls. The API must have a read and a write.
+  CallMix(std::shared_ptr<const TestedApi> api, std::optional<Rng> subset);
+
+  // These return an invocation without a process.
+  Op draw(Rng& rng) const;
+  Op draw_write(Rng& rng) const;
+  Op draw(const Call& call, Rng& rng) const;
+  // Takes every event of a client, in order.
+  void see(const Op& event);
+  const Memory& memory() const { return memory_; }
+
+ private:
+  struct Odds {
+    std::uint32_t weight = 0;
+    int misses = 0;  // since its latest success
+  };
+
+  const Call& choose(bool is_read, Rng& rng) const;
+
+  std::shared_ptr<const TestedApi> api_;
+  std::vector<Odds> odds_;  // by call
+  Memory memory_;
+  std::int64_t invoked_ = 0;
+  int misses_ = 0;  // of all writes, since the latest success
+};
+
+}  // namespace faultline::api

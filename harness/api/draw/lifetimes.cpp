@@ -1,0 +1,76 @@
+#include "harness/api/draw/lifetimes.hpp"
+
+#include <algorithm>
+#include <initializer_list>
+
+#include "harness/api/names.hpp"
+
+namespace faultline::api {
+namespace {
+
+bool has_word(std::string_view name, std::initializer_list<std::string_view> wanted) {
+  const std::vector<std::string> words = words_in(name);
+  return std::ranges::find_first_of(words, wanted) != words.end();
+}
+
+bool is_lifetime(std::string_view name) {
+  return has_word(name, {"ttl", "expire", "expiry", "expiration", "lifetime"}) ||
+         (has_word(name, {"lease", "visibility", "session"}) &&
+          has_word(name, {"duration", "timeout", "second", "sec", "ms"}));
+}
+
+// Returns null if the shape cannot hold a lifetime.
+Json lifetime_for(const std::string& name, Shape shape, Duration& settle) {
+  constexpr std::int64_t kLongTime = 10'000'000;  // It is hours even in milliseconds.
+  constexpr std::int64_t kYear2100 = 4'102'444'800;
+  constexpr std::int64_t kLongestRun = 3'600;
+  if (shape.kind == Shape::Kind::text) {
+    if (shape.format == "date-time") return "2100-01-01T00:00:00Z";
+    return shape.format.ends_with("int64") ? std::to_string(kLongTime) : "86400s";
+  }
+  if (shape.kind == Shape::Kind::constant && !shape.values.empty() &&
+      std::ranges::all_of(shape.values, &Json::is_number_integer)) {
+    shape.min = std::min_element(shape.values.begin(), shape.values.end())->get<std::int64_t>();
+    shape.max = std::max_element(shape.values.begin(), shape.values.end())->get<std::int64_t>();
+  } else if (shape.kind != Shape::Kind::integer) {
+    return nullptr;
+  }
+  const std::int64_t in_second = has_word(name, {"ms", "milli", "millisecond"}) ? 1'000 : 1;
+  const std::int64_t wanted =
+      has_word(name, {"at", "timestamp"}) ? kYear2100 * in_second : kLongTime;
+  const std::int64_t longest = std::min(wanted, shape.max.value_or(wanted));
+  if (longest >= kLongestRun * in_second) return std::max(longest, shape.min.value_or(0));
+  const std::int64_t shortest = std::min(std::max(shape.min.value_or(0), in_second), longest);
+  settle = std::max(settle, (std::max<std::int64_t>(shortest, 0) / in_second + 2) * kSecond);
+  return shortest;
+}
+
+}  // namespace
+
+void fix_lifetimes(TestedApi& api) {
+  std::vector<Shape> added;
+  for (Shape& record : api.shapes) {
+    for (Shape::Member& member : record.members) {
+      if (!is_lifetime(member.name)) continue;
+      Json value = lifetime_for(member.name, api.shapes[member.shape], api.settle);
+      if (value.is_null()) continue;
+      member.shape = api.shapes.size() + added.size();
+      member.is_required = member.group == 0;  // Nobody knows how short the default is.
+      added.push_back({Shape::Kind::constant});
+      added.back().values.push_back(std::move(value));
+      api.knows_lifetimes = true;
+    }
+  }
+  std::ranges::move(added, std::back_inserter(api.shapes));
+}
+
+bool shows_lifetime(const Json& answer) {
+  bool is_shown = false;
+  for_each_leaf(answer, [&](const Leaf& leaf, const Json& value) {
+    is_shown |= is_lifetime(leaf.name) && !value.is_boolean() &&
+                bare_text(value).find_first_of("123456789") != std::string::npos;
+  });
+  return is_shown;
+}
+
+}  // namespace faultline::api

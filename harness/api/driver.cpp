@@ -1,0 +1,143 @@
+#include "harness/api/driver.hpp"
+
+#include <fmt/format.h>
+
+#include "harness/api/compare/comparer.hpp"
+#include "harness/api/draw/arguments.hpp"
+#include "harness/api/draw/call_mix.hpp"
+#include "harness/api/names.hpp"
+#include "harness/core/op_error.hpp"
+#include "harness/core/tools/closest_name.hpp"
+#include "harness/generators/generators.hpp"
+
+namespace faultline::api {
+namespace {
+
+Op completion_with(const Op& op, const Call& call, const Reply& reply) {
+  if (reply.kind == Reply::Kind::done) return completion(op, OpType::ok);
+  if (reply.kind == Reply::Kind::refused) return completion(op, OpType::fail, kRefusedCall);
+  return completion(op, call.is_read ? OpType::fail : reply.type(), foreign_error(reply.status));
+}
+
+class Driver final : public ApiDriver {
+ public:
+  Driver(DriverSetup setup, Environment& environment, Target& target)
+      : setup_(std::move(setup)),
+        comparer_(setup_, environment, target, connections_, mix_.memory(), answers_) {}
+
+  std::unique_ptr<Client> connect(NodeId node) override {
+    return std::make_unique<CallingClient>(*this, node);
+  }
+
+  void see(const Op& event) override {
+    if (!event.is_nemesis()) mix_.see(event);
+    comparer_.see(event);
+  }
+
+  std::string objection(const Op& op) const override {
+    if (op.f == kCompareAnswers) return comparer_.objection(occasion_of(op));
+    const std::optional<CallOp> call = CallOp::of(op);
+    if (!call) return op.f == f::kRead ? "" : "expected the name of a call";
+    const Call* const known = api_.find(call->name);
+    std::vector<std::string> names;
+    const auto lacks = [&](const std::string& what, const std::string& name) {
+      const std::string meant = closest_name(name, names);
+      return fmt::format("{} '{}'; {}", what, name,
+                         meant.empty() ? fmt::format("there are: {}", fmt::join(names, ", "))
+                                       : fmt::format("did you mean '{}'?", meant));
+    };
+    if (known == nullptr) {
+      for (const Call& other : api_.calls) names.push_back(other.name);
+      return lacks("the API has no call", call->name);
+    }
+    const Shape& shape = api_.shapes[known->arguments];
+    for (const Shape::Member& member : shape.members) names.push_back(member.name);
+    for (const auto& [name, value] : call->arguments.items()) {
+      if (shape.kind == Shape::Kind::record && std::ranges::count(names, name) == 0)
+        return lacks(call->name + " has no argument", name);
+    }
+    for (const HttpRoute::Parameter& one : known->route.parameters) {
+      if (one.in == HttpRoute::Parameter::In::path && !call->arguments.contains(one.argument))
+        return fmt::format("{} needs the argument '{}'", call->name, one.argument);
+    }
+    return "";
+  }
+
+  Task<Op> compare(Op op) override { return comparer_.compare(std::move(op)); }
+
+  Gen last_comparisons() override {
+    gen::Gens phases;
+    if (comparer_.needs_barrier()) {
+      const Gen writes = gen::numbered(
+          [this](const Context& context, std::int64_t) { return mix_.draw_write(context.rng()); });
+      phases.push_back(gen::time_limit(
+          setup_.recovery_bound, gen::clients(gen::until_ok(gen::delay(kSecond / 10, writes)))));
+    }
+    const auto add = [&](const char* occasion) {
+      if (comparer_.objection(occasion).empty())
+        phases.push_back(gen::nemesis(gen::once(invocation(kCompareAnswers, occasion))));
+    };
+    add("nodes");
+    if (setup_.ends_with_leaders) add("leaders");
+    if (setup_.ends_with_restart) add("restart");
+    if (setup_.ends_with_restart) add("snapshot");
+    return gen::phases(std::move(phases));
+  }
+
+ private:
+  class CallingClient final : public Client {
+   public:
+    CallingClient(Driver& driver, NodeId node) : driver_(driver), node_(node) {}
+    Task<Op> invoke(Op op) override {
+      return op.value.is_nothing() ? driver_.probe(node_, op) : driver_.call(node_, op);
+    }
+
+   private:
+    Driver& driver_;
+    const NodeId node_;
+  };
+
+  // A read that names no call asks whether the node serves. The reads take turns at that.
+  Task<Op> probe(NodeId node, Op op) {
+    const Call* call = nullptr;
+    while (call == nullptr || !call->is_read || call->may_wait)
+      call = &api_.calls[probes_++ % api_.calls.size()];
+    Rng rng(probes_);
+    const Json arguments = draw_arguments(api_, *call, Memory(), rng, Optionals::none);
+    const Reply reply = co_await connections_.send(node, *call, arguments, setup_.timeout);
+    co_return reply.is_answer() ? completion(op, OpType::ok) : completion_with(op, *call, reply);
+  }
+
+  Task<Op> call(NodeId node, Op op) {
+    std::optional<CallOp> sent = CallOp::of(op);
+    const Call* const call = sent ? api_.find(sent->name) : nullptr;
+    if (call == nullptr) throw UntrustedClient(objection(op));
+    const std::optional<Json> arguments = resolved(sent->arguments, answers_);
+    if (!arguments) co_return completion(op, OpType::fail, Symbol::of("unresolved-reference"));
+    const Request request{call, *arguments, sent->arguments};
+    const bool was_healed = setup_.is_healed();
+    const Reply reply = co_await connections_.send(node, *call, *arguments, setup_.timeout);
+    comparer_.see_reply(request, reply, was_healed && setup_.is_healed());
+    if (reply.kind == Reply::Kind::done && !sent->label.empty()) answers_[sent->label] = reply.body;
+    Op done = completion_with(op, *call, reply);
+    done.value = CallOp{call->name, *arguments, sent->label, reply.status, reply.body}.value();
+    co_return done;
+  }
+
+  const DriverSetup setup_;
+  const TestedApi& api_ = *setup_.api;
+  Connections connections_{api_, setup_.make_transport};
+  CallMix mix_{setup_.api, std::nullopt};  // It also sees the calls that a schedule makes.
+  LabelledAnswers answers_;
+  Comparer comparer_;
+  std::size_t probes_ = 0;
+};
+
+}  // namespace
+
+std::unique_ptr<ApiDriver> make_driver(DriverSetup setup, Environment& environment,
+                                       Target& target) {
+  return std::make_unique<Driver>(std::move(setup), environment, target);
+}
+
+}  // namespace faultline::api

@@ -1,0 +1,42 @@
+// TestedApi: an API together with what the user has said about testing it. A plain value.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "harness/api/api.hpp"
+#include "harness/api/transport.hpp"
+
+namespace faultline::api {
+
+// Each of these lists has patterns of fields; see names.hpp.
+struct NoiseRules {
+  std::vector<std::string> varies;
+  std::vector<std::string> unordered;
+  std::vector<std::string> data;
+};
+
+struct FixedArgument {
+  std::string pattern;
+  std::optional<ShapeId> shape;  // Without one, the argument is never sent.
+};
+
+struct TestedApi : Api {
+  std::vector<FixedArgument> fixed;
+  std::map<std::string, Reply::Kind> statuses;  // These replace the usual meanings.
+  NoiseRules noise;
+  Duration settle = kSecond;  // Answers may change by themselves for so long after a write.
+  // The arguments or the user say how long things live. Otherwise anything that shows a lifetime
+  // may expire at any moment.
+  bool knows_lifetimes = false;
+
+  // Returns null if there is no such call.
+  const Call* find(std::string_view name) const {
+    const auto found = std::ranges::find(calls, name, &Call::name);
+    return found == calls.end() ? nullptr : &*found;
+  }
+};
+
+}  // namespace faultline::api

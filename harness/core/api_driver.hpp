@@ -1,0 +1,49 @@
+// ApiDriver: all that the controller and the player know of the workload `api`, which harness/api
+// implements. A run has one. On the run's event loop.
+#pragma once
+
+#include <memory>
+#include <string>
+
+#include "harness/core/client.hpp"
+#include "harness/core/generator.hpp"
+#include "harness/core/node.hpp"
+
+namespace faultline {
+
+inline constexpr const char* kApiWorkload = "api";
+
+// Its value is [name, arguments as JSON, label]; see harness/api/call_op.hpp.
+inline const Symbol kApiCall = Symbol::of("call");
+// A call fails with this error if the system has refused it by its rules.
+inline const Symbol kRefusedCall = Symbol::of("refused-call");
+// This operation of the controller compares the answers of the reads. Its value begins with one of
+// kOccasions, which says what is done to the cluster between two rounds of reads.
+inline const Symbol kCompareAnswers = Symbol::of("compare-answers");
+inline constexpr const char* kOccasions = "nodes leaders restart snapshot";
+
+// These are the kinds of its findings.
+inline constexpr const char* kDifferentAnswers = "different-answers";
+inline constexpr const char* kUnansweredCall = "unanswered-call";
+
+inline std::string occasion_of(const Op& comparison) {
+  const Value::List parts = comparison.value.items();
+  return !parts.empty() && parts.front().is_text() ? parts.front().text() : "nodes";
+}
+
+class ApiDriver {
+ public:
+  virtual ~ApiDriver() = default;
+  // Returns a client, which refers to the driver.
+  virtual std::unique_ptr<Client> connect(NodeId node) = 0;
+  // Takes every event of the run, in order.
+  virtual void see(const Op& event) = 0;
+  // Returns why a call or a comparison could never be carried out, or an empty text.
+  virtual std::string objection(const Op& op) const = 0;
+  // Carries out kCompareAnswers.
+  virtual Task<Op> compare(Op op) = 0;
+  // Returns the operations with which a run ends, once all faults are healed.
+  virtual Gen last_comparisons() = 0;
+};
+
+}  // namespace faultline

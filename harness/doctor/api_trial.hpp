@@ -1,0 +1,17 @@
+// Tries the workload `api` for `faultline doctor --target`: which calls succeed, and which fields
+// vary. On the event loop.
+#pragma once
+
+#include <vector>
+
+#include "harness/environments/linux/finding.hpp"
+#include "harness/registry/registry.hpp"
+
+namespace faultline::doctor {
+
+// The target must have an API, and its nodes must run in the environment. The references must
+// outlive the task.
+Task<std::vector<local::Finding>> try_api(const TargetEntry& entry, TestPlan plan,
+                                          Environment& environment);
+
+}  // namespace faultline::doctor

@@ -1,0 +1,31 @@
+// ApiDescription: what the field `api` of a target says, with the files that it names.
+// docs/reference/api.md is its manual.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "harness/api/grpc/proto_reader.hpp"
+#include "harness/api/tested_api.hpp"
+#include "targets/engine/folder/description_parts.hpp"
+
+namespace faultline::folder {
+
+struct ApiDescription : api::TestedApi {
+  std::shared_ptr<const api::ProtoFiles> proto;  // It is null unless the calls use gRPC.
+  Command client;                                // It is empty unless a program sends the calls.
+  std::vector<std::pair<std::string, std::string>> headers;
+  Question leader;             // Unless it is empty, it replaces that of the target.
+  Settable<Duration> timeout;  // The target's `timeouts.answer`, or 0.
+};
+
+// Reads the field, and adds the workload `api`. The target has its clients and nodes already.
+void read_api(const Place& place, const DescriptionParts& parts, TargetDescription& target);
+
+// Reads the long form from a text that is a part of the program.
+std::shared_ptr<const ApiDescription> built_in_api(std::string_view text);
+
+}  // namespace faultline::folder

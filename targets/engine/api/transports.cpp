@@ -1,0 +1,104 @@
+#include "targets/engine/api/transports.hpp"
+
+#include "harness/api/grpc/grpc_transport.hpp"
+#include "harness/api/names.hpp"
+#include "harness/api/openapi/http_request.hpp"
+#include "harness/core/api_driver.hpp"
+#include "targets/engine/node_requests.hpp"
+
+namespace faultline::folder {
+namespace {
+
+using api::Reply;
+
+Reply::Kind meaning_of_status(int status) {
+  using enum Reply::Kind;
+  if (status < 300) return done;
+  if (status == 307 || status == 308 || status == 421 || status == 429) return unserved;
+  if (status == 304 || status == 501) return refused;
+  return status < 400 || status >= 499 || status == 408 ? unknown : refused;
+}
+
+class HttpTransport final : public api::Transport {
+ public:
+  HttpTransport(const ApiDescription& api, Environment& environment, NodeId node)
+      : api_(api), clock_(environment.clock()), requests_(environment), node_(node) {}
+
+  Task<Reply> send(const api::Call& call, const Json& arguments, Duration timeout) override {
+    const api::EncodedRequest encoded = api::encode_request(api_.base, call.route, arguments);
+    HttpRequest request{encoded.target, encoded.body, encoded.method, encoded.headers};
+    request.headers.insert(request.headers.begin(), {"Accept", "application/json, */*;q=0.5"});
+    request.headers.insert(request.headers.end(), api_.headers.begin(), api_.headers.end());
+    // Some followers redirect with 301 or 302. No check relies on a call being sent only once.
+    const std::function<bool(int)> follows = [](int status) {
+      return status == 301 || status == 302 || status == 307 || status == 308;
+    };
+    NodePort server{node_, api_.port};
+    const HttpAnswer answer =
+        co_await requests_.ask(server, request, clock_.now() + timeout, follows);
+    Reply reply;
+    if (server.node != node_) reply.redirected_to = server.node;
+    if (answer.kind == HttpAnswer::Kind::answered) {
+      reply.kind = meaning_of_status(answer.status);
+      reply.status = std::to_string(answer.status);
+      if (!answer.body.empty()) reply.body = api::json_or_text(answer.body);
+    } else if (answer.kind == HttpAnswer::Kind::refused) {
+      reply.kind = Reply::Kind::unserved;
+      reply.status = "refused";
+    } else {
+      reply.status = answer.kind == HttpAnswer::Kind::lost ? "connection-lost" : kTimeout.name();
+    }
+    co_return reply;
+  }
+
+ private:
+  const ApiDescription& api_;
+  const Clock& clock_;
+  NodeRequests requests_;
+  const NodeId node_;
+};
+
+// See LineClientOptions::has_json_values. The program has its own timeout.
+class ProgramTransport final : public api::Transport {
+ public:
+  ProgramTransport(std::unique_ptr<Client> client, Process process)
+      : client_(std::move(client)), process_(process) {}
+
+  Task<Reply> send(const api::Call& call, const Json& arguments, Duration /*timeout*/) override {
+    Op op = invocation(Symbol::of(call.name), api::json_text(arguments));
+    op.process = process_;
+    const Op done = co_await client_->invoke(op);
+    Reply reply{Reply::Kind::unknown,
+                done.error.empty() ? to_string(done.type) : done.error.name()};
+    if (done.type == OpType::ok) {
+      reply.kind = done.error.empty() ? Reply::Kind::done : Reply::Kind::refused;
+      reply.body = api::json_or_text(done.value.text());
+    } else if (done.error == kTimeout) {
+      reply.kind = Reply::Kind::silent;
+    } else if (done.type == OpType::fail) {
+      reply.kind = Reply::Kind::unserved;
+    }
+    co_return reply;
+  }
+
+ private:
+  const std::unique_ptr<Client> client_;
+  const Process process_;
+};
+
+}  // namespace
+
+api::MakeTransport transports_of(const ApiDescription& api, Environment& environment,
+                                 Target& target) {
+  return [&](NodeId node, int count) -> std::unique_ptr<api::Transport> {
+    if (api.proto) {
+      return api::make_grpc_transport(*environment.powers().launching, node, api.port, api.proto,
+                                      api.headers);
+    }
+    if (api.client.empty()) return std::make_unique<HttpTransport>(api, environment, node);
+    const Process process = node + count * target.layout(environment.size()).nodes_with_clients;
+    return std::make_unique<ProgramTransport>(target.connect(environment, node, process), process);
+  };
+}
+
+}  // namespace faultline::folder

@@ -1,0 +1,114 @@
+#include <gmock/gmock.h>
+
+#include "harness/api/answer_check.hpp"
+#include "harness/api/draw/call_mix.hpp"
+#include "harness/api/driver.hpp"
+#include "targets/engine/api/api_description.hpp"
+#include "tests/harness/api/fake_service.hpp"
+
+namespace faultline::api::comparison_test {
+
+struct FakeTransport final : Transport {
+  FakeTransport(FakeService& its_service, NodeId its_node) : service(its_service), node(its_node) {}
+  Task<Reply> send(const Call& call, const Json& arguments, Duration timeout) override {
+    return service.serve(node, call, arguments, timeout);
+  }
+  FakeService& service;
+  NodeId node;
+};
+
+std::shared_ptr<const TestedApi> store_api() {
+  auto api = std::make_shared<TestedApi>(*folder::built_in_api(R"({"port": 1,
+    "pools": {"key": {"key": {"any": ["a", "b"]}}},
+    "operations": [{"f": "touch", "http": "POST /", "value": {"pool": "key"}},
+                   {"f": "put", "http": "PUT /", "value": {"pool": "key"}},
+                   {"f": "get", "http": "GET /", "value": {"pool": "key"}},
+                   {"f": "list", "http": "GET /"}]})"));
+  api->knows_lifetimes = false;
+  return api;
+}
+
+// Writes until three calls have succeeded, and then compares on every occasion.
+class FakeRun {
+ public:
+  FakeRun(Quirks quirks, ServiceBug bug, std::uint64_t seed)
+      : rng_(seed), service_(quirks, bug, rng_) {}
+
+  Report verdict(bool is_healed = true) {
+    DriverSetup setup{
+        api_, [this](NodeId node, int) { return std::make_unique<FakeTransport>(service_, node); }};
+    setup.is_healed = [is_healed] { return is_healed; };
+    driver_ = make_driver(setup, service_, service_);
+    service_.run(play());
+    return make_answer_check()->check(history_);
+  }
+
+ private:
+  void record(Op event) {
+    event.time = service_.clock().now();
+    driver_->see(event);
+    history_.push_back(event);
+  }
+
+  Task<> play() {
+    const CallMix mix(api_, std::nullopt);
+    const std::unique_ptr<Client> client = driver_->connect(0);
+    for (std::size_t i = 0, written = 0; written < 3; ++i) {
+      const Op op = mix.draw(api_->calls[i % 2], rng_);
+      record(op);
+      const Op done = co_await client->invoke(op);
+      record(done);
+      written += done.type == OpType::ok ? 1 : 0;
+    }
+    for (const char* const occasion : kEach) {
+      Op op = invocation(kCompareAnswers, occasion);
+      op.process = kNemesis;
+      const Op done = co_await driver_->compare(op);
+      record(done);
+    }
+  }
+
+  static constexpr std::array kEach{"nodes", "leaders", "restart"};
+  const std::shared_ptr<const TestedApi> api_ = store_api();
+  Rng rng_;
+  FakeService service_;
+  std::unique_ptr<ApiDriver> driver_;
+  History history_;
+};
+
+Quirks quirks_of(std::uint64_t bits) {
+  const auto has = [bits](int bit) { return (bits >> bit & 1) != 0; };
+  return {has(0), has(1), has(2), has(3), has(4), has(5)};
+}
+
+TEST(ApiComparison, NoMixOfQuirksRaisesAnAlarm) {
+  for (std::uint64_t seed = 0; seed < 2'048; ++seed) {
+    const Report report = FakeRun(quirks_of(seed), ServiceBug::none, seed).verdict();
+    ASSERT_NE(report.verdict, Verdict::invalid) << "seed " << seed << ": " << report.reason;
+    ASSERT_TRUE(report.verdict == Verdict::valid || quirks_of(seed).expires) << "seed " << seed;
+  }
+}
+
+TEST(ApiComparison, NoMixOfQuirksHidesABug) {
+  using enum ServiceBug;
+  const std::map<ServiceBug, std::string> identities{{local_clock, "list /items/*/at"},
+                                                     {lost_field, "list /items/*/at"},
+                                                     {lost_order, "list /items"},
+                                                     {hangs, "touch"},
+                                                     {dead_read, "list"}};
+  for (const auto& [bug, identity] : identities) {
+    for (std::uint64_t seed = 0; seed < 96; ++seed) {
+      const Report report = FakeRun(quirks_of(seed % 32), bug, seed).verdict();
+      ASSERT_GT(std::ranges::count(report.findings, identity, &Finding::identity), 0)
+          << identity << ", seed " << seed << ": " << report.reason;
+    }
+  }
+}
+
+TEST(ApiComparison, ARunThatComparesNothingIsUnknown) {
+  const Report report = FakeRun({}, ServiceBug::local_clock, 1).verdict(false);
+  EXPECT_EQ(report.verdict, Verdict::unknown);
+  EXPECT_THAT(report.reason, testing::HasSubstr("a fault is in force"));
+}
+
+}  // namespace faultline::api::comparison_test

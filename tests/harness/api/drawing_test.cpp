@@ -1,0 +1,84 @@
+#include <gmock/gmock.h>
+
+#include "harness/api/draw/arguments.hpp"
+#include "harness/api/draw/call_mix.hpp"
+#include "harness/api/draw/lifetimes.hpp"
+#include "targets/engine/api/api_description.hpp"
+
+namespace faultline::api::drawing_test {
+
+TEST(ApiDrawing, AnIdAndItsTokenMostlyStayTogether) {
+  TestedApi api;
+  const ShapeId text = api.add({Shape::Kind::text});
+  const ShapeId arguments = api.add(
+      {.kind = Shape::Kind::record, .members = {{"id", text, true}, {"receipt", text, true}}});
+  const Call finish{"finish", arguments, false, {"POST", "/jobs/{id}/finish"}};
+  Memory memory;
+  LabelledAnswers answers;
+  for (const std::string name : {"a", "b", "c"}) {
+    answers[name] = {{"job", {{"id", "job-" + name}}}, {"receipt", "job-" + name + "!"}};
+    memory.add({"claim"}, {"claim", {}, name, "200", answers[name]});
+    memory.add({"addUser"}, {"addUser", {}, "user", "200", {{"id", "user-" + name}}});
+  }
+  Rng rng(1);
+  int fitting = 0;
+  for (int i = 0; i < 1'000; ++i) {
+    const auto sent = resolved(draw_arguments(api, finish, memory, rng, Optionals::some), answers);
+    ASSERT_TRUE(sent.has_value()) << "it has taken the id of a user";
+    fitting +=
+        sent->at("id").get<std::string>() + "!" == sent->at("receipt").get<std::string>() ? 1 : 0;
+  }
+  EXPECT_GT(fitting, 550);
+  EXPECT_LT(fitting, 900);  // Some calls must be refused.
+}
+
+TEST(ApiDrawing, FixesArgumentsAndEndsInCycles) {
+  const auto api = folder::built_in_api(R"({"port": 1,
+    "pools": {"tree": {"left": {"pool": "tree"}, "right": {"pool": "tree"}}},
+    "arguments": {"copies": 3, "put /force": null},
+    "operations": [{"f": "get", "http": "GET /"}, {"f": "put", "http": "PUT /",
+      "value": {"copies?": 1, "force": true, "body": {"pool": "tree"}}}]})");
+  Rng rng(1);
+  const Json drawn = draw_arguments(*api, api->calls[1], {}, rng, Optionals::none);
+  EXPECT_EQ(drawn["copies"], 3);
+  EXPECT_FALSE(drawn.contains("force"));
+  EXPECT_LT(drawn.dump().size(), 50'000);
+}
+
+TEST(ApiDrawing, EachRunHasItsOwnSubset) {
+  const auto api = folder::built_in_api(R"({"port": 1, "operations": [{"f": "get", "http": "GET /"},
+    {"f": "a", "http": "PUT /"}, {"f": "b", "http": "PUT /"}, {"f": "c", "http": "PUT /"}]})");
+  std::set<std::set<std::string>> subsets;
+  for (std::uint64_t seed = 0; seed < 100; ++seed) {
+    Rng rng(seed);
+    const CallMix mix(api, rng);
+    std::set<std::string> names;
+    for (int i = 0; i < 100; ++i) names.insert(CallOp::of(mix.draw_write(rng))->name);
+    subsets.insert(names);
+  }
+  EXPECT_EQ(subsets.size(), 7);
+}
+
+TEST(ApiDrawing, ThingsOutliveTheRunOrExpireBeforeAComparison) {
+  TestedApi api;
+  const ShapeId unlimited = api.add({Shape::Kind::integer});
+  const ShapeId brief = api.add({Shape::Kind::integer, {}, 5, 60});
+  const Call put{
+      "put", api.add({.kind = Shape::Kind::record,
+                      .members = {{"TTL", unlimited}, {"expiresIn", brief}, {"throttle", brief}}})};
+  fix_lifetimes(api);
+  Rng rng(1);
+  EXPECT_EQ(draw_arguments(api, put, {}, rng, Optionals::none).dump(),
+            R"({"TTL":10000000,"expiresIn":5})");
+  EXPECT_GT(api.settle, 5 * kSecond);
+}
+
+TEST(ApiDrawing, ResolvesReferencesOnce) {
+  const LabelledAnswers answers{{"a", {{"id", 7}, {"name", "${a/id}"}}}};
+  EXPECT_EQ(resolved(Json::array({"${a/id}", "k${a/id}", "x${a/name}", "$KV"}), answers)->dump(),
+            R"([7,"k7","x${a/id}","$KV"])");
+  EXPECT_FALSE(resolved("${a/none}", answers).has_value());
+  EXPECT_FALSE(resolved("${b/id}", answers).has_value());
+}
+
+}  // namespace faultline::api::drawing_test
