@@ -3,12 +3,14 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
 #include "checkers/outcome.hpp"
 #include "checkers/starvation.hpp"
 #include "harness/api/call_op.hpp"
 #include "harness/api/names.hpp"
 #include "harness/core/api_driver.hpp"
+#include "harness/core/tools/trimmed.hpp"
 #include "harness/core/tools/utf8.hpp"
 
 namespace faultline::api {
@@ -48,6 +50,19 @@ std::string details_of(const Outcome& outcome) {
          "'unordered' in the target's 'api'.\n";
 }
 
+// One bug mostly shows in many fields and calls. So each call counts with one field, and only if no
+// earlier call has shown a field of that name. One unanswered call stands for all.
+std::vector<Anomaly> distinct_among(const std::vector<Anomaly>& all) {
+  std::vector<Anomaly> distinct;
+  std::set<std::string> names;
+  std::set<std::string> calls;
+  for (const Anomaly& one : all) {
+    const bool is_new = names.insert(one.kind + one.path.substr(one.path.rfind('/') + 1)).second;
+    if (is_new && calls.insert(one.call).second) distinct.push_back(one);
+  }
+  return distinct;
+}
+
 class AnswerCheck final : public Checker {
  public:
   std::string name() const override { return kApiWorkload; }
@@ -58,9 +73,11 @@ class AnswerCheck final : public Checker {
     std::map<std::string, std::int64_t> occasions;
     Value::List noise;
     std::string why = "no two answers to one read came";
+    bool is_healed = false;
     bool has_unread_writes = false;
     for (std::size_t i = 0; i < history.size(); ++i) {
       const Op& event = history[i];
+      is_healed |= event.f == f::kHealed;
       has_unread_writes |= event.f == kApiCall && event.type == OpType::ok;
       const std::optional<Outcome> outcome = Outcome::of(event);
       if (!outcome) continue;
@@ -68,6 +85,9 @@ class AnswerCheck final : public Checker {
       has_unread_writes &= outcome->answers == 0;
       if (event.error.empty()) ++occasions[occasion_of(event)];
       if (!event.error.empty()) why = event.error.name();
+      if (!event.error.empty() && is_healed && report.reason.empty())
+        report.reason =
+            printable(fmt::format("the last 'compare: {}' was {}", occasion_of(event), why));
       for (const auto& [field, reason] : outcome->noise)
         noise.push_back(Value::List{field, reason});
       if (!outcome->anomalies.empty() && report.findings.empty())
@@ -87,15 +107,10 @@ class AnswerCheck final : public Checker {
   }
 
  private:
-  // One bug can change many fields, and keep many calls from being answered.
   static void judge(const History& history, std::size_t event, const Outcome& outcome,
                     Report& report) {
-    constexpr int kMaxFieldsOfCall = 3;
     std::vector<Finding> findings;
-    std::map<std::string, int> counts;
-    for (const Anomaly& one : outcome.anomalies) {
-      const bool is_silent = one.kind == kUnansweredCall;
-      if (++counts[is_silent ? "" : one.call] > (is_silent ? 1 : kMaxFieldsOfCall)) continue;
+    for (const Anomaly& one : distinct_among(outcome.anomalies)) {
       const std::string reason = describe(one, outcome.occasion);
       const std::string excuse = Starvation(history).excuse(one.first.time, one.second.time);
       if (!excuse.empty()) return set_unknown(report, DoubtKind::busy_machine, reason + excuse);
@@ -120,7 +135,8 @@ std::map<std::string, CallCount> count_calls(const History& history) {
     if (event.type == OpType::ok) {
       ++count.succeeded;
     } else {
-      const std::string answer = done->answer.is_null() ? "" : " " + bare_text(done->answer);
+      const std::string answer =
+          done->answer.is_null() ? "" : " " + std::string(trimmed(bare_text(done->answer)));
       count.last_error = excerpt_from(done->status + answer);
     }
   }

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "harness/api/names.hpp"
+#include "harness/core/tools/answer_label.hpp"
 
 namespace faultline::api {
 namespace {
@@ -28,6 +29,10 @@ bool resolve_in(Json& json, const LabelledAnswers& answers) {
   for (std::size_t begin = 0; (begin = text.find("${", begin)) != std::string::npos;) {
     const std::size_t end = text.find('}', begin);
     if (end == std::string::npos) break;
+    if (label_at(text, begin).empty()) {
+      begin = end;
+      continue;
+    }
     const Json* const value = referred_by(text.substr(begin + 2, end - begin - 2), answers);
     if (value == nullptr) return false;
     if (begin == 0 && end + 1 == text.size()) {

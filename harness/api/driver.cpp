@@ -73,14 +73,11 @@ class Driver final : public ApiDriver {
       phases.push_back(gen::time_limit(
           setup_.recovery_bound, gen::clients(gen::until_ok(gen::delay(kSecond / 10, writes)))));
     }
-    const auto add = [&](const char* occasion) {
+    for (const char* const occasion : {"nodes", "leaders", "restart", "snapshot"}) {
       if (comparer_.objection(occasion).empty())
         phases.push_back(gen::nemesis(gen::once(invocation(kCompareAnswers, occasion))));
-    };
-    add("nodes");
-    if (setup_.ends_with_leaders) add("leaders");
-    if (setup_.ends_with_restart) add("restart");
-    if (setup_.ends_with_restart) add("snapshot");
+      if (!setup_.ends_with_all) break;
+    }
     return gen::phases(std::move(phases));
   }
 
@@ -117,7 +114,8 @@ class Driver final : public ApiDriver {
     const Request request{call, *arguments, sent->arguments};
     const bool was_healed = setup_.is_healed();
     const Reply reply = co_await connections_.send(node, *call, *arguments, setup_.timeout);
-    comparer_.see_reply(request, reply, was_healed && setup_.is_healed());
+    comparer_.see_reply(node, request, reply, was_healed && setup_.is_healed());
+    answers_.erase(sent->label);
     if (reply.kind == Reply::Kind::done && !sent->label.empty()) answers_[sent->label] = reply.body;
     Op done = completion_with(op, *call, reply);
     done.value = CallOp{call->name, *arguments, sent->label, reply.status, reply.body}.value();

@@ -16,10 +16,9 @@ struct DriverSetup {
   std::function<bool()> is_healed = [] { return true; };
   Duration timeout = 2 * kSecond;  // of a call
   Duration recovery_bound = 10 * kSecond;
-  bool may_pause = true;          // The system replaces a leader that is paused.
-  bool may_kill = true;           // It keeps its data when all nodes are killed.
-  bool ends_with_leaders = true;  // The last comparisons change the leader,
-  bool ends_with_restart = true;  // and restart the nodes.
+  bool may_pause = true;      // The system replaces a leader that is paused.
+  bool may_kill = true;       // It keeps its data when all nodes are killed.
+  bool ends_with_all = true;  // The last comparisons change the leader, and restart the nodes.
   bool tcp_backs_off = true;
   bool has_versions = false;
   // After a finding, the comparisons go on without that field. Otherwise they end, since most later

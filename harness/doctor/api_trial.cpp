@@ -7,10 +7,10 @@
 
 #include "harness/api/answer_check.hpp"
 #include "harness/api/draw/call_mix.hpp"
-#include "harness/api/names.hpp"
+#include "harness/core/node_numbering.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/registry/api_targets.hpp"
-#include "targets/engine/known_bugs.hpp"
+#include "harness/registry/target_folders.hpp"
 
 namespace faultline::doctor {
 namespace {
@@ -21,29 +21,43 @@ class ApiTrial {
       : entry_(entry),
         plan_(plan),
         clock_(environment.clock()),
+        launching_(*environment.powers().launching),
         target_(require<UsageError>(entry.make(plan))),
         setup_(driver_setup(entry, plan, environment, *target_)) {
     setup_.goes_on = true;
     driver_ = api::make_driver(setup_, environment, *target_);
   }
 
-  // Idle time costs little only in virtual time, and doctor tries that, too, wherever it works.
   Task<std::vector<local::Finding>> run() {
-    const bool is_thorough = plan_.is_in_virtual_time();
     co_await compare("nodes");
-    for (int round = 0; round < (is_thorough ? 2 : 1); ++round) {
+    for (int round = 0; round < (is_bundled_ ? 1 : 2); ++round) {
       co_await send_calls();
-      if (is_thorough && round == 0) co_await watch_idle_cluster();
+      if (round == 0 && !is_bundled_) co_await watch_idle_cluster();
       co_await compare("nodes");
-      if (is_thorough) co_await compare("leaders");
+      if (is_bundled_) break;
+      co_await compare("leaders");
       co_await compare(round == 0 || !can_compare("snapshot") ? "restart" : "snapshot");
     }
     report_calls();
     report_comparisons();
+    if (const std::string how = death(); !how.empty()) {
+      findings_.push_back(
+          {"api nodes", false, how,
+           R"(this may be a bug; if a call stops a node by design, add it to "leave_out")",
+           !is_bundled_});
+    }
     co_return std::move(findings_);
   }
 
  private:
+  std::string death() const {
+    for (NodeId node = 0; node < plan_.nodes; ++node) {
+      const std::string how = launching_.death(node);
+      if (!how.empty()) return fmt::format("{} {}; see its log", node_name(node), how);
+    }
+    return "";
+  }
+
   void record(Op event) {
     event.time = clock_.now();
     driver_->see(event);
@@ -54,16 +68,18 @@ class ApiTrial {
   // Every other call is one that has not succeeded yet. One that hangs is given up early.
   Task<> send_calls() {
     constexpr int kMaxTimeouts = 2;
+    std::map<std::string, int> tries;
     const std::vector<api::Call>& calls = setup_.api->calls;
     const int nodes = target_->layout(plan_.nodes).nodes_with_clients;
     for (int i = 0; i < std::clamp(12 * std::ssize(calls), 100L, 2'000L); ++i) {
       std::vector<const api::Call*> wanted;
       for (const api::Call& call : calls) {
-        if (!succeeded_.contains(call.name)) wanted.push_back(&call);
+        if (!succeeded_.contains(call.name) && tries[call.name] <= i / 10) wanted.push_back(&call);
       }
       Op op = i % 2 == 0 || wanted.empty() ? mix_.draw(rng_) : mix_.draw(*rng_.pick(wanted), rng_);
       const std::string name = api::CallOp::of(op)->name;
-      if (timeouts_[name] >= kMaxTimeouts) continue;
+      if (timeouts_[name] >= kMaxTimeouts || !death().empty()) continue;
+      ++tries[name];
       const Op done = co_await send(op, i / 2 % nodes);
       if (done.type == OpType::ok) succeeded_.insert(name);
       if (done.error == kTimeout) ++timeouts_[name];
@@ -90,7 +106,7 @@ class ApiTrial {
   }
 
   Task<> compare(const char* occasion) {
-    if (!can_compare(occasion)) co_return;
+    if (!can_compare(occasion) || !death().empty()) co_return;
     Op op = invocation(kCompareAnswers, occasion);
     op.process = kNemesis;
     const Op done = co_await driver_->compare(op);
@@ -102,7 +118,8 @@ class ApiTrial {
     for (const int seconds : {0, 15, 70}) {
       co_await sleep_until(clock_, written + seconds * kSecond);
       co_await compare("nodes");
-      const std::vector<std::string> expired = api::Outcome::of(history_.back())->expired;
+      const auto all = api::Outcome::of(history_.back()).value_or(api::Outcome()).expired;
+      const std::set<std::string> expired(all.begin(), all.end());
       if (expired.empty()) continue;
       findings_.push_back(
           {"api at rest", false,
@@ -156,8 +173,7 @@ class ApiTrial {
       answers += outcome->answers;
       for (const auto& [field, why] : outcome->noise)
         noise[why].push_back(field.starts_with("* ") ? field.substr(2) : field);
-      for (const api::Anomaly& one : outcome->anomalies)
-        report(one, outcome->occasion, has_written);
+      report(*outcome, has_written);
       if (event.error.empty()) {
         occasions.insert(outcome->occasion);
       } else {
@@ -174,39 +190,35 @@ class ApiTrial {
                          true});
   }
 
-  void report(const api::Anomaly& anomaly, const std::string& occasion, bool has_written) {
-    const std::string bug = known_bug_with(anomaly.field());
-    const char* const list = anomaly.kind == kUnansweredCall ? "waits"
-                             : anomaly.is_of_order           ? "unordered"
-                                                             : "varies";
-    std::string remedy = fmt::format(R"(add "{}" to "{}")", printable(anomaly.field()), list);
-    if (anomaly.path == "status") remedy = R"(list a follower's status in "fail", or )" + remedy;
-    remedy =
-        (has_written ? "this may be a bug; if it is by design, " : "no call had written yet, so ") +
-        remedy;
-    findings_.push_back({"api answers", false, api::describe(anomaly, occasion),
-                         bug.empty() ? remedy : "this looks like the known bug " + bug,
-                         bug.empty()});
-  }
-
-  // Returns the name of a known bug that has this identity, or an empty text.
-  std::string known_bug_with(const std::string& identity) const {
-    const Result<KnownBugs> bugs = entry_.known_bugs ? entry_.known_bugs() : KnownBugs();
-    if (!bugs) return "";
-    const auto has_it = [&](const BugSigns& signs) {
-      return std::ranges::any_of(signs.identities,
-                                 [&](const auto& one) { return api::fits_pattern(one, identity); });
-    };
-    for (const KnownBug& bug : bugs->all) {
-      if (std::ranges::any_of(bug.matches, has_it) || std::ranges::any_of(bug.may_be, has_it))
-        return bug.name;
+  // A call gets one row for each list that its fields would belong in.
+  void report(const api::Outcome& outcome, bool has_written) {
+    std::map<std::pair<std::string, std::string>, std::vector<const api::Anomaly*>> groups;
+    for (const api::Anomaly& one : outcome.anomalies) {
+      const char* const list = one.is_of_order ? "unordered" : "varies";
+      groups[{one.call, one.kind == kUnansweredCall ? "waits" : list}].push_back(&one);
     }
-    return "";
+    for (const auto& [key, anomalies] : groups) {
+      std::vector<std::string> fields;
+      for (const api::Anomaly* const one : anomalies) fields.push_back(printable(one->field()));
+      const std::string remedy = fmt::format(
+          R"({} {}add "{}" to "{}")",
+          has_written ? "this may be a bug; if it is by design," : "no call had written yet, so",
+          anomalies.front()->path == "status" ? R"(list a follower's status in "fail", or )" : "",
+          fmt::join(fields, R"(", ")"), key.second);
+      findings_.push_back(
+          {"api answers", false, api::describe(*anomalies.front(), outcome.occasion),
+           is_bundled_ ? "this is likely a bug of the system; see its README" : remedy,
+           !is_bundled_});
+    }
   }
 
   const TargetEntry& entry_;
   const TestPlan& plan_;
   Clock& clock_;
+  LaunchingPower& launching_;
+  // The noise of a bundled target is known, so a short trial will do. What differs there is a bug
+  // of the system, which must not keep anybody from testing it.
+  const bool is_bundled_ = entry_.folder.empty() || entry_.folder == supplied_folder(entry_.name);
   const std::unique_ptr<Target> target_;
   api::DriverSetup setup_;
   std::unique_ptr<ApiDriver> driver_;

@@ -22,6 +22,7 @@
 #include "harness/recordings/stored_target.hpp"
 #include "harness/registry/service_stacks.hpp"
 #include "harness/registry/target_folders.hpp"
+#include "targets/engine/api/api_description.hpp"
 #include "targets/engine/early_death.hpp"
 
 namespace faultline::doctor {
@@ -61,16 +62,16 @@ class Trial {
         parts_(require<UsageError>(assemble(plan_))),
         limits_(patience_with(entry, plan_)) {}
 
-  std::vector<Finding> run(const std::string& directory) {
+  std::vector<Finding> run(const std::string& directory, bool tries_api) {
     std::error_code ignored;  // The environment reports a directory that is missing.
     std::filesystem::create_directories(directory, ignored);
     require(parts_.environment->prepare(directory));
-    parts_.environment->run(try_all());
+    parts_.environment->run(try_all(tries_api));
     return std::move(findings_);
   }
 
  private:
-  Task<> try_all() {
+  Task<> try_all(bool tries_api) {
     Clock& clock = parts_.environment->clock();
     const Time begin = clock.now();
     const Result<void> started = co_await parts_.target->start(*parts_.environment);
@@ -110,14 +111,9 @@ class Trial {
       std::ranges::move(protocol_findings(*report, entry_.protocol != nullptr),
                         back_inserter(findings_));
     if (!entry_.folder.empty() && !death()) co_await try_restarts();
-    if (!entry_.api || death() || !missing_in(findings_).empty()) co_return;
+    if (!tries_api || !entry_.api || death() || !missing_in(findings_).empty()) co_return;
     const std::vector<Finding> of_api = co_await try_api(entry_, plan_, *parts_.environment);
     findings_.insert(findings_.end(), of_api.begin(), of_api.end());
-    if (const auto died = death()) {
-      findings_.push_back(
-          step("api nodes", false, died->message,
-               R"(this may be a bug; if a call stops a node by design, add it to "leave_out")"));
-    }
   }
 
   // A command that founds or joins a cluster may fail the second time. A search would take that for
@@ -353,7 +349,7 @@ TestPlan trial_plan(const std::string& name, const std::vector<std::string>& set
   const TargetEntry entry = given_target(name);
   TestPlan plan;
   plan.target = target_name(name);
-  plan.settings = settings;
+  plan.settings = entry.api ? entry.api()->with_own_settings(settings) : settings;
   plan.environment = environment;
   plan.nodes = entry.nodes > 0 ? entry.nodes : kNodes;
   if (const auto stack = require<UsageError>(stack_of(plan))) plan.nodes = stack->nodes;
@@ -363,9 +359,10 @@ TestPlan trial_plan(const std::string& name, const std::vector<std::string>& set
   return plan;
 }
 
-std::vector<Finding> try_target(const TestPlan& plan, const std::string& directory) {
+std::vector<Finding> try_target(const TestPlan& plan, const std::string& directory,
+                                bool tries_api) {
   const TargetEntry entry = given_target(plan.target);
-  return Trial(entry, plan).run(directory);
+  return Trial(entry, plan).run(directory, tries_api);
 }
 
 std::optional<Finding> try_version(const TestPlan& plan) {

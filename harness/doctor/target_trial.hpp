@@ -19,7 +19,8 @@ TestPlan trial_plan(const std::string& name, const std::vector<std::string>& set
 // Tries the target in this process and returns the result of each step, in order; after a failed
 // step that the others need, nothing follows. The logs go into `directory`, which is created.
 // Throws UsageError if the plan cannot be run.
-std::vector<local::Finding> try_target(const TestPlan& plan, const std::string& directory);
+std::vector<local::Finding> try_target(const TestPlan& plan, const std::string& directory,
+                                       bool tries_api = true);
 
 // Asks a folder for the version of its system. Returns nullopt if the target cannot say one.
 std::optional<local::Finding> try_version(const TestPlan& plan);

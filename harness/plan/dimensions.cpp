@@ -236,14 +236,14 @@ int draw_nodes(const TestPlan& plan, int min_nodes) {
   return static_cast<int>(take_turns(plan, kGoldenRatio, weights));
 }
 
-std::string draw_workload(const TestPlan& plan, std::vector<std::string> workloads) {
+std::string draw_workload(const TestPlan& plan, std::vector<std::string> workloads, bool has_api) {
   std::string first = workloads.front();
   std::erase_if(workloads, [&plan](const std::string& name) {
     return std::ranges::count(plan.avoided, avoided_workload(name)) > 0;
   });
   if (workloads.empty()) return first;
   std::vector<std::uint32_t> weights{12, 8, 3};
-  const bool has_api = std::erase(workloads, kApiWorkload) > 0;
+  has_api = has_api && std::erase(workloads, kApiWorkload) > 0;
   weights.resize(workloads.size(), 1);
   // It reaches more code than all others, so it gets half of the runs.
   if (has_api) {

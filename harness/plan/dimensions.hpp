@@ -25,7 +25,8 @@ std::size_t take_turns(const TestPlan& plan, std::uint32_t step,
 // Draws a number of nodes that is at least `min_nodes`.
 int draw_nodes(const TestPlan& plan, int min_nodes);
 // Draws one of the workloads, the earlier ones more often. There must be at least one.
-std::string draw_workload(const TestPlan& plan, std::vector<std::string> workloads);
+std::string draw_workload(const TestPlan& plan, std::vector<std::string> workloads,
+                          bool has_api = false);
 
 // Returns the plan's value in each dimension, as in {"nodes": "3", "rate": "100"}. Settings are
 // among them, as in {"set snapshots": "rare"}.

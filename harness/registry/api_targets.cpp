@@ -38,10 +38,9 @@ api::DriverSetup driver_setup(const TargetEntry& entry, const TestPlan& plan,
   if (const auto settings = Settings::parse(entry.name, entry.settings, plan.settings))
     setup.timeout = std::max(setup.timeout, description->timeout.in(*settings));
   setup.recovery_bound = plan.recovery_bound;
-  setup.may_pause = !entry.survival.excludes(kMinorityDown);
-  setup.may_kill = !entry.survival.excludes(kKillNemesis);
-  setup.ends_with_leaders = plan.all_lead && allows("pause");
-  setup.ends_with_restart = plan.all_lead && allows(kKillNemesis);
+  setup.may_pause = !entry.survival.excludes(kMinorityDown) && allows("pause");
+  setup.may_kill = !entry.survival.excludes(kKillNemesis) && allows(kKillNemesis);
+  setup.ends_with_all = plan.all_lead;
   setup.tcp_backs_off = plan.resend_interval == 0;
   setup.has_versions = plan.versions.size() > 1;
   return setup;

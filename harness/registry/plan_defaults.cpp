@@ -139,7 +139,7 @@ Result<TestPlan> complete_plan(const TestPlan& plan, Fields given) {
   if (!given.contains("--env")) result.environment = default_environment(result, target);
   if (!given.contains("--versions")) result.versions = default_versions(result, target);
   if (draws_workload(result, given, target) && !is_first_run(result)) {
-    result.workload = draw_workload(result, target.workloads);
+    result.workload = draw_workload(result, target.workloads, target.api != nullptr);
   } else if (!given.contains("--workload")) {
     Result<std::string> workload = workload_by_default(result, given, target);
     if (!workload) return workload.error();

@@ -7,6 +7,7 @@
 #include <cctype>
 #include <nlohmann/json.hpp>
 
+#include "harness/core/tools/answer_label.hpp"
 #include "harness/scenario/language.hpp"
 
 namespace faultline::scenario {
@@ -55,7 +56,8 @@ std::string arguments_as_yaml(const std::string& json) {
 std::vector<std::string> labels_used_in(const std::string& json) {
   std::vector<std::string> labels;
   for (std::size_t at = 0; (at = json.find("${", at)) != std::string::npos; at += 2)
-    labels.push_back(json.substr(at + 2, json.find_first_of("/}\"", at) - at - 2));
+    labels.emplace_back(label_at(json, at));
+  std::erase(labels, "");
   return labels;
 }
 

@@ -9,6 +9,7 @@
 #include "harness/core/api_driver.hpp"
 #include "harness/core/errors.hpp"
 #include "harness/core/node_numbering.hpp"
+#include "harness/core/tools/answer_label.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/scenario/call_arguments.hpp"
 #include "harness/scenario/language.hpp"
@@ -305,6 +306,8 @@ class ScenarioReader {
     takes("times keep", count.has_value(), "a number up to 100000, or a range such as 2..5");
     takes("times", count && count->max > 0, "a number above 0, or the steps are never played");
     takes("across", is_among(text, kOccasions), "nodes, leaders, restart or snapshot");
+    takes("as", text.find_first_not_of(kLabelCharacters) == std::string::npos,
+          "a word in lower case");
     takes("afterwards", field.value.is_text() && is_among(text, "ok any"), "ok or any");
     takes("count writes", (count && count->min > 0) || field.value.is_nothing(),
           "a number from 1 to 100000, or a range such as 2..5");

@@ -17,6 +17,6 @@ raft_snapshot_interval = "5s"
 raft_snapshot_threshold = 100
 raft_trailing_logs = 50
 
-# The workload api changes ACLs and the service mesh. The other workloads need no token.
-acl = { enabled = true, default_policy = "allow", down_policy = "allow", tokens = { master = "faultline" } }
-connect = { enabled = true }
+# The workload api changes ACLs and the service mesh.
+acl = { enabled = {set:features}, default_policy = "allow", down_policy = "allow", tokens = { master = "faultline" } }
+connect = { enabled = {set:features} }

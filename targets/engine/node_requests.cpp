@@ -6,7 +6,7 @@
 namespace faultline {
 
 Task<HttpAnswer> NodeRequests::ask(NodePort& server, HttpRequest request, Time deadline,
-                                   const std::function<bool(int status)>& follows) {
+                                   const std::function<bool(const HttpAnswer&)>& follows) {
   constexpr int kMaxHops = 5;
   HttpAnswer answer;
   for (int hops = 0; hops < kMaxHops; ++hops) {
@@ -18,7 +18,7 @@ Task<HttpAnswer> NodeRequests::ask(NodePort& server, HttpRequest request, Time d
                                                     server.port);
     }
     answer = co_await connection->ask(request, timeouts);
-    if (!follows(answer.status) || !follow(answer.location, server, request)) break;
+    if (!follows(answer) || !follow(answer.location, server, request)) break;
   }
   co_return answer;
 }

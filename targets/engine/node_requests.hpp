@@ -22,10 +22,10 @@ class NodeRequests {
   explicit NodeRequests(Environment& environment, Duration connect_timeout = HttpTimeouts().connect)
       : environment_(environment), connect_timeout_(connect_timeout) {}
 
-  // `follows` says which statuses are redirects. `server` becomes the one that was asked last. The
+  // `follows` says which answers are redirects. `server` becomes the one that was asked last. The
   // references must outlive the task.
   Task<HttpAnswer> ask(NodePort& server, HttpRequest request, Time deadline,
-                       const std::function<bool(int status)>& follows);
+                       const std::function<bool(const HttpAnswer&)>& follows);
 
  private:
   bool follow(std::string_view location, NodePort& server, HttpRequest& request) const;

@@ -112,7 +112,7 @@ class Simulated(WithFile):
         names = [row["name"] for row in self.result("list scenarios")["scenarios"]]
         said = self.run_program("test --scenario all --bug follower-read --junit j.xml", 1).stdout
         rows = dict(re.findall(r"^  (\S+) +(\w+)", said.split("\n\n")[1], re.MULTILINE))
-        self.assertCountEqual(rows, names)
+        self.assertCountEqual(rows, [name for name in names if not name.startswith("api-")])
         self.assertEqual([rows["isolated-leader"], rows["stop-all"]], ["invalid", "skipped"])
         self.assertIn('name="isolated-leader"', (self.here / "j.xml").read_text())
 

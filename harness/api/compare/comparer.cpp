@@ -19,16 +19,20 @@ std::vector<std::string> names_and_addresses(Environment& environment) {
   return all;
 }
 
-// Some answers have names or ids as their keys. A failure must be the same for each of them.
+// Some answers have names or ids as their keys, such as "aaa", "17" or "orders.new".
+bool is_data_key(const std::string& key, const Memory& memory) {
+  const auto digits = std::ranges::count_if(key, [](char c) { return c >= '0' && c <= '9'; });
+  return memory.has_text(key) || digits > 3 || digits == std::ssize(key) ||
+         key.find_first_of("~./") != std::string::npos;
+}
+
+// A failure must be the same for each such key.
 std::string without_keys(const std::string& path, const Memory& memory) {
   if (!path.starts_with('/')) return path;
   std::string general;
   for (std::size_t begin = 1; begin <= path.size();) {
     const std::string key = path.substr(begin, path.find('/', begin) - begin);
-    const auto digits = std::ranges::count_if(key, [](char c) { return c >= '0' && c <= '9'; });
-    const bool is_data = memory.has_text(key) || digits > 3 || digits == std::ssize(key) ||
-                         key.find_first_of("~.") != std::string::npos;
-    general += is_data ? "/*" : "/" + key;
+    general += is_data_key(key, memory) ? "/*" : "/" + key;
     begin += key.size() + 1;
   }
   return general;
@@ -49,11 +53,11 @@ Comparer::Comparer(const DriverSetup& setup, Environment& environment, Target& t
       cluster_(environment, target, 2 * setup.recovery_bound, [this] { return is_spoiled(); }),
       choice_(*setup.api) {}
 
-void Comparer::see_reply(const Request& request, const Reply& reply, bool was_healed) {
+void Comparer::see_reply(NodeId node, const Request& request, const Reply& reply, bool was_healed) {
   const Call& call = *request.call;
   if (call.is_read) return choice_.see(request);
   if (reply.kind == Reply::Kind::silent && was_healed && !call.may_wait)
-    silent_[call.name] = request;
+    silent_[call.name] = {node, request};
 }
 
 std::string Comparer::objection(const std::string& occasion) const {
@@ -64,11 +68,11 @@ std::string Comparer::objection(const std::string& occasion) const {
     if (nodes < (cluster_.can_hand_over() ? 2 : 3)) return "there are too few nodes for that";
     return cluster_.can_hand_over() || setup_.may_pause
                ? ""
-               : "'survives' of the target lacks 'minority-down'";
+               : "'survives' of the target lacks 'minority-down', or pauses are avoided";
   }
   if (occasion != "restart" && occasion != "snapshot")
     return fmt::format("expected one of: {}", kOccasions);
-  if (!setup_.may_kill) return "'survives' of the target lacks 'kills'";
+  if (!setup_.may_kill) return "'survives' of the target lacks 'kills', or they are avoided";
   return occasion == "restart" || cluster_.can_snapshot() ? ""
                                                           : "the target has no fault 'snapshot'";
 }
@@ -83,7 +87,10 @@ bool Comparer::is_over() const {
 
 Task<Op> Comparer::compare(Op op) {
   if (!noise_) {
-    noise_.emplace(setup_.api->noise, names_and_addresses(environment_), setup_.has_versions);
+    noise_.emplace(setup_.api->noise, names_and_addresses(environment_),
+                   [this](const std::string& key) {
+                     return setup_.has_versions && !is_data_key(key, memory_);
+                   });
     readings_.emplace(*setup_.api, connections_, clock_, *noise_);
   }
   outcome_ = {"nodes"};
@@ -109,7 +116,7 @@ Task<std::string> Comparer::carry_out(std::string occasion) {
     health_ = co_await cluster_.await_health();
     if (health_.nodes.empty()) co_return "no node is ready";
     co_await read_at_rest();
-    if (!is_over() && health_.is_whole) co_await retry_silent_calls();
+    if (!is_spoiled() && health_.is_whole) co_await retry_silent_calls();
   }
   if (is_over() || occasion == "nodes") co_return "";
   if (!health_.is_whole) co_return "a node is not ready";
@@ -151,18 +158,19 @@ Task<> Comparer::read(std::vector<NodeId> nodes, bool follows_fault) {
 // A call may have timed out because of an election. Now the cluster is known to answer.
 Task<> Comparer::retry_silent_calls() {
   if (silent_.empty() || !readings_->is_served()) co_return;
-  const std::map<std::string, Request> silent = std::exchange(silent_, {});
-  for (const auto& [name, request] : silent) {
+  const auto silent = std::exchange(silent_, {});
+  for (const auto& [name, sent] : silent) {
+    const auto& [node, request] = sent;
     Anomaly anomaly{kUnansweredCall, name, json_text(request.arguments),
                     json_text(request.drawn_arguments)};
-    const bool hangs = co_await is_never_answered(request, anomaly);
-    if (hangs) outcome_.anomalies.push_back(anomaly);
+    const bool hangs = co_await is_never_answered(node, request, anomaly);
+    if (hangs) outcome_.anomalies.insert(outcome_.anomalies.begin(), anomaly);
     if (is_spoiled() || (hangs && !setup_.goes_on)) co_return;
   }
-  co_await read_at_rest();
+  if (!is_over()) co_await read_at_rest();
 }
 
-Task<bool> Comparer::is_never_answered(const Request& request, Anomaly& anomaly) {
+Task<bool> Comparer::is_never_answered(NodeId node, const Request& request, Anomaly& anomaly) {
   constexpr int kMinSilences = 3;
   Op op = invocation(kApiCall, request.call->name);
   anomaly.first.time = clock_.now();
@@ -170,7 +178,6 @@ Task<bool> Comparer::is_never_answered(const Request& request, Anomaly& anomaly)
   int silences = 0;
   for (std::size_t tries = 0; (clock_.now() < end || tries < kMinSilences) && !is_spoiled();
        ++tries) {
-    const NodeId node = health_.nodes[tries % health_.nodes.size()];
     op.time = clock_.now();
     const Duration timeout = std::max(setup_.timeout, setup_.recovery_bound);
     const Reply reply = co_await connections_.send(node, *request.call, request.arguments, timeout);

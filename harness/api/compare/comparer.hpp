@@ -20,7 +20,7 @@ class Comparer {
 
   void see(const Op& event) { quiet_.see(event); }
   // Takes each call of a client, and whether no fault was in force meanwhile.
-  void see_reply(const Request& request, const Reply& reply, bool was_healed);
+  void see_reply(NodeId node, const Request& request, const Reply& reply, bool was_healed);
   bool needs_barrier() const { return quiet_.needs_barrier(); }
 
   // Returns why the target cannot have this occasion, or an empty text.
@@ -31,7 +31,7 @@ class Comparer {
  private:
   Task<std::string> carry_out(std::string occasion);
   Task<> retry_silent_calls();
-  Task<bool> is_never_answered(const Request& request, Anomaly& anomaly);
+  Task<bool> is_never_answered(NodeId node, const Request& request, Anomaly& anomaly);
   Task<> read_at_rest();
   Task<> read(std::vector<NodeId> nodes, bool follows_fault);
   Task<std::string> read_under_each_leader();
@@ -52,7 +52,8 @@ class Comparer {
   ReadChoice choice_;
   std::optional<Noise> noise_;  // The nodes have their addresses only once they run.
   std::optional<Readings> readings_;
-  std::map<std::string, Request> silent_;  // the latest write of each name that got no answer
+  // This has the latest write of each name that got no answer, and its node.
+  std::map<std::string, std::pair<NodeId, Request>> silent_;
   std::map<std::string, std::string> reported_noise_;
   bool has_found_ = false;
 

@@ -35,7 +35,7 @@ std::string shown(const SortedJson& json) {
 }
 
 struct Differ {
-  bool allows_new_fields = false;
+  const Noise::MayBeMissing& may_be_missing;
   std::vector<FieldDifference> found = {};
   std::set<std::string> paths = {};
 
@@ -54,13 +54,17 @@ struct Differ {
       found.push_back({path, shown(first), shown(second), is_of_order});
   }
 
+  // A missing list or map is an empty one, which no version explains.
+  bool is_of_version(const std::string& key, const SortedJson& value) const {
+    return may_be_missing && may_be_missing(key) && !value.is_array() &&
+           (!value.is_object() || may_be_missing(value.begin().key()));
+  }
+
   void compare_objects(const std::string& path, const SortedJson& first, const SortedJson& second) {
     SortedJson both = first;
     both.update(second);
     for (const auto& [key, value] : both.items()) {
-      // A missing list is an empty one, which no version explains.
-      if (allows_new_fields && first.contains(key) != second.contains(key) && !value.is_array())
-        continue;
+      if (first.contains(key) != second.contains(key) && is_of_version(key, value)) continue;
       compare(path + pointer_step(key), first.value(key, SortedJson()),
               second.value(key, SortedJson()));
     }
@@ -98,8 +102,10 @@ std::set<std::string> ever_changing_paths(const std::vector<Reply>& replies) {
 
 }  // namespace
 
-Noise::Noise(NoiseRules rules, std::vector<std::string> nodes, bool several_versions)
-    : rules_(std::move(rules)), nodes_(std::move(nodes)), several_versions_(several_versions) {}
+Noise::Noise(NoiseRules rules, std::vector<std::string> nodes, MayBeMissing may_be_missing)
+    : rules_(std::move(rules)),
+      nodes_(std::move(nodes)),
+      may_be_missing_(std::move(may_be_missing)) {}
 
 bool Noise::learn(const std::string& field, const char* reason) {
   if (covers_field(rules_.data, field)) return false;
@@ -129,7 +135,10 @@ SortedJson Noise::cleaned(const std::string& field, const Json& json) {
   const std::string_view reason = known == learnt_.end() ? "" : std::string_view(known->second);
   if (std::ranges::any_of(rules_.varies, is_named) || json.empty()) return nullptr;
   if (json.is_primitive()) {
-    const bool is_of_cluster = learnt_.contains("*" + field.substr(field.find(' ')));
+    const std::string path = field.substr(field.find(' ') + 1);
+    if (suspects_.contains(path) && suspects_[path].contains(json_text(json)))
+      learn("* " + path, kOfCluster);
+    const bool is_of_cluster = learnt_.contains("* " + path);
     if (reason == kEverChanging || (is_of_cluster && !covers_field(rules_.data, field)))
       return nullptr;
     if (json.is_string() && names_node(json) && learn(field, kOfNode)) return "(a node)";
@@ -159,7 +168,7 @@ std::vector<FieldDifference> Noise::differences(const std::string& call, const R
   // The difference is then named by the field that is missing.
   if (one.is_null() && other.is_object()) one = SortedJson::object();
   if (other.is_null() && one.is_object()) other = SortedJson::object();
-  Differ differ{several_versions_};
+  Differ differ{may_be_missing_};
   differ.compare("", one, other);
   return std::move(differ.found);
 }
@@ -176,7 +185,8 @@ void Noise::learn_from_unused(const std::string& call, const Reply& reply) {
       (std::ranges::any_of(before, is_in_list) || std::ranges::any_of(now, is_in_list)))
     return;
   for (const auto& [path, values] : now) {
-    if (before.contains(path) && before.at(path) != values) learn("* " + path, kOfCluster);
+    if (before.contains(path) && before.at(path) != values)
+      suspects_[path].insert({*before.at(path).begin(), *values.begin()});
   }
 }
 
@@ -189,8 +199,13 @@ void Noise::learn_from_repeats(const std::string& call,
     if (replies.size() < 2 || replies.back().kind != Reply::Kind::done) continue;
     ++nodes;
     for (const std::string& path : ever_changing_paths(replies)) ++votes[path];
-    for (const FieldDifference& one : differences(call, replies.end()[-2], replies.back())) {
-      if (one.is_of_order) learn(prefix + one.path, kOfOrder);
+    // A node that catches up may change an order once.
+    std::map<std::string, int> reorderings;
+    for (std::size_t i = replies.size() - 1; i > 0; --i) {
+      for (const FieldDifference& one : differences(call, replies[i - 1], replies[i])) {
+        if (one.is_of_order && ++reorderings[one.path] > 1) learn(prefix + one.path, kOfOrder);
+      }
+      if (reorderings.empty()) break;
     }
   }
   for (const auto& [path, count] : votes) {

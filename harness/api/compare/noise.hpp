@@ -4,8 +4,9 @@
 // that. Only the evidence of the two `learn` methods does, and a value that names a node.
 #pragma once
 
+#include <functional>
 #include <map>
-#include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <vector>
@@ -23,9 +24,11 @@ struct FieldDifference {
 
 class Noise {
  public:
-  // `nodes` are the names and addresses of the nodes. Between `several_versions`, a field that only
-  // one answer has is no difference.
-  Noise(NoiseRules rules, std::vector<std::string> nodes, bool several_versions = false);
+  // Says whether one answer may lack a field of that name, since another version has given it.
+  using MayBeMissing = std::function<bool(const std::string& key)>;
+
+  // `nodes` are the names and addresses of the nodes.
+  Noise(NoiseRules rules, std::vector<std::string> nodes, MayBeMissing may_be_missing = nullptr);
 
   // Returns one difference for each path. Null, an empty list, an empty object and a missing field
   // are all the same. Of calls that did not succeed, only the statuses are compared.
@@ -33,10 +36,11 @@ class Noise {
                                            const Reply& second);
 
   // Takes an answer about something that was never written. What changes there describes the node
-  // or the cluster, in the answers of all calls.
+  // or the cluster, if the answer about a real thing has the same value in that place.
   void learn_from_unused(const std::string& call, const Reply& reply);
   // Takes the answers of each node to one read, while nothing was written. A field varies if it
-  // keeps taking new values at all of them. A list is unordered if one node has changed its order.
+  // keeps taking new values at all of them. A list is unordered if one node keeps changing its
+  // order.
   void learn_from_repeats(const std::string& call, std::span<const std::vector<Reply>> by_node);
   void ignore(const std::string& pattern) { rules_.varies.push_back(pattern); }
   bool is_ignored(const std::string& field) const;
@@ -51,9 +55,11 @@ class Noise {
 
   NoiseRules rules_;
   const std::vector<std::string> nodes_;
-  const bool several_versions_;
+  const MayBeMissing may_be_missing_;
   std::map<std::string, std::string> learnt_;
   std::map<std::string, Json> unused_;  // the first answer of each call and status
+  // These fields have changed in such answers, and have had these values.
+  std::map<std::string, std::set<std::string>> suspects_;
 };
 
 }  // namespace faultline::api

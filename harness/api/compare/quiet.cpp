@@ -31,7 +31,7 @@ void Quiet::see(const Op& event) {
     const auto write = open_.extract(event.process);
     if (!write) return;
     if (event.type == OpType::ok) succeeded_ = std::max(succeeded_, write.mapped());
-    if (event.type == OpType::info) doubted_ = std::max(doubted_, write.mapped());
+    if (event.type == OpType::info) doubted_ = event.time;
     has_late_writes_ |= event.type == OpType::info;
   }
   ++changes_;

@@ -46,8 +46,8 @@ class Quiet {
   std::map<Process, Time> open_;  // When each open write was invoked.
   std::int64_t changes_ = 0;
   Time changed_ = 0;
-  Time doubted_ = -1;    // The latest write with an unknown outcome was invoked then,
-  Time succeeded_ = -1;  // and the latest one that has succeeded then.
+  Time doubted_ = -1;    // The latest write with an unknown outcome has ended then,
+  Time succeeded_ = -1;  // and the latest one that has succeeded began then.
   bool has_late_writes_ = false;
   bool holds_threads_ = false;
 };

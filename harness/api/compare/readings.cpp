@@ -130,11 +130,13 @@ Task<> Readings::probe_order(const Setup& setup, Reading& reading) {
   }
 }
 
-// An error counts as an answer only from a node that answers other reads.
+// An error counts as an answer only from a node that answers other reads, or is known to answer
+// this one.
 std::vector<const Readings::Seen*> Readings::witnesses(const Reading& reading) const {
   std::vector<const Seen*> all;
   for (const auto& [node, seen] : reading.latest) {
-    if (seen.reply.kind != Reply::Kind::unserved && serving_.contains(seen.node))
+    if (seen.reply.kind != Reply::Kind::unserved &&
+        (serving_.contains(seen.node) || served_by_all_.contains(reading.read.call->name)))
       all.push_back(&seen);
   }
   return all;
@@ -170,7 +172,9 @@ void Readings::decide(const Setup& setup, Reading& reading, Duration waited, Out
         setup.nodes, [&](NodeId node) { return is_asked(setup, call, node); });
     // A node does not get away with a wrong answer by failing once.
     reading.differs = did_differ && answers < asked;
-    if (answers >= asked || waited >= (did_differ ? setup.patience : kPatienceWithFollowers))
+    if (answers > 1 && answers == asked) served_by_all_.insert(call.name);
+    const bool insists = did_differ || served_by_all_.contains(call.name);
+    if (answers >= asked || waited >= (insists ? setup.patience : kPatienceWithFollowers))
       accept(reading, outcome);
     return;
   }

@@ -89,6 +89,7 @@ class Readings {
   std::set<NodeId> serving_;           // These have answered in this comparison.
   std::set<std::string> redirecting_;  // Followers send these calls on, so one node is enough.
   std::set<std::string> expiring_;
+  std::set<std::string> served_by_all_;  // Followers have answered these calls before.
 };
 
 }  // namespace faultline::api

@@ -5,15 +5,26 @@
 #include <algorithm>
 
 #include "harness/api/draw/arguments.hpp"
+#include "harness/api/names.hpp"
 #include "harness/core/api_driver.hpp"
 
 namespace faultline::api {
+namespace {
+
+// One deletion undoes several other calls, so with equal odds the state would stay nearly empty.
+std::uint32_t usual_weight(const Call& call) {
+  const auto deletes = [](const std::string& word) { return word == "delete" || word == "remove"; };
+  return call.weight *
+         (std::ranges::any_of(words_in(call.route.method + " " + call.name), deletes) ? 1 : 2);
+}
+
+}  // namespace
 
 CallMix::CallMix(std::shared_ptr<const TestedApi> api, std::optional<Rng> subset)
     : api_(std::move(api)) {
   const auto eighths = static_cast<std::uint32_t>(subset ? subset->between(4, 7) : 8);
   for (const Call& call : api_->calls) {
-    Odds& odds = odds_.emplace_back(Odds{call.weight});
+    Odds& odds = odds_.emplace_back(Odds{usual_weight(call)});
     if (!subset || call.is_read) continue;
     if (subset->chance(1, 4)) odds.weight *= 3;
     if (!subset->chance(eighths, 8)) odds.weight = 0;
@@ -64,7 +75,7 @@ void CallMix::see(const Op& event) {
   if (is_ok) memory_.add(*call, *done);
   Odds& odds = odds_[static_cast<std::size_t>(call - api_->calls.data())];
   odds.misses = is_ok ? 0 : odds.misses + 1;
-  if (is_ok && odds.weight == 0) odds.weight = call->weight;
+  if (is_ok && odds.weight == 0) odds.weight = usual_weight(*call);
   if (!call->is_read) misses_ = is_ok ? 0 : misses_ + 1;
 }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <initializer_list>
+#include <utility>
 
 #include "harness/api/names.hpp"
 
@@ -26,7 +27,11 @@ Json lifetime_for(const std::string& name, Shape shape, Duration& settle) {
   constexpr std::int64_t kLongestRun = 3'600;
   if (shape.kind == Shape::Kind::text) {
     if (shape.format == "date-time") return "2100-01-01T00:00:00Z";
-    return shape.format.ends_with("int64") ? std::to_string(kLongTime) : "86400s";
+    if (shape.format == "date") return "2100-01-01";
+    if (shape.format == "duration") return "P1D";
+    if (!shape.format.ends_with("int64"))
+      return has_word(name, {"at", "date"}) ? "2100-01-01T00:00:00Z" : "86400s";
+    return json_text(lifetime_for(name, {Shape::Kind::integer}, settle));
   }
   if (shape.kind == Shape::Kind::constant && !shape.values.empty() &&
       std::ranges::all_of(shape.values, &Json::is_number_integer)) {
@@ -35,9 +40,13 @@ Json lifetime_for(const std::string& name, Shape shape, Duration& settle) {
   } else if (shape.kind != Shape::Kind::integer) {
     return nullptr;
   }
-  const std::int64_t in_second = has_word(name, {"ms", "milli", "millisecond"}) ? 1'000 : 1;
-  const std::int64_t wanted =
-      has_word(name, {"at", "timestamp"}) ? kYear2100 * in_second : kLongTime;
+  const std::int64_t in_second = has_word(name, {"ms", "milli", "millisecond"})   ? 1'000
+                                 : has_word(name, {"us", "micro", "microsecond"}) ? 1'000'000
+                                 : has_word(name, {"ns", "nano", "nanosecond"})   ? kSecond
+                                                                                  : 1;
+  const std::int64_t wanted = has_word(name, {"at", "timestamp"})
+                                  ? kYear2100 * in_second
+                                  : std::max(kLongTime, 24 * kLongestRun * in_second);
   const std::int64_t longest = std::min(wanted, shape.max.value_or(wanted));
   if (longest >= kLongestRun * in_second) return std::max(longest, shape.min.value_or(0));
   const std::int64_t shortest = std::min(std::max(shape.min.value_or(0), in_second), longest);
@@ -50,12 +59,14 @@ Json lifetime_for(const std::string& name, Shape shape, Duration& settle) {
 void fix_lifetimes(TestedApi& api) {
   std::vector<Shape> added;
   for (Shape& record : api.shapes) {
+    bool has_one = false;
     for (Shape::Member& member : record.members) {
       if (!is_lifetime(member.name)) continue;
       Json value = lifetime_for(member.name, api.shapes[member.shape], api.settle);
       if (value.is_null()) continue;
       member.shape = api.shapes.size() + added.size();
-      member.is_required = member.group == 0;  // Nobody knows how short the default is.
+      // Nobody knows how short the default is. But a second lifetime may exclude the first.
+      member.is_required |= member.group == 0 && !std::exchange(has_one, true);
       added.push_back({Shape::Kind::constant});
       added.back().values.push_back(std::move(value));
       api.knows_lifetimes = true;

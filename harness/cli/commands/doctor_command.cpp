@@ -153,7 +153,7 @@ std::string directory_for_logs(const std::string& results, const TestPlan& plan)
 }
 
 // Repeats the trial in virtual time, and sums it up in one step. Only there are messages read, so
-// their steps follow. A test in real time can do without all of them.
+// their steps follow. A test in real time can do without those, but not without those of the API.
 std::vector<Finding> try_again_virtually(TestPlan plan, const std::string& directory) {
   fmt::print(stderr, "faultline: it works in real time; trying it in virtual time ...\n");
   plan.environment = "virtual";
@@ -161,6 +161,8 @@ std::vector<Finding> try_again_virtually(TestPlan plan, const std::string& direc
   for (Finding& step : doctor::try_in_virtual_time(plan, directory)) {
     if (step.name.starts_with(doctor::kProtocolStep)) {
       step.needed = false;
+      steps.push_back(std::move(step));
+    } else if (step.name.starts_with("api ")) {
       steps.push_back(std::move(step));
     } else if (!step.works && step.needed) {
       return {{kVirtualStep, false, fmt::format("{}: {}", step.name, step.detail),
@@ -198,16 +200,24 @@ int try_one(const DoctorOptions& options) {
       doctor::trial_plan(*options.target, options.settings, options.environment.value_or(usual));
   (void)require<UsageError>(assemble(plan));
   const std::string logs = directory_for_logs(options.results, plan);
-  const auto trial = plan.is_in_virtual_time() ? doctor::try_in_virtual_time : doctor::try_target;
-  std::vector<Finding> steps = trial(plan, logs + "/" + plan.environment);
+  // The trial of an API waits for minutes, which costs little only in virtual time.
+  const bool is_repeated = !options.environment && !plan.is_in_virtual_time();
+  const std::string directory = logs + "/" + plan.environment;
+  std::vector<Finding> steps = plan.is_in_virtual_time()
+                                   ? doctor::try_in_virtual_time(plan, directory)
+                                   : doctor::try_target(plan, directory, !is_repeated);
   if (const auto version = doctor::try_version(plan)) steps.push_back(*version);
   if (const Result<KnownBugs> bugs = checked_known_bugs(plan.target); !bugs) {
     steps.push_back({"known bugs", false, bugs.error().message, "correct known-bugs.json", false});
   }
-  const bool works = doctor::missing_in(steps).empty();
-  if (works && !options.environment && !plan.is_in_virtual_time()) {
-    std::ranges::move(try_again_virtually(plan, logs + "/virtual"), std::back_inserter(steps));
+  if (is_repeated && doctor::missing_in(steps).empty()) {
+    const std::vector<Finding> again = try_again_virtually(plan, logs + "/virtual");
+    steps.insert(steps.end(), again.begin(), again.end());
+    if (target.api && !again.front().works)
+      steps.push_back(
+          {"api", false, "it was not tried", "add --env local to try it in real time", false});
   }
+  const bool works = doctor::missing_in(steps).empty();
   if (options.json) {
     fmt::print("{}\n", dump_line({{"target", *options.target},
                                   {"complete", works},

@@ -21,7 +21,9 @@ std::string text_of_answer(const Op& done) {
   constexpr std::size_t kMaxValue = 30;
   if (done.type != OpType::ok)
     return fmt::format("{} ({})", to_string(done.type), done.error.name());
-  const bool has_answer = done.f == kApiCall && done.value.is_list() && !done.value.list().empty();
+  // A call of an API has its answer as the last of five texts.
+  const bool has_answer = done.f == kApiCall && done.value.items().size() == 5 &&
+                          std::ranges::all_of(done.value.list(), &Value::is_text);
   const std::string value =
       has_answer ? plain_text(done.value.list().back()) : done.value.to_string();
   return "ok " + (value.size() > kMaxValue ? value.substr(0, kMaxValue) + "..." : value);

@@ -131,6 +131,8 @@ class ApiReader {
         api_.client = parts_.command(*client, names_of_clients());
     }
     if (const auto arguments = fields.find("arguments")) read_arguments(*arguments, values);
+    if (const auto set = fields.find("set"))
+      api_.settings = read_chosen_settings(*set, target_.settings);
     read_connection(fields);
     read_statuses(fields);
     read_comparison(fields);
@@ -207,7 +209,7 @@ class ApiReader {
       }
     }
     if (const auto settle = fields.find("settle")) {
-      api_.settle = settle->whole(0, 3'600).value_or(1) * kSecond;
+      api_.settle = std::max(api_.settle, settle->whole(1, 3'600).value_or(1) * kSecond);
       api_.knows_lifetimes = true;
     }
   }
@@ -303,6 +305,15 @@ class ApiReader {
 };
 
 }  // namespace
+
+std::vector<std::string> ApiDescription::with_own_settings(std::vector<std::string> given) const {
+  for (const std::string& setting : settings) {
+    const std::string name = setting.substr(0, setting.find('=') + 1);
+    if (std::ranges::none_of(given, [&](const auto& one) { return one.starts_with(name); }))
+      given.push_back(setting);
+  }
+  return given;
+}
 
 void read_api(const Place& place, const DescriptionParts& parts, TargetDescription& target) {
   if (std::ranges::count(target.stated, kApiWorkload, &StatedDescription::name) > 0)

@@ -18,8 +18,12 @@ struct ApiDescription : api::TestedApi {
   std::shared_ptr<const api::ProtoFiles> proto;  // It is null unless the calls use gRPC.
   Command client;                                // It is empty unless a program sends the calls.
   std::vector<std::pair<std::string, std::string>> headers;
-  Question leader;             // Unless it is empty, it replaces that of the target.
-  Settable<Duration> timeout;  // The target's `timeouts.answer`, or 0.
+  Question leader;                    // Unless it is empty, it replaces that of the target.
+  Settable<Duration> timeout;         // The target's `timeouts.answer`, or 0.
+  std::vector<std::string> settings;  // The calls need these, such as "acls=on".
+
+  // Adds those that `given` leaves open.
+  std::vector<std::string> with_own_settings(std::vector<std::string> given) const;
 };
 
 // Reads the field, and adds the workload `api`. The target has its clients and nodes already.

@@ -29,9 +29,11 @@ class HttpTransport final : public api::Transport {
     HttpRequest request{encoded.target, encoded.body, encoded.method, encoded.headers};
     request.headers.insert(request.headers.begin(), {"Accept", "application/json, */*;q=0.5"});
     request.headers.insert(request.headers.end(), api_.headers.begin(), api_.headers.end());
-    // Some followers redirect with 301 or 302. No check relies on a call being sent only once.
-    const std::function<bool(int)> follows = [](int status) {
-      return status == 301 || status == 302 || status == 307 || status == 308;
+    // Some followers redirect with 301 or 302. With another path, these may follow a success
+    // instead.
+    const std::function<bool(const HttpAnswer&)> follows = [&encoded](const HttpAnswer& one) {
+      return one.status == 307 || one.status == 308 ||
+             ((one.status == 301 || one.status == 302) && one.location.ends_with(encoded.target));
     };
     NodePort server{node_, api_.port};
     const HttpAnswer answer =

@@ -62,15 +62,7 @@ SnapshotSign read_snapshot(const Place& place, const std::vector<Choice>& settin
   Fields fields(place, R"({"log": "saved a snapshot", "set": ["snapshots=frequent"]})");
   if (const auto log = fields.need("log", "what a node logs when it takes a snapshot"))
     sign.line = log->text("a part of a line").value_or("");
-  const auto set = fields.find("set");
-  if (set) sign.settings = set->texts(R"(settings, such as ["snapshots=frequent"])");
-  for (const std::string& text : sign.settings) {
-    const std::size_t equals = text.find('=');
-    const auto setting = std::ranges::find(settings, text.substr(0, equals), &Choice::name);
-    if (setting == settings.end() ||
-        std::ranges::count(setting->values, text.substr(equals + 1)) == 0)
-      set->refuse(fmt::format("'{}' is not a choice of one of the 'settings'", printable(text)));
-  }
+  if (const auto set = fields.find("set")) sign.settings = read_chosen_settings(*set, settings);
   fields.refuse_unknown();
   return sign;
 }
@@ -270,6 +262,19 @@ TargetDescription read_target(const Place& all, const std::filesystem::path& fol
 }
 
 }  // namespace
+
+std::vector<std::string> read_chosen_settings(const Place& place,
+                                              const std::vector<Choice>& settings) {
+  std::vector<std::string> chosen = place.texts(R"(settings, such as ["snapshots=frequent"])");
+  for (const std::string& text : chosen) {
+    const std::size_t equals = text.find('=');
+    const auto setting = std::ranges::find(settings, text.substr(0, equals), &Choice::name);
+    if (setting == settings.end() ||
+        std::ranges::count(setting->values, text.substr(equals + 1)) == 0)
+      place.refuse(fmt::format("'{}' is not a choice of one of the 'settings'", printable(text)));
+  }
+  return chosen;
+}
 
 const std::string& text_of_setting(const TargetDescription& target, const Settings& settings,
                                    const std::string& name) {

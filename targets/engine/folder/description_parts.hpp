@@ -99,6 +99,10 @@ void read_images(Fields& fields, DescriptionParts& parts, TargetDescription& des
 // Refuses what does not fit with images. The description is complete.
 void check_images(const Place& all, const TargetDescription& description);
 
+// Reads a list such as ["snapshots=frequent"].
+std::vector<std::string> read_chosen_settings(const Place& place,
+                                              const std::vector<Choice>& settings);
+
 // Reads the field 'faults'.
 std::vector<FaultDescription> read_faults(const Place& place, const DescriptionParts& parts);
 

@@ -84,7 +84,8 @@ class HttpClient final : public Client {
 
   Task<HttpAnswer> ask_node(NodeId node, const HttpCall& call, HttpRequest request, Time deadline) {
     NodePort server{node, call.url.port};
-    const std::function<bool(int)> follows = [&call](int status) {
+    const std::function<bool(const HttpAnswer&)> follows = [&call](const HttpAnswer& one) {
+      const int status = one.status;
       return (status == 307 || status == 308) && !call.fail.contains(status) &&
              !call.ok.contains(status);
     };

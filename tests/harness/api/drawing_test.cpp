@@ -64,8 +64,9 @@ TEST(ApiDrawing, ThingsOutliveTheRunOrExpireBeforeAComparison) {
   const ShapeId unlimited = api.add({Shape::Kind::integer});
   const ShapeId brief = api.add({Shape::Kind::integer, {}, 5, 60});
   const Call put{
-      "put", api.add({.kind = Shape::Kind::record,
-                      .members = {{"TTL", unlimited}, {"expiresIn", brief}, {"throttle", brief}}})};
+      "put",
+      api.add({.kind = Shape::Kind::record,
+               .members = {{"TTL", unlimited}, {"expiresIn", brief, true}, {"throttle", brief}}})};
   fix_lifetimes(api);
   Rng rng(1);
   EXPECT_EQ(draw_arguments(api, put, {}, rng, Optionals::none).dump(),

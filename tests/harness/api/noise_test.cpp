@@ -101,8 +101,26 @@ TEST(ApiNoise, DataOverridesWhatIsLearnt) {
   EXPECT_THAT(paths(noise, before, after), ElementsAre("/revision"));
 }
 
+TEST(ApiNoise, TheIdOfAnErrorDoesNotHideThatOfAnItem) {
+  Noise noise({}, {});
+  for (const char* id : {"request-1", "request-2"})
+    noise.learn_from_unused("get", {Reply::Kind::refused, "404", {{"id", id}}});
+  EXPECT_THAT(paths(noise, R"({"id":"a"})", R"({"id":"b"})"), ElementsAre("/id"));
+}
+
+TEST(ApiNoise, OneChangeOfOrderIsNotNoise) {
+  Noise noise({}, {});
+  std::vector<std::vector<Reply>> replies{{done("[1,2]"), done("[2,1]")}};
+  noise.learn_from_repeats("get", replies);
+  EXPECT_THAT(paths(noise, "[1,2]", "[2,1]"), ElementsAre(""));
+  replies[0].push_back(done("[1,2]"));
+  noise.learn_from_repeats("get", replies);
+  EXPECT_THAT(paths(noise, "[1,2]", "[2,1]"), IsEmpty());
+}
+
 TEST(ApiNoise, AnotherVersionMayAddFieldsButNotLoseItems) {
-  Noise noise({}, {}, true);
+  Noise noise({}, {}, [](const std::string& key) { return key != "aaa"; });
+  EXPECT_THAT(paths(noise, R"({"map":{"aaa":1}})", R"({"map":{}})"), ElementsAre("/map"));
   EXPECT_THAT(paths(noise, R"({"a":1})", R"({"a":1,"new":2})"), IsEmpty());
   EXPECT_THAT(paths(noise, R"({"a":1,"items":[1]})", R"({"a":1,"items":[]})"),
               ElementsAre("/items"));

@@ -47,7 +47,7 @@ TEST(Walk, IsAScenarioWithAnyAbilitiesAndHasNoStepThatTheyForbid) {
                                      "message",   "clock", "membership", "lag",   "NODE"};
   for (std::uint64_t seed = 0; seed < 300; ++seed) {
     Rng rng(seed);
-    WalkSetup setup{.abilities = static_cast<int>(rng.below(2048)), .rounds = 20};
+    WalkSetup setup{.abilities = static_cast<int>(rng.below(4096)), .rounds = 20};
     std::ranges::copy_if(all, std::back_inserter(setup.nemeses),
                          [&rng](const auto&) { return rng.chance(1, 2); });
     const Scenario walk = draw_walk(setup, rng);
