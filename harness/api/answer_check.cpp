@@ -35,7 +35,7 @@ std::string details_of(const Outcome& outcome) {
     const Anomaly& one = outcome.anomalies[i];
     if (one.kind != kDifferentAnswers) continue;
     if (std::exchange(request, request_of(one)) != request_of(one))
-      text += printable(request) + "\n";
+      text += fmt::format("The answers to {} differ:\n", printable(request));
     for (const Sighting& seen : {one.first, one.second}) {
       text += printable(fmt::format("  {:>8.3f} s  {}  {} = {}", to_seconds(seen.time), seen.node,
                                     one.path.empty() ? "answer" : one.path,
@@ -48,6 +48,22 @@ std::string details_of(const Outcome& outcome) {
   return text +
          "Nothing was written in between. If a field is not data, add it to 'varies' or "
          "'unordered' in the target's 'api'.\n";
+}
+
+std::string last_calls_before(const History& history, std::size_t event) {
+  constexpr int kMaxShown = 8;
+  std::string text;
+  for (int shown = 0; shown < kMaxShown && event-- > 0;) {
+    const Op& op = history[event];
+    const auto call = op.f == kApiCall && op.type != OpType::invoke ? CallOp::of(op) : std::nullopt;
+    if (!call) continue;
+    text.insert(0,
+                fmt::format("  {:>8.3f} s  {} -> {}\n", to_seconds(op.time),
+                            excerpt_from(call->name + " " + json_text(call->arguments)),
+                            excerpt_from(call->status.empty() ? op.error.name() : call->status)));
+    ++shown;
+  }
+  return text.empty() ? text : "The last calls were:\n" + text + "\n";
 }
 
 // One bug mostly shows in many fields and calls. So each call counts with one field, and only if no
@@ -118,7 +134,7 @@ class AnswerCheck final : public Checker {
           {one.kind, reason, printable(one.field()), {event}, {one.second.node}, one.second.time});
     }
     set_invalid(report, std::move(findings));
-    report.text = details_of(outcome);
+    report.text = last_calls_before(history, event) + details_of(outcome);
   }
 };
 

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <functional>
 
+#include "harness/core/api_driver.hpp"
+
 namespace faultline {
 namespace {
 
@@ -15,13 +17,18 @@ bool are_anomalies_of_one_cell(const RunsWithSign& one, const RunsWithSign& othe
 
 // Two checks that see wrong data in the same runs mostly see one bug, even if one of them sees it
 // far more often. A crash and wrong data are one bug only if neither is common without the other.
+// The same goes for two fields of an API, once a few runs have shown that.
 bool come_together(const RunsWithSign& rarer, const RunsWithSign& commoner) {
   const RunFailure& one = rarer.failure();
   const RunFailure& other = commoner.failure();
-  if (one.kind.empty() || other.kind.empty() || one.check == other.check) return false;
+  const bool are_fields =
+      one.kind == kDifferentAnswers && other.kind == kDifferentAnswers && rarer.runs.size() > 2;
+  if (one.kind.empty() || other.kind.empty() || (one.check == other.check && !are_fields))
+    return false;
   const auto together = static_cast<std::size_t>(std::ranges::count_if(
       rarer.runs, [&](const auto& run) { return commoner.runs.contains(run.first); }));
-  return 3 * together >= 2 * (rarer.is_cause || commoner.is_cause ? commoner : rarer).runs.size();
+  return 3 * together >=
+         2 * (rarer.is_cause || commoner.is_cause || are_fields ? commoner : rarer).runs.size();
 }
 
 }  // namespace

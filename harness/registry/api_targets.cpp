@@ -28,6 +28,10 @@ TargetEntry with_api(
   return entry;
 }
 
+std::shared_ptr<const api::TestedApi> api_of(const TestPlan& plan) {
+  return given_target(plan.target).api();
+}
+
 api::DriverSetup driver_setup(const TargetEntry& entry, const TestPlan& plan,
                               Environment& environment, Target& target) {
   const std::shared_ptr<const folder::ApiDescription> description = entry.api();

@@ -295,4 +295,25 @@ std::optional<Json> unused_arguments(const TestedApi& api, const Call& call) {
   return arguments;
 }
 
+bool is_always_sent(const TestedApi& api, const std::string& field) {
+  const Call* const call = api.find(field.substr(0, field.find(' ')));
+  if (call == nullptr) return false;
+  if (std::ranges::any_of(api.fixed,
+                          [&](const auto& one) { return names_field(one.pattern, field); }))
+    return true;
+  std::set<std::pair<ShapeId, std::string>> seen;
+  const std::function<bool(ShapeId, const std::string&)> is_required = [&](ShapeId id,
+                                                                           const std::string& at) {
+    if (!field.starts_with(at + "/") || !seen.emplace(id, at).second) return false;
+    const Shape& shape = api.shapes[id];
+    for (const Shape::Member& member : shape.members) {
+      const std::string inner = at + pointer_step(member.name);
+      if (inner == field ? member.is_required : is_required(member.shape, inner)) return true;
+    }
+    const std::string inner = shape.kind == ShapeKind::choice ? at : at + "/*";
+    return std::ranges::any_of(shape.parts, [&](ShapeId part) { return is_required(part, inner); });
+  };
+  return is_required(call->arguments, call->name + " ");
+}
+
 }  // namespace faultline::api

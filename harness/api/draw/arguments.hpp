@@ -19,4 +19,8 @@ Json draw_arguments(const TestedApi& api, const Call& call, const Memory& memory
 // requires no name.
 std::optional<Json> unused_arguments(const TestedApi& api, const Call& call);
 
+// Returns whether drawn arguments always have this field, such as "put /body/ttl", if they have the
+// one above it.
+bool is_always_sent(const TestedApi& api, const std::string& field);
+
 }  // namespace faultline::api

@@ -3,8 +3,11 @@
 #include <algorithm>
 
 #include "harness/api/call_op.hpp"
+#include "harness/api/compare/quiet.hpp"
+#include "harness/api/draw/arguments.hpp"
 #include "harness/api/names.hpp"
 #include "harness/plan/options.hpp"
+#include "harness/registry/api_targets.hpp"
 #include "harness/registry/plan_defaults.hpp"
 #include "harness/registry/scenario_plans.hpp"
 #include "harness/scenario/language.hpp"
@@ -16,17 +19,20 @@ namespace {
 
 using CallSteps = std::vector<scenario::Step>;
 
-// Returns the value without each one of its parts in turn, the outer ones first.
-std::vector<Json> without_one_part(const Json& json) {
+// Returns the value without each one of its optional parts in turn. Without a lifetime, for
+// example, a correct system could fail in the same way.
+std::vector<Json> without_one_part(const api::TestedApi& api, const std::string& field,
+                                   const Json& json) {
   std::vector<Json> all;
-  if (json.is_primitive()) return all;
-  for (std::ptrdiff_t i = 0; i < std::ssize(json); ++i) {
-    Json& fewer = all.emplace_back(json);
-    fewer.erase(std::next(fewer.begin(), i));
-  }
-  for (std::ptrdiff_t i = 0; i < std::ssize(json); ++i) {
-    for (Json& part : without_one_part(*std::next(json.begin(), i)))
-      *std::next(all.emplace_back(json).begin(), i) = std::move(part);
+  for (std::ptrdiff_t i = 0; json.is_structured() && i < std::ssize(json); ++i) {
+    const auto part = std::next(json.begin(), i);
+    const std::string inner = field + (json.is_array() ? "/*" : api::pointer_step(part.key()));
+    if (!is_always_sent(api, inner)) {
+      Json& fewer = all.emplace_back(json);
+      fewer.erase(std::next(fewer.begin(), i));
+    }
+    for (Json& smaller : without_one_part(api, inner, *part))
+      *std::next(all.emplace_back(json).begin(), i) = std::move(smaller);
   }
   return all;
 }
@@ -50,6 +56,8 @@ class CallShrinker {
   // The cheapest scenario comes first: the calls, and only the comparison that has failed.
   bool find_beginning() {
     constexpr int kSeeds = 3;
+    const bool can_snapshot = std::ranges::count(given_target(run_.recorded.plan.target).own_faults,
+                                                 api::kSnapshotFault) > 0;
     const CallSteps all = retold_calls(run_.recorded.plan, run_.history);
     const auto with_only = [&](std::string_view verbs) {
       CallSteps some = all;
@@ -58,6 +66,10 @@ class CallShrinker {
       return some;
     };
     for (int i = 0; i < kSeeds; ++i, ++seed_) {
+      // Unless a snapshot is forced, many calls may be needed only to fill the log.
+      CallSteps forced = with_only("call");
+      forced.back() = {"compare", {{"across", "snapshot"}}};
+      if (can_snapshot && accept(forced)) return true;
       if (accept(with_only("call")) || accept(with_only("call compare")) || accept(all))
         return true;
     }
@@ -123,9 +135,11 @@ class CallShrinker {
   }
 
   void drop_arguments() {
+    const auto described = api_of(run_.recorded.plan);
     for (std::size_t i = 0; i < steps_.size(); ++i) {
       for (std::size_t part = 0; steps_[i].has("with") && !runner_.is_stopped();) {
-        const auto smaller = without_one_part(api::json_or_text(steps_[i].get("with").text()));
+        const auto smaller = without_one_part(*described, steps_[i].get("value").text() + " ",
+                                              api::json_or_text(steps_[i].get("with").text()));
         if (part >= smaller.size()) break;
         if (!accept_arguments(i, smaller[part])) ++part;
       }

@@ -91,15 +91,16 @@ TEST(ApiComparison, NoMixOfQuirksRaisesAnAlarm) {
 
 TEST(ApiComparison, NoMixOfQuirksHidesABug) {
   using enum ServiceBug;
-  const std::map<ServiceBug, std::string> identities{{local_clock, "list /items/*/at"},
-                                                     {lost_field, "list /items/*/at"},
-                                                     {lost_order, "list /items"},
+  const std::map<ServiceBug, std::string> identities{{local_clock, "/items/*/at"},
+                                                     {lost_field, "/items/*/at"},
+                                                     {lost_order, "/items"},
                                                      {hangs, "touch"},
                                                      {dead_read, "list"}};
   for (const auto& [bug, identity] : identities) {
     for (std::uint64_t seed = 0; seed < 96; ++seed) {
       const Report report = FakeRun(quirks_of(seed % 32), bug, seed).verdict();
-      ASSERT_GT(std::ranges::count(report.findings, identity, &Finding::identity), 0)
+      ASSERT_THAT(report.findings, testing::Contains(testing::Field(&Finding::identity,
+                                                                    testing::EndsWith(identity))))
           << identity << ", seed " << seed << ": " << report.reason;
     }
   }

@@ -42,6 +42,9 @@ TEST(ApiDrawing, FixesArgumentsAndEndsInCycles) {
   const Json drawn = draw_arguments(*api, api->calls[1], {}, rng, Optionals::none);
   EXPECT_EQ(drawn["copies"], 3);
   EXPECT_FALSE(drawn.contains("force"));
+  EXPECT_TRUE(is_always_sent(*api, "put /copies"));
+  EXPECT_TRUE(is_always_sent(*api, "put /body/left/right"));
+  EXPECT_FALSE(is_always_sent(*api, "put /body/other"));
   EXPECT_LT(drawn.dump().size(), 50'000);
 }
 

@@ -212,6 +212,7 @@ class TimelineBuilder {
                              : occasion == "restart" ? "across a restart of all nodes"
                                                      : "across a snapshot and a restart";
     tell(at, Kind::event, {"compare the answers " + what, occasion, nodes_}, done, false);
+    timeline_.changes.push_back({at, &done, conditions_in(cluster_)});
   }
 
   // The step of the new leader is there already.
