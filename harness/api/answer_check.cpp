@@ -38,7 +38,7 @@ std::string details_of(const Outcome& outcome) {
       text += fmt::format("The answers to {} differ:\n", printable(request));
     for (const Sighting& seen : {one.first, one.second}) {
       text += printable(fmt::format("  {:>8.3f} s  {}  {} = {}", to_seconds(seen.time), seen.node,
-                                    one.path.empty() ? "answer" : one.path,
+                                    one.path.empty() ? "answer" : one.pointer,
                                     one.path == "status" ? seen.answer : seen.value)) +
               "\n";
     }
@@ -74,7 +74,7 @@ std::vector<Anomaly> distinct_among(const std::vector<Anomaly>& all) {
   std::set<std::string> calls;
   for (const Anomaly& one : all) {
     const bool is_new = names.insert(one.kind + one.path.substr(one.path.rfind('/') + 1)).second;
-    if (is_new && calls.insert(one.call).second) distinct.push_back(one);
+    if (is_new && calls.insert(one.call + " " + one.occasion).second) distinct.push_back(one);
   }
   return distinct;
 }
@@ -127,7 +127,7 @@ class AnswerCheck final : public Checker {
                     Report& report) {
     std::vector<Finding> findings;
     for (const Anomaly& one : distinct_among(outcome.anomalies)) {
-      const std::string reason = describe(one, outcome.occasion);
+      const std::string reason = describe(one);
       const std::string excuse = Starvation(history).excuse(one.first.time, one.second.time);
       if (!excuse.empty()) return set_unknown(report, DoubtKind::busy_machine, reason + excuse);
       findings.push_back(
@@ -159,8 +159,9 @@ std::map<std::string, CallCount> count_calls(const History& history) {
   return counts;
 }
 
-std::string describe(const Anomaly& anomaly, const std::string& occasion) {
-  const auto& [kind, call, arguments, drawn, path, is_of_order, first, second] = anomaly;
+std::string describe(const Anomaly& anomaly) {
+  const auto& [kind, call, arguments, drawn, path, pointer, occasion, is_of_order, first, second] =
+      anomaly;
   const char* const when = occasion == "leaders"       ? " after a change of the leader"
                            : occasion == "restart"     ? " after a restart of all nodes"
                            : occasion == "snapshot"    ? " after a snapshot and a restart"
@@ -176,7 +177,7 @@ std::string describe(const Anomaly& anomaly, const std::string& occasion) {
   const std::size_t begin = same < kMaxExcerpt / 2 ? 0 : same - kMaxExcerpt / 4;
   return fmt::format("{}: {}{} was {} at {}, but {} at {}{}", excerpt_from(request_of(anomaly)),
                      is_of_order ? "the order of " : "",
-                     path.empty() ? "the answer" : printable(path),
+                     path.empty() ? "the answer" : printable(pointer),
                      excerpt_from(first.value, begin), printable(first.node),
                      excerpt_from(second.value, begin), printable(second.node), when);
 }

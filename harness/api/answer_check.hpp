@@ -20,7 +20,7 @@ struct CallCount {
 std::map<std::string, CallCount> count_calls(const History& history);
 
 // Returns one sentence.
-std::string describe(const Anomaly& anomaly, const std::string& occasion);
+std::string describe(const Anomaly& anomaly);
 
 std::unique_ptr<Checker> make_answer_check();
 

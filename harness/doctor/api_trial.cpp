@@ -175,7 +175,7 @@ class ApiTrial {
         noise[why].push_back(field.starts_with("* ") ? field.substr(2) : field);
       report(*outcome, has_written);
       if (event.error.empty()) {
-        occasions.insert(outcome->occasion);
+        occasions.insert(occasion_of(event));
       } else {
         findings_.push_back({"api " + occasion_of(event), false, event.error.name(),
                              "see the logs; a call may have harmed the cluster", false});
@@ -206,7 +206,7 @@ class ApiTrial {
           anomalies.front()->path == "status" ? R"(list a follower's status in "fail", or )" : "",
           fmt::join(fields, R"(", ")"), key.second);
       findings_.push_back(
-          {"api answers", false, api::describe(*anomalies.front(), outcome.occasion),
+          {"api answers", false, api::describe(*anomalies.front()),
            is_bundled_ ? "this is likely a bug of the system; see its README" : remedy,
            !is_bundled_});
     }

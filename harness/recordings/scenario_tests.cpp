@@ -11,6 +11,7 @@
 #include "harness/scenario/scenario_reader.hpp"
 #include "harness/scenario/shipped_files.hpp"
 #include "harness/store/source.hpp"
+#include "targets/engine/known_bugs.hpp"
 
 namespace faultline {
 namespace {
@@ -111,13 +112,25 @@ std::optional<StepObstacle> obstacle_of(const Scenario& file, const TestPlan& pl
                                   is_off ? "--power-failure none" : "--gentle-kills")};
 }
 
-// Only the scenarios of the workload `api` name their workload. `all` has them if the target has an
-// API, unless the user wants another workload, or has not allowed random calls on these nodes.
-bool is_for_other_workload(const Scenario& file, const PlanOptions& typed) {
+bool has_known_bugs_in_api(const TestPlan& plan) {
+  const Result<TargetEntry> target = find_target(plan.target);
+  const Result<KnownBugs> bugs = target && target->known_bugs ? target->known_bugs() : KnownBugs();
+  const auto is_of_api = [](const BugSigns& signs) {
+    return std::ranges::count(signs.kinds, kDifferentAnswers) > 0;
+  };
+  return bugs && std::ranges::any_of(bugs->all, [&](const KnownBug& bug) {
+           return std::ranges::any_of(bug.matches, is_of_api) ||
+                  std::ranges::any_of(bug.may_be, is_of_api);
+         });
+}
+
+// Only the scenarios of the workload `api` name their workload. Unless the user asks for it, `all`
+// leaves them out on nodes that others own, and in a test that known bugs would fail every time.
+bool is_for_other_workload(const Scenario& file, const PlanOptions& typed, bool is_search) {
   if (std::ranges::count(file.options, "workload", &scenario::Field::name) == 0) return false;
   TestPlan plan = with_options_of({.steps = file.steps}, "all", typed).plan();
-  if (!typed.given().contains("--workload") && !has_foreign_nodes(plan))
-    plan.workload = kApiWorkload;
+  const bool is_open = !typed.given().contains("--workload") && !has_foreign_nodes(plan);
+  if (is_open && (is_search || !has_known_bugs_in_api(plan))) plan.workload = kApiWorkload;
   return !tests_api(plan);
 }
 
@@ -149,13 +162,13 @@ NamedTest named_test(const std::string& name, const ScenarioTest& opened) {
           [options = opened.options](std::uint64_t seed) { return options.plan(seed); }};
 }
 
-std::vector<NamedTest> catalogue_tests(const PlanOptions& typed) {
+std::vector<NamedTest> catalogue_tests(const PlanOptions& typed, bool is_search) {
   std::vector<NamedTest> tests;
   for (const scenario::ShippedFile& shipped : scenario::shipped_files()) {
     if (!shipped.is_in_catalogue()) continue;
     const std::string name(shipped.name);
     const Scenario file = read_named(name);
-    if (is_for_other_workload(file, typed)) continue;
+    if (is_for_other_workload(file, typed, is_search)) continue;
     const PlanOptions options = with_options_of(file, name, typed);
     const Result<TestPlan> plan = checked_plan(options);
     if (!plan && file.options.empty()) throw UsageError(plan.error().message);

@@ -34,6 +34,6 @@ NamedTest named_test(const std::string& name, const ScenarioTest& opened);
 
 // Returns every scenario of the catalogue. Those are skipped that the target cannot play, or does
 // not promise to survive. Throws UsageError if the options are wrong.
-std::vector<NamedTest> catalogue_tests(const PlanOptions& typed);
+std::vector<NamedTest> catalogue_tests(const PlanOptions& typed, bool is_search = false);
 
 }  // namespace faultline

@@ -100,7 +100,7 @@ class Api(ScratchTarget):
                   '        if self.command == "DELETE":\n            threading.Event().wait()\n'
                   '        if self.path == "/status":')
         steps = OPEN + "- {call: closeTicket, with: {id: a}, expect: any}"
-        self.assertIn('closeTicket {"id":"a"} got no answer', self.play(steps, code=1))
+        self.assertRegex(self.play(steps, code=1), "INVALID: closeTicket .* got no answer")
         self.edit("target.json", '"fail"', '"waits": ["closeTicket"], "fail"')
         self.play(steps)
 

@@ -81,8 +81,10 @@ bool Comparer::is_spoiled() const {
   return now() != begun_ || interrupted();
 }
 
+// A difference does not end the operation, or a frequent bug would hide those that need a restart.
 bool Comparer::is_over() const {
-  return is_spoiled() || (!outcome_.anomalies.empty() && !setup_.goes_on);
+  return is_spoiled() ||
+         std::ranges::count(outcome_.anomalies, kUnansweredCall, &Anomaly::kind) > 0;
 }
 
 Task<Op> Comparer::compare(Op op) {
@@ -93,11 +95,13 @@ Task<Op> Comparer::compare(Op op) {
                    });
     readings_.emplace(*setup_.api, connections_, clock_, *noise_);
   }
-  outcome_ = {"nodes"};
+  outcome_ = {};
+  occasion_ = "nodes";
   const std::string occasion = occasion_of(op);
   std::string why = co_await carry_out(occasion);
   if (why.empty() && is_spoiled()) why = "a write or a fault came in between";
-  tidy_outcome();
+  note_anomalies();
+  note_noise();
   Op done = completion(op, OpType::info, why.empty() ? Symbol() : Symbol::of(left_out(why)));
   done.value = outcome_.value(op);
   co_return done;
@@ -121,7 +125,7 @@ Task<std::string> Comparer::carry_out(std::string occasion) {
   if (is_over() || occasion == "nodes") co_return "";
   if (!health_.is_whole) co_return "a node is not ready";
   if (read_ != begun_) co_return "no write has succeeded since one with an unknown outcome";
-  outcome_.occasion = occasion;
+  occasion_ = occasion;
   Task<std::string> rest =
       occasion == "leaders" ? read_under_each_leader() : read_after_restart(occasion == "snapshot");
   std::string why = co_await std::move(rest);
@@ -153,6 +157,7 @@ Task<> Comparer::read(std::vector<NodeId> nodes, bool follows_fault) {
   if (!health_.is_whole)
     std::erase_if(outcome_.anomalies, [](const auto& one) { return one.kind == kUnansweredCall; });
   read_at_ = clock_.now();
+  note_anomalies();
 }
 
 // A call may have timed out because of an election. Now the cluster is known to answer.
@@ -228,15 +233,19 @@ Task<std::string> Comparer::read_after_restart(bool takes_snapshots) {
   co_return "";
 }
 
-void Comparer::tidy_outcome() {
+void Comparer::note_anomalies() {
   std::set<std::string> fields;
   for (Anomaly& anomaly : std::exchange(outcome_.anomalies, {})) {
     anomaly.path = without_keys(anomaly.path, memory_);
     if (!fields.insert(anomaly.field()).second) continue;
+    if (anomaly.occasion.empty()) anomaly.occasion = occasion_;
     noise_->ignore(anomaly.field());
     outcome_.anomalies.push_back(std::move(anomaly));
     has_found_ = !setup_.goes_on;
   }
+}
+
+void Comparer::note_noise() {
   std::map<std::string, std::string> noise = noise_->learnt();
   for (const std::string& call : readings_->expiring())
     noise[call] = "it may expire, so it is compared only between nodes";

@@ -38,7 +38,8 @@ class Comparer {
   Task<std::string> read_after_restart(bool takes_snapshots);
   bool is_spoiled() const;
   bool is_over() const;
-  void tidy_outcome();
+  void note_anomalies();
+  void note_noise();
 
   const DriverSetup& setup_;
   Environment& environment_;
@@ -68,6 +69,7 @@ class Comparer {
   Time read_at_ = 0;
   Moment begun_;  // and the comparison that is under way began at this one.
   Cluster::Health health_;
+  std::string occasion_;
   Outcome outcome_;
 };
 

@@ -39,19 +39,21 @@ struct Differ {
   std::vector<FieldDifference> found = {};
   std::set<std::string> paths = {};
 
-  void compare(const std::string& path, const SortedJson& first, const SortedJson& second) {
+  void compare(const std::string& path, const std::string& pointer, const SortedJson& first,
+               const SortedJson& second) {
     if (first == second) return;
-    if (first.is_object() && second.is_object()) return compare_objects(path, first, second);
+    if (first.is_object() && second.is_object())
+      return compare_objects(path, pointer, first, second);
     bool is_of_order = false;
     if (first.is_array() && second.is_array() && first.size() == second.size()) {
       is_of_order = items_without_order(first) != items_without_order(second) &&
                     with_sorted_lists(first) == with_sorted_lists(second);
       for (std::size_t i = 0; i < first.size() && !is_of_order; ++i)
-        compare(path + "/*", first[i], second[i]);
+        compare(path + "/*", pointer + "/" + std::to_string(i), first[i], second[i]);
       if (!is_of_order) return;
     }
     if (paths.insert(path).second)
-      found.push_back({path, shown(first), shown(second), is_of_order});
+      found.push_back({path, shown(first), shown(second), is_of_order, pointer});
   }
 
   // A missing list or map is an empty one, which no version explains.
@@ -60,12 +62,13 @@ struct Differ {
            (!value.is_object() || may_be_missing(value.begin().key()));
   }
 
-  void compare_objects(const std::string& path, const SortedJson& first, const SortedJson& second) {
+  void compare_objects(const std::string& path, const std::string& pointer, const SortedJson& first,
+                       const SortedJson& second) {
     SortedJson both = first;
     both.update(second);
     for (const auto& [key, value] : both.items()) {
       if (first.contains(key) != second.contains(key) && is_of_version(key, value)) continue;
-      compare(path + pointer_step(key), first.value(key, SortedJson()),
+      compare(path + pointer_step(key), pointer + pointer_step(key), first.value(key, SortedJson()),
               second.value(key, SortedJson()));
     }
   }
@@ -169,7 +172,7 @@ std::vector<FieldDifference> Noise::differences(const std::string& call, const R
   if (one.is_null() && other.is_object()) one = SortedJson::object();
   if (other.is_null() && one.is_object()) other = SortedJson::object();
   Differ differ{may_be_missing_};
-  differ.compare("", one, other);
+  differ.compare("", "", one, other);
   return std::move(differ.found);
 }
 

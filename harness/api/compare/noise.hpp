@@ -19,7 +19,8 @@ struct FieldDifference {
   std::string path;  // "/jobs/*/attempts", or "status"
   std::string first;
   std::string second;
-  bool is_of_order = false;  // Both lists have the same items.
+  bool is_of_order = false;    // Both lists have the same items.
+  std::string pointer = path;  // "/jobs/2/attempts"
 };
 
 class Noise {

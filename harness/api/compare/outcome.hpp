@@ -25,6 +25,8 @@ struct Anomaly {
   std::string arguments;        // as they were sent
   std::string drawn_arguments;  // with their references
   std::string path = {};        // Ids and names in it are replaced by '*'.
+  std::string pointer = {};     // It is the exact place of the first such difference.
+  std::string occasion = {};    // on which it has appeared; see api_driver.hpp
   bool is_of_order = false;
   Sighting first = {};
   Sighting second = {};
@@ -34,7 +36,6 @@ struct Anomaly {
 };
 
 struct Outcome {
-  std::string occasion;      // The anomalies have appeared on this one; see api_driver.hpp.
   std::int64_t answers = 0;  // So many were compared with another one.
   std::int64_t leaders = 0;  // So many nodes have led meanwhile.
   std::vector<Anomaly> anomalies = {};

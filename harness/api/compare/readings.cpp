@@ -192,10 +192,12 @@ void Readings::decide(const Setup& setup, Reading& reading, Duration waited, Out
   for (const FieldDifference& field : mismatch.fields) {
     Anomaly& anomaly = outcome.anomalies.emplace_back(anomaly_of(kDifferentAnswers, reading.read));
     anomaly.path = field.path;
+    anomaly.pointer = field.pointer;
     anomaly.is_of_order = field.is_of_order;
     anomaly.first = sighting_of(*mismatch.first, field.first);
     anomaly.second = sighting_of(*mismatch.second, field.second);
   }
+  if (all.front()->reply.is_answer()) reading.earlier = *all.front();
 }
 
 // Many systems answer arguments that they dislike with a server error. So an error matters only if

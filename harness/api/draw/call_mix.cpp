@@ -22,7 +22,7 @@ std::uint32_t usual_weight(const Call& call) {
 
 CallMix::CallMix(std::shared_ptr<const TestedApi> api, std::optional<Rng> subset)
     : api_(std::move(api)) {
-  const auto eighths = static_cast<std::uint32_t>(subset ? subset->between(4, 7) : 8);
+  const auto eighths = static_cast<std::uint32_t>(subset ? subset->between(3, 7) : 8);
   for (const Call& call : api_->calls) {
     Odds& odds = odds_.emplace_back(Odds{usual_weight(call)});
     if (!subset || call.is_read) continue;

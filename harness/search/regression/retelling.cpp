@@ -65,9 +65,10 @@ class Reteller {
         if (has_failed)
           add_api_call(outcome->anomalies[0].call, outcome->anomalies[0].drawn_arguments, "");
         if (has_failed || op.error.empty())
-          steps_.push_back(step_with("compare", outcome->occasion));
+          steps_.push_back(
+              step_with("compare", has_failed ? outcome->anomalies[0].occasion : occasion_of(op)));
         if (has_failed) break;
-        if (outcome->occasion != "nodes" && cluster_.harms().empty()) names_.clear();
+        if (occasion_of(op) != "nodes" && cluster_.harms().empty()) names_.clear();
       } else if (op.is_nemesis()) {
         see_nemesis(op);
       } else if (const auto call = api::CallOp::of(op); call && op.type == OpType::invoke) {

@@ -63,10 +63,12 @@ class HttpTransport final : public api::Transport {
 // See LineClientOptions::has_json_values. The program has its own timeout.
 class ProgramTransport final : public api::Transport {
  public:
-  ProgramTransport(std::unique_ptr<Client> client, Process process)
-      : client_(std::move(client)), process_(process) {}
+  ProgramTransport(std::unique_ptr<Client> client, Process process, const Clock& clock)
+      : client_(std::move(client)), process_(process), clock_(clock) {}
 
-  Task<Reply> send(const api::Call& call, const Json& arguments, Duration /*timeout*/) override {
+  Task<Reply> send(const api::Call& call, const Json& arguments, Duration timeout) override {
+    const Time begin = clock_.now();
+    shortest_timeout_ = std::min(shortest_timeout_, timeout);
     Op op = invocation(Symbol::of(call.name), api::json_text(arguments));
     op.process = process_;
     const Op done = co_await client_->invoke(op);
@@ -75,7 +77,8 @@ class ProgramTransport final : public api::Transport {
     if (done.type == OpType::ok) {
       reply.kind = done.error.empty() ? Reply::Kind::done : Reply::Kind::refused;
       reply.body = api::json_or_text(done.value.text());
-    } else if (done.error == kTimeout) {
+    } else if (done.error == kTimeout ||
+               (done.type == OpType::info && clock_.now() - begin >= shortest_timeout_)) {
       reply.kind = Reply::Kind::silent;
     } else if (done.type == OpType::fail) {
       reply.kind = Reply::Kind::unserved;
@@ -86,6 +89,8 @@ class ProgramTransport final : public api::Transport {
  private:
   const std::unique_ptr<Client> client_;
   const Process process_;
+  Duration shortest_timeout_ = kNever;  // It is the one that the program knows.
+  const Clock& clock_;
 };
 
 }  // namespace
@@ -99,7 +104,8 @@ api::MakeTransport transports_of(const ApiDescription& api, Environment& environ
     }
     if (api.client.empty()) return std::make_unique<HttpTransport>(api, environment, node);
     const Process process = node + count * target.layout(environment.size()).nodes_with_clients;
-    return std::make_unique<ProgramTransport>(target.connect(environment, node, process), process);
+    return std::make_unique<ProgramTransport>(target.connect(environment, node, process), process,
+                                              environment.clock());
   };
 }
 

@@ -134,7 +134,7 @@ class SweptCatalogue {
 
   // With `verb`, it adds only the scenarios that have such a step.
   void add(const PlanOptions& options, const std::string& suffix, std::string_view verb = {}) {
-    std::vector<NamedTest> tests = catalogue_tests(options);
+    std::vector<NamedTest> tests = catalogue_tests(options, true);
     // The first start is swept with the first scenario, which must show what a kill has left.
     std::map<std::string, double> costs;
     for (const NamedTest& one : tests) {
