@@ -47,7 +47,8 @@ std::string details_of(const Outcome& outcome) {
     return "If the call may block by design, add it to 'waits' in the target's 'api'.\n";
   return text +
          "Nothing was written in between. If a field is not data, add it to 'varies' or "
-         "'unordered' in the target's 'api'.\n";
+         "'unordered' in the target's 'api'.\nIf the system may still be at work by design, as "
+         "with gossip or retries, raise 'settle'.\n";
 }
 
 std::string last_calls_before(const History& history, std::size_t event) {

@@ -134,25 +134,28 @@ class ApiTrial {
   void report_calls() {
     std::map<std::string, api::CallCount> counts = api::count_calls(history_);
     std::vector<std::string> shares;
-    std::vector<local::Finding> failed;
+    std::vector<std::string> failed;
     bool has_read = false;
     bool has_written = false;
     for (const api::Call& call : setup_.api->calls) {
       const api::CallCount& count = counts[call.name];
-      shares.push_back(fmt::format("{} {}/{}", call.name, count.succeeded, count.sent));
+      shares.push_back(fmt::format("{}{} {}/{}", shares.size() % 5 == 0 ? "\n      " : " ",
+                                   call.name, count.succeeded, count.sent));
       (call.is_read ? has_read : has_written) |= count.succeeded > 0;
       if (count.succeeded > 0) continue;
-      failed.push_back({"api call", false,
-                        fmt::format("{} never succeeded; the last answer was {}", call.name,
-                                    count.sent > 0 ? count.last_error : "none"),
-                        R"(give it values in "arguments", or add it to "leave_out")", false});
+      failed.push_back(fmt::format("{} never succeeded; the last answer was {}", call.name,
+                                   count.sent > 0 ? count.last_error : "none"));
     }
     findings_.push_back({"api calls", has_read && has_written,
-                         fmt::format("{} of {} succeeded: {}", shares.size() - failed.size(),
-                                     shares.size(), fmt::join(shares, ", ")),
+                         fmt::format("{} of {} succeeded:{}", shares.size() - failed.size(),
+                                     shares.size(), fmt::join(shares, ",")),
                          R"(a read and a write must succeed; check "port", "base" and "headers")",
                          true});
-    std::ranges::move(failed, std::back_inserter(findings_));
+    if (!failed.empty()) {
+      findings_.push_back({"api arguments", false, fmt::format("{}", fmt::join(failed, "\n      ")),
+                           R"(give such a call values in "arguments", or add it to "leave_out")",
+                           false});
+    }
     for (const api::UnusableCall& call : setup_.api->unusable)
       findings_.push_back({"api unused", true, printable(call.name + ": " + call.why)});
   }
@@ -202,11 +205,15 @@ class ApiTrial {
       for (const api::Anomaly* const one : anomalies) fields.push_back(printable(one->field()));
       const std::string remedy = fmt::format(
           R"({} {}add "{}" to "{}")",
-          has_written ? "this may be a bug; if it is by design," : "no call had written yet, so",
-          anomalies.front()->path == "status" ? R"(list a follower's status in "fail", or )" : "",
+          has_written
+              ? R"(this may be a bug, which a test would show. If the nodes only need longer to agree, raise "settle"; if the field is not data,)"
+              : "no call had written yet, so",
+          anomalies.front()->path == "status" && !has_written
+              ? R"(list a follower's status in "fail", or )"
+              : "",
           fmt::join(fields, R"(", ")"), key.second);
       findings_.push_back(
-          {"api answers", false, api::describe(*anomalies.front()),
+          {"api " + key.first, false, api::describe(*anomalies.front()),
            is_bundled_ ? "this is likely a bug of the system; see its README" : remedy,
            !is_bundled_});
     }

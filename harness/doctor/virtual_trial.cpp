@@ -73,7 +73,9 @@ std::vector<local::Finding> try_in_virtual_time(const TestPlan& plan,
   for (const Json& step : told) {
     steps.push_back({step.at("name"), step.at("works"), step.at("detail"), step.at("remedy"),
                      step.at("needed")});
-    if (steps.back().works || ended->refusals.empty()) continue;
+    // The API is tried last, when the nodes are known to work in spite of these refusals.
+    if (steps.back().works || ended->refusals.empty() || steps.back().name.starts_with("api "))
+      continue;
     steps.back().detail +=
         fmt::format("; virtual time does not support: {}", fmt::join(ended->refusals, ", "));
   }

@@ -102,8 +102,11 @@ Result<void> keep_to_one_key(const Fields& typed, const Pool& pool, TestPlan& pl
 // Returns a field that must be given besides `fields`, or an empty text if these make the plan.
 std::string_view missing_field(const TestPlan& plan, const Fields& fields) {
   Result<TestPlan> made = complete_plan(plan, fields);
-  // The steps of a walk follow from the other fields.
-  if (made && made->walk > 0 && plan.walk > 0) made->scenario = plan.scenario;
+  // The steps of a walk follow from the other fields. A schedule that was made of one has none.
+  if (made && made->walk > 0 && plan.walk > 0) {
+    made->scenario = plan.scenario;
+    made->scenario_name = plan.scenario_name;
+  }
   const std::string_view field = made ? first_difference(plan, *made) : "--workload";
   // No flag switches gentle kills off, but they are not the default if this one is given.
   if (field == "--gentle-kills" && !plan.kills_gently && !fields.contains("--power-failure") &&

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "harness/api/names.hpp"
+#include "harness/core/tools/counted.hpp"
 
 namespace faultline::api {
 namespace {
@@ -34,6 +35,17 @@ std::string shown(const SortedJson& json) {
                         : json.dump(-1, ' ', false, SortedJson::error_handler_t::replace);
 }
 
+// Of two lists with different lengths, it shows only the items that the other one lacks.
+std::string shown_beside(const SortedJson& json, const SortedJson& other) {
+  if (!json.is_array() || !other.is_array() || json.size() == other.size()) return shown(json);
+  std::multiset<SortedJson> others(other.begin(), other.end());
+  SortedJson own;
+  for (const SortedJson& item : json) {
+    if (others.extract(item).empty()) own.push_back(item);
+  }
+  return counted(json.size(), "item") + (own.is_null() ? "" : " with " + shown(own));
+}
+
 struct Differ {
   const Noise::MayBeMissing& may_be_missing;
   std::vector<FieldDifference> found = {};
@@ -53,7 +65,8 @@ struct Differ {
       if (!is_of_order) return;
     }
     if (paths.insert(path).second)
-      found.push_back({path, shown(first), shown(second), is_of_order, pointer});
+      found.push_back(
+          {path, shown_beside(first, second), shown_beside(second, first), is_of_order, pointer});
   }
 
   // A missing list or map is an empty one, which no version explains.

@@ -283,7 +283,7 @@ Json draw_arguments(const TestedApi& api, const Call& call, const Memory& memory
                     Optionals optionals, std::int64_t number) {
   // A call with dozens of options is mostly refused if it gets half of them.
   const std::uint32_t eighths =
-      optionals == Optionals::none ? 0 : rng.pick(std::vector<std::uint32_t>{1, 2, 4, 6});
+      optionals == Optionals::none ? 0 : rng.pick(std::vector<std::uint32_t>{0, 1, 2, 4, 6});
   return ArgumentDrawer(api, call, memory, rng, eighths, number).draw();
 }
 

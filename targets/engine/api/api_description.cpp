@@ -133,6 +133,9 @@ class ApiReader {
     if (const auto arguments = fields.find("arguments")) read_arguments(*arguments, values);
     if (const auto set = fields.find("set"))
       api_.settings = read_chosen_settings(*set, target_.settings);
+    for (const api::Shape& shape : api_.shapes) {
+      if (shape.kind == api::Shape::Kind::answer) check_call_of(place, shape.format);
+    }
     read_connection(fields);
     read_statuses(fields);
     read_comparison(fields);
@@ -189,7 +192,7 @@ class ApiReader {
                                      std::pair("unknown", unknown)}) {
       for (const Place& item : one_or_more(fields.find(name))) {
         const std::string status = api::bare_text(item.value());
-        const bool is_of_http = status.size() == 3 && status >= "200" && status <= "599" &&
+        const bool is_of_http = status.size() == 3 && status > "200" && status <= "599" &&
                                 status.find_first_not_of("0123456789") == std::string::npos;
         if (api_.proto ? !api::is_grpc_status(status) : !is_of_http)
           item.refuse(api_.proto ? R"(expected a status such as "UNAVAILABLE")"
@@ -215,6 +218,9 @@ class ApiReader {
   }
 
   void check_call_of(const Place& place, const std::string& field) {
+    const std::string rest = field.substr(std::min(field.find_first_of(" /"), field.size()));
+    if (rest.starts_with(' ') && rest != " status" && rest.find_first_of("/*") != 1)
+      place.refuse(R"(a field begins with '/', as in "getItem /item/age")");
     if (!field.starts_with('/') && !field.starts_with('*'))
       calls_named(place, field.substr(0, field.find(' ')));
   }

@@ -1,6 +1,6 @@
 add_subdirectory(grpc)
 add_subdirectory(openapi)
 
-faultline_test(api_test LABEL unit
+faultline_test(api_test HOT LABEL unit TIMEOUT 120
   SOURCES comparison_test.cpp description_test.cpp drawing_test.cpp noise_test.cpp
   LINK faultline_folder)

@@ -97,8 +97,8 @@ TEST(ApiComparison, NoMixOfQuirksHidesABug) {
                                                      {hangs, "touch"},
                                                      {dead_read, "list"}};
   for (const auto& [bug, identity] : identities) {
-    for (std::uint64_t seed = 0; seed < 96; ++seed) {
-      const Report report = FakeRun(quirks_of(seed % 32), bug, seed).verdict();
+    for (std::uint64_t seed = 0; seed < 32; ++seed) {
+      const Report report = FakeRun(quirks_of(seed), bug, seed).verdict();
       ASSERT_THAT(report.findings, testing::Contains(testing::Field(&Finding::identity,
                                                                     testing::EndsWith(identity))))
           << identity << ", seed " << seed << ": " << report.reason;

@@ -26,6 +26,8 @@ TEST(ApiDescription, NamesEachMistakeWithItsPlace) {
       {"/leave_out", R"("GET /*")", "no call is known to only read"},
       {"/reads", R"(["*"])", "no call changes anything"},
       {"/varies", R"(["meta.node"])", "a path or a field begins with '/'"},
+      {"/varies", R"(["get age"])", "a field begins with '/'"},
+      {"/arguments/size", R"({"answer": "pot /id", "else": 1})", "there is no call 'pot'"},
       {"/fail", "[5030]", "/api/fail/0: expected a status"},
       {"/refused", "[503]", "listed twice"},
       {"/headers/a", R"("b\r\nHost: c")", "a value on one line"},

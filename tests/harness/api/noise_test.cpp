@@ -84,6 +84,12 @@ TEST(ApiNoise, NamesEachFieldOnce) {
   EXPECT_THAT(paths(noise, R"({"by":"n1"})", R"({"by":"10.0.0.21"})"), ElementsAre("/by"));
 }
 
+TEST(ApiNoise, ShowsTheItemsThatOneListLacks) {
+  const auto found = Noise({}, {}).differences("get", done("[1,2]"), done("[1,2,2]"));
+  ASSERT_EQ(found.size(), 1);
+  EXPECT_EQ(found[0].first + ", " + found[0].second, "2 items, 3 items with [2]");
+}
+
 TEST(ApiNoise, ReplicasThatAnswerInTurnAreNotNoise) {
   Noise noise({}, {});
   std::vector<std::vector<Reply>> replies(1);

@@ -208,6 +208,14 @@ TEST(TargetFolder, SaysHowManyNodesItHasUnlessTheUserDoes) {
               ElementsAre("--env", "--seed", "--target", "--workload"));
 }
 
+// `shrink` leaves such a plan if its time is up early.
+TEST(WalkPlan, CanBePrintedWithoutItsSteps) {
+  TestPlan plan = plan_of("test --walk 3");
+  plan.scenario.clear();
+  plan.scenario_name.clear();
+  EXPECT_TRUE(unusual_fields(plan).contains("--walk"));
+}
+
 TEST(TargetFolder, IsReadAgainOnlyWhenItsFileHasChanged) {
   namespace fs = std::filesystem;
   const ScratchDirectory scratch;
