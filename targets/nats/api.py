@@ -1,6 +1,7 @@
 """Sends the calls of api.json to JetStream. Each call is the method of Calls with that name."""
 import json
 import os
+import signal
 import socket
 import sys
 import time
@@ -13,6 +14,8 @@ from client import (  # type: ignore[import]
 
 MAX_REPLICAS = 5
 MAX_LISTED = 40  # messages of one stream
+# Faultline waits 3 s. The socket's timeout is not enough, since each PING restarts it.
+MAX_CALL_SECONDS = 2.8
 FETCH_NS = 100_000_000  # how long a fetch waits for messages
 # These errors leave the outcome open: the cluster is incomplete, has no peers, is not active, not
 # assigned, not available or not led from here; resources are lacking; Raft failed; the stream or
@@ -43,6 +46,13 @@ def from_leader(info: Message) -> Message:
     if not info.get("cluster", {}).get("leader"):
         raise Refused("no-leader")
     return info
+
+
+def without_noise(stream: Message) -> Message:
+    """Drops `first_ts` of an empty stream, where it is zero or comes from the server's clock."""
+    if not stream["state"]["messages"]:
+        del stream["state"]["first_ts"]
+    return stream
 
 
 def by_name(items: Optional[list[Message]]) -> Message:
@@ -200,7 +210,7 @@ class Calls:
         return answer
 
     def streams(self) -> Message:
-        return {name: self._stream(name, deleted_details=True, subjects_filter=">")
+        return {name: without_noise(self._stream(name, deleted_details=True, subjects_filter=">"))
                 for name in self._names()}
 
     def consumers(self) -> Message:
@@ -231,19 +241,31 @@ class Calls:
                 "last": [self._get(stream, last_by_subj=subject) for subject in sorted(subjects)]}
 
     def replicas(self) -> Message:
-        """Returns the server's own copies of the streams and consumers."""
+        """Returns the server's own copies of the streams and consumers. Streams whose messages
+        depend on consumers are listed as `queues`, so that their findings are grouped apart."""
         if self.nodes > MAX_REPLICAS:  # The servers then hold different streams by design.
             return {}
         with socket.create_connection((self.connection.address, 8222), PATIENCE) as monitor:
             monitor.sendall(b"GET /jsz?accounts=1&streams=1&consumers=1&config=1 HTTP/1.0\r\n\r\n")
             report = json.loads(monitor.makefile("rb").read().partition(b"\r\n\r\n")[2])
         streams = by_name(by_name(report.get("account_details")).get("$G", {}).get("stream_detail"))
-        for stream in streams.values():
+        groups: Message = {"logs": {}, "queues": {}}
+        for name, stream in streams.items():
             stream["consumer_detail"] = by_name(stream.get("consumer_detail"))
-        return streams
+            for consumer in stream["consumer_detail"].values():
+                if consumer.get("config", {}).get("max_deliver") == 1:
+                    del consumer["num_redelivered"]  # Only the leader reports 0 in this case.
+            is_log = stream["config"]["retention"] == "limits"
+            groups["logs" if is_log else "queues"][name] = without_noise(stream)
+        return groups
+
+
+def time_out(*_: Any) -> None:
+    raise socket.timeout
 
 
 def carry_out(calls: Calls, op: Message) -> Message:
+    signal.setitimer(signal.ITIMER_REAL, MAX_CALL_SECONDS)
     try:
         return {"type": "ok", "value": getattr(calls, op["f"])(**(op.get("value") or {}))}
     except ApiError as error:
@@ -254,9 +276,12 @@ def carry_out(calls: Calls, op: Message) -> Message:
         calls.connection.socket = None
         is_timeout = isinstance(error, socket.timeout)
         return {"type": "info", "error": "timeout" if is_timeout else str(error)}
+    finally:
+        signal.setitimer(signal.ITIMER_REAL, 0)
 
 
 def main() -> None:
+    signal.signal(signal.SIGALRM, time_out)
     nodes = len(os.environ["FAULTLINE_ADDRESSES"].split(","))
     calls = Calls(os.environ["FAULTLINE_ADDRESS"], nodes)
     for line in sys.stdin:
