@@ -114,6 +114,7 @@ faultline_library(faultline_folder COLD
     engine/folder/description_parts.cpp
     engine/folder/fault_commands.cpp
     engine/folder/fault_description.cpp
+    engine/folder/folder_options.cpp
     engine/folder/folder_target.cpp
     engine/folder/grpc_calls.cpp
     engine/folder/grpc_description.cpp

@@ -12,6 +12,10 @@ TargetEntry with_api(
     TargetEntry entry,
     const std::function<std::shared_ptr<const folder::ApiDescription>()>& describe) {
   entry.api = describe;
+  entry.make = [describe, usual = entry.make](TestPlan plan) {
+    if (plan.workload == kApiWorkload) plan.settings = describe()->with_own_settings(plan.settings);
+    return usual(plan);
+  };
   const auto make = [describe](const TestPlan& plan) -> Result<std::unique_ptr<Workload>> {
     return api::make_api_workload(describe(), rng_for(plan, "api-calls"));
   };

@@ -23,7 +23,6 @@
 #include "harness/registry/template_target.hpp"
 #include "harness/registry/workloads/read_write_workloads.hpp"
 #include "harness/run/own_ops/event_wait.hpp"
-#include "targets/engine/api/api_description.hpp"
 #include "targets/engine/folder/folder_target.hpp"
 #include "targets/engine/folder/known_bugs_file.hpp"
 #include "targets/engine/folder/roles.hpp"
@@ -100,9 +99,7 @@ Duration recovery_bound_of(const Read& read, const TestPlan& plan) {
 
 Result<std::unique_ptr<Target>> make_target(const ReadFolder& read, const TestPlan& plan) {
   if (read->lacks_start && !has_own_programs(plan)) return *read->lacks_start;
-  const auto api = plan.workload == kApiWorkload ? read->description.api : nullptr;
-  const auto settings = Settings::parse(
-      read->name, read->settings, api ? api->with_own_settings(plan.settings) : plan.settings);
+  const auto settings = Settings::parse(read->name, read->settings, plan.settings);
   if (!settings) return settings.error();
   folder::FolderOptions options;
   options.description = read->description;

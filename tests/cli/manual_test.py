@@ -158,7 +158,8 @@ class Commands(Manual):
 
     def test_the_kinds_of_findings_are_those_in_the_code(self):
         sources = ["checkers/kinds.hpp", "harness/verdict/kinds.hpp", "harness/core/finding.cpp",
-                   "targets/engine/folder/program_checker.cpp", "workloads/tested_command.cpp"]
+                   "targets/engine/folder/program_checker.cpp", "workloads/tested_command.cpp",
+                   "harness/core/api_driver.hpp"]
         code = {name: (ROOT / name).read_text() for name in sources}
         page = (REFERENCE / "findings.md").read_text()
         listed = set(re.findall(r"^\| `([\w-]+)` \|", page, re.M))

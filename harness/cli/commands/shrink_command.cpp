@@ -14,6 +14,7 @@
 #include "harness/cli/commands.hpp"
 #include "harness/cli/plan_flags.hpp"
 #include "harness/cli/shrink_output.hpp"
+#include "harness/cli/shrink_time.hpp"
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/counted.hpp"
 #include "harness/core/tools/own_command.hpp"
@@ -51,34 +52,6 @@ struct ShrinkOptions {
   std::string results = kResultsRoot;
   CheckpointOptions checkpoints;
   bool json = false;
-};
-
-// Divides --for, which counts from the beginning of the command.
-class ShrinkTime {
- public:
-  explicit ShrinkTime(Duration limit) : limit_(limit) {}
-
-  Duration spent() const { return (SteadyClock::now() - begin_) / std::chrono::nanoseconds(1); }
-  // The rest is for the last run, which begins at the start, and for the regression test.
-  Duration for_search(Duration longest_run = 0) const {
-    return limit_ - std::clamp(longest_run, limit_ / 4, limit_ / 2);
-  }
-
-  // There is no result without one run that fails and the last run. Each of them gets a few seconds
-  // even if the limit is shorter.
-  SteadyClock::time_point end_of_search() const { return at(std::max(for_search(), kGrace)); }
-  SteadyClock::time_point end_of_last_run() const { return at(std::max(limit_, spent() + kGrace)); }
-  SteadyClock::time_point end() const { return at(limit_); }
-
- private:
-  static constexpr Duration kGrace = 10 * kSecond;
-
-  SteadyClock::time_point at(Duration time) const {
-    return begin_ + std::chrono::nanoseconds(time);
-  }
-
-  const Duration limit_;
-  const SteadyClock::time_point begin_ = SteadyClock::now();
 };
 
 // A run of real programs in virtual time takes so long that it is worth a process of its own.

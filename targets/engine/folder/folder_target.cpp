@@ -8,11 +8,9 @@
 #include <utility>
 #include <vector>
 
-#include "harness/core/api_driver.hpp"
 #include "harness/core/image_power.hpp"
 #include "harness/core/rng.hpp"
 #include "harness/core/test_commands.hpp"
-#include "targets/engine/api/api_description.hpp"
 #include "targets/engine/folder/asking.hpp"
 #include "targets/engine/folder/command_client.hpp"
 #include "targets/engine/folder/contents.hpp"
@@ -33,31 +31,10 @@ namespace faultline {
 namespace folder {
 namespace {
 
-// With the workload `api`, a client program has the calls as its functions.
-FolderOptions fitted_to_api(FolderOptions options) {
-  std::shared_ptr<const ApiDescription>& api = options.description.api;
-  if (options.workload != kApiWorkload) api.reset();
-  if (!api) return options;
-  options.needs = {kApiWorkload, {}};
-  for (const api::Call& call : api->calls) options.needs.functions.push_back(Symbol::of(call.name));
-  if (!api->leader.empty()) options.description.roles.front().leader = api->leader;
-  return options;
-}
-
-FolderOptions with_stated_timeouts(FolderOptions options) {
-  const Timeouts& stated = options.description.timeouts;
-  if (const Duration start = stated.start.in(options.settings)) options.start_timeout = start;
-  if (const Duration answer = stated.answer.in(options.settings)) {
-    options.answer_timeout = answer;
-    options.command_timeout = std::max(options.command_timeout, answer + kSecond);
-  }
-  return options;
-}
-
 class FolderTarget final : public Target, private VersionPower {
  public:
   explicit FolderTarget(FolderOptions options)
-      : options_(with_stated_timeouts(fitted_to_api(std::move(options)))),
+      : options_(completed(std::move(options))),
         description_(options_.description),
         client_(*client_for(description_, options_.workload, options_.needs)) {}
 
@@ -386,21 +363,6 @@ class FolderTarget final : public Target, private VersionPower {
 };
 
 }  // namespace
-
-const ClientDescription* client_for(const TargetDescription& description,
-                                    const std::string& workload, const Ability& needs) {
-  const auto& services = description.services;
-  auto found = std::ranges::find(services, workload, &Service::workload);
-  if (found == services.end()) {
-    found = std::ranges::find_if(services, [&](const Service& service) {
-      return std::ranges::all_of(needs.functions, [&](Symbol function) {
-        return can(std::span(&service.ability, 1), needs.object, function);
-      });
-    });
-  }
-  return found == services.end() ? nullptr : &description.clients[found->client];
-}
-
 }  // namespace folder
 
 std::unique_ptr<Target> make_folder_target(folder::FolderOptions options) {

@@ -45,6 +45,9 @@ struct FolderOptions {
   std::function<void(const std::string&)> tell = [](const std::string&) {};
 };
 
+// Adds the timeouts that the description states, and what the workload `api` needs.
+FolderOptions completed(FolderOptions options);
+
 // Which of the description's clients serves that; null: none does, and there is no such target.
 const ClientDescription* client_for(const TargetDescription& description,
                                     const std::string& workload, const Ability& needs);
