@@ -206,7 +206,8 @@ class ApiTrial {
       const std::string remedy = fmt::format(
           R"({} {}add "{}" to "{}")",
           has_written
-              ? R"(this may be a bug, which a test would show. If the nodes only need longer to agree, raise "settle"; if the field is not data,)"
+              ? R"(this may be a bug, which a test would show. If the nodes only need longer to )"
+                R"(agree, raise "settle"; if the field is not data,)"
               : "no call had written yet, so",
           anomalies.front()->path == "status" && !has_written
               ? R"(list a follower's status in "fail", or )"

@@ -74,7 +74,8 @@ std::vector<local::Finding> try_in_virtual_time(const TestPlan& plan,
     steps.push_back({step.at("name"), step.at("works"), step.at("detail"), step.at("remedy"),
                      step.at("needed")});
     // The API is tried last, when the nodes are known to work in spite of these refusals.
-    if (steps.back().works || ended->refusals.empty() || steps.back().name.starts_with("api "))
+    if (steps.back().works || ended->refusals.empty() ||
+        steps.back().name.starts_with(kApiWorkload))
       continue;
     steps.back().detail +=
         fmt::format("; virtual time does not support: {}", fmt::join(ended->refusals, ", "));

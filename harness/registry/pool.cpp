@@ -21,6 +21,21 @@
 #include "nemeses/victims.hpp"
 
 namespace faultline {
+namespace {
+
+std::vector<std::vector<std::string>> drawn_settings_of(const TargetEntry& target) {
+  std::vector<std::vector<std::string>> all;
+  for (const Setting& setting : target.settings) {
+    if (!setting.drawn) continue;
+    std::vector<std::string>& choices = all.emplace_back();
+    for (const std::string_view value : setting.values) {
+      choices.push_back(fmt::format("{}={}", setting.name, value));
+    }
+  }
+  return all;
+}
+
+}  // namespace
 
 // Our own programs give their messages in the neutral form only in the simulator.
 bool has_readable_protocol(const TargetEntry& target, const TestPlan& plan) {
@@ -100,13 +115,7 @@ Pool pool_for(const TestPlan& plan) {
   pool.hands_over = members != nullptr && members->can(MembershipPower::Change::lead);
   // Its last comparisons pause and kill nodes, which their owners must have asked for.
   if (pool.has_api) pool.hands_over = is_ours;
-  for (const Setting& setting : target_entry->settings) {
-    if (!setting.drawn) continue;
-    std::vector<std::string>& choices = pool.settings.emplace_back();
-    for (const std::string_view value : setting.values) {
-      choices.push_back(fmt::format("{}={}", setting.name, value));
-    }
-  }
+  pool.settings = drawn_settings_of(*target_entry);
   return fitted_to(target_entry->survival.with(plan.settings), std::move(pool));
 }
 

@@ -162,7 +162,7 @@ std::vector<Finding> try_again_virtually(TestPlan plan, const std::string& direc
     if (step.name.starts_with(doctor::kProtocolStep)) {
       step.needed = false;
       steps.push_back(std::move(step));
-    } else if (step.name.starts_with("api ")) {
+    } else if (step.name.starts_with(kApiWorkload) && given_target(plan.target).api) {
       steps.push_back(std::move(step));
     } else if (!step.works && step.needed) {
       return {{kVirtualStep, false, fmt::format("{}: {}", step.name, step.detail),

@@ -219,7 +219,7 @@ class ApiReader {
 
   void check_call_of(const Place& place, const std::string& field) {
     const std::string rest = field.substr(std::min(field.find_first_of(" /"), field.size()));
-    if (rest.starts_with(' ') && rest != " status" && rest.find_first_of("/*") != 1)
+    if (rest.starts_with(' ') && rest.substr(1) != "status" && rest.find_first_of("/*") != 1)
       place.refuse(R"(a field begins with '/', as in "getItem /item/age")");
     if (!field.starts_with('/') && !field.starts_with('*'))
       calls_named(place, field.substr(0, field.find(' ')));

@@ -78,7 +78,8 @@ std::optional<Shape> OperationList::shape_of_word(Fields& fields) {
     return Shape{integer, {}, min, to ? to->whole(min, kMaxNumber) : min, "range"};
   }
   if (const auto pool = fields.find("pool")) {
-    const auto found = pools_.find(pool->text("the name of a pool").value_or(""));
+    const std::string name = pool->text("the name of a pool").value_or("");
+    const auto found = pools_.find(name);
     if (found != pools_.end()) return Shape{.kind = choice, .parts = {found->second}};
     pool->refuse("'pools' has no entry of that name");
     return Shape();

@@ -12,7 +12,8 @@ Json long_form() {
     "fail": [503], "varies": ["get /age"], "headers": {"a": "b"}, "arguments": {"size": 1},
     "operations": [{"f": "get", "http": "GET /{key}", "value": {"key": {"pool": "key"}}},
       {"f": "put", "weight": 2, "http": "PUT /", "value": {"size": {"from": 1, "to": 3},
-        "body": [{"list": {"base64": "x"}, "min": 1, "max": 2}, {"answer": "put /id", "else": 1}]}}]})");
+        "body": [{"list": {"base64": "x"}, "min": 1, "max": 2},
+                 {"answer": "put /id", "else": 1}]}}]})");
 }
 
 Result<folder::TargetDescription> read(const Json& api) {
