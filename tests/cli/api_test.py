@@ -72,8 +72,8 @@ class Api(ScratchTarget):
         self.edit("service.py", "        self.rebuilds_index = rebuilds_index\n",
                   "        self.rebuilds_index = rebuilds_index\n"
                   "        [one.pop('title', '') for one in self.kept['data'].values()]\n")
-        said = self.play(OPEN + '- call: editTicket\n  expect: ok\n  with: {id: "${first/ticket/id}", '
-                         'body: {team: storage, title: "007"}}', code=1)
+        said = self.play(OPEN + '- call: editTicket\n  expect: ok\n  with: '
+                         '{id: "${first/ticket/id}", body: {team: storage, title: "007"}}', code=1)
         self.assertRegex(said, r'/ticket/title was "007" at n., but nothing at n. after a restart')
 
     def test_mistakes_in_calls_are_refused(self):
@@ -85,7 +85,8 @@ class Api(ScratchTarget):
             self.assertIn(message, self.play(f"- {step}", code=254))
 
     def test_doctor_shows_calls_and_noise_and_the_user_corrects_it(self):
-        self.edit("openapi.yaml", "paths:\n", "paths:\n  /tickets/none: {delete: {operationId: vain}}\n")
+        self.edit("openapi.yaml", "paths:\n",
+                  "paths:\n  /tickets/none: {delete: {operationId: vain}}\n")
         self.edit("service.py", '{"ticket": tickets[key]}',
                   '{"ticket": tickets[key], "shard": self.name[-6]}')
         said = self.run_program(f"doctor {FIXED}", 2).stdout
@@ -118,7 +119,8 @@ class Api(ScratchTarget):
         ticket = {"join": ["/", {"answer": "POST /ticket/id", "else": "none"}]}
         self.write("tickets/calls.json", json.dumps({
             "client": ["/usr/bin/python3", "{target}/client.py"], "varies": ["/term"],
-            "operations": [{"f": "POST", "value": {"at": ""}}, {"f": "PUT", "value": {"at": ticket}},
+            "operations": [{"f": "POST", "value": {"at": ""}},
+                           {"f": "PUT", "value": {"at": ticket}},
                            {"f": "GET", "reads": True, "value": {"at": "?team=a"}}]}))
         self.edit("target.json", '{"openapi": "openapi.yaml", "fail": [503]}', '"calls.json"')
         refused = "- {call: PUT, with: {at: /none}}\n"

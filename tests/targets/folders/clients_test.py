@@ -267,7 +267,8 @@ def test_of(name):
 for file in TARGETS.glob("*/target.json"):
     # Folders with programs or roles are too large for this, and only Faultline can start them.
     is_large = re.search('"(programs|roles)"', file.read_text())
-    if not is_large or file.parent.name in LIGHT_WITH_PROGRAMS:
+    has_clients = '"workloads"' in file.read_text()
+    if has_clients and (not is_large or file.parent.name in LIGHT_WITH_PROGRAMS):
         setattr(ClientsTest, f"test_{file.parent.name}", test_of(file.parent.name))
 
 if __name__ == "__main__":
