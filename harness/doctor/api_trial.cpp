@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <filesystem>
 
 #include "harness/api/answer_check.hpp"
 #include "harness/api/draw/call_mix.hpp"
@@ -14,6 +15,13 @@
 
 namespace faultline::doctor {
 namespace {
+
+// In a clone, ./targets is the folder of the bundled targets under another name.
+bool is_bundled(const TargetEntry& entry) {
+  std::error_code ignored;
+  return entry.folder.empty() ||
+         std::filesystem::equivalent(entry.folder, supplied_folder(entry.name), ignored);
+}
 
 class ApiTrial {
  public:
@@ -226,7 +234,7 @@ class ApiTrial {
   LaunchingPower& launching_;
   // The noise of a bundled target is known, so a short trial will do. What differs there is a bug
   // of the system, which must not keep anybody from testing it.
-  const bool is_bundled_ = entry_.folder.empty() || entry_.folder == supplied_folder(entry_.name);
+  const bool is_bundled_ = is_bundled(entry_);
   const std::unique_ptr<Target> target_;
   api::DriverSetup setup_;
   std::unique_ptr<ApiDriver> driver_;
