@@ -73,10 +73,13 @@ Task<Cluster::Health> Cluster::await_health() {
   std::optional<Membership> members;
   if (members_ != nullptr) members = co_await members_->members();
   if (members && layout_.nodes_with_clients == environment_.size()) {
-    const auto is_outside = [&](NodeId node) { return !std::ranges::count(members->voters, node); };
+    const auto is_outside = [&](NodeId node) {
+      return std::ranges::count(members->voters, node) == 0;
+    };
     health.is_whole &= std::erase_if(health.nodes, is_outside) == 0;
   }
-  std::ranges::stable_partition(health.nodes, [&](NodeId node) { return node == health.leader; });
+  std::stable_partition(health.nodes.begin(), health.nodes.end(),
+                        [&](NodeId node) { return node == health.leader; });
   co_return health;
 }
 

@@ -22,10 +22,9 @@ Duration pause_after(int round, Duration waited) {
   return round < 5 ? 300 * kMillisecond : std::max(1'050 * kMillisecond, waited / 4);
 }
 
-std::string cut_short(std::string text) {
+std::string cut_short(const std::string& text) {
   constexpr std::size_t kMaxBytes = 2'000;
-  if (text.size() > kMaxBytes) text.replace(kMaxBytes, std::string::npos, "...");
-  return text;
+  return text.size() > kMaxBytes ? text.substr(0, kMaxBytes) + "..." : text;
 }
 
 Anomaly anomaly_of(const char* kind, const Request& read) {
