@@ -103,7 +103,9 @@ class Api(ScratchTarget):
         steps = OPEN + "- {call: closeTicket, with: {id: a}, expect: any}"
         self.assertRegex(self.play(steps, code=1), "INVALID: closeTicket .* got no answer")
         self.edit("target.json", '"fail"', '"waits": ["closeTicket"], "fail"')
-        self.play(steps)
+        # The call may still take effect, so nothing is compared until a later write succeeds.
+        self.assertIn("UNKNOWN: no answers were compared", self.play(steps, code=2))
+        self.play(steps + "\n" + OPEN.replace("first", "second"))
 
     def test_a_redirect_to_another_host_is_not_followed(self):
         self.edit("service.py", "http://{self.node.primary}", "http://127.0.0.1:7000")

@@ -165,7 +165,8 @@ class ApiReader {
     if (const auto port = fields.find("port"))
       stated_port_ = static_cast<std::uint16_t>(port->whole(1, UINT16_MAX).value_or(1));
     if (const auto base = fields.find("base")) {
-      api_.base = base->value() == "" ? "/" : base->text("a path").value_or("/");
+      const bool is_empty = base->value().is_string() && base->value().get<std::string>().empty();
+      api_.base = is_empty ? "/" : base->text("a path").value_or("/");
       if (!api_.base.starts_with('/')) base->refuse(R"(expected a path such as "/v1")");
       if (api_.base.ends_with('/')) api_.base.pop_back();
     }
