@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <cctype>
 
+#include "harness/api/json_nesting.hpp"
+
 namespace faultline::api {
 namespace {
 
@@ -87,15 +89,7 @@ std::string bare_text(const Json& json) {
 
 Json json_or_text(const std::string& text) {
   constexpr int kMaxDepth = 100;
-  int depth = 0;
-  bool is_quoted = false;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    const char c = text[i];
-    if (c == '\\') ++i;
-    if (c == '"') is_quoted = !is_quoted;
-    if (!is_quoted && (c == ']' || c == '}')) --depth;
-    if (!is_quoted && (c == '[' || c == '{') && ++depth > kMaxDepth) return text;
-  }
+  if (find_deep_nesting(text, kMaxDepth)) return text;
   Json json = Json::parse(text, nullptr, false);
   if (json.is_discarded()) return text;
   return json;

@@ -35,7 +35,7 @@ std::string shown(const SortedJson& json) {
                         : json.dump(-1, ' ', false, SortedJson::error_handler_t::replace);
 }
 
-// Of two lists with different lengths, it shows only the items that the other one lacks.
+// If both values are lists and their lengths differ, this shows only the items that `other` lacks.
 std::string shown_beside(const SortedJson& json, const SortedJson& other) {
   if (!json.is_array() || !other.is_array() || json.size() == other.size()) return shown(json);
   std::multiset<SortedJson> others(other.begin(), other.end());

@@ -1,7 +1,7 @@
 // Noise: finds the differences between two answers, and learns which fields are not data.
 //
-// That two nodes or two leaders disagree never makes a field noise, since a bug looks just like
-// that. Only the evidence of the two `learn` methods does, and a value that names a node.
+// A field is noise only if one of the two `learn` methods shows it, or if its value names a node.
+// A difference between two nodes or two leaders is not enough, because a bug looks the same.
 #pragma once
 
 #include <functional>

@@ -1,5 +1,5 @@
-// What a comparison has found. Its completion holds this, so a run can be judged again without the
-// description of its API. Plain values.
+// These plain values hold the findings of a comparison. The history stores them in the comparison's
+// completion, so a run can be judged again without the description of its API.
 #pragma once
 
 #include <cstdint>

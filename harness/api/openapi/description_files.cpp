@@ -9,6 +9,7 @@
 #include <sstream>
 
 #include "harness/api/api.hpp"
+#include "harness/api/json_nesting.hpp"
 #include "harness/core/tools/lower_ascii.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/yaml/yaml_node.hpp"
@@ -32,23 +33,8 @@ std::string at_line(std::string_view text, std::size_t offset, std::string_view 
   return fmt::format("line {}: {}", 1 + std::count(text.begin(), text.end(), '\n'), problem);
 }
 
-// Returns the offset of the first bracket that is nested too deeply.
-std::optional<std::size_t> find_deep_nesting(std::string_view json) {
-  int depth = 0;
-  bool is_in_string = false;
-  for (std::size_t i = 0; i < json.size(); ++i) {
-    const char c = json[i];
-    if (c == '\\') ++i;
-    if (c == '"') is_in_string = !is_in_string;
-    if (is_in_string) continue;
-    if (c == ']' || c == '}') --depth;
-    if ((c == '[' || c == '{') && ++depth > kMaxJsonNesting) return i;
-  }
-  return std::nullopt;
-}
-
 Result<Element> parse_json_file(const std::string& text) {
-  if (const auto offset = find_deep_nesting(text)) {
+  if (const auto offset = find_deep_nesting(text, kMaxJsonNesting)) {
     return Error{at_line(text, *offset, "lists and objects are nested too deeply")};
   }
   std::istringstream in(text);  // Not every exception has a position, but the stream does.
