@@ -31,7 +31,7 @@ struct Parts {
   std::string snapshot_line = {};       // A node logs this when it takes a snapshot.
   std::unique_ptr<Director> (*make_director)(const DirectorSetup&) = nullptr;
   OwnOps own_ops = {};
-  int walk_abilities = 0;  // See scenario::WalkSetup.
+  int walk_abilities = 0;                    // See scenario::WalkSetup.
   std::unique_ptr<ApiDriver> api = nullptr;  // Only the workload `api` has one.
 
   // These are about all operations of the nemesis's process: faults, and the controller's own.

@@ -227,10 +227,8 @@ class TimelineBuilder {
   // A program that cannot start ends again and again, which is told once.
   void add_death(const DeathMark& death, const Op& done) {
     if (!ended_by_itself_.insert(death.node).second) return;
-    const FaultWords words{"{} ends by itself",
-                           "ends",
-                           {death.node},
-                           abridged("it " + death.how, kMaxDetail)};
+    const FaultWords words{
+        "{} ends by itself", "ends", {death.node}, abridged("it " + death.how, kMaxDetail)};
     tell(done.time, Kind::event, words, done, false).weight = kWeightOfStrike;
   }
 
