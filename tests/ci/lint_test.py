@@ -112,7 +112,15 @@ class LintTest(unittest.TestCase):
     def test_files_whose_names_collide_are_linted_apart(self) -> None:
         self.write("harness/a.cpp", FINDING)
         self.write("tests/harness/a.cpp", "\n".join(["// A comment."] * 5) + "\n" + FINDING)
-        self.assertEqual(self.lint(1).count(CHECK), 2)
+        self.write("tests/harness/b.cpp", FINDING)
+        self.assertEqual(self.lint(1).count(CHECK), 3)
+
+    def test_a_file_that_does_not_compile_hides_no_finding_of_another(self) -> None:
+        self.write("harness/a.cpp", "unknown first();\n")
+        self.write("harness/b.cpp", FINDING)
+        output = self.lint(1)
+        self.assertIn("cannot compile harness/a.cpp", output)
+        self.assertRegex(output, f"b.cpp:.*{CHECK}")
 
     def test_new_includes_need_no_clang_tidy(self) -> None:
         self.write("harness/old.cpp", "#include <cstddef>\n\n" + self.read("harness/old.cpp"))
