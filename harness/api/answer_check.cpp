@@ -82,6 +82,10 @@ std::vector<Anomaly> distinct_among(const std::vector<Anomaly>& all) {
 
 class AnswerCheck final : public Checker {
  public:
+  explicit AnswerCheck(const std::vector<Call>& calls) {
+    for (const Call& call : calls) unsent_[call.name];
+  }
+
   std::string name() const override { return kApiWorkload; }
 
   Report check(const History& history, const Watch& /*watch*/) const override {
@@ -110,10 +114,12 @@ class AnswerCheck final : public Checker {
       if (!outcome->anomalies.empty() && report.findings.empty())
         judge(history, i, *outcome, report);
     }
+    std::map<std::string, CallCount> counts = count_calls(history);
+    counts.insert(unsent_.begin(), unsent_.end());
     Value::List calls;
-    for (const auto& [call, count] : count_calls(history))
+    for (const auto& [call, count] : counts)
       calls.push_back(Value::List{call, count.succeeded, count.sent});
-    report.facts = {{"compared_answers", answers}, {"calls", calls}, {"noise", noise}};
+    report.facts = {{"compared_answers", answers}, {kCallCounts, calls}, {"noise", noise}};
     for (const auto& [occasion, count] : occasions)
       report.facts.emplace_back("comparisons." + occasion, count);
     if (report.verdict == Verdict::valid && (answers == 0 || has_unread_writes)) {
@@ -137,6 +143,8 @@ class AnswerCheck final : public Checker {
     set_invalid(report, std::move(findings));
     report.text = last_calls_before(history, event) + details_of(outcome);
   }
+
+  std::map<std::string, CallCount> unsent_;
 };
 
 }  // namespace
@@ -183,8 +191,8 @@ std::string describe(const Anomaly& anomaly) {
                      excerpt_from(second.value, begin), printable(second.node), when);
 }
 
-std::unique_ptr<Checker> make_answer_check() {
-  return std::make_unique<AnswerCheck>();
+std::unique_ptr<Checker> make_answer_check(const std::vector<Call>& calls) {
+  return std::make_unique<AnswerCheck>(calls);
 }
 
 }  // namespace faultline::api

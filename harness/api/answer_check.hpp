@@ -7,6 +7,7 @@
 #include <memory>
 #include <string>
 
+#include "harness/api/api.hpp"
 #include "harness/api/compare/outcome.hpp"
 #include "harness/core/checker.hpp"
 
@@ -22,6 +23,7 @@ std::map<std::string, CallCount> count_calls(const History& history);
 // Returns one sentence.
 std::string describe(const Anomaly& anomaly);
 
-std::unique_ptr<Checker> make_answer_check();
+// Its report lists the `calls` even if they were never sent.
+std::unique_ptr<Checker> make_answer_check(const std::vector<Call>& calls = {});
 
 }  // namespace faultline::api

@@ -5,6 +5,8 @@
 #include "harness/api/answer_check.hpp"
 #include "harness/api/draw/call_mix.hpp"
 #include "harness/core/api_driver.hpp"
+#include "harness/core/avoided.hpp"
+#include "harness/core/tools/utf8.hpp"
 #include "harness/generators/generators.hpp"
 
 namespace faultline::api {
@@ -45,27 +47,36 @@ class AnomalyMonitor final : public Monitor {
 
 class ApiWorkload final : public Workload {
  public:
-  ApiWorkload(std::shared_ptr<const TestedApi> api, Rng subset)
-      : api_(std::move(api)), subset_(subset) {}
+  explicit ApiWorkload(CallMix mix) : mix_(std::move(mix)) {}
 
   std::string_view object() const override { return kApiWorkload; }
   std::vector<Symbol> functions() const override { return {kApiCall, f::kRead}; }
-  Gen generator() const override { return std::make_shared<MixedCalls>(CallMix(api_, subset_)); }
+  Gen generator() const override { return std::make_shared<MixedCalls>(mix_); }
   Gen final_generator(const std::vector<Value>& /*keys*/) const override {
     return gen::until_ok(gen::delay(kSecond / 10, gen::repeat(invocation(f::kRead))));
   }
-  std::unique_ptr<Checker> checker() const override { return make_answer_check(); }
+  std::unique_ptr<Checker> checker() const override { return make_answer_check(mix_.api().calls); }
   std::unique_ptr<Monitor> monitor() const override { return std::make_unique<AnomalyMonitor>(); }
 
  private:
-  const std::shared_ptr<const TestedApi> api_;
-  const Rng subset_;
+  const CallMix mix_;
 };
 
 }  // namespace
 
-std::unique_ptr<Workload> make_api_workload(std::shared_ptr<const TestedApi> api, Rng subset) {
-  return std::make_unique<ApiWorkload>(std::move(api), subset);
+Result<std::unique_ptr<Workload>> make_api_workload(const std::shared_ptr<const TestedApi>& api,
+                                                    Rng subset,
+                                                    const std::vector<std::string>& avoided) {
+  CallMix mix(api, subset);
+  for (const std::string& name : avoided) {
+    if (!name.starts_with(kAvoidedCall)) continue;
+    const auto call = std::ranges::find_if(
+        api->calls, [&](const Call& one) { return !one.is_read && avoided_call(one.name) == name; });
+    if (call == api->calls.end())
+      return Error{"--avoid " + printable(name) + ": the API has no such call that writes"};
+    mix.avoid(static_cast<std::size_t>(call - api->calls.begin()));
+  }
+  return std::unique_ptr<Workload>(std::make_unique<ApiWorkload>(std::move(mix)));
 }
 
 }  // namespace faultline::api

@@ -4,11 +4,15 @@
 #include <memory>
 
 #include "harness/api/tested_api.hpp"
+#include "harness/core/result.hpp"
 #include "harness/core/workload.hpp"
 
 namespace faultline::api {
 
-// `subset` draws the calls that this run has.
-std::unique_ptr<Workload> make_api_workload(std::shared_ptr<const TestedApi> api, Rng subset);
+// `subset` draws the calls that this run has, and `avoided` has the names of --avoid. It is an
+// error if one of those names a write that the API lacks.
+Result<std::unique_ptr<Workload>> make_api_workload(const std::shared_ptr<const TestedApi>& api,
+                                                    Rng subset,
+                                                    const std::vector<std::string>& avoided);
 
 }  // namespace faultline::api

@@ -26,7 +26,7 @@ Registry full_registry() {
                     .environments = {simulator()},
                     .read_folder = find_unlisted_target,
                     .folder_name = target_folder_name,
-                    .make_api_checker = api::make_answer_check};
+                    .make_api_checker = [] { return api::make_answer_check(); }};
   for (const EnvironmentEntry& environment : real_environments()) {
     registry.environments.push_back(environment);
   }

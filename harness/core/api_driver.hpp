@@ -25,6 +25,8 @@ inline constexpr const char* kOccasions = "nodes leaders restart snapshot";
 // These are the kinds of its findings.
 inline constexpr const char* kDifferentAnswers = "different-answers";
 inline constexpr const char* kUnansweredCall = "unanswered-call";
+// This fact of its check has [name, successes, attempts] for each call.
+inline constexpr const char* kCallCounts = "api_calls";
 
 inline std::string occasion_of(const Op& comparison) {
   const Value::List parts = comparison.value.items();

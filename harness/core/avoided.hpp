@@ -16,6 +16,7 @@ inline constexpr std::string_view kAvoidedEffect = "point:";
 inline constexpr std::string_view kAvoidedFile = "file:";
 inline constexpr std::string_view kAvoidedWorkload = "workload:";
 inline constexpr std::string_view kAvoidedNodes = "nodes:";
+inline constexpr std::string_view kAvoidedCall = "call:";
 
 inline std::string avoided_workload(std::string_view name) {
   return std::string(kAvoidedWorkload).append(name);
@@ -23,6 +24,13 @@ inline std::string avoided_workload(std::string_view name) {
 
 inline std::string avoided_nodes(int nodes) {
   return std::string(kAvoidedNodes) + std::to_string(nodes);
+}
+
+// Returns "call:DELETE_/items" for that call of an API, which fits into a list on a command line.
+inline std::string avoided_call(std::string name) {
+  const auto separates = [](char c) { return c == ' ' || c == ','; };
+  std::ranges::replace_if(name, separates, '_');
+  return std::string(kAvoidedCall) + name;
 }
 
 // Returns "point:eio", which stands for that fault at any point.

@@ -7,8 +7,10 @@
 #include <filesystem>
 
 #include "harness/api/answer_check.hpp"
+#include "harness/api/compare/cluster.hpp"
 #include "harness/api/draw/call_mix.hpp"
 #include "harness/core/node_numbering.hpp"
+#include "harness/core/tools/interruption.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/registry/api_targets.hpp"
 #include "harness/registry/target_folders.hpp"
@@ -28,6 +30,7 @@ class ApiTrial {
   ApiTrial(const TargetEntry& entry, const TestPlan& plan, Environment& environment)
       : entry_(entry),
         plan_(plan),
+        environment_(environment),
         clock_(environment.clock()),
         launching_(*environment.powers().launching),
         target_(require<UsageError>(entry.make(plan))),
@@ -40,7 +43,10 @@ class ApiTrial {
     co_await compare("nodes");
     for (int round = 0; round < (is_bundled_ ? 1 : 2); ++round) {
       co_await send_calls();
-      if (round == 0 && !is_bundled_) co_await watch_idle_cluster();
+      const bool watches = round == 0 && !is_bundled_;
+      if (watches) co_await interrupt_work();
+      co_await write_once();
+      if (watches) co_await watch_idle_cluster();
       co_await compare("nodes");
       if (is_bundled_) break;
       co_await compare("leaders");
@@ -58,6 +64,8 @@ class ApiTrial {
   }
 
  private:
+  static constexpr int kMaxTimeouts = 2;
+
   std::string death() const {
     for (NodeId node = 0; node < plan_.nodes; ++node) {
       const std::string how = launching_.death(node);
@@ -75,10 +83,8 @@ class ApiTrial {
 
   // Every other call is one that has not succeeded yet. One that hangs is given up early.
   Task<> send_calls() {
-    constexpr int kMaxTimeouts = 2;
     std::map<std::string, int> tries;
     const std::vector<api::Call>& calls = setup_.api->calls;
-    const int nodes = target_->layout(plan_.nodes).nodes_with_clients;
     for (int i = 0; i < std::clamp(12 * std::ssize(calls), 100L, 2'000L); ++i) {
       std::vector<const api::Call*> wanted;
       for (const api::Call& call : calls) {
@@ -88,14 +94,43 @@ class ApiTrial {
       const std::string name = api::CallOp::of(op)->name;
       if (timeouts_[name] >= kMaxTimeouts || !death().empty()) continue;
       ++tries[name];
-      const Op done = co_await send(op, i / 2 % nodes);
+      const Op done = co_await send(op, i / 2 % layout_.nodes_with_clients);
       if (done.type == OpType::ok) succeeded_.insert(name);
       if (done.error == kTimeout) ++timeouts_[name];
     }
-    // The comparisons need a success after the last write with an unknown outcome.
-    for (int i = 0; i < 10 * nodes; ++i) {
+  }
+
+  // A system may hand work to a follower, and hand it out again only after a long timeout. To
+  // provoke that, this writes while a follower is paused, and then restarts the follower.
+  Task<> interrupt_work() {
+    if (!setup_.may_pause || !setup_.may_kill || layout_.victims.size() < 3 || !death().empty())
+      co_return;
+    std::optional<Leader> leader;
+    if (target_->has_leader()) leader = co_await target_->leader(environment_);
+    const NodeId via = leader && leader->node < layout_.nodes_with_clients ? leader->node : 0;
+    const NodeId follower = *std::ranges::find_if(layout_.victims, [&](NodeId node) {
+      return node != via && (!leader || node != leader->node);
+    });
+    ProcessPower& processes = *environment_.powers().processes;
+    processes.pause(follower);
+    co_await environment_.settled();
+    const std::int64_t writes = std::clamp(4 * std::ssize(succeeded_), 20L, 400L);
+    for (int i = 0, timeouts = 0; i < writes && timeouts < kMaxTimeouts; ++i) {
       const Op op = mix_.draw_write(rng_);
-      const Op done = co_await send(op, i % nodes);
+      if (timeouts_[api::CallOp::of(op)->name] >= kMaxTimeouts) continue;
+      const Op done = co_await send(op, via);
+      if (done.error == kTimeout) ++timeouts;
+    }
+    api::Cluster cluster(environment_, *target_, setup_.recovery_bound, interrupted);
+    co_await cluster.restart(follower);
+    co_await cluster.await_health();
+  }
+
+  // The comparisons need a success after the last write with an unknown outcome.
+  Task<> write_once() {
+    for (int i = 0; i < 10 * layout_.nodes_with_clients; ++i) {
+      const Op op = mix_.draw_write(rng_);
+      const Op done = co_await send(op, i % layout_.nodes_with_clients);
       if (done.type == OpType::ok) break;
     }
   }
@@ -132,8 +167,9 @@ class ApiTrial {
       findings_.push_back(
           {"api at rest", false,
            fmt::format("the answers of {} have changed by themselves", fmt::join(expired, ", ")),
-           fmt::format(R"(if things expire, give them long lives in "arguments", or set "settle": )"
-                       R"({}; if a field counts time, list it in "varies")",
+           fmt::format(R"(if the system retries work or expires things, set "settle": {}, or give )"
+                       R"(them long lives in "arguments"; if a field counts time, list it in )"
+                       R"("varies")",
                        (clock_.now() - written) / kSecond),
            true});
     }
@@ -230,12 +266,14 @@ class ApiTrial {
 
   const TargetEntry& entry_;
   const TestPlan& plan_;
+  Environment& environment_;
   Clock& clock_;
   LaunchingPower& launching_;
   // The noise of a bundled target is known, so a short trial will do. What differs there is a bug
   // of the system, which must not keep anybody from testing it.
   const bool is_bundled_ = is_bundled(entry_);
   const std::unique_ptr<Target> target_;
+  const ClusterLayout layout_ = target_->layout(plan_.nodes);
   api::DriverSetup setup_;
   std::unique_ptr<ApiDriver> driver_;
   api::CallMix mix_{setup_.api, std::nullopt};

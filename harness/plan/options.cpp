@@ -215,7 +215,8 @@ constexpr PlanOption kPlanOptions[] = {
     {"--avoid", "avoided", &TestPlan::avoided, optional | after_start | of_search | repeatable,
      experiments, "NAMES",
      "the seed does not draw these: a nemesis, SETTING=VALUE, lost-writes, point:FAULT, file:NAME, "
-     "workload:NAME or nodes:N; a search chooses them after frequent failures, unless this is none",
+     "workload:NAME, call:NAME or nodes:N; a search chooses them after frequent failures, unless "
+     "this is none",
      read_list},
     {"--nemesis", "nemeses", &TestPlan::nemeses, random_faults, usual, "NAMES",
      "faults to inject, separated by commas, or none (default: random; with --no-swarm "

@@ -17,7 +17,7 @@ TargetEntry with_api(
     return usual(plan);
   };
   const auto make = [describe](const TestPlan& plan) -> Result<std::unique_ptr<Workload>> {
-    return api::make_api_workload(describe(), rng_for(plan, "api-calls"));
+    return api::make_api_workload(describe(), rng_for(plan, "api-calls"), plan.avoided);
   };
   entry.own_workloads.push_back({kApiWorkload, make});
   if (std::ranges::count(entry.workloads, kApiWorkload) == 0) {

@@ -36,6 +36,7 @@ Json to_json(const RunCoverage& coverage) {
   Json json{{"nodes", coverage.nodes}, {"operations", operations}, {"faults", faults}};
   for (const auto& [name, is_reached] : coverage.goals) json["goals"][name] = is_reached;
   for (const auto& [name, is_reached] : coverage.situations) json["situations"][name] = is_reached;
+  for (const auto& [name, times] : coverage.calls) json["calls"][name] = times;
   return json;
 }
 
@@ -45,9 +46,10 @@ Result<RunCoverage> coverage_from_json(const Json& json) {
   const Json faults = json.is_object() ? json.value("faults", Json()) : Json();
   const Json goals = json.is_object() ? json.value("goals", Json::object()) : Json();
   const Json situations = json.is_object() ? json.value("situations", Json::object()) : Json();
+  const Json calls = json.is_object() ? json.value("calls", Json::object()) : Json();
   if (!is_count(nodes) || !is_object_of(operations, are_outcomes) ||
       !is_object_of(faults, is_count) || !is_object_of(goals, is_flag) ||
-      !is_object_of(situations, is_flag)) {
+      !is_object_of(situations, is_flag) || !is_object_of(calls, is_count)) {
     return Error{"field 'coverage' must be an object with nodes, operations and faults"};
   }
   RunCoverage coverage;
@@ -58,6 +60,7 @@ Result<RunCoverage> coverage_from_json(const Json& json) {
   for (const auto& [name, times] : faults.items()) coverage.faults[name] = times;
   for (const auto& [name, is_reached] : goals.items()) coverage.goals[name] = is_reached;
   for (const auto& [name, is_reached] : situations.items()) coverage.situations[name] = is_reached;
+  for (const auto& [name, times] : calls.items()) coverage.calls[name] = times;
   return coverage;
 }
 

@@ -23,6 +23,12 @@ for line in sys.stdin:
     except (OSError, ValueError):
         print(json.dumps({"type": "info", "error": "timeout"}))
 """
+RETRY = """
+    def retry_later(self, round):
+        if min(self.confirmed.values()) <= round:
+            threading.Event().wait(40)
+            self.serve("POST", "/tickets", {"team": "storage"})
+"""
 
 
 class Api(ScratchTarget):
@@ -62,6 +68,12 @@ class Api(ScratchTarget):
         self.run_program(f"test --walk 4 --nemesis partition,pause,kill {FIXED}")
         self.run_program(f"test --time-limit 5 --rate 20 --nemesis partition {FIXED}")
 
+    def test_a_campaign_names_the_calls_that_never_succeeded(self):
+        options = f"{FIXED} --nemesis none --time-limit 4 --rate 25 --no-all-lead --avoid call:"
+        said = self.run_program(f"campaign --seeds 1-2 {options}closeTicket").stdout
+        self.assertRegex(said, r"API: . of 5 succeeded\s+never succeeded: closeTicket")
+        self.assertIn("no such call", self.run_program(f"test {options}close", 254).stderr)
+
     def test_only_the_named_comparison_shows_the_bug(self):
         options = "--target tickets --no-all-lead"
         self.play(OPEN + "- compare\n- compare: restart", options)
@@ -95,6 +107,14 @@ class Api(ScratchTarget):
             self.assertIn(text, " ".join(said.split()))
         self.edit("target.json", '"fail"', '"varies": ["getTicket /shard"], "fail"')
         self.run_program(f"doctor {FIXED}")
+
+    def test_doctor_asks_for_settle_if_a_fault_delays_work(self):
+        self.edit("service.py", '            key = uuid.uuid4().hex[:8]\n',
+                  '            key = uuid.uuid4().hex[:8]\n'
+                  '            threading.Timer(0.2, self.retry_later, [self.round]).start()\n')
+        self.edit("service.py", "    def build_index", RETRY + "    def build_index")
+        said = " ".join(self.run_program(f"doctor {FIXED}", 2).stdout.split())
+        self.assertRegex(said, r'findTickets.* have changed by themselves .* "settle": \d\d')
 
     def test_a_call_that_hangs_is_a_finding_unless_it_may_wait(self):
         self.edit("service.py", '        if self.path == "/status":',

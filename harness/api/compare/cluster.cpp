@@ -107,13 +107,14 @@ Task<std::optional<NodeId>> Cluster::change_leader(NodeId leader, const std::set
   co_return next;
 }
 
-Task<> Cluster::restart() {
+Task<> Cluster::restart(std::optional<NodeId> only) {
+  const std::vector<NodeId> nodes = only ? std::vector<NodeId>(1, *only) : layout_.victims;
   ProcessPower& processes = *environment_.powers().processes;
   auto* const points = dynamic_cast<PointPower*>(&processes);
-  for (const NodeId node : layout_.victims)
+  for (const NodeId node : nodes)
     points != nullptr ? points->kill_processes(node) : processes.kill(node);
   co_await environment_.settled();
-  for (const NodeId node : layout_.victims) processes.start(node);
+  for (const NodeId node : nodes) processes.start(node);
   co_await environment_.settled();
 }
 

@@ -29,8 +29,8 @@ class Cluster {
   bool can_snapshot() const;
   // Tries to have a node lead that has not `led`, without restarting any. Returns the new leader.
   Task<std::optional<NodeId>> change_leader(NodeId leader, const std::set<NodeId>& led);
-  // Kills all nodes at once, and starts them again. They lose no writes.
-  Task<> restart();
+  // Kills one node or all at once, and starts them again. They lose no writes.
+  Task<> restart(std::optional<NodeId> only = std::nullopt);
   // Runs the target's fault `snapshot` on each node. Returns whether it has worked on any.
   Task<bool> take_snapshots();
 

@@ -34,16 +34,19 @@ CallMix::CallMix(std::shared_ptr<const TestedApi> api, std::optional<Rng> subset
 // A call that keeps being refused gets rarer. If all calls of the subset do, then they need one
 // that it lacks, such as the call that creates their object.
 const Call& CallMix::choose(bool is_read, Rng& rng) const {
-  constexpr int kMaxMisses = 6;
-  for (bool takes_all = misses_ >= kMaxMisses;; takes_all = true) {
+  constexpr int kMissesForAll = 6;
+  constexpr int kMissesForAvoided = 30;
+  for (int misses = misses_;; misses += kMissesForAll) {
     std::vector<std::uint32_t> weights;
     for (std::size_t i = 0; i < odds_.size(); ++i) {
       const Call& call = api_->calls[i];
-      const std::uint32_t weight = takes_all ? call.weight : odds_[i].weight;
-      weights.push_back(call.is_read == is_read ? weight << std::max(0, 2 - odds_[i].misses / 3)
-                                                : 0);
+      const Odds& odds = odds_[i];
+      const bool fits = call.is_read == is_read && (!odds.is_avoided || misses >= kMissesForAvoided);
+      const std::uint32_t weight = misses >= kMissesForAll ? call.weight : odds.weight;
+      weights.push_back(fits ? weight << std::max(0, 2 - odds.misses / 3) : 0);
     }
-    if (takes_all || std::ranges::max(weights) > 0) return api_->calls[rng.weighted(weights)];
+    if (misses >= kMissesForAvoided || std::ranges::max(weights) > 0)
+      return api_->calls[rng.weighted(weights)];
   }
 }
 

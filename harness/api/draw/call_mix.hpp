@@ -17,18 +17,23 @@ class CallMix {
   // Without `subset`, it has all calls. The API must have a read and a write.
   CallMix(std::shared_ptr<const TestedApi> api, std::optional<Rng> subset);
 
+  // That call is then sent only if no other write succeeds.
+  void avoid(std::size_t call) { odds_.at(call).is_avoided = true; }
+
   // These return an invocation without a process.
   Op draw(Rng& rng) const;
   Op draw_write(Rng& rng) const;
   Op draw(const Call& call, Rng& rng) const;
   // Takes every event of a client, in order.
   void see(const Op& event);
+  const TestedApi& api() const { return *api_; }
   const Memory& memory() const { return memory_; }
 
  private:
   struct Odds {
     std::uint32_t weight = 0;
     int misses = 0;  // since its latest success
+    bool is_avoided = false;
   };
 
   const Call& choose(bool is_read, Rng& rng) const;

@@ -59,6 +59,22 @@ void print_situations(const RunCounts& total) {
   if (!missed.empty()) fmt::print("  never reached: {}\n", missed);
 }
 
+void print_calls(const RunCounts& total) {
+  constexpr std::size_t kMaxNames = 20;
+  if (total.calls.empty()) return;
+  std::vector<std::string> missed;
+  for (const auto& [name, times] : total.calls) {
+    if (times == 0) missed.push_back(printable(name));
+  }
+  fmt::print("\ncalls of the API: {} of {} succeeded\n", total.calls.size() - missed.size(),
+             total.calls.size());
+  if (missed.size() > kMaxNames) {
+    missed.resize(kMaxNames);
+    missed.emplace_back("...");
+  }
+  if (!missed.empty()) fmt::print("  never succeeded: {}\n", fmt::join(missed, ", "));
+}
+
 std::string thousands(std::int64_t number) {
   std::string text = std::to_string(number);
   for (auto at = static_cast<std::ptrdiff_t>(text.size()) - 3; at > 0; at -= 3) {
@@ -185,6 +201,7 @@ void print_table(const CampaignSummary& summary) {
   if (!summary.untried_faults.empty())
     fmt::print("  never tried: {}\n",
                printable(fmt::format("{}", fmt::join(summary.untried_faults, ", "))));
+  print_calls(summary.total);
   print_situations(summary.total);
   print_goals(summary.total);
 }

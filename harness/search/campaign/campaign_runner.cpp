@@ -10,6 +10,7 @@
 #include <thread>
 #include <utility>
 
+#include "harness/core/api_driver.hpp"
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/own_command.hpp"
 #include "harness/failures/run_failures.hpp"
@@ -89,6 +90,14 @@ void add_situations(const Report& check, RunCoverage& coverage) {
   }
 }
 
+void add_api_calls(const Report& check, RunCoverage& coverage) {
+  for (const auto& [fact, calls] : check.facts) {
+    if (check.checker != kApiWorkload || fact != kCallCounts) continue;
+    for (const Value& call : calls.items())
+      coverage.calls[call.items().at(0).text()] = call.items().at(1).integer();
+  }
+}
+
 // Sets what the run itself has shown.
 void add_outcome(const TestPlan& plan, const TrialOutcome& outcome, RunRecord& record) {
   const Report& report = outcome.report();
@@ -111,6 +120,7 @@ void add_outcome(const TestPlan& plan, const TrialOutcome& outcome, RunRecord& r
     const bool fails = report.verdict == Verdict::invalid && part.verdict == Verdict::invalid;
     if (fails && part.reason != report.reason) record.other_reasons.push_back(part.reason);
     add_situations(part, record.coverage);
+    add_api_calls(part, record.coverage);
   }
   record.last_strikes = outcome.judgement.last_strikes;
   record.failures = failures_of(plan, report);

@@ -51,6 +51,7 @@ Json to_json(const RunCounts& counts) {
   if (counts.cpu_seconds > 0) json["cpu-seconds"] = counts.cpu_seconds;
   for (const auto& [name, runs] : counts.goals) json["goals"][name] = runs;
   for (const auto& [name, runs] : counts.situations) json["situations"][name] = runs;
+  for (const auto& [name, times] : counts.calls) json["calls"][name] = times;
   return json;
 }
 
@@ -130,6 +131,7 @@ void RunCounts::add(const RunRecord& record) {
   for (const auto& [name, is_reached] : record.coverage.goals) goals[name] += is_reached ? 1 : 0;
   for (const auto& [name, is_reached] : record.coverage.situations)
     situations[name] += is_reached ? 1 : 0;
+  for (const auto& [name, times] : record.coverage.calls) calls[name] += times;
   ops += record.ops;
   seconds += record.seconds;
   cpu_seconds += record.cpu_seconds;

@@ -30,6 +30,7 @@ struct RunCounts {
   std::map<std::string, std::size_t> goals = {};    // how many runs reached each
   double cpu_seconds = 0;
   std::map<std::string, std::size_t> situations = {};  // how many runs reached each
+  std::map<std::string, std::int64_t> calls = {};      // how often each call of the API succeeded
 
   std::size_t runs() const { return valid + invalid + unknown + known; }
   std::size_t missing() const { return planned - runs(); }

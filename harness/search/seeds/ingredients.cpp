@@ -5,6 +5,7 @@
 #include <set>
 #include <vector>
 
+#include "harness/core/api_driver.hpp"
 #include "harness/core/avoided.hpp"
 #include "harness/core/faults/fault_periods.hpp"
 #include "harness/core/faults/op_nodes.hpp"
@@ -61,6 +62,18 @@ void add_suspects(const std::vector<InjectedFault>& faults, Time onset,
   }
 }
 
+// Any write that has reached the system is a suspect, even a refused one. It weighs more than the
+// workload, so that one broken call does not keep a search from all the others.
+void add_calls(const History& history, Ingredients& ingredients) {
+  for (const Op& op : history) {
+    if (op.f != kApiCall || op.type == OpType::invoke) continue;
+    if (op.type == OpType::fail && op.error != kRefusedCall) continue;
+    const Value::List parts = op.value.items();
+    if (!parts.empty() && parts.front().is_text())
+      ingredients[avoided_call(parts.front().text())] = kWeightOfLastFault;
+  }
+}
+
 }  // namespace
 
 Ingredients ingredients_of(const TestPlan& plan, const History& history, const Report& report) {
@@ -71,6 +84,7 @@ Ingredients ingredients_of(const TestPlan& plan, const History& history, const R
     // Small clusters have failures of their own, which larger ones mask.
     if (plan.nodes < 3) ingredients[avoided_nodes(plan.nodes)] = kWeightOfLastFault;
   }
+  if (plan.workload == kApiWorkload) add_calls(history, ingredients);
   const std::vector<InjectedFault> faults = injected_faults_in(plan, history);
   if (report.findings.empty()) add_suspects(faults, kNever, {}, ingredients);
   for (const Finding& finding : report.findings) {

@@ -3,6 +3,7 @@
 #include "harness/api/draw/arguments.hpp"
 #include "harness/api/draw/call_mix.hpp"
 #include "harness/api/draw/lifetimes.hpp"
+#include "harness/core/api_driver.hpp"
 #include "targets/engine/api/api_description.hpp"
 
 namespace faultline::api::drawing_test {
@@ -60,6 +61,21 @@ TEST(ApiDrawing, EachRunHasItsOwnSubset) {
     subsets.insert(names);
   }
   EXPECT_EQ(subsets.size(), 7);
+}
+
+TEST(ApiDrawing, AnAvoidedCallIsSentOnlyIfNoOtherSucceeds) {
+  const auto api = folder::built_in_api(R"({"port": 1, "operations": [{"f": "get", "http": "GET /"},
+    {"f": "create", "http": "PUT /"}, {"f": "update", "http": "PUT /"}]})");
+  for (const int refusals : {0, 10, 100}) {
+    Rng rng(1);
+    CallMix mix(api, rng);
+    mix.avoid(1);
+    const Op update = invocation(kApiCall, CallOp{"update"}.value());
+    for (int i = 0; i < refusals; ++i) mix.see(completion(update, OpType::fail, kRefusedCall));
+    std::set<std::string> names;
+    for (int i = 0; i < 100; ++i) names.insert(CallOp::of(mix.draw_write(rng))->name);
+    EXPECT_EQ(names.contains("create"), refusals == 100) << refusals;
+  }
 }
 
 TEST(ApiDrawing, ThingsOutliveTheRunOrExpireBeforeAComparison) {

@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "harness/core/api_driver.hpp"
 #include "harness/core/avoided.hpp"
 #include "harness/core/rng.hpp"
 #include "harness/search/campaign/failure_causes.hpp"
@@ -145,6 +146,22 @@ TEST(Ingredients, TheLastFaultsOfTheNodeThatFailedWeighMost) {
   EXPECT_THAT(ingredients_of(TestPlan(), history, report),
               ElementsAre(Pair("file:wal/#.wal", 16), Pair("pause", 8), Pair("point:eio", 16),
                           Pair("point:reset", 2)));
+}
+
+TEST(Ingredients, ASearchAvoidsABrokenCallAndNotTheWholeApi) {
+  TestPlan plan;
+  plan.environment = "virtual";
+  plan.workload = kApiWorkload;
+  FailureMemory memory;
+  for (int run = 0; run < 8; ++run) {
+    const bool fails = run % 2 == 0;
+    const History history{
+        completion(invocation(kApiCall, Value::List{"put", "{}"}), OpType::ok),
+        completion(invocation(kApiCall, Value::List{"DELETE /a", "{}"}), OpType::fail,
+                   fails ? kRefusedCall : Symbol::of("no-leader"))};
+    memory.add({std::vector<FailureSign>(fails ? 1 : 0), ingredients_of(plan, history, {})});
+  }
+  EXPECT_THAT(memory.choose(1), ElementsAre("call:DELETE_/a"));
 }
 
 TEST(Avoided, TrapsSpareTheFaultsAndFiles) {
