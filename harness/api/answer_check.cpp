@@ -95,6 +95,7 @@ class AnswerCheck final : public Checker {
     Value::List noise;
     std::string why = "no two answers to one read came";
     bool is_healed = false;
+    bool has_data = false;
     bool has_unread_writes = false;
     for (std::size_t i = 0; i < history.size(); ++i) {
       const Op& event = history[i];
@@ -103,6 +104,7 @@ class AnswerCheck final : public Checker {
       const std::optional<Outcome> outcome = Outcome::of(event);
       if (!outcome) continue;
       answers += outcome->answers;
+      has_data |= outcome->has_data;
       has_unread_writes &= outcome->answers == 0;
       if (event.error.empty()) ++occasions[occasion_of(event)];
       if (!event.error.empty()) why = event.error.name();
@@ -125,6 +127,8 @@ class AnswerCheck final : public Checker {
     if (report.verdict == Verdict::valid && (answers == 0 || has_unread_writes)) {
       set_unknown(report, DoubtKind::too_little_tested,
                   "no answers were compared after the last call: " + printable(why));
+    } else if (report.verdict == Verdict::valid && !has_data) {
+      report.reason = "every compared read was refused, so only the statuses were compared";
     }
     return report;
   }

@@ -70,8 +70,9 @@ Result<std::unique_ptr<Workload>> make_api_workload(const std::shared_ptr<const 
   CallMix mix(api, subset);
   for (const std::string& name : avoided) {
     if (!name.starts_with(kAvoidedCall)) continue;
-    const auto call = std::ranges::find_if(
-        api->calls, [&](const Call& one) { return !one.is_read && avoided_call(one.name) == name; });
+    const auto call = std::ranges::find_if(api->calls, [&](const Call& one) {
+      return !one.is_read && avoided_call(one.name) == name;
+    });
     if (call == api->calls.end())
       return Error{"--avoid " + printable(name) + ": the API has no such call that writes"};
     mix.avoid(static_cast<std::size_t>(call - api->calls.begin()));

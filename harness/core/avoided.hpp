@@ -26,11 +26,8 @@ inline std::string avoided_nodes(int nodes) {
   return std::string(kAvoidedNodes) + std::to_string(nodes);
 }
 
-// Returns "call:DELETE_/items" for that call of an API, which fits into a list on a command line.
-inline std::string avoided_call(std::string name) {
-  const auto separates = [](char c) { return c == ' ' || c == ','; };
-  std::ranges::replace_if(name, separates, '_');
-  return std::string(kAvoidedCall) + name;
+inline std::string avoided_call(std::string_view name) {
+  return std::string(kAvoidedCall).append(name);
 }
 
 // Returns "point:eio", which stands for that fault at any point.

@@ -18,13 +18,6 @@
 namespace faultline::doctor {
 namespace {
 
-// In a clone, ./targets is the folder of the bundled targets under another name.
-bool is_bundled(const TargetEntry& entry) {
-  std::error_code ignored;
-  return entry.folder.empty() ||
-         std::filesystem::equivalent(entry.folder, supplied_folder(entry.name), ignored);
-}
-
 class ApiTrial {
  public:
   ApiTrial(const TargetEntry& entry, const TestPlan& plan, Environment& environment)
@@ -228,9 +221,14 @@ class ApiTrial {
                              "see the logs; a call may have harmed the cluster", false});
       }
     }
-    for (const auto& [why, fields] : noise)
-      findings_.push_back(
-          {"api noise", true, printable(fmt::format("{}: {}", fmt::join(fields, ", "), why))});
+    for (const auto& [why, fields] : noise) {
+      findings_.push_back({"api noise", why != api::kMayExpire,
+                           printable(fmt::format("{}: {}", fmt::join(fields, ", "), why)),
+                           why == api::kMayExpire
+                               ? R"(if nothing expires during a run, list such a call in "data")"
+                               : "",
+                           false});
+    }
     findings_.push_back({"api compared", answers > 0,
                          fmt::format("{} answers ({})", answers, fmt::join(occasions, ", ")),
                          "at least one read must be answered, and must not be in \"varies\"",
@@ -285,6 +283,13 @@ class ApiTrial {
 };
 
 }  // namespace
+
+// In a clone, ./targets is the folder of the bundled targets under another name.
+bool is_bundled(const TargetEntry& entry) {
+  std::error_code ignored;
+  return entry.folder.empty() ||
+         std::filesystem::equivalent(entry.folder, supplied_folder(entry.name), ignored);
+}
 
 Task<std::vector<local::Finding>> try_api(const TargetEntry& entry, TestPlan plan,
                                           Environment& environment) {

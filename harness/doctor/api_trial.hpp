@@ -9,6 +9,9 @@
 
 namespace faultline::doctor {
 
+// Returns whether the target comes with Faultline, so that the noise of its API is known.
+bool is_bundled(const TargetEntry& entry);
+
 // The target must have an API, and its nodes must run in the environment. The references must
 // outlive the task.
 Task<std::vector<local::Finding>> try_api(const TargetEntry& entry, TestPlan plan,

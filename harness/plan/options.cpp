@@ -321,7 +321,8 @@ constexpr PlanOption kPlanOptions[] = {
     {"--no-fail-fast", "fail-fast", &TestPlan::fail_fast, after_start, promises, nullptr,
      "let a run go on after its first violation", read_switch},
     {"--all-lead", "all-lead", &TestPlan::all_lead, later | of_system, promises, nullptr,
-     "repeat the final reads with each node as the leader, even if leaders must be stopped",
+     "repeat the final reads with each node as the leader, even if leaders must be stopped; the "
+     "workload api also restarts all nodes",
      read_switch},
     {"--no-all-lead",
      "",

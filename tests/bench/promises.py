@@ -44,6 +44,7 @@ def workloads(program: str) -> dict[str, dict[str, bool]]:
     for workload in json.loads(said)["workloads"]:
         for target in workload["targets"] if workload["name"] != LEFT_OUT else []:
             is_excused = target in (*EXAMPLES, *workload["not_promised_by"])
+            is_excused |= workload["name"] == "api"  # The READMEs list the bugs that it shows.
             fitting[target][workload["name"]] = not is_excused
     return fitting
 

@@ -23,6 +23,14 @@ for line in sys.stdin:
     except (OSError, ValueError):
         print(json.dumps({"type": "info", "error": "timeout"}))
 """
+CREATED = """
+            if self.path == "/tickets" and "ticket" in value:
+                self.send_response_only(201)
+                self.send_header("Location", "/tickets/" + value["ticket"]["id"])
+                return self.end_headers()
+            self.send_response_only(status)
+"""
+NEW_KEY = "key = uuid.uuid4().hex[:8]\n"
 RETRY = """
     def retry_later(self, round):
         if min(self.confirmed.values()) <= round:
@@ -69,7 +77,7 @@ class Api(ScratchTarget):
         self.run_program(f"test --time-limit 5 --rate 20 --nemesis partition {FIXED}")
 
     def test_a_campaign_names_the_calls_that_never_succeeded(self):
-        options = f"{FIXED} --nemesis none --time-limit 4 --rate 25 --no-all-lead --avoid call:"
+        options = f"{FIXED} --nemesis none --time-limit 4 --rate 25 --avoid call:"
         said = self.run_program(f"campaign --seeds 1-2 {options}closeTicket").stdout
         self.assertRegex(said, r"API: . of 5 succeeded\s+never succeeded: closeTicket")
         self.assertIn("no such call", self.run_program(f"test {options}close", 254).stderr)
@@ -78,6 +86,7 @@ class Api(ScratchTarget):
         options = "--target tickets --no-all-lead"
         self.play(OPEN + "- compare\n- compare: restart", options)
         self.play(OPEN + "- compare: leaders", options, 1)
+        self.assertIn("no answers were compared", self.play(OPEN, options, 2))  # Nodes redirect.
         self.play(OPEN, "--target tickets", 1)
 
     def test_a_restart_shows_a_field_that_is_not_loaded(self):
@@ -87,6 +96,18 @@ class Api(ScratchTarget):
         said = self.play(OPEN + '- call: editTicket\n  expect: ok\n  with: '
                          '{id: "${first/ticket/id}", body: {team: storage, title: "007"}}', code=1)
         self.assertRegex(said, r'/ticket/title was "007" at n., but nothing at n. after a restart')
+
+    def test_a_change_at_rest_counts_as_expiry_unless_the_call_is_data(self):
+        self.edit("service.py", NEW_KEY, NEW_KEY + '            threading.Timer('
+                  '4, self.serve, ["DELETE", "/tickets/" + key, {}]).start()\n')
+        steps = OPEN + "- compare\n- await: 5s\n- compare"
+        self.play(steps, FIXED + " --no-all-lead")
+        self.edit("target.json", '"fail"', '"data": ["findTickets"], "fail"')
+        self.assertRegex(self.play(steps, code=1), "INVALID: findTickets .* later")
+
+    def test_an_id_comes_from_the_location(self):
+        self.edit("service.py", "            self.send_response_only(status)\n", CREATED)
+        self.play(OPEN + '- {call: getTicket, with: {id: "${first/id}"}, expect: ok}')
 
     def test_mistakes_in_calls_are_refused(self):
         for step, message in [("call: openTiket", "did you mean 'openTicket'"),
@@ -109,9 +130,8 @@ class Api(ScratchTarget):
         self.run_program(f"doctor {FIXED}")
 
     def test_doctor_asks_for_settle_if_a_fault_delays_work(self):
-        self.edit("service.py", '            key = uuid.uuid4().hex[:8]\n',
-                  '            key = uuid.uuid4().hex[:8]\n'
-                  '            threading.Timer(0.2, self.retry_later, [self.round]).start()\n')
+        self.edit("service.py", NEW_KEY, NEW_KEY + '            threading.Timer('
+                  '0.2, self.retry_later, [self.round]).start()\n')
         self.edit("service.py", "    def build_index", RETRY + "    def build_index")
         said = " ".join(self.run_program(f"doctor {FIXED}", 2).stdout.split())
         self.assertRegex(said, r'findTickets.* have changed by themselves .* "settle": \d\d')

@@ -42,7 +42,8 @@ TEST_F(VirtualTest, AViolationComesBackByteForByte) {
 }
 
 TEST_F(VirtualTest, EtcdIsTheSameWhoeverRunsIt) {
-  const std::string test = "test --env virtual --target etcd --nodes 3 --time-limit 3 --seed 2";
+  const std::string test =
+      "test --env virtual --target etcd --workload append --nodes 3 --time-limit 3 --seed 2";
   const Ended first = program.run(test);
   if (first.err.find("etcd is not installed") != std::string::npos) GTEST_SKIP() << first.err;
   ASSERT_EQ(first.code, 0) << first.out << first.err;

@@ -26,7 +26,7 @@ bool is_data_key(const std::string& key, const Memory& memory) {
          key.find_first_of("~./") != std::string::npos;
 }
 
-// A failure must be the same for each such key.
+// Replaces such keys in the path with '*', so that findings are grouped.
 std::string without_keys(const std::string& path, const Memory& memory) {
   if (!path.starts_with('/')) return path;
   std::string general;
@@ -140,8 +140,9 @@ Task<> Comparer::read_at_rest() {
     while (clock_.now() < quiet && !is_spoiled())
       co_await sleep_until(clock_, std::min(quiet, clock_.now() + kSecond));
     readings_->begin(choice_.choose(memory_, answers_));
+    has_restarted_ = false;
   }
-  co_await read(health_.nodes, read_.faults != begun_.faults);
+  co_await read(health_.nodes, read_.faults != begun_.faults || has_restarted_);
   const bool is_final = health_.is_whole && !quiet_.needs_barrier() && !is_spoiled();
   if (is_final) quiet_.see_wait();
   if (is_final || read_.changes == begun_.changes) read_ = begun_;
@@ -206,15 +207,17 @@ Task<std::string> Comparer::read_under_each_leader() {
   if (!health_.leader) co_return "no leader is known";
   std::set<NodeId> led{*health_.leader};
   for (int turn = 0; turn < 2 * environment_.size() && health_.leader && !is_over(); ++turn) {
-    const std::optional<NodeId> next = co_await cluster_.change_leader(*health_.leader, led);
+    const NodeId deposed = *health_.leader;
+    const std::optional<NodeId> next = co_await cluster_.change_leader(deposed, led);
     if (!next) break;
     health_ = co_await cluster_.await_health();
     if (!health_.is_whole) co_return "a node is not ready after a change of the leader";
     if (!health_.leader || !led.insert(*health_.leader).second) continue;
-    const std::vector<NodeId> first(1, health_.nodes.front());
-    co_await read(first, true);
+    // Only these two have changed their roles.
+    std::vector<NodeId> nodes = health_.nodes;
+    std::erase_if(nodes, [&](NodeId node) { return node != health_.nodes[0] && node != deposed; });
+    co_await read(nodes, true);
   }
-  outcome_.leaders = std::ssize(led);
   co_return led.size() > 1 ? "" : "no other node came to lead";
 }
 
@@ -225,6 +228,7 @@ Task<std::string> Comparer::read_after_restart(bool takes_snapshots) {
     if (is_spoiled()) co_return "";
   }
   co_await cluster_.restart();
+  has_restarted_ = true;
   health_ = co_await cluster_.await_health();
   if (health_.nodes.empty()) co_return "no node is ready after the restart";
   // A node may show its old data at first, and damage them when it applies its log.
@@ -247,8 +251,7 @@ void Comparer::note_anomalies() {
 
 void Comparer::note_noise() {
   std::map<std::string, std::string> noise = noise_->learnt();
-  for (const std::string& call : readings_->expiring())
-    noise[call] = "it may expire, so it is compared only between nodes";
+  for (const std::string& call : readings_->expiring()) noise[call] = kMayExpire;
   for (const auto& one : noise) {
     if (reported_noise_.insert(one).second) outcome_.noise.insert(one);
   }

@@ -133,7 +133,7 @@ bool Noise::is_ignored(const std::string& field) const {
   return covers_field(rules_.varies, field);
 }
 
-// "n2" and "http://10.99.0.2:7000" do. A text with blanks is more than a name.
+// Returns whether the text is a node's name or address, such as "n2" or "http://10.99.0.2:7000".
 bool Noise::names_node(const std::string& text) const {
   const auto is_border = [&](std::size_t at) {
     return at >= text.size() || std::isalnum(static_cast<unsigned char>(text[at])) == 0;
@@ -151,12 +151,7 @@ SortedJson Noise::cleaned(const std::string& field, const Json& json) {
   const std::string_view reason = known == learnt_.end() ? "" : std::string_view(known->second);
   if (std::ranges::any_of(rules_.varies, is_named) || json.empty()) return nullptr;
   if (json.is_primitive()) {
-    const std::string path = field.substr(field.find(' ') + 1);
-    if (suspects_.contains(path) && suspects_[path].contains(json_text(json)))
-      learn("* " + path, kOfCluster);
-    const bool is_of_cluster = learnt_.contains("* " + path);
-    if (reason == kEverChanging || (is_of_cluster && !covers_field(rules_.data, field)))
-      return nullptr;
+    if (reason == kEverChanging) return nullptr;
     if (json.is_string() && names_node(json) && learn(field, kOfNode)) return "(a node)";
     return json;
   }
@@ -186,6 +181,13 @@ std::vector<FieldDifference> Noise::differences(const std::string& call, const R
   if (other.is_null() && one.is_object()) other = SortedJson::object();
   Differ differ{may_be_missing_};
   differ.compare("", "", one, other);
+  // An item may have a field of the same name, so the later value must be one of the cluster's.
+  std::erase_if(differ.found, [&](const FieldDifference& field) {
+    const auto values = suspects_.find(field.path);
+    return values != suspects_.end() && values->second.contains(field.second) &&
+           !covers_field(rules_.data, call + " " + field.path) &&
+           learn("* " + field.path, kOfCluster);
+  });
   return std::move(differ.found);
 }
 
@@ -195,7 +197,7 @@ void Noise::learn_from_unused(const std::string& call, const Reply& reply) {
   if (first == reply.body) return;
   const ValuesByPath before = values_by_path(first);
   const ValuesByPath now = values_by_path(reply.body);
-  // A read that lists things has not taken its argument for a name, so its answer may have data.
+  // Answers with lists are skipped, because they may contain real data.
   const auto is_in_list = [](const auto& one) { return one.first.find("/*") != std::string::npos; };
   if (reply.kind == Reply::Kind::done &&
       (std::ranges::any_of(before, is_in_list) || std::ranges::any_of(now, is_in_list)))

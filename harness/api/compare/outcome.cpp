@@ -9,7 +9,7 @@ namespace faultline::api {
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Sighting, node, time, value, answer)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Anomaly, kind, call, arguments, drawn_arguments, path, pointer,
                                    occasion, is_of_order, first, second)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Outcome, answers, leaders, anomalies, expired, noise)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Outcome, answers, has_data, anomalies, expired, noise)
 
 Value Outcome::value(const Op& comparison) const {
   const nlohmann::json json = *this;

@@ -12,6 +12,9 @@
 
 namespace faultline::api {
 
+// This reason in Outcome::noise is given for a whole call.
+inline constexpr const char* kMayExpire = "it may expire, so it is compared only between nodes";
+
 struct Sighting {
   std::string node;
   Time time = 0;
@@ -37,7 +40,7 @@ struct Anomaly {
 
 struct Outcome {
   std::int64_t answers = 0;  // So many were compared with another one.
-  std::int64_t leaders = 0;  // So many nodes have led meanwhile.
+  bool has_data = false;     // A read has succeeded, and was not merely refused.
   std::vector<Anomaly> anomalies = {};
   std::vector<std::string> expired = {};  // These calls' answers have changed without any fault.
   std::map<std::string, std::string> noise = {};  // It was learnt since the last comparison.

@@ -36,6 +36,13 @@ Sighting sighting_of(const auto& seen, const std::string& value) {
           cut_short(seen.reply.status + " " + json_text(seen.reply.body))};
 }
 
+Anomaly unanswered(const Request& read, const auto& last, Duration waited) {
+  Anomaly anomaly = anomaly_of(kUnansweredCall, read);
+  anomaly.first.time = last.time - waited;
+  anomaly.second = sighting_of(last, last.reply.status);
+  return anomaly;
+}
+
 }  // namespace
 
 Readings::Readings(const TestedApi& api, Connections& connections, Clock& clock, Noise& noise)
@@ -54,7 +61,8 @@ void Readings::begin(const std::vector<Request>& reads) {
 
 Task<> Readings::compare(const Setup& setup, Outcome& outcome) {
   serving_.clear();
-  for (Reading& reading : readings_) reading = {reading.read, reading.earlier, true};
+  for (Reading& reading : readings_)
+    reading = {reading.read, reading.earlier, reading.works_everywhere, true};
   Time begin = kNever;
   for (int round = 0; std::ranges::any_of(readings_, &Reading::is_open); ++round) {
     // Only the time before a round counts, since one read that hangs can make a round long.
@@ -166,24 +174,18 @@ void Readings::decide(const Setup& setup, Reading& reading, Duration waited, Out
   noise_.learn_from_repeats(call.name, reading.repeats);
   const Mismatch mismatch = mismatch_of(reading, !expiring_.contains(call.name));
   const bool did_differ = std::exchange(reading.differs, !mismatch.fields.empty());
-  if (!reading.differs) {
-    const auto asked = std::ranges::count_if(
-        setup.nodes, [&](NodeId node) { return is_asked(setup, call, node); });
-    // A node does not get away with a wrong answer by failing once.
-    reading.differs = did_differ && answers < asked;
-    if (answers > 1 && answers == asked) served_by_all_.insert(call.name);
-    const bool insists = did_differ || served_by_all_.contains(call.name);
-    if (answers >= asked || waited >= (insists ? setup.patience : kPatienceWithFollowers))
-      accept(reading, outcome);
-    return;
-  }
+  if (!reading.differs) return decide_agreed(setup, reading, did_differ, waited, outcome);
   const bool is_clear = did_differ && answers == std::ssize(all) && !is_changing(reading);
   if (!did_differ || waited < (is_clear ? 1 : kPatienceWithErrors) * setup.patience) return;
   reading.is_open = false;
   const bool has_same_node = reading.earlier && std::ranges::any_of(all, [&](const Seen* seen) {
                                return seen->node == reading.earlier->node;
                              });
-  if (!setup.follows_fault && has_same_node && mismatch_of(reading, false).fields.empty()) {
+  const bool is_data = std::ranges::any_of(mismatch.fields, [&](const FieldDifference& field) {
+    return covers_field(api_.noise.data, call.name + " " + field.path);
+  });
+  if (!setup.follows_fault && !is_data && has_same_node &&
+      mismatch_of(reading, false).fields.empty()) {
     outcome.expired.push_back(call.name);
     expiring_.insert(call.name);
     return;
@@ -197,6 +199,34 @@ void Readings::decide(const Setup& setup, Reading& reading, Duration waited, Out
     anomaly.second = sighting_of(*mismatch.second, field.second);
   }
   if (all.front()->reply.is_answer()) reading.earlier = *all.front();
+}
+
+// The nodes that have answered agree, but others may still fail.
+void Readings::decide_agreed(const Setup& setup, Reading& reading, bool did_differ, Duration waited,
+                             Outcome& outcome) {
+  const Call& call = *reading.read.call;
+  const auto is_answered = [](const auto& one) { return one.second.reply.is_answer(); };
+  const auto answers = std::ranges::count_if(reading.latest, is_answered);
+  const auto asked =
+      std::ranges::count_if(setup.nodes, [&](NodeId node) { return is_asked(setup, call, node); });
+  // A node does not get away with a wrong answer by failing once.
+  reading.differs = did_differ && answers < asked;
+  if (answers >= asked) {
+    if (asked > 1) served_by_all_.insert(call.name);
+    // Two nodes could be a leader and its predecessor, which has not noticed that yet.
+    reading.works_everywhere |= asked > 2 && !reading.earlier &&
+                                reading.latest.begin()->second.reply.kind == Reply::Kind::done;
+    return accept(reading, outcome);
+  }
+  const bool insists = did_differ || served_by_all_.contains(call.name);
+  const Duration patience = reading.works_everywhere ? kPatienceWithErrors * setup.patience
+                            : insists                ? setup.patience
+                                                     : kPatienceWithFollowers;
+  if (waited < patience) return;
+  const auto failing = std::ranges::find_if_not(reading.latest, is_answered);
+  if (reading.works_everywhere && failing != reading.latest.end())
+    outcome.anomalies.push_back(unanswered(reading.read, failing->second, waited));
+  accept(reading, outcome);
 }
 
 // Many systems answer arguments that they dislike with a server error. So an error matters only if
@@ -215,19 +245,21 @@ void Readings::decide_unanswered(const Setup& setup, Reading& reading, Duration 
                                                             : setup.patience;
   reading.is_open = waited < patience;
   if (reading.is_open || !matters || reading.latest.empty()) return;
-  const Seen& last = reading.latest.begin()->second;
-  Anomaly& anomaly = outcome.anomalies.emplace_back(anomaly_of(kUnansweredCall, reading.read));
-  anomaly.first.time = last.time - waited;
-  anomaly.second = sighting_of(last, last.reply.status);
+  outcome.anomalies.push_back(unanswered(reading.read, reading.latest.begin()->second, waited));
 }
 
 void Readings::accept(Reading& reading, Outcome& outcome) {
   const std::vector<const Seen*> all = witnesses(reading);
   const std::string& call = reading.read.call->name;
-  outcome.answers += std::ssize(all) - (reading.earlier && !expiring_.contains(call) ? 0 : 1);
+  std::set<NodeId> nodes;  // Redirects may have led to the same one.
+  for (const Seen* const seen : all) nodes.insert(seen->node);
+  outcome.has_data |= all.front()->reply.kind == Reply::Kind::done;
+  outcome.answers += std::ssize(nodes) - (reading.earlier && !expiring_.contains(call) ? 0 : 1);
   reading.is_open = false;
   reading.earlier = *all.front();
-  if (!api_.knows_lifetimes && shows_lifetime(all.front()->reply.body)) expiring_.insert(call);
+  if (!api_.knows_lifetimes && !covers_field(api_.noise.data, call + " ") &&
+      shows_lifetime(all.front()->reply.body))
+    expiring_.insert(call);
 }
 
 }  // namespace faultline::api

@@ -56,6 +56,7 @@ class Readings {
   struct Reading {
     Request read;
     std::optional<Seen> earlier = {};
+    bool works_everywhere = false;  // It has succeeded at every node, and they were several.
     // The rest is about the comparison that is under way.
     bool is_open = false;
     bool differs = false;
@@ -78,6 +79,8 @@ class Readings {
   bool is_changing(const Reading& reading);
   void decide(const Setup& setup, Reading& reading, Duration waited, Outcome& outcome);
   void decide_unanswered(const Setup& setup, Reading& reading, Duration waited, Outcome& outcome);
+  void decide_agreed(const Setup& setup, Reading& reading, bool did_differ, Duration waited,
+                     Outcome& outcome);
   void accept(Reading& reading, Outcome& outcome);
 
   const TestedApi& api_;

@@ -38,6 +38,19 @@ std::string pool_text(const Shape& shape, std::int64_t number) {
   return format == "byte" ? base64_encode(text) : text;
 }
 
+// A node may connect to an address that it is given, so such an example is never sent.
+bool has_address(const Json& example) {
+  bool is_found = false;
+  for_each_leaf(example, [&](const Leaf& /*leaf*/, const Json& value) {
+    const std::string text = bare_text(value);
+    const bool is_ipv4 = std::ranges::count(text, '.') == 3 &&
+                         text.find_first_not_of("0123456789.:") == std::string::npos;
+    is_found |=
+        is_ipv4 || text.find("://") != std::string::npos || text.find('@') != std::string::npos;
+  });
+  return is_found;
+}
+
 bool can_hold(const Shape& shape, const Json& value) {
   if (shape.kind == ShapeKind::constant) return std::ranges::count(shape.values, value) > 0;
   if (shape.kind == ShapeKind::text) return value.is_string();
@@ -115,7 +128,12 @@ class ArgumentDrawer {
   Json from_pool(const Shape& shape) {
     Rng& rng = shapes_rng_;
     const bool is_bound = shape.kind == ShapeKind::constant || shape.format == "pattern";
-    if (!shape.values.empty() && (is_bound || rng.chance(1, 3))) return rng.pick(shape.values);
+    if (!shape.values.empty() && (is_bound || rng.chance(1, 3))) {
+      const Json& picked = rng.pick(shape.values);
+      if (shape.kind == ShapeKind::constant) return picked;
+      if (!has_address(picked) && shape.format != "ipv6" && shape.format != "hostname")
+        return picked;
+    }
     if (shape.kind != ShapeKind::integer) return pool_text(shape, rng.between(1, kPoolSize));
     constexpr std::int64_t kFar = std::int64_t{1} << 53;
     constexpr std::int64_t kNarrow = 1'000;
@@ -128,8 +146,10 @@ class ArgumentDrawer {
 
   Json record(const Shape& shape, const Slot& slot) {
     if (!shape.values.empty() && api_.fixed.empty() && !api_.knows_lifetimes &&
-        shapes_rng_.chance(1, 4))
-      return shapes_rng_.pick(shape.values);
+        shapes_rng_.chance(1, 4)) {
+      const Json& example = shapes_rng_.pick(shape.values);
+      if (!has_address(example)) return example;
+    }
     std::map<int, std::vector<const Shape::Member*>> groups;
     for (const Shape::Member& member : shape.members) {
       if (member.group > 0) groups[member.group].push_back(&member);

@@ -41,7 +41,8 @@ const Call& CallMix::choose(bool is_read, Rng& rng) const {
     for (std::size_t i = 0; i < odds_.size(); ++i) {
       const Call& call = api_->calls[i];
       const Odds& odds = odds_[i];
-      const bool fits = call.is_read == is_read && (!odds.is_avoided || misses >= kMissesForAvoided);
+      const bool fits =
+          call.is_read == is_read && (!odds.is_avoided || misses >= kMissesForAvoided);
       const std::uint32_t weight = misses >= kMissesForAll ? call.weight : odds.weight;
       weights.push_back(fits ? weight << std::max(0, 2 - odds.misses / 3) : 0);
     }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <initializer_list>
+#include <set>
 #include <utility>
 
 #include "harness/api/names.hpp"
@@ -54,15 +55,38 @@ Json lifetime_for(const std::string& name, Shape shape, Duration& settle) {
   return shortest;
 }
 
+// Returns the shape, or the first of its alternatives that is not null.
+const Shape& without_null(const Api& api, const Shape& shape) {
+  if (shape.kind != Shape::Kind::choice) return shape;
+  const auto part = std::ranges::find_if(shape.parts, [&](ShapeId id) {
+    const Shape& one = api.shapes[id];
+    return one.kind != Shape::Kind::constant || !std::ranges::all_of(one.values, &Json::is_null);
+  });
+  return part == shape.parts.end() ? shape : api.shapes[*part];
+}
+
+// An argument of a read, such as "expires_after", is a filter.
+std::set<ShapeId> arguments_only_of_reads(const Api& api) {
+  std::set<ShapeId> shapes;
+  for (const Call& call : api.calls) shapes.insert(call.arguments);
+  for (const Call& call : api.calls) {
+    if (!call.is_read) shapes.erase(call.arguments);
+  }
+  return shapes;
+}
+
 }  // namespace
 
 void fix_lifetimes(TestedApi& api) {
   std::vector<Shape> added;
-  for (Shape& record : api.shapes) {
+  const std::set<ShapeId> filters = arguments_only_of_reads(api);
+  for (ShapeId id = 0; id < api.shapes.size(); ++id) {
+    if (filters.contains(id)) continue;
     bool has_one = false;
-    for (Shape::Member& member : record.members) {
+    for (Shape::Member& member : api.shapes[id].members) {
       if (!is_lifetime(member.name)) continue;
-      Json value = lifetime_for(member.name, api.shapes[member.shape], api.settle);
+      Json value =
+          lifetime_for(member.name, without_null(api, api.shapes[member.shape]), api.settle);
       if (value.is_null()) continue;
       member.shape = api.shapes.size() + added.size();
       // Nobody knows how short the default is. But a second lifetime may exclude the first.

@@ -17,6 +17,7 @@
 #include "harness/cli/plan_flags.hpp"
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/own_command.hpp"
+#include "harness/doctor/api_trial.hpp"
 #include "harness/doctor/diagnosis.hpp"
 #include "harness/doctor/installed_targets.hpp"
 #include "harness/doctor/missing_abilities.hpp"
@@ -214,8 +215,8 @@ int try_one(const DoctorOptions& options) {
     const std::vector<Finding> again = try_again_virtually(plan, logs + "/virtual");
     steps.insert(steps.end(), again.begin(), again.end());
     if (target.api && !again.front().works)
-      steps.push_back(
-          {"api", false, "it was not tried", "add --env local to try it in real time", false});
+      steps.push_back({"api", false, "it was not tried", "add --env local to try it in real time",
+                       !doctor::is_bundled(target)});
   }
   const bool works = doctor::missing_in(steps).empty();
   if (options.json) {

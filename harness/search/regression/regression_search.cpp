@@ -114,7 +114,7 @@ class RegressionSearch {
       played.time_limit = failure_.plan.time_limit;
       played.scenario = failure_.scenario;
       played.scenario_name = "regression";
-      // Such a scenario has been shrunk itself.
+      // shrink_calls has already minimised such a scenario.
       if (failure_.plan.scenario_name == "regression" && tests_api(played)) return {tests.back()};
     }
     std::set<std::string> faults;

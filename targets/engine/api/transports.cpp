@@ -44,6 +44,9 @@ class HttpTransport final : public api::Transport {
       reply.kind = meaning_of_status(answer.status);
       reply.status = std::to_string(answer.status);
       if (!answer.body.empty()) reply.body = api::json_or_text(answer.body);
+      // Many services name what they have created only in this header.
+      if (answer.status == 201 && answer.body.empty() && !answer.location.empty())
+        reply.body["id"] = answer.location.substr(answer.location.rfind('/') + 1);
     } else if (answer.kind == HttpAnswer::Kind::refused) {
       reply.kind = Reply::Kind::unserved;
       reply.status = "refused";

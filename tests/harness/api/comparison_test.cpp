@@ -106,6 +106,16 @@ TEST(ApiComparison, NoMixOfQuirksHidesABug) {
   }
 }
 
+TEST(ApiComparison, AFollowerMustKeepServingARead) {
+  EXPECT_THAT(FakeRun({}, ServiceBug::dead_follower, 1).verdict().reason,
+              testing::StartsWith("list got no answer"));
+}
+
+TEST(ApiComparison, ADeposedLeaderIsReadBeforeARestartRepairsIt) {
+  EXPECT_THAT(FakeRun({}, ServiceBug::deposed_forgets, 1).verdict().reason,
+              testing::EndsWith("nothing at n1 after a change of the leader"));
+}
+
 TEST(ApiComparison, ARunThatComparesNothingIsUnknown) {
   const Report report = FakeRun({}, ServiceBug::local_clock, 1).verdict(false);
   EXPECT_EQ(report.verdict, Verdict::unknown);

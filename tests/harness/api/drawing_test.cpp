@@ -93,6 +93,33 @@ TEST(ApiDrawing, ThingsOutliveTheRunOrExpireBeforeAComparison) {
   EXPECT_GT(api.settle, 5 * kSecond);
 }
 
+TEST(ApiDrawing, ALifetimeMayBeNullableAndAFilterIsNone) {
+  TestedApi api;
+  const ShapeId null = api.add({Shape::Kind::constant, std::vector<Json>(1)});
+  const ShapeId number = api.add({Shape::Kind::integer});
+  const ShapeId either = api.add({.kind = Shape::Kind::choice, .parts = {null, number}});
+  const Shape record{.kind = Shape::Kind::record, .members = {{"ttl", either}}};
+  api.calls = {{"put", api.add(record)}, {"find", api.add(record), true}};
+  fix_lifetimes(api);
+  Rng rng(1);
+  EXPECT_EQ(draw_arguments(api, api.calls[0], {}, rng, Optionals::none)["ttl"], 10'000'000);
+  EXPECT_EQ(draw_arguments(api, api.calls[1], {}, rng, Optionals::none).dump(), "{}");
+}
+
+TEST(ApiDrawing, NeverSendsTheAddressOfAnExample) {
+  TestedApi api;
+  const ShapeId text =
+      api.add({Shape::Kind::text, {"https://far.invalid", "me@far.invalid", "192.0.2.1", "plain"}});
+  Shape record{.kind = Shape::Kind::record, .members = {{"hook", text, true}}};
+  record.values.push_back(Json::parse(R"({"hook": "https://far.invalid"})"));
+  const Call put{"put", api.add(record)};
+  Rng rng(1);
+  std::set<std::string> sent;
+  for (int i = 0; i < 500; ++i)
+    sent.insert(draw_arguments(api, put, {}, rng, Optionals::some)["hook"].get<std::string>());
+  EXPECT_THAT(sent, testing::ElementsAre("aaa", "bbb", "ccc", "plain"));
+}
+
 TEST(ApiDrawing, ResolvesReferencesOnce) {
   const LabelledAnswers answers{{"a", {{"id", 7}, {"name", "${a/id}"}}}};
   EXPECT_EQ(resolved(Json::array({"${a/id}", "k${a/id}", "x${a/name}", "$KV"}), answers)->dump(),

@@ -28,7 +28,9 @@ enum class ServiceBug : std::uint8_t {
   lost_field,
   lost_order,
   hangs,
-  dead_read
+  dead_read,
+  dead_follower,  // One read fails at a follower after a restart.
+  deposed_forgets
 };
 
 class FakeService final : public Environment, public Target, Clock, ProcessPower, LaunchingPower {
@@ -66,6 +68,8 @@ class FakeService final : public Environment, public Target, Clock, ProcessPower
     if (bug_ == ServiceBug::hangs && call.name == "touch") return {silent, "timeout"};
     if (bug_ == ServiceBug::dead_read && call.name == "list" && was_killed_)
       return {unknown, "500"};
+    if (bug_ == ServiceBug::dead_follower && call.name == "list" && was_killed_ && node != leader_)
+      return {unserved, "503"};
     const std::string key = arguments.value("key", "");
     if (!call.is_read && quirks_.has_late_writes && rng_.chance(1, 4) &&
         !std::exchange(was_late_, true)) {
@@ -88,6 +92,7 @@ class FakeService final : public Environment, public Target, Clock, ProcessPower
       if (quirks_.expires) item["expires_at"] = expiry_;
       if (bug_ == ServiceBug::local_clock) item["at"] = written + node;
       if (bug_ == ServiceBug::lost_field && was_killed_) item.erase("at");
+      if (bug_ == ServiceBug::deposed_forgets && node < leader_ && !was_killed_) item.erase("n");
       if (quirks_.is_noisy) item["age"] = (now_ - written) / kSecond;
       items.push_back(item);
     }

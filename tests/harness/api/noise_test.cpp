@@ -114,6 +114,14 @@ TEST(ApiNoise, TheIdOfAnErrorDoesNotHideThatOfAnItem) {
   EXPECT_THAT(paths(noise, R"({"id":"a"})", R"({"id":"b"})"), ElementsAre("/id"));
 }
 
+TEST(ApiNoise, TheVersionOfTheStoreDoesNotHideThatOfAnItem) {
+  Noise noise({}, {});
+  for (const int version : {7, 9})
+    noise.learn_from_unused("get", {Reply::Kind::refused, "404", {{"version", version}}});
+  EXPECT_THAT(paths(noise, R"({"version":7})", R"({"version":9})"), IsEmpty());
+  EXPECT_THAT(paths(noise, R"({"version":9})", R"({"version":1})"), ElementsAre("/version"));
+}
+
 TEST(ApiNoise, OneChangeOfOrderIsNotNoise) {
   Noise noise({}, {});
   std::vector<std::vector<Reply>> replies{{done("[1,2]"), done("[2,1]")}};

@@ -155,13 +155,12 @@ TEST(Ingredients, ASearchAvoidsABrokenCallAndNotTheWholeApi) {
   FailureMemory memory;
   for (int run = 0; run < 8; ++run) {
     const bool fails = run % 2 == 0;
-    const History history{
-        completion(invocation(kApiCall, Value::List{"put", "{}"}), OpType::ok),
-        completion(invocation(kApiCall, Value::List{"DELETE /a", "{}"}), OpType::fail,
-                   fails ? kRefusedCall : Symbol::of("no-leader"))};
+    const History history{completion(invocation(kApiCall, Value::List{"put", "{}"}), OpType::ok),
+                          completion(invocation(kApiCall, Value::List{"purge", "{}"}), OpType::fail,
+                                     fails ? kRefusedCall : Symbol::of("no-leader"))};
     memory.add({std::vector<FailureSign>(fails ? 1 : 0), ingredients_of(plan, history, {})});
   }
-  EXPECT_THAT(memory.choose(1), ElementsAre("call:DELETE_/a"));
+  EXPECT_THAT(memory.choose(1), ElementsAre("call:purge"));
 }
 
 TEST(Avoided, TrapsSpareTheFaultsAndFiles) {
