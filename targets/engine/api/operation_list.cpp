@@ -11,18 +11,16 @@
 namespace faultline::folder {
 namespace {
 
-using api::Shape;
-
 // Returns the fields that a value may have, in any of its alternatives.
 std::set<std::string> fields_of_value(const api::Api& api, api::ShapeId value) {
   std::set<std::string> names;
   std::set<api::ShapeId> seen{value};
   for (std::vector<api::ShapeId> open{value}; !open.empty();) {
-    const Shape& shape = api.shapes[open.back()];
+    const api::Shape& shape = api.shapes[open.back()];
     open.pop_back();
-    for (const Shape::Member& member : shape.members) names.insert(member.name);
+    for (const api::Shape::Member& member : shape.members) names.insert(member.name);
     for (const api::ShapeId part : shape.parts) {
-      if (shape.kind == Shape::Kind::choice && seen.insert(part).second) open.push_back(part);
+      if (shape.kind == api::Shape::Kind::choice && seen.insert(part).second) open.push_back(part);
     }
   }
   return names;
@@ -36,14 +34,14 @@ OperationList::OperationList(api::Api& api, const std::optional<Place>& pools) :
   const auto all = Fields(*pools, R"(an object such as {"queue": {"any": ["a", "b"]}})").all();
   for (const auto& [name, value] : all) pools_[name] = api_.add({});
   for (const auto& [name, value] : all) {
-    Shape shape = shape_of(value);
+    api::Shape shape = shape_of(value);
     api_.shapes[pools_[name]] = std::move(shape);
   }
 }
 
 api::ShapeId OperationList::read_value(const Place& place) {
-  Shape shape = shape_of(place);
-  const bool is_pool = shape.kind == Shape::Kind::choice && shape.parts.size() == 1;
+  api::Shape shape = shape_of(place);
+  const bool is_pool = shape.kind == api::Shape::Kind::choice && shape.parts.size() == 1;
   return is_pool ? shape.parts.front() : api_.add(std::move(shape));
 }
 
@@ -53,41 +51,41 @@ std::vector<api::ShapeId> OperationList::read_values(const Place& list) {
   return all;
 }
 
-Shape OperationList::choice_of(const Place& list) {
+api::Shape OperationList::choice_of(const Place& list) {
   const Json& items = list.value();
   if (!items.is_array() || items.empty() ||
       std::any_of(items.begin(), items.end(), std::mem_fn(&Json::is_structured)))
-    return {.kind = Shape::Kind::choice, .parts = read_values(list)};
-  return {Shape::Kind::constant, items.get<std::vector<Json>>()};
+    return {.kind = api::Shape::Kind::choice, .parts = read_values(list)};
+  return {api::Shape::Kind::constant, items.get<std::vector<Json>>()};
 }
 
 // Returns nullopt if the object has none of the words that say how to draw a value.
-std::optional<Shape> OperationList::shape_of_word(Fields& fields) {
-  using enum Shape::Kind;
+std::optional<api::Shape> OperationList::shape_of_word(Fields& fields) {
+  using enum api::Shape::Kind;
   constexpr std::int64_t kMaxNumber = std::int64_t{1} << 53;
   constexpr std::int64_t kMaxItems = 100;
   if (const auto choices = fields.find("any")) return choice_of(*choices);
-  if (fields.find("unique")) return Shape{unique};
+  if (fields.find("unique")) return api::Shape{unique};
   if (const auto parts = fields.find("join"))
-    return Shape{.kind = joined, .parts = read_values(*parts)};
+    return api::Shape{.kind = joined, .parts = read_values(*parts)};
   if (const auto part = fields.find("base64"))
-    return Shape{.kind = joined, .format = "byte", .parts = {read_value(*part)}};
+    return api::Shape{.kind = joined, .format = "byte", .parts = {read_value(*part)}};
   if (const auto from = fields.find("from")) {
     const auto to = fields.need("to", "the largest number");
     const std::int64_t min = from->whole(-kMaxNumber, kMaxNumber).value_or(0);
-    return Shape{integer, {}, min, to ? to->whole(min, kMaxNumber) : min, "range"};
+    return api::Shape{integer, {}, min, to ? to->whole(min, kMaxNumber) : min, "range"};
   }
   if (const auto pool = fields.find("pool")) {
     const std::string name = pool->text("the name of a pool").value_or("");
     const auto found = pools_.find(name);
-    if (found != pools_.end()) return Shape{.kind = choice, .parts = {found->second}};
+    if (found != pools_.end()) return api::Shape{.kind = choice, .parts = {found->second}};
     pool->refuse("'pools' has no entry of that name");
-    return Shape();
+    return api::Shape();
   }
   if (const auto field = fields.find("answer")) {
     const std::string name = field->text(R"(a field such as "push /id")").value_or("");
     const auto other = fields.need("else", "the value to take if no answer has had that field");
-    return Shape{.kind = answer, .format = name, .parts = {other ? read_value(*other) : 0}};
+    return api::Shape{.kind = answer, .format = name, .parts = {other ? read_value(*other) : 0}};
   }
   const auto item = fields.find("list");
   if (!item) return std::nullopt;
@@ -97,10 +95,10 @@ std::optional<Shape> OperationList::shape_of_word(Fields& fields) {
   };
   const std::int64_t min = count("min", 0, 0);
   const std::int64_t max = count("max", min, std::max<std::int64_t>(min, 3));
-  return Shape{list, {}, min, max, "range", {read_value(*item)}};
+  return api::Shape{list, {}, min, max, "range", {read_value(*item)}};
 }
 
-Shape OperationList::shape_of(const Place& place) {
+api::Shape OperationList::shape_of(const Place& place) {
   constexpr int kMaxDepth = 40;
   const Json& json = place.value();
   if (std::ranges::count(place.path(), '/') > kMaxDepth) {
@@ -108,14 +106,14 @@ Shape OperationList::shape_of(const Place& place) {
     return {};
   }
   if (json.is_array() && !json.empty())
-    return {.kind = Shape::Kind::tuple, .parts = read_values(place)};
-  if (!json.is_object()) return {Shape::Kind::constant, std::vector<Json>(1, json)};
+    return {.kind = api::Shape::Kind::tuple, .parts = read_values(place)};
+  if (!json.is_object()) return {api::Shape::Kind::constant, std::vector<Json>(1, json)};
   Fields fields(place, "");
-  if (std::optional<Shape> shape = shape_of_word(fields)) {
+  if (std::optional<api::Shape> shape = shape_of_word(fields)) {
     fields.refuse_unknown();
     return std::move(*shape);
   }
-  Shape record{Shape::Kind::record};
+  api::Shape record{api::Shape::Kind::record};
   for (const auto& [key, value] : fields.all()) {
     const bool has_mark = key.ends_with('?') || key.ends_with('!');
     record.members.push_back(
@@ -164,7 +162,7 @@ void OperationList::read_operations(const Place& place) {
       if (!names.insert(call.name).second) f->refuse("another operation has this name");
     }
     const auto value = fields.find("value");
-    call.arguments = value ? read_value(*value) : api_.add({Shape::Kind::record});
+    call.arguments = value ? read_value(*value) : api_.add({api::Shape::Kind::record});
     if (const auto weight = fields.find("weight"))
       call.weight = static_cast<std::uint32_t>(weight->whole(1, 10'000).value_or(1));
     if (const auto http = fields.find("http")) call.route = read_route(*http, call.arguments);
