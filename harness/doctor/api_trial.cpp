@@ -12,6 +12,7 @@
 #include "harness/core/node_numbering.hpp"
 #include "harness/core/tools/interruption.hpp"
 #include "harness/core/tools/utf8.hpp"
+#include "harness/doctor/diagnosis.hpp"
 #include "harness/registry/api_targets.hpp"
 #include "harness/registry/target_folders.hpp"
 
@@ -40,6 +41,8 @@ class ApiTrial {
       if (watches) co_await interrupt_work();
       co_await write_once();
       if (watches) co_await watch_idle_cluster();
+      // Without `settle`, further comparisons would take data for noise.
+      if (!missing_in(findings_).empty()) break;
       co_await compare("nodes");
       if (is_bundled_) break;
       co_await compare("leaders");
@@ -189,9 +192,9 @@ class ApiTrial {
                          R"(a read and a write must succeed; check "port", "base" and "headers")",
                          true});
     if (!failed.empty()) {
-      findings_.push_back({"api arguments", false, fmt::format("{}", fmt::join(failed, "\n      ")),
-                           R"(give such a call values in "arguments", or add it to "leave_out")",
-                           false});
+      findings_.push_back(
+          {kApiArgumentsStep, false, fmt::format("{}", fmt::join(failed, "\n      ")),
+           R"(give such a call values in "arguments", or add it to "leave_out")", false});
     }
     for (const api::UnusableCall& call : setup_.api->unusable)
       findings_.push_back({"api unused", true, printable(call.name + ": " + call.why)});

@@ -9,6 +9,9 @@
 
 namespace faultline::doctor {
 
+// This step names the calls that never succeeded.
+inline constexpr const char* kApiArgumentsStep = "api arguments";
+
 // Returns whether the target comes with Faultline, so that the noise of its API is known.
 bool is_bundled(const TargetEntry& entry);
 

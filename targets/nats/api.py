@@ -52,6 +52,8 @@ def without_noise(stream: Message) -> Message:
     """Drops `first_ts` of an empty stream, where it is zero or comes from the server's clock."""
     if not stream["state"]["messages"]:
         del stream["state"]["first_ts"]
+    if not stream["state"]["last_seq"]:  # Before the first message, 0 and 1 mean the same.
+        stream["state"]["first_seq"] = 0
     return stream
 
 

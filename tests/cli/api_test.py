@@ -127,7 +127,7 @@ class Api(ScratchTarget):
                      'add "getTicket /shard" to "varies"']:
             self.assertIn(text, " ".join(said.split()))
         self.edit("target.json", '"fail"', '"varies": ["getTicket /shard"], "fail"')
-        self.run_program(f"doctor {FIXED}")
+        self.assertIn("hardly test the calls", self.run_program(f"doctor {FIXED}").stdout)
 
     def test_doctor_asks_for_settle_if_a_fault_delays_work(self):
         self.edit("service.py", NEW_KEY, NEW_KEY + '            threading.Timer('

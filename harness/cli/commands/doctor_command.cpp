@@ -192,6 +192,20 @@ std::string next_command(const DoctorOptions& options, const std::vector<Finding
   return own_command(environment.empty() || is_usual ? test : test + " --env " + environment);
 }
 
+// Sums up a trial in which all needed steps have worked.
+std::string what_works(const std::vector<Finding>& steps) {
+  std::vector<std::string> others;
+  for (const Finding& step : steps) {
+    if (!step.works) others.push_back(step.name);
+  }
+  if (others.empty()) return "Everything works.";
+  if (std::ranges::count(others, doctor::kApiArgumentsStep) > 0)
+    return "Tests can run, but they will hardly test the calls that never succeeded.";
+  return fmt::format(
+      "Everything works except {}, which {} can do without.", fmt::join(others, " and "),
+      std::ranges::count(others, doctor::kProtocolStep) > 0 ? "tests in real time" : "some tests");
+}
+
 // Each command of a target once.
 int try_one(const DoctorOptions& options) {
   const TargetEntry target = given_target(*options.target);
@@ -230,18 +244,7 @@ int try_one(const DoctorOptions& options) {
   if (works) print_missing_abilities(*options.target);
   fmt::print("\nThe logs are in {}\n", logs);
   if (works) {
-    std::vector<std::string> others;  // that a test can do without
-    for (const Finding& step : steps) {
-      if (!step.works) others.push_back(step.name);
-    }
-    const char* const needed = std::ranges::count(others, doctor::kProtocolStep) > 0
-                                   ? "tests in real time can do without"
-                                   : "some tests can do without";
-    fmt::print("{} Next: {}\n",
-               others.empty() ? "Everything works."
-                              : fmt::format("Everything works except {}, which {}.",
-                                            fmt::join(others, " and "), needed),
-               next_command(options, steps));
+    fmt::print("{} Next: {}\n", what_works(steps), next_command(options, steps));
   } else {
     fmt::print("Does not work: {}\n", fmt::join(doctor::missing_in(steps), ", "));
   }

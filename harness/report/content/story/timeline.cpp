@@ -88,7 +88,7 @@ class TimelineBuilder {
     if (const auto lost = LostWritesMark::of(done)) return add_loss(*lost);
     if (done.f == kHandOver) last_end_.clear();  // It may kill the leader, which is not told.
     if (done.f == kHandOver && done.error.empty()) return add_hand_over(at, done);
-    if (done.f == kCompareAnswers && done.error.empty()) return add_comparison(at, done);
+    if (done.f == kCompareAnswers && done.time > at) return add_comparison(at, done);
     const FaultKind* const kind = fault_kind_of(done.f);
     const bool changes_nodes =
         done.f == f::kDied || done.f == f::kRestarted || done.f == f::kHealed;
@@ -205,13 +205,15 @@ class TimelineBuilder {
     }
   }
 
+  // One that has ended early is told, too, since a node may have crashed in it.
   void add_comparison(Time at, const Op& done) {
     const std::string occasion = occasion_of(done);
     if (occasion == "nodes") return;
-    const std::string what = occasion == "leaders"   ? "under each leader"
+    const std::string what = occasion == "leaders"   ? "while the leaders take turns"
                              : occasion == "restart" ? "across a restart of all nodes"
                                                      : "across a snapshot and a restart";
-    tell(at, Kind::event, {"compare the answers " + what, occasion, nodes_}, done, false);
+    tell(at, Kind::event, {"compare the answers " + what, occasion, nodes_, done.error.name()},
+         done, false);
     timeline_.changes.push_back({at, &done, conditions_in(cluster_)});
   }
 
