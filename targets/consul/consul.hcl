@@ -12,6 +12,9 @@ disable_update_check = true
 # Consul recommends this for production: an election begins after a second, not after five.
 performance = { raft_multiplier = 1 }
 
+# Otherwise the leader removes a server that is down, which changes what a majority is.
+autopilot = { cleanup_dead_servers = false }
+
 # The log is short, so that a server that has missed a few seconds needs a snapshot.
 raft_snapshot_interval = "5s"
 raft_snapshot_threshold = 100
