@@ -179,12 +179,17 @@ class SweptCatalogue {
     TestPlan& plan = result_.plans.emplace_back(survey_of(name, options));
     plan.scenario_name += suffix;
     plan.time_limit = 3 * plan.recovery_bound;  // --time-limit is meant for the random runs.
+    if (!tests_api(plan)) return;
+    // The seed draws the subset of the calls, so with one seed some calls would never be sent.
+    if (api_surveys_ > 0 && !plan.start_seed) plan.start_seed = plan.seed;
+    plan.seed += api_surveys_++;
   }
 
   const PlanOptions defaults_;
   PlanOptions options_;
   const TestPlan usual_;
   sweep::Scenarios result_;
+  std::uint64_t api_surveys_ = 0;
 };
 
 TestPlan survey_of_file(const std::string& name, const PlanOptions& typed) {
