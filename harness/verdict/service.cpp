@@ -11,6 +11,7 @@
 
 #include "checkers/starvation.hpp"
 #include "checkers/stats.hpp"
+#include "harness/core/faults/fault_op.hpp"
 #include "harness/core/node_numbering.hpp"
 #include "harness/core/op_error.hpp"
 #include "harness/core/scenario_op.hpp"

@@ -122,6 +122,14 @@ class LintTest(unittest.TestCase):
         self.assertIn("cannot compile harness/a.cpp", output)
         self.assertRegex(output, f"b.cpp:.*{CHECK}")
 
+    def test_a_clean_file_is_linted_again_only_if_it_has_changed(self) -> None:
+        self.write("harness/new.cpp", "int first();\n")
+        self.lint(0)
+        self.lint(0, PATH=self.path_with_clang_tidy("exit 1"))
+        self.write("harness/new.cpp", FINDING)
+        for _ in range(2):
+            self.assertIn(CHECK, self.lint(1))
+
     def test_new_includes_need_no_clang_tidy(self) -> None:
         self.write("harness/old.cpp", "#include <cstddef>\n\n" + self.read("harness/old.cpp"))
         self.lint(0, PATH=self.path_with_clang_tidy("exit 1"))
