@@ -139,7 +139,7 @@ TEST_F(ShrinkTest, InterruptedItKeepsTheBestSoFar) {
 }
 
 TEST_F(ShrinkTest, AtItsTimeLimitItKeepsTheBestSoFar) {
-  find("--bug stale-read");
+  find("--bug follower-read --time-limit 10");  // A long run would not fail again in time.
   const Ended ended = program.run("shrink --time-limit 0.3 --attempts 1000 --output least.jsonl");
   ASSERT_EQ(ended.code, 1) << ended.out << ended.err;
   EXPECT_THAT(ended.out, HasSubstr("Stopped early"));
