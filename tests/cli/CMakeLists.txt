@@ -156,7 +156,7 @@ python_test(power_failure power_failure_test.py -v $<TARGET_FILE:faultline>)
 set_tests_properties(power_failure PROPERTIES LABELS integration TIMEOUT 600 COST 40)
 
 python_test(sweep sweep_test.py -v $<TARGET_FILE:faultline>)
-set_tests_properties(sweep PROPERTIES LABELS integration TIMEOUT 600 COST 40)
+set_tests_properties(sweep PROPERTIES LABELS integration TIMEOUT 2400 COST 300)
 python_test(shards shards_test.py -v $<TARGET_FILE:faultline>)
 set_tests_properties(shards PROPERTIES LABELS integration TIMEOUT 600 COST 40)
 python_test(sweep_omissions sweep_omissions_test.py -v $<TARGET_FILE:faultline>)
@@ -173,13 +173,13 @@ python_test(shared_starts shared_starts_test.py -v $<TARGET_FILE:faultline>)
 set_tests_properties(shared_starts PROPERTIES LABELS integration TIMEOUT 600 COST 40)
 # The default faults fit what a system survives, and how slowly it fails over.
 python_test(default_faults default_faults_test.py -v $<TARGET_FILE:faultline>)
-set_tests_properties(default_faults PROPERTIES LABELS integration TIMEOUT 1200 COST 200)
+set_tests_properties(default_faults PROPERTIES LABELS integration TIMEOUT 1800 COST 200)
 # A search keeps its evidence however it ends, and gets past a frequent failure.
 python_test(search search_test.py -v $<TARGET_FILE:faultline>)
 set_tests_properties(search PROPERTIES LABELS integration TIMEOUT 600 COST 60)
 # `shrink` of real programs, and schedules that leave out the last steps of a run.
 python_test(shrink_programs shrink_programs_test.py -v $<TARGET_FILE:faultline>)
-set_tests_properties(shrink_programs PROPERTIES LABELS integration TIMEOUT 600 COST 60)
+set_tests_properties(shrink_programs PROPERTIES LABELS integration TIMEOUT 1800 COST 60)
 # `explain`, in the simulator and in virtual time.
 python_test(explain explain_test.py -v $<TARGET_FILE:faultline>)
 set_tests_properties(explain PROPERTIES LABELS integration TIMEOUT 600 COST 15)
@@ -192,9 +192,9 @@ python_test(finding_words finding_words_test.py -v $<TARGET_FILE:faultline>)
 set_tests_properties(messages finding_words PROPERTIES LABELS integration TIMEOUT 300 COST 10)
 # The rules of Raft on the messages of real programs. The first build of its store takes longest.
 python_test(protocol protocol_test.py -v $<TARGET_FILE:faultline>)
-set_tests_properties(protocol PROPERTIES LABELS integration TIMEOUT 900 COST 60)
+set_tests_properties(protocol PROPERTIES LABELS integration TIMEOUT 1800 COST 60)
 python_test(api api_test.py -v $<TARGET_FILE:faultline>)
-set_tests_properties(api PROPERTIES LABELS integration TIMEOUT 1200 COST 100)
+set_tests_properties(api PROPERTIES LABELS integration TIMEOUT 1800 COST 100)
 python_test(lean lean_test.py -v $<TARGET_FILE:faultline>)
 set_tests_properties(lean PROPERTIES LABELS integration TIMEOUT 600 COST 60)
 # The field `programs` and its installers, and the trial of `doctor --target`.

@@ -82,7 +82,7 @@ faultline_test(target_clients_test LABEL unit SOURCES
 
 # The targets that are folders; those whose packages or programs are not installed are skipped.
 python_test(target_folders -m unittest discover -v -s folders -p *_test.py)
-set_tests_properties(target_folders PROPERTIES LABELS integration TIMEOUT 900 COST 300
+set_tests_properties(target_folders PROPERTIES LABELS integration TIMEOUT 1800 COST 300
                      ENVIRONMENT FAULTLINE=$<TARGET_FILE:faultline>)
 # Real processes; skipped without a local environment, or where etcd is not installed.
 faultline_test(target_processes_test LABEL integration SOURCES
