@@ -57,7 +57,7 @@ class Comparer {
   std::map<std::string, std::pair<NodeId, Request>> silent_;
   std::map<std::string, std::string> reported_noise_;
   bool has_found_ = false;
-  bool has_restarted_ = false;  // A comparison has done so since the readings began.
+  bool has_restarted_ = false;  // The nodes were restarted since the readings began.
 
   // The counts of Quiet at some moment.
   struct Moment {

@@ -17,7 +17,7 @@ class CallMix {
   // Without `subset`, it has all calls. The API must have a read and a write.
   CallMix(std::shared_ptr<const TestedApi> api, std::optional<Rng> subset);
 
-  // That call is then sent only if no other write succeeds.
+  // The mix draws an avoided call only if no other write succeeds.
   void avoid(std::size_t call) { odds_.at(call).is_avoided = true; }
 
   // These return an invocation without a process.
