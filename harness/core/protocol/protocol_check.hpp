@@ -34,6 +34,9 @@ struct RuleBreach {
   Time at = 0;
   Caveat caveat = Caveat::none;
   std::vector<Message> messages = {};  // These show it. They are in order of time.
+  // If another reading of the messages avoids the breach, this says which line of the mapping
+  // decides between the readings. Such a breach makes the verdict unknown, and is no finding.
+  std::string doubt = {};
 
   Value value() const;
   static std::optional<RuleBreach> parse(const Value& value);
@@ -47,6 +50,12 @@ struct MessageTally {
     std::int64_t count = 0;
     std::string detail;  // the fields that were found, or what is missing
   };
+  // These rules were not judged on some messages, because those lack a field.
+  struct Gap {
+    std::vector<std::string> rules;
+    std::string why;     // "12 of 12 vote messages lack last_log_index"
+    std::string sample;  // the fields of one such message
+  };
 
   std::string protocol;
   std::int64_t of_protocol = 0;
@@ -59,6 +68,10 @@ struct MessageTally {
   std::vector<std::string> wiping_faults = {};  // These faults of the target lose stored data.
   std::vector<Kind> kinds = {};                 // These are for `doctor`, and no part of the value.
   std::map<std::string, bool> situations = {};  // This says whether the run has reached each.
+  std::map<std::string, std::int64_t> compared = {};  // This says how often each rule was applied.
+  std::vector<Gap> gaps = {};
+  std::vector<std::string> learnt = {};  // The run's values have decided these lines of a mapping.
+  std::string mapping = {};              // This is the whole mapping, only for `doctor`.
 
   Value value() const;
   static std::optional<MessageTally> parse(const Value& value);
