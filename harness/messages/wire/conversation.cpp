@@ -2,6 +2,7 @@
 
 #include "harness/messages/wire/http1_reader.hpp"
 #include "harness/messages/wire/http2_reader.hpp"
+#include "harness/messages/wire/waiting_writes.hpp"
 
 namespace faultline::messages {
 
@@ -42,11 +43,14 @@ WireFraming framing_of_early_acceptor(std::string_view bytes) {
 
 class Conversation::Reader {
  public:
-  explicit Reader(const ProtoSchema* schema) : schema_(schema) {}
+  Reader(const ProtoSchema* schema, std::optional<FrameHeader> header)
+      : schema_(schema), header_(header) {}
 
   WireMessages read(Side side, std::string_view bytes) {
     Direction& direction = directions_[index_of(side)];
-    if (bytes.empty() || direction.framing == WireFraming::lost) return {};
+    if (bytes.empty()) return {};
+    directions_[1 - index_of(side)].waiting.see_other_side();
+    if (direction.framing == WireFraming::lost) return {};
     has_bytes_ = true;
     std::string first_bytes;
     if (direction.framing == WireFraming::undecided) {
@@ -71,11 +75,34 @@ class Conversation::Reader {
 
   bool is_undecided() const { return has_bytes_ && !is_recognised_; }
 
+  bool has_leftover(Side side) const {
+    const Direction& direction = directions_[index_of(side)];
+    switch (direction.framing) {
+      case WireFraming::undecided: return !direction.first_bytes.empty();
+      case WireFraming::http1: return http1_->has_leftover(side);
+      case WireFraming::http2: return http2_->has_leftover(side);
+      case WireFraming::plain: return !without_spaces(direction.values->pending()).empty();
+      default: return false;
+    }
+  }
+
+  std::string unread(Side side) const {
+    const Direction& direction = directions_[index_of(side)];
+    if (!has_leftover(side)) return "";
+    switch (direction.framing) {
+      case WireFraming::http1: return http1_->unread(side);
+      case WireFraming::http2: return http2_->unread(side);
+      case WireFraming::plain: return direction.values->unread(direction.waiting);
+      default: return "";
+    }
+  }
+
  private:
   struct Direction {
     WireFraming framing = WireFraming::undecided;
     std::string first_bytes;
     std::optional<ValueStream> values;
+    WaitingWrites waiting;
   };
 
   WireFraming framing_of(Side side, std::string_view bytes) const {
@@ -99,9 +126,13 @@ class Conversation::Reader {
       if (!problem.empty() || !http1_->is_tunnel(side) || bytes.empty()) return problem;
       direction.framing = WireFraming::plain;
     }
-    if (!direction.values) direction.values.emplace(schema_, plain_format_, false);
+    if (!direction.values) {
+      direction.values.emplace(schema_, plain_format_, false, http1_ ? std::nullopt : header_);
+    }
     WireMessages values;
     direction.values->read(bytes, values);
+    if (!values.empty()) direction.waiting.see_message();
+    if (!direction.values->pending().empty()) direction.waiting.see_write(bytes);
     for (WireMessage& value : values) {
       plain_format_ = direction.values->format();
       is_recognised_ = true;
@@ -111,6 +142,7 @@ class Conversation::Reader {
   }
 
   const ProtoSchema* schema_;
+  std::optional<FrameHeader> header_;
   RpcEnvelopes envelopes_;
   std::array<Direction, 2> directions_;
   std::optional<Http1Reader> http1_;
@@ -120,7 +152,8 @@ class Conversation::Reader {
   bool is_recognised_ = false;
 };
 
-Conversation::Conversation(const ProtoSchema* schema) : reader_(std::make_unique<Reader>(schema)) {}
+Conversation::Conversation(const ProtoSchema* schema, std::optional<FrameHeader> header)
+    : reader_(std::make_unique<Reader>(schema, header)) {}
 
 Conversation::~Conversation() = default;
 
@@ -132,7 +165,18 @@ bool Conversation::is_undecided() const {
   return reader_->is_undecided();
 }
 
-std::vector<WireMessage> read_datagram(std::string_view bytes, const ProtoSchema* schema) {
+bool Conversation::has_leftover(Side side) const {
+  return reader_->has_leftover(side);
+}
+
+std::string Conversation::unread(Side side) const {
+  return reader_->unread(side);
+}
+
+std::vector<WireMessage> read_datagram(std::string_view bytes, const ProtoSchema* schema,
+                                       std::optional<FrameHeader> header) {
+  if (header && bytes.size() < header->bytes) return {{.problem = "it is shorter than its header"}};
+  if (header) bytes.remove_prefix(header->bytes);
   WireMessages values;
   WireFormat format;
   const bool is_text = is_plain_text(bytes);

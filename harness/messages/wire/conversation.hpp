@@ -5,11 +5,13 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "harness/json/json_value.hpp"
+#include "harness/messages/wire/frame_header.hpp"
 
 namespace faultline::messages {
 
@@ -41,8 +43,9 @@ struct WireMessage {
 class Conversation {
  public:
   // The schema may be null. Otherwise it names the fields of Protocol Buffers, and must outlive
-  // this object.
-  explicit Conversation(const ProtoSchema* schema = nullptr);
+  // this object. Each message of both sides has the `header` in front, unless they speak HTTP.
+  explicit Conversation(const ProtoSchema* schema = nullptr,
+                        std::optional<FrameHeader> header = {});
   ~Conversation();
 
   // Takes the next bytes that one side has written, and returns the messages whose last value they
@@ -51,13 +54,19 @@ class Conversation {
   std::vector<WireMessage> read(Side side, std::string_view bytes);
   // Returns whether bytes have come, and none of them has been recognised so far.
   bool is_undecided() const;
+  // Returns whether the side has written bytes that are part of no message or problem so far.
+  bool has_leftover(Side side) const;
+  // Returns why these bytes cannot be merely one incomplete message, such as a kill or the end of a
+  // run leaves. Returns an empty text if they can. Its cost is linear in them, so call it once.
+  std::string unread(Side side) const;
 
  private:
   class Reader;
   std::unique_ptr<Reader> reader_;
 };
 
-// Returns the messages in one datagram, or one message with a problem.
-std::vector<WireMessage> read_datagram(std::string_view bytes, const ProtoSchema* schema = nullptr);
+// Returns the messages in one datagram, or one message with a problem. A header is skipped.
+std::vector<WireMessage> read_datagram(std::string_view bytes, const ProtoSchema* schema = nullptr,
+                                       std::optional<FrameHeader> header = {});
 
 }  // namespace faultline::messages

@@ -74,6 +74,7 @@ void Http1Reader::begin_body(Side side, WireMessages& out) {
   head.body.channel = head.request.channel;
   head.body.is_reply = is_reply;
   head.body.is_failure = head.status >= 400;
+  if (!head.is_chunked) head.body.end = head.length ? HttpBodyEnd::length : HttpBodyEnd::close;
   direction.body.emplace(std::move(head.body), schema_, envelopes_);
   // A reply without a length lasts until the connection is closed, which is not reported to us.
   direction.remaining = head.length.value_or(is_reply ? UINT64_MAX : 0);
@@ -136,6 +137,17 @@ std::string Http1Reader::read(Side side, std::string_view& bytes, WireMessages& 
     }
   }
   return "";
+}
+
+bool Http1Reader::has_leftover(Side side) const {
+  const Direction& direction = directions_[index_of(side)];
+  if (direction.body) return direction.body->has_leftover();
+  return direction.state == State::headers || !direction.line.empty();
+}
+
+std::string Http1Reader::unread(Side side) const {
+  const Direction& direction = directions_[index_of(side)];
+  return direction.body ? direction.body->unread() : "";
 }
 
 }  // namespace faultline::messages

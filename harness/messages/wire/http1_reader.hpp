@@ -16,6 +16,9 @@ class Http1Reader {
   std::string read(Side side, std::string_view& bytes, WireMessages& out);
   // Returns whether the side has left HTTP, as it does after CONNECT.
   bool is_tunnel(Side side) const { return directions_[index_of(side)].state == State::tunnel; }
+  // See Conversation for these two.
+  bool has_leftover(Side side) const;
+  std::string unread(Side side) const;
 
  private:
   enum class State : std::uint8_t { start, headers, body, chunk_size, chunk, trailers, tunnel };

@@ -133,6 +133,10 @@ void Http2Reader::end_half(Side side, std::uint64_t id, WireMessages& out) {
   auto& halves = found->second.halves;
   Half& half = halves[index_of(side)];
   if (half.body) half.body->finish(out);
+  if (!std::exchange(half.pending, {}).empty()) {
+    out.push_back(
+        in_grpc_call({.problem = "the call ends inside a message"}, side, id, found->second.path));
+  }
   half.is_ended = true;
   if (halves[0].is_ended && halves[1].is_ended) streams_.erase(found);
 }
@@ -184,6 +188,22 @@ std::string Http2Reader::read(Side side, std::string_view bytes, WireMessages& o
     rest = in.rest();
   }
   pending.erase(0, pending.size() - rest.size());
+  return "";
+}
+
+bool Http2Reader::has_leftover(Side side) const {
+  const auto is_waiting = [&](const auto& stream) {
+    const Half& half = stream.second.halves[index_of(side)];
+    return !half.pending.empty() || (half.body && half.body->has_leftover());
+  };
+  return !directions_[index_of(side)].pending.empty() || std::ranges::any_of(streams_, is_waiting);
+}
+
+std::string Http2Reader::unread(Side side) const {
+  for (const auto& [id, stream] : streams_) {
+    const auto& body = stream.halves[index_of(side)].body;
+    if (std::string why = body ? body->unread() : ""; !why.empty()) return why;
+  }
   return "";
 }
 

@@ -16,6 +16,9 @@ class Http2Reader {
   // Appends the messages that the bytes complete. The opener's bytes begin after its preface.
   // Returns why the framing is lost, or an empty text.
   std::string read(Side side, std::string_view bytes, WireMessages& out);
+  // See Conversation for these two.
+  bool has_leftover(Side side) const;
+  std::string unread(Side side) const;
 
  private:
   struct Headers {

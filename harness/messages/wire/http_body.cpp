@@ -2,6 +2,9 @@
 
 #include <charconv>
 
+#include "harness/core/tools/lower_ascii.hpp"
+#include "harness/messages/wire/protobuf.hpp"
+
 namespace faultline::messages {
 namespace {
 
@@ -60,6 +63,11 @@ Json query_fields(std::string_view target) {
   return object_of(std::move(members));
 }
 
+// Many servers answer a one-way message with this body, which says no more than the status does.
+bool is_mere_ok(std::string_view body) {
+  return body.size() < 8 && lower_ascii(without_spaces(body)) == "ok";
+}
+
 // These are the streams of etcd's rafthttp.
 std::optional<WireFormat> format_of_body(const HttpBodyHead& head) {
   if (head.is_reply && head.target.starts_with("/raft/stream/msgapp/")) {
@@ -102,6 +110,8 @@ void HttpBodyReader::read(std::string_view bytes, WireMessages& out) {
   if (!values_.problem().empty()) unread_ += bytes;
   WireMessages values;
   values_.read(bytes, values);
+  if (!values.empty()) waiting_.see_message();
+  if (!values_.pending().empty()) waiting_.see_write(bytes);
   for (WireMessage& value : values) emit(std::move(value), out);
   if (values_.format() && !values_.problem().empty()) {
     emit({.problem = values_.problem()}, out);
@@ -116,12 +126,32 @@ WireMessage HttpBodyReader::whole_body() const {
   if (body.empty()) return {.fields = head_.is_reply ? Json::object() : query_fields(head_.target)};
   // A protobuf with only a string in field 1 can be all text, and begins with a line feed.
   if (says_protobuf || body[0] == '\n') {
-    if (auto message = read_payload(WireEncoding::protobuf, body, schema_)) return *message;
+    if (auto message = read_encoded(WireEncoding::protobuf, body, schema_)) return *message;
   }
   if (body.starts_with("{\"")) return {.problem = "its JSON is invalid or nested too deeply"};
   if (is_plain_text(body)) return {};
   if (auto message = read_bare_value(body, schema_)) return std::move(*message);
   return {.problem = describe_unknown_bytes(body)};
+}
+
+bool HttpBodyReader::has_leftover() const {
+  const std::string_view pending = values_.pending();
+  return !is_done_ && !without_spaces(pending).empty() && !(is_mere_ok(pending) && unread_.empty());
+}
+
+std::string HttpBodyReader::unread() const {
+  if (!has_leftover() || head_.end == HttpBodyEnd::length) return "";
+  if (values_.format()) return values_.unread(waiting_);
+  const Beginning found = values_.beginning();
+  if (found == Beginning::certain) return "";
+  if (head_.end == HttpBodyEnd::close) {
+    return "the reply to " + kind_ + " has no Content-Length, and its body does not end by itself";
+  }
+  const std::string body = std::string(values_.pending()) + unread_;
+  const bool may_be_one = found == Beginning::possible || is_plain_text(body) ||
+                          could_begin_protobuf(body, body.size());
+  const std::string why = may_be_one ? waiting_.evidence() : "a body of HTTP gives no message";
+  return why.empty() ? "" : why + "; " + describe_unknown_bytes(body);
 }
 
 void HttpBodyReader::finish(WireMessages& out) {

@@ -7,6 +7,10 @@
 
 namespace faultline::messages {
 
+// This says what ends a body: its declared length, a mark such as the last chunk, or the end of the
+// connection.
+enum class HttpBodyEnd : std::uint8_t { length, mark, close };
+
 struct HttpBodyHead {
   std::string target = {};  // It is the path and the query of the request, also for a reply.
   std::uint64_t channel = 0;
@@ -14,6 +18,7 @@ struct HttpBodyHead {
   bool is_failure = false;
   std::string content_type = {};
   std::string content_encoding = {};
+  HttpBodyEnd end = HttpBodyEnd::mark;
 };
 
 class HttpBodyReader {
@@ -25,6 +30,10 @@ class HttpBodyReader {
   // Ends the body. Every body gives at least one message, except an idle stream of etcd.
   void finish(WireMessages& out);
 
+  // These are for a body that has not ended; see Conversation.
+  bool has_leftover() const;
+  std::string unread() const;
+
  private:
   void emit(WireMessage message, WireMessages& out);
   WireMessage whole_body() const;
@@ -34,6 +43,7 @@ class HttpBodyReader {
   const ProtoSchema* schema_;
   RpcEnvelopes* envelopes_;
   ValueStream values_;
+  WaitingWrites waiting_;
   std::string unread_;  // It holds what came after `values_` had found no format.
   bool is_done_ = false;
 };

@@ -23,12 +23,13 @@ class LinearJsonBuilder {
   }
   bool end_object() { return close(object_of(std::move(open_.back().members))); }
   bool end_array() { return close(std::move(open_.back().items)); }
-  static bool parse_error(std::size_t /*at*/, const std::string& /*token*/,
-                          const std::exception& /*error*/) {
+  bool parse_error(std::size_t at, const std::string& /*token*/, const std::exception& /*error*/) {
+    error_at = at;
     return false;
   }
 
   std::optional<Json> result;
+  std::size_t error_at = 0;  // It counts from 1.
 
  private:
   struct Container {
@@ -63,18 +64,24 @@ class JsonStreamDecoder final : public ValueDecoder {
  public:
   DecodedValue next(std::string_view bytes) override {
     if (at_ == 0) {
-      const std::size_t spaces = std::min(bytes.find_first_not_of(" \t\r\n"), bytes.size());
+      const std::size_t spaces = std::min(bytes.find_first_not_of(kWireSpaces), bytes.size());
       if (spaces > 0) return {.used = spaces};
     }
     while (at_ < bytes.size()) {
       if (!scan(static_cast<unsigned char>(bytes[at_++]))) return {.is_invalid = true};
       if (depth_ > 0) continue;
       const std::size_t size = std::exchange(at_, 0);
-      auto message = read_payload(WireEncoding::json, bytes.substr(0, size), nullptr);
+      auto message = read_encoded(WireEncoding::json, bytes.substr(0, size), nullptr);
       if (!message) return {.is_invalid = true};
       return {size, std::move(message)};
     }
     return {};
+  }
+
+  Beginning beginning(std::string_view bytes) const override {
+    LinearJsonBuilder builder;
+    Json::sax_parse(bytes.begin(), bytes.end(), &builder);
+    return builder.error_at > bytes.size() ? Beginning::certain : Beginning::impossible;
   }
 
  private:

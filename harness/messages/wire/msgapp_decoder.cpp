@@ -36,7 +36,7 @@ class MsgAppDecoder final : public ValueDecoder {
   }
 
   DecodedValue decoded(std::string_view protobuf, std::size_t used) const {
-    auto message = read_payload(WireEncoding::protobuf, protobuf, schema_);
+    auto message = read_encoded(WireEncoding::protobuf, protobuf, schema_);
     if (!message) return {.is_invalid = true};
     return {used, std::move(message)};
   }

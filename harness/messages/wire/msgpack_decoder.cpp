@@ -94,7 +94,7 @@ class MsgpackStreamDecoder final : public ValueDecoder {
     }
     missing_ = 1;
     const std::size_t size = std::exchange(at_, 0);
-    auto message = read_payload(WireEncoding::msgpack, bytes.substr(0, size), nullptr);
+    auto message = read_encoded(WireEncoding::msgpack, bytes.substr(0, size), nullptr);
     if (!message) return {.is_invalid = true};
     scalars_ = message->fields.is_structured() ? 0 : scalars_ + 1;
     if (scalars_ > kMaxMsgpackScalarsInARow) return {.is_invalid = true};

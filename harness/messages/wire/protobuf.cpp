@@ -56,14 +56,29 @@ std::optional<Json> read_protobuf(std::string_view bytes) {
   return object_of(std::move(members));
 }
 
-bool could_begin_protobuf(std::string_view bytes) {
-  for (WireCursor in(bytes.substr(0, 64)); in.has_more();) {
+bool could_begin_protobuf(std::string_view bytes, std::size_t sample) {
+  for (WireCursor in(bytes.substr(0, sample)); in.has_more();) {
     const bool has_whole_tag = static_cast<std::uint8_t>(in.rest()[0]) < 0x80;
     const std::uint64_t number = next_protobuf_field(in).number;
     if (number > kMaxUsualProtobufNumber || (has_whole_tag && number == 0)) return false;
     if (!in.is_ok()) return in.is_short();
   }
   return true;
+}
+
+std::size_t count_usual_fields(std::string_view bytes) {
+  constexpr std::uint64_t kMaxFirst = 3;
+  constexpr std::uint64_t kMaxStep = 8;
+  std::size_t count = 0;
+  std::uint64_t last = 0;
+  for (WireCursor in(bytes); in.has_more(); ++count) {
+    const std::uint64_t number = next_protobuf_field(in).number;
+    if (!in.is_ok() || number < last || number > (count == 0 ? kMaxFirst : last + kMaxStep)) {
+      return 0;
+    }
+    last = number;
+  }
+  return count;
 }
 
 }  // namespace faultline::messages

@@ -25,7 +25,12 @@ struct ProtobufField {
 // Returns the fields in the order of their numbers, or nullopt if the bytes are not a message.
 std::optional<std::vector<ProtobufField>> protobuf_fields(std::string_view bytes);
 
-// Returns whether a message with usual field numbers can begin with these bytes.
-bool could_begin_protobuf(std::string_view bytes);
+// Returns whether a message with usual field numbers can begin with these bytes. It looks at the
+// first `sample` of them.
+bool could_begin_protobuf(std::string_view bytes, std::size_t sample = 64);
+
+// Many bytes are a message by accident, but encoders write small numbers of fields, in their order.
+// Returns the number of fields if the bytes are such a message, and otherwise 0.
+std::size_t count_usual_fields(std::string_view bytes);
 
 }  // namespace faultline::messages

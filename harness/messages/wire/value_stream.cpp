@@ -13,20 +13,15 @@ bool begins_like_tls(std::string_view bytes) {
 }  // namespace
 
 ValueStream::ValueStream(const ProtoSchema* schema, std::optional<WireFormat> expected,
-                         bool is_body)
-    : schema_(schema), expected_(expected), is_body_(is_body) {}
+                         bool is_body, std::optional<FrameHeader> header)
+    : schema_(schema),
+      expected_(expected),
+      is_body_(is_body),
+      header_(header.value_or(FrameHeader{})) {}
 
 void ValueStream::add_candidate(WireFormat format, bool is_guess) {
-  const auto make = [&] {
-    if (format.length != WireFormat::Length::none) {
-      return make_frame_decoder(format, is_guess, schema_);
-    }
-    if (format.encoding == WireEncoding::json) return make_json_decoder();
-    if (format.encoding == WireEncoding::gob) return make_gob_decoder();
-    if (format.encoding == WireEncoding::msgpack) return make_msgpack_decoder(is_guess);
-    return make_msgapp_decoder(schema_);
-  };
-  candidates_.push_back({format, make()});
+  format.header = header_;
+  candidates_.push_back({format, make_decoder(format, is_guess, schema_)});
 }
 
 void ValueStream::add_length_candidates(WireEncoding encoding, WireFormat::Length length) {
@@ -34,7 +29,8 @@ void ValueStream::add_length_candidates(WireEncoding encoding, WireFormat::Lengt
   // The bare protobuf "0a 02 08 01" is also a type byte, a varint and another protobuf.
   if (is_body_ && length >= WireFormat::Length::big2 && encoding == WireEncoding::protobuf) return;
   // A length of 4 or 8 bytes puts a zero among the first 5 bytes, which most bodies lack.
-  const bool may_be_wide = pending_.size() < 5 || pending().substr(0, 5).find('\0') < 5;
+  const std::string_view start = pending().substr(std::min(header_.bytes, pending_.size()), 5);
+  const bool may_be_wide = start.size() < 5 || start.find('\0') < 5;
   if (length < WireFormat::Length::big2 && !may_be_wide) return;
   for (const bool counts_itself : {false, true}) {
     add_candidate({encoding, length, TypeByte::none, counts_itself}, true);
@@ -52,6 +48,13 @@ bool ValueStream::add_next_candidates() {
   using enum WireEncoding;
   const int round = round_++;
   if (round == 0 && expected_) add_candidate(*expected_, false);
+  if (header_.length_bytes > 0) {
+    if (round != 1) return round == 0;
+    for (const WireEncoding encoding : {json, gob, msgpack, protobuf}) {
+      add_candidate({encoding, in_header, WireFormat::TypeByte::none, header_.counts_header}, true);
+    }
+    return true;
+  }
   if (round == 1 && pending_[0] == '{') add_candidate({json}, true);
   if (round == 2) {
     // The more specific format comes first, because it wins a tie.
@@ -87,7 +90,7 @@ void ValueStream::advance(Candidate& candidate) const {
     if (is_proof) candidate.decided_at = candidate.used;
     const bool is_protobuf = format.encoding == WireEncoding::protobuf;
     const bool is_weak = is_protobuf || format.encoding == WireEncoding::msgpack;
-    if (round_ == 1 || !is_weak || format.length == WireFormat::Length::none) continue;
+    if (round_ == 1 || !is_weak || format.length <= WireFormat::Length::in_header) continue;
     // A protobuf is often still valid without its last fields. So a length that counts itself is
     // believed only once the longer payload has arrived, and has turned out to be invalid.
     if (is_protobuf && format.counts_itself) {
@@ -96,7 +99,7 @@ void ValueStream::advance(Candidate& candidate) const {
     // A short payload proves little: "02 00 00 00 20 10 .." has a type byte and 32 bytes, or else
     // a little-endian length and 2 bytes. What has come after it must therefore fit, too.
     const std::string_view after = pending().substr(candidate.used);
-    if (make_frame_decoder(format, false, schema_)->next(after).is_invalid) {
+    if (make_decoder(format, false, schema_)->next(after).is_invalid) {
       candidate.decoder = nullptr;
     }
   }
@@ -106,7 +109,7 @@ void ValueStream::advance(Candidate& candidate) const {
 void ValueStream::detect(WireMessages& out) {
   Candidate* best = nullptr;
   do {
-    if (begins_like_tls(pending_)) break;
+    if (header_.bytes == 0 && begins_like_tls(pending_)) break;
     for (Candidate& candidate : candidates_) advance(candidate);
     std::erase_if(candidates_, [](const Candidate& candidate) { return !candidate.decoder; });
     for (Candidate& candidate : candidates_) {
@@ -142,6 +145,25 @@ void ValueStream::read(std::string_view bytes, WireMessages& out) {
   if (pending_.size() > kMaxMessageBytes) problem_ = "a message is larger than 16 MB";
 }
 
+Beginning ValueStream::beginning() const {
+  if (!problem_.empty()) return Beginning::impossible;
+  if (decoder_) return decoder_->beginning(pending_);
+  Beginning best = Beginning::impossible;
+  for (const Candidate& candidate : candidates_) {
+    best = std::max(best, candidate.decoder->beginning(pending().substr(candidate.used)));
+  }
+  return best;
+}
+
+std::string ValueStream::unread(const WaitingWrites& writes) const {
+  const Beginning found = beginning();
+  if (found == Beginning::certain) return "";
+  const std::string why = found == Beginning::possible
+                              ? writes.evidence()
+                              : fmt::format("{} bytes complete no message", pending_.size());
+  return why.empty() ? "" : why + "; " + describe_unknown_bytes(pending_);
+}
+
 std::optional<WireMessage> read_bare_value(std::string_view bytes, const ProtoSchema* schema) {
   using enum WireEncoding;
   if (bytes.empty()) return std::nullopt;
@@ -149,7 +171,7 @@ std::optional<WireMessage> read_bare_value(std::string_view bytes, const ProtoSc
   const bool is_high = (bytes[0] & 0x80) != 0;
   for (const auto encoding :
        {json, gob, is_high ? msgpack : protobuf, is_high ? protobuf : msgpack}) {
-    if (auto message = read_payload(encoding, bytes, schema)) return message;
+    if (auto message = read_encoded(encoding, bytes, schema)) return message;
   }
   return std::nullopt;
 }

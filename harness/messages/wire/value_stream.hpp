@@ -2,6 +2,7 @@
 #pragma once
 
 #include "harness/messages/wire/value_decoder.hpp"
+#include "harness/messages/wire/waiting_writes.hpp"
 
 namespace faultline::messages {
 
@@ -9,7 +10,8 @@ class ValueStream {
  public:
   // `expected` is tried first, and its first value may be anything, even empty. A body of HTTP may
   // also be one bare protobuf, so with `is_body` no format is tried that resembles one.
-  ValueStream(const ProtoSchema* schema, std::optional<WireFormat> expected, bool is_body);
+  ValueStream(const ProtoSchema* schema, std::optional<WireFormat> expected, bool is_body,
+              std::optional<FrameHeader> header = {});
 
   // Appends the values that the bytes complete. After a problem, it ignores all bytes.
   void read(std::string_view bytes, WireMessages& out);
@@ -20,6 +22,10 @@ class ValueStream {
   const std::string& problem() const { return problem_; }
   // These bytes are part of no value so far. They are all bytes while the format is unknown.
   std::string_view pending() const { return pending_; }
+  // Returns whether the pending bytes begin one value, in any format that is not ruled out.
+  Beginning beginning() const;
+  // Returns why the pending bytes, which came in these writes, are not one incomplete value, or "".
+  std::string unread(const WaitingWrites& writes) const;
 
  private:
   struct Candidate {
@@ -39,6 +45,7 @@ class ValueStream {
   const ProtoSchema* schema_;
   std::optional<WireFormat> expected_;
   bool is_body_;
+  FrameHeader header_;
   int round_ = 0;
   std::vector<Candidate> candidates_;
   std::optional<WireFormat> format_;

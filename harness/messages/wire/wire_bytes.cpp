@@ -59,6 +59,11 @@ bool is_plain_text(std::string_view bytes) {
   return std::ranges::none_of(bytes, is_control) && is_valid_utf8(bytes);
 }
 
+std::string_view without_spaces(std::string_view text) {
+  text.remove_prefix(std::min(text.find_first_not_of(kWireSpaces), text.size()));
+  return text.substr(0, text.find_last_not_of(kWireSpaces) + 1);
+}
+
 std::string kind_word(std::string_view text) {
   std::string word(text.substr(0, kMaxKindChars));
   std::ranges::replace_if(

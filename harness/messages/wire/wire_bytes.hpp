@@ -17,6 +17,7 @@ inline constexpr int kMaxWireDepth = 64;
 inline constexpr std::size_t kMaxWireValues = 1 << 22;  // This limits one message.
 inline constexpr std::size_t kMaxOpenCalls = 4096;      // This limits one connection.
 inline constexpr std::size_t kMaxKindChars = 60;
+inline constexpr std::string_view kWireSpaces = " \t\r\n";
 
 // A read past the end returns zero or nothing and marks the cursor, so that callers check once.
 class WireCursor {
@@ -76,6 +77,8 @@ std::string_view bytes_of(const Json& value);
 std::string key_text(Json key);
 // Returns whether the bytes have no control characters other than white space, and are UTF-8.
 bool is_plain_text(std::string_view bytes);
+// Returns the text without the white space at its ends.
+std::string_view without_spaces(std::string_view text);
 // Cuts the text, and replaces its commas, spaces and unprintable bytes with '_'.
 std::string kind_word(std::string_view text);
 
