@@ -23,6 +23,20 @@ add_library(faultline_libarchive INTERFACE)
 target_link_libraries(faultline_libarchive INTERFACE ${libarchive})
 target_include_directories(faultline_libarchive SYSTEM INTERFACE ${LibArchive_INCLUDE_DIRS})
 
+# Since version 22 libprotobuf needs Abseil, and only its own package file knows which parts.
+find_package(protobuf CONFIG QUIET)
+find_path(FAULTLINE_PROTOBUF_INCLUDE_DIR google/protobuf/compiler/parser.h REQUIRED)
+if(TARGET protobuf::libprotobuf)
+  set(protobuf protobuf::libprotobuf)
+else()
+  # The shared library would slow down each start of the program.
+  find_library(FAULTLINE_PROTOBUF_LIBRARY NAMES libprotobuf.a protobuf REQUIRED)
+  set(protobuf ${FAULTLINE_PROTOBUF_LIBRARY})
+endif()
+add_library(faultline_libprotobuf INTERFACE)
+target_link_libraries(faultline_libprotobuf INTERFACE ${protobuf})
+target_include_directories(faultline_libprotobuf SYSTEM INTERFACE ${FAULTLINE_PROTOBUF_INCLUDE_DIR})
+
 add_subdirectory(json)
 add_subdirectory(yaml)
 add_subdirectory(generators)

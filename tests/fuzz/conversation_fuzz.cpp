@@ -7,6 +7,7 @@
 
 #include "harness/messages/wire/conversation.hpp"
 #include "harness/messages/wire/fields_text.hpp"
+#include "harness/messages/wire/payload.hpp"
 #include "harness/messages/wire/proto_schema.hpp"
 #include "tests/fuzz/require.hpp"
 
@@ -37,13 +38,25 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   std::string_view bytes(reinterpret_cast<const char*>(data), size);
   const ProtoSchema* schema = size % 2 == 0 ? nullptr : &*kSchema;
   (void)ProtoSchema::parse({std::string(bytes)}, "");
-  check_wire_messages(read_datagram(bytes, schema));
-  Conversation conversation(schema);
+  for (const faultline::Json& value :
+       {faultline::Json(bytes), faultline::Json::binary({data, data + size})}) {
+    if (const auto payload = read_payload(value)) check_wire_messages({{.fields = *payload}});
+  }
+  std::optional<FrameHeader> header;
+  if (size % 5 == 0) header = {3, 1, size % 3, size % 4 == 0, size % 7 == 0};
+  check_wire_messages(read_datagram(bytes, schema, header));
+  Conversation conversation(schema, header);
   while (!bytes.empty()) {
     const auto first = static_cast<std::uint8_t>(bytes[0]);
     const std::string_view write = bytes.substr(1, first >> 1);
     check_wire_messages(conversation.read((first & 1) != 0 ? Side::acceptor : Side::opener, write));
     bytes.remove_prefix(1 + write.size());
+  }
+  for (const Side side : {Side::opener, Side::acceptor}) {
+    const std::string why = conversation.unread(side);
+    faultline::require(why.empty() || conversation.has_leftover(side), "unread bytes are left",
+                       why);
+    check_wire_messages({{.problem = why}});
   }
   return 0;
 }

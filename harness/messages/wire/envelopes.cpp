@@ -31,9 +31,19 @@ std::optional<WireMessage> go_rpc_header(Side side, const Json& fields) {
                      .is_failure = !envelope_text(fields, "Error").empty()};
 }
 
+// Python and Erlang often send a tuple, such as ["vote", {"term": 1}].
+void open_named_tuple(WireMessage& message) {
+  Json& items = message.fields;
+  if (!items.is_array() || items.size() != 2 || !items[0].is_string() || !items[1].is_object()) {
+    return;
+  }
+  message.kind = kind_word(items[0].get_ref<const std::string&>());
+  items = Json(std::move(items[1]));
+}
+
 }  // namespace
 
-std::string kind_of_fields(const Json& fields) {
+std::string kind_in_type_field(const Json& fields) {
   if (!fields.is_object()) return "";
   for (const auto& [key, value] : fields.get_ref<const Json::object_t&>()) {
     if (key.size() > 14) continue;
@@ -46,7 +56,14 @@ std::string kind_of_fields(const Json& fields) {
     if (value.is_string()) return kind_word(value.get_ref<const std::string&>());
     if (value.is_number_integer()) return "type-" + value.dump();
   }
-  return fields.size() == 1 && fields.front().is_object() ? kind_word(fields.begin().key()) : "";
+  return "";
+}
+
+std::string kind_of_fields(const Json& fields) {
+  std::string kind = kind_in_type_field(fields);
+  const bool has_one_object =
+      fields.is_object() && fields.size() == 1 && fields.front().is_object();
+  return kind.empty() && has_one_object ? kind_word(fields.begin().key()) : kind;
 }
 
 void RpcEnvelopes::set_call(Side side, std::string_view method, Json params, WireMessage& message) {
@@ -89,6 +106,18 @@ bool RpcEnvelopes::open_json_rpc(Side side, WireMessage& message) {
   const bool is_failure = !take("error").is_null();
   set_reply(side, is_failure, take("result"), message);
   return true;
+}
+
+WireMessages RpcEnvelopes::open_json_rpc_batch(Side side, WireMessage& batch) {
+  const auto has_version = [](const Json& item) { return item.contains("jsonrpc"); };
+  if (!batch.fields.is_array() || std::ranges::none_of(batch.fields, has_version)) return {};
+  WireMessages items;
+  for (Json& fields : batch.fields) {
+    WireMessage& item = items.emplace_back(WireMessage{.fields = std::move(fields)});
+    if (open_json_rpc(side, item)) continue;
+    item = {.problem = "an item in a batch of JSON-RPC is neither a call nor a reply"};
+  }
+  return items;
 }
 
 // A call is [0, id, method, params], a reply [1, id, error, result], and a notification
@@ -140,6 +169,10 @@ void RpcEnvelopes::add(Side side, WireFormat format, WireMessage value, WireMess
   std::optional<WireMessage> prefix = std::exchange(direction.prefix, std::nullopt);
   direction.header = go_rpc_header(side, value.fields);
   if (direction.header) return;
+  if (WireMessages items = open_json_rpc_batch(side, value); !items.empty()) {
+    std::ranges::move(items, std::back_inserter(out));
+    return;
+  }
   if (prefix) {
     prefix->fields = std::move(value.fields);
     value = std::move(*prefix);
@@ -152,6 +185,7 @@ void RpcEnvelopes::add(Side side, WireFormat format, WireMessage value, WireMess
   } else if (!open_json_rpc(side, value) && !(is_msgpack && open_msgpack_rpc(side, value)) &&
              value.kind.empty()) {
     value.kind = kind_of_fields(value.fields);
+    open_named_tuple(value);
   }
   out.push_back(std::move(value));
 }

@@ -18,6 +18,9 @@ class RpcEnvelopes {
 
   // Removes the envelope of JSON-RPC. Returns false and changes nothing if there is none.
   bool open_json_rpc(Side side, WireMessage& message);
+  // Returns a message for each item in a batch of JSON-RPC, which it takes out of `batch`. Returns
+  // none and changes nothing if that is another value.
+  WireMessages open_json_rpc_batch(Side side, WireMessage& batch);
 
  private:
   bool open_msgpack_rpc(Side side, WireMessage& message);
@@ -34,7 +37,9 @@ class RpcEnvelopes {
   std::deque<std::string> unanswered_kinds_;  // hashicorp/raft answers in order.
 };
 
-// Returns the kind that a field such as "type" or a single key names, or an empty text.
+// Returns the kind that a field such as "type" names, or an empty text.
+std::string kind_in_type_field(const Json& fields);
+// Returns that kind, or else the name of an object that is the only field, or an empty text.
 std::string kind_of_fields(const Json& fields);
 
 }  // namespace faultline::messages

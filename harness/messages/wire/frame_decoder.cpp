@@ -35,8 +35,9 @@ bool could_begin_payload(WireEncoding encoding, std::string_view bytes) {
   const auto first = static_cast<std::uint8_t>(bytes[0]);
   if (encoding == WireEncoding::json) return first == '{' || first == '[';
   if (encoding == WireEncoding::protobuf) return first < 0x80 && could_begin_protobuf(bytes);
-  if (encoding == WireEncoding::gob)
-    return !make_gob_decoder()->next(bytes.substr(0, 8)).is_invalid;
+  if (encoding == WireEncoding::gob || encoding == WireEncoding::worded_json) {
+    return !make_decoder({encoding}, true, nullptr)->next(bytes.substr(0, 8)).is_invalid;
+  }
   return (first > 0x80 && first < 0xa0) || (first >= 0xdc && first <= 0xdf);
 }
 
@@ -57,10 +58,20 @@ Beginning beginning_of_payload(WireEncoding encoding, std::string_view bytes) {
 // Skips a header that has no length.
 class HeaderSkippingDecoder final : public ValueDecoder {
  public:
-  HeaderSkippingDecoder(std::size_t header_bytes, std::unique_ptr<ValueDecoder> payloads)
-      : header_bytes_(header_bytes), at_(header_bytes), payloads_(std::move(payloads)) {}
+  HeaderSkippingDecoder(std::size_t header_bytes, bool is_json,
+                        std::unique_ptr<ValueDecoder> payloads)
+      : header_bytes_(header_bytes),
+        is_json_(is_json),
+        at_(header_bytes),
+        payloads_(std::move(payloads)) {}
 
   DecodedValue next(std::string_view bytes) override {
+    // A line end may follow JSON, but a header may begin with the same byte.
+    if (is_json_ && at_ == header_bytes_ && bytes.size() > header_bytes_ &&
+        (bytes[0] == '\n' || bytes[0] == '\r') && bytes[header_bytes_] != '{' &&
+        bytes[header_bytes_] != '[') {
+      return {.used = 1};
+    }
     while (at_ < bytes.size()) {
       DecodedValue decoded = payloads_->next(bytes.substr(at_));
       if (decoded.used == 0) return decoded;
@@ -76,6 +87,7 @@ class HeaderSkippingDecoder final : public ValueDecoder {
 
  private:
   std::size_t header_bytes_;
+  bool is_json_;
   std::size_t at_;
   std::unique_ptr<ValueDecoder> payloads_;
 };
@@ -163,7 +175,8 @@ std::optional<WireMessage> read_encoded(WireEncoding encoding, std::string_view 
   std::optional<Json> fields;
   switch (encoding) {
     case WireEncoding::json: fields = read_json_value(bytes); break;
-    case WireEncoding::gob: fields = read_gob_value(bytes); break;
+    case WireEncoding::gob: return read_gob_value(bytes);
+    case WireEncoding::worded_json: return read_worded_json_value(bytes);
     case WireEncoding::msgpack: fields = read_msgpack_value(bytes); break;
     default:
       fields = schema != nullptr ? schema->read(schema->root_type(), bytes) : read_protobuf(bytes);
@@ -178,6 +191,7 @@ std::unique_ptr<ValueDecoder> make_decoder(WireFormat format, bool is_guess,
   if (format.header.bytes > 0 && format.length != WireFormat::Length::in_header) {
     const std::size_t header_bytes = std::exchange(format.header, {}).bytes;
     return std::make_unique<HeaderSkippingDecoder>(header_bytes,
+                                                   format.encoding == WireEncoding::json,
                                                    make_decoder(format, is_guess, schema));
   }
   if (format.length != WireFormat::Length::none) {
@@ -185,6 +199,7 @@ std::unique_ptr<ValueDecoder> make_decoder(WireFormat format, bool is_guess,
   }
   switch (format.encoding) {
     case WireEncoding::json: return make_json_decoder();
+    case WireEncoding::worded_json: return make_worded_json_decoder(is_guess);
     case WireEncoding::gob: return make_gob_decoder();
     case WireEncoding::msgpack: return make_msgpack_decoder(is_guess);
     default: return make_msgapp_decoder(schema);

@@ -2,6 +2,7 @@
 #include <bit>
 #include <map>
 
+#include "harness/messages/wire/envelopes.hpp"
 #include "harness/messages/wire/value_decoder.hpp"
 
 namespace faultline::messages {
@@ -60,7 +61,9 @@ class GobStreamDecoder final : public ValueDecoder {
     if (const std::int64_t id = gob_int(in_); id < 0) {
       define(static_cast<std::uint64_t>(~id) + 1);
     } else {
+      names_.clear();
       message = WireMessage{.fields = whole_value(id, 0)};
+      message->kind = kind_by_type(id, message->fields);
     }
     if (stream_.is_short()) return {};
     if (!in_.is_ok() || in_.has_more()) return {.is_invalid = true};
@@ -70,6 +73,13 @@ class GobStreamDecoder final : public ValueDecoder {
   }
 
  private:
+  // A struct with one interface in it is mostly an envelope, unless it names its own kind.
+  std::string kind_by_type(std::int64_t id, const Json& fields) const {
+    if (names_.size() != 1 || !fields.is_object()) return "";
+    if (id != kGobInterface && !kind_in_type_field(fields).empty()) return "";
+    return kind_word(names_[0].substr(names_[0].rfind('.') + 1));
+  }
+
   // A value goes on in another part after an interface has defined a type. If that part has not
   // arrived, the value is read again later.
   void next_part() {
@@ -157,12 +167,16 @@ class GobStreamDecoder final : public ValueDecoder {
   }
 
   Json interface_value(int depth) {
-    if (sized().empty()) return nullptr;
+    const std::string_view name = sized();
+    if (name.empty()) return nullptr;
     while (in_.is_ok()) {
       const std::int64_t id = gob_int(in_);
       if (id >= 0) {
         gob_uint(in_);  // This is the size of the value.
-        return whole_value(id, depth + 1);
+        Json inner = whole_value(id, depth + 1);
+        // Only the outermost interface counts, if it is the message or one of its own fields.
+        if (depth <= 1 && inner.is_object()) names_.push_back(name);
+        return inner;
       }
       define(static_cast<std::uint64_t>(~id) + 1);
       if (in_.has_more()) {
@@ -235,6 +249,7 @@ class GobStreamDecoder final : public ValueDecoder {
   }
 
   std::map<std::int64_t, GobType> types_;
+  std::vector<std::string_view> names_;  // These are types in the current value, as "main.Accept".
   WireCursor stream_{{}};
   WireCursor in_{{}};  // It reads the current part.
   std::size_t stream_size_ = 0;
@@ -246,12 +261,12 @@ class GobStreamDecoder final : public ValueDecoder {
 
 }  // namespace
 
-std::optional<Json> read_gob_value(std::string_view bytes) {
+std::optional<WireMessage> read_gob_value(std::string_view bytes) {
   GobStreamDecoder decoder;
   while (true) {
     DecodedValue decoded = decoder.next(bytes);
     bytes.remove_prefix(decoded.used);
-    if (decoded.message && bytes.empty()) return std::move(decoded.message->fields);
+    if (decoded.message && bytes.empty()) return std::move(decoded.message);
     if (decoded.message || decoded.used == 0) return std::nullopt;
   }
 }

@@ -1,67 +1,13 @@
 #include "harness/messages/wire/http_body.hpp"
 
-#include <charconv>
-
 #include "harness/core/tools/lower_ascii.hpp"
 #include "harness/messages/wire/protobuf.hpp"
+#include "harness/messages/wire/url_fields.hpp"
 
 namespace faultline::messages {
 namespace {
 
-// Returns the text before the first separator, and removes both from `text`.
-std::string_view take_url_part(std::string_view& text, char separator) {
-  const std::string_view part = text.substr(0, text.find(separator));
-  text.remove_prefix(std::min(text.size(), part.size() + 1));
-  return part;
-}
-
-// "/v1/kv/17?wait=1" becomes "/v1/kv/#".
-std::string kind_of_target(std::string_view target) {
-  constexpr std::string_view kDigits = "0123456789";
-  constexpr auto kNowhere = std::string_view::npos;
-  if (target.starts_with("http://"))
-    target.remove_prefix(std::min(target.find('/', 7), target.size()));
-  std::string kind;
-  for (std::string_view path = take_url_part(target, '?'); !path.empty();) {
-    const bool has_slash = path.find('/') != kNowhere;
-    const std::string_view segment = take_url_part(path, '/');
-    const bool is_version = segment.starts_with('v') && segment.size() <= 3 &&
-                            segment.find_first_not_of(kDigits, 1) == kNowhere;
-    kind += is_version || segment.find_first_of(kDigits) == kNowhere ? segment : "#";
-    if (has_slash) kind += '/';
-  }
-  return kind_word(kind);
-}
-
-Json url_decoded(std::string_view text) {
-  std::string decoded;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    std::uint8_t code = 0;
-    const char* digits = text.data() + i + 1;
-    if (text[i] == '%' && i + 2 < text.size() &&
-        std::from_chars(digits, digits + 2, code, 16).ptr == digits + 2) {
-      decoded += static_cast<char>(code);
-      i += 2;
-    } else {
-      decoded += text[i] == '+' ? ' ' : text[i];
-    }
-  }
-  return text_or_binary(decoded);
-}
-
-Json query_fields(std::string_view target) {
-  take_url_part(target, '?');
-  WireMembers members;
-  while (!target.empty()) {
-    std::string_view value = take_url_part(target, '&');
-    const std::string_view name = take_url_part(value, '=');
-    const std::optional<Json> number = read_json_value(value);
-    if (name.empty()) continue;
-    members.emplace_back(key_text(url_decoded(name)),
-                         number && number->is_number() ? *number : url_decoded(value));
-  }
-  return object_of(std::move(members));
-}
+constexpr std::size_t kMaxFailureBytes = 4096;
 
 // Many servers answer a one-way message with this body, which says no more than the status does.
 bool is_mere_ok(std::string_view body) {
@@ -79,6 +25,32 @@ std::optional<WireFormat> format_of_body(const HttpBodyHead& head) {
   return std::nullopt;
 }
 
+// The fields of the body win over those of the query.
+void add_query(std::string_view target, Json& fields) {
+  const std::size_t mark = target.find('?');
+  if (mark == std::string_view::npos || !fields.is_object()) return;
+  constexpr std::size_t kMaxAdded = 64;  // Adding a field takes linear time.
+  Json query = form_fields(target.substr(mark + 1));
+  if (fields.empty()) return fields.swap(query);
+  std::size_t added = 0;
+  for (auto& [name, value] : query.get_ref<Json::object_t&>()) {
+    if (added++ < kMaxAdded) fields.emplace(name, std::move(value));
+  }
+}
+
+// Text that has no fields becomes a single value, so that it does not pass for an empty message.
+WireMessage text_message(std::string_view text) {
+  text = without_spaces(text);
+  if (text.empty() || is_mere_ok(text)) return {};
+  if (text.starts_with("<?xml") || text.starts_with("<method")) return {.problem = "it is XML"};
+  if (auto scalar = read_json_value(text); scalar && !scalar->is_null()) {
+    return {.fields = std::move(*scalar)};
+  }
+  if (looks_like_form(text)) return {.fields = form_fields(text)};
+  if (auto message = read_worded_json_value(text)) return std::move(*message);
+  return {.fields = text == "null" ? Json::object() : Json(std::string(text))};
+}
+
 }  // namespace
 
 HttpBodyReader::HttpBodyReader(HttpBodyHead head, const ProtoSchema* schema,
@@ -90,20 +62,44 @@ HttpBodyReader::HttpBodyReader(HttpBodyHead head, const ProtoSchema* schema,
       values_(schema, format_of_body(head_), true) {}
 
 void HttpBodyReader::emit(WireMessage message, WireMessages& out) {
-  // The method of JSON-RPC and the type in a schema say more than a path that all calls share.
-  if (!envelopes_->open_json_rpc(head_.is_reply ? Side::acceptor : Side::opener, message)) {
-    message.kind = message.is_protobuf ? kind_of_fields(message.fields) : "";
+  const Side side = head_.is_reply ? Side::acceptor : Side::opener;
+  WireMessages batch = envelopes_->open_json_rpc_batch(side, message);
+  for (WireMessage& item : batch) {
+    // Replies to the calls of a batch may come in any order, so each needs a channel of its own.
+    const std::uint64_t own = item.channel * 0x9e3779b97f4a7c15 | std::uint64_t{1} << 63;
+    item.channel = item.channel == 0 ? head_.channel : own ^ head_.channel;
+    append(std::move(item), out);
   }
-  if (message.kind.empty()) message.kind = kind_;
+  if (!batch.empty()) return;
+  // The method of JSON-RPC and the name of a type say more than a path that all calls share, but a
+  // type byte says less.
+  if (values_.format() && values_.format()->type_byte != WireFormat::TypeByte::none) {
+    message.kind.clear();
+  }
+  if (!envelopes_->open_json_rpc(side, message) && message.is_protobuf) {
+    message.kind = kind_of_fields(message.fields);
+  }
+  if (!head_.is_reply && !message.is_protobuf && message.problem.empty()) {
+    add_query(head_.target, message.fields);
+  }
   message.channel = head_.channel;
+  is_done_ = is_done_ || !message.problem.empty();
+  append(std::move(message), out);
+}
+
+void HttpBodyReader::append(WireMessage message, WireMessages& out) const {
+  if (message.kind.empty()) message.kind = kind_;
   message.is_reply = head_.is_reply;
   message.is_failure = message.is_failure || head_.is_failure;
-  is_done_ = is_done_ || !message.problem.empty();
   out.push_back(std::move(message));
 }
 
 void HttpBodyReader::read(std::string_view bytes, WireMessages& out) {
-  if (is_done_ || head_.is_failure || bytes.empty()) return;
+  if (is_done_ || bytes.empty()) return;
+  if (head_.is_failure) {
+    if (unread_.size() <= kMaxFailureBytes) unread_ += bytes.substr(0, kMaxFailureBytes);
+    return;
+  }
   if (!head_.content_encoding.empty() && head_.content_encoding != "identity") {
     return emit({.problem = "it is compressed with " + kind_word(head_.content_encoding)}, out);
   }
@@ -123,13 +119,18 @@ void HttpBodyReader::read(std::string_view bytes, WireMessages& out) {
 WireMessage HttpBodyReader::whole_body() const {
   const std::string body = std::string(values_.pending()) + unread_;
   const bool says_protobuf = head_.content_type.find("protobuf") != std::string::npos;
-  if (body.empty()) return {.fields = head_.is_reply ? Json::object() : query_fields(head_.target)};
+  if (body.empty()) return {};
+  if (head_.is_failure) {
+    // A refusal may have the status 409 and a term. Other pages of errors are of no use.
+    std::optional<Json> fields = read_json_value(body);
+    return {.fields = fields && fields->is_object() ? std::move(*fields) : Json::object()};
+  }
   // A protobuf with only a string in field 1 can be all text, and begins with a line feed.
   if (says_protobuf || body[0] == '\n') {
     if (auto message = read_encoded(WireEncoding::protobuf, body, schema_)) return *message;
   }
   if (body.starts_with("{\"")) return {.problem = "its JSON is invalid or nested too deeply"};
-  if (is_plain_text(body)) return {};
+  if (is_plain_text(body)) return text_message(body);
   if (auto message = read_bare_value(body, schema_)) return std::move(*message);
   return {.problem = describe_unknown_bytes(body)};
 }

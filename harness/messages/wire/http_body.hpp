@@ -36,6 +36,7 @@ class HttpBodyReader {
 
  private:
   void emit(WireMessage message, WireMessages& out);
+  void append(WireMessage message, WireMessages& out) const;
   WireMessage whole_body() const;
 
   HttpBodyHead head_;
@@ -44,7 +45,7 @@ class HttpBodyReader {
   RpcEnvelopes* envelopes_;
   ValueStream values_;
   WaitingWrites waiting_;
-  std::string unread_;  // It holds what came after `values_` had found no format.
+  std::string unread_;  // It holds what came after `values_` had found no format, or a failure.
   bool is_done_ = false;
 };
 

@@ -1,4 +1,4 @@
-// Reads Protocol Buffers by a ProtoSchema. The schema itself is made in proto_parser.cpp.
+// Reads Protocol Buffers by a ProtoSchema. The schema itself is made in proto_definitions.cpp.
 #include "harness/messages/wire/proto_schema.hpp"
 
 #include <bit>
@@ -14,6 +14,8 @@ class ProtoSchema::FieldReader {
   explicit FieldReader(const ProtoSchema& schema) : schema_(schema) {}
 
   bool is_ok() const { return is_ok_; }
+  // Returns whether a number has come where the schema has bytes, or the other way round.
+  bool is_other_type() const { return is_other_type_; }
 
   Json message(const std::vector<Field>& fields, std::string_view bytes, int depth) {
     const auto sent = protobuf_fields(bytes);
@@ -25,12 +27,14 @@ class ProtoSchema::FieldReader {
     for (const Field& field : fields) {
       const auto is_before = [](const auto& a, const auto& b) { return a.number < b.number; };
       const auto [first, last] = std::equal_range(sent->begin(), sent->end(), field, is_before);
-      if (field.is_repeated || field.is_map) {
+      if (field.is_repeated) {
         members.emplace_back(field.name, list(field, {first, last}, depth));
       } else if (first != last) {
         members.emplace_back(field.name, value(field.type, *(last - 1), depth));
+      } else if (!field.is_in_oneof && !field.declared_default.is_null()) {
+        members.emplace_back(field.name, field.declared_default);
       } else if (!field.is_in_oneof && !field.type.empty() && !is_message(field.type)) {
-        members.emplace_back(field.name, value(field.type, {}, depth));
+        members.emplace_back(field.name, zero(field.type));
       }
     }
     return object_of(std::move(members));
@@ -38,6 +42,14 @@ class ProtoSchema::FieldReader {
 
  private:
   bool is_message(std::string_view type) const { return schema_.messages_.contains(type); }
+
+  Json zero(std::string_view type) const {
+    if (type == "string") return "";
+    if (type == "bytes") return binary_of({});
+    const auto values = schema_.enums_.find(type);
+    const std::int64_t first = values == schema_.enums_.end() ? 0 : values->second.first;
+    return number(type, static_cast<std::uint64_t>(first));
+  }
 
   Json list(const Field& field, std::span<const ProtobufField> sent, int depth) {
     const std::string_view type = field.type;
@@ -57,7 +69,10 @@ class ProtoSchema::FieldReader {
         is_ok_ = packed.is_ok() && ++values_ <= kMaxWireValues;
       }
     }
-    if (!field.is_map || !is_ok_) return items;
+    const auto item_type = schema_.messages_.find(type);
+    if (item_type == schema_.messages_.end() || !item_type->second.is_map_entry || !is_ok_) {
+      return items;
+    }
     WireMembers members;
     for (Json& entry : items) {
       if (entry.is_object())
@@ -67,11 +82,14 @@ class ProtoSchema::FieldReader {
   }
 
   Json value(std::string_view type, const ProtobufField& sent, int depth) {
-    if (type == "string") return text_or_binary(sent.bytes);
-    if (!sent.has_length && type != "bytes") return number(type, sent.value);
     const auto nested = schema_.messages_.find(type);
-    if (nested == schema_.messages_.end()) return binary_of(sent.bytes);
-    return message(nested->second, sent.bytes, depth + 1);
+    const bool is_nested = nested != schema_.messages_.end();
+    const bool needs_length = is_nested || type == "string" || type == "bytes";
+    if (!type.empty() && needs_length != sent.has_length) is_other_type_ = true;
+    if (!sent.has_length) return number(type, sent.value);
+    if (!is_nested) return type == "string" ? text_or_binary(sent.bytes) : binary_of(sent.bytes);
+    Json fields = message(nested->second.fields, sent.bytes, depth + 1);
+    return std::move(nested->second.is_wrapper && is_ok_ ? fields.front() : fields);
   }
 
   Json number(std::string_view type, std::uint64_t bits) const {
@@ -89,14 +107,15 @@ class ProtoSchema::FieldReader {
     }
     const auto names = schema_.enums_.find(type);
     if (names == schema_.enums_.end()) return bits;
-    const auto name = names->second.find(static_cast<std::int32_t>(bits));
-    if (name == names->second.end()) return integer(static_cast<std::int32_t>(bits));
+    const auto name = names->second.names.find(static_cast<std::int32_t>(bits));
+    if (name == names->second.names.end()) return integer(static_cast<std::int32_t>(bits));
     return name->second;
   }
 
   const ProtoSchema& schema_;
   std::size_t values_ = 0;
   bool is_ok_ = true;
+  bool is_other_type_ = false;
 };
 
 std::string_view ProtoSchema::type_of_call(std::string_view path, bool is_reply) const {
@@ -110,7 +129,8 @@ std::optional<Json> ProtoSchema::read(std::string_view type, std::string_view by
   const auto fields = messages_.find(type);
   if (fields == messages_.end()) return read_protobuf(bytes);
   FieldReader reader(*this);
-  Json message = reader.message(fields->second, bytes, 0);
+  Json message = reader.message(fields->second.fields, bytes, 0);
+  if (reader.is_other_type()) return read_protobuf(bytes);
   if (!reader.is_ok()) return std::nullopt;
   return message;
 }

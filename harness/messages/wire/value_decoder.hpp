@@ -29,7 +29,7 @@ class ValueDecoder {
   virtual Beginning beginning(std::string_view /*bytes*/) const { return Beginning::possible; }
 };
 
-enum class WireEncoding : std::uint8_t { json, gob, msgpack, protobuf, etcd_msgapp };
+enum class WireEncoding : std::uint8_t { json, worded_json, gob, msgpack, protobuf, etcd_msgapp };
 
 struct WireFormat {
   enum class Length : std::uint8_t { none, in_header, big8, little8, big4, little4, big2, varint };
@@ -48,14 +48,16 @@ std::unique_ptr<ValueDecoder> make_gob_decoder();
 std::unique_ptr<ValueDecoder> make_msgapp_decoder(const ProtoSchema* schema);
 // With `is_guess`, the first value must also be one that a real protocol would begin with.
 std::unique_ptr<ValueDecoder> make_msgpack_decoder(bool is_guess);
+std::unique_ptr<ValueDecoder> make_worded_json_decoder(bool is_guess);
 // Returns the decoder for any format, which may have a length or a header in front of its values.
 std::unique_ptr<ValueDecoder> make_decoder(WireFormat format, bool is_guess,
                                            const ProtoSchema* schema);
 
 // Each of these returns nullopt unless the bytes are exactly one value.
 std::optional<Json> read_json_value(std::string_view bytes);
-std::optional<Json> read_gob_value(std::string_view bytes);
 std::optional<Json> read_msgpack_value(std::string_view bytes);
+std::optional<WireMessage> read_gob_value(std::string_view bytes);
+std::optional<WireMessage> read_worded_json_value(std::string_view bytes);
 // A protobuf has the root type of the schema, which may be null.
 std::optional<WireMessage> read_encoded(WireEncoding encoding, std::string_view bytes,
                                         const ProtoSchema* schema);

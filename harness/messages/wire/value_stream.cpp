@@ -50,13 +50,14 @@ bool ValueStream::add_next_candidates() {
   if (round == 0 && expected_) add_candidate(*expected_, false);
   if (header_.length_bytes > 0) {
     if (round != 1) return round == 0;
-    for (const WireEncoding encoding : {json, gob, msgpack, protobuf}) {
+    for (const WireEncoding encoding : {json, worded_json, gob, msgpack, protobuf}) {
       add_candidate({encoding, in_header, WireFormat::TypeByte::none, header_.counts_header}, true);
     }
     return true;
   }
   if (round == 1 && pending_[0] == '{') add_candidate({json}, true);
   if (round == 2) {
+    candidates_.reserve(256);
     // The more specific format comes first, because it wins a tie.
     add_candidate({gob}, true);
     for (const WireEncoding encoding : {json, gob, msgpack, protobuf}) {
@@ -66,6 +67,9 @@ bool ValueStream::add_next_candidates() {
     }
     add_candidate({json}, true);
     if (!is_body_ || (pending_[0] & 0x80) != 0) add_candidate({msgpack}, true);
+    if (is_body_) return true;  // Any text may be a body, and is read when it has ended.
+    add_candidate({worded_json}, true);
+    for (const auto length : {big4, little4, big2}) add_candidate({worded_json, length}, true);
   }
   return round <= 2;
 }

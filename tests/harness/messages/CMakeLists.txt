@@ -5,5 +5,8 @@ faultline_test(messages_test LABEL unit SOURCES
   shown_leader_test.cpp
   wire/conversation_test.cpp
   wire/fields_text_test.cpp
+  wire/formats_test.cpp
+  wire/payload_test.cpp
   wire/proto_schema_test.cpp
+  wire/unread_test.cpp
   LINK faultline_checkers faultline_messages)

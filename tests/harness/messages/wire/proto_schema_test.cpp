@@ -41,9 +41,55 @@ TEST(ProtoSchema, NamesFieldsAndFillsInZeros) {
   EXPECT_EQ(schema->type_of_call("/a.raft.Raft/Ping", false), "");
 }
 
+std::string read_as_m(const std::string& proto, const std::string& bytes) {
+  const auto schema = ProtoSchema::parse({proto}, "M");
+  if (!schema) return schema.error().message;
+  return fields_text(schema->read(schema->root_type(), bytes).value_or("invalid"), 200);
+}
+
+TEST(ProtoSchema, AnAbsentFieldHasItsDeclaredDefault) {
+  const std::string proto = R"(syntax = "proto2"; enum E { NO = 5; YES = 0; }
+    message M { optional bool a = 1 [default = true]; required sint64 b = 2 [default = -0x10];
+      optional uint64 c = 3 [(x.y) = false, default = 18446744073709551615]; optional E d = 4;
+      optional E e = 5 [default = YES]; optional string f = 6 [default = "a" 'b'];
+      optional bytes g = 7 [default = "\x41\""]; optional float h = 8 [default = 1.5];
+      oneof o { bool i = 9 [default = true]; } })";
+  EXPECT_EQ(read_as_m(proto, ""),
+            R"({a:true b:-16 c:18446744073709551615 d:"NO" e:"YES" f:"ab" g:"A\"" h:1.5})");
+  EXPECT_TRUE(read_as_m(proto, "\x08\x00"s).starts_with("{a:false "));
+}
+
+TEST(ProtoSchema, AWrapperBecomesItsValue) {
+  EXPECT_EQ(read_as_m(R"(message M { google.protobuf.BoolValue a = 1;
+                google.protobuf.UInt64Value b = 2; google.protobuf.BoolValue c = 3; })",
+                      "\x0a\x00\x12\x02\x08\x07"s),
+            "{a:false b:7}");
+}
+
+TEST(ProtoSchema, AMessageOfAnotherTypeGetsNoNames) {
+  EXPECT_EQ(read_as_m("message M { uint64 term = 1; string id = 2; }", "\x08\x01\x10\x02"),
+            "{1:1 2:2}");
+}
+
+TEST(ProtoSchema, ToleratesWhatItDoesNotNeed) {
+  for (const std::string proto :
+       {"\xef\xbb\xbfmessage M { int32 a = 1; }",
+        R"(edition = "2023"; message M { reserved b; int32 a = 1 [features.x = Y]; })",
+        R"(message M { option (x) = { a: [1] }; extensions 5 to max; extend N { int32 b = 9; }
+                optional group G = 2 { optional int32 c = 3; }
+                required int32 a = 1 [(x) = { extensions: { option: 1 } }]; } /* /* */)",
+        "import public 'gone.proto'; message M {} message M { int32 a = 1; gone.T b = 2; }"}) {
+    EXPECT_EQ(read_as_m(proto, "\x08\x03"), "{a:3}") << proto;
+  }
+}
+
 TEST(ProtoSchema, SaysWhatIsWrong) {
   EXPECT_EQ(ProtoSchema::parse({"message A {\n int32 a 1; }"}, "").error().message,
-            ".proto file 1, line 2: expected '=', but found '1'");
+            ".proto file 1, line 2: Missing field number");
+  std::string nested;
+  for (int i = 0; i < 100'000; ++i) nested += "message A {";
+  EXPECT_EQ(ProtoSchema::parse({nested}, "").error().message,
+            ".proto file 1, line 1: it is nested too deeply");
   EXPECT_EQ(ProtoSchema::parse({kRaftProto}, "Hidden").error().message,
             "the .proto files define no message Hidden");
   const std::string text = kRaftProto;
