@@ -9,6 +9,8 @@
 #include <sstream>
 #include <utility>
 
+#include "harness/messages/wire/value_decoder.hpp"
+
 namespace faultline::virtual_time {
 namespace {
 
@@ -48,7 +50,6 @@ class DocumentWriter {
   // Nearly any byte is a valid number, so only names and texts show that the format is right.
   bool is_convincing() const { return letters_ >= 4 && loose_values_ == 0; }
 
- private:
   // Between two documents there may be a value, such as the type of the next request.
   bool add(std::string_view value) {
     const std::string key = std::exchange(key_, {});
@@ -60,6 +61,8 @@ class DocumentWriter {
     }
     return depth_ > 0 || ++loose_values_ <= 2;
   }
+
+ private:
   bool open(std::string_view bracket) { return add(bracket) && ++depth_ <= kMaxDocumentDepth; }
   bool close(char bracket) {
     if (--depth_ <= shown_depth_) text_ += bracket;
@@ -88,16 +91,46 @@ bool may_exhaust_stack(std::string_view cbor) {
   return std::ranges::count(cbor, '\x5f') + std::ranges::count(cbor, '\x7f') > kMaxOpenStrings;
 }
 
-std::optional<std::string> documents_in(std::string_view bytes, DocumentFormat format, int depth) {
-  if (!begins_list_or_map(bytes, format)) return std::nullopt;
-  if (format == DocumentFormat::cbor && may_exhaust_stack(bytes)) return std::nullopt;
+// Gives a decoded value to the writer as the parser would.
+bool write_decoded(const Json& value, DocumentWriter& writer) {
+  if (value.is_null()) return writer.null();
+  if (value.is_string()) return writer.string(value.get_ref<const std::string&>());
+  if (value.is_binary()) return writer.binary(value.get_binary());
+  if (!value.is_structured()) return writer.add(value.dump());
+  if (!(value.is_object() ? writer.start_object(0) : writer.start_array(0))) return false;
+  for (auto item = value.begin(); item != value.end(); ++item) {
+    // The decoder has turned keys that are numbers into texts, and these prove nothing.
+    const bool has_bad_key = value.is_object() && (item.key() < "@" || !writer.key(item.key()));
+    if (has_bad_key || !write_decoded(*item, writer)) return false;
+  }
+  return value.is_object() ? writer.end_object() : writer.end_array();
+}
+
+bool write_msgpack(std::string_view bytes, DocumentWriter& writer) {
+  for (const auto decoder = messages::make_msgpack_decoder(false); !bytes.empty();) {
+    const messages::DecodedValue decoded = decoder->next(bytes);
+    if (!decoded.message || !write_decoded(decoded.message->fields, writer)) return false;
+    bytes.remove_prefix(decoded.used);
+  }
+  return true;
+}
+
+bool write_parsed(std::string_view bytes, DocumentFormat format, DocumentWriter& writer) {
+  if (format == DocumentFormat::cbor && may_exhaust_stack(bytes)) return false;
   std::istringstream input{std::string(bytes)};
-  DocumentWriter writer(depth);
   while (input.peek() != std::istringstream::traits_type::eof()) {
-    if (!nlohmann::json::sax_parse(input, &writer, format, false)) return std::nullopt;
+    if (!nlohmann::json::sax_parse(input, &writer, format, false)) return false;
     if (format == DocumentFormat::json) input >> std::ws;
   }
-  return writer.is_convincing() ? std::optional(writer.text()) : std::nullopt;
+  return true;
+}
+
+std::optional<std::string> documents_in(std::string_view bytes, DocumentFormat format, int depth) {
+  if (!begins_list_or_map(bytes, format)) return std::nullopt;
+  DocumentWriter writer(depth);
+  const bool is_read = format == DocumentFormat::msgpack ? write_msgpack(bytes, writer)
+                                                         : write_parsed(bytes, format, writer);
+  return is_read && writer.is_convincing() ? std::optional(writer.text()) : std::nullopt;
 }
 
 }  // namespace

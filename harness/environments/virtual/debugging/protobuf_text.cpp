@@ -6,20 +6,11 @@
 #include <cstdint>
 
 #include "harness/environments/virtual/debugging/document_text.hpp"
+#include "harness/messages/wire/protobuf.hpp"
+#include "harness/messages/wire/wire_bytes.hpp"
 
 namespace faultline::virtual_time {
 namespace {
-
-std::optional<std::uint64_t> take_varint(std::string_view& bytes) {
-  std::uint64_t number = 0;
-  for (unsigned shift = 0; shift < 64 && !bytes.empty(); shift += 7) {
-    const auto byte = static_cast<unsigned char>(bytes.front());
-    bytes.remove_prefix(1);
-    number |= std::uint64_t{byte & 0x7fU} << shift;
-    if (byte < 0x80) return number;
-  }
-  return std::nullopt;
-}
 
 std::optional<std::string> fields_text(std::string_view bytes, int depth);
 
@@ -39,53 +30,24 @@ std::string field_number_text(std::uint64_t number) {
 }
 
 std::uint64_t big_endian_in(std::string_view bytes) {
-  std::uint64_t number = 0;
-  for (const char c : bytes) number = number << 8U | static_cast<unsigned char>(c);
-  return number;
-}
-
-// Returns an empty text for a value that is zero or empty.
-std::optional<std::string> take_field_value(std::string_view& bytes, std::uint64_t type,
-                                            int depth) {
-  enum : std::uint64_t { kVarint = 0, kFixed64 = 1, kWithLength = 2, kFixed32 = 5 };
-  std::optional<std::uint64_t> number;
-  if (type == kVarint || type == kWithLength) number = take_varint(bytes);
-  if (type == kFixed64 || type == kFixed32) number = type == kFixed64 ? 8 : 4;
-  if (!number) return std::nullopt;
-  if (type == kVarint) return field_number_text(*number);
-  if (*number > bytes.size()) return std::nullopt;
-  const std::string_view value = bytes.substr(0, *number);
-  bytes.remove_prefix(value.size());
-  if (type == kWithLength) return nested_text(value, depth);
-  return field_number_text(big_endian_in(std::string(value.rbegin(), value.rend())));
+  return messages::WireCursor(bytes).big_endian(bytes.size());
 }
 
 std::optional<std::string> fields_text(std::string_view bytes, int depth) {
+  const auto fields = messages::protobuf_fields(bytes);
+  if (!fields) return std::nullopt;
   std::string text;
-  while (!bytes.empty()) {
-    const std::uint64_t tag = take_varint(bytes).value_or(0);
-    const auto value = tag < 8 ? std::nullopt : take_field_value(bytes, tag % 8, depth);
-    if (!value) return std::nullopt;
-    if (!value->empty()) text += fmt::format("{}{}:{}", text.empty() ? "" : " ", tag / 8, *value);
+  for (const messages::ProtobufField& field : *fields) {
+    const std::string value =
+        field.has_length ? nested_text(field.bytes, depth) : field_number_text(field.value);
+    if (!value.empty())
+      text += fmt::format("{}{}:{}", text.empty() ? "" : " ", field.number, value);
   }
   return text;
 }
 
-// Many bytes parse as fields by accident. Encoders write small numbers of fields, in their order.
 bool has_usual_fields(std::string_view bytes) {
-  constexpr std::uint64_t kMaxFirst = 3;
-  constexpr std::uint64_t kMaxStep = 8;
-  std::uint64_t last = 0;
-  int count = 0;
-  for (; !bytes.empty(); ++count) {
-    const std::uint64_t tag = take_varint(bytes).value_or(0);
-    const std::uint64_t field = tag / 8;
-    if (field == 0 || field < last || field > (count == 0 ? kMaxFirst : last + kMaxStep))
-      return false;
-    if (!take_field_value(bytes, tag % 8, 0)) return false;
-    last = field;
-  }
-  return count >= 2;
+  return messages::count_usual_fields(bytes) >= 2;
 }
 
 // Returns whether these bytes end with the header of a DATA frame of HTTP/2 (9 bytes), and that of
@@ -127,8 +89,9 @@ std::optional<std::string> framed_messages_text(std::string_view bytes) {
 }  // namespace
 
 std::optional<std::string> protobuf_text(std::string_view bytes) {
-  std::string_view delimited = bytes;
-  const std::optional<std::uint64_t> length = take_varint(delimited);
+  messages::WireCursor in(bytes);
+  const std::uint64_t length = in.varint();
+  const std::string_view delimited = in.is_ok() ? in.rest() : "";
   for (const std::string_view message : {bytes, length == delimited.size() ? delimited : ""}) {
     if (has_usual_fields(message)) return "{" + fields_text(message, 0).value_or("") + "}";
   }
