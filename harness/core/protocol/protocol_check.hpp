@@ -37,9 +37,35 @@ struct RuleBreach {
   // If another reading of the messages avoids the breach, this says which line of the mapping
   // decides between the readings. Such a breach makes the verdict unknown, and is no finding.
   std::string doubt = {};
+  // If the voters were counted again after a change, the leader asked them for votes at this time.
+  Time voters_since = 0;
 
   Value value() const;
   static std::optional<RuleBreach> parse(const Value& value);
+};
+
+// Says what the messages show of the voters of Raft, from the first change of the members on.
+struct VoterRecord {
+  struct Period {
+    Time from = 0;
+    Time to = kNever;
+  };
+  // A leader has won an election, or has committed an entry, with so few nodes that each may have
+  // been needed. Only the faults can say whether one of them was a learner.
+  struct Quorum {
+    NodeId leader = 0;
+    bool is_commit = false;
+    Time at = 0;
+    Time last_change = 0;       // Then the latest entry about members was sent.
+    int voters = 0;             // There are at least so many, unless a learner was asked.
+    std::uint64_t asked = 0;    // It has a bit for each node that the leader has asked for votes,
+    std::uint64_t counted = 0;  // and for each that has consented. Both include the leader.
+  };
+
+  std::vector<Time> changes = {};    // Then an entry about members was first sent.
+  std::vector<Time> elections = {};  // Then a node asked for the votes with which it came to lead.
+  std::vector<Period> unknown = {};  // Then the latest leader may have been the only voter.
+  std::vector<Quorum> quorums = {};
 };
 
 // Says how far the messages between the nodes were understood.
@@ -72,6 +98,7 @@ struct MessageTally {
   std::vector<Gap> gaps = {};
   std::vector<std::string> learnt = {};  // The run's values have decided these lines of a mapping.
   std::string mapping = {};              // This is the whole mapping, only for `doctor`.
+  VoterRecord voters = {};
 
   Value value() const;
   static std::optional<MessageTally> parse(const Value& value);
@@ -79,8 +106,13 @@ struct MessageTally {
 
 struct ProtocolReport {
   MessageTally tally;
-  std::vector<RuleBreach> breaches;  // It has the first of each rule, node and caveat.
+  // It has the first of each rule, node, caveat and count of the voters.
+  std::vector<RuleBreach> breaches;
 };
+
+// Combines the reports that the checks of several groups have made, of which there must be one at
+// least. A group may lack a kind of message if it breaks no rule, and another group has all kinds.
+ProtocolReport merge_reports(const std::vector<ProtocolReport>& groups);
 
 class ProtocolCheck {
  public:

@@ -15,12 +15,18 @@
 namespace faultline {
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(RuleBreach::Message, sent, from, to, text)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(RuleBreach, rule, node, sentence, at, caveat, messages, doubt)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(RuleBreach, rule, node, sentence, at, caveat, messages, doubt,
+                                   voters_since)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(VoterRecord::Period, from, to)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(VoterRecord::Quorum, leader, is_commit, at, last_change, voters,
+                                   asked, counted)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(VoterRecord, changes, elections, unknown, quorums)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(MessageTally::Kind, meaning, on_wire, count, detail)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(MessageTally::Gap, rules, why, sample)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(MessageTally, protocol, of_protocol, others, not_understood,
                                    problem, problem_since, members_changed, skipped, kinds,
-                                   wiping_faults, situations, compared, gaps, learnt, mapping)
+                                   wiping_faults, situations, compared, gaps, learnt, mapping,
+                                   voters)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ProtocolReport, tally, breaches)
 
 namespace virtual_time {
