@@ -147,6 +147,7 @@ faultline_library(faultline_checkers LIGHT SOURCES
   protocols/protocols.cpp
   protocols/raft_elections.cpp
   protocols/raft_replication.cpp
+  protocols/raft_voters.cpp
   protocols/situations.cpp
   queue.cpp
   recorder.cpp

@@ -4,10 +4,24 @@
 
 namespace faultline::protocols {
 
+void IndexSet::add(std::int64_t index) {
+  const auto after = ranges_.upper_bound(index);
+  if (after == ranges_.begin() || std::prev(after)->second + 1 < index) {
+    ranges_.emplace_hint(after, index, index);
+  } else {
+    std::prev(after)->second = std::max(std::prev(after)->second, index);
+  }
+}
+
+bool IndexSet::contains(std::int64_t index) const {
+  const auto after = ranges_.upper_bound(index);
+  return after != ranges_.begin() && index <= std::prev(after)->second;
+}
+
 LogTree::Branch& LogTree::branch(std::int64_t term) {
   if (!branches_.empty() && branches_.rbegin()->first == term) return branches_.rbegin()->second;
   Branch& found = branches_[term];
-  found.received.resize(static_cast<std::size_t>(nodes_), kUnknown);
+  found.received.resize(static_cast<std::size_t>(nodes_));
   return found;
 }
 

@@ -21,6 +21,16 @@ struct LogPosition {
   friend auto operator<=>(const LogPosition&, const LogPosition&) = default;
 };
 
+// A set of indices, most of which are consecutive.
+class IndexSet {
+ public:
+  void add(std::int64_t index);
+  bool contains(std::int64_t index) const;
+
+ private:
+  std::map<std::int64_t, std::int64_t> ranges_;  // the last index of each, by its first one
+};
+
 class LogTree {
  public:
   // This has the entries of one term.
@@ -30,7 +40,7 @@ class LogTree {
     MessagePtr shown_by = {};         // This message has shown `lowest`.
     std::int64_t first_sighted = 0;   // the index of sightings[0]
     std::vector<FirstSighting> sightings = {};
-    std::vector<std::int64_t> received = {};  // by node: the highest index that has reached it
+    std::vector<IndexSet> received = {};  // by node: the entries that have reached it
   };
 
   explicit LogTree(int nodes) : nodes_(nodes) {}

@@ -31,17 +31,11 @@ void MessageJudge::see_sent(const MessagePtr& message) {
   message->sent_order = ++order_;
   now_ = message->sent;
   const MessageKind kind = message->kind;
-  KindCount& count = counts_.at(static_cast<std::size_t>(kind));
-  ++count.sent;
-  count.ok += message->is_ok ? 1 : 0;
+  KindCount& of_kind = counts_.at(static_cast<std::size_t>(kind));
+  ++of_kind.sent;
+  of_kind.ok += message->is_ok ? 1 : 0;
   if (kind == MessageKind::pre_vote || kind == MessageKind::vote || kind == MessageKind::prepare)
     note_voters(*message);
-  // The entries with which a cluster was set up are older than any leader.
-  const auto is_new_change = [&](const ProtocolMessage::Entry& entry) {
-    return entry.changes_members && (entry.term == message->term || protocol_ == Protocol::paxos);
-  };
-  if (members_changed_ == kNever && std::ranges::any_of(message->entries, is_new_change))
-    members_changed_ = now_;
   situations_.see_sent(*message);
   judge_sent(message);
   if (kind == MessageKind::append || kind == MessageKind::accept || kind == MessageKind::heartbeat)
@@ -80,26 +74,23 @@ bool MessageJudge::lacks_majority(NodeId leader, NodeMask consenting) const {
   return std::popcount(consenting | mask_of(leader)) < majority_of(leader);
 }
 
-bool MessageJudge::is_flagged(const ProtocolRule& rule, NodeId node) const {
-  return std::ranges::any_of(noted_, [&](const Noted& one) {
-    return one.rule == &rule && one.node == node &&
-           (one.breach.caveat == Caveat::none || rule.has(ProtocolRule::counts_voters));
-  });
-}
-
 void MessageJudge::flag(const ProtocolRule& rule, NodeId node, std::string sentence,
-                        Witnesses witnesses, Caveat caveat) {
+                        Witnesses witnesses, Caveat caveat, Time voters_since) {
+  constexpr int kMaxOfRuleAndNode = 10;
   if (rule.has(ProtocolRule::counts_voters)) caveat = Caveat::voters;
-  const auto is_same = [&](const Noted& one) {
-    return one.rule == &rule && one.node == node && one.breach.caveat == caveat;
-  };
-  if (is_flagged(rule, node) || std::ranges::any_of(noted_, is_same)) return;
+  int earlier = 0;
+  for (const Noted& one : noted_) {
+    if (one.rule != &rule || one.node != node) continue;
+    const bool is_alike = one.breach.caveat == caveat && one.breach.voters_since == voters_since;
+    if (is_alike || one.breach.caveat == Caveat::none || ++earlier == kMaxOfRuleAndNode) return;
+  }
   std::vector<const SentMessage*> shown;
   for (const SentMessage* const one : witnesses) {
     if (one != nullptr && std::ranges::count(shown, one) == 0) shown.push_back(one);
   }
   std::ranges::stable_sort(shown, {}, &SentMessage::sent);
   RuleBreach breach{std::string(rule.name), node_name(node), std::move(sentence), now_, caveat};
+  breach.voters_since = voters_since;
   for (const SentMessage* const one : shown) {
     breach.messages.push_back(
         {one->sent, node_name(one->from), node_name(one->to), one->text(protocol_)});
@@ -133,10 +124,15 @@ std::string MessageJudge::missing_kind() const {
 ProtocolReport MessageJudge::report() const {
   ProtocolReport report{{std::string(name_of(protocol_))}, {}};
   MessageTally& tally = report.tally;
-  for (const KindCount& count : counts_) tally.of_protocol += count.sent;
+  for (const KindCount& kind : counts_) tally.of_protocol += kind.sent;
   tally.others = count_of(MessageKind::other).sent;
   tally.of_protocol -= tally.others;
   tally.members_changed = members_changed_;
+  tally.voters = voter_record();
+  for (std::size_t i = 0; i < compared_.size(); ++i) {
+    if (rule::kAll.at(i)->is_of(protocol_))
+      tally.compared.emplace(rule::kAll.at(i)->name, compared_.at(i));
+  }
   tally.situations = situations_.all();
   tally.problem =
       nodes_ > kMaxNodes ? fmt::format("there are more than {} nodes", kMaxNodes) : missing_kind();

@@ -34,6 +34,7 @@ class RisingTerm {
   void see(std::int64_t term, const MessagePtr& message) {
     if (rises_.empty() || term > rises_.back().term) rises_.push_back({term, message});
   }
+  bool is_empty() const { return rises_.empty(); }
   // Returns a rise above `term` that was sent before the event with that order, or null.
   const Rise* above(std::int64_t term, std::uint64_t order) const;
 
@@ -70,19 +71,27 @@ class MessageJudge : public ProtocolCheck {
   virtual void judge_sent(const MessagePtr& message) = 0;
   virtual void judge_arrived(const MessagePtr& message) = 0;  // only its first copy
   virtual void judge_start(NodeId /*node*/) {}
+  virtual VoterRecord voter_record() const { return {}; }
 
+  // Counts a comparison that could have shown a breach of the rule.
+  void count(const ProtocolRule& rule) {
+    const auto place = std::ranges::find(rule::kAll, &rule) - rule::kAll.begin();
+    ++compared_.at(static_cast<std::size_t>(place));
+  }
   // Notes a breach by the message that is being sent. Witnesses may be null.
   void flag(const ProtocolRule& rule, NodeId node, std::string sentence, Witnesses witnesses,
-            Caveat caveat = Caveat::none);
-  // Returns whether the rule is so broken already that nobody need look again.
-  bool is_flagged(const ProtocolRule& rule, NodeId node) const;
+            Caveat caveat = Caveat::none, Time voters_since = 0);
+  // Notes that the message which is being sent changes the members.
+  void note_change() { members_changed_ = std::min(members_changed_, now_); }
+  bool have_members_changed() const { return members_changed_ != kNever; }
 
   // Returns the order of an event before which the sender cannot have made the message. A thread
   // may send a message long after it was made.
   std::uint64_t made_after(const SentMessage& message) const;
   // The voters are those that the node has asked, and those of the first election. The true
   // majority may be larger, but not smaller, as long as no voter is removed.
-  int majority_of(NodeId node) const { return std::popcount(voters_[index(node)]) / 2 + 1; }
+  int voters_of(NodeId node) const { return std::popcount(voters_[index(node)]); }
+  int majority_of(NodeId node) const { return voters_of(node) / 2 + 1; }
   // Returns whether the node leads without the consent of a majority, which includes its own.
   bool lacks_majority(NodeId leader, NodeMask consenting) const;
 
@@ -114,6 +123,7 @@ class MessageJudge : public ProtocolCheck {
   NodeMask leaders_ = 0;                // These have led at some time.
   Time members_changed_ = kNever;
   std::array<KindCount, static_cast<std::size_t>(MessageKind::other) + 1> counts_{};
+  std::array<std::int64_t, rule::kAll.size()> compared_{};
   std::vector<Noted> noted_;
   Situations situations_{protocol_, std::min(nodes_, kMaxNodes)};
 };

@@ -31,19 +31,34 @@ PaxosJudge::Proposal* PaxosJudge::proposal_in(Slot& in, std::int64_t ballot) {
   return found == in.proposals.end() ? nullptr : &*found;
 }
 
+// Replies may have no flag, and refuse by naming the acceptor's own ballot ("Paxos Made Moderately
+// Complex"). So a reply binds its sender only if it can be the answer to a request of its ballot.
+bool PaxosJudge::is_consent(const SentMessage& reply) const {
+  if (!reply.is_ok) return false;
+  if (reply.request) return reply.term == kUnknown || reply.term == reply.request->term;
+  const auto found = reach_.find(ballot_in(reply));
+  if (found == reach_.end()) return false;
+  const bool is_promise = reply.kind == MessageKind::prepare_reply;
+  return ((is_promise ? found->second.prepared : found->second.proposed) & mask_of(reply.from)) !=
+         0;
+}
+
 void PaxosJudge::judge_sent(const MessagePtr& message) {
   const MessageKind kind = message->kind;
   const SentMessage& subject = subject_of(*message);
+  if (std::ranges::any_of(message->entries, &ProtocolMessage::Entry::changes_members))
+    note_change();
   if (kind == MessageKind::chosen) {
     for (const ProtocolMessage::Entry& entry : message->entries)
       judge_chosen(*message, entry.index, entry.digest, kUnknown);
-  } else if (subject.term == kUnknown || (is_reply(kind) && !message->is_ok)) {
+  } else if (subject.term == kUnknown || (is_reply(kind) && !is_consent(*message))) {
     return;
   } else if (kind == MessageKind::prepare) {
     has_single_slots_ |= message->is_one_slot;
     attempts_[{ballot_in(*message), message->from}].prepare = message;
   } else if (kind == MessageKind::accept) {
     Attempt& attempt = attempts_[{ballot_in(*message), message->from}];
+    count(rule::kTwoLeaders);
     if (!attempt.leads) judge_leader(message, attempt);
     for (const ProtocolMessage::Entry& entry : message->entries)
       judge_proposal(*message, entry, attempt);
@@ -53,17 +68,35 @@ void PaxosJudge::judge_sent(const MessagePtr& message) {
     judge_promise(*message);
   } else if (kind == MessageKind::accept_reply) {
     judge_ballot(message);
-    for (const ProtocolMessage::Entry& entry : subject.entries) {
-      Slot* const in = slot(entry.index);
-      Proposal* const proposal = in == nullptr ? nullptr : proposal_in(*in, subject.term);
-      if (proposal != nullptr) proposal->accepted |= mask_of(message->from);
-    }
-    if (!subject.entries.empty()) acks_[index(message->from)][subject.term] = message;
+    judge_acceptance(message);
+  }
+}
+
+// An acceptor may tell all nodes what it has accepted. But an unpaired reply to the proposer of a
+// lower ballot may also be the refusal of that node's proposal.
+void PaxosJudge::judge_acceptance(const MessagePtr& reply) {
+  const SentMessage& subject = subject_of(*reply);
+  const NodeMask acceptor = mask_of(reply->from);
+  const auto may_be_refused = [&](const Proposal& one) {
+    return one.first.from == reply->to && one.ballot < subject.term &&
+           (one.reached & acceptor) != 0;
+  };
+  for (const ProtocolMessage::Entry& entry : subject.entries) {
+    Slot* const in = slot(entry.index);
+    Proposal* const proposal = in == nullptr ? nullptr : proposal_in(*in, subject.term);
+    if (proposal == nullptr || (proposal->reached & acceptor) == 0) continue;
+    const bool is_certain = reply->request || proposal->first.from == reply->to;
+    if (!is_certain && std::ranges::any_of(in->proposals, may_be_refused)) continue;
+    proposal->accepted |= acceptor;
+    acks_[index(reply->from)][subject.term] = reply;
   }
 }
 
 void PaxosJudge::judge_arrived(const MessagePtr& message) {
+  if (message->kind == MessageKind::prepare)
+    reach_[ballot_in(*message)].prepared |= mask_of(message->to);
   if (message->kind == MessageKind::accept) {
+    reach_[ballot_in(*message)].proposed |= mask_of(message->from) | mask_of(message->to);
     for (const ProtocolMessage::Entry& entry : message->entries) {
       Slot* const in = slot(entry.index);
       Proposal* const proposal = in == nullptr ? nullptr : proposal_in(*in, message->term);
@@ -71,11 +104,18 @@ void PaxosJudge::judge_arrived(const MessagePtr& message) {
     }
   }
   if (message->kind != MessageKind::prepare_reply || !message->is_ok) return;
-  Attempt& attempt = attempts_[{ballot_in(subject_of(*message)), message->to}];
-  if ((attempt.promised & mask_of(message->from)) != 0) return;
-  attempt.promised |= mask_of(message->from);
-  attempt.promises.push_back(message);
-  for (const ProtocolMessage::Entry& entry : message->entries)
+  // A higher ballot refuses the request, but the receiver may own that ballot by now. A lower one
+  // may be what the acceptor had promised before.
+  const auto [number, asked] = ballot_in(subject_of(*message));
+  note_promise(message, {number, std::max(asked, message->term)});
+}
+
+void PaxosJudge::note_promise(const MessagePtr& promise, Ballot ballot) {
+  Attempt& attempt = attempts_[{ballot, promise->to}];
+  if ((attempt.promised & mask_of(promise->from)) != 0) return;
+  attempt.promised |= mask_of(promise->from);
+  attempt.promises.push_back(promise);
+  for (const ProtocolMessage::Entry& entry : promise->entries)
     attempt.last_reported = std::max(attempt.last_reported, entry.index);
 }
 
@@ -85,6 +125,7 @@ void PaxosJudge::judge_ballot(const MessagePtr& reply) {
   const Slot* const in = number == kUnknown ? nullptr : slot(number);
   if (in != nullptr && in->chosen.digest != 0) return;
   RisingTerm& promised = promised_[{number, reply->from}];
+  if (!promised.is_empty()) count(rule::kOldBallot);
   if (const RisingTerm::Rise* const higher = promised.above(ballot, made_after(*reply))) {
     flag(rule::kOldBallot, reply->from,
          fmt::format("{} takes part in ballot {} after it has promised ballot {}",
@@ -114,6 +155,7 @@ void PaxosJudge::judge_promise(const SentMessage& promise) {
     const auto report = reported.find(number);
     for (const Proposal& one : in.proposals) {
       if ((one.accepted & mask_of(promise.from)) == 0 || one.ballot >= ballot.second) continue;
+      count(rule::kForgottenValue);
       if (report != reported.end() &&
           (report->second.term >= one.ballot || report->second.digest == one.first.digest))
         continue;
@@ -139,9 +181,9 @@ void PaxosJudge::judge_leader(const MessagePtr& message, Attempt& attempt) {
          {first->second.get(), message.get()});
   }
   const bool is_lowest = first == leaders_.begin() || std::prev(first)->first.first != ballot.first;
-  if ((!attempt.prepare && (is_lowest || has_single_slots_)) ||
-      !lacks_majority(node, attempt.promised))
-    return;
+  if ((!attempt.prepare && (is_lowest || has_single_slots_)) || majority_of(node) == 1) return;
+  count(rule::kNoMajority);
+  if (!lacks_majority(node, attempt.promised)) return;
   flag(rule::kNoMajority, node,
        fmt::format("{} leads ballot {} with {} of the {} promises that it needs", node_name(node),
                    ballot_text(message->term), std::popcount(attempt.promised) + 1,
@@ -159,9 +201,11 @@ void PaxosJudge::judge_proposal(const SentMessage& accept, const ProtocolMessage
         {accept.term, {entry.digest, accept.sent, accept.from, accept.to}, mask_of(accept.from)});
   }
   if (entry.digest == 0) return;
+  if (known != nullptr && known->first.digest != 0) count(rule::kTwoValues);
   if (known == nullptr) {
     if (entry.index <= attempt.last_reported) judge_choice(accept, entry, attempt);
     const bool is_later = in->chosen_in != kUnknown && accept.term > in->chosen_in;
+    if (is_later) count(rule::kCommitReplaced);
     if (is_later && in->chosen.digest != entry.digest)
       flag_replacement(accept, entry.index, "proposes");
   } else if (known->first.digest != entry.digest && known->first.digest != 0) {
@@ -180,6 +224,7 @@ void PaxosJudge::judge_choice(const SentMessage& accept, const ProtocolMessage::
                               const Attempt& attempt) {
   const int needed = majority_of(accept.from) - 1;
   if (needed == 0 || std::ssize(attempt.promises) < needed) return;
+  count(rule::kWrongValue);
   std::vector<std::pair<std::int64_t, const SentMessage*>> reports;
   for (const MessagePtr& promise : attempt.promises) {
     const auto report =
@@ -231,6 +276,8 @@ void PaxosJudge::judge_chosen(const SentMessage& message, std::int64_t number, s
     const bool is_it = digest == 0 || one.first.digest == 0 || one.first.digest == digest;
     return is_it && !lacks_majority(one.first.from, one.reached);
   };
+  if (!in->proposals.empty() && majority_of(in->proposals.back().first.from) > 1)
+    count(rule::kEarlyCommit);
   if (!in->proposals.empty() && std::ranges::none_of(in->proposals, may_be_chosen)) {
     const Proposal& last = in->proposals.back();
     const SentMessage proposed = last.first.as_message(MessageKind::accept, {number, last.ballot});
@@ -240,6 +287,7 @@ void PaxosJudge::judge_chosen(const SentMessage& message, std::int64_t number, s
          {&proposed, &message});
   }
   if (digest == 0) return;
+  if (in->chosen.digest != 0) count(rule::kCommitReplaced);
   if (in->chosen.digest == 0) in->chosen = {digest, message.sent, message.from, message.to};
   if (in->chosen.digest != digest) return flag_replacement(message, number, "announces");
   if (in->chosen_in == kUnknown) in->chosen_in = ballot;

@@ -40,6 +40,11 @@ class PaxosJudge final : public MessageJudge {
     std::int64_t announced = kUnknown;      // It has said that the slots before this are chosen.
     bool leads = false;
   };
+  // The prepares and the accepts of a ballot have reached these nodes.
+  struct Reach {
+    NodeMask prepared = 0;
+    NodeMask proposed = 0;
+  };
   // The first part is the slot if each slot has its own ballots, and else kUnknown.
   using Ballot = std::pair<std::int64_t, std::int64_t>;
 
@@ -53,6 +58,9 @@ class PaxosJudge final : public MessageJudge {
   Slot* slot(std::int64_t number);
   static Proposal* proposal_in(Slot& in, std::int64_t ballot);
 
+  bool is_consent(const SentMessage& reply) const;
+  void note_promise(const MessagePtr& promise, Ballot ballot);
+  void judge_acceptance(const MessagePtr& reply);
   void judge_ballot(const MessagePtr& reply);
   void judge_promise(const SentMessage& promise);
   void judge_leader(const MessagePtr& message, Attempt& attempt);
@@ -67,6 +75,7 @@ class PaxosJudge final : public MessageJudge {
 
   bool has_single_slots_ = false;
   std::map<std::pair<Ballot, NodeId>, Attempt> attempts_;
+  std::map<Ballot, Reach> reach_;
   std::map<Ballot, MessagePtr> leaders_;                            // the first message of each
   std::map<std::pair<std::int64_t, NodeId>, RisingTerm> promised_;  // by slot, as in Ballot
   std::vector<std::map<std::int64_t, MessagePtr>> acks_;  // by node and ballot: its latest one

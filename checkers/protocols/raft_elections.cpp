@@ -16,7 +16,7 @@ RaftJudge::Term& RaftJudge::term(std::int64_t number) {
 }
 
 std::string RaftJudge::text_of(LogPosition entry) {
-  return fmt::format("entry {} of term {}", entry.index, entry.term);
+  return fmt::format("entry {} of term {}", entry.index, ballot_text(entry.term));
 }
 
 std::string RaftJudge::text_of(const Duty& duty) {
@@ -64,7 +64,7 @@ void RaftJudge::judge_arrived(const MessagePtr& message) {
   } else if (!is_reply(kind)) {
     note_entries_arrived(*message, term(message->term));
   } else if (Term* const in = term_of_consent(*message)) {
-    if (kind != MessageKind::vote_reply) return credit(*message, *in);
+    if (kind != MessageKind::vote_reply) return credit(message, *in);
     in->parts[index(message->to)].granted |= mask_of(message->from);
   } else if (message->is_ok && message->term == kUnknown) {
     // The receiver takes a reply without a term for one of its latest term.
@@ -74,7 +74,7 @@ void RaftJudge::judge_arrived(const MessagePtr& message) {
              (first && first->from == message->to);
     });
     if (latest == terms_.rend()) return;
-    if (kind != MessageKind::vote_reply) return credit(*message, latest->second);
+    if (kind != MessageKind::vote_reply) return credit(message, latest->second);
     latest->second.parts[index(message->to)].granted |= mask_of(message->from);
   }
 }
@@ -91,12 +91,13 @@ void RaftJudge::judge_start(NodeId node) {
 void RaftJudge::judge_term(const MessagePtr& message, std::int64_t number, bool is_durable) {
   Member& member = members_[index(message->from)];
   const std::uint64_t since = made_after(*message);
+  if (!member.durable.is_empty() || !member.of_life.is_empty()) count(rule::kOldTerm);
   const RisingTerm::Rise* later = member.durable.above(number, since);
   if (later == nullptr) later = member.of_life.above(number, since);
   if (later != nullptr) {
     flag(rule::kOldTerm, message->from,
          fmt::format("{} takes part in term {} after it was in term {}", node_name(message->from),
-                     number, later->term),
+                     ballot_text(number), ballot_text(later->term)),
          {later->message.get(), message->request.get(), message.get()});
   }
   if (message->kind == MessageKind::pre_vote) return;
@@ -127,6 +128,17 @@ RaftJudge::Duty RaftJudge::duty_of(NodeId node, std::int64_t before_term) const 
   return duty;
 }
 
+// Returns the latest term before this one in which the node has stood or acknowledged, or kUnknown.
+// Terms need not be consecutive: a term may be a pair of a round and a node.
+std::int64_t RaftJudge::term_before(NodeId node, std::int64_t number) const {
+  for (auto each = std::reverse_iterator(terms_.lower_bound(number)); each != terms_.rend();
+       ++each) {
+    const Part& part = each->second.parts[index(node)];
+    if (part.stored.message || part.candidacy) return each->first;
+  }
+  return kUnknown;
+}
+
 // A leader acknowledges its own copy when it commits with fewer others than a majority.
 RuleBreach::Caveat RaftJudge::caveat_of(const Duty& duty) {
   return is_reply(duty.message->kind) ? Caveat::none : Caveat::voters;
@@ -137,9 +149,11 @@ void RaftJudge::judge_candidate(const MessagePtr& request) {
   const NodeId node = request->from;
   const bool is_real = request->kind == MessageKind::vote;
   judge_term(request, request->term, false);
-  const Duty duty = duty_of(node, is_real ? request->term : request->term - 1);
+  const Duty duty = duty_of(node, is_real ? request->term : term_before(node, request->term));
   const LogPosition last{request->log_term, request->index};
-  if (duty.message != nullptr && request->log_term != kUnknown && last < duty.entry) {
+  const bool is_comparable = duty.message != nullptr && request->log_term != kUnknown;
+  if (is_comparable) count(rule::kForgottenEntry);
+  if (is_comparable && last < duty.entry) {
     flag(rule::kForgottenEntry, node,
          fmt::format("{} stands with a log that ends at {}, but {}", node_name(node), text_of(last),
                      text_of(duty)),
@@ -147,11 +161,13 @@ void RaftJudge::judge_candidate(const MessagePtr& request) {
   }
   if (!is_real) return;
   Part& part = term(request->term).parts[index(node)];
+  if (!part.candidacy) part.stood_at = request->sent;
   part.candidacy = request;
+  part.addressed |= mask_of(request->to);
   if (!part.vote) return;
   flag(rule::kTwoVotes, node,
        fmt::format("{} stands in term {}, in which it has voted for {}", node_name(node),
-                   request->term, node_name(part.vote->to)),
+                   ballot_text(request->term), node_name(part.vote->to)),
        {part.vote.get(), request.get()});
 }
 
@@ -161,13 +177,14 @@ void RaftJudge::judge_vote(const MessagePtr& reply, Term& in) {
   // Without such a request it answers a pre-vote.
   if ((candidate.asked & mask_of(node)) == 0) return;
   judge_term(reply, in.number, true);
+  count(rule::kTwoVotes);
   Part& voter = in.parts[index(node)];
   const auto flag_second = [&](const SentMessage& first, NodeId chosen, Caveat caveat) {
-    flag(
-        rule::kTwoVotes, node,
-        fmt::format("{} votes for {} and for {} in term {}", node_name(node),
-                    chosen == node ? "itself" : node_name(chosen), node_name(reply->to), in.number),
-        {&first, reply.get()}, caveat);
+    flag(rule::kTwoVotes, node,
+         fmt::format("{} votes for {} and for {} in term {}", node_name(node),
+                     chosen == node ? "itself" : node_name(chosen), node_name(reply->to),
+                     ballot_text(in.number)),
+         {&first, reply.get()}, caveat);
   };
   // A candidate that could not store its own vote has never counted it.
   const std::uint64_t start = made_after(SentMessage{{}, node});
@@ -183,9 +200,11 @@ void RaftJudge::judge_vote(const MessagePtr& reply, Term& in) {
   const SentMessage& request = reply->request ? *reply->request : *candidate.candidacy;
   const Duty duty = duty_of(node, in.number);
   const LogPosition last{request.log_term, request.index};
-  if (duty.message == nullptr || request.log_term == kUnknown || last >= duty.entry) return;
+  if (duty.message == nullptr || request.log_term == kUnknown) return;
   // The node may have voted before it followed the leader of this term, and answer only now.
   if (duty.message->term >= in.number || duty.entry.term >= in.number) return;
+  count(rule::kStaleVote);
+  if (last >= duty.entry) return;
   flag(rule::kStaleVote, node,
        fmt::format("{} votes for {}, whose log ends at {}, but {}", node_name(node),
                    node_name(reply->to), text_of(last), text_of(duty)),
@@ -197,21 +216,28 @@ void RaftJudge::judge_leader(const MessagePtr& message, Term& in) {
   judge_term(message, in.number, true);
   members_[index(node)].latest_led = std::max(members_[index(node)].latest_led, in.number);
   if (in.first_of_leader) {
+    count(rule::kTwoLeaders);
     if (in.first_of_leader->from == node) return;
     return flag(rule::kTwoLeaders, node,
                 fmt::format("{} and {} both lead term {}", node_name(in.first_of_leader->from),
-                            node_name(node), in.number),
+                            node_name(node), ballot_text(in.number)),
                 {in.first_of_leader.get(), message.get()});
   }
   in.first_of_leader = message;
+  members_[index(node)].longest = INT64_MAX;  // It need not send all entries that it appends.
   const Part& part = in.parts[index(node)];
   const bool is_appointed = first_term_ == kUnknown && !part.candidacy;
   if (first_term_ == kUnknown || in.number < first_term_) first_term_ = in.number;
-  if (is_appointed || !lacks_majority(node, part.granted)) return;
+  note_election(*message, in);
+  const int votes = std::popcount(part.granted | mask_of(node));
+  const int majority = majority_in(in);
+  if (is_appointed || majority == 1) return;
+  count(rule::kNoMajority);
+  if (votes >= majority) return;
   flag(rule::kNoMajority, node,
        fmt::format("{} leads term {} with {} of the {} votes that it needs", node_name(node),
-                   in.number, std::popcount(part.granted) + 1, majority_of(node)),
-       {part.candidacy.get(), message.get()});
+                   ballot_text(in.number), votes, majority),
+       {part.candidacy.get(), message.get()}, Caveat::voters, voters_since(in));
 }
 
 }  // namespace faultline::protocols

@@ -16,6 +16,7 @@ std::int64_t last_index_in(const ProtocolMessage& request) {
 }  // namespace
 
 void RaftJudge::judge_entries(const MessagePtr& message, Term& in) {
+  note_changes(*message);
   LogPosition last{message->log_term, message->index};
   if (last.is_known()) judge_entry(message, last, {});
   for (const ProtocolMessage::Entry& entry : message->entries) {
@@ -48,19 +49,21 @@ void RaftJudge::judge_entries(const MessagePtr& message, Term& in) {
 }
 
 void RaftJudge::judge_entry(const MessagePtr& message, LogPosition entry, LogPosition before) {
+  count(rule::kLogMatching);
   if (logs_.add(entry, before, message)) return;
   flag(rule::kLogMatching, message->from,
        fmt::format("{} sends {}, which does not fit with where term {} begins in the log",
-                   node_name(message->from), text_of(entry), entry.term),
+                   node_name(message->from), text_of(entry), ballot_text(entry.term)),
        {logs_.branch(entry.term).shown_by.get(), message.get()});
 }
 
 void RaftJudge::judge_last(const MessagePtr& message, Term& in, LogPosition last) {
+  count(rule::kLeaderRewrites);
   if (last.term > in.number || logs_.differ(last, in.last)) {
     return flag(
         rule::kLeaderRewrites, message->from,
         fmt::format("{} leads term {} and sends {}, which is not of the log that it led with",
-                    node_name(message->from), in.number, text_of(last)),
+                    node_name(message->from), ballot_text(in.number), text_of(last)),
         {in.last_shown_by.get(), message.get()});
   }
   if (!in.last.is_known() || last.index > in.last.index) {
@@ -68,8 +71,9 @@ void RaftJudge::judge_last(const MessagePtr& message, Term& in, LogPosition last
     in.last_shown_by = message;
   }
   // The leader of an earlier term may still have other entries.
-  if (commit_.term <= in.number && logs_.differ(last, commit_.entry))
-    flag_replacement(*message, last, nullptr);
+  if (!commit_.message || commit_.term > in.number) return;
+  count(rule::kCommitReplaced);
+  if (logs_.differ(last, commit_.entry)) flag_replacement(*message, last, nullptr);
 }
 
 void RaftJudge::flag_replacement(const SentMessage& message, LogPosition entry,
@@ -83,38 +87,81 @@ void RaftJudge::flag_replacement(const SentMessage& message, LogPosition entry,
        {commit_.message.get(), shown_by, &message});
 }
 
-int RaftJudge::followers_with(const Term& in, std::int64_t wanted) {
-  return static_cast<int>(std::ranges::count_if(
-      in.parts, [wanted](const Part& part) { return part.credited >= wanted; }));
+// The leader counts as one of them.
+NodeMask RaftJudge::holders_of(const Term& in, std::int64_t wanted) {
+  NodeMask holders = mask_of(in.first_of_leader->from);
+  for (NodeId node = 0; node < std::ssize(in.parts); ++node) {
+    if (in.parts[index(node)].credited >= wanted) holders |= mask_of(node);
+  }
+  return holders;
 }
 
 void RaftJudge::judge_commit(const MessagePtr& message, Term& in, std::int64_t announced) {
-  const NodeId node = message->from;
   in.announced = announced;
-  const int copies = followers_with(in, announced) + 1;
-  const int majority = majority_of(node);
-  if (majority == 1) justified_ = std::max(justified_, announced);
   const LogPosition entry = logs_.entry_at(in.last, std::min(announced, in.last.index));
-  if (announced > justified_ && announced >= first_index_) {
-    const std::string why =
-        copies < majority
-            ? fmt::format("it knows of {} of the {} copies that it needs", copies, majority)
-            : fmt::format("that entry is of term {}, and no majority has one of term {}",
-                          entry.term, in.number);
-    const Part& receiver = in.parts[index(message->to)];
-    flag(rule::kEarlyCommit, node,
-         fmt::format("{} commits up to entry {}, but {}", node_name(node), announced, why),
-         {receiver.matched.message ? receiver.matched.message.get() : in.last_shown_by.get(),
-          message.get()});
+  if (majority_in(in) == 1) {
+    justified_ = std::max(justified_, announced);
+  } else {
+    judge_copies(*message, in, entry);
   }
   if (!entry.is_known()) return;
-  if (copies == majority && entry == LogPosition{in.number, announced})
-    in.parts[index(node)].stored = {announced, message};
+  note_commit(*message, in, entry);
+  if (std::popcount(holders_of(in, announced)) == majority_in(in) &&
+      entry == LogPosition{in.number, announced})
+    in.parts[index(message->from)].stored = {announced, message};
   if (logs_.differ(entry, commit_.entry)) {
     flag_replacement(*message, entry, in.last_shown_by.get());
   } else if (!commit_.entry.is_known() || entry.index > commit_.entry.index) {
     commit_ = {entry, in.number, message};
   }
+}
+
+// After a change of the members, an earlier leader may have committed an inherited entry with
+// voters that no message has shown.
+void RaftJudge::judge_copies(const SentMessage& message, const Term& in, LogPosition entry) {
+  const bool is_own = entry.is_known() && entry.term == in.number;
+  if (have_members_changed() ? !is_own : in.announced < first_index_) return;
+  count(rule::kEarlyCommit);
+  const int copies = std::popcount(holders_of(in, in.announced));
+  const int majority = majority_in(in);
+  if (have_members_changed() ? copies >= majority : in.announced <= justified_) {
+    if (is_own && copies >= majority) judge_reliance(message, in);
+    return;
+  }
+  const std::string why =
+      copies < majority
+          ? fmt::format("it knows of {} of the {} copies that it needs", copies, majority)
+          : fmt::format("that entry is of term {}, and no majority has one of term {}",
+                        ballot_text(entry.term), ballot_text(in.number));
+  const MessagePtr& ack = in.parts[index(message.to)].matched.message;
+  flag(rule::kEarlyCommit, message.from,
+       fmt::format("{} commits up to entry {}, but {}", node_name(message.from), in.announced, why),
+       {ack ? ack.get() : in.last_shown_by.get(), &message}, Caveat::voters, voters_since(in));
+}
+
+// The leader has committed an entry of its own term. If that needs a follower which an entry has
+// never reached, the leader has taken the follower's reply for an acknowledgement.
+void RaftJudge::judge_reliance(const SentMessage& message, const Term& in) {
+  int copies = 1;
+  Duty lacking;
+  for (NodeId node = 0; node < nodes(); ++node) {
+    const Part& part = in.parts[index(node)];
+    if (part.credited < in.announced) continue;
+    Duty claim{missing_entry(node, in, in.announced), part.credited_by.get()};
+    const Ack& earlier = part.unfounded;
+    if (!claim.entry.is_known() && earlier.message && earlier.index < in.announced &&
+        !may_have_snapshot_of(node, earlier.index))
+      claim = {missing_entry(node, in, earlier.index), earlier.message.get()};
+    copies += claim.entry.is_known() ? 0 : 1;
+    if (claim.entry.is_known()) lacking = claim;
+  }
+  if (copies >= majority_in(in)) return;
+  flag(rule::kFalseAck, lacking.message->from,
+       fmt::format(
+           "{} acknowledges {}, which has never reached it, and {} relies on that to commit",
+           node_name(lacking.message->from), text_of(lacking.entry), node_name(message.from)),
+       {lacking.message->request.get(), lacking.message, &message}, Caveat::voters,
+       voters_since(in));
 }
 
 void RaftJudge::note_entries_arrived(const SentMessage& message, Term& in) {
@@ -128,42 +175,68 @@ void RaftJudge::note_entries_arrived(const SentMessage& message, Term& in) {
         message.index == kUnknown ? INT64_MAX : std::max(member.snapshot, message.index);
   }
   for (const ProtocolMessage::Entry& entry : message.entries) {
-    std::int64_t& received = logs_.branch(entry.term).received[index(message.to)];
-    received = std::max(received, entry.index);
+    member.longest = std::max(member.longest, entry.index);
+    logs_.branch(entry.term).received[index(message.to)].add(entry.index);
   }
 }
 
+// A yes to an append without entries may mean only "I follow you", and the index in a reply may be
+// the end of the follower's whole log. Neither is false unless a leader relies on it.
 void RaftJudge::judge_ack(const MessagePtr& reply, Term& in) {
   Part& part = in.parts[index(reply->from)];
   const SentMessage* const request = reply->request.get();
-  if (request != nullptr && request->kind == MessageKind::append && request->log_term > 0)
-    judge_receipt(*reply, in, request->index);
-  if (reply->index != kUnknown) judge_receipt(*reply, in, reply->index);
+  const bool is_of_append = request != nullptr && request->kind == MessageKind::append;
+  const bool is_bare = is_of_append && request->entries.empty();
+  if (is_of_append && request->log_term > 0) judge_receipt(reply, in, request->index, !is_bare);
+  const bool is_firm = !is_bare && reply->index > members_[index(reply->from)].longest;
+  const bool has_named =
+      reply->index != kUnknown && judge_receipt(reply, in, reply->index, is_firm);
   // A follower that names an index may have stored only a part of the request.
-  std::int64_t acked = std::min(reply->index, part.reach);
-  if (reply->index == kUnknown && request != nullptr) acked = last_index_in(*request);
+  std::int64_t acked = request == nullptr ? part.reach : last_index_in(*request);
+  if (reply->index != kUnknown || request == nullptr) acked = std::min(acked, reply->index);
   const bool is_of_snapshot = reply->kind == MessageKind::snapshot_reply;
   // A leader answers each refusal with the same snapshot, which is no progress.
   if (acked >= part.matched.index + (is_of_snapshot ? 1 : 0)) part.refusals = 0;
+  if (is_of_append && request->log_term > 0 && request->index <= part.matched.index)
+    count(rule::kDeniedEntry);
+  if (is_bare || (request == nullptr && !has_named)) return;
   if (acked > part.matched.index) part.matched = {acked, reply};
   if (acked > part.stored.index && !is_of_snapshot) part.stored = {acked, reply};
 }
 
-void RaftJudge::judge_receipt(const SentMessage& reply, const Term& in, std::int64_t claimed) {
-  const NodeId node = reply.from;
-  const Member& member = members_[index(node)];
-  const bool is_beyond = claimed > in.last.index && in.last.term == in.number;
-  const LogPosition entry =
-      is_beyond ? LogPosition{in.number, claimed} : logs_.entry_at(in.last, claimed);
-  if (!entry.is_known() || entry.term < first_term_ || claimed <= member.snapshot) return;
-  if (claimed <= logs_.branch(entry.term).received[index(node)]) return;
-  if (member.has_other_messages && claimed <= std::max(justified_, commit_.entry.index)) return;
-  const MessagePtr& author = term(entry.term).first_of_leader;
-  if (!author || author->from == node) return;
+// Returns whether the entry may have reached the sender. A firm claim is a breach if it has not.
+bool RaftJudge::judge_receipt(const MessagePtr& reply, Term& in, std::int64_t claimed,
+                              bool is_firm) {
+  const NodeId node = reply->from;
+  if (in.last.is_known()) count(rule::kFalseAck);
+  if (may_have_snapshot_of(node, claimed)) return true;
+  const LogPosition entry = missing_entry(node, in, claimed);
+  if (!entry.is_known()) return true;
+  in.parts[index(node)].unfounded = {claimed, reply};
+  if (!is_firm) return false;
   flag(rule::kFalseAck, node,
        fmt::format("{} acknowledges {}, which has never reached it", node_name(node),
                    text_of(entry)),
-       {reply.request ? reply.request.get() : in.last_shown_by.get(), &reply});
+       {reply->request ? reply->request.get() : in.last_shown_by.get(), reply.get()});
+  return false;
+}
+
+// Returns the leader's entry at that index if no append can have brought it to the node. Otherwise
+// the position is unknown.
+LogPosition RaftJudge::missing_entry(NodeId node, const Term& in, std::int64_t claimed) {
+  const bool is_beyond = claimed > in.last.index && in.last.term == in.number;
+  const LogPosition entry =
+      is_beyond ? LogPosition{in.number, claimed} : logs_.entry_at(in.last, claimed);
+  if (!entry.is_known() || entry.term < first_term_) return {};
+  if (logs_.branch(entry.term).received[index(node)].contains(claimed)) return {};
+  const MessagePtr& author = term(entry.term).first_of_leader;
+  return !author || author->from == node ? LogPosition() : entry;
+}
+
+bool RaftJudge::may_have_snapshot_of(NodeId node, std::int64_t claimed) const {
+  const Member& member = members_[index(node)];
+  return claimed <= member.snapshot ||
+         (member.has_other_messages && claimed <= std::max(justified_, commit_.entry.index));
 }
 
 // A single refusal is always safe, and a follower may be busy. It may also have dropped a committed
@@ -179,6 +252,7 @@ void RaftJudge::judge_refusal(const SentMessage& reply) {
   const bool is_acked = ack.message && ack.message->sent_order < request->arrived_order &&
                         request->log_term > 0 && request->index <= ack.index;
   if (!is_acked || (request->index < ack.index && request->index < commit_.entry.index)) return;
+  count(rule::kDeniedEntry);
   if (part.refusals > 0 && request->sent_order < part.last_refusal) return;
   if (part.refusals++ == 0) part.first_refusal = reply.sent;
   part.last_refusal = reply.sent_order;
@@ -190,21 +264,23 @@ void RaftJudge::judge_refusal(const SentMessage& reply) {
 }
 
 // The leader may take any number in the reply for the follower's last entry. It commits an entry of
-// its own term by a majority, and any entry if all nodes have it (Ongaro 2014, section 3.6.2).
-void RaftJudge::credit(const SentMessage& reply, Term& in) {
-  Part& part = in.parts[index(reply.from)];
+// its own term by a majority, and any entry if all voters have it (Ongaro 2014, section 3.6.2).
+void RaftJudge::credit(const MessagePtr& reply, Term& in) {
+  Part& part = in.parts[index(reply->from)];
   std::int64_t named =
-      std::max(reply.index, reply.request ? last_index_in(*reply.request) : kUnknown);
-  if (named == kUnknown && reply.kind != MessageKind::heartbeat_reply) named = part.reach;
-  named = std::max(named, std::min(reply.hint, part.reach));
+      std::max(reply->index, reply->request ? last_index_in(*reply->request) : kUnknown);
+  if (named == kUnknown && reply->kind != MessageKind::heartbeat_reply) named = part.reach;
+  named = std::max(named, std::min(reply->hint, part.reach));
   if (named <= part.credited) return;
   part.credited = named;
+  part.credited_by = reply;
+  if (!in.first_of_leader) return;
   for (const Part& one : in.parts) {
     if (one.credited <= justified_) continue;
-    const int copies = followers_with(in, one.credited) + 1;
-    if (copies < majority_of(reply.to)) continue;
+    const int copies = std::popcount(holders_of(in, one.credited));
+    if (copies < majority_in(in)) continue;
     const LogPosition entry = logs_.entry_at(in.last, one.credited);
-    if (!entry.is_known() || entry.term == in.number || copies == nodes())
+    if (!entry.is_known() || entry.term == in.number || copies >= voters_in(in))
       justified_ = one.credited;
   }
 }

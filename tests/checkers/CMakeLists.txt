@@ -99,6 +99,7 @@ faultline_test(protocols_test CORE LABEL unit SOURCES
   protocols/paxos_judge_test.cpp
   protocols/raft_elections_test.cpp
   protocols/raft_replication_test.cpp
+  protocols/raft_voters_test.cpp
   protocols/situations_test.cpp
   LINK faultline_checkers)
 faultline_test(protocols_property_test CORE LABEL property SOURCES

@@ -21,9 +21,10 @@ std::string entry_range(const ProtocolMessage& message, std::string_view one,
 }
 
 std::string raft_details(const ProtocolMessage& message) {
-  const std::string position = message.log_term == ProtocolMessage::kUnknown
-                                   ? std::to_string(message.index)
-                                   : fmt::format("{} of term {}", message.index, message.log_term);
+  const std::string position =
+      message.log_term == ProtocolMessage::kUnknown
+          ? std::to_string(message.index)
+          : fmt::format("{} of term {}", message.index, ballot_text(message.log_term));
   if (message.index == ProtocolMessage::kUnknown) return "";
   if (is_reply(message.kind)) return message.is_ok ? ", matches up to " + position : "";
   if (message.kind == MessageKind::snapshot) return ", up to entry " + position;
@@ -31,7 +32,7 @@ std::string raft_details(const ProtocolMessage& message) {
   if (message.entries.empty()) return ", no entries after " + position;
   const std::int64_t last = message.entries.back().term;
   return fmt::format(", {}{} after {}", entry_range(message, "entry", "entries"),
-                     last == message.term || last <= 0 ? "" : fmt::format(" of term {}", last),
+                     last == message.term || last <= 0 ? "" : " of term " + ballot_text(last),
                      position);
 }
 
@@ -87,9 +88,7 @@ std::string ProtocolMessage::text(Protocol protocol) const {
   const bool is_raft = protocol == Protocol::raft;
   std::string text(name_of(kind));
   if (is_reply(kind) && request_of(kind) != MessageKind::heartbeat) text += is_ok ? " yes" : " no";
-  if (term != kUnknown) {
-    text += is_raft ? fmt::format(", term {}", term) : ", ballot " + ballot_text(term);
-  }
+  if (term != kUnknown) text += (is_raft ? ", term " : ", ballot ") + ballot_text(term);
   text += is_raft ? raft_details(*this) : paxos_details(*this);
   if (commit > 0) text += fmt::format(", commit {}", commit);
   return text;

@@ -16,6 +16,7 @@ struct ModelSetup {
   int nodes = 3;
   bool pairs_replies = true;
   std::uint64_t run = 0;  // It selects the random numbers, and with them the variants of a model.
+  bool changes_members = false;  // Only the model of Raft can.
 };
 
 struct ModelOutcome {

@@ -93,6 +93,33 @@ TEST_F(PaxosRules, AnAcceptorMustKeepItsPromise) {
   EXPECT_EQ(x_.breaches(), only("old-ballot", kN2, {promised, ack->request, ack}));
 }
 
+TEST_F(PaxosRules, AReplyWithAHigherBallotThanItsRequestIsARefusal) {
+  lead(kN3, kN2, prepare(2));
+  x_.answer(x_.deliver(kN1, kN2, accept(1, 1, kRed)), {.is_ok = true, .term = 2});
+  lead(kN1, kN2, prepare(1), {.is_ok = true, .term = 2});
+  lead(kN3, kN2, prepare(3));
+  EXPECT_EQ(x_.breaches(), Breaches{});
+  const MessagePtr again = lead(kN1, kN2, prepare(4), {.is_ok = true, .term = 5})->request;
+  const MessagePtr leads = x_.send(kN1, kN2, accept(4, 1, kRed));
+  EXPECT_EQ(x_.breaches(), only("no-majority", kN1, {again, leads}));
+}
+
+TEST_F(PaxosRules, AnUnpairedReplyAcceptsOnlyAProposalThatItCanBeAbout) {
+  const ProtocolMessage reply{
+      .kind = MessageKind::accept_reply, .is_ok = true, .term = 2, .entries = {{1}}};
+  lead(kN3, kN2, prepare(2));
+  const MessagePtr proposal = x_.send(kN3, kN2, accept(2, 1, kBlue));
+  x_.deliver(kN1, kN2, accept(1, 1, kRed));
+  x_.send(kN2, kN1, reply);
+  x_.arrive(proposal);
+  x_.send(kN2, kN1, reply);  // It may still be about the proposal of n1.
+  lead(kN3, kN2, prepare(3));
+  EXPECT_EQ(x_.breaches(), Breaches{});
+  const MessagePtr ack = x_.send(kN2, kN3, reply);
+  const MessagePtr promised = lead(kN3, kN2, prepare(4));
+  EXPECT_EQ(x_.breaches(), only("forgotten-value", kN2, {ack, promised->request, promised}));
+}
+
 TEST_F(PaxosRules, AThreadMaySendTheReplyOfALowerBallotLate) {
   lead(kN1, kN2, prepare(1));
   const MessagePtr request = x_.deliver(kN1, kN2, accept(1, 1, kRed));

@@ -12,6 +12,7 @@ class PaxosModel final : public ModelCluster {
       : ModelCluster(Protocol::paxos, setup),
         mistake_(mistake),
         sends_commit_(rng_.chance(1, 2)),
+        lacks_flags_(mistake == PaxosMistake::none && rng_.chance(1, 2)),
         peers_(static_cast<std::size_t>(nodes_)) {}
 
  private:
@@ -106,7 +107,13 @@ class PaxosModel final : public ModelCluster {
         if (slot >= request.index) reply.entries.push_back(value);
       }
     }
-    answer(request, reply);
+    // The owner of the acceptor's ballot would take a refusal without a flag for a yes.
+    const bool shows_flag = !lacks_flags_ || reply.is_ok;
+    if (!shows_flag && reply.term % kBallotsInRound == request.from + 1) return;
+    const MessagePtr shown = answer(request, reply).shown;
+    if (shows_flag) return;
+    shown->is_ok = true;
+    if (is_accept) shown->entries.push_back({request.entries[0].index});
   }
 
   void count_promise(Peer& self, const Packet& promise) {
@@ -129,6 +136,7 @@ class PaxosModel final : public ModelCluster {
 
   const PaxosMistake mistake_;
   const bool sends_commit_;
+  const bool lacks_flags_;  // A refusal shows only by its ballot.
   std::vector<Peer> peers_;
 };
 

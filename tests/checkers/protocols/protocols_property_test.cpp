@@ -68,6 +68,36 @@ TEST(ProtocolModels, CorrectPaxosBreaksNoRule) {
   expect_no_false_alarm<PaxosMistake>();
 }
 
+// Leaves out what the verdict excuses if a fault has asked for the first change of the members.
+ModelOutcome run_with_changes(std::uint64_t run, RaftMistake mistake) {
+  ModelSetup setup = setup_of(run);
+  setup.changes_members = true;
+  ModelOutcome outcome = run_model(setup, mistake);
+  std::erase_if(outcome.report.breaches, [&](const RuleBreach& one) {
+    return one.caveat == RuleBreach::Caveat::voters &&
+           one.voters_since <= outcome.report.tally.members_changed;
+  });
+  return outcome;
+}
+
+TEST(ProtocolModels, CorrectRaftBreaksNoRuleWhileItsMembersChange) {
+  for (std::uint64_t run = 0; run < histories_per_model(3000); ++run)
+    ASSERT_EQ(run_with_changes(run, RaftMistake::none).text(), "") << "in run " << run;
+}
+
+TEST(ProtocolModels, MajoritiesAreJudgedAgainAfterAChangeOfTheMembers) {
+  int early_commits = 0;
+  int minorities = 0;
+  for (std::uint64_t run = 0; run < 400; ++run) {
+    using enum RaftMistake;
+    early_commits +=
+        run_with_changes(run, commits_with_minority).has_breach_of("early-commit") ? 1 : 0;
+    minorities += run_with_changes(run, leads_with_minority).has_breach_of("no-majority") ? 1 : 0;
+  }
+  EXPECT_GT(early_commits, 0);
+  EXPECT_GT(minorities, 0);
+}
+
 TEST(ProtocolModels, MistakesOfRaftAreCaughtWheneverTheyDoHarm) {
   using enum RaftMistake;
   std::set<std::string> harms;
@@ -78,6 +108,7 @@ TEST(ProtocolModels, MistakesOfRaftAreCaughtWheneverTheyDoHarm) {
   harms.merge(expect_caught(leads_with_minority, "no-majority"));
   harms.merge(expect_caught(follows_old_leader, "old-term"));
   harms.merge(expect_caught(skips_consistency_check, "false-ack", true));
+  harms.merge(expect_caught(counts_heartbeats, "false-ack", true));
   harms.merge(expect_caught(commits_with_minority, "early-commit"));
   harms.merge(expect_caught(commits_old_entries, "early-commit"));
   EXPECT_THAT(harms, IsSupersetOf({"two leaders", "two votes", "two shown commits"}));

@@ -238,6 +238,28 @@ TEST_F(RaftElections, ARequestForVotesMayBeOlderThanTheAcknowledgementsBeforeIt)
   EXPECT_EQ(x_.breaches(), Breaches{});
 }
 
+TEST_F(RaftElections, APreVoteMayBeOlderThanTheAcknowledgementsOfAFarEarlierTerm) {
+  const std::int64_t first = ballot_of(1, 1);
+  elect(x_, kN1, vote(first), {kN2});
+  x_.agree(kN1, kN2, append(first, {}, {first, first}));
+  x_.send(kN2, kN3, pre_vote(ballot_of(2, 2), {first, 1}));
+  EXPECT_EQ(x_.breaches(), Breaches{});
+  x_.send(kN2, kN3, vote(ballot_of(2, 2), {first, 1}));
+  EXPECT_EQ(x_.report().breaches.at(0).sentence,
+            "n2 stands with a log that ends at entry 1 of term 1.1, but it has acknowledged entry "
+            "2 of term 1.1");
+}
+
+TEST_F(RaftElections, TermsMayBeginAt0) {
+  elect(x_, kN1, vote(0, {-1, -1}), {kN2});
+  x_.agree(kN1, kN2, append(0, {-1, -1}, {0, 0}, -1));
+  x_.agree(kN1, kN2, append(0, {0, 1}, {}, 1));
+  elect(x_, kN2, vote(1, {0, 1}), {kN3});
+  x_.agree(kN2, kN1, append(1, {0, 1}, {1}, 1));
+  x_.agree(kN2, kN1, append(1, {1, 2}, {}, 2));
+  EXPECT_EQ(x_.breaches(), Breaches{});
+}
+
 TEST_F(RaftElections, ALeaderMaySendEntriesBeforeItWritesThem) {
   replicate();
   x_.agree(kN1, kN3, append(1, {}, {1, 1}));

@@ -1,6 +1,7 @@
 #include "tests/checkers/protocols/raft_model.hpp"
 
 #include <algorithm>
+#include <map>
 
 namespace faultline::protocols {
 namespace {
@@ -13,6 +14,11 @@ class RaftModel final : public ModelCluster {
         has_pre_votes_(rng_.chance(1, 2)),
         has_snapshots_(rng_.chance(1, 2)),
         shows_match_(rng_.chance(1, 2)),
+        has_easy_heartbeats_(mistake == RaftMistake::counts_heartbeats ||
+                             (setup.pairs_replies && rng_.chance(1, 3))),
+        shows_log_end_(setup.pairs_replies && rng_.chance(1, 3)),
+        changes_members_(setup.changes_members),
+        applies_changes_late_(changes_members_ && rng_.chance(1, 2)),
         servers_(static_cast<std::size_t>(nodes_)) {}
 
  private:
@@ -39,26 +45,64 @@ class RaftModel final : public ModelCluster {
     Server& self = servers_[node];
     if (mistake_ == RaftMistake::forgets_entry && self.last() > 0) self.unwritten = 1;
     self.log.resize(self.log.size() - self.unwritten);
-    self = {self.term, self.vote, self.log};
+    const std::int64_t commit = applies_changes_late_ ? std::min(self.commit, self.last()) : 0;
+    self = {.term = self.term, .vote = self.vote, .log = self.log, .commit = commit};
     if (mistake_ == RaftMistake::forgets_vote) self.vote = -1;
     if (mistake_ == RaftMistake::forgets_term) self = {self.log.back().term, -1, self.log};
   }
 
+  std::set<NodeId> voters_of(const Server& self) const {
+    for (auto at = applies_changes_late_ ? self.commit : self.last(); at > 0; --at) {
+      if (self.log[at].changes_members) return configurations_.at(self.log[at].digest);
+    }
+    std::set<NodeId> all;
+    for (NodeId node = 0; node < nodes_; ++node) all.insert(node);
+    return all;
+  }
+
+  // It adds or removes one voter, if all earlier changes and an entry of its term are committed.
+  void change_members(Server& self) {
+    const bool is_pending = std::ranges::any_of(self.log.begin() + self.commit + 1, self.log.end(),
+                                                &Entry::changes_members);
+    if (is_pending || self.log[self.commit].term != self.term) return;
+    std::set<NodeId> voters = voters_of(self);
+    const auto node = static_cast<NodeId>(rng_.between(0, nodes_ - 1));
+    if (!voters.insert(node).second && voters.size() > 1) voters.erase(node);
+    self.log.push_back({self.last() + 1, self.term, new_command(), true});
+    ++self.unwritten;
+    configurations_[self.log.back().digest] = voters;
+  }
+
   void time_out(NodeId node) override {
-    if (servers_[node].role != Role::leader) stand(node, has_pre_votes_);
+    const Server& self = servers_[node];
+    if (self.role != Role::leader && voters_of(self).contains(node)) stand(node, has_pre_votes_);
   }
 
   void stand(NodeId node, bool is_trial) {
     Server& self = servers_[node];
     self.role = is_trial ? Role::pre_candidate : Role::candidate;
     self.granted = {node};
-    broadcast(node, {.kind = is_trial ? MessageKind::pre_vote : MessageKind::vote,
-                     .term = self.term + 1,
-                     .index = self.last(),
-                     .log_term = self.log.back().term});
-    if (is_trial) return;
-    ++self.term;
-    self.vote = node;
+    for (const NodeId voter : voters_of(self)) {
+      if (voter == node) continue;
+      post(node, voter,
+           {.kind = is_trial ? MessageKind::pre_vote : MessageKind::vote,
+            .term = self.term + 1,
+            .index = self.last(),
+            .log_term = self.log.back().term});
+    }
+    if (!is_trial) {
+      ++self.term;
+      self.vote = node;
+    }
+    if (voters_of(self).size() == 1) win(node);
+  }
+
+  void win(NodeId node) {
+    Server& self = servers_[node];
+    if (self.role == Role::pre_candidate) return stand(node, false);
+    self.role = Role::leader;
+    self.next.assign(nodes_, self.last() + 1);
+    self.match.assign(nodes_, 0);
   }
 
   void work(NodeId node) override {
@@ -69,6 +113,7 @@ class RaftModel final : public ModelCluster {
       self.log.push_back({self.last() + 1, self.term, new_command()});
       ++self.unwritten;
     }
+    if (changes_members_ && rng_.chance(1, 6)) change_members(self);
     advance_commit(node);
     for (int left = majority(); left > 0; --left) replicate(node, other_than(node));
   }
@@ -92,10 +137,11 @@ class RaftModel final : public ModelCluster {
   void advance_commit(NodeId node) {
     Server& self = servers_[node];
     self.match[node] = self.last() - self.unwritten;
-    std::vector<std::int64_t> copies = self.match;
+    std::vector<std::int64_t> copies;
+    for (const NodeId voter : voters_of(self)) copies.push_back(self.match[voter]);
     std::ranges::sort(copies, std::greater());
-    const std::int64_t index =
-        copies[majority() - (mistake_ == RaftMistake::commits_with_minority ? 2 : 1)];
+    const bool is_hasty = mistake_ == RaftMistake::commits_with_minority && copies.size() > 1;
+    const std::int64_t index = copies[copies.size() / 2 - (is_hasty ? 1 : 0)];
     if (self.has(index, self.term) || mistake_ == RaftMistake::commits_old_entries)
       self.commit = std::max(self.commit, index);
   }
@@ -140,11 +186,7 @@ class RaftModel final : public ModelCluster {
       return;
     self.granted.insert(reply.from);
     const bool is_content = mistake_ == RaftMistake::leads_with_minority;
-    if (std::ssize(self.granted) < majority() && !is_content) return;
-    if (is_trial) return stand(reply.to, false);
-    self.role = Role::leader;
-    self.next.assign(nodes_, self.last() + 1);
-    self.match.assign(nodes_, 0);
+    if (self.granted.size() > voters_of(self).size() / 2 || is_content) win(reply.to);
   }
 
   void follow(Server& self, const Packet& request) {
@@ -158,6 +200,12 @@ class RaftModel final : public ModelCluster {
     const bool fits = mistake_ == RaftMistake::skips_consistency_check
                           ? request.index <= self.last()
                           : self.has(request.index, request.log_term);
+    if (has_easy_heartbeats_ && !is_snapshot && request.entries.empty()) {
+      const bool counts = mistake_ == RaftMistake::counts_heartbeats;
+      answer(request, {.is_ok = true, .term = request.term, .index = counts ? request.index : 0})
+          .shown->index = shows_match_ ? request.index : ProtocolMessage::kUnknown;
+      return;
+    }
     if (!fits && !is_snapshot) {
       answer(request, {.term = self.term});
       return;
@@ -167,6 +215,7 @@ class RaftModel final : public ModelCluster {
     const std::int64_t match = request.index + std::ssize(request.entries);
     self.commit = std::max(self.commit, std::min(std::ssize(request.committed), match));
     Packet& reply = answer(request, {.is_ok = true, .term = request.term, .index = match});
+    if (shows_log_end_) reply.shown->index = self.last();
     if (!shows_match_) reply.shown->index = ProtocolMessage::kUnknown;
   }
 
@@ -183,6 +232,11 @@ class RaftModel final : public ModelCluster {
   const bool has_pre_votes_;
   const bool has_snapshots_;
   const bool shows_match_;
+  const bool has_easy_heartbeats_;  // A follower says yes to each empty append of its leader.
+  const bool shows_log_end_;        // A reply names the follower's last entry.
+  const bool changes_members_;
+  const bool applies_changes_late_;  // A change takes effect only when it is committed.
+  std::map<std::uint64_t, std::set<NodeId>> configurations_;  // by the digest of their entry
   std::vector<Server> servers_;
 };
 

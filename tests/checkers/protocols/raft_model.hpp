@@ -1,4 +1,5 @@
 // A small Raft with pre-votes, pipelines, snapshots, and leaders that write while they send.
+// Its variants change the members, or have replies that the leader must not take at their word.
 #pragma once
 
 #include <cstdint>
@@ -16,6 +17,7 @@ enum class RaftMistake : std::uint8_t {
   leads_with_minority,
   follows_old_leader,
   skips_consistency_check,
+  counts_heartbeats,
   commits_with_minority,
   commits_old_entries
 };

@@ -80,8 +80,51 @@ TEST_F(RaftReplication, TheRefusalsOfOnePipelineCountOnce) {
 
 TEST_F(RaftReplication, AFollowerMustNotAcceptEntriesAfterAGap) {
   x_.send(kN1, kN2, append(1, {}, {1}));
-  const MessagePtr ack = x_.agree(kN1, kN2, append(1, {1, 1}));
+  const MessagePtr ack = x_.agree(kN1, kN2, append(1, {1, 1}, {1}));
   EXPECT_EQ(x_.breaches(), only("false-ack", kN2, {ack->request, ack}));
+}
+
+TEST_F(RaftReplication, AYesToAnEmptyAppendIsFalseOnlyIfTheLeaderReliesOnIt) {
+  x_.send(kN1, kN2, append(1, {}, {1}));
+  const MessagePtr ack = x_.agree(kN1, kN2, append(1, {1, 1}));
+  EXPECT_EQ(x_.breaches(), Breaches{});
+  const MessagePtr commit = x_.send(kN1, kN3, append(1, {1, 1}, {}, 1));
+  EXPECT_EQ(x_.breaches(), only("false-ack", kN2, {ack->request, ack, commit}));
+}
+
+TEST_F(RaftReplication, AYesToAnEmptyAppendBindsNobody) {
+  x_.agree(kN1, kN3, append(1, {}, {1}));
+  x_.agree(kN1, kN2, append(1, {1, 1}));
+  x_.answer(x_.deliver(kN1, kN2, append(1, {1, 1}, {}, 1)), {.is_ok = true, .index = 1});
+  keep_refusing(append(1, {1, 1}, {1}, 1), kSecond);
+  x_.send(kN2, kN3, vote(2));
+  EXPECT_EQ(x_.breaches(), Breaches{});
+}
+
+TEST_F(RaftReplication, AReplyMayNameTheEndOfALogWithStaleEntries) {
+  x_.agree(kN1, kN3, append(1, {}, {1}));
+  x_.deliver(kN1, kN2, append(1, {}, {1, 1, 1}));
+  elect(x_, kN3, vote(2, {1, 1}), {kN1});
+  x_.send(kN3, kN2, append(2, {1, 1}, {2, 2}));
+  const MessagePtr request = x_.deliver(kN3, kN2, append(2, {}, {1}));
+  const MessagePtr ack = x_.answer(request, {.is_ok = true, .index = 3});
+  EXPECT_EQ(x_.breaches(), Breaches{});
+  const MessagePtr commit = x_.send(kN3, kN1, append(2, {2, 3}, {}, 3));
+  EXPECT_EQ(x_.breaches(), only("false-ack", kN2, {request, ack, commit}));
+}
+
+TEST_F(RaftReplication, EachRuleCountsOnlyWhatItHasCompared) {
+  const auto compared = [&](const char* rule) { return x_.report().tally.compared.at(rule); };
+  x_.agree(kN3, kN2, vote(2));
+  EXPECT_EQ(compared("two-votes"), 2);
+  EXPECT_EQ(compared("stale-vote"), 0) << "the voter has acknowledged nothing";
+  x_.agree(kN3, kN2, append(2, {}, {2}));
+  x_.agree(kN1, kN2, {.kind = MessageKind::vote, .term = 3});
+  EXPECT_EQ(compared("stale-vote"), 0) << "the request has no position";
+  x_.agree(kN3, kN2, vote(4, {2, 1}));
+  EXPECT_EQ(compared("stale-vote"), 1);
+  EXPECT_EQ(compared("early-commit"), 0);
+  EXPECT_FALSE(x_.report().tally.compared.contains("wrong-value"));
 }
 
 TEST_F(RaftReplication, AFollowerMustNotNameAnIndexBeyondWhatItWasSent) {
@@ -115,7 +158,7 @@ TEST_F(RaftReplication, AnUnknownMessageMayBringCommittedEntriesOnly) {
   x_.agree(kN1, kN3, append(1, {1, 2}, {}, 2));
   EXPECT_EQ(x_.breaches(), Breaches{});
   x_.send(kN1, kN3, append(1, {1, 2}, {1}, 2));
-  const MessagePtr ack = x_.agree(kN1, kN3, append(1, {1, 3}, {}, 2));
+  const MessagePtr ack = x_.agree(kN1, kN3, append(1, {1, 3}, {1}, 2));
   EXPECT_EQ(x_.breaches(), only("false-ack", kN3, {ack->request, ack}));
 }
 

@@ -1,0 +1,96 @@
+// The part of the RaftJudge that bounds the number of voters from below once the members have
+// changed. README.md says why the bound holds.
+#include <algorithm>
+
+#include "checkers/protocols/raft_judge.hpp"
+
+namespace faultline::protocols {
+
+const RaftJudge::Part& RaftJudge::leader_of(const Term& in) {
+  return in.parts[index(in.first_of_leader->from)];
+}
+
+// Each of the term's own entries about members may have removed one of those who were asked.
+int RaftJudge::voters_left_in(const Term& in) {
+  return std::popcount(leader_of(in).addressed) + 1 - static_cast<int>(in.changes.size());
+}
+
+// One further change may be hidden: an inherited one that takes effect only when it is applied, or
+// one that takes effect when it is appended, and has not been sent yet.
+int RaftJudge::voters_in(const Term& in) const {
+  if (!have_members_changed()) return voters_of(in.first_of_leader->from);
+  return std::max(1, voters_left_in(in) - (first_changing_term_ < in.number ? 1 : 0));
+}
+
+Time RaftJudge::voters_since(const Term& in) const {
+  return have_members_changed() ? leader_of(in).stood_at : 0;
+}
+
+// The entries with which a cluster was set up are older than any leader. A leader must commit an
+// entry of its own before it changes the members, so its first entry can only restate them.
+void RaftJudge::note_changes(const SentMessage& message) {
+  for (const ProtocolMessage::Entry& entry : message.entries) {
+    if (!entry.changes_members || entry.term < first_term_) continue;
+    Term& of = term(entry.term);
+    const SentMessage* const stood = of.first_of_leader ? leader_of(of).candidacy.get() : nullptr;
+    if (stood != nullptr && entry.index == stood->index + 1) continue;
+    if (!of.changes.insert(entry.index).second) continue;
+    note_change();
+    first_changing_term_ = std::min(first_changing_term_, entry.term);
+    last_change_ = std::max(last_change_, LogPosition{entry.term, entry.index});
+    settled_ = {};
+    record_.changes.push_back(message.sent);
+    note_whether_voters_are_known(message.sent);
+  }
+}
+
+// A candidate knows that a change is committed if it has an entry that was first sent after that.
+void RaftJudge::note_election(const SentMessage& message, Term& in) {
+  in.began_settled = !have_members_changed();
+  if (in.began_settled) return;
+  note_whether_voters_are_known(message.sent);
+  const Part& leader = leader_of(in);
+  if (!leader.candidacy) return;
+  record_.elections.push_back(leader.stood_at);
+  const LogPosition last{leader.candidacy->log_term, leader.candidacy->index};
+  in.began_settled = settled_.at != kNever && last > settled_.last;
+  if (in.began_settled) note_quorum(message, in, false, leader.granted | mask_of(message.from));
+}
+
+void RaftJudge::note_commit(const SentMessage& message, const Term& in, LogPosition entry) {
+  constexpr Duration kTimeToApply = kSecond;
+  if (!have_members_changed() || entry.term != in.number || entry < last_change_) return;
+  if (settled_.at == kNever) settled_ = {in.last, message.sent};
+  if (entry > settled_.last && message.sent >= settled_.at + kTimeToApply)
+    note_quorum(message, in, true, holders_of(in, in.announced));
+}
+
+// Notes each set of nodes once for a leader and a change, if a learner may have been needed in it.
+void RaftJudge::note_quorum(const SentMessage& message, const Term& in, bool is_commit,
+                            NodeMask counted) {
+  constexpr std::size_t kMaxQuorums = 100;
+  const int voters = voters_left_in(in) - (in.began_settled ? 0 : 1);
+  if (voters < 2 || std::popcount(counted) > voters / 2 + 1) return;
+  const VoterRecord::Quorum quorum{message.from, is_commit,
+                                   message.sent, record_.changes.back(),
+                                   voters,       leader_of(in).addressed | mask_of(message.from),
+                                   counted};
+  const auto is_same = [&](const VoterRecord::Quorum& one) {
+    return one.last_change == quorum.last_change && one.leader == quorum.leader &&
+           one.is_commit == is_commit && one.voters == voters && one.counted == counted;
+  };
+  std::vector<VoterRecord::Quorum>& all = record_.quorums;
+  if (all.size() < kMaxQuorums && std::ranges::none_of(all, is_same)) all.push_back(quorum);
+}
+
+void RaftJudge::note_whether_voters_are_known(Time now) {
+  const auto latest = std::find_if(terms_.rbegin(), terms_.rend(), [](const auto& one) {
+    return one.second.first_of_leader != nullptr;
+  });
+  const bool are_known = majority_in(latest->second) > 1;
+  const bool were_known = record_.unknown.empty() || record_.unknown.back().to != kNever;
+  if (were_known && !are_known) record_.unknown.push_back({now});
+  if (are_known && !were_known) record_.unknown.back().to = now;
+}
+
+}  // namespace faultline::protocols
