@@ -24,6 +24,7 @@ faultline_library(faultline_run SOURCES
   own_ops/ready_wait.cpp
   point_coverage.cpp
   quiet_periods.cpp
+  rule_coverage.cpp
   run_coverage.cpp
   schedule.cpp
   traps.cpp

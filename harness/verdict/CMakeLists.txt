@@ -29,4 +29,5 @@ faultline_library(faultline_verdict COLD SOURCES
   terms.cpp
   text_pattern.cpp
   upgrades.cpp
+  voter_changes.cpp
   LINK faultline_checkers faultline_run)

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <map>
+#include <span>
 
 #include "harness/core/faults/fault_op.hpp"
 #include "harness/core/protocol/protocol_check.hpp"
@@ -13,9 +14,34 @@
 #include "harness/core/tools/utf8.hpp"
 #include "harness/verdict/conclusion.hpp"
 #include "harness/verdict/kinds.hpp"
+#include "harness/verdict/voter_changes.hpp"
 
 namespace faultline {
 namespace {
+
+constexpr const char* kComparedFact = "compared";
+constexpr const char* kBrieflyFact = "not_judged_briefly";
+
+// Names rules that were not judged throughout a run.
+struct UnjudgedRules {
+  std::string clause;
+  std::string heading;       // This is the same in all runs that have the same limit.
+  std::string example = {};  // This says which field is missing.
+};
+
+// Returns "from 1.0 to 2.5 s and from 7.0 s on".
+std::string text_of_periods(std::span<const VoterRecord::Period> periods) {
+  constexpr std::size_t kMaxShown = 3;
+  std::vector<std::string> texts;
+  for (const auto& [from, to] : periods.first(std::min(kMaxShown, periods.size()))) {
+    texts.push_back(to == kNever
+                        ? fmt::format("from {:.1f} s on", to_seconds(from))
+                        : fmt::format("from {:.1f} to {:.1f} s", to_seconds(from), to_seconds(to)));
+  }
+  if (periods.size() > kMaxShown)
+    texts.push_back("in " + counted(periods.size() - kMaxShown, "later period"));
+  return fmt::format("{}", fmt::join(texts, " and "));
+}
 
 // Says from when on which rules cannot be judged.
 class RuleLimits {
@@ -24,11 +50,11 @@ class RuleLimits {
       : excuses_(excuses),
         tally_(tally),
         has_programs_(run.has_programs()),
-        voters_changed_(tally.members_changed) {
+        voters_(run.history, excuses.faults(), tally) {
     for (const Op& op : run.history) {
       if (!op.is_nemesis() || op.type != OpType::invoke) continue;
       const std::optional<FaultOp> fault = FaultOp::of(op);
-      if (fault) note_changes(*fault, op.time);
+      if (fault) note_removals(*fault, op.time);
     }
     for (const FaultPeriod& fault : excuses.faults()) {
       if (fault.kind != nullptr && std::ranges::count(tally.wiping_faults, fault.kind->name) > 0)
@@ -49,40 +75,65 @@ class RuleLimits {
     return breach.at >= std::min(data_lost_, tally_.problem_since) ||
            std::ranges::count(tally_.skipped, breach.rule) > 0 ||
            (may_be_empty && broken != nullptr && broken->has(ProtocolRule::needs_memory)) ||
-           (breach.caveat == RuleBreach::Caveat::voters && breach.at >= voters_changed_) ||
+           (breach.caveat == RuleBreach::Caveat::voters && voters_.may_explain(breach)) ||
            (breach.caveat == RuleBreach::Caveat::disk && had_disk_fault(breach));
   }
 
-  // Returns a clause for each group of rules that was not judged throughout.
-  std::vector<std::string> clauses() const {
-    std::vector<std::string> all;
-    if (!tally_.skipped.empty())
-      all.push_back(printable(fmt::format("{}, for this target", fmt::join(tally_.skipped, ", "))));
-    if (voters_changed_ < data_lost_) {
-      all.push_back(fmt::format("{} from {:.1f} s on, when the members changed",
-                                rules_with(ProtocolRule::counts_voters),
-                                to_seconds(voters_changed_)));
+  const VoterChanges& voters() const { return voters_; }
+
+  std::vector<UnjudgedRules> unjudged() const {
+    std::vector<UnjudgedRules> all;
+    for (const MessageTally::Gap& gap : tally_.gaps) {
+      const std::string rules = printable(fmt::format("{}", fmt::join(gap.rules, ", ")));
+      const std::string why =
+          printable(gap.why + (gap.sample.empty() ? "" : ", such as ") + gap.sample);
+      all.push_back({fmt::format("{}, since {}", rules, why), rules, why});
     }
+    if (!tally_.skipped.empty()) {
+      const std::string text =
+          printable(fmt::format("{}, for this target", fmt::join(tally_.skipped, ", ")));
+      all.push_back({text, text});
+    }
+    add_unjudged_majorities(all);
     std::vector<std::string> removed;
     for (const auto& [node, time] : removed_) removed.push_back(node);
     if (!removed.empty()) {
-      all.push_back(fmt::format("{} for {} after a removal", rules_with(ProtocolRule::needs_memory),
-                                fmt::join(removed, ", ")));
+      const std::string rules = rules_with(ProtocolRule::needs_memory);
+      all.push_back({fmt::format("{} for {} after a removal", rules, fmt::join(removed, ", ")),
+                     rules + " for nodes that were removed"});
     }
-    if (data_lost_ != kNever)
+    if (data_lost_ != kNever) {
       all.push_back(
-          fmt::format("all rules from {:.1f} s on, when a disk lost data", to_seconds(data_lost_)));
+          {fmt::format("all rules from {:.1f} s on, when a disk lost data", to_seconds(data_lost_)),
+           "all rules after a disk lost data"});
+    }
     return all;
   }
 
  private:
   // A real system may let a node that was removed, or is to be a learner, begin without its data.
-  void note_changes(const FaultOp& fault, Time at) {
+  void note_removals(const FaultOp& fault, Time at) {
     for (const auto& [what, node] : fault.changes) {
-      if (what != "lead") voters_changed_ = std::min(voters_changed_, at);
       if ((what == "remove" || what == "add-learner") && has_programs_)
         removed_.try_emplace(node_name(node), at);
     }
+  }
+
+  void add_unjudged_majorities(std::vector<UnjudgedRules>& all) const {
+    std::vector<VoterRecord::Period> periods = voters_.unknown_periods();
+    std::erase_if(periods, [this](const auto& one) { return one.from >= data_lost_; });
+    if (!periods.empty()) {
+      const std::string rules = rules_with(ProtocolRule::counts_voters);
+      all.push_back(
+          {fmt::format("{} {}, when the members changed", rules, text_of_periods(periods)),
+           rules + " while the voters were not known"});
+    }
+    const bool stays_unknown = periods.size() == 1 && periods.front().to == kNever &&
+                               periods.front().from <= tally_.members_changed;
+    if (tally_.members_changed >= data_lost_ || stays_unknown) return;
+    const std::string what = fmt::format("{} for inherited entries", rule::kEarlyCommit.name);
+    all.push_back({fmt::format("{} from {:.1f} s on", what, to_seconds(tally_.members_changed)),
+                   what + " after a change of the members"});
   }
 
   bool had_disk_fault(const RuleBreach& breach) const {
@@ -104,7 +155,7 @@ class RuleLimits {
   const Excuses& excuses_;
   const MessageTally& tally_;
   const bool has_programs_;
-  Time voters_changed_;
+  const VoterChanges voters_;
   Time data_lost_ = kNever;
   std::map<std::string, Time> removed_;  // when each node was first
 };
@@ -138,9 +189,10 @@ Report report_of_breach(const RuleBreach& breach, std::size_t event) {
                              {event},
                              {printable(breach.node)},
                              breach.at}});
-  if (const ProtocolRule* const broken = rule::named(breach.rule))
-    report.text =
-        fmt::format("The rule {} says that {}.\nThese messages break it:\n", name, broken->demand);
+  if (const ProtocolRule* const broken = rule::named(breach.rule)) {
+    report.text = fmt::format("The rule {} says that {}.\n{}", name, broken->demand,
+                              breach.messages.empty() ? "" : "These messages break it:\n");
+  }
   for (const RuleBreach::Message& one : breach.messages) {
     report.text += printable(fmt::format("{:12.6f} s  {} -> {}  {}", to_seconds(one.sent), one.from,
                                          one.to, one.text)) +
@@ -149,51 +201,131 @@ Report report_of_breach(const RuleBreach& breach, std::size_t event) {
   return report;
 }
 
+bool is_protocol_mark(const Op& op, Symbol f) {
+  return op.f == f && op.is_nemesis() && op.type == OpType::info;
+}
+
+struct MarkedBreach {
+  RuleBreach breach;
+  std::size_t event = 0;
+};
+
+// Returns the breaches that no fault excuses, in order of time. `tally_event` is the tally's mark.
+std::vector<MarkedBreach> unexcused_breaches(const History& history, const MessageTally& tally,
+                                             std::size_t tally_event, const RuleLimits& limits) {
+  std::vector<MarkedBreach> all;
+  for (std::size_t i = 0; i < history.size(); ++i) {
+    if (!is_protocol_mark(history[i], kBrokenRule)) continue;
+    if (const auto breach = RuleBreach::parse(history[i].value)) all.push_back({*breach, i});
+  }
+  for (const VoterRecord::Quorum& quorum : tally.voters.quorums) {
+    if (const auto breach = limits.voters().judge(quorum)) all.push_back({*breach, tally_event});
+  }
+  std::erase_if(all, [&](const MarkedBreach& one) { return limits.excuses(one.breach); });
+  std::ranges::stable_sort(all, {}, [](const MarkedBreach& one) { return one.breach.at; });
+  return all;
+}
+
+// All of the breaches have a doubt.
+Report report_without_finding(const MessageTally& tally, const std::vector<MarkedBreach>& breaches,
+                              const std::vector<UnjudgedRules>& unjudged) {
+  std::string clauses;
+  for (const UnjudgedRules& one : unjudged)
+    clauses += (clauses.empty() ? "; not judged: " : "; ") + one.clause;
+  std::vector<Doubt> doubts;
+  if (!breaches.empty()) {
+    const RuleBreach& first = breaches.front().breach;
+    doubts.push_back(
+        {DoubtKind::not_understood,
+         printable(fmt::format("the rule {} seems broken at {:.3f} s: {}; but {}", first.rule,
+                               to_seconds(first.at), first.sentence, first.doubt))});
+  }
+  if (!tally.problem.empty()) {
+    doubts.push_back(
+        {DoubtKind::not_understood,
+         fmt::format("the rules of {} cannot be judged, since {}; `faultline doctor` shows what "
+                     "is understood",
+                     printable(tally.protocol), printable(tally.problem))});
+  }
+  if (doubts.empty()) {
+    return valid_with(
+        "protocol", counted(tally.of_protocol, "message") + clause_of_situations(tally) + clauses);
+  }
+  doubts.front().reason += clauses;
+  return conclude("protocol", {}, std::move(doubts));
+}
+
+void add_protocol_facts(const MessageTally& tally, const Value::List& broken,
+                        const std::vector<UnjudgedRules>& unjudged, Report& report) {
+  Value::List clauses;
+  Value::List briefly;
+  for (const UnjudgedRules& one : unjudged) {
+    clauses.emplace_back(one.clause);
+    briefly.emplace_back(Value::List{one.heading, one.example});
+  }
+  Value::List compared;
+  for (const auto& [name, count] : tally.compared) {
+    if (std::ranges::count(tally.skipped, name) == 0)
+      compared.emplace_back(Value::List{name, tally.problem_since == 0 ? 0 : count});
+  }
+  report.facts = {{"protocol_messages", tally.of_protocol},
+                  {"other_messages", tally.others},
+                  {"not_understood", tally.not_understood},
+                  {"broken_rules", broken},
+                  {"not_judged", clauses}};
+  if (!tally.situations.empty() && tally.problem.empty()) {
+    report.facts.emplace_back(kSituationsReached, situations_of(tally, true));
+    report.facts.emplace_back(kSituationsMissed, situations_of(tally, false));
+  }
+  report.facts.emplace_back("learnt", Value::List(tally.learnt.begin(), tally.learnt.end()));
+  report.facts.emplace_back(kComparedFact, compared);
+  report.facts.emplace_back(kBrieflyFact, briefly);
+}
+
 }  // namespace
 
 std::optional<Report> check_protocol(const CheckedRun& run, const Excuses& excuses) {
   const History& history = run.history;
-  const auto is_mark_of = [](const Op& op, Symbol f) {
-    return op.f == f && op.is_nemesis() && op.type == OpType::info;
-  };
   const auto last = std::find_if(history.rbegin(), history.rend(),
-                                 [&](const Op& op) { return is_mark_of(op, kMessagesRead); });
+                                 [](const Op& op) { return is_protocol_mark(op, kMessagesRead); });
   if (last == history.rend()) return std::nullopt;
   const std::optional<MessageTally> tally = MessageTally::parse(last->value);
   if (!tally) return conclude("protocol", {}, {{DoubtKind::undecided, "its mark cannot be read"}});
   const RuleLimits limits(run, excuses, *tally);
+  const std::vector<MarkedBreach> breaches = unexcused_breaches(
+      history, *tally, static_cast<std::size_t>(history.rend() - last) - 1, limits);
   std::optional<Report> report;
   Value::List broken;
-  for (std::size_t i = 0; i < history.size(); ++i) {
-    if (!is_mark_of(history[i], kBrokenRule)) continue;
-    const std::optional<RuleBreach> breach = RuleBreach::parse(history[i].value);
-    if (!breach || limits.excuses(*breach)) continue;
-    if (!report) report = report_of_breach(*breach, i);
-    if (std::ranges::count(broken, Value(breach->rule)) == 0) broken.emplace_back(breach->rule);
+  for (const auto& [breach, event] : breaches) {
+    if (!breach.doubt.empty()) continue;
+    if (!report) report = report_of_breach(breach, event);
+    if (std::ranges::count(broken, Value(breach.rule)) == 0) broken.emplace_back(breach.rule);
   }
-  const std::vector<std::string> not_judged = limits.clauses();
-  if (!report && !tally->problem.empty()) {
-    report = conclude(
-        "protocol", {},
-        {{DoubtKind::not_understood,
-          fmt::format("the rules of {} cannot be judged, since {}; `faultline doctor` shows what "
-                      "is understood",
-                      printable(tally->protocol), printable(tally->problem))}});
-  } else if (!report) {
-    report = valid_with("protocol", fmt::format("{}{}{}{}", counted(tally->of_protocol, "message"),
-                                                clause_of_situations(*tally),
-                                                not_judged.empty() ? "" : "; not judged: ",
-                                                fmt::join(not_judged, "; ")));
-  }
-  report->facts = {{"protocol_messages", tally->of_protocol},
-                   {"other_messages", tally->others},
-                   {"not_understood", tally->not_understood},
-                   {"broken_rules", broken},
-                   {"not_judged", Value::List(not_judged.begin(), not_judged.end())}};
-  if (tally->situations.empty() || !tally->problem.empty()) return report;
-  report->facts.emplace_back(kSituationsReached, situations_of(*tally, true));
-  report->facts.emplace_back(kSituationsMissed, situations_of(*tally, false));
+  const std::vector<UnjudgedRules> unjudged = limits.unjudged();
+  if (!report) report = report_without_finding(*tally, breaches, unjudged);
+  add_protocol_facts(*tally, broken, unjudged, *report);
   return report;
+}
+
+bool is_about_rules(const Report& check) {
+  return check.checker == "protocol" && std::ranges::any_of(check.facts, [](const auto& one) {
+           return one.first == kBrieflyFact;
+         });
+}
+
+RuleCoverage rule_coverage_of(const Report& run) {
+  const auto check = std::ranges::find_if(run.parts, is_about_rules);
+  if (check == run.parts.end()) return {};
+  RuleCoverage coverage{1};
+  for (const auto& [fact, rows] : check->facts) {
+    if (fact != kComparedFact && fact != kBrieflyFact) continue;
+    for (const Value& row : rows.items()) {
+      const Value::List parts = row.items();
+      if (fact == kComparedFact) coverage.compared[parts.at(0).text()] = parts.at(1).integer();
+      if (fact == kBrieflyFact) coverage.limits[parts.at(0).text()] = {1, parts.at(1).text()};
+    }
+  }
+  return coverage;
 }
 
 }  // namespace faultline

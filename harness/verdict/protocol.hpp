@@ -5,6 +5,7 @@
 
 #include <optional>
 
+#include "harness/run/rule_coverage.hpp"
 #include "harness/verdict/checked_run.hpp"
 #include "harness/verdict/excuses.hpp"
 
@@ -17,5 +18,10 @@ inline constexpr const char* kSituationsMissed = "situations_missed";
 // Returns nullopt if nobody has read the messages. The finding is the first breach, since the later
 // ones mostly follow from it.
 std::optional<Report> check_protocol(const CheckedRun& run, const Excuses& excuses);
+
+// Returns whether this is such a report. Maelstrom's check of its own protocol has the same name.
+bool is_about_rules(const Report& check);
+// Takes the report of a whole run. The result counts no run if the run had no such check.
+RuleCoverage rule_coverage_of(const Report& run);
 
 }  // namespace faultline

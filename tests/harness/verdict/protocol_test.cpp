@@ -4,6 +4,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <nlohmann/json.hpp>
+
 #include "harness/core/protocol/protocol_check.hpp"
 #include "harness/verdict/run_verdict.hpp"
 #include "tests/harness/verdict/story.hpp"
@@ -158,6 +160,84 @@ TEST_F(ProtocolVerdict, AHandoverIsNoChangeOfTheVoters) {
   story_.does(20 * kSecond, "change-members", Value::List{"add-voter", "n3"});
   EXPECT_TRUE(counts(breach(11, "no-majority", "n2", Caveat::voters)));
   EXPECT_FALSE(counts(breach(21, "no-majority", "n2", Caveat::voters)));
+}
+
+TEST_F(ProtocolVerdict, MajoritiesAreJudgedAgainOnceALaterLeaderHasCountedTheVoters) {
+  story_.does(10 * kSecond, "change-members", Value::List{"add-voter", "n3"});
+  tally_.members_changed = 11 * kSecond;
+  tally_.voters = {{11 * kSecond}, {15 * kSecond}};
+  RuleBreach early = breach(30, "early-commit", "n2", Caveat::voters);
+  early.voters_since = 2 * kSecond;
+  EXPECT_EQ(check({early}).reason,
+            "120 messages; not judged: no-majority, early-commit from 10.0 to 15.0 s, when the "
+            "members changed; early-commit for inherited entries from 11.0 s on");
+  early.voters_since = 15 * kSecond;
+  EXPECT_TRUE(counts(early));
+  story_.does(20 * kSecond, "change-members", Value::List{"add-voter", "n1", "add-voter", "n2"});
+  tally_.voters.changes.push_back(21 * kSecond);
+  EXPECT_FALSE(counts(early)) << "one entry may have made both changes";
+}
+
+TEST_F(ProtocolVerdict, TheVotersStayUnknownIfNoEntryShowsARemoval) {
+  story_.does(10 * kSecond, "change-members", Value::List{"remove", "n3"});
+  tally_.members_changed = 13 * kSecond;
+  tally_.voters = {{13 * kSecond}, {15 * kSecond}};
+  RuleBreach early = breach(30, "early-commit", "n2", Caveat::voters);
+  early.voters_since = 15 * kSecond;
+  EXPECT_FALSE(counts(early));
+  EXPECT_THAT(check().reason, HasSubstr("early-commit from 10.0 s on"));
+}
+
+TEST_F(ProtocolVerdict, ALearnersCopyDoesNotCount) {
+  tally_.members_changed = 10 * kSecond;
+  tally_.voters = {
+      {10 * kSecond}, {}, {}, {{0, true, 20 * kSecond, 10 * kSecond, 2, 0b111, 0b101}}};
+  EXPECT_EQ(check().verdict, Verdict::valid) << "nothing says that n3 is a learner";
+  story_.does(10 * kSecond, "change-members", Value::List{"add-learner", "n3"});
+  EXPECT_EQ(check().reason,
+            "the rule early-commit is broken at 20.000 s: n1 commits with 1 of the 2 copies that "
+            "it needs, besides that of the learner n3");
+  tally_.voters.changes.push_back(25 * kSecond);
+  EXPECT_EQ(check().verdict, Verdict::valid) << "the cluster may have promoted it";
+  tally_.voters.changes.pop_back();
+  story_.does(19 * kSecond, "change-members", Value::List{"add-voter", "n3"});
+  EXPECT_EQ(check().verdict, Verdict::valid);
+}
+
+TEST_F(ProtocolVerdict, ABreachWithADoubtIsNoFinding) {
+  RuleBreach doubted = breach(5, "old-term", "n2");
+  doubted.doubt = "it may be otherwise";
+  const Report report = check({doubted});
+  EXPECT_EQ(report.reason,
+            "the rule old-term seems broken at 5.000 s: so it is; but it may be otherwise");
+  EXPECT_EQ(report.doubts.at(0).kind, DoubtKind::not_understood);
+  EXPECT_EQ(check({doubted, breach(6, "two-votes", "n2")}).findings.at(0).identity, "two-votes");
+  tally_.skipped = {"old-term"};
+  EXPECT_EQ(check({doubted}).verdict, Verdict::valid);
+}
+
+TEST_F(ProtocolVerdict, AGapIsNamedWhetherTheRunIsValidOrUnknown) {
+  tally_.gaps = {{{"stale-vote", "forgotten-entry"}, "votes lack an index", "term=2"}};
+  const std::string clause =
+      "; not judged: stale-vote, forgotten-entry, since votes lack an index, such as term=2";
+  EXPECT_EQ(check().reason, "120 messages" + clause);
+  tally_.problem = "it is TLS";
+  EXPECT_THAT(check().reason, testing::EndsWith(clause));
+}
+
+TEST_F(ProtocolVerdict, WhatWasNotJudgedAddsUpOverRuns) {
+  tally_.compared = {{"two-votes", 0}, {"stale-vote", 0}};
+  RuleCoverage all = rule_coverage_of({.parts = {check()}});
+  tally_.compared["two-votes"] = 3;
+  tally_.gaps = {{{"stale-vote"}, "votes lack an index", "term=2"}};
+  all.add(rule_coverage_of({.parts = {check()}}));
+  all.add(rule_coverage_of({}));
+  EXPECT_THAT(all.lines(),
+              ElementsAre("not judged in 1 of 2 runs: stale-vote, since votes lack an index, such "
+                          "as term=2",
+                          "nothing to compare in any run: stale-vote"));
+  EXPECT_EQ(RuleCoverage::parse(all.json()), all);
+  EXPECT_EQ(RuleCoverage::parse("rules"), std::nullopt);
 }
 
 TEST_F(ProtocolVerdict, ARealProgramMayForgetAllOnceItWasRemoved) {

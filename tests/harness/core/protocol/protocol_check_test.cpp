@@ -50,6 +50,21 @@ TEST(MessageTally, IsReadBackFromItsValue) {
   expect_damage_refused<MessageTally>(tally.value(), 5);
 }
 
+TEST(MessageTally, KeepsItsCountsGapsAndVoters) {
+  MessageTally tally{"raft"};
+  tally.compared = {{"two-votes", 2}};
+  tally.gaps = {{{"stale-vote"}, "why", "term=1"}};
+  tally.learnt = {"line"};
+  tally.mapping = "It is not stored.";
+  tally.voters = {{1, 2}, {3}, {{4, 5}, {6}}, {{1, true, 7, 2, 3, 7, 6}}};
+  const Value value = tally.value();
+  EXPECT_EQ(value.list().back().to_string(),
+            R"([["changes" [1 2]] ["compared" [["two-votes" 2]]] ["elections" [3]] )"
+            R"(["gaps" [[["stale-vote"] "why" "term=1"]]] ["learnt" ["line"]] )"
+            R"(["quorums" [[1 1 7 2 3 7 6]]] ["unknown" [[4 5] [6 nil]]]])");
+  EXPECT_EQ(MessageTally::parse(value).value().value(), value);
+}
+
 TEST(MessageTally, StoresNoNumberForNever) {
   const Value value = MessageTally{"paxos"}.value();
   EXPECT_EQ(value.to_string(), R"(["paxos" 0 0 0 "" nil nil [] []])");
