@@ -24,6 +24,7 @@
 #include "harness/report/content/report_json.hpp"
 #include "harness/search/seeds/series.hpp"
 #include "harness/session/judge.hpp"
+#include "harness/verdict/protocol.hpp"
 
 namespace faultline::cli {
 namespace {
@@ -217,6 +218,7 @@ class ScheduleFolder {
   Verdict verdict_of(const NamedTest& test, const ScheduleRuns& runs) {
     const auto& [plan, done, count, planned, seconds, was_cut_short] = runs;
     const Verdict verdict = done.judgement.report.verdict;
+    rules_.add(rule_coverage_of(done.judgement.report));
     RunResult result = result_of(done.judgement, plan, done.run, seconds);
     result.name = printable(test.name);
     if (options_.seeds.count > 1) result.name += fmt::format(" seed {}", plan.seed);
@@ -281,7 +283,7 @@ class ScheduleFolder {
                            tests_.size() - done_, counted(tests_.size(), noun()));
     }
     if (!skipped_.empty()) reason += fmt::format("; {} more skipped", skipped_.size());
-    if (!options_.json) fmt::print("\n{}\n", verdict_line(verdict_, reason));
+    if (!options_.json) fmt::print("{}\n{}\n", rules_.paragraph(), verdict_line(verdict_, reason));
     return reason;
   }
 
@@ -295,6 +297,7 @@ class ScheduleFolder {
   Verdict verdict_ = Verdict::valid;
   std::vector<std::pair<Verdict, std::string>> failed_;  // files
   std::vector<RunResult> runs_;
+  RuleCoverage rules_;
   AcceptedFailures accepted_;
   Runner runner_;
   SeriesRunner series_;

@@ -26,6 +26,7 @@
 #include "harness/search/seeds/series.hpp"
 #include "harness/session/judge.hpp"
 #include "harness/session/single_run.hpp"
+#include "harness/verdict/protocol.hpp"
 
 namespace faultline::cli {
 namespace {
@@ -169,6 +170,7 @@ class TestRuns {
       fmt::print("\npoints: {}\n", all.summary());
     }
     print_steerings(search_.steerings());
+    fmt::print("{}", rules_.paragraph());
     print_costs(runner_);
     series_.print_verdict();
     if (last_) series_.print_places(*last_, command_of_series());
@@ -182,6 +184,7 @@ class TestRuns {
     const bool is_known =
         accepted_.accept(subject_of(test.plan.target, test.plan.workload), verdict, failures);
     const Outcome outcome{is_known ? Verdict::valid : verdict, judgement.meets_requirements()};
+    rules_.add(rule_coverage_of(judgement.report));
     series_.add(test.plan.seed, outcome, is_known);
     if (files_.wanted()) {
       runs_.push_back(result_of_all(test));
@@ -221,6 +224,7 @@ class TestRuns {
   const int count_;
   const std::chrono::steady_clock::time_point begin_ = std::chrono::steady_clock::now();
   RunSeries series_;
+  RuleCoverage rules_;
   SeedSearch search_;
   LiveLine progress_;
   Runner runner_;

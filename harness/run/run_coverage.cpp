@@ -37,6 +37,7 @@ Json to_json(const RunCoverage& coverage) {
   for (const auto& [name, is_reached] : coverage.goals) json["goals"][name] = is_reached;
   for (const auto& [name, is_reached] : coverage.situations) json["situations"][name] = is_reached;
   for (const auto& [name, times] : coverage.calls) json["calls"][name] = times;
+  if (coverage.rules.runs > 0) json["rules"] = coverage.rules.json();
   return json;
 }
 
@@ -61,6 +62,10 @@ Result<RunCoverage> coverage_from_json(const Json& json) {
   for (const auto& [name, is_reached] : goals.items()) coverage.goals[name] = is_reached;
   for (const auto& [name, is_reached] : situations.items()) coverage.situations[name] = is_reached;
   for (const auto& [name, times] : calls.items()) coverage.calls[name] = times;
+  if (!json.contains("rules")) return coverage;
+  const std::optional<RuleCoverage> rules = RuleCoverage::parse(json["rules"]);
+  if (!rules) return Error{"field 'rules' must be an object with runs and compared"};
+  coverage.rules = *rules;
   return coverage;
 }
 

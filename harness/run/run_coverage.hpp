@@ -8,6 +8,7 @@
 #include <string>
 
 #include "harness/core/result.hpp"
+#include "harness/run/rule_coverage.hpp"
 
 namespace faultline {
 
@@ -26,12 +27,14 @@ struct RunCoverage {
   std::map<std::string, bool> goals;
   std::map<std::string, bool> situations = {};  // The check `protocol` has these in the same way.
   std::map<std::string, std::int64_t> calls = {};  // Each call of the API has succeeded so often.
+  RuleCoverage rules = {};
   friend bool operator==(const RunCoverage&, const RunCoverage&) = default;
 };
 
 // {"nodes": 5, "operations": {"read": [ok, fail, info]}, "faults": {"kill": 3},
 //  "goals": {"sometimes \"x\"": true}}, without goals if there are none. Situations are like goals.
-// The field "calls" is like "faults", and is there only for the workload `api`.
+// The field "calls" is like "faults", and is there only for the workload `api`. The field
+// "rules" is there only if the run had the check `protocol`.
 nlohmann::ordered_json to_json(const RunCoverage& coverage);
 Result<RunCoverage> coverage_from_json(const nlohmann::ordered_json& json);
 

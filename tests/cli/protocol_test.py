@@ -100,6 +100,16 @@ class WithCheck(ScratchTarget):
                       [(one["kind"], one.get("identity")) for one in check["findings"]])
 
 
+class Summaries(ScratchTarget):
+    def test_series_and_campaigns_say_once_what_was_not_judged(self) -> None:
+        options = "--target raft --nemesis membership --time-limit 5 --seeds 1-2"
+        for command in (f"test {options}", f"campaign {options} --dir search"):
+            with self.subTest(command):
+                out = self.run_program(f"{command} --nemesis-interval 1").stdout
+                self.assertEqual(len(re.findall("not judged in . of 2 runs: no-majority", out)), 1)
+                self.assertRegex(out, "nothing to compare in any run: .*denied-entry")
+
+
 class RpcStore(WithCheck):
     def setUp(self) -> None:
         super().setUp()

@@ -203,6 +203,7 @@ void print_table(const CampaignSummary& summary) {
                printable(fmt::format("{}", fmt::join(summary.untried_faults, ", "))));
   print_calls(summary.total);
   print_situations(summary.total);
+  fmt::print("{}", summary.total.rules.paragraph());
   print_goals(summary.total);
 }
 

@@ -108,7 +108,7 @@ function showCells({summary, commands_of_cells: commands, left_out: leftOut}) {
 }
 
 function showFaults({summary, coverage}) {
-  const {runs, faults, without_faults: without, nodes} = coverage;
+  const {runs, faults, without_faults: without, nodes, unjudged = []} = coverage;
   byId('operations').hidden = !runs;
   if (!runs) {
     byId('faults-note').append('Faults and operations were not counted in these runs.');
@@ -126,6 +126,9 @@ function showFaults({summary, coverage}) {
   const seen = summary.invalid ? heads.length : heads.length - 1;
   byId('faults-table').append(table('Faults injected', heads.slice(0, seen),
     rows.map((row) => row.slice(0, seen))));
+  for (const line of unjudged) {
+    byId('faults-table').append(element('p', {}, 'Rules of the protocol, ', fromRun(line, 'span')));
+  }
 }
 
 // Of a guided campaign: how many different outcomes of assertions it had reached after each run.

@@ -122,6 +122,7 @@ void add_outcome(const TestPlan& plan, const TrialOutcome& outcome, RunRecord& r
     add_situations(part, record.coverage);
     add_api_calls(part, record.coverage);
   }
+  record.coverage.rules = rule_coverage_of(report);
   record.last_strikes = outcome.judgement.last_strikes;
   record.failures = failures_of(plan, report);
   for (RunFailure& failure : record.failures.all) {

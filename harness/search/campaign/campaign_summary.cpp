@@ -52,6 +52,7 @@ Json to_json(const RunCounts& counts) {
   for (const auto& [name, runs] : counts.goals) json["goals"][name] = runs;
   for (const auto& [name, runs] : counts.situations) json["situations"][name] = runs;
   for (const auto& [name, times] : counts.calls) json["calls"][name] = times;
+  if (counts.rules.runs > 0) json["rules"] = counts.rules.json();
   return json;
 }
 
@@ -132,6 +133,7 @@ void RunCounts::add(const RunRecord& record) {
   for (const auto& [name, is_reached] : record.coverage.situations)
     situations[name] += is_reached ? 1 : 0;
   for (const auto& [name, times] : record.coverage.calls) calls[name] += times;
+  rules.add(record.coverage.rules);
   ops += record.ops;
   seconds += record.seconds;
   cpu_seconds += record.cpu_seconds;

@@ -31,6 +31,7 @@ struct RunCounts {
   double cpu_seconds = 0;
   std::map<std::string, std::size_t> situations = {};  // how many runs reached each
   std::map<std::string, std::int64_t> calls = {};      // how often each call of the API succeeded
+  RuleCoverage rules = {};
 
   std::size_t runs() const { return valid + invalid + unknown + known; }
   std::size_t missing() const { return planned - runs(); }

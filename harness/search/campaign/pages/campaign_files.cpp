@@ -203,6 +203,8 @@ std::string markdown_of(const Campaign& campaign, const std::vector<RunRecord>& 
                      reason_of(summary), summary.broken.empty());
   text += cells_table(summary);
   if (summary.swept) text += sweep_table(*summary.swept);
+  for (const std::string& line : summary.total.rules.lines())
+    text += fmt::format("Rules of the protocol, {}\n\n", markdown_text(line));
   text += requirements_table(summary);
   text += causes_table(summary);
   for (const LeftOutCell& cell : campaign.left_out) {

@@ -172,8 +172,11 @@ class Coverage {
                         {"runs", fault.runs},
                         {"invalid", fault.invalid}});
     }
-    return {
-        {"runs", runs_}, {"faults", faults}, {"without_faults", without_}, {"nodes", clusters_}};
+    return {{"runs", runs_},
+            {"faults", faults},
+            {"without_faults", without_},
+            {"nodes", clusters_},
+            {"unjudged", rules_.lines()}};
   }
   Json outcomes() const {
     Json all = Json::array();
@@ -192,6 +195,7 @@ class Coverage {
 
   void add(const RunRecord& record) {
     ++runs_;
+    rules_.add(record.coverage.rules);
     ++clusters_[record.coverage.nodes];
     bool has_faults = false;
     for (const auto& [name, times] : record.coverage.faults) {
@@ -216,6 +220,7 @@ class Coverage {
   std::map<int, std::size_t> clusters_;  // by their number of nodes
   std::map<std::string, FaultCounts> faults_;
   std::map<std::string, RunCoverage::Outcomes> operations_;
+  RuleCoverage rules_;
 };
 
 // Returns how much a guided campaign had reached after each of its runs, in the order in which they
