@@ -158,6 +158,7 @@ faultline_library(faultline_command COLD
 # Nodes that speak Maelstrom's protocol.
 faultline_library(faultline_maelstrom
   SOURCES
+    maelstrom/body_tap.cpp
     maelstrom/caller.cpp
     maelstrom/enclosed_environment.cpp
     maelstrom/latency.cpp
@@ -170,7 +171,7 @@ faultline_library(faultline_maelstrom
     maelstrom/requests.cpp
     maelstrom/services.cpp
     maelstrom/topology.cpp
-  LINK faultline_environments faultline_json faultline_target_parts)
+  LINK faultline_environments faultline_json faultline_messages faultline_target_parts)
 
 set(FAULTLINE_ETCD_BUGS ${CMAKE_CURRENT_BINARY_DIR}/etcd_known_bugs.cpp)
 set(bugs ${CMAKE_CURRENT_SOURCE_DIR}/etcd/known-bugs.json)

@@ -11,11 +11,13 @@
 #include "harness/core/tools/utf8.hpp"
 #include "harness/plan/environment_traits.hpp"
 #include "harness/recordings/scenario_file.hpp"
+#include "harness/registry/maelstrom_nodes.hpp"
 #include "harness/report/content/facts/readable_facts.hpp"
 #include "harness/report/content/facts/run_facts.hpp"
 #include "harness/report/content/report_json.hpp"
 #include "harness/report/failure_story.hpp"
 #include "harness/verdict/kinds.hpp"
+#include "harness/verdict/protocol.hpp"
 
 namespace faultline::cli {
 namespace {
@@ -74,6 +76,14 @@ void print_next_steps(const Report& report, const TestPlan& plan, const RunDirec
   fmt::print("  explain  {}\n", own_command("explain " + place));
 }
 
+// Results and known failures call the check of Maelstrom's own protocol `protocol`, too. Under that
+// name it would seem to vouch for the rules of Raft.
+std::string_view shown_name_of(const Report& check, const TestPlan& plan) {
+  const bool is_of_maelstrom =
+      plan.target == kMaelstrom && check.checker == "protocol" && !is_about_rules(check);
+  return is_of_maelstrom ? std::string_view("stdio") : check.checker;
+}
+
 }  // namespace
 
 void print_judgement(const Judgement& judgement, const TestPlan& plan, const RunDirectory& run) {
@@ -95,9 +105,9 @@ void print_judgement(const Judgement& judgement, const TestPlan& plan, const Run
     if (is_beside(part)) continue;
     const std::string_view verdict = to_string(part.verdict);
     if (part.reason.empty()) {
-      fmt::print("  {:<14} {}\n", part.checker, verdict);
+      fmt::print("  {:<14} {}\n", shown_name_of(part, plan), verdict);
     } else {
-      fmt::print("  {:<14} {:<8} {}\n", part.checker, verdict, part.reason);
+      fmt::print("  {:<14} {:<8} {}\n", shown_name_of(part, plan), verdict, part.reason);
     }
   }
   const std::string errors = errors_text(to_json(report).value("parts", Json::array()));

@@ -67,7 +67,9 @@ Report check_protocol(const History& history, const Json& messages, const std::s
   }
   Report report = conclude("protocol", std::move(findings));
   for (const Json& what : messages["complaints"]) report.text += what.get<std::string>() + "\n";
-  if (report.text.empty() || !report.findings.empty()) return report;
+  if (report.text.empty() && report.findings.empty())
+    return valid_with("protocol", "the nodes kept to Maelstrom's format of messages");
+  if (!report.findings.empty()) return report;
   const auto count = messages["complained"].get<std::int64_t>();
   const std::string more = count > 1 ? fmt::format(" (and {} more)", count - 1) : "";
   Report suspect = suspect_of(

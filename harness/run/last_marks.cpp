@@ -1,6 +1,7 @@
 #include "harness/run/last_marks.hpp"
 
 #include "harness/core/protocol/message_power.hpp"
+#include "harness/core/protocol/protocol_source.hpp"
 
 namespace faultline {
 
@@ -12,9 +13,14 @@ std::vector<Op> last_marks(const TestPlan& plan, const Parts& parts) {
 
 std::vector<Op> marks_of_protocol(const TestPlan& plan, const Parts& parts) {
   std::vector<Op> marks;
-  auto* const power = dynamic_cast<MessagePower*>(parts.environment->powers().processes);
-  if (!plan.protocol || plan.nodes < 2 || power == nullptr) return marks;
-  const std::optional<ProtocolReport> report = power->protocol_report();
+  if (!plan.protocol || plan.nodes < 2) return marks;
+  const Powers powers = parts.environment->powers();
+  std::optional<ProtocolReport> report;
+  if (auto* const source = dynamic_cast<ProtocolSource*>(powers.network)) {
+    report = source->protocol_report();
+  } else if (auto* const power = dynamic_cast<MessagePower*>(powers.processes)) {
+    report = power->protocol_report();
+  }
   if (!report) return marks;
   for (const RuleBreach& breach : report->breaches)
     marks.push_back(invocation(kBrokenRule, breach.value()));

@@ -126,7 +126,8 @@ class MaelstromTarget final : public Target {
     const Options& options = options_.options;
     cluster_->network = std::make_shared<Network>(
         environment.clock(),
-        NetworkOptions{environment.size(), options.first_number, options.latency}, options_.rng);
+        NetworkOptions{environment.size(), options.first_number, options.latency, options_.tap},
+        options_.rng);
     return cluster_->network;
   }
 
@@ -200,6 +201,7 @@ class MaelstromTarget final : public Target {
   // start. As at its first start, no request of a client reaches it before it has answered.
   void join(const asio::any_io_executor& executor, NodeId node) {
     using Held = std::optional<std::vector<std::string>>;
+    cluster_->network->note_start(node);
     const auto held = std::make_shared<Held>();
     cluster_->network->add(cluster_->network->name_of(node),
                            [this, node, held](const Message& message) {

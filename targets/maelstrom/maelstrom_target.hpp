@@ -9,6 +9,7 @@
 #include "harness/core/environment.hpp"
 #include "harness/core/rng.hpp"
 #include "harness/core/target.hpp"
+#include "harness/messages/message_tap.hpp"
 #include "targets/maelstrom/options.hpp"
 
 namespace faultline::maelstrom {
@@ -17,6 +18,7 @@ struct TargetOptions {
   Options options;
   std::string object = "register";  // that clients work on, as in Workload::object()
   Rng rng;
+  messages::MessageTap::Setup tap = {};  // With a mapping, the rules of a protocol are checked.
 };
 
 std::unique_ptr<Target> make_target(TargetOptions options);

@@ -40,6 +40,15 @@ Network::Network(Clock& clock, const NetworkOptions& options, const Rng& rng)
       rng_(rng.split("latency")),
       links_(options.nodes, kPerfect, rng.split("links")) {
   add_services(rng.split("services"));
+  if (options.tap.mapping) tap_.emplace(options.tap);
+}
+
+void Network::note_start(NodeId node) {
+  if (tap_) tap_->note_start(node);
+}
+
+std::optional<ProtocolReport> Network::protocol_report() {
+  return tap_ ? tap_->report() : std::nullopt;
 }
 
 void Network::add_services(const Rng& rng) {
@@ -135,6 +144,9 @@ void Network::send(Message message) {
         trace_->sent(from->place, to->place, brief(envelope->message.body, kRoomOfLabel),
                      envelope->message.line);
   }
+  if (tap_ && from->kind == End::Kind::node && to->kind == End::Kind::node)
+    envelope->tapped =
+        tap_->note_sent(from->place, to->place, envelope->message.body, clock_.now());
   ++count_of(*envelope).sent;
   const std::vector<Duration> after = delays(*envelope);
   if (after.empty()) return lose(*envelope, "the network lost it");
@@ -157,7 +169,7 @@ Time Network::arrival(Duration delay) const {
 }
 
 std::vector<Duration> Network::delays(const Envelope& envelope) {
-  const auto& [message, from, to, traced] = envelope;
+  const auto& [message, from, to, traced, tapped] = envelope;
   const std::size_t bytes = message.line.size();
   if (from.kind == End::Kind::client || to.kind == End::Kind::client) {
     if (!has_link(envelope)) return {0};
@@ -175,19 +187,20 @@ std::vector<Duration> Network::delays(const Envelope& envelope) {
 }
 
 bool Network::has_link(const Envelope& envelope) {
-  const auto& [message, from, to, traced] = envelope;
+  const auto& [message, from, to, traced, tapped] = envelope;
   if (from.kind == End::Kind::service || to.kind == End::Kind::service) return false;
   const bool is_of_client = from.kind == End::Kind::client || to.kind == End::Kind::client;
   return !is_of_client || !is_setup(message);
 }
 
 void Network::deliver(const Envelope& envelope) {
-  const auto& [message, from, to, traced] = envelope;
+  const auto& [message, from, to, traced, tapped] = envelope;
   if (has_link(envelope) && links_.is_cut(from.place, to.place))
     return lose(envelope, "the link is cut");
   const auto found = receivers_.find(message.dest);
   if (found == receivers_.end()) return lose(envelope, "the receiver is gone");
   if (trace_) trace_->arrived(traced);
+  if (tapped) tap_->note_arrived(tapped);
   ++count_of(envelope).received;
   const auto receive = found->second;  // which may remove itself
   (*receive)(message);

@@ -17,8 +17,10 @@
 
 #include "harness/core/clock.hpp"
 #include "harness/core/environment.hpp"
+#include "harness/core/protocol/protocol_source.hpp"
 #include "harness/environments/sim/network.hpp"
 #include "harness/environments/sim/trace.hpp"
+#include "targets/maelstrom/body_tap.hpp"
 #include "targets/maelstrom/latency.hpp"
 #include "targets/maelstrom/message.hpp"
 #include "targets/maelstrom/services.hpp"
@@ -32,9 +34,12 @@ struct NetworkOptions {
   int nodes = 5;
   int first_number = 1;  // of the nodes: 1 if they are called n1, n2, ...
   Latency latency;
+  messages::MessageTap::Setup tap = {};  // With a mapping, the rules of a protocol are checked.
 };
 
-class Network final : public NetworkPower, public std::enable_shared_from_this<Network> {
+class Network final : public NetworkPower,
+                      public ProtocolSource,
+                      public std::enable_shared_from_this<Network> {
  public:
   using Receive = std::function<void(const Message&)>;
 
@@ -74,6 +79,9 @@ class Network final : public NetworkPower, public std::enable_shared_from_this<N
   void lose_next(NodeId from, NodeId to) override { links_.lose_next(from, to); }
   void draw_from(const Rng& rng) { rng_ = rng; }  // for latencies
 
+  void note_start(NodeId node);  // The node's program starts, and remembers only its files.
+  std::optional<ProtocolReport> protocol_report() override;
+
  private:
   struct Count {
     std::int64_t sent = 0;
@@ -94,6 +102,7 @@ class Network final : public NetworkPower, public std::enable_shared_from_this<N
     End from;
     End to;
     sim::Trace::MessageId traced = 0;
+    messages::WritePtr tapped = {};
   };
 
   std::optional<End> end_named(std::string_view name) const;
@@ -114,6 +123,7 @@ class Network final : public NetworkPower, public std::enable_shared_from_this<N
   std::vector<NamedService> services_;
   std::int64_t next_client_ = 0;
   std::unique_ptr<sim::Trace> trace_;
+  std::optional<BodyTap> tap_;
   std::string directory_;
   Count of_clients_;
   Count of_servers_;

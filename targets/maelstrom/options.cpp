@@ -55,6 +55,8 @@ Result<void> read(std::string_view name, std::string_view value, Options& option
       return Error{"expected total, or a number from 0 to 1, not '" + printable(value) + "'"};
     }
     options.availability = value;
+  } else if (name == "protocol") {
+    options.protocol = value;
   } else {
     return Error{"there is no such setting"};
   }
@@ -88,6 +90,7 @@ std::vector<std::string> to_settings(const Options& options) {
   if (options.topology != usual.topology) settings.push_back("topology=" + options.topology);
   if (options.first_number == 0) settings.emplace_back("first-name=n0");
   if (!options.availability.empty()) settings.push_back("availability=" + options.availability);
+  if (!options.protocol.empty()) settings.push_back("protocol=" + options.protocol);
   return settings;
 }
 

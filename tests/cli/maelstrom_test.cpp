@@ -105,6 +105,43 @@ TEST_F(MaelstromTest, ALostBroadcastIsReplayedAndShrunk) {
   EXPECT_EQ(shrunk.code, 1) << shrunk.out << shrunk.err;
 }
 
+// The first node replicates each echo. Only `in_reply_to` says what a reply acknowledges.
+constexpr const char* kReplication = R"(
+    if body["type"] == "append_entries":
+        send(src, {"type": "append_entries_res", "term": 1, "success": True,
+                   "in_reply_to": body["msg_id"]})
+    elif body["type"] == "append_entries_res":
+        acknowledged = body["in_reply_to"]
+    else:
+        reply(**({"echo": body["echo"]} if "echo" in body else {}))
+    if body["type"] == "init":
+        acknowledged = 0
+    if body["type"] == "echo" and me == nodes[0]:
+        seen.append({"term": 1, "op": body["echo"]})
+        send(nodes[1], {"type": "append_entries", "msg_id": len(seen), "term": 1,
+                        "prev_log_index": len(seen) - 1, "prev_log_term": min(1, len(seen) - 1),
+                        "entries": seen[-1:], "leader_commit": acknowledged})
+        if sys.argv[1:] == ["forgets"] and len(seen) == 3:
+            seen.pop()
+)";
+
+TEST_F(MaelstromTest, ChecksTheRulesOfRaftOnlyIfAsked) {
+  write_node(node(kReplication));
+  const std::string options = "-w echo --node-count 2 --time-limit 2 --rate 20 ";
+  const Ended unasked = test(options + "-- forgets");
+  EXPECT_EQ(unasked.code, 0) << unasked.out << unasked.err;
+  EXPECT_THAT(unasked.out, Not(HasSubstr("  protocol ")));
+  const Ended correct = test(options + "--protocol raft");
+  EXPECT_THAT(correct.out, HasSubstr("  protocol       valid")) << correct.err;
+  program.write("raft.json", R"({"name": "raft", "fields": {"entry_command": "op"}})");
+  const Ended broken = test(options + "--protocol raft.json -- forgets");
+  EXPECT_THAT(broken.out, HasSubstr("the rule log-matching is broken")) << broken.err;
+  std::filesystem::remove(program.path("raft.json"));
+  EXPECT_EQ(program.run(repeat_arguments_in(broken.out)).code, 1);
+  EXPECT_THAT(test(options + "--protocol raft.json").err, HasSubstr("a file with a mapping"));
+  EXPECT_THAT(test(options + "--protocol zab").err, HasSubstr("--protocol"));
+}
+
 TEST_F(MaelstromTest, SaysWhatANodeDoesWrong) {
   const std::string options = "-w echo --nodes n1 --rate 10 --time-limit 3";
   const auto run = [&](const std::string& more) {

@@ -8,6 +8,8 @@
 #include <charconv>
 #include <cmath>
 #include <filesystem>
+#include <fstream>
+#include <iterator>
 #include <memory>
 #include <optional>
 #include <string>
@@ -33,6 +35,7 @@
 #include "harness/registry/plan_options.hpp"
 #include "harness/search/runner.hpp"
 #include "harness/session/virtual_recording.hpp"
+#include "targets/engine/folder/checked_json.hpp"
 #include "targets/maelstrom/options.hpp"
 
 namespace faultline::cli {
@@ -58,6 +61,7 @@ struct MaelstromOptions {
   std::string nemesis = "none";
   std::string nemesis_interval = "10";
   std::string availability;
+  std::string protocol;
   std::string consistency = "strict-serializable";
   std::optional<std::string> key_count;
   std::string max_txn_length = "4";
@@ -144,6 +148,25 @@ void set_nodes(const MaelstromOptions& given, TestPlan& plan, maelstrom::Options
   }
 }
 
+// Returns the mapping in a file as one line, so that the run can be repeated without the file. A
+// name, or a mapping that is given directly, is returned as it is.
+std::string protocol_setting(const std::string& given) {
+  if (given.starts_with('{') || given.find_first_of("./") == std::string::npos) return given;
+  std::error_code ignored;
+  std::ifstream file(given);
+  if (!file || std::filesystem::is_directory(given, ignored))
+    refuse("--protocol", given, "raft, paxos, or a file with a mapping");
+  folder::Problems problems;
+  const Result<Json> mapping =
+      folder::parse_relaxed({std::istreambuf_iterator<char>(file), {}}, problems);
+  if (!mapping || !problems.empty()) {
+    throw UsageError(fmt::format("--protocol {}: {}", printable(given),
+                                 mapping ? problems.text() : mapping.error().message));
+  }
+  if (!mapping->is_object()) refuse("--protocol", given, R"(a file with {"name": "raft", ...})");
+  return mapping->dump();
+}
+
 maelstrom::Options node_options(const MaelstromOptions& given) {
   maelstrom::Options options;
   options.program = {full_path(given.program)};
@@ -160,6 +183,7 @@ maelstrom::Options node_options(const MaelstromOptions& given) {
     refuse("--availability", given.availability, "total, or a number from 0 to 1");
   }
   options.availability = given.availability;
+  options.protocol = protocol_setting(given.protocol);
   return options;
 }
 
@@ -282,6 +306,8 @@ void add_workload(MaelstromOptions& options, Command& command) {
                     "neighbours in broadcast: line, grid, tree, tree2, tree3, tree4 or total");
   command.add_value("--availability", options.availability, "SHARE",
                     "share of the requests that must succeed: total, or a number from 0 to 1");
+  command.add_value("--protocol", options.protocol, "NAME",
+                    "check the rules of raft or paxos; or a file with a mapping of the messages");
   command.add_value("--consistency-models", options.consistency, "LEVELS",
                     "isolation that transactions must have; see: list consistency");
   command.add_value("--key-count", options.key_count, "N",

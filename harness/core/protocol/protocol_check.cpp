@@ -60,9 +60,9 @@ Value::List additions_to_tally(const MessageTally& tally) {
   for (const VoterRecord::Period& one : voters.unknown)
     lists["unknown"].emplace_back(Value::List{one.from, time_or_nothing(one.to)});
   for (const VoterRecord::Quorum& one : voters.quorums) {
-    lists["quorums"].emplace_back(Value::List{
-        one.leader, one.is_commit ? 1 : 0, one.at, one.last_change, one.voters,
-        static_cast<std::int64_t>(one.asked), static_cast<std::int64_t>(one.counted)});
+    lists["quorums"].emplace_back(
+        Value::List{one.leader, one.is_commit ? 1 : 0, one.at, one.last_change, one.voters,
+                    static_cast<std::int64_t>(one.asked), static_cast<std::int64_t>(one.counted)});
   }
   Value::List rows;
   for (const auto& [name, list] : lists) {
