@@ -13,12 +13,13 @@ std::vector<Op> last_marks(const TestPlan& plan, const Parts& parts) {
 
 std::vector<Op> marks_of_protocol(const TestPlan& plan, const Parts& parts) {
   std::vector<Op> marks;
-  if (!plan.protocol || plan.nodes < 2) return marks;
+  if (plan.nodes < 2) return marks;
   const Powers powers = parts.environment->powers();
   std::optional<ProtocolReport> report;
   if (auto* const source = dynamic_cast<ProtocolSource*>(powers.network)) {
     report = source->protocol_report();
-  } else if (auto* const power = dynamic_cast<MessagePower*>(powers.processes)) {
+  } else if (auto* const power = dynamic_cast<MessagePower*>(powers.processes);
+             power && plan.protocol) {
     report = power->protocol_report();
   }
   if (!report) return marks;

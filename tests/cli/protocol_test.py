@@ -107,7 +107,8 @@ class Summaries(ScratchTarget):
             with self.subTest(command):
                 out = self.run_program(f"{command} --nemesis-interval 1").stdout
                 self.assertEqual(len(re.findall("not judged in . of 2 runs: no-majority", out)), 1)
-                self.assertRegex(out, "nothing to compare in any run: .*denied-entry")
+        page = (self.here / "search/index.html").read_text()
+        self.assertIn("of 2 runs: no-majority", page)
 
 
 class RpcStore(WithCheck):
