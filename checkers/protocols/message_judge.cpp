@@ -39,7 +39,19 @@ void MessageJudge::see_sent(const MessagePtr& message) {
   situations_.see_sent(*message);
   judge_sent(message);
   if (kind == MessageKind::append || kind == MessageKind::accept || kind == MessageKind::heartbeat)
-    leaders_ |= mask_of(message->from);
+    note_leader(message->from);
+}
+
+void MessageJudge::assume_that_all_vote() {
+  for (NodeMask& known : voters_) {
+    for (NodeId node = 0; node < std::min(nodes_, kMaxNodes); ++node) known |= mask_of(node);
+  }
+}
+
+void MessageJudge::note_leader(NodeId node) {
+  if (leaders_ == 0 && majority_of(node) == 1) unelected_.from = now_;
+  if (majority_of(node) > 1) unelected_.to = std::min(unelected_.to, now_);
+  leaders_ |= mask_of(node);
 }
 
 void MessageJudge::see_arrived(const MessagePtr& message) {
@@ -129,6 +141,8 @@ ProtocolReport MessageJudge::report() const {
   tally.of_protocol -= tally.others;
   tally.members_changed = members_changed_;
   tally.voters = voter_record();
+  if (unelected_.from < members_changed_)
+    tally.voters.unknown.push_back({unelected_.from, std::min(unelected_.to, members_changed_)});
   for (std::size_t i = 0; i < compared_.size(); ++i) {
     if (rule::kAll.at(i)->is_of(protocol_))
       tally.compared.emplace(rule::kAll.at(i)->name, compared_.at(i));

@@ -59,6 +59,8 @@ class MessageJudge : public ProtocolCheck {
 
   MessageJudge(Protocol protocol, int nodes);
 
+  void assume_that_all_vote();
+
   void see_sent(const MessagePtr& message) final;
   void see_arrived(const MessagePtr& message) final;
   void see_start(NodeId node) final;
@@ -111,6 +113,7 @@ class MessageJudge : public ProtocolCheck {
   };
 
   void note_voters(const SentMessage& request);
+  void note_leader(NodeId node);
   const KindCount& count_of(MessageKind kind) const;
   std::string missing_kind() const;
 
@@ -121,6 +124,7 @@ class MessageJudge : public ProtocolCheck {
   std::vector<std::uint64_t> started_;  // by node: the order of its latest start
   std::vector<NodeMask> voters_;        // by node
   NodeMask leaders_ = 0;                // These have led at some time.
+  VoterRecord::Period unelected_{kNever};  // Then no election had shown the first leader's voters.
   Time members_changed_ = kNever;
   std::array<KindCount, static_cast<std::size_t>(MessageKind::other) + 1> counts_{};
   std::array<std::int64_t, rule::kAll.size()> compared_{};

@@ -20,7 +20,8 @@
 namespace faultline {
 namespace {
 
-// Replies are paired by Maelstrom's own numbers, unless the mapping names another `id`.
+// Replies are paired by Maelstrom's own numbers, unless the mapping names another `id`. Each node
+// is told of all others by `init`, so all of them vote.
 Result<messages::MessageTap::Setup> tap_of_bodies(const std::string& protocol, int nodes) {
   if (protocol.empty()) return messages::MessageTap::Setup();
   if (nodes < 2) return Error{"--protocol: it needs at least two nodes"};
@@ -39,7 +40,7 @@ Result<messages::MessageTap::Setup> tap_of_bodies(const std::string& protocol, i
       std::make_shared<messages::Mapping>(folder::read_protocol(place, {}).mapping);
   if (!problems.empty()) return Error{"--protocol: " + problems.text()};
   return messages::MessageTap::Setup{
-      nodes, mapping, std::bind_front(make_protocol_check, mapping->protocol, nodes)};
+      nodes, mapping, std::bind_front(make_check_of_voters, mapping->protocol, nodes)};
 }
 
 Result<std::unique_ptr<Target>> make_nodes(const TestPlan& plan) {

@@ -125,7 +125,7 @@ class RuleLimits {
     if (!periods.empty()) {
       const std::string rules = rules_with(ProtocolRule::counts_voters);
       all.push_back(
-          {fmt::format("{} {}, when the members changed", rules, text_of_periods(periods)),
+          {fmt::format("{} {}, when the voters were not known", rules, text_of_periods(periods)),
            rules + " while the voters were not known"});
     }
     const bool stays_unknown = periods.size() == 1 && periods.front().to == kNever &&

@@ -34,6 +34,19 @@ TEST(RaftVoters, EachEntryAboutMembersMayRemoveOneVoter) {
   EXPECT_TRUE(x.report().tally.voters.unknown.empty());
 }
 
+TEST(RaftVoters, TheVotersOfAnAppointedLeaderAreNotKnownUnlessAllNodesVote) {
+  const auto report_of = [](const std::unique_ptr<ProtocolCheck>& check) {
+    check->see_sent(std::make_shared<SentMessage>(SentMessage{append(1, {}, {1}, 1), kN1, kN2, 7}));
+    return check->report();
+  };
+  const ProtocolReport unknown = report_of(make_protocol_check(Protocol::raft, 3));
+  EXPECT_TRUE(unknown.breaches.empty());
+  EXPECT_EQ(unknown.tally.voters.unknown.at(0).from, 7);
+  const ProtocolReport known = report_of(make_check_of_voters(Protocol::raft, 3));
+  EXPECT_EQ(known.breaches.at(0).rule, "early-commit");
+  EXPECT_TRUE(known.tally.voters.unknown.empty());
+}
+
 // n1 begins alone, and adds the others.
 class RaftJoining : public testing::Test {
  protected:

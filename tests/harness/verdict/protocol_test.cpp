@@ -149,8 +149,8 @@ TEST_F(ProtocolVerdict, MajoritiesAreNotJudgedOnceAnEntryHasChangedTheMembers) {
   EXPECT_TRUE(counts(breach(9, "no-majority", "n2", Caveat::voters)));
   EXPECT_TRUE(counts(breach(11, "two-leaders", "n2")));
   EXPECT_EQ(check({breach(11, "no-majority", "n2", Caveat::voters)}).reason,
-            "120 messages; not judged: no-majority, early-commit from 10.0 s on, when the members "
-            "changed");
+            "120 messages; not judged: no-majority, early-commit from 10.0 s on, when the voters "
+            "were not known");
   tally_.protocol = "paxos";
   EXPECT_THAT(check().reason, HasSubstr("no-majority, wrong-value, early-commit from"));
 }
@@ -170,7 +170,7 @@ TEST_F(ProtocolVerdict, MajoritiesAreJudgedAgainOnceALaterLeaderHasCountedTheVot
   early.voters_since = 2 * kSecond;
   EXPECT_EQ(check({early}).reason,
             "120 messages; not judged: no-majority, early-commit from 10.0 to 15.0 s, when the "
-            "members changed; early-commit for inherited entries from 11.0 s on");
+            "voters were not known; early-commit for inherited entries from 11.0 s on");
   early.voters_since = 15 * kSecond;
   EXPECT_TRUE(counts(early));
   story_.does(20 * kSecond, "change-members", Value::List{"add-voter", "n1", "add-voter", "n2"});
