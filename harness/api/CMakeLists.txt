@@ -12,6 +12,7 @@ faultline_library(faultline_api COLD SOURCES
   compare/quiet.cpp
   compare/read_choice.cpp
   compare/readings.cpp
+  compare/versions.cpp
   connections.cpp
   draw/arguments.cpp
   draw/call_mix.cpp

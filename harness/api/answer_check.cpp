@@ -128,7 +128,9 @@ class AnswerCheck final : public Checker {
       set_unknown(report, DoubtKind::too_little_tested,
                   "no answers were compared after the last call: " + printable(why));
     } else if (report.verdict == Verdict::valid && !has_data) {
-      report.reason = "every compared read was refused, so only the statuses were compared";
+      set_unknown(report, DoubtKind::too_little_tested,
+                  "every compared read was refused, so no data were compared; the reads may lack "
+                  "'headers' or 'arguments' in the target's 'api', or nothing was left to read");
     }
     return report;
   }

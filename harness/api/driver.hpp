@@ -20,7 +20,6 @@ struct DriverSetup {
   bool may_kill = true;       // It keeps its data when all nodes are killed.
   bool ends_with_all = true;  // The last comparisons change the leader, and restart the nodes.
   bool tcp_backs_off = true;
-  bool has_versions = false;
   // After a finding, the comparisons go on without that field. Otherwise they end, since most later
   // differences would follow from the first.
   bool goes_on = false;

@@ -50,7 +50,6 @@ api::DriverSetup driver_setup(const TargetEntry& entry, const TestPlan& plan,
   setup.may_kill = !entry.survival.excludes(kKillNemesis) && allows(kKillNemesis);
   setup.ends_with_all = plan.all_lead;
   setup.tcp_backs_off = plan.resend_interval == 0;
-  setup.has_versions = plan.versions.size() > 1;
   return setup;
 }
 

@@ -19,25 +19,6 @@ std::vector<std::string> names_and_addresses(Environment& environment) {
   return all;
 }
 
-// Some answers have names or ids as their keys, such as "aaa", "17" or "orders.new".
-bool is_data_key(const std::string& key, const Memory& memory) {
-  const auto digits = std::ranges::count_if(key, [](char c) { return c >= '0' && c <= '9'; });
-  return memory.has_text(key) || digits > 3 || digits == std::ssize(key) ||
-         key.find_first_of("~./") != std::string::npos;
-}
-
-// Replaces such keys in the path with '*', so that findings are grouped.
-std::string without_keys(const std::string& path, const Memory& memory) {
-  if (!path.starts_with('/')) return path;
-  std::string general;
-  for (std::size_t begin = 1; begin <= path.size();) {
-    const std::string key = path.substr(begin, path.find('/', begin) - begin);
-    general += is_data_key(key, memory) ? "/*" : "/" + key;
-    begin += key.size() + 1;
-  }
-  return general;
-}
-
 }  // namespace
 
 Comparer::Comparer(const DriverSetup& setup, Environment& environment, Target& target,
@@ -51,7 +32,13 @@ Comparer::Comparer(const DriverSetup& setup, Environment& environment, Target& t
       answers_(answers),
       quiet_(*setup.api, setup.tcp_backs_off),
       cluster_(environment, target, 2 * setup.recovery_bound, [this] { return is_spoiled(); }),
-      choice_(*setup.api) {}
+      choice_(*setup.api),
+      versions_(environment.size(), memory) {}
+
+void Comparer::see(const Op& event) {
+  quiet_.see(event);
+  versions_.see(event);
+}
 
 void Comparer::see_reply(NodeId node, const Request& request, const Reply& reply, bool was_healed) {
   const Call& call = *request.call;
@@ -89,11 +76,8 @@ bool Comparer::is_over() const {
 
 Task<Op> Comparer::compare(Op op) {
   if (!noise_) {
-    noise_.emplace(setup_.api->noise, names_and_addresses(environment_),
-                   [this](const std::string& key) {
-                     return setup_.has_versions && !is_data_key(key, memory_);
-                   });
-    readings_.emplace(*setup_.api, connections_, clock_, *noise_);
+    noise_.emplace(setup_.api->noise, names_and_addresses(environment_));
+    readings_.emplace(*setup_.api, connections_, clock_, *noise_, versions_);
   }
   outcome_ = {};
   occasion_ = "nodes";
@@ -152,8 +136,12 @@ Task<> Comparer::read(std::vector<NodeId> nodes, bool follows_fault) {
   constexpr Duration kTimeToLearn = 6 * kSecond;
   const Duration back_off = std::max<Duration>(0, quiet_.reconnected(clock_.now()) - clock_.now());
   const Duration patience = std::max({setup_.recovery_bound, setup_.api->settle, kTimeToLearn});
-  const Readings::Setup setup{std::move(nodes), std::max(setup_.timeout, setup_.recovery_bound / 2),
-                              back_off + patience, follows_fault, [this] { return is_spoiled(); }};
+  const Readings::Setup setup{std::move(nodes),
+                              std::max(setup_.timeout, setup_.recovery_bound / 2),
+                              back_off + patience,
+                              follows_fault,
+                              [this] { return is_spoiled(); },
+                              health_.leader};
   co_await readings_->compare(setup, outcome_);
   if (!health_.is_whole)
     std::erase_if(outcome_.anomalies, [](const auto& one) { return one.kind == kUnansweredCall; });
@@ -240,7 +228,7 @@ Task<std::string> Comparer::read_after_restart(bool takes_snapshots) {
 void Comparer::note_anomalies() {
   std::set<std::string> fields;
   for (Anomaly& anomaly : std::exchange(outcome_.anomalies, {})) {
-    anomaly.path = without_keys(anomaly.path, memory_);
+    anomaly.path = memory_.without_keys(anomaly.path);
     if (!fields.insert(anomaly.field()).second) continue;
     if (anomaly.occasion.empty()) anomaly.occasion = occasion_;
     noise_->ignore(anomaly.field());

@@ -18,7 +18,7 @@ class Comparer {
   Comparer(const DriverSetup& setup, Environment& environment, Target& target,
            Connections& connections, const Memory& memory, const LabelledAnswers& answers);
 
-  void see(const Op& event) { quiet_.see(event); }
+  void see(const Op& event);
   // Takes each call of a client, and whether no fault was in force meanwhile.
   void see_reply(NodeId node, const Request& request, const Reply& reply, bool was_healed);
   bool needs_barrier() const { return quiet_.needs_barrier(); }
@@ -51,6 +51,7 @@ class Comparer {
   Quiet quiet_;
   Cluster cluster_;
   ReadChoice choice_;
+  Versions versions_;
   std::optional<Noise> noise_;  // The nodes have their addresses only once they run.
   std::optional<Readings> readings_;
   // This has the latest write of each name that got no answer, and its node.

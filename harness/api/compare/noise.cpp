@@ -47,7 +47,7 @@ std::string shown_beside(const SortedJson& json, const SortedJson& other) {
 }
 
 struct Differ {
-  const Noise::MayBeMissing& may_be_missing;
+  const Noise::MayLack& may_lack;
   std::vector<FieldDifference> found = {};
   std::set<std::string> paths = {};
 
@@ -69,19 +69,15 @@ struct Differ {
           {path, shown_beside(first, second), shown_beside(second, first), is_of_order, pointer});
   }
 
-  // A missing list or map is an empty one, which no version explains.
-  bool is_of_version(const std::string& key, const SortedJson& value) const {
-    return may_be_missing && may_be_missing(key) && !value.is_array() &&
-           (!value.is_object() || may_be_missing(value.begin().key()));
-  }
-
   void compare_objects(const std::string& path, const std::string& pointer, const SortedJson& first,
                        const SortedJson& second) {
     SortedJson both = first;
     both.update(second);
     for (const auto& [key, value] : both.items()) {
-      if (first.contains(key) != second.contains(key) && is_of_version(key, value)) continue;
-      compare(path + pointer_step(key), pointer + pointer_step(key), first.value(key, SortedJson()),
+      const std::string inner = path + pointer_step(key);
+      const bool is_missing = first.contains(key) != second.contains(key);
+      if (is_missing && may_lack && may_lack(second.contains(key), inner, value)) continue;
+      compare(inner, pointer + pointer_step(key), first.value(key, SortedJson()),
               second.value(key, SortedJson()));
     }
   }
@@ -118,10 +114,8 @@ std::set<std::string> ever_changing_paths(const std::vector<Reply>& replies) {
 
 }  // namespace
 
-Noise::Noise(NoiseRules rules, std::vector<std::string> nodes, MayBeMissing may_be_missing)
-    : rules_(std::move(rules)),
-      nodes_(std::move(nodes)),
-      may_be_missing_(std::move(may_be_missing)) {}
+Noise::Noise(NoiseRules rules, std::vector<std::string> nodes)
+    : rules_(std::move(rules)), nodes_(std::move(nodes)) {}
 
 bool Noise::learn(const std::string& field, const char* reason) {
   if (covers_field(rules_.data, field)) return false;
@@ -169,7 +163,7 @@ SortedJson Noise::cleaned(const std::string& field, const Json& json) {
 }
 
 std::vector<FieldDifference> Noise::differences(const std::string& call, const Reply& first,
-                                                const Reply& second) {
+                                                const Reply& second, const MayLack& may_lack) {
   if (first.status != second.status && (is_ignored(call + " status") || is_ignored(call + " ")))
     return {};
   if (first.status != second.status) return {{"status", first.status, second.status}};
@@ -179,7 +173,7 @@ std::vector<FieldDifference> Noise::differences(const std::string& call, const R
   // The difference is then named by the field that is missing.
   if (one.is_null() && other.is_object()) one = SortedJson::object();
   if (other.is_null() && one.is_object()) other = SortedJson::object();
-  Differ differ{may_be_missing_};
+  Differ differ{may_lack};
   differ.compare("", "", one, other);
   // An item may have a field of the same name, so the later value must be one of the cluster's.
   std::erase_if(differ.found, [&](const FieldDifference& field) {

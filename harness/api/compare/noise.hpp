@@ -25,16 +25,17 @@ struct FieldDifference {
 
 class Noise {
  public:
-  // Says whether one answer may lack a field of that name, since another version has given it.
-  using MayBeMissing = std::function<bool(const std::string& key)>;
+  // Says whether the first or the second answer may lack a field for which the other has `value`.
+  using MayLack =
+      std::function<bool(bool is_first, const std::string& path, const nlohmann::json& value)>;
 
   // `nodes` are the names and addresses of the nodes.
-  Noise(NoiseRules rules, std::vector<std::string> nodes, MayBeMissing may_be_missing = nullptr);
+  Noise(NoiseRules rules, std::vector<std::string> nodes);
 
   // Returns one difference for each path. Null, an empty list, an empty object and a missing field
   // are all the same. Of calls that did not succeed, only the statuses are compared.
   std::vector<FieldDifference> differences(const std::string& call, const Reply& first,
-                                           const Reply& second);
+                                           const Reply& second, const MayLack& may_lack = nullptr);
 
   // Takes an answer about something that was never written. What changes there describes the node
   // or the cluster, if the answer about a real thing has the same value in that place.
@@ -56,7 +57,6 @@ class Noise {
 
   NoiseRules rules_;
   const std::vector<std::string> nodes_;
-  const MayBeMissing may_be_missing_;
   std::map<std::string, std::string> learnt_;
   std::map<std::string, Json> unused_;  // the first answer of each call and status
   // These fields have changed in such answers, and have had these values.

@@ -45,8 +45,9 @@ Anomaly unanswered(const Request& read, const auto& last, Duration waited) {
 
 }  // namespace
 
-Readings::Readings(const TestedApi& api, Connections& connections, Clock& clock, Noise& noise)
-    : api_(api), connections_(connections), clock_(clock), noise_(noise) {
+Readings::Readings(const TestedApi& api, Connections& connections, Clock& clock, Noise& noise,
+                   Versions& versions)
+    : api_(api), connections_(connections), clock_(clock), noise_(noise), versions_(versions) {
   constexpr std::size_t kMaxUnused = 4;
   for (const Call& call : api.calls) {
     if (!call.is_read || call.may_wait || unused_.size() == kMaxUnused) continue;
@@ -89,6 +90,9 @@ Task<Readings::Seen> Readings::send(const Setup& setup, const Request& read, Nod
   seen.reply = co_await connections_.send(node, *read.call, read.arguments, setup.timeout);
   seen.node = seen.reply.redirected_to.value_or(node);
   seen.time = clock_.now();
+  seen.origin = versions_.origin_at(seen.node, setup.leader);
+  if (seen.reply.kind == Reply::Kind::done)
+    versions_.learn(read.call->name, seen.origin, seen.reply.body);
   if (seen.reply.is_answer()) serving_.insert(seen.node);
   if (seen.reply.is_answer() && seen.node != node) redirecting_.insert(read.call->name);
   co_return seen;
@@ -153,7 +157,12 @@ Readings::Mismatch Readings::mismatch_of(const Reading& reading, bool with_earli
   const Seen* first = with_earlier && reading.earlier ? &*reading.earlier : nullptr;
   for (const Seen* const seen : witnesses(reading)) {
     if (first == nullptr) first = seen;
-    auto fields = noise_.differences(reading.read.call->name, first->reply, seen->reply);
+    const std::string& call = reading.read.call->name;
+    const auto may_lack = [&](bool is_first, const std::string& path, const nlohmann::json& value) {
+      return versions_.may_lack((is_first ? first : seen)->origin,
+                                (is_first ? seen : first)->origin, call, path, value);
+    };
+    auto fields = noise_.differences(call, first->reply, seen->reply, may_lack);
     if (!fields.empty()) return {first, seen, std::move(fields)};
   }
   return {};

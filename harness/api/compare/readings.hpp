@@ -15,6 +15,7 @@
 #include "harness/api/call_op.hpp"
 #include "harness/api/compare/noise.hpp"
 #include "harness/api/compare/outcome.hpp"
+#include "harness/api/compare/versions.hpp"
 #include "harness/api/connections.hpp"
 
 namespace faultline::api {
@@ -34,10 +35,12 @@ class Readings {
     // Without a fault, a change on which all nodes agree is taken for something that has expired.
     bool follows_fault = true;
     std::function<bool()> is_spoiled;  // If this gets true, the comparison ends without a result.
+    std::optional<NodeId> leader = {};
   };
 
   // The references must outlive this object.
-  Readings(const TestedApi& api, Connections& connections, Clock& clock, Noise& noise);
+  Readings(const TestedApi& api, Connections& connections, Clock& clock, Noise& noise,
+           Versions& versions);
 
   // Forgets all earlier answers.
   void begin(const std::vector<Request>& reads);
@@ -52,6 +55,7 @@ class Readings {
     Reply reply;
     NodeId node = 0;
     Time time = 0;
+    Origin origin = {};
   };
   struct Reading {
     Request read;
@@ -87,6 +91,7 @@ class Readings {
   Connections& connections_;
   Clock& clock_;
   Noise& noise_;
+  Versions& versions_;
   std::vector<Request> unused_;  // These ask for things that were never written.
   std::vector<Reading> readings_;
   std::set<NodeId> serving_;           // These have answered in this comparison.

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
 #include <set>
 
 #include "harness/api/names.hpp"
@@ -71,6 +72,23 @@ void Memory::add(const Call& call, const CallOp& done) {
   for_each_leaf(done.answer, std::bind_front(note, true));
   exchanges_.push_front(std::move(exchange));
   if (exchanges_.size() > kMaxExchanges) exchanges_.pop_back();
+}
+
+bool Memory::is_data_key(const std::string& key) const {
+  const auto digits = std::ranges::count_if(key, [](char c) { return c >= '0' && c <= '9'; });
+  return origins_.contains(key) || digits > 3 || digits == std::ssize(key) ||
+         key.find_first_of("~./") != std::string::npos;
+}
+
+std::string Memory::without_keys(const std::string& path) const {
+  if (!path.starts_with('/')) return path;
+  std::string general;
+  for (std::size_t begin = 1; begin <= path.size();) {
+    const std::string key = path.substr(begin, path.find('/', begin) - begin);
+    general += is_data_key(key) ? "/*" : "/" + key;
+    begin += key.size() + 1;
+  }
+  return general;
 }
 
 }  // namespace faultline::api

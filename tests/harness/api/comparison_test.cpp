@@ -3,6 +3,8 @@
 #include "harness/api/answer_check.hpp"
 #include "harness/api/draw/call_mix.hpp"
 #include "harness/api/driver.hpp"
+#include "harness/core/faults/functions.hpp"
+#include "harness/core/node_numbering.hpp"
 #include "targets/engine/api/api_description.hpp"
 #include "tests/harness/api/fake_service.hpp"
 
@@ -43,6 +45,12 @@ class FakeRun {
     return make_answer_check()->check(history_);
   }
 
+  // The run then also upgrades each node to a version that changes its answers in this way.
+  Report verdict_of_upgrade(std::function<void(Json&)> change) {
+    change_ = std::move(change);
+    return verdict();
+  }
+
  private:
   void record(Op event) {
     event.time = service_.clock().now();
@@ -60,12 +68,22 @@ class FakeRun {
       record(done);
       written += done.type == OpType::ok ? 1 : 0;
     }
-    for (const char* const occasion : kEach) {
-      Op op = invocation(kCompareAnswers, occasion);
+    for (const char* const occasion : kEach) co_await compare(occasion);
+    for (NodeId node = 0; change_ && node < service_.size(); ++node) {
+      service_.upgrade(node, change_);
+      Op op = invocation(kUpgrade, Value::List{node_name(node), "2"});
       op.process = kNemesis;
-      const Op done = co_await driver_->compare(op);
-      record(done);
+      record(op);
+      record(completion(op, OpType::info));
+      co_await compare("leaders");
     }
+  }
+
+  Task<> compare(const char* occasion) {
+    Op op = invocation(kCompareAnswers, occasion);
+    op.process = kNemesis;
+    const Op done = co_await driver_->compare(op);
+    record(done);
   }
 
   static constexpr std::array kEach{"nodes", "leaders", "restart"};
@@ -74,6 +92,7 @@ class FakeRun {
   FakeService service_;
   std::unique_ptr<ApiDriver> driver_;
   History history_;
+  std::function<void(Json&)> change_;
 };
 
 Quirks quirks_of(std::uint64_t bits) {
@@ -114,6 +133,40 @@ TEST(ApiComparison, AFollowerMustKeepServingARead) {
 TEST(ApiComparison, ADeposedLeaderIsReadBeforeARestartRepairsIt) {
   EXPECT_THAT(FakeRun({}, ServiceBug::deposed_forgets, 1).verdict().reason,
               testing::EndsWith("nothing at n1 after a change of the leader"));
+}
+
+TEST(ApiComparison, ANewVersionMayAddAnyFieldAndDropAPlainOne) {
+  for (std::uint64_t seed = 0; seed < 32; ++seed) {
+    const Report report =
+        FakeRun(quirks_of(seed), ServiceBug::none, seed).verdict_of_upgrade([](Json& answer) {
+          if (!answer["items"].empty()) answer["zones"] = {"east"};
+          answer["sizes"] = {{"17", 1}};
+          for (Json& item : answer["items"]) item.erase("at");
+        });
+    ASSERT_EQ(report.verdict, Verdict::valid) << "seed " << seed << ": " << report.reason;
+  }
+}
+
+TEST(ApiComparison, ANewVersionMayNotLoseData) {
+  const auto reason = [](std::function<void(Json&)> change) {
+    return FakeRun({}, ServiceBug::none, 1).verdict_of_upgrade(std::move(change)).reason;
+  };
+  EXPECT_THAT(reason([](Json& answer) {
+                for (Json& item : answer["items"]) {
+                  if (item["n"] == 0) item.erase("at");
+                }
+              }),
+              testing::HasSubstr("/items/0/at was"));
+  EXPECT_THAT(reason([](Json& answer) { answer["items"].clear(); }),
+              testing::HasSubstr("/items was"));
+  EXPECT_THAT(reason([](Json& answer) { answer.erase("items"); }),
+              testing::HasSubstr("/items was"));
+}
+
+TEST(ApiComparison, ARunWhoseReadsAreAllRefusedIsUnknown) {
+  const Report report = FakeRun({}, ServiceBug::refuses_reads, 1).verdict();
+  EXPECT_EQ(report.verdict, Verdict::unknown);
+  EXPECT_THAT(report.reason, testing::HasSubstr("every compared read was refused"));
 }
 
 TEST(ApiComparison, ARunThatComparesNothingIsUnknown) {

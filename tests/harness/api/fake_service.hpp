@@ -30,7 +30,8 @@ enum class ServiceBug : std::uint8_t {
   hangs,
   dead_read,
   dead_follower,  // One read fails at a follower after a restart.
-  deposed_forgets
+  deposed_forgets,
+  refuses_reads
 };
 
 class FakeService final : public Environment, public Target, Clock, ProcessPower, LaunchingPower {
@@ -42,6 +43,11 @@ class FakeService final : public Environment, public Target, Clock, ProcessPower
     Reply reply = answer(node, call, arguments);
     if (reply.kind == Reply::Kind::silent) co_await sleep_until(*this, now_ + timeout);
     co_return reply;
+  }
+
+  // The answers of an upgraded node pass through `change`.
+  void upgrade(NodeId node, std::function<void(Json&)> change) {
+    upgraded_[node] = std::move(change);
   }
 
   void run(Task<> main) override {
@@ -70,6 +76,7 @@ class FakeService final : public Environment, public Target, Clock, ProcessPower
       return {unknown, "500"};
     if (bug_ == ServiceBug::dead_follower && call.name == "list" && was_killed_ && node != leader_)
       return {unserved, "503"};
+    if (bug_ == ServiceBug::refuses_reads && call.is_read) return {refused, "403"};
     const std::string key = arguments.value("key", "");
     if (!call.is_read && quirks_.has_late_writes && rng_.chance(1, 4) &&
         !std::exchange(was_late_, true)) {
@@ -79,6 +86,7 @@ class FakeService final : public Environment, public Target, Clock, ProcessPower
     if (!call.is_read) put(key);
     was_late_ &= call.is_read;
     show(node, call.name == "list" ? "" : key, reply);
+    if (upgraded_.contains(node)) upgraded_[node](reply.body);
     return reply;
   }
 
@@ -142,6 +150,7 @@ class FakeService final : public Environment, public Target, Clock, ProcessPower
   std::multimap<Time, std::function<void()>> timers_;
   Time now_ = 0;
   std::vector<Json> log_;
+  std::map<NodeId, std::function<void(Json&)>> upgraded_;
   NodeId leader_ = 0;
   int term_ = 1;
   bool was_killed_ = false;

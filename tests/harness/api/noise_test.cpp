@@ -132,14 +132,6 @@ TEST(ApiNoise, OneChangeOfOrderIsNotNoise) {
   EXPECT_THAT(paths(noise, "[1,2]", "[2,1]"), IsEmpty());
 }
 
-TEST(ApiNoise, AnotherVersionMayAddFieldsButNotLoseItems) {
-  Noise noise({}, {}, [](const std::string& key) { return key != "aaa"; });
-  EXPECT_THAT(paths(noise, R"({"map":{"aaa":1}})", R"({"map":{}})"), ElementsAre("/map"));
-  EXPECT_THAT(paths(noise, R"({"a":1})", R"({"a":1,"new":2})"), IsEmpty());
-  EXPECT_THAT(paths(noise, R"({"a":1,"items":[1]})", R"({"a":1,"items":[]})"),
-              ElementsAre("/items"));
-}
-
 TEST(ApiNames, PatternsSelectFields) {
   for (const char* pattern : {"get", "g*", "/items", "get /items/*/age", "*/age"})
     EXPECT_TRUE(covers_field({pattern}, "get /items/*/age")) << pattern;
