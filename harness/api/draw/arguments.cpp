@@ -90,8 +90,9 @@ class ArgumentDrawer {
     for (;;) {
       shapes_rng_ = of_shapes;
       parts_ = 0;
+      members_.clear();
       Json arguments = value(call_.arguments, {call_.name + " "});
-      if (anchor_ || scores_.empty()) return arguments;
+      if (anchor_ || scores_.empty()) return with_names_of_path(std::move(arguments));
       std::vector<std::uint32_t> weights(memory_.exchanges().size());
       // Each further argument that an exchange can supply counts more than its age does.
       for (const auto& [age, score] : scores_)
@@ -168,8 +169,43 @@ class ArgumentDrawer {
                  (has_room(slot) && shapes_rng_.chance(eighths_, 8))) {
         object[member.name] = value(member.shape, inner);
       }
+      if (object.contains(member.name) && slot.field.find("/*") == std::string::npos)
+        members_.emplace_back(inner, fixed == api_.fixed.end() ? member.shape : *fixed->shape);
     }
     return object;
+  }
+
+  // PUT /items/{name} is often refused unless its body has the same name, but a rename needs
+  // another one. In POST /shelves/{name}/items, a name in the body means something else.
+  Json with_names_of_path(Json arguments) {
+    for (const HttpRoute::Parameter& one : call_.route.parameters) {
+      if (one.in != HttpRoute::Parameter::In::path || !arguments.contains(one.argument)) continue;
+      const Json named = arguments[one.argument];
+      const Slot* best = nullptr;
+      for (const auto& [slot, shape] : members_) {
+        if (slot.field.starts_with(call_.name + " /body/") &&
+            (best == nullptr || slot.depth < best->depth) &&
+            repeats_parameter(call_, slot.parent, slot.name, one.name) && allows(shape, named))
+          best = &slot;
+      }
+      if (best != nullptr && rng_.chance(3, 4))
+        arguments[Json::json_pointer(best->field.substr(call_.name.size() + 1))] = named;
+    }
+    return arguments;
+  }
+
+  bool allows(ShapeId id, const Json& value, int depth = 0) const {
+    const Shape& shape = api_.shapes[id];
+    switch (shape.kind) {
+      case ShapeKind::choice:
+        return depth < 3 && std::ranges::any_of(shape.parts, [&](ShapeId part) {
+                 return allows(part, value, depth + 1);
+               });
+      case ShapeKind::integer: return can_hold(shape, value) || bare_text(value).starts_with("${");
+      case ShapeKind::constant:
+      case ShapeKind::text: return can_hold(shape, value);
+      default: return shape.kind == ShapeKind::any || shape.kind == ShapeKind::answer;
+    }
   }
 
   bool has_room(const Slot& slot) const {
@@ -269,6 +305,7 @@ class ArgumentDrawer {
   const std::int64_t number_;
   Rng shapes_rng_{0};
   int parts_ = 0;
+  std::vector<std::pair<Slot, ShapeId>> members_;  // that were drawn outside of lists and maps
   std::map<std::size_t, int> scores_;  // by age: how many ids that exchange could supply
   std::optional<std::size_t> anchor_;  // The first pass has none.
 };

@@ -27,15 +27,23 @@ std::vector<std::string> owners_of(const Call& call, const std::string& parent,
   return words_in(call.name + " " + path.substr(path.rfind('/') + 1));
 }
 
+std::string joined_words(const std::string& name) {
+  return fmt::format("{}", fmt::join(words_in(name), ""));
+}
+
+// These words do not say what they identify.
+bool is_identifier(const std::string& word) {
+  return word == "id" || word == "name" || word == "uuid" || word.empty();
+}
+
 }  // namespace
 
 std::vector<std::string> keys_of_argument(const Call& call, const std::string& parent,
                                           const std::string& name) {
   const std::vector<std::string> words = words_in(name);
-  const std::string whole = fmt::format("{}", fmt::join(words, ""));
+  const std::string whole = joined_words(name);
   std::vector<std::string> keys;
-  const bool is_identifier = whole == "id" || whole == "name" || whole == "uuid" || whole.empty();
-  if (is_identifier) {
+  if (is_identifier(whole)) {
     const std::vector<std::string> owners = owners_of(call, parent, name);
     for (const std::string& owner : owners) keys.push_back(owner + whole);
     // The argument "lease" takes the id of a lease.
@@ -44,6 +52,16 @@ std::vector<std::string> keys_of_argument(const Call& call, const std::string& p
   keys.push_back(whole);
   if (words.size() > 1) keys.push_back(words.back());
   return keys;
+}
+
+bool repeats_parameter(const Call& call, const std::string& parent, const std::string& name,
+                       const std::string& parameter) {
+  const std::string wanted = joined_words(parameter);
+  const std::string whole = joined_words(name);
+  if (!is_identifier(whole)) return whole == wanted;
+  if (whole == wanted) return call.route.path.ends_with("{" + parameter + "}");
+  return std::ranges::any_of(owners_of(call, parent, name),
+                             [&](const std::string& owner) { return owner + whole == wanted; });
 }
 
 void Memory::add(const Call& call, const CallOp& done) {

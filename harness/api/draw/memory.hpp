@@ -30,6 +30,11 @@ struct Exchange {
 std::vector<std::string> keys_of_argument(const Call& call, const std::string& parent,
                                           const std::string& name);
 
+// Returns whether a field of the body stands for the same thing as a parameter of the path. For
+// "/jobs/{jobId}", these are "job_id" and the "id" in "job".
+bool repeats_parameter(const Call& call, const std::string& parent, const std::string& name,
+                       const std::string& parameter);
+
 class Memory {
  public:
   // Takes the completion of a call that has succeeded.

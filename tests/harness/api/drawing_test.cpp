@@ -33,6 +33,30 @@ TEST(ApiDrawing, AnIdAndItsTokenMostlyStayTogether) {
   EXPECT_LT(fitting, 900);  // Some calls must be refused.
 }
 
+TEST(ApiDrawing, ANameInThePathMostlyRecursInTheBody) {
+  const auto api = folder::built_in_api(R"({"port": 1,
+    "pools": {"n": {"any": ["a", "b", "c", "d"]}, "named": {"name": {"pool": "n"}}},
+    "operations": [
+      {"f": "put", "http": "PUT /items/{name}", "value": {"body": {"meta": {"pool": "named"}}, "name": {"pool": "n"}}},
+      {"f": "run", "http": "PUT /{jobName}/run", "value": {"jobName": {"pool": "n"}, "body": {"Job": {"pool": "named"}}}},
+      {"f": "add", "http": "POST /shelves/{name}/items", "value": {"name": {"pool": "n"}, "body": {"pool": "named"}}},
+      {"f": "fix", "http": "PUT /{name}", "value": {"name": {"pool": "n"}, "body": {"name": "z"}}},
+      {"f": "get", "http": "GET /"}]})");
+  const auto percent_equal = [&](const char* call, const char* in_path, const char* in_body) {
+    Rng rng(1);
+    int equal = 0;
+    for (int i = 0; i < 1'000; ++i) {
+      const Json drawn = draw_arguments(*api, *api->find(call), {}, rng, Optionals::some);
+      equal += drawn.at(in_path) == drawn.at("body").at(Json::json_pointer(in_body)) ? 1 : 0;
+    }
+    return equal / 10;
+  };
+  EXPECT_NEAR(percent_equal("put", "name", "/meta/name"), 81, 5);
+  EXPECT_NEAR(percent_equal("run", "jobName", "/Job/name"), 81, 5);
+  EXPECT_NEAR(percent_equal("add", "name", "/name"), 25, 5);
+  EXPECT_EQ(percent_equal("fix", "name", "/name"), 0);
+}
+
 TEST(ApiDrawing, FixesArgumentsAndEndsInCycles) {
   const auto api = folder::built_in_api(R"({"port": 1,
     "pools": {"tree": {"left": {"pool": "tree"}, "right": {"pool": "tree"}}},
