@@ -25,14 +25,17 @@ CallMix::CallMix(std::shared_ptr<const TestedApi> api, std::optional<Rng> subset
   const auto eighths = static_cast<std::uint32_t>(subset ? subset->between(3, 7) : 8);
   for (const Call& call : api_->calls) {
     Odds& odds = odds_.emplace_back(Odds{usual_weight(call)});
+    if (!call.is_read) weight_of_writes_ += call.weight;
     if (!subset || call.is_read) continue;
+    odds.turn = subset->split(call.name).next();
     if (subset->chance(1, 4)) odds.weight *= 3;
     if (!subset->chance(eighths, 8)) odds.weight = 0;
   }
 }
 
 // A call that keeps being refused gets rarer. If all calls of the subset do, then they need one
-// that it lacks, such as the call that creates their object.
+// that it lacks, such as the call that creates their object. A call that has succeeded more often
+// than the others gets rarer, too, or one without preconditions would make most of the writes.
 const Call& CallMix::choose(bool is_read, Rng& rng) const {
   constexpr int kMissesForAll = 6;
   constexpr int kMissesForAvoided = 30;
@@ -44,11 +47,27 @@ const Call& CallMix::choose(bool is_read, Rng& rng) const {
       const bool fits =
           call.is_read == is_read && (!odds.is_avoided || misses >= kMissesForAvoided);
       const std::uint32_t weight = misses >= kMissesForAll ? call.weight : odds.weight;
-      weights.push_back(fits ? weight << std::max(0, 2 - odds.misses / 3) : 0);
+      const int ease = is_ahead(i) ? 0 : 2;
+      weights.push_back(fits ? weight << (ease + std::max(0, 2 - odds.misses / 3)) : 0);
     }
     if (misses >= kMissesForAvoided || std::ranges::max(weights) > 0)
       return api_->calls[rng.weighted(weights)];
   }
+}
+
+bool CallMix::is_ahead(std::size_t call) const {
+  return odds_[call].successes * weight_of_writes_ > successes_ * api_->calls[call].weight;
+}
+
+// The subset lets a run build up states that other calls would undo, and get past a broken call.
+// But a short search has few runs, and some bugs need several particular calls in one of them.
+void CallMix::widen_subset() {
+  constexpr std::int64_t kWritesWithSubset = 30;
+  if (successes_ < kWritesWithSubset || successes_ % 3 != 0) return;
+  const auto absent = std::ranges::min_element(
+      odds_, {}, [](const Odds& odds) { return std::pair(odds.weight, odds.turn); });
+  if (absent->weight == 0)
+    absent->weight = usual_weight(api_->calls[static_cast<std::size_t>(absent - odds_.begin())]);
 }
 
 Op CallMix::draw(Rng& rng) const {
@@ -80,7 +99,12 @@ void CallMix::see(const Op& event) {
   Odds& odds = odds_[static_cast<std::size_t>(call - api_->calls.data())];
   odds.misses = is_ok ? 0 : odds.misses + 1;
   if (is_ok && odds.weight == 0) odds.weight = usual_weight(*call);
-  if (!call->is_read) misses_ = is_ok ? 0 : misses_ + 1;
+  if (call->is_read) return;
+  misses_ = is_ok ? 0 : misses_ + 1;
+  if (!is_ok) return;
+  ++odds.successes;
+  ++successes_;
+  widen_subset();
 }
 
 }  // namespace faultline::api

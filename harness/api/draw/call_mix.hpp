@@ -34,15 +34,22 @@ class CallMix {
     std::uint32_t weight = 0;
     int misses = 0;  // since its latest success
     bool is_avoided = false;
+    std::int64_t successes = 0;  // of a write
+    std::uint64_t turn = 0;      // Calls join the subset in this order.
   };
 
   const Call& choose(bool is_read, Rng& rng) const;
+  // Returns whether a write has had more than its share of the successes.
+  bool is_ahead(std::size_t call) const;
+  void widen_subset();
 
   std::shared_ptr<const TestedApi> api_;
   std::vector<Odds> odds_;  // by call
   Memory memory_;
   std::int64_t invoked_ = 0;
-  int misses_ = 0;  // of all writes, since the latest success
+  std::int64_t weight_of_writes_ = 0;
+  std::int64_t successes_ = 0;  // of all writes
+  int misses_ = 0;              // of all writes, since the latest success
 };
 
 }  // namespace faultline::api

@@ -87,6 +87,33 @@ TEST(ApiDrawing, EachRunHasItsOwnSubset) {
   EXPECT_EQ(subsets.size(), 7);
 }
 
+// Returns how often each of four writes has succeeded, if "hard" does so once in five tries.
+std::map<std::string, int> successes_among(int writes, std::optional<Rng> subset) {
+  const auto api = folder::built_in_api(R"({"port": 1, "operations": [{"f": "get", "http": "GET /"},
+    {"f": "a", "http": "PUT /"}, {"f": "b", "http": "PUT /"}, {"f": "c", "http": "PUT /"},
+    {"f": "hard", "http": "PUT /"}]})");
+  Rng rng(1);
+  CallMix mix(api, subset);
+  std::map<std::string, int> successes;
+  for (int i = 0; i < writes; ++i) {
+    const Op op = mix.draw_write(rng);
+    const std::string name = CallOp::of(op)->name;
+    const bool is_ok = name != "hard" || rng.chance(1, 5);
+    mix.see(is_ok ? completion(op, OpType::ok) : completion(op, OpType::fail, kRefusedCall));
+    if (is_ok) ++successes[name];
+  }
+  return successes;
+}
+
+TEST(ApiDrawing, ALongRunSendsAllCalls) {
+  for (std::uint64_t seed = 0; seed < 20; ++seed)
+    EXPECT_EQ(successes_among(300, Rng(seed)).size(), 4) << seed;
+}
+
+TEST(ApiDrawing, EasyCallsDoNotCrowdOutAHardOne) {
+  EXPECT_GT(successes_among(1'000, std::nullopt)["hard"], 60);  // With equal odds it would be 50.
+}
+
 TEST(ApiDrawing, AnAvoidedCallIsSentOnlyIfNoOtherSucceeds) {
   const auto api = folder::built_in_api(R"({"port": 1, "operations": [{"f": "get", "http": "GET /"},
     {"f": "create", "http": "PUT /"}, {"f": "update", "http": "PUT /"}]})");
