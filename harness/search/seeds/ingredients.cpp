@@ -63,15 +63,23 @@ void add_suspects(const std::vector<InjectedFault>& faults, Time onset,
 }
 
 // Any write that has reached the system is a suspect, even a refused one. It weighs more than the
-// workload, so that one broken call does not keep a search from all the others.
-void add_calls(const History& history, Ingredients& ingredients) {
+// workload, so that one broken call does not keep a search from all the others. If a finding
+// names a write, as one that got no answer, then the other calls weigh little.
+void add_calls(const History& history, const Report& report, Ingredients& ingredients) {
+  std::set<std::string> calls;
   for (const Op& op : history) {
     if (op.f != kApiCall || op.type == OpType::invoke) continue;
     if (op.type == OpType::fail && op.error != kRefusedCall) continue;
     const Value::List parts = op.value.items();
-    if (!parts.empty() && parts.front().is_text())
-      ingredients[avoided_call(parts.front().text())] = kWeightOfLastFault;
+    if (!parts.empty() && parts.front().is_text()) calls.emplace(parts.front().text());
   }
+  const auto is_named = [&](const std::string& call) {
+    return std::ranges::count(report.findings, call, &Finding::identity) > 0;
+  };
+  const bool names_one = std::ranges::any_of(calls, is_named);
+  for (const std::string& call : calls)
+    ingredients[avoided_call(call)] =
+        names_one && !is_named(call) ? kWeightOfEarlyFault : kWeightOfLastFault;
 }
 
 }  // namespace
@@ -84,7 +92,7 @@ Ingredients ingredients_of(const TestPlan& plan, const History& history, const R
     // Small clusters have failures of their own, which larger ones mask.
     if (plan.nodes < 3) ingredients[avoided_nodes(plan.nodes)] = kWeightOfLastFault;
   }
-  if (plan.workload == kApiWorkload) add_calls(history, ingredients);
+  if (plan.workload == kApiWorkload) add_calls(history, report, ingredients);
   const std::vector<InjectedFault> faults = injected_faults_in(plan, history);
   if (report.findings.empty()) add_suspects(faults, kNever, {}, ingredients);
   for (const Finding& finding : report.findings) {

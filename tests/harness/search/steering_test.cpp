@@ -163,6 +163,20 @@ TEST(Ingredients, ASearchAvoidsABrokenCallAndNotTheWholeApi) {
   EXPECT_THAT(memory.choose(1), ElementsAre("call:purge"));
 }
 
+TEST(Ingredients, TheCallThatGotNoAnswerIsBlamedFirst) {
+  TestPlan plan;
+  plan.workload = kApiWorkload;
+  History history;
+  for (const char* const call : {"add", "purge", "put"})
+    history.push_back(completion(invocation(kApiCall, Value::List{call, "{}"}), OpType::info));
+  Report report;
+  report.findings = {{.kind = kUnansweredCall, .identity = "purge"}};
+  FailureMemory memory;
+  for (int run = 0; run < 2; ++run)
+    memory.add({std::vector<FailureSign>(1), ingredients_of(plan, history, report)});
+  EXPECT_THAT(memory.choose(1), ElementsAre("call:purge"));
+}
+
 TEST(Avoided, TrapsSpareTheFaultsAndFiles) {
   point::Aims aims({3, kSecond, {}, {"point:power", "file:log"}});
   aims.look(
