@@ -13,9 +13,11 @@
 #include "harness/core/point_table.hpp"
 #include "harness/run/point_coverage.hpp"
 #include "harness/search/campaign/fair_shares.hpp"
+#include "harness/search/campaign/plans/swept_scenarios.hpp"
 #include "harness/search/sweep/cases.hpp"
 #include "harness/search/sweep/omissions.hpp"
 #include "harness/search/sweep/opening.hpp"
+#include "tests/paths.hpp"
 
 namespace faultline::sweep::sweep_test {
 namespace {
@@ -275,6 +277,16 @@ TEST(PointCoverage, IsReadAsItWasWritten) {
   EXPECT_EQ(*read, coverage);
   json["points"][0]["id"] = "1 --bug x";
   EXPECT_FALSE(point_coverage_from_json(json));
+}
+
+TEST(SweptScenarios, EachOneOfTheApiHasItsOwnSeed) {
+  PlanOptions options;
+  options.give("--target", source_root() + "/targets/example-api");
+  options.give("--workload", "api");
+  std::set<std::uint64_t> seeds;
+  for (const TestPlan& plan : swept_scenarios("all", options).plans)
+    EXPECT_TRUE(seeds.insert(plan.seed).second) << plan.scenario_name;
+  EXPECT_GT(seeds.size(), 3);
 }
 
 }  // namespace
