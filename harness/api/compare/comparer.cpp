@@ -19,6 +19,18 @@ std::vector<std::string> names_and_addresses(Environment& environment) {
   return all;
 }
 
+// Replaces names and ids in the path with '*', so that findings are grouped.
+std::string without_keys(const std::string& path, const Memory& memory) {
+  if (!path.starts_with('/')) return path;
+  std::string general;
+  for (std::size_t begin = 1; begin <= path.size();) {
+    const std::string key = path.substr(begin, path.find('/', begin) - begin);
+    general += memory.is_data_key(key) ? "/*" : "/" + key;
+    begin += key.size() + 1;
+  }
+  return general;
+}
+
 }  // namespace
 
 Comparer::Comparer(const DriverSetup& setup, Environment& environment, Target& target,
@@ -228,7 +240,7 @@ Task<std::string> Comparer::read_after_restart(bool takes_snapshots) {
 void Comparer::note_anomalies() {
   std::set<std::string> fields;
   for (Anomaly& anomaly : std::exchange(outcome_.anomalies, {})) {
-    anomaly.path = memory_.without_keys(anomaly.path);
+    anomaly.path = without_keys(anomaly.path, memory_);
     if (!fields.insert(anomaly.field()).second) continue;
     if (anomaly.occasion.empty()) anomaly.occasion = occasion_;
     noise_->ignore(anomaly.field());

@@ -47,7 +47,6 @@ std::string shown_beside(const SortedJson& json, const SortedJson& other) {
 }
 
 struct Differ {
-  const Noise::MayLack& may_lack;
   std::vector<FieldDifference> found = {};
   std::set<std::string> paths = {};
 
@@ -74,10 +73,7 @@ struct Differ {
     SortedJson both = first;
     both.update(second);
     for (const auto& [key, value] : both.items()) {
-      const std::string inner = path + pointer_step(key);
-      const bool is_missing = first.contains(key) != second.contains(key);
-      if (is_missing && may_lack && may_lack(second.contains(key), inner, value)) continue;
-      compare(inner, pointer + pointer_step(key), first.value(key, SortedJson()),
+      compare(path + pointer_step(key), pointer + pointer_step(key), first.value(key, SortedJson()),
               second.value(key, SortedJson()));
     }
   }
@@ -163,7 +159,7 @@ SortedJson Noise::cleaned(const std::string& field, const Json& json) {
 }
 
 std::vector<FieldDifference> Noise::differences(const std::string& call, const Reply& first,
-                                                const Reply& second, const MayLack& may_lack) {
+                                                const Reply& second) {
   if (first.status != second.status && (is_ignored(call + " status") || is_ignored(call + " ")))
     return {};
   if (first.status != second.status) return {{"status", first.status, second.status}};
@@ -173,7 +169,7 @@ std::vector<FieldDifference> Noise::differences(const std::string& call, const R
   // The difference is then named by the field that is missing.
   if (one.is_null() && other.is_object()) one = SortedJson::object();
   if (other.is_null() && one.is_object()) other = SortedJson::object();
-  Differ differ{may_lack};
+  Differ differ;
   differ.compare("", "", one, other);
   // An item may have a field of the same name, so the later value must be one of the cluster's.
   std::erase_if(differ.found, [&](const FieldDifference& field) {

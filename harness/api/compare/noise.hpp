@@ -4,7 +4,6 @@
 // A difference between two nodes or two leaders is not enough, because a bug looks the same.
 #pragma once
 
-#include <functional>
 #include <map>
 #include <set>
 #include <span>
@@ -25,17 +24,13 @@ struct FieldDifference {
 
 class Noise {
  public:
-  // Says whether the first or the second answer may lack a field for which the other has `value`.
-  using MayLack =
-      std::function<bool(bool is_first, const std::string& path, const nlohmann::json& value)>;
-
   // `nodes` are the names and addresses of the nodes.
   Noise(NoiseRules rules, std::vector<std::string> nodes);
 
   // Returns one difference for each path. Null, an empty list, an empty object and a missing field
   // are all the same. Of calls that did not succeed, only the statuses are compared.
   std::vector<FieldDifference> differences(const std::string& call, const Reply& first,
-                                           const Reply& second, const MayLack& may_lack = nullptr);
+                                           const Reply& second);
 
   // Takes an answer about something that was never written. What changes there describes the node
   // or the cluster, if the answer about a real thing has the same value in that place.

@@ -153,16 +153,21 @@ std::vector<const Readings::Seen*> Readings::witnesses(const Reading& reading) c
   return all;
 }
 
+std::vector<FieldDifference> Readings::differences(const std::string& call, const Seen& first,
+                                                   const Seen& second) {
+  if (first.origin == second.origin) return noise_.differences(call, first.reply, second.reply);
+  Reply one = first.reply;
+  Reply other = second.reply;
+  if (one.kind == Reply::Kind::done && other.kind == Reply::Kind::done)
+    versions_.keep_common(call, first.origin, one.body, second.origin, other.body);
+  return noise_.differences(call, one, other);
+}
+
 Readings::Mismatch Readings::mismatch_of(const Reading& reading, bool with_earlier) {
   const Seen* first = with_earlier && reading.earlier ? &*reading.earlier : nullptr;
   for (const Seen* const seen : witnesses(reading)) {
     if (first == nullptr) first = seen;
-    const std::string& call = reading.read.call->name;
-    const auto may_lack = [&](bool is_first, const std::string& path, const nlohmann::json& value) {
-      return versions_.may_lack((is_first ? first : seen)->origin,
-                                (is_first ? seen : first)->origin, call, path, value);
-    };
-    auto fields = noise_.differences(call, first->reply, seen->reply, may_lack);
+    auto fields = differences(reading.read.call->name, *first, *seen);
     if (!fields.empty()) return {first, seen, std::move(fields)};
   }
   return {};

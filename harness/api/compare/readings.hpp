@@ -79,6 +79,8 @@ class Readings {
   Task<> ask_node(const Setup& setup, NodeId node);
   Task<> probe_order(const Setup& setup, Reading& reading);
   std::vector<const Seen*> witnesses(const Reading& reading) const;
+  std::vector<FieldDifference> differences(const std::string& call, const Seen& first,
+                                           const Seen& second);
   Mismatch mismatch_of(const Reading& reading, bool with_earlier);
   bool is_changing(const Reading& reading);
   void decide(const Setup& setup, Reading& reading, Duration waited, Outcome& outcome);

@@ -27,17 +27,20 @@ void Versions::learn(const std::string& call, const Origin& origin, const Json& 
   add_fields(call + " ", answer, shown_[origin]);
 }
 
+std::string Versions::field_below(const std::string& field, const Json& json,
+                                  const std::string& key) const {
+  return field + (json.is_array() || memory_.is_data_key(key) ? "/*" : pointer_step(key));
+}
+
 void Versions::add_fields(const std::string& field, const Json& json,
                           std::set<std::string>& fields) const {
   if (!json.is_null()) fields.insert(field);
   if (json.is_primitive()) return;
-  for (const auto& [key, part] : json.items()) {
-    const bool is_item = json.is_array() || memory_.is_data_key(key);
-    add_fields(field + (is_item ? "/*" : pointer_step(key)), part, fields);
-  }
+  for (const auto& [key, part] : json.items())
+    add_fields(field_below(field, json, key), part, fields);
 }
 
-bool Versions::has_collection(const nlohmann::json& value) const {
+bool Versions::has_collection(const Json& value) const {
   if (!value.is_object()) return value.is_array();
   for (const auto& [key, part] : value.items()) {
     if (memory_.is_data_key(key) || has_collection(part)) return true;
@@ -45,14 +48,29 @@ bool Versions::has_collection(const nlohmann::json& value) const {
   return false;
 }
 
-bool Versions::may_lack(const Origin& lacking, const Origin& showing, const std::string& call,
-                        const std::string& path, const nlohmann::json& value) const {
-  const std::string general = memory_.without_keys(path);
-  if (lacking == showing || general.ends_with("/*")) return false;
-  const auto shown = shown_.find(lacking);
-  if (shown != shown_.end() && shown->second.contains(call + " " + general)) return false;
-  const bool is_nowhere_older = std::ranges::equal(lacking, showing, std::greater_equal());
-  return !is_nowhere_older || !has_collection(value);
+void Versions::keep_shown(const std::string& field, const std::set<std::string>& shown,
+                          bool keeps_collections, Json& json) const {
+  if (json.is_primitive()) return;
+  for (const auto& [key, part] : json.items()) {
+    const std::string inner = field_below(field, json, key);
+    const bool is_item = inner.ends_with("/*");
+    if (!is_item && !shown.contains(inner) && !(keeps_collections && has_collection(part))) {
+      part = nullptr;
+    } else if (shown.contains(inner)) {
+      keep_shown(inner, shown, keeps_collections, part);
+    }
+  }
+}
+
+void Versions::keep_common(const std::string& call, const Origin& of_one, Json& one,
+                           const Origin& of_other, Json& other) {
+  // More keys may be known as data by now, which changes the names of the fields.
+  learn(call, of_one, one);
+  learn(call, of_other, other);
+  keep_shown(call + " ", shown_[of_other], std::ranges::equal(of_one, of_other, std::less_equal()),
+             one);
+  keep_shown(call + " ", shown_[of_one], std::ranges::equal(of_other, of_one, std::less_equal()),
+             other);
 }
 
 }  // namespace faultline::api

@@ -29,14 +29,17 @@ class Versions {
   Origin origin_at(NodeId node, std::optional<NodeId> leader) const;
   void learn(const std::string& call, const Origin& origin, const Json& answer);
 
-  // Returns whether an answer may lack the field at `path`, for which another one has `value`.
-  // Their origins must differ, and the first must never have shown that field. A newer version may
-  // not drop a list or a map, since that is how the loss of all data looks.
-  bool may_lack(const Origin& lacking, const Origin& showing, const std::string& call,
-                const std::string& path, const nlohmann::json& value) const;
+  // Takes two answers of different origins, and sets each field to null that the other origin has
+  // never shown. But a newer version may not drop a list or a map, since that is how the loss of
+  // all data looks.
+  void keep_common(const std::string& call, const Origin& of_one, Json& one, const Origin& of_other,
+                   Json& other);
 
  private:
-  bool has_collection(const nlohmann::json& value) const;
+  bool has_collection(const Json& value) const;
+  std::string field_below(const std::string& field, const Json& json, const std::string& key) const;
+  void keep_shown(const std::string& field, const std::set<std::string>& shown,
+                  bool keeps_collections, Json& json) const;
   void add_fields(const std::string& field, const Json& json, std::set<std::string>& fields) const;
 
   const Memory& memory_;

@@ -98,15 +98,4 @@ bool Memory::is_data_key(const std::string& key) const {
          key.find_first_of("~./") != std::string::npos;
 }
 
-std::string Memory::without_keys(const std::string& path) const {
-  if (!path.starts_with('/')) return path;
-  std::string general;
-  for (std::size_t begin = 1; begin <= path.size();) {
-    const std::string key = path.substr(begin, path.find('/', begin) - begin);
-    general += is_data_key(key) ? "/*" : "/" + key;
-    begin += key.size() + 1;
-  }
-  return general;
-}
-
 }  // namespace faultline::api

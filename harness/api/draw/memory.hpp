@@ -43,8 +43,6 @@ class Memory {
   const std::deque<Exchange>& exchanges() const { return exchanges_; }  // The latest comes first.
   // Some answers have names or ids as their keys, such as "aaa", "17" or "orders.new".
   bool is_data_key(const std::string& key) const;
-  // Replaces such keys in the path of a field with '*'.
-  std::string without_keys(const std::string& path) const;
 
  private:
   std::deque<Exchange> exchanges_;
