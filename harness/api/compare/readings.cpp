@@ -90,9 +90,9 @@ Task<Readings::Seen> Readings::send(const Setup& setup, const Request& read, Nod
   seen.reply = co_await connections_.send(node, *read.call, read.arguments, setup.timeout);
   seen.node = seen.reply.redirected_to.value_or(node);
   seen.time = clock_.now();
-  seen.origin = versions_.origin_at(seen.node, setup.leader);
-  if (seen.reply.kind == Reply::Kind::done)
-    versions_.learn(read.call->name, seen.origin, seen.reply.body);
+  seen.origin = versions_.origin();
+  if (seen.reply.kind == Reply::Kind::done && !setup.is_spoiled())
+    versions_.learn(read.call->name, seen.reply.body);
   if (seen.reply.is_answer()) serving_.insert(seen.node);
   if (seen.reply.is_answer() && seen.node != node) redirecting_.insert(read.call->name);
   co_return seen;
@@ -155,7 +155,7 @@ std::vector<const Readings::Seen*> Readings::witnesses(const Reading& reading) c
 
 std::vector<FieldDifference> Readings::differences(const std::string& call, const Seen& first,
                                                    const Seen& second) {
-  if (first.origin == second.origin) return noise_.differences(call, first.reply, second.reply);
+  if (!versions_.has_upgrade_begun()) return noise_.differences(call, first.reply, second.reply);
   Reply one = first.reply;
   Reply other = second.reply;
   if (one.kind == Reply::Kind::done && other.kind == Reply::Kind::done)
@@ -270,7 +270,8 @@ void Readings::accept(Reading& reading, Outcome& outcome) {
   outcome.has_data |= all.front()->reply.kind == Reply::Kind::done;
   outcome.answers += std::ssize(nodes) - (reading.earlier && !expiring_.contains(call) ? 0 : 1);
   reading.is_open = false;
-  reading.earlier = *all.front();
+  // A mixed cluster may lack fields, so the last version is compared with an answer from before.
+  if (!reading.earlier || !all.front()->origin.is_mixed()) reading.earlier = *all.front();
   if (!api_.knows_lifetimes && !covers_field(api_.noise.data, call + " ") &&
       shows_lifetime(all.front()->reply.body))
     expiring_.insert(call);

@@ -35,7 +35,6 @@ class Readings {
     // Without a fault, a change on which all nodes agree is taken for something that has expired.
     bool follows_fault = true;
     std::function<bool()> is_spoiled;  // If this gets true, the comparison ends without a result.
-    std::optional<NodeId> leader = {};
   };
 
   // The references must outlive this object.

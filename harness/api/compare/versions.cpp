@@ -10,6 +10,7 @@ namespace faultline::api {
 
 void Versions::see(const Op& event) {
   if (event.f != kUpgrade && event.f != kDowngrade) return;
+  has_upgrade_begun_ = true;
   if (event.type == OpType::invoke || !event.error.empty()) return;
   for (std::size_t node = 0; node < of_nodes_.size(); ++node) {
     if (event.value.items().front() == Value(node_name(static_cast<NodeId>(node))))
@@ -17,27 +18,27 @@ void Versions::see(const Op& event) {
   }
 }
 
-Origin Versions::origin_at(NodeId node, std::optional<NodeId> leader) const {
-  const auto version = [this](NodeId one) { return of_nodes_.at(static_cast<std::size_t>(one)); };
-  const auto [oldest, newest] = std::ranges::minmax(of_nodes_);
-  return {version(node), leader ? version(*leader) : newest, oldest};
+Origin Versions::origin() const {
+  return {std::ranges::min(of_nodes_), std::ranges::max(of_nodes_)};
 }
 
-void Versions::learn(const std::string& call, const Origin& origin, const Json& answer) {
-  add_fields(call + " ", answer, shown_[origin]);
+void Versions::learn(const std::string& call, const Json& answer) {
+  if (!origin().is_mixed()) add_shown(call + " ", answer, shown_[origin().oldest]);
+}
+
+void Versions::keep_common(const std::string& call, Origin of_one, Json& one, Origin of_other,
+                           Json& other) const {
+  if (!of_one.is_mixed() && of_one == of_other) return;
+  Fields lacked;
+  add_lacked(call + " ", of_one, one, of_other, other, lacked);
+  add_lacked(call + " ", of_other, other, of_one, one, lacked);
+  remove(call + " ", lacked, one);
+  remove(call + " ", lacked, other);
 }
 
 std::string Versions::field_below(const std::string& field, const Json& json,
                                   const std::string& key) const {
   return field + (json.is_array() || memory_.is_data_key(key) ? "/*" : pointer_step(key));
-}
-
-void Versions::add_fields(const std::string& field, const Json& json,
-                          std::set<std::string>& fields) const {
-  if (!json.is_null()) fields.insert(field);
-  if (json.is_primitive()) return;
-  for (const auto& [key, part] : json.items())
-    add_fields(field_below(field, json, key), part, fields);
 }
 
 bool Versions::has_collection(const Json& value) const {
@@ -48,29 +49,47 @@ bool Versions::has_collection(const Json& value) const {
   return false;
 }
 
-void Versions::keep_shown(const std::string& field, const std::set<std::string>& shown,
-                          bool keeps_collections, Json& json) const {
+bool Versions::may_lack(Origin lacking, Origin showing, const std::string& field,
+                        const Json& value) const {
+  if (field.ends_with("/*")) return false;
+  for (int version = lacking.oldest; version <= lacking.newest; ++version) {
+    if (shown_.contains(version) && shown_.at(version).contains(field)) continue;
+    if (version < showing.newest || (version > showing.oldest && !has_collection(value)))
+      return true;
+  }
+  return false;
+}
+
+void Versions::add_shown(const std::string& field, const Json& json, Fields& fields) const {
+  if (!json.is_null()) fields.insert(field);
   if (json.is_primitive()) return;
-  for (const auto& [key, part] : json.items()) {
-    const std::string inner = field_below(field, json, key);
-    const bool is_item = inner.ends_with("/*");
-    if (!is_item && !shown.contains(inner) && !(keeps_collections && has_collection(part))) {
-      part = nullptr;
-    } else if (shown.contains(inner)) {
-      keep_shown(inner, shown, keeps_collections, part);
+  for (const auto& [key, part] : json.items())
+    add_shown(field_below(field, json, key), part, fields);
+}
+
+void Versions::add_lacked(const std::string& field, Origin lacking, const Json& less,
+                          Origin showing, const Json& more, Fields& fields) const {
+  if (less.is_array() && more.is_array()) {
+    for (std::size_t i = 0; i < std::min(less.size(), more.size()); ++i)
+      add_lacked(field + "/*", lacking, less[i], showing, more[i], fields);
+  }
+  if (!less.is_object() || !more.is_object()) return;
+  for (const auto& [key, part] : more.items()) {
+    const std::string inner = field_below(field, more, key);
+    if (less.contains(key) && !less[key].is_null()) {
+      add_lacked(inner, lacking, less[key], showing, part, fields);
+    } else if (!part.is_null() && may_lack(lacking, showing, inner, part)) {
+      fields.insert(inner);
     }
   }
 }
 
-void Versions::keep_common(const std::string& call, const Origin& of_one, Json& one,
-                           const Origin& of_other, Json& other) {
-  // More keys may be known as data by now, which changes the names of the fields.
-  learn(call, of_one, one);
-  learn(call, of_other, other);
-  keep_shown(call + " ", shown_[of_other], std::ranges::equal(of_one, of_other, std::less_equal()),
-             one);
-  keep_shown(call + " ", shown_[of_one], std::ranges::equal(of_other, of_one, std::less_equal()),
-             other);
+void Versions::remove(const std::string& field, const Fields& fields, Json& json) const {
+  // Versions may differ in whether they leave out a field that is zero.
+  const bool is_zero = json == false || json == 0 || json == "";
+  if (fields.contains(field) || (is_zero && !field.ends_with("/*"))) json = nullptr;
+  if (json.is_primitive()) return;
+  for (const auto& [key, part] : json.items()) remove(field_below(field, json, key), fields, part);
 }
 
 }  // namespace faultline::api

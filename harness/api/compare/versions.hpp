@@ -1,10 +1,8 @@
-// Versions: knows which version each node runs during an upgrade, and which fields each version
+// Versions: knows which versions the nodes run during an upgrade, and which fields each version
 // has shown. From that it decides whether a missing field is lost, or belongs to another version.
 #pragma once
 
-#include <array>
 #include <map>
-#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -14,10 +12,15 @@
 
 namespace faultline::api {
 
-// The versions that may shape an answer, counted from the first of the run: that of its node, that
-// of the leader, to which a node may forward a call, and the oldest one, since many systems turn on
-// a feature only when all nodes have it.
-using Origin = std::array<int, 3>;
+// The versions that may have shaped an answer, counted from the first of the run. These are all
+// versions in the cluster, since a node may forward a call, or gather its answer from several.
+struct Origin {
+  int oldest = 0;
+  int newest = 0;
+
+  bool is_mixed() const { return oldest != newest; }
+  friend bool operator==(Origin, Origin) = default;
+};
 
 class Versions {
  public:
@@ -26,25 +29,32 @@ class Versions {
       : memory_(memory), of_nodes_(static_cast<std::size_t>(nodes)) {}
 
   void see(const Op& event);
-  Origin origin_at(NodeId node, std::optional<NodeId> leader) const;
-  void learn(const std::string& call, const Origin& origin, const Json& answer);
+  bool has_upgrade_begun() const { return has_upgrade_begun_; }
+  Origin origin() const;
+  // Takes an answer that was asked for and given while no node was replaced.
+  void learn(const std::string& call, const Json& answer);
 
-  // Takes two answers of different origins, and sets each field to null that the other origin has
-  // never shown. But a newer version may not drop a list or a map, since that is how the loss of
-  // all data looks.
-  void keep_common(const std::string& call, const Origin& of_one, Json& one, const Origin& of_other,
-                   Json& other);
+  // Sets a field to null in both answers if one lacks it, and may stem from another version that
+  // has never shown it. But a newer version may not drop a list or a map, since that is how the
+  // loss of all data looks.
+  void keep_common(const std::string& call, Origin of_one, Json& one, Origin of_other,
+                   Json& other) const;
 
  private:
-  bool has_collection(const Json& value) const;
+  using Fields = std::set<std::string>;
+
   std::string field_below(const std::string& field, const Json& json, const std::string& key) const;
-  void keep_shown(const std::string& field, const std::set<std::string>& shown,
-                  bool keeps_collections, Json& json) const;
-  void add_fields(const std::string& field, const Json& json, std::set<std::string>& fields) const;
+  bool has_collection(const Json& value) const;
+  bool may_lack(Origin lacking, Origin showing, const std::string& field, const Json& value) const;
+  void add_shown(const std::string& field, const Json& json, Fields& fields) const;
+  void add_lacked(const std::string& field, Origin lacking, const Json& less, Origin showing,
+                  const Json& more, Fields& fields) const;
+  void remove(const std::string& field, const Fields& fields, Json& json) const;
 
   const Memory& memory_;
   std::vector<int> of_nodes_;
-  std::map<Origin, std::set<std::string>> shown_;
+  bool has_upgrade_begun_ = false;
+  std::map<int, Fields> shown_;  // by version, while all nodes had it
 };
 
 }  // namespace faultline::api

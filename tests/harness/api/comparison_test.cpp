@@ -137,11 +137,16 @@ TEST(ApiComparison, ADeposedLeaderIsReadBeforeARestartRepairsIt) {
 
 TEST(ApiComparison, ANewVersionMayAddAnyFieldAndDropAPlainOne) {
   for (std::uint64_t seed = 0; seed < 32; ++seed) {
+    Quirks quirks = quirks_of(seed);
+    quirks.forwards = seed % 3 == 0;
     const Report report =
-        FakeRun(quirks_of(seed), ServiceBug::none, seed).verdict_of_upgrade([](Json& answer) {
+        FakeRun(quirks, ServiceBug::none, seed).verdict_of_upgrade([](Json& answer) {
           if (!answer["items"].empty()) answer["zones"] = {"east"};
           answer["sizes"] = {{"17", 1}};
-          for (Json& item : answer["items"]) item.erase("at");
+          for (Json& item : answer["items"]) {
+            item.erase("at");
+            if (item["n"] == 0) item.erase("n");
+          }
         });
     ASSERT_EQ(report.verdict, Verdict::valid) << "seed " << seed << ": " << report.reason;
   }

@@ -19,7 +19,8 @@ struct Quirks {
   bool has_late_writes = false;  // Some time out, and take effect seconds later.
   bool is_stale = false;         // Followers lag for seconds.
   bool is_noisy = false;
-  bool expires = false;  // Everything does, at a time that the answers show.
+  bool expires = false;   // Everything does, at a time that the answers show.
+  bool forwards = false;  // Any node may shape the answer.
 };
 
 enum class ServiceBug : std::uint8_t {
@@ -86,7 +87,8 @@ class FakeService final : public Environment, public Target, Clock, ProcessPower
     if (!call.is_read) put(key);
     was_late_ &= call.is_read;
     show(node, call.name == "list" ? "" : key, reply);
-    if (upgraded_.contains(node)) upgraded_[node](reply.body);
+    const NodeId owner = quirks_.forwards ? static_cast<NodeId>(rng_.below(3)) : node;
+    if (upgraded_.contains(owner)) upgraded_[owner](reply.body);
     return reply;
   }
 
