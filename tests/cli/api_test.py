@@ -35,7 +35,8 @@ RETRY = """
     def retry_later(self, round):
         if min(self.confirmed.values()) <= round:
             threading.Event().wait(40)
-            self.serve("POST", "/tickets", {"team": "storage"})
+            import urllib.request
+            urllib.request.urlopen(f"http://{self.primary}/tickets", b'{"team": "storage"}')
 """
 
 
