@@ -37,9 +37,12 @@ TEST(ApiDrawing, ANameInThePathMostlyRecursInTheBody) {
   const auto api = folder::built_in_api(R"({"port": 1,
     "pools": {"n": {"any": ["a", "b", "c", "d"]}, "named": {"name": {"pool": "n"}}},
     "operations": [
-      {"f": "put", "http": "PUT /items/{name}", "value": {"body": {"meta": {"pool": "named"}}, "name": {"pool": "n"}}},
-      {"f": "run", "http": "PUT /{jobName}/run", "value": {"jobName": {"pool": "n"}, "body": {"Job": {"pool": "named"}}}},
-      {"f": "add", "http": "POST /shelves/{name}/items", "value": {"name": {"pool": "n"}, "body": {"pool": "named"}}},
+      {"f": "put", "http": "PUT /items/{name}",
+       "value": {"body": {"meta": {"pool": "named"}}, "name": {"pool": "n"}}},
+      {"f": "run", "http": "PUT /{jobName}/run",
+       "value": {"jobName": {"pool": "n"}, "body": {"Job": {"pool": "named"}}}},
+      {"f": "add", "http": "POST /shelves/{name}/items",
+       "value": {"name": {"pool": "n"}, "body": {"pool": "named"}}},
       {"f": "fix", "http": "PUT /{name}", "value": {"name": {"pool": "n"}, "body": {"name": "z"}}},
       {"f": "get", "http": "GET /"}]})");
   const auto percent_equal = [&](const char* call, const char* in_path, const char* in_body) {
