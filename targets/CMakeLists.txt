@@ -100,6 +100,17 @@ faultline_library(faultline_dynamo
     dynamo/version.cpp
   LINK faultline_target_parts)
 
+# The mappings of Raft libraries.
+set(FAULTLINE_LIBRARY_MAPPINGS ${CMAKE_CURRENT_BINARY_DIR}/library_mappings.cpp)
+set(mappings kDragonboat=dragonboat kEtcdRaft=etcd-raft kHashicorpRaft=hashicorp-raft
+  kOpenraft=openraft kRaftRs=raft-rs kRatis=ratis)
+list(TRANSFORM mappings REPLACE "=(.*)" "=${CMAKE_CURRENT_SOURCE_DIR}/engine/protocols/\\1.json")
+list(TRANSFORM mappings REPLACE "^k[A-Za-z]*=" "" OUTPUT_VARIABLE mapping_files)
+add_custom_command(OUTPUT ${FAULTLINE_LIBRARY_MAPPINGS}
+  COMMAND ${CMAKE_COMMAND} -DOUTPUT=${FAULTLINE_LIBRARY_MAPPINGS} -DNAMESPACE=faultline::folder
+    "-DTEXTS=${mappings}" -P ${embed}
+  DEPENDS ${mapping_files} ${embed} VERBATIM)
+
 # Systems that are a folder, not C++.
 faultline_library(faultline_folder COLD
   SOURCES
@@ -126,6 +137,7 @@ faultline_library(faultline_folder COLD
     engine/folder/leadership.cpp
     engine/folder/line_client.cpp
     engine/folder/line_protocol.cpp
+    engine/folder/mapped_messages.cpp
     engine/folder/members.cpp
     engine/folder/missing_packages.cpp
     engine/folder/node_description.cpp
@@ -145,6 +157,7 @@ faultline_library(faultline_folder COLD
     engine/folder/unfilled_placeholders.cpp
     engine/folder/value_text.cpp
     engine/folder/versions_description.cpp
+    ${FAULTLINE_LIBRARY_MAPPINGS}
   LINK faultline_environments faultline_http faultline_json faultline_messages
        faultline_target_parts faultline_versions faultline_api faultline_grpc faultline_openapi)
 
@@ -175,12 +188,11 @@ faultline_library(faultline_maelstrom
 
 set(FAULTLINE_ETCD_BUGS ${CMAKE_CURRENT_BINARY_DIR}/etcd_known_bugs.cpp)
 set(bugs ${CMAKE_CURRENT_SOURCE_DIR}/etcd/known-bugs.json)
-set(protocol ${CMAKE_CURRENT_SOURCE_DIR}/etcd/protocol.json)
 set(api ${CMAKE_CURRENT_SOURCE_DIR}/etcd/api.json)
 add_custom_command(OUTPUT ${FAULTLINE_ETCD_BUGS}
   COMMAND ${CMAKE_COMMAND} -DOUTPUT=${FAULTLINE_ETCD_BUGS} -DNAMESPACE=faultline::etcd
-    "-DTEXTS=kKnownBugs=${bugs};kProtocol=${protocol};kApi=${api}" -P ${embed}
-  DEPENDS ${bugs} ${protocol} ${api} ${embed} VERBATIM)
+    "-DTEXTS=kKnownBugs=${bugs};kApi=${api}" -P ${embed}
+  DEPENDS ${bugs} ${api} ${embed} VERBATIM)
 faultline_library(faultline_etcd COLD
   SOURCES
     etcd/claims.cpp

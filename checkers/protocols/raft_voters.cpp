@@ -10,7 +10,8 @@ const RaftJudge::Part& RaftJudge::leader_of(const Term& in) {
   return in.parts[index(in.first_of_leader->from)];
 }
 
-// Each of the term's own entries about members may have removed one of those who were asked.
+// Each of the term's own entries about members may have removed one of the nodes that the leader
+// asked.
 int RaftJudge::voters_left_in(const Term& in) {
   return std::popcount(leader_of(in).addressed) + 1 - static_cast<int>(in.changes.size());
 }
@@ -30,7 +31,7 @@ Time RaftJudge::voters_since(const Term& in) const {
 // entry of its own before it changes the members, so its first entry can only restate them.
 void RaftJudge::note_changes(const SentMessage& message) {
   for (const ProtocolMessage::Entry& entry : message.entries) {
-    if (!entry.changes_members || entry.term < first_term_) continue;
+    if (!entry.changes_members || entry.term < first_term_ || entry.term > message.term) continue;
     Term& of = term(entry.term);
     const SentMessage* const stood = of.first_of_leader ? leader_of(of).candidacy.get() : nullptr;
     if (stood != nullptr && entry.index == stood->index + 1) continue;
@@ -87,6 +88,7 @@ void RaftJudge::note_whether_voters_are_known(Time now) {
   const auto latest = std::find_if(terms_.rbegin(), terms_.rend(), [](const auto& one) {
     return one.second.first_of_leader != nullptr;
   });
+  if (latest == terms_.rend()) return;
   const bool are_known = majority_in(latest->second) > 1;
   const bool were_known = record_.unknown.empty() || record_.unknown.back().to != kNever;
   if (were_known && !are_known) record_.unknown.push_back({now});

@@ -10,7 +10,7 @@ namespace {
 
 struct RoleNames {
   std::string_view name;
-  const char* usual;  // besides the name itself
+  const char* usual;  // besides the name itself; null if only a mapping can say where it is
 };
 
 // A nested field also has the name of its parent before its own, as in "prevlogid" and "index".
@@ -35,7 +35,9 @@ constexpr std::array<RoleNames, kFieldRoles> kRoleNames{{
     {"ok", "votegranted granted success succeeded successful issuccess agree"},
     {"refused", "reject rejected"},
     {"match_index", "matchidx matchedindex lastmatchindex"},
-    {"id", ""},
+    {"refused_index", nullptr},
+    {"id", nullptr},
+    {"group", nullptr},
     {"ballot", "ballotnumber ballotnum proposalnumber proposalnum proposalid proposal n"},
     {"slot", "slotnumber slotid instance instanceid seq logindex index"},
     {"first_slot", "fromslot startslot firstindex first"},
@@ -100,12 +102,16 @@ std::span<const std::string> usual_names(FieldRole role) {
     std::vector<std::vector<std::string>> all;
     for (const RoleNames& one : kRoleNames) {
       std::vector<std::string>& names = all.emplace_back(1, plain_name(one.name));
-      std::istringstream words(one.usual);
+      std::istringstream words(one.usual == nullptr ? "" : one.usual);
       for (std::string word; words >> word;) names.push_back(word);
     }
     return all;
   }();
   return kAll[static_cast<std::size_t>(role)];
+}
+
+bool is_found_by_name(FieldRole role) {
+  return kRoleNames.at(static_cast<std::size_t>(role)).usual != nullptr;
 }
 
 std::optional<bool> answer_suggested_by(std::string_view name) {

@@ -20,6 +20,8 @@ std::string_view name_of(FieldRole role);
 std::optional<FieldRole> field_role_named(std::string_view name);
 // Returns the plain names that stand for the role, the most telling one first.
 std::span<const std::string> usual_names(FieldRole role);
+// Returns false if the name says too little: a field "id" may be that of a call or of a node.
+bool is_found_by_name(FieldRole role);
 
 // Returns whether a name such as "vote_denied" says yes or no, or nullopt if it says neither.
 std::optional<bool> answer_suggested_by(std::string_view name);

@@ -8,7 +8,9 @@
 
 #include "harness/core/tools/base64.hpp"
 #include "harness/core/tools/utf8.hpp"
+#include "harness/messages/study/second_reading.hpp"
 #include "harness/messages/wire/fields_text.hpp"
+#include "harness/messages/wire/wire_bytes.hpp"
 
 namespace faultline::messages {
 namespace {
@@ -49,14 +51,20 @@ Json parse_neutral(std::string_view line) {
 MessageTap::MessageTap(Setup setup, Decode decode)
     : setup_(std::move(setup)), decode_(std::move(decode)) {
   if (setup_.mapping) reader_.emplace(*setup_.mapping);
-  if (setup_.mapping && setup_.make_check) check_ = setup_.make_check();
+  if (!setup_.mapping || !setup_.make_check) return;
+  checks_.emplace(setup_.make_check);
+  if (!setup_.mapping->is_library && !setup_.mapping->is_neutral()) transcript_.emplace();
 }
 
 ConnectionPtr MessageTap::connect(NodeId one, NodeId other) {
   const bool is_between_nodes = is_node(one) && is_node(other);
   if (one == other || (!is_between_nodes && !setup_.makes_texts)) return nullptr;
-  const ProtoSchema* const schema = setup_.mapping ? setup_.mapping->schema.get() : nullptr;
-  return std::make_shared<TappedConnection>(is_between_nodes ? ++connections_ : 0, schema);
+  if (!is_between_nodes) return std::make_shared<TappedConnection>(0, setup_.mapping.get());
+  auto connection = std::make_shared<TappedConnection>(++connections_, setup_.mapping.get());
+  if (!checks_ || setup_.mapping->is_neutral()) return connection;
+  if (watched_.size() > max_watched_) note_unread(false);
+  watched_.push_back(connection);
+  return connection;
 }
 
 WritePtr MessageTap::foresee(const Route& route, std::string_view bytes, std::size_t earlier,
@@ -82,8 +90,6 @@ WritePtr MessageTap::read(const Route& route, std::string_view bytes, Time now) 
 }
 
 WritePtr MessageTap::read_anew(const Route& route, std::string_view bytes, Time now) {
-  // No known format needs so many writes for its first message.
-  constexpr int kMaxUndecidedWrites = 1000;
   auto write = std::make_shared<TappedWrite>(TappedWrite{route.from, route.to});
   TappedConnection* const connection = route.connection.get();
   const bool is_between_nodes = is_node(route.from) && is_node(route.to);
@@ -100,42 +106,79 @@ WritePtr MessageTap::read_anew(const Route& route, std::string_view bytes, Time 
   OpenRequests* const open = !is_between_nodes || !reader_ || reads_logs() ? nullptr
                              : connection != nullptr                       ? &connection->open
                                                                            : &of_datagram;
-  const ProtoSchema* const schema = setup_.mapping ? setup_.mapping->schema.get() : nullptr;
-  std::vector<WireMessage> all = connection != nullptr
-                                     ? connection->conversation.read(route.side, bytes)
-                                     : read_datagram(bytes, schema);
-  if (connection != nullptr && connection->conversation.is_undecided() &&
-      ++connection->undecided_writes == kMaxUndecidedWrites)
-    all.push_back({.problem = "its format is not known"});
+  const Mapping* const mapping = setup_.mapping.get();
+  const std::vector<WireMessage> all =
+      connection != nullptr ? connection->conversation.read(route.side, bytes)
+      : mapping != nullptr  ? read_datagram(bytes, mapping->schema.get(), mapping->header)
+                            : read_datagram(bytes);
   for (const WireMessage& wire : all) add(wire, open, now, *write);
+  if (open == nullptr) return write;
+  if (transcript_) {
+    write->number = transcript_->add({connection == nullptr ? 0 : connection->number, route.side,
+                                      route.from, route.to, now, std::string(bytes)});
+  }
+  if (connection == nullptr) return write;
+  std::optional<SentMessage>& waiting = connection->waiting.at(index_of(route.side));
+  if (!waiting || !all.empty()) waiting = {{}, route.from, route.to, now};
+  connection->has_messages |= !all.empty();
   return write;
+}
+
+// A kill may cut off the first message of a connection, but hardly that of many.
+void MessageTap::note_unread(bool is_final) {
+  constexpr int kMinMute = 4;
+  std::erase_if(watched_, [&](const ConnectionPtr& connection) {
+    const bool has_ended = connection.use_count() == 1;
+    for (const Side side : {Side::opener, Side::acceptor}) {
+      if (!(has_ended || is_final) || !connection->conversation.has_leftover(side)) continue;
+      std::string why = connection->conversation.unread(side);
+      if (why.empty() && has_ended && !connection->has_messages && ++mute_connections_ >= kMinMute)
+        why = "several connections have ended without a whole message";
+      if (!why.empty()) note_undecoded(*connection, side, std::move(why));
+    }
+    return has_ended;
+  });
+  max_watched_ = 2 * watched_.size() + 16;
+}
+
+void MessageTap::note_undecoded(TappedConnection& connection, Side side, std::string problem) {
+  const auto way = std::exchange(connection.waiting.at(index_of(side)), std::nullopt);
+  if (!way) return;
+  const WireMessage wire{.problem = std::move(problem)};
+  reader_->read(wire, *way, connection.open);
+  if (transcript_)
+    transcript_->add({connection.number, side, way->from, way->to, way->sent, "", {wire}});
 }
 
 // `open` is null if the message cannot be of the protocol.
 void MessageTap::add(const WireMessage& wire, OpenRequests* open, Time now, TappedWrite& write) {
-  std::string name = wire_name(wire);
-  std::string text;
-  const bool has_protocol_point = std::ranges::any_of(
-      write.messages, [](const MessagePtr& one) { return one->kind != MessageKind::other; });
-  if (open != nullptr) {
-    auto [message, label] = reader_->read(
-        wire, std::make_shared<SentMessage>(SentMessage{{}, write.from, write.to, now}), *open);
-    if (!label.empty()) name = std::move(label);
-    if (message->kind != MessageKind::other) {
+  std::vector<ProtocolReader::Reading> readings(open == nullptr ? 1 : 0);
+  if (open != nullptr) readings = reader_->read(wire, {{}, write.from, write.to, now}, *open);
+  for (auto& [message, label, item, is_mapped] : readings) {
+    const WireMessage& own = item ? *item : wire;
+    std::string name = label.empty() ? wire_name(own) : std::move(label);
+    std::string text;
+    if (message && message->kind != MessageKind::other) {
+      // Searching from the end keeps this linear in a write with many messages.
+      const auto is_of_protocol = [](const ReadPtr& one) {
+        return one->kind != MessageKind::other;
+      };
+      if (std::none_of(write.messages.rbegin(), write.messages.rend(), is_of_protocol))
+        write.point = point_of_message(*message);
       add_kinds(*message, write.kinds);
-      if (!has_protocol_point) write.point = point_of_message(*message);
       if (setup_.makes_texts) text = message->text(setup_.mapping->protocol);
+      if (setup_.makes_texts && !message->group.empty()) text += ", group " + message->group;
     }
-    write.messages.push_back(std::move(message));
+    if (message) write.messages.push_back(std::move(message));
+    if (write.point.empty()) write.point = name;
+    if (setup_.makes_texts && text.empty() && own.problem.empty()) {
+      const std::string fields = own.fields.empty() ? "" : fields_text(own.fields, kMaxTraceText);
+      text = name + (name.empty() || fields.empty() ? "" : " ") + fields;
+    }
+    if (!name.empty()) write.kinds.push_back(std::move(name));
+    if (!text.empty() && write.text.size() <= kMaxTraceText)
+      write.text += (write.text.empty() ? "" : "; ") + text;
   }
-  if (write.point.empty()) write.point = name;
-  if (setup_.makes_texts && text.empty() && wire.problem.empty()) {
-    const std::string fields = wire.fields.empty() ? "" : fields_text(wire.fields, kMaxTraceText);
-    text = name + (name.empty() || fields.empty() ? "" : " ") + fields;
-  }
-  if (!name.empty()) write.kinds.push_back(std::move(name));
-  if (text.empty() || write.text.size() > kMaxTraceText) return;
-  write.text += (write.text.empty() ? "" : "; ") + text;
 }
 
 void MessageTap::add_neutral(const Json& fields, Time now, TappedWrite& write) {
@@ -175,6 +218,7 @@ void MessageTap::note_printed(NodeId from, NodeId to, const Json& message, Time 
 
 void MessageTap::give_up(const std::string& problem, Time now) {
   if (reader_) reader_->give_up(problem, now);
+  if (transcript_) transcript_->give_up(problem, now);
 }
 
 void MessageTap::note(Event event) {
@@ -186,16 +230,18 @@ void MessageTap::tell_check(const Event& event) {
   if (event.kind == Event::Kind::read) return;
   if (event.kind == Event::Kind::start) {
     shown_.see_start(event.node);
-    if (check_) check_->see_start(event.node);
+    if (checks_) checks_->see_start(event.node);
+    if (transcript_) transcript_->note_start(event.node);
     return;
   }
-  for (const MessagePtr& message : event.write->messages) {
-    if (event.kind == Event::Kind::sent) {
-      message->sent = event.at;
-      shown_.see_sent(*message);
-    }
-    if (!check_) continue;
-    event.kind == Event::Kind::sent ? check_->see_sent(message) : check_->see_arrived(message);
+  const bool is_sent = event.kind == Event::Kind::sent;
+  if (const auto number = event.write->number)
+    is_sent ? transcript_->note_sent(*number, event.at) : transcript_->note_arrived(*number);
+  for (const ReadPtr& message : event.write->messages) {
+    if (is_sent) message->sent = event.at;
+    if (!shown_group_ && message->kind != MessageKind::other) shown_group_ = message->group;
+    if (is_sent && message->group == shown_group_) shown_.see_sent(*message);
+    if (checks_) is_sent ? checks_->see_sent(message) : checks_->see_arrived(message);
   }
 }
 
@@ -227,11 +273,23 @@ std::optional<Leader> MessageTap::leader() {
   return shown_.leader();
 }
 
-std::optional<ProtocolReport> MessageTap::report() {
-  if (!check_) return std::nullopt;
+std::optional<ProtocolReport> MessageTap::report(bool is_interim) {
+  if (!checks_) return std::nullopt;
   catch_up();
-  ProtocolReport report = check_->report();
+  if (!is_interim) note_unread(true);
+  ProtocolReport report = checks_->report();
   reader_->complete(report.tally);
+  if (!transcript_) return report;
+  const std::size_t breaches = report.breaches.size();
+  if (is_interim && breaches == weighed_) {
+    report.breaches = breaches_;
+    return report;
+  }
+  if (breaches > 0 || !report.tally.voters.quorums.empty() || !report.tally.problem.empty() ||
+      reader_->is_unsure() || setup_.mapping->is_on_trial)
+    report = read_again(*transcript_, *setup_.mapping, setup_.make_check, std::move(report));
+  weighed_ = breaches;
+  breaches_ = report.breaches;
   return report;
 }
 

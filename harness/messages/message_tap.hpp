@@ -2,6 +2,7 @@
 // write, and gives those of the protocol to its check. It changes nothing in the run. One thread.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <deque>
 #include <functional>
@@ -13,8 +14,8 @@
 
 #include "harness/core/protocol/protocol_check.hpp"
 #include "harness/core/result.hpp"
-#include "harness/messages/protocol_reader.hpp"
 #include "harness/messages/shown_leader.hpp"
+#include "harness/messages/study/transcript.hpp"
 
 namespace faultline::messages {
 
@@ -22,11 +23,12 @@ namespace faultline::messages {
 struct TappedWrite {
   NodeId from = 0;
   NodeId to = 0;
-  std::vector<MessagePtr> messages = {};
+  std::vector<ReadPtr> messages = {};
   std::vector<std::string> kinds = {};  // A MessageFilter goes by these.
   std::string point = {};        // These words follow "send node" in its point. It may have none.
   std::string text = {};         // This stands in a trace, unless it is empty.
   bool is_between_nodes = true;  // Other writes are read only for a trace.
+  std::optional<std::size_t> number = {};  // The transcript knows it by this.
 };
 using WritePtr = std::shared_ptr<TappedWrite>;
 
@@ -37,14 +39,18 @@ struct TappedConnection {
     WritePtr write;
   };
 
-  TappedConnection(std::uint64_t its_number, const ProtoSchema* schema)
-      : number(its_number), conversation(schema) {}
+  TappedConnection(std::uint64_t its_number, const Mapping* mapping)
+      : number(its_number),
+        conversation(mapping == nullptr ? nullptr : mapping->schema.get(),
+                     mapping == nullptr ? std::nullopt : mapping->header) {}
 
   const std::uint64_t number;
   Conversation conversation;
   OpenRequests open;
   std::deque<Foreseen> foreseen;  // These were read before they were sent.
-  int undecided_writes = 0;
+  // By side, this has the way and the time of the first write that has not become a message yet.
+  std::array<std::optional<SentMessage>, 2> waiting;
+  bool has_messages = false;
 };
 using ConnectionPtr = std::shared_ptr<TappedConnection>;
 
@@ -60,7 +66,7 @@ class MessageTap {
   struct Setup {
     int nodes = 0;                                     // The further hosts only help them.
     std::shared_ptr<const Mapping> mapping = nullptr;  // Without it, kinds are those on the wire.
-    std::function<std::unique_ptr<ProtocolCheck>()> make_check = nullptr;  // It may be null.
+    MakeCheck make_check = nullptr;                    // It may be null.
     bool makes_texts = false;  // Then the messages of clients are read, too.
   };
   // The connection is null for a datagram.
@@ -89,7 +95,8 @@ class MessageTap {
 
   // A decoder is asked only when its answers are needed. This fills in all writes so far.
   void catch_up();
-  std::optional<ProtocolReport> report();
+  // An interim report is cheap unless it has a new breach, but its tally may be out of date.
+  std::optional<ProtocolReport> report(bool is_interim = false);
   std::optional<Leader> leader();
   bool reads_logs() const { return setup_.mapping && setup_.mapping->is_printed; }
 
@@ -106,14 +113,23 @@ class MessageTap {
   WritePtr read_anew(const Route& route, std::string_view bytes, Time now);
   void add(const WireMessage& wire, OpenRequests* open, Time now, TappedWrite& write);
   void add_neutral(const Json& fields, Time now, TappedWrite& write);
+  void note_unread(bool is_final);
+  void note_undecoded(TappedConnection& connection, Side side, std::string problem);
   void note(Event event);
   void tell_check(const Event& event);
 
   const Setup setup_;
   const Decode decode_;
-  std::unique_ptr<ProtocolCheck> check_;
+  std::optional<GroupChecks> checks_;
   std::optional<ProtocolReader> reader_;
+  std::optional<Transcript> transcript_;  // There is none if the mapping leaves nothing to guess.
+  std::size_t weighed_ = 0;  // The second reading has weighed so many breaches of the first,
+  std::vector<RuleBreach> breaches_;  // and has found these.
   ShownLeader shown_;
+  std::optional<std::string> shown_group_;  // The leader is that of the first group.
+  std::vector<ConnectionPtr> watched_;      // These may still have bytes that were never read.
+  std::size_t max_watched_ = 0;
+  int mute_connections_ = 0;  // These have ended with bytes, but without any message.
   std::uint64_t connections_ = 0;
   std::vector<std::string> lines_;  // for the decoder
   std::size_t answered_ = 0;        // of those

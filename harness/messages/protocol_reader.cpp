@@ -1,30 +1,35 @@
 #include "harness/messages/protocol_reader.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 
-#include "harness/core/protocol/rules.hpp"
 #include "harness/core/tools/utf8.hpp"
+#include "harness/messages/field_names.hpp"
+#include "harness/messages/mapping_lines.hpp"
 #include "harness/messages/wire/fields_text.hpp"
 
 namespace faultline::messages {
 namespace {
 
-constexpr std::size_t kMaxOpenRequests = 4096;
 constexpr std::size_t kMaxKindsSeen = 60;
-constexpr const char* kNotUnderstood = "not understood";
-
-// Replies to appends, heartbeats and snapshots look alike, and so do those to both kinds of votes.
-bool may_answer(MessageKind reply, MessageKind request) {
-  if (reply == MessageKind::other || reply_to(request) == reply) return true;
-  return request < MessageKind::prepare &&
-         (reply <= MessageKind::vote_reply) == (request <= MessageKind::vote);
-}
+constexpr std::size_t kMaxGroups = 10'000;
 
 std::string described(const WireMessage& wire, const SentMessage& message) {
   return fmt::format("{} from {} to {}", wire.kind.empty() ? "a message" : wire_name(wire),
                      node_name(message.from), node_name(message.to));
+}
+
+// Returns "term, success as ok".
+std::string found_text(const FoundPaths& paths) {
+  std::vector<std::string> parts;
+  for (const auto& [role, path] : paths) {
+    const std::string name = path_text(path);
+    const bool is_same = plain_name(name) == plain_name(name_of(role));
+    parts.push_back(is_same ? name : fmt::format("{} as {}", name, name_of(role)));
+  }
+  return printable(fmt::format("{}", fmt::join(parts, ", ")));
 }
 
 }  // namespace
@@ -33,133 +38,162 @@ std::string wire_name(const WireMessage& wire) {
   return wire.is_reply && !wire.kind.empty() ? wire.kind + "-reply" : wire.kind;
 }
 
+ProtocolReader::ProtocolReader(const Mapping& mapping)
+    : mapping_(mapping), pairs_(mapping), missing_(mapping) {
+  const auto note = [this](const MappedFields& fields) {
+    for (const auto& [role, field] : fields) {
+      if (!field.same_as.empty()) compared_paths_.push_back(field.same_as);
+    }
+  };
+  note(mapping.fields);
+  for (const auto& [kind, one] : mapping.kinds) note(one.fields);
+}
+
 void ProtocolReader::give_up(std::string problem, Time now) {
   if (now >= problem_since_) return;
   problem_ = std::move(problem);
   problem_since_ = now;
 }
 
-void ProtocolReader::note_undecoded(const WireMessage& wire, const SentMessage& message,
+void ProtocolReader::note_not_understood(const WireMessage& wire, std::string detail) {
+  ++not_understood_;
+  KindSeen& seen = unread_[unread_.size() < kMaxKindsSeen ? wire_name(wire) : ""];
+  if (seen.count++ == 0) seen.detail = std::move(detail);
+}
+
+void ProtocolReader::note_undecoded(const WireMessage& wire, const SentMessage& way,
                                     const OpenRequests& open) {
-  if (open.has_snapshot && !wire.problem.empty()) return;
-  const bool is_foreign = mapping_.has_other_traffic && !open.has_protocol;
-  ++(is_foreign ? others_ : not_understood_);
-  if (is_foreign) return;
-  if (kinds_.size() < kMaxKindsSeen) {
-    KindSeen& seen = kinds_[{kNotUnderstood, wire_name(wire)}];
-    if (seen.count++ == 0) seen.detail = wire.problem;
-  }
-  give_up(fmt::format(
-              "{} cannot be decoded: {}{}", described(wire, message), wire.problem,
-              open.has_protocol ? "" : "; if it belongs to another protocol, set other_traffic"),
-          message.sent);
-}
-
-std::string ProtocolReader::id_in(FieldFinder& finder) const {
-  const bool is_neutral = !mapping_.decoder.empty() || mapping_.is_printed;
-  return is_neutral || finder.is_mapped(FieldRole::id) ? scalar_text(finder.find(FieldRole::id))
-                                                       : "";
-}
-
-void ProtocolReader::note_request(const WireMessage& wire, FieldFinder& finder,
-                                  const MessagePtr& request, OpenRequests& open) {
-  open.has_snapshot |= request->kind == MessageKind::snapshot;
-  if (std::string id = id_in(finder); !id.empty()) {
-    if (by_id_.size() >= kMaxOpenRequests) by_id_.clear();
-    WithId& known = by_id_[{request->from, request->to, std::move(id)}];
-    known.request = known.unanswered++ == 0 ? request : nullptr;
+  if (open.has_snapshot) return;
+  if (mapping_.has_other_traffic && !open.has_protocol) {
+    ++others_;
     return;
   }
-  if (open.channels.size() >= kMaxOpenRequests) open.channels.erase(open.channels.begin());
-  OpenRequests::Channel& channel = open.channels[{wire.channel, request->from}];
-  ++channel.unanswered;
-  if (channel.requests.size() < kMaxOpenRequests) channel.requests.push_back(request);
+  note_not_understood(wire, wire.problem);
+  give_up(fmt::format(
+              "{} cannot be decoded: {}{}", described(wire, way), wire.problem,
+              open.has_protocol ? "" : "; if it belongs to another protocol, set other_traffic"),
+          way.sent);
 }
 
-// Requests that overlap on one channel may be answered in any order, or not at all. A reply without
-// its request says less, but a wrong request would raise false alarms.
-MessagePtr ProtocolReader::request_for(const WireMessage& wire, const KindGuess& guess,
-                                       FieldFinder& finder, const SentMessage& reply,
-                                       OpenRequests& open) {
-  if (const std::string id = id_in(finder); !id.empty()) {
-    const auto known = by_id_.find({reply.to, reply.from, id});
-    if (known == by_id_.end()) return nullptr;
-    const MessagePtr request = known->second.request;
-    if (--known->second.unanswered == 0) by_id_.erase(known);
-    return request && may_answer(guess.kind, request->kind) ? request : nullptr;
-  }
-  const auto found = open.channels.find({wire.channel, reply.to});
-  if (found == open.channels.end()) return nullptr;
-  OpenRequests::Channel& channel = found->second;
-  const bool says_something =
-      guess.kind != MessageKind::other || finder.has(FieldRole::term) || finder.has(FieldRole::ok);
-  if (!wire.is_reply && !says_something) return nullptr;
-  // A reply that names its own kind or index needs no request, so it may take any connection.
-  const bool stands_alone = guess.is_named || finder.has(FieldRole::match_index);
-  if (!wire.is_reply && stands_alone && !mapping_.replies_in_order) return nullptr;
-  const bool is_certain = channel.requests.size() == channel.unanswered &&
-                          (channel.unanswered == 1 || mapping_.replies_in_order);
-  MessagePtr request = is_certain ? channel.requests.front() : nullptr;
-  if (is_certain) channel.requests.pop_front();
-  if (--channel.unanswered == 0) open.channels.erase(found);
-  const bool is_answer = request && !wire.is_failure && (says_something || wire.is_protobuf);
-  return is_answer && may_answer(guess.kind, request->kind) ? request : nullptr;
+FieldFinder ProtocolReader::finder_for(const WireMessage& wire, const SentMessage& way) {
+  return {
+      wire.fields,
+      {&mapping_, wire.is_protobuf, way.to, compared_paths_.empty() ? nullptr : &said_[way.to]}};
 }
 
-ProtocolReader::Reading ProtocolReader::read(const WireMessage& wire, MessagePtr message,
-                                             OpenRequests& open) {
-  if (!wire.kind.empty() && !wire.kind.starts_with(mapping_.prefix)) {
-    ++others_;
-    return {std::move(message)};
+std::vector<ProtocolReader::Reading> ProtocolReader::read(const WireMessage& wire,
+                                                          const SentMessage& way,
+                                                          OpenRequests& open) {
+  const bool is_foreign = !wire.kind.empty() && !wire.kind.starts_with(mapping_.prefix);
+  if (is_foreign || !wire.problem.empty()) {
+    if (is_foreign) ++others_;
+    if (!is_foreign) note_undecoded(wire, way, open);
+    return {{.message = std::make_shared<ReadMessage>(ReadMessage{way}), .is_mapped = true}};
   }
-  if (!wire.problem.empty()) {
-    note_undecoded(wire, *message, open);
-    return {std::move(message)};
+  FieldFinder finder = finder_for(wire, way);
+  // The fields of a mapped batch say nothing of a kind, even if they have the same numbers.
+  KindGuess guess = mapping_.batch.empty() ? guess_kind(mapping_, wire, finder) : KindGuess();
+  std::vector<Reading> all;
+  for (WireMessage& one : messages_in_batch(mapping_, wire, guess, finder)) {
+    const auto item = std::make_shared<const WireMessage>(std::move(one));
+    FieldFinder inner = finder_for(*item, way);
+    all.push_back(read_one(*item, way, guess_kind(mapping_, *item, inner), inner, open));
+    all.back().item = item;
   }
-  FieldFinder finder(wire.fields, wire.is_protobuf, mapping_.fields);
-  KindGuess guess = guess_kind(mapping_, wire, finder);
-  if (is_reply(guess.kind) || (guess.kind == MessageKind::other && !guess.is_named) ||
-      wire.is_reply) {
-    const bool is_request = guess.kind != MessageKind::other && !is_reply(guess.kind);
-    if (!is_request) message->request = request_for(wire, guess, finder, *message, open);
+  if (!all.empty()) return all;
+  if (!mapping_.batch.empty()) {
+    guess = wire.is_protobuf ? KindGuess{.is_named = true, .is_mapped = true}
+                             : guess_kind(mapping_, wire, finder);
   }
-  const bool is_empty = wire.fields.empty() && !wire.is_protobuf;
-  if (wire.is_failure || is_empty) guess = {};
+  all.push_back(read_one(wire, way, std::move(guess), finder, open));
+  return all;
+}
+
+ProtocolReader::Reading ProtocolReader::read_one(const WireMessage& wire, const SentMessage& way,
+                                                 KindGuess guess, FieldFinder& finder,
+                                                 OpenRequests& open) {
+  const auto message = std::make_shared<ReadMessage>(ReadMessage{way});
+  const bool is_request = guess.kind != MessageKind::other && !is_reply(guess.kind);
+  if (guess.kind != MessageKind::other) finder.turn_to(guess.kind);
+  const bool may_be_reply = is_reply(guess.kind) || !guess.is_named || wire.is_reply;
+  if (may_be_reply && !is_request && !is_receipt(mapping_, wire)) {
+    const ReadPtr request = pairs_.request_for(wire, guess, finder, *message, open);
+    message->request = request;
+    if (request) message->group = request->group;
+  }
+  // Gossip may have the same names on the wire as the protocol.
+  const bool is_foreign = mapping_.has_other_traffic && !open.has_protocol && !message->request &&
+                          !mapping_.is_neutral() && !finder.has(round_role(mapping_.protocol));
+  if (wire.is_failure || (wire.fields.empty() && !wire.is_protobuf) || is_foreign) guess = {};
   message->kind = message->request ? reply_to(message->request->kind) : guess.kind;
   if (message->kind != MessageKind::other)
-    guess.problem = read_fields(mapping_, guess, finder, *message);
+    guess.problem = read_kind(wire, guess, finder, message, open);
   if (!guess.problem.empty()) {
-    ++not_understood_;
-    KindSeen& seen = kinds_[{kNotUnderstood, kinds_.size() < kMaxKindsSeen ? wire_name(wire) : ""}];
-    if (seen.count++ == 0) seen.detail = guess.problem + ": " + fields_text(wire.fields, 200);
-    give_up(fmt::format("{} is not understood: {}", described(wire, *message), guess.problem),
-            message->sent);
-    static_cast<ProtocolMessage&>(*message) = {};
-    message->request = nullptr;
-    return {std::move(message)};
+    note_not_understood(wire, guess.problem + ": " + fields_text(wire.fields, 200));
+    give_up(fmt::format("{} is not understood: {}", described(wire, way), guess.problem), way.sent);
+    *message = {way};
+  } else if (message->kind == MessageKind::other) {
+    note_other(wire, guess, finder);
+    const auto label = std::ranges::find_if(
+        mapping_.labels, [&](const auto& one) { return fits(one.second, wire, finder); });
+    if (label != mapping_.labels.end()) return {message, label->first, nullptr, true};
   }
-  note_understood(wire, guess, finder, *message);
-  if (message->kind != MessageKind::other) {
-    open.has_protocol = true;
-    if (message->kind != MessageKind::chosen && !is_reply(message->kind))
-      note_request(wire, finder, message, open);
-    return {std::move(message)};
-  }
-  const auto label = std::ranges::find_if(
-      mapping_.labels, [&](const auto& one) { return fits(one.second, wire, finder); });
-  return {std::move(message), label == mapping_.labels.end() ? "" : label->first};
+  return {.message = message, .is_mapped = guess.is_mapped};
 }
 
-void ProtocolReader::note_understood(const WireMessage& wire, const KindGuess& guess,
-                                     const FieldFinder& finder, const SentMessage& message) {
-  const bool is_other = message.kind == MessageKind::other;
-  others_ += is_other ? 1 : 0;
-  has_seen_commit_ |= message.commit != ProtocolMessage::kUnknown;
-  votes_.see(message, wire.kind, guess.is_named);
-  if (is_other && kinds_.size() >= kMaxKindsSeen) return;
-  KindSeen& seen = kinds_[{std::string(name_of(message.kind)), wire_name(wire)}];
-  if (seen.count++ > 0) return;
-  seen.detail = is_other ? fields_text(wire.fields, 100) : printable(finder.found_text());
+// Returns why the message is not understood, or an empty text.
+std::string ProtocolReader::read_kind(const WireMessage& wire, const KindGuess& guess,
+                                      FieldFinder& finder, const ReadPtr& message,
+                                      OpenRequests& open) {
+  finder.turn_to(message->kind);
+  const MessageKind kind = message->kind = corrected_kind(mapping_, message->kind, finder);
+  if (kind == MessageKind::other) return "";
+  KindSeen& seen = kinds_[{kind, kinds_.size() < 2 * kMaxKindsSeen ? wire_name(wire) : ""}];
+  finder.turn_to(kind, &seen.paths);
+  if (!message->request) message->group = printable(finder.text(FieldRole::group));
+  const MappedField* const group = finder.mapped(FieldRole::group);
+  if (group != nullptr && !group->at.empty() && message->group.empty() && !message->request)
+    return "it names no group";
+  if (!groups_.contains(message->group)) {
+    if (groups_.size() == kMaxGroups)
+      return fmt::format("there are more than {} groups", kMaxGroups);
+    groups_.insert(message->group);
+  }
+  FieldsRead read = read_fields(mapping_, guess, finder, *message);
+  if (!read.problem.empty()) return std::move(read.problem);
+  if (seen.count++ == 0 || (is_reply(kind) && !message->is_ok && seen.count < 4))
+    seen.detail = fields_text(wire.fields, 100);
+  is_unsure_ |= read.is_unsure;
+  missing_.see(*message, read, wire.fields);
+  open.has_protocol = true;
+  if (kind == MessageKind::append_reply && !message->is_ok && !message->request &&
+      finder.has(FieldRole::refused_index))
+    message->request = pairs_.refused_request(*message, finder.number(FieldRole::refused_index));
+  if (kind == MessageKind::chosen || is_reply(kind)) return "";
+  pairs_.note_request(wire, finder, message, open);
+  for (const FieldPath& path : compared_paths_) {
+    if (const Json* const value = finder.at(path))
+      said_[message->from][path] = compared_text(value);
+  }
+  return "";
+}
+
+void ProtocolReader::note_other(const WireMessage& wire, const KindGuess& guess,
+                                FieldFinder& finder) {
+  ++others_;
+  is_unsure_ |= !guess.is_mapped && !wire.is_protobuf && finder.has(round_role(mapping_.protocol));
+  if (kinds_.size() >= kMaxKindsSeen) return;
+  KindSeen& seen = kinds_[{MessageKind::other, wire_name(wire)}];
+  if (seen.count++ == 0) seen.detail = fields_text(wire.fields, 100);
+}
+
+// Two names for one kind may be a vote and a pre-vote, or an answer and a receipt.
+bool ProtocolReader::is_unsure() const {
+  const auto have_same_kind = [](const auto& one, const auto& next) {
+    return one.first.first == next.first.first && one.first.first != MessageKind::other;
+  };
+  return is_unsure_ || missing_.has_open_field() ||
+         std::ranges::adjacent_find(kinds_, have_same_kind) != kinds_.end();
 }
 
 void ProtocolReader::complete(MessageTally& tally) const {
@@ -167,17 +201,22 @@ void ProtocolReader::complete(MessageTally& tally) const {
   tally.not_understood = not_understood_;
   tally.skipped = mapping_.skipped;
   tally.wiping_faults = mapping_.wiping_faults;
-  if (!has_seen_commit_ && mapping_.protocol == Protocol::raft) {
-    tally.skipped.emplace_back(rule::kEarlyCommit.name);
-    tally.skipped.emplace_back(rule::kCommitReplaced.name);
-  }
   for (const auto& [names, seen] : kinds_) {
-    tally.kinds.push_back({names.first, names.second, seen.count, seen.detail});
+    if (seen.count == 0) continue;
+    std::string detail = found_text(seen.paths);
+    // Whoever looks for a flag that says yes needs to see a reply.
+    if (names.first == MessageKind::other || (is_reply(names.first) && !tally.problem.empty()))
+      detail += (detail.empty() ? "" : ", in ") + seen.detail;
+    tally.kinds.push_back({std::string(name_of(names.first)), names.second, seen.count, detail});
   }
-  // This problem is mostly the cause of the check's own, but the earlier time counts.
-  if (!problem_.empty()) tally.problem = problem_;
-  tally.problem_since = std::min(tally.problem_since, problem_since_);
-  votes_.complete(tally, mapping_.kinds.contains(MessageKind::pre_vote));
+  for (const auto& [name, seen] : unread_)
+    tally.kinds.push_back({"not understood", name, seen.count, seen.detail});
+  // These problems are mostly the cause of the check's own, but the earliest time counts.
+  MessageTally own{.problem = problem_, .problem_since = problem_since_};
+  missing_.complete(own);
+  tally.gaps.insert(tally.gaps.end(), own.gaps.begin(), own.gaps.end());
+  if (own.problem_since != kNever || tally.problem.empty()) tally.problem = own.problem;
+  tally.problem_since = std::min(tally.problem_since, own.problem_since);
 }
 
 }  // namespace faultline::messages

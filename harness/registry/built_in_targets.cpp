@@ -157,7 +157,7 @@ std::vector<TargetEntry> built_in_targets() {
        .workloads = {"register", "append", "watch", "store"},
        .min_nodes = 1,
        .snapshot = {"saved snapshot", {"snapshots=frequent"}},
-       .protocol = std::make_shared<messages::Mapping>(folder::built_in_mapping(etcd::kProtocol))},
+       .protocol = std::make_shared<messages::Mapping>(folder::library_mapping("etcd-raft"))},
   };
   TargetEntry& etcd = *std::ranges::find(all, "etcd", &TargetEntry::name);
   etcd = with_api(etcd, api_of_etcd);

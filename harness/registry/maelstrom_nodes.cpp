@@ -26,7 +26,7 @@ Result<messages::MessageTap::Setup> tap_of_bodies(const std::string& protocol, i
   if (protocol.empty()) return messages::MessageTap::Setup();
   if (nodes < 2) return Error{"--protocol: it needs at least two nodes"};
   folder::Problems problems;
-  Result<Json> json = Json{{"name", protocol}};
+  Result<Json> json{boost::system::in_place_value, Json{{"name", protocol}}};
   if (protocol.starts_with('{')) json = folder::parse_relaxed(protocol, problems);
   if (!json) return Error{"--protocol: " + json.error().message};
   Json& fields = (*json)["fields"];

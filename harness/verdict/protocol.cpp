@@ -157,7 +157,7 @@ class RuleLimits {
   const bool has_programs_;
   const VoterChanges voters_;
   Time data_lost_ = kNever;
-  std::map<std::string, Time> removed_;  // when each node was first
+  std::map<std::string, Time> removed_;  // when each node was first removed
 };
 
 Value::List situations_of(const MessageTally& tally, bool wants_reached) {

@@ -28,7 +28,6 @@ Result<std::vector<EtcdVersion>> find_etcd_images(std::span<const std::string> w
 std::unique_ptr<VersionPower> make_versions(Environment& environment, const EtcdOptions& options);
 
 extern const std::string_view kKnownBugs;  // the text of known-bugs.json
-extern const std::string_view kProtocol;   // the text of protocol.json
 extern const std::string_view kApi;        // the text of api.json
 
 }  // namespace faultline::etcd

@@ -26,6 +26,8 @@ class MessagePower {
   virtual std::optional<Leader> shown_leader() { return std::nullopt; }
   // Returns what the check `protocol` has found so far, or nullopt if the run has no such check.
   virtual std::optional<ProtocolReport> protocol_report() = 0;
+  // Does the same cheaply, for a caller that asks often and needs only the breaches.
+  virtual std::optional<ProtocolReport> interim_report() { return protocol_report(); }
 };
 
 }  // namespace faultline

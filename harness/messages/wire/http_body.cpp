@@ -38,6 +38,19 @@ void add_query(std::string_view target, Json& fields) {
   }
 }
 
+// The kind has a "#" for each of these parts of the path, which may name a group.
+void add_numbered_parts(std::string_view target, Json& fields) {
+  if (kind_of_target(target).find('#') == std::string::npos) return;
+  std::string parts;
+  for (std::string_view rest = target.substr(0, target.find('?')); !rest.empty();) {
+    const std::string_view part = rest.substr(0, rest.find('/'));
+    rest.remove_prefix(std::min(rest.size(), part.size() + 1));
+    if (part.find_first_of("0123456789") != std::string_view::npos)
+      parts.append(parts.empty() ? "" : "/").append(part);
+  }
+  if (fields.is_object() && fields.size() > 1) fields["#"] = kind_word(parts);
+}
+
 // Text that has no fields becomes a single value, so that it does not pass for an empty message.
 WireMessage text_message(std::string_view text) {
   text = without_spaces(text);
@@ -81,6 +94,7 @@ void HttpBodyReader::emit(WireMessage message, WireMessages& out) {
   }
   if (!head_.is_reply && !message.is_protobuf && message.problem.empty()) {
     add_query(head_.target, message.fields);
+    add_numbered_parts(head_.target, message.fields);
   }
   message.channel = head_.channel;
   is_done_ = is_done_ || !message.problem.empty();

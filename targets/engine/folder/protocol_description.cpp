@@ -4,95 +4,23 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <array>
 #include <cassert>
 #include <fstream>
 #include <sstream>
 
 #include "harness/core/protocol/rules.hpp"
-#include "harness/core/tools/closest_name.hpp"
 #include "harness/core/tools/utf8.hpp"
-#include "harness/messages/field_finder.hpp"
 #include "harness/messages/field_names.hpp"
 #include "harness/messages/wire/proto_schema.hpp"
+#include "targets/engine/folder/mapped_messages.hpp"
 
 namespace faultline::folder {
+
+// These are the texts of the files in targets/engine/protocols.
+extern const std::string_view kDragonboat, kEtcdRaft, kHashicorpRaft, kOpenraft, kRaftRs, kRatis;
+
 namespace {
-
-using messages::FieldPath;
-
-void refuse_name(const Place& place, std::string_view what, const std::string& name,
-                 const std::vector<std::string>& known) {
-  const std::string closest = closest_name(name, known);
-  place.refuse(fmt::format("there is no {} '{}'; {}", what, printable(name),
-                           closest.empty() ? fmt::format("there are: {}", fmt::join(known, ", "))
-                                           : fmt::format("did you mean '{}'?", closest)));
-}
-
-// Takes a name, or a JSON pointer such as "/snapshot/index".
-FieldPath field_path_in(const std::string& text) {
-  if (!text.starts_with('/')) return {text};
-  FieldPath path;
-  std::istringstream parts(text.substr(1));
-  for (std::string part; std::getline(parts, part, '/');) path.push_back(part);
-  return path;
-}
-
-void read_field_path(const std::string& name, const Place& place, messages::FieldPaths& paths) {
-  const std::optional<messages::FieldRole> role = messages::field_role_named(name);
-  if (!role) {
-    std::vector<std::string> known;
-    for (std::size_t i = 0; i < messages::kFieldRoles; ++i)
-      known.emplace_back(name_of(static_cast<messages::FieldRole>(i)));
-    return refuse_name(place, "field", name, known);
-  }
-  const std::string text = place.value().is_boolean() ? "" : messages::scalar_text(&place.value());
-  if (text.empty())
-    return place.refuse("expected the name or the number of a field, or a pointer to it");
-  paths[*role] = field_path_in(text);
-}
-
-// Takes a text or a number, or a list of them.
-std::vector<std::string> scalars_in(const Place& place, std::string_view expected) {
-  std::vector<std::string> texts;
-  for (const Place& item : place.value().is_array() ? place.items(expected) : std::vector{place}) {
-    texts.push_back(messages::scalar_text(&item.value()));
-    if (texts.back().empty()) item.refuse(fmt::format("expected {}", expected));
-  }
-  return texts;
-}
-
-messages::KindTest read_kind_test(const Place& place) {
-  constexpr const char* kExpected =
-      R"(a kind on the wire, or values of fields such as {"type": 3})";
-  if (!place.value().is_object()) return {scalars_in(place, kExpected)};
-  messages::KindTest test;
-  for (const auto& [name, value] : Fields(place, kExpected).all()) {
-    if (value.value().is_structured()) value.refuse("expected a text, a number, true or false");
-    test.values.emplace_back(field_path_in(name), messages::scalar_text(&value.value()));
-  }
-  if (test.values.empty()) place.refuse(fmt::format("expected {}", kExpected));
-  return test;
-}
-
-void read_message_kinds(const Place& place, messages::Mapping& mapping) {
-  std::vector<std::string> known;
-  for (auto kind = MessageKind::pre_vote; kind != MessageKind::other;
-       kind = static_cast<MessageKind>(static_cast<int>(kind) + 1)) {
-    if (belongs_to(kind, mapping.protocol)) known.emplace_back(name_of(kind));
-  }
-  for (const auto& [name, value] : Fields(place, R"({"vote": {"when": "AskVote"}})").all()) {
-    if (std::ranges::count(known, name) == 0) {
-      refuse_name(value, "kind of message", name, known);
-      continue;
-    }
-    messages::Mapping::Kind& kind = mapping.kinds[*message_kind_named(name)];
-    for (const auto& [field, path] :
-         Fields(value, R"({"when": "AskVote", "term": "epoch"})").all()) {
-      if (field == "when") kind.test = read_kind_test(path);
-      if (field != "when") read_field_path(field, path, kind.fields);
-    }
-  }
-}
 
 // A folder may also hold the sources of many libraries, so the search has its limits.
 std::vector<std::string> find_proto_files(const std::filesystem::path& folder) {
@@ -148,54 +76,96 @@ void read_skipped_rules(const Place& place, messages::Mapping& mapping) {
   }
 }
 
-Protocol read_protocol_name(const Place& place) {
+// Returns the mapping that a name stands for.
+messages::Mapping read_protocol_name(const Place& place) {
+  const std::array<std::pair<const char*, std::string_view>, 6> libraries{{
+      {"dragonboat", kDragonboat},
+      {"etcd-raft", kEtcdRaft},
+      {"hashicorp-raft", kHashicorpRaft},
+      {"openraft", kOpenraft},
+      {"raft-rs", kRaftRs},
+      {"ratis", kRatis},
+  }};
   const std::string name =
       messages::plain_name(place.text(R"("raft" or "paxos")").value_or("raft"));
-  if (name == "paxos" || name == "multipaxos") return Protocol::paxos;
-  if (name != "raft") place.refuse(R"(expected "raft" or "paxos")");
-  return Protocol::raft;
+  if (name == "raft") return {};
+  if (name == "paxos" || name == "multipaxos") return {Protocol::paxos};
+  std::vector<const char*> known;
+  for (const auto& [library, text] : libraries) {
+    known.push_back(library);
+    if (messages::plain_name(library) != name) continue;
+    Problems problems;
+    const Result<Json> document = parse_relaxed(std::string(text), problems);
+    messages::Mapping mapping = read_protocol(Place(document.value(), problems), {}).mapping;
+    assert(problems.empty());
+    mapping.is_library = true;
+    return mapping;
+  }
+  place.refuse(fmt::format(R"(expected "raft" or "paxos", or one of these libraries: {})",
+                           fmt::join(known, ", ")));
+  return {};
+}
+
+messages::FrameHeader read_header(const Place& place) {
+  constexpr std::int64_t kMaxBytes = 4096;
+  Fields fields(place, R"({"bytes": 8, "length_at": 4, "length_bytes": 4})");
+  const auto size = [](const std::optional<Place>& found, std::int64_t least, std::int64_t most) {
+    return static_cast<std::size_t>(found ? found->whole(least, most).value_or(0) : 0);
+  };
+  const auto flag = [&](const char* name) {
+    const auto found = fields.find(name);
+    return found && found->flag().value_or(false);
+  };
+  const messages::FrameHeader header{
+      size(fields.need("bytes", "the size of the header"), 1, kMaxBytes),
+      size(fields.find("length_at"), 0, kMaxBytes), size(fields.find("length_bytes"), 0, 8),
+      flag("little_endian"), flag("counts_header")};
+  if (header.bytes > 0 && header.length_at + header.length_bytes > header.bytes)
+    place.refuse("the length must lie within the header");
+  fields.refuse_unknown();
+  return header;
+}
+
+// A key that is absent keeps the value of the library.
+void read_transport(Fields& fields, messages::Mapping& mapping) {
+  if (const auto prefix = fields.find("prefix")) {
+    const char* const expected = R"(the beginning of a path or a method, such as "/raft")";
+    mapping.prefix = prefix->value() == "" ? "" : prefix->text(expected).value_or("");
+  }
+  if (const auto header = fields.find("header")) mapping.header = read_header(*header);
+  const auto read_flag = [&](const char* name, auto& value) {
+    if (const auto found = fields.find(name)) value = found->flag().value_or(false);
+  };
+  read_flag("replies_in_order", mapping.replies_in_order);
+  read_flag("receipts", mapping.has_receipts);
+  read_flag("omits_zeros", mapping.omits_zeros);
+  read_flag("other_traffic", mapping.has_other_traffic);
+  read_flag("printed", mapping.is_printed);
 }
 
 }  // namespace
 
+// A library names its fields by their numbers, so it needs no .proto file.
 ProtocolDescription read_protocol(const Place& place, const std::filesystem::path& folder) {
   ProtocolDescription read;
   messages::Mapping& mapping = read.mapping;
   const auto found_files = [&] {
-    return folder.empty() ? std::vector<std::string>() : find_proto_files(folder);
+    return folder.empty() || mapping.is_library ? std::vector<std::string>()
+                                                : find_proto_files(folder);
   };
+  const std::string text = place.value().dump(-1, ' ', false, Json::error_handler_t::replace);
   if (!place.value().is_object()) {
-    mapping.protocol = read_protocol_name(place);
+    mapping = read_protocol_name(place);
+    mapping.text = text;
     read_schema(place, found_files(), "", folder, mapping);
     return read;
   }
   Fields fields(place, "");
   if (const auto name = fields.need("name", R"("raft" or "paxos")"))
-    mapping.protocol = read_protocol_name(*name);
-  if (const auto kinds = fields.find("messages")) read_message_kinds(*kinds, mapping);
-  if (const auto paths = fields.find("fields")) {
-    for (const auto& [name, path] : Fields(*paths, R"({"term": "epoch"})").all())
-      read_field_path(name, path, mapping.fields);
-  }
-  if (const auto labels = fields.find("labels")) {
-    for (const auto& [name, test] : Fields(*labels, R"({"proposal": {"type": 2}})").all()) {
-      if (name.empty() || name.find_first_of(" ,") != std::string::npos || printable(name) != name)
-        test.refuse("a label is one word");
-      mapping.labels.emplace_back(name, read_kind_test(test));
-    }
-  }
-  if (const auto types = fields.find("member_entries"))
-    mapping.member_entries = scalars_in(*types, "the types of the entries that change the members");
-  if (const auto prefix = fields.find("prefix"))
-    mapping.prefix =
-        prefix->text(R"(the beginning of a path or a method, such as "/raft")").value_or("");
-  const auto flag = [&](const char* name) {
-    const auto found = fields.find(name);
-    return found && found->flag().value_or(false);
-  };
-  mapping.replies_in_order = flag("replies_in_order");
-  mapping.has_other_traffic = flag("other_traffic");
-  mapping.is_printed = flag("printed");
+    mapping = read_protocol_name(*name);
+  mapping.text = text;
+  read_mapped_messages(fields, mapping);
+  read_transport(fields, mapping);
   if (const auto skipped = fields.find("skip")) read_skipped_rules(*skipped, mapping);
   if (const auto faults = fields.find("wiping_faults"))
     mapping.wiping_faults = faults->texts(R"(names of the target's faults, such as ["rebuild"])");
@@ -214,10 +184,10 @@ ProtocolDescription read_protocol(const Place& place, const std::filesystem::pat
   return read;
 }
 
-messages::Mapping built_in_mapping(std::string_view text) {
+messages::Mapping library_mapping(std::string_view name) {
   Problems problems;
-  const Result<Json> document = parse_relaxed(std::string(text), problems);
-  messages::Mapping mapping = read_protocol(Place(document.value(), problems), {}).mapping;
+  const Json text = name;
+  messages::Mapping mapping = read_protocol(Place(text, problems), {}).mapping;
   assert(problems.empty());
   return mapping;
 }

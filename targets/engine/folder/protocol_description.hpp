@@ -18,7 +18,7 @@ struct ProtocolDescription {
 // Files of Protocol Buffers are looked for in `folder`, unless that is empty.
 ProtocolDescription read_protocol(const Place& place, const std::filesystem::path& folder);
 
-// Reads a mapping that is part of the program, and so must be right.
-messages::Mapping built_in_mapping(std::string_view text);
+// Returns the mapping of a library in targets/engine/protocols, which must exist.
+messages::Mapping library_mapping(std::string_view name);
 
 }  // namespace faultline::folder

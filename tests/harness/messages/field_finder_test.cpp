@@ -11,18 +11,22 @@ using Role = FieldRole;
 constexpr std::int64_t kNone = ProtocolMessage::kUnknown;
 
 struct Found {
-  explicit Found(const std::string& text, FieldPaths its_paths = {})
-      : Found(Json::parse(text), false, std::move(its_paths)) {}
-  Found(Json its_fields, bool is_protobuf, FieldPaths its_paths)
+  explicit Found(const std::string& text, MappedFields mapped = {})
+      : Found(Json::parse(text), false, std::move(mapped)) {}
+  Found(Json its_fields, bool is_protobuf, MappedFields mapped)
       : fields(std::move(its_fields)),
-        paths(std::move(its_paths)),
-        finder(fields, is_protobuf, paths) {}
+        mapping{.fields = std::move(mapped)},
+        finder(fields, {&mapping, is_protobuf, 1}) {}
   FieldFinder* operator->() { return &finder; }
 
   const Json fields;
-  const FieldPaths paths;
+  Mapping mapping;
   FieldFinder finder;
 };
+
+MappedField at(FieldPath path) {
+  return {{std::move(path)}};
+}
 
 TEST(FieldFinder, KnowsEachSpellingOfAName) {
   for (const std::string name : {"PrevLogIndex", "prevLogIndex", "prev_log_index", "PREV-LOG-INDEX",
@@ -42,19 +46,20 @@ TEST(FieldFinder, FindsNestedFieldsAndPrefersTheOuterOnes) {
 
 TEST(FieldFinder, FollowsPathsInsteadOfTheUsualNames) {
   Found found(R"({"term": 1, "epoch": 2, "args": [5, {"at": 6}], "commit": 8})",
-              {{Role::term, {"epoch"}}, {Role::commit, {"args", "2"}}});
+              {{Role::term, at({"epoch"})}, {Role::commit, at({"args", "2"})}});
   EXPECT_EQ(found->number(Role::term), 2);
-  EXPECT_EQ(found->found_text(), "epoch as term");
+
   EXPECT_EQ(found->number(Role::commit), kNone);
-  const FieldPaths own{{Role::term, {"args", "1", "at"}}};
-  found->prefer(&own);
+  found.mapping.kinds[MessageKind::vote].fields = {{Role::term, at({"args", "1", "at"})}};
+  found->turn_to(MessageKind::vote);
   EXPECT_EQ(found->number(Role::term), 6);
 }
 
 TEST(FieldFinder, ReadsProtocolBuffersByNumber) {
   const Json fields{{"1", 3}, {"9", Json::binary({0x12, 0x02, 0x10, 0x2a})}};
-  const FieldPaths paths{
-      {Role::term, {"1"}}, {Role::commit, {"8"}}, {Role::last_included_index, {"9", "2", "2"}}};
+  const MappedFields paths{{Role::term, at({"1"})},
+                           {Role::commit, at({"8"})},
+                           {Role::last_included_index, at({"9", "2", "2"})}};
   Found found(fields, true, paths);
   EXPECT_EQ(found->number(Role::term), 3);
   EXPECT_EQ(found->number(Role::last_included_index), 42);
@@ -79,7 +84,8 @@ TEST(FieldFinder, ReadsABallotThatIsAPair) {
     return Found("{\"ballot\": " + value + "}")->ballot(Role::ballot);
   };
   for (const char* const value :
-       {"[3, 2]", R"([3, "n2"])", R"({"round": 3, "server": 2})", R"({"nodeId": 2, "round": 3})"}) {
+       {"[3, 2]", R"([3, "n2"])", R"({"round": 3, "server": 2})", R"({"nodeId": 2, "round": 3})",
+        R"("3.2")", R"([3, "10.99.0.2:7000"])"}) {
     EXPECT_EQ(ballot(value), ballot_of(3, 2)) << value;
   }
   EXPECT_EQ(ballot("17"), 17);
@@ -95,6 +101,39 @@ TEST(FieldFinder, ReadsFlagsOfEachType) {
   for (const char* const no : {"false", "0", "null", R"("Reject")"})
     EXPECT_EQ(flag(no), false) << no;
   EXPECT_EQ(Found("{}")->flag(Role::ok), std::nullopt);
+}
+
+TEST(FieldFinder, SkipsANameWhoseValueIsOfAnotherType) {
+  EXPECT_EQ(Found(R"({"leader_commit": {"term": 2, "index": 5}})")->number(Role::commit), 5);
+  EXPECT_FALSE(Found(R"({"committed": true})")->has(Role::commit));
+  EXPECT_EQ(Found(R"({"accepted": true, "entries": [1]})")->items(Role::accepted).size(), 1U);
+}
+
+TEST(FieldFinder, ReadsAFieldAsTheMappingSays) {
+  Found found(
+      R"({"next": 8, "round": 3, "id": 2, "state": "fine", "for": "10.99.0.2", "best": 3})");
+  EXPECT_EQ(found->number({{{"gone"}, {"next"}}, -1}), 7);
+  EXPECT_EQ(found->number({.at = {{"round"}}, .then = {"id"}}), ballot_of(3, 2));
+  EXPECT_TRUE(found->flag({.at = {{"state"}}, .is = {"good", "fine"}}));
+  EXPECT_FALSE(found->flag({.at = {{"state"}}, .is = {""}}));
+  EXPECT_TRUE(found->flag({.at = {{"error"}}, .is = {""}}));
+  EXPECT_TRUE(found->flag({.at = {{"for"}}, .is = {"{receiver}"}}));
+  EXPECT_TRUE(found->flag({.at = {{"best"}}, .same_as = {"round"}}));
+  EXPECT_FALSE(found->flag({.at = {{"best"}}, .same_as = {"id"}}));
+  EXPECT_EQ(found->number(at({"gone"})), kNone);
+  found.mapping.omits_zeros = true;
+  EXPECT_EQ(found->number(at({"gone"})), 0);
+}
+
+TEST(FieldFinder, GoesIntoPayloads) {
+  Found found(R"({"text": "{\"term\": 4}", "base64": "eyJhIjogWzddfQ=="})");
+  EXPECT_FALSE(found->has(Role::term));
+  found->open_payloads(Role::term);
+  EXPECT_EQ(found->number(Role::term), 4);
+  EXPECT_EQ(found->number(at({"base64", "a", "0"})), 7);
+  Found colfer(Json{{"1", Json::binary({0, 3, 1, 0x81, 1, 7, 2, 'h', 'i', 0x7f})}}, true, {});
+  EXPECT_EQ(colfer->number(at({"1", "1"})), 129);
+  EXPECT_EQ(colfer->at({"1", "7"})->get_binary().size(), 2U);
 }
 
 TEST(FieldFinder, ADigestIgnoresTheOrderOfMapsAndEmptyFields) {
@@ -119,7 +158,10 @@ TEST(FieldNames, EachRoleIsFoundByItsOwnName) {
   for (std::size_t i = 0; i < kFieldRoles; ++i) {
     const auto role = static_cast<Role>(i);
     EXPECT_EQ(field_role_named(name_of(role)), role);
-    EXPECT_EQ(Found(Json{{name_of(role), 5}}, false, {})->number(role), 5) << name_of(role);
+    const bool is_list = role == Role::entries || role == Role::values || role == Role::accepted;
+    Found found(Json{{name_of(role), is_list ? Json::array({5}) : Json(5)}}, false, {});
+    found.mapping.is_printed = true;
+    EXPECT_TRUE(found->has(role)) << name_of(role);
   }
 }
 

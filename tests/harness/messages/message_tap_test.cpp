@@ -14,10 +14,10 @@ using testing::HasSubstr;
 using testing::IsEmpty;
 
 constexpr NodeId kClient = 3;
-constexpr const char* kVote = R"({"type": "vote", "term": 1})";
+constexpr const char* kVote = R"({"type": "vote", "term": 1, "last_index": 0, "last_term": 0})";
 constexpr const char* kGranted = R"({"type": "vote_reply", "term": 1, "granted": true})";
 constexpr const char* kEntries =
-    R"({"type": "append", "term": 1, "prev_index": 0, "entries": [{"term": 1}]})";
+    R"({"type": "append", "term": 1, "prev_index": 0, "prev_term": 0, "entries": [{"term": 1}]})";
 constexpr const char* kAck = R"({"term": 1, "success": true})";
 
 // There are three nodes, with one connection between each two.
@@ -111,7 +111,7 @@ TEST(MessageTap, PairsPipelinedRepliesOfHttp) {
                                          http("POST /prevote HTTP/1.1", R"({"term": 1})") +
                                              http("POST /vote HTTP/1.1", R"({"term": 1})"));
   ASSERT_EQ(requests->messages.size(), 2U);
-  for (const MessagePtr& request : requests->messages) {
+  for (const ReadPtr& request : requests->messages) {
     const WritePtr reply = cluster.send(1, 0, http("HTTP/1.1 200 OK", R"({"granted": true})"));
     EXPECT_EQ(reply->messages.at(0)->request, request);
   }
@@ -123,7 +123,7 @@ TEST(MessageTap, ReadsClientsOnlyForTextsAndNeverJudgesThem) {
   EXPECT_THAT(cluster.deliver(kClient, 0, kVote)->text, HasSubstr("term:1"));
   EXPECT_EQ(cluster.send(1, 1, kVote), nullptr);
   EXPECT_EQ(cluster.tally().of_protocol, 0);
-  EXPECT_EQ(cluster.send(0, 1, kVote)->text, "vote, term 1");
+  EXPECT_EQ(cluster.send(0, 1, kVote)->text, "vote, term 1, log ends at 0 of term 0");
 }
 
 TEST(MessageTap, WithoutAMappingItHasKindsButNoReport) {
@@ -138,6 +138,30 @@ TEST(MessageTap, BytesOfAnUnknownFormatAreAProblem) {
   cluster.deliver(0, 1, std::string("\x16\x03\x01\x02\x00\x01\x00\x01\xfc\x03\x03", 11));
   EXPECT_THAT(cluster.tally().problem, HasSubstr("from n1 to n2 cannot be decoded"));
   EXPECT_EQ(cluster.tally().not_understood, 1);
+}
+
+TEST(MessageTap, BytesThatNeverBecomeAMessageAreAProblem) {
+  TappedCluster cluster;
+  cluster.deliver(0, 1, std::string(kVote) + R"({"type": "vo)");
+  EXPECT_EQ(cluster.tally().not_understood, 0) << "a message may be cut off";
+  for (int i = 0; i < 4; ++i)
+    cluster.tap.read({cluster.tap.connect(0, 2), Side::opener, 0, 2}, std::string("\0\0\1\0{", 5),
+                     0);
+  EXPECT_THAT(cluster.tally().problem, HasSubstr("from n1 to n3 cannot be decoded"));
+}
+
+TEST(MessageTap, JudgesEachGroupByItself) {
+  TappedCluster cluster({.fields = {{FieldRole::group, {{{"g"}}}}}});
+  const auto lead = [&](NodeId node, int group) {
+    cluster.deliver(node, 2, fmt::format(R"({{"g": {}, "term": 1, "prev_index": 0}})", group));
+    cluster.deliver(2, node, kAck);
+  };
+  lead(0, 1);
+  lead(1, 2);
+  EXPECT_THAT(cluster.broken_rules(), IsEmpty());
+  lead(0, 2);
+  EXPECT_THAT(cluster.broken_rules(), ElementsAre("two-leaders by n1"));
+  EXPECT_THAT(cluster.tap.report()->breaches.at(0).sentence, HasSubstr("(group 2)"));
 }
 
 TEST(MessageTap, ReadsAForeseenWriteOnce) {

@@ -20,13 +20,20 @@ WireMessage wire(const std::string& fields, const char* kind = "") {
   return {kind, Json::parse(fields)};
 }
 
+MappedField at(FieldPath path) {
+  return {{std::move(path)}};
+}
+
 // All messages use one connection. n1 asks and n2 answers, a second apart.
 class ProtocolReaderTest : public testing::Test {
  protected:
   ProtocolReader::Reading read(const WireMessage& message, NodeId from) {
     now_ += kSecond;
-    return reader_.read(
-        message, std::make_shared<SentMessage>(SentMessage{{}, from, 1 - from, now_}), open_);
+    return read_all(message, from).back();
+  }
+  std::vector<ProtocolReader::Reading> read_all(const WireMessage& message, NodeId from) {
+    if (!reader_) reader_.emplace(mapping_);
+    return reader_->read(message, {{}, from, 1 - from, now_}, open_);
   }
   MessagePtr ask(const WireMessage& message) { return read(message, 0).message; }
   MessagePtr answer(const WireMessage& message) { return read(message, 1).message; }
@@ -35,12 +42,12 @@ class ProtocolReaderTest : public testing::Test {
   }
   MessageTally tally() const {
     MessageTally tally;
-    reader_.complete(tally);
+    reader_->complete(tally);
     return tally;
   }
 
   Mapping mapping_;
-  ProtocolReader reader_{mapping_};
+  std::optional<ProtocolReader> reader_;
   OpenRequests open_;
   Time now_ = 0;
 };
@@ -54,7 +61,7 @@ TEST_F(ProtocolReaderTest, KnowsTheMessagesOfThePaperByTheirFields) {
   EXPECT_EQ(text(R"({"term": 3, "lastIncludedIndex": 5, "lastIncludedTerm": 1})"),
             "snapshot, term 3, up to entry 5 of term 1");
   EXPECT_EQ(tally().problem, "");
-  EXPECT_THAT(tally().skipped, IsEmpty());
+  EXPECT_THAT(tally().gaps, IsEmpty());
 }
 
 TEST_F(ProtocolReaderTest, TakesTheKindFromTheWireATypeOrAWrapper) {
@@ -98,10 +105,11 @@ TEST_F(ProtocolReaderTest, EntriesHaveDigestsAndMayChangeTheMembers) {
 }
 
 TEST_F(ProtocolReaderTest, AMappingNamesKindsAndFields) {
-  mapping_.fields = {{Role::term, {"epoch"}}};
-  mapping_.kinds[MessageKind::vote] = {{.names = {"Ask"}}, {{Role::last_log_index, {"at", "0"}}}};
-  mapping_.kinds[MessageKind::heartbeat] = {{.values = {{{"op"}, "8"}, {{"live"}, "1"}}}};
-  mapping_.labels = {{"proposal", {.values = {{{"op"}, "2"}}}}};
+  mapping_.fields = {{Role::term, at({"epoch"})}};
+  mapping_.kinds[MessageKind::vote] = {{.names = {"Ask"}},
+                                       {{Role::last_log_index, at({"at", "0"})}}};
+  mapping_.kinds[MessageKind::heartbeat] = {{.values = {{{"op"}, {"8"}}, {{"live"}, {"1"}}}}};
+  mapping_.labels = {{"proposal", {.values = {{{"op"}, {"2"}}}}}};
   EXPECT_EQ(text(R"({"epoch": 3, "at": [7, 2]})", "Ask"), "vote, term 3, log ends at 7");
   EXPECT_EQ(text(R"({"epoch": 3, "op": 8, "live": true})"), "heartbeat, term 3");
   EXPECT_EQ(text(R"({"epoch": 3, "op": 8, "live": false})"), "other");
@@ -125,15 +133,15 @@ TEST_F(ProtocolReaderTest, ProtocolBuffersWithoutASchemaNeedTheNumbersOfTheirFie
   EXPECT_EQ(ask(request)->kind, MessageKind::other);
   EXPECT_THAT(tally().problem, HasSubstr("the term is not found"));
   request.fields["5"] = Json::binary({0x08, 0x03});
-  mapping_.fields = {{Role::term, {"1"}},    {Role::prev_log_index, {"3"}},
-                     {Role::entries, {"5"}}, {Role::prev_log_term, {"4"}},
-                     {Role::commit, {"6"}},  {Role::entry_term, {"1"}}};
+  mapping_.fields = {{Role::term, at({"1"})},    {Role::prev_log_index, at({"3"})},
+                     {Role::entries, at({"5"})}, {Role::prev_log_term, at({"4"})},
+                     {Role::commit, at({"6"})},  {Role::entry_term, at({"1"})}};
   EXPECT_EQ(ask(request)->text(Protocol::raft), "append, term 3, entry 8 after 7 of term 0");
 }
 
 TEST_F(ProtocolReaderTest, AMessageOfAnotherTypeIsNoReplyAlthoughItsFieldsCountAsZero) {
-  mapping_.fields = {{Role::term, {"4"}}, {Role::refused, {"10"}}};
-  mapping_.kinds[MessageKind::heartbeat].test.values = {{{"1"}, "8"}};
+  mapping_.fields = {{Role::term, at({"4"})}, {Role::refused, at({"10"})}};
+  mapping_.kinds[MessageKind::heartbeat].test.values = {{{"1"}, {"8"}}};
   const auto typed = [](const char* fields) {
     WireMessage message = wire(fields);
     message.is_protobuf = true;
@@ -141,6 +149,19 @@ TEST_F(ProtocolReaderTest, AMessageOfAnotherTypeIsNoReplyAlthoughItsFieldsCountA
   };
   EXPECT_EQ(ask(typed(R"({"1": 8, "4": 2})"))->kind, MessageKind::heartbeat);
   EXPECT_EQ(answer(typed(R"({"1": 2})"))->kind, MessageKind::other);
+}
+
+TEST_F(ProtocolReaderTest, APreVoteHasEachFieldOfAVoteThatItDoesNotNameItself) {
+  mapping_.kinds[MessageKind::vote].fields = {{Role::term, at({"epoch"})}};
+  mapping_.kinds[MessageKind::pre_vote].fields = {{Role::last_log_index, at({"tip"})}};
+  EXPECT_EQ(text(R"({"epoch": 3, "tip": 7})", "pre_vote"), "pre-vote, term 3, log ends at 7");
+}
+
+TEST_F(ProtocolReaderTest, OmittedZerosDoNotMakeAClientsAppendOneOfTheProtocol) {
+  mapping_.omits_zeros = true;
+  mapping_.kinds[MessageKind::append].fields = {{Role::term, at({"epoch"})}};
+  EXPECT_EQ(text(R"({"key": "a"})", "append"), "other");
+  EXPECT_EQ(tally().problem, "");
 }
 
 TEST_F(ProtocolReaderTest, AFlagMakesAPreVote) {
@@ -151,55 +172,91 @@ TEST_F(ProtocolReaderTest, AFlagMakesAPreVote) {
   EXPECT_EQ(tally().problem, "");
 }
 
-TEST_F(ProtocolReaderTest, AVoteWithAnUnknownFlagIsNotUnderstood) {
-  ask(wire(kVote, "vote"));
-  EXPECT_EQ(text(R"({"term": 3, "dry": true})", "vote"), "other");
-  EXPECT_EQ(tally().problem,
-            "vote from n1 to n2 is not understood: its flag dry may mark a pre-vote, so the "
-            "mapping must name pre_vote");
-  EXPECT_EQ(tally().problem_since, 2 * kSecond);
-  mapping_.fields = {{Role::pre_vote, {"dry"}}};
-  EXPECT_EQ(text(R"({"term": 3, "dry": true})", "vote"), "pre-vote, term 3");
-}
-
-TEST_F(ProtocolReaderTest, WhatOnlyLooksLikeAVoteIsNotJudgedUntilItHasElectedALeader) {
-  const std::int64_t term = ask(wire(kVote, "Elect"))->term;
-  EXPECT_THAT(tally().problem, HasSubstr("Elect looks like a vote, but has elected nobody"));
-  const auto append_in = [&](std::int64_t its_term) {
-    const Json fields{{"term", its_term}, {"prevLogIndex", 0}, {"prevLogTerm", 0}};
-    ask(wire(fields.dump(), "append"));
-  };
-  append_in(term - 1);
-  EXPECT_NE(tally().problem, "");
-  append_in(term);
-  EXPECT_EQ(tally().problem, "");
-  ask(wire(kVote, "vote"));
-  EXPECT_THAT(tally().problem, HasSubstr("Elect and vote all look like votes"));
-}
-
-TEST_F(ProtocolReaderTest, TwoKindsThatLookLikeVotesSpoilTheWholeRun) {
+TEST_F(ProtocolReaderTest, AnUnknownFlagOrASecondNameOfVotesCallsForASecondReading) {
   ask(wire(kVote, "Elect"));
+  EXPECT_FALSE(reader_->is_unsure());
   ask(wire(kVote, "Canvass"));
-  EXPECT_THAT(tally().problem, HasSubstr("Canvass and Elect all look like votes"));
-  EXPECT_EQ(tally().problem_since, 0);
+  EXPECT_TRUE(reader_->is_unsure());
+  reader_.reset();
+  ask(wire(R"({"term": 3, "lastLogIndex": 7, "lastLogTerm": 2, "dry": true})", "vote"));
+  EXPECT_TRUE(reader_->is_unsure());
 }
 
-TEST_F(ProtocolReaderTest, SaysWhatIsMissingInAMessage) {
+TEST_F(ProtocolReaderTest, NoLaterMessageIsJudgedAfterOneThatLacksABasicField) {
   const std::vector<std::pair<const char*, const char*>> cases{
-      {R"({"term": 1, "prev_index": 0, "entries": [{"cmd": 1}]})", "have no entry_term"},
-      {R"({"term": 1, "prev_index": 0, "batch": [{"term": 1}]})", "a list, but no entries"},
-      {R"({"type": "append", "term": 1, "entries": [{"term": 1}]})", "no prev_log_index"},
+      {R"({"term": 1, "prev_index": 0, "entries": [{"cmd": 1}]})", "lack entry_term"},
+      {R"({"term": 1, "prev_index": 0, "batch": [{"term": 1}]})", "lack entries"},
+      {R"({"type": "append", "term": 1, "entries": [{"term": 1}]})", "lack entry_index"},
+      {R"({"type": "vote_reply", "term": 1})", "lack ok, such as {type:"},
       {R"({"type": "append", "term": "one"})", "the term is not found"},
       {R"({"term": 1, "prev_index": 0, "success": false})", "the fields of several kinds"}};
   for (const auto& [fields, problem] : cases) {
-    ProtocolReader reader(mapping_);
-    const auto reading = reader.read(wire(fields), std::make_shared<SentMessage>(), open_);
-    EXPECT_EQ(reading.message->kind, MessageKind::other) << fields;
-    MessageTally tally;
-    reader.complete(tally);
-    EXPECT_THAT(tally.problem, HasSubstr(problem));
-    EXPECT_EQ(tally.not_understood, 1) << fields;
+    reader_.reset();
+    ask(wire(fields));
+    EXPECT_THAT(tally().problem, HasSubstr(problem));
+    EXPECT_EQ(tally().problem_since, now_) << fields;
   }
+}
+
+TEST_F(ProtocolReaderTest, AVoteNeedsThePositionOfItsLogOnceThereAreEntries) {
+  ask(wire(R"({"term": 3, "tip": 7})", "vote"));
+  EXPECT_EQ(tally().problem, "");
+  ASSERT_EQ(tally().gaps.size(), 2U);
+  EXPECT_THAT(tally().gaps[0].rules, ElementsAre("stale-vote", "forgotten-entry"));
+  EXPECT_EQ(tally().gaps[0].why, "1 of 1 vote messages lack last_log_index");
+  EXPECT_EQ(tally().gaps[0].sample, "{term:3 tip:7}");
+  ask(wire(kAppend));
+  ask(wire(R"({"term": 4, "tip": 8})", "vote"));
+  EXPECT_THAT(tally().problem, HasSubstr("2 of 2 vote messages lack last_log_index"));
+  EXPECT_EQ(tally().problem_since, kNever) << "the other rules still hold";
+  mapping_.fields = {{Role::last_log_index, {}}, {Role::last_log_term, {}}};
+  EXPECT_EQ(tally().problem, "") << "the user has said that there is none";
+  EXPECT_EQ(tally().gaps.size(), 2U);
+}
+
+TEST_F(ProtocolReaderTest, AMappedFieldThatNoMessageHasIsAProblem) {
+  mapping_.fields = {{Role::commit, at({"comit"})}};
+  ask(wire(kAppend));
+  EXPECT_THAT(tally().problem, HasSubstr("lack commit, which the mapping seeks in comit"));
+}
+
+TEST_F(ProtocolReaderTest, TheMessagesOfABatchArePairedByTheirPlaces) {
+  const auto batch = [](const std::string& items, bool is_reply) {
+    return WireMessage{"/batch", Json::parse(R"({"term": 3, "all": [)" + items + "]}"), 1,
+                       is_reply};
+  };
+  const auto requests = read_all(batch(R"({"prev_index": 7}, {"prev_index": 8})", false), 0);
+  ASSERT_EQ(requests.size(), 2U);
+  EXPECT_EQ(requests[1].message->text(Protocol::raft), "append, term 3, no entries after 8");
+  EXPECT_EQ(answer(batch(R"({"success": true})", true))->request, nullptr) << "one is missing";
+  EXPECT_EQ(answer(batch(R"({"success": true}, {"success": true})", true))->request,
+            requests[1].message);
+}
+
+TEST_F(ProtocolReaderTest, AReplyHasTheGroupOfItsRequestOrItsOwn) {
+  mapping_.fields = {{Role::group, at({"shard"})}};
+  ask(wire(R"({"term": 3, "prev_index": 7, "shard": 5})"));
+  EXPECT_EQ(read(wire(kYes), 1).message->group, "5");
+  EXPECT_EQ(tally().problem, "");
+  answer(wire(kYes));
+  EXPECT_THAT(tally().problem, HasSubstr("it names no group"));
+}
+
+TEST_F(ProtocolReaderTest, AVoteMayNameTheNodeThatItIsFor) {
+  mapping_.fields = {{Role::ok, {.at = {{"vote"}}, .same_as = {"candidate"}}}};
+  ask(wire(R"({"term": 3, "candidate": "a1f0"})", "vote"));
+  EXPECT_TRUE(answer(wire(R"({"term": 3, "vote": "a1f0"})", "vote_reply"))->is_ok);
+  EXPECT_FALSE(answer(wire(R"({"term": 3, "vote": "77c2"})", "vote_reply"))->is_ok);
+}
+
+TEST_F(ProtocolReaderTest, ARefusalIsPairedByTheIndexThatItRepeats) {
+  mapping_.fields = {{Role::refused_index, at({"at"})}};
+  const MessagePtr request = ask(wire(kAppend));
+  const WireMessage refusal = wire(R"({"term": 3, "ok": false, "at": 7})", "append_reply");
+  EXPECT_EQ(answer(refusal)->request, nullptr) << "it has not arrived";
+  request->arrived_order = 1;
+  EXPECT_EQ(answer(refusal)->request, request);
+  EXPECT_EQ(answer(refusal)->request, nullptr);
 }
 
 TEST_F(ProtocolReaderTest, BytesThatCannotBeDecodedAreAProblemFromTheFirstOn) {
@@ -227,10 +284,14 @@ TEST_F(ProtocolReaderTest, RawBytesMayFollowASnapshot) {
   EXPECT_EQ(tally().problem, "");
 }
 
-TEST_F(ProtocolReaderTest, WithoutACommitIndexItsRulesAreSkipped) {
+TEST_F(ProtocolReaderTest, WithoutACommitIndexItsRulesAreNotJudged) {
   mapping_.skipped = {"old-term"};
   ask(wire(R"({"term": 3, "prev_index": 7})"));
-  EXPECT_THAT(tally().skipped, ElementsAre("old-term", "early-commit", "commit-replaced"));
+  EXPECT_THAT(tally().skipped, ElementsAre("old-term"));
+  EXPECT_THAT(tally().gaps.at(0).rules,
+              ElementsAre("false-ack", "early-commit", "commit-replaced"));
+  ask(wire(R"({"term": 3, "commit": 7})", "heartbeat"));
+  EXPECT_THAT(tally().gaps, IsEmpty());
 }
 
 TEST_F(ProtocolReaderTest, AReplyTakesItsKindFromTheOnlyOpenRequest) {
@@ -261,7 +322,7 @@ TEST_F(ProtocolReaderTest, OverlappingRequestsArePairedIfRepliesAreInOrder) {
 }
 
 TEST_F(ProtocolReaderTest, OverlappingRequestsArePairedByAMappedId) {
-  mapping_.fields = {{Role::id, {"seq"}}};
+  mapping_.fields = {{Role::id, at({"seq"})}};
   const MessagePtr first = ask(wire(R"({"term": 3, "prev_index": 7, "seq": 1})"));
   const MessagePtr second = ask(wire(R"({"term": 3, "prev_index": 8, "seq": 2})"));
   EXPECT_EQ(ask(wire(R"({"term": 3, "ok": true, "seq": 2})"))->request, nullptr) << "it is n1's";
@@ -270,7 +331,7 @@ TEST_F(ProtocolReaderTest, OverlappingRequestsArePairedByAMappedId) {
 }
 
 TEST_F(ProtocolReaderTest, AnIdThatTwoOpenRequestsHavePairsNothing) {
-  mapping_.fields = {{Role::id, {"seq"}}};
+  mapping_.fields = {{Role::id, at({"seq"})}};
   ask(wire(R"({"term": 3, "prev_index": 7, "seq": 1})"));
   ask(wire(R"({"term": 3, "prev_index": 8, "seq": 1})"));
   for (int i = 0; i < 2; ++i)
@@ -344,8 +405,8 @@ TEST_F(ProtocolReaderTest, ReadsMultiPaxos) {
             "accept, ballot 9, slots 4..5, commit 4");
   EXPECT_EQ(text(R"({"slot": 4, "value": "a"})", "decide"), "chosen, slot 4");
   EXPECT_EQ(tally().problem, "");
-  EXPECT_EQ(text(R"({"ballot": 9, "value": "a"})", "accept"), "other");
-  EXPECT_THAT(tally().problem, HasSubstr("it has a value, but no slot"));
+  ask(wire(R"({"ballot": 9, "value": "a"})", "accept"));
+  EXPECT_THAT(tally().problem, HasSubstr("1 of 2 accept messages lack slot"));
 }
 
 TEST_F(ProtocolReaderTest, ReadsPaxosWithABallotForEachSlot) {

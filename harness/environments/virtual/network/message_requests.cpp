@@ -56,9 +56,10 @@ std::optional<Leader> RequestedMessages::shown_leader() {
   return Leader(said["node"].get<NodeId>(), said["term"].get<std::uint64_t>());
 }
 
-std::optional<ProtocolReport> RequestedMessages::protocol_report() {
+std::optional<ProtocolReport> RequestedMessages::ask_for_report(bool is_interim) {
   constexpr std::size_t kRoom = 1 << 20;
-  const nlohmann::json said = require<EnvironmentLost>(ask({{"do", "messages"}}, kRoom));
+  const nlohmann::json said =
+      require<EnvironmentLost>(ask({{"do", "messages"}, {"interim", is_interim}}, kRoom));
   if (!said.contains("report")) return std::nullopt;
   return said["report"].get<ProtocolReport>();
 }
@@ -89,7 +90,9 @@ nlohmann::json answer_about_messages(Supervisor& supervisor, Process& controller
     for (const std::string text : request["rules"])
       rules.push_back(require(MessageRule::parse(text)));
     exchange.set_message_rules(std::move(rules));
-  } else if (const auto report = exchange.tap ? exchange.tap->report() : std::nullopt) {
+  } else if (const auto report = exchange.tap
+                                     ? exchange.tap->report(request.value("interim", false))
+                                     : std::nullopt) {
     return {{"report", *report}};
   }
   return nlohmann::json::object();

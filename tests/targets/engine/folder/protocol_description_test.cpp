@@ -3,13 +3,14 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "harness/messages/mapping_lines.hpp"
 #include "tests/scratch_directory.hpp"
 
 namespace faultline::folder::protocol_description_test {
 namespace {
 
-using messages::FieldPath;
 using messages::FieldRole;
+using messages::MappedField;
 using messages::Mapping;
 using testing::ElementsAre;
 using testing::HasSubstr;
@@ -54,13 +55,14 @@ TEST_F(ProtocolDescriptionTest, ReadsKindsAndTheirFields) {
       "fields": {"term": "epoch", "commit": 8},
       "messages": {"vote": {"when": ["Ask", 5], "last_log_index": "/last/0"},
                    "append": {"when": {"/head/type": 3, "live": true}}})"));
-  EXPECT_THAT(mapping.fields, ElementsAre(Pair(FieldRole::term, FieldPath{"epoch"}),
-                                          Pair(FieldRole::commit, FieldPath{"8"})));
+  EXPECT_THAT(mapping.fields, ElementsAre(Pair(FieldRole::term, MappedField{{{"epoch"}}}),
+                                          Pair(FieldRole::commit, MappedField{{{"8"}}})));
   const Mapping::Kind& vote = mapping.kinds.at(MessageKind::vote);
   EXPECT_THAT(vote.test.names, ElementsAre("Ask", "5"));
-  EXPECT_THAT(vote.fields.at(FieldRole::last_log_index), ElementsAre("last", "0"));
+  EXPECT_THAT(vote.fields.at(FieldRole::last_log_index).at, ElementsAre(ElementsAre("last", "0")));
   EXPECT_THAT(mapping.kinds.at(MessageKind::append).test.values,
-              ElementsAre(Pair(ElementsAre("head", "type"), "3"), Pair(ElementsAre("live"), "1")));
+              ElementsAre(Pair(ElementsAre("head", "type"), ElementsAre("3")),
+                          Pair(ElementsAre("live"), ElementsAre("1"))));
 }
 
 TEST_F(ProtocolDescriptionTest, ReadsTheOtherSettings) {
@@ -73,7 +75,32 @@ TEST_F(ProtocolDescriptionTest, ReadsTheOtherSettings) {
   EXPECT_THAT(mapping.labels[0].second.names, ElementsAre("Forward"));
   EXPECT_THAT(mapping.member_entries, ElementsAre("1", "joint"));
   EXPECT_THAT(mapping.skipped, ElementsAre("old-term"));
-  EXPECT_TRUE(mapping.replies_in_order && mapping.has_other_traffic && mapping.is_printed);
+  EXPECT_TRUE(mapping.replies_in_order == true && mapping.has_other_traffic && mapping.is_printed);
+}
+
+TEST_F(ProtocolDescriptionTest, ALibraryIsAMappingToWhichKeysAdd) {
+  spill(folder_ / "raft.proto", kProto);
+  for (const std::string name :
+       {"dragonboat", "etcd-raft", "hashicorp/raft", "openraft", "raft-rs", "Ratis"}) {
+    const Mapping mapping = good('"' + name + '"');
+    EXPECT_TRUE(mapping.is_library && mapping.kinds.contains(MessageKind::append)) << name;
+    EXPECT_EQ(mapping.schema, nullptr) << "it goes by the numbers of the fields";
+  }
+  const Mapping mapping = good(R"({"name": "etcd-raft", "prefix": "", "fields": {"group": 20}})");
+  EXPECT_EQ(mapping.prefix, "");
+  EXPECT_TRUE(mapping.has_other_traffic);
+  EXPECT_TRUE(mapping.fields.contains(FieldRole::term) &&
+              mapping.fields.contains(FieldRole::group));
+  EXPECT_THAT(read(R"("zab")").second, HasSubstr("or one of these libraries: dragonboat, "));
+}
+
+TEST_F(ProtocolDescriptionTest, ReadsTheLinesThatFaultlineWrites) {
+  const std::string lines =
+      R"("omits_zeros": true, "receipts": false, "fields": {"term": {"at": "/b/0", "then": "/b/1"}, )"
+      R"("commit": {"at": ["a", "b"], "plus": -1}, "done": true, "group": null}, )"
+      R"("messages": {"vote-reply": {"when": "R", "ok": {"at": "s", "is": ["fine", 0, null]}}, )"
+      R"("append-reply": {"ok": {"at": "v", "same_as": "id"}}}, "labels": {"x": "x"})";
+  EXPECT_EQ(messages::lines_text(good(raft_with(lines))), lines);
 }
 
 TEST_F(ProtocolDescriptionTest, SuggestsTheNameThatWasMeant) {
@@ -95,12 +122,17 @@ TEST_F(ProtocolDescriptionTest, RefusesKindsAndRulesOfTheOtherProtocol) {
 TEST_F(ProtocolDescriptionTest, SaysWhereAValueIsWrongAndWhatItExpects) {
   const std::vector<std::pair<const char*, const char*>> cases{
       {R"("fields": {"term": true})", "/fields/term: expected the name or the number of a field"},
-      {R"("fields": {"term": ["a"]})", "/fields/term: expected the name or the number of a field"},
+      {R"("fields": {"term": {"plus": 1}})", "/fields/term: "},
+      {R"("fields": {"term": {"at": "a", "is": 1}})", "/fields/term/is: this is only for a flag"},
+      {R"("fields": {"ok": {"at": "a", "equals": 1}})", "equals"},
+      {R"("batch": "/")", "/batch: expected the name or the number of a field"},
+      {R"("header": {"bytes": 4, "length_at": 2, "length_bytes": 4})",
+       "must lie within the header"},
       {R"("fields": 3)", "/fields: expected"},
       {R"("messages": {"vote": "Ask"})", "/messages/vote: expected"},
       {R"("messages": {"vote": {"when": {}}})", "/when: expected a kind on the wire"},
       {R"("messages": {"vote": {"when": [null]}})", "/when/0: expected a kind on the wire"},
-      {R"("messages": {"vote": {"when": {"a": [1]}}})", "/when/a: expected a text, a number"},
+      {R"("messages": {"vote": {"when": {"a": {}}}})", "/when/a: expected a text, a number"},
       {R"("labels": {"two words": "Ask"})", "a label is one word"},
       {R"("member_entries": [])", "/member_entries: expected"},
       {R"("other_traffic": "yes")", "/other_traffic: expected"},
