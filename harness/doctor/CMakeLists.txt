@@ -6,6 +6,7 @@ faultline_library(faultline_doctor COLD SOURCES
   installation.cpp
   installed_targets.cpp
   missing_abilities.cpp
+  protocol_findings.cpp
   protocol_trial.cpp
   stated_trial.cpp
   target_trial.cpp

@@ -215,6 +215,22 @@ Task<> ClientTrial::try_other_nodes(std::int64_t key) {
   connect(serving);
 }
 
+Task<> ClientTrial::send_samples(NodeId node) {
+  constexpr std::size_t kOperations = 3;
+  if (entry_.abilities.empty() || node >= parts_.target->layout(plan_.nodes).nodes_with_clients)
+    co_return;
+  const std::string& object = entry_.abilities.front().object;
+  const auto is_usable = [&](const WorkloadEntry& one) { return use_workload(one, object); };
+  if (std::ranges::none_of(workloads(), is_usable)) co_return;
+  std::vector<Op> samples = sample_operations(object, 0, only_appends(entry_));
+  std::erase_if(samples, [&](const Op& op) { return std::ranges::count(functions_, op.f) == 0; });
+  for (std::size_t i = 0; i < kOperations && !samples.empty() && can_go_on(); ++i) {
+    connect(node);
+    co_await call(samples.front());
+  }
+  client_.reset();
+}
+
 // Only a write that has taken effect proves the mistake, since a client may have sent nothing.
 Task<> ClientTrial::try_timeout() {
   ProcessPower* const processes = parts_.environment->powers().processes;

@@ -34,6 +34,8 @@ class ClientTrial {
   Task<> try_objects();
   // Sends a write while all nodes are paused. It may disturb the cluster, so it follows the probes.
   Task<> try_timeout();
+  // Sends a few operations through that node, so that the log grows. They may fail.
+  Task<> send_samples(NodeId node);
 
   bool do_clients_answer() const { return do_clients_answer_; }
   Process next_process() { return next_process_++; }

@@ -1,91 +1,91 @@
 #include "harness/doctor/protocol_trial.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 
-#include "harness/core/tools/counted.hpp"
-#include "harness/messages/field_names.hpp"
+#include "harness/core/protocol/message_power.hpp"
+#include "harness/core/protocol/rules.hpp"
+#include "harness/doctor/api_trial.hpp"
+#include "harness/doctor/diagnosis.hpp"
+#include "harness/run/last_marks.hpp"
+#include "harness/session/look_out.hpp"
+#include "targets/engine/early_death.hpp"
 
 namespace faultline::doctor {
 namespace {
 
-using SeenKind = MessageTally::Kind;
-
-bool is_understood(const SeenKind& kind) {
-  return message_kind_named(kind.meaning).has_value();
+Grudge isolation_of(NodeId node, int nodes) {
+  Grudge links;
+  for (NodeId other = 0; other < nodes; ++other) {
+    if (other != node) links.insert(links.end(), {{node, other}, {other, node}});
+  }
+  return links;
 }
 
-local::Finding finding_of_kind(const SeenKind& kind) {
-  const std::string name = kind.on_wire.empty() ? "" : " " + kind.on_wire;
-  return {fmt::format("{} {}", kProtocolStep, is_understood(kind) ? kind.meaning : "unknown"),
-          is_understood(kind), fmt::format("{} x{}: {}", kind.count, name, kind.detail),
-          "name its fields in \"protocol\", or give it a .proto file or a decoder: "
-          "docs/reference/protocols.md",
-          false};
+// The messages show a leader even if the nodes that can be asked disagree.
+Task<std::optional<NodeId>> await_shown_leader(const ProtocolTrial& trial, MessagePower& messages,
+                                               std::optional<NodeId> old) {
+  Clock& clock = trial.parts.environment->clock();
+  for (const Time deadline = clock.now() + trial.patience; clock.now() < deadline;) {
+    const std::optional<Leader> leader = messages.shown_leader();
+    if (leader && leader->node != old) co_return leader->node;
+    co_await sleep_until(clock, clock.now() + kRetryInterval);
+  }
+  co_return std::nullopt;
 }
 
-bool suggests(const MessageTally& tally, MessageKind kind, Protocol protocol) {
-  return std::ranges::any_of(tally.kinds, [&](const SeenKind& one) {
-    return one.meaning == name_of(kind) ||
-           messages::kind_suggested_by(one.on_wire, protocol) == kind;
+// A follower misses some entries, and comes back just as the leader is cut off. So it is refused
+// votes, and refuses entries. The old leader takes further entries, which must be replaced.
+Task<> provoke_refusals(const ProtocolTrial& trial, MessagePower& messages) {
+  constexpr Duration kCalm = 3 * kSecond;  // Most election timeouts are shorter.
+  Environment& environment = *trial.parts.environment;
+  NetworkPower* const network = environment.powers().network;
+  Clock& clock = environment.clock();
+  const int nodes = trial.plan.nodes;
+  const std::optional<NodeId> old = co_await await_shown_leader(trial, messages, std::nullopt);
+  if (!old || network == nullptr) co_return;
+  co_await trial.clients.send_samples(*old);
+  network->cut(isolation_of((*old + 1) % nodes, nodes));
+  co_await trial.clients.send_samples(*old);
+  co_await sleep_until(clock, clock.now() + kCalm);
+  network->cut(isolation_of(*old, nodes));
+  co_await trial.clients.send_samples(*old);
+  const std::optional<NodeId> next = co_await await_shown_leader(trial, messages, old);
+  if (next) co_await trial.clients.send_samples(*next);
+  co_await sleep_until(clock, clock.now() + kCalm);
+  network->heal();
+  co_await sleep_until(clock, clock.now() + kCalm);
+}
+
+// The trial has no history, so this drops what its earlier steps may excuse.
+void drop_excused(const ProtocolTrial& trial, ProtocolReport& report) {
+  const bool has_changed_members = std::ranges::any_of(
+      trial.earlier, [](const local::Finding& step) { return step.name == "members remove"; });
+  std::erase_if(report.breaches, [&](const RuleBreach& breach) {
+    const bool needs_members = breach.caveat == RuleBreach::Caveat::voters ||
+                               rule::named(breach.rule)->has(ProtocolRule::needs_memory);
+    return !report.tally.wiping_faults.empty() || (has_changed_members && needs_members);
   });
-}
-
-local::Finding summary_of(const ProtocolReport& report, bool is_named) {
-  const MessageTally& tally = report.tally;
-  const std::string counts =
-      fmt::format("{} of {}, {} other, {} not understood", counted(tally.of_protocol, "message"),
-                  tally.protocol, tally.others, tally.not_understood);
-  if (is_named && tally.kinds.empty()) {
-    return {std::string(kProtocolStep), false, "the nodes have sent each other no message",
-            "check in their logs that they have formed one cluster", true};
-  }
-  if (!tally.problem.empty()) {
-    return {std::string(kProtocolStep), false, fmt::format("{}; {}", counts, tally.problem),
-            is_named
-                ? "correct \"protocol\" in target.json; until then runs in virtual time are unknown"
-                : R"(if this is Raft, add "protocol": {"name": "raft", ...} with a mapping)",
-            is_named};
-  }
-  if (!is_named) {
-    return {std::string(kProtocolStep), true,
-            counts + R"(; to check the rules, add this line to target.json: "protocol": "raft",)",
-            "", false};
-  }
-  const auto breach = std::ranges::find_if(report.breaches, [&](const RuleBreach& one) {
-    return one.caveat == RuleBreach::Caveat::none &&
-           std::ranges::count(tally.skipped, one.rule) == 0;
-  });
-  if (breach == report.breaches.end()) return {std::string(kProtocolStep), true, counts, "", true};
-  return {std::string(kProtocolStep), false,
-          fmt::format("{}; the rule {} is broken: {}", counts, breach->rule, breach->sentence),
-          "this is a bug of the system, or a field above means something else", false};
 }
 
 }  // namespace
 
-std::vector<local::Finding> protocol_findings(const ProtocolReport& report, bool is_named) {
-  const MessageTally& tally = report.tally;
-  // Many systems that are not Raft have votes, too.
-  const bool may_be_raft = suggests(tally, MessageKind::vote, Protocol::raft) &&
-                           suggests(tally, MessageKind::append, Protocol::raft);
-  if (!is_named && !may_be_raft) {
-    const bool is_paxos = suggests(tally, MessageKind::prepare, Protocol::paxos) &&
-                          suggests(tally, MessageKind::accept, Protocol::paxos);
-    if (!is_paxos) return {};
-    return {{std::string(kProtocolStep), true,
-             "this looks like Paxos; to check its rules, add this line to target.json: "
-             R"("protocol": "paxos",)",
-             "", false}};
-  }
-  std::vector<local::Finding> findings{summary_of(report, is_named)};
-  for (const SeenKind& kind : tally.kinds) {
-    // The other messages matter only to somebody who looks for a kind that is missing.
-    if (kind.meaning != name_of(MessageKind::other) || !tally.problem.empty())
-      findings.push_back(finding_of_kind(kind));
-  }
-  return findings;
+Task<std::vector<local::Finding>> try_protocol(ProtocolTrial trial) {
+  Environment& environment = *trial.parts.environment;
+  auto* const messages = dynamic_cast<MessagePower*>(environment.powers().processes);
+  if (messages == nullptr || !messages->interim_report()) co_return std::vector<local::Finding>();
+  const bool is_named = trial.entry.protocol != nullptr;
+  if (is_named && trial.plan.nodes >= 3 && !trial.entry.survival.excludes(kMinorityDown) &&
+      !early_death(environment, trial.entry.name) && missing_in(trial.earlier).empty())
+    co_await provoke_refusals(trial, *messages);
+  ProtocolReport report = messages->protocol_report().value();
+  if (!is_named) co_return protocol_suggestions(report.tally);
+  drop_excused(trial, report);
+  const Report verdict = judge_marks(trial.plan, {}, marks_of(report), 0).value();
+  std::vector<local::Finding> findings = protocol_findings(report.tally, verdict);
+  // The known bugs of a bundled target are no reason not to test it.
+  for (local::Finding& one : findings)
+    one.needed &= one.name != kRulesStep || !is_bundled(trial.entry);
+  co_return findings;
 }
 
 }  // namespace faultline::doctor

@@ -1,19 +1,25 @@
-// Says what Faultline has understood of the messages of a trial in virtual time. Pure functions.
+// Makes the nodes of a trial refuse votes and entries, since a flag shows its meaning only when it
+// turns. It then judges all messages of the trial. On the environment's event loop.
 #pragma once
 
-#include <string_view>
 #include <vector>
 
-#include "harness/core/protocol/protocol_check.hpp"
-#include "harness/environments/linux/finding.hpp"
+#include "harness/doctor/client_trial.hpp"
+#include "harness/doctor/protocol_findings.hpp"
 
 namespace faultline::doctor {
 
-// The names of the findings below begin with this word.
-inline constexpr std::string_view kProtocolStep = "protocol";
+// The references must outlive the task.
+struct ProtocolTrial {
+  const TargetEntry& entry;
+  const TestPlan& plan;
+  Parts& parts;
+  ClientTrial& clients;
+  Duration patience;                           // with an election
+  const std::vector<local::Finding>& earlier;  // These steps were tried before.
+};
 
-// If the target names no protocol, `report` is of an attempt to read Raft. Then there are findings
-// only if the messages look like those of Raft or Paxos, and they suggest the line for target.json.
-std::vector<local::Finding> protocol_findings(const ProtocolReport& report, bool is_named);
+// It disturbs the cluster, so it comes last. Returns nothing if no messages are read.
+Task<std::vector<local::Finding>> try_protocol(ProtocolTrial trial);
 
 }  // namespace faultline::doctor

@@ -11,7 +11,6 @@
 
 #include "harness/core/assertion_powers.hpp"
 #include "harness/core/errors.hpp"
-#include "harness/core/protocol/message_power.hpp"
 #include "harness/core/validating.hpp"
 #include "harness/doctor/api_trial.hpp"
 #include "harness/doctor/client_trial.hpp"
@@ -106,14 +105,14 @@ class Trial {
     }
     co_await clients_.try_timeout();
     if (!entry_.folder.empty() && !death()) co_await try_election();
-    auto* const power = dynamic_cast<MessagePower*>(parts_.environment->powers().processes);
-    if (const auto report = power != nullptr ? power->protocol_report() : std::nullopt)
-      std::ranges::move(protocol_findings(*report, entry_.protocol != nullptr),
-                        back_inserter(findings_));
     if (!entry_.folder.empty() && !death()) co_await try_restarts();
-    if (!tries_api || !entry_.api || death() || !missing_in(findings_).empty()) co_return;
-    const std::vector<Finding> of_api = co_await try_api(entry_, plan_, *parts_.environment);
-    findings_.insert(findings_.end(), of_api.begin(), of_api.end());
+    if (tries_api && entry_.api && !death() && missing_in(findings_).empty()) {
+      const std::vector<Finding> of_api = co_await try_api(entry_, plan_, *parts_.environment);
+      findings_.insert(findings_.end(), of_api.begin(), of_api.end());
+    }
+    const std::vector<Finding> of_protocol =
+        co_await try_protocol({entry_, plan_, parts_, clients_, limits_.election, findings_});
+    findings_.insert(findings_.end(), of_protocol.begin(), of_protocol.end());
   }
 
   // A command that founds or joins a cluster may fail the second time. A search would take that for

@@ -30,12 +30,11 @@ std::vector<local::Finding> failed_world(const std::string& why) {
 }
 
 // Returns what "protocol": "raft" would mean in the target's folder.
-std::shared_ptr<const messages::Mapping> guessed_mapping(const TestPlan& plan) {
+messages::Mapping guessed_mapping(const TestPlan& plan) {
   folder::Problems ignored;
   const Json name = name_of(Protocol::raft);
-  return std::make_shared<messages::Mapping>(
-      folder::read_protocol(folder::Place(name, ignored), given_target(plan.target).folder)
-          .mapping);
+  return folder::read_protocol(folder::Place(name, ignored), given_target(plan.target).folder)
+      .mapping;
 }
 
 }  // namespace
@@ -56,7 +55,8 @@ std::vector<local::Finding> try_in_virtual_time(const TestPlan& plan,
                                .stack = require<UsageError>(store_services(plan, directory))};
   // A target that names no protocol may still speak Raft.
   const auto named = given_target(plan.target).protocol;
-  const auto mapping = named ? named : guessed_mapping(plan);
+  const auto mapping = std::make_shared<messages::Mapping>(named ? *named : guessed_mapping(plan));
+  mapping->is_on_trial = true;
   run.messages = {
       .are_read = plan.nodes > 1 && given_target(plan.target).program == nullptr,
       .mapping = mapping,

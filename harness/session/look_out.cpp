@@ -39,15 +39,19 @@ void LookOut::look_at_rules(Time now) {
   std::vector<Op> marks = marks_of_protocol(plan_, parts_);
   if (marks.size() <= judged_marks_) return;
   judged_marks_ = marks.size();
-  History history = nemesis_ops_;
+  const std::optional<Report> report = judge_marks(plan_, nemesis_ops_, std::move(marks), now);
+  is_rule_broken_ = report && report->verdict == Verdict::invalid;
+}
+
+std::optional<Report> judge_marks(const TestPlan& plan, History faults, std::vector<Op> marks,
+                                  Time now) {
   for (Op& mark : marks) {
     mark.time = now;
     mark.process = kNemesis;
-    history.insert(history.end(), {mark, completion(mark, OpType::info)});
+    faults.insert(faults.end(), {mark, completion(mark, OpType::info)});
   }
-  const CheckedRun run{plan_, history};
-  const std::optional<Report> report = check_protocol(run, Excuses(run));
-  is_rule_broken_ = report && report->verdict == Verdict::invalid;
+  const CheckedRun run{plan, faults};
+  return check_protocol(run, Excuses(run));
 }
 
 }  // namespace faultline

@@ -32,4 +32,9 @@ class LookOut {
   bool is_rule_broken_ = false;
 };
 
+// Returns the verdict of the check `protocol` on a run that had these faults, and ends now with
+// these marks.
+std::optional<Report> judge_marks(const TestPlan& plan, History faults, std::vector<Op> marks,
+                                  Time now);
+
 }  // namespace faultline

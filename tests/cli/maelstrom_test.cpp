@@ -137,7 +137,7 @@ TEST_F(MaelstromTest, ChecksTheRulesOfRaftOnlyIfAsked) {
   const Ended broken = test(options + "--protocol raft.json -- forgets");
   EXPECT_THAT(broken.out, HasSubstr("the rule log-matching is broken")) << broken.err;
   std::filesystem::remove(program.path("raft.json"));
-  EXPECT_EQ(program.run(repeat_arguments_in(broken.out)).code, 1);
+  EXPECT_EQ(program.shell("\"$P\" " + repeat_arguments_in(broken.out)).code, 1);
   EXPECT_THAT(test(options + "--protocol raft.json").err, HasSubstr("a file with a mapping"));
   EXPECT_THAT(test(options + "--protocol zab").err, HasSubstr("--protocol"));
 }

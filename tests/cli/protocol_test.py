@@ -154,6 +154,18 @@ class RpcStore(WithCheck):
                     f"--target ./store --set transport={transport} --set bug=commit-alone "
                     "--nemesis none --rate 20 --time-limit 1", 1))
 
+    def test_doctor_prints_a_mapping_that_can_be_kept_and_fails_on_a_broken_rule(self) -> None:
+        (self.here / "store").unlink()
+        shutil.copytree(STORE, self.here / "store")
+        doctor = "doctor --env virtual --target ./store"
+        mapping = re.search(r'^"protocol": {.*?^}', self.run_program(doctor).stdout, re.M | re.S)
+        assert mapping is not None
+        self.assertRegex(mapping[0], r'"vote-reply": {.*"ok": "\w+"')
+        target = (STORE / "target.json").read_text()
+        self.write("store/target.json", target.replace('"protocol": "raft"', mapping[0]))
+        said = self.run_program(f"{doctor} --set bug=vote-ignores-log", 2).stdout
+        self.assertRegex(said, "protocol rules +no +the rule stale-vote is broken")
+
     def test_a_walk_ends_soon_after_a_broken_rule(self) -> None:
         self.write("walk.yaml", "{lenient: true, steps: [%s]}" % ("writes: 1, await: 1s, " * 8))
         ends = {}

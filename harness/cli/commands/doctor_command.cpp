@@ -21,7 +21,7 @@
 #include "harness/doctor/diagnosis.hpp"
 #include "harness/doctor/installed_targets.hpp"
 #include "harness/doctor/missing_abilities.hpp"
-#include "harness/doctor/protocol_trial.hpp"
+#include "harness/doctor/protocol_findings.hpp"
 #include "harness/doctor/target_trial.hpp"
 #include "harness/doctor/virtual_trial.hpp"
 #include "harness/environments/ssh/library_version.hpp"
@@ -161,7 +161,7 @@ std::vector<Finding> try_again_virtually(TestPlan plan, const std::string& direc
   std::vector<Finding> steps{{kVirtualStep, true, "the same steps work there", "", false}};
   for (Finding& step : doctor::try_in_virtual_time(plan, directory)) {
     if (step.name.starts_with(doctor::kProtocolStep)) {
-      step.needed = false;
+      step.needed &= step.name == doctor::kRulesStep;
       steps.push_back(std::move(step));
     } else if (step.name.starts_with(kApiWorkload) && given_target(plan.target).api) {
       steps.push_back(std::move(step));
@@ -171,6 +171,15 @@ std::vector<Finding> try_again_virtually(TestPlan plan, const std::string& direc
     }
   }
   return steps;
+}
+
+// Removes the step that has the mapping of the protocol, and returns that mapping or an empty text.
+std::string take_mapping(std::vector<Finding>& steps) {
+  const auto step = std::ranges::find(steps, doctor::kMappingStep, &Finding::name);
+  if (step == steps.end()) return "";
+  std::string mapping = std::move(step->detail);
+  steps.erase(step);
+  return mapping;
 }
 
 void print_missing_abilities(const std::string& target) {
@@ -196,7 +205,7 @@ std::string next_command(const DoctorOptions& options, const std::vector<Finding
 std::string what_works(const std::vector<Finding>& steps) {
   std::vector<std::string> others;
   for (const Finding& step : steps) {
-    if (!step.works) others.push_back(step.name);
+    if (!step.works && std::ranges::count(others, step.name) == 0) others.push_back(step.name);
   }
   if (others.empty()) return "Everything works.";
   if (std::ranges::count(others, doctor::kApiArgumentsStep) > 0)
@@ -240,7 +249,13 @@ int try_one(const DoctorOptions& options) {
                                   {"logs", logs}}));
     return works ? 0 : kExitMissing;
   }
+  const std::string mapping = take_mapping(steps);
   print_rows(*options.target + ", on this machine", steps);
+  if (!mapping.empty())
+    fmt::print(
+        "\nThe messages were read as follows. Check this, and keep it in "
+        "target.json:\n\"protocol\": {}\n",
+        mapping);
   if (works) print_missing_abilities(*options.target);
   fmt::print("\nThe logs are in {}\n", logs);
   if (works) {
