@@ -24,7 +24,8 @@ ModelCluster::ModelCluster(Protocol protocol, const ModelSetup& setup)
       rng_(Rng(seed()).split(setup.run)),
       pairs_replies_(setup.pairs_replies),
       sends_late_(rng_.chance(1, 2)),
-      check_(make_protocol_check(protocol, setup.nodes)) {}
+      check_(make_protocol_check(protocol, setup.nodes)),
+      listener_(setup.listener) {}
 
 ModelOutcome ModelCluster::run() {
   for (int left = 150 * nodes_; left > 0; --left) {
@@ -45,6 +46,7 @@ void ModelCluster::step() {
     case 3:
       std::erase_if(posted_, [node](const Packet& one) { return one.from == node; });
       check_->see_start(node);
+      if (listener_ != nullptr) listener_->see_start(node);
       return restart(node);
     default: cut_off_ = rng_.chance(1, 2) ? 0 : rng_.next();
   }
@@ -59,6 +61,7 @@ void ModelCluster::send_posted() {
     }
     packet.shown->sent = now_;
     check_->see_sent(packet.shown);
+    if (listener_ != nullptr) listener_->see_sent(packet.shown);
     in_flight_.push_back(sent_.size());
     sent_.push_back(std::move(packet));
   }
@@ -74,6 +77,7 @@ void ModelCluster::deliver_one() {
   const bool is_cut = ((cut_off_ >> packet.from ^ cut_off_ >> packet.to) & 1U) != 0;
   if (is_cut || rng_.chance(1, 20)) return;
   check_->see_arrived(packet.shown);
+  if (listener_ != nullptr) listener_->see_arrived(packet.shown);
   receive(packet);
 }
 

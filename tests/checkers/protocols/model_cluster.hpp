@@ -16,7 +16,8 @@ struct ModelSetup {
   int nodes = 3;
   bool pairs_replies = true;
   std::uint64_t run = 0;  // It selects the random numbers, and with them the variants of a model.
-  bool changes_members = false;  // Only the model of Raft can.
+  bool changes_members = false;       // Only the model of Raft can.
+  ProtocolCheck* listener = nullptr;  // It is told of all events, as the check is.
 };
 
 struct ModelOutcome {
@@ -69,6 +70,7 @@ class ModelCluster {
   const bool pairs_replies_;
   const bool sends_late_;
   const std::unique_ptr<ProtocolCheck> check_;
+  ProtocolCheck* const listener_;
   Time now_ = 0;
   std::uint64_t commands_ = 0;
   std::uint64_t cut_off_ = 0;  // These nodes reach only each other. It has a bit for each.
