@@ -58,8 +58,9 @@ Task<> provoke_refusals(const ProtocolTrial& trial, MessagePower& messages) {
 
 // The trial has no history, so this drops what its earlier steps may excuse.
 void drop_excused(const ProtocolTrial& trial, ProtocolReport& report) {
-  const bool has_changed_members = std::ranges::any_of(
-      trial.earlier, [](const local::Finding& step) { return step.name == "members remove"; });
+  const bool has_changed_members =
+      !trial.entry.folder.empty() &&
+      trial.parts.target->membership(*trial.parts.environment) != nullptr;
   std::erase_if(report.breaches, [&](const RuleBreach& breach) {
     const bool needs_members = breach.caveat == RuleBreach::Caveat::voters ||
                                rule::named(breach.rule)->has(ProtocolRule::needs_memory);

@@ -173,7 +173,7 @@ void MessageTap::add(const WireMessage& wire, OpenRequests* open, Time now, Tapp
     if (write.point.empty()) write.point = name;
     if (setup_.makes_texts && text.empty() && own.problem.empty()) {
       const std::string fields = own.fields.empty() ? "" : fields_text(own.fields, kMaxTraceText);
-      text = name + (name.empty() || fields.empty() ? "" : " ") + fields;
+      text.append(name).append(name.empty() || fields.empty() ? "" : " ").append(fields);
     }
     if (!name.empty()) write.kinds.push_back(std::move(name));
     if (!text.empty() && write.text.size() <= kMaxTraceText)
@@ -287,7 +287,7 @@ std::optional<ProtocolReport> MessageTap::report(bool is_interim) {
   }
   if (breaches > 0 || !report.tally.voters.quorums.empty() || !report.tally.problem.empty() ||
       reader_->is_unsure() || setup_.mapping->is_on_trial)
-    report = read_again(*transcript_, *setup_.mapping, setup_.make_check, std::move(report));
+    report = read_again(*transcript_, *setup_.mapping, setup_.make_check, report);
   weighed_ = breaches;
   breaches_ = report.breaches;
   return report;

@@ -19,11 +19,11 @@ struct MissingFields::Need {
     basic       // No later message can be judged.
   };
 
-  MessageKind kind;
-  FieldRole role;
-  Weight weight;
-  const char* rules;           // It is null for all rules.
-  bool suffices_once = false;  // Some messages may lack it, as an entry may have no command.
+  MessageKind kind = MessageKind::other;
+  FieldRole role = FieldRole::term;
+  Weight weight = optional;
+  const char* rules = nullptr;  // It is null for all rules.
+  bool suffices_once = false;   // Some messages may lack it, as an entry may have no command.
   MessageKind stand_in = MessageKind::other;  // This kind may have the field instead.
 };
 

@@ -43,10 +43,9 @@ std::string Versions::field_below(const std::string& field, const Json& json,
 
 bool Versions::has_collection(const Json& value) const {
   if (!value.is_object()) return value.is_array();
-  for (const auto& [key, part] : value.items()) {
-    if (memory_.is_data_key(key) || has_collection(part)) return true;
-  }
-  return false;
+  return std::ranges::any_of(value.get_ref<const Json::object_t&>(), [this](const auto& member) {
+    return memory_.is_data_key(member.first) || has_collection(member.second);
+  });
 }
 
 bool Versions::may_lack(Origin lacking, Origin showing, const std::string& field,
@@ -86,7 +85,8 @@ void Versions::add_lacked(const std::string& field, Origin lacking, const Json& 
 
 void Versions::remove(const std::string& field, const Fields& fields, Json& json) const {
   // Versions may differ in whether they leave out a field that is zero.
-  const bool is_zero = json == false || json == 0 || json == "";
+  const bool is_zero = json.is_string() ? bare_text(json).empty()
+                                        : json == (json.is_boolean() ? Json(false) : Json(0));
   if (fields.contains(field) || (is_zero && !field.ends_with("/*"))) json = nullptr;
   if (json.is_primitive()) return;
   for (const auto& [key, part] : json.items()) remove(field_below(field, json, key), fields, part);

@@ -12,13 +12,13 @@ namespace faultline::messages {
 struct Quantity {
   enum class Form : std::uint8_t { number, ballot, digest };
   struct Sample {
-    const Seen* seen;
-    std::int64_t expected;
+    const Seen* seen = nullptr;
+    std::int64_t expected = 0;
     std::ptrdiff_t item = -1;  // It is about this item of the message's list.
   };
 
   std::vector<MessageKind> kinds;
-  FieldRole role;
+  FieldRole role = FieldRole::term;
   std::vector<Sample> samples = {};         // in the order of the run
   std::vector<std::int64_t> offsets = {0};  // The field may be a count, or name the next index.
   Form form = Form::number;

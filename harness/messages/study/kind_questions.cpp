@@ -183,7 +183,8 @@ bool may_be_group(Study& study, const FieldPath& path) {
     };
     const std::string group = group_of(*seen);
     if (is_reply(one.kind)) {
-      if (!group.empty() && one.request && seen->cause && group != group_of(*seen->cause))
+      if (!group.empty() && one.request && seen->cause != nullptr &&
+          group != group_of(*seen->cause))
         return false;
       if (group.empty() && !one.request) return false;
       continue;
@@ -253,7 +254,7 @@ void ask_for_pre_votes(Study& study) {
   votes.resize(std::min(votes.size(), kMaxVotes));
   const auto campaigns = campaigns_in(study, votes);
   std::vector<Mark> marks = marks_of_votes(study, votes);
-  std::ranges::stable_partition(marks, &Mark::is_explicit);
+  std::ranges::stable_sort(marks, std::greater(), &Mark::is_explicit);
   bool is_decided = false;
   for (Mark& mark : marks) {
     const auto [in_favour, against] = support_of(mark, campaigns);

@@ -146,10 +146,10 @@ void describe_trial(const Study& study, MessageTally& tally) {
 }  // namespace
 
 ProtocolReport read_again(Transcript& transcript, const Mapping& given, const MakeCheck& make_check,
-                          ProtocolReport first) {
+                          const ProtocolReport& first) {
   Study study(transcript, given, make_check);
   ask_all_questions(study);
-  ProtocolReport report = study.learnt().empty() ? std::move(first) : study.replay().report;
+  ProtocolReport report = study.learnt().empty() ? first : study.replay().report;
   MessageTally& tally = report.tally;
   tally.learnt = study.learnt();
   const bool is_guessed =

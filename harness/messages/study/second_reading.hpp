@@ -8,7 +8,7 @@ namespace faultline::messages {
 
 // `first` is the report that the given mapping has led to while the run went on.
 ProtocolReport read_again(Transcript& transcript, const Mapping& given, const MakeCheck& make_check,
-                          ProtocolReport first);
+                          const ProtocolReport& first);
 
 // In the tally of a trial, a row with this meaning names two lines that the values both allow.
 inline constexpr const char* kUndecided = "undecided";

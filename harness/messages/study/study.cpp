@@ -121,7 +121,8 @@ std::vector<FieldPath> Study::free_paths(MessageKind kind, FieldRole wanted,
   for (FieldFinder* const finder : finders) {
     for (FieldPath& path : finder->paths()) {
       const auto overlaps = [&](const FieldPath& other) {
-        return lies_within(path, other) || lies_within(other, path);
+        const auto [mine, theirs] = std::ranges::mismatch(path, other);
+        return mine == path.end() || theirs == other.end();
       };
       if (paths.size() < kMaxPaths && std::ranges::count(paths, path) == 0 &&
           std::ranges::none_of(taken, overlaps))

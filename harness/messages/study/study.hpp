@@ -28,7 +28,9 @@ class Study {
   const Mapping& mapping() const { return mapping_; }
   bool is_raft() const { return mapping_.protocol == Protocol::raft; }
   // Returns whether the user has left it to Faultline to find that field.
-  bool is_open(MessageKind kind, FieldRole role) const { return !given_.field(kind, role); }
+  bool is_open(MessageKind kind, FieldRole role) const {
+    return given_.field(kind, role) == nullptr;
+  }
 
   // These have only the messages of the busiest group. They are valid until `read_again`.
   const std::vector<Replay::Step>& steps() const { return replay_.steps; }

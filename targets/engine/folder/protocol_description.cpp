@@ -130,7 +130,9 @@ messages::FrameHeader read_header(const Place& place) {
 void read_transport(Fields& fields, messages::Mapping& mapping) {
   if (const auto prefix = fields.find("prefix")) {
     const char* const expected = R"(the beginning of a path or a method, such as "/raft")";
-    mapping.prefix = prefix->value() == "" ? "" : prefix->text(expected).value_or("");
+    const bool is_none =
+        prefix->value().is_string() && prefix->value().get_ref<const std::string&>().empty();
+    mapping.prefix = is_none ? "" : prefix->text(expected).value_or("");
   }
   if (const auto header = fields.find("header")) mapping.header = read_header(*header);
   const auto read_flag = [&](const char* name, auto& value) {

@@ -2,6 +2,7 @@ faultline_test(messages_test LABEL unit SOURCES
   field_finder_test.cpp
   message_tap_test.cpp
   protocol_reader_test.cpp
+  reply_pairs_test.cpp
   second_reading_test.cpp
   shown_leader_test.cpp
   wire/conversation_test.cpp

@@ -3,54 +3,14 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "tests/harness/messages/read_exchange.hpp"
+
 namespace faultline::messages::protocol_reader_test {
 namespace {
 
 using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::IsEmpty;
-using Role = FieldRole;
-
-constexpr const char* kVote = R"({"term": 3, "lastLogIndex": 7, "lastLogTerm": 2})";
-constexpr const char* kAppend =
-    R"({"term": 3, "prevLogIndex": 7, "prevLogTerm": 2, "entries": [{"term": 3}], "commit": 6})";
-constexpr const char* kYes = R"({"term": 3, "success": true})";
-
-WireMessage wire(const std::string& fields, const char* kind = "") {
-  return {kind, Json::parse(fields)};
-}
-
-MappedField at(FieldPath path) {
-  return {{std::move(path)}};
-}
-
-// All messages use one connection. n1 asks and n2 answers, a second apart.
-class ProtocolReaderTest : public testing::Test {
- protected:
-  ProtocolReader::Reading read(const WireMessage& message, NodeId from) {
-    now_ += kSecond;
-    return read_all(message, from).back();
-  }
-  std::vector<ProtocolReader::Reading> read_all(const WireMessage& message, NodeId from) {
-    if (!reader_) reader_.emplace(mapping_);
-    return reader_->read(message, {{}, from, 1 - from, now_}, open_);
-  }
-  MessagePtr ask(const WireMessage& message) { return read(message, 0).message; }
-  MessagePtr answer(const WireMessage& message) { return read(message, 1).message; }
-  std::string text(const std::string& fields, const char* kind = "") {
-    return ask(wire(fields, kind))->text(mapping_.protocol);
-  }
-  MessageTally tally() const {
-    MessageTally tally;
-    reader_->complete(tally);
-    return tally;
-  }
-
-  Mapping mapping_;
-  std::optional<ProtocolReader> reader_;
-  OpenRequests open_;
-  Time now_ = 0;
-};
 
 TEST_F(ProtocolReaderTest, KnowsTheMessagesOfThePaperByTheirFields) {
   EXPECT_EQ(text(kVote), "vote, term 3, log ends at 7 of term 2");
@@ -292,52 +252,6 @@ TEST_F(ProtocolReaderTest, WithoutACommitIndexItsRulesAreNotJudged) {
               ElementsAre("false-ack", "early-commit", "commit-replaced"));
   ask(wire(R"({"term": 3, "commit": 7})", "heartbeat"));
   EXPECT_THAT(tally().gaps, IsEmpty());
-}
-
-TEST_F(ProtocolReaderTest, AReplyTakesItsKindFromTheOnlyOpenRequest) {
-  const MessagePtr request = ask(wire(R"({"term": 3, "lastIncludedIndex": 5})"));
-  const MessagePtr reply = answer(wire(R"({"term": 3})"));
-  EXPECT_EQ(reply->request, request);
-  EXPECT_EQ(reply->text(Protocol::raft), "snapshot-reply yes, term 3");
-  EXPECT_EQ(answer(wire(kYes))->request, nullptr) << "it is answered";
-}
-
-TEST_F(ProtocolReaderTest, OverlappingRequestsAreNotPairedUntilAllAreAnswered) {
-  ask(wire(kAppend));
-  ask(wire(kAppend));
-  EXPECT_EQ(answer(wire(kYes))->request, nullptr);
-  ask(wire(kAppend));
-  EXPECT_EQ(answer(wire(kYes))->request, nullptr);
-  EXPECT_EQ(answer(wire(kYes))->request, nullptr);
-  const MessagePtr alone = ask(wire(kAppend));
-  EXPECT_EQ(answer(wire(kYes))->request, alone);
-}
-
-TEST_F(ProtocolReaderTest, OverlappingRequestsArePairedIfRepliesAreInOrder) {
-  mapping_.replies_in_order = true;
-  const MessagePtr first = ask(wire(kAppend));
-  const MessagePtr second = ask(wire(kAppend));
-  EXPECT_EQ(answer(wire(kYes))->request, first);
-  EXPECT_EQ(answer(wire(kYes))->request, second);
-}
-
-TEST_F(ProtocolReaderTest, OverlappingRequestsArePairedByAMappedId) {
-  mapping_.fields = {{Role::id, at({"seq"})}};
-  const MessagePtr first = ask(wire(R"({"term": 3, "prev_index": 7, "seq": 1})"));
-  const MessagePtr second = ask(wire(R"({"term": 3, "prev_index": 8, "seq": 2})"));
-  EXPECT_EQ(ask(wire(R"({"term": 3, "ok": true, "seq": 2})"))->request, nullptr) << "it is n1's";
-  EXPECT_EQ(answer(wire(R"({"term": 3, "ok": true, "seq": 2})"))->request, second);
-  EXPECT_EQ(answer(wire(R"({"term": 3, "ok": true, "seq": 1})"))->request, first);
-}
-
-TEST_F(ProtocolReaderTest, AnIdThatTwoOpenRequestsHavePairsNothing) {
-  mapping_.fields = {{Role::id, at({"seq"})}};
-  ask(wire(R"({"term": 3, "prev_index": 7, "seq": 1})"));
-  ask(wire(R"({"term": 3, "prev_index": 8, "seq": 1})"));
-  for (int i = 0; i < 2; ++i)
-    EXPECT_EQ(answer(wire(R"({"term": 3, "ok": true, "seq": 1})"))->request, nullptr);
-  const MessagePtr third = ask(wire(R"({"term": 3, "prev_index": 9, "seq": 1})"));
-  EXPECT_EQ(answer(wire(R"({"term": 3, "ok": true, "seq": 1})"))->request, third);
 }
 
 TEST_F(ProtocolReaderTest, AMessageOutsideOfThePrefixIsNotOfTheProtocol) {

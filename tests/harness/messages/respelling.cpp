@@ -56,7 +56,9 @@ std::string Respelling::text() const {
 }
 
 void Respelling::put(Json& object, const std::string& name, Json value) const {
-  const bool is_zero = value == 0 || value == false || value == Json::array();
+  const bool is_zero = value == (value.is_array()     ? Json::array()
+                                 : value.is_boolean() ? Json(false)
+                                                      : Json(0));
   if (value == kNone || has("omit " + name) || (is_zero && has("no zeros"))) return;
   if (has("numerals") && value.is_number()) value = value.dump();
   const std::string key = names_.contains(name) ? names_.at(name) : name;

@@ -99,7 +99,8 @@ TEST(WireFormats, AWordBeforeJsonIsTheKind) {
                                     {"0000000b", " 0 {term:12}"},
                                     {"Content-Length: 11\r\n\r\n", " 0 {term:12}"}}) {
     const std::string message = front + R"({"term":12})"s;
-    EXPECT_THAT(wire_lines({opener(message + "\n" + message)}), ElementsAre(line, line)) << front;
+    EXPECT_THAT(wire_lines({opener((message + "\n").append(message))}), ElementsAre(line, line))
+        << front;
     const std::string frame = "\0\0\0"s + static_cast<char>(message.size()) + message;
     EXPECT_THAT(wire_lines({opener(frame + frame)}), ElementsAre(line, line)) << front;
     const WireMessage datagram = read_datagram(message + "\n").at(0);

@@ -96,7 +96,8 @@ TEST_F(ProtocolDescriptionTest, ALibraryIsAMappingToWhichKeysAdd) {
 
 TEST_F(ProtocolDescriptionTest, ReadsTheLinesThatFaultlineWrites) {
   const std::string lines =
-      R"("omits_zeros": true, "receipts": false, "fields": {"term": {"at": "/b/0", "then": "/b/1"}, )"
+      R"("omits_zeros": true, "receipts": false, )"
+      R"("fields": {"term": {"at": "/b/0", "then": "/b/1"}, )"
       R"("commit": {"at": ["a", "b"], "plus": -1}, "done": true, "group": null}, )"
       R"("messages": {"vote-reply": {"when": "R", "ok": {"at": "s", "is": ["fine", 0, null]}}, )"
       R"("append-reply": {"ok": {"at": "v", "same_as": "id"}}}, "labels": {"x": "x"})";
