@@ -28,7 +28,7 @@ KindGuess guess_by_name(Protocol protocol, const WireMessage& message, const Fie
   if (!kind) return {};
   if (!message.is_reply)
     return {.kind = *kind, .is_named = true, .answer = answer_suggested_by(message.kind)};
-  // What the transport returns for an answer is only a receipt.
+  // If the request was itself an answer, the transport's reply is only a receipt.
   return {*kind >= MessageKind::chosen || is_reply(*kind) ? MessageKind::other : reply_to(*kind),
           true};
 }
@@ -67,7 +67,7 @@ std::optional<KindGuess> guess_by_mapping(const Mapping& mapping, const WireMess
                                           FieldFinder& finder) {
   for (const auto& [kind, mapped] : mapping.kinds) {
     if (!fits(mapped.test, message, finder)) continue;
-    // What the transport marks as a reply has the name of its request.
+    // A reply that the transport marks has the name of its request.
     if (!message.is_reply || mapped.test.names.empty())
       return KindGuess{kind, true, "", answer_suggested_by(message.kind), true};
     if (is_receipt(mapping, message)) break;

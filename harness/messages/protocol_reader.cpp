@@ -204,7 +204,7 @@ void ProtocolReader::complete(MessageTally& tally) const {
   for (const auto& [names, seen] : kinds_) {
     if (seen.count == 0) continue;
     std::string detail = found_text(seen.paths);
-    // Whoever looks for a flag that says yes needs to see a reply.
+    // A sample of a reply helps the user to find the flag that says yes.
     if (names.first == MessageKind::other || (is_reply(names.first) && !tally.problem.empty()))
       detail += (detail.empty() ? "" : ", in ") + seen.detail;
     tally.kinds.push_back({std::string(name_of(names.first)), names.second, seen.count, detail});

@@ -11,7 +11,7 @@ namespace {
 enum class Expectation : std::uint8_t { unclear, yes, no };
 using Expectations = std::map<const Seen*, Expectation>;  // by request
 
-// What has reached a node, or what it has sent.
+// A Voter estimates a node's state from the requests that it has sent or received.
 struct Voter {
   std::int64_t term = ProtocolMessage::kUnknown;
   std::pair<std::int64_t, NodeId> vote = {ProtocolMessage::kUnknown, 0};

@@ -88,7 +88,7 @@ void choose_unnamed(Study& study, const Quantity& quantity, const std::vector<Fi
   if (quantity.is_optional) study.leave_open({line, line_for(quantity, {}), true});
 }
 
-// What one field has in the copies of the entries.
+// This holds the values of one field in all copies of the entries.
 struct Copies {
   std::set<std::int64_t> distinct;  // digests
   std::set<std::int64_t> changed;   // The copies of these entries differ.

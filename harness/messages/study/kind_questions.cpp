@@ -17,7 +17,7 @@ struct Habit {
 };
 using Habits = std::map<std::pair<MessageKind, std::string>, Habit>;
 
-// Whoever has sent the first request of a family in a term to another node is the one who asks.
+// Of two nodes, the one that first sends a request of a family in a term counts as the requester.
 Habits habits_in(Study& study) {
   Habits habits;
   std::set<std::tuple<MessageKind, std::int64_t, NodeId, NodeId>> asked;

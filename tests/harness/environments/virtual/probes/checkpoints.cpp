@@ -291,9 +291,7 @@ PROGRAM(RaiseAFamily) {
   const pid_t parent = ::getpid();
   const pid_t early = child([] { ::_exit(3); });
   const pid_t late = child([&] {
-    // The file has the size of the heap, so that must not grow between the two reads.
-    void* volatile room = ::operator new(1 << 16);
-    ::operator delete(room);
+    ::operator delete(::operator new(1 << 16));  // The heap must not grow between the reads.
     const std::string before = text_at("/proc/self/stat");
     pass_checkpoint();
     READS(text_at("/proc/self/stat"), before);
