@@ -34,15 +34,6 @@ bool may_touch_shared_memory(const Instruction& decoded, bool has_frame) {
   return base != kStackPointer && !(has_frame && base == kFramePointer && operand >= 0x40);
 }
 
-// This knows the usual moves to memory, and arithmetic on memory other than comparisons.
-bool is_store(const Instruction& decoded) {
-  constexpr std::array kStores{0x86,  0x87,  0x88,  0x89,  0xc6,  0xc7,  0xfe,  0xff,
-                               0x111, 0x129, 0x17f, 0x1b0, 0x1b1, 0x1c0, 0x1c1, 0x1d6};
-  const int opcode = decoded.opcode;
-  if (opcode >= 0x80 && opcode <= 0x83) return (decoded.modrm.value_or(0) >> 3 & 7) != 7;
-  return (opcode < 0x38 && (opcode & 6) == 0) || std::ranges::count(kStores, opcode) > 0;
-}
-
 // Returns nothing for a function that has data or unknown instructions in it.
 std::vector<std::uint64_t> accesses_in(Code code, std::uint64_t begin) {
   const bool has_frame = has_frame_pointer(code);

@@ -63,8 +63,10 @@ class Decoder {
   Instruction parts() {
     Instruction found{.length = length(),
                       .opcode = opcode_,
+                      .mapped_opcode = mapped_opcode_,
                       .rex = rex_,
                       .has_short_operand = short_operand_,
+                      .has_prefix_f3 = has_prefix_f3_,
                       .is_thread_local = is_thread_local_};
     if (found.length == 0 || modrm_at_ == 0) return found;
     found.modrm = code_[modrm_at_];
@@ -84,6 +86,7 @@ class Decoder {
     for (; is_prefix(opcode); opcode = next()) {
       if (opcode == 0x66) short_operand_ = true;
       if (opcode == 0x67) short_address_ = true;
+      if (opcode == 0xf3) has_prefix_f3_ = true;
       if (opcode == 0x64) is_thread_local_ = true;
     }
     if ((opcode & 0xf0) == 0x40) {
@@ -91,12 +94,13 @@ class Decoder {
       opcode = next();
     }
     if (opcode == 0x0f) return two_bytes();
-    if (opcode == 0xc5) return (next(), vector_instruction(1));
+    if (opcode == 0xc5) return vector_instruction(1, next());
     if (opcode == 0xc4 || opcode == 0x62) {  // VEX of three bytes, EVEX of four
       rex_ = static_cast<std::uint8_t>(~peek() >> 5 & 7);
       const int map = next() & (opcode == 0x62 ? 7 : 0x1f);
-      at_ += opcode == 0x62 ? 2 : 1;
-      return vector_instruction(map);
+      const std::uint8_t with_prefix = next();
+      at_ += opcode == 0x62 ? 1 : 0;
+      return vector_instruction(map, with_prefix);
     }
     opcode_ = opcode;
     return operands(kOneByte[opcode]);
@@ -110,20 +114,25 @@ class Decoder {
 
   bool two_bytes() {
     const std::uint8_t opcode = next();
-    if (opcode == 0x38) return (next(), operands('m'));
-    if (opcode == 0x3a) return (next(), operands('B'));
-    opcode_ = 0x100 + opcode;
+    if (opcode == 0x38 || opcode == 0x3a) {
+      mapped_opcode_ = (opcode == 0x38 ? 0x200 : 0x300) + next();
+      return operands(opcode == 0x38 ? 'm' : 'B');
+    }
+    opcode_ = mapped_opcode_ = 0x100 + opcode;
     return operands(kTwoByte[opcode]);
   }
 
-  bool vector_instruction(int map) {
+  // The two lowest bits of `with_prefix` stand for no prefix, 66, F3 or F2.
+  bool vector_instruction(int map, std::uint8_t with_prefix) {
     const std::uint8_t opcode = next();
+    mapped_opcode_ = 0x100 * map + opcode;
+    has_prefix_f3_ = (with_prefix & 3) == 2;
     if (map == 1) return opcode == 0x77 || operands(kTwoByte[opcode] == 'B' ? 'B' : 'm');
     return map != 0 && operands(map == 3 ? 'B' : 'm');
   }
 
   bool operands(char kind) {
-    const std::size_t word = short_operand_ ? 2 : 4;
+    const std::size_t word = short_operand_ && (rex_ & 8) == 0 ? 2 : 4;  // REX.W overrides 66.
     switch (kind) {
       case '-': return true;
       case 'm': return address();
@@ -164,9 +173,11 @@ class Decoder {
   std::size_t at_;
   bool short_operand_ = false;
   bool short_address_ = false;
+  bool has_prefix_f3_ = false;
   bool is_thread_local_ = false;
   std::uint8_t rex_ = 0;
   int opcode_ = -1;
+  int mapped_opcode_ = -1;
   std::size_t modrm_at_ = 0;
   std::size_t address_end_ = 0;
   std::size_t displacement_size_ = 0;
@@ -282,6 +293,21 @@ std::size_t instruction_length(Code code, std::size_t at) {
 
 Instruction decode_instruction(Code code) {
   return Decoder(code, 0).parts();
+}
+
+bool is_store(const Instruction& decoded) {
+  constexpr std::array kPlain{0x86, 0x87, 0x88,  0x89,  0xc6,  0xc7,
+                              0xfe, 0xff, 0x1b0, 0x1b1, 0x1c0, 0x1c1};
+  // These are moves, masked moves, and extractions of a part of a vector.
+  constexpr std::array kOfVectors{0x111, 0x113, 0x117, 0x129, 0x12b, 0x17f, 0x1d6,
+                                  0x1e7, 0x22e, 0x22f, 0x28e, 0x314, 0x315, 0x316,
+                                  0x317, 0x319, 0x31b, 0x31d, 0x339, 0x33b};
+  const int opcode = decoded.opcode;
+  if (decoded.mapped_opcode == 0x17e) return !decoded.has_prefix_f3;  // With F3, movq loads.
+  if (opcode >= 0x80 && opcode <= 0x83) return (decoded.modrm.value_or(0) >> 3 & 7) != 7;
+  return (opcode >= 0 && opcode < 0x38 && (opcode & 6) == 0) ||
+         std::ranges::count(kPlain, opcode) > 0 ||
+         std::ranges::count(kOfVectors, decoded.mapped_opcode) > 0;
 }
 
 // Random numbers of 16 bits are left as they are: nobody asks for them.

@@ -23,8 +23,12 @@ struct Instruction {
   std::size_t length = 0;  // as above
   // Has 0x100 added if it follows 0F. It is -1 for longer opcodes and for those with VEX or EVEX.
   int opcode = -1;
+  // Has 0x100, 0x200 or 0x300 added if it follows 0F, 0F 38 or 0F 3A, for which VEX or EVEX may
+  // stand. It is -1 for an opcode of one byte.
+  int mapped_opcode = -1;
   std::uint8_t rex = 0;
   bool has_short_operand = false;  // the prefix 66
+  bool has_prefix_f3 = false;      // It may be a part of VEX or EVEX.
   bool is_thread_local = false;    // the prefix 64: its address is relative to FS
   std::optional<std::uint8_t> modrm;
   std::uint8_t sib = 0;
@@ -33,6 +37,10 @@ struct Instruction {
 
 // Returns the parts of the instruction with which the code begins.
 Instruction decode_instruction(Code code);
+
+// Returns whether an instruction with an operand in memory writes to it. This knows the usual moves
+// to memory, those of vectors, and arithmetic on memory other than comparisons.
+bool is_store(const Instruction& decoded);
 
 struct Unrepeatable {
   enum class Kind : std::uint8_t {

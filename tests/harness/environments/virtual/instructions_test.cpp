@@ -32,6 +32,8 @@ TEST(Instructions, HaveTheLengthThatTheProcessorTakesThemFor) {
       {0xe8, 1, 2, 3, 4},                                            // call
       {0x48, 0xb8, 1, 2, 3, 4, 5, 6, 7, 8},                          // movabs $...,%rax
       {0x66, 0xb8, 1, 2},                                            // mov $0x201,%ax
+      {0x66, 0x48, 0x81, 0xc0, 1, 2, 3, 4},                          // data16 add $0x4030201,%rax
+      {0x66, 0x48, 0x05, 1, 2, 3, 4},                                // the same without ModRM
       {0x48, 0x8b, 0x05, 1, 2, 3, 4},                                // mov 0x4030201(%rip),%rax
       {0x8b, 0x44, 0x24, 0x10},                                      // mov 0x10(%rsp),%eax
       {0x8b, 0x04, 0x25, 1, 2, 3, 4},                                // mov 0x4030201,%eax
@@ -53,6 +55,27 @@ TEST(Instructions, HaveTheLengthThatTheProcessorTakesThemFor) {
     followed.insert(followed.end(), 8, 0xcc);
     EXPECT_EQ(instruction_length(followed, 0), one.size()) << "first byte " << int{one[0]};
     EXPECT_EQ(instruction_length(Code(one).first(one.size() - 1), 0), 0U) << "cut off";
+  }
+}
+
+TEST(Instructions, ThatMoveAVectorToMemoryAreStores) {
+  const std::vector<std::pair<Bytes, bool>> instructions = {
+      {{0x0f, 0x11, 0x07}, true},                     // movups %xmm0,(%rdi)
+      {{0xc5, 0xfe, 0x7f, 0x07}, true},               // vmovdqu %ymm0,(%rdi)
+      {{0xc5, 0xfe, 0x6f, 0x07}, false},              // vmovdqu (%rdi),%ymm0
+      {{0xc4, 0xc1, 0x7b, 0x11, 0x00}, true},         // vmovsd %xmm0,(%r8)
+      {{0xc5, 0xf9, 0x7e, 0x07}, true},               // vmovd %xmm0,(%rdi)
+      {{0xc5, 0xfa, 0x7e, 0x07}, false},              // vmovq (%rdi),%xmm0
+      {{0xf3, 0x0f, 0x7e, 0x07}, false},              // movq (%rdi),%xmm0
+      {{0xc4, 0xe3, 0x7d, 0x39, 0x07, 0x01}, true},   // vextracti128 $1,%ymm0,(%rdi)
+      {{0xc4, 0xe2, 0x7d, 0x39, 0x07}, false},        // vpminsd (%rdi),%ymm0,%ymm0
+      {{0x62, 0xf1, 0xfe, 0x48, 0x7f, 0x07}, true},   // vmovdqu64 %zmm0,(%rdi)
+      {{0x62, 0xf1, 0xfe, 0x48, 0x6f, 0x07}, false},  // vmovdqu64 (%rdi),%zmm0
+  };
+  for (const auto& [bytes, stores] : instructions) {
+    const Instruction decoded = decode_instruction(bytes);
+    EXPECT_EQ(decoded.length, bytes.size()) << testing::PrintToString(bytes);
+    EXPECT_EQ(is_store(decoded), stores) << testing::PrintToString(bytes);
   }
 }
 
