@@ -1,5 +1,6 @@
 #include "harness/environments/virtual/checkpoints/saved_thread.hpp"
 
+#include <cpuid.h>
 #include <elf.h>
 #include <sys/prctl.h>
 #include <sys/ptrace.h>
@@ -7,6 +8,7 @@
 #include <sys/syscall.h>
 #include <sys/uio.h>
 
+#include <array>
 #include <stdexcept>
 
 #include "harness/environments/virtual/checkpoints/errands.hpp"
@@ -18,6 +20,16 @@ namespace {
 
 constexpr const char* kThreadNotRead = "a thread cannot be read";
 constexpr const char* kThreadNotSet = "a thread cannot be restored";
+
+// Without XSAVE, as in qemu's default processor, there are only the registers of x87 and SSE.
+int set_of_vector_registers() {
+  static const bool kHasXsave = [] {
+    std::array<unsigned, 4> answer{};
+    __get_cpuid(1, answer.data(), &answer[1], &answer[2], &answer[3]);
+    return (answer[2] & bit_OSXSAVE) != 0;
+  }();
+  return kHasXsave ? NT_X86_XSTATE : NT_PRFPREG;
+}
 
 // The kernel has more to do for such a call when the thread goes on, as to put back a signal mask.
 bool is_half_interrupted(const user_regs_struct& registers) {
@@ -48,7 +60,7 @@ SavedThread::SavedThread(const Thread& thread)
   must(::ptrace(PTRACE_GETREGS, number_, 0, &registers_), kThreadNotRead);
   vector_registers_.resize(kMaxVectorRegisters);
   iovec area{vector_registers_.data(), vector_registers_.size()};
-  must(::ptrace(PTRACE_GETREGSET, number_, NT_X86_XSTATE, &area), kThreadNotRead);
+  must(::ptrace(PTRACE_GETREGSET, number_, set_of_vector_registers(), &area), kThreadNotRead);
   vector_registers_.resize(area.iov_len);
   vector_registers_.shrink_to_fit();
   must(::ptrace(PTRACE_GETSIGMASK, number_, sizeof blocked_, &blocked_), kThreadNotRead);
@@ -95,7 +107,7 @@ void SavedThread::restore_stop() const {
     tracee.carry_out();
   }
   iovec area{const_cast<char*>(vector_registers_.data()), vector_registers_.size()};
-  must(::ptrace(PTRACE_SETREGSET, number_, NT_X86_XSTATE, &area), kThreadNotSet);
+  must(::ptrace(PTRACE_SETREGSET, number_, set_of_vector_registers(), &area), kThreadNotSet);
   must(::ptrace(PTRACE_SETREGS, number_, 0, &registers_), kThreadNotSet);
   must(::ptrace(PTRACE_SETSIGMASK, number_, sizeof blocked_, &blocked_), kThreadNotSet);
 }
