@@ -207,6 +207,7 @@ faultline_library(faultline_virtual SOURCES
   virtual/processes/interruption.cpp
   virtual/processes/kinship.cpp
   virtual/processes/loop_analysis.cpp
+  virtual/processes/outside_signals.cpp
   virtual/processes/process.cpp
   virtual/processes/scheduler.cpp
   virtual/processes/shared_processor.cpp

@@ -6,8 +6,21 @@
 #include "harness/core/faults/fault_kinds.hpp"
 #include "harness/core/faults/op_nodes.hpp"
 #include "harness/core/image_power.hpp"
+#include "harness/core/tools/exit_status.hpp"
+#include "harness/core/tools/interruption.hpp"
 
 namespace faultline {
+namespace {
+
+// A scheduler such as Slurm ends a job by sending its signals to all processes, the nodes included.
+bool may_be_by_our_signal(const std::string& how) {
+  const std::optional<ProgramEnd> end = ProgramEnd::of(how);
+  if (!end || !has_seen_signal()) return false;
+  const int signal = end->signal != 0 ? end->signal : ProgramEnd::of_shell(end->status).signal;
+  return end->is_shutdown() || signal == SIGINT || signal == SIGHUP || signal == SIGKILL;
+}
+
+}  // namespace
 
 ClusterWatch::ClusterWatch(Target& target, Environment& environment, Listener listener)
     : target_(target),
@@ -42,7 +55,7 @@ void ClusterWatch::look_for_deaths() {
   for (NodeId node = 0; node < std::ssize(nodes_); ++node) {
     Node& known = nodes_[static_cast<std::size_t>(node)];
     std::string how = launching->death(node);
-    if (how == known.how) continue;
+    if (how == known.how || may_be_by_our_signal(how)) continue;
     known.how = std::move(how);
     known.life.is_dead = !known.how.empty();
     known.life.changed = environment_.clock().now();

@@ -22,6 +22,7 @@
 #include "harness/environments/virtual/checkpoints/process_numbers.hpp"
 #include "harness/environments/virtual/loading/answer_code.hpp"
 #include "harness/environments/virtual/loading/layout.hpp"
+#include "harness/environments/virtual/processes/outside_signals.hpp"
 #include "harness/environments/virtual/supervisor.hpp"
 
 namespace faultline::virtual_time {
@@ -154,7 +155,9 @@ bool Supervisor::take_call(Thread& thread, LongRun& run) {
   }
   thread.tracee.enter_call(loading.pages.answers());
   if (answer_silently(*this, thread)) {
-    const bool polls = thread.polling.since != kNever || ++run.silent_calls == kMaxSilentCalls;
+    const bool maps = thread.tracee.call() == SYS_mmap || thread.tracee.call() == SYS_mremap;
+    const bool polls =
+        !maps && (thread.polling.since != kNever || ++run.silent_calls == kMaxSilentCalls);
     return ends_turn(thread, polls ? Spinning::Outcome::gives_way : Spinning::Outcome::goes_on);
   }
   carry_out_requests(thread);
@@ -202,6 +205,7 @@ bool Supervisor::run_to_stop(Thread& thread) {
         process.first_has_ended = true;
       }
       if (WIFSIGNALED(status) || process.threads.empty()) end(process);
+      give_up_if_killed_from_outside(*this, thread);
       return false;
     }
     const int event = status >> 16;
@@ -358,6 +362,7 @@ bool Supervisor::leave_answer(Tracee& tracee, int signal) const {
 }
 
 bool Supervisor::handle_signal(Thread& thread, int signal) {
+  if (is_signal_from_outside(thread, signal)) return ends_turn(thread, Spinning::Outcome::goes_on);
   if (signal == SIGTRAP) {
     if (const auto outcome = spinning.take_breakpoint(thread)) return ends_turn(thread, *outcome);
   }
@@ -385,6 +390,7 @@ bool Supervisor::has_died(Thread& thread) {
     return false;
   end(thread);
   if (thread.tracee.call() != SYS_exit) end(*thread.process);
+  give_up_if_killed_from_outside(*this, thread);
   return true;
 }
 
