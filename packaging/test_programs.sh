@@ -98,6 +98,21 @@ prepare_arm64() {
   mv "$sysroot.new" "$sysroot"
 }
 
+# `selftest --kernels` only unpacks its kernels, so the machine keeps booting its own.
+prepare_kernels() {  # RELEASE...
+  : >"$log"
+  [ "$(uname -m)" = x86_64 ] || die 254 "selftest --kernels is for x86-64"
+  install_optional qemu-system-x86 e2fsprogs gcc libc6-dev python3 \
+    $(command -v busybox >/dev/null || echo busybox) || die 254 "$obstacle"
+  for release_name; do
+    [ ! -d "$build/kernels/$release_name/boot" ] || continue
+    [ -z "$no_install" ] || die 254 "the kernel of $release_name is missing; omit --no-install"
+    say "unpacking the kernel of $release_name ..."
+    "$root/targets/unpack.sh" "$release_name" "$build/kernels/$release_name" \
+      linux-image-cloud-amd64 >>"$log" || exit
+  done
+}
+
 # `selftest --clusters` starts its own daemons.
 prepare_clusters() {
   : >"$log"

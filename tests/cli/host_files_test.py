@@ -4,6 +4,8 @@ usage: host_files_test.py [TEST] PROGRAM
 """
 import json
 import os
+import re
+import runpy
 import shutil
 import subprocess
 import tempfile
@@ -197,6 +199,19 @@ class Repetition(HostFiles):
             "sh", "-c", f"cd {{target}}/../out; {PYTHON} -c 'import module' && echo up; sleep 999"])
         self.run_program(f"{SHORT} --env virtual")
         self.assertEqual(os.listdir(self.here / "out"), ["module.py"])
+
+    def test_addresses_have_nothing_that_differs_between_kernels(self) -> None:
+        build = runpy.run_path(f"{Path(__file__).parent}/../kernels/layout_program.py")["build"]
+        for name, flags in (("dynamic", []), ("static", ["-static-pie"])):
+            build(self.here / "kv" / name, flags)
+        self.describe(start=["sh", "-c", "cd {target}; ./dynamic; ./static; cat /proc/self/maps; "
+                             "echo up; exec sleep 999"])
+        log = self.fingerprint_and_log(f"{SHORT} --env virtual")[1]
+        self.assertEqual(log.count("gaps 0 0, content 7\naddress frame 4096, rseq 0\n"), 2, log)
+        self.assertEqual(log.count("address code 0x55"), 2, log)
+        found = re.search(r"^(\w+)-\w+ ---p .*\n(?:.*\[vvar.*\n)+\w+-(\w+) .*\[vdso", log, re.M)
+        assert found, log
+        self.assertEqual(int(found[2], 16) - int(found[1], 16), 16 * 4096)
 
     def test_addresses_repeat_where_the_kernel_makes_them_random(self) -> None:
         self.write("docker", AS_IN_DOCKER.replace("PROGRAM", repr(self.program)))

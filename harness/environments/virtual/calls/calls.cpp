@@ -22,6 +22,7 @@
 
 #include "harness/environments/images/rooted_path.hpp"
 #include "harness/environments/virtual/loading/answer_code.hpp"
+#include "harness/environments/virtual/loading/layout.hpp"
 
 namespace faultline::virtual_time {
 namespace {
@@ -30,7 +31,6 @@ namespace {
 constexpr int kFree[] = {SYS_munmap,
                          SYS_mprotect,
                          SYS_madvise,
-                         SYS_mremap,
                          SYS_brk,
                          SYS_mincore,
                          SYS_mlock,
@@ -189,43 +189,74 @@ bool refuse_foreign_call(Supervisor& supervisor, Thread& thread) {
   return true;
 }
 
+namespace {
+namespace seccomp_rules {
+
+using Filter = std::vector<sock_filter>;
+
+constexpr sock_filter load(std::size_t offset) {
+  return {BPF_LD | BPF_W | BPF_ABS, 0, 0, static_cast<std::uint32_t>(offset)};
+}
+constexpr sock_filter load_argument(std::size_t index, bool upper_half = false) {
+  return load(offsetof(seccomp_data, args) + 8 * index + (upper_half ? 4 : 0));
+}
+// These two skip `yes` or `no` instructions.
+constexpr sock_filter if_equal(int value, std::uint8_t yes, std::uint8_t no) {
+  return {BPF_JMP | BPF_JEQ | BPF_K, yes, no, static_cast<std::uint32_t>(value)};
+}
+constexpr sock_filter if_any_of(std::uint32_t bits, std::uint8_t yes, std::uint8_t no) {
+  return {BPF_JMP | BPF_JSET | BPF_K, yes, no, bits};
+}
+constexpr sock_filter verdict(std::uint32_t what) {
+  return {BPF_RET | BPF_K, 0, 0, what};
+}
+constexpr sock_filter kStop = verdict(SECCOMP_RET_TRACE);
+constexpr sock_filter kPass = verdict(SECCOMP_RET_ALLOW);
+
+// Adds the rules for one call, which must end with a verdict.
+void add_call(int call, const Filter& rules, Filter& filter) {
+  filter.push_back(if_equal(call, 0, static_cast<std::uint8_t>(rules.size())));
+  filter.insert(filter.end(), rules.begin(), rules.end());
+}
+
+// The call stops if this argument is the size of a large mapping; see carry_out_mapping().
+Filter then_by_size(std::size_t argument, Filter rules) {
+  rules.insert(rules.end(),
+               {load_argument(argument, true), if_equal(0, 0, 2), load_argument(argument),
+                if_any_of(~(kLargeMapping - 1), 0, 1), kStop, kPass});
+  return rules;
+}
+
+// Adds the calls that stop only with certain arguments.
+void add_calls_by_arguments(Filter& filter) {
+  // What maps code stops: there may be instructions in it that do not repeat.
+  // A shared mapping that can be written stops, too, since the disk must watch its file.
+  add_call(
+      SYS_mmap,
+      then_by_size(1, {load_argument(2), if_any_of(PROT_EXEC, 3, 0), if_any_of(PROT_WRITE, 0, 3),
+                       load_argument(3), if_any_of(MAP_SHARED, 0, 1), kStop, load_argument(3),
+                       if_any_of(MAP_FIXED, 0, 1), kPass}),
+      filter);
+  add_call(SYS_mremap, then_by_size(2, {load_argument(3), if_equal(MREMAP_MAYMOVE, 1, 0), kPass}),
+           filter);
+  // Also trap a prctl that installs another seccomp filter, or is about the timer slack.
+  add_call(SYS_prctl,
+           {load_argument(0), if_equal(PR_SET_TIMERSLACK, 2, 0), if_equal(PR_GET_TIMERSLACK, 1, 0),
+            if_equal(PR_SET_SECCOMP, 0, 1), kStop, kPass},
+           filter);
+}
+
+}  // namespace seccomp_rules
+}  // namespace
+
 bool install_filter(bool reads_stop, bool is_in_image, bool listings_stop) {
-  constexpr auto load = [](std::size_t offset) {
-    return sock_filter{BPF_LD | BPF_W | BPF_ABS, 0, 0, static_cast<std::uint32_t>(offset)};
-  };
-  constexpr auto if_equal = [](int value, std::uint8_t yes, std::uint8_t no) {
-    return sock_filter{BPF_JMP | BPF_JEQ | BPF_K, yes, no, static_cast<std::uint32_t>(value)};
-  };
-  constexpr auto verdict = [](std::uint32_t what) {
-    return sock_filter{BPF_RET | BPF_K, 0, 0, what};
-  };
-  std::vector<sock_filter> filter{
-      // The calls of `int $0x80` have other numbers. Those of x32 are above all that we know.
-      load(offsetof(seccomp_data, arch)),
-      if_equal(static_cast<int>(AUDIT_ARCH_X86_64), 1, 0),
-      verdict(SECCOMP_RET_TRAP | kForeignCall),
-      load(offsetof(seccomp_data, nr)),
-      if_equal(kAskCall, 0, 1),
-      verdict(SECCOMP_RET_TRACE),
-      // What maps code stops: there may be instructions in it that do not repeat.
-      // A shared mapping that can be written stops, too, since the disk must watch its file.
-      if_equal(SYS_mmap, 0, 7),
-      load(offsetof(seccomp_data, args[2])),
-      {BPF_JMP | BPF_JSET | BPF_K, 3, 0, PROT_EXEC},
-      {BPF_JMP | BPF_JSET | BPF_K, 0, 3, PROT_WRITE},
-      load(offsetof(seccomp_data, args[3])),
-      {BPF_JMP | BPF_JSET | BPF_K, 0, 1, MAP_SHARED},
-      verdict(SECCOMP_RET_TRACE),
-      verdict(SECCOMP_RET_ALLOW),
-      // Also trap a prctl that installs another seccomp filter, or is about the timer slack.
-      if_equal(SYS_prctl, 0, 6),
-      load(offsetof(seccomp_data, args[0])),
-      if_equal(PR_SET_TIMERSLACK, 2, 0),
-      if_equal(PR_GET_TIMERSLACK, 1, 0),
-      if_equal(PR_SET_SECCOMP, 0, 1),
-      verdict(SECCOMP_RET_TRACE),
-      verdict(SECCOMP_RET_ALLOW),
-  };
+  using namespace seccomp_rules;
+  // The calls of `int $0x80` have other numbers. Those of x32 are above all that we know.
+  Filter filter{load(offsetof(seccomp_data, arch)),
+                if_equal(static_cast<int>(AUDIT_ARCH_X86_64), 1, 0),
+                verdict(SECCOMP_RET_TRAP | kForeignCall), load(offsetof(seccomp_data, nr))};
+  add_call(kAskCall, {kStop}, filter);
+  add_calls_by_arguments(filter);
   std::set<int> free(std::begin(kFree), std::end(kFree));
   if (listings_stop) free.erase(SYS_getdents64);
   if (is_in_image) std::erase_if(free, [](int call) { return answers().contains(call); });

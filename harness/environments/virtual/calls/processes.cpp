@@ -13,6 +13,7 @@
 
 #include "harness/environments/virtual/calls/calls.hpp"
 #include "harness/environments/virtual/files/signal_file.hpp"
+#include "harness/environments/virtual/loading/layout.hpp"
 
 namespace faultline::virtual_time {
 namespace {
@@ -20,7 +21,7 @@ namespace {
 Reply map_memory(Supervisor& supervisor, Thread& thread) {
   const Tracee& tracee = thread.tracee;
   const auto descriptor = static_cast<int>(tracee.argument(4));
-  const long address = thread.tracee.carry_out();
+  const long address = carry_out_mapping(thread.tracee);
   if (descriptor < 0 || address <= 0) return address;
   const bool is_shared = (tracee.argument(3) & (MAP_SHARED | MAP_ANONYMOUS)) == MAP_SHARED;
   if (is_shared && (tracee.argument(2) & PROT_WRITE) != 0) {

@@ -1,6 +1,7 @@
-// Calls that the supervisor has to see only because of checkpoints. They cost no virtual time and
-// no turn, as if they had not stopped.
+// Calls that the supervisor has to see only because of checkpoints or addresses. They cost no
+// virtual time and no turn, as if they had not stopped.
 #include <fmt/format.h>
+#include <sys/mman.h>
 #include <sys/syscall.h>
 
 #include <cerrno>
@@ -8,6 +9,7 @@
 
 #include "harness/environments/virtual/calls/calls.hpp"
 #include "harness/environments/virtual/checkpoints/segments.hpp"
+#include "harness/environments/virtual/loading/layout.hpp"
 
 namespace faultline::virtual_time {
 namespace {
@@ -22,6 +24,11 @@ void note_watch(const Thread& thread, int watch) {
   file->watched[watch] = directory / thread.tracee.text(thread.tracee.argument(1));
 }
 
+bool maps_code_or_shared_data(const Tracee& tracee) {
+  return (tracee.argument(2) & PROT_EXEC) != 0 ||
+         ((tracee.argument(2) & PROT_WRITE) != 0 && (tracee.argument(3) & MAP_SHARED) != 0);
+}
+
 }  // namespace
 
 bool answer_silently(Supervisor& supervisor, Thread& thread) {
@@ -30,6 +37,10 @@ bool answer_silently(Supervisor& supervisor, Thread& thread) {
   const Kinship& kinship = processes.kinship;
   const auto by_kernel = [&] { return static_cast<pid_t>(tracee.carry_out()); };
   switch (tracee.call()) {
+    case SYS_mmap:
+      if (maps_code_or_shared_data(tracee)) return false;
+      [[fallthrough]];
+    case SYS_mremap: tracee.answer(carry_out_mapping(tracee)); break;
     case SYS_getppid:
       tracee.answer(kinship.reported_parent(thread.process->number, by_kernel()));
       break;

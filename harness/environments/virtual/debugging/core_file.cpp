@@ -86,7 +86,8 @@ std::vector<MemoryPart> parts_of(const Process& process) {
     char dash = 0;
     std::string rights;
     words >> std::hex >> part.p_vaddr >> dash >> end >> rights;
-    const bool is_kernels = line.ends_with("[vvar]") || line.ends_with("[vsyscall]");
+    const bool is_kernels =
+        line.ends_with("[vvar]") || line.ends_with("[vvar_vclock]") || line.ends_with("[vsyscall]");
     if (rights.empty() || rights[0] != 'r' || is_kernels) continue;
     part.p_type = PT_LOAD;
     part.p_flags = PF_R | (rights[1] == 'w' ? PF_W : 0U) | (rights[2] == 'x' ? PF_X : 0U);

@@ -206,7 +206,7 @@ Image prepare_image(Tracee& thread, const ClockPages& clocks, std::size_t host, 
   constexpr std::uint64_t kSegmentOf64Bits = 0x33;
   if (thread.regs.cs != kSegmentOf64Bits) throw std::runtime_error("it is a 32-bit program");
   map_clocks(thread, clocks, host);
-  if (has_random_layout(thread)) fix_layout(thread);
+  fix_layout(thread);
   auto values = auxiliary_values(thread);
   if (const auto random = values.find(AT_RANDOM); random != values.end()) {
     const std::array<std::uint64_t, 2> ours = {chance.next(), chance.next()};

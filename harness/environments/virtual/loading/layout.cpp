@@ -8,6 +8,7 @@
 #include <sys/syscall.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <fstream>
 #include <optional>
 #include <sstream>
@@ -20,6 +21,7 @@ namespace faultline::virtual_time {
 namespace {
 
 constexpr std::uint64_t kWord = sizeof(std::uint64_t);
+constexpr std::uint64_t kAlignment = 16;  // of the stack
 // Without randomness, the kernel has the stack and the other mappings below these.
 constexpr std::uint64_t kStackTop = 0x7fff'ffff'f000;
 constexpr std::uint64_t kMappingsTop = 0x7fff'f7ff'f000;
@@ -89,6 +91,10 @@ LoadedParts parts_of(const Tracee& thread, std::uint64_t loader) {
   return parts;
 }
 
+std::uint64_t size_of(const std::vector<Mapping>& part) {
+  return part.empty() ? 0 : part.back().end - part.front().begin;
+}
+
 void move_part(Caller& caller, const std::vector<Mapping>& part, std::uint64_t to, Shifts& shifts) {
   if (part.empty() || part.front().begin < kProgramBase) return;  // It is linked for that address.
   shifts.add(part.front().begin, part.back().end + 1, to);
@@ -130,8 +136,8 @@ struct FirstStack {
   }
 };
 
-void move_to_fixed_places(Tracee& thread) {
-  constexpr std::uint64_t kAlignment = 16;
+// Later mappings lie below `top`.
+void move_to_fixed_places(Tracee& thread, std::uint64_t top) {
   constexpr std::uint64_t kFirstStackRoom = 128 << 10;
   auto values = auxiliary_values(thread);
   const LoadedParts parts = parts_of(thread, values[AT_BASE]);
@@ -151,10 +157,9 @@ void move_to_fixed_places(Tracee& thread) {
   regs.rsp = shifts.moved(regs.rsp);
   thread.regs.rip = kErrandAddress;  // It does not move.
   std::optional<Caller> caller(std::in_place, thread);
-  const std::uint64_t top = below_random_mappings();
   move_part(*caller, parts.program, kProgramBase, shifts);
   move_part(*caller, parts.loader, top - (16 << 20), shifts);
-  move_part(*caller, parts.vdso, top - (1 << 20), shifts);
+  move_part(*caller, parts.vdso, top - (1 << 20) - size_of(parts.vdso), shifts);
   caller->call(SYS_munmap, {parts.stack.begin, parts.stack.end - parts.stack.begin});
   // The kernel takes the highest free place below its random top, which is now always the same.
   constexpr std::uint64_t kNew = MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED_NOREPLACE;
@@ -185,6 +190,54 @@ void move_to_fixed_places(Tracee& thread) {
   thread.store();
 }
 
+bool has_random_layout(const Tracee& thread) {
+  unsigned flags = 0;
+  std::ifstream file(fmt::format("/proc/{}/personality", thread.tid()));
+  return file >> std::hex >> flags && (flags & ADDR_NO_RANDOMIZE) == 0;
+}
+
+// A static PIE lies among the mappings, and kernels disagree on its alignment and on its heap.
+bool is_static_pie(const Tracee& thread) {
+  auto values = auxiliary_values(thread);
+  return values[AT_BASE] == 0 && values[AT_PHDR] > kProgramBase;
+}
+
+bool can_move_programs() {
+  unsigned size = 0;
+  return ::prctl(PR_SET_MM, PR_SET_MM_MAP_SIZE, &size, 0, 0) == 0;
+}
+
+// The vDSO and its data take 6 pages in Linux 6.1, and 8 in later ones. Libraries lie below them.
+void pad_vdso(Tracee& thread) {
+  constexpr std::uint64_t kRoom = 16 * kPage;
+  std::vector<Mapping> vdso = mappings_of(thread);
+  std::erase_if(vdso, [](const Mapping& one) {
+    return !one.file.starts_with("[v") || one.begin > kStackTop;
+  });
+  if (vdso.empty() || size_of(vdso) >= kRoom) return;
+  Caller(thread).attempt(SYS_mmap, {vdso.back().end - kRoom, kRoom - size_of(vdso), PROT_NONE,
+                                    MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED_NOREPLACE, ~0ULL, 0});
+}
+
+// Each newer auxiliary value moves the stack, and some decide how much memory a thread gets. So a
+// program sees only those of Linux 5.10, and a size for signal frames that fits every processor.
+void even_auxiliary_values(Tracee& thread) {
+  constexpr std::uint64_t kSignalFrame = 4096;
+  auto values = auxiliary_values(thread);
+  std::erase_if(values, [](const auto& one) {
+    return one.first > AT_HWCAP2 && one.first != AT_EXECFN && one.first != AT_SYSINFO_EHDR;
+  });
+  values[AT_MINSIGSTKSZ] = kSignalFrame;
+  std::vector<std::uint64_t> words((auxiliary_address(thread) - thread.regs.rsp) / kWord);
+  thread.read(thread.regs.rsp, words.data(), words.size() * kWord);
+  for (const auto& [type, value] : values) words.insert(words.end(), {type, value});
+  words.insert(words.end(), {AT_NULL, 0});
+  // The random bytes are the next thing above these words.
+  thread.regs.rsp = (values.at(AT_RANDOM) - words.size() * kWord) / kAlignment * kAlignment;
+  thread.write(thread.regs.rsp, words.data(), words.size() * kWord);
+  thread.store();
+}
+
 }  // namespace
 
 std::vector<Mapping> mappings_of(const Tracee& thread) {
@@ -210,21 +263,48 @@ std::map<std::uint64_t, std::uint64_t> auxiliary_values(const Tracee& thread) {
   return values;
 }
 
-bool has_random_layout(const Tracee& thread) {
-  unsigned flags = 0;
-  std::ifstream file(fmt::format("/proc/{}/personality", thread.tid()));
-  return file >> std::hex >> flags && (flags & ADDR_NO_RANDOMIZE) == 0;
+void fix_layout(Tracee& thread) {
+  constexpr std::uint64_t kRoomForProgram = std::uint64_t{16} << 30;
+  if (has_random_layout(thread)) {
+    try {
+      move_to_fixed_places(thread, below_random_mappings());
+    } catch (const std::exception& e) {
+      throw std::runtime_error(
+          fmt::format("a seed would not repeat here, since programs get random addresses and "
+                      "cannot be moved ({}); allow personality(ADDR_NO_RANDOMIZE): docker run "
+                      "--security-opt seccomp=unconfined",
+                      e.what()));
+    }
+  } else if (is_static_pie(thread) && can_move_programs()) {
+    move_to_fixed_places(thread, kMappingsTop - kRoomForProgram);
+  }
+  pad_vdso(thread);
+  even_auxiliary_values(thread);
 }
 
-void fix_layout(Tracee& thread) {
-  try {
-    move_to_fixed_places(thread);
-  } catch (const std::exception& e) {
-    throw std::runtime_error(fmt::format(
-        "a seed would not repeat here, since programs get random addresses and cannot be moved "
-        "({}); allow personality(ADDR_NO_RANDOMIZE): docker run --security-opt seccomp=unconfined",
-        e.what()));
+// No kernel aligns shared anonymous memory unless it is told to, so such a mapping finds the place.
+long carry_out_mapping(Tracee& thread) {
+  constexpr std::uint64_t kOwnPlace = MAP_FIXED | MAP_FIXED_NOREPLACE | MAP_32BIT | MAP_HUGETLB;
+  constexpr std::uint64_t kReservation = MAP_SHARED | MAP_ANONYMOUS | MAP_NORESERVE;
+  const long call = thread.call();
+  const bool is_new = call == SYS_mmap;
+  Tracee::Arguments asked = thread.arguments();
+  const std::uint64_t size = asked[is_new ? 1 : 2];
+  if (size < kLargeMapping || (is_new ? (asked[3] & kOwnPlace) != 0 : asked[3] != MREMAP_MAYMOVE))
+    return thread.carry_out();
+  if (!is_new) {
+    const long in_place = thread.carry_out(call, {asked[0], asked[1], size, 0});
+    if (in_place != -ENOMEM) return in_place;
   }
+  const long found =
+      thread.carry_out(SYS_mmap, {is_new ? asked[0] : 0, size, PROT_NONE, kReservation, ~0ULL, 0});
+  if (found < 0) return thread.carry_out(call, asked);
+  const auto place = static_cast<std::uint64_t>(found);
+  asked[is_new ? 0 : 4] = place;
+  asked[3] |= is_new ? MAP_FIXED : MREMAP_FIXED;
+  const long result = thread.carry_out(call, asked);
+  if (result < 0) thread.carry_out(SYS_munmap, {place, size});
+  return result;
 }
 
 }  // namespace faultline::virtual_time

@@ -1,5 +1,5 @@
-// Where the kernel has put the parts of a program. Addresses must be the same in every run, since
-// programs hash them and sort by them. One thread, the one that traces.
+// Where the kernel has put the parts of a program. Addresses must be the same in every run and with
+// every kernel, since programs hash them and sort by them. One thread, the one that traces.
 #pragma once
 
 #include <cstdint>
@@ -24,18 +24,22 @@ struct Mapping {
 
 std::vector<Mapping> mappings_of(const Tracee& thread);
 
+// Depending on its version and on the file system, Linux aligns a mapping of this size or more.
+inline constexpr std::uint32_t kLargeMapping = 2 << 20;
+
+// Carries out the mmap or mremap at which the thread has stopped, and returns its result. A large
+// mapping gets the highest free place, as a small one does.
+long carry_out_mapping(Tracee& thread);
+
 // The others are for a thread that has just loaded a program.
 
 // Returns the values that the kernel has left on its stack, by their types, such as AT_ENTRY.
 std::map<std::uint64_t, std::uint64_t> auxiliary_values(const Tracee& thread);
 
-// Returns true where personality(ADDR_NO_RANDOMIZE) was refused, as by Docker's default profile.
-bool has_random_layout(const Tracee& thread);
-
-// Moves the program, its loader, its heap and its stack to fixed addresses, and makes later
-// mappings begin at a fixed one, too. They are other addresses than the kernel's own without
-// randomness. The clocks must be mapped. Throws std::runtime_error with the remedy if the kernel
-// refuses it.
+// Evens out how kernels differ in the places of the stack, the heap and the libraries. Where
+// personality(ADDR_NO_RANDOMIZE) was refused, as by Docker's default profile, it moves all parts to
+// fixed addresses, which differ from the usual ones. The clocks must be mapped. Throws
+// std::runtime_error if the kernel refuses that.
 void fix_layout(Tracee& thread);
 
 }  // namespace faultline::virtual_time
