@@ -19,6 +19,7 @@
 #include "harness/registry/registry.hpp"
 #include "harness/run/fresh_keys.hpp"
 #include "harness/run/key_reader.hpp"
+#include "harness/store/atomic_file.hpp"
 #include "harness/store/journal.hpp"
 #include "harness/store/jsonl/jsonl.hpp"
 #include "harness/store/source.hpp"
@@ -127,11 +128,7 @@ Task<> pack_data(Environment& environment, NodeId node, fs::path archive) {
     }
   }
   file.close();
-  std::error_code error;
-  if (end && end->status == 0 && file.good()) {
-    fs::rename(unfinished, archive, error);
-    if (!error) co_return;
-  }
+  if (end && end->status == 0 && file.good() && rename_synced(unfinished, archive)) co_return;
   std::string why = unfinished + " cannot be written";
   if (!end || end->status != 0) why = end ? end->last_lines : "tar does not finish";
   throw SystemError(

@@ -12,6 +12,7 @@
 #include "harness/report/content/event_log.hpp"
 #include "harness/session/repetition.hpp"
 #include "harness/session/single_run.hpp"
+#include "harness/store/atomic_file.hpp"
 #include "harness/store/source.hpp"
 
 namespace faultline {
@@ -58,7 +59,7 @@ void ensure_trace(const RecordedRun& recorded, const History& history) {
                     "shown; was it made by another version of faultline?",
                     run.path().string()));
   }
-  std::filesystem::rename(again.file(sim::kTraceFile), run.file(sim::kTraceFile));
+  require(rename_synced(again.file(sim::kTraceFile), run.file(sim::kTraceFile)));
 }
 
 }  // namespace faultline

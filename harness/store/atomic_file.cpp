@@ -28,6 +28,12 @@ int rename_to_new(const fs::path& from, const fs::path& to) {
   return ::rename(from.c_str(), to.c_str()) == 0 ? 0 : errno;
 }
 
+// Otherwise a power failure could keep the new name and lose the content. Some file systems cannot
+// sync, and a file is still better than none there.
+int sync_data(const FileDescriptor& file) {
+  return ::fdatasync(file.get()) == 0 || errno == EINVAL || errno == ENOSYS ? 0 : errno;
+}
+
 }  // namespace
 
 Error file_failure(const fs::path& path, std::string_view what, int error) {
@@ -74,7 +80,8 @@ Result<void> AtomicFile::write(std::string_view text) {
 }
 
 Result<void> AtomicFile::commit() {
-  int error = ::close(file_.release()) == 0 ? 0 : errno;
+  int error = sync_data(file_);
+  if (::close(file_.release()) != 0 && error == 0) error = errno;
   if (error == 0 && existing_ == Existing::refuse) {
     error = rename_to_new(temporary_, path_);
   } else if (error == 0 && ::rename(temporary_.c_str(), path_.c_str()) != 0) {
@@ -84,6 +91,14 @@ Result<void> AtomicFile::commit() {
   ::unlink(temporary_.c_str());
   if (error == EEXIST) return in_the_way(path_);
   return file_failure(path_, "write", error);
+}
+
+Result<void> rename_synced(const fs::path& from, const fs::path& to) {
+  const FileDescriptor file(::open(from.c_str(), O_RDONLY | O_CLOEXEC));
+  int error = file.is_open() ? sync_data(file) : errno;
+  if (error == 0 && ::rename(from.c_str(), to.c_str()) != 0) error = errno;
+  if (error != 0) return file_failure(to, "write", error);
+  return {};
 }
 
 Result<void> replace_file(const fs::path& path, std::string_view text) {

@@ -1,6 +1,6 @@
-// AtomicFile: a file that appears under its name only when it is complete: it is written beside it
-// and renamed. One thread at a time. Movable; what was not committed is removed when it is
-// destroyed.
+// AtomicFile: a file that appears under its name only when it is complete: it is written beside
+// it, synced and renamed. One thread at a time. Movable; what was not committed is removed when it
+// is destroyed.
 #pragma once
 
 #include <filesystem>
@@ -37,6 +37,9 @@ class AtomicFile {
 
 // "PATH: cannot WHAT it: the reason", `error` being an errno.
 Error file_failure(const std::filesystem::path& path, std::string_view what, int error);
+
+// Renames a complete file once its content is on the disk.
+Result<void> rename_synced(const std::filesystem::path& from, const std::filesystem::path& to);
 
 // A file with that text, in place of what was there.
 Result<void> replace_file(const std::filesystem::path& path, std::string_view text);

@@ -14,6 +14,7 @@
 #include "harness/environments/virtual/code/program_file.hpp"
 #include "harness/environments/virtual/command/command_variables.hpp"
 #include "harness/session/judge.hpp"
+#include "harness/store/atomic_file.hpp"
 #include "targets/engine/version_source.hpp"
 
 namespace faultline::cli {
@@ -40,7 +41,7 @@ void write_private_file(const fs::path& path, std::string_view bytes, mode_t mod
   const int error =
       FileDescriptor(::open(part.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, mode))
           .write(bytes);
-  if (error == 0 && ::rename(part.c_str(), path.c_str()) == 0) return;
+  if (error == 0 && rename_synced(part, path)) return;
   fs::remove(part, failed);
   throw SystemError(
       fmt::format("{} cannot be written; XDG_CACHE_HOME says where the cache is", path.string()));

@@ -1,15 +1,19 @@
 #include "harness/environments/containers/restoration.hpp"
 
+#include <fcntl.h>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+#include <unistd.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <cstdio>
 #include <fstream>
 #include <nlohmann/json.hpp>
 #include <sstream>
 #include <thread>
 
+#include "harness/core/tools/file_descriptor.hpp"
 #include "harness/environments/containers/copy.hpp"
 #include "harness/environments/containers/selection.hpp"
 #include "harness/environments/linux/run_program.hpp"
@@ -240,9 +244,10 @@ Result<void> Restoration::write(const std::string& directory) const {
   // The run may be killed at any moment, so the file is replaced as a whole.
   const std::string path = directory + kFile;
   const std::string unfinished = path + ".part";
-  std::ofstream file(unfinished);
-  file << all.dump() << std::flush;
-  if (!file.good() || std::rename(unfinished.c_str(), path.c_str()) != 0) {
+  const FileDescriptor file(
+      ::open(unfinished.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0666));
+  if (file.write(all.dump()) != 0 || (::fdatasync(file.get()) != 0 && errno != EINVAL) ||
+      std::rename(unfinished.c_str(), path.c_str()) != 0) {
     return Error{path + " cannot be written"};
   }
   return {};
