@@ -6,6 +6,7 @@ faultline_library(faultline_first COLD SOURCES
   command_line.cpp
   commands/test_command.cpp
   help_page.cpp
+  jepsen_flags.cpp
   judgement_output.cpp
   plan_flags.cpp
   program.cpp

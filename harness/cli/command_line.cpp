@@ -9,6 +9,7 @@
 #include <variant>
 
 #include "harness/cli/help_page.hpp"
+#include "harness/cli/jepsen_flags.hpp"
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/own_command.hpp"
 #include "harness/core/tools/utf8.hpp"
@@ -74,6 +75,7 @@ class Reader {
                                      option.full_doc(), own_command(name_ + " --help")));
       }
     }
+    check_exclusion();
     return true;
   }
 
@@ -88,32 +90,54 @@ class Reader {
   }
 
   void read_option(const std::string& argument) {
+    using enum JepsenFlag::Use;
     const std::size_t equals = argument.find('=');
     const std::string name = argument.substr(0, equals);
-    const auto found = std::ranges::find(command_.options, name, &Option::name);
+    const std::optional<JepsenFlag> jepsens =
+        command_.find_option(name) == nullptr ? find_jepsen_flag(command_, name) : std::nullopt;
+    const JepsenFlag flag = jepsens.value_or(JepsenFlag{name, spelling, name});
+    if (flag.use == refused) {
+      throw UsageError(
+          fmt::format("{} does not have Jepsen's option {}; {}", name_, name, flag.advice));
+    }
+    const auto found = std::ranges::find(command_.options, flag.ours, &Option::name);
     if (found == command_.options.end()) {
       throw UsageError(
           fmt::format("{} has no option {}; see {}", name_, printable(name),
                       own_command(name_ + (command_.common.empty() ? " --help" : " --help-all"))));
     }
-    if (found->is_flag()) {
+    if (found->is_flag() || flag.use == excluding) {
       if (equals != std::string::npos) throw UsageError(name + " takes no value");
-      return store(*found, "");
+      if (flag.use == excluding) excluding_ = jepsens;
+      if (flag.use != excluding) store(*found, "");
+      return;
     }
-    if (found->count > 0 && !found->is_repeatable()) throw UsageError(name + " is given twice");
+    const bool adds_item = flag.use == list_item && found->count > 0;
+    if (found->count > 0 && !found->is_repeatable() && !adds_item)
+      throw UsageError(found->name + " is given twice");
     const bool has_value = equals != std::string::npos
                                ? equals + 1 < argument.size()
                                : at_ < arguments_.size() && !arguments_[at_].starts_with("--");
     if (!has_value) {
       throw UsageError(fmt::format("{} needs a value: {}", name, found->full_doc()));
     }
-    store(*found, equals != std::string::npos ? argument.substr(equals + 1) : arguments_[at_++]);
+    const std::string value =
+        equals != std::string::npos ? argument.substr(equals + 1) : arguments_[at_++];
+    store(*found, adds_item ? found->values().back() + "," + value : value);
+  }
+
+  void check_exclusion() const {
+    const std::vector<std::string> none{"none"};
+    if (!excluding_ || command_.find_option(excluding_->ours)->values() != none) return;
+    throw UsageError(
+        fmt::format("{}: it cannot be given with {} none", excluding_->name, excluding_->ours));
   }
 
   Command& command_;
   const std::string name_;
   const std::vector<std::string> arguments_;
   std::size_t at_ = 0;
+  std::optional<JepsenFlag> excluding_;
 };
 
 Command* find(Command& above, const std::string& name) {
@@ -147,6 +171,11 @@ Command* read_arguments(Command& program, const std::vector<std::string>& argume
                                  names_of_commands(program)));
   }
   Command* command = find(program, first);
+  if (first == "test-all") {
+    throw UsageError(
+        "there is no command 'test-all' as in Jepsen; use: campaign --workloads A,B --nemeses "
+        "'partition;kill', or: test all");
+  }
   if (command == nullptr) {
     throw UsageError(fmt::format("there is no command '{}'; there are: {}", printable(first),
                                  names_of_commands(program)));

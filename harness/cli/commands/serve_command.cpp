@@ -32,6 +32,10 @@ void serve_runs(const ServeOptions& options) {
   const serve::ResultsTree tree = require<UsageError>(serve::ResultsTree::open(options.results));
   const auto hosts =
       options.hosts ? parse_names("--host", *options.hosts) : std::vector<std::string>();
+  // In Jepsen, --host is the address on which the server listens.
+  if ((options.hosts == "0.0.0.0" || options.hosts == "::") &&
+      options.address == ServeOptions().address)
+    throw UsageError("--host: to listen on all addresses, pass --address " + *options.hosts);
   serve::Router router(tree, hosts);
   serve::ServerOptions listening;
   listening.address = options.address == "localhost" ? "127.0.0.1" : options.address;
