@@ -9,6 +9,12 @@ inputs:
   artifact:
     description: The name of the artifact with the results; the jobs of a matrix need one each
     default: faultline
+  stop-after-minutes:
+    description: >-
+      The command is stopped so long after the job first used this action, and its results are
+      uploaded. A time-out of the step or of the job would lose them. The default is 330 on GitHub's
+      own runners, and no limit on others.
+    default: ""
   upload-secrets:
     description: >-
       Whether the artifact keeps the Compose secrets and the values of variables that look like
@@ -47,6 +53,7 @@ runs:
       run: '"$GITHUB_ACTION_PATH/packaging/action.sh" run'
       env:
         ARGS: ${{ inputs.args }}
+        STOP_AFTER_MINUTES: ${{ inputs.stop-after-minutes }}
 
     # If this fails, there is nothing to upload.
     - if: always() && inputs.args != ''
@@ -60,3 +67,4 @@ runs:
       with:
         name: ${{ inputs.artifact }}
         path: ${{ runner.temp }}/faultline/artifact
+        overwrite: true  # A job that is run again has the same name for it.

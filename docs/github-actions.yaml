@@ -3,7 +3,7 @@ name: faultline
 on:
   pull_request:
   schedule:
-    - cron: "17 3 * * *"  # every night, with more seeds
+    - cron: "17 3 * * *"  # every night, with more seeds, and fresh ones
 
 permissions:
   contents: read
@@ -19,3 +19,4 @@ jobs:
           args: >-
             test --target ./mystore
             --test-count ${{ github.event_name == 'schedule' && 50 || 3 }}
+            --seed ${{ github.event_name == 'schedule' && 'random' || 1 }}

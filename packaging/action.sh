@@ -9,6 +9,7 @@ archive=$folder/archive.tar.gz
 # to a name for the sources of the action.
 step_download() {
   mkdir -p "$folder"
+  [ -f "$folder/begun" ] || date +%s >"$folder/begun"
   rm -f "$archive"
   local release=$GITHUB_SERVER_URL/$REPOSITORY/releases/download/$REF
   local name=faultline-${REF#v}-linux-x86_64.tar.gz
@@ -51,8 +52,25 @@ stop_commands() {
   exec > >(trap '' INT TERM; cat; printf '\n::%s::\n' "$token") 2>&1
 }
 
+# Prints how many seconds the command may run, or 0 if there is no limit.
+seconds_left() {
+  local minutes=${STOP_AFTER_MINUTES:-} begun now left
+  if [ "${RUNNER_ENVIRONMENT:-}" = github-hosted ]; then minutes=${minutes:-330}; fi
+  if [ -z "$minutes" ]; then echo 0; return; fi
+  if [[ ! $minutes =~ ^[1-9][0-9]{0,5}$ ]]; then
+    echo "faultline: stop-after-minutes: expected a whole number of minutes from 1" >&2
+    return 254
+  fi
+  now=$(date +%s)
+  begun=$(cat "$folder/begun" 2>/dev/null || echo "$now")
+  left=$((begun + minutes * 60 - now))
+  echo $((left > 0 ? left : 1))
+}
+
 step_run() {
   stop_commands
+  local seconds
+  seconds=$(seconds_left)
   # xargs splits the words and removes quotes, but expands nothing.
   xargs printf '%s\0' <<<"$ARGS" >"$folder/words"
   mapfile -d '' words <"$folder/words"
@@ -64,7 +82,9 @@ step_run() {
     words=("${words[@]:0:ours}" --junit faultline.xml --summary "$GITHUB_STEP_SUMMARY"
       "${words[@]:ours}")
   fi
-  exec faultline "${words[@]}"
+  # After SIGTERM, Faultline stores what it has and ends its own processes.
+  exec timeout --foreground --preserve-status --verbose --kill-after 300 "$seconds" \
+    faultline "${words[@]}"
 }
 
 # Copies what is to be uploaded. The job's page says which secrets were left out.

@@ -177,10 +177,11 @@ class ScheduleFolder {
     std::size_t whole = 0;
     SeedsToTry seeds = options_.seeds;
     if (seeds.time) *seeds.time /= std::ssize(tests_);
-    const auto begin = std::chrono::steady_clock::now();
+    const auto begin = std::chrono::steady_clock::now() - runner_.time_of_installing();
     std::optional<ScheduleRuns> shown;  // the first of the worst
     const auto test_at = [&](std::size_t position) -> std::optional<ScheduledTest> {
-      if (position > 0 && !seeds.leaves_time(begin)) seeds.count = position;
+      if (position > 0 && !seeds.leaves_time(begin + runner_.time_of_installing()))
+        seeds.count = position;
       if (position == seeds.count) return std::nullopt;
       ScheduledTest next = test.test;
       if (seeds.listed) next.runs = 1;

@@ -1,4 +1,4 @@
-// ShrinkTime: divides the --for of `shrink`, which counts from the beginning of the command.
+// ShrinkTime: divides the --for of `shrink`, which counts once the target is installed.
 #pragma once
 
 #include <algorithm>

@@ -141,7 +141,7 @@ class TestRuns {
   }
 
   std::optional<ScheduledTest> test_at(std::size_t position) {
-    is_time_up_ = position > 0 && !seeds_.leaves_time(begin_);
+    is_time_up_ = position > 0 && !seeds_.leaves_time(begin_ + runner_.time_of_installing());
     if (is_time_up_ || !search_.is_ready()) return std::nullopt;
     ScheduledTest test = wanted_;
     if (!options_.schedule) test.plan = search_.begin(position);
@@ -246,6 +246,7 @@ RunnerOptions runner_options(const TestOptions& options, const std::vector<TestP
   runner.jobs = std::min(options.search.jobs_or(is_virtual ? usable_cores() : 1), runs);
   if (runner.jobs == 1) runner.jobs = 0;
   runner.patience_after_signal = std::chrono::seconds(10);
+  runner.installs_apart = options.series.time.has_value();
   if (runs > 1) runner.results = options.results;
   return runner;
 }

@@ -22,6 +22,7 @@ faultline_library(faultline_searches COLD SOURCES
   campaign/campaign_sweeps.cpp
   campaign/failure_causes.cpp
   campaign/fair_shares.cpp
+  campaign/fresh_seeds.cpp
   campaign/pages/campaign_failures.cpp
   campaign/pages/campaign_files.cpp
   campaign/pages/campaign_page.cpp

@@ -14,6 +14,7 @@
 #include "harness/core/tools/counted.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/session/cpu_time.hpp"
+#include "harness/session/installed_before.hpp"
 
 namespace faultline {
 namespace {
@@ -146,17 +147,42 @@ void Runner::start(Trial trial) {
   const std::size_t id = trial.id;
   if (options_.jobs == 0) {
     TrialOutcome outcome = carry_out(trial, time);
+    cost_.cpu_seconds -= outcome.install_cpu_seconds;
     begun_.emplace(id, Begun{std::move(trial), false, std::move(outcome)});
     return;
   }
   pool_.start(id, [&] {
     hide_progress();
+    // Another worker's installation may postpone the end, and wait() says when it has come.
+    if (options_.installs_apart && has_installation(trial.test.plan)) deadline_.reset();
     return to_bytes(carry_out(trial, time));
   });
   begun_.emplace(id, Begun{std::move(trial)});
 }
 
+// Returns the CPU time that it took.
+Duration Runner::install(const TestPlan& plan) {
+  if (!options_.installs_apart || !has_installation(plan)) return 0;
+  const Duration cpu = cpu_time();
+  const auto begin = std::chrono::steady_clock::now();
+  WorkerPool::set_installing(true);
+  installed_before(plan);
+  WorkerPool::set_installing(false);
+  installed_here_ += std::chrono::steady_clock::now() - begin;
+  postpone_end();
+  return cpu_time() - cpu;
+}
+
+std::chrono::nanoseconds Runner::time_of_installing() const {
+  return installed_here_ + pool_.time_of_installing();
+}
+
+void Runner::postpone_end() {
+  if (deadline_) deadline_.emplace(*options_.end + time_of_installing());
+}
+
 TrialOutcome Runner::carry_out(const Trial& trial, std::chrono::system_clock::time_point begun) {
+  const double install_cpu_seconds = to_seconds(install(trial.test.plan));
   std::optional<Checkpoints::Use> use;
   if (trial.uses_checkpoints) use.emplace(checkpoints_, trial.saves, trial.past);
   const auto so_far = [this](const TrialOutcome& outcome) {
@@ -164,6 +190,7 @@ TrialOutcome Runner::carry_out(const Trial& trial, std::chrono::system_clock::ti
   };
   TrialOutcome outcome = options_.run(trial, {begun, reserve_, so_far, WorkerPool::set_storing});
   outcome.was_cut_short = interrupted();
+  outcome.install_cpu_seconds = install_cpu_seconds;
   return outcome;
 }
 
@@ -182,10 +209,11 @@ std::optional<FinishedTrial> Runner::wait() {
   options_.tick();
   const Duration counted = cpu_time_of_children();
   const std::optional<WorkerEnd> end = pool_.wait(kMoment);
+  postpone_end();
   if (!end) return std::nullopt;
   TrialOutcome outcome = outcome_of(*end);
   const double by_kernel = to_seconds(cpu_time_of_children() - counted);
-  outcome.cpu_seconds = std::max(outcome.cpu_seconds, by_kernel);
+  outcome.cpu_seconds = std::max(outcome.cpu_seconds, by_kernel - outcome.install_cpu_seconds);
   cost_.cpu_seconds += outcome.cpu_seconds - by_kernel;
   const bool was_told = is_stopped() || begun_.at(end->job).is_cancelled;
   outcome.was_cut_short = was_told && (outcome.was_cut_short || !end->failure.empty());

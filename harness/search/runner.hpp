@@ -28,6 +28,9 @@ struct RunnerOptions {
   std::uint64_t checkpoint_bytes = 0;
   std::optional<std::chrono::steady_clock::time_point> end = {};  // of the search
   std::optional<Duration> run_limit = {};                         // It needs workers.
+  // Targets are installed before their runs, also in real time. That counts neither against `end`
+  // and `run_limit`, nor as the time of a run. A search with a budget sets this.
+  bool installs_apart = false;
   // After a signal, a worker has so long to say whether it has found a violation. Whoever sent the
   // signal may soon send SIGKILL.
   std::chrono::milliseconds patience_after_signal{1500};
@@ -85,6 +88,8 @@ class Runner {
 
   std::size_t jobs() const { return options_.jobs; }
   SearchCost cost() const;
+  // Returns by how much installations have delayed the search so far. Its end is so much later.
+  std::chrono::nanoseconds time_of_installing() const;
   Checkpoints& checkpoints() { return checkpoints_; }
 
  private:
@@ -95,6 +100,8 @@ class Runner {
   };
 
   TrialOutcome carry_out(const Trial& trial, std::chrono::system_clock::time_point begun);
+  Duration install(const TestPlan& plan);
+  void postpone_end();
   FinishedTrial finish(std::size_t id, TrialOutcome outcome);
   void cancel_all();
   bool may_share_start(const TestPlan& plan);
@@ -108,6 +115,7 @@ class Runner {
   std::map<std::size_t, Begun> begun_;
   std::chrono::system_clock::time_point last_begun_;
   SearchCost cost_;  // It has only the CPU time that the kernel has not counted for our workers.
+  std::chrono::nanoseconds installed_here_{};  // So long has this process itself been installing.
   bool is_disk_full_ = false;
   std::set<std::string> starts_;  // These are the keys of the starts of recent trials.
   bool shares_starts_ = true;     // The latest trial had the start of an earlier one.

@@ -69,6 +69,7 @@ struct TrialOutcome {
   std::string output = {};  // This is what its worker printed.
   double wall_seconds = 0;
   double cpu_seconds = 0;      // with that of all nodes and clients
+  double install_cpu_seconds = 0;  // The target's `install` took this besides, before the run.
   bool was_cut_short = false;  // The search ended, or no longer wanted it.
   bool is_overdue = false;     // It was ended because it took longer than a run may.
 

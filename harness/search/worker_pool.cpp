@@ -19,6 +19,7 @@
 #include <exception>
 #include <new>
 #include <string_view>
+#include <utility>
 
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/once.hpp"
@@ -33,7 +34,9 @@ constexpr int kThrew = 1;  // what, is in the result
 constexpr auto kGrace = std::chrono::seconds(10);
 constexpr auto kTimeToStore = std::chrono::minutes(1);
 
-int storing_of_worker = -1;
+enum class Activity : std::uint8_t { other, storing, installing };
+
+int activity_of_worker = -1;
 int reports_of_worker = -1;  // Each text in this file follows its size.
 
 [[noreturn]] void no_process(const char* what) {
@@ -65,6 +68,15 @@ std::string content(int fd) {
     if (n <= 0) return text;
     text.append(chunk.data(), static_cast<std::size_t>(n));
   }
+}
+
+void set_activity(Activity activity) {
+  if (activity_of_worker < 0) return;
+  [[maybe_unused]] const int done = ::ftruncate(activity_of_worker, static_cast<off_t>(activity));
+}
+
+Activity activity_in(int fd) {
+  return static_cast<Activity>(content(fd).size());
 }
 
 // The worker may have been killed while it wrote its last report.
@@ -151,7 +163,7 @@ void WorkerPool::start(std::size_t job, const std::function<std::string()>& work
                 file_in_memory("result"),
                 file_in_memory("output"),
                 file_in_memory("reports"),
-                file_in_memory("storing"),
+                file_in_memory("activity"),
                 Clock::now()};
   const pid_t parent = ::getpid();
   worker.pid = ::fork();
@@ -159,7 +171,7 @@ void WorkerPool::start(std::size_t job, const std::function<std::string()>& work
   if (worker.pid == 0) {
     become_worker(parent, worker.output);
     reports_of_worker = worker.reports;
-    storing_of_worker = worker.storing;
+    activity_of_worker = worker.activity;
     work_and_end(work, worker.result);
   }
   // Not glibc's function: its header forgets that there is C++.
@@ -177,8 +189,23 @@ void WorkerPool::report(std::string_view so_far) {
 }
 
 void WorkerPool::set_storing(bool is_storing) {
-  if (storing_of_worker < 0) return;
-  [[maybe_unused]] const int done = ::ftruncate(storing_of_worker, is_storing ? 1 : 0);
+  set_activity(is_storing ? Activity::storing : Activity::other);
+}
+
+void WorkerPool::set_installing(bool is_installing) {
+  set_activity(is_installing ? Activity::installing : Activity::other);
+}
+
+// It samples the workers, so one that dies while it installs cannot stop the clock for good.
+void WorkerPool::note_installations() {
+  const Clock::time_point now = Clock::now();
+  const Clock::time_point before = std::exchange(last_look_, now);
+  for (Worker& worker : workers_) {
+    if (activity_in(worker.activity) != Activity::installing) continue;
+    const Clock::duration passed = now - std::max(before, worker.begin);
+    worker.begin += passed;
+    installing_ += passed / std::ssize(workers_);
+  }
 }
 
 std::optional<WorkerEnd> WorkerPool::wait(std::chrono::milliseconds patience) {
@@ -187,9 +214,9 @@ std::optional<WorkerEnd> WorkerPool::wait(std::chrono::milliseconds patience) {
     remind(worker, Clock::now());
     processes.push_back({worker.process, POLLIN, 0});
   }
-  if (::poll(processes.data(), processes.size(), static_cast<int>(patience.count())) <= 0) {
-    return std::nullopt;
-  }
+  const int ended = ::poll(processes.data(), processes.size(), static_cast<int>(patience.count()));
+  note_installations();
+  if (ended <= 0) return std::nullopt;
   for (std::size_t i = 0; i < processes.size(); ++i) {
     if (processes[i].revents != 0) return collect(i);
   }
@@ -202,7 +229,8 @@ void WorkerPool::remind(Worker& worker, Clock::time_point now) const {
     tell_to_end(worker, kGrace);
   }
   if (now < worker.killed_at) return;
-  const bool is_spared = now - worker.killed_at < kTimeToStore && !content(worker.storing).empty();
+  const bool is_spared =
+      now - worker.killed_at < kTimeToStore && activity_in(worker.activity) == Activity::storing;
   if (!is_spared) ::kill(worker.pid, SIGKILL);
 }
 
@@ -221,7 +249,7 @@ WorkerEnd WorkerPool::collect(std::size_t index) {
     end.so_far = last_whole_report(content(worker.reports));
   }
   for (const int fd :
-       {worker.process, worker.result, worker.output, worker.reports, worker.storing}) {
+       {worker.process, worker.result, worker.output, worker.reports, worker.activity}) {
     ::close(fd);
   }
   return end;

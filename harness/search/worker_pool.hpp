@@ -52,6 +52,11 @@ class WorkerPool {
   // While a worker says that it stores something, it is killed up to a minute later than otherwise.
   // Elsewhere this does nothing.
   static void set_storing(bool is_storing);
+  // While a worker says that it installs something, its time does not count: neither against the
+  // limit, nor in WorkerEnd::seconds. Elsewhere this does nothing.
+  static void set_installing(bool is_installing);
+  // Returns how long the workers have been installing, divided by the number that ran meanwhile.
+  Clock::duration time_of_installing() const { return installing_; }
   // One that ended, as soon as there is one; nothing after `patience`, or if a signal came.
   std::optional<WorkerEnd> wait(std::chrono::milliseconds patience);
   // Tells one to end in order (SIGTERM), and kills it if it still runs after `patience`.
@@ -67,19 +72,22 @@ class WorkerPool {
     int result = -1;   // files in memory
     int output = -1;
     int reports = -1;
-    int storing = -1;  // It is empty unless the worker stores something.
+    int activity = -1;  // The size of this file says what the worker is doing.
     Clock::time_point begin;
     bool overdue = false;
     Clock::time_point killed_at = Clock::time_point::max();  // if it does not end before that
   };
 
   static void tell_to_end(Worker& worker, Clock::duration patience);
+  void note_installations();
   void remind(Worker& worker, Clock::time_point now) const;
   WorkerEnd collect(std::size_t index);
 
   const std::size_t most_;
   const std::optional<Clock::duration> limit_;
   std::vector<Worker> workers_;
+  Clock::duration installing_{};
+  Clock::time_point last_look_ = Clock::now();
 };
 
 }  // namespace faultline

@@ -9,6 +9,7 @@
 
 #include "harness/core/tools/once.hpp"
 #include "harness/core/tools/run_command.hpp"
+#include "harness/plan/environment_traits.hpp"
 #include "harness/plan/options.hpp"
 #include "harness/recordings/scratch_folder.hpp"
 #include "harness/registry/registry.hpp"
@@ -35,6 +36,7 @@ Task<> install(const Parts& parts, bool& all) {
 bool install_now(const TestPlan& wanted) {
   TestPlan plan = without_options(wanted, PlanOption::only_virtual);
   plan.environment = "local";
+  plan.machines.clear();
   plan.nemeses = {"none"};
   bool all = false;
   try {
@@ -50,10 +52,15 @@ bool install_now(const TestPlan& wanted) {
 
 }  // namespace
 
-bool installed_before(const TestPlan& plan) {
+bool has_installation(const TestPlan& plan) {
+  if (!traits_of(plan.environment).runs_programs || has_own_programs(plan)) return false;
   const auto target = find_target(plan.target);
-  if (!target || !target->installs || runs_images(plan) || std::getenv("HOME") == nullptr)
-    return false;
+  return target && target->installs && std::getenv("HOME") != nullptr;
+}
+
+bool installed_before(const TestPlan& plan) {
+  if (!has_installation(plan)) return false;
+  const auto target = find_target(plan.target);
   const std::string key = fmt::format("install {} {} {}", target->folder,
                                       fmt::join(plan.settings, " "), fmt::join(plan.versions, ","));
   return once(key, [&] { return std::string(install_now(plan) ? "yes" : "no"); }) == "yes";

@@ -10,6 +10,7 @@ import re
 import shutil
 import subprocess
 import tarfile
+import time
 from pathlib import Path
 
 import yaml
@@ -46,6 +47,8 @@ class Options(Jobs):
                 ("campaign --write-job github --dir x", "its own folder"),
                 ("campaign --write-job slurm --target nope", "nope"),
                 (f"sweep --write-job github --scenario {self.here}/short.yaml", "your repository"),
+                ("campaign --write-job github --run-memory 9", "slurm or kubernetes"),
+                ("campaign --write-job slurm --run-memory 0", "--run-memory"),
                 ("campaign --shards 4", "needs --write-job"),
                 ("campaign --shared a --dir b", "--dir"),
                 ("sweep --only-surveys", "needs --shared")):
@@ -61,6 +64,17 @@ class Options(Jobs):
         job = self.write_job("slurm", "sweep", "--cpu", "1h", "--seed", "random", "--junit", "j")
         self.assertRegex(job.split("trap : TERM")[1], r"--seed \d+ --cpu 450 ")
         self.assertEqual(sorted(os.listdir(self.here)), ["short.yaml"])
+
+    def test_the_memory_is_that_of_the_runs_and_of_their_checkpoints(self):
+        self.describe(env="virtual")
+        for options, gigabytes, limit in (("--nodes 1", 6, 2048), ("--nodes 5", 12, 4096),
+                                          ("--nodes 1 --checkpoint-memory 30000", 34, 30000),
+                                          ("--jobs 2 --run-memory 10240", 30, 10240)):
+            search = ["campaign", "--target", "./kv", "--for", "1h", *options.split()]
+            job = self.write_job("slurm", *search)
+            self.assertIn(f"--mem={gigabytes}G", job)
+            self.assertIn(f"--checkpoint-memory {limit} ", job.split("trap : TERM")[1])
+            self.assertIn(f"memory: {gigabytes}Gi", self.write_job("kubernetes", *search))
 
 
 class Slurm(Jobs):
@@ -102,6 +116,7 @@ class Kubernetes(Jobs):
         self.assertIn(ODD_NAME.replace("$", "$$"), container["args"])
         self.assertEqual(container["securityContext"]["capabilities"],
                          {"add": ["SYS_ADMIN", "NET_ADMIN"]})
+        self.assertEqual(container["securityContext"]["appArmorProfile"], {"type": "Unconfined"})
 
     def test_the_simulator_gets_neither_rights_nor_files(self):
         objects = self.objects("campaign", "--for", "1m", "--image", "a: b")
@@ -142,7 +157,9 @@ class Github(Jobs):
     def run_action(self, given, checkout):
         (self.here / "temp/faultline").mkdir(parents=True, exist_ok=True)
         arguments = re.sub(r"\$\{\{ (.*?) \}\}", lambda it: it[1].strip("'"), given["args"])
+        minutes = str(given.get("stop-after-minutes", ""))
         variables = self.variables | {"ARGS": arguments, "RUNNER_TEMP": f"{self.here}/temp",
+                                      "STOP_AFTER_MINUTES": minutes,
                                       "GITHUB_STEP_SUMMARY": f"{self.here}/summary.md"}
         code, _ = (subprocess.run([ACTION, step], cwd=checkout, env=variables,
                                   capture_output=True).returncode for step in ("run", "export"))
@@ -150,12 +167,37 @@ class Github(Jobs):
                         self.here / "artifacts" / given["artifact"])
         return code
 
+    def workflow(self, *search):
+        for folder in ("bin", "repository"):
+            (self.here / folder).mkdir()
+        (self.here / "bin/faultline").symlink_to(self.program)
+        return yaml.safe_load(self.write_job("github", *search))["jobs"]
+
+    def test_a_shard_stops_before_the_limit_of_its_job_and_uploads_its_runs(self):
+        jobs = self.workflow("campaign", "--for", "10h", "--shards", "1", "--time-limit", "1")
+        self.assertIn("each shard stops after 330 minutes", self.notes)
+        self.assertNotIn("timeout-minutes", str(jobs))
+        self.write("temp/faultline/begun", str(int(time.time()) - 330 * 60 + 5))
+        self.assertEqual(self.run_job(jobs["shard"], 0), 75)
+        self.assertTrue((self.here / "artifacts/faultline-shard-0/results/search/shard-0"
+                         / "campaign.jsonl").exists())
+
+    def test_a_second_attempt_may_replace_the_artifact(self):
+        steps = yaml.safe_load((ACTION.parents[1] / "action.yml").read_text())["runs"]["steps"]
+        self.assertIs(steps[-1]["with"]["overwrite"], True)
+
+    def test_each_run_of_the_workflow_draws_seeds_for_all_its_shards(self):
+        jobs = self.workflow("campaign", "--seeds", "random", "--cpu", "2", "--shards", "2",
+                             "--no-swarm", "--nemesis", "none", "--time-limit", "1")
+        self.assertIn("--seed random", jobs["surveys"]["steps"][-1]["with"]["args"])
+        codes = [self.run_job(jobs["surveys"]), self.run_job(jobs["shard"], 0),
+                 self.run_job(jobs["shard"], 1), self.run_job(jobs["merge"])]
+        self.assertEqual(codes, [0, 0, 0, 0])
+
     def test_the_jobs_of_the_workflow_make_the_search(self):
-        jobs = yaml.safe_load(self.write_job("github", *self.odd_sweep()))["jobs"]
+        jobs = self.workflow(*self.odd_sweep())
         shutil.copytree(self.here / "kv", self.here / "repository/kv")
         shutil.copy(self.here / ODD_NAME, self.here / "repository")
-        (self.here / "bin").mkdir()
-        (self.here / "bin/faultline").symlink_to(self.program)
         self.assertEqual(self.run_job(jobs["surveys"]), 0)
         for shard in jobs["shard"]["strategy"]["matrix"]["shard"]:
             self.assertIn(self.run_job(jobs["shard"], shard), (0, 1))

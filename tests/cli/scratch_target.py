@@ -43,12 +43,13 @@ class ScratchTarget(unittest.TestCase):
                   "ready": {"log": "up"}, "client": IDS, "workloads": ["unique-ids"]}
         self.write(f"{folder}/target.json", json.dumps(target | fields))
 
-    def run_program(self, arguments: str, code: int = 0) -> Ended:
+    def run_program(self, arguments: str, code: int | tuple[int, ...] = 0) -> Ended:
         ended = subprocess.run([self.program, *arguments.split()], cwd=self.here,
                                env=self.variables, capture_output=True, text=True)
         if "cannot be made here" in ended.stderr:
             self.skipTest("this machine has no --env local")
-        self.assertEqual(ended.returncode, code, ended.stdout + ended.stderr)
+        codes = code if isinstance(code, tuple) else (code,)
+        self.assertIn(ended.returncode, codes, ended.stdout + ended.stderr)
         return ended
 
     def need_virtual_time(self) -> None:

@@ -1,7 +1,10 @@
 #include "harness/cli/campaign/campaign_options.hpp"
 
+#include <fmt/format.h>
+
 #include "harness/cli/plan_flags.hpp"
 #include "harness/core/errors.hpp"
+#include "harness/search/campaign/fresh_seeds.hpp"
 
 namespace faultline::cli {
 
@@ -44,6 +47,28 @@ void CampaignOptions::check(const Command& command) const {
   job.check(command);
   if (shared && directory) throw UsageError("--shared: it cannot be given with --dir");
   if (only_surveys && !shared) throw UsageError("--only-surveys: it needs --shared");
+}
+
+void CampaignOptions::draw_seeds(Command& command, std::uint64_t count) {
+  check(command);
+  if (!shared && command.find_option("--shard")->count > 0) {
+    throw UsageError(
+        "--seed random: each shard would draw other seeds; add --shared, or give numbers");
+  }
+  const std::uint64_t first = draw_fresh_seed(job.system ? std::nullopt
+                                              : shared   ? shared
+                                                         : directory);
+  seeds = count == 1 ? std::to_string(first) : fmt::format("{}-{}", first, first + count - 1);
+  has_fresh_seeds = true;
+  const std::string flag = count == 1 || job.system == "github" ? "--seed" : "--seeds";
+  for (Option& option : command.options) {
+    if (option.name == "--seed" || option.name == "--seeds") option.count = option.name == flag;
+  }
+  auto& seed = *std::get<std::optional<std::string>*>(plan.variable("--seed"));
+  seed = job.system == "github" ? "random" : count == 1 ? std::optional(seeds) : std::nullopt;
+  if (job.system == "github") return;
+  fmt::print(json || job.system ? stderr : stdout,
+             "fresh seeds were drawn; to repeat this search, pass {} {}\n", flag, seeds);
 }
 
 }  // namespace faultline::cli

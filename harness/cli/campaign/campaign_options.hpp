@@ -18,6 +18,7 @@ struct CampaignOptions {
   MatrixOptions matrix;
   SearchOptions search;
   std::string seeds = "1-100";
+  bool has_fresh_seeds = false;
   std::optional<std::string> time;
   std::optional<std::string> cpu;
   std::string shard = "0/1";
@@ -39,6 +40,9 @@ struct CampaignOptions {
 
   void add_to(Command& command);             // Adds the options that both commands have.
   void check(const Command& command) const;  // Throws UsageError if they do not fit together.
+  // Draws `count` seeds for "random", and changes the command as if they had been typed. Only a
+  // workflow for GitHub keeps the word, since it is run many times. Throws UsageError.
+  void draw_seeds(Command& command, std::uint64_t count);
   // Writing a job has no results, so it leaves the files of an earlier search as they are.
   ResultFileOptions wanted_files() const { return job.system ? ResultFileOptions() : files; }
 };

@@ -114,7 +114,7 @@ std::string CampaignProgress::text() const {
   std::string line =
       fmt::format("{}  {:.1f} runs/s  invalid {}  unknown {}", runs, a_second, invalid_, unknown_);
   if (time_) {
-    line += fmt::format("  {:.0f} s left", std::max(0.0, *time_ - seconds()));
+    line += fmt::format("  {:.0f} s left", std::max(0.0, *time_ + installing_ - seconds()));
   } else if (done_ > 0 && planned_ > 0) {
     line += fmt::format("  about {:.0f} s left",
                         static_cast<double>(planned_ - before_ - done_) / a_second);
@@ -182,8 +182,9 @@ void print_table(const CampaignSummary& summary) {
   std::size_t width = std::string_view("combination").size();
   for (const CellSummary& cell : summary.cells) width = std::max(width, cell.name.size());
   const auto row = [&](const std::string& name, const RunCounts& counts) {
-    fmt::print("{:<{}} {:>8} {:>8} {:>8} {:>8} {:>14} {:>10.1f}\n", name, width, counts.runs(),
-               counts.valid, counts.invalid, counts.unknown, thousands(counts.ops), counts.seconds);
+    fmt::print("{:<{}} {:>8} {:>8} {:>8} {:>8} {:>14} {:>10.1f}\n", name, width,
+               counts.runs() + counts.unplayed, counts.valid, counts.invalid,
+               counts.unknown + counts.unplayed, thousands(counts.ops), counts.seconds);
   };
   fmt::print("\n{:<{}} {:>8} {:>8} {:>8} {:>8} {:>14} {:>10}\n", "combination", width, "runs",
              "valid", "invalid", "unknown", "ops", "seconds");
@@ -191,6 +192,10 @@ void print_table(const CampaignSummary& summary) {
     row(cell.name, cell.counts);
     print_seeds("invalid", cell.invalid);
     print_seeds("unknown", cell.unknown);
+    if (cell.counts.unplayed > 0) {
+      fmt::print("    unknown  {} of the sweep could not be played; that changes no verdict\n",
+                 counted(cell.counts.unplayed, "run"));
+    }
     print_seeds("known", cell.known);
     print_seeds("missing", cell.missing);
   }

@@ -28,7 +28,9 @@ class CampaignProgress {
   // The line then begins with that text, in the place of the number of runs.
   void show_sweep(std::function<std::string()> text) { sweep_ = std::move(text); }
   void see(const RunRecord& record);
-  void tick() {
+  // The search has been installing its target for so many seconds, which are added to its time.
+  void tick(double installing) {
+    installing_ = installing;
     line_.show([this] { return text(); });
   }
   void clear() { line_.clear(); }
@@ -43,6 +45,7 @@ class CampaignProgress {
   const std::size_t planned_;
   const std::size_t before_;
   const std::optional<double> time_;
+  double installing_ = 0;
   std::size_t done_ = 0;
   std::size_t invalid_ = 0;
   std::size_t unknown_ = 0;

@@ -117,6 +117,7 @@ class CampaignSession {
     if (options.time) time_ = parse_seconds("--for", *options.time, kSecond);
     runner_options_.jobs = options.search.jobs_or(default_jobs(plans_));
     runner_options_.run_limit = setup_.run_limit;
+    runner_options_.installs_apart = time_ || setup_.cpu_limit || setup_.run_limit;
     setup_.plans = plans_;
     const auto is_walk = [](const TestPlan& plan) { return plan.walk > 0; };
     if (options.guided && options.plan.is_typed("--walk") && std::ranges::any_of(plans_, is_walk))
@@ -127,7 +128,11 @@ class CampaignSession {
   SearchFacts facts() const {
     constexpr std::size_t kCoresOfShard = 4;
     const bool is_real = !std::ranges::all_of(plans_, &TestPlan::is_in_virtual_time);
-    return {plans_, !setup_.swept.empty(), options_.search.jobs_or(is_real ? 1 : kCoresOfShard)};
+    SearchFacts facts{plans_, !setup_.swept.empty() || options_.has_fresh_seeds,
+                      options_.search.jobs_or(is_real ? 1 : kCoresOfShard)};
+    if (std::ranges::any_of(plans_, may_have_checkpoints))
+      facts.checkpoints = options_.search.checkpoints;
+    return facts;
   }
 
   int run(const ResultFiles& files) {
@@ -206,25 +211,25 @@ class CampaignSession {
       write_page(campaign, located_records(runs), runs.points());
     };
     page.tick(write);
+    std::optional<Runner> runner;
     runner_options_.tick = [&] {
-      progress.tick();
+      progress.tick(std::chrono::duration<double>(runner->time_of_installing()).count());
       page.tick(write);
     };
     if (time_)
       runner_options_.end = std::chrono::steady_clock::now() + std::chrono::nanoseconds(*time_);
-    Runner runner(runner_options_);
-    runs.run(runner, [&](const RunRecord& record) {
+    runs.run(runner.emplace(runner_options_), [&](const RunRecord& record) {
       see(campaign, record, progress);
-      print_notes(runner, runs.searches()[record.cell], [&] { progress.clear(); });
+      print_notes(*runner, runs.searches()[record.cell], [&] { progress.clear(); });
     });
     progress.clear();
     complain();
     has_failed_run_ = !std::ranges::all_of(runs.records(), &RunRecord::passes);
     if (campaign.timed || !setup_.swept.empty() || runs.records().size() < planned) {
       const bool has_failed = std::ranges::any_of(runs.records(), &RunRecord::is_new_failure);
-      runner.require_space(has_failed ? Verdict::invalid : Verdict::unknown);
+      runner->require_space(has_failed ? Verdict::invalid : Verdict::unknown);
     }
-    return conclude(campaign, runs, runner, progress, files);
+    return conclude(campaign, runs, *runner, progress, files);
   }
 
   Campaign described() const {

@@ -21,6 +21,19 @@ void add_matrix_options(MatrixOptions& matrix, Command& command) {
                     "bugs to try one by one, separated by commas; none: without a bug");
 }
 
+void choose_seeds(CampaignOptions& options, Command& command) {
+  constexpr std::uint64_t kSeedsWithoutTime = 100;
+  const Option& one_seed = *command.find_option("--seed");
+  const std::size_t given = one_seed.count + command.find_option("--seeds")->count;
+  if (given > 1) throw UsageError("--seed: it cannot be given with --seeds");
+  const bool is_timed = options.time || options.cpu;
+  if (one_seed.count > 0) options.seeds = one_seed.values().back();
+  if (given == 0 && is_timed) options.seeds = fmt::format("1-{}", SeedSet::kMost);
+  if (options.seeds == "random")
+    options.draw_seeds(command, is_timed ? SeedSet::kMost : kSeedsWithoutTime);
+  options.no_sweep |= options.guided || (given > 0 && !is_timed);
+}
+
 }  // namespace
 
 void add_campaign_command(Command& program) {
@@ -40,7 +53,7 @@ void add_campaign_command(Command& program) {
   command.add_former_name("--scenario", "scenarios");
   add_matrix_options(options->matrix, command);
   command.add_value("--seeds", options->seeds, "SEEDS",
-                    "seeds for each combination: 1-1000, or 1-10,20");
+                    "seeds for each combination: 1-1000, or 1-10,20, or random for fresh ones");
   command.add_flag("--no-sweep", options->no_sweep,
                    "do only random runs; in --env virtual a campaign also sweeps the catalogue, "
                    "unless --seeds is its only limit");
@@ -58,17 +71,7 @@ void add_campaign_command(Command& program) {
   command.run = [options, &command] {
     const ResultFiles files("faultline campaign", options->wanted_files());
     return files.watch([&] {
-      const Option& one_seed = *command.find_option("--seed");
-      if (one_seed.count > 0) {
-        if (command.find_option("--seeds")->count > 0) {
-          throw UsageError("--seed: it cannot be given with --seeds");
-        }
-        options->seeds = one_seed.values().back();
-      } else if ((options->time || options->cpu) && command.find_option("--seeds")->count == 0) {
-        options->seeds = fmt::format("1-{}", SeedSet::kMost);
-      }
-      const bool has_seeds = one_seed.count + command.find_option("--seeds")->count > 0;
-      options->no_sweep |= options->guided || (has_seeds && !options->time && !options->cpu);
+      choose_seeds(*options, command);
       return run_campaign(*options, command, files);
     });
   };

@@ -21,6 +21,7 @@
 #include "harness/report/content/facts/run_report.hpp"
 #include "harness/report/failure_story.hpp"
 #include "harness/search/explain/explain.hpp"
+#include "harness/session/installed_before.hpp"
 #include "harness/session/run_check.hpp"
 
 namespace faultline::cli {
@@ -70,7 +71,7 @@ void print_story_and_places(const Explanation& explanation, const RunDirectory& 
 
 void explain_stored_run(const ExplainOptions& options) {
   constexpr std::uint64_t kMaxJobs = 256;
-  const auto begin = std::chrono::steady_clock::now();
+  auto begin = std::chrono::steady_clock::now();
   explain::Budget budget;
   budget.jobs = options.jobs ? parse_whole("--jobs", *options.jobs, 1, kMaxJobs)
                              : std::min<std::size_t>(usable_cores(), 4);
@@ -81,6 +82,9 @@ void explain_stored_run(const ExplainOptions& options) {
   if (limit == 0) {
     limit = (traits_of(failed.recorded.plan.environment).runs_programs ? 180 : 30) * kSecond;
   }
+  const auto opened = std::chrono::steady_clock::now();
+  installed_before(failed.recorded.plan);
+  begin += std::chrono::steady_clock::now() - opened;
   budget.end = begin + std::chrono::nanoseconds(limit);
   watch_signals();
   if (!options.json) fmt::print("explaining {}\n", run.path().string());

@@ -30,6 +30,7 @@
 #include "harness/search/regression/regression_search.hpp"
 #include "harness/search/shrink/shrink_calls.hpp"
 #include "harness/search/shrink/shrink_search.hpp"
+#include "harness/session/installed_before.hpp"
 #include "harness/session/judge.hpp"
 #include "harness/session/run_check.hpp"
 #include "harness/session/single_run.hpp"
@@ -66,10 +67,7 @@ RunnerOptions runner_options(const TestPlan& plan, SteadyClock::time_point end) 
 }
 
 // Throws UsageError if the run is not invalid.
-FailedRun open_failed(const ShrinkOptions& options, const ShrinkTime& time) {
-  RecordedRun recorded = open_recorded("shrink", options.results, options.run);
-  restore_secrets(recorded);
-  require_target(recorded);
+FailedRun open_failed(RecordedRun recorded, const ShrinkTime& time) {
   recorded.plan.requirements.clear();  // The few operations that remain could not meet them.
   History history = history_of(recorded).ops;
   watch_signals();
@@ -332,8 +330,13 @@ std::optional<ShrinkResult> search_calls(FailedRun& failed, const ShrinkOptions&
 }
 
 Verdict shrink_run(const ShrinkOptions& options) {
-  const ShrinkTime time(parse_seconds("--for", options.time_limit));
-  FailedRun failed = open_failed(options, time);
+  const Duration limit = parse_seconds("--for", options.time_limit);
+  RecordedRun recorded = open_recorded("shrink", options.results, options.run);
+  restore_secrets(recorded);
+  require_target(recorded);
+  installed_before(recorded.plan);
+  const ShrinkTime time(limit);
+  FailedRun failed = open_failed(std::move(recorded), time);
   ShrinkEnd end;
   end.recorded = failed.recorded.run.path().string();
   end.before = extent_of(failed.as_test());

@@ -35,8 +35,12 @@ void add_sweep_command(Command& program) {
   command.run = [options, &command] {
     const ResultFiles files("faultline sweep", options->wanted_files());
     const auto sweep = [&] {
-      options->seeds = std::to_string(options->plan.seed());
-      options->plan.give("--seed", options->seeds);  // "random" is drawn only once.
+      if (command.find_option("--seed")->values() == std::vector<std::string>{"random"}) {
+        options->draw_seeds(command, 1);
+      } else {
+        options->seeds = std::to_string(options->plan.seed());
+        options->plan.give("--seed", options->seeds);
+      }
       return run_campaign(*options, command, files);
     };
     return files.watch(sweep);

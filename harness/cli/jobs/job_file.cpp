@@ -34,6 +34,7 @@ namespace fs = std::filesystem;
 
 constexpr std::uint64_t kMaxMatrix = 256;  // GitHub allows no more jobs.
 constexpr std::uint64_t kMaxArray = 1000;  // Slurm allows so many tasks by default.
+constexpr int kMinutesOnGithub = 330;      // Its runners end a job after 360 minutes.
 
 // A line break would end a comment of the job, and turn the rest of the text into commands.
 std::string on_one_line(const std::string& text) {
@@ -73,14 +74,14 @@ class JobWriter {
     values["shell_shared"] = shell_word(on_one_line(shared));
     values["shell_folder"] = shell_word(on_one_line(fs::current_path()));
     values["shell_program"] = shell_word(on_one_line(fs::read_symlink("/proc/self/exe")));
-    values["shell_arguments"] = fmt::format("{} --jobs {}", arguments(), search_.jobs);
+    values["shell_arguments"] = arguments() + resources();
     values["merge_options"] = with("--known-failures") + with("--junit") + with("--summary");
     return fill_template(kSlurmJob, values);
   }
 
   std::string for_kubernetes() const {
     JobValues values = common_values();
-    std::string line = fmt::format("{} --jobs {}", arguments(), search_.jobs);
+    std::string line = arguments() + resources();
     for (const char* flag : {"--junit", "--summary"}) {
       const fs::path file = fs::path("/faultline/search") / fs::path(value_of(flag)).filename();
       if (typed(flag)) line += fmt::format(" {} {}", flag, shell_word(file));
@@ -118,6 +119,8 @@ class JobWriter {
     values["all_shards"] = fmt::format("{}", fmt::join(all, ", "));
     values["action"] = fmt::format("OWNER/faultline@v{}", kVersion);
     values["action_arguments"] = without_expressions(arguments() + with("--jobs"));
+    values["minutes"] = std::to_string(kMinutesOnGithub);
+    warn_of_long_shards();
     values["action_known_failures"] = without_expressions(with("--known-failures"));
     if (const auto installs = installations(); !installs.empty()) {
       values["install"] =
@@ -146,7 +149,7 @@ class JobWriter {
 
   // Returns the command as it was typed, but without these options and those of the job itself.
   std::string search_without(std::set<std::string_view> flags) const {
-    flags.insert({"--write-job", "--shards", "--image"});
+    flags.insert({"--write-job", "--shards", "--image", "--run-memory"});
     const std::string given = command_.given(flags);
     return command_.name + (given.empty() ? "" : " ") + given;
   }
@@ -162,14 +165,60 @@ class JobWriter {
       if (!plan.is_in_virtual_time())
         cores = std::max(cores, static_cast<std::size_t>(plan.nodes) + 1);
     }
-    if (search_.has_sweep) values["sweep"] = "";
+    if (search_.has_common_start) values["surveys"] = "";
     values["typed"] = on_one_line(search_without({}));
     values["name"] = "faultline-" + boost::algorithm::to_lower_copy(
                                         boost::algorithm::replace_all_copy(time_, ".", "-"));
     values["shards"] = std::to_string(shards_);
     values["cores"] = std::to_string(cores * search_.jobs);
-    values["gigabytes"] = std::to_string((values.contains("rights") ? 2 : 1) * search_.jobs);
+    const std::uint64_t megabytes = search_.jobs * megabytes_of_run() + megabytes_of_checkpoints();
+    values["gigabytes"] = std::to_string((megabytes + 1023) / 1024);
     return values;
+  }
+
+  // Five nodes of etcd take 950 MB. The rest is for the clients and the checker.
+  std::uint64_t megabytes_of_run() const {
+    constexpr std::uint64_t kOfNode = 256;
+    constexpr std::uint64_t kOfRest = 768;
+    if (options_.run_memory) return parse_whole("--run-memory", *options_.run_memory, 1, 1 << 30);
+    int nodes = 0;
+    for (const TestPlan& plan : search_.plans) {
+      if (traits_of(plan.environment).runs_programs) nodes = std::max(nodes, plan.nodes);
+    }
+    return kOfRest + kOfNode * static_cast<std::uint64_t>(nodes);
+  }
+
+  // A checkpoint has only the private memory of a cluster, so by default it gets half as much.
+  std::uint64_t megabytes_of_checkpoints() const {
+    if (!search_.checkpoints) return 0;
+    return search_.checkpoints->memory ? search_.checkpoints->max_bytes() >> 20
+                                       : search_.jobs * megabytes_of_run() / 2;
+  }
+
+  // Returns the options that keep a shard within the cores and the memory that it asks for.
+  std::string resources() const {
+    if (!options_.run_memory && std::ranges::any_of(search_.plans, needs_rights)) {
+      fmt::print(stderr,
+                 "note: each run gets {} MB; if your target needs more, pass --run-memory\n",
+                 megabytes_of_run());
+    }
+    const std::string jobs = fmt::format(" --jobs {}", search_.jobs);
+    if (!search_.checkpoints || search_.checkpoints->memory) return jobs;
+    return fmt::format("{} --checkpoint-memory {}", jobs, megabytes_of_checkpoints());
+  }
+
+  void warn_of_long_shards() const {
+    constexpr Duration kLimit = kMinutesOnGithub * 60 * kSecond;
+    const auto seconds = [this](const char* flag) {
+      return typed(flag) ? parse_seconds(flag, value_of(flag), kSecond) : kNever;
+    };
+    if (!typed("--for") && !typed("--cpu")) return;
+    const auto cores = static_cast<Duration>(shards_ * search_.jobs);
+    if (std::min(seconds("--for"), seconds("--cpu") / cores) <= kLimit) return;
+    fmt::print(stderr,
+               "faultline: warning: GitHub ends a job after 6 hours, so each shard stops after "
+               "{} minutes; to go on, run its job again, or take more shards and less time\n",
+               kMinutesOnGithub);
   }
 
   // Returns what all shards have in common. They divide the CPU time among them.
@@ -260,6 +309,9 @@ void JobOptions::add_to(Command& command) {
   command.add_value("--image", image, "NAME",
                     "the container image of a job for Kubernetes, with Faultline and your "
                     "target's programs (default: faultline:VERSION)");
+  command.add_value("--run-memory", run_memory, "MB",
+                    "the memory that a job for Slurm or Kubernetes requests for each run at a time "
+                    "(default: 768, and 256 more for each node with a real program)");
 }
 
 void JobOptions::check(const Command& command) const {
@@ -267,6 +319,8 @@ void JobOptions::check(const Command& command) const {
   if (!system && is_typed("--shards"))
     throw UsageError("--shards: it needs --write-job; to run one shard here, pass --shard");
   if (image && system != "kubernetes") throw UsageError("--image: it needs --write-job kubernetes");
+  if (run_memory && system != "slurm" && system != "kubernetes")
+    throw UsageError("--run-memory: it needs --write-job slurm or kubernetes");
   if (!system) return;
   if (system != "slurm" && system != "kubernetes" && system != "github")
     refuse("--write-job", *system, "slurm, kubernetes or github");

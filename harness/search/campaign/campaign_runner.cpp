@@ -50,6 +50,23 @@ CampaignJournal open_journal(const fs::path& directory) {
   return require<UsageError>(CampaignJournal::open(directory / kCampaignFile));
 }
 
+std::string repeat_of_scenario(const fs::path& file) {
+  return "test --scenario " + shell_word(file);
+}
+
+// A run of a sweep names its scenario by the path that the directory had then. An adopted one has
+// it in the directory of another shard.
+void follow_directory(const fs::path& directory, RunRecord& record) {
+  if (!record.swept) return;
+  const std::vector<std::string> words = shell_words(record.repeat);
+  const fs::path file = words.empty() ? "" : words.back();
+  const fs::path shard = file.parent_path().parent_path();
+  const fs::path home = record.is_adopted ? directory / ".." / shard.filename() : directory;
+  const fs::path here = home / file.parent_path().filename() / file.filename();
+  if (std::error_code ignored; exists(here, ignored))
+    record.repeat = repeat_of_scenario(record.is_adopted ? here.lexically_normal() : here);
+}
+
 std::vector<RunRecord> records_of(const CampaignLines& lines, const Campaign& campaign,
                                   const fs::path& file) {
   std::vector<RunRecord> records;
@@ -58,7 +75,7 @@ std::vector<RunRecord> records_of(const CampaignLines& lines, const Campaign& ca
     if (!record) {
       throw UsageError(fmt::format("{}:{}: {}", file.string(), i + 2, record.error().message));
     }
-    records.push_back(std::move(*record));
+    follow_directory(file.parent_path(), records.emplace_back(std::move(*record)));
   }
   return records;
 }
@@ -315,7 +332,7 @@ void CampaignRunner::add_case(const FinishedTrial& finished, RunRecord& record) 
   std::error_code ignored;  // On a full disk, a stored run still has its own copy.
   fs::create_directories(file.parent_path(), ignored);
   std::ofstream(file) << scenario_text(finished.trial.test.plan);
-  record.repeat = "test --scenario " + shell_word(file);
+  record.repeat = repeat_of_scenario(file);
   if (record.swept->number == 0 || record.swept->has_struck || record.verdict != Verdict::valid)
     return;
   record.verdict = Verdict::unknown;

@@ -48,6 +48,7 @@ Json to_json(const RunCounts& counts) {
             {"ops", counts.ops},
             {"seconds", counts.seconds},
             {"faults", std::move(faults)}};
+  if (counts.unplayed > 0) json["unplayed"] = counts.unplayed;
   if (counts.cpu_seconds > 0) json["cpu-seconds"] = counts.cpu_seconds;
   for (const auto& [name, runs] : counts.goals) json["goals"][name] = runs;
   for (const auto& [name, runs] : counts.situations) json["situations"][name] = runs;
@@ -110,8 +111,12 @@ std::vector<RunRecord> with_valid_runs(std::vector<RunRecord> runs, const Record
 void add_sweep(const Campaign& campaign, const std::vector<RunRecord>& records,
                CampaignSummary& summary) {
   const sweep::Coverage& coverage = summary.swept.emplace(sweep::coverage_of(campaign, records));
-  for (const RunRecord& record : records)
-    summary.total.cpu_seconds += record.is_ignored() ? record.cpu_seconds : 0;
+  for (const RunRecord& record : records) {
+    if (!record.is_ignored()) continue;
+    summary.total.cpu_seconds += record.cpu_seconds;
+    ++summary.total.unplayed;
+    ++summary.cells[record.cell].counts.unplayed;
+  }
   if (!campaign.is_only_sweep || (campaign.timed && coverage.cases.done > 0)) return;
   const std::size_t missing =
       std::max<std::size_t>(coverage.left_in_shard, coverage.cases.done == 0 ? 1 : 0);

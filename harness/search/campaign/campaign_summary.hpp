@@ -32,6 +32,9 @@ struct RunCounts {
   std::map<std::string, std::size_t> situations = {};  // how many runs reached each
   std::map<std::string, std::int64_t> calls = {};      // how often each call of the API succeeded
   RuleCoverage rules = {};
+  // These runs of the sweep are unknown, too. They do not affect the verdict, so the other counts
+  // leave them out; see RunRecord::is_optional.
+  std::size_t unplayed = 0;
 
   std::size_t runs() const { return valid + invalid + unknown + known; }
   std::size_t missing() const { return planned - runs(); }

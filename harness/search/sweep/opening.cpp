@@ -2,6 +2,9 @@
 
 #include <algorithm>
 
+#include "harness/core/rng.hpp"
+#include "harness/search/campaign/fresh_seeds.hpp"
+
 namespace faultline::sweep {
 
 // Cases get as much time as scenarios, so the sweep can try only a few for each survey. More would
@@ -12,6 +15,7 @@ std::vector<Case> Opening::take(const Survey& survey) {
   for (const Case& one : cases_of({&survey, 1})) {
     if (one.site->step > 0) candidates.emplace_back(one, class_of(one.site->point));
   }
+  if (is_fresh_seed(survey.plan.seed)) Rng(survey.plan.seed).split("opening").shuffle(candidates);
   std::vector<Case> cases;
   while (cases.size() < kCasesOfSurvey && !candidates.empty()) {
     const auto best = std::ranges::min_element(candidates, {}, [this](const auto& one) {

@@ -4,6 +4,8 @@
 #include <numeric>
 #include <utility>
 
+#include "harness/core/rng.hpp"
+
 namespace faultline::sweep {
 
 std::size_t size_of_share(std::size_t cases, Shard shard) {
@@ -32,6 +34,21 @@ std::vector<std::size_t> share_of(std::span<const Case> cases, std::size_t first
   }
   std::ranges::sort(share);
   return share;
+}
+
+// The block at place n gets the key (n + 8) * u, with a uniform u. So its chance to be among the
+// first ones falls with 1 / n. Neighbours stay together, since they use the same checkpoints.
+void shuffle_share(std::vector<std::size_t>& share, std::uint64_t seed) {
+  constexpr std::size_t kCasesOfBlock = 4;
+  Rng rng = Rng(seed).split("order of cases");
+  std::vector<std::pair<std::uint64_t, std::size_t>> keyed;
+  std::uint64_t key = 0;
+  for (std::size_t i = 0; i < share.size(); ++i) {
+    if (i % kCasesOfBlock == 0) key = (i / kCasesOfBlock + 8) * rng.below(UINT32_MAX);
+    keyed.emplace_back(key, share[i]);
+  }
+  std::ranges::sort(keyed);
+  for (std::size_t i = 0; i < share.size(); ++i) share[i] = keyed[i].second;
 }
 
 }  // namespace faultline::sweep

@@ -17,4 +17,7 @@ std::size_t size_of_share(std::size_t cases, Shard shard);
 // same shard, since each shard has to make its own checkpoint for them.
 std::vector<std::size_t> share_of(std::span<const Case> cases, std::size_t first, Shard shard);
 
+// Puts the cases into an order that the seed draws. Earlier cases are more likely to stay early.
+void shuffle_share(std::vector<std::size_t>& share, std::uint64_t seed);
+
 }  // namespace faultline::sweep

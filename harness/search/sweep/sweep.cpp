@@ -9,6 +9,7 @@
 #include "harness/core/hold.hpp"
 #include "harness/core/tools/stable_hash.hpp"
 #include "harness/plan/environment_traits.hpp"
+#include "harness/search/campaign/fresh_seeds.hpp"
 #include "harness/search/sweep/shares.hpp"
 #include "harness/store/atomic_file.hpp"
 #include "harness/store/source.hpp"
@@ -199,7 +200,10 @@ void Sweep::list_cases() {
   std::vector<Case> all = cases_of(surveys_);
   scope_.omissions = add_other_visits(surveys_, all);
   cases_.insert(cases_.end(), all.begin(), all.end());
-  std::ranges::copy(share_of(cases_, opening_.size(), shard_), std::back_inserter(own_cases_));
+  std::vector<std::size_t> share = share_of(cases_, opening_.size(), shard_);
+  if (!share.empty() && is_fresh_seed(plans_.front()->seed))
+    shuffle_share(share, plans_.front()->seed);
+  std::ranges::copy(share, std::back_inserter(own_cases_));
   if (shard_.count > 1 && !cases_.empty()) store_names_of_cases();
   known_changes_ = KnownChanges(surveys_);
   std::set<std::string_view> points;

@@ -50,6 +50,7 @@ std::string reason_of(const CampaignSummary& summary) {
   } else if (total.missing() > 0) {
     reason += fmt::format("; {} more did not take place", total.missing());
   }
+  if (total.unplayed > 0) reason += fmt::format("; {} more could not be played", total.unplayed);
   return summary.swept ? reason + "; " + sweep_conclusion(*summary.swept) : reason;
 }
 

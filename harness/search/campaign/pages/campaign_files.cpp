@@ -117,8 +117,9 @@ std::string cells_table(const CampaignSummary& summary) {
   std::string text = markdown_head({"combination", "runs", "valid", "invalid", "unknown", "missing",
                                     "ops", "failing seeds", "faults"});
   const auto row = [](const std::string& name, const RunCounts& counts, const std::string& seeds) {
-    return markdown_row({name, std::to_string(counts.runs()), std::to_string(counts.valid),
-                         std::to_string(counts.invalid), std::to_string(counts.unknown),
+    return markdown_row({name, std::to_string(counts.runs() + counts.unplayed),
+                         std::to_string(counts.valid), std::to_string(counts.invalid),
+                         std::to_string(counts.unknown + counts.unplayed),
                          std::to_string(counts.missing()), std::to_string(counts.ops), seeds,
                          markdown_text(faults_text(counts))});
   };
