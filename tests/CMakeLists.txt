@@ -33,6 +33,11 @@ add_library(faultline_noop STATIC noop.cpp)
 faultline_test_options(faultline_noop -Og)
 target_link_libraries(faultline_noop PRIVATE faultline_core)
 
+add_library(faultline_cpu_limit OBJECT cpu_limit.cpp)
+target_link_libraries(faultline_cpu_limit PRIVATE faultline_options)
+# A core test is limited by its CPU time. So many seconds on the clock end one that waits for ever.
+set(core_timeout 3600)
+
 # `./faultline selftest` builds this target, and runs the tests that have the label `core`.
 add_custom_target(core_tests)
 add_dependencies(core_tests faultline)
@@ -75,13 +80,16 @@ function(faultline_test name)
   if(ARG_LABEL STREQUAL unit)
     set(cost 1)  # They come last, and keep the cores busy while the long tests end.
   endif()
-  set(labels LABELS ${ARG_LABEL})
+  set(properties LABELS ${ARG_LABEL})
   if(ARG_CORE)
     add_dependencies(core_tests ${name})
-    list(APPEND labels LABELS core)  # The discovery cannot pass on a list, but ctest adds them up.
+    target_sources(${name} PRIVATE $<TARGET_OBJECTS:faultline_cpu_limit>)
+    # The discovery cannot pass on a list, but ctest adds up the labels.
+    list(APPEND properties LABELS core ENVIRONMENT FAULTLINE_TEST_CPU_SECONDS=${limit})
+    set(limit ${core_timeout})
   endif()
   gtest_discover_tests(${name} DISCOVERY_TIMEOUT 60
-    PROPERTIES ${labels} TIMEOUT ${limit} COST ${cost})
+    PROPERTIES ${properties} TIMEOUT ${limit} COST ${cost})
 endfunction()
 
 # python_test(name ARGUMENTS...): a test that Python runs in the current source folder. unittest

@@ -7,6 +7,7 @@
 #include "checkers/linearizability/decide.hpp"
 #include "checkers/models/models.hpp"
 #include "tests/checkers/history_builder.hpp"
+#include "tests/checkers/untimed.hpp"
 
 namespace faultline {
 namespace {
@@ -19,9 +20,7 @@ Decision decide_within(const ClosedLoopShape& shape, const SearchOptions& option
   const History history = closed_loop(shape);
   const auto partitions = split_by_key(history);
   EXPECT_TRUE(partitions);
-  Limits limits;
-  limits.steps = steps_an_op * static_cast<std::uint64_t>(shape.ops);
-  limits.time = std::chrono::hours(1);
+  const Limits limits = untimed(steps_an_op * static_cast<std::uint64_t>(shape.ops));
   auto decision = decide(history, partitions->front(), *find_model("cas-register"), Value(), {},
                          limits, options);
   EXPECT_TRUE(decision);
@@ -141,9 +140,7 @@ TEST(ClosedLoop, HeadingForWhatWasSeenIsNeeded) {
   }
   const auto object = read_object(history, split_by_key(history)->front(), model, Value(""), {});
   const auto decide_it = [&](const Model& as) {
-    Limits limits;
-    limits.steps = kStepsAnOp * object->ops.size();
-    return decide(*object, as, limits).verdict;
+    return decide(*object, as, untimed(kStepsAnOp * object->ops.size())).verdict;
   };
   EXPECT_EQ(decide_it(model), Verdict::valid);
   model.guide = nullptr;

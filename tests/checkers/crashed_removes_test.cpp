@@ -14,6 +14,7 @@
 #include "tests/checkers/random_history.hpp"
 #include "tests/checkers/settings.hpp"
 #include "tests/checkers/unique_histories.hpp"
+#include "tests/checkers/untimed.hpp"
 
 namespace faultline {
 namespace {
@@ -131,7 +132,8 @@ TEST_P(CrashedRemoves, CoresFoundAreVerified) {
   std::uint64_t without = 0;
   for (std::uint64_t i = 0; i < histories_per_model(kHistories); ++i) {
     const History history = some_history(rng);
-    const Report report = checked(*make_linearizable(model(), Value(Value::List{})), history);
+    const Report report =
+        checked(*make_linearizable(model(), Value(Value::List{}), {}, untimed()), history);
     if (report.verdict != Verdict::invalid) continue;
     const Core& core = *report.evidence->parts.front().core;
     const Verification verified = verify_core(name(), history, core);
@@ -199,8 +201,8 @@ TEST(CrashedRemove, DoesNotSwellTheCoreOfALongHistory) {
         shape.wrong = wrong;
         shape.seed = some_seed;
         const History history = unique_history(shape);
-        const Report report =
-            checked(*make_linearizable(*find_model(model), Value(Value::List{})), history);
+        const Report report = checked(
+            *make_linearizable(*find_model(model), Value(Value::List{}), {}, untimed()), history);
         ASSERT_EQ(report.verdict, Verdict::invalid);
         const Core& core = *report.evidence->parts.front().core;
         EXPECT_LE(core.ops.size(), 4U) << model << ", seed " << some_seed;
@@ -225,7 +227,8 @@ TEST(CrashedRemove, IsInNoCoreIfAConflictCanDoWithoutIt) {
   for (shape.seed = 1; shape.seed <= 4; ++shape.seed) {
     const History history = unique_history(shape);
     const Model& model = *find_model("fifo-queue");
-    const Report report = checked(*make_linearizable(model, Value(Value::List{})), history);
+    const Report report =
+        checked(*make_linearizable(model, Value(Value::List{}), {}, untimed()), history);
     ASSERT_EQ(report.verdict, Verdict::invalid);
     const Core& core = *report.evidence->parts.front().core;
     EXPECT_LE(core.ops.size(), 4U) << "seed " << shape.seed;

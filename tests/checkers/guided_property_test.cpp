@@ -16,6 +16,7 @@
 #include "tests/checkers/naive.hpp"
 #include "tests/checkers/random_history.hpp"
 #include "tests/checkers/settings.hpp"
+#include "tests/checkers/untimed.hpp"
 
 namespace faultline::guided_property_test {
 namespace {
@@ -239,7 +240,7 @@ TEST(GuidedProperty, AmbiguousAnswersAgreeWithBruteForce) {
 }
 
 TEST(GuidedProperty, ManyClientsWithTimeOutsAreDecidedInFewSteps) {
-  const Limits limits{.time = std::chrono::hours(1), .steps = 200'000};
+  const Limits limits = untimed(200'000);
   for (const char* name : kBusyModels) {
     SCOPED_TRACE(name);
     const Model& model = *find_model(name);
@@ -291,7 +292,7 @@ TEST(GuidedProperty, ACopyOfAModelIsJudgedByItsOwnStep) {
     const auto next = find_model("counter")->step(state, call);
     return next && next->integer() <= 5 ? next : std::nullopt;
   };
-  EXPECT_EQ(decide(object, capped).verdict, Verdict::invalid);
+  EXPECT_EQ(decide(object, capped, untimed()).verdict, Verdict::invalid);
 }
 
 TEST(GuidedProperty, ACopyOfTheSetGetsItsLongReadsSorted) {
@@ -308,7 +309,7 @@ TEST(GuidedProperty, AModelWithOnlyAStepGainsFromThePlainOrder) {
   const Model own{.name = "own", .functions = full.functions, .step = full.step};
   Rng rng(1);
   const ObjectHistory object = busy_history({full, rng}, {1500, 3, 5});
-  const Limits limits{.time = std::chrono::hours(1), .steps = 200'000};
+  const Limits limits = untimed(200'000);
   const Decision decision = search(object, own, limits);
   EXPECT_EQ(decision.verdict, Verdict::valid);
   EXPECT_EQ(decision.search, "plain");

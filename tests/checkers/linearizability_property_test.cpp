@@ -5,6 +5,7 @@
 #include "tests/checkers/naive.hpp"
 #include "tests/checkers/random_history.hpp"
 #include "tests/checkers/settings.hpp"
+#include "tests/checkers/untimed.hpp"
 
 namespace faultline::linearizability_property_test {
 namespace {
@@ -49,7 +50,8 @@ Decision decide_whole(const Model& model, const History& history, const SearchOp
   const auto partitions = split_by_key(history);
   EXPECT_TRUE(partitions) << partitions.error().what;
   const auto initial = model.parse_initial(initial_text(std::string(model.name)));
-  const auto decision = decide(history, partitions->front(), model, *initial, {}, {}, options);
+  const auto decision =
+      decide(history, partitions->front(), model, *initial, {}, untimed(), options);
   EXPECT_TRUE(decision) << decision.error().message;
   return decision ? *decision : Decision{};
 }

@@ -11,6 +11,7 @@
 #include "tests/checkers/naive.hpp"
 #include "tests/checkers/settings.hpp"
 #include "tests/checkers/unique_histories.hpp"
+#include "tests/checkers/untimed.hpp"
 
 namespace faultline::unique_property_test {
 namespace {
@@ -170,13 +171,13 @@ TEST_P(UniqueProperty, AgreesWithTheSearch) {
     }
     SearchOptions search;
     search.reductions.unique_values = false;
-    const Decision searched = decide(object, model, {.steps = 100'000}, search);
+    const Decision searched = decide(object, model, untimed(100'000), search);
     if (searched.verdict == Verdict::unknown) continue;
     ++compared;
     if (!decided->valid) {
       ++invalid;
       const History part = projected(history, object, decided->ops);
-      ASSERT_EQ(decide(read(part, model), model, {}, search).verdict, Verdict::invalid)
+      ASSERT_EQ(decide(read(part, model), model, untimed(), search).verdict, Verdict::invalid)
           << print(part);
     }
     ASSERT_EQ(decided->valid, searched.verdict == Verdict::valid);
@@ -270,7 +271,7 @@ TEST_P(UniqueProperty, LongHistories) {
         const History part = projected(wrong, read_wrong, refuted->ops);
         SearchOptions search;
         search.reductions.unique_values = false;
-        const auto verdict = decide(read(part, model), model, {}, search).verdict;
+        const auto verdict = decide(read(part, model), model, untimed(), search).verdict;
         ASSERT_EQ(verdict, Verdict::invalid) << print(part);
       }
     }

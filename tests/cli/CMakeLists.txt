@@ -76,11 +76,13 @@ add_dependencies(clusters_test backlog_server)
 foreach(use Etcd.test_real_time Etcd.test_virtual_time Bug.test_shrink_and_replay Bug.test_report)
   string(REGEX REPLACE ".*test_" uses_ name ${use})
   python_test(${name} uses_test.py -v ${use} $<TARGET_FILE:faultline>)
-  set_tests_properties(${name} PROPERTIES LABELS "integration;core" TIMEOUT 600 COST 300)
+  set_tests_properties(${name} PROPERTIES LABELS "integration;core" TIMEOUT ${core_timeout}
+                       COST 300)
 endforeach()
 
 python_test(scenarios scenarios_test.py -v Simulated Programs $<TARGET_FILE:faultline>)
-set_tests_properties(scenarios PROPERTIES LABELS "integration;core" TIMEOUT 600 COST 300)
+set_tests_properties(scenarios PROPERTIES LABELS "integration;core" TIMEOUT ${core_timeout}
+                     COST 300)
 # Debian's packages are there only for Debian's own Python.
 block()
   if(EXISTS /usr/bin/python3)
@@ -157,6 +159,9 @@ set_tests_properties(power_failure PROPERTIES LABELS integration TIMEOUT 600 COS
 
 python_test(sweep sweep_test.py -v $<TARGET_FILE:faultline>)
 set_tests_properties(sweep PROPERTIES LABELS integration TIMEOUT 2400 COST 300)
+python_test(nightly nightly_test.py -v $<TARGET_FILE:faultline>)
+python_test(jepsen_flags jepsen_flags_test.py -v $<TARGET_FILE:faultline>)
+set_tests_properties(nightly jepsen_flags PROPERTIES LABELS integration TIMEOUT 600 COST 40)
 python_test(shards shards_test.py -v $<TARGET_FILE:faultline>)
 set_tests_properties(shards PROPERTIES LABELS integration TIMEOUT 600 COST 40)
 python_test(sweep_omissions sweep_omissions_test.py -v $<TARGET_FILE:faultline>)

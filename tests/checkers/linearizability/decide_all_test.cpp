@@ -117,7 +117,7 @@ History hard_sum() {
 
 // What needs more steps than an object has in the first round is not left undecided.
 TEST_F(DecideAll, WhatTakesLongIsDecidedInALaterRound) {
-  const Limits limits{.time = 600s, .stop_at_violation = true};
+  const Limits limits{.time = 24h, .stop_at_violation = true};
   constexpr std::uint64_t kFirstRound = 200'000;
   const Model counter = unguided("counter");
   const auto hard = object_of(hard_sum(), counter);
@@ -138,7 +138,7 @@ TEST_F(DecideAll, OneViolationIsEnoughHoweverLongOthersTake) {
   Objects objects(4, object_of(hopeless(), model));
   objects.push_back(
       object_of(HistoryBuilder().done(0, "add", 1).done(1, "read", Value(Value::List())), model));
-  const auto all = decide_all(objects, model, {.time = 600s, .stop_at_violation = true});
+  const auto all = decide_all(objects, model, {.time = 24h, .stop_at_violation = true});
   EXPECT_EQ(all.back().decision.verdict, Verdict::invalid);
   EXPECT_TRUE(all.back().core) << "it is looked for all the same";
   for (std::size_t i = 0; i + 1 < all.size(); ++i) {
@@ -158,7 +158,7 @@ TEST_F(DecideAll, TheMemoryIsUpEvenInAStep) {
 #if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
   GTEST_SKIP() << "a sanitizer changes how memory is used";
 #endif
-  const Decision decision = decide_with(take_memory, {.time = 60s, .memory_bytes = 16 << 20});
+  const Decision decision = decide_with(take_memory, {.time = 24h, .memory_bytes = 16 << 20});
   EXPECT_EQ(decision.verdict, Verdict::unknown);
   EXPECT_THAT(decision.reason, HasSubstr("16 MB of memory were spent"));
 }

@@ -9,6 +9,7 @@
 #include "tests/checkers/naive.hpp"
 #include "tests/checkers/random_history.hpp"
 #include "tests/checkers/settings.hpp"
+#include "tests/checkers/untimed.hpp"
 
 namespace faultline::last_part_test {
 namespace {
@@ -133,13 +134,12 @@ TEST(LastPart, IsRefutedByAFewOfItsOps) {
     const History history = closed_loop(shape);
     const Partition key = split_by_key(history)->front();
     const ReadContext with{history, model, initial, options};
-    if (decide(history, key, model, initial)->verdict != Verdict::invalid) continue;
+    if (decide(history, key, model, initial, {}, untimed())->verdict != Verdict::invalid) continue;
     ++invalid;
     LastPart part;
     part.advance(with, key, 15'000, 5'000);
     ASSERT_EQ(part.begin(), 10'000U);
-    Limits limits;
-    limits.steps = 220'000;  // as of the monitor
+    const Limits limits = untimed(220'000);  // as of the monitor
     found += part.judge(with, key, limits) == Verdict::invalid ? 1 : 0;
   }
   EXPECT_GT(invalid, 0);

@@ -16,6 +16,7 @@
 #include "harness/core/rng.hpp"
 #include "tests/checkers/transactions/random_transactions.hpp"
 #include "tests/checkers/transactions/short_notation.hpp"
+#include "tests/checkers/untimed.hpp"
 
 namespace faultline::schedules {
 namespace {
@@ -171,8 +172,7 @@ History without_times(int transactions) {
 
 TEST(Schedules, ThatKeepTheOrderOfEachProcessAreFoundSoon) {
   const History history = without_times(2000);
-  Limits limits;
-  limits.steps = 100'000'000;
+  const Limits limits = untimed(100'000'000);
   for (const char* level : {"serializable", "snapshot-isolation"}) {
     const Report report = judged(history, level, limits);
     EXPECT_EQ(report.verdict, Verdict::valid) << level << ": " << report.reason;
