@@ -59,5 +59,45 @@ class SimulatedPoints(ScratchTarget):
         self.assertIn("a read misses nothing", ended.stdout)
 
 
+class AimsOfOldSchedules(ScratchTarget):
+    """No walk draws these aims any more, but stored schedules have them."""
+
+    def setUp(self) -> None:
+        super().setUp()
+        self.run_program("test --nemesis point,kill --nodes 3 --no-swarm --time-limit 1 --seed 1")
+        self.plan = json.loads((self.here / "results/latest/test.json").read_text())
+
+    def hit_of(self, aim: str, kills_leader: bool = False, seed: int = 2) -> str:
+        """Strikes while clients write, and returns 'FAULT POINT by NODE, visit N'."""
+        millisecond = 10**6
+        ops = [[at * millisecond, at // 20 % 6, "invoke", "write", 0, at % 3]
+               for at in range(300, 3000, 20)]
+        faults = [("kill", "leader")] * kills_leader + [("strike", [aim, "n1 n2 n3", seed])]
+        ops += [[1900 * millisecond, "nemesis", "invoke", f, None, value] for f, value in faults]
+        plan = self.plan | {"faultline": "schedule", "version": 1, "time-limit-ns": 4 * 10**9}
+        self.write("old.jsonl", "\n".join(map(json.dumps, [plan, *ops])))
+        self.run_program("test old.jsonl")
+        lines = (self.here / "results/latest/history.jsonl").read_text().splitlines()
+        hit = next(op for op in map(json.loads, lines[1:]) if op[2:4] == ["info", "strike"])
+        self.assertEqual(len(hit), 6, hit)
+        return "{} {} by {}, visit {}".format(*hit[5])
+
+    def test_they_tell_the_leader_from_its_followers(self) -> None:
+        self.assertRegex(self.hit_of("leader"), r"^isolate-before send node AppendEntries ")
+        for aim in ("follower", "absentee"):
+            self.assertRegex(self.hit_of(aim), r"^pause-after send node \w+Reply ")
+
+    def test_they_wait_for_what_an_election_causes(self) -> None:
+        self.assertRegex(self.hit_of("successor", True), r" send node (AppendEntries|Heartbeat) ")
+        first = self.hit_of("first-change", True)
+        self.assertRegex(first, r"^power-after write log on \w*Vote")
+        early = self.hit_of("early-change", True)
+        self.assertRegex(early, r"^power-after (write|sync) log ")
+        self.assertNotEqual(early, first)
+
+    def test_catching_up_counts_calls_on_files(self) -> None:
+        self.assertRegex(self.hit_of("catch-up"), r"^delay sync log .*visit [1-3]$")
+
+
 if __name__ == "__main__":
     main()

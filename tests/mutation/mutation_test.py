@@ -1,11 +1,29 @@
 """Tests how `./faultline mutate` finds and rewrites guards."""
+import re
 import unittest
 
 from guards import find_guards, instrument
+from mutate import AREAS, ROOT
 
 
 def conditions(source: str) -> list[str]:
     return [source[guard.begin:guard.end].strip() for guard in find_guards(source)]
+
+
+class Areas(unittest.TestCase):
+    def test_each_pattern_matches_a_source_or_a_test_program(self) -> None:
+        programs = [name for file in ROOT.glob("tests/**/CMakeLists.txt")
+                    for name in re.findall(r"(?:faultline|program)_test\((\w+)", file.read_text())]
+        for area in AREAS.values():
+            for pattern in area.sources:
+                self.assertTrue(any(ROOT.glob(pattern)), pattern)
+            for pattern in area.tests:
+                self.assertTrue(any(re.fullmatch(pattern.split()[0], name) for name in programs),
+                                pattern)
+
+    def test_the_shrinker_is_in_its_area(self) -> None:
+        files = {file for pattern in AREAS["shrink"].sources for file in ROOT.glob(pattern)}
+        self.assertLessEqual(set(ROOT.glob("harness/**/shrink*.cpp")), files)
 
 
 class Guards(unittest.TestCase):
