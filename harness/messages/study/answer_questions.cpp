@@ -120,6 +120,7 @@ class AnswerQuestion {
     return 2 * flag.agrees + (flag.is_boolean ? 3 : 0) >= yeses_;
   }
   void doubt_named(const Flag& named, const std::vector<Flag>& flags);
+  void doubt_by_status(const Flag& named, const std::vector<FieldPath>& paths);
   void find_unnamed(const Flag& read, const std::vector<Flag>& flags);
   Mapping line(const MappedField& field) const;
 
@@ -304,6 +305,26 @@ void AnswerQuestion::doubt_named(const Flag& named, const std::vector<Flag>& fla
   }
 }
 
+// If the named flag never says no, the answer may be in a field that has few values in all replies.
+// The requests may not show which of those is the yes, so each one is an alternative.
+void AnswerQuestion::doubt_by_status(const Flag& named, const std::vector<FieldPath>& paths) {
+  constexpr std::size_t kMaxValues = 3;
+  if (!named.is_constant || kind_ == reply_to_orders()) return;
+  for (const FieldPath& path : paths) {
+    std::set<std::string> values;
+    for (const Seen* const one : thinned(study_.sent(reply_to_orders())))
+      values.insert(compared_text(study_.finder(*one).at(path)));
+    if (values.size() > kMaxValues || study_.names_node(path, false) ||
+        study_.names_node(path, true))
+      continue;
+    for (const std::string& text : values) {
+      const MappedField field{.at = {path}, .is = {text}};
+      const Flag flag = tried({field}, [&](const Seen& one) { return says_yes_by(field, one); });
+      if (!flag.is_constant && flag.agrees > 0) study_.leave_open({line(named.field), line(field)});
+    }
+  }
+}
+
 // A number may differ by chance where a server fails to refuse. So it does not overrule a word.
 void AnswerQuestion::find_unnamed(const Flag& read, const std::vector<Flag>& flags) {
   const auto rank = [this](const Flag& flag) {
@@ -352,6 +373,7 @@ void AnswerQuestion::ask() {
     return find_unnamed(read, flags);
   read.field = yes != nullptr ? MappedField{{*yes}} : MappedField{.at = {*no}, .is = {"0", ""}};
   doubt_named(read, flags);
+  doubt_by_status(read, paths);
 }
 
 }  // namespace

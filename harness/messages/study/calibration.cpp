@@ -133,7 +133,9 @@ void calibrate(Study& study, const Quantity& quantity) {
     if (kept.hits == samples.size()) return;
   }
   std::vector<Fit> fits;
-  const std::vector<FieldPath> paths = study.free_paths(kind, quantity.role, finders);
+  std::vector<FieldPath> paths = study.free_paths(kind, quantity.role, finders);
+  // An encoder that leaves out zeros may have left the field out of all samples.
+  if (named != nullptr && std::ranges::count(paths, *named) == 0) paths.push_back(*named);
   for (const std::int64_t offset : quantity.offsets) {
     for (const FieldPath& path : paths) {
       Fit fit = fit_of({{path}, offset}, quantity.form, samples, finders);
