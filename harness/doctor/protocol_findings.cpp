@@ -64,10 +64,13 @@ std::vector<local::Finding> protocol_findings(const MessageTally& tally, const R
   std::vector<local::Finding> findings{summary_of(tally)};
   add_kinds(tally, findings);
   for (const auto& [rules, why, sample] : tally.gaps) {
-    findings.push_back(
-        {fmt::format("{} field", kProtocolStep), false,
-         fmt::format("not judged: {}, since {}, such as {}", fmt::join(rules, ", "), why, sample),
-         R"(if the messages have that field, name it in "protocol")", false});
+    findings.push_back({fmt::format("{} field", kProtocolStep), false,
+                        fmt::format("not judged: {}, since {}{}{}", fmt::join(rules, ", "), why,
+                                    sample.empty() ? "" : ", such as ", sample),
+                        sample.empty()
+                            ? "run `faultline test`, which knows the faults"
+                            : R"(if the messages have that field, name it in "protocol")",
+                        false});
   }
   if (verdict.verdict == Verdict::invalid) {
     findings.push_back({std::string(kRulesStep), false, verdict.reason,
@@ -77,7 +80,8 @@ std::vector<local::Finding> protocol_findings(const MessageTally& tally, const R
     findings.push_back({std::string(kRulesStep), false, verdict.reason,
                         "add the line that is right, and run doctor again", true});
   }
-  if (!tally.mapping.empty())
+  // A mapping that has found no message of the protocol is not worth keeping.
+  if (!tally.mapping.empty() && tally.of_protocol > 0)
     findings.push_back({std::string(kMappingStep), true, tally.mapping, "", false});
   return findings;
 }

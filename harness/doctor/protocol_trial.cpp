@@ -1,6 +1,7 @@
 #include "harness/doctor/protocol_trial.hpp"
 
 #include <algorithm>
+#include <set>
 
 #include "harness/core/protocol/message_power.hpp"
 #include "harness/core/protocol/rules.hpp"
@@ -61,11 +62,19 @@ void drop_excused(const ProtocolTrial& trial, ProtocolReport& report) {
   const bool has_changed_members =
       !trial.entry.folder.empty() &&
       trial.parts.target->membership(*trial.parts.environment) != nullptr;
+  std::set<std::string> dropped;
   std::erase_if(report.breaches, [&](const RuleBreach& breach) {
     const bool needs_members = breach.caveat == RuleBreach::Caveat::voters ||
                                rule::named(breach.rule)->has(ProtocolRule::needs_memory);
-    return !report.tally.wiping_faults.empty() || (has_changed_members && needs_members);
+    const bool is_excused =
+        !report.tally.wiping_faults.empty() || (has_changed_members && needs_members);
+    if (is_excused) dropped.insert(breach.rule);
+    return is_excused;
   });
+  if (dropped.empty()) return;
+  report.tally.gaps.push_back({{dropped.begin(), dropped.end()},
+                               "they seem broken, but a wipe or a change of the members in this "
+                               "trial may be the cause"});
 }
 
 }  // namespace

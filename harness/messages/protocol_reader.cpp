@@ -121,9 +121,11 @@ ProtocolReader::Reading ProtocolReader::read_one(const WireMessage& wire, const 
     message->request = request;
     if (request) message->group = request->group;
   }
-  // Gossip may have the same names on the wire as the protocol.
-  const bool is_foreign = mapping_.has_other_traffic && !open.has_protocol && !message->request &&
-                          !mapping_.is_neutral() && !finder.has(round_role(mapping_.protocol));
+  // Gossip may have the same names on the wire as the protocol, and so may a snapshot's records.
+  const bool may_be_foreign = (mapping_.has_other_traffic && !open.has_protocol) ||
+                              (open.has_snapshot && !wire.is_reply && !is_reply(guess.kind));
+  const bool is_foreign = may_be_foreign && !message->request && !mapping_.is_neutral() &&
+                          !finder.has(round_role(mapping_.protocol));
   if (wire.is_failure || (wire.fields.empty() && !wire.is_protobuf) || is_foreign) guess = {};
   message->kind = message->request ? reply_to(message->request->kind) : guess.kind;
   if (message->kind != MessageKind::other)

@@ -125,4 +125,32 @@ void ask_for_rounds_of_replies(Study& study) {
   }
 }
 
+std::vector<Study::Alternative> readings_by_similar_names(Study& study) {
+  using enum MessageKind;
+  std::vector<Study::Alternative> readings;
+  for (const auto& [kind, role] : {std::pair(vote, FieldRole::last_log_index),
+                                   {vote, FieldRole::last_log_term},
+                                   {append, FieldRole::prev_log_term},
+                                   {append, FieldRole::commit},
+                                   {heartbeat, FieldRole::commit},
+                                   {accept, FieldRole::commit}}) {
+    if (study.path_of(kind, role) != nullptr || !study.is_open(kind, role)) continue;
+    std::vector<FieldFinder*> finders;
+    for (const Seen* const seen : thinned(study.sent(kind), 20))
+      finders.push_back(&study.finder(*seen));
+    for (const FieldPath& path : study.free_paths(kind, role, finders)) {
+      const auto is_part = [name = plain_name(path.back())](const auto& usual) {
+        return name.find(usual) != std::string::npos;
+      };
+      const auto has_number = [&path](FieldFinder* one) {
+        return one->number(MappedField{{path}}) != ProtocolMessage::kUnknown;
+      };
+      if (std::ranges::any_of(usual_names(role), is_part) &&
+          std::ranges::any_of(finders, has_number))
+        readings.push_back({line_for_field(kind, role, {}), line_for_field(kind, role, {{path}})});
+    }
+  }
+  return readings;
+}
+
 }  // namespace faultline::messages

@@ -35,4 +35,7 @@ void ask_for_ballots(Study& study);
 void ask_for_slots(Study& study);
 void ask_for_values(Study& study);
 
+// Returns the readings in which a field that was not found is one whose name contains a usual one.
+std::vector<Study::Alternative> readings_by_similar_names(Study& study);
+
 }  // namespace faultline::messages

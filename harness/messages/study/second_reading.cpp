@@ -63,6 +63,20 @@ class OtherReadings {
     return {doubted(breach, taken), latest};
   }
 
+  // Returns the first breach that only this reading has. It is no finding, but asks for a line.
+  std::optional<RuleBreach> suspected(const Study::Alternative& reading) const {
+    Mapping mapping = study_.mapping();
+    add_lines(reading.other, mapping);
+    for (RuleBreach& breach : transcript_.replay(mapping, make_check_).report.breaches) {
+      if (std::ranges::count(mapping.skipped, breach.rule) > 0) continue;
+      breach.doubt = fmt::format(
+          R"(that is a breach only if the messages mean {}; add that line to "protocol", or else {})",
+          lines_text(reading.other), lines_text(reading.kept));
+      return std::move(breach);
+    }
+    return std::nullopt;
+  }
+
  private:
   static constexpr std::size_t kMaxReadings = 100;
 
@@ -165,6 +179,10 @@ ProtocolReport read_again(Transcript& transcript, const Mapping& given, const Ma
   for (const RuleBreach& breach : std::exchange(report.breaches, {})) {
     if (std::ranges::count(given.skipped, breach.rule) == 0)
       std::ranges::move(others.weighed(breach), std::back_inserter(report.breaches));
+  }
+  for (const Study::Alternative& reading : readings_by_similar_names(study)) {
+    if (!report.breaches.empty()) break;
+    if (auto breach = others.suspected(reading)) report.breaches.push_back(std::move(*breach));
   }
   if (!study.alternatives().empty() && !std::exchange(tally.voters.quorums, {}).empty()) {
     tally.gaps.push_back({{"no-majority", "early-commit"},

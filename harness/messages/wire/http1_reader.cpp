@@ -98,7 +98,7 @@ void Http1Reader::begin_body(Side side, Head head, WireMessages& out) {
   if (!is_reply) {
     head.request.channel = ++requests_;
     unanswered_.push_back(head.request);
-  } else if (head.status < 200 && head.status != 101) {
+  } else if (head.status / 100 == 1 && head.status != 101) {
     return;  // The real reply follows "100 Continue".
   } else if (!unanswered_.empty()) {
     head.request = std::move(unanswered_.front());

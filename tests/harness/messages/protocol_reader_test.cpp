@@ -244,6 +244,13 @@ TEST_F(ProtocolReaderTest, RawBytesMayFollowASnapshot) {
   EXPECT_EQ(tally().problem, "");
 }
 
+TEST_F(ProtocolReaderTest, TheRecordsOfASnapshotMayBeNamedLikeMessages) {
+  mapping_.kinds[MessageKind::snapshot] = {{.names = {"type-2"}}};
+  ask(wire(R"({"term": 3, "lastIncludedIndex": 5})", "type-2"));
+  EXPECT_EQ(ask(wire(R"({"Key": "nodes", "Value": 1})", "type-2"))->kind, MessageKind::other);
+  EXPECT_EQ(tally().problem, "");
+}
+
 TEST_F(ProtocolReaderTest, WithoutACommitIndexItsRulesAreNotJudged) {
   mapping_.skipped = {"old-term"};
   ask(wire(R"({"term": 3, "prev_index": 7})"));

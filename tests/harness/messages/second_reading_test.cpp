@@ -244,5 +244,21 @@ TEST(SecondReading, ATrialGivesTheWholeMapping) {
             R"({"when":"vote_reply","term":"term","ok":"granted"})");
 }
 
+TEST(SecondReading, AFieldWithASimilarNameAsksForALineIfItWouldShowABreach) {
+  const auto verdict_with = [](const char* name, int commit) {
+    Dialect dialect;
+    dialect.elect(1, 1);
+    dialect.send(1, 2, "append",
+                 fmt::format(R"("term": 1, "prev_index": 0, "prev_term": 0, "{}": {}, {})", name,
+                             commit, R"("entries": [{"term": 1}])"));
+    dialect.send(2, 1, "append_reply", R"("term": 1, )" + acked(1));
+    return dialect.verdict();
+  };
+  EXPECT_THAT(verdict_with("my_commit_mark", 1),
+              HasSubstr(R"(only if the messages mean "messages": {"append": {"commit": "my_)"));
+  EXPECT_EQ(verdict_with("my_commit_mark", 0), "valid");
+  EXPECT_EQ(verdict_with("my_mark", 1), "valid");
+}
+
 }  // namespace
 }  // namespace faultline::messages::second_reading_test

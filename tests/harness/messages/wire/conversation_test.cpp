@@ -24,6 +24,12 @@ TEST(Conversation, PairsPipelinedRepliesOfHttp) {
                   "/v1/kv/# 1 reply failed {}", "/vote 2 reply {}", "/x 3 reply {}"));
 }
 
+TEST(Conversation, AStatusBelow100HasABody) {
+  EXPECT_THAT(wire_lines({opener("GET /w HTTP/1.1\r\n\r\n"),
+                          acceptor("HTTP/1.1 000 x\r\nContent-Length: 3\r\n\r\n[1]")}),
+              ElementsAre("/w 1 {}", "/w 1 reply [1]"));
+}
+
 TEST(Conversation, ReadsValuesBeforeTheirBodyEnds) {
   EXPECT_THAT(wire_lines({opener("GET /w HTTP/1.1\r\n\r\n"),
                           acceptor(kChunkedReply + "a\r\n{\"a\":1}\n{\"\r\n5\r\nb\":2}\r\n"s)}),
