@@ -13,6 +13,7 @@ faultline_library(faultline_nemeses COLD SOURCES
   interrupt.cpp
   lag.cpp
   maintenance.cpp
+  member_changes.cpp
   membership.cpp
   message.cpp
   node_fault.cpp

@@ -1,7 +1,6 @@
 #include "nemeses/membership.hpp"
 
 #include <algorithm>
-#include <array>
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/this_coro.hpp>
 #include <set>
@@ -14,12 +13,14 @@
 #include "harness/core/tools/all_of.hpp"
 #include "nemeses/cut_change.hpp"
 #include "nemeses/grudge.hpp"
+#include "nemeses/member_changes.hpp"
 #include "nemeses/victims.hpp"
 
 namespace faultline {
 namespace {
 
-using Change = MembershipPower::Change;
+using member_changes::Change;
+using member_changes::Wish;
 
 // With one voter there is no quorum to get wrong, and its death is everybody's.
 constexpr std::size_t kLeastVoters = 2;
@@ -28,40 +29,12 @@ constexpr std::size_t kLeastVoters = 2;
 constexpr Duration kPatience = 60 * kSecond;
 constexpr Duration kRetryInterval = 200 * kMillisecond;
 
-constexpr std::array<std::pair<const char*, Change>, 4> kNames{
-    {{"add-voter", Change::add_voter},
-     {"add-learner", Change::add_learner},
-     {"remove", Change::remove},
-     {"lead", Change::lead}}};
-
-const char* name_of(Change change) {
-  return std::ranges::find(kNames, change, &std::pair<const char*, Change>::second)->first;
-}
-
 bool contains(const Nodes& nodes, NodeId node) {
   return std::ranges::find(nodes, node) != nodes.end();
 }
 
-bool takes_a_vote(const Membership& members, Change change, NodeId node) {
-  return (change == Change::remove || change == Change::add_learner) &&
-         contains(members.voters, node);
-}
-
-void apply(Change change, NodeId node, Membership& members) {
-  if (change == Change::lead) return;
-  std::erase(members.voters, node);
-  std::erase(members.learners, node);
-  if (change == Change::add_voter) members.voters.push_back(node);
-  if (change == Change::add_learner) members.learners.push_back(node);
-}
-
-struct Wish {
-  Change change;
-  NodeId node;
-};
-
-bool leaves_too_few(const Membership& members, Wish wish) {
-  return takes_a_vote(members, wish.change, wish.node) && members.voters.size() <= kLeastVoters;
+bool leaves_too_few(const Membership& members, Wish wish, bool is_of_step = false) {
+  return takes_a_vote(members, wish) && members.voters.size() <= (is_of_step ? 1 : kLeastVoters);
 }
 
 class Members final : public Nemesis {
@@ -82,15 +55,15 @@ class Members final : public Nemesis {
 
   // Now and then two changes at a time, of which the cluster should take one after the other.
   std::optional<Op> propose(Rng& rng) const override {
-    if (under_way_) return std::nullopt;  // it is for others to strike now
+    if (under_way_ > 0) return std::nullopt;  // it is for others to strike now
     if (auto cut = propose_cut(rng)) return cut;
     Membership members = known_;
     Value::List changes;
     for (int left = rng.chance(1, 3) ? 2 : 1; left > 0; --left) {
       const auto drawn = draw_change(rng, members);
       if (!drawn) break;
-      apply(drawn->change, drawn->node, members);
-      changes.emplace_back(name_of(drawn->change));
+      apply(*drawn, members);
+      changes.emplace_back(member_changes::name_of(drawn->change));
       changes.emplace_back(node_name(drawn->node));
     }
     if (changes.empty()) return std::nullopt;
@@ -116,18 +89,21 @@ class Members final : public Nemesis {
     }
     Value::List parts = op.value.items();
     if (op.f == kCutAndChange) parts.resize(2);
-    std::vector<Wish> wishes = read(parts);
+    const member_changes::Request request =
+        member_changes::read_request(std::move(parts), environment_.size());
+    const Wish first = request.wishes.front();
     std::string failure;
-    if (under_way_) {
+    if (under_way_ > 0 && !request.is_of_step) {
       failure = "another change is under way";
     } else if (op.f == kCutAndChange) {
-      failure = co_await cut_and_change(wishes.front(), done.value);
-    } else if (op.f == kBeginChange && leaves_too_few(known_, wishes.front())) {
+      failure = co_await cut_and_change(first, done.value);
+    } else if (op.f == kBeginChange && leaves_too_few(known_, first, request.is_of_step)) {
       failure = "too few voters";  // A change that has begun could not report this.
     } else if (op.f == kBeginChange) {
-      co_await begin(std::move(wishes));
+      co_await begin(request);
     } else {
-      failure = co_await carry_out(std::move(wishes));
+      failure = co_await carry_out(request);
+      if (failure.empty() && request.is_of_step) failure = co_await verify(first);
     }
     if (!failure.empty()) done.error = Symbol::of(failure);
     co_return done;
@@ -154,7 +130,7 @@ class Members final : public Nemesis {
     std::vector<Wish> choices;
     std::vector<std::uint32_t> weights;
     for (const NodeId node : victims_) {
-      for (const auto& [name, change] : kNames) {
+      for (const auto& [name, change] : member_changes::kNames) {
         if (!power_->can(change)) continue;
         const std::uint32_t weight = weight_of(change, node, members);
         if (weight == 0) continue;
@@ -176,73 +152,80 @@ class Members final : public Nemesis {
     if (!power_->can(change)) return std::nullopt;
     // The others have time to elect a leader, and to write.
     const std::int64_t lasts_ms = rng.between(3 * election_, 4 * election_) / kMillisecond;
-    return invocation(kCutAndChange,
-                      Value::List{name_of(change), node_name(node), kLeader, lasts_ms});
-  }
-
-  std::vector<Wish> read(const Value::List& what) const {
-    if (what.empty() || what.size() % 2 != 0) {
-      throw std::runtime_error("expected changes of members as [what, node, what, node, ...]");
-    }
-    std::vector<Wish> wishes;
-    for (std::size_t i = 0; i < what.size(); i += 2) {
-      const auto named =
-          std::ranges::find(kNames, what[i].text(), &std::pair<const char*, Change>::first);
-      if (named == kNames.end()) {
-        throw std::runtime_error("'" + what[i].text() + "' is not a change of members");
-      }
-      const auto node = parse_nodes(what[i + 1].text(), environment_.size());
-      if (!node) throw std::runtime_error(node.error().message);
-      if (node->size() != 1) throw std::runtime_error("a change of members names no node");
-      wishes.push_back({named->second, node->front()});
-    }
-    return wishes;
+    return invocation(kCutAndChange, Value::List{member_changes::name_of(change), node_name(node),
+                                                 kLeader, lasts_ms});
   }
 
   // Does not wait for what comes of them, so that other faults may strike meanwhile.
-  Task<> begin(std::vector<Wish> wishes) {
+  Task<> begin(member_changes::Request request) {
     const auto executor = co_await asio::this_coro::executor;
-    under_way_ = true;
+    ++under_way_;
     changed_ = true;  // restore() waits for the end
-    asio::co_spawn(executor, carry_out(std::move(wishes)),
+    asio::co_spawn(executor, carry_out(std::move(request)),
                    [this](std::exception_ptr thrown, const std::string&) {
-                     under_way_ = false;
-                     thrown_ = std::move(thrown);
+                     --under_way_;
+                     if (thrown) thrown_ = std::move(thrown);
                    });
   }
 
   // All at the same time. Empty, or why they are not known to have been done.
-  Task<std::string> carry_out(std::vector<Wish> wishes) {
-    // If nobody can tell now, as when a change is under way, it goes by what was told last.
-    auto members = co_await power_->members();
-    if (members) known_ = std::move(*members);
+  Task<std::string> carry_out(member_changes::Request request) {
+    const std::vector<Wish>& wishes = request.wishes;
+    // If nobody can tell now, as when a change is under way, it goes by what was told last. A
+    // question may take seconds, so a change for a certain node goes by that anyway.
+    if (!request.via) {
+      auto members = co_await power_->members();
+      if (members) known_ = std::move(*members);
+    }
     Membership then = known_;
     std::vector<Task<Result<void>>> changes;
     for (const auto& [change, node] : wishes) {
-      if (leaves_too_few(then, {change, node})) co_return "too few voters";
-      if (takes_a_vote(then, change, node)) due_.insert(node);
+      const Wish wish{change, node};
+      if (leaves_too_few(then, wish, request.is_of_step)) co_return "too few voters";
+      if (takes_a_vote(then, wish)) due_.insert(node);
       // An addition may fail, and some real systems cannot grow again from a single voter.
-      if (change != Change::add_voter || !context_.is_slow) apply(change, node, then);
-      changes.push_back(power_->change(change, node));
+      if (change != Change::add_voter || !context_.is_slow) apply(wish, then);
+      changes.push_back(request.via ? power_->change_through(*request.via, change, node)
+                                    : power_->change(change, node));
       if (change != Change::lead) changed_ = true;  // whatever comes of it
     }
     const auto results = co_await all_of(std::move(changes));
     std::string failures;
     for (std::size_t i = 0; i < results.size(); ++i) {
       if (results[i]) {
-        apply(wishes[i].change, wishes[i].node, known_);
+        apply(wishes[i], known_);
       } else {
         failures += (failures.empty() ? "" : "; ") + results[i].error().message;
       }
     }
     // A trap may have killed the leader during the change, and its sequel restores the members at
     // once. Other runs have no gentle kills, and do not wait, so that their schedules still replay.
-    if (!failures.empty() && changed_ && context_.kills_gently)
+    // A change through a chosen node may lie in that node's log, too.
+    if (!failures.empty() && changed_ && (context_.kills_gently || request.via))
       may_come_late_ = context_.target->has_leader();
     const bool is_half_done = std::ranges::any_of(results, [](auto& one) { return bool(one); });
     if (is_half_done && kind_of(Symbol::of(failures)) == ErrorKind::other)
       failures = unconfirmed(failures);
     co_return failures;
+  }
+
+  // Returns an empty text unless the lists go on to contradict a change that was accepted. It does
+  // not wait for a list that nobody can give, as during the election after a leader's removal.
+  Task<std::string> verify(Wish wish) {
+    Clock& clock = environment_.clock();
+    const Time deadline = clock.now() + 3 * election_;
+    for (Duration pause = election_ / 100; wish.change != Change::lead; pause *= 2) {
+      const std::optional<Membership> members = co_await power_->members();
+      if (members) known_ = *members;
+      if (!members || is_shown_in(known_, wish)) break;
+      if (clock.now() >= deadline) {
+        const std::string learners = node_names(known_.learners);
+        co_return unconfirmed("it was accepted, but the voters are " + node_names(known_.voters) +
+                              (learners.empty() ? "" : ", and the learners " + learners));
+      }
+      co_await sleep_until(clock, std::min(clock.now() + pause, deadline));
+    }
+    co_return "";
   }
 
   // Returns why no node was cut off, or an empty text. Whatever the node answers, the cut was a
@@ -251,7 +234,7 @@ class Members final : public Nemesis {
     Value::List parts = value.items();
     auto members = co_await power_->members();
     if (members) known_ = std::move(*members);
-    const bool takes_vote = takes_a_vote(known_, wish.change, wish.node);
+    const bool takes_vote = takes_a_vote(known_, wish);
     if (leaves_too_few(known_, wish)) co_return "too few voters";
     Nodes side;
     if (parts[2].text() == kLeader) {
@@ -311,7 +294,7 @@ class Members final : public Nemesis {
   // under way. It must be so twice, as a change that nobody waits for any more may come late.
   Task<std::string> restore() {
     Clock& clock = environment_.clock();
-    while (under_way_) co_await sleep_until(clock, clock.now() + kRetryInterval);
+    while (under_way_ > 0) co_await sleep_until(clock, clock.now() + kRetryInterval);
     if (thrown_) std::rethrow_exception(std::exchange(thrown_, nullptr));
     if (std::exchange(may_come_late_, false))
       co_await await_steady_leader(clock.now() + 15 * election_);
@@ -358,8 +341,8 @@ class Members final : public Nemesis {
   Membership known_;           // as far as was last told
   bool changed_ = false;       // perhaps not every node is a voter
   bool may_come_late_ = false;  // A change may lie in the log of a former leader.
-  bool under_way_ = false;     // a change that was begun
-  std::exception_ptr thrown_;  // by it
+  int under_way_ = 0;           // So many changes were begun, and have not ended.
+  std::exception_ptr thrown_;   // by one of them
 };
 
 Result<std::unique_ptr<Nemesis>> make_members(const NemesisContext& context, bool proposes_cuts) {

@@ -12,6 +12,9 @@ namespace faultline {
 // voter again. Two nodes always keep their vote, as far as can be known. Error if the target has no
 // power over its members.
 //
+// A step of a scenario adds "via" and a node, or "any", as in ["remove" "n3" "via" "n1"]. Such a
+// change may leave one voter, and is compared with the list of the members afterwards.
+//
 // The op cut-and-change [what, node, side, ms], as in ["remove" "n3" "n1 n2" 4000], cuts the nodes
 // of `side` off for so long, and asks the first of them at once for the change (add-voter, remove).
 // The side "leader" is the leader with a minority. It is proposed only if programs are real.

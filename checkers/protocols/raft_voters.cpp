@@ -1,6 +1,7 @@
 // The part of the RaftJudge that bounds the number of voters from below once the members have
 // changed. README.md says why the bound holds.
 #include <algorithm>
+#include <bit>
 
 #include "checkers/protocols/raft_judge.hpp"
 
@@ -34,7 +35,8 @@ void RaftJudge::note_changes(const SentMessage& message) {
     if (!entry.changes_members || entry.term < first_term_ || entry.term > message.term) continue;
     Term& of = term(entry.term);
     const SentMessage* const stood = of.first_of_leader ? leader_of(of).candidacy.get() : nullptr;
-    if (stood != nullptr && entry.index == stood->index + 1) continue;
+    // If a log begins at index 0, then an empty one may end there, too, or name no end.
+    if (stood != nullptr && entry.index <= std::max<std::int64_t>(stood->index + 1, 0)) continue;
     if (!of.changes.insert(entry.index).second) continue;
     note_change();
     first_changing_term_ = std::min(first_changing_term_, entry.term);
@@ -59,26 +61,29 @@ void RaftJudge::note_election(const SentMessage& message, Term& in) {
 }
 
 void RaftJudge::note_commit(const SentMessage& message, const Term& in, LogPosition entry) {
-  constexpr Duration kTimeToApply = kSecond;
   if (!have_members_changed() || entry.term != in.number || entry < last_change_) return;
   if (settled_.at == kNever) settled_ = {in.last, message.sent};
-  if (entry > settled_.last && message.sent >= settled_.at + kTimeToApply)
-    note_quorum(message, in, true, holders_of(in, in.announced));
+  if (entry > settled_.last) note_quorum(message, in, true, holders_of(in, in.announced));
 }
 
-// Notes each set of nodes once for a leader and a change, if a learner may have been needed in it.
+// Notes a set of nodes if a learner may have been needed in it. The verdict gives the leader time
+// to apply the change, so the same set is noted again after 1, 2, 4 and more seconds.
 void RaftJudge::note_quorum(const SentMessage& message, const Term& in, bool is_commit,
                             NodeMask counted) {
-  constexpr std::size_t kMaxQuorums = 100;
+  constexpr std::size_t kMaxQuorums = 400;
   const int voters = voters_left_in(in) - (in.began_settled ? 0 : 1);
   if (voters < 2 || std::popcount(counted) > voters / 2 + 1) return;
   const VoterRecord::Quorum quorum{message.from, is_commit,
                                    message.sent, record_.changes.back(),
                                    voters,       leader_of(in).addressed | mask_of(message.from),
                                    counted};
+  const auto age_of = [](const VoterRecord::Quorum& one) {
+    return std::bit_width(static_cast<std::uint64_t>((one.at - one.last_change) / kSecond));
+  };
   const auto is_same = [&](const VoterRecord::Quorum& one) {
     return one.last_change == quorum.last_change && one.leader == quorum.leader &&
-           one.is_commit == is_commit && one.voters == voters && one.counted == counted;
+           age_of(one) == age_of(quorum) && one.is_commit == is_commit && one.voters == voters &&
+           one.counted == counted;
   };
   std::vector<VoterRecord::Quorum>& all = record_.quorums;
   if (all.size() < kMaxQuorums && std::ranges::none_of(all, is_same)) all.push_back(quorum);

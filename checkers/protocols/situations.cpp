@@ -10,6 +10,10 @@ bool asks_for_vote(MessageKind kind) {
   return kind == MessageKind::vote || kind == MessageKind::prepare;
 }
 
+bool is_of_candidate(MessageKind kind) {
+  return kind == MessageKind::vote || kind == MessageKind::pre_vote;
+}
+
 bool carries_entries(MessageKind kind) {
   return kind == MessageKind::append || kind == MessageKind::accept;
 }
@@ -32,12 +36,14 @@ void Situations::see_sent(const SentMessage& message) {
   Node& from = nodes_[static_cast<std::size_t>(message.from)];
   if (shows_term(message)) from.term = std::max(from.term, message.term);
   const MessageKind request = request_of(message.kind);
+  if (is_of_candidate(message.kind) && message.log_term != kUnknown && message.index != kUnknown)
+    from.last = {message.index, message.log_term};
   if (asks_for_vote(message.kind)) {
-    see_vote(from, message.term);
+    see_vote(from, message.term, message.from);
     if (candidates_.try_emplace(message.term, message.from).first->second != message.from)
       reached_.set(split_vote);
   } else if (asks_for_vote(request)) {
-    if (message.is_ok) see_vote(from, message.term);
+    if (message.is_ok) see_vote(from, message.term, message.to);
     if (!message.is_ok) reached_.set(refused_vote);
     if (message.is_ok && !message.entries.empty()) reached_.set(inherited_entries);
   } else if (carries_entries(message.kind) || message.kind == MessageKind::heartbeat) {
@@ -54,9 +60,10 @@ void Situations::see_sent(const SentMessage& message) {
   }
 }
 
-void Situations::see_vote(Node& voter, std::int64_t term) {
+void Situations::see_vote(Node& voter, std::int64_t term, NodeId favourite) {
   if (term <= voter.voted) return;
   voter.voted = term;
+  voter.favourite = favourite;
   voter.has_restarted = false;
 }
 
@@ -67,14 +74,35 @@ void Situations::see_arrived(const SentMessage& message) {
   if (shows_term(request) && request.term < to.term)
     reached_.set(is_reply(message.kind) ? late_reply : late_request);
   // Ballots of Paxos differ between nodes, so there it is a lower one that must be refused.
-  if (asks_for_vote(message.kind) && to.has_restarted && message.term <= to.voted &&
-      (message.term == to.voted || protocol_ == Protocol::paxos))
+  if (message.kind == MessageKind::prepare && to.has_restarted && message.term <= to.voted)
     reached_.set(vote_after_restart);
+  if (is_of_candidate(message.kind)) see_candidate_arrived(message, to);
   if (carries_entries(message.kind) || message.kind == MessageKind::snapshot) {
     std::uint64_t& latest = to.arrived[static_cast<std::size_t>(message.from)];
     if (message.sent_order < latest) reached_.set(overtaken_request);
     latest = std::max(latest, message.sent_order);
     see_entries_arrived(message, to);
+  }
+}
+
+// A request tests one reason for a refusal only if no other reason applies. A log is tested by a
+// pre-vote, too, since a correct cluster lets such a candidate get no further.
+void Situations::see_candidate_arrived(const SentMessage& message, const Node& to) {
+  if (message.term == kUnknown) return;
+  const bool is_vote = message.kind == MessageKind::vote;
+  const bool has_voted = is_vote && message.term == to.voted && to.favourite != message.from;
+  const bool knows_logs =
+      to.last.term != kUnknown && message.log_term != kUnknown && message.index != kUnknown;
+  const bool is_older = knows_logs && message.log_term < to.last.term;
+  const bool is_shorter = knows_logs && message.index < to.last.index;
+  if (is_older || (is_shorter && message.log_term == to.last.term)) {
+    if (message.term < to.term || has_voted || (is_older && is_shorter)) return;
+    reached_.set(is_older ? vote_for_older_log : vote_for_shorter_log);
+  } else if (is_vote && message.term < to.term) {
+    reached_.set(vote_for_old_term);
+  } else if (has_voted) {
+    reached_.set(second_vote);
+    if (to.has_restarted) reached_.set(vote_after_restart);
   }
 }
 
@@ -103,6 +131,10 @@ std::map<std::string, bool> Situations::all() const {
       {"split-vote", ""},
       {"refused-vote", "refused-prepare"},
       {"vote-after-restart", "prepare-after-restart"},
+      {"vote-for-old-term", ""},
+      {"second-vote", ""},
+      {"vote-for-shorter-log", ""},
+      {"vote-for-older-log", ""},
       {"deposed-leader", "deposed-leader"},
       {"late-request", "late-request"},
       {"late-reply", "late-reply"},

@@ -29,6 +29,10 @@ class Situations {
     split_vote,
     refused_vote,
     vote_after_restart,
+    vote_for_old_term,
+    second_vote,
+    vote_for_shorter_log,
+    vote_for_older_log,
     deposed_leader,
     late_request,
     late_reply,
@@ -44,13 +48,15 @@ class Situations {
   // This is what the messages have shown of one node.
   struct Node {
     std::int64_t term = kUnknown;        // the highest that it has sent
-    std::int64_t voted = kUnknown;       // It has voted in this term, for itself or another node,
+    std::int64_t voted = kUnknown;       // It has voted in this term,
+    NodeId favourite = 0;                // for this node, which may be itself,
     bool has_restarted = false;          // and has restarted since then.
     ProtocolMessage::Entry last = {};    // Its log had this entry when it last showed one.
     std::vector<std::uint64_t> arrived;  // by sender: the latest order of sending that has arrived
   };
 
-  static void see_vote(Node& voter, std::int64_t term);
+  static void see_vote(Node& voter, std::int64_t term, NodeId favourite);
+  void see_candidate_arrived(const SentMessage& message, const Node& to);
   void see_entries_arrived(const SentMessage& message, const Node& to);
 
   const Protocol protocol_;

@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <map>
 #include <nlohmann/json.hpp>
 #include <utility>
 #include <vector>
@@ -25,6 +26,7 @@
 #include "harness/search/seeds/series.hpp"
 #include "harness/session/judge.hpp"
 #include "harness/verdict/protocol.hpp"
+#include "harness/verdict/steps.hpp"
 
 namespace faultline::cli {
 namespace {
@@ -197,7 +199,10 @@ class ScheduleFolder {
       const Verdict before = std::exchange(verdict, worst(verdict, verdict_of(test, runs)));
       const bool is_too_slow =
           verdict == Verdict::valid && !runs.decisive.judgement.meets_requirements();
-      if (!shown || verdict != before || is_too_slow) shown = runs;
+      const bool is_closer = shown && verdict == Verdict::valid &&
+                             shown->decisive.judgement.meets_requirements() &&
+                             !text_of_unreached(shown->decisive.judgement.report).empty();
+      if (!shown || verdict != before || is_too_slow || is_closer) shown = runs;
       whole += runs.is_whole() && !(runs.was_cut_short && verdict == Verdict::valid) ? 1 : 0;
       return verdict != Verdict::invalid || options_.keep_going;
     };
@@ -209,6 +214,8 @@ class ScheduleFolder {
       const bool is_valid = verdict == Verdict::valid;
       print_row(test.name, to_string(verdict),
                 is_valid ? run_line(shown->decisive) : judgement.report.reason);
+      if (const std::string unreached = text_of_unreached(judgement.report); !unreached.empty())
+        print_row("", "", "but " + unreached);
       if (!is_valid || !judgement.meets_requirements()) failures_.push_back(*shown);
     }
     if (verdict != Verdict::valid) failed_.emplace_back(verdict, test.name);
@@ -220,6 +227,8 @@ class ScheduleFolder {
     const auto& [plan, done, count, planned, seconds, was_cut_short] = runs;
     const Verdict verdict = done.judgement.report.verdict;
     rules_.add(rule_coverage_of(done.judgement.report));
+    for (const auto& [name, is_reached] : situations_of(done.judgement.report))
+      situations_[name] |= is_reached;
     RunResult result = result_of(done.judgement, plan, done.run, seconds);
     result.name = printable(test.name);
     if (options_.seeds.count > 1) result.name += fmt::format(" seed {}", plan.seed);
@@ -236,6 +245,8 @@ class ScheduleFolder {
     } else if (!is_catalogue_) {
       fmt::print("{}: {}{}: {}\n", result.name,
                  often.empty() ? "" : often + ", the last: ", run_line(done), to_string(verdict));
+      if (const std::string text = text_of_unreached(done.judgement.report); !text.empty())
+        fmt::print("  but {}\n", text);
       if (verdict != Verdict::valid || !done.judgement.meets_requirements()) {
         has_shown_violation_ ? print_briefly(done.judgement, done.run)
                              : print_judgement(done.judgement, plan, done.run);
@@ -284,8 +295,21 @@ class ScheduleFolder {
                            tests_.size() - done_, counted(tests_.size(), noun()));
     }
     if (!skipped_.empty()) reason += fmt::format("; {} more skipped", skipped_.size());
-    if (!options_.json) fmt::print("{}\n{}\n", rules_.paragraph(), verdict_line(verdict_, reason));
+    if (options_.json) return reason;
+    if (is_catalogue_) print_situations();
+    fmt::print("{}\n{}\n", rules_.paragraph(), verdict_line(verdict_, reason));
     return reason;
+  }
+
+  void print_situations() const {
+    if (situations_.empty()) return;
+    std::vector<std::string> missed;
+    for (const auto& [name, is_reached] : situations_) {
+      if (!is_reached) missed.push_back(printable(name));
+    }
+    fmt::print("\nsituations of the protocol: {} of {} were reached\n",
+               situations_.size() - missed.size(), situations_.size());
+    if (!missed.empty()) fmt::print("  never reached: {}\n", fmt::join(missed, ", "));
   }
 
   const ScheduleFolderOptions& options_;
@@ -299,6 +323,7 @@ class ScheduleFolder {
   std::vector<std::pair<Verdict, std::string>> failed_;  // files
   std::vector<RunResult> runs_;
   RuleCoverage rules_;
+  std::map<std::string, bool> situations_;  // This says whether any run has reached each.
   AcceptedFailures accepted_;
   Runner runner_;
   SeriesRunner series_;

@@ -24,6 +24,7 @@ faultline_library(faultline_core SOURCES
   point.cpp
   point_table.cpp
   protocol/message_filter.cpp
+  protocol/message_selector.cpp
   protocol/protocol_check.cpp
   protocol/protocol_message.cpp
   rng.cpp

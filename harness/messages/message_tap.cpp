@@ -156,7 +156,10 @@ void MessageTap::add(const WireMessage& wire, OpenRequests* open, Time now, Tapp
   if (open != nullptr) readings = reader_->read(wire, {{}, write.from, write.to, now}, *open);
   for (auto& [message, label, item, is_mapped] : readings) {
     const WireMessage& own = item ? *item : wire;
-    std::string name = label.empty() ? wire_name(own) : std::move(label);
+    const std::string name = label.empty() ? wire_name(own) : label;
+    if (!name.empty()) write.kinds.push_back(name);
+    if (std::string on_wire = label.empty() ? "" : wire_name(own); !on_wire.empty())
+      write.kinds.push_back(std::move(on_wire));
     std::string text;
     if (message && message->kind != MessageKind::other) {
       // Searching from the end keeps this linear in a write with many messages.
@@ -166,6 +169,7 @@ void MessageTap::add(const WireMessage& wire, OpenRequests* open, Time now, Tapp
       if (std::none_of(write.messages.rbegin(), write.messages.rend(), is_of_protocol))
         write.point = point_of_message(*message);
       add_kinds(*message, write.kinds);
+      write.kinds.push_back(selectable_fields(*message));
       if (setup_.makes_texts) text = message->text(setup_.mapping->protocol);
       if (setup_.makes_texts && !message->group.empty()) text += ", group " + message->group;
     }
@@ -175,7 +179,6 @@ void MessageTap::add(const WireMessage& wire, OpenRequests* open, Time now, Tapp
       const std::string fields = own.fields.empty() ? "" : fields_text(own.fields, kMaxTraceText);
       text.append(name).append(name.empty() || fields.empty() ? "" : " ").append(fields);
     }
-    if (!name.empty()) write.kinds.push_back(std::move(name));
     if (!text.empty() && write.text.size() <= kMaxTraceText)
       write.text += (write.text.empty() ? "" : "; ") + text;
   }

@@ -140,7 +140,8 @@ class DryRun {
     if (steers && roles.at("nodes").front().size() > 1)
       return fmt::format("'{}' takes one node", step.verb);
     if (target_.protocol != nullptr) return "";
-    if (steers) return lacks("protocol");
+    const auto has_it = [&step](const std::string& field) { return step.has(field); };
+    if (steers || std::ranges::any_of(words_of(kMessageFields), has_it)) return lacks("protocol");
     for (const std::string& kind : kinds_of(step)) {
       if (message_kind_named(kind))
         return fmt::format("{}, so no message has the kind '{}'", lacks("protocol"), kind);
@@ -196,6 +197,7 @@ class DryRun {
       return fmt::format("no nemesis has the function '{}'", name);
     if (verb_of(step).function == kLag && roles.at("nodes").front().size() > 1)
       return "only one node can lag at a time";
+    if (step.has("via") && roles.at("via").front().size() > 1) return "'via' takes one node here";
     if (!is_available(step, parts_)) {
       if (step.verb == "demote" && target_.folder.empty())
         return "Faultline cannot make learners of this target's nodes";
@@ -258,13 +260,36 @@ void fit_to_trap(const Scenario& scenario, const Fields& given, TestPlan& plan,
   if (!given.contains("--gentle-kills")) plan.kills_gently = !loses_writes;
 }
 
+// Returns how many operations the steps may have open at one node. A client has one at a time.
+std::int64_t open_ops_of(const std::vector<Step>& steps, std::int64_t& left_open) {
+  constexpr std::int64_t kMaxClients = 50;
+  std::int64_t most = left_open;
+  for (const Step& step : steps) {
+    const bool is_call = is_among(step.verb, "writes read");
+    const std::int64_t count =
+        is_call ? count_in(step.get("count", step.verb == "writes" ? 3 : 1))->max : 0;
+    if (step.has("expect")) most = std::max(most, left_open + count);
+    if (!waits_for_outcome(step)) left_open += count;
+    const std::int64_t before = left_open;
+    if (step.verb != "trap") most = std::max(most, open_ops_of(step.steps, left_open));
+    if (step.verb == "repeat")
+      left_open += (left_open - before) * (count_in(step.get("times"))->max - 1);
+    left_open = std::min(left_open, kMaxClients);
+  }
+  return std::min(std::max(most, left_open), kMaxClients);
+}
+
 // Every node needs clients. Some workloads let only the first client of a key write. So the groups
 // begin at different nodes, or the loss of one node would end all writes.
-void fit_clients(const Pool& pool, bool has_load, TestPlan& plan) {
+void fit_clients(const Scenario& scenario, const Pool& pool, bool has_load, TestPlan& plan) {
   const int nodes = pool.nodes_with_clients > 0 ? pool.nodes_with_clients : plan.nodes;
   plan.threads_per_key = std::max(pool.min_threads_per_key, has_load ? 3 : 2);
   while (std::gcd(plan.threads_per_key, nodes) > 1) ++plan.threads_per_key;
-  plan.concurrency = nodes * plan.threads_per_key;
+  // A walk leaves many operations open, and does not mind if some cannot be sent.
+  std::int64_t left_open = 0;
+  const auto needed = static_cast<int>(plan.walk > 0 ? 1 : open_ops_of(scenario.steps, left_open));
+  const int groups = std::max(1, (needed + plan.threads_per_key - 1) / plan.threads_per_key);
+  plan.concurrency = nodes * plan.threads_per_key * groups;
 }
 
 }  // namespace
@@ -310,7 +335,7 @@ Result<void> fit_to_scenario(const TargetEntry& target, const Pool& pool, TestPl
   }
   if (!given.contains("--threads-per-key") && is_open("--concurrency")) {
     given.emplace("--threads-per-key");
-    scenario::fit_clients(pool, has_load, plan);
+    scenario::fit_clients(*read, pool, has_load, plan);
   }
   if (is_open("--pin-clients")) plan.pins_clients = true;
   // A register forgets a lost write with the next one, and hides it if both have the same value.

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "harness/core/election_time.hpp"
+#include "harness/core/faults/fault_kinds.hpp"
 #include "harness/core/hold.hpp"
 #include "harness/messages/mapping.hpp"
 #include "harness/plan/dimensions.hpp"
@@ -37,6 +38,12 @@ bool has_crowd(const TestPlan& plan) {
          stream_of(plan, kWalkName).split("crowd").chance(1, 5);
 }
 
+bool may_destroy_data(const std::string& nemesis) {
+  const auto kind = std::ranges::find(fault_kinds(), nemesis, &FaultKind::name);
+  return kind == fault_kinds().end() || kind->has(FaultKind::damages_data) ||
+         kind->strike.f == kStartCorruption;
+}
+
 WalkSetup setup_of_walk(const TargetEntry& target, const Pool& pool, const Fields& given,
                         const TestPlan& plan) {
   WalkSetup setup{plan.nemeses, pool.walk_abilities | WalkSetup::clients,
@@ -44,6 +51,8 @@ WalkSetup setup_of_walk(const TargetEntry& target, const Pool& pool, const Field
   // A system that may take long to recover mostly takes long to elect a leader, too.
   setup.election *= std::max<Duration>(1, plan.recovery_bound / TestPlan().recovery_bound);
   if (has_crowd(plan)) setup.abilities |= WalkSetup::crowd;
+  // Faults that destroy data spare a majority of all nodes, which need not include the only voter.
+  if (std::ranges::any_of(plan.nemeses, may_destroy_data)) setup.abilities &= ~WalkSetup::one_voter;
   if (pool.has_api) setup.abilities |= WalkSetup::api;
   const bool keeps_defaults = given.contains("--set") && plan.settings.empty();
   if (!keeps_defaults && may_snapshot_often(target, plan)) setup.abilities |= WalkSetup::snapshots;
@@ -77,7 +86,12 @@ int walk_abilities_of(const TargetEntry& entry, const TestPlan& plan, Environmen
   if (target.layout(plan.nodes).victims.size() > 1) abilities |= WalkSetup::peers;
   if (target.has_leader()) abilities |= WalkSetup::leader;
   if (members != nullptr && members->can(Change::lead)) abilities |= WalkSetup::hand_over;
-  if (members != nullptr && members->can(Change::remove)) abilities |= WalkSetup::removal;
+  // Some systems cannot grow again from a single voter.
+  const bool may_shrink = members != nullptr && (plan.nodes > 2 || entry.min_nodes == 1);
+  if (may_shrink && members->can(Change::remove)) abilities |= WalkSetup::removal;
+  if ((abilities & WalkSetup::removal) != 0 && entry.min_nodes == 1)
+    abilities |= WalkSetup::one_voter;
+  if (may_shrink && members->can(Change::add_learner)) abilities |= WalkSetup::demotion;
   if (has_readable_protocol(entry, plan) && plan.nodes > 1)
     abilities |= entry.protocol->protocol == Protocol::raft ? WalkSetup::raft : WalkSetup::paxos;
   return abilities;

@@ -350,6 +350,7 @@ class RunningTest {
     if (schedule() != nullptr && schedule()->last) co_return;
     const Gen comparison = gen::nemesis(gen::once(invocation(kCompare)));
     if (parts_.has(kCompare)) co_await interpreter_->run(comparison);
+    if (parts_.own_ops.before_last_checks) parts_.own_ops.before_last_checks();
     if (parts_.api) co_await interpreter_->run(parts_.api->last_comparisons());
     if (parts_.api || !plan_.all_lead) co_return;
     const std::function<Gen(int)> reads = [this](int turn) { return final_phase(turn); };

@@ -21,10 +21,13 @@ faultline_library(faultline_scenario COLD SOURCES
   language.cpp
   player/cast.cpp
   player/client_steps.cpp
+  player/election_steps.cpp
   player/fault_steps.cpp
   player/load.cpp
+  player/message_log.cpp
   player/message_rules.cpp
   player/message_steps.cpp
+  player/nemesis_steps.cpp
   player/player.cpp
   player/stage.cpp
   player/trap_steps.cpp
@@ -40,6 +43,7 @@ faultline_library(faultline_scenario COLD SOURCES
   scenario.cpp
   scenario_reader.cpp
   scripted_run.cpp
+  step_checks.cpp
   survey.cpp
   LINK faultline_checkers faultline_run faultline_yaml)
 target_sources(faultline_scenario PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/shipped_files.cpp)

@@ -73,6 +73,7 @@ std::vector<Verb> verbs_of_node_faults() {
 
 std::vector<Verb> all_verbs() {
   using enum Verb::Kind;
+  constexpr std::string_view kOfChange = "nodes! via expect wait";
   std::vector<Verb> all{
       {"steps", group, ""},
       {"repeat", group, "times!"},
@@ -81,7 +82,7 @@ std::vector<Verb> all_verbs() {
       {"name", control, ""},
       {"await", control,
        "time leader new-leader ready caught-up snapshot log writes message nodes from to count "
-       "within expect"},
+       "term index answer since within expect"},
       {"expect", control, "that never nodes"},
       {"compare", control, "across"},
       {"read", operation, "via key expect returns wait"},
@@ -92,20 +93,23 @@ std::vector<Verb> all_verbs() {
       {"cut", fault, "between from to", "partition", kStartPartition},
       {"connect", fault, "between from to", "partition", kStartPartition},
       {"packet", fault, "fault! between from to", "packet", kStartPacket},
-      {"hold", fault, "message between from to count", kMessageNemesis, kStartMessages},
-      {"drop", fault, "message between from to count", kMessageNemesis, kStartMessages},
+      {"hold", fault, "message between from to count term index answer", kMessageNemesis,
+       kStartMessages},
+      {"drop", fault, "message between from to count term index answer", kMessageNemesis,
+       kStartMessages},
       // It is not called `release`, since that is a function of locks.
-      {"allow", fault, "message between from to", kMessageNemesis, kStartMessages},
-      {"stand", fault, "nodes! within expect", kMessageNemesis, kStartMessages},
+      {"allow", fault, "message between from to term index answer", kMessageNemesis,
+       kStartMessages},
+      {"stand", fault, "nodes! until within expect", kMessageNemesis, kStartMessages},
       {"elect", fault, "nodes! within expect", kMessageNemesis, kStartMessages},
       {"lag", fault, "nodes!", kLagNemesis, kLag},
       {"strike", fault, "at aim nodes fault count delay expect", kPointNemesis, kStrike},
       {"trap", fault, "at! nodes fault count delay expect afterwards", kPointNemesis, kSetTrap},
       {"nemesis", fault, "function value any expect"},
-      {"hand-over", action, "nodes! expect wait", kMembershipNemesis, kChangeMembers, "lead"},
-      {"add-member", action, "nodes! expect wait", kMembershipNemesis, kChangeMembers, "add-voter"},
-      {"demote", action, "nodes! expect wait", kMembershipNemesis, kChangeMembers, "add-learner"},
-      {"remove-member", action, "nodes! expect wait", kMembershipNemesis, kChangeMembers, "remove"},
+      {"hand-over", action, kOfChange, kMembershipNemesis, kChangeMembers, "lead"},
+      {"add-member", action, kOfChange, kMembershipNemesis, kChangeMembers, "add-voter"},
+      {"demote", action, kOfChange, kMembershipNemesis, kChangeMembers, "add-learner"},
+      {"remove-member", action, kOfChange, kMembershipNemesis, kChangeMembers, "remove"},
       {"compact", action, "keep expect", "compaction", kCompactStore},
       {"defragment", action, "nodes! expect wait", "defragmentation", kDefragment},
       {"fault", action, "name! nodes! expect"},
@@ -196,6 +200,13 @@ std::string suggestion(std::string_view word, const std::vector<std::string>& wo
 
 std::optional<Range> count_in(const Value& value) {
   return range_in(value, read_count);
+}
+
+std::optional<Range> numbers_in(const Value& value) {
+  return range_in(value, [](std::string_view text) {
+    std::int64_t number = -1;
+    return std::from_chars(text.begin(), text.end(), number).ptr == text.end() ? number : -1;
+  });
 }
 
 std::optional<Range> time_in(const Value& value) {

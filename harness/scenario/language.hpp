@@ -45,6 +45,8 @@ const Verb& verb_of(const Step& step);
 // `await` has exactly one of these fields.
 inline constexpr std::string_view kConditions =
     "time leader new-leader ready caught-up snapshot log writes message";
+// These fields choose among the messages of a kind.
+inline constexpr std::string_view kMessageFields = "term index answer";
 inline constexpr std::string_view kRoles = "leader follower followers any all others latest";
 // The sequel of a trap has these, too.
 inline constexpr std::string_view kRolesOfSequel = "struck ahead";
@@ -76,6 +78,8 @@ inline constexpr std::int64_t kMaxCount = 100'000;
 
 // Reads "3" or "2..5". These return nullopt if the value is anything else, or too large.
 std::optional<Range> count_in(const Value& value);
+// Reads the same without that limit.
+std::optional<Range> numbers_in(const Value& value);
 // Reads "300ms", "1m30s" or "1s..2s", up to an hour.
 std::optional<Range> time_in(const Value& value);
 // Reads "elections <= 2", and returns the numbers that meet it.

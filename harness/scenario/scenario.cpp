@@ -115,6 +115,8 @@ std::string to_yaml(const Scenario& scenario) {
   if (!scenario.needs.empty()) {
     text += "needs: " + yaml_of(Value::List(scenario.needs.begin(), scenario.needs.end())) + "\n";
   }
+  if (!scenario.situations.empty())
+    text += fmt::format("situation: [{}]\n", fmt::join(scenario.situations, ", "));
   for (const Field& option : scenario.options) {
     const Value::List items = option.value.items();
     text += option.name + ": " + yaml_of(items.size() == 1 ? items.front() : option.value, false) +

@@ -45,10 +45,15 @@ struct Scenario {
   std::vector<Step> steps = {};
   Position position_of_needs = {};
   bool is_lenient = false;  // A step that cannot be carried out is skipped.
+  std::vector<std::string> situations = {};  // The steps are meant to reach these.
 
   // A plan holds a scenario in this form.
   Scenario without_options() const {
-    return {.about = about, .needs = needs, .steps = steps, .is_lenient = is_lenient};
+    return {.about = about,
+            .needs = needs,
+            .steps = steps,
+            .is_lenient = is_lenient,
+            .situations = situations};
   }
 };
 

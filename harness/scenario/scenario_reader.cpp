@@ -1,18 +1,16 @@
 #include "harness/scenario/scenario_reader.hpp"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <charconv>
 
-#include "harness/core/api_driver.hpp"
+#include "checkers/protocols/situations.hpp"
 #include "harness/core/errors.hpp"
 #include "harness/core/node_numbering.hpp"
-#include "harness/core/tools/answer_label.hpp"
-#include "harness/core/tools/utf8.hpp"
 #include "harness/scenario/call_arguments.hpp"
 #include "harness/scenario/language.hpp"
+#include "harness/scenario/step_checks.hpp"
 #include "harness/yaml/yaml_node.hpp"
 
 namespace faultline::scenario {
@@ -20,10 +18,6 @@ namespace {
 
 constexpr std::size_t kMaxFileBytes = 1 << 20;
 constexpr std::size_t kMaxNames = 200;
-
-[[noreturn]] void refuse(Position position, const std::string& what) {
-  throw UsageError(mistake_at(position, printable(what)).message);
-}
 
 Position position_of(const YamlNode& node) {
   return {std::max<std::size_t>(node.line, 1), std::max<std::size_t>(node.column, 1)};
@@ -81,6 +75,22 @@ std::int64_t length_of(const std::vector<Step>& steps) {
   return length;
 }
 
+std::vector<std::string> read_situations(const YamlNode& node) {
+  std::vector<std::string> known;
+  for (const Protocol protocol : {Protocol::raft, Protocol::paxos}) {
+    for (const auto& [name, is_reached] : protocols::Situations(protocol, 0).all()) {
+      if (std::ranges::count(known, name) == 0) known.push_back(name);
+    }
+  }
+  std::vector<std::string> names = words_of(plain_text(value_in(node)));
+  for (const std::string& name : names) {
+    if (std::ranges::count(known, name) > 0) continue;
+    refuse(position_of(node),
+           fmt::format("there is no situation '{}'; {}", name, suggestion(name, known)));
+  }
+  return names;
+}
+
 class ScenarioReader {
  public:
   explicit ScenarioReader(Dialect dialect) {
@@ -99,6 +109,8 @@ class ScenarioReader {
       } else if (node.key == "needs") {
         scenario.needs = words_of(plain_text(value_in(node)));
         scenario.position_of_needs = position_of(node);
+      } else if (node.key == "situation") {
+        scenario.situations = read_situations(node);
       } else if (node.key == "runs") {
         const auto runs = count_in(value_in(node));
         if (!runs || runs->min < 1 || runs->min != runs->max)
@@ -207,32 +219,13 @@ class ScenarioReader {
   }
 
   void check(Step& step) {
-    const Verb& verb = verb_of(step);
     for (Field& field : step.fields) {
       if (step.verb != "name") check_is_known(step, field);
       if (field.name == "via" && field.value == Value("everywhere")) field.value = "all";
       if (names_nodes(step, field)) check_nodes(step, field);
       step.verb == "name" ? add_name(field) : check_value(field);
     }
-    for (const std::string& field : verb.field_names()) {
-      if (is_among(field + "!", verb.fields)) need(step, field);
-    }
-    if (verb.kind == Verb::Kind::group && step.steps.empty()) need(step, "steps");
-    if (step.verb == "strike" && !step.has("aim")) need(step, "at");
-    if (step.verb == "nemesis" && !step.has("any")) need(step, "function");
-    if (is_among(step.verb, "cut connect packet hold drop allow")) check_links(step);
-    if (step.verb == "expect") check_expectation(step);
-    if (step.verb == "await") check_wait(step);
-    if (step.verb != "name") check_pairs(step);
-    if (verb.kind != Verb::Kind::operation && step.get("expect") == Value("fail"))
-      refuse(step.position, "only an operation of a client can expect to fail; 'any' allows it");
-    if (step.has("returns") && step.get("expect") == Value("fail"))
-      refuse(step.position, "an operation that fails returns nothing");
-  }
-
-  static void need(const Step& step, std::string_view field) {
-    if (!step.get(field).is_nothing()) return;
-    refuse(step.position, fmt::format("'{}' needs the field '{}'", step.verb, field));
+    check_fields(step);
   }
 
   static void check_is_known(const Step& step, const Field& field) {
@@ -296,87 +289,6 @@ class ScenarioReader {
     if (roles_.size() > kMaxNames) refuse(field.position, "there are too many different names");
   }
 
-  void check_value(const Field& field) const {
-    const std::string text = plain_text(field.value);
-    const auto takes = [&](std::string_view fields, bool is_good, std::string_view what) {
-      if (is_good || !is_among(field.name, fields)) return;
-      refuse(field.position, fmt::format("expected {}; found '{}'", what, text));
-    };
-    const auto count = count_in(field.value);
-    takes("times keep", count.has_value(), "a number up to 100000, or a range such as 2..5");
-    takes("times", count && count->max > 0, "a number above 0, or the steps are never played");
-    takes("across", is_among(text, kOccasions), "nodes, leaders, restart or snapshot");
-    takes("as", text.find_first_not_of(kLabelCharacters) == std::string::npos,
-          "a word in lower case");
-    takes("afterwards", field.value.is_text() && is_among(text, "ok any"), "ok or any");
-    takes("count writes", (count && count->min > 0) || field.value.is_nothing(),
-          "a number from 1 to 100000, or a range such as 2..5");
-    takes("time within delay", time_in(field.value).has_value(),
-          "a time with its unit, up to 60m, such as 300ms, 2s or 1s..3s");
-    takes("expect", field.value.is_text() && is_among(text, "ok fail any"),
-          "ok, fail or any (a result belongs to 'returns')");
-    takes("state wait", is_among(text, "on off true false"), "on or off");
-    takes("aim", field.value.is_text() && is_among(text, "rare common starting amid message"),
-          "rare, common, starting, amid or message");
-    takes("key", field.value.is_integer() && count, "a key from 0 to 100000");
-    takes("log never at fault name function any", !text.empty(), "a text");
-    takes("message",
-          field.value.is_nothing() ||
-              (!words_of(text).empty() && text.find_first_of("!>\t\n\v\f\r") == std::string::npos),
-          "kinds of messages, such as vote or [append, heartbeat]");
-    takes("that", elections_in(field.value).has_value(),
-          "a limit such as 'elections <= 2' (others belong to 'require' above the steps)");
-  }
-
-  // Refuses a field that another one would leave without effect.
-  static void check_pairs(const Step& step) {
-    if (step.has("delay") && std::ranges::count(step.get("fault").items(), Value("delay")) == 0)
-      refuse(step.find("delay")->position, "only 'fault: delay' has a length");
-    if (step.has("afterwards") && !step.steps.empty())
-      refuse(step.position, "the trap's own steps replace the later ones; leave 'afterwards' out");
-    if (step.has("aim") && (step.has("at") || step.has("count") || step.has("delay")))
-      refuse(step.position, "with 'aim' the seed chooses 'at', 'count' and 'delay'");
-    if (step.has("any") && (step.has("function") || step.has("value")))
-      refuse(step.position, "with 'any' the seed chooses 'function' and 'value'");
-    const bool is_judged = step.get("expect", "any") != Value("any") || step.has("returns");
-    if (is_judged && !waits_for_outcome(step))
-      refuse(step.position, "with 'wait: off' the outcome is not known, so it cannot be expected");
-  }
-
-  static void check_links(const Step& step) {
-    const bool has_direction = step.has("from") || step.has("to");
-    const bool is_good = step.has("between")
-                             ? !has_direction && step.get("between").items().size() > 1
-                             : has_direction || !is_among(step.verb, "cut connect");
-    if (!is_good) refuse(step.position, "expected links as [a, b], or as {from: a, to: b}");
-  }
-
-  static void check_expectation(const Step& step) {
-    if (step.has("that") == step.has("never"))
-      refuse(step.position, "expected either a limit such as 'elections <= 2', or {never: TEXT}");
-    if (step.has("that") && step.has("nodes"))
-      refuse(step.position, "only 'never' has the field 'nodes'");
-  }
-
-  static void check_wait(Step& step) {
-    const auto is_condition = [](const Field& field) { return is_among(field.name, kConditions); };
-    if (std::ranges::count_if(step.fields, is_condition) != 1) {
-      refuse(step.position,
-             fmt::format("'await' needs one of: {}", fmt::join(words_of(kConditions), ", ")));
-    }
-    std::stable_partition(step.fields.begin(), step.fields.end(), is_condition);
-    Field& condition = step.fields.front();
-    if (step.has("nodes") && condition.name != "log")
-      refuse(step.position, "only 'log' has the field 'nodes'; write {ready: NAME}, for example");
-    if ((step.has("from") || step.has("to") || step.has("count")) && condition.name != "message")
-      refuse(step.position, "only 'message' has the fields 'from', 'to' and 'count'");
-    if (step.has("within") && condition.name == "time")
-      refuse(step.position, "a wait for a time has no field 'within'");
-    if (condition.name != "writes") return;
-    step.verb = "writes";
-    condition.name = "count";
-  }
-
   std::vector<std::string> roles_ = words_of(kRoles);  // with the names that were given so far
 };
 
@@ -391,6 +303,13 @@ Result<Scenario> read_scenario(std::string_view text, Dialect dialect) {
   } catch (const UsageError& mistake) {
     return Error{mistake.what()};
   }
+}
+
+// Most runs are walks, whose long texts need not be read for this.
+std::vector<std::string> situations_in(std::string_view text) {
+  if (text.find("situation") == std::string_view::npos) return {};
+  const Result<Scenario> scenario = read_scenario(text);
+  return scenario ? scenario->situations : std::vector<std::string>();
 }
 
 }  // namespace faultline::scenario

@@ -13,5 +13,7 @@ enum class Dialect : std::uint8_t { user, sequel };
 
 // The text is YAML or JSON in UTF-8. The error names the first mistake, as mistake_at() does.
 Result<Scenario> read_scenario(std::string_view text, Dialect dialect = Dialect::user);
+// Returns the situations that the scenario is for. An empty text has none.
+std::vector<std::string> situations_in(std::string_view text);
 
 }  // namespace faultline::scenario

@@ -51,6 +51,7 @@ struct CheckedRun {
   Watch watch = {};
   bool shares_data = false;     // Its workload is one in which clients can race.
   std::string why_halted = {};  // why the history breaks off, if that is known
+  std::vector<std::string> situations = {};  // Its scenario is meant to reach these.
 
   bool is_scripted() const { return has_schedule || !plan.scenario.empty(); }
   bool has_programs() const { return traits_of(plan.environment).runs_programs; }

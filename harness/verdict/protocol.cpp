@@ -79,7 +79,10 @@ class RuleLimits {
            (breach.caveat == RuleBreach::Caveat::disk && had_disk_fault(breach));
   }
 
-  const VoterChanges& voters() const { return voters_; }
+  // A real program may apply a change in another thread, and some time after it has answered.
+  std::optional<RuleBreach> judge(const VoterRecord::Quorum& quorum) const {
+    return voters_.judge(quorum, has_programs_ ? kSecond : 0);
+  }
 
   std::vector<UnjudgedRules> unjudged() const {
     std::vector<UnjudgedRules> all;
@@ -205,6 +208,11 @@ bool is_protocol_mark(const Op& op, Symbol f) {
   return op.f == f && op.is_nemesis() && op.type == OpType::info;
 }
 
+History::const_reverse_iterator last_tally_in(const History& history) {
+  return std::find_if(history.rbegin(), history.rend(),
+                      [](const Op& op) { return is_protocol_mark(op, kMessagesRead); });
+}
+
 struct MarkedBreach {
   RuleBreach breach;
   std::size_t event = 0;
@@ -219,7 +227,7 @@ std::vector<MarkedBreach> unexcused_breaches(const History& history, const Messa
     if (const auto breach = RuleBreach::parse(history[i].value)) all.push_back({*breach, i});
   }
   for (const VoterRecord::Quorum& quorum : tally.voters.quorums) {
-    if (const auto breach = limits.voters().judge(quorum)) all.push_back({*breach, tally_event});
+    if (const auto breach = limits.judge(quorum)) all.push_back({*breach, tally_event});
   }
   std::erase_if(all, [&](const MarkedBreach& one) { return limits.excuses(one.breach); });
   std::ranges::stable_sort(all, {}, [](const MarkedBreach& one) { return one.breach.at; });
@@ -286,8 +294,7 @@ void add_protocol_facts(const MessageTally& tally, const Value::List& broken,
 
 std::optional<Report> check_protocol(const CheckedRun& run, const Excuses& excuses) {
   const History& history = run.history;
-  const auto last = std::find_if(history.rbegin(), history.rend(),
-                                 [](const Op& op) { return is_protocol_mark(op, kMessagesRead); });
+  const auto last = last_tally_in(history);
   if (last == history.rend()) return std::nullopt;
   const std::optional<MessageTally> tally = MessageTally::parse(last->value);
   if (!tally) return conclude("protocol", {}, {{DoubtKind::undecided, "its mark cannot be read"}});
@@ -307,10 +314,33 @@ std::optional<Report> check_protocol(const CheckedRun& run, const Excuses& excus
   return report;
 }
 
+std::vector<std::string> unreached_situations(const CheckedRun& run) {
+  if (run.situations.empty()) return {};
+  const auto last = last_tally_in(run.history);
+  const auto tally = last == run.history.rend() ? std::nullopt : MessageTally::parse(last->value);
+  if (!tally || !tally->problem.empty()) return {};
+  std::vector<std::string> names;
+  for (const auto& [name, is_reached] : tally->situations) {
+    if (!is_reached && std::ranges::count(run.situations, name) > 0) names.push_back(name);
+  }
+  return names;
+}
+
 bool is_about_rules(const Report& check) {
   return check.checker == "protocol" && std::ranges::any_of(check.facts, [](const auto& one) {
            return one.first == kBrieflyFact;
          });
+}
+
+std::map<std::string, bool> situations_of(const Report& run) {
+  std::map<std::string, bool> all;
+  for (const Report& check : run.parts) {
+    for (const auto& [fact, names] : check.facts) {
+      if (fact != kSituationsReached && fact != kSituationsMissed) continue;
+      for (const Value& name : names.items()) all[name.text()] = fact == kSituationsReached;
+    }
+  }
+  return all;
 }
 
 RuleCoverage rule_coverage_of(const Report& run) {

@@ -19,9 +19,14 @@ inline constexpr const char* kSituationsMissed = "situations_missed";
 // ones mostly follow from it.
 std::optional<Report> check_protocol(const CheckedRun& run, const Excuses& excuses);
 
+// Returns the situations of the run's scenario that its protocol has, and that it never reached.
+std::vector<std::string> unreached_situations(const CheckedRun& run);
+
 // Returns whether this is such a report. Maelstrom's check of its own protocol has the same name.
 bool is_about_rules(const Report& check);
 // Takes the report of a whole run. The result counts no run if the run had no such check.
 RuleCoverage rule_coverage_of(const Report& run);
+// Takes the same, and says for each situation of the protocol whether the run has reached it.
+std::map<std::string, bool> situations_of(const Report& run);
 
 }  // namespace faultline

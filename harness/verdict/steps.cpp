@@ -1,6 +1,7 @@
 #include "harness/verdict/steps.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <map>
@@ -13,6 +14,7 @@
 #include "harness/verdict/election_count.hpp"
 #include "harness/verdict/expected_result.hpp"
 #include "harness/verdict/kinds.hpp"
+#include "harness/verdict/protocol.hpp"
 
 namespace faultline {
 namespace {
@@ -148,7 +150,16 @@ std::optional<Report> check_steps(const CheckedRun& run) {
   for (const Op& op : run.history) {
     if (op.is_nemesis()) judge.see(op);
   }
-  return std::move(judge).report();
+  const Report report = std::move(judge).report();
+  const std::vector<std::string> unreached = unreached_situations(run);
+  if (report.verdict != Verdict::valid || unreached.empty()) return report;
+  return valid_with("steps", fmt::format("the scenario did not reach its situation {}",
+                                         fmt::join(unreached, ", ")));
+}
+
+std::string text_of_unreached(const Report& run) {
+  const auto steps = std::ranges::find(run.parts, "steps", &Report::checker);
+  return steps != run.parts.end() && steps->verdict == Verdict::valid ? steps->reason : "";
 }
 
 }  // namespace faultline

@@ -100,9 +100,11 @@ std::vector<VoterRecord::Period> VoterChanges::unknown_periods() const {
 }
 
 // The node is a learner if the latest request has made it one, and no entry about members follows.
-std::optional<RuleBreach> VoterChanges::judge(const VoterRecord::Quorum& quorum) const {
+std::optional<RuleBreach> VoterChanges::judge(const VoterRecord::Quorum& quorum,
+                                              Duration time_to_apply) const {
   const auto request = std::ranges::find_if(requests_, [&](const Request& one) {
-    return one.confirmed < quorum.at && quorum.at < one.next;
+    return one.confirmed < quorum.at - (quorum.is_commit ? time_to_apply : 0) &&
+           quorum.at < one.next;
   });
   if (request == requests_.end() || request->changes.size() != 1) return std::nullopt;
   const auto& [what, learner] = request->changes.front();

@@ -23,7 +23,8 @@ class VoterChanges {
   // Returns the periods in which majorities were not judged. They are in order, and do not overlap.
   std::vector<VoterRecord::Period> unknown_periods() const;
   // Returns a breach if the quorum is a majority only with a node that a fault has made a learner.
-  std::optional<RuleBreach> judge(const VoterRecord::Quorum& quorum) const;
+  // A leader has `time_to_apply` after a change was confirmed, before it must commit by it.
+  std::optional<RuleBreach> judge(const VoterRecord::Quorum& quorum, Duration time_to_apply) const;
 
  private:
   // This is an operation that asks for changes of the members.

@@ -57,9 +57,24 @@ class EtcdMembers final : public MembershipPower {
   Task<Result<void>> change(Change change, NodeId node) override {
     const std::optional<MemberList> list = co_await look();
     if (!list) co_return Error{"no-answer"};
-    const auto found = list->find(node);
+    Result<void> done = co_await change_in(*list, change, node, std::nullopt);
+    co_return done;
+  }
+
+  Task<Result<void>> change_through(NodeId asked, Change wanted, NodeId node) override {
+    const std::optional<MemberList> list = co_await listed_by(asked);
+    if (!list) co_return Error{"no-answer"};
+    Result<void> done = co_await change_in(*list, wanted, node, asked);
+    co_return done;
+  }
+
+ private:
+  // A change may take several commands. Only the first one goes to `asked`.
+  Task<Result<void>> change_in(MemberList list, Change change, NodeId node,
+                               std::optional<NodeId> asked) {
+    const auto found = list.find(node);
     std::optional<Member> member;
-    if (found != list->end()) member = found->second;
+    if (found != list.end()) member = found->second;
     const bool learns = change == Change::add_learner;
     if (!member && (change == Change::remove || change == Change::lead)) {
       co_return Error{"it is no member"};
@@ -67,43 +82,27 @@ class EtcdMembers final : public MembershipPower {
     if (change == Change::lead) {
       // Only who leads can hand it over.
       Result<void> led = co_await command(
-          about_member("maintenance/transfer-leadership", "targetID", member->id), kClients);
+          about_member("maintenance/transfer-leadership", "targetID", member->id), kClients, asked);
       co_return led;
     }
     const bool is_demotion = learns && member && !member->learner;
     if (change == Change::remove || is_demotion) {
-      Result<void> removed = co_await remove(node, member->id);
+      Result<void> removed = co_await remove(node, member->id, std::exchange(asked, {}));
       if (!removed || change == Change::remove) co_return removed;
       member = std::nullopt;
     }
     if (!member) {
-      Result<void> added = co_await add(node, learns);
+      Result<void> added = co_await add(node, learns, asked);
       if (!added) co_return after_step(is_demotion, std::move(added));
     }
     Result<void> joined = co_await join(node);
     if (joined && member && member->learner && !learns) {
-      joined = co_await command(about_member("cluster/member/promote", "ID", member->id), node);
+      joined =
+          co_await command(about_member("cluster/member/promote", "ID", member->id), node, asked);
     }
     co_return after_step(!member, std::move(joined));
   }
 
-  Task<Result<void>> change_through(NodeId asked, Change wanted, NodeId node) override {
-    const std::optional<MemberList> list = co_await listed_by(asked);
-    if (!list) co_return Error{"no-answer"};
-    const auto member = list->find(node);
-    const bool removes = wanted == Change::remove && member != list->end();
-    const bool adds = wanted == Change::add_voter && member == list->end();
-    if (!removes && !adds) co_return Error{"it can only remove a member, or add a new one"};
-    HttpRequest request = removes ? removal(member->second.id) : addition(node, false);
-    const HttpAnswer answer =
-        co_await give_command(environment_, options_, asked, std::move(request));
-    Result<void> done = outcome_of(answer);
-    if (done && removes) environment_.powers().processes->kill(node);
-    if (done && adds) done = co_await join(node);
-    co_return done;
-  }
-
- private:
   static HttpRequest removal(std::uint64_t id) {
     return about_member("cluster/member/remove", "ID", id);
   }
@@ -113,8 +112,13 @@ class EtcdMembers final : public MembershipPower {
                                                   learns ? R"(,"isLearner":true)" : "")};
   }
 
-  // Given to who leads, or, if that is the node itself, to another one.
-  Task<Result<void>> command(HttpRequest request, NodeId about) {
+  // Without `asked`, it is given to the leader, or to another node if it is about the leader.
+  Task<Result<void>> command(HttpRequest request, NodeId about, std::optional<NodeId> asked) {
+    if (asked) {
+      const HttpAnswer answer =
+          co_await give_command(environment_, options_, *asked, std::move(request));
+      co_return outcome_of(answer);
+    }
     const std::vector<Informant> known = co_await informants(environment_, options_);
     for (const Informant& each : known) {
       if (each.node == about) continue;
@@ -125,21 +129,21 @@ class EtcdMembers final : public MembershipPower {
     co_return Error{"no-answer"};
   }
 
-  Task<Result<void>> remove(NodeId node, std::uint64_t id) {
-    Result<void> removed = co_await command(removal(id), node);
+  Task<Result<void>> remove(NodeId node, std::uint64_t id, std::optional<NodeId> asked) {
+    Result<void> removed = co_await command(removal(id), node, asked);
     if (removed) environment_.powers().processes->kill(node);
     co_return removed;
   }
 
   // A member's name is made of its URL and the second in which it is added. If it was added and
   // removed in that second already, etcd knows it for one that is gone, and says so.
-  Task<Result<void>> add(NodeId node, bool learns) {
+  Task<Result<void>> add(NodeId node, bool learns, std::optional<NodeId> asked) {
     const HttpRequest request = addition(node, learns);
-    Result<void> added = co_await command(request, node);
+    Result<void> added = co_await command(request, node, asked);
     if (!added && added.error().message == "etcdserver: member not found") {
       Clock& clock = environment_.clock();
       co_await sleep_until(clock, clock.now() + kSecond);
-      added = co_await command(request, node);
+      added = co_await command(request, node, asked);
     }
     co_return added;
   }

@@ -201,9 +201,18 @@ func (n *Node) contents(writer http.ResponseWriter, _ *http.Request) {
 	answer(writer, map[string]any{"applied": applied, "hash": hash})
 }
 
+// servers returns the members. Older releases fill in the answer on another thread.
+func (n *Node) servers() []raft.Server {
+	asked := n.raft.GetConfiguration()
+	if asked.Error() != nil {
+		return nil
+	}
+	return asked.Configuration().Servers
+}
+
 // demote makes a learner of a voter, or adds a node that is not a member as a learner.
 func (n *Node) demote(id raft.ServerID, address raft.ServerAddress) raft.Future {
-	for _, server := range n.raft.GetConfiguration().Configuration().Servers {
+	for _, server := range n.servers() {
 		if server.ID == id && server.Suffrage == raft.Voter {
 			return n.raft.DemoteVoter(id, 0, patience)
 		}
@@ -222,7 +231,7 @@ func (n *Node) members(writer http.ResponseWriter, request *http.Request) {
 			return
 		}
 		addresses := []raft.ServerAddress{}
-		for _, server := range n.raft.GetConfiguration().Configuration().Servers {
+		for _, server := range n.servers() {
 			if !onlyLearners || server.Suffrage != raft.Voter {
 				addresses = append(addresses, server.Address)
 			}

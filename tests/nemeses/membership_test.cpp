@@ -33,6 +33,7 @@ struct Cluster {
   int refuses = 0;             // so many changes are refused
   std::optional<NodeId> late;  // is removed once somebody was told who the members are
   std::set<Change> unknown;    // that its operator cannot make
+  bool ignores = false;        // It accepts changes, but they have no effect.
   bool is_slow = false;        // a change then waits until somebody calls this:
   std::function<void()> go_on;
 
@@ -43,7 +44,7 @@ struct Cluster {
       --refuses;
       return Error{"refused"};
     }
-    if (what == Change::lead) return {};
+    if (what == Change::lead || ignores) return {};
     std::erase(members.voters, node);
     std::erase(members.learners, node);
     if (what == Change::add_voter) members.voters.push_back(node);
@@ -332,6 +333,22 @@ TEST_F(MembershipTest, AChangeThatComesLateIsUndone) {
   EXPECT_TRUE(carry_out(cures.front()).error.empty());
   EXPECT_THAT(cluster.members.voters, SizeIs(5));
   EXPECT_EQ(cluster.deeds.back(), "add-voter n3");
+}
+
+TEST_F(MembershipTest, TheChangeOfAStepMustShowInTheList) {
+  cluster.ignores = true;
+  const Op demotion = invocation(kChange, Values{"add-learner", "n2", "via", "any"});
+  EXPECT_THAT(carry_out(demotion).error.name(),
+              testing::HasSubstr("it was accepted, but the voters are n1 n2 n3 n4 n5"));
+  cluster.ignores = false;
+  EXPECT_TRUE(carry_out(demotion).error.empty());
+}
+
+TEST_F(MembershipTest, AChangeThroughAChosenNodeAsksNobodyFirst) {
+  cluster.late = 4;  // This shows whether the members were asked for.
+  carry_out(invocation(Symbol::of("begin-change"), Values{"remove", "n2", "via", "n1"}));
+  EXPECT_THAT(cluster.deeds, testing::ElementsAre("remove n2"));
+  EXPECT_TRUE(cluster.late.has_value());
 }
 
 }  // namespace

@@ -65,11 +65,13 @@ std::optional<FaultOp> FaultOp::of(const Op& op) {
     fault.leaves = harm_of(*fault.strike);
     return fault;
   }
-  const Value::List parts = op.value.items();
+  Value::List parts = op.value.items();
+  const bool has_via = kind->name == kMembershipNemesis && take_via(parts);
   for (const Value& part : parts) {
     if (part.is_text()) read_part(part.text(), fault);
   }
-  fault.named = op.f == kRecover ? fault.nodes : nodes_named(op);  // "n1=n2" does not heal n2.
+  // "n1=n2" does not heal n2, and a change does nothing to the node through which it is sent.
+  fault.named = op.f == kRecover || has_via ? fault.nodes : nodes_named(op);
   fault.leaves = fault.function->leaves;
   if (kind->name == kMembershipNemesis) read_changes(parts, fault);
   if (op.f == kStartPacket && !parts.empty()) fault.packet_fault = parts.front();
@@ -86,6 +88,14 @@ std::string_view FaultOp::amounts_to() const {
     case Harm::isolated: return fault_kind_of(kStartPartition)->name;
     default: return fault_kind_of(is_on_disk(*strike) ? kFailDisk : kStartPacket)->name;
   }
+}
+
+std::optional<Value> take_via(Value::List& parts) {
+  if (parts.size() < 2 || parts[parts.size() - 2] != Value("via") || !parts.back().is_text())
+    return std::nullopt;
+  const Value via = parts.back();
+  parts.resize(parts.size() - 2);
+  return via;
 }
 
 Op partition_with(const LinkSet& links, const NodeSet& isolated) {

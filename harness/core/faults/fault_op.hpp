@@ -57,4 +57,7 @@ Op packets_with(const Value& fault, const LinkSet& links);
 // Returns the operation that puts exactly these rules in force, so without rules it heals.
 Op messages_with(const std::vector<MessageRule>& rules);
 
+// Takes the pair "via" and its node off the end of a change of the members, and returns the node.
+std::optional<Value> take_via(Value::List& parts);
+
 }  // namespace faultline

@@ -6,6 +6,7 @@
 #include <string>
 #include <utility>
 
+#include "harness/core/faults/fault_op.hpp"
 #include "harness/core/faults/op_nodes.hpp"
 #include "harness/core/hold.hpp"
 #include "harness/core/nemesis_op.hpp"
@@ -23,8 +24,10 @@ FaultKind with_trait(Symbol f, FaultKind::Trait trait) {
 
 // A handover changes no members, so nothing heals it.
 bool is_hand_over(const Op& op) {
-  return op.f == kChangeMembers && op.value.is_list() && op.value.list().size() == 2 &&
-         op.value.list().front() == Value("lead");
+  if (op.f != kChangeMembers) return false;
+  Value::List parts = op.value.items();
+  take_via(parts);
+  return parts.size() == 2 && parts.front() == Value("lead");
 }
 
 // Pairs each fault with the operation that healed it.

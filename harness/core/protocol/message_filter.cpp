@@ -5,9 +5,11 @@
 
 #include <algorithm>
 #include <charconv>
+#include <iterator>
 #include <sstream>
 #include <utility>
 
+#include "harness/core/protocol/message_selector.hpp"
 #include "harness/core/tools/utf8.hpp"
 
 namespace faultline {
@@ -20,7 +22,7 @@ bool rule_fits(const MessageRule& rule, MessageFilter::Kinds kinds, NodeId from,
   bool is_named = false;
   for (const std::string_view kind : rule.kinds) {
     const bool is_exception = kind.starts_with('!');
-    const bool has_it = std::ranges::find(kinds, kind.substr(is_exception ? 1 : 0)) != kinds.end();
+    const bool has_it = selects(kind.substr(is_exception ? 1 : 0), kinds);
     if (is_exception && has_it) return false;
     names_kinds |= !is_exception;
     is_named |= has_it;
@@ -110,15 +112,24 @@ void MessageFilter::set_rules(std::vector<MessageRule> rules) {
 MessageFilter::Action MessageFilter::decide(Kinds kinds, NodeId from, NodeId to) {
   ++counts_[{std::string(), from, to}];
   for (auto kind = kinds.begin(); kind != kinds.end(); ++kind) {
-    if (!kind->empty() && std::find(kinds.begin(), kind, *kind) == kind)
+    if (!kind_in(*kind).empty() && std::find(kinds.begin(), kind, *kind) == kind)
       ++counts_[{*kind, from, to}];
   }
+  if (keeps_messages_) messages_.push_back({{kinds.begin(), kinds.end()}, from, to});
   for (std::size_t i = 0; i < rules_.size(); ++i) {
     if (is_rule_used_up(rules_[i], taken_[i]) || !rule_fits(rules_[i], kinds, from, to)) continue;
     ++taken_[i];
     return rules_[i].drops ? Action::drop : Action::hold;
   }
   return Action::pass;
+}
+
+std::vector<SeenMessage> MessageFilter::take_messages(std::size_t max) {
+  keeps_messages_ = true;
+  const auto end = messages_.begin() + static_cast<std::ptrdiff_t>(std::min(max, messages_.size()));
+  std::vector<SeenMessage> taken(std::move_iterator(messages_.begin()), std::move_iterator{end});
+  messages_.erase(messages_.begin(), end);
+  return taken;
 }
 
 MessageFilter::Action MessageFilter::reconsider(Kinds kinds, NodeId from, NodeId to) {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <deque>
 #include <map>
 #include <optional>
 #include <span>
@@ -17,7 +18,8 @@ namespace faultline {
 
 struct MessageRule {
   bool drops = false;  // Otherwise it holds messages.
-  // If there are no kinds, it is about all messages. A kind such as "!vote" is an exception.
+  // These are selectors (message_selector.hpp). If there are none, it is about all messages. One
+  // such as "!vote" is an exception.
   std::vector<std::string> kinds = {};
   LinkSet links = {};
   std::int64_t count = 0;  // It takes only the first so many messages. With 0 it takes all.
@@ -31,6 +33,13 @@ struct MessageRule {
 // Says how many messages have arrived, or were held or dropped, by kind, sender and receiver. A
 // message counts under each of its kinds, and under the empty one.
 using MessageCounts = std::map<std::tuple<std::string, NodeId, NodeId>, std::int64_t>;
+
+// This message has arrived, or was held or dropped.
+struct SeenMessage {
+  std::vector<std::string> kinds;  // They are followed by its fields (message_selector.hpp).
+  NodeId from = 0;
+  NodeId to = 0;
+};
 
 class MessageFilter {
  public:
@@ -54,11 +63,17 @@ class MessageFilter {
   bool drops_all(Kinds kinds, NodeId from, NodeId to) const;
 
   const MessageCounts& counts() const { return counts_; }
+  // Returns the next messages about which it has decided, in their order. It begins to keep them
+  // with the first call.
+  std::vector<SeenMessage> take_messages(std::size_t max = SIZE_MAX);
+  bool has_messages() const { return !messages_.empty(); }
 
  private:
   std::vector<MessageRule> rules_;
   std::vector<std::int64_t> taken_;  // by rule
   MessageCounts counts_;
+  bool keeps_messages_ = false;
+  std::deque<SeenMessage> messages_;
 };
 
 }  // namespace faultline

@@ -20,7 +20,9 @@ class MessagePower {
   virtual void set_message_rules(const std::vector<MessageRule>& rules) = 0;
   // Messages are counted only in runs that have the nemesis `message`.
   virtual MessageCounts message_counts() = 0;
-  // Calls `wake` once, when the counts change. Returns false if the caller has to poll instead.
+  // Returns the messages that were counted since the last call, in their order.
+  virtual std::vector<SeenMessage> take_messages() { return {}; }
+  // Calls `wake` once, when there is one to take. Returns false if the caller has to poll instead.
   virtual bool wake_at_next_count(const std::function<void()>& /*wake*/) { return false; }
   // Returns who leads according to the messages of a target with a protocol.
   virtual std::optional<Leader> shown_leader() { return std::nullopt; }

@@ -5,8 +5,16 @@
 #include <algorithm>
 #include <array>
 
+#include "harness/core/protocol/message_selector.hpp"
+
 namespace faultline {
 namespace {
+
+// Other large numbers, such as times, are rarely so close to the beginning of a round.
+bool is_pair(std::int64_t ballot) {
+  constexpr std::int64_t kMaxProposer = 1000;
+  return ballot >= kBallotsInRound && ballot % kBallotsInRound < kMaxProposer;
+}
 
 constexpr std::array<std::string_view, 16> kMessageKindNames{
     "pre-vote",  "pre-vote-reply",  "vote",     "vote-reply",     "append",  "append-reply",
@@ -69,19 +77,35 @@ bool belongs_to(MessageKind kind, Protocol protocol) {
 }
 
 std::string ballot_text(std::int64_t ballot) {
-  // Other large numbers, such as times, are rarely so close to the beginning of a round.
-  constexpr std::int64_t kMaxProposer = 1000;
-  const bool is_pair = ballot >= kBallotsInRound && ballot % kBallotsInRound < kMaxProposer;
-  return is_pair ? fmt::format("{}.{}", ballot / kBallotsInRound, ballot % kBallotsInRound)
-                 : std::to_string(ballot);
+  return is_pair(ballot) ? fmt::format("{}.{}", ballot / kBallotsInRound, ballot % kBallotsInRound)
+                         : std::to_string(ballot);
 }
 
 void add_kinds(const SentMessage& message, std::vector<std::string>& kinds) {
   kinds.emplace_back(name_of(message.kind));
   const SentMessage& subject = message.request ? *message.request : message;
-  if (subject.kind != MessageKind::append && subject.kind != MessageKind::accept) return;
-  kinds.emplace_back(subject.entries.empty() ? "heartbeat" : "entries");
-  if (message.request) kinds.back() += "-reply";
+  if (subject.kind == MessageKind::append || subject.kind == MessageKind::accept) {
+    kinds.emplace_back(subject.entries.empty() ? "heartbeat" : "entries");
+    if (message.request) kinds.back() += "-reply";
+  }
+}
+
+// A reply has the entries of its request, and its term if it has none of its own.
+std::string selectable_fields(const SentMessage& message) {
+  constexpr std::int64_t kNone = ProtocolMessage::kUnknown;
+  const SentMessage& subject = message.request ? *message.request : message;
+  std::string text;
+  const std::int64_t ballot = message.term == kNone ? subject.term : message.term;
+  const std::int64_t term = is_pair(ballot) ? ballot / kBallotsInRound : ballot;
+  if (term != kNone) add_field("term", {term, term}, text);
+  if (!subject.entries.empty()) {
+    add_field("index", {subject.entries.front().index, subject.entries.back().index}, text);
+  } else if (message.index != kNone && subject.kind != MessageKind::append) {
+    add_field("index", {message.index, message.index}, text);
+  }
+  const std::int64_t answer = message.is_ok ? 1 : 0;
+  if (is_reply(message.kind)) add_field("ok", {answer, answer}, text);
+  return text;
 }
 
 std::string ProtocolMessage::text(Protocol protocol) const {

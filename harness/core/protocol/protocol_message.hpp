@@ -104,5 +104,7 @@ using MessagePtr = std::shared_ptr<SentMessage>;
 // Adds the names by which steps of scenarios know the message. Besides its kind, an append or an
 // accept is "entries" or a "heartbeat", and the reply to it has that name with "-reply".
 void add_kinds(const SentMessage& message, std::vector<std::string>& kinds);
+// Returns the fields by which steps can choose the message, as "[term=3][index=12..14]".
+std::string selectable_fields(const SentMessage& message);
 
 }  // namespace faultline

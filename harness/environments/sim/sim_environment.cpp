@@ -224,7 +224,10 @@ void SimEnvironment::deliver(Flight flight) {
       !network_.drops(flight.from, flight.to, flight.number) && at(flight.to).is_up();
   if (!filter_ || !can_arrive) return hand_over(std::move(flight));
   std::vector<std::string> kinds{kind_of_message(*at(flight.to).program(), flight.bytes)};
-  if (flight.seen->kind != MessageKind::other) add_kinds(*flight.seen, kinds);
+  if (flight.seen->kind != MessageKind::other) {
+    add_kinds(*flight.seen, kinds);
+    kinds.push_back(selectable_fields(*flight.seen));
+  }
   switch (filter_->decide(kinds, flight.from, flight.to)) {
     case MessageFilter::Action::pass: return hand_over(std::move(flight));
     case MessageFilter::Action::drop: return trace_lost(flight.traced, "a step drops it");

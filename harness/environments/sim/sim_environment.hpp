@@ -79,6 +79,9 @@ class SimEnvironment final : public Environment,
 
   void set_message_rules(const std::vector<MessageRule>& rules) override;
   MessageCounts message_counts() override { return filter_ ? filter_->counts() : MessageCounts(); }
+  std::vector<SeenMessage> take_messages() override {
+    return filter_ ? filter_->take_messages() : std::vector<SeenMessage>();
+  }
   std::optional<ProtocolReport> protocol_report() override {
     return check_ ? std::optional(check_->report()) : std::nullopt;
   }

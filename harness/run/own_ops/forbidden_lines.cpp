@@ -39,6 +39,14 @@ class ForbiddenLines {
     co_return completion(op, OpType::info);
   }
 
+  // The later lines may be caused by Faultline's own handovers and restarts, and not by the steps.
+  void stop_watching() {
+    for (const auto& [watch, first] : first_lines_) {
+      const NodeId node = std::get<NodeId>(watch);
+      if (!ends_.contains(node)) ends_[node] = environment_.node_log(node).size();
+    }
+  }
+
   // Returns a mark for the first forbidden line of each step at each node.
   std::vector<Op> marks() const {
     constexpr std::size_t kMaxShownBytes = 300;
@@ -46,7 +54,9 @@ class ForbiddenLines {
     for (const auto& [watch, first] : first_lines_) {
       const auto& [node, step, text] = watch;
       const std::vector<std::string> log = environment_.node_log(node);
-      for (std::size_t i = first; i < log.size(); ++i) {
+      const std::size_t end =
+          std::min(log.size(), ends_.contains(node) ? ends_.at(node) : SIZE_MAX);
+      for (std::size_t i = first; i < end; ++i) {
         const std::string_view output = program_output_in(log[i]);
         if (is_own_line(log[i]) || output.find(text) == std::string_view::npos) continue;
         const std::string shown = printable(output.substr(0, kMaxShownBytes));
@@ -62,6 +72,7 @@ class ForbiddenLines {
 
   Environment& environment_;
   std::map<Watch, std::size_t> first_lines_;
+  std::map<NodeId, std::size_t> ends_;
 };
 
 }  // namespace
@@ -70,6 +81,7 @@ void add_forbidden_lines(OwnOps& ops, Environment& environment) {
   const auto lines = std::make_shared<ForbiddenLines>(environment);
   ops.rows.push_back(
       {kForbidLine, std::bind_front(&ForbiddenLines::carry_out, lines), ForbiddenLines::objection});
+  ops.before_last_checks = std::bind_front(&ForbiddenLines::stop_watching, lines);
   ops.at_end = std::bind_front(&ForbiddenLines::marks, lines);
 }
 

@@ -7,7 +7,7 @@
 
 namespace faultline {
 
-// Adds the operation's row, and sets `at_end`. The environment must outlive the table.
+// Adds the operation's row and its hooks. The environment must outlive the table.
 void add_forbidden_lines(OwnOps& ops, Environment& environment);
 
 }  // namespace faultline

@@ -7,6 +7,7 @@
 #include <stdexcept>
 #include <utility>
 
+#include "harness/core/api_driver.hpp"
 #include "harness/core/faults/op_nodes.hpp"
 #include "harness/core/op_error.hpp"
 #include "harness/generators/generators.hpp"
@@ -187,7 +188,13 @@ Task<> follow_final_phase(const TestPlan& plan, const ScheduledPhase& phase, Par
                           Interpreter& interpreter) {
   ScheduledPhase part;
   bool has_asked = false;
+  bool has_checks = !parts.own_ops.before_last_checks || plan.scenario.empty();
   for (const Op& op : phase.ops) {
+    if ((op.f == kHandOver || op.f == kCompareAnswers) && !std::exchange(has_checks, true)) {
+      co_await interpreter.run(scheduled(part));
+      part.ops.clear();
+      parts.own_ops.before_last_checks();
+    }
     if (op.f == kHandOver && traits_of(plan.environment).emulates_kernel) {
       co_await interpreter.run(scheduled(part));
       if (!std::exchange(has_asked, true)) co_await parts.target->leader(*parts.environment);

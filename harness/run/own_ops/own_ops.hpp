@@ -25,6 +25,9 @@ struct OwnOps {
   // Takes each completion of the nemesis, and whether nothing was broken before and after it. It
   // may be null.
   std::function<void(const Op& done, bool is_all_well)> after_fault = nullptr;
+  // It is called when the controller begins to move the leadership, or to restart nodes, for its
+  // last checks. It may be null.
+  std::function<void()> before_last_checks = nullptr;
   // Returns the functions and values of the marks to write at the end of the run. It may be null.
   std::function<std::vector<Op>()> at_end = nullptr;
 

@@ -1,4 +1,5 @@
 about: A leader is elected again, and only then sends the many entries of its earlier term
+situation: [inherited-entries, inherited-values]
 needs: [minority-down]
 concurrency: 36
 threads-per-key: 4

@@ -1,4 +1,5 @@
 about: A leader that was cut off must not answer from its old data
+situation: deposed-leader
 needs: [minority-down]
 steps:
   - writes: 3

@@ -1,4 +1,5 @@
 about: The messages of a former leader arrive after its successor has taken writes
+situation: late-request
 needs: [minority-down]
 steps:
   - writes: 3

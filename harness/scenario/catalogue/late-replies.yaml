@@ -1,4 +1,5 @@
 about: A deposed leader has requests of clients, and then gets the replies to its last messages
+situation: deposed-leader
 needs: [minority-down]
 lenient: true
 steps:

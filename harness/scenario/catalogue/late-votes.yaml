@@ -1,4 +1,5 @@
 about: A candidate hears from only one voter, and from the others when it has stood again
+situation: late-reply
 needs: [minority-down]
 nodes: 5
 lenient: true

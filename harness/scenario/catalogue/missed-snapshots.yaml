@@ -1,4 +1,5 @@
 about: A follower is away for two snapshots, catches up, and restarts
+situation: snapshot
 needs: [minority-down]
 steps:
   - writes: 2

@@ -1,4 +1,5 @@
 about: Entries reach a follower after later ones, and it then stands for election
+situation: overtaken-request
 needs: [minority-down]
 lenient: true
 steps:

@@ -1,4 +1,5 @@
 about: A snapshot reaches a follower that has caught up meanwhile
+situation: outdated-snapshot
 needs: [minority-down]
 lenient: true
 steps:

@@ -1,4 +1,5 @@
 about: A leader loses entries that one follower has, and is then elected again and heard by another
+situation: late-reply
 needs: [minority-down]
 nodes: 5
 lenient: true

@@ -1,4 +1,5 @@
 about: A follower misses more than the log keeps, and catches up from a snapshot
+situation: snapshot
 needs: [minority-down]
 steps:
   - writes: 2

@@ -1,4 +1,5 @@
 about: A leader that was cut off must discard the writes that it took meanwhile
+situation: truncated-log
 needs: [minority-down]
 steps:
   - writes: 3

@@ -2,6 +2,7 @@
 // names that steps have given. A plain value.
 #pragma once
 
+#include <algorithm>
 #include <map>
 #include <string>
 #include <utility>
@@ -38,6 +39,9 @@ class Cast : public ClusterState {
   // Returns the rules about messages that are in force.
   RuleList rules() const { return RuleList::of(message_rules(), temporary_rules_); }
   void set_temporary_rules(std::vector<MessageRule> rules) { temporary_rules_ = std::move(rules); }
+  // The current term is the highest one that the messages have shown.
+  std::int64_t term() const { return term_; }
+  void see_term(std::int64_t term) { term_ = std::max(term_, term); }
 
  private:
   NodeSet needed() const;
@@ -46,6 +50,7 @@ class Cast : public ClusterState {
 
   std::map<std::string, NodeSet> names_;
   std::vector<MessageRule> temporary_rules_;
+  std::int64_t term_ = 0;
 };
 
 }  // namespace faultline::scenario

@@ -185,7 +185,14 @@ Task<Player::Outcome> Player::send(const Step& step, NodeSet via) {
       ++sent;
     }
   }
+  const auto wanted = std::ssize(via) * std::ssize(calls);
   const Outcome outcome{true, fmt::format("{} sent", sent)};
+  if (sent < wanted && !is_lenient_ && is_judged_) {
+    note(
+        fmt::format("WARNING: {} has sent only {} of {} operations, since no other client was "
+                    "free for them; see --concurrency",
+                    label_of(step), sent, wanted));
+  }
   co_return outcome;
 }
 

@@ -63,9 +63,16 @@ struct FaultStep {
   Op op_on(const std::string& node) const {
     if (verb.function == kLag)
       return op(Value::List{"cut", node, parts.target->log(*parts.environment)->enough()});
-    Op one = op(verb.change.empty() ? Value(node) : Value::List{verb.change, node});
+    Op one = op(verb.change.empty() ? Value(node) : Value::List{verb.change, node, "via", via()});
     if (!waits_for_outcome(step)) one.f = verb.change.empty() ? kBeginDefragment : kBeginChange;
     return one;
+  }
+
+  // A change that is not awaited must get to the leader before the next step can depose it.
+  std::string via() const {
+    if (step.has("via")) return node_name(*nodes("via").begin());
+    const bool has_leader = cast.leader() && cast.running().contains(cast.leader()->node);
+    return has_leader && !waits_for_outcome(step) ? node_name(cast.leader()->node) : "any";
   }
 
   LinkSet links() const {
@@ -119,11 +126,11 @@ struct FaultStep {
     if (step.has("nodes") || links().empty()) return {};
     RuleList rules = cast.rules();
     if (step.verb == "allow") {
-      rules.allow(kinds_of(step), links());
+      rules.allow(selectors_of(step, cast.term()), links());
       if (rules.lasting == cast.rules().lasting) return {};
     } else {
       const std::int64_t count = count_in(step.get("count", 0))->draw(rng);
-      rules.add({step.verb == "drop", kinds_of(step), links(), count});
+      rules.add({step.verb == "drop", selectors_of(step, cast.term()), links(), count});
     }
     return {rules.op()};
   }

@@ -6,21 +6,36 @@
 #include <utility>
 
 #include "harness/core/faults/fault_op.hpp"
+#include "harness/core/protocol/message_selector.hpp"
 
 namespace faultline::scenario {
 namespace {
 
-// Returns nullopt if the rule is about no other messages. A rule that is about all messages gets
-// exceptions, such as "!vote".
+// Returns nullopt if the rule is about no other messages. A rule that is about more than these
+// kinds gets exceptions, such as "!vote".
 std::optional<MessageRule> rule_without(MessageRule rule, const std::vector<std::string>& kinds) {
   if (kinds.empty()) return std::nullopt;
-  const bool is_about_all = rule.kinds.empty() || rule.kinds.front().starts_with('!');
+  const auto is_exception = [](const std::string& one) { return one.starts_with('!'); };
+  const bool is_about_all = std::ranges::all_of(rule.kinds, is_exception);
   for (const std::string& kind : kinds) {
-    std::erase(rule.kinds, kind);
-    if (is_about_all && std::ranges::count(rule.kinds, "!" + kind) == 0)
+    std::erase_if(rule.kinds, [&](const auto& one) { return one == kind || kind_in(one) == kind; });
+    const auto may_overlap = [&](const std::string& one) {
+      return !is_exception(one) && (kind_in(one).empty() || kind_in(kind) != kind);
+    };
+    if ((is_about_all || std::ranges::any_of(rule.kinds, may_overlap)) &&
+        std::ranges::count(rule.kinds, "!" + kind) == 0)
       rule.kinds.push_back("!" + kind);
   }
-  return rule.kinds.empty() ? std::nullopt : std::optional(std::move(rule));
+  const bool is_empty = !is_about_all && std::ranges::all_of(rule.kinds, is_exception);
+  return is_empty ? std::nullopt : std::optional(std::move(rule));
+}
+
+FieldRange range_of_field(const Value& value, std::int64_t term) {
+  if (value == Value("current")) return {term, term};
+  if (value == Value("newer")) return {term + 1};
+  if (value == Value("older")) return {0, term - 1};
+  const Range numbers = *numbers_in(value);
+  return {numbers.min, numbers.max};
 }
 
 }  // namespace
@@ -34,18 +49,32 @@ std::vector<std::string> kinds_of(const Step& step) {
   return kinds;
 }
 
+std::vector<std::string> selectors_of(const Step& step, std::int64_t term) {
+  std::string conditions;
+  for (const char* const name : {"term", "index"}) {
+    if (step.has(name)) add_field(name, range_of_field(step.get(name), term), conditions);
+  }
+  const std::int64_t answer = is_among(plain_text(step.get("answer")), "yes true") ? 1 : 0;
+  if (step.has("answer")) add_field("ok", {answer, answer}, conditions);
+  std::vector<std::string> selectors = kinds_of(step);
+  if (selectors.empty() && !conditions.empty()) selectors.emplace_back();
+  for (std::string& selector : selectors) selector += conditions;
+  return selectors;
+}
+
 bool is_about_messages(const Step& step) {
   return verb_of(step).function == kStartMessages || (step.verb == "await" && step.has("message"));
 }
 
-std::vector<MessageRule> election_rules(const Step& step, NodeId favourite, const NodeSet& nodes) {
+std::vector<MessageRule> election_rules(NodeId favourite, const NodeSet& nodes,
+                                        bool silences_leader) {
   MessageRule of_candidates{true, words_of(kCandidateKinds)};
   MessageRule of_leaders{true, words_of(kLeaderKinds)};
   for (const NodeId from : nodes) {
     for (const NodeId to : nodes) {
       if (from == favourite || from == to) continue;
       of_candidates.links.emplace(from, to);
-      if (to == favourite || step.verb == "elect") of_leaders.links.emplace(from, to);
+      if (to == favourite || silences_leader) of_leaders.links.emplace(from, to);
     }
   }
   return {of_candidates, of_leaders};

@@ -16,10 +16,14 @@ inline constexpr std::string_view kLeaderKinds = "append heartbeat snapshot acce
 
 // Returns the kinds in the step's field `message`, or none if it is about all messages.
 std::vector<std::string> kinds_of(const Step& step);
+// Returns those kinds with the conditions of the step. `term` is the current term of the cluster.
+std::vector<std::string> selectors_of(const Step& step, std::int64_t term);
 // Returns whether the step needs the nemesis `message`.
 bool is_about_messages(const Step& step);
-// Returns the rules by which the step `stand` or `elect` favours one of the nodes.
-std::vector<MessageRule> election_rules(const Step& step, NodeId favourite, const NodeSet& nodes);
+// Returns the rules by which `stand` and `elect` favour a node. They keep the leader's messages
+// from that node, or from all nodes.
+std::vector<MessageRule> election_rules(NodeId favourite, const NodeSet& nodes,
+                                        bool silences_leader);
 
 struct RuleList {
   // These are the rules of `drop`, and then those of `hold`. So a drop loses held messages, too.

@@ -1,4 +1,4 @@
-// The part of the Player that waits for messages, and that steers elections by dropping some.
+// The part of the Player that waits for messages.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -7,6 +7,7 @@
 #include <set>
 
 #include "harness/core/protocol/message_power.hpp"
+#include "harness/core/protocol/message_selector.hpp"
 #include "harness/core/protocol/protocol_message.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/scenario/language.hpp"
@@ -14,29 +15,6 @@
 #include "harness/scenario/player/player.hpp"
 
 namespace faultline::scenario {
-
-// Goes through the messages that are counted after a certain moment.
-struct MessageWatch {
-  std::vector<std::string> kinds;  // These two take any message if they are empty.
-  NodeSet senders;
-  NodeSet receivers;
-  MessageCounts taken;  // These messages came before, or were taken already.
-
-  // Takes up to `max` further messages that fit, and returns their senders.
-  std::vector<NodeId> take(const MessageCounts& counts, std::int64_t max = kMaxCount) {
-    std::vector<NodeId> found;
-    for (const auto& [key, count] : counts) {
-      const auto& [kind, from, to] = key;
-      const bool fits = (kinds.empty() ? kind.empty() : std::ranges::count(kinds, kind) > 0) &&
-                        (senders.empty() || senders.contains(from)) &&
-                        (receivers.empty() || receivers.contains(to));
-      for (; fits && taken[key] < count && std::ssize(found) < max; ++taken[key])
-        found.push_back(from);
-    }
-    return found;
-  }
-};
-
 namespace {
 
 NodeSet ends_in(const Roles& roles, std::string_view field) {
@@ -53,9 +31,10 @@ std::string hint_at_kinds(const std::vector<std::string>& wanted, const MessageC
   std::set<std::string> seen;
   for (const auto& [key, count] : counts) seen.insert(std::get<0>(key));
   seen.erase("");
-  if (wanted.empty() || std::ranges::find_first_of(wanted, seen) != wanted.end()) return "";
-  constexpr std::size_t kMaxShown = 20;
   std::vector<std::string> shown(seen.begin(), seen.end());
+  const auto was_seen = [&shown](const std::string& kind) { return selects(kind, shown); };
+  if (wanted.empty() || std::ranges::any_of(wanted, was_seen)) return "";
+  constexpr std::size_t kMaxShown = 20;
   shown.resize(std::min(shown.size(), kMaxShown));
   return shown.empty() ? "; no message had a known kind"
                        : fmt::format("; the run's kinds so far: {}", fmt::join(shown, ", "));
@@ -66,6 +45,12 @@ std::string hint_at_kinds(const std::vector<std::string>& wanted, const MessageC
 MessageCounts Player::message_counts() const {
   MessagePower* const power = message_power_of(*setup_.parts.environment);
   return power == nullptr ? MessageCounts() : power->message_counts();
+}
+
+void Player::take_messages() {
+  if (MessagePower* const power = message_power_of(*setup_.parts.environment))
+    messages_.add(power->take_messages());
+  cast_.see_term(messages_.term());
 }
 
 // The next step should follow a message closely, so the pause between two looks grows slowly. An
@@ -97,9 +82,10 @@ Task<> Player::await_next_count(Time begin, Time deadline) {
 // A kind of the protocol is spelt right, even if the run has had no such message.
 void Player::note_unknown_kinds(const Scenario& scenario) const {
   for (const Step* step : all_steps(scenario.steps)) {
-    if (!is_among(step->verb, "hold drop")) continue;
+    const bool forbids = step->verb == "await" && step->get("expect") == Value("fail");
+    if (!is_among(step->verb, "hold drop") && !forbids) continue;
     for (const std::string& kind : kinds_of(*step)) {
-      if (message_kind_named(kind) || is_among(kind, "entries entries-reply")) continue;
+      if (message_kind_named(kind) || is_among(kind, "entries entries-reply timeout-now")) continue;
       const std::string hint = hint_at_kinds({kind}, message_counts());
       if (hint.empty()) continue;
       note(printable(
@@ -111,104 +97,35 @@ void Player::note_unknown_kinds(const Scenario& scenario) const {
 
 Task<Player::Outcome> Player::await_messages(const Step& step, const Roles& roles,
                                              Duration patience) {
-  MessageWatch watch{kinds_of(step), ends_in(roles, "from"), ends_in(roles, "to"), past_messages_};
+  using Since = MessageLog::Since;
+  take_messages();
+  MessageLog::Watch watch = messages_.open(
+      {selectors_of(step, cast_.term()), ends_in(roles, "from"), ends_in(roles, "to")},
+      !step.has("since") && branches_ == 0 ? Since::last_wait
+      : step.get("since") == Value("now")  ? Since::now
+                                           : Since::fault);
   const std::int64_t wanted = count_in(step.get("count", 1))->draw(rng_);
   const Time begin = stage_.now();
   Outcome outcome;
   std::int64_t seen = 0;
   for (Duration waited = 0;; waited = stage_.now() - begin) {
-    const std::vector<NodeId> senders = watch.take(message_counts(), wanted - seen);
-    seen += std::ssize(senders);
-    if (seen == wanted) {
-      // The next wait needs other messages.
-      for (const auto& [key, count] : watch.taken)
-        past_messages_[key] = std::max(past_messages_[key], count);
-      cast_.see_event(senders.back());
-      outcome.text = "from " + node_name(senders.back());
+    while (const std::optional<NodeId> sender = messages_.take(watch)) {
+      if (++seen < wanted) continue;
+      messages_.close(watch, true);
+      cast_.see_event(*sender);
+      outcome.text = "from " + node_name(*sender);
       co_return outcome;
     }
     if (waited >= patience) break;
     co_await await_next_count(begin, begin + patience);
+    take_messages();
   }
+  messages_.close(watch, false);
   const std::string some =
       seen == 0 ? "no such message" : fmt::format("only {} of {} messages", seen, wanted);
   outcome = {false,
              fmt::format("{} came in {} s{}", some, seconds_text(patience),
-                         hint_at_kinds(watch.kinds, message_counts())),
-             true};
-  co_return outcome;
-}
-
-// The rules are read again at the end, since a step beside this one may change them.
-Task<Player::Outcome> Player::steer_election(const Step& step, const Roles& roles, Time begin) {
-  const NodeSet favourites = roles.at("nodes").front();
-  Outcome outcome{false, "it names more than one node"};
-  if (favourites.size() != 1) co_return outcome;
-  const NodeId node = *favourites.begin();
-  const Time deadline = stage_.now() + patience_of(step, begin);
-  knows_leader_ = false;
-  co_await await_leader(0);
-  const std::optional<Leader> before = cast_.leader();
-  const bool leads = knows_leader_ && before && before->node == node;
-  if (leads) {
-    outcome = {step.verb == "elect", node_name(node) + " leads already"};
-    co_return outcome;
-  }
-  co_await stage_.await_nemesis();
-  if (before && cast_.up().contains(before->node)) former_ = before;
-  forget_events();
-  const std::vector<MessageRule> rules = election_rules(step, node, cast_.all());
-  RuleList list = cast_.rules();
-  list.temporary.insert(list.temporary.end(), rules.begin(), rules.end());
-  cast_.set_temporary_rules(list.temporary);
-  const Op start = list.op();
-  co_await stage_.inject(start);
-
-  outcome = co_await await_election(step, node, deadline);
-
-  co_await stage_.await_nemesis();
-  list = cast_.rules();
-  for (const MessageRule& rule : rules) {
-    const auto found = std::ranges::find(list.temporary, rule);
-    if (found != list.temporary.end()) list.temporary.erase(found);
-  }
-  cast_.set_temporary_rules(list.temporary);
-  const Op end = list.op();
-  co_await stage_.inject(end);
-  cast_.see_event(node);
-  co_return outcome;
-}
-
-// A deposed leader may still send heartbeats. So a node that has not stood since the step began
-// counts as elected only if the target confirms that.
-Task<Player::Outcome> Player::await_election(const Step& step, NodeId node, Time deadline) {
-  const bool must_win = step.verb == "elect";
-  const bool can_ask = setup_.parts.target->has_leader();
-  const ClusterWait victory{"leader", {node}};
-  MessageWatch requests{words_of(kCandidateKinds), {node}, {}, message_counts()};
-  MessageWatch orders{words_of(kLeaderKinds), {node}, {}, requests.taken};
-  const Time begin = stage_.now();
-  Outcome outcome{true, node_name(node) + (must_win ? " leads" : " stands for election")};
-  bool has_stood = false;
-  for (;;) {
-    const MessageCounts counts = message_counts();
-    has_stood |= !requests.take(counts).empty();
-    if (has_stood && !must_win) co_return outcome;
-    if (must_win && !orders.take(counts).empty()) {
-      const bool is_sure = has_stood || !can_ask;
-      if (is_sure && can_ask) cast_.see_leader(node);
-      if (is_sure && !(can_ask && needs_.follows_leaders)) co_return outcome;
-      const Outcome confirmed = co_await await_cluster(victory, 0);  // This learns the term, too.
-      if (is_sure || confirmed.has_happened) co_return outcome;
-    }
-    if (stage_.now() >= deadline) break;
-    co_await await_next_count(begin, deadline);
-  }
-  outcome = {false,
-             fmt::format("{} {} in {} s", node_name(node),
-                         has_stood ? "stood for election, but did not win"
-                                   : "got no request for a vote through to another node",
-                         seconds_text((stage_.now() - begin) / kMillisecond * kMillisecond)),
+                         hint_at_kinds(kinds_of(step), message_counts())),
              true};
   co_return outcome;
 }

@@ -9,24 +9,12 @@
 #include "harness/core/point.hpp"
 #include "harness/core/scenario_op.hpp"
 #include "harness/core/tools/all_of.hpp"
-#include "harness/core/tools/fault_text.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/plan/environment_traits.hpp"
 #include "harness/run/own_ops/comparison.hpp"
 #include "harness/scenario/language.hpp"
-#include "harness/scenario/player/fault_steps.hpp"
 
 namespace faultline::scenario {
-namespace {
-
-std::string text_of_fault(const Op& done) {
-  if (const std::optional<Strike> strike = Strike::of(done)) return strike->sentence();
-  const std::string value = done.value.is_nothing() ? "" : plain_text(done.value);
-  return told_by_links(done).value_or(done.f.name() + (value.empty() ? "" : " " + value)) +
-         (done.error.empty() ? "" : ": " + done.error.name());
-}
-
-}  // namespace
 
 Player::Player(const DirectorSetup& setup, Stage& stage, Duration patience, Load* load,
                SearchHooks search)
@@ -130,9 +118,15 @@ Task<> Player::prepare(const Scenario& scenario) {
         is_lenient_ || (verb_of(*step).kind == Verb::Kind::operation && !waits_for_outcome(*step));
     needs_.follows_leaders |=
         step->has("new-leader") || (step->verb == "expect" && !step->has("never"));
-    needs_.counts_messages |= step->verb == "await" && step->has("message");
+    needs_.counts_messages |=
+        step->verb != "name" &&
+        ((step->verb == "await" && step->has("message")) || step->has("term"));
+    needs_.has_limits |= step->verb == "expect" || !setup_.plan.requirements.empty() ||
+                         (step->get("expect", "any") != Value("any") && !step->has("message") &&
+                          !step->has("log") && step->verb != "stand");
     has_drawn |= is_drawn(*step, *load_);
   }
+  if (needs_.counts_messages) take_messages();  // The environment keeps them from now on.
   const Outcome led = co_await await_leader(2 * kSecond);
   const bool has_spare_keys = load_->has_keys() && !load_->layout().has_one_key;
   if (!led.has_happened && (has_spare_keys || !needs_.has_literals)) {
@@ -173,7 +167,8 @@ Task<bool> Player::play_step(const Step& step) {
   Task<Outcome> task = step.verb == "trap" ? set_trap(step) : perform(step);
   Outcome outcome = co_await std::move(task);
   if (load_ == nullptr) co_return true;
-  if (is_lenient_ && !outcome.has_happened && !has_missed_ && step.get("expect") != Value("ok")) {
+  if (is_lenient_ && !outcome.has_happened && !has_missed_ && !outcome.is_unmet &&
+      step.get("expect") != Value("ok")) {
     if (verb_of(step).kind == Verb::Kind::heal) co_return true;  // Many have nothing to do.
     outcome = {true, "skipped: " + outcome.text};
   }
@@ -233,7 +228,9 @@ Task<bool> Player::play_group(const Step& step) {
 // All branches begin at one turn of the interpreter, in the order of the file.
 Task<bool> Player::play_beside(const Step& step) {
   co_await stage_.sleep(kMoment);
+  ++branches_;
   const bool has_happened = co_await play_step(step);
+  --branches_;
   co_return has_happened;
 }
 
@@ -261,14 +258,25 @@ Task<Player::Outcome> Player::perform(const Step& step) {
     Task<Outcome> wait =
         step.verb == "await" ? await(step, *roles, begin) : steer_election(step, *roles, begin);
     outcome = co_await std::move(wait);
-    outcome.has_happened |= step.get("expect") == Value("any");
-    outcome.is_unmet &= step.get("expect") == Value("ok");
+    outcome = as_expected(step, std::move(outcome));
   } else if (verb_of(step).kind == Verb::Kind::operation) {
     outcome = co_await operate(step, *roles, begin);
   } else {
     outcome = co_await inject(step, *roles);
   }
   co_return outcome;
+}
+
+Player::Outcome Player::as_expected(const Step& step, Outcome outcome) {
+  if (step.get("expect") == Value("fail")) {
+    // A step that could not even begin to wait has shown nothing.
+    if (!outcome.has_happened)
+      return outcome.is_unmet ? Outcome{true, "as expected, " + outcome.text} : outcome;
+    return {false, "it happened" + (outcome.text.empty() ? "" : ": " + outcome.text), true};
+  }
+  outcome.has_happened |= step.get("expect") == Value("any");
+  outcome.is_unmet &= step.get("expect") == Value("ok");
+  return outcome;
 }
 
 Task<Player::Outcome> Player::expect(const Step& step, const Roles& roles) {
@@ -311,62 +319,8 @@ Task<Player::Outcome> Player::compare(const Step& step) {
 void Player::forget_events() {
   if (needs_.reads_logs) take_lines();
   first_line_ = lines_.size();
-  if (needs_.counts_messages) past_messages_ = message_counts();
-}
-
-Task<Player::Outcome> Player::inject(const Step& step, const Roles& roles) {
-  // `new-leader` must not take an earlier election for one that this fault has caused, and a count
-  // must not miss the leader that it deposes. But a look takes time, so faults that follow each
-  // other at once have none between them.
-  const bool is_heal = verb_of(step).kind == Verb::Kind::heal;
-  if (needs_.follows_leaders && !is_heal && stage_.now() > disturbed_ + kMillisecond)
-    co_await await_leader(0);
-  // Faults build on those before them, also on one that a step beside this one is injecting.
-  co_await stage_.await_nemesis();
-  const std::vector<Op> ops = ops_of(step, roles, cast_, setup_.parts, rng_);
-  Outcome outcome;
-  if (ops.empty()) {
-    const bool lacks_links = is_among(step.verb, "packet hold drop");
-    outcome = {step.verb == "allow" ? step.fields.empty() : step.verb == "heal" && roles.empty(),
-               lacks_links ? "it names no link" : "there was nothing to " + step.verb};
-  }
-  if (ops.empty() && is_heal && mentions(step, "leader follower followers any"))
-    outcome.text += "; roles change, so use a name or 'latest'";
-  const bool was_led = cast_.leader() && cast_.up().contains(cast_.leader()->node);
-  if (was_led && !is_heal) former_ = cast_.leader();
-  forget_events();
-  const Time deadline = stage_.now() + patience_;
-  // A change of the members has one operation for each of its nodes.
-  NodeSet members = verb_of(step).change.empty() ? NodeSet() : roles.at("nodes").front();
-  for (const Op& op : ops) {
-    if (search_.before_fault) co_await search_.before_fault(op);
-    const NodeId member = members.empty() ? 0 : members.extract(members.begin()).value();
-    const Op done = co_await carry_out(step, op, member, deadline);
-    outcome.text += (outcome.text.empty() ? "" : ", ") + text_of_fault(done);
-    outcome.has_happened = done.error.empty() || step.get("expect") == Value("any");
-    if (!outcome.has_happened) break;
-  }
-  co_return outcome;
-}
-
-// A cluster may refuse an action while it elects a leader, so an operator tries again.
-Task<Op> Player::carry_out(const Step& step, Op op, NodeId member, Time deadline) {
-  const bool is_action = verb_of(step).kind == Verb::Kind::action ||
-                         (verb_of(step).kind == Verb::Kind::heal && op.f == kChangeMembers);
-  const bool insists = is_action && !is_lenient_ && step.get("expect") != Value("any");
-  const bool is_needless = step.verb == "add-member" && cast_.is_voter(member);
-  for (Duration pause = 50 * kMillisecond;; pause = std::min(2 * pause, kSecond)) {
-    Op done = co_await stage_.inject(op);
-    if (insists && step.verb == "hand-over" && waits_for_outcome(step)) {
-      const ClusterWait heir{"leader", {member}};
-      const Outcome led = co_await await_cluster(heir, 10 * pause);
-      if (led.has_happened || done.error.empty())
-        done.error = led.has_happened ? Symbol() : Symbol::of("it did not become the leader");
-    }
-    if (is_needless && !done.error.empty()) done.error = Symbol::of("it is a voter already");
-    if (done.error.empty() || !insists || is_needless || stage_.now() >= deadline) co_return done;
-    co_await stage_.sleep(pause);
-  }
+  if (needs_.counts_messages) take_messages();
+  messages_.forget();
 }
 
 }  // namespace faultline::scenario

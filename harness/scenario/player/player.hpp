@@ -1,12 +1,13 @@
 // Player: carries out the steps of scenarios as ordinary operations, on a Stage. It plays both the
 // scenario of a user and those that the random search draws. On the run's event loop.
 //
-// player.cpp has the order of steps and the faults, wait_steps.cpp the waits, client_steps.cpp
-// the operations of clients, message_steps.cpp the waits for messages and the steps that steer
-// elections, and trap_steps.cpp the trap.
+// player.cpp has the order of steps, nemesis_steps.cpp the faults, wait_steps.cpp the waits,
+// client_steps.cpp the operations of clients, message_steps.cpp the waits for messages,
+// election_steps.cpp the steps that steer elections, and trap_steps.cpp the trap.
 #pragma once
 
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -14,6 +15,7 @@
 #include "harness/run/own_ops/cluster_waits.hpp"
 #include "harness/scenario/player/cast.hpp"
 #include "harness/scenario/player/load.hpp"
+#include "harness/scenario/player/message_log.hpp"
 #include "harness/scenario/player/stage.hpp"
 
 namespace faultline::scenario {
@@ -54,6 +56,8 @@ class Player {
   Task<> repeat_after_first_write(const Scenario& scenario);
   // Waits for the operations that the steps have left behind.
   Task<> await_clients();
+  // Gives the leader time to announce its last commits, before the heal changes the voters again.
+  Task<> await_announcements();
   // Adds a line for each `hold` or `drop` of a name that no message of the run has had.
   void note_unknown_kinds(const Scenario& scenario) const;
   // Takes the completion of a trap's strike. The later steps were not written for that fault, so
@@ -84,6 +88,7 @@ class Player {
   struct Needs {
     bool reads_logs = false;
     bool counts_messages = false;
+    bool has_limits = false;  // It may demand that a candidate disturbs nobody.
     bool has_literals = false;
     bool expects_results = false;
     bool leaves_ops_open = false;
@@ -102,6 +107,7 @@ class Player {
   Task<bool> play_beside(const Step& step);
   Task<Outcome> perform(const Step& step);
   Task<Outcome> inject(const Step& step, const Roles& roles);
+  static Outcome as_expected(const Step& step, Outcome outcome);
   Task<Outcome> expect(const Step& step, const Roles& roles);
   Task<Outcome> compare(const Step& step);
   void forget_events();  // Later waits do not see the lines and messages that have come so far.
@@ -120,10 +126,14 @@ class Player {
   NodeSet candidates() const;
 
   MessageCounts message_counts() const;
+  void take_messages();
   Task<> await_next_count(Time begin, Time deadline);
   Task<Outcome> await_messages(const Step& step, const Roles& roles, Duration patience);
   Task<Outcome> steer_election(const Step& step, const Roles& roles, Time begin);
-  Task<Outcome> await_election(const Step& step, NodeId node, Time deadline);
+  Task<> change_election_rules(std::vector<MessageRule> old, std::vector<MessageRule> fresh);
+  Task<Outcome> await_election(NodeId node, Time deadline);
+  Task<Outcome> await_request(NodeId node, std::string_view kinds, Time deadline);
+  bool should_get_to_vote(const Step& step, NodeId node) const;
 
   Task<> read_at_start(int clients_of_node);
   Task<Outcome> operate(const Step& step, const Roles& roles, Time begin);
@@ -156,10 +166,12 @@ class Player {
   std::optional<Leader> former_;  // `new-leader` waits for another leader than this one.
   std::vector<LogLine> lines_;
   std::size_t first_line_ = 0;  // The lines from here on came after the latest fault or heal.
-  // These came before the latest fault or heal, or have ended a wait.
-  MessageCounts past_messages_;
+  // For each node, this has the text and the position of its latest line that has ended a wait.
+  std::map<NodeId, std::pair<std::string, std::size_t>> awaited_lines_;
+  MessageLog messages_;
   int open_ops_ = 0;     // of all clients
   NodeSet unanswering_;  // The latest operation through each of these nodes got no answer.
+  int branches_ = 0;     // So many items of `beside` are under way. Their waits have no order.
   int trap_number_ = 0;
   bool is_struck_ = false;
   bool is_judged_ = true;         // The steps must happen, and their expectations count.

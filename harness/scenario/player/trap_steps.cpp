@@ -68,7 +68,8 @@ Task<> Player::play_sequel(const Step& trap, const Player& before) {
   number_ = before.trap_number_;
   former_ = cast_.leader();
   needs_ = before.needs_;
-  if (needs_.counts_messages) past_messages_ = message_counts();
+  if (needs_.counts_messages) take_messages();
+  messages_.forget();
   co_await stage_.sleep(kMoment);
   co_await play_group(trap);
 }

@@ -135,13 +135,21 @@ Task<Player::Outcome> Player::await_line(const Step& step, NodeSet nodes, Time b
   begin = stage_.now();
   take_lines();
   Outcome outcome;
-  for (std::size_t next = is_snapshot ? lines_.size() : first_line_;; take_lines()) {
+  const bool is_fresh = is_snapshot || step.get("since") == Value("now");
+  // A node's line must follow the one with another text that has ended an earlier wait.
+  const auto is_early = [&, earlier = awaited_lines_](std::size_t position) {
+    const auto found = earlier.find(lines_[position].node);
+    return !step.has("since") && branches_ == 0 && found != earlier.end() &&
+           found->second.first != wanted && position < found->second.second;
+  };
+  for (std::size_t next = is_fresh ? lines_.size() : first_line_;; take_lines()) {
     for (; next < lines_.size(); ++next) {
       LogLine& line = lines_[next];
-      if (!nodes.empty() && !nodes.contains(line.node)) continue;
+      if ((!nodes.empty() && !nodes.contains(line.node)) || is_early(next)) continue;
       if (is_own_line(line.text) || program_output_in(line.text).find(wanted) == std::string::npos)
         continue;
       line.text.clear();  // The next wait needs another line.
+      awaited_lines_[line.node] = {wanted, next};
       cast_.see_event(line.node);
       outcome.text = node_name(line.node);
       co_return outcome;

@@ -74,7 +74,7 @@ class Walker {
  private:
   bool holds(const std::string& need) const {
     using enum WalkSetup::Ability;
-    constexpr std::array<std::pair<std::string_view, int>, 13> kAbilities{{
+    constexpr std::array<std::pair<std::string_view, int>, 15> kAbilities{{
         {"peers", peers},
         {"leader", leader},
         {"raft", raft},
@@ -88,6 +88,8 @@ class Walker {
         {"removal", removal},
         {"preferences", preferences},
         {"api", api},
+        {"demotion", demotion},
+        {"one-voter", one_voter},
     }};
     if (need.starts_with('!')) return !holds(need.substr(1));
     if (need == "first") return is_first_round_;

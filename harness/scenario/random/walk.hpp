@@ -26,7 +26,9 @@ struct WalkSetup {
     hand_over = 1 << 8,
     removal = 1 << 9,
     preferences = 1 << 10,  // The user has named strikes that are to come first.
-    api = 1 << 11           // The workload is `api`.
+    api = 1 << 11,          // The workload is `api`.
+    demotion = 1 << 12,
+    one_voter = 1 << 13  // The cluster may shrink to one voter.
   };
 
   std::vector<std::string> nemeses;

@@ -99,14 +99,6 @@ std::string other_campaign(const Campaign& now, const Campaign& begun) {
   return now.build == begun.build ? "" : "it was started by another build of the program";
 }
 
-void add_situations(const Report& check, RunCoverage& coverage) {
-  for (const auto& [fact, names] : check.facts) {
-    if (fact != kSituationsReached && fact != kSituationsMissed) continue;
-    for (const Value& name : names.items())
-      coverage.situations[name.text()] = fact == kSituationsReached;
-  }
-}
-
 void add_api_calls(const Report& check, RunCoverage& coverage) {
   for (const auto& [fact, calls] : check.facts) {
     if (check.checker != kApiWorkload || fact != kCallCounts) continue;
@@ -136,9 +128,9 @@ void add_outcome(const TestPlan& plan, const TrialOutcome& outcome, RunRecord& r
   for (const Report& part : report.parts) {
     const bool fails = report.verdict == Verdict::invalid && part.verdict == Verdict::invalid;
     if (fails && part.reason != report.reason) record.other_reasons.push_back(part.reason);
-    add_situations(part, record.coverage);
     add_api_calls(part, record.coverage);
   }
+  record.coverage.situations = situations_of(report);
   record.coverage.rules = rule_coverage_of(report);
   record.last_strikes = outcome.judgement.last_strikes;
   record.failures = failures_of(plan, report);

@@ -65,7 +65,8 @@ void CampaignSweeps::note(const RunRecord& record) {
   if (!record.is_adopted) runs_.insert(record.number);
   for (const FailureSign& sign : signs_of(record.failures)) confirmed_signs_.insert(sign.key);
   sweep::Sweep& its = sweeps_[record.cell];
-  its.note(campaign_.run(record.number).position, record.passes_as_survey());
+  its.note(campaign_.run(record.number).position, record.passes_as_survey(),
+           record.coverage.situations);
   if (campaign_.scopes[record.cell].hash == its.scope().hash) return;
   campaign_.scopes[record.cell] = its.scope();
   is_saved_ = false;

@@ -21,6 +21,7 @@ class CellCounter {
   void add(const RunRecord& record) {
     const Label& label = *record.swept;
     if (label.number == 0) {
+      if (label.is_retry) return;
       sum_.scenarios.done += label.is_gentle ? 0 : 1;
       if (record.passes_as_survey() && label.is_gentle) gentler_.insert(label.scenario);
       if (!record.passes_as_survey()) failed_.insert(label.scenario);

@@ -35,7 +35,9 @@ void for_each_field_of_label(auto& label, auto visit) {
 }  // namespace
 
 std::string Label::text() const {
-  const std::string name = scenario + (is_gentle ? ", made gentler" : "");
+  const std::string name = scenario + (is_gentle  ? ", made gentler"
+                                       : is_retry ? ", with another seed"
+                                                  : "");
   if (number == 0) return printable("scenario " + name);
   return printable(fmt::format("case {} ({} at `{}` in {})", number, fault, point, name));
 }
@@ -52,6 +54,7 @@ Json to_json(const Label& label) {
   Json json;
   for_each_field_of_label(label, [&json](const char* name, const auto& its) { json[name] = its; });
   if (!label.unswept.empty()) json["unswept"] = label.unswept;
+  if (label.is_retry) json["retry"] = true;
   return json;
 }
 
@@ -74,6 +77,7 @@ Result<Label> label_from_json(const Json& json) {
   JsonFields fields(json);
   for_each_field_of_label(label, [&](const char* name, auto& its) { fields.read(name, its); });
   if (fields.has("unswept")) fields.read("unswept", label.unswept);
+  if (fields.has("retry")) fields.read("retry", label.is_retry);
   if (fields.error()) return *fields.error();
   return label;
 }

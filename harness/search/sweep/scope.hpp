@@ -44,6 +44,7 @@ struct Label {
   bool has_struck = false;
   // The run has changed files in these ways, which no step of any survey has shown.
   std::vector<std::string> unswept = {};
+  bool is_retry = false;  // The scenario had missed its situation, and this run has another seed.
 
   // Returns "case 12 (kill at `sync log` in relay)" or "scenario relay".
   std::string text() const;

@@ -9,6 +9,7 @@
 #include "harness/core/hold.hpp"
 #include "harness/core/tools/stable_hash.hpp"
 #include "harness/plan/environment_traits.hpp"
+#include "harness/scenario/scenario_reader.hpp"
 #include "harness/search/campaign/fresh_seeds.hpp"
 #include "harness/search/sweep/shares.hpp"
 #include "harness/store/atomic_file.hpp"
@@ -33,6 +34,7 @@ Sweep::Sweep(const Scenarios& scenarios, std::filesystem::path folder, Shard sha
     : folder_(std::move(folder)), programs_(scenarios.plans, folder_), shard_(shard) {
   for (const TestPlan& plan : scenarios.plans)
     plans_.insert(plans_.end(), {plan, gentler_form(plan)});
+  add_retries();
   std::set<std::string> faults;
   scope_.scenarios = scenarios.plans.size();
   scope_.skipped = scenarios.skipped;
@@ -47,8 +49,27 @@ Sweep::Sweep(const Scenarios& scenarios, std::filesystem::path folder, Shard sha
   if (plans_.empty()) list_cases();
 }
 
+// A retry keeps the start of the cluster, so that it can go on from the same checkpoint.
+void Sweep::add_retries() {
+  constexpr std::size_t kRetries = 3;
+  const std::size_t first_retry = plans_.size();
+  std::vector<std::size_t> latest;
+  for (std::size_t position = 0; position < first_retry; position += 2) {
+    if (!scenario::situations_in(plans_[position]->scenario).empty()) latest.push_back(position);
+  }
+  for (std::size_t i = 0; i < kRetries * latest.size(); ++i) {
+    TestPlan plan = *plans_[latest[i % latest.size()]];
+    if (!plan.start_seed && traits_of(plan.environment).emulates_kernel)
+      plan.start_seed = plan.seed;
+    ++plan.seed;
+    retries_[plans_.size()] = std::exchange(latest[i % latest.size()], plans_.size());
+    plans_.insert(plans_.end(), {std::move(plan), std::nullopt});
+  }
+}
+
 bool Sweep::is_wanted(std::size_t position) const {
   if (!plans_[position] || have_passed_.contains(position)) return false;
+  if (retries_.contains(position)) return missed_.contains(retries_.at(position));
   return position % 2 == 0 ||
          (have_passed_.contains(position - 1) && !have_passed_.at(position - 1));
 }
@@ -128,7 +149,9 @@ Label Sweep::take(std::size_t position, const TrialOutcome& outcome) const {
   if (position < plans_.size()) {
     store_survey(position, outcome.survey);
     programs_.add(outcome.machine_files);
-    return {plans_[position]->scenario_name, position % 2 == 1};
+    return {.scenario = plans_[position]->scenario_name,
+            .is_gentle = position % 2 == 1,
+            .is_retry = retries_.contains(position)};
   }
   programs_.add(outcome.machine_files);  // A recovery may run further programs.
   Label label = label_of(position - plans_.size());
@@ -149,12 +172,18 @@ std::filesystem::path Sweep::file_of(std::size_t position) const {
   return folder_ / fmt::format("{}.jsonl", position);
 }
 
-void Sweep::note(std::size_t position, bool has_passed) {
+void Sweep::note(std::size_t position, bool has_passed,
+                 const std::map<std::string, bool>& situations) {
   have_passed_[position] = has_passed;
   if (!is_surveying()) return;
+  if (has_passed && position < plans_.size() && plans_[position]) {
+    for (const std::string& name : scenario::situations_in(plans_[position]->scenario)) {
+      if (situations.contains(name) && !situations.at(name)) missed_.insert(position);
+    }
+  }
   for (; opened_ < plans_.size(); ++opened_) {
     if (is_wanted(opened_)) return;
-    const bool is_last = opened_ + 2 >= plans_.size();
+    const bool is_last = opened_ + 2 >= 2 * scope_.scenarios;
     if (is_last || !have_passed_.contains(opened_) || !have_passed_.at(opened_)) continue;
     // A later scenario may still show that the cluster needs all of its nodes.
     const TestPlan& plan = *plans_[opened_];
@@ -187,6 +216,7 @@ void Sweep::list_cases() {
   std::set<std::pair<int, std::string>> clusters;
   for (const auto& [position, has_passed] : have_passed_) {
     if (position >= plans_.size() || !plans_[position] || !has_passed) continue;
+    if (retries_.contains(position) && missed_.contains(position)) continue;
     const TestPlan& plan = *plans_[position];
     surveys_[position] = {plan, stored_sites(file_of(position)), treatments_for(plan, may_need_all),
                           position};

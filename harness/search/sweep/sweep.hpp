@@ -3,6 +3,7 @@
 // all others after the last one. One thread.
 //
 // Its runs have positions. Scenario i has 2i, its gentler form has 2i + 1, and the cases follow.
+// The list of scenarios ends with further seeds for those that may miss their situation.
 #pragma once
 
 #include <deque>
@@ -49,7 +50,8 @@ class Sweep {
   Label take(std::size_t position, const TrialOutcome& outcome) const;
   // Notes that a run is recorded, now or before the sweep was resumed. Throws UsageError if a
   // stored survey is missing or damaged.
-  void note(std::size_t position, bool has_passed);
+  void note(std::size_t position, bool has_passed,
+            const std::map<std::string, bool>& situations = {});
 
   // Returns the positions of the surveys that could be proposed now.
   std::vector<std::size_t> open_surveys() const;
@@ -64,6 +66,7 @@ class Sweep {
 
  private:
   bool is_surveying() const { return scope_.hash.empty(); }
+  void add_retries();
   bool is_wanted(std::size_t position) const;
   std::filesystem::path file_of(std::size_t position) const;
   void store_survey(std::size_t position, std::string_view sites) const;
@@ -77,6 +80,8 @@ class Sweep {
   const Shard shard_;
   std::vector<std::optional<TestPlan>> plans_;  // These are the surveys, by position.
   std::map<std::size_t, bool> have_passed_;     // This has the runs that are recorded.
+  std::map<std::size_t, std::size_t> retries_;  // Each of these repeats an earlier position,
+  std::set<std::size_t> missed_;                // if that has passed without its situation.
   std::set<std::size_t> begun_;                 // These surveys were proposed.
   std::vector<Survey> surveys_;                 // A survey that has failed has no sites here.
   Opening opening_;

@@ -119,7 +119,8 @@ std::vector<std::string> addresses_of(Environment& environment) {
 }
 
 std::optional<NodeId> node_in(const std::string& text, NodeId asked,
-                              const std::vector<std::string>& addresses) {
+                              const std::vector<std::string>& addresses,
+                              std::optional<int> first_number) {
   std::string_view host = std::string_view(text).substr(0, text.find_first_of(" \t\r\n"));
   if (host == "true" || host == "leader") return asked;
   if (const std::size_t scheme = host.find("://"); scheme != host.npos) {
@@ -129,6 +130,7 @@ std::optional<NodeId> node_in(const std::string& text, NodeId asked,
   for (std::size_t i = 0; i < addresses.size(); ++i) {
     const auto node = static_cast<NodeId>(i);
     if (host == addresses[i] || host == node_name(node)) return node;
+    if (first_number && host == std::to_string(*first_number + node)) return node;
   }
   return std::nullopt;
 }

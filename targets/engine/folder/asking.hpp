@@ -47,9 +47,10 @@ std::optional<std::uint64_t> number_in(const std::string& answer, const std::str
 std::vector<std::string> addresses_of(Environment& environment);  // of all nodes
 
 // The node that the first word of an answer means: "n1", its address, with a port or as a URL, or
-// "true" or "leader" for the one that was asked.
+// "true" or "leader" for the one that was asked. With `first_number`, it may be a number, too.
 std::optional<NodeId> node_in(const std::string& text, NodeId asked,
-                              const std::vector<std::string>& addresses);
+                              const std::vector<std::string>& addresses,
+                              std::optional<int> first_number = {});
 
 // Of what each node says, the latest term's leader; without terms the one whom most name, if that
 // is one. A leader that is cut off may go on to claim the lead, so the newest claim breaks a tie.

@@ -105,9 +105,10 @@ Task<Leadership::Answer> Leadership::ask(NodeId node, Time round) {
   if (term > 0U) terms_.push_back({node, *term, begin, clock.now()});
   const std::string named = part_of_answer(*answer, question.json).value_or("");
   const std::vector<std::string> addresses = addresses_of(*asked.environment);
+  const int first = asked.places->first_number();
   if (named.starts_with('[')) {
-    result.several = nodes_in(named, addresses).value_or(std::vector<NodeId>());
-  } else if (const std::optional<NodeId> found = node_in(named, node, addresses)) {
+    result.several = nodes_in(named, addresses, first).value_or(std::vector<NodeId>());
+  } else if (const std::optional<NodeId> found = node_in(named, node, addresses, first)) {
     result.one = Leader(*found, term);
   }
   if (result.one && result.one->node == node) {
@@ -117,8 +118,8 @@ Task<Leadership::Answer> Leadership::ask(NodeId node, Time round) {
   }
   if (!result.one && result.several.empty()) {
     why_no_leader_ =
-        fmt::format("{}: expected the name or address of a node, or true{}", told_by(node, *answer),
-                    question.json.empty() ? "" : " at " + question.json);
+        fmt::format("{}: expected the name, number or address of a node, or true{}",
+                    told_by(node, *answer), question.json.empty() ? "" : " at " + question.json);
   }
   co_return result;
 }

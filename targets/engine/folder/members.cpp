@@ -25,6 +25,13 @@ bool is_empty_list(const std::string& answer) {
   return answer.substr(first, answer.find_last_not_of(kBetweenNodes) + 1 - first) == "null";
 }
 
+bool is_listed_by_all(const std::vector<Result<VotersAndLearners>>& lists, NodeId node) {
+  return std::ranges::all_of(lists, [node](const Result<VotersAndLearners>& list) {
+    return !list ||
+           std::ranges::count(list->first, node) + std::ranges::count(list->second, node) > 0;
+  });
+}
+
 // Of a question by HTTP: a node that is paused or cut off keeps everybody waiting.
 constexpr Duration kPatience = kSecond;
 
@@ -34,7 +41,8 @@ class CommandedMembers final : public MembershipPower {
 
   bool can(Change change) const override { return !command_for(change).empty(); }
 
-  // As most of the nodes have it that answer: one that is cut off may not know better.
+  // Returns the list that most nodes give, since one that is cut off may not know better. A node
+  // that was removed may never learn of that, so it counts less if another one leaves it out.
   Task<std::optional<Membership>> members() override {
     std::vector<Task<Result<VotersAndLearners>>> questions;
     for (NodeId node = 0; node < asked_.environment->size(); ++node) {
@@ -43,10 +51,11 @@ class CommandedMembers final : public MembershipPower {
     const std::vector<Result<VotersAndLearners>> said = co_await all_of(std::move(questions));
     std::map<VotersAndLearners, int> votes;
     answering_.clear();
-    for (NodeId node = 0; node < asked_.environment->size(); ++node) {
+    const auto size = static_cast<int>(said.size());
+    for (NodeId node = 0; node < size; ++node) {
       const Result<VotersAndLearners>& list = said[static_cast<std::size_t>(node)];
       if (!list) continue;
-      ++votes[*list];
+      votes[*list] += is_listed_by_all(said, node) ? size : 1;
       answering_.push_back(node);
     }
     if (votes.empty()) {
@@ -54,14 +63,19 @@ class CommandedMembers final : public MembershipPower {
       co_return std::nullopt;
     }
     const auto most = std::ranges::max_element(votes, {}, &decltype(votes)::value_type::second);
-    co_return Membership{most->first.first, most->first.second};
+    Membership found{most->first.first, most->first.second};
+    for (const NodeId learner : unlisted_learners_) {
+      std::erase(found.voters, learner);
+      found.learners.push_back(learner);
+    }
+    co_return found;
   }
 
   std::string why_no_members() const override { return why_no_members_; }
 
   Task<Result<void>> change(Change change, NodeId member) override {
     const NodeId host = host_for(member);
-    return run_once(asked_.places->fill(command_for(change), host, member), host);
+    return run_once(asked_.places->fill(command_for(change), host, member), host, change, member);
   }
 
   // The command runs on that node, which also comes first in each list of nodes. A command without
@@ -69,12 +83,14 @@ class CommandedMembers final : public MembershipPower {
   Task<Result<void>> change_through(NodeId asked, Change wanted, NodeId member) override {
     const Command& command = command_for(wanted);
     const NodeId fixed = uses_placeholder(command, "member_address") ? kClients : member;
-    return run_once(asked_.places->with_first(asked, fixed).fill(command, asked, member), asked);
+    return run_once(asked_.places->with_first(asked, fixed).fill(command, asked, member), asked,
+                    wanted, member);
   }
 
  private:
   // A command that fails may have done it, so it is given once.
-  Task<Result<void>> run_once(std::vector<std::string> argv, NodeId host) const {
+  Task<Result<void>> run_once(std::vector<std::string> argv, NodeId host, Change change,
+                              NodeId member) {
     Result<void> done;  // named: g++ 12 takes the temporary for uninitialized
     if (argv.empty()) {
       done = Error{"there is no command for it"};
@@ -82,6 +98,10 @@ class CommandedMembers final : public MembershipPower {
     }
     const auto said = co_await run_on_node(asked_, std::move(argv), host);
     if (!said) done = said.error();
+    if (change == Change::add_voter || (said && change != Change::lead))
+      std::erase(unlisted_learners_, member);
+    if (said && change == Change::add_learner && members_.learners.empty())
+      unlisted_learners_.push_back(member);
     co_return done;
   }
 
@@ -116,7 +136,9 @@ class CommandedMembers final : public MembershipPower {
     if (!answer) co_return answer.error();
     const std::string& pointer = question.json;
     const auto part = part_of_answer(*answer, pointer);
-    auto nodes = part ? nodes_in(*part, addresses_of(*asked_.environment)) : std::nullopt;
+    auto nodes =
+        part ? nodes_in(*part, addresses_of(*asked_.environment), asked_.places->first_number())
+             : std::nullopt;
     if (part && may_be_empty && is_empty_list(*part)) nodes.emplace();
     Result<Nodes> listed;
     if (nodes) {
@@ -142,6 +164,7 @@ class CommandedMembers final : public MembershipPower {
   const Members& members_;
   const Asked asked_;
   Nodes answering_;  // when they were asked last
+  Nodes unlisted_learners_;  // These were made learners, and the target has no list that says so.
   std::string why_no_members_;
   std::size_t next_ = 0;
 };
@@ -149,11 +172,12 @@ class CommandedMembers final : public MembershipPower {
 }  // namespace
 
 std::optional<std::vector<NodeId>> nodes_in(const std::string& answer,
-                                            const std::vector<std::string>& addresses) {
+                                            const std::vector<std::string>& addresses,
+                                            std::optional<int> first_number) {
   std::vector<NodeId> nodes;
   for (std::size_t at = answer.find_first_not_of(kBetweenNodes); at != std::string::npos;) {
     const std::size_t end = std::min(answer.find_first_of(kBetweenNodes, at), answer.size());
-    const auto node = node_in(answer.substr(at, end - at), kClients, addresses);
+    const auto node = node_in(answer.substr(at, end - at), kClients, addresses, first_number);
     if (!node || *node == kClients) return std::nullopt;
     if (std::ranges::count(nodes, *node) == 0) nodes.push_back(*node);
     at = answer.find_first_not_of(kBetweenNodes, end);

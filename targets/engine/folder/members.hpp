@@ -14,6 +14,7 @@ std::unique_ptr<MembershipPower> make_members(const Members& members, Asked aske
 // The nodes that an answer lists, as a JSON array or between blanks and commas; nothing: it lists
 // something else.
 std::optional<std::vector<NodeId>> nodes_in(const std::string& answer,
-                                            const std::vector<std::string>& addresses);
+                                            const std::vector<std::string>& addresses,
+                                            std::optional<int> first_number = {});
 
 }  // namespace faultline::folder

@@ -56,6 +56,19 @@ std::string Places::addresses(const std::string& port, NodeId except) const {
   return list;
 }
 
+int Places::first_number() const {
+  if (description_ == nullptr) return 1;
+  const Role& role = role_of(0);
+  std::vector<Template> texts = role.start;
+  for (const Command& command : role.setup)
+    texts.insert(texts.end(), command.begin(), command.end());
+  for (const auto& [name, text] : role.environment) texts.push_back(text);
+  for (const auto& [path, text] : role.files) texts.push_back(text);
+  for (const auto& [name, list] : description_->lists)
+    texts.insert(texts.end(), list.each.begin(), list.each.end());
+  return uses_placeholder(texts, "index") && !uses_placeholder(texts, "number") ? 0 : 1;
+}
+
 Value Places::value_of(const Placeholder& placeholder, NodeId node) const {
   const auto& [name, argument] = placeholder;
   if (name == "target") return folder_;

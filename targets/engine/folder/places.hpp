@@ -41,6 +41,10 @@ class Places {
   // "10.99.0.1,10.99.0.2"; of all, or of all but one.
   std::string addresses(const std::string& port = {}, NodeId except = kClients) const;
 
+  // Returns the number by which the first node is known in answers. It is 0 if the nodes are
+  // started with their {index} and not with their {number}, and otherwise 1.
+  int first_number() const;
+
   const Role& role_of(NodeId node) const { return *roles_.at(static_cast<std::size_t>(node)); }
   // Returns the nodes of a role, or all nodes if the name is empty.
   std::vector<NodeId> nodes_of(const std::string& role) const;

@@ -20,6 +20,13 @@ TEST(RaftVoters, TheFirstEntryOfALeaderOnlyRestatesTheMembers) {
   EXPECT_EQ(x.report().tally.members_changed, kNever);
 }
 
+TEST(RaftVoters, TheFirstEntryOfALogMayHaveTheIndexZero) {
+  Exchange x(Protocol::raft);
+  elect(x, kN1, vote(1, {0, 0}), {kN2});
+  x.agree(kN1, kN2, changing(append(1, {0, -1}, {1})));
+  EXPECT_EQ(x.report().tally.members_changed, kNever);
+}
+
 TEST(RaftVoters, EachEntryAboutMembersMayRemoveOneVoter) {
   Exchange x(Protocol::raft, 5);
   const Time stood = x.send(kN1, kN2, vote(1))->sent;

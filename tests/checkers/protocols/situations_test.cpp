@@ -33,7 +33,7 @@ TEST_F(RaftSituations, ACalmClusterReachesNone) {
   x_.restart(kN2);
   x_.agree(kN1, kN2, append(1, {1, 2}));
   EXPECT_THAT(reached(), IsEmpty());
-  EXPECT_EQ(x_.report().tally.situations.size(), 13U);
+  EXPECT_EQ(x_.report().tally.situations.size(), 17U);
 }
 
 TEST_F(RaftSituations, TwoCandidatesOfATermAskAVoterThatHasRestarted) {
@@ -42,7 +42,31 @@ TEST_F(RaftSituations, TwoCandidatesOfATermAskAVoterThatHasRestarted) {
   EXPECT_THAT(reached(), ElementsAre("split-vote"));
   x_.restart(kN1);
   x_.answer(x_.arrive(rival), {});
-  EXPECT_THAT(reached(), ElementsAre("refused-vote", "split-vote", "vote-after-restart"));
+  EXPECT_THAT(reached(),
+              ElementsAre("refused-vote", "second-vote", "split-vote", "vote-after-restart"));
+}
+
+TEST_F(RaftSituations, TheSameCandidateTestsNothingByAskingAgain) {
+  x_.agree(kN2, kN1, vote(2, {1, 1}));
+  x_.restart(kN1);
+  x_.deliver(kN2, kN1, vote(2, {1, 1}));
+  EXPECT_THAT(reached(), IsEmpty());
+}
+
+TEST_F(RaftSituations, ARequestTestsAReasonForARefusalOnlyIfNoOtherOneApplies) {
+  elect(x_, kN2, vote(2, {1, 1}), {kN3});
+  x_.agree(kN2, kN3, append(2, {1, 1}, {2, 2}));
+  x_.deliver(kN1, kN3, pre_vote(3, {1, 2}));
+  EXPECT_THAT(reached(), IsEmpty()) << "the log is both older and shorter";
+  x_.deliver(kN1, kN3, pre_vote(3, {1, 3}));
+  EXPECT_THAT(reached(), ElementsAre("vote-for-older-log"));
+  x_.deliver(kN1, kN3, vote(3, {2, 2}));
+  EXPECT_THAT(reached(), ElementsAre("vote-for-older-log", "vote-for-shorter-log"));
+  x_.send(kN3, kN2, vote(5, {2, 3}));
+  x_.deliver(kN1, kN3, vote(4, {2, 2}));
+  EXPECT_THAT(reached(), testing::Not(testing::Contains("vote-for-old-term")));
+  x_.deliver(kN2, kN3, vote(4, {2, 3}));
+  EXPECT_THAT(reached(), testing::Contains("vote-for-old-term"));
 }
 
 TEST_F(RaftSituations, AVoteArrivesInTheCandidatesNextTerm) {

@@ -306,6 +306,13 @@ def actions():
                     observable=PROGRAMS,
                     before=[*before, write(77)], after=[write(9), wait("1s")])
 
+    def through_follower(verb, before=()):
+        """A simulated follower refuses a change."""
+        def check(run):
+            return any(op.error for op in run.main if op.f == "change-members")
+        return Case(step(verb, nodes="c", via="b", expect="any"), check, "via", works={"sim"},
+                    observable={"sim"}, before=list(before), after=[write(1)])
+
     removal = [step("remove-member", nodes="c")]
     demotion = [step("kill", nodes="b"), write(1, via="a", expect="fail")]
     return [
@@ -331,6 +338,8 @@ def actions():
         *(may_fail(verb, nodes="c") for verb in ("hand-over", "remove-member")),
         may_fail("add-member", before=removal, nodes="c"),
         may_fail("demote", {"sim"}, nodes="c"),
+        *map(through_follower, ("hand-over", "remove-member", "demote")),
+        through_follower("add-member", removal),
         may_fail("compact"),
         *(may_fail(verb, nodes="a") for verb in ("defragment", "maintain")),
         may_fail("fault", name="nudge", nodes="a"),

@@ -4,6 +4,7 @@ from case import VIRTUAL_TIME, Case, look, step, wait, write
 
 SIMULATED = {"works": {"sim"}, "observable": {"sim"}}
 VOTES = ["pre-vote", "vote"]
+RARE_FIELDS = {"term": "newer", "index": 1000, "answer": "no"}  # A calm cluster sends no such one.
 
 
 def prompt_links(run):
@@ -33,6 +34,9 @@ def rules(verb):
         leaves("ac ba ca", step(verb, from_="a", to="b"), "to"),
         leaves("ab ac ca", step(verb, from_="b", to="a"), "from"),
         stops_only_elections(step(verb, message=VOTES)),
+        *(Case(step(verb, **{name: value}),
+               lambda run: run.written() == [1] and run.calls("start-messages") != [], name,
+               after=[write(1, via="a")], **SIMULATED) for name, value in RARE_FIELDS.items()),
         Case(step(verb, from_="a", to="b", count=1),
              lambda run: "ab" in prompt_links(run) and run.calls("start-messages") != [], "count",
              after=[*look(), wait("1s")], works=VIRTUAL_TIME),
@@ -47,6 +51,10 @@ def allowances():
         leaves("ab", step("allow", from_="a", to="b"), "to", everything),
         leaves("ba", step("allow", from_="b", to="a"), "from", everything),
         stops_only_elections(step("allow", message=replication), everything),
+        *(Case(step("allow", **{name: value}),
+               lambda run: run.written() == [] and len(run.calls("start-messages")) == 2, name,
+               before=everything, after=[write(1, via="a")], code=None, **SIMULATED)
+          for name, value in RARE_FIELDS.items()),
         leaves("ab ba ca", step("heal", nodes="b"), "nodes", [step("drop", from_="a")]),
     ]
 
@@ -64,6 +72,11 @@ def waits():
         awaits("from", alone, heal, message=None, from_="b"),
         awaits("to", alone, heal, message=None, to="b"),
         awaits("count", [], [], message=None, count=500, within="60s"),
+        awaits("term", [], [step("restart", nodes="a")], message=None, term="newer"),
+        awaits("index", [], [step("writes", count=20)], message=None, index=15),
+        awaits("answer", alone, [step("restart", nodes="b"), *heal], message=None, answer="no"),
+        Case(step("await", message="entries", since="now"), lambda run: run.waited(), "since",
+             before=[write(8)], after=[write(9)], beside=[wait("1s"), write(7)], **SIMULATED),
     ]
 
 
@@ -83,6 +96,11 @@ MESSAGE_CASES = [
     Case(step("stand", nodes="b"), lambda run: run.code == 0, "nodes",
          before=[step("drop", message="nothing")],
          after=[step("await", message=VOTES, from_="b", within="10ms", expect="ok")], **SIMULATED),
+    Case(step("stand", nodes="b", until="pre-vote"), lambda run: run.code == 0, "until",
+         before=[step("drop", message="nothing"), wait("1s")],
+         after=[step("await", message="pre-vote", from_="b", within="10ms", expect="ok"),
+                step("await", message="vote", within="10ms", since="fault", expect="fail")],
+         **SIMULATED),
     Case(step("elect", nodes="c"), lambda run: run.leaders() == "ac", "nodes",
          before=[wait("1s")], after=[wait("1s"), write(1)], **SIMULATED),
 ]

@@ -97,7 +97,7 @@ TEST(MessageTap, NamesAWriteByTheMessagesThatItCompletes) {
   EXPECT_EQ(rest->point, "append entries");
   EXPECT_THAT(cluster.send(1, 0, kAck)->kinds, testing::Contains("entries-reply"));
   const WritePtr both = cluster.send(0, 1, R"({"type": "ping"} {"term": 1, "prev_index": 1})");
-  EXPECT_THAT(both->kinds, ElementsAre("ping", "append", "heartbeat"));
+  EXPECT_THAT(both->kinds, testing::IsSupersetOf({"ping", "append", "heartbeat"}));
   EXPECT_EQ(both->point, "append empty");
   EXPECT_EQ(cluster.send(1, 0, R"({"term": 1, "success": false})")->point, "append-reply no");
 }

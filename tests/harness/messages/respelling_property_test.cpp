@@ -103,12 +103,11 @@ TEST_P(Respelled, ACorrectRunIsNeverInvalid) {
   EXPECT_GT(valid, runs / 3) << "calling every run unknown would pass this test";
 }
 
-// With the default seed, two of these have a flag `ok` that never says no beside the real answer. In
-// the third, the first slot of most prepares is shifted to zero, and so left out.
+// With the default seed, two of these have a flag `ok` that never says no beside the real answer.
+// In the third, the first slot of most prepares is shifted to zero, and so left out.
 TEST(RespelledRuns, ThatTheValuesHardlyDecideAreNotInvalid) {
-  for (const auto& [protocol, run] : {std::pair(Protocol::raft, 1193U),
-                                      {Protocol::paxos, 1213U},
-                                      {Protocol::paxos, 1333U}}) {
+  for (const auto& [protocol, run] :
+       {std::pair(Protocol::raft, 1193U), {Protocol::paxos, 1213U}, {Protocol::paxos, 1333U}}) {
     const Outcome outcome = run_respelled(protocol, run, 0);
     EXPECT_EQ(outcome.finding(), nullptr) << "run " << run << "\n" << outcome.text();
   }

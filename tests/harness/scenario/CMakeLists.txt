@@ -5,5 +5,6 @@ faultline_test(scenario_test CORE LABEL unit TIMEOUT 180 SOURCES
   random_run_test.cpp
   reader_test.cpp
   stage_test.cpp
+  stories_test.cpp
   walk_test.cpp
   LINK faultline_cli)

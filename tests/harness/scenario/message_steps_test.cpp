@@ -6,32 +6,17 @@
 #include "harness/core/faults/fault_op.hpp"
 #include "harness/core/faults/fault_periods.hpp"
 #include "harness/core/nemesis_op.hpp"
-#include "harness/registry/plan_defaults.hpp"
 #include "harness/registry/scenario_plans.hpp"
 #include "harness/scenario/scenario_reader.hpp"
-#include "harness/session/single_run.hpp"
+#include "tests/harness/scenario/playing.hpp"
 
 namespace faultline::scenario::message_steps_test {
 namespace {
 
+using playing::plan_for;
+using playing::play;
 using testing::ElementsAre;
 using testing::HasSubstr;
-
-TestPlan plan_for(const std::string& steps, TestPlan plan = {.nodes = 3}) {
-  plan.scenario = "steps: [write: 1, " + steps + "]";
-  return require(complete_plan(plan, {"--scenario", "--seed", "--nodes", "--target"}));
-}
-
-// Also checks that the run's schedule repeats it.
-RunInMemory play(const std::string& steps, TestPlan base = {.nodes = 3}) {
-  const TestPlan plan = plan_for(steps, std::move(base));
-  RunInMemory run = run_in_memory(plan);
-  const Schedule schedule = schedule_of(run.history, Aims::as_given);
-  const RunInMemory again = run_in_memory(plan, &schedule);
-  EXPECT_TRUE(again.history == run.history) << steps;
-  EXPECT_EQ(again.report.reason, run.report.reason) << steps;
-  return run;
-}
 
 // Returns the rules in force after each change.
 std::vector<std::string> rules_of(const RunInMemory& run) {
@@ -73,7 +58,8 @@ TEST(MessageSteps, ElectTheChosenNodeAndRestoreTheRules) {
     for (std::uint64_t seed = 1; seed <= 5; ++seed) {
       const RunInMemory run = play(
           "name: {a: follower}, await: 1s, hold: {message: none, from: n1, to: n2}, elect: a, "
-          "await: {leader: a, within: 1s, expect: ok}, elect: a, write: 2, stand: follower",
+          "await: {leader: a, within: 1s, expect: ok}, elect: a, write: 2, "
+          "stand: {nodes: follower, until: pre-vote}",
           {.target = target, .seed = seed, .nodes = 3});
       EXPECT_EQ(run.report.verdict, Verdict::valid) << target << seed << run.report.reason;
       const auto steers = testing::StartsWith("hold none n1>n2; drop ");

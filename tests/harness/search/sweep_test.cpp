@@ -17,7 +17,9 @@
 #include "harness/search/sweep/cases.hpp"
 #include "harness/search/sweep/omissions.hpp"
 #include "harness/search/sweep/opening.hpp"
+#include "harness/search/sweep/sweep.hpp"
 #include "tests/paths.hpp"
+#include "tests/scratch_directory.hpp"
 
 namespace faultline::sweep::sweep_test {
 namespace {
@@ -287,6 +289,29 @@ TEST(SweptScenarios, EachOneOfTheApiHasItsOwnSeed) {
   for (const TestPlan& plan : swept_scenarios("all", options).plans)
     EXPECT_TRUE(seeds.insert(plan.seed).second) << plan.scenario_name;
   EXPECT_GT(seeds.size(), 3);
+}
+
+// Returns the seeds with which a scenario is played, if it reaches its situation with that one.
+std::vector<std::uint64_t> seeds_until(std::uint64_t lucky) {
+  const ScratchDirectory folder;
+  TestPlan plan;
+  plan.scenario = "situation: split-vote\nsteps: [writes: 1]";
+  Sweep sweep({{plan}, {}}, folder.path(), {});
+  std::vector<std::uint64_t> seeds;
+  while (const std::optional<Trial> trial = sweep.propose_survey()) {
+    seeds.push_back(trial->test.plan.seed);
+    EXPECT_EQ(sweep.take(trial->id, {}).is_retry, seeds.size() > 1);
+    sweep.note(trial->id, true, {{"split-vote", seeds.back() == lucky}});
+  }
+  EXPECT_EQ(sweep.scope().scenarios, 1);
+  EXPECT_THAT(sweep.scope().hash, Not(testing::IsEmpty()));
+  return seeds;
+}
+
+TEST(Sweep, AScenarioThatMissesItsSituationGetsOtherSeeds) {
+  EXPECT_THAT(seeds_until(1), ElementsAre(1));
+  EXPECT_THAT(seeds_until(2), ElementsAre(1, 2));
+  EXPECT_THAT(seeds_until(9), ElementsAre(1, 2, 3, 4));
 }
 
 }  // namespace

@@ -1,7 +1,6 @@
 #include "harness/environments/virtual/network/message_requests.hpp"
 
 #include <algorithm>
-#include <iterator>
 #include <nlohmann/json.hpp>
 
 #include "harness/core/environment.hpp"
@@ -30,6 +29,26 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(MessageTally, protocol, of_protocol, others, 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ProtocolReport, tally, breaches)
 
 namespace virtual_time {
+namespace {
+
+// Takes about so many bytes of messages. Of one huge write it leaves out the later kinds.
+nlohmann::json next_messages(MessageFilter& filter, std::size_t room) {
+  constexpr std::size_t kPunctuation = 16;
+  nlohmann::json taken = nlohmann::json::array();
+  std::size_t bytes = 0;
+  do {
+    for (SeenMessage& message : filter.take_messages(1)) {
+      std::erase_if(message.kinds, [&](const std::string& kind) {
+        return (bytes += kind.size() + kPunctuation) > 2 * room;
+      });
+      taken.push_back(nlohmann::json::array({message.kinds, message.from, message.to}));
+      bytes += kPunctuation;
+    }
+  } while (filter.has_messages() && bytes < room);
+  return {{"taken", taken}, {"more", filter.has_messages()}};
+}
+
+}  // namespace
 
 void RequestedMessages::set_message_rules(const std::vector<MessageRule>& rules) {
   std::vector<std::string> texts;
@@ -40,10 +59,20 @@ void RequestedMessages::set_message_rules(const std::vector<MessageRule>& rules)
 
 MessageCounts RequestedMessages::message_counts() {
   constexpr std::size_t kRoom = 1 << 18;
-  const nlohmann::json request{{"do", "messages"}, {"counts", counts_.empty() ? "all" : "new"}};
-  MessageCounts changed = require<EnvironmentLost>(ask(request, kRoom)).at("counts");
-  for (const auto& [key, count] : changed) counts_[key] = count;
-  return counts_;
+  return require<EnvironmentLost>(ask({{"do", "messages"}, {"counts", true}}, kRoom)).at("counts");
+}
+
+// An answer has little room, so a long list comes in parts.
+std::vector<SeenMessage> RequestedMessages::take_messages() {
+  constexpr std::size_t kRoom = 1 << 18;
+  std::vector<SeenMessage> all;
+  for (bool has_more = true; has_more;) {
+    const nlohmann::json said =
+        require<EnvironmentLost>(ask({{"do", "messages"}, {"take", kRoom / 4}}, kRoom));
+    for (const nlohmann::json& one : said.at("taken")) all.push_back({one[0], one[1], one[2]});
+    has_more = said.at("more");
+  }
+  return all;
 }
 
 bool RequestedMessages::ring_at_next_count(int bell) {
@@ -67,16 +96,10 @@ std::optional<ProtocolReport> RequestedMessages::ask_for_report(bool is_interim)
 nlohmann::json answer_about_messages(Supervisor& supervisor, Process& controller,
                                      const nlohmann::json& request) {
   Exchange& exchange = supervisor.network.exchange;
-  if (request.contains("counts")) {
-    if (request["counts"] == "all") exchange.told_counts.clear();
-    MessageCounts changed;
-    std::ranges::set_difference(exchange.filter.counts(), exchange.told_counts,
-                                std::inserter(changed, changed.end()));
-    for (const auto& [key, count] : changed) exchange.told_counts[key] = count;
-    return {{"counts", changed}};
-  }
+  if (request.contains("counts")) return {{"counts", exchange.filter.counts()}};
+  if (request.contains("take")) return next_messages(exchange.filter, request["take"]);
   if (request.contains("bell")) {
-    if (supervisor.loading.takes_shortcuts && exchange.told_counts == exchange.filter.counts()) {
+    if (supervisor.loading.takes_shortcuts && !exchange.filter.has_messages()) {
       exchange.at_next_count = [bell = controller.file(request["bell"])] { bell->write("!"); };
       return {{"rings", true}};
     }

@@ -15,18 +15,17 @@ class RequestedMessages : public MessagePower {
  public:
   void set_message_rules(const std::vector<MessageRule>& rules) override;
   MessageCounts message_counts() override;
+  std::vector<SeenMessage> take_messages() override;
   std::optional<Leader> shown_leader() override;
   std::optional<ProtocolReport> protocol_report() override { return ask_for_report(false); }
   std::optional<ProtocolReport> interim_report() override { return ask_for_report(true); }
 
  protected:
-  // Has the supervisor write to the descriptor when the counts change. Returns false if it refuses.
+  // Has the supervisor write to the descriptor at the next message. Returns false if it refuses.
   static bool ring_at_next_count(int bell);
 
  private:
   static std::optional<ProtocolReport> ask_for_report(bool is_interim);
-
-  MessageCounts counts_;  // A step that waits asks often, so it is told only what has changed.
 };
 
 nlohmann::json answer_about_messages(Supervisor& supervisor, Process& controller,

@@ -173,7 +173,6 @@ class Exchange {
   std::shared_ptr<messages::MessageTap> tap;  // Without it, no message is read.
   std::function<Time()> run_time;             // It is set if there is a tap.
   MessageFilter filter;
-  MessageCounts told_counts;            // The controller has these counts of the filter already.
   std::function<void()> at_next_count;  // If it is set, it is called once.
   bool filters_messages = false;
   Duration latency = 0;  // of a packet between hosts, on average

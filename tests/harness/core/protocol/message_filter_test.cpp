@@ -115,5 +115,32 @@ TEST(MessageFilter, CountsAMessageOnceUnderEachOfItsKinds) {
             (MessageCounts{{{"", 0, 1}, 2}, {{"append", 0, 1}, 1}, {{"vote", 0, 1}, 1}}));
 }
 
+TEST(MessageFilter, ChoosesEachMessageOfAWriteByItsOwnFields) {
+  const Texts both{"/raft",      "append",        "entries", "[term=3][index=7..9]",
+                   "vote-reply", "[term=4][ok=0]"};
+  const auto holds = [&](const std::string& selector) {
+    MessageFilter filter;
+    filter.set_rules(rules({"hold " + selector + " n1>n2"}));
+    return filter.decide(both, 0, 1) == Action::hold;
+  };
+  for (const char* selector : {"append[term=3]", "entries[index=9..]", "[term=4][ok=0]",
+                               "/raft[term=2..3]", "!append[term=4]"})
+    EXPECT_TRUE(holds(selector)) << selector;
+  for (const char* selector : {"append[term=4]", "append[ok=0]", "[index=10..]", "[term=3][ok=0]",
+                               "vote[term=4]", "append,![index=8]"})
+    EXPECT_FALSE(holds(selector)) << selector;
+}
+
+TEST(MessageFilter, KeepsMessagesInOrderOnceSomebodyTakesThem) {
+  MessageFilter filter;
+  filter.decide(kVote, 0, 1);
+  EXPECT_THAT(filter.take_messages(), testing::IsEmpty());
+  filter.decide(kAppend, 1, 0);
+  filter.decide(kVote, 0, 2);
+  EXPECT_EQ(filter.take_messages(1).at(0).kinds, kAppend);
+  EXPECT_EQ(filter.take_messages().at(0).to, 2);
+  EXPECT_FALSE(filter.has_messages());
+}
+
 }  // namespace
 }  // namespace faultline::message_filter_test

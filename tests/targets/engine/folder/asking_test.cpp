@@ -9,6 +9,13 @@ namespace {
 
 const std::vector<std::string> kAddresses{"10.99.0.1", "10.99.0.2", "10.99.0.10"};
 
+TEST(NodeIn, ReadsTheNumberOfANode) {
+  EXPECT_EQ(node_in("2", 0, kAddresses, 1), 1);
+  EXPECT_EQ(node_in("2", 0, kAddresses, 0), 2);
+  for (const char* nobody : {"0", "-1", "4"})
+    EXPECT_EQ(node_in(nobody, 0, kAddresses, 1), std::nullopt) << nobody;
+}
+
 TEST(NodeIn, ReadsNamesAddressesAndUrls) {
   for (const char* text : {"n2", "10.99.0.2", "10.99.0.2:7000", "http://10.99.0.2:7000/x", "n2:1",
                            "10.99.0.2\n6379"}) {

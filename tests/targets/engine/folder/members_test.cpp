@@ -80,6 +80,30 @@ TEST_F(MembersTest, TheVotersAreThoseThatMostNodesList) {
   EXPECT_EQ(power().why_no_members(), "n1 says '3 members': expected names or addresses of nodes");
 }
 
+TEST_F(MembersTest, NodesThatWereRemovedMayNeverLearnOfIt) {
+  members_.list.run = shell("if [ {node} = n1 ]; then echo 1; else echo 1 2 3 4 5; fi");
+  EXPECT_THAT(voters(), ElementsAre(0));
+}
+
+TEST_F(MembersTest, ALearnerIsRememberedIfNoListNamesIt) {
+  members_.list.run = shell("echo n1 n2 n3");
+  members_.add = members_.add_learner = shell("true");
+  change(Change::add_learner, 1);
+  EXPECT_THAT(voters(), ElementsAre(0, 2));
+  change(Change::add_voter, 1);
+  EXPECT_THAT(voters(), ElementsAre(0, 1, 2));
+}
+
+TEST_F(MembersTest, NumbersCountFromZeroIfTheNodesAreStartedWithTheirIndex) {
+  TargetDescription description;
+  description.roles.resize(1);
+  description.roles.front().start = shell("server --id {index}");
+  places_.emplace(*run_.environment().powers().launching, kNodes, "/", "/", Settings(),
+                  &description);
+  members_.list.run = shell("echo 0 1");
+  EXPECT_THAT(voters(), ElementsAre(0, 1));
+}
+
 TEST_F(MembersTest, CanBeChangedAsFarAsThereAreCommands) {
   members_.add = members_.remove = shell("true");
   EXPECT_TRUE(power().can(Change::add_voter));
