@@ -36,7 +36,8 @@ OF_THE_SCRIPT = {"package", "selftest", "lint", "bench", "mutate", "unpack"}
 FOREIGN = {"--archive", "--auto-compaction-retention", "--cap-add", "--component", "--correct",
            "--arm64", "--clusters", "--device", "--with", "--most-runs", "--no-install",
            "--nodaemon", "--plain", "--prefix", "--privileged", "--repetitions", "--rm", "--runs",
-           "--server-side", "--token", "--test", "--gtest_list_tests",
+           "--server-side", "--token", "--test", "--gtest_list_tests", "--kernels", "--username",
+           "--ssh-private-key", "--strict-host-key-checking",
            "--security-opt", "--strict-reconfig-check", "--wait"}  # options of other programs
 
 
