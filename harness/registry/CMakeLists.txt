@@ -6,6 +6,7 @@ faultline_library(faultline_registry COLD SOURCES
   plan_options.cpp
   pool.cpp
   registry.cpp
+  scenario_obstacles.cpp
   scenario_plans.cpp
   simulated_raft.cpp
   survival_pool.cpp

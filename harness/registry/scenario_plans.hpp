@@ -3,11 +3,21 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "harness/registry/registry.hpp"
 #include "harness/scenario/scenario.hpp"
 
 namespace faultline {
+namespace scenario {
+
+// Returns the names of the nemeses that play the step.
+std::vector<std::string> nemeses_of(const Step& step, const TargetEntry& target, const Pool& pool);
+
+}  // namespace scenario
+
+// Returns the situations that the plan's scenario is for.
+std::vector<std::string> situations_of(const TestPlan& plan);
 
 // Returns whether `needs` or a strike of the scenario asks for a power failure.
 bool needs_power_failures(const scenario::Scenario& scenario);

@@ -338,9 +338,8 @@ class RunningTest {
   // Longer than the bound, so that a late recovery is seen as what it is.
   Gen final_phase(int round = 0) const {
     const std::vector<Value> keys(keys_.begin(), keys_.end());
-    const Workload& workload = *parts_.workload;
-    Gen ops =
-        round == 0 ? workload.final_generator(keys) : workload.final_generator_again(keys, round);
+    const Workload& load = *parts_.workload;
+    Gen ops = round == 0 ? load.final_generator(keys) : load.final_generator_again(keys, round);
     return gen::time_limit(2 * plan_.recovery_bound, gen::clients(std::move(ops)));
   }
 

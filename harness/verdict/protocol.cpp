@@ -171,7 +171,7 @@ Value::List situations_of(const MessageTally& tally, bool wants_reached) {
   return names;
 }
 
-// Returns "; reached 11 of 13 situations, but never split-vote, snapshot".
+// Returns "; reached 11 of 17 situations, but never split-vote, snapshot".
 std::string clause_of_situations(const MessageTally& tally) {
   if (tally.situations.empty()) return "";
   std::vector<std::string> missed;

@@ -70,7 +70,8 @@ class OtherReadings {
     for (RuleBreach& breach : transcript_.replay(mapping, make_check_).report.breaches) {
       if (std::ranges::count(mapping.skipped, breach.rule) > 0) continue;
       breach.doubt = fmt::format(
-          R"(that is a breach only if the messages mean {}; add that line to "protocol", or else {})",
+          "that is a breach only if the messages mean {}; "
+          R"(add that line to "protocol", or else {})",
           lines_text(reading.other), lines_text(reading.kept));
       return std::move(breach);
     }

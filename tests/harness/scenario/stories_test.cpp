@@ -158,10 +158,9 @@ TEST(Stories, ALeaderThatCommitsWithALearnerInTheLastStepIsFound) {
       "demote: a, write: 2, drop: {message: entries, to: b}, "
       "write: {value: 3, via: l}";
   EXPECT_EQ(play(steps).report.verdict, Verdict::valid);
-  TestPlan plan{.nodes = 3};
+  TestPlan plan = playing::plan_for(kNames + steps);
   plan.bugs = {"learner-counts"};
-  const TestPlan whole = playing::plan_for(kNames + steps, plan);
-  const Report report = run_in_memory(whole).report;
+  const Report report = run_in_memory(plan).report;
   const auto protocol = std::ranges::find(report.parts, "protocol", &Report::checker);
   EXPECT_THAT(protocol->reason, HasSubstr("besides that of the learner"));
 }
@@ -182,7 +181,8 @@ TEST(Stories, ARunSaysIfItsSituationWasNotReached) {
   EXPECT_EQ(calm.report.verdict, Verdict::valid);
   EXPECT_EQ(text_of_unreached(calm.report),
             "the scenario did not reach its situation deposed-leader");
-  EXPECT_EQ(text_of_unreached(play("pause: l, await: new-leader, write: 2", plan).report), "");
+  EXPECT_EQ(text_of_unreached(play("drop: {to: l}, await: new-leader, await: 200ms", plan).report),
+            "");
 }
 
 TEST(Stories, AreRefusedWithTheirMistake) {
