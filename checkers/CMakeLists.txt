@@ -27,6 +27,7 @@ faultline_library(faultline_checkers LIGHT SOURCES
   linearizability/decide.cpp
   linearizability/decide_all.cpp
   linearizability/depth_first.cpp
+  linearizability/evidence_view.cpp
   linearizability/expansion.cpp
   linearizability/faults_until.cpp
   linearizability/lanes.cpp
@@ -65,6 +66,7 @@ faultline_library(faultline_checkers LIGHT SOURCES
   models/reentrant_mutex.cpp
   models/semaphore.cpp
   models/set.cpp
+  models/versioned_kv.cpp
   models/versioned_register.cpp
   transactions/analysis.cpp
   transactions/anomalies.cpp

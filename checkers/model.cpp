@@ -15,6 +15,19 @@ std::size_t hash_value(const Call& call) {
   return seed;
 }
 
+Call call_of(const Model& model, const Op& invoked, const Op* completed) {
+  Call call{invoked.f, invoked.value, {}, Outcome::unknown, model.data.get()};
+  if (model.by_process && call.argument.is_nothing()) call.argument = Value(invoked.process);
+  if (completed == nullptr) return call;
+  call.outcome = completed->type == OpType::fail ? Outcome::mismatch : Outcome::ok;
+  // A model that is made at run time gets both values as they were recorded.
+  const bool is_literal = call.data != nullptr;
+  const bool repeats_owner = model.by_process && completed->value == invoked.value;
+  if (is_literal || !repeats_owner) call.result = completed->value;
+  if (!is_literal && call.argument.is_nothing()) call.argument = completed->value;
+  return call;
+}
+
 Call as_update(Call call) {
   // A crashed one either took effect like any other or may be left out, so the two are equal.
   if (call.outcome == Outcome::unknown) call.outcome = Outcome::ok;

@@ -41,12 +41,20 @@ enum class Outcome : std::uint8_t {
   mismatch,  // it changed nothing, having seen another value than the one it expected
 };
 
+// A model that is made at run time keeps its data in a class that derives from this one. Its
+// functions reach the data through their call.
+class ModelData {
+ public:
+  virtual ~ModelData() = default;
+};
+
 // An operation as a model sees it: who did it and when is none of its business.
 struct Call {
   Symbol f;
   Value argument;  // the invocation's value
   Value result;    // the completion's value; nothing if it is unknown
   Outcome outcome = Outcome::ok;
+  const ModelData* data = nullptr;  // that of the model
   friend bool operator==(const Call&, const Call&) = default;
 };
 
@@ -176,7 +184,12 @@ struct Model {
   // cannot do that for such calls. The verifier of evidence trusts it, as it trusts `step`.
   std::optional<std::vector<Call>> (*loosen)(const Value& initial,
                                              const std::vector<TimedCall>& ops) = nullptr;
+  std::shared_ptr<const ModelData> data = {};
 };
+
+// Returns the call of an operation, before it is prepared. `completed` is null if the outcome is
+// unknown, and a failure only if that is a mismatch.
+Call call_of(const Model& model, const Op& invoked, const Op* completed);
 
 // "nil", an integer, or a text in double quotes. `what` names the place for the error.
 Result<Value> parse_plain_value(std::string_view text, std::string_view what);

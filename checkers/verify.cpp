@@ -73,15 +73,7 @@ class Reader {
         model_.functions.end()) {
       misfit_ = OpError{invoked, fmt::format("the model {} does not know it", model_.name)};
     }
-    Call call{.f = op.f, .argument = op.value, .result = {}, .outcome = Outcome::unknown};
-    if (model_.by_process && call.argument.is_nothing()) call.argument = Value(op.process);
-    if (returned != kCrashed) {
-      const Op& completed = history_[returned];
-      call.outcome = completed.type == OpType::fail ? Outcome::mismatch : Outcome::ok;
-      const bool repeats_owner = model_.by_process && completed.value == op.value;
-      if (!repeats_owner) call.result = completed.value;
-      if (call.argument.is_nothing()) call.argument = completed.value;
-    }
+    Call call = call_of(model_, op, returned == kCrashed ? nullptr : &history_[returned]);
     if (const auto wrong = model_.validate(call)) misfit_ = OpError{invoked, *wrong};
     if (misfit_) return {};
     return {model_.prepare(std::move(call), options_), invoked, returned};

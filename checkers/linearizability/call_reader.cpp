@@ -35,11 +35,7 @@ OpResult<std::optional<Call>> CallReader::read(const Operation& operation) const
                    fmt::format("the model {} needs a key in every op", model_.name)};
   }
   const bool crashed = is_crashed(operation);
-  Call call{.f = invoked.f, .argument = invoked.value, .result = {}, .outcome = Outcome::ok};
-  if (model_.by_process && call.argument.is_nothing()) call.argument = Value(invoked.process);
-  if (crashed) {
-    call.outcome = Outcome::unknown;
-  } else {
+  if (!crashed) {
     const Op& completed = history_[operation.completion];
     // The operation was filed under the key of its invocation.
     if (!completed.key.is_nothing() && completed.key != invoked.key) {
@@ -50,11 +46,8 @@ OpResult<std::optional<Call>> CallReader::read(const Operation& operation) const
     }
     const bool mismatch = completed.f == model_.mismatch_f && completed.error == kMismatch;
     if (completed.type == OpType::fail && !mismatch) return std::optional<Call>();
-    if (completed.type == OpType::fail) call.outcome = Outcome::mismatch;
-    const bool repeats_owner = model_.by_process && completed.value == invoked.value;
-    if (!repeats_owner) call.result = completed.value;
-    if (call.argument.is_nothing()) call.argument = completed.value;
   }
+  Call call = call_of(model_, invoked, crashed ? nullptr : &history_[operation.completion]);
   if (const auto problem = model_.validate(call)) {
     return OpError{crashed ? operation.invocation : operation.completion, *problem};
   }

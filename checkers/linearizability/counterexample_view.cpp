@@ -370,31 +370,4 @@ CounterexampleView view_counterexample(const History& history, const Value& key,
   return Viewer(history, key, object, model, decision, core).view();
 }
 
-std::optional<CounterexampleView> view_counterexample(const History& history,
-                                                      const Evidence& evidence,
-                                                      const Limits& limits) {
-  const auto part = std::find_if(evidence.parts.begin(), evidence.parts.end(),
-                                 [](const auto& p) { return p.verdict == Verdict::invalid; });
-  const Model* model = find_model(evidence.model);
-  const auto partitions = split_by_key(history);
-  if (part == evidence.parts.end() || model == nullptr || !partitions) return std::nullopt;
-  for (const Partition& partition : *partitions) {
-    if (partition.key != part->key) continue;
-    const auto object = read_object(history, partition, *model, evidence.initial,
-                                    {evidence.nil_read_unconstrained});
-    if (!object) return std::nullopt;
-    const Decision decision = decide(*object, *model, limits);
-    if (!decision.failure) return std::nullopt;
-    const auto is_there = [&](std::size_t invoked) {
-      return std::any_of(object->ops.begin(), object->ops.end(),
-                         [&](const ObjectHistory::Op& op) { return op.invoked == invoked; });
-    };
-    if (part->core && !std::all_of(part->core->ops.begin(), part->core->ops.end(), is_there)) {
-      return std::nullopt;
-    }
-    return view_counterexample(history, partition.key, *object, *model, decision, part->core);
-  }
-  return std::nullopt;
-}
-
 }  // namespace faultline

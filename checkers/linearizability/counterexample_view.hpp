@@ -22,6 +22,10 @@ CounterexampleView view_counterexample(const History& history, const Value& key,
 std::optional<CounterexampleView> view_counterexample(const History& history,
                                                       const Evidence& evidence,
                                                       const Limits& limits);
+// The same with a model that is not in the list of models.
+std::optional<CounterexampleView> view_counterexample(const History& history,
+                                                      const Evidence& evidence, const Model& model,
+                                                      const Limits& limits);
 
 // "1, 2 or 3"
 std::string name_states(const CounterexampleView& view);

@@ -40,7 +40,7 @@ std::optional<std::size_t> failed_maker(const History& history, const Value& key
     while (invoked > 0 && (invoked == i || history[invoked].process != failed.process)) --invoked;
     const Op& op = history[invoked];
     if (invoked >= end || op.process != failed.process || op.key != key) continue;
-    Call call{.f = op.f, .argument = op.value, .result = {}, .outcome = Outcome::unknown};
+    Call call = call_of(model, op, nullptr);
     if (model.validate(call)) continue;
     if (value_made(model, model.prepare(std::move(call), {})) != value) continue;
     if (may_have_happened(failed.error.name())) return i;

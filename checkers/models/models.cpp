@@ -27,6 +27,7 @@ const std::vector<Model>& all_models() {
       models::priority_queue(),
       models::stack(),
       models::lossy_register(),
+      models::versioned_kv(),
   };
   return list;
 }

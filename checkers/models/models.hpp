@@ -30,6 +30,7 @@ Model at_least_once_queue();
 Model priority_queue();
 Model stack();
 Model lossy_register();
+Model versioned_kv();
 
 // Returns the model's `prepare`, or one that needs less memory if the model is a set with the usual
 // step. That one leaves long reads unsorted, which another step may not expect.

@@ -74,6 +74,7 @@ faultline_library(faultline_cli COLD SOURCES
   jobs/job_file.cpp
   jobs/job_template.cpp
   jobs/packed_files.cpp
+  model_option.cpp
   reading_options.cpp
   run/seed_groups.cpp
   run/users_command.cpp

@@ -32,6 +32,9 @@ void ReadingOptions::add_to(Command& command) {
   add("--unclear-ends", unclear_ends_, "MEANING",
       "what an unknown error or a field such as ok:false means: info (the outcome is unknown), or "
       "answer (it is a result, such as not found)");
+  add("--operations", operations_, "HOW",
+      "literal: values stay as they are, as for a model of your own; versioned: each put names the "
+      "version that it expects");
 }
 
 Schema ReadingOptions::given() const {
@@ -46,6 +49,7 @@ Schema ReadingOptions::given() const {
   if (written_value_) options.emplace_back("--written-value", *written_value_);
   if (returned_) options.emplace_back("--returned", *returned_);
   if (unclear_ends_) options.emplace_back("--unclear-ends", *unclear_ends_);
+  if (operations_) options.emplace_back("--operations", *operations_);
   Result<Schema> schema = schema_of(options);
   if (!schema) throw UsageError(schema.error().message);
   return std::move(*schema);

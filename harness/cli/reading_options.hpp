@@ -29,6 +29,7 @@ class ReadingOptions {
   std::optional<std::string> written_value_;
   std::optional<std::string> returned_;
   std::optional<std::string> unclear_ends_;
+  std::optional<std::string> operations_;
 };
 
 }  // namespace faultline::cli

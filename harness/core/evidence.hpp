@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "harness/core/value.hpp"
@@ -66,6 +67,9 @@ struct Evidence {
   Value initial;
   bool nil_read_unconstrained = false;
   std::vector<Part> parts;
+  // If the model is a program, these are the lines that it was asked and that it answered, as far
+  // as the evidence needs them. So nobody has to start it again; see harness/models.
+  std::vector<std::pair<std::string, std::string>> answers = {};
 };
 
 }  // namespace faultline

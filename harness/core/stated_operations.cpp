@@ -11,10 +11,11 @@ Value DrawnValue::draw(Rng& rng, std::int64_t& next_unique) const {
     case Kind::range: return rng.between(from, to);
     case Kind::choice: return rng.pick(parts).draw(rng, next_unique);
     case Kind::unique: return next_unique++;
-    case Kind::list: {
+    case Kind::list:
+    case Kind::object: {
       Value::List items;
       for (const DrawnValue& part : parts) items.push_back(part.draw(rng, next_unique));
-      return Value(std::move(items));
+      return kind == Kind::object ? as_object(items) : Value(std::move(items));
     }
   }
   return constant;

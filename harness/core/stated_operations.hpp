@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <vector>
 
 #include "harness/core/rng.hpp"
@@ -13,12 +14,14 @@ namespace faultline {
 
 // How a value is drawn: `kind` says which of the other members counts.
 struct DrawnValue {
-  enum class Kind { constant, range, choice, unique, list };
+  enum class Kind { constant, range, choice, unique, list, object };
   Kind kind = Kind::constant;
   Value constant = {};
   std::int64_t from = 0;  // of a range, both ends included
   std::int64_t to = 0;
-  std::vector<DrawnValue> parts = {};  // of a choice or a list
+  std::vector<DrawnValue> parts = {};  // of a choice, a list or an object
+  // Makes an object of its members' values. It is given, since this folder knows no JSON.
+  std::function<Value(const Value::List&)> as_object = {};
 
   // `next_unique` counts the numbers that were given out: no two of a run are the same.
   Value draw(Rng& rng, std::int64_t& next_unique) const;

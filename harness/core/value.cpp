@@ -20,6 +20,8 @@ void append(std::string& out, const Value& v) {
     out += "nil";
   } else if (v.is_integer()) {
     out += std::to_string(v.integer());
+  } else if (v.is_json()) {
+    out += printable(v.json());
   } else if (v.is_text()) {
     out += '"';
     std::size_t at = 0;
@@ -60,12 +62,18 @@ Value::Value(List items) {
 Value::Value(std::string_view text)
     : kind_(Kind::text), data_{.text = new SharedText{.text = std::string(text)}} {}
 
+Value Value::of_json(std::string_view text) {
+  Value value(text);
+  value.kind_ = Kind::json;
+  return value;
+}
+
 void Value::release() const {
   const auto is_last = [](const auto* shared) {
     return shared->owners.fetch_sub(1, std::memory_order_acq_rel) == 1;
   };
   if (is_list() && is_last(data_.list)) delete data_.list;
-  if (is_text() && is_last(data_.text)) delete data_.text;
+  if (!is_list() && is_last(data_.text)) delete data_.text;
 }
 
 void Value::throw_wrong_kind() {
@@ -94,8 +102,8 @@ std::size_t Value::hash() const {
     h = mix(h, static_cast<std::uint64_t>(pair().second));
   } else if (is_list()) {
     for (const Value& item : list()) h = mix(h, item.hash());
-  } else if (is_text()) {
-    h = mix(h, std::hash<std::string>{}(text()));
+  } else if (is_shared()) {
+    h = mix(h, std::hash<std::string>{}(data_.text->text));
   }
   return h;
 }
@@ -108,6 +116,7 @@ bool operator==(const Value& a, const Value& b) {
     case Value::Kind::pair: return a.pair() == b.pair();
     case Value::Kind::list: return a.data_.list == b.data_.list || a.list() == b.list();
     case Value::Kind::text: return a.data_.text == b.data_.text || a.text() == b.text();
+    case Value::Kind::json: return a.json() == b.json();
   }
   return false;
 }
@@ -117,6 +126,7 @@ std::strong_ordering operator<=>(const Value& a, const Value& b) {
   if (a.is_integer()) return a.integer() <=> b.integer();
   if (a.is_pair()) return a.pair() <=> b.pair();
   if (a.is_text()) return a.text().compare(b.text()) <=> 0;
+  if (a.is_json()) return a.json().compare(b.json()) <=> 0;
   if (a.is_list()) {
     return std::lexicographical_compare_three_way(a.list().begin(), a.list().end(),
                                                   b.list().begin(), b.list().end());

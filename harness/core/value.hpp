@@ -1,4 +1,5 @@
-// Value: what an op carries: nothing, an integer, a pair of integers, a list, or text.
+// Value: what an op carries: nothing, an integer, a pair of integers, a list, or text. The
+// operations of a user's model may also carry any other JSON, which is kept as its text.
 // 24 bytes, immutable, cheap to copy (lists and texts are shared), totally ordered, hashable.
 // A list of exactly two integers *is* a pair, so that equality does not depend on how it was made.
 #pragma once
@@ -32,6 +33,9 @@ class Value {
   Value(const std::string& text) : Value(std::string_view(text)) {}
   Value(const char* text) : Value(std::string_view(text)) {}
   Value(List items);
+  // Returns an object, a boolean or a number that is no integer. Two of them are equal if their
+  // texts are, so use any_value() of harness/json, which spells each in one way.
+  static Value of_json(std::string_view text);
 
   Value(const Value& other) noexcept : kind_(other.kind_), data_(other.data_) {
     if (is_shared()) share();
@@ -53,12 +57,14 @@ class Value {
   bool is_pair() const { return kind_ == Kind::pair; }
   bool is_list() const { return kind_ == Kind::list; }
   bool is_text() const { return kind_ == Kind::text; }
+  bool is_json() const { return kind_ == Kind::json; }
 
   // Each of these throws if the value is not of its kind, which is a bug of the caller.
   std::int64_t integer() const { return require(Kind::integer).pair.first; }
   const Pair& pair() const { return require(Kind::pair).pair; }
   const List& list() const;
   const std::string& text() const;
+  const std::string& json() const;
 
   // A pair or a list as a list; anything else as a list of itself alone; nothing as an empty one.
   List items() const;
@@ -73,7 +79,7 @@ class Value {
   friend std::strong_ordering operator<=>(const Value& a, const Value& b);
 
  private:
-  enum class Kind : std::uint8_t { nothing, integer, pair, list, text };  // in their order
+  enum class Kind : std::uint8_t { nothing, integer, pair, list, text, json };  // in their order
   struct SharedList;
   struct SharedText;
   union Data {
@@ -115,9 +121,12 @@ inline const std::string& Value::text() const {
   return require(Kind::text).text->text;
 }
 
+inline const std::string& Value::json() const {
+  return require(Kind::json).text->text;
+}
+
 inline void Value::share() const {
-  if (is_list()) data_.list->owners.fetch_add(1, std::memory_order_relaxed);
-  if (is_text()) data_.text->owners.fetch_add(1, std::memory_order_relaxed);
+  (is_list() ? data_.list->owners : data_.text->owners).fetch_add(1, std::memory_order_relaxed);
 }
 
 inline std::size_t hash_value(const Value& v) {

@@ -34,7 +34,9 @@ faultline_library(faultline_import LIGHT SOURCES
   operations/process_names.cpp
   operations/record_history.cpp
   operations/requests.cpp
+  operations/sealed_records.cpp
   operations/unused_fields.cpp
+  operations/versioned_puts.cpp
   order/index_order.cpp
   order/log_times.cpp
   records/bare_words.cpp

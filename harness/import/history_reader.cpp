@@ -14,6 +14,7 @@
 #include "harness/import/input/only_client.hpp"
 #include "harness/import/input/unknown_format.hpp"
 #include "harness/import/operations/record_history.hpp"
+#include "harness/import/operations/versioned_puts.hpp"
 #include "harness/import/records/headless_table.hpp"
 #include "harness/import/records/log_payload.hpp"
 #include "harness/import/records/records.hpp"
@@ -244,7 +245,13 @@ Result<RecordedHistory> read_history(const Source& source, const ReadOptions& op
       return history;
     }
   }
-  Result<RecordedHistory> history = read_file(source, options);
+  ReadOptions settled = options;
+  if (options.given.operations != Operations::literal) {
+    settled.given.operations.reset();
+    if (formats::has_versioned_puts(source, options.given))
+      settled.given.operations = Operations::versioned;
+  }
+  Result<RecordedHistory> history = read_file(source, settled);
   if (!history) return history;
   if (const std::string misfit = misfit_of(options.given, history->schema);
       !misfit.empty() && !options.is_part) {

@@ -17,4 +17,8 @@ Json to_json(const Value& value);
 // bits, or what is nested deeper than 256 lists.
 std::optional<Value> to_value(const Json& json);
 
+// Returns a value for any JSON that is not nested deeper than that. The order of an object's
+// members does not matter, and 1.0 is 1.
+std::optional<Value> any_value(const Json& json);
+
 }  // namespace faultline

@@ -39,4 +39,4 @@ faultline_library(faultline_full_registry COLD SOURCES
   template_target.cpp
   LINK faultline_registry faultline_dynamo faultline_environments faultline_etcd faultline_folder
        faultline_maelstrom faultline_paxos faultline_ssh faultline_stack faultline_verdict
-       faultline_command)
+       faultline_command faultline_model_programs)

@@ -5,6 +5,7 @@
 #include <memory>
 #include <utility>
 
+#include "harness/models/own_checker.hpp"
 #include "harness/run/controller.hpp"
 #include "targets/engine/folder/program_checker.hpp"
 #include "workloads/commands.hpp"
@@ -18,8 +19,11 @@ using Words = std::vector<std::string>;
 OwnWorkload workload_of(const folder::StatedDescription& stated, const FillCommand& fill) {
   const auto make = [stated, fill](const TestPlan& plan) -> Result<std::unique_ptr<Workload>> {
     StatedWorkload workload{stated.name, stated.table};
-    workload.make_checker = [name = stated.name, check = fill(stated.check, plan)] {
-      return make_program_checker(name, check);
+    const bool has_model = !stated.model.empty();
+    workload.make_checker = [name = stated.name, has_model,
+                             command = fill(has_model ? stated.model : stated.check, plan)] {
+      if (!has_model) return make_program_checker(name, command);
+      return make_own_checker(std::make_shared<OwnModel>(name, lines_of_program(command)), {});
     };
     if (!stated.run.empty()) {
       Words words = fill(stated.run, plan);

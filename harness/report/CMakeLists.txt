@@ -100,4 +100,4 @@ faultline_library(faultline_report COLD SOURCES
   summary.cpp
   transaction_svg.cpp
   ${FAULTLINE_PAGE_SOURCES}
-  LINK faultline_failures faultline_test_files ZLIB::ZLIB)
+  LINK faultline_failures faultline_models faultline_test_files ZLIB::ZLIB)

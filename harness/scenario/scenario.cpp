@@ -26,7 +26,7 @@ bool needs_no_quotes(const std::string& text) {
 // Options have only texts, so they need no quotes around digits.
 std::string yaml_of(const Value& value, bool has_numbers = true) {
   if (value.is_nothing()) return "null";
-  if (value.is_integer()) return value.to_string();
+  if (value.is_integer() || value.is_json()) return value.to_string();
   if (value.is_text()) {
     const bool has_only_digits = value.text().find_first_not_of("0123456789") == std::string::npos;
     if (needs_no_quotes(value.text()) && !(has_only_digits && has_numbers)) return value.text();
@@ -85,7 +85,7 @@ std::vector<const Step*> all_steps(const std::vector<Step>& steps) {
 
 std::string plain_text(const Value& value) {
   if (value.is_text()) return value.text();
-  if (value.is_integer()) return value.to_string();
+  if (value.is_integer() || value.is_json()) return value.to_string();
   std::string text;
   for (const Value& item : value.items()) text += (text.empty() ? "" : " ") + plain_text(item);
   return text;

@@ -13,7 +13,7 @@
 namespace faultline {
 namespace {
 
-enum class ValueTag : std::uint8_t { nothing, integer, pair, list, text };
+enum class ValueTag : std::uint8_t { nothing, integer, pair, list, text, json };
 
 class ByteWriter {
  public:
@@ -51,6 +51,7 @@ class ByteWriter {
     if (value.is_pair()) put(std::pair(ValueTag::pair, value.pair()));
     if (value.is_list()) put(std::pair(ValueTag::list, value.list()));
     if (value.is_text()) put(std::pair(ValueTag::text, value.text()));
+    if (value.is_json()) put(std::pair(ValueTag::json, value.json()));
   }
 
   std::string bytes;
@@ -111,6 +112,7 @@ class ByteReader {
     if (tag == ValueTag::integer) value = take<std::int64_t>();
     if (tag == ValueTag::list) value = take<Value::List>();
     if (tag == ValueTag::text) value = take<std::string>();
+    if (tag == ValueTag::json) value = Value::of_json(take<std::string>());
     if (tag != ValueTag::pair) return;
     const auto pair = take<Value::Pair>();
     value = {pair.first, pair.second};

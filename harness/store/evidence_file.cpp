@@ -29,6 +29,11 @@ Json header_of(const EvidenceFile& file) {
   json["model"] = file.evidence.model;
   json["initial"] = to_json(file.evidence.initial);
   if (file.evidence.nil_read_unconstrained) json["nil_read_unconstrained"] = true;
+  if (!file.evidence.answers.empty()) {
+    Json& answers = json["answers"] = Json::array();
+    for (const auto& [question, answer] : file.evidence.answers)
+      answers.push_back(Json::array({question, answer}));
+  }
   if (!file.verdict) return json;
   json["said"] = {
       {"check", file.check}, {"verdict", to_string(*file.verdict)}, {"reason", file.reason}};
@@ -75,8 +80,9 @@ Json line_of(const Evidence::Part& part) {
   throw Json::other_error::create(500, what, &found);
 }
 
-Value value_of(const Json& json) {
-  std::optional<Value> value = to_value(json);
+// The states and keys of a program's model may be any JSON.
+Value value_of(const Json& json, bool is_of_program = false) {
+  std::optional<Value> value = is_of_program ? any_value(json) : to_value(json);
   if (!value) expected("a value", json);
   return std::move(*value);
 }
@@ -133,9 +139,9 @@ TransactionAnomaly anomaly_of(const Json& json) {
 }
 
 // Throws Json::exception if something is missing or of another type.
-Evidence::Part part_of(const Json& json) {
+Evidence::Part part_of(const Json& json, bool is_of_program) {
   Evidence::Part part;
-  part.key = value_of(json.value("key", Json()));
+  part.key = value_of(json.value("key", Json()), is_of_program);
   part.verdict = verdict_of(json.at("verdict"));
   part.reason = json.value("reason", "");
   part.level = json.value("level", "");
@@ -172,7 +178,8 @@ EvidenceFile header_of(const Json& json) {
   file.given = std::move(*given);
   file.events = position_of(json.at("events"));
   json.at("model").get_to(file.evidence.model);
-  file.evidence.initial = value_of(json.at("initial"));
+  if (json.contains("answers")) json.at("answers").get_to(file.evidence.answers);
+  file.evidence.initial = value_of(json.at("initial"), !file.evidence.answers.empty());
   file.evidence.nil_read_unconstrained = json.value("nil_read_unconstrained", false);
   if (!json.contains("said")) return file;
   const Json& said = json.at("said");
@@ -223,7 +230,7 @@ Result<EvidenceFile> read_evidence(const Source& source) {
         if (!is_header(json)) break;
         file = header_of(json);
       } else {
-        file->evidence.parts.push_back(part_of(json));
+        file->evidence.parts.push_back(part_of(json, !file->evidence.answers.empty()));
       }
     } catch (const Json::exception&) {
       if (!file) break;

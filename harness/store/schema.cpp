@@ -22,6 +22,7 @@ constexpr std::string_view kWrittenValueNames[] = {"invoked", "completed"};
 constexpr std::string_view kKeysNames[] = {"in-values", "in-fields"};
 constexpr std::string_view kReturnedNames[] = {"before", "after", "ignored"};
 constexpr std::string_view kUnclearEndsNames[] = {"info", "answer"};
+constexpr std::string_view kOperationsNames[] = {"literal", "versioned"};
 constexpr std::string_view kUnitNames[] = {"ns", "us", "ms", "s"};
 constexpr Duration kNamedUnits[] = {1, kMicrosecond, kMillisecond, kSecond};
 
@@ -44,6 +45,7 @@ void for_each_choice(auto& schema, const auto& see) {
   see("--written-value", schema.written_value, kWrittenValueNames);
   see("--returned", schema.returned, kReturnedNames);
   see("--unclear-ends", schema.unclear_ends, kUnclearEndsNames);
+  see("--operations", schema.operations, kOperationsNames);
 }
 
 std::vector<std::string> split_at_commas(std::string_view text) {

@@ -64,6 +64,10 @@ enum class Returned : std::uint8_t { before, after, ignored };
 // Says what a word such as "ok":false means, which may be an answer or say that nobody knows.
 enum class UnclearEnds : std::uint8_t { info, answer };
 
+// Says that the values of operations are not for the usual models: they stay as they were recorded,
+// for a user's model, or are of puts that name a version.
+enum class Operations : std::uint8_t { literal, versioned };
+
 // The name that a file has for a function of the models, or for a type of events.
 struct FunctionName {
   std::string known;
@@ -87,6 +91,7 @@ struct Schema {
   std::optional<UnclearEnds> unclear_ends = {};
   // The file's words for the types invoke, return, ok, fail and info.
   std::vector<FunctionName> types = {};
+  std::optional<Operations> operations = {};
 
   // Returns the role of a field. A field that is not listed has the role that it is named after,
   // such as "key", unless another field has that role: then it is ignored.

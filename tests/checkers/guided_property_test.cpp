@@ -192,7 +192,7 @@ void compare_many(const Model& model, const std::function<ObjectHistory(Rng&)>& 
         << listed(part);
   }
   EXPECT_GT(valid, histories / 10) << model.name;
-  EXPECT_GT(guided, histories / 4) << model.name;
+  EXPECT_TRUE(model.guide == nullptr || guided > histories / 4) << model.name << ": " << guided;
   EXPECT_GT(refuted, histories / 100) << model.name;
 }
 

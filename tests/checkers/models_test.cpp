@@ -33,12 +33,12 @@ TEST(Models, AreListedOnceEach) {
     names.push_back(listed.name);
     EXPECT_TRUE(listed.parse_initial(listed.default_initial)) << listed.name;
   }
-  EXPECT_THAT(names, testing::ElementsAre("register", "cas-register", "versioned-register",
-                                          "multi-register", "kv-append", "kv", "counter", "set",
-                                          "mutex", "owner-aware-mutex", "reentrant-mutex",
-                                          "fenced-mutex", "semaphore", "read-write-lock",
-                                          "fifo-queue", "bag", "at-least-once-queue",
-                                          "priority-queue", "stack", "lossy-register"));
+  EXPECT_THAT(names, testing::ElementsAre(
+                         "register", "cas-register", "versioned-register", "multi-register",
+                         "kv-append", "kv", "counter", "set", "mutex", "owner-aware-mutex",
+                         "reentrant-mutex", "fenced-mutex", "semaphore", "read-write-lock",
+                         "fifo-queue", "bag", "at-least-once-queue", "priority-queue", "stack",
+                         "lossy-register", "versioned-kv"));
   EXPECT_EQ(find_model("queue"), nullptr);
 }
 

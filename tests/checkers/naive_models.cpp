@@ -60,6 +60,15 @@ bool apply_versioned_register(const Attempt& attempt, State& state) {
   return told[0].is_nothing() || told[0] == version;
 }
 
+bool apply_versioned_kv(const Attempt& attempt, State& state) {
+  if (f_of(attempt) == "get") return may_return(attempt, state[Value()]);
+  const Value::List put = argument_of(attempt).items();
+  const bool matches = put[0] == state[Value()].items()[0];
+  if (is_mismatch(attempt)) return !matches;
+  if (matches) state[Value()] = Value::List{put[0].integer() + 1, put[1]};
+  return matches || !is_ok(attempt) || attempt.completion->value == "maybe";
+}
+
 bool apply_kv_append(const Attempt& attempt, State& state) {
   Value& value = state[Value()];
   if (f_of(attempt) == "get") return may_return(attempt, value);
@@ -269,6 +278,7 @@ const std::map<std::string, Apply>& deterministic() {
       {"register", apply_register},
       {"cas-register", apply_register},
       {"versioned-register", apply_versioned_register},
+      {"versioned-kv", apply_versioned_kv},
       {"multi-register", apply_txn},
       {"mutex", apply_mutex},
       {"semaphore", apply_semaphore},
@@ -303,6 +313,7 @@ State initial_state(const std::string& model) {
   if (model == "reentrant-mutex" || model == "read-write-lock") return {};
   if (model == "fenced-mutex") return {{Value(), Value::List{Value(), Value()}}};
   if (model == "versioned-register") return {{Value(), Value::List{0, Value()}}};
+  if (model == "versioned-kv") return {{Value(), Value::List{0, ""}}};
   if (model == "mutex" || model == "counter") return {{Value(), Value(0)}};
   if (model == "semaphore") return {{Value(), Value(kPermits)}};
   if (model == "kv-append") return {{Value(), Value("")}};

@@ -26,6 +26,7 @@ std::vector<Value> arguments(std::string_view model, std::string_view f) {
             Value::List{Value(), writes ? Value(2) : Value(1, 2)},
             Value::List{1, writes ? Value(2) : Value::List{Value(), 1}}};
   }
+  if (model == "versioned-kv") return {Value(0, 1), Value(0, 2), Value(1, 1)};
   if (f != "cas") return plain;
   std::vector<Value> pairs;
   for (const Value& a : plain) {

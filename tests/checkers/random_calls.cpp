@@ -38,6 +38,7 @@ Value some_txn(const HistoryShape& shape, Rng& rng) {
 // The functions of a model, those that keep its histories interesting more than once.
 std::vector<std::string> functions_of(const std::string& model) {
   if (model == "multi-register") return {"txn"};
+  if (model == "versioned-kv") return {"get", "put", "put"};
   if (model == "kv-append") return {"get", "put", "append"};
   if (model == "kv") return {"get", "get", "put", "append", "delete", "cas"};
   if (model == "counter") return {"read", "read", "add", "increment", "decrement"};
@@ -71,6 +72,7 @@ Value argument_of(const std::string& model, const std::string& f, const HistoryS
   }
   const bool versioned = model == "versioned-register";
   Value value = some_value(model, shape, rng);
+  if (model == "versioned-kv") return Value::List{rng.between(0, 2), value};
   if (f != "cas") return versioned ? Value(Value::List{Value(), value}) : value;
   const Value wanted = some_value(model, shape, rng);
   const bool of_absent = (model == "kv" || versioned) && rng.chance(1, 3);
@@ -157,6 +159,7 @@ Value answer(const std::string& model, const Op& invocation, const naive::State&
   if (model == "fenced-mutex" && f == "acquire") return next_token(state, rng);
   if (f == "read" && (model == "set" || model == "bag")) return all_items(state);
   if (f == "read" || f == "get") return state.at(Value());
+  if (model == "versioned-kv" && rng.chance(1, 5)) return "maybe";
   const bool changes_set = model == "set" && f != "contains";
   if (!is_query(model, invocation) && !changes_set) return invocation.value;
   if (changes_set && rng.chance(1, 2)) return invocation.value;
@@ -177,9 +180,9 @@ Value other_result(const std::string& model, const Op& completion, const History
   if ((model == "set" && f != "read") || f == "try-acquire") {
     return completion.value == Value("true") ? "false" : "true";
   }
-  if (model == "versioned-register") {
+  if (model.starts_with("versioned")) {
     Value::List parts = completion.value.items();
-    const bool other_version = f != "read" || rng.chance(1, 2);
+    const bool other_version = (f != "read" && f != "get") || rng.chance(1, 2);
     parts[other_version ? 0 : 1] = value;
     return parts;
   }

@@ -9,6 +9,10 @@
 namespace faultline {
 namespace {
 
+bool may_mismatch(const std::string& model, const Op& op) {
+  return op.f == f::kCas || (model == "versioned-kv" && op.f.name() == "put");
+}
+
 class Simulation {
  public:
   Simulation(const std::string& model, const HistoryShape& shape, Rng& rng)
@@ -90,7 +94,7 @@ class Simulation {
       state_ = rng_.pick(next);
       return done;
     }
-    return completion(op, OpType::fail, op.f == f::kCas ? kMismatch : Symbol());
+    return completion(op, OpType::fail, may_mismatch(model_, op) ? kMismatch : Symbol());
   }
 
   const std::string& model_;
@@ -120,7 +124,7 @@ void corrupt(const std::string& model, const HistoryShape& shape, History& histo
     op.value = other_result(model, op, shape, rng);
   } else if (op.type == OpType::ok) {
     op.type = OpType::fail;
-    op.error = op.f == f::kCas && rng.chance(1, 2) ? kMismatch : Symbol();
+    op.error = may_mismatch(model, op) && rng.chance(1, 2) ? kMismatch : Symbol();
   } else if (!reads) {
     op.type = OpType::ok;
     op.error = Symbol();

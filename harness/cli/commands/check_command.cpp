@@ -1,6 +1,5 @@
 // faultline check: judges histories that somebody else recorded.
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <filesystem>
@@ -14,6 +13,7 @@
 #include "checkers/transactions/levels.hpp"
 #include "harness/cli/check_output.hpp"
 #include "harness/cli/commands.hpp"
+#include "harness/cli/model_option.hpp"
 #include "harness/cli/reading_options.hpp"
 #include "harness/cli/result_files.hpp"
 #include "harness/core/errors.hpp"
@@ -23,7 +23,6 @@
 #include "harness/core/tools/utf8.hpp"
 #include "harness/import/history_reader.hpp"
 #include "harness/import/judgement/check_inputs.hpp"
-#include "harness/import/judgement/model_choice.hpp"
 #include "harness/import/judgement/open_questions.hpp"
 #include "harness/import/judgement/recorded_judgement.hpp"
 #include "harness/import/judgement/transaction_judgement.hpp"
@@ -62,6 +61,7 @@ struct CheckOptions {
 
   Limits limits;               // what the two limits mean
   std::string_view isolation;  // the level of transactions; empty: the strictest
+  std::optional<WorkloadChecker> own_model;
 };
 
 void refuse_run_directory(const std::string& file) {
@@ -93,14 +93,18 @@ Checked check_file(const std::string& file, const CheckOptions& options) {
   HowToJudge how{options.model,     options.initial,     options.limits, std::nullopt,
                  options.isolation, options.independent, options.given,  watch_with_progress};
   const WorkloadChoice choice(file, *read, options.promised, how);
+  if (options.own_model) how.level = options.own_model;
   RecordedJudgement judgement = judge_file(file, *read, how);
   choice.cast_doubts(*read, how, judgement);
   const auto has_evidence = [](const Report& part) { return part.evidence.has_value(); };
-  if (options.evidence && how.level && std::ranges::none_of(judgement.report.parts, has_evidence)) {
+  if (options.evidence && how.level && !options.own_model &&
+      std::ranges::none_of(judgement.report.parts, has_evidence)) {
     throw UsageError(fmt::format("--evidence: it cannot be given with {}, which has no model",
                                  choice.options()));
   }
-  std::string promise = how.level ? choice.options() : fmt::format("--model {}", judgement.model);
+  std::string promise = how.level && !options.own_model
+                            ? choice.options()
+                            : "--model " + shell_word(std::string(judgement.model));
   if (!how.isolation.empty()) promise += fmt::format(" --consistency {}", how.isolation);
   return {std::move(judgement), std::move(*read), events, std::move(promise), std::move(functions)};
 }
@@ -289,14 +293,6 @@ void settle(CheckOptions& options) {
     throw UsageError("--html writes one file, so it needs exactly one history");
   }
   if (options.html) require_place_of_report(*options.html);
-  if (options.model && find_model(*options.model) == nullptr &&
-      !is_transaction_model(*options.model)) {
-    throw UsageError(
-        fmt::format("--model {}: there is no such model; there are: {}, and for transactions "
-                    "list-append and rw-register",
-                    options.model->empty() ? "''" : printable(*options.model),
-                    fmt::join(names_of_models(), ", ")));
-  }
   if (options.initial && options.initial->empty()) {
     refuse("--initial", "", "the first state of the model, such as nil or 0");
   }
@@ -305,6 +301,16 @@ void settle(CheckOptions& options) {
   options.limits.memory_bytes = parse_whole("--memory-limit", options.memory_limit, 1, kMostMib)
                                 << 20;
   options.limits.stop_at_violation = !options.all_keys;
+  if (options.model == "versioned-kv") options.given.operations = Operations::versioned;
+  if (!options.model || find_model(*options.model) != nullptr ||
+      is_transaction_model(*options.model))
+    return;
+  options.given.operations = Operations::literal;
+  options.own_model = checker_of_program(
+      *options.model, options.initial,
+      {.limits = options.limits,
+       .has_independent_keys = options.independent || options.given.keys == Keys::in_values,
+       .keeps_answers = options.evidence || options.html});
 }
 
 }  // namespace
@@ -319,8 +325,8 @@ void add_check_command(Command& program) {
   command.add_value("files", options->files, "FILE",
                     "histories to judge; their format is detected");
   command.add_value("--model", options->model, "NAME",
-                    "the model to check against; see: list models (default: chosen by the "
-                    "functions in the history)");
+                    "the model to check against: one of `list models`, or your own program "
+                    "(default: chosen by the functions in the history)");
   command.add_value("--workload", options->promised.workload, "NAME",
                     "check the history with this workload's checker; see: list workloads");
   command.add_value("--initial", options->initial, "STATE",

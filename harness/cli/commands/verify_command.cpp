@@ -17,6 +17,7 @@
 #include "checkers/restate.hpp"
 #include "checkers/transactions/verify.hpp"
 #include "harness/cli/commands.hpp"
+#include "harness/cli/model_option.hpp"
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/counted.hpp"
 #include "harness/core/tools/own_command.hpp"
@@ -39,6 +40,7 @@ constexpr std::size_t kNamedKeys = 10;  // whose evidence holds
 struct VerifyOptions {
   std::optional<std::string> what;
   std::optional<std::string> history;
+  std::optional<std::string> model;
   std::string results = kResultsRoot;
   bool json = false;
 };
@@ -153,11 +155,52 @@ void settle(const EvidenceFile& file, Verified& outcome) {
           outcome);
 }
 
+using VerifiedParts = OpResult<std::vector<Verification>>;
+
+VerifiedParts verify_by_name(const EvidenceFile& file, const fs::path& history_path,
+                             RecordedHistory& history, Verified& outcome) {
+  const Model* model = find_model(file.evidence.model);
+  if (model == nullptr) {
+    throw UsageError(fmt::format("{}: there is no model {}", outcome.evidence.string(),
+                                 printable(file.evidence.model)));
+  }
+  take_for_values(file.evidence.initial, history);
+  restate(history.ops, history.lines, *model,
+          {file.evidence.initial, file.evidence.nil_read_unconstrained});
+  if (model->by_process) let_clients_own(history);
+  outcome.about =
+      fmt::format("history {}, model {}, initially {}{}", history_path.string(), model->name,
+                  printable(file.evidence.initial.to_string()),
+                  file.evidence.nil_read_unconstrained ? ", ignoring reads of nil" : "");
+  return verify_drained_queue(history.ops, *model, file.evidence);
+}
+
+// The program that the evidence names is never started, since it may be somebody else's evidence.
+VerifiedParts verify_by_program(const VerifyOptions& options, const Evidence& evidence,
+                                const fs::path& history_path, RecordedHistory& history,
+                                Verified& outcome) {
+  outcome.about = fmt::format(
+      "history {}, model {}, initially {}{}", history_path.string(),
+      printable(options.model.value_or(evidence.model)), evidence.initial.to_string(),
+      options.model ? ""
+                    : "\nthe model's answers are those in the evidence; --model asks it again");
+  try {
+    if (OwnModel(evidence).introduce().has_owners) let_clients_own(history);
+    return verify_by_answers(history.ops, evidence,
+                             options.model ? model_of_program(*options.model) : nullptr);
+  } catch (const ModelError& error) {
+    return std::vector<Verification>{
+        {{}, Verdict::unknown, Proof::missing, 0, fmt::format("the model {}", error.what())}};
+  }
+}
+
 Verified verify_file(const VerifyOptions& options) {
   Verified outcome;
   outcome.evidence = evidence_file(options);
   const auto file = read_evidence(outcome.evidence);
   if (!file) throw UsageError(file.error().message);
+  if (options.model && file->evidence.answers.empty())
+    throw UsageError("--model: this evidence is not about a model of your own");
   const fs::path history_path =
       options.history ? fs::path(*options.history) : outcome.evidence.parent_path() / file->history;
   auto history =
@@ -177,20 +220,9 @@ Verified verify_file(const VerifyOptions& options) {
     settle(*file, outcome);
     return outcome;
   }
-  const Model* model = find_model(file->evidence.model);
-  if (model == nullptr) {
-    throw UsageError(fmt::format("{}: there is no model {}", outcome.evidence.string(),
-                                 printable(file->evidence.model)));
-  }
-  take_for_values(file->evidence.initial, *history);
-  restate(history->ops, history->lines, *model,
-          {file->evidence.initial, file->evidence.nil_read_unconstrained});
-  if (model->by_process) let_clients_own(*history);
-  outcome.about =
-      fmt::format("history {}, model {}, initially {}{}", history_path.string(), model->name,
-                  printable(file->evidence.initial.to_string()),
-                  file->evidence.nil_read_unconstrained ? ", ignoring reads of nil" : "");
-  auto parts = verify_drained_queue(history->ops, *model, file->evidence);
+  auto parts = file->evidence.answers.empty()
+                   ? verify_by_name(*file, history_path, *history, outcome)
+                   : verify_by_program(options, file->evidence, history_path, *history, outcome);
   if (!parts) {
     throw UsageError(fmt::format("{}:{}: {}", history_path.string(),
                                  history->lines[parts.error().op], parts.error().what));
@@ -281,6 +313,8 @@ void add_verify_command(Command& program) {
       "what", options->what, "RUN|FILE",
       "a stored run, or a file written by check --evidence (default: the latest run)");
   command.add_value("--history", options->history, "FILE", "the history, if it has been moved");
+  command.add_value("--model", options->model, "PROGRAM",
+                    "ask your own model again, instead of trusting its answers in the evidence");
   command.add_value("--results", options->results, "DIR", "where runs are stored");
   command.add_flag("--json", options->json, "print the result as one line of JSON").group =
       kOutputOptions;

@@ -146,6 +146,26 @@ void settle_nil_reads(Dialect dialect, const Schema& given, RecordedHistory& his
       history.nil_read_unconstrained && dialect == Dialect::unclear && !given.nil_reads;
 }
 
+// Only the user's options apply to such operations, and Jepsen's rule for reads of nil.
+Result<void> take_literally(const Source& source, Dialect dialect, const ReadOptions& options,
+                            RecordedHistory& history) {
+  const Schema& given = options.given;
+  history.schema.operations = given.operations;
+  history.schema.unclear_ends = given.unclear_ends;
+  if (given.keys ? given.keys == Keys::in_values
+                 : options.independent || history.keys_are_in_values) {
+    history.schema.keys = Keys::in_values;
+    if (const auto lifted = lift_keys(source.name(), history); !lifted) return lifted.error();
+  }
+  settle_nil_reads(dialect, given, history);
+  for (Op& op : history.ops) {
+    if (history.nil_read_unconstrained && op.type == OpType::ok && op.f == f::kRead &&
+        op.value.is_nothing())
+      op.type = OpType::info;
+  }
+  return dialect == Dialect::faultline ? Result<void>() : require_known_order(source, history);
+}
+
 }  // namespace
 
 Result<void> apply_conventions(const Source& source, Dialect dialect, const ReadOptions& options,
@@ -155,6 +175,7 @@ Result<void> apply_conventions(const Source& source, Dialect dialect, const Read
   }
   history.schema.functions = options.given.functions;
   if (history.schema.fields.empty()) take_given_names(history.ops, options.given);
+  if (options.given.operations) return take_literally(source, dialect, options, history);
   Contents found = dialect == Dialect::faultline ? Contents{} : contents_of(history.ops);
   if (std::erase(found.functions, Symbol()) > 0) name_completions(history.ops);
   for (const FunctionName& name : options.given.functions) {  // a short history may lack some

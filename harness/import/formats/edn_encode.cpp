@@ -89,6 +89,8 @@ void append_edn(std::string& out, const Value& value) {
     out += "nil";
   } else if (value.is_text()) {
     append_edn(out, std::string_view(value.text()));
+  } else if (value.is_json()) {
+    append_edn(out, std::string_view(value.json()));
   } else if (value.is_pair()) {
     fmt::format_to(std::back_inserter(out), FMT_STRING("[{} {}]"), value.pair().first,
                    value.pair().second);

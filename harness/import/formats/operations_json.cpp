@@ -21,7 +21,8 @@ std::string_view advice_on(std::string_view operation) {
   if (operation.find("\"Type\"") == kNone) {
     return ". Is it a list of Porcupine's operations? Only the model in your program knows what "
            "Input and Output mean: give Input the exported fields Op, Key and Value. If Op is a "
-           "number, say what it means, as in --function get=0,put=1,append=2";
+           "number, say what it means, as in --function get=0,put=1,append=2; for any other "
+           "object, pass your own program with --model";
   }
   if (operation.find("\"WithPrefix\"") != kNone) {
     return ". This report has the format that etcd's tests used until 2023: run a newer version of "

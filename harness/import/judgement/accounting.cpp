@@ -14,6 +14,7 @@
 #include "harness/import/judgement/open_questions.hpp"
 #include "harness/import/judgement/other_readings.hpp"
 #include "harness/import/judgement/weakest_reading.hpp"
+#include "harness/store/jsonl/op_words.hpp"
 
 namespace faultline {
 namespace {
@@ -42,10 +43,16 @@ std::string question_on_fields(const RecordedHistory& history, const HowToJudge&
     }
   }
   if (names.empty()) return "";
+  const auto is_version = [](std::string_view name) {
+    return formats::letters_of(name) == "version";
+  };
   return fmt::format(
       "the meaning of \"{}\" is not known, and a condition, an expiry or a result could change the "
-      "verdict: give a role with --field ROLE=NAME, or, if it changes nothing, use {}",
-      fmt::join(names, "\" and \""), typed_options(settled));
+      "verdict: give a role with --field ROLE=NAME, or, if it changes nothing, use {}{}",
+      fmt::join(names, "\" and \""), typed_options(settled),
+      std::ranges::any_of(names, is_version) && !how.level
+          ? "; if a put names the version that it expects, use --model versioned-kv"
+          : "");
 }
 
 std::string question_on_retries(const RecordedHistory& history) {

@@ -67,6 +67,23 @@ std::vector<std::string_view> names_of_models() {
   return names;
 }
 
+bool is_of_versioned_puts(const RecordedHistory& history) {
+  if (history.schema.operations) return history.schema.operations == Operations::versioned;
+  std::map<Process, Value::List> asked;
+  bool is_told = false;
+  for (const Op& op : history.ops) {
+    if (op.is_nemesis() || op.f.name() == "get") continue;
+    const Value::List parts = op.value.items();
+    const bool is_entry = parts.size() == 2 && parts[0].is_integer() && parts[0] != INT64_MAX;
+    if (op.f.name() != "put" || (op.type == OpType::invoke && !is_entry)) return false;
+    if (op.type == OpType::invoke) asked[op.process] = {parts[0].integer() + 1, parts[1]};
+    if (op.type != OpType::ok || op.value == "maybe") continue;
+    if (parts != asked[op.process]) return false;
+    is_told = true;
+  }
+  return is_told;
+}
+
 void require_versions_of_objects(const std::string& file, const RecordedHistory& history) {
   std::map<Value, std::int64_t> updates;  // of each object
   for (const Op& op : history.ops) {
@@ -97,7 +114,8 @@ const Model& fitting_model(const std::string& file, const RecordedHistory& histo
 
   std::vector<const Model*> candidates;
   for (const Model& model : all_models()) {
-    if (&model != &versioned && knows_all(model, functions)) candidates.push_back(&model);
+    if (!model.name.starts_with("versioned") && knows_all(model, functions))
+      candidates.push_back(&model);
   }
   if (candidates.empty()) {
     Functions unknown = functions;

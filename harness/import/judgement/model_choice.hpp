@@ -16,6 +16,10 @@ std::vector<std::string_view> names_of_models();
 // UsageError if there is none; `file` is for the message.
 const Model& fitting_model(const std::string& file, const RecordedHistory& history);
 
+// Returns whether the history is of the model versioned-kv: it was read as such, or each put has a
+// value [version value] and returns the next version.
+bool is_of_versioned_puts(const RecordedHistory& history);
+
 // Throws UsageError if the versions of a versioned-register are far more than its updates can have
 // made, so that they are none of this object's. (One that is skipped is a fault: an update was
 // carried out twice.)

@@ -17,6 +17,7 @@
 #include "harness/core/tools/utf8.hpp"
 #include "harness/import/history_reader.hpp"
 #include "harness/import/judgement/check_inputs.hpp"
+#include "harness/import/judgement/model_choice.hpp"
 #include "harness/import/judgement/other_readings.hpp"
 #include "harness/import/judgement/transaction_judgement.hpp"
 #include "harness/import/schema/other_names.hpp"
@@ -385,7 +386,9 @@ RecordedJudgement judge_file(const std::string& file, RecordedHistory& history,
     account_for_everything(file, reading, how_then, judgement);
     return judgement;
   };
-  return judge_with_results(file, history, how, judge);
+  HowToJudge settled = how;
+  if (!how.model && !how.level && is_of_versioned_puts(history)) settled.model = "versioned-kv";
+  return judge_with_results(file, history, settled, judge);
 }
 
 }  // namespace faultline

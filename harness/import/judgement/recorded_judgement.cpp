@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "checkers/drained_queue.hpp"
+#include "checkers/labels.hpp"
 #include "checkers/linearizable.hpp"
 #include "checkers/memory_use.hpp"
 #include "checkers/models/models.hpp"
@@ -235,8 +236,29 @@ std::string note_on_told_clients(const RecordedHistory& history,
   return note;
 }
 
+RecordedJudgement judge_by_own_model(const std::string& file, RecordedHistory& history,
+                                     const HowToJudge& how) {
+  const WorkloadChecker& own = *how.level;
+  require_owners(file, {.name = own.name, .by_process = own.of_clients, .functions = {}}, history);
+  if (own.of_clients) let_clients_own(history);
+  std::vector<std::unique_ptr<Checker>> checkers;
+  checkers.push_back(make_stats({.requires_change = may_be_in_vain(history.ops)}));
+  checkers.push_back(own.make_checker());
+  const Labels labels{.lines = history.lines};
+  Watch watch = how.make_watch();
+  watch.labels = &labels;
+  RecordedJudgement judgement{own.name, compose(std::move(checkers))->check(history.ops, watch)};
+  if (judgement.report.verdict == Verdict::invalid && history.has_lost_operation) {
+    judgement.doubt_reading(fmt::format(
+        "the last line is torn, and its operation may explain this: {}", judgement.report.reason));
+  }
+  return judgement;
+}
+
 RecordedJudgement judge_clients(const std::string& file, RecordedHistory& history,
                                 const HowToJudge& how) {
+  if (how.level && how.level->object == kObjectOfOwnModel)
+    return judge_by_own_model(file, history, how);
   if (how.level && how.level->object != "register")
     return judge_by_level(file, history, *how.level);
   if (judges_transactions(file, history, how)) return judge_transactions(file, history, how);

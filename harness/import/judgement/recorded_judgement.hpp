@@ -26,6 +26,10 @@ struct WorkloadChecker {
   bool sees_ended_writes = false;  // a read must see the writes that ended before it began
 };
 
+// This is the `object` of a checker that asks a user's model. It is `of_clients` if the model wants
+// to know who owns what.
+inline constexpr std::string_view kObjectOfOwnModel = "own model";
+
 struct HowToJudge {
   std::optional<std::string> model;    // its name; otherwise it is found by itself
   std::optional<std::string> initial;  // otherwise the model's

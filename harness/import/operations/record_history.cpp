@@ -6,6 +6,7 @@
 
 #include "harness/import/conventions/conventions.hpp"
 #include "harness/import/operations/requests.hpp"
+#include "harness/import/operations/sealed_records.hpp"
 #include "harness/import/schema/event_words.hpp"
 #include "harness/import/schema/guessed_schema.hpp"
 #include "harness/import/schema/two_clocks.hpp"
@@ -82,12 +83,25 @@ Result<RecordedHistory> read_ops(const Records& records, Schema& schema, const S
       "this is not an operation: " + missing_members(records.members(), given));
 }
 
+Result<RecordedHistory> read_sealed(const Records& records, Schema& schema, const Schema& given,
+                                    bool is_jepsens) {
+  const SealedRecords sealed(records, schema, given);
+  schema = sealed.schema();
+  Result<RecordedHistory> history = read_ops(sealed.records(), schema, given, is_jepsens);
+  if (!history) return history;
+  const Result<void> restored = sealed.unseal(*history);
+  if (!restored) return restored.error();
+  return history;
+}
+
 Result<RecordedHistory> read_whole(const Records& records, const Schema& given,
                                    const ReadOptions& options, const LogPayload* log) {
   const bool is_jepsens = is_by_jepsen(records, given);
   Schema schema = is_jepsens ? given : guessed_schema(records.members(), given);
   const bool are_operations = !is_jepsens && schema.is_of_operations();
-  Result<RecordedHistory> history = read_ops(records, schema, given, is_jepsens);
+  Result<RecordedHistory> history = given.operations
+                                        ? read_sealed(records, schema, given, is_jepsens)
+                                        : read_ops(records, schema, given, is_jepsens);
   if (!history) return history;
   history->schema.types = schema.types;
   Dialect dialect = are_operations ? Dialect::others : Dialect::unclear;

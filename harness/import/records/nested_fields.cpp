@@ -90,6 +90,7 @@ class Unfolding {
   bool step() {
     if (!std::ranges::any_of(map_.items, &Edn::is_map)) return false;
     if (lift_given()) return true;
+    if (given_.operations) return false;
     for (std::size_t at = 0; at + 1 < map_.items.size(); at += 2) {
       if (!map_.items[at + 1].is_map()) continue;
       if (unfold_call(at) || unfold_rest(at) || unfold_event(at) || unfold_group(at)) return true;

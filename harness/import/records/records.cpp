@@ -8,6 +8,7 @@
 
 #include "harness/import/records/nested_fields.hpp"
 #include "harness/import/schema/other_names.hpp"
+#include "harness/store/jsonl/op_words.hpp"
 
 namespace faultline::formats {
 
@@ -27,6 +28,9 @@ const Record* Records::Pass::prepared() {
     const std::filesystem::path file = records_.source().file_of_line(record_.line);
     if (!file.empty()) record_.add(kClientFile, record_.keep(file.stem().string()));
   }
+  if (records_.adds_function_ && record_.tree.is_map())
+    record_.add(kOnlyFunction, {Edn::Kind::text, kNameOfOnlyFunction, {}});
+  if (records_.rewrite_) records_.rewrite_(record_);
   return &record_;
 }
 
@@ -41,6 +45,16 @@ Records::Records(const Source& source, Schema given, MakeReader make_reader,
       given_(std::move(given)),
       make_reader_(std::move(make_reader)),
       names_files_(given_.first(Role::process) == kClientFile) {
+  take_sample(columns);
+  const auto names_function = [this](const Member& member) {
+    if (given_.has(Role::f)) return member.name == given_.first(Role::f);
+    return member.is_text && !is_tag_name(member.name) &&
+           std::ranges::count(kNamesOfFunction, letters_of(member.name)) > 0;
+  };
+  adds_function_ =
+      given_.operations && !members_.empty() && std::ranges::none_of(members_, names_function);
+  if (!adds_function_) return;
+  members_.clear();
   take_sample(columns);
 }
 
@@ -91,6 +105,14 @@ Records Records::with_torn_end() const {
   Records torn = *this;
   torn.tears_end_ = true;
   return torn;
+}
+
+Records Records::rewritten(std::function<void(Record&)> rewrite) const {
+  Records other = *this;
+  other.rewrite_ = std::move(rewrite);
+  other.members_.clear();
+  other.take_sample({});
+  return other;
 }
 
 std::optional<Records> records_if_any(const Source& source, const Schema& given,

@@ -16,6 +16,10 @@
 
 namespace faultline::formats {
 
+// Literal operations need no function. If no record has one, each gets this field and this name.
+inline constexpr std::string_view kOnlyFunction = "function_";
+inline constexpr std::string_view kNameOfOnlyFunction = "apply";
+
 class Records {
  public:
   using MakeReader = std::function<std::unique_ptr<RecordReader>()>;
@@ -66,6 +70,8 @@ class Records {
   bool may_be_cut() const;
   // Returns the same records with that one torn.
   Records with_torn_end() const;
+  // Returns the same records, each of them changed by `rewrite`.
+  Records rewritten(std::function<void(Record&)> rewrite) const;
 
   bool is_edn = false;
   bool is_table = false;  // a field that a record lacks is an empty cell
@@ -82,6 +88,8 @@ class Records {
   bool has_nested_fields_ = true;  // unless the sample shows that there are none
   bool names_files_;
   bool tears_end_ = false;
+  bool adds_function_ = false;
+  std::function<void(Record&)> rewrite_;
 };
 
 // Each of these returns nullopt if the text is not in its notation.

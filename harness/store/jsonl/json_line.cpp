@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "harness/core/tools/utf8.hpp"
+#include "harness/json/json_value.hpp"
 
 namespace faultline::formats {
 
@@ -156,6 +157,23 @@ bool JsonLine::array(Value& value, int depth) {
   return true;
 }
 
+// Reads {"json":...}, which holds what no other value can be.
+bool JsonLine::other_json(Value& value) {
+  const std::size_t begin = at_;
+  int depth = 0;
+  for (bool is_quoted = false; at_ == begin || depth > 0; ++at_) {
+    if (at_ >= line_.size()) return fail("the closing '}' of a value");
+    const char c = line_[at_];
+    if (c == '\\') ++at_;
+    if (c == '"') is_quoted = !is_quoted;
+    if (!is_quoted) depth += (c == '{' ? 1 : 0) - (c == '}' ? 1 : 0);
+  }
+  const Json whole = Json::parse(line_.substr(begin, at_ - begin), nullptr, false);
+  const std::optional<Value> read = whole.is_object() ? any_value(whole.front()) : std::nullopt;
+  if (read) value = *read;
+  return read || fail_at(begin, R"({"json": and any JSON)");
+}
+
 bool JsonLine::value(Value& value, const char* expected) {
   return this->value(value, 0, expected);
 }
@@ -174,6 +192,11 @@ bool JsonLine::value(Value& value, int depth, const char* expected) {
     return true;
   }
   if (c == '[') return array(value, depth);
+  if (c == '{') {
+    constexpr std::string_view kMark = R"({"json":)";
+    const std::string_view rest = line_.substr(at_, kMark.size());
+    if (kMark.starts_with(rest)) return other_json(value);
+  }
   std::int64_t number = 0;
   if (!integer(number, expected)) return false;
   value = Value(number);

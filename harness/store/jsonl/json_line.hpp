@@ -60,6 +60,7 @@ class JsonLine {
   void skip_plain();  // what stands in a string as it is
   bool value(Value& value, int depth, const char* expected);
   bool array(Value& value, int depth);
+  bool other_json(Value& value);
   bool escape(std::string& text);
   bool rest_of_string(std::size_t start);
   bool hex4(std::uint32_t& code);

@@ -68,6 +68,8 @@ void append_json(std::string& out, const Value& value) {
     out += ']';
   } else if (value.is_text()) {
     append_json(out, std::string_view(value.text()));
+  } else if (value.is_json()) {
+    out.append(R"({"json":)").append(value.json()) += '}';
   } else {
     out += '[';
     bool first = true;

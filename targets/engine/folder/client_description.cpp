@@ -87,8 +87,9 @@ class ClientReader {
         serve_commands(name, own);
         continue;
       }
-      // A client has no 'check': with one, 'operations' is only missing or misspelt.
-      if (!own.value().contains("operations") && !own.value().contains("check")) {
+      // A client has no 'check' or 'model': with one, 'operations' is only missing or misspelt.
+      const auto has = [&own](const char* field) { return own.value().contains(field); };
+      if (!has("operations") && !has("check") && !has("model")) {
         const bool shares = own.value().is_object() && own.value().empty();
         serve(served, name, shares ? shared_client(own) : add(own));
         continue;

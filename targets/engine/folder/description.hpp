@@ -201,6 +201,7 @@ struct StatedDescription {
   StatedOperations table;  // with 'run', only the functions and the last operations count
   Command run;             // prints the operations; empty: the table has them
   Command check;           // decides whether a run is valid
+  Command model = {};      // says what each operation may do; see harness/models
   // The full path of a folder of test commands. They are then the functions of the table, and
   // there is neither a check nor a client.
   std::string commands;

@@ -20,6 +20,7 @@
 #include "targets/engine/folder/line_client.hpp"
 #include "targets/engine/folder/members.hpp"
 #include "targets/engine/folder/missing_packages.hpp"
+#include "targets/engine/folder/ok_value.hpp"
 #include "targets/engine/folder/places.hpp"
 #include "targets/engine/folder/preparation.hpp"
 #include "targets/engine/folder/readiness.hpp"
@@ -69,7 +70,7 @@ class FolderTarget final : public Target, private VersionPower {
     if (commands_) return make_command_client(environment, node, process, commands_);
     if (client_.program.empty()) {
       HttpClientOptions options;
-      options.object = options_.needs.object;
+      options.object = object_of_clients();
       options.op_timeout = options_.answer_timeout;
       options.last_request = last_request_;
       return make_http_client(environment, node, client_, *places_, std::move(options));
@@ -190,6 +191,13 @@ class FolderTarget final : public Target, private VersionPower {
     co_return why;
   }
 
+  std::string object_of_clients() const {
+    const bool has_model = std::ranges::any_of(description_.stated, [this](const auto& stated) {
+      return stated.name == options_.workload && !stated.model.empty();
+    });
+    return has_model ? std::string(kOfOwnModel) : options_.needs.object;
+  }
+
   LineClientOptions line_options(NodeId node) {
     LineClientOptions options;
     options.argv = places_->client_command(client_.program, node);
@@ -198,7 +206,7 @@ class FolderTarget final : public Target, private VersionPower {
       if (!idle_programs_.contains(node)) idle_programs_[node] = std::make_shared<IdlePrograms>();
       options.idle = idle_programs_[node];
     }
-    options.object = options_.needs.object;
+    options.object = object_of_clients();
     options.functions = options.object == "store" ? functions_of_store() : options_.needs.functions;
     options.has_json_values = description_.api != nullptr;
     options.first_answer = first_answer_;

@@ -45,17 +45,18 @@ std::string_view trimmed(std::string_view text) {
 }
 
 // Nothing: it is not there, or can be no value.
-std::optional<Value> value_in(const std::string& body, const std::optional<std::string>& pointer) {
+std::optional<Value> value_in(const std::string& body, const std::optional<std::string>& pointer,
+                              decltype(&to_value) read = to_value) {
   const std::string_view text = trimmed(body);
   const Json json = Json::parse(text, nullptr, false);
   std::optional<Value> value;
   if (pointer) {
     const Json::json_pointer where(*pointer);
-    if (!json.is_discarded() && json.contains(where)) value = to_value(json.at(where));
+    if (!json.is_discarded() && json.contains(where)) value = read(json.at(where));
   } else if (text.empty()) {
     value = Value();
   } else {
-    value = json.is_discarded() ? Value(text) : to_value(json);
+    value = json.is_discarded() ? Value(text) : read(json);
   }
   return value;
 }
@@ -148,7 +149,9 @@ Value token_in(const std::string& body) {
 Op success(const Op& op, std::string_view object, const HttpCall& call, const HttpAnswer& answer) {
   if (finds_nothing(op, call, answer)) return without_value(op, object);
   std::optional<Value> said = Value();
-  if (op.f.name() == "acquire" && !call.json) {
+  if (object == kOfOwnModel) {
+    said = value_in(answer.body, call.json, any_value);
+  } else if (op.f.name() == "acquire" && !call.json) {
     said = token_in(answer.body);
   } else if (call.json || returns_value(object, op)) {
     said = result_in(answer.body, call.json);

@@ -90,9 +90,11 @@ LineAnswer read_answer(std::string_view object, const Op& op, std::string_view l
     return {completion(op, unknown ? OpType::info : type, error), ""};
   }
   const auto given = answer->find("value");
-  const std::optional<Value> said = given == answer->end() ? Value() : to_value(*given);
+  const auto read = object == kOfOwnModel ? any_value : to_value;
+  const std::optional<Value> said = given == answer->end() ? Value() : read(*given);
   const Result<Value> value = ok_value(object, op, said.value_or(Value()));
   if (!value) return refuse("expected " + value.error().message);
+  if (!said && object == kOfOwnModel) return refuse("expected " + expected_value(object, op));
   if (!said) return refuse("a value is null, an integer, a text, or a list of these");
   Op done = completion(op, OpType::ok);
   done.value = *value;

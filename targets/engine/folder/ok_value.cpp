@@ -25,6 +25,7 @@ enum class Shape {
   log_entries,  // [[log, entries], ...]
   transaction,  // the call's, with what was read in it
   store,        // a list with revisions, see store_value.hpp
+  literal,      // see kOfOwnModel
   any,          // of a function that we do not know
 };
 
@@ -82,6 +83,7 @@ constexpr Rule kRules[] = {
 };
 
 Shape shape_of(std::string_view object, std::string_view f) {
+  if (object == kOfOwnModel) return Shape::literal;
   const auto rule = std::ranges::find_if(kRules, [&](const Rule& each) {
     return each.f == f && (each.object.empty() || each.object == object);
   });
@@ -172,6 +174,7 @@ std::string expected_value(std::string_view object, const Op& op) {
     case Shape::log_entries: return "a list of [log, [[offset, message], ...]]";
     case Shape::transaction: return "the transaction with what was read";
     case Shape::store: return expected_of_store(op);
+    case Shape::literal: return "JSON whose numbers fit 64 bits";
     case Shape::any: break;
   }
   return "null, an integer, a text, or a list of these";
@@ -198,6 +201,7 @@ Result<Value> ok_value(std::string_view object, const Op& op, const Value& said)
     case Shape::log_entries: return accept(are_log_entries(said));
     case Shape::transaction: return accept(is_transaction(op.value, said));
     case Shape::store: return accept(fits_store(op, said));
+    case Shape::literal: return said;
     case Shape::any: break;
   }
   return said.is_nothing() ? op.value : said;

@@ -10,6 +10,10 @@
 
 namespace faultline::folder {
 
+// Clients work on this object if a user's model judges them. A result is then any JSON, and is
+// recorded as it was given.
+inline constexpr std::string_view kOfOwnModel = "any JSON";
+
 // The value of the completion, of what the client said (nothing, if it said none). `object` as in
 // Workload::object(). Error: what it should have said: "a list of integers".
 Result<Value> ok_value(std::string_view object, const Op& op, const Value& said);

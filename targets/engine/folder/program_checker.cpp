@@ -212,7 +212,7 @@ std::vector<Op> operations_from_program(const std::vector<std::string>& command)
     if (last_line(line).empty()) continue;
     const Json json = Json::parse(line, nullptr, false);
     const Json f = json.is_object() ? json.value("f", Json()) : Json();
-    const auto value = f.is_string() ? to_value(json.value("value", Json())) : std::nullopt;
+    const auto value = f.is_string() ? any_value(json.value("value", Json())) : std::nullopt;
     if (!value) {
       throw UsageError(fmt::format(
           R"('{}' printed '{}', and not an operation such as {{"f":"buy","value":[1,2]}})", words,

@@ -21,8 +21,8 @@ namespace {
 constexpr std::int64_t kMostWeight = 1'000'000;
 constexpr std::int64_t kMostNumber = std::int64_t{1} << 53;  // as far as all languages read it
 constexpr const char* kHowValues =
-    R"(a value is an integer, a string, null, a list, {"from": 1, "to": 5}, {"any": [...]} or )"
-    R"({"unique": true})";
+    R"(a value is a number, a string, a boolean, null, a list, {"from": 1, "to": 5}, )"
+    R"({"any": [...]}, {"unique": true} or {"object": {...}})";
 
 DrawnValue read_value(const Place& place);
 
@@ -32,6 +32,25 @@ std::vector<DrawnValue> read_parts(const Place& list) {
   return parts;
 }
 
+DrawnValue read_object(const Place& place) {
+  DrawnValue drawn{.kind = DrawnValue::Kind::object};
+  std::vector<std::string> names;
+  if (!place.value().is_object()) {
+    place.refuse(R"(expected the members and their values, such as {"amount": {"any": [1, 2]}})");
+    return drawn;
+  }
+  for (const auto& member : place.value().items()) {
+    names.push_back(member.key());
+    drawn.parts.push_back(read_value(place.at(member.key())));
+  }
+  drawn.as_object = [names](const Value::List& values) {
+    Json object = Json::object();
+    for (std::size_t i = 0; i < names.size(); ++i) object[names[i]] = to_json(values[i]);
+    return any_value(object).value();
+  };
+  return drawn;
+}
+
 DrawnValue read_drawn(const Place& place) {
   DrawnValue drawn;
   Fields fields(place, "");
@@ -39,6 +58,8 @@ DrawnValue read_drawn(const Place& place) {
     drawn.kind = DrawnValue::Kind::choice;
     if (any->value().is_array()) drawn.parts = read_parts(*any);
     if (drawn.parts.empty()) any->refuse("expected a list of values, of which one is chosen");
+  } else if (const auto object = fields.find("object")) {
+    drawn = read_object(*object);
   } else if (const auto unique = fields.find("unique")) {
     drawn.kind = DrawnValue::Kind::unique;
     if (unique->flag() == false) unique->refuse("expected true; otherwise leave it out");
@@ -57,7 +78,7 @@ DrawnValue read_drawn(const Place& place) {
 DrawnValue read_value(const Place& place) {
   if (place.value().is_object()) return read_drawn(place);
   if (place.value().is_array()) return {.kind = DrawnValue::Kind::list, .parts = read_parts(place)};
-  const std::optional<Value> constant = to_value(place.value());
+  const std::optional<Value> constant = any_value(place.value());
   if (!constant) place.refuse(kHowValues);
   return {.constant = constant.value_or(Value())};
 }
@@ -172,9 +193,12 @@ StatedDescription read_stated(const std::string& name, Fields& fields,
       stated.table.last.push_back(Symbol::of(f));
     }
   }
-  if (const auto check = fields.need("check", "the command that judges a run")) {
-    stated.check = parts.command(*check, {"target"});
-  }
+  const auto model = fields.find("model");
+  if (model) stated.model = parts.command(*model, {"target"});
+  const auto check = model ? fields.find("check")
+                           : fields.need("check", "the command that judges a run, or a 'model'");
+  if (check) stated.check = parts.command(*check, {"target"});
+  if (check && model) check->refuse("a workload has either a 'check' or a 'model'");
   return stated;
 }
 

@@ -13,6 +13,7 @@
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/own_command.hpp"
 #include "harness/core/tools/utf8.hpp"
+#include "harness/models/own_checker.hpp"
 #include "harness/recordings/client_nodes.hpp"
 #include "harness/report/content/facts/drawable_history.hpp"
 #include "harness/report/content/facts/readable_facts.hpp"
@@ -186,7 +187,8 @@ std::string add_counterexample(const History& history, const Evidence& evidence,
   }
   Limits limits;
   limits.time = std::chrono::seconds(10);
-  const auto view = view_counterexample(history, evidence, limits);
+  const auto view = evidence.answers.empty() ? view_counterexample(history, evidence, limits)
+                                             : view_by_answers(history, evidence, limits);
   if (view) return add_drawing(*view, page);
   page.counterexample_note =
       "It was not found again in time to be drawn. The text under Checkers shows it.";

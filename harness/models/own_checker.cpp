@@ -1,0 +1,102 @@
+#include "harness/models/own_checker.hpp"
+
+#include <fmt/format.h>
+
+#include <utility>
+
+#include "checkers/linearizable.hpp"
+#include "checkers/outcome.hpp"
+#include "harness/core/tools/utf8.hpp"
+#include "harness/models/bound_model.hpp"
+
+namespace faultline {
+namespace {
+
+void throw_failure_of(const BoundModel& bound) {
+  if (const std::string failure = bound.failure(); !failure.empty()) throw ModelError(failure);
+}
+
+class OwnChecker final : public Checker {
+ public:
+  OwnChecker(std::shared_ptr<OwnModel> model, OwnCheck how)
+      : model_(std::move(model)), how_(std::move(how)) {}
+
+  std::string name() const override { return "linearizable"; }
+
+  Report check(const History& history, const Watch& watch) const override {
+    try {
+      Introduction said = model_->introduce();
+      if (how_.initial) said.initial = *how_.initial;
+      if (how_.has_independent_keys && said.key.is_null()) said.key = "/key";
+      std::optional<Report> report = search(said, history, watch);
+      if (!report) {
+        said.reads.clear();
+        report = search(said, history, watch);
+      }
+      if (how_.keeps_answers && report->evidence) keep_answers(said, history, *report->evidence);
+      return std::move(*report);
+    } catch (const ModelError& error) {
+      Report report;
+      report.checker = name();
+      set_unknown(report, DoubtKind::undecided,
+                  fmt::format("the model {} {}", printable(model_->name()), error.what()));
+      return report;
+    }
+  }
+
+ private:
+  // Returns nullopt if the model's reads turn out not to be pure.
+  std::optional<Report> search(const Introduction& said, const History& history,
+                               const Watch& watch) const {
+    const BoundModel bound(model_, said, history);
+    Report report = make_linearizable(bound.model(), said.initial, {}, how_.limits)
+                        ->check(bound.history(), watch);
+    throw_failure_of(bound);
+    return bound.has_narrowing_read() ? std::nullopt : std::optional(std::move(report));
+  }
+
+  // Does what the verifier and the report will do, and notes what they ask.
+  void keep_answers(const Introduction& said, const History& history, Evidence& evidence) const {
+    const BoundModel bound(model_, said, history, true);
+    (void)verify(bound.history(), bound.model(), evidence);
+    (void)view_counterexample(bound.history(), evidence, bound.model(), how_.limits);
+    throw_failure_of(bound);
+    evidence.answers = {{"", said.line()}};
+    for (const auto& answer : bound.answers()) evidence.answers.emplace_back(answer);
+  }
+
+  const std::shared_ptr<OwnModel> model_;
+  const OwnCheck how_;
+};
+
+}  // namespace
+
+std::unique_ptr<Checker> make_own_checker(std::shared_ptr<OwnModel> model, OwnCheck how) {
+  return std::make_unique<OwnChecker>(std::move(model), std::move(how));
+}
+
+OpResult<std::vector<Verification>> verify_by_answers(const History& history,
+                                                      const Evidence& evidence,
+                                                      std::shared_ptr<OwnModel> model) {
+  const auto kept = std::make_shared<OwnModel>(evidence);
+  Introduction said = kept->introduce();
+  said.initial = evidence.initial;
+  if (model) said.reads = model->introduce().reads;
+  const BoundModel bound(model ? std::move(model) : kept, said, history);
+  auto parts = verify(bound.history(), bound.model(), evidence);
+  throw_failure_of(bound);
+  return parts;
+}
+
+std::optional<CounterexampleView> view_by_answers(const History& history, const Evidence& evidence,
+                                                  const Limits& limits) {
+  try {
+    const auto kept = std::make_shared<OwnModel>(evidence);
+    const BoundModel bound(kept, kept->introduce(), history);
+    return view_counterexample(bound.history(), evidence, bound.model(), limits);
+  } catch (const ModelError&) {
+    return std::nullopt;
+  }
+}
+
+}  // namespace faultline

@@ -1,0 +1,293 @@
+"""Tests models that are programs, and the built-in model of puts that name a version.
+
+usage: own_models_test.py [TEST] PROGRAM
+"""
+import collections
+import json
+import os
+import subprocess
+import time
+from pathlib import Path
+
+from model_programs import ACCOUNTS, LOOP, LOSSY, SOURCES, events_of
+from scratch_target import ScratchTarget, main
+
+EXAMPLE = Path(__file__).resolve().parents[2] / "docs/models/register.py"
+HEADER = {"faultline": "history", "version": 1,
+          "columns": ["time", "process", "type", "f", "key", "value", "error"]}
+STALE = [{"f": "write", "value": 1}, {"f": "write", "value": 2}, {"f": "read", "value": 1}]
+# It keeps the accounts of all clients in files, and loses each deposit of LOST.
+BANK = """
+import fcntl, json, sys
+for line in sys.stdin:
+    value = json.loads(line)["value"]
+    with open(sys.argv[1] + value["account"], "a+") as file:
+        fcntl.flock(file, fcntl.LOCK_EX)
+        file.seek(0)
+        total = len(file.read()) + value.get("amount", 0)
+        file.write("x" * value.get("amount", 0) * (value.get("amount") != int(sys.argv[2])))
+    print(json.dumps({"type": "ok", "value": {"odd": total % 2 == 1, "total": total}}), flush=True)
+"""
+
+
+class Models(ScratchTarget):
+    def model(self, source, name="model.py"):
+        self.write(name, EXAMPLE.read_text() if source is None else source + LOOP)
+        (self.here / name).chmod(0o644)
+
+    def record(self, operations, name="ops.jsonl"):
+        """Each operation follows the one before it, unless it has its own times."""
+        timed = ({"call": 10 * i, "return": 10 * i + 5} | op for i, op in enumerate(operations))
+        self.write(name, "".join(json.dumps(op) + "\n" for op in timed))
+
+    def check(self, code, options="--model model.py ops.jsonl"):
+        ended = self.run_program("check " + options, code)
+        return ended.stdout + ended.stderr
+
+    def verdicts(self, model, files):
+        lines = self.run_program(f"check --json --model {model} {' '.join(files)}", (0, 1, 2))
+        return [json.loads(line)["verdict"] for line in lines.stdout.splitlines()]
+
+    def histories(self, model, count, **shape):
+        files = [f"{model}-{seed}.jsonl" for seed in range(count)]
+        for seed, name in enumerate(files):
+            events = events_of(model, seed, **shape)
+            self.write(name, "".join(json.dumps(line) + "\n" for line in [HEADER, *events]))
+        return files
+
+
+class Verdicts(Models):
+    def test_are_those_of_the_built_in_models(self):
+        count = int(os.environ.get("FAULTLINE_HISTORIES", "300"))
+        for name, source in SOURCES.items():
+            with self.subTest(name):
+                self.model(source)
+                files = self.histories(name, count, ops=10)
+                expected = self.verdicts(name, files)
+                self.assertEqual(self.verdicts("model.py", files), expected)
+                counts = collections.Counter(expected)
+                self.assertGreater(min(counts["valid"], counts["invalid"]), count // 20)
+
+    def test_are_the_same_if_the_states_are_too_many_to_list(self):
+        for name in ("cas-register", "lossy-register"):
+            with self.subTest(name):
+                self.model(SOURCES[name])
+                files = self.histories(name, 12, ops=300, values=1000, errors=0.004)
+                expected = self.verdicts(name, files)
+                self.assertEqual(self.verdicts("model.py", files), expected)
+                self.assertEqual(set(expected), {"valid", "invalid"})
+
+    def test_a_read_rules_out_some_of_several_states(self):
+        self.model(LOSSY)
+        writes = [op for n in range(80) for op in ({"f": "write", "value": n},
+                                                   {"f": "read", "value": n})]
+        self.record([*writes, {"f": "write", "value": 80}, {"f": "read", "value": 79},
+                     {"f": "read", "value": 80}])
+        self.assertIn("invalid", self.check(1))
+
+    def test_each_transition_is_asked_once_for_all_files(self):
+        self.write("model.py", "#!/bin/sh\ntee -a asked | python3 " + str(EXAMPLE))
+        self.verdicts("model.py", self.histories("cas-register", 20, ops=30))
+        asked = (self.here / "asked").read_text().splitlines()
+        self.assertGreater(len(asked), 50)
+        self.assertEqual(len(asked), len(set(asked)))
+
+    def test_a_register_gets_the_counterexample_of_the_built_in_model(self):
+        self.model(None)
+        self.record([{"f": "write", "value": n % 3} for n in range(200)] + STALE)
+        self.assertIn("invalid: write 1 finished, then write 2 finished; a later read still "
+                      "returned 1", self.check(1))
+
+
+class Operations(Models):
+    def asked(self, options=""):
+        self.write("model.py", """#!/bin/sh
+            echo '{"initial": 0}'
+            while read -r line; do printf '%s\\n' "$line" >>asked; echo '[0]'; done""")
+        self.check(0, f"--model model.py ops.jsonl {options}")
+        lines = (self.here / "asked").read_text().splitlines()
+        return [{k: v for k, v in json.loads(line).items() if k != "state"} for line in lines]
+
+    def test_may_be_any_json(self):
+        value = {"a": [True, 1.5, None, {"op": "put"}], "key": "é\n", "n": "3"}
+        self.record([{"f": "lock", "key": "k", "value": value, "result": {"Err": "timeout"}},
+                     {"f": "lock", "key": "k", "value": False}, {"f": "get", "value": "3"}])
+        self.assertEqual(self.asked(), [
+            {"f": "lock", "key": "k", "value": value, "type": "ok", "result": {"Err": "timeout"}},
+            {"f": "lock", "key": "k", "value": False, "type": "ok", "result": None},
+            {"f": "get", "value": "3", "type": "ok", "result": "3"}])
+
+    def test_of_porcupine_need_no_function(self):
+        self.write("ops.jsonl", json.dumps(
+            [{"ClientId": 0, "Input": {"Op": 1}, "Call": 1, "Output": {"Ok": False}, "Return": 2}]))
+        self.assertEqual(self.asked(), [
+            {"f": "apply", "value": {"Op": 1}, "type": "ok", "result": {"Ok": False}}])
+
+    def test_without_a_value_bring_their_other_fields(self):
+        self.record([{"f": "move", "from": "a", "to": "b", "amount": 3, "result": True},
+                     {"f": "move", "from": "b", "type": "info"}, {"f": "no", "type": "fail"}])
+        self.assertEqual(self.asked(), [
+            {"f": "move", "value": {"from": "a", "to": "b", "amount": 3}, "type": "ok",
+             "result": True}, {"f": "move", "value": {"from": "b"}, "type": "info"}])
+
+    def test_of_jepsen_become_json(self):
+        self.write("ops.jsonl", """{:process 0 :type :invoke :f :find :value {:tags #{:b :a}}}
+            {:process :nemesis :type :info :f :start :value "n1"}
+            {:process 0 :type :ok :f :find :value [true nil]}\n""")
+        self.assertEqual(self.asked(), [
+            {"f": "find", "value": {"tags": ["a", "b"]}, "type": "ok", "result": [True, None]}])
+
+    def test_are_split_by_the_key_that_the_model_names(self):
+        self.model(ACCOUNTS)
+        operations = [{"f": "deposit", "value": {"account": name, "amount": 1},
+                       "result": {"odd": True, "total": 1}} for name in "aba"]
+        self.record(operations[:2])
+        self.check(0)
+        self.record(operations)
+        self.assertIn('invalid: key "a"', self.check(1))
+        self.record([*operations, {"f": "total", "value": {}}])
+        self.assertIn("has no such key", self.check(2))
+
+    def test_an_unknown_field_or_a_torn_line_leaves_a_doubt(self):
+        self.model(None)
+        self.record([STALE[0], STALE[1] | {"if": "absent"}, STALE[2]])
+        self.assertIn('"if"', self.check(2))
+        self.record(STALE)
+        with open(self.here / "ops.jsonl", "a") as file:
+            file.write('{"call": 16, "return": 18, "f": "write", "val')
+        self.assertIn("torn", self.check(2))
+
+
+class Failures(Models):
+    def test_make_the_verdict_unknown(self):
+        self.record(STALE)
+        first = """echo '{"initial": 0, "reads": ["read"]}'; """
+        for script, error in {
+            "echo boom >&2; exit 3": "exited with status 3: boom",
+            "echo hello": "began with 'hello'",
+            """echo '{"initial": 0, "raeds": []}'; cat""": "'raeds' must be left out",
+            first + "read line; kill -SEGV $$": '(it was asked \'{"state":0,"f":"write"',
+            first + "while read line; do echo true; done": "not a list of states",
+            first + "while read line; do echo '[1e30]'; done": "fit 64 bits",
+            first + "while read line; do echo '[7]'; done": "lists read as a read",
+            first + r"while read line; do printf '[0]\n[0]\n'; done": "nobody asked for",
+        }.items():
+            with self.subTest(script):
+                self.write("model.py", "#!/bin/sh\n" + script)
+                self.assertIn(error, self.check(2))
+
+    def test_a_model_that_hangs_is_ended(self):
+        self.record(STALE)
+        self.write("model.py", """#!/bin/sh\necho $$ >pid; echo '{"initial": 0}'; exec sleep 999""")
+        self.assertIn("did not print an answer within 20 s", self.check(2))
+        (self.here / "pid").unlink()
+        with subprocess.Popen([self.program, "check", "--model", "model.py", "ops.jsonl"],
+                              cwd=self.here) as check:
+            while not (self.here / "pid").exists() or not (self.here / "pid").read_text():
+                time.sleep(0.01)
+            check.kill()
+        command = Path(f"/proc/{(self.here / 'pid').read_text().strip()}/cmdline")
+        while subprocess.run(["cat", command], capture_output=True).stdout:
+            time.sleep(0.01)  # The test's time limit ends this if the model survives.
+
+    def test_a_program_that_is_missing_is_bad_usage(self):
+        self.record(STALE)
+        self.assertIn("there is no such file", self.check(254))
+        self.assertIn("there is no such model", self.check(254, "--model regster ops.jsonl"))
+
+
+class Evidence(Models):
+    def test_is_verified_without_the_program(self):
+        for name, source in SOURCES.items():
+            self.model(source)
+            for file in self.histories(name, 4, ops=20):
+                with self.subTest(file):
+                    self.check((0, 1), f"--model model.py {file} --evidence e --html r.html")
+                    self.assertNotIn("not found again", (self.here / "r.html").read_text())
+                    self.run_program("verify e --model model.py")
+                    (self.here / "model.py").rename(self.here / "gone")
+                    self.assertIn("VERIFIED", self.run_program("verify e").stdout)
+                    (self.here / "gone").rename(self.here / "model.py")
+
+    def test_is_refuted_by_another_model(self):
+        self.model(None)
+        self.model(LOSSY, "lossy.py")
+        self.record(STALE)
+        self.check(1, "--model model.py ops.jsonl --evidence e")
+        self.assertIn("REFUTED", self.run_program("verify e --model lossy.py", 1).stdout)
+
+
+class Workloads(Models):
+    def bank(self, lost):
+        account = {"account": {"any": ["a", "b"]}}
+        self.model('open("started", "w")\n' + ACCOUNTS, "kv/model.py")
+        self.write("kv/client.py", BANK)
+        accounts = {"model": ["python3", "{target}/model.py"], "operations": [
+            {"f": "deposit", "value": {"object": account | {"amount": {"from": 1, "to": 3}}}},
+            {"f": "balance", "value": {"object": account}}]}
+        self.describe(client=["/usr/bin/python3", "{target}/client.py", "/tmp/account-", str(lost)],
+                      workloads={"accounts": accounts})
+        return "test --target ./kv --env virtual --nemesis none --time-limit 1 --rate 30 --seed 1"
+
+    def test_a_correct_system_is_valid(self):
+        self.need_virtual_time()
+        self.run_program(self.bank(lost=0))
+        self.run_program("verify")
+
+    def test_a_failure_is_shrunk_and_opened_without_the_program(self):
+        self.need_virtual_time()
+        self.assertIn('"amount":3', self.run_program(self.bank(lost=3), 1).stdout)
+        (self.here / "started").unlink()
+        self.assertIn("VERIFIED", self.run_program("verify").stdout)
+        self.run_program("report", (0, 1))
+        self.assertFalse((self.here / "started").exists())
+        self.assertIn("deposit", (self.here / "results/latest/counterexample.svg").read_text())
+        self.assertIn("2 operations", self.run_program("shrink", (0, 1)).stdout)
+
+
+class VersionedPuts(Models):
+    def lab(self, *operations):
+        self.write("ops.jsonl", json.dumps([
+            {"ClientId": 0, "Call": 10 * i, "Return": 10 * i + 5,
+             "Input": {"Op": int(f == "put"), "Key": "k", "Value": value * (f == "put"),
+                       "Version": version * (f == "put")},
+             "Output": {"Value": value * (f == "get"), "Version": version * (f == "get"),
+                        "Err": error}}
+            for i, (f, value, version, error) in enumerate(operations)], indent=1))
+
+    def test_of_the_lab_are_recognised(self):
+        first = [("get", "", 0, "ErrNoKey"), ("put", "a", 0, "OK")]
+        for code, *operations in [
+            (0, ("put", "b", 0, "ErrVersion"), ("get", "a", 1, "OK")),
+            (0, ("put", "b", 1, "ErrMaybe"), ("put", "c", 1, "ErrMaybe"), ("get", "b", 2, "OK")),
+            (0, ("put", "b", 1, "ErrWrongLeader"), ("get", "a", 1, "OK")),
+            (1, ("put", "b", 1, "ErrMaybe"), ("get", "a", 1, "OK")),
+            (1, ("put", "b", 1, "ErrVersion")),
+            (1, ("put", "b", 0, "OK")),
+            (1, ("get", "", 0, "ErrNoKey")),
+            (1, ("get", "a", 2, "OK")),
+        ]:
+            with self.subTest(operations):
+                self.lab(*first, *operations)
+                self.assertIn("model versioned-kv", self.check(code, "ops.jsonl --evidence e"))
+                self.run_program("verify e")
+                self.run_program("convert ops.jsonl converted.jsonl")
+                self.check(code, "converted.jsonl")
+                (self.here / "converted.jsonl").unlink()
+
+    def test_a_counterexample_leaves_out_the_other_puts(self):
+        self.lab(*[("put", "a", n, "OK") for n in range(100)], ("put", "b", 50, "OK"))
+        self.assertRegex(self.check(1, "ops.jsonl"),
+                         r'invalid: key "k": put "a" on version \d+ succeeded; after that, put "b"')
+
+    def test_of_other_recorders_need_the_model(self):
+        puts = [{"f": "put", "key": "k", "value": v, "version": 0, "result": True} for v in "ab"]
+        get = {"f": "get", "key": "k", "result": {"value": "a", "version": 1}}
+        self.record([puts[0], puts[1] | {"result": False}, get])
+        self.check(0, "--model versioned-kv ops.jsonl")
+        self.record(puts)
+        self.check(1, "--model versioned-kv ops.jsonl")
+
+
+if __name__ == "__main__":
+    main()
