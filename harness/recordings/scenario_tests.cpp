@@ -89,6 +89,10 @@ Result<TestPlan> checked_plan(const PlanOptions& options) {
 // Further nodes of a target with a fixed number may not form one cluster with the others.
 std::string wrong_size(const TestPlan& plan) {
   const TargetEntry target = require<UsageError>(find_target(plan.target));
+  if (plan.nodes < target.min_nodes) {
+    return fmt::format("it has {} nodes, but 'min_nodes' of target.json is {}", plan.nodes,
+                       target.min_nodes);
+  }
   if (target.nodes == 0 || target.min_nodes > 0 || plan.nodes == target.nodes) return "";
   return fmt::format("it needs {} nodes, but target.json has {} and no 'min_nodes'", plan.nodes,
                      target.nodes);

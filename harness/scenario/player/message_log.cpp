@@ -8,8 +8,8 @@ namespace faultline::scenario {
 namespace {
 
 // Two waits for one kind mostly ask for it from each of two nodes, in whichever order it comes.
-bool share_a_kind(const std::vector<std::string>& some, const std::vector<std::string>& others) {
-  return some == others || std::ranges::find_first_of(some, others) != some.end();
+bool have_same_kinds(const std::vector<std::string>& some, const std::vector<std::string>& others) {
+  return std::ranges::is_permutation(some, others, {}, kind_in, kind_in);
 }
 
 }  // namespace
@@ -31,10 +31,10 @@ void MessageLog::forget() {
 MessageLog::Watch MessageLog::open(Watch watch, Since since) {
   ++open_watches_;
   watch.ended_waits = ended_waits_;
-  watch.next = since == Since::now                     ? entries_.size()
-               : since == Since::fault                 ? after_fault_
-               : share_a_kind(watch.selectors, kinds_) ? after_other_kinds_
-                                                       : after_wait_;
+  watch.next = since == Since::now                        ? entries_.size()
+               : since == Since::fault                    ? after_fault_
+               : have_same_kinds(watch.selectors, kinds_) ? after_other_kinds_
+                                                          : after_wait_;
   return watch;
 }
 
@@ -43,7 +43,7 @@ void MessageLog::close(const Watch& watch, bool has_ended_wait) {
   if (!has_ended_wait) return;
   ++ended_waits_;
   for (const std::size_t position : watch.taken) entries_[position].wait = ended_waits_;
-  if (!share_a_kind(watch.selectors, kinds_)) after_other_kinds_ = after_wait_;
+  if (!have_same_kinds(watch.selectors, kinds_)) after_other_kinds_ = after_wait_;
   after_wait_ = std::max(after_wait_, watch.taken.back() + 1);
   kinds_ = watch.selectors;
 }

@@ -99,11 +99,13 @@ Task<Player::Outcome> Player::await_messages(const Step& step, const Roles& role
                                              Duration patience) {
   using Since = MessageLog::Since;
   take_messages();
-  MessageLog::Watch watch = messages_.open(
-      {selectors_of(step, cast_.term()), ends_in(roles, "from"), ends_in(roles, "to")},
-      !step.has("since") && branches_ == 0 ? Since::last_wait
-      : step.get("since") == Value("now")  ? Since::now
-                                           : Since::fault);
+  const MessageLog::Watch asked{selectors_of(step, cast_.term()), ends_in(roles, "from"),
+                                ends_in(roles, "to")};
+  const Value usual = step.get("expect") == Value("fail") ? "now" : "";
+  const Since since = step.get("since", usual) == Value("now") ? Since::now
+                      : step.has("since") || branches_ > 0     ? Since::fault
+                                                               : Since::last_wait;
+  MessageLog::Watch watch = messages_.open(asked, since);
   const std::int64_t wanted = count_in(step.get("count", 1))->draw(rng_);
   const Time begin = stage_.now();
   Outcome outcome;
@@ -121,6 +123,15 @@ Task<Player::Outcome> Player::await_messages(const Step& step, const Roles& role
     take_messages();
   }
   messages_.close(watch, false);
+  // The order of two links may be chance, so the system is not to blame for it.
+  watch = messages_.open(asked, since == Since::now ? since : Since::fault);
+  while (std::ssize(watch.taken) < wanted && messages_.take(watch)) {
+  }
+  messages_.close(watch, false);
+  if (std::ssize(watch.taken) == wanted) {
+    outcome = {false, "it came only before the message of an earlier wait; see 'since: fault'"};
+    co_return outcome;
+  }
   const std::string some =
       seen == 0 ? "no such message" : fmt::format("only {} of {} messages", seen, wanted);
   outcome = {false,

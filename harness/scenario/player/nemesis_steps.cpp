@@ -61,7 +61,7 @@ Task<Player::Outcome> Player::inject(const Step& step, const Roles& roles) {
     if (outcome.has_happened == must_fail) break;
   }
   if (step.get("expect") == Value("fail")) {
-    outcome.is_unmet = true;
+    outcome.is_unmet = was_led || step.has("via");  // Otherwise nobody may have been asked.
     outcome = as_expected(step, std::move(outcome));
   }
   co_return outcome;

@@ -109,6 +109,7 @@ Task<> Player::prepare(const Scenario& scenario) {
   const bool may_have_sequel =
       setup_.plan.survey || std::ranges::count(scenario.steps, "trap", &Step::verb) > 0;
   bool has_drawn = may_have_sequel;
+  bool awaits_vote = false;
   for (const Step* step : all_steps(scenario.steps)) {
     needs_.reads_logs |= step->verb == "await" && step->has("log");
     needs_.has_literals |=
@@ -122,10 +123,12 @@ Task<> Player::prepare(const Scenario& scenario) {
         step->verb != "name" &&
         ((step->verb == "await" && step->has("message")) || step->has("term"));
     needs_.has_limits |= step->verb == "expect" || !setup_.plan.requirements.empty() ||
-                         (step->get("expect", "any") != Value("any") && !step->has("message") &&
-                          !step->has("log") && step->verb != "stand");
+                         (step->get("expect", "any") != Value("any") && step->verb != "stand");
+    awaits_vote |= step->verb == "await" && step->get("expect") != Value("fail") &&
+                   step->has("message") && std::ranges::count(kinds_of(*step), "vote") > 0;
     has_drawn |= is_drawn(*step, *load_);
   }
+  needs_.has_limits &= !awaits_vote;
   if (needs_.counts_messages) take_messages();  // The environment keeps them from now on.
   const Outcome led = co_await await_leader(2 * kSecond);
   const bool has_spare_keys = load_->has_keys() && !load_->layout().has_one_key;

@@ -46,6 +46,8 @@ Task<Player::Outcome> Player::await(const Step& step, const Roles& roles, Time b
   } else if (setup_.parts.target->has_leader()) {
     wait.what = "leader";
     if (roles.empty()) wait.nodes = candidates();
+    if (what == "new-leader" && step.get("expect") == Value("fail") && cast_.leader())
+      former_ = cast_.leader();
     if (what == "new-leader" && former_)
       wait.other = LeaderMark{node_name(former_->node), former_->term}.value();
     outcome = co_await await_state(step, wait, patience);
@@ -127,6 +129,9 @@ void Player::take_lines() {
   std::ranges::move(setup_.parts.environment->take_log_lines(), std::back_inserter(lines_));
 }
 
+// This replaces a line that has ended a wait, since the next wait needs another one.
+constexpr std::string_view kTakenLine = "\n";
+
 // Without nodes, a line of any node counts. Snapshots come only after writes, so clients write.
 Task<Player::Outcome> Player::await_line(const Step& step, NodeSet nodes, Time begin) {
   const bool is_snapshot = step.has("snapshot");
@@ -135,21 +140,27 @@ Task<Player::Outcome> Player::await_line(const Step& step, NodeSet nodes, Time b
   begin = stage_.now();
   take_lines();
   Outcome outcome;
-  const bool is_fresh = is_snapshot || step.get("since") == Value("now");
+  const Value usual = step.get("expect") == Value("fail") ? "now" : "";
+  const bool is_fresh = is_snapshot || step.get("since", usual) == Value("now");
   // A node's line must follow the one with another text that has ended an earlier wait.
-  const auto is_early = [&, earlier = awaited_lines_](std::size_t position) {
-    const auto found = earlier.find(lines_[position].node);
-    return !step.has("since") && branches_ == 0 && found != earlier.end() &&
-           found->second.first != wanted && position < found->second.second;
-  };
+  auto bounds = awaited_lines_;
+  for (std::size_t i = first_line_; i < lines_.size(); ++i) {
+    const auto found = bounds.find(lines_[i].node);
+    if (found != bounds.end() && found->second.first != wanted && lines_[i].text == kTakenLine)
+      found->second.second = i;
+  }
+  const bool has_order = !step.has("since") && branches_ == 0;
+  bool came_early = false;
   for (std::size_t next = is_fresh ? lines_.size() : first_line_;; take_lines()) {
     for (; next < lines_.size(); ++next) {
       LogLine& line = lines_[next];
-      if ((!nodes.empty() && !nodes.contains(line.node)) || is_early(next)) continue;
-      if (is_own_line(line.text) || program_output_in(line.text).find(wanted) == std::string::npos)
-        continue;
-      line.text.clear();  // The next wait needs another line.
-      awaited_lines_[line.node] = {wanted, next};
+      if ((!nodes.empty() && !nodes.contains(line.node)) || is_own_line(line.text)) continue;
+      if (program_output_in(line.text).find(wanted) == std::string::npos) continue;
+      const std::size_t bound = bounds[line.node].second;
+      came_early |= has_order && next < bound;
+      if (has_order && next < bound) continue;
+      line.text = kTakenLine;
+      awaited_lines_[line.node] = {wanted, bound};
       cast_.see_event(line.node);
       outcome.text = node_name(line.node);
       co_return outcome;
@@ -165,8 +176,9 @@ Task<Player::Outcome> Player::await_line(const Step& step, NodeSet nodes, Time b
     co_await stage_.sleep(kMillisecond + waited / 200);
   }
   outcome = {false,
-             fmt::format("no line with '{}' was logged in {} s", wanted, seconds_text(patience)),
-             true};
+             fmt::format("no line with '{}' was logged in {} s{}", wanted, seconds_text(patience),
+                         came_early ? ", except before that of an earlier wait" : ""),
+             !came_early};
   co_return outcome;
 }
 

@@ -37,7 +37,12 @@ TEST(Stories, AWaitForAnotherKindNeedsALaterMessage) {
   const std::string soon = ", within: 100ms}";
   expect_verdicts({
       {past + ", from: a}, await: {message: vote-reply" + soon, Verdict::valid},
-      {past + "-reply}, await: {message: timeout-now" + soon, Verdict::unknown, "no such message"},
+      {past + "-reply}, await: {message: timeout-now" + soon, Verdict::unknown, "earlier wait"},
+      {past + "-reply}, await: {message: timeout-now, expect: ok" + soon, Verdict::unknown},
+      {past + "-reply, answer: yes, from: b}, await: {message: vote-reply, from: l" + soon,
+       Verdict::valid},
+      {past + ", expect: fail" + soon, Verdict::valid},
+      {past + ", expect: fail, since: fault" + soon, Verdict::invalid},
       {past + "-reply}, await: {message: timeout-now, since: fault" + soon, Verdict::valid},
       {past + ", since: now" + soon, Verdict::unknown, "no such message"},
       {past + ", to: b}, await: {message: vote, to: l" + soon, Verdict::valid},
@@ -61,11 +66,14 @@ TEST(Stories, ATermOfPaxosIsTheRoundOfABallot) {
 TEST(Stories, AWaitForAnotherLineOfANodeNeedsALaterLine) {
   const std::string stands = "await: {log: stands for election, nodes: a, within: 100ms";
   const std::string leads = "await: {log: leads, nodes: a, within: 100ms";
+  const std::string lead = "await: {log: lead, nodes: a, within: 100ms";
   const std::string past = "hand-over: a, await: 300ms, ";
   expect_verdicts({
       {past + stands + "}, " + leads + "}", Verdict::valid},
       {past + leads + "}, " + stands + "}", Verdict::unknown, "no line"},
       {past + leads + "}, " + stands + ", since: fault}", Verdict::valid},
+      {past + stands + "}, " + lead + "}, " + lead + "}", Verdict::unknown, "earlier wait"},
+      {past + stands + ", expect: fail}", Verdict::valid},
       {past + stands + ", since: now}", Verdict::unknown, "no line"},
   });
 }
@@ -100,6 +108,8 @@ TEST(Stories, ANodeThatStandsGetsPastItsPreVotes) {
   const std::string asks = ", await: {message: vote, from: a, within: 10ms}";
   expect_verdicts({
       {"stand: a" + asks, Verdict::valid},
+      {"stand: a" + asks + ", write: {value: 2, expect: ok}", Verdict::valid},
+      {"stand: a, await: {message: append, from: l, since: now, expect: ok}", Verdict::valid},
       {"stand: {nodes: a, until: pre-vote}" + asks, Verdict::unknown, "no such message"},
       {"hold: {message: pre-vote, from: a}, stand: a, await: {leader: l, within: 1ms}",
        Verdict::valid},
@@ -122,6 +132,8 @@ TEST(Stories, AScenarioCanDemandThatSomethingDoesNotHappen) {
       {"hand-over: {nodes: a, expect: fail}", Verdict::invalid, "it happened"},
       {"drop: {message: entries, to: a}, write: 2, stand: {nodes: a, within: 3s, expect: fail}",
        Verdict::valid},
+      {"elect: a, await: {new-leader, within: 1s, expect: fail}", Verdict::valid},
+      {"kill: [l, b], hand-over: {nodes: a, expect: fail}", Verdict::unknown},
       {"stand: {nodes: l, expect: fail}", Verdict::unknown, "leads already"},
   });
   EXPECT_THAT(play("await: {message: vot, within: 1s, expect: fail}").steps, HasSubstr("WARNING"));
@@ -181,8 +193,9 @@ TEST(Stories, ARunSaysIfItsSituationWasNotReached) {
   EXPECT_EQ(calm.report.verdict, Verdict::valid);
   EXPECT_EQ(text_of_unreached(calm.report),
             "the scenario did not reach its situation deposed-leader");
-  EXPECT_EQ(text_of_unreached(play("drop: {to: l}, await: new-leader, await: 200ms", plan).report),
-            "");
+  const std::string deposes =
+      "isolate: l, await: new-leader, writes: 1, connect: {from: l}, await: 200ms";
+  EXPECT_EQ(text_of_unreached(play(deposes, plan).report), "");
 }
 
 TEST(Stories, AreRefusedWithTheirMistake) {
