@@ -1,7 +1,8 @@
 // versioned-kv: each key has a version and a value, and a put succeeds exactly if it names the
 // key's version, as in the key-value labs of MIT's course 6.5840. All values are [version value].
 // An absent key has version 0, and nil is the empty text. A put that returns "maybe" was carried
-// out, but its client did not learn whether the version matched.
+// out, but its client did not learn whether the version matched. A refused put that returns
+// "absent" found no key.
 #include <fmt/format.h>
 
 #include "checkers/guided/guides.hpp"
@@ -45,7 +46,7 @@ Call prepare(Call call, const ModelOptions&) {
   const Value::List parts = call.argument.items();
   call.argument = entry(parts[0], parts[1]);
   if (call.outcome == Outcome::ok && call.result == "maybe") call.outcome = Outcome::unknown;
-  call.result = Value();
+  if (call.outcome != Outcome::mismatch || call.result != "absent") call.result = Value();
   return call;
 }
 
@@ -64,6 +65,7 @@ std::optional<Value> step(const Value& state, const Call& call) {
     const bool may_be_now = named[0] == now[0] && (named[1].is_nothing() || named[1] == now[1]);
     return now[0] < named[0] || may_be_now ? std::optional(call.result) : std::nullopt;
   }
+  if (call.result == "absent" && now[0] != 0) return std::nullopt;
   if (named[0] != now[0]) return call.outcome == Outcome::ok ? std::nullopt : std::optional(state);
   if (call.outcome == Outcome::mismatch) return std::nullopt;
   return entry(named[0].integer() + 1, named[1]);
@@ -111,7 +113,8 @@ Description describe(const Call& call) {
   }
   const std::string label = fmt::format("put {} on v{}", value, version);
   const std::string subject = fmt::format("put {} on version {}", value, version);
-  if (call.outcome == Outcome::mismatch) return {label + " failed", subject, "was refused"};
+  if (call.outcome == Outcome::mismatch)
+    return {label + " failed", subject, call.result == "absent" ? "found no key" : "was refused"};
   return {label, subject, call.outcome == Outcome::ok ? "succeeded" : "may have succeeded"};
 }
 

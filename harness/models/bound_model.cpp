@@ -120,19 +120,29 @@ class BoundModel::Data final : public ModelData {
     return next;
   }
 
+  // Many recorders repeat the argument of a change as its result, or the result of a read as its
+  // argument.
   static Description describe(const Call& call) {
+    constexpr std::size_t kInLabel = 24;
+    constexpr std::size_t kInSentence = 100;
     const auto [key, value] = key_and_value(call.argument);
-    const bool repeats = call.result == value;
-    const bool returns_value =
-        repeats && call.outcome == Outcome::ok && pure(call) && call.f != f::kCas;
-    Call shown{call.f, returns_value ? Value() : value, call.result, call.outcome};
-    if (!key.is_nothing())
-      shown.argument = shown.argument.is_nothing() ? key : Value::List{key, shown.argument};
-    Description update = describe_update(shown);
-    if (call.outcome == Outcome::mismatch)
-      return {update.label + " failed", update.subject, "failed"};
-    const bool has_result = returns_value || (call.outcome == Outcome::ok && !repeats);
-    return has_result ? describe_query(shown) : update;
+    const bool is_ok = call.outcome == Outcome::ok;
+    const bool repeats = is_ok && call.result == value;
+    const bool has_result = is_ok && (!repeats || of(call).is_read(call));
+    const auto text = [&, key = key, value = value](std::size_t width) {
+      std::string words = printable(call.f.name());
+      for (const Value& part : {key, repeats && has_result ? Value() : value})
+        words += part.is_nothing() ? "" : " " + shorten(part.to_string(), width);
+      return words;
+    };
+    const std::string result = call.result.to_string();
+    if (has_result) {
+      return {text(kInLabel) + " " + shorten(result, kInLabel), text(kInSentence),
+              "returned " + shorten(result, kInSentence)};
+    }
+    const bool has_failed = call.outcome == Outcome::mismatch;
+    return {text(kInLabel) + (has_failed ? " failed" : ""), text(kInSentence),
+            has_failed ? "failed" : "succeeded"};
   }
 
   std::shared_ptr<OwnModel> own;

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "checkers/linearizable.hpp"
@@ -11,6 +12,15 @@
 
 namespace faultline {
 namespace {
+
+// The evidence has the model's first line as the options have changed it, and under this question
+// as it was.
+constexpr const char* kOwnFirstLine = "first line";
+
+std::string without_reads(Introduction said) {
+  said.reads.clear();
+  return said.line();
+}
 
 void throw_failure_of(const BoundModel& bound) {
   if (const std::string failure = bound.failure(); !failure.empty()) throw ModelError(failure);
@@ -25,7 +35,8 @@ class OwnChecker final : public Checker {
 
   Report check(const History& history, const Watch& watch) const override {
     try {
-      Introduction said = model_->introduce();
+      const Introduction original = model_->introduce();
+      Introduction said = original;
       if (how_.initial) said.initial = *how_.initial;
       if (how_.has_independent_keys && said.key.is_null()) said.key = "/key";
       std::optional<Report> report = search(said, history, watch);
@@ -33,7 +44,11 @@ class OwnChecker final : public Checker {
         said.reads.clear();
         report = search(said, history, watch);
       }
-      if (how_.keeps_answers && report->evidence) keep_answers(said, history, *report->evidence);
+      if (how_.keeps_answers && report->evidence) {
+        keep_answers(said, history, *report->evidence);
+        report->evidence->answers.emplace_back(kOwnFirstLine, without_reads(original));
+      }
+      model_->introduce();  // It notices if a line is left over.
       return std::move(*report);
     } catch (const ModelError& error) {
       Report report;
@@ -81,7 +96,13 @@ OpResult<std::vector<Verification>> verify_by_answers(const History& history,
   const auto kept = std::make_shared<OwnModel>(evidence);
   Introduction said = kept->introduce();
   said.initial = evidence.initial;
-  if (model) said.reads = model->introduce().reads;
+  if (model) {
+    const Introduction now = model->introduce();
+    const std::pair<std::string, std::string> line(kOwnFirstLine, without_reads(now));
+    if (std::ranges::count(evidence.answers, line) == 0)
+      throw ModelError("begins with another line than the model that the evidence is about");
+    said.reads = now.reads;
+  }
   const BoundModel bound(model ? std::move(model) : kept, said, history);
   auto parts = verify(bound.history(), bound.model(), evidence);
   throw_failure_of(bound);

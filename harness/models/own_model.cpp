@@ -101,8 +101,10 @@ OwnModel::OwnModel(const Evidence& evidence)
 Introduction OwnModel::introduce() {
   constexpr std::size_t kMostKept = 1'000'000;  // transitions, from one history to the next
   const std::lock_guard lock(mutex_);
-  if (known_.size() > kMostKept) known_.clear();
+  // After a failure, the answers so far may belong to other questions.
+  auto known = std::exchange(known_, {});
   const std::string line = lines_->first_line();
+  if (known.size() <= kMostKept) known_ = std::move(known);
   const Json json = Json::parse(line, nullptr, false);
   if (!json.is_object() || !json.contains("initial")) {
     throw ModelError(fmt::format(R"(began with {}, and not with a line such as {{"initial": 0}})",
@@ -148,6 +150,7 @@ Value::List OwnModel::after(const Value& state, const Call& call) {
     states.erase(std::unique(states.begin(), states.end()), states.end());
     return known_.emplace(std::move(transition), std::move(states)).first->second;
   } catch (const ModelError& error) {
+    known_.clear();
     throw ModelError(fmt::format("{} (it was asked {})", error.what(), quoted_line(asked)));
   }
 }

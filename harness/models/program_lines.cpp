@@ -15,6 +15,7 @@
 #include <thread>
 #include <utility>
 
+#include "checkers/model.hpp"
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/interruption.hpp"
 #include "harness/core/tools/trimmed.hpp"
@@ -39,6 +40,8 @@ class ProgramLines final : public ModelLines {
   ~ProgramLines() override { end(); }
 
   std::string first_line() override {
+    constexpr int kMillisecondsForLateLine = 2;
+    if (pid_ != 0 && std::exchange(was_asked_, false)) refuse_stray_line(kMillisecondsForLateLine);
     if (pid_ != 0 && has_ended()) end();
     if (pid_ == 0) {
       if (first_line_.empty() && !failure_.empty()) throw ModelError(failure_);
@@ -51,6 +54,8 @@ class ProgramLines final : public ModelLines {
 
   std::string answer(const std::string& question) override {
     if (pid_ == 0) throw ModelError(failure_);
+    refuse_stray_line(0);
+    was_asked_ = true;
     return exchange(question + '\n');
   }
 
@@ -102,16 +107,17 @@ class ProgramLines final : public ModelLines {
     throw ModelError(failure_);
   }
 
-  // A trace of Python ends with the error, and one of Go or Java begins with it.
+  // A trace of Python ends with the error, and one of Go or Node.js begins with it.
   std::string its_errors() const {
-    constexpr off_t kMostShown = 600;
+    constexpr off_t kMostRead = 1 << 12;
+    constexpr std::size_t kMostShown = 700;
     const off_t size = std::max<off_t>(::lseek(errors_.get(), 0, SEEK_END), 0);
-    std::string text(static_cast<std::size_t>(std::min(size, kMostShown)), ' ');
+    std::string text(static_cast<std::size_t>(std::min(size, kMostRead)), ' ');
     if (::pread(errors_.get(), text.data(), text.size(), size - std::ssize(text)) <= 0) return "";
     std::ranges::replace(text, '\n', ' ');
     const auto are_blanks = [](char a, char b) { return a == ' ' && b == ' '; };
     text.erase(std::unique(text.begin(), text.end(), are_blanks), text.end());
-    return fmt::format(": {}{}", size > kMostShown ? "..." : "", printable(trimmed(text)));
+    return ": " + printable(shorten(std::string(trimmed(text)), kMostShown));
   }
 
   [[noreturn]] void fail_at_end() {
@@ -122,10 +128,16 @@ class ProgramLines final : public ModelLines {
     fail(how + its_errors());
   }
 
+  // A further line would make every later answer that of the wrong question.
+  void refuse_stray_line(int milliseconds) {
+    pollfd output{output_.get(), POLLIN, 0};
+    if (!received_.empty() ||
+        (::poll(&output, 1, milliseconds) > 0 && (output.revents & POLLIN) != 0))
+      fail("printed a line that nobody asked for; use standard error for other output");
+  }
+
   std::string exchange(std::string_view question) {
     constexpr int kLookMilliseconds = 100;
-    // An answer that came before its question would be taken for that of the wrong one.
-    if (!received_.empty()) fail("printed a line that nobody asked for; use standard error");
     const auto deadline = std::chrono::steady_clock::now() + patience_;
     const char* const awaited = question.empty() ? "its first line" : "an answer";
     std::size_t end = std::string::npos;
@@ -164,6 +176,7 @@ class ProgramLines final : public ModelLines {
   const std::vector<std::string> command_;
   const std::chrono::seconds patience_;
   pid_t pid_ = 0;
+  bool was_asked_ = false;  // since first_line()
   local::Pipe input_;
   local::FileDescriptor output_;
   local::FileDescriptor errors_;

@@ -26,8 +26,7 @@ std::optional<ValueEffect> effect_of(const Call& call, const Value::List& states
   }
   if (legal.empty()) {
     // If a read returned what is no state, the counterexample can say that nothing made it.
-    const bool only_returns = call.argument.is_nothing() || call.argument == call.result;
-    if (only_returns && call.f != f::kCas && std::ranges::count(states, call.result) == 0)
+    if (call.argument.is_nothing() && std::ranges::count(states, call.result) == 0)
       return ValueEffect{.needs = call.result, .excludes = {}, .makes = {}};
     effect.needs = effect.excludes = states.front();
   } else if (legal.size() == 1 && states.size() > 1) {

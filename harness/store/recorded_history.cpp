@@ -29,7 +29,22 @@ void take_for_values(const Value& initial, RecordedHistory& history) {
   }
 }
 
+namespace {
+
+// A user's model gets a client by the name that it has in the file, and results stay as they are.
+void name_owners_literally(RecordedHistory& history) {
+  for (Op& op : history.ops) {
+    if (op.is_nemesis() || op.type != OpType::invoke || !op.value.is_nothing()) continue;
+    const Process client = history.client_of(op.process);
+    const auto name = history.process_names.find(client);
+    op.value = name == history.process_names.end() ? Value(client) : Value(name->second);
+  }
+}
+
+}  // namespace
+
 void let_clients_own(RecordedHistory& history) {
+  if (history.schema.operations) return name_owners_literally(history);
   if (history.clients.empty() && history.clients_are_told) return;
   std::map<Process, Value> owners;  // of what is under way, if we name them
   for (Op& op : history.ops) {

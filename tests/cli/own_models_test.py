@@ -32,7 +32,8 @@ for line in sys.stdin:
 
 class Models(ScratchTarget):
     def model(self, source, name="model.py"):
-        self.write(name, EXAMPLE.read_text() if source is None else source + LOOP)
+        source = source or EXAMPLE.read_text()
+        self.write(name, source + LOOP * ("FIRST" in source))
         (self.here / name).chmod(0o644)
 
     def record(self, operations, name="ops.jsonl"):
@@ -148,10 +149,38 @@ class Operations(Models):
         self.record([*operations, {"f": "total", "value": {}}])
         self.assertIn("has no such key", self.check(2))
 
+    def test_that_could_be_misread_are_refused(self):
+        self.model(None)
+        for advice, *operations in [
+            ("--field result=swapped", {"f": "cas", "value": [1, 2], "swapped": False}),
+            ("--field result=ok", {"f": "write", "value": 1, "ok": False}),
+            ("too large", {"f": "write", "value": 1e19}),
+            ("in one field", {"f": "read", "result": 1}, {"f": "read", "value": 1}),
+        ]:
+            with self.subTest(advice):
+                self.record(operations)
+                self.assertIn(advice, self.check(254))
+        self.write("ops.jsonl", """{:process 0 :type :invoke :f :read :value [1 nil]}
+            {:process 0 :type :ok :f :read :value [1 2]}\n""")
+        self.assertIn("--independent", self.check(254))
+
+    def test_of_jepsen_in_json_may_have_unanswered_reads(self):
+        self.model(None)
+        self.write("ops.jsonl", "".join(
+            json.dumps({"process": 0, "type": kind, "f": f, "value": value}) + "\n"
+            for f, value in [("write", 1), ("read", None)] for kind in ("invoke", "ok")))
+        self.assertIn("--nil-reads absent", self.check(2))
+
+    def test_have_the_names_of_their_owners(self):
+        self.model(SOURCES["owner-aware-mutex"])
+        self.record([{"process": "ann", "f": "acquire"},
+                     {"process": "bob", "f": "release", "value": "ann"}])
+        self.check(0)
+
     def test_an_unknown_field_or_a_torn_line_leaves_a_doubt(self):
         self.model(None)
         self.record([STALE[0], STALE[1] | {"if": "absent"}, STALE[2]])
-        self.assertIn('"if"', self.check(2))
+        self.assertIn("--field value=value,value=if", self.check(2))
         self.record(STALE)
         with open(self.here / "ops.jsonl", "a") as file:
             file.write('{"call": 16, "return": 18, "f": "write", "val')
@@ -171,6 +200,7 @@ class Failures(Models):
             first + "while read line; do echo '[1e30]'; done": "fit 64 bits",
             first + "while read line; do echo '[7]'; done": "lists read as a read",
             first + r"while read line; do printf '[0]\n[0]\n'; done": "nobody asked for",
+            first + "while read line; do echo '[0]'; echo '[0]'; done": "nobody asked for",
         }.items():
             with self.subTest(script):
                 self.write("model.py", "#!/bin/sh\n" + script)
@@ -211,10 +241,12 @@ class Evidence(Models):
 
     def test_is_refuted_by_another_model(self):
         self.model(None)
-        self.model(LOSSY, "lossy.py")
+        self.model(EXAMPLE.read_text().replace('[op["value"]]', '[op["value"], state]'), "lossy.py")
+        self.model(LOSSY, "other.py")
         self.record(STALE)
         self.check(1, "--model model.py ops.jsonl --evidence e")
         self.assertIn("REFUTED", self.run_program("verify e --model lossy.py", 1).stdout)
+        self.assertIn("another line", self.run_program("verify e --model other.py", 2).stdout)
 
 
 class Workloads(Models):
@@ -264,6 +296,7 @@ class VersionedPuts(Models):
             (1, ("put", "b", 1, "ErrMaybe"), ("get", "a", 1, "OK")),
             (1, ("put", "b", 1, "ErrVersion")),
             (1, ("put", "b", 0, "OK")),
+            (1, ("put", "b", 5, "ErrNoKey")),
             (1, ("get", "", 0, "ErrNoKey")),
             (1, ("get", "a", 2, "OK")),
         ]:
@@ -285,6 +318,12 @@ class VersionedPuts(Models):
         get = {"f": "get", "key": "k", "result": {"value": "a", "version": 1}}
         self.record([puts[0], puts[1] | {"result": False}, get])
         self.check(0, "--model versioned-kv ops.jsonl")
+        for unclear in {"result": None}, {"result": {"ok": False}}, {"status": "timeout"}:
+            self.record([puts[0], puts[1] | unclear, get])
+            self.check(0, "--model versioned-kv ops.jsonl")
+        self.write("ops.csv", "f,key,value,version,result,call,return\n"
+                   "put,k,a,0,true,1,2\nput,k,b,0,true,3,4\n")
+        self.check(1, "--model versioned-kv ops.csv")
         self.record(puts)
         self.check(1, "--model versioned-kv ops.jsonl")
 

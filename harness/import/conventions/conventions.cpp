@@ -156,12 +156,22 @@ Result<void> take_literally(const Source& source, Dialect dialect, const ReadOpt
                  : options.independent || history.keys_are_in_values) {
     history.schema.keys = Keys::in_values;
     if (const auto lifted = lift_keys(source.name(), history); !lifted) return lifted.error();
+  } else if (!given.keys && dialect != Dialect::faultline && has_independent_keys(history.ops)) {
+    return Error{source.name() +
+                 ": if its values are [key value] of independent keys, use --independent; if not, "
+                 "--keys in-fields"};
   }
+  if (given.keys) history.schema.keys = given.keys;
   settle_nil_reads(dialect, given, history);
+  bool has_nil_reads = false;
   for (Op& op : history.ops) {
-    if (history.nil_read_unconstrained && op.type == OpType::ok && op.f == f::kRead &&
-        op.value.is_nothing())
-      op.type = OpType::info;
+    if (!history.nil_read_unconstrained || op.type != OpType::ok || op.f != f::kRead) continue;
+    has_nil_reads = has_nil_reads || op.value.is_nothing();
+    if (op.value.is_nothing()) op.type = OpType::info;
+  }
+  if (has_nil_reads && !given.nil_reads) {
+    history.notes.emplace_back(
+        "reads of nil count as info, as in Jepsen; if they found nothing, use --nil-reads absent");
   }
   return dialect == Dialect::faultline ? Result<void>() : require_known_order(source, history);
 }

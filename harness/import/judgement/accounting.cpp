@@ -19,6 +19,22 @@
 namespace faultline {
 namespace {
 
+// Says how a model can get the fields of `unused`, if one can.
+std::string advice_on_models(const Schema& used, const Schema& unused, const HowToJudge& how) {
+  Schema joined;
+  bool has_version = false;
+  for (const std::string& name : used.names(Role::value)) joined = joined.with(name, Role::value);
+  for (const Field& field : unused.fields) {
+    joined = joined.with(field.name, Role::value);
+    has_version = has_version || formats::letters_of(field.name) == "version";
+  }
+  if (used.operations == Operations::literal)
+    return "; to make it a part of the value that your model gets, use " + typed_options(joined);
+  return has_version && !how.level
+             ? "; if a put names the version that it expects, use --model versioned-kv"
+             : "";
+}
+
 // Returns a question about the unused fields for which `matters` is true, or an empty text.
 std::string question_on_fields(const RecordedHistory& history, const HowToJudge& how,
                                bool (*matters)(const UnusedField&)) {
@@ -43,16 +59,11 @@ std::string question_on_fields(const RecordedHistory& history, const HowToJudge&
     }
   }
   if (names.empty()) return "";
-  const auto is_version = [](std::string_view name) {
-    return formats::letters_of(name) == "version";
-  };
   return fmt::format(
       "the meaning of \"{}\" is not known, and a condition, an expiry or a result could change the "
       "verdict: give a role with --field ROLE=NAME, or, if it changes nothing, use {}{}",
       fmt::join(names, "\" and \""), typed_options(settled),
-      std::ranges::any_of(names, is_version) && !how.level
-          ? "; if a put names the version that it expects, use --model versioned-kv"
-          : "");
+      advice_on_models(history.schema, settled, how));
 }
 
 std::string question_on_retries(const RecordedHistory& history) {

@@ -217,7 +217,7 @@ std::string note_on_told_clients(const RecordedHistory& history,
                                  const RecordedJudgement& judgement) {
   if (history.process_names.size() <= formats::ProcessNames::kMostNoted) return "";
   // Without a model, the report shows a client's further processes under its first one.
-  const bool joins_clients = find_model(judgement.model) == nullptr;
+  const bool joins_clients = find_model(judgement.model) == nullptr && !history.schema.operations;
   std::map<Process, std::string> names;
   for (const Report& part : judgement.report.parts) {
     if (part.findings.empty()) continue;

@@ -87,11 +87,7 @@ Result<RecordedHistory> read_sealed(const Records& records, Schema& schema, cons
                                     bool is_jepsens) {
   const SealedRecords sealed(records, schema, given);
   schema = sealed.schema();
-  Result<RecordedHistory> history = read_ops(sealed.records(), schema, given, is_jepsens);
-  if (!history) return history;
-  const Result<void> restored = sealed.unseal(*history);
-  if (!restored) return restored.error();
-  return history;
+  return sealed.unseal(read_ops(sealed.records(), schema, given, is_jepsens));
 }
 
 Result<RecordedHistory> read_whole(const Records& records, const Schema& given,

@@ -6,8 +6,10 @@
 #include <boost/unordered/unordered_flat_map.hpp>
 #include <boost/unordered/unordered_flat_set.hpp>
 #include <map>
+#include <stdexcept>
 #include <utility>
 
+#include "harness/core/tools/utf8.hpp"
 #include "harness/import/formats/edn_ops.hpp"
 #include "harness/import/operations/outcomes.hpp"
 #include "harness/import/operations/versioned_puts.hpp"
@@ -23,18 +25,23 @@ using NamedForms = std::vector<std::pair<std::string, const Edn*>>;
 
 Value literal_value(const Edn& form);
 
-// A number that no double holds exactly stays a text, as do fractions and symbols.
+Value fitting_value(const Json& json) {
+  std::optional<Value> value = any_value(json);
+  if (!value) throw std::range_error("a number is too large, or a value is nested too deeply");
+  return std::move(*value);
+}
+
+// What is no number of JSON stays a text, such as the ratio 2/3.
 Value literal_number(const Edn& form) {
   if (const auto number = form.integer()) return *number;
   const Json json = Json::parse(form.source, nullptr, false);
-  return (json.is_number() ? any_value(json) : std::nullopt).value_or(Value(form.source));
+  return json.is_number() ? fitting_value(json) : Value(form.source);
 }
 
 Value literal_object(const NamedForms& members) {
   Json object = Json::object();
   for (const auto& [name, form] : members) object[name] = to_json(literal_value(*form));
-  // The readers allow a little more depth than a value may have.
-  return any_value(object).value_or(Value("nested too deeply"));
+  return fitting_value(object);
 }
 
 std::string name_of_member(const Edn& key) {
@@ -46,6 +53,10 @@ Value literal_value(const Edn& form) {
   if (form.kind == Edn::Kind::tagged) return literal_value(form.untagged());
   if (form.kind == Edn::Kind::boolean) return Value::of_json(form.value().text());
   if (form.is_number()) return literal_number(form);
+  if (form.kind == Edn::Kind::text && form.source.starts_with('{')) {  // in the cell of a table
+    const Json json = Json::parse(form.source, nullptr, false);
+    if (json.is_object()) return fitting_value(json);
+  }
   if (form.is_map()) {
     NamedForms members;
     for (std::size_t i = 0; i + 1 < form.items.size(); i += 2)
@@ -67,7 +78,15 @@ class SealedRecords::Sealer {
   // to the argument if its record has no field for that.
   enum class Use : std::uint8_t { left, function, argument, result, without_role };
 
-  Sealer(Schema schema, Schema given) : schema_(std::move(schema)), given_(std::move(given)) {}
+  // The readers know Jepsen's histories by the names of their fields, so these names are kept.
+  Sealer(const Schema& schema, Schema given)
+      : function(schema.role_of("f") == Role::f ? "f" : "sealed function"),
+        number(schema.role_of("value") == Role::value ? "value" : "sealed number"),
+        schema_(schema),
+        given_(std::move(given)) {}
+
+  const std::string_view function;  // These two name the fields of a sealed record.
+  const std::string_view number;
 
   Use use_of(std::string_view name) const {
     const Role role = schema_.role_of(name);
@@ -80,15 +99,26 @@ class SealedRecords::Sealer {
       return Use::without_role;
     }
     if (role == Role::key) return is_given || letters == "key" ? Use::left : Use::without_role;
-    if (role == Role::error && is_versioned()) return Use::without_role;
+    if (is_versioned() && !is_given) {
+      const bool is_part = is_one_of(letters, {"op", "version", "err", "error"});
+      return is_part ? Use::without_role : Use::left;
+    }
+    if (role == Role::index && !is_given && schema_.is_of_operations()) return Use::without_role;
     if (role != Role::unknown) return Use::left;
     const bool may_be_time = !schema_.is_of_operations() && !schema_.has(Role::time) &&
                              std::ranges::count(kTimesOfEvents, name) > 0;
-    const bool may_be_outcome = is_outcome_name(name) && !is_versioned();
-    return may_be_time || may_be_outcome ? Use::left : Use::without_role;
+    return may_be_time || is_outcome_name(name) ? Use::left : Use::without_role;
   }
 
   void seal(Record& record) {
+    try {
+      replace_parts(record);
+    } catch (const std::range_error& error) {
+      if (!fault_) fault_ = Fault{record.offset, error.what()};
+    }
+  }
+
+  void replace_parts(Record& record) {
     while (record.tree.kind == Edn::Kind::tagged) record.tree = Edn(record.tree.untagged());
     std::vector<Edn>& items = record.tree.items;
     if (!record.tree.is_map() || items.size() % 2 != 0 || !is_of_client(record.tree)) return;
@@ -123,9 +153,9 @@ class SealedRecords::Sealer {
       std::swap(items[kept++], items[i + 1]);
     }
     items.resize(kept);
-    record.add(kFunction, {Edn::Kind::text, "write", {}});
+    record.add(function, {Edn::Kind::text, "write", {}});
     if (record.is_torn) return;  // Nobody knows whether it has all of its parts.
-    record.add(kNumber,
+    record.add(number,
                {Edn::Kind::number, record.keep(fmt::to_string(operations_.size() - 1)).source, {}});
   }
 
@@ -145,8 +175,15 @@ class SealedRecords::Sealer {
     return fields;
   }
 
-  static constexpr std::string_view kFunction = "sealed function";
-  static constexpr std::string_view kNumber = "sealed number";
+  // Returns the name of a field that the usual readers got, and for which `holds` is true.
+  std::string left_field(const auto& holds) const {
+    for (const auto& [name, use] : uses_) {
+      if (use == Use::left && holds(name, schema_.role_of(name))) return name;
+    }
+    return "";
+  }
+
+  const std::optional<Fault>& fault() const { return fault_; }
 
  private:
   Use known_use(std::string_view name) {
@@ -178,6 +215,7 @@ class SealedRecords::Sealer {
   std::map<std::string, Use, std::less<>> uses_;
   std::vector<LiteralOperation> operations_;  // Each pass over the records adds them anew.
   SymbolCache symbols_;
+  std::optional<Fault> fault_;
 };
 
 SealedRecords::SealedRecords(const Records& records, const Schema& schema, const Schema& given)
@@ -188,19 +226,46 @@ SealedRecords::SealedRecords(const Records& records, const Schema& schema, const
   std::erase_if(schema_.fields, [&](const Field& field) {
     return sealer_->use_of(field.name) != Sealer::Use::left && field.role != Role::f;
   });
-  schema_ = schema_.with(Sealer::kFunction, Role::f).with(Sealer::kNumber, Role::value);
-  if (!schema.has(Role::f)) schema_ = schema_.with("f", Role::f);
+  schema_ = schema_.with(sealer_->function, Role::f).with(sealer_->number, Role::value);
   schema_.functions.clear();
 }
 
-Result<void> SealedRecords::unseal(RecordedHistory& history) const {
+Result<RecordedHistory> SealedRecords::unseal(Result<RecordedHistory> history) const {
+  const Source& source = records_.source();
+  if (const auto& fault = sealer_->fault()) return source.error(fault->offset, fault->what);
+  const auto advice = [](const std::string& name) {
+    return fmt::format("if \"{}\" is what operations returned, use {}", printable(name),
+                       typed_options({.fields = {{name, Role::result}}}));
+  };
+  if (!history) {
+    const std::string name = sealer_->left_field([](std::string_view field, Role role) {
+      return role == Role::error || is_outcome_name(field);
+    });
+    return Error{history.error().message + (name.empty() ? "" : "; " + advice(name))};
+  }
+  // The usual readers heed such a flag only beside the functions that they know.
+  const std::string flag = sealer_->left_field([](std::string_view field, Role role) {
+    return role != Role::ignored && functions_of_flag(field) != 0;
+  });
+  if (!flag.empty()) {
+    return Error{fmt::format("{}: {}; if not, {}", source.name(), advice(flag),
+                             typed_options({.fields = {{flag, Role::ignored}}}))};
+  }
+  const Result<void> restored = restore(*history);
+  if (!restored) return restored.error();
+  return history;
+}
+
+Result<void> SealedRecords::restore(RecordedHistory& history) const {
   // A function that has a result anywhere returned null where that is missing. Others return their
   // value, as in Jepsen's histories.
   boost::unordered_flat_set<std::size_t> with_results;
+  boost::unordered_flat_set<std::size_t> with_bare_results;
   for (const Op& op : history.ops) {
     if (op.is_nemesis() || !op.value.is_integer()) continue;
     const LiteralOperation& parts = sealer_->operation(op.value);
     if (parts.result) with_results.insert(parts.f.id());
+    if (parts.result && parts.argument.is_nothing()) with_bare_results.insert(parts.f.id());
   }
   boost::unordered_flat_map<Process, std::pair<Op, const LiteralOperation*>> open;
   for (std::size_t i = 0; i < history.ops.size(); ++i) {
@@ -221,14 +286,21 @@ Result<void> SealedRecords::unseal(RecordedHistory& history) const {
       continue;
     }
     const bool lacks_result = asked == &parts && with_results.contains(parts.f.id());
+    if (lacks_result && !parts.result && op.type == OpType::ok && !parts.argument.is_nothing() &&
+        with_bare_results.contains(parts.f.id())) {
+      return Error{
+          fmt::format("{}:{}: this operation has only a value, and others of its function "
+                      "only a result; record what they returned in one field",
+                      records_.source().name(), history.lines[i])};
+    }
     op.f = asked == nullptr ? parts.f : invoked.f;
     op.value = op.type != OpType::ok
                    ? invoked.value
                    : parts.result.value_or(lacks_result ? Value() : parts.argument);
     if (sealer_->is_versioned()) restate_versioned_end(invoked, parts, op);
   }
-  std::erase_if(history.schema.fields, [](const Field& field) {
-    return field.role == Role::f || field.name == Sealer::kNumber || field.name == "value";
+  std::erase_if(history.schema.fields, [this](const Field& field) {
+    return field.role == Role::f || field.name == sealer_->number || field.name == "value";
   });
   for (const Field& field : sealer_->sealed_fields())
     history.schema = history.schema.with(field.name, field.role);

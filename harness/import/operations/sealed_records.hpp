@@ -21,11 +21,13 @@ class SealedRecords {
   const Records& records() const { return records_; }
   const Schema& schema() const { return schema_; }
   // Restores the operations of the history that was read from records().
-  Result<void> unseal(RecordedHistory& history) const;
+  Result<RecordedHistory> unseal(Result<RecordedHistory> history) const;
 
   class Sealer;
 
  private:
+  Result<void> restore(RecordedHistory& history) const;
+
   std::shared_ptr<Sealer> sealer_;
   Records records_;
   Schema schema_;

@@ -50,19 +50,22 @@ bool has_versioned_puts(const Source& source, const Schema& given) {
   const std::string beginning = letters_of(source.text().substr(0, kBeginning));
   if (!is_told && beginning.find("version") == std::string::npos) return false;
   const Schema literal{.operations = Operations::literal};
-  const std::optional<Records> records = json_records(source, literal);
+  std::optional<Records> records = json_records(source, literal);
+  if (!records && is_told) records = table_records(source, given);
+  if (!records && is_told) records = edn_records(source, literal);
   if (!records) return false;
   Records::Pass pass(*records);
-  for (int i = 0; i < (is_told ? kMostRecords : 1); ++i) {
+  for (int i = 0; i < kMostRecords; ++i) {
     const Record* const record = pass.next();
     if (record == nullptr) break;
-    const auto has_object = [&](std::string_view member) {
+    const auto has_object = [&](std::string_view one, std::string_view other) {
       return std::ranges::any_of(record->tree.items, [&](const Edn& object) {
-        return has_member(object, "version") && has_member(object, member);
+        return has_member(object, one) && has_member(object, other);
       });
     };
-    if (has_object("key") && has_object("err")) return true;
-    if (is_told && (has_object("version") || has_member(record->tree, "version"))) return true;
+    if (has_object("key", "version") && has_object("err", "err")) return true;
+    if (is_told && (has_object("version", "version") || has_member(record->tree, "version")))
+      return true;
   }
   return false;
 }
@@ -91,18 +94,22 @@ void restate_versioned_end(const Op& invoked, const LiteralOperation& parts, Op&
   if (is_bare && is_get) answer = {{"value", result}, {"version", beside["version"]}};
   if (is_bare && !is_get && error.is_nothing()) error = result;
   const std::string word = word_in(error);
+  // A put has not said how it ended if its result is null, or an object of other members.
+  const bool is_unclear =
+      !is_get && parts.result && error.is_nothing() && !named_in(result).contains("err");
   const bool is_absent = word == "errnokey";
   if (op.type == OpType::info) return;
   if (!is_get && (is_absent || is_one_of(word, {"errversion", "false", "mismatch"}))) {
     op.type = OpType::fail;
     op.error = kMismatch;
+    if (is_absent) op.value = "absent";
   } else if (op.type == OpType::fail) {
     return;
   } else if (is_get && is_absent) {
     op.value = Value();
   } else if (!is_get && word == "errmaybe") {
     op.value = "maybe";
-  } else if (!is_one_of(word, {"", "ok", "true"})) {
+  } else if (is_unclear || !is_one_of(word, {"", "ok", "true"})) {
     op.type = OpType::info;
   } else if (is_get) {
     op.value = Value::List{answer["version"], answer["value"]};

@@ -17,8 +17,8 @@ struct LiteralOperation {
   std::optional<Value> result;
 };
 
-// Returns whether the first record is as that course has it. If the user has said that the puts are
-// versioned, any record with a version will do.
+// Returns whether the first records are as that course has them. If the user has said that the puts
+// are versioned, any record with a version will do.
 bool has_versioned_puts(const Source& source, const Schema& given);
 
 // The op has the function and the argument of its record.
