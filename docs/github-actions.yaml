@@ -14,7 +14,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       # Build your system here.
-      - uses: OWNER/faultline@v0.1.0  # the repository that you take Faultline from
+      - uses: OWNER/faultline@main  # the repository that you take Faultline from
         with:
           args: >-
             test --target ./mystore

@@ -112,11 +112,13 @@ class ApiTrial {
     co_await environment_.settled();
     const std::int64_t writes = std::clamp(4 * std::ssize(succeeded_), 20L, 400L);
     for (int i = 0, timeouts = 0; i < writes && timeouts < kMaxTimeouts; ++i) {
-      const Op op = mix_.draw_write(rng_);
+      const api::Call& in_turn = setup_.api->calls[i % setup_.api->calls.size()];
+      const Op op = in_turn.is_read ? mix_.draw_write(rng_) : mix_.draw(in_turn, rng_);
       if (timeouts_[api::CallOp::of(op)->name] >= kMaxTimeouts) continue;
       const Op done = co_await send(op, via);
       if (done.error == kTimeout) ++timeouts;
     }
+    co_await sleep_until(clock_, clock_.now() + kSecond);
     api::Cluster cluster(environment_, *target_, setup_.recovery_bound, interrupted);
     co_await cluster.restart(follower);
     co_await cluster.await_health();

@@ -45,6 +45,12 @@ def versioned(state: Any, new: int, rng: Random) -> Step:
     return f, [None, argument], [state[0] + 1, argument], [state[0] + 1, value]
 
 
+def versioned_puts(state: Any, new: int, rng: Random) -> Step:
+    if rng.random() < 0.5:
+        return "get", None, state, state
+    return update("put", [state[0], new], [state[0] + 1, new])
+
+
 def registers(state: Any, new: int, rng: Random, values: int = 0, keys: int = 5) -> Step:
     chosen = sorted(rng.sample(range(keys), 2))
     if rng.random() < 0.5 and all(key in state for key in chosen):
@@ -169,6 +175,7 @@ CASES: dict[str, tuple[Any, Callable[[Any, int, Random], Step], Callable[[list[O
     "register": (None, register, stale),
     "cas-register": (None, partial(register, cas=0.5), stale),
     "versioned-register": ([0, None], versioned, stale),
+    "versioned-kv": ([0, ""], versioned_puts, stale),
     "lossy-register": (None, partial(register, lost=0.2), stale),
     "multi-register": ({}, registers, stale),
     "multi-register with five values": ({}, partial(registers, values=5), impossible),

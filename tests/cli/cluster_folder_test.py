@@ -23,7 +23,8 @@ time.sleep(float(os.environ.get("DELAY", 0)))
 server = socket.create_server(("", 7000))
 while True:
     with server.accept()[0] as peer:
-        peer.send(b"yes" if os.path.exists("schema") else b"no")
+        learners = [name[8:] for name in os.listdir() if name[:8] == "learner-"]
+        peer.send(" ".join(["yes" if os.path.exists("schema") else "no", *learners]).encode())
 """
 
 CLIENT = """
@@ -46,7 +47,9 @@ for count, line in enumerate(sys.stdin):
         print("asked for members", file=sys.stderr)
         answer["value"] = ["n1", "n2", "n3"] if mode == "learns" else ["n1", "n3"]
     elif op["f"] == "learners":
-        answer["value"] = [name[8:] for name in os.listdir("/tmp") if name[:8] == "learner-"]
+        answer["value"] = [name for address in os.environ["FAULTLINE_ADDRESSES"].split(",")
+                           for name in socket.create_connection((address, 7000)).recv(99).decode()
+                           .split()[1:]]
     elif mode == "slow":
         time.sleep(float(os.environ["FAULTLINE_TIMEOUT"]) - 1)
     elif mode == "doubts" and count % 3 == 2:
@@ -211,11 +214,12 @@ class Cluster(unittest.TestCase):
         test = ["test", "--target", str(self.folder), "--env", "virtual",
                 "--scenario", str(scenario)]
         members = {"list": {"client": True}, "learners": {"client": True}, "remove": ["false"],
-                   "add": ["rm", "/tmp/learner-{member}"],
-                   "add_learner": ["touch", "/tmp/learner-{member}"]}
+                   "add": ["rm", "learner-{member}"],
+                   "add_learner": ["touch", "learner-{member}"]}
         code = self.run_faultline({"members": members}, *test, mode="learns")
         self.assertEqual(code, 0, self.said)
-        self.assertEqual(self.values("change-members"), [["add-learner", "n3"]])
+        self.assertEqual([value[:2] for value in self.values("change-members")],
+                         [["add-learner", "n3"]])
         self.assertEqual(self.values("restore-members"), ["n1 n2 n3"])
 
     def test_faults_strike_each_of_several_leaders(self):

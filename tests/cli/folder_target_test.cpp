@@ -221,12 +221,13 @@ TEST_F(FolderTargetTest, DoctorTriesEachCommandOnce) {
 }
 
 TEST_F(FolderTargetTest, DoctorSaysWhatWasAnsweredInsteadOfALeader) {
-  write_target("\"json\": \"/leader\"", "\"json\": \"/term\"");
+  write_target("\"json\": \"/leader\"", "\"json\": \"/boss\"");
   const Ended ended = run("doctor --target store");
   SKIP_WITHOUT_LOCAL;
   EXPECT_EQ(ended.code, 0) << ended.out;
-  EXPECT_THAT(ended.out, HasSubstr(R"( says '{"leader": "10.99.0.1", "term": 1}': )"
-                                   "expected the name or address of a node, or true at /term"));
+  EXPECT_THAT(ended.out,
+              HasSubstr(R"( says '{"leader": "10.99.0.1", "term": 1}': )"
+                        "expected the name, number or address of a node, or true at /boss"));
   EXPECT_THAT(ended.out, ContainsRegex("version +yes  1.2.3"));
 }
 

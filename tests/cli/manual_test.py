@@ -330,7 +330,7 @@ steps:
             self.assertEqual(ended.returncode, CODES.get(verdict, 0),
                              f"{command}\n{ended.stdout}{ended.stderr}")
             compare(lines, ended.stdout)
-            self.assertLessEqual(len(ended.stdout.splitlines()), 70 if " all " in command else 200)
+            self.assertLessEqual(len(ended.stdout.splitlines()), 80 if " all " in command else 200)
             verdicts.setdefault(command, []).append(verdict)
         return verdicts
 

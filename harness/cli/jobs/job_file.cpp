@@ -117,7 +117,7 @@ class JobWriter {
     std::vector<std::uint64_t> all(shards_);
     std::iota(all.begin(), all.end(), 0);
     values["all_shards"] = fmt::format("{}", fmt::join(all, ", "));
-    values["action"] = fmt::format("OWNER/faultline@v{}", kVersion);
+    values["action"] = "OWNER/faultline@main";
     values["action_arguments"] = without_expressions(arguments() + with("--jobs"));
     values["minutes"] = std::to_string(kMinutesOnGithub);
     warn_of_long_shards();

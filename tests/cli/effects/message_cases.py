@@ -4,7 +4,7 @@ from case import VIRTUAL_TIME, Case, look, step, wait, write
 
 SIMULATED = {"works": {"sim"}, "observable": {"sim"}}
 VOTES = ["pre-vote", "vote"]
-RARE_FIELDS = {"term": "newer", "index": 1000, "answer": "no"}  # A calm cluster sends no such one.
+RARE_FIELDS = {"term": 100, "index": 1000, "answer": "no"}  # A calm cluster sends no such message.
 
 
 def prompt_links(run):
@@ -74,7 +74,8 @@ def waits():
         awaits("count", [], [], message=None, count=500, within="60s"),
         awaits("term", [], [step("restart", nodes="a")], message=None, term="newer"),
         awaits("index", [], [step("writes", count=20)], message=None, index=15),
-        awaits("answer", alone, [step("restart", nodes="b"), *heal], message=None, answer="no"),
+        awaits("answer", [], [step("stand", nodes="b", until="pre-vote")], message=None,
+               answer="no"),
         Case(step("await", message="entries", since="now"), lambda run: run.waited(), "since",
              before=[write(8)], after=[write(9)], beside=[wait("1s"), write(7)], **SIMULATED),
     ]
@@ -96,11 +97,9 @@ MESSAGE_CASES = [
     Case(step("stand", nodes="b"), lambda run: run.code == 0, "nodes",
          before=[step("drop", message="nothing")],
          after=[step("await", message=VOTES, from_="b", within="10ms", expect="ok")], **SIMULATED),
-    Case(step("stand", nodes="b", until="pre-vote"), lambda run: run.code == 0, "until",
+    Case(step("stand", nodes="b", until="vote"), lambda run: run.code == 0, "until",
          before=[step("drop", message="nothing"), wait("1s")],
-         after=[step("await", message="pre-vote", from_="b", within="10ms", expect="ok"),
-                step("await", message="vote", within="10ms", since="fault", expect="fail")],
-         **SIMULATED),
+         after=[step("await", leader="b", within="200ms", expect="ok")], **SIMULATED),
     Case(step("elect", nodes="c"), lambda run: run.leaders() == "ac", "nodes",
          before=[wait("1s")], after=[wait("1s"), write(1)], **SIMULATED),
 ]

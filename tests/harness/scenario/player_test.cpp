@@ -28,8 +28,9 @@ std::vector<std::string> faults_of(const RunInMemory& run) {
   std::vector<std::string> faults;
   for (const Op& op : run.history) {
     if (!is_fault_or_cure(op)) continue;
-    faults.push_back(op.f.name() +
-                     (op.value.is_nothing() ? "" : " " + plain_text(op.value.items().back())));
+    const Value::List parts = op.value.items();
+    const std::size_t last = op.f.name() == "change-members" ? 1 : parts.size() - 1;
+    faults.push_back(op.f.name() + (parts.empty() ? "" : " " + plain_text(parts[last])));
   }
   return faults;
 }
@@ -44,7 +45,11 @@ int expect_valid_catalogue(const TestPlan& base) {
     ++played;
     const RunInMemory run = run_in_memory(plan);
     SCOPED_TRACE(plan.name() + " " + std::string(file.name) + " " + std::to_string(plan.seed));
-    EXPECT_EQ(run.report.verdict, Verdict::valid) << run.report.reason;
+    // A short scenario may have no read between two writes, which that workload needs.
+    const bool lacks_reads = plan.workload == "long-fork" && run.report.doubts.size() == 1 &&
+                             run.report.doubts[0].kind == DoubtKind::too_little_tested;
+    EXPECT_EQ(run.report.verdict, lacks_reads ? Verdict::unknown : Verdict::valid)
+        << run.report.reason;
     const Schedule schedule = schedule_of(run.history, Aims::as_given);
     EXPECT_TRUE(run_in_memory(plan, &schedule).history == run.history);
   }
@@ -168,7 +173,7 @@ TEST(Player, SaysWhyAStepHadNothingToDo) {
       {"name: {a: follower}, start: a", "nothing to start$"},
       {"start: follower", "use a name"},
       {"add-member: follower", "a voter already$"},
-      {"remove-member: follower, remove-member: {nodes: follower, wait: off}", "too few voters$"}};
+      {"remove-member: followers, remove-member: {nodes: leader, wait: off}", "too few voters$"}};
   for (const auto& [steps, reason] : cases) {
     const Report report = play("write: 1, " + steps).report;
     EXPECT_EQ(report.verdict, Verdict::unknown) << steps;

@@ -50,7 +50,7 @@ TEST(ScenarioReader, NamesThePlaceOfAMistakeAndWhatWasMeant) {
       {"await: 3s..1s", "with its unit"},
       {"{kill: all, if: peers}", "no field 'if'"},
       {"name: {leader: any}", "2:12: 'leader' is reserved"},
-      {"demote: {nodes: any, expect: fail}", "only an operation of a client"},
+      {"demote: {nodes: any, expect: fail}", "or a handover can expect to fail"},
       {"hold: {between: [leader]}", "expected links"},
       {"drop: {to: clients}", "between nodes"},
       {"drop: a>b", "kinds of messages"},
