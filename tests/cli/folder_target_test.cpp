@@ -225,9 +225,8 @@ TEST_F(FolderTargetTest, DoctorSaysWhatWasAnsweredInsteadOfALeader) {
   const Ended ended = run("doctor --target store");
   SKIP_WITHOUT_LOCAL;
   EXPECT_EQ(ended.code, 0) << ended.out;
-  EXPECT_THAT(ended.out,
-              HasSubstr(R"( says '{"leader": "10.99.0.1", "term": 1}': )"
-                        "expected the name, number or address of a node, or true at /boss"));
+  EXPECT_THAT(ended.out, HasSubstr(R"( says '{"leader": "10.99.0.1", "term": 1}': expected )"
+                                   "the name, number or address of a node, or true at /boss"));
   EXPECT_THAT(ended.out, ContainsRegex("version +yes  1.2.3"));
 }
 
