@@ -103,7 +103,8 @@ OpResult<std::vector<Verification>> verify_by_answers(const History& history,
       throw ModelError("begins with another line than the model that the evidence is about");
     said.reads = now.reads;
   }
-  const BoundModel bound(model ? std::move(model) : kept, said, history);
+  if (!model) model = kept;
+  const BoundModel bound(std::move(model), said, history);
   auto parts = verify(bound.history(), bound.model(), evidence);
   throw_failure_of(bound);
   return parts;

@@ -62,7 +62,8 @@ void CampaignOptions::draw_seeds(Command& command, std::uint64_t count) {
   has_fresh_seeds = true;
   const std::string flag = count == 1 || job.system == "github" ? "--seed" : "--seeds";
   for (Option& option : command.options) {
-    if (option.name == "--seed" || option.name == "--seeds") option.count = option.name == flag;
+    if (option.name == "--seed" || option.name == "--seeds")
+      option.count = option.name == flag ? 1 : 0;
   }
   auto& seed = *std::get<std::optional<std::string>*>(plan.variable("--seed"));
   seed = job.system == "github" ? "random" : count == 1 ? std::optional(seeds) : std::nullopt;

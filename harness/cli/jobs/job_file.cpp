@@ -202,13 +202,13 @@ class JobWriter {
                  "note: each run gets {} MB; if your target needs more, pass --run-memory\n",
                  megabytes_of_run());
     }
-    const std::string jobs = fmt::format(" --jobs {}", search_.jobs);
+    std::string jobs = fmt::format(" --jobs {}", search_.jobs);
     if (!search_.checkpoints || search_.checkpoints->memory) return jobs;
     return fmt::format("{} --checkpoint-memory {}", jobs, megabytes_of_checkpoints());
   }
 
   void warn_of_long_shards() const {
-    constexpr Duration kLimit = kMinutesOnGithub * 60 * kSecond;
+    constexpr Duration kLimit = kSecond * 60 * kMinutesOnGithub;
     const auto seconds = [this](const char* flag) {
       return typed(flag) ? parse_seconds(flag, value_of(flag), kSecond) : kNever;
     };

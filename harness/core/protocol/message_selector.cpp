@@ -12,11 +12,11 @@ constexpr std::array<std::string_view, 3> kSelectableFields{"term", "index", "ok
 
 // Returns where the bracket of that field begins. A name on the wire may have other brackets.
 std::size_t position_of_field(std::string_view text, std::string_view name) {
-  for (std::size_t at = text.find('['); at != text.npos; at = text.find('[', at + 1)) {
+  for (std::size_t at = text.find('['); at != std::string_view::npos; at = text.find('[', at + 1)) {
     const std::string_view rest = text.substr(at + 1);
     if (rest.starts_with(name) && rest.substr(name.size()).starts_with('=')) return at;
   }
-  return text.npos;
+  return std::string_view::npos;
 }
 
 bool meets_conditions(std::string_view fields, std::string_view selector) {
@@ -47,7 +47,7 @@ std::string_view kind_in(std::string_view selector) {
 
 std::optional<FieldRange> field_in(std::string_view text, std::string_view name) {
   const std::size_t at = position_of_field(text, name);
-  if (at == text.npos) return std::nullopt;
+  if (at == std::string_view::npos) return std::nullopt;
   text.remove_prefix(at + name.size() + 2);
   FieldRange range;
   text = {std::from_chars(text.begin(), text.end(), range.min).ptr, text.end()};

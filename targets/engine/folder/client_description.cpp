@@ -88,7 +88,7 @@ class ClientReader {
         continue;
       }
       // A client has no 'check' or 'model': with one, 'operations' is only missing or misspelt.
-      const auto has = [&own](const char* field) { return own.value().contains(field); };
+      const auto has = [&json = own.value()](const char* field) { return json.contains(field); };
       if (!has("operations") && !has("check") && !has("model")) {
         const bool shares = own.value().is_object() && own.value().empty();
         serve(served, name, shares ? shared_client(own) : add(own));
