@@ -5,6 +5,7 @@
 
 #include "harness/core/faults/fault_kinds.hpp"
 #include "harness/core/faults/op_nodes.hpp"
+#include "harness/core/nemesis_op.hpp"
 #include "harness/core/protocol/protocol_message.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/registry/scenario_plans.hpp"
