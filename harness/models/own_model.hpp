@@ -16,7 +16,7 @@
 
 namespace faultline {
 
-// What a model says about itself in its first line; see docs/reference/models.md.
+// A model describes itself with these fields in its first line; see docs/reference/models.md.
 struct Introduction {
   Value initial;
   std::vector<std::string> reads = {};

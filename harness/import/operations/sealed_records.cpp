@@ -31,7 +31,7 @@ Value fitting_value(const Json& json) {
   return std::move(*value);
 }
 
-// What is no number of JSON stays a text, such as the ratio 2/3.
+// A number that JSON cannot spell, such as the ratio 2/3, stays a text.
 Value literal_number(const Edn& form) {
   if (const auto number = form.integer()) return *number;
   const Json json = Json::parse(form.source, nullptr, false);
