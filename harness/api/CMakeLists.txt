@@ -16,10 +16,22 @@ faultline_library(faultline_api COLD SOURCES
   connections.cpp
   draw/arguments.cpp
   draw/call_mix.cpp
+  draw/latest_writes.cpp
   draw/lifetimes.cpp
   draw/memory.cpp
+  draw/subject.cpp
   driver.cpp
   names.cpp
+  twin/twin_client.cpp
   LINK faultline_checkers faultline_generators faultline_json)
 # With -O1, g++ 12 takes the frames of Asio's coroutines for a mismatch of new and delete.
 target_compile_options(faultline_api PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-mismatched-new-delete>)
+
+faultline_library(faultline_twin COLD SOURCES
+  twin/episodes.cpp
+  twin/likeness.cpp
+  twin/order_search.cpp
+  twin/order_tree.cpp
+  twin/twin_check.cpp
+  twin/twin_finding.cpp
+  LINK faultline_api)

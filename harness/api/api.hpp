@@ -80,6 +80,7 @@ struct Call {
   HttpRoute route = {};   // gRPC has only a path, and the calls of a client program have nothing.
   std::uint32_t weight = 1;
   bool may_wait = false;  // It may block for ever by design, as a call that takes a lock does.
+  bool is_linearizable = true;  // Otherwise it may be stale, not atomic, or depend on time.
 };
 
 // A call that the description has, but Faultline cannot send.

@@ -20,7 +20,7 @@ class MixedCalls final : public Generator {
 
   Next next(const Gen& self, const Context& context) const override {
     if (context.free().empty()) return Next::wait(self);
-    return fill_in(mix_.draw(context.rng()), self, self, context);
+    return fill_in(mix_.draw_at(context.time, context.rng()), self, self, context);
   }
   Gen update(const Gen& self, const Context& /*context*/, const Op& event) const override {
     if (!event.is_nemesis()) mix_.see(event);
@@ -66,8 +66,12 @@ class ApiWorkload final : public Workload {
 
 Result<std::unique_ptr<Workload>> make_api_workload(const std::shared_ptr<const TestedApi>& api,
                                                     Rng subset,
-                                                    const std::vector<std::string>& avoided) {
+                                                    const std::vector<std::string>& avoided,
+                                                    bool has_twin) {
   CallMix mix(api, subset);
+  for (std::size_t i = 0; has_twin && i < api->calls.size(); ++i) {
+    if (!api->calls[i].is_linearizable || api->calls[i].may_wait) mix.avoid(i);
+  }
   for (const std::string& name : avoided) {
     if (!name.starts_with(kAvoidedCall)) continue;
     const auto call = std::ranges::find_if(api->calls, [&](const Call& one) {

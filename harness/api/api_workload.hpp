@@ -10,9 +10,11 @@
 namespace faultline::api {
 
 // `subset` draws the calls that this run has, and `avoided` has the names of --avoid. It is an
-// error if one of those names a write that the API lacks.
+// error if one of those names a write that the API lacks. A run with a twin avoids the calls that
+// are not linearizable, too.
 Result<std::unique_ptr<Workload>> make_api_workload(const std::shared_ptr<const TestedApi>& api,
                                                     Rng subset,
-                                                    const std::vector<std::string>& avoided);
+                                                    const std::vector<std::string>& avoided,
+                                                    bool has_twin = false);
 
 }  // namespace faultline::api

@@ -5,7 +5,10 @@
 #include "harness/api/compare/comparer.hpp"
 #include "harness/api/draw/arguments.hpp"
 #include "harness/api/draw/call_mix.hpp"
+#include "harness/api/draw/latest_writes.hpp"
 #include "harness/api/names.hpp"
+#include "harness/api/twin/twin.hpp"
+#include "harness/api/twin/twin_client.hpp"
 #include "harness/core/op_error.hpp"
 #include "harness/core/tools/closest_name.hpp"
 #include "harness/generators/generators.hpp"
@@ -23,14 +26,19 @@ class Driver final : public ApiDriver {
  public:
   Driver(DriverSetup setup, Environment& environment, Target& target)
       : setup_(std::move(setup)),
-        comparer_(setup_, environment, target, connections_, mix_.memory(), answers_) {}
+        comparer_(setup_, environment, target, connections_, mix_.memory(), answers_),
+        twin_(setup_, environment, target, connections_) {}
 
   std::unique_ptr<Client> connect(NodeId node) override {
     return std::make_unique<CallingClient>(*this, node);
   }
 
   void see(const Op& event) override {
-    if (!event.is_nemesis()) mix_.see(event);
+    if (event.key.is_text()) return;  // A twin draws no calls, and compares nothing.
+    if (!event.is_nemesis() && CallOp::of(event).value_or(CallOp()).label != kUnusedLabel) {
+      mix_.see(event);
+      latest_.see(event);
+    }
     comparer_.see(event);
   }
 
@@ -64,6 +72,10 @@ class Driver final : public ApiDriver {
   }
 
   Task<Op> compare(Op op) override { return comparer_.compare(std::move(op)); }
+
+  std::vector<Op> reads_of_latest_writes(Rng& rng) override {
+    return latest_.choose_reads(mix_.memory(), rng);
+  }
 
   Gen last_comparisons() override {
     gen::Gens phases;
@@ -109,11 +121,15 @@ class Driver final : public ApiDriver {
     std::optional<CallOp> sent = CallOp::of(op);
     const Call* const call = sent ? api_.find(sent->name) : nullptr;
     if (call == nullptr) throw UntrustedClient(objection(op));
+    if (op.key == Value(kUpsetKey)) co_await twin_.upset();
     const std::optional<Json> arguments = resolved(sent->arguments, answers_);
     if (!arguments) co_return completion(op, OpType::fail, Symbol::of("unresolved-reference"));
     const Request request{call, *arguments, sent->arguments};
     const bool was_healed = setup_.is_healed();
-    const Reply reply = co_await connections_.send(node, *call, *arguments, setup_.timeout);
+    Task<Reply> sending = op.key.is_text()
+                              ? twin_.send(*call, *arguments)
+                              : connections_.send(node, *call, *arguments, setup_.timeout);
+    const Reply reply = co_await std::move(sending);
     comparer_.see_reply(node, request, reply, was_healed && setup_.is_healed());
     answers_.erase(sent->label);
     if (reply.kind == Reply::Kind::done && !sent->label.empty()) answers_[sent->label] = reply.body;
@@ -127,7 +143,9 @@ class Driver final : public ApiDriver {
   Connections connections_{api_, setup_.make_transport};
   CallMix mix_{setup_.api, std::nullopt};  // It also sees the calls that a schedule makes.
   LabelledAnswers answers_;
+  LatestWrites latest_{api_, setup_.takes_all_reads};
   Comparer comparer_;
+  TwinClient twin_;
   std::size_t probes_ = 0;
 };
 

@@ -23,6 +23,7 @@ struct DriverSetup {
   // After a finding, the comparisons go on without that field. Otherwise they end, since most later
   // differences would follow from the first.
   bool goes_on = false;
+  bool takes_all_reads = false;  // A twin also checks the reads that are not linearizable.
 };
 
 // The environment and the target must outlive the driver.

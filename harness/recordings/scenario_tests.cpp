@@ -130,10 +130,13 @@ bool has_known_bugs_in_api(const TestPlan& plan) {
 
 // Only the scenarios of the workload `api` name their workload. Unless the user asks for it, `all`
 // leaves them out on nodes that others own, and in a test that known bugs would fail every time.
+// Those with a twin need a target that promises a linearizable API.
 bool is_for_other_workload(const Scenario& file, const PlanOptions& typed, bool is_search) {
   if (std::ranges::count(file.options, "workload", &scenario::Field::name) == 0) return false;
   TestPlan plan = with_options_of({.steps = file.steps}, "all", typed).plan();
   const bool is_open = !typed.given().contains("--workload") && !has_foreign_nodes(plan);
+  const Result<TargetEntry> target = find_target(plan.target);
+  if (has_twin(file) && !(target && target->promises.contains(kApiWorkload))) return true;
   if (is_open && (is_search || !has_known_bugs_in_api(plan))) plan.workload = kApiWorkload;
   return !tests_api(plan);
 }

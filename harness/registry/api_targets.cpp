@@ -4,6 +4,7 @@
 
 #include "harness/api/api_workload.hpp"
 #include "harness/core/faults/functions.hpp"
+#include "harness/registry/scenario_plans.hpp"
 #include "targets/engine/api/transports.hpp"
 
 namespace faultline {
@@ -17,7 +18,8 @@ TargetEntry with_api(
     return usual(plan);
   };
   const auto make = [describe](const TestPlan& plan) -> Result<std::unique_ptr<Workload>> {
-    return api::make_api_workload(describe(), rng_for(plan, "api-calls"), plan.avoided);
+    return api::make_api_workload(describe(), rng_for(plan, "api-calls"), plan.avoided,
+                                  has_twin(plan));
   };
   entry.own_workloads.push_back({kApiWorkload, make});
   if (std::ranges::count(entry.workloads, kApiWorkload) == 0) {
@@ -48,6 +50,7 @@ api::DriverSetup driver_setup(const TargetEntry& entry, const TestPlan& plan,
   setup.recovery_bound = plan.recovery_bound;
   setup.may_pause = !entry.survival.excludes(kMinorityDown) && allows("pause");
   setup.may_kill = !entry.survival.excludes(kKillNemesis) && allows(kKillNemesis);
+  setup.takes_all_reads = plan.serializable;
   setup.ends_with_all = plan.all_lead;
   setup.tcp_backs_off = plan.resend_interval == 0;
   return setup;

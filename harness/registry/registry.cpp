@@ -290,7 +290,7 @@ Result<Parts> assemble(const TestPlan& plan) {
     return Error{
         fmt::format("--capture: there are no packets in the environment {}", plan.environment)};
   }
-  if (plan.serializable && !target->serializable) {
+  if (plan.serializable && !target->serializable && !tests_api(plan)) {
     return Error{fmt::format("--serializable: {} has no such reads", plan.target)};
   }
   if (const auto fits = check_upgrade_plan(plan, *target); !fits) return fits.error();

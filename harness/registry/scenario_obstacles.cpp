@@ -95,6 +95,9 @@ class DryRun {
   }
 
   std::string check_comparison(const Step& step) {
+    if (parts_.api && step.get("across") == Value(kTwinOccasion) &&
+        !traits_of(plan_.environment).emulates_kernel)
+      return "a twin needs virtual time; add --env virtual";
     if (parts_.api) return parts_.objection(invocation(kCompareAnswers, step.get("across")));
     if (step.has("across")) return "only the workload api compares answers";
     if (parts_.has(kCompare)) return "";

@@ -87,7 +87,8 @@ void fit_clients(const Scenario& scenario, const Pool& pool, bool has_load, Test
   while (std::gcd(plan.threads_per_key, nodes) > 1) ++plan.threads_per_key;
   // A walk leaves many operations open, and does not mind if some cannot be sent.
   std::int64_t left_open = 0;
-  const auto needed = static_cast<int>(plan.walk > 0 ? 1 : open_ops_of(scenario.steps, left_open));
+  auto needed = static_cast<int>(plan.walk > 0 ? 1 : open_ops_of(scenario.steps, left_open));
+  if (has_twin(scenario)) needed = std::max(needed, static_cast<int>(kMaxReadsOfWrites));
   const int groups = std::max(1, (needed + plan.threads_per_key - 1) / plan.threads_per_key);
   plan.concurrency = nodes * plan.threads_per_key * groups;
 }
@@ -156,6 +157,11 @@ Result<void> fit_to_scenario(const TargetEntry& target, const Pool& pool, TestPl
 
 std::vector<std::string> situations_of(const TestPlan& plan) {
   return scenario::situations_in(plan.scenario);
+}
+
+bool has_twin(const TestPlan& plan) {
+  const Result<scenario::Scenario> read = scenario::read_scenario(plan.scenario);
+  return read && has_twin(*read);
 }
 
 std::string missing_promise(const scenario::Scenario& scenario, const TestPlan& plan) {

@@ -36,6 +36,9 @@ struct StepObstacle {
 };
 std::optional<StepObstacle> find_obstacle(const scenario::Scenario& scenario, const TestPlan& plan);
 
+// Returns whether the plan's scenario has a step `compare: twin`.
+bool has_twin(const TestPlan& plan);
+
 // Returns the promise that the target lacks for the scenario, or an empty text.
 std::string missing_promise(const scenario::Scenario& scenario, const TestPlan& plan);
 

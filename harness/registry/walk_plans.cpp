@@ -54,6 +54,11 @@ WalkSetup setup_of_walk(const TargetEntry& target, const Pool& pool, const Field
   // Faults that destroy data spare a majority of all nodes, which need not include the only voter.
   if (std::ranges::any_of(plan.nemeses, may_destroy_data)) setup.abilities &= ~WalkSetup::one_voter;
   if (pool.has_api) setup.abilities |= WalkSetup::api;
+  const bool may_have_twin = pool.has_api && target.promises.contains(kApiWorkload) &&
+                             traits_of(plan.environment).emulates_kernel &&
+                             plan.versions.size() < 2;
+  if (may_have_twin && stream_of(plan, kWalkName).split(kTwinOccasion).chance(1, 2))
+    setup.abilities |= WalkSetup::twin;
   const bool keeps_defaults = given.contains("--set") && plan.settings.empty();
   if (!keeps_defaults && may_snapshot_often(target, plan)) setup.abilities |= WalkSetup::snapshots;
   if (plan.is_in_virtual_time() && plan.power_failure != "none")

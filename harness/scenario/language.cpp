@@ -9,6 +9,7 @@
 #include <functional>
 #include <utility>
 
+#include "harness/core/api_driver.hpp"
 #include "harness/core/point.hpp"
 #include "harness/core/tools/closest_name.hpp"
 #include "harness/core/tools/trimmed.hpp"
@@ -185,6 +186,12 @@ bool mentions(const Step& step, std::string_view roles) {
     return names_nodes(step, field) &&
            std::ranges::any_of(words_of(plain_text(field.value)),
                                [&](const std::string& word) { return is_among(word, roles); });
+  });
+}
+
+bool has_twin(const Scenario& scenario) {
+  return std::ranges::any_of(all_steps(scenario.steps), [](const Step* step) {
+    return step->verb == "compare" && step->get("across") == Value(kTwinOccasion);
   });
 }
 

@@ -63,6 +63,8 @@ std::string with_words_replaced(const std::string& text,
 bool names_nodes(const Step& step, const Field& field);
 // Returns whether the step names one of these roles.
 bool mentions(const Step& step, std::string_view roles);
+// Returns whether a step is `compare: twin`.
+bool has_twin(const Scenario& scenario);
 // Returns false if the step has `wait: off`.
 bool waits_for_outcome(const Step& step);
 // Returns "did you mean 'x'?", or else a list of the words.

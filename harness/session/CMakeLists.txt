@@ -12,10 +12,11 @@ faultline_library(faultline_session COLD SOURCES
   run_check.cpp
   single_run.cpp
   stop_point.cpp
+  twin_file.cpp
   LINK faultline_known_bugs faultline_report)
 
 if(TARGET faultline_virtual)
-  set(virtual job_trial.cpp virtual_recording.cpp)
+  set(virtual job_trial.cpp twin_runs.cpp virtual_recording.cpp)
 else()
   set(virtual no_virtual_recording.cpp ../environments/virtual/code/program_file.cpp)
 endif()
@@ -27,4 +28,4 @@ faultline_library(faultline_sessions COLD SOURCES
   traced_run.cpp
   virtual_stop.cpp
   ${virtual}
-  LINK faultline_session faultline_recordings faultline_import_judgement)
+  LINK faultline_session faultline_recordings faultline_import_judgement faultline_twin)

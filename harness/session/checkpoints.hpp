@@ -59,6 +59,7 @@ class Checkpoints {
 
     static const Use* current();      // null: there is none
     static std::uint64_t restores();  // so far, in this process; 0 if there is no Use
+    Checkpoints& checkpoints() const { return checkpoints_; }
     virtual_time::Shelf* shelf() const { return checkpoints_.shelf_.get(); }
     const std::vector<Time>& saves() const { return saves_; }
     const std::optional<SharedPast>& past() const { return past_; }

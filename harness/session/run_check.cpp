@@ -11,6 +11,7 @@
 #include "harness/report/content/events/log_lines.hpp"
 #include "harness/session/halt.hpp"
 #include "harness/session/kept_data.hpp"
+#include "harness/session/twin_file.hpp"
 #include "harness/verdict/notes/run_notes.hpp"
 
 namespace faultline {
@@ -23,6 +24,7 @@ void add_stored_run(const RunDirectory& run, CheckedRun& checked) {
   if (!checked.has_programs()) return;
   if (const auto halt = stored_halt(run)) checked.why_halted = halt->reason;
   checked.check_earlier_data = [&] { return check_earlier_data(checked.plan, run, checked.watch); };
+  checked.check_twin = [&] { return check_twin_outcome(checked.history, run); };
   checked.time_of_line = [&](const std::string& node, std::size_t line) {
     return time_of_log_line(run, node + ".log", line);
   };

@@ -35,6 +35,7 @@
 #include "harness/session/installed_before.hpp"
 #include "harness/session/job_trial.hpp"
 #include "harness/session/single_run.hpp"
+#include "harness/session/twin_runs.hpp"
 #include "harness/session/virtual_stop.hpp"
 #include "harness/verdict/crashes/crash_form.hpp"
 
@@ -212,6 +213,16 @@ Result<void> record_with_trial_saves(const TestPlan& plan, const std::string& di
   return done;
 }
 
+Result<void> record_with_twin(const TestPlan& plan, const std::string& directory,
+                              const std::function<void()>& look) {
+  Result<void> done = record_with_trial_saves(plan, directory, look);
+  if (!done || virtual_stop() != kNever) return done;
+  consult_twin(plan, directory, [&look](const TestPlan& its, const std::string& folder) {
+    return record_virtually(its, folder, look);
+  });
+  return {};
+}
+
 Result<virtual_time::VirtualEnd> run_short_program(const ScratchFolder& folder) {
   return virtual_time::run_in_virtual_time(
       {.nodes = 1, .directory = folder.path(), .arguments = {"list", "models"}},
@@ -251,7 +262,7 @@ EnvironmentEntry virtual_environment() {
           .doc = "unmodified programs in virtual time: same seed, same history",
           .make = make_virtual,
           .count = count_services,
-          .record = record_with_trial_saves,
+          .record = record_with_twin,
           .check = check_stack,
           .describe = describe_services};
 }

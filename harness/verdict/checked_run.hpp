@@ -46,6 +46,7 @@ struct CheckedRun {
   // These make the checks that only the session can. Null: there are none.
   std::function<std::vector<Report>()> check_target = nullptr;
   std::function<std::optional<Report>()> check_earlier_data = nullptr;
+  std::function<std::optional<Report>()> check_twin = nullptr;
   // Returns when a node printed the line of its log with that number, if that is known.
   std::function<std::optional<Time>(const std::string& node, std::size_t)> time_of_line = nullptr;
   Watch watch = {};

@@ -116,6 +116,10 @@ constexpr std::array kRunChecks{
     RunCheck{CheckRole::symptom,
              [](Checking& c) { c.add(check_safely(*make_stats(), c.run.history)); }},
     RunCheck{CheckRole::observation, add_workload, false},
+    RunCheck{CheckRole::observation,
+             [](Checking& c) {
+               if (c.run.check_twin) c.add(c.run.check_twin());
+             }},
     RunCheck{CheckRole::cause, [](Checking& c) { c.add(check_steps(c.run)); }},
     RunCheck{CheckRole::symptom, [](Checking& c) { c.add(check_recovery(c.run, c.excuses)); }},
     RunCheck{CheckRole::observation, [](Checking& c) { c.add(check_contents(c.run, c.excuses)); }},

@@ -64,7 +64,7 @@ const std::array kLayers = {
     Layer{"harness/session",
           {"harness/failures", "harness/recordings", "harness/registry", "harness/environments",
            "harness/report", "harness/plan", "harness/run", "harness/store", "harness/import",
-           "harness/verdict", "checkers", "targets", "workloads"}},
+           "harness/api", "harness/verdict", "checkers", "targets", "workloads"}},
     Layer{"harness/doctor",
           {"harness/session", "harness/recordings", "harness/registry", "harness/environments",
            "harness/report", "harness/plan", "harness/run", "harness/json", "harness/messages",

@@ -62,7 +62,7 @@ void Comparer::see_reply(NodeId node, const Request& request, const Reply& reply
 }
 
 std::string Comparer::objection(const std::string& occasion) const {
-  if (occasion == "nodes") return "";
+  if (occasion == "nodes" || occasion == kTwinOccasion) return "";
   if (occasion == "leaders") {
     if (!target_.has_leader()) return "target.json has no 'leader'";
     const std::size_t nodes = target_.layout(environment_.size()).victims.size();
@@ -89,6 +89,12 @@ bool Comparer::is_over() const {
 }
 
 Task<Op> Comparer::compare(Op op) {
+  if (is_twin_mark(op)) {
+    const bool is_settled = co_await await_late_writes();
+    Op done = completion(op, OpType::info);
+    done.value = is_settled ? settled_mark() : Value(kTwinOccasion);
+    co_return done;
+  }
   if (!noise_) {
     noise_.emplace(setup_.api->noise, names_and_addresses(environment_));
     readings_.emplace(*setup_.api, connections_, clock_, *noise_, versions_);
@@ -103,6 +109,24 @@ Task<Op> Comparer::compare(Op op) {
   Op done = completion(op, OpType::info, why.empty() ? Symbol() : Symbol::of(left_out(why)));
   done.value = outcome_.value(op);
   co_return done;
+}
+
+// Returns whether no write can take effect any more.
+Task<bool> Comparer::await_late_writes() {
+  if (quiet_.is_writing() || quiet_.needs_barrier() || !setup_.is_healed()) co_return false;
+  if (!quiet_.has_late_writes()) co_return true;
+  begun_ = now();
+  const Cluster::Health health = co_await cluster_.await_health();
+  if (!health.is_whole) co_return false;
+  co_await await_quiet();
+  if (!is_spoiled()) quiet_.see_wait();
+  co_return !is_spoiled();
+}
+
+Task<> Comparer::await_quiet() {
+  const Time quiet = quiet_.begin(clock_.now());
+  while (clock_.now() < quiet && !is_spoiled())
+    co_await sleep_until(clock_, std::min(quiet, clock_.now() + kSecond));
 }
 
 // Returns why something was left out, or an empty text.
@@ -134,9 +158,7 @@ Task<std::string> Comparer::carry_out(std::string occasion) {
 // only if there can be no such write.
 Task<> Comparer::read_at_rest() {
   if (read_.changes != begun_.changes) {
-    const Time quiet = quiet_.begin(clock_.now());
-    while (clock_.now() < quiet && !is_spoiled())
-      co_await sleep_until(clock_, std::min(quiet, clock_.now() + kSecond));
+    co_await await_quiet();
     readings_->begin(choice_.choose(memory_, answers_));
     has_restarted_ = false;
   }

@@ -30,6 +30,8 @@ class Comparer {
 
  private:
   Task<std::string> carry_out(std::string occasion);
+  Task<bool> await_late_writes();
+  Task<> await_quiet();
   Task<> retry_silent_calls();
   Task<bool> is_never_answered(NodeId node, const Request& request, Anomaly& anomaly);
   Task<> read_at_rest();

@@ -12,10 +12,8 @@ namespace {
 
 using SortedJson = nlohmann::json;
 
-constexpr const char* kEverChanging = "it changes from one read to the next";
 constexpr const char* kOfCluster = "it also changes for things that were never written";
 constexpr const char* kOfOrder = "its order changes from one read to the next";
-constexpr const char* kOfNode = "it names a node";
 
 SortedJson with_sorted_lists(SortedJson json) {
   if (json.is_primitive()) return json;
@@ -110,6 +108,15 @@ std::set<std::string> ever_changing_paths(const std::vector<Reply>& replies) {
 
 }  // namespace
 
+std::vector<FieldDifference> differences_between(SortedJson first, SortedJson second) {
+  // The difference is then named by the field that is missing.
+  if (first.is_null() && second.is_object()) first = SortedJson::object();
+  if (second.is_null() && first.is_object()) second = SortedJson::object();
+  Differ differ;
+  differ.compare("", "", first, second);
+  return std::move(differ.found);
+}
+
 Noise::Noise(NoiseRules rules, std::vector<std::string> nodes)
     : rules_(std::move(rules)), nodes_(std::move(nodes)) {}
 
@@ -165,20 +172,16 @@ std::vector<FieldDifference> Noise::differences(const std::string& call, const R
   if (first.status != second.status) return {{"status", first.status, second.status}};
   if (first.kind != Reply::Kind::done || first.body == second.body) return {};
   SortedJson one = cleaned(call + " ", first.body);
-  SortedJson other = cleaned(call + " ", second.body);
-  // The difference is then named by the field that is missing.
-  if (one.is_null() && other.is_object()) one = SortedJson::object();
-  if (other.is_null() && one.is_object()) other = SortedJson::object();
-  Differ differ;
-  differ.compare("", "", one, other);
+  std::vector<FieldDifference> found =
+      differences_between(std::move(one), cleaned(call + " ", second.body));
   // An item may have a field of the same name, so the later value must be one of the cluster's.
-  std::erase_if(differ.found, [&](const FieldDifference& field) {
+  std::erase_if(found, [&](const FieldDifference& field) {
     const auto values = suspects_.find(field.path);
     return values != suspects_.end() && values->second.contains(field.second) &&
            !covers_field(rules_.data, call + " " + field.path) &&
            learn("* " + field.path, kOfCluster);
   });
-  return std::move(differ.found);
+  return found;
 }
 
 void Noise::learn_from_unused(const std::string& call, const Reply& reply) {

@@ -22,6 +22,13 @@ struct FieldDifference {
   std::string pointer = path;  // "/jobs/2/attempts"
 };
 
+// Returns one difference for each path.
+std::vector<FieldDifference> differences_between(nlohmann::json first, nlohmann::json second);
+
+// These are two of the reasons for which a field is noise.
+inline constexpr const char* kEverChanging = "it changes from one read to the next";
+inline constexpr const char* kOfNode = "it names a node";
+
 class Noise {
  public:
   // `nodes` are the names and addresses of the nodes.

@@ -26,6 +26,7 @@ class Quiet {
   // This grows with each event of a fault.
   std::int64_t faults() const { return std::ssize(faults_); }
   bool is_writing() const { return !open_.empty(); }
+  bool has_late_writes() const { return has_late_writes_; }
   bool holds_threads() const { return holds_threads_; }
   // A write with an unknown outcome may lie in the log of one node, and take effect when that node
   // leads. Only a later write that has succeeded rules that out.

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "harness/api/draw/arguments.hpp"
+#include "harness/api/draw/subject.hpp"
 #include "harness/api/names.hpp"
 #include "harness/core/api_driver.hpp"
 
@@ -75,6 +76,22 @@ Op CallMix::draw(Rng& rng) const {
   return draw(choose(is_read, rng), rng);
 }
 
+Op CallMix::draw_at(Time now, Rng& rng) const {
+  constexpr int kMaxTries = 4;
+  const auto first =
+      latest_write_ && latest_write_->time == now ? CallOp::of(*latest_write_) : std::nullopt;
+  const Call* const same = first ? api_->find(first->name) : nullptr;
+  if (same == nullptr) return draw(rng);
+  const Subject subject(*same, first->arguments);
+  const bool is_same = rng.chance(1, 2);
+  for (int tries = 1;; ++tries) {
+    const Call& call = is_same ? *same : choose(false, rng);
+    CallOp rival = *CallOp::of(draw(call, rng));
+    if (subject.aim(call, rival.arguments, rng) || tries == kMaxTries)
+      return invocation(kApiCall, rival.value());
+  }
+}
+
 Op CallMix::draw_write(Rng& rng) const {
   return draw(choose(false, rng), rng);
 }
@@ -89,6 +106,7 @@ Op CallMix::draw(const Call& call, Rng& rng) const {
 void CallMix::see(const Op& event) {
   if (event.type == OpType::invoke) {
     ++invoked_;
+    if (event.f == kApiCall) latest_write_ = event;
     return;
   }
   const std::optional<CallOp> done = CallOp::of(event);

@@ -22,6 +22,8 @@ class CallMix {
 
   // These return an invocation without a process.
   Op draw(Rng& rng) const;
+  // Does the same, but writes that begin at the same time mostly are about the same thing.
+  Op draw_at(Time now, Rng& rng) const;
   Op draw_write(Rng& rng) const;
   Op draw(const Call& call, Rng& rng) const;
   // Takes every event of a client, in order.
@@ -46,6 +48,7 @@ class CallMix {
   std::shared_ptr<const TestedApi> api_;
   std::vector<Odds> odds_;  // by call
   Memory memory_;
+  std::optional<Op> latest_write_;  // its invocation
   std::int64_t invoked_ = 0;
   std::int64_t weight_of_writes_ = 0;
   std::int64_t successes_ = 0;  // of all writes

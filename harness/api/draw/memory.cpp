@@ -31,12 +31,11 @@ std::string joined_words(const std::string& name) {
   return fmt::format("{}", fmt::join(words_in(name), ""));
 }
 
-// These words do not say what they identify.
+}  // namespace
+
 bool is_identifier(const std::string& word) {
   return word == "id" || word == "name" || word == "uuid" || word.empty();
 }
-
-}  // namespace
 
 std::vector<std::string> keys_of_argument(const Call& call, const std::string& parent,
                                           const std::string& name) {

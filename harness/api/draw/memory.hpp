@@ -25,6 +25,9 @@ struct Exchange {
   std::multimap<std::string, std::size_t> by_key;  // positions in `values`
 };
 
+// Returns whether the word does not say what it identifies, as "id" does not.
+bool is_identifier(const std::string& word);
+
 // Returns the keys under which values for an argument are found, the most exact one first. The
 // argument "id" of GET /items/{id} has "itemid" and "id", and "if_version" ends with "version".
 std::vector<std::string> keys_of_argument(const Call& call, const std::string& parent,

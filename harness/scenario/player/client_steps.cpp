@@ -78,6 +78,11 @@ NodeId Player::usual_node() const {
   return has_leader ? cast_.leader()->node : *nodes.begin();
 }
 
+// A twin can judge any read. Without one, a read of the workload `api` only asks a node to serve.
+bool Player::reads_latest_writes(const Step& step) const {
+  return setup_.parts.api && needs_.has_twin && step.verb == "read";
+}
+
 // Returns the operations that the step has for each node. The workload draws those that are
 // nullopt.
 std::vector<std::optional<Op>> Player::calls_of(const Step& step) {
@@ -90,6 +95,10 @@ std::vector<std::optional<Op>> Player::calls_of(const Step& step) {
     return std::vector<std::optional<Op>>(static_cast<std::size_t>(ops));
   }
   if (setup_.parts.api && step.verb == "call") return {api_call_of(step)};
+  if (reads_latest_writes(step)) {
+    const std::vector<Op> reads = setup_.parts.api->reads_of_latest_writes(rng_);
+    if (!reads.empty()) return {reads.begin(), reads.end()};
+  }
   std::vector<Value> keys{load_->has_keys() ? needs_.first_key + step.get("key", 0).integer()
                                             : Value()};
   if (!needs_.has_literals && !step.has("key") && !load_->recent_keys().empty())
@@ -133,7 +142,8 @@ Task<Player::Outcome> Player::operate(const Step& step, const Roles& roles, Time
     co_return outcome;
   }
   const std::vector<std::optional<Op>> calls = calls_of(step);
-  const bool must_succeed = !step.has("expect") && (via.empty() || step.verb == "writes");
+  const bool must_succeed =
+      !step.has("expect") && !reads_latest_writes(step) && (via.empty() || step.verb == "writes");
   // A write finds out by itself when the cluster serves, and shows an outage meanwhile.
   const Duration patience = patience_of(step, begin + kMoment);
   const Duration for_leader = must_succeed && !calls.front() ? 0 : patience;
@@ -171,7 +181,7 @@ Task<Player::Outcome> Player::operate(const Step& step, const Roles& roles, Time
 // A read asks only for the key that was written last, since each one keeps a client busy.
 Task<Player::Outcome> Player::send(const Step& step, NodeSet via) {
   std::vector<std::optional<Op>> calls = calls_of(step);
-  if (calls.front()) calls.resize(1);
+  if (calls.front() && !reads_latest_writes(step)) calls.resize(1);
   if (via.empty()) via.insert(usual_node());
   int sent = 0;
   for (const NodeId node : via) {

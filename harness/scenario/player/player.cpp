@@ -110,6 +110,7 @@ Task<> Player::prepare(const Scenario& scenario) {
       setup_.plan.survey || std::ranges::count(scenario.steps, "trap", &Step::verb) > 0;
   bool has_drawn = may_have_sequel;
   bool awaits_vote = false;
+  needs_.has_twin = has_twin(scenario);
   for (const Step* step : all_steps(scenario.steps)) {
     needs_.reads_logs |= step->verb == "await" && step->has("log");
     needs_.has_literals |=

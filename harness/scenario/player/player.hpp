@@ -92,6 +92,7 @@ class Player {
     bool has_literals = false;
     bool expects_results = false;
     bool leaves_ops_open = false;
+    bool has_twin = false;
     bool follows_leaders = false;  // It waits for new leaders, or counts them.
     std::int64_t first_key = 0;    // This is added to the keys in the file.
   };
@@ -146,6 +147,7 @@ class Player {
   Task<Called> insist(std::optional<Op> op, NodeSet via, Duration patience);
   Task<Outcome> conclude(const Step& step, Stage::Performed done);
   std::vector<std::optional<Op>> calls_of(const Step& step);
+  bool reads_latest_writes(const Step& step) const;
   NodeSet with_clients(NodeSet nodes) const;
   NodeId usual_node() const;
 

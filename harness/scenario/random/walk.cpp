@@ -42,6 +42,7 @@ class Walker {
         nemeses.insert(nemeses.end(), std::max<std::size_t>(meanings_of(name).size(), 1), name);
     }
     if (!holds("clients")) untried.clear();  // A timed run has single faults, too.
+    if (holds("twin")) return walk_with_twin();
     add("<BEGIN>");
     for (int round = 0; round < setup_.rounds; ++round) {
       if (holds("api") && round % 2 == 0) {
@@ -72,9 +73,16 @@ class Walker {
   }
 
  private:
+  Scenario walk_with_twin() {
+    add("writes: 10..40;");
+    for (int round = 0; round < setup_.rounds; ++round) add("<EPISODES>");
+    add("compare: twin;");
+    return scenario(fmt::format("A walk of {} rounds with a twin", setup_.rounds));
+  }
+
   bool holds(const std::string& need) const {
     using enum WalkSetup::Ability;
-    constexpr std::array<std::pair<std::string_view, int>, 15> kAbilities{{
+    constexpr std::array<std::pair<std::string_view, int>, 16> kAbilities{{
         {"peers", peers},
         {"leader", leader},
         {"raft", raft},
@@ -90,6 +98,7 @@ class Walker {
         {"api", api},
         {"demotion", demotion},
         {"one-voter", one_voter},
+        {"twin", twin},
     }};
     if (need.starts_with('!')) return !holds(need.substr(1));
     if (need == "first") return is_first_round_;

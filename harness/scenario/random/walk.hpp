@@ -28,7 +28,8 @@ struct WalkSetup {
     preferences = 1 << 10,  // The user has named strikes that are to come first.
     api = 1 << 11,          // The workload is `api`.
     demotion = 1 << 12,
-    one_voter = 1 << 13  // The cluster may shrink to one voter.
+    one_voter = 1 << 13,  // The cluster may shrink to one voter.
+    twin = 1 << 14        // A twin checks the calls of the workload `api`.
   };
 
   std::vector<std::string> nemeses;

@@ -145,6 +145,26 @@ constexpr WalkRule kWalkRules[] = {
     {"ACROSS", "nodes", "!leader"},
     {"ACROSS", "restart", "kill"},
 
+    // A twin can put only a few concurrent or unanswered calls in order. So these rounds send
+    // writes that race, that a node misses, that take long, or whose leader is lost, and then read.
+    {"EPISODES", "name: {a: any}; repeat: {times: 12, steps: [<RACE>, read: {via: a}]};"},
+    {"EPISODES",
+     "name: {a: <NODE>}; <AWAY>: a; await: {leader: , within: <10e>}; <MISSED> <BACK> <SETTLE>",
+     "peers leader away"},
+    {"EPISODES", "<SLOW> <SLOW> <SLOW> <SLOW>", "peers leader packet"},
+    {"EPISODES",
+     "name: {a: leader}; writes: {count: <1|2>, via: a, wait: off}; await: 0ms..<0.01e>;"
+     "<AWAY>: a; await: <<0.3|1|3>e>; heal; <SETTLE> read: {via: all};",
+     "peers leader away"},
+    {"RACE", "writes: {<count: 2..3, via: a|count: 1, via: all>, expect: any}"},
+    {"MISSED", "writes: {count: 8, via: leader, within: <10e>};"},
+    {"BACK", "read: {via: a}; heal;"},
+    {"BACK", "read: {via: a, wait: off}; heal;"},
+    {"SLOW",
+     "name: {a: leader}; packet: {fault: delay <<0.25|0.5|1>e>, from: followers, to: a};"
+     "writes: {count: 2, via: a, expect: any}; heal; <SETTLE> read: {via: leader};"},
+    {"SETTLE", "await: {leader: , within: <10e>}; writes: {count: 1, via: leader}; compare: twin;"},
+
     {"FAILOVER", "<AWAY>: leader; await: new-leader; await: <1e>..<4e>;"},
     {"AWAY", "kill", "kill"},
     {"AWAY", "stop", "stop"},

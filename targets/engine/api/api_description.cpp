@@ -257,6 +257,7 @@ class ApiReader {
     for (api::Call* const call : selected("reads")) call->is_read = true;
     for (api::Call* const call : selected("writes")) call->is_read = false;
     for (api::Call* const call : selected("waits")) call->may_wait = true;
+    for (api::Call* const call : selected("not_linearizable")) call->is_linearizable = false;
     const std::set<api::Call*> only = selected("only");
     const std::set<api::Call*> left_out = selected("leave_out");
     std::vector<api::Call> kept;

@@ -54,7 +54,8 @@ class ClientReader {
   void read_promises(const Place& place) {
     for (const auto& [name, value] : Fields(place, R"({"counter": "regular"})").all()) {
       const auto workload = std::ranges::find(workloads_, name, &KnownWorkload::name);
-      if (workload == workloads_.end() && name != kOtherWorkloads) {
+      const bool is_of_api = has_api_ && name == kApiWorkload;
+      if (workload == workloads_.end() && name != kOtherWorkloads && !is_of_api) {
         refuse_name(value, name);
         continue;
       }
@@ -62,6 +63,7 @@ class ClientReader {
       if (workload != workloads_.end()) {
         levels.insert(levels.begin(), workload->levels.begin(), workload->levels.end());
       }
+      if (is_of_api) levels = {"linearizable"};
       const auto level = value.text("a consistency level");
       if (!level) continue;
       if (std::ranges::count(levels, *level) == 0) {

@@ -1,0 +1,123 @@
+#include "harness/api/twin/order_search.hpp"
+
+#include <algorithm>
+#include <set>
+
+namespace faultline::api {
+namespace {
+
+constexpr int kMaxRunsOfSearch = 32;
+constexpr int kMaxPlaces = 20'000;
+// A further run of the twin costs about as much as so many calls.
+constexpr std::size_t kLookahead = 100;
+
+class OrderSearch {
+ public:
+  OrderSearch(OrderTree& tree, const std::vector<RecordedCall>& calls, const Likeness& likeness,
+              Place& start, std::size_t end)
+      : tree_(tree), calls_(calls), likeness_(likeness), start_(start), end_(end) {}
+
+  SearchResult search(const Bindings& bindings, std::size_t first) && {
+    Progress progress{bindings};
+    for (std::size_t call = first; call < end_; ++call) {
+      if (calls_[call].is_read) progress.reads.insert(call);
+    }
+    extend(start_, std::move(progress));
+    return std::move(result_);
+  }
+
+ private:
+  struct Progress {
+    Bindings bindings;
+    std::set<std::size_t> reads = {};  // These have no place yet.
+    std::size_t done = 0;              // So many calls have one.
+  };
+
+  // Returns whether the search is over.
+  bool extend(Place& place, Progress progress) {
+    if (++places_ > kMaxPlaces || (!place.is_known() && ++runs_ > kMaxRunsOfSearch)) {
+      result_.doubt = "the concurrent calls and unknown outcomes allow too many orders";
+      return true;
+    }
+    if (!place.is_known()) tree_.ask(place, start_, kLookahead);
+    if (&place != &start_ && place.step != kLoseOpenWrites) {
+      if (const auto wrong = judge(place, place.step, progress)) return end_at(*wrong, progress);
+      ++progress.done;
+    }
+    const std::optional<WrongAnswer> wrong = place_reads(place, progress);
+    std::vector<std::size_t> steps = tree_.steps_from(place);
+    // A step that loses writes belongs to the same episode as they do.
+    if (std::ranges::all_of(steps, [this](std::size_t step) { return step >= end_; }))
+      steps.clear();
+    if (steps.empty() && progress.reads.empty()) {
+      result_.found = {&place, std::move(progress.bindings)};
+      return true;
+    }
+    std::erase_if(steps, [&](std::size_t step) {
+      return step != kLoseOpenWrites && must_wait(step, progress);
+    });
+    if (steps.empty()) return end_at(wrong.value(), progress);
+    return std::ranges::any_of(
+        steps, [&](std::size_t step) { return extend(tree_.after(place, step), progress); });
+  }
+
+  bool must_wait(std::size_t call, const Progress& progress) const {
+    return std::ranges::any_of(
+        progress.reads, [&](std::size_t read) { return calls_[read].precedes(calls_[call]); });
+  }
+
+  // It never harms to place a read as early as it fits. Returns the first one that does not fit.
+  std::optional<WrongAnswer> place_reads(Place& place, Progress& progress) {
+    std::optional<WrongAnswer> first;
+    for (const std::size_t call : place.sent) {
+      if (!progress.reads.contains(call) || must_wait(call, progress)) continue;
+      const std::optional<WrongAnswer> wrong = judge(place, call, progress);
+      if (!wrong) progress.done += progress.reads.erase(call);
+      if (wrong && (!first || calls_[call].end < calls_[first->call].end)) first = wrong;
+    }
+    return first;
+  }
+
+  std::optional<WrongAnswer> judge(Place& place, std::size_t call, Progress& progress) {
+    const CallOp& real = calls_[call].done;
+    const CallOp& twins = *place.answer_to(call);
+    if (twins.status.empty() || !Likeness::have_like_arguments(real, twins, progress.bindings)) {
+      result_.doubt = twins.status.empty() ? "the twin did not answer " + real.name
+                                           : real.name + " has an argument that the twin lacks";
+      return WrongAnswer{&place, call};
+    }
+    if (calls_[call].is_open) return std::nullopt;
+    std::optional<FieldDifference> difference = likeness_.compare(real, twins, progress.bindings);
+    if (!difference) return std::nullopt;
+    return WrongAnswer{&place, call, std::move(*difference)};
+  }
+
+  bool end_at(const WrongAnswer& wrong, const Progress& progress) {
+    if (result_.dead_ends.empty() || progress.done > most_done_) {
+      result_.closest = wrong;
+      most_done_ = progress.done;
+    }
+    result_.dead_ends.push_back(wrong.place);
+    return false;
+  }
+
+  OrderTree& tree_;
+  const std::vector<RecordedCall>& calls_;
+  const Likeness& likeness_;
+  Place& start_;
+  const std::size_t end_;
+  SearchResult result_;
+  std::size_t most_done_ = 0;
+  int runs_ = 0;
+  int places_ = 0;
+};
+
+}  // namespace
+
+SearchResult search_order(OrderTree& tree, const std::vector<RecordedCall>& calls,
+                          const Likeness& likeness, const Explained& start, std::size_t first,
+                          std::size_t end) {
+  return OrderSearch(tree, calls, likeness, *start.place, end).search(start.bindings, first);
+}
+
+}  // namespace faultline::api

@@ -1,0 +1,30 @@
+about: The leader hears late from its followers, or is lost amid calls; each call counts at most once
+workload: api
+needs: [minority-down]
+steps:
+  - writes: 40
+  - repeat: 2
+    steps:
+      - repeat: 8
+        steps:
+          - name: {old: leader}
+          - one-of:
+              - packet: {fault: delay 250ms, from: followers, to: old}
+              - packet: {fault: delay 500ms, from: followers, to: old}
+              - packet: {fault: delay 1000ms, from: followers, to: old}
+          - writes: {count: 2, via: old, expect: any}
+          - heal
+          - writes: {count: 1, via: leader}
+          - compare: twin
+          - read: {via: leader}
+      - name: {old: leader}
+      - writes: {count: 2, via: old, wait: off}
+      - await: 0ms..8ms
+      - isolate: old
+      - await: new-leader
+      - await: 2s
+      - heal
+      - writes: {count: 1, via: leader}
+      - compare: twin
+      - read: {via: leader}
+  - compare: twin

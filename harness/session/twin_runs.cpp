@@ -1,0 +1,63 @@
+#include "harness/session/twin_runs.hpp"
+
+#include <optional>
+
+#include "harness/api/twin/twin_check.hpp"
+#include "harness/core/errors.hpp"
+#include "harness/core/tools/interruption.hpp"
+#include "harness/recordings/client_nodes.hpp"
+#include "harness/recordings/scratch_folder.hpp"
+#include "harness/registry/api_targets.hpp"
+#include "harness/session/checkpoints.hpp"
+#include "harness/session/single_run.hpp"
+#include "harness/session/twin_file.hpp"
+
+namespace faultline {
+namespace {
+
+// The twin has the start of the run, and the same past up to the cut.
+ScheduledTest test_of_twin(TestPlan plan, const History& history, const api::TwinRun& twin) {
+  plan.scenario.clear();
+  plan.scenario_name.clear();
+  plan.keep_data = plan.trace = false;
+  const History past(history.begin(), history.begin() + static_cast<std::ptrdiff_t>(twin.cut));
+  Schedule schedule{.main = schedule_of(past, Aims::as_given).main,
+                    .ending = Schedule::Ending::at_once};
+  schedule.main.ops.insert(schedule.main.ops.end(), twin.calls.begin(), twin.calls.end());
+  schedule.main.end = schedule.main.ops.back().time;
+  const auto is_later = [&](const auto& turn) { return turn.time >= twin.reseeded; };
+  std::erase_if(plan.reseeds, is_later);
+  std::erase_if(plan.lost_messages, is_later);
+  if (twin.variant != 0) plan.reseeds.push_back({twin.reseeded, plan.seed + twin.variant});
+  return {std::move(plan), std::move(schedule)};
+}
+
+}  // namespace
+
+void consult_twin(const TestPlan& plan, const std::string& directory, const Recorder& record) {
+  if (!tests_api(plan) || interrupted()) return;
+  const RunDirectory run = require(RunDirectory::open("", directory));
+  const History history = read_history(run).ops;
+  if (!asks_for_twin(history)) return;
+  // The checkpoints of a search have the start of the cluster already.
+  const Checkpoints::Use* const outer = Checkpoints::Use::current();
+  std::optional<Checkpoints> own;
+  if (outer == nullptr || outer->shelf() == nullptr)
+    own.emplace(Checkpoints::default_max_bytes(), 1);
+  const auto play = [&](const api::TwinRun& twin) {
+    const ScheduledTest test = test_of_twin(plan, history, twin);
+    const bool is_start = twin.cut == 0 && twin.checkpoint < twin.reseeded;
+    const Checkpoints::Use use(own ? *own : outer->checkpoints(),
+                               is_start ? std::vector<Time>() : std::vector{twin.checkpoint});
+    const ScratchFolder folder("twin");
+    const RunDirectory its = begin_run(test.plan, folder.path(), &test.schedule);
+    // The check then misses the answers, and says so.
+    return record(test.plan, its.path().string()) ? read_history(its).ops : History();
+  };
+  const auto api = api_of(plan);
+  store_twin_outcome(check_with_twin(history, api::TwinSetup{*api, play, plan.serializable,
+                                                             nodes_with_clients(plan, run)}),
+                     run);
+}
+
+}  // namespace faultline
