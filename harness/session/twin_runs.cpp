@@ -46,9 +46,7 @@ void consult_twin(const TestPlan& plan, const std::string& directory, const Reco
     own.emplace(Checkpoints::default_max_bytes(), 1);
   const auto play = [&](const api::TwinRun& twin) {
     const ScheduledTest test = test_of_twin(plan, history, twin);
-    const bool is_start = twin.cut == 0 && twin.checkpoint < twin.reseeded;
-    const Checkpoints::Use use(own ? *own : outer->checkpoints(),
-                               is_start ? std::vector<Time>() : std::vector{twin.checkpoint});
+    const Checkpoints::Use use(own ? *own : outer->checkpoints(), twin.checkpoints);
     const ScratchFolder folder("twin");
     const RunDirectory its = begin_run(test.plan, folder.path(), &test.schedule);
     // The check then misses the answers, and says so.

@@ -293,8 +293,10 @@ class ArgumentDrawer {
     const bool is_ours = (is_listed || known.reference.empty()) && shape.kind != ShapeKind::answer;
     const bool names_object = slot.parent.empty() && known.value.is_string();
     if (!rng_.chance(!is_ours ? 7 : names_object ? 5 : 2, 8)) return fresh;
-    return is_ours || known.reference.empty() || slot.is_in_text ? known.value
-                                                                 : Json(known.reference);
+    // A long value that merely fits a range of small ones is still an id.
+    const bool is_id = shape.kind != ShapeKind::constant && bare_text(known.value).size() > 6;
+    const bool is_literal = (is_ours && !is_id) || known.reference.empty() || slot.is_in_text;
+    return is_literal ? known.value : Json(known.reference);
   }
 
   const TestedApi& api_;

@@ -83,7 +83,7 @@ std::vector<RecordedCall> calls_before(std::size_t limit, const History& history
     one.met_fault = has_fault(faults, invoked.time - 2 * Quiet::kLateWrite, ended.time);
     one.is_open = !is_answered && (!one.has_error || one.met_fault || open_errors.contains(begin));
     one.rank = is_answered || one.has_error ? end : SIZE_MAX;
-    if (ended.type != OpType::ok) one.done.answer = nullptr;  // Only its status is compared.
+    one.is_ok = ended.type == OpType::ok;
     if (one.is_open) one.end = settled_after(history, end);
     calls.push_back(std::move(one));
   }
@@ -156,7 +156,8 @@ Episodes episodes_of(const History& history, const TestedApi& api, bool takes_al
   const std::vector<FaultPeriod> faults = fault_periods(history);
   std::size_t busy_until = 0;
   for (std::size_t i = 0; i < episodes.calls.size(); ++i) {
-    const RecordedCall& call = episodes.calls[i];
+    RecordedCall& call = episodes.calls[i];
+    if (!call.is_ok) call.done.answer = nullptr;  // Only its status is compared.
     const Time time = call.invocation.time;
     if (i == 0) {
       episodes.all.push_back({0, 0});

@@ -21,6 +21,7 @@ struct RecordedCall {
   std::size_t end = 0;
   Duration took = 0;
   bool is_read = false;
+  bool is_ok = false;
   bool is_open = false;    // It is a write that may or may not have happened.
   bool has_error = false;  // Its status leaves the effect open, as 500 does.
   bool met_fault = false;  // A fault was in force meanwhile, or shortly before.

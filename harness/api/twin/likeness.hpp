@@ -29,6 +29,7 @@ class Likeness {
   // Takes the completions of one call on two twins. Returns false if they differ in more than
   // values: in the status, or in the length of a list.
   bool learn(const CallOp& first, const CallOp& second);
+  bool is_ignored(const std::string& field) const;
   // Returns the fields that vary between twins.
   const std::set<std::string>& varying() const { return varying_; }
   std::size_t lessons() const { return varying_.size() + maps_.size(); }
@@ -51,7 +52,6 @@ class Likeness {
   bool learn_from(const std::string& field, const Sorted& first, const Sorted& second);
   bool learn_from_lists(const std::string& field, const Sorted& first, Sorted second);
   bool is_list(const std::string& field, const Json& json) const;
-  bool is_ignored(const std::string& field) const;
 
   const std::vector<std::string> ignored_;
   mutable std::map<std::string, bool> is_ignored_;

@@ -14,12 +14,12 @@ constexpr std::size_t kLookahead = 100;
 class OrderSearch {
  public:
   OrderSearch(OrderTree& tree, const std::vector<RecordedCall>& calls, const Likeness& likeness,
-              Place& start, std::size_t end)
-      : tree_(tree), calls_(calls), likeness_(likeness), start_(start), end_(end) {}
+              Place& start, CallRange range)
+      : tree_(tree), calls_(calls), likeness_(likeness), start_(start), range_(range) {}
 
-  SearchResult search(const Bindings& bindings, std::size_t first) && {
+  SearchResult search(const Bindings& bindings) && {
     Progress progress{bindings};
-    for (std::size_t call = first; call < end_; ++call) {
+    for (std::size_t call = range_.first; call < range_.end; ++call) {
       if (calls_[call].is_read) progress.reads.insert(call);
     }
     extend(start_, std::move(progress));
@@ -47,7 +47,7 @@ class OrderSearch {
     const std::optional<WrongAnswer> wrong = place_reads(place, progress);
     std::vector<std::size_t> steps = tree_.steps_from(place);
     // A step that loses writes belongs to the same episode as they do.
-    if (std::ranges::all_of(steps, [this](std::size_t step) { return step >= end_; }))
+    if (std::ranges::all_of(steps, [this](std::size_t step) { return step >= range_.end; }))
       steps.clear();
     if (steps.empty() && progress.reads.empty()) {
       result_.found = {&place, std::move(progress.bindings)};
@@ -57,6 +57,7 @@ class OrderSearch {
       return step != kLoseOpenWrites && must_wait(step, progress);
     });
     if (steps.empty()) return end_at(wrong.value(), progress);
+    if (std::ranges::min(steps) >= range_.end_of_choice) steps.resize(1);
     return std::ranges::any_of(
         steps, [&](std::size_t step) { return extend(tree_.after(place, step), progress); });
   }
@@ -105,7 +106,7 @@ class OrderSearch {
   const std::vector<RecordedCall>& calls_;
   const Likeness& likeness_;
   Place& start_;
-  const std::size_t end_;
+  const CallRange range_;
   SearchResult result_;
   std::size_t most_done_ = 0;
   int runs_ = 0;
@@ -115,9 +116,8 @@ class OrderSearch {
 }  // namespace
 
 SearchResult search_order(OrderTree& tree, const std::vector<RecordedCall>& calls,
-                          const Likeness& likeness, const Explained& start, std::size_t first,
-                          std::size_t end) {
-  return OrderSearch(tree, calls, likeness, *start.place, end).search(start.bindings, first);
+                          const Likeness& likeness, const Explained& start, CallRange range) {
+  return OrderSearch(tree, calls, likeness, *start.place, range).search(start.bindings);
 }
 
 }  // namespace faultline::api

@@ -31,9 +31,15 @@ struct SearchResult {
   std::string doubt = {};    // It says why some order could not be tried.
 };
 
-// Orders the calls from `first` up to `end`, which follow `start`. Throws TwinGivesUp.
+// These are positions in Episodes::calls.
+struct CallRange {
+  std::size_t first = 0;
+  std::size_t end = 0;
+  std::size_t end_of_choice = SIZE_MAX;  // The writes from here on have only their likeliest order.
+};
+
+// Orders the calls of the range, which follow `start`. Throws what the tree throws.
 SearchResult search_order(OrderTree& tree, const std::vector<RecordedCall>& calls,
-                          const Likeness& likeness, const Explained& start, std::size_t first,
-                          std::size_t end);
+                          const Likeness& likeness, const Explained& start, CallRange range);
 
 }  // namespace faultline::api

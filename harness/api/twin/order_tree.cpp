@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "harness/api/draw/latest_writes.hpp"
 #include "harness/core/api_driver.hpp"
 #include "harness/core/nemesis_op.hpp"
 
@@ -106,22 +107,19 @@ Place& OrderTree::after(Place& place, std::size_t step) {
 }
 
 // The time of a call depends only on the calls before it, so orders share their beginnings.
-TwinRun OrderTree::run_to(const Place& place, const Place& fork, const Variation& variation) const {
+TwinRun OrderTree::run_of(const std::vector<std::size_t>& calls, const Variation& variation) const {
   const Time begin = (calls_[first_].invocation.time / kMicrosecond + 2) * kMicrosecond;
   TwinRun run{.cut = cut_, .reseeded = begin};
   Time time = begin + variation.delay;
-  run.checkpoint = time - kMicrosecond;
-  for (const Place* const at : path_to(place)) {
-    for (const std::size_t call : at->sent) {
-      Op op = calls_[call].invocation;
-      if (variation.is_paced) time = std::max(time, op.time);
-      op.time = time;
-      op.process = 0;
-      op.key = variation.upsets && run.calls.empty() ? kUpsetKey : kTwinKey;
-      run.calls.push_back(std::move(op));
-      time += calls_[call].is_read ? time_of_read_ : time_of_write_;
-    }
-    if (at == &fork && at != &root_) run.checkpoint = time - kMicrosecond;
+  if (cut_ > 0 || variation.delay > kSecond) run.checkpoints.push_back(time - kMicrosecond);
+  for (const std::size_t call : calls) {
+    Op op = calls_[call].invocation;
+    if (variation.is_paced) time = std::max(time, op.time);
+    op.time = time;
+    op.process = 0;
+    op.key = variation.upsets && run.calls.empty() ? kUpsetKey : kTwinKey;
+    run.calls.push_back(std::move(op));
+    time += calls_[call].is_read ? time_of_read_ : time_of_write_;
   }
   return run;
 }
@@ -145,8 +143,9 @@ std::vector<CallOp> OrderTree::play(const TwinRun& run) const {
       continue;
     }
     repeated = std::find_if(repeated, cut, is_completion);
-    if (repeated != cut && (repeated++)->value != event.value)
-      throw TwinGivesUp("the beginning of the run did not repeat exactly");
+    if (repeated != cut && repeated->value != event.value)
+      throw PastDiffers{static_cast<std::size_t>(repeated - history_.begin())};
+    if (repeated != cut) ++repeated;
   }
   if (answers.size() != run.calls.size()) throw TwinGivesUp("the twin has ended early");
   return answers;
@@ -154,12 +153,27 @@ std::vector<CallOp> OrderTree::play(const TwinRun& run) const {
 
 Place& OrderTree::ask(Place& place, const Place& fork, std::size_t lookahead) {
   Place* last = &place;
-  for (std::size_t calls = 0; calls < lookahead; calls += last->sent.size()) {
+  for (std::size_t ahead = 0; ahead < lookahead; ahead += last->sent.size()) {
     const std::vector<std::size_t> steps = steps_from(*last);
     if (steps.empty()) break;
     last = &after(*last, steps.front());
   }
-  const std::vector<CallOp> answers = play(run_to(*last, fork, {}));
+  // A checkpoint is worth its cost where orders part, unless the one before it is close.
+  constexpr std::size_t kCallsPerCheckpoint = 60;
+  std::vector<std::size_t> calls;
+  std::vector<std::size_t> forks{0};
+  for (const Place* const at : path_to(*last)) {
+    calls.insert(calls.end(), at->sent.begin(), at->sent.end());
+    const bool is_new = !at->is_known() && calls.size() >= forks.back() + kCallsPerCheckpoint;
+    if (at != last && (at == &fork || (is_new && steps_from(*at).size() > 1)))
+      forks.push_back(calls.size());
+  }
+  TwinRun run = run_of(calls, {});
+  for (const std::size_t call : forks) {
+    if (call > 0 && call < calls.size())
+      run.checkpoints.push_back(run.calls[call].time - kMicrosecond);
+  }
+  const std::vector<CallOp> answers = play(run);
   auto next = answers.begin();
   for (Place* const at : path_to(*last)) {
     const std::vector<CallOp> its(next, next + std::ssize(at->sent));
@@ -173,14 +187,29 @@ Place& OrderTree::ask(Place& place, const Place& fork, std::size_t lookahead) {
 }
 
 std::vector<std::pair<CallOp, CallOp>> OrderTree::vary(const Place& place, std::uint64_t variant,
-                                                       const Variation& variation) {
-  TwinRun run = run_to(place, root_, variation);
-  run.variant = variant;
-  const std::vector<CallOp> answers = play(run);
+                                                       const Variation& variation,
+                                                       const Filter& is_wanted) {
+  std::vector<std::size_t> calls;
   std::vector<std::pair<CallOp, CallOp>> pairs;
+  std::size_t needed = 0;
   for (const Place* const at : path_to(place)) {
-    for (const CallOp& answer : at->answers) pairs.emplace_back(answer, answers[pairs.size()]);
+    for (std::size_t i = 0; i < at->sent.size(); ++i) {
+      const CallOp& answer = at->answers[i];
+      const bool is_needed = !is_wanted || is_wanted(at->sent[i], answer);
+      if (!is_needed && answer.label == kUnusedLabel) continue;
+      calls.push_back(at->sent[i]);
+      pairs.emplace_back(answer, CallOp());
+      if (is_needed) needed = calls.size();
+    }
   }
+  calls.resize(needed);
+  pairs.resize(needed);
+  if (calls.empty()) return pairs;
+  TwinRun run = run_of(calls, variation);
+  run.variant = variant;
+  if (is_wanted) run.checkpoints.clear();
+  const std::vector<CallOp> answers = play(run);
+  for (std::size_t i = 0; i < needed; ++i) pairs[i].second = answers[i];
   return pairs;
 }
 

@@ -19,6 +19,11 @@ struct TwinGivesUp : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
+// A twin has not repeated the run's completion at this position, so it has another state.
+struct PastDiffers {
+  std::size_t position = 0;
+};
+
 // The step of an order that is no write: it decides that the open writes never happen.
 inline constexpr std::size_t kLoseOpenWrites = SIZE_MAX;
 
@@ -45,6 +50,7 @@ struct Variation {
 class OrderTree {
  public:
   // The tree has the calls of the episodes from `first` to `last`. The references must outlive it.
+  // Asking the twin may throw TwinGivesUp and PastDiffers.
   OrderTree(const History& history, const Episodes& episodes, std::size_t first, std::size_t last,
             const Twin& twin);
 
@@ -57,12 +63,15 @@ class OrderTree {
   // asked for later should mostly pass `fork`. Returns the last place that it has reached.
   Place& ask(Place& place, const Place& fork, std::size_t lookahead);
   // Returns the pairs of answers up to a known place: the one in the tree, and that of a variant.
+  // With `is_wanted`, the variant gets only those calls, and those that they may depend on.
+  using Filter = std::function<bool(std::size_t call, const CallOp& answer)>;
   std::vector<std::pair<CallOp, CallOp>> vary(const Place& place, std::uint64_t variant,
-                                              const Variation& variation);
+                                              const Variation& variation,
+                                              const Filter& is_wanted = nullptr);
 
  private:
   void choose_reads(Place& place) const;
-  TwinRun run_to(const Place& place, const Place& fork, const Variation& variation) const;
+  TwinRun run_of(const std::vector<std::size_t>& calls, const Variation& variation) const;
   std::vector<CallOp> play(const TwinRun& run) const;
 
   const History& history_;

@@ -17,8 +17,8 @@ inline constexpr const char* kUpsetKey = "upset-twin";
 struct TwinRun {
   // The twin first repeats the run up to this position of its history, so it has the same state.
   std::size_t cut = 0;
-  std::vector<Op> calls;  // Each one is sent at its time, or when the one before it has ended.
-  Time checkpoint = 0;    // Further runs will have the same calls before this time.
+  std::vector<Op> calls = {};  // Each one is sent at its time, or when the one before it has ended.
+  std::vector<Time> checkpoints = {};  // Further runs may have the same calls up to these times.
   // With another number than 0, the system makes other random choices from `reseeded` on.
   std::uint64_t variant = 0;
   Time reseeded = 0;

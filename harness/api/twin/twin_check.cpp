@@ -14,6 +14,7 @@ namespace faultline::api {
 namespace {
 
 constexpr std::int64_t kMaxRuns = 400;
+constexpr int kMaxRepairs = 3;  // for one episode
 
 // The first one teaches which fields vary. Before a finding, all must give the same answers. The
 // delays cross the end of a second and of a minute, since times are often rounded to those.
@@ -45,6 +46,8 @@ class TwinCheck {
       if (outcome_.reason.empty()) outcome_.doubt = episodes_.why_not_more;
     } catch (const TwinGivesUp& why) {
       outcome_.doubt = why.what();
+    } catch (const PastDiffers&) {
+      outcome_.doubt = "the run does not repeat exactly";
     }
     outcome_.calls = static_cast<std::int64_t>(episodes_.wanted);
     if (likeness_)
@@ -56,18 +59,36 @@ class TwinCheck {
   void explain_all() {
     Place& last = survey();
     likeness_.emplace(ignored_fields(history_, setup_.api), episodes_.calls);
-    learn_up_to(last);
-    for (std::size_t done = advance(0); done < episodes_.all.size();) {
+    learn_up_to(last, true);
+    for (std::size_t done = advance(); done < episodes_.all.size();) {
       const std::size_t stuck = done;
-      if (closest_ != nullptr && learn_up_to(*closest_)) done = advance(0);
-      for (std::size_t back = 0; done <= stuck; back = 2 * back + 1) {
-        const std::size_t first = stuck - std::min(back, stuck);
-        const std::size_t lessons = likeness_->lessons();
-        if (!explain_from_run(first, stuck)) return;
-        done = advance(lessons == likeness_->lessons() ? std::min(first, done) : 0);
-        if (done <= stuck && first == 0) throw TwinGivesUp("the twins disagree");
+      if (closest_ != nullptr && learn_up_to(*closest_, false)) done = advance();
+      for (int repairs = 0; done <= stuck; ++repairs) {
+        if (repairs == kMaxRepairs) throw TwinGivesUp("the twins disagree with each other");
+        if (!repair(stuck)) return;
+        done = advance();
       }
     }
+  }
+
+  // Looks for the episode whose order keeps the first twin from getting past `stuck`, and for a
+  // better order. Returns false if there is a finding instead.
+  bool repair(std::size_t stuck) {
+    if (!explain_from_run(stuck, stuck)) return false;
+    if (advance() > stuck) return true;
+    // The present orders work from the run's state before `good`, but not from that before `bad`.
+    std::size_t good = stuck;
+    std::optional<std::size_t> bad;
+    for (std::size_t stride = 1; good > (bad ? *bad + 1 : 0); stride *= 2) {
+      const std::size_t tried = bad ? (*bad + good) / 2 : good - std::min(stride, good);
+      if (search_from_run(tried, stuck, 0).found) {
+        good = tried;
+      } else {
+        bad = tried;
+      }
+    }
+    return !bad || search_from_run(*bad, stuck, episodes_.end_of(*bad)).found ||
+           explain_from_run(*bad, stuck);
   }
 
   // Has the first twin answer all calls in the likeliest order, and returns the last place. An
@@ -89,47 +110,71 @@ class TwinCheck {
     }
   }
 
-  // Returns whether a variant of the first twin has shown further fields that vary.
-  bool learn_up_to(const Place& place) {
+  // Returns whether a variant of the first twin has shown further fields that vary. A sample has
+  // only the first answers in which each field differs from the run.
+  bool learn_up_to(const Place& place, bool is_sample) {
     const std::size_t lessons = likeness_->lessons();
-    for (const auto& [plain, varied] : line_->vary(place, 1, kVariations.front())) {
+    std::map<std::string, int> seen;
+    OrderTree::Filter is_in_sample = [&](std::size_t call, const CallOp& answer) {
+      const CallOp& real = episodes_.calls[call].done;
+      bool is_new = false;
+      if (real.status != answer.status) return false;
+      for (const FieldDifference& one : differences_between(real.answer, answer.answer)) {
+        const std::string field = real.name + " " + one.path;
+        is_new |= !likeness_->is_ignored(field) && ++seen[field] <= 2;
+      }
+      return is_new;
+    };
+    if (!is_sample) is_in_sample = nullptr;
+    for (const auto& [plain, varied] : line_->vary(place, 1, kVariations.front(), is_in_sample)) {
       if (!likeness_->learn(plain, varied)) break;  // From here on, their data may differ, too.
     }
     return likeness_->lessons() > lessons;
   }
 
-  // Takes the first twin from the beginning of that episode as far as it gets. Returns the number
-  // of the episodes that are explained.
-  std::size_t advance(std::size_t episode) {
-    starts_.resize(episode + 1, {&line_->root()});
-    for (; episode < episodes_.all.size(); ++episode) {
-      SearchResult result = search_order(*line_, episodes_.calls, *likeness_, starts_.back(),
-                                         episodes_.all[episode].first, episodes_.end_of(episode));
+  // Takes the first twin as far as it gets. Returns the number of the episodes that it explains.
+  std::size_t advance() {
+    Explained start{&line_->root()};
+    for (std::size_t episode = 0; episode < episodes_.all.size(); ++episode) {
+      const CallRange range{episodes_.all[episode].first, episodes_.end_of(episode)};
+      SearchResult result = search_order(*line_, episodes_.calls, *likeness_, start, range);
       closest_ = result.closest.place;
-      if (!result.found) break;
-      starts_.push_back(std::move(*result.found));
-      outcome_.checked =
-          std::max(outcome_.checked, static_cast<std::int64_t>(episodes_.end_of(episode)));
+      if (!result.found) return episode;
+      prefer(*result.found->place, start.place, range);
+      start = std::move(*result.found);
+      outcome_.checked = std::max(outcome_.checked, static_cast<std::int64_t>(range.end));
     }
-    return episode;
+    return episodes_.all.size();
   }
 
-  // Searches these episodes from the state that the run had before them. If they have an order,
-  // that becomes the likeliest one. Otherwise it describes the finding, and returns false.
+  // Searches these episodes from the state that the run had before them. If a twin cannot repeat
+  // the run so far, it begins earlier. An order that it finds becomes the likeliest one.
+  SearchResult search_from_run(std::size_t first, std::size_t last, std::size_t end_of_choice) {
+    first = std::min(first, last_repeated_);
+    const CallRange range{episodes_.all[first].first, episodes_.end_of(last), end_of_choice};
+    if (!tree_ || range.first != range_.first || range.end != range_.end)
+      tree_.emplace(history_, episodes_, first, last, twin_);
+    range_ = range;
+    try {
+      const Explained start{&tree_->root(), own_ids_before(range.first)};
+      SearchResult result = search_order(*tree_, episodes_.calls, *likeness_, start, range);
+      if (result.found) prefer(*result.found->place, start.place, range);
+      return result;
+    } catch (const PastDiffers& past) {
+      last_repeated_ = first;
+      while (episodes_.all[last_repeated_].cut > past.position) --last_repeated_;
+    }
+    return search_from_run(first, last, end_of_choice);
+  }
+
+  // Does the same with all orders. If none fits, it describes the finding and returns false.
   bool explain_from_run(std::size_t first, std::size_t last) {
-    OrderTree tree(history_, episodes_, first, last, twin_);
-    const std::size_t first_call = episodes_.all[first].first;
     for (;;) {
-      const Explained start{&tree.root(), own_ids_before(first_call)};
-      const SearchResult result = search_order(tree, episodes_.calls, *likeness_, start, first_call,
-                                               episodes_.end_of(last));
-      if (result.found) {
-        prefer(*result.found->place, first_call, episodes_.end_of(last));
-        return true;
-      }
+      const SearchResult result = search_from_run(first, last, SIZE_MAX);
+      if (result.found) return true;
       if (!result.doubt.empty()) throw TwinGivesUp(result.doubt);
-      if (!stays_the_same(tree, result.dead_ends, first_call)) continue;
-      describe_finding(episodes_.calls, first_call, result.closest, setup_.nodes_with_clients,
+      if (!stays_the_same(result.dead_ends)) continue;
+      describe_finding(episodes_.calls, range_.first, result.closest, setup_.nodes_with_clients,
                        outcome_);
       return false;
     }
@@ -143,15 +188,15 @@ class TwinCheck {
   }
 
   // Repeats the orders on all variants. Returns false if those have shown further fields that vary.
-  bool stays_the_same(OrderTree& tree, const std::vector<Place*>& ends, std::size_t first_call) {
+  bool stays_the_same(const std::vector<Place*>& ends) {
     const std::size_t lessons = likeness_->lessons();
     for (std::size_t variant = 0; variant < kVariations.size(); ++variant) {
       for (const Place* const end : ends) {
-        const auto pairs = tree.vary(*end, variant + 1, kVariations[variant]);
+        const auto pairs = tree_->vary(*end, variant + 1, kVariations[variant]);
         for (const auto& [plain, varied] : pairs)
           require_alike(likeness_->learn(plain, varied), plain);
         if (likeness_->lessons() > lessons) return false;
-        Bindings bindings = own_ids_before(first_call);
+        Bindings bindings = own_ids_before(range_.first);
         for (const auto& [plain, varied] : pairs)
           require_alike(!likeness_->compare(plain, varied, bindings), plain);
       }
@@ -167,11 +212,11 @@ class TwinCheck {
         call.name));
   }
 
-  void prefer(const Place& last, std::size_t first_call, std::size_t end_call) {
-    for (std::size_t call = first_call; call < end_call; ++call)
+  void prefer(const Place& last, const Place* start, CallRange range) {
+    for (std::size_t call = range.first; call < range.end; ++call)
       episodes_.calls[call].rank = SIZE_MAX;
-    std::size_t rank = end_call;
-    for (const Place* at = &last; at->parent != nullptr; at = at->parent) {
+    std::size_t rank = range.end;
+    for (const Place* at = &last; at != start; at = at->parent) {
       if (at->step != kLoseOpenWrites) episodes_.calls[at->step].rank = rank--;
     }
   }
@@ -190,8 +235,10 @@ class TwinCheck {
   const Twin twin_ = [this](const TwinRun& run) { return play(run); };
   Episodes episodes_;
   std::optional<OrderTree> line_;  // of the first twin
-  std::vector<Explained> starts_;  // of the episodes that it has reached
   Place* closest_ = nullptr;       // It is stuck here.
+  std::optional<OrderTree> tree_;  // of the latest twins that began with a state of the run
+  CallRange range_;
+  std::size_t last_repeated_ = SIZE_MAX;  // No twin gets to the state before a later episode.
   std::optional<Likeness> likeness_;
   TwinOutcome outcome_;
 };

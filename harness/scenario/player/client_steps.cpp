@@ -6,6 +6,7 @@
 #include "checkers/stats.hpp"
 #include "harness/core/scenario_op.hpp"
 #include "harness/core/tools/all_of.hpp"
+#include "harness/core/tools/counted.hpp"
 #include "harness/scenario/language.hpp"
 #include "harness/scenario/player/player.hpp"
 
@@ -32,6 +33,13 @@ std::string text_of_answer(const Op& done) {
 std::string text_of_refusal(const std::optional<Stage::Performed>& last, Duration patience) {
   return fmt::format("it did not succeed in {} s{}", seconds_text(patience),
                      last ? "; the last answer was " + text_of_answer(last->completion) : "");
+}
+
+template <typename T>
+Task<T> after_delay(Stage& stage, Duration delay, Task<T> task) {
+  if (delay > 0) co_await stage.sleep(delay);
+  T result = co_await std::move(task);
+  co_return result;
 }
 
 }  // namespace
@@ -156,10 +164,15 @@ Task<Player::Outcome> Player::operate(const Step& step, const Roles& roles, Time
                                 : write(std::ssize(calls), via, patience, deadline));
   } else {
     if (via.empty()) via.insert(usual_node());
+    // A twin could not repeat the order of many reads that time out in one instant.
+    const Duration gap = reads_latest_writes(step) ? kMoment : 0;
     for (const NodeId node : via) {
-      for (const std::optional<Op>& op : calls)
-        tasks.push_back(must_succeed ? call_served(step, *op)
-                                     : call_once(step, op, node, &op == calls.data()));
+      for (const std::optional<Op>& op : calls) {
+        Task<Outcome> task =
+            must_succeed ? call_served(step, *op) : call_once(step, op, node, &op == calls.data());
+        tasks.push_back(gap == 0 ? std::move(task)
+                                 : after_delay(stage_, gap * std::ssize(tasks), std::move(task)));
+      }
     }
   }
   const std::vector<Outcome> outcomes = co_await all_of(std::move(tasks));
@@ -174,6 +187,7 @@ Task<Player::Outcome> Player::operate(const Step& step, const Roles& roles, Time
     if (i % calls.size() == 0)
       outcome.text += (outcome.text.empty() ? "" : ", ") + outcomes[i].text;
   }
+  if (reads_latest_writes(step)) outcome.text = counted(outcomes.size(), "read");
   if (step.has("value") && !calls.front()) outcome.text += " (the workload chose the value)";
   co_return outcome;
 }
@@ -193,6 +207,7 @@ Task<Player::Outcome> Player::send(const Step& step, NodeSet via) {
       const bool has_begun = co_await stage_.send(make);
       if (!has_begun) break;
       ++sent;
+      if (reads_latest_writes(step)) co_await stage_.sleep(kMoment);
     }
   }
   const auto wanted = std::ssize(via) * std::ssize(calls);

@@ -309,7 +309,8 @@ Task<Player::Outcome> Player::compare(const Step& step) {
     if (!outcome.text.empty()) co_return outcome;
     const Op done = co_await stage_.inject(comparison);
     knows_leader_ = false;
-    outcome = {done.error.empty(), done.error.empty() ? "see the check 'api'" : done.error.name()};
+    outcome = {true, is_twin_mark(done) ? "see the check 'twin'" : "see the check 'api'"};
+    if (!done.error.empty()) outcome = {false, done.error.name()};
     co_return outcome;
   }
   if (!setup_.parts.has(kCompare)) co_return outcome;
