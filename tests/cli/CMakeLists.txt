@@ -201,7 +201,8 @@ set_tests_properties(messages finding_words PROPERTIES LABELS integration TIMEOU
 python_test(protocol protocol_test.py -v $<TARGET_FILE:faultline>)
 set_tests_properties(protocol PROPERTIES LABELS integration TIMEOUT 1800 COST 60)
 python_test(api api_test.py -v $<TARGET_FILE:faultline>)
-set_tests_properties(api PROPERTIES LABELS integration TIMEOUT 1800 COST 100)
+python_test(twin twin_test.py -v $<TARGET_FILE:faultline>)
+set_tests_properties(api twin PROPERTIES LABELS integration TIMEOUT 1800 COST 100)
 python_test(lean lean_test.py -v $<TARGET_FILE:faultline>)
 set_tests_properties(lean PROPERTIES LABELS integration TIMEOUT 600 COST 60)
 # The field `programs` and its installers, and the trial of `doctor --target`.
@@ -226,3 +227,8 @@ set_tests_properties(tutorial PROPERTIES LABELS integration TIMEOUT 2400 COST 90
 # These programs of Python end with 0 when they skip their tests.
 set_tests_properties(containers container_upgrades tutorial
   PROPERTIES SKIP_REGULAR_EXPRESSION "OK \\(skipped=")
+
+# These take longest, and quicker tests cover the same parts less deeply. CI runs them if it has time.
+set_property(TEST compose compose_applications default_faults effects_containers effects_ssh
+  effects_virtual faults holds lean nightly programs sdk search shards shrink_programs sim_points
+  spinning sweep_omissions threads APPEND PROPERTY LABELS slow)

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <charconv>
 #include <map>
-#include <numeric>
+#include <set>
 
 #include "harness/api/compare/quiet.hpp"
 #include "harness/api/names.hpp"
@@ -52,22 +52,26 @@ Limit limit_of(const History& history, const TestedApi& api, std::size_t end) {
   return {end};
 }
 
+bool is_settled_mark(const Op& event) {
+  return is_twin_mark(event) && event.value == settled_mark();
+}
+
 // Returns the position of the first mark after `position` at which no write could come late.
 std::size_t settled_after(const History& history, std::size_t position) {
-  while (position < history.size() &&
-         !(is_twin_mark(history[position]) && history[position].value == settled_mark()))
-    ++position;
+  while (position < history.size() && !is_settled_mark(history[position])) ++position;
   return position;
 }
 
 // Returns the calls that began before `limit`, and may have had an effect or an answer by then.
 std::vector<RecordedCall> calls_before(std::size_t limit, const History& history,
-                                       const TestedApi& api, bool takes_all_reads,
-                                       const std::set<std::size_t>& open_errors) {
+                                       const TestedApi& api, bool takes_all_reads) {
   const std::vector<FaultPeriod> faults = fault_periods(history);
+  constexpr Duration kTimeToRecover = 10 * kSecond;
   std::vector<RecordedCall> calls;
+  Time settled = 0;
   for (std::size_t begin = 0; begin < limit; ++begin) {
     const Op& invoked = history[begin];
+    if (is_settled_mark(invoked)) settled = invoked.time;
     const auto op = invoked.type == OpType::invoke ? CallOp::of(invoked) : std::nullopt;
     const Call* const call = op ? api.find(op->name) : nullptr;
     if (call == nullptr || call->may_wait || (!call->is_linearizable && !takes_all_reads)) continue;
@@ -80,8 +84,8 @@ std::vector<RecordedCall> calls_before(std::size_t limit, const History& history
     one.took = ended.time - invoked.time;
     one.is_read = call->is_read;
     one.has_error = !is_answered && !is_silent(one.done);
-    one.met_fault = has_fault(faults, invoked.time - 2 * Quiet::kLateWrite, ended.time);
-    one.is_open = !is_answered && (!one.has_error || one.met_fault || open_errors.contains(begin));
+    one.met_fault = has_fault(faults, std::max(settled, invoked.time - kTimeToRecover), ended.time);
+    one.is_open = !is_answered && (!one.has_error || one.met_fault);
     one.rank = is_answered || one.has_error ? end : SIZE_MAX;
     one.is_ok = ended.type == OpType::ok;
     if (one.is_open) one.end = settled_after(history, end);
@@ -140,17 +144,15 @@ bool is_silent(const CallOp& done) {
   return done.status.empty() || done.status == "timeout" || done.status == "connection-lost";
 }
 
-Episodes episodes_of(const History& history, const TestedApi& api, bool takes_all_reads,
-                     const std::set<std::size_t>& open_errors) {
+Episodes episodes_of(const History& history, const TestedApi& api, bool takes_all_reads) {
   std::size_t last_mark = 0;
   for (std::size_t i = 0; i < history.size(); ++i) {
     if (is_twin_mark(history[i]) && history[i].type == OpType::invoke) last_mark = i;
   }
   const Limit limit = limit_of(history, api, last_mark);
-  Episodes episodes{calls_before(limit.position, history, api, takes_all_reads, open_errors)};
-  episodes.wanted = limit.why.empty()
-                        ? episodes.calls.size()
-                        : calls_before(last_mark, history, api, true, open_errors).size();
+  Episodes episodes{calls_before(limit.position, history, api, takes_all_reads)};
+  episodes.wanted = limit.why.empty() ? episodes.calls.size()
+                                      : calls_before(last_mark, history, api, true).size();
   episodes.why_not_more = limit.why;
   rank_by_counter(episodes.calls);
   const std::vector<FaultPeriod> faults = fault_periods(history);

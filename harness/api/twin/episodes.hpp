@@ -4,7 +4,6 @@
 #pragma once
 
 #include <cstddef>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -51,9 +50,8 @@ struct Episodes {
 bool is_silent(const CallOp& done);
 
 // Some systems refuse a call by their rules with an error such as 500. So an error counts as an
-// answer, unless it has met a fault or `open_errors` has the position of its invocation. Reads that
-// are not linearizable are left out, unless `takes_all_reads` is set.
-Episodes episodes_of(const History& history, const TestedApi& api, bool takes_all_reads,
-                     const std::set<std::size_t>& open_errors);
+// answer unless it has met a fault, and a twin must give it, too. Reads that are not linearizable
+// are left out, unless `takes_all_reads` is set.
+Episodes episodes_of(const History& history, const TestedApi& api, bool takes_all_reads);
 
 }  // namespace faultline::api

@@ -70,12 +70,12 @@ Likeness::Sorted Likeness::canonical(const std::string& field, const Json& json,
   if (json.empty() || is_ignored(field)) return nullptr;
   if (json.is_primitive()) {
     const bool varies = varying_.contains(field);
-    if (varies && !ids_.contains(field)) return nullptr;
+    const bool is_id = varies && ids_.contains(field);
     const auto& known = side == Side::first ? bindings.of_first : bindings.of_second;
     const auto bound = known.find(key_of(field, json));
-    if (bound == known.end() || (!varies && is_small_number(json)))
-      return varies ? Sorted("(a new id)") : Sorted(json);
-    return side == Side::first ? json : bound->second;
+    if (bound != known.end() && (is_id || !is_small_number(json)))
+      return side == Side::first ? json : bound->second;
+    return is_id ? Sorted("(a new id)") : varies ? Sorted() : Sorted(json);
   }
   Sorted result;
   const bool has_items = is_list(field, json);
@@ -91,7 +91,7 @@ Likeness::Sorted Likeness::canonical(const std::string& field, const Json& json,
   return result;
 }
 
-// Items of a list that look the same cannot be told apart, so their ids stay unbound.
+// Items of a list that differ only in their new ids cannot be told apart, so those stay unbound.
 void Likeness::bind(const std::string& field, const Json& first, const Json& second,
                     const Bindings& before, Bindings& after) const {
   if (first.empty() || second.empty() || is_ignored(field)) return;
@@ -100,13 +100,14 @@ void Likeness::bind(const std::string& field, const Json& first, const Json& sec
     after.of_first.emplace(key_of(field, first), second);
     after.of_second.emplace(key_of(field, second), first);
   } else if (is_list(field, first)) {
-    std::map<Sorted, std::vector<const Json*>> alike;
+    std::map<Sorted, std::pair<std::set<Sorted>, std::set<Sorted>>> alike;
     for (const Json& item : first)
-      alike[canonical(field + "/*", item, before, Side::first)].push_back(&item);
+      alike[canonical(field + "/*", item, before, Side::first)].first.emplace(item);
     for (const Json& item : second)
-      alike[canonical(field + "/*", item, before, Side::second)].push_back(&item);
+      alike[canonical(field + "/*", item, before, Side::second)].second.emplace(item);
     for (const auto& [form, items] : alike) {
-      if (items.size() == 2) bind(field + "/*", *items[0], *items[1], before, after);
+      if (items.first.size() == 1 && items.second.size() == 1)
+        bind(field + "/*", Json(*items.first.begin()), Json(*items.second.begin()), before, after);
     }
   } else if (first.is_object() && second.is_object()) {
     for (const auto& [key, part] : first.items()) {

@@ -40,12 +40,12 @@ class TwinCheck {
   TwinCheck(const History& history, const TwinSetup& setup) : history_(history), setup_(setup) {}
 
   TwinOutcome check() && {
-    episodes_ = episodes_of(history_, setup_.api, setup_.takes_all_reads, {});
+    episodes_ = episodes_of(history_, setup_.api, setup_.takes_all_reads);
     try {
       if (!episodes_.calls.empty()) explain_all();
       if (outcome_.reason.empty()) outcome_.doubt = episodes_.why_not_more;
     } catch (const TwinGivesUp& why) {
-      outcome_.doubt = why.what();
+      outcome_.doubt = why.what() + where_stuck();
     } catch (const PastDiffers&) {
       outcome_.doubt = "the run does not repeat exactly";
     }
@@ -57,12 +57,13 @@ class TwinCheck {
 
  private:
   void explain_all() {
-    Place& last = survey();
+    line_.emplace(history_, episodes_, 0, episodes_.all.size() - 1, twin_);
+    const Place& last = line_->ask(line_->root(), line_->root(), SIZE_MAX);
     likeness_.emplace(ignored_fields(history_, setup_.api), episodes_.calls);
     learn_up_to(last, true);
     for (std::size_t done = advance(); done < episodes_.all.size();) {
       const std::size_t stuck = done;
-      if (closest_ != nullptr && learn_up_to(*closest_, false)) done = advance();
+      if (stuck_.place != nullptr && learn_up_to(*stuck_.place, false)) done = advance();
       for (int repairs = 0; done <= stuck; ++repairs) {
         if (repairs == kMaxRepairs) throw TwinGivesUp("the twins disagree with each other");
         if (!repair(stuck)) return;
@@ -89,25 +90,6 @@ class TwinCheck {
     }
     return !bad || search_from_run(*bad, stuck, episodes_.end_of(*bad)).found ||
            explain_from_run(*bad, stuck);
-  }
-
-  // Has the first twin answer all calls in the likeliest order, and returns the last place. An
-  // error that the twin does not give as well was no refusal, so that call may happen later.
-  Place& survey() {
-    std::set<std::size_t> open_errors;
-    for (;;) {
-      line_.emplace(history_, episodes_, 0, episodes_.all.size() - 1, twin_);
-      Place& last = line_->ask(line_->root(), line_->root(), SIZE_MAX);
-      if (!open_errors.empty()) return last;
-      for (const Place* at = &last; at->parent != nullptr; at = at->parent) {
-        if (at->step == kLoseOpenWrites) continue;
-        const RecordedCall& call = episodes_.calls[at->step];
-        if (call.has_error && !call.is_open && at->answers.front().status != call.done.status)
-          open_errors.insert(call.begin);
-      }
-      if (open_errors.empty()) return last;
-      episodes_ = episodes_of(history_, setup_.api, setup_.takes_all_reads, open_errors);
-    }
   }
 
   // Returns whether a variant of the first twin has shown further fields that vary. A sample has
@@ -138,7 +120,7 @@ class TwinCheck {
     for (std::size_t episode = 0; episode < episodes_.all.size(); ++episode) {
       const CallRange range{episodes_.all[episode].first, episodes_.end_of(episode)};
       SearchResult result = search_order(*line_, episodes_.calls, *likeness_, start, range);
-      closest_ = result.closest.place;
+      stuck_ = result.closest;
       if (!result.found) return episode;
       prefer(*result.found->place, start.place, range);
       start = std::move(*result.found);
@@ -221,6 +203,14 @@ class TwinCheck {
     }
   }
 
+  std::string where_stuck() const {
+    if (stuck_.place == nullptr || stuck_.difference.first.empty()) return "";
+    const RecordedCall& call = episodes_.calls[stuck_.call];
+    return fmt::format("; it is stuck at {:.3f} s, where {} {} was {:.60}, but {:.60} on the twin",
+                       to_seconds(call.invocation.time), call.done.name, stuck_.difference.path,
+                       stuck_.difference.first, stuck_.difference.second);
+  }
+
   History play(const TwinRun& run) {
     if (outcome_.runs == kMaxRuns)
       throw TwinGivesUp(fmt::format("the twin has made {} runs", kMaxRuns));
@@ -235,7 +225,7 @@ class TwinCheck {
   const Twin twin_ = [this](const TwinRun& run) { return play(run); };
   Episodes episodes_;
   std::optional<OrderTree> line_;  // of the first twin
-  Place* closest_ = nullptr;       // It is stuck here.
+  WrongAnswer stuck_;              // It gets no further than this.
   std::optional<OrderTree> tree_;  // of the latest twins that began with a state of the run
   CallRange range_;
   std::size_t last_repeated_ = SIZE_MAX;  // No twin gets to the state before a later episode.

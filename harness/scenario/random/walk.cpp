@@ -10,6 +10,7 @@
 #include <cmath>
 #include <functional>
 #include <stdexcept>
+#include <utility>
 
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/trimmed.hpp"
@@ -42,7 +43,8 @@ class Walker {
         nemeses.insert(nemeses.end(), std::max<std::size_t>(meanings_of(name).size(), 1), name);
     }
     if (!holds("clients")) untried.clear();  // A timed run has single faults, too.
-    if (holds("twin")) return walk_with_twin();
+    const bool has_unfit_faults = !untried.empty() && meanings_of("EPISODES").size() == 1;
+    if (holds("twin") && !has_unfit_faults) return walk_with_twin();
     add("<BEGIN>");
     for (int round = 0; round < setup_.rounds; ++round) {
       if (holds("api") && round % 2 == 0) {
@@ -75,7 +77,10 @@ class Walker {
  private:
   Scenario walk_with_twin() {
     add("writes: 10..40;");
-    for (int round = 0; round < setup_.rounds; ++round) add("<EPISODES>");
+    std::vector<std::string> kinds = meanings_of("EPISODES");
+    rng_.shuffle(kinds);
+    for (std::size_t round = 0; std::cmp_less(round, setup_.rounds); ++round)
+      add(kinds[round % kinds.size()]);
     add("compare: twin;");
     return scenario(fmt::format("A walk of {} rounds with a twin", setup_.rounds));
   }

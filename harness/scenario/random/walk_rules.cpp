@@ -156,6 +156,10 @@ constexpr WalkRule kWalkRules[] = {
      "name: {a: leader}; writes: {count: <1|2>, via: a, wait: off}; await: 0ms..<0.01e>;"
      "<AWAY>: a; await: <<0.3|1|3>e>; heal; <SETTLE> read: {via: all};",
      "peers leader away"},
+    {"EPISODES",
+     "writes: {count: <1|2>, via: any, wait: off}; await: 0ms..<0.01e>; restart: all;"
+     "await: {ready: , within: <10e>}; writes: {count: 1}; compare: twin; read: {via: all};",
+     "kill"},
     {"RACE", "writes: {<count: 2..3, via: a|count: 1, via: all>, expect: any}"},
     {"MISSED", "writes: {count: 8, via: leader, within: <10e>};"},
     {"BACK", "read: {via: a}; heal;"},
