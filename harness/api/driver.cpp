@@ -127,7 +127,7 @@ class Driver final : public ApiDriver {
     const Request request{call, *arguments, sent->arguments};
     const bool was_healed = setup_.is_healed();
     Task<Reply> sending = op.key.is_text()
-                              ? twin_.send(*call, *arguments)
+                              ? twin_.send(*call, *arguments, op.key == Value(kFollowerKey))
                               : connections_.send(node, *call, *arguments, setup_.timeout);
     const Reply reply = co_await std::move(sending);
     comparer_.see_reply(node, request, reply, was_healed && setup_.is_healed());

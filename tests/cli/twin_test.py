@@ -7,7 +7,7 @@ import shutil
 
 from scratch_target import ScratchTarget, main
 
-FIXED = "--target tickets --set index=rebuilt --no-all-lead"
+FIXED = "--target tickets --set index=rebuilt"
 CONFIRMS = "answer if self.majority_confirms() else"
 STALE = """workload: api
 steps:
@@ -70,7 +70,7 @@ class Twin(ScratchTarget):
 
     def test_an_answer_by_chance_raises_no_alarm(self):
         self.edit("service.py", '        if method == "POST":\n',
-                  '        if method == "PUT" and uuid.uuid4().int % 2:\n'
+                  '        if method == "POST" and uuid.uuid4().int % 2:\n'
                   '            return 409, {}\n        if method == "POST":\n')
         said = self.run_program(f"test races.yaml {FIXED}", 2).stdout
         self.assertRegex(said, r"the twin has checked only \d+ of \d+ calls")

@@ -10,8 +10,8 @@
 
 namespace faultline::api {
 
-// The chosen reads have this label. No call refers to their answers.
-inline constexpr const char* kUnusedLabel = "_";
+// The chosen reads have this label. No call can refer to it.
+inline constexpr const char* kUnusedLabel = "*";
 
 class LatestWrites {
  public:

@@ -49,9 +49,9 @@ struct Episodes {
 // Returns whether no answer came.
 bool is_silent(const CallOp& done);
 
-// Some systems refuse a call by their rules with an error such as 500. So an error counts as an
-// answer unless it has met a fault, and a twin must give it, too. Reads that are not linearizable
-// are left out, unless `takes_all_reads` is set.
+// Some systems refuse a call by their rules with an error such as 500. So the error of a write
+// counts as an answer unless it has met a fault, and a twin must give it, too. Reads that are not
+// linearizable are left out, unless `takes_all_reads` is set.
 Episodes episodes_of(const History& history, const TestedApi& api, bool takes_all_reads);
 
 }  // namespace faultline::api

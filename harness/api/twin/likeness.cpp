@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "harness/api/names.hpp"
+#include "harness/core/tools/base64.hpp"
 
 namespace faultline::api {
 namespace {
@@ -17,6 +18,24 @@ bool is_small_number(const Json& value) {
 std::string key_of(const std::string& field, const Json& value) {
   return is_small_number(value) ? field.substr(field.rfind('/') + 1) + " " + json_text(value)
                                 : json_text(value);
+}
+
+Json value_at(const Json& json, const Leaf& leaf) {
+  const Json::json_pointer pointer(leaf.pointer);
+  return json.contains(pointer) ? json.at(pointer) : Json();
+}
+
+// A small number counts only under a similar name. A text may be a part of another, or in Base64.
+bool has_value(const Leaf& argument, const Json& sent, const Leaf& field, const Json& value) {
+  const std::string text = bare_text(sent);
+  const std::string wanted = bare_text(value);
+  if (!is_small_number(value)) {
+    return text.find(wanted) != std::string::npos ||
+           base64_decode(text).value_or("").find(wanted) != std::string::npos;
+  }
+  const std::vector<std::string> one = words_in(argument.name);
+  const std::vector<std::string> other = words_in(field.name);
+  return text == wanted && (one.empty() || other.empty() || one.back() == other.back());
 }
 
 // Returns in how many values two items of lists differ.
@@ -38,7 +57,7 @@ Likeness::Likeness(std::vector<std::string> ignored, const std::vector<RecordedC
   std::set<std::string> passed;
   for (const RecordedCall& call : calls) {
     for_each_leaf(CallOp::of(call.invocation)->arguments, [&](const Leaf& leaf, const Json& value) {
-      const Json sent = call.done.arguments.value(Json::json_pointer(leaf.pointer), value);
+      const Json sent = value_at(call.done.arguments, leaf);
       if (sent == value) return;
       references.insert(bare_text(value));
       if (!is_small_number(sent)) passed.insert(json_text(sent));
@@ -139,7 +158,7 @@ bool Likeness::have_like_arguments(const CallOp& first, const CallOp& second,
                                    const Bindings& bindings) {
   bool are_alike = true;
   for_each_leaf(first.arguments, [&](const Leaf& leaf, const Json& value) {
-    const Json other = second.arguments.value(Json::json_pointer(leaf.pointer), Json());
+    const Json other = value_at(second.arguments, leaf);
     const auto bound = bindings.of_first.find(json_text(value));
     if (bound != bindings.of_first.end()) {
       are_alike &= bound->second == other;
@@ -150,6 +169,18 @@ bool Likeness::have_like_arguments(const CallOp& first, const CallOp& second,
     }
   });
   return are_alike;
+}
+
+bool Likeness::passes_literally(const CallOp& answered, const Op& invocation) const {
+  const Json arguments = CallOp::of(invocation)->arguments;
+  bool is_passed = false;
+  for_each_leaf(answered.answer, [&](const Leaf& field, const Json& value) {
+    if (!varying_.contains(answered.name + " " + field.path)) return;
+    for_each_leaf(arguments, [&](const Leaf& argument, const Json& sent) {
+      is_passed |= !bare_text(value).empty() && has_value(argument, sent, field, value);
+    });
+  });
+  return is_passed;
 }
 
 bool Likeness::learn(const CallOp& first, const CallOp& second) {

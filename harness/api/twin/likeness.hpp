@@ -1,7 +1,6 @@
 // Likeness: says whether two instances of a system have given the same answer. Two healthy ones
-// differ in ids, times and indexes. It learns those fields from twins that got the same calls, and
-// never from the run that is judged. The order of a list is not compared, since a few twins cannot
-// rule out that it is random.
+// differ in ids, times and indexes. It learns those fields from twins that got the same calls. The
+// order of a list is not compared, since a few twins cannot rule out that it is random.
 #pragma once
 
 #include <map>
@@ -40,6 +39,9 @@ class Likeness {
   // Returns whether both calls were sent with arguments that correspond.
   static bool have_like_arguments(const CallOp& first, const CallOp& second,
                                   const Bindings& bindings);
+  // Returns whether the invocation has a varying value of the answer itself, and not a reference to
+  // it. A twin then gets a value that it may never have made.
+  bool passes_literally(const CallOp& answered, const Op& invocation) const;
 
  private:
   using Sorted = nlohmann::json;

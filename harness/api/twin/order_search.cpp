@@ -17,8 +17,8 @@ class OrderSearch {
               Place& start, CallRange range)
       : tree_(tree), calls_(calls), likeness_(likeness), start_(start), range_(range) {}
 
-  SearchResult search(const Bindings& bindings) && {
-    Progress progress{bindings};
+  SearchResult search(Bindings bindings) && {
+    Progress progress{std::move(bindings)};
     for (std::size_t call = range_.first; call < range_.end; ++call) {
       if (calls_[call].is_read) progress.reads.insert(call);
     }
@@ -58,6 +58,7 @@ class OrderSearch {
     });
     if (steps.empty()) return end_at(wrong.value(), progress);
     if (std::ranges::min(steps) >= range_.end_of_choice) steps.resize(1);
+    if (steps.size() == 1) return extend(tree_.after(place, steps.front()), std::move(progress));
     return std::ranges::any_of(
         steps, [&](std::size_t step) { return extend(tree_.after(place, step), progress); });
   }
@@ -67,12 +68,20 @@ class OrderSearch {
         progress.reads, [&](std::size_t read) { return calls_[read].precedes(calls_[call]); });
   }
 
-  // It never harms to place a read as early as it fits. Returns the first one that does not fit.
+  // It does no harm to place a read as early as it fits, unless that binds an id which a later
+  // write has made. Returns the first read that does not fit.
   std::optional<WrongAnswer> place_reads(Place& place, Progress& progress) {
     std::optional<WrongAnswer> first;
     for (const std::size_t call : place.sent) {
       if (!progress.reads.contains(call) || must_wait(call, progress)) continue;
+      const std::size_t ids = progress.bindings.of_first.size();
       const std::optional<WrongAnswer> wrong = judge(place, call, progress);
+      const auto may_come_first = [&](std::size_t step) {
+        return step != kLoseOpenWrites && !calls_[call].precedes(calls_[step]);
+      };
+      if (progress.bindings.of_first.size() > ids &&
+          std::ranges::any_of(tree_.steps_from(place), may_come_first))
+        result_.doubt = "it is not clear which write has made an id in " + calls_[call].done.name;
       if (!wrong) progress.done += progress.reads.erase(call);
       if (wrong && (!first || calls_[call].end < calls_[first->call].end)) first = wrong;
     }
@@ -119,8 +128,8 @@ class OrderSearch {
 }  // namespace
 
 SearchResult search_order(OrderTree& tree, const std::vector<RecordedCall>& calls,
-                          const Likeness& likeness, const Explained& start, CallRange range) {
-  return OrderSearch(tree, calls, likeness, *start.place, range).search(start.bindings);
+                          const Likeness& likeness, Explained start, CallRange range) {
+  return OrderSearch(tree, calls, likeness, *start.place, range).search(std::move(start.bindings));
 }
 
 }  // namespace faultline::api

@@ -40,6 +40,6 @@ struct CallRange {
 
 // Orders the calls of the range, which follow `start`. Throws what the tree throws.
 SearchResult search_order(OrderTree& tree, const std::vector<RecordedCall>& calls,
-                          const Likeness& likeness, const Explained& start, CallRange range);
+                          const Likeness& likeness, Explained start, CallRange range);
 
 }  // namespace faultline::api

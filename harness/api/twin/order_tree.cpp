@@ -117,9 +117,11 @@ TwinRun OrderTree::run_of(const std::vector<std::size_t>& calls, const Variation
     if (variation.is_paced) time = std::max(time, op.time);
     op.time = time;
     op.process = 0;
-    op.key = variation.upsets && run.calls.empty() ? kUpsetKey : kTwinKey;
+    op.key = variation.asks_follower ? kFollowerKey : kTwinKey;
+    if (variation.upsets && run.calls.empty()) op.key = kUpsetKey;
     run.calls.push_back(std::move(op));
     time += calls_[call].is_read ? time_of_read_ : time_of_write_;
+    if (variation.asks_follower && !calls_[call].is_read) time += kSecond / 2;
   }
   return run;
 }
@@ -127,6 +129,7 @@ TwinRun OrderTree::run_of(const std::vector<std::size_t>& calls, const Variation
 // A call without a status has not been answered.
 std::vector<CallOp> OrderTree::play(const TwinRun& run) const {
   std::vector<CallOp> answers;
+  if (run.calls.empty()) return answers;
   auto repeated = history_.begin();
   const auto cut = history_.begin() + static_cast<std::ptrdiff_t>(cut_);
   bool has_begun = false;
@@ -143,11 +146,13 @@ std::vector<CallOp> OrderTree::play(const TwinRun& run) const {
       continue;
     }
     repeated = std::find_if(repeated, cut, is_completion);
-    if (repeated != cut && repeated->value != event.value)
+    if (repeated != cut && (repeated->value != event.value || repeated->time != event.time))
       throw PastDiffers{static_cast<std::size_t>(repeated - history_.begin())};
     if (repeated != cut) ++repeated;
   }
   if (answers.size() != run.calls.size()) throw TwinGivesUp("the twin has ended early");
+  repeated = std::find_if(repeated, cut, is_completion);
+  if (repeated != cut) throw PastDiffers{static_cast<std::size_t>(repeated - history_.begin())};
   return answers;
 }
 

@@ -5,7 +5,6 @@
 
 #include <map>
 #include <memory>
-#include <span>
 #include <stdexcept>
 #include <vector>
 
@@ -43,8 +42,9 @@ struct Place {
 // A twin's run that differs from the plain one in all that should not matter.
 struct Variation {
   Duration delay = 0;
-  bool upsets = false;    // Another node leads.
-  bool is_paced = false;  // No call is sent sooner than it was in the run.
+  bool upsets = false;         // Another node leads.
+  bool asks_follower = false;  // It gets the calls, and has time to learn of each write.
+  bool is_paced = false;       // No call is sent sooner than it was in the run.
 };
 
 class OrderTree {

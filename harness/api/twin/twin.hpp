@@ -10,9 +10,11 @@
 
 namespace faultline::api {
 
-// The calls of a twin have one of these keys. The second one first has the leader replaced.
+// The calls of a twin have one of these keys. The second one first has the leader replaced, and
+// the third one goes to another node than the leader.
 inline constexpr const char* kTwinKey = "twin";
 inline constexpr const char* kUpsetKey = "upset-twin";
+inline constexpr const char* kFollowerKey = "twin-follower";
 
 struct TwinRun {
   // The twin first repeats the run up to this position of its history, so it has the same state.

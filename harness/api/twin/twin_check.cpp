@@ -4,6 +4,9 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
+#include <optional>
+#include <span>
 
 #include "harness/api/compare/outcome.hpp"
 #include "harness/api/twin/order_search.hpp"
@@ -20,7 +23,7 @@ constexpr int kMaxRepairs = 3;  // for one episode
 // delays cross the end of a second and of a minute, since times are often rounded to those.
 constexpr std::array kVariations{Variation{.delay = 1'100 * kMillisecond, .upsets = true},
                                  Variation{.is_paced = true},
-                                 Variation{.delay = 370 * kMillisecond},
+                                 Variation{.delay = 370 * kMillisecond, .asks_follower = true},
                                  Variation{.delay = 2'300 * kMillisecond, .is_paced = true},
                                  Variation{.delay = 61 * kSecond, .upsets = true}};
 
@@ -119,10 +122,12 @@ class TwinCheck {
     Explained start{&line_->root()};
     for (std::size_t episode = 0; episode < episodes_.all.size(); ++episode) {
       const CallRange range{episodes_.all[episode].first, episodes_.end_of(episode)};
-      SearchResult result = search_order(*line_, episodes_.calls, *likeness_, start, range);
+      const Place* const begin = start.place;
+      SearchResult result =
+          search_order(*line_, episodes_.calls, *likeness_, std::move(start), range);
       stuck_ = result.closest;
       if (!result.found) return episode;
-      prefer(*result.found->place, start.place, range);
+      prefer(*result.found->place, begin, range);
       start = std::move(*result.found);
       outcome_.checked = std::max(outcome_.checked, static_cast<std::int64_t>(range.end));
     }
@@ -151,14 +156,33 @@ class TwinCheck {
 
   // Does the same with all orders. If none fits, it describes the finding and returns false.
   bool explain_from_run(std::size_t first, std::size_t last) {
+    std::string field;  // It was to blame before the variants showed further fields that vary.
     for (;;) {
       const SearchResult result = search_from_run(first, last, SIZE_MAX);
-      if (result.found) return true;
+      if (result.found && field.empty()) return true;
+      // Such a field may as well be data that has expired, or that the nodes disagree about.
+      if (result.found)
+        throw TwinGivesUp(field +
+                          " differs between some twins; if it is not data, list it in 'varies'");
       if (!result.doubt.empty()) throw TwinGivesUp(result.doubt);
+      field = episodes_.calls[result.closest.call].done.name + " " + result.closest.difference.path;
       if (!stays_the_same(result.dead_ends)) continue;
+      require_references();
       describe_finding(episodes_.calls, range_.first, result.closest, setup_.nodes_with_clients,
                        outcome_);
       return false;
+    }
+  }
+
+  // A twin shares with the run only the values that were made before it began.
+  void require_references() const {
+    for (std::size_t later = range_.first; later < range_.end; ++later) {
+      const RecordedCall& call = episodes_.calls[later];
+      for (std::size_t earlier = range_.first; earlier < later; ++earlier) {
+        const RecordedCall& source = episodes_.calls[earlier];
+        if (source.precedes(call) && likeness_->passes_literally(source.done, call.invocation))
+          throw TwinGivesUp(call.done.name + " has a generated value that a twin cannot translate");
+      }
     }
   }
 

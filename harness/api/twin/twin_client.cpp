@@ -25,7 +25,7 @@ Task<> TwinClient::upset() {
   co_await sleep_until(clock_, clock_.now() + kSecond / 2);  // The former leader steps down.
 }
 
-Task<Reply> TwinClient::send(const Call& call, const Json& arguments) {
+Task<Reply> TwinClient::send(const Call& call, const Json& arguments, bool asks_follower) {
   Reply reply{Reply::Kind::unserved, "no-node-is-ready"};
   const Time deadline = clock_.now() + 2 * setup_.recovery_bound;
   while (clock_.now() < deadline && !interrupted()) {
@@ -34,9 +34,10 @@ Task<Reply> TwinClient::send(const Call& call, const Json& arguments) {
       nodes_ = health.nodes;
     }
     if (nodes_.empty()) break;
-    reply = co_await connections_.send(nodes_.front(), call, arguments, setup_.recovery_bound);
+    const NodeId node = asks_follower ? nodes_.back() : nodes_.front();
+    reply = co_await connections_.send(node, call, arguments, setup_.recovery_bound);
     if (reply.kind != Reply::Kind::unserved) break;
-    nodes_.erase(nodes_.begin());
+    std::erase(nodes_, node);
     co_await sleep_until(clock_, clock_.now() + kSecond / 10);
   }
   co_return reply;

@@ -1,5 +1,5 @@
-// TwinClient: sends the calls of a twin. Each goes to the leader, and is sent again as long as no
-// node serves it. On the run's event loop.
+// TwinClient: sends the calls of a twin. Each usually goes to the leader, and is sent again as long
+// as no node serves it. On the run's event loop.
 #pragma once
 
 #include <vector>
@@ -18,14 +18,14 @@ class TwinClient {
   // Has another node lead, or else restarts the nodes. That changes what is not data.
   Task<> upset();
   // The references must outlive the task.
-  Task<Reply> send(const Call& call, const Json& arguments);
+  Task<Reply> send(const Call& call, const Json& arguments, bool asks_follower);
 
  private:
   const DriverSetup& setup_;
   Clock& clock_;
   Connections& connections_;
   Cluster cluster_;
-  std::vector<NodeId> nodes_;  // These are ready. The first one is asked.
+  std::vector<NodeId> nodes_;  // These are ready. The leader comes first.
 };
 
 }  // namespace faultline::api

@@ -83,6 +83,16 @@ TEST(Twin, GivesUpIfTheTwinEndsEarly) {
   EXPECT_EQ(outcome.doubt, "the twin has ended early");
 }
 
+TEST(Twin, NeedsNoTwinForAWriteThatWasLost) {
+  const Op write = invocation(kApiCall, CallOp{"push"}.value());
+  Op mark = invocation(kCompareAnswers, kTwinOccasion);
+  mark.process = kNemesis;
+  const Twin none = [](const TwinRun&) -> History { throw std::logic_error("no twin is needed"); };
+  const TwinOutcome outcome =
+      check_with_twin({write, completion(write, OpType::info), mark}, {toy::described(), none});
+  EXPECT_EQ(outcome.checked, 1);
+}
+
 TEST(Twin, StopsAtAWriteThatIsNotLinearizable) {
   const toy::Run run = invalid_run();
   TestedApi api = toy::described();
@@ -111,6 +121,26 @@ TEST(Likeness, TakesAnObjectWithGeneratedKeysForAList) {
   const CallOp real = answered(R"({"z1":{"n":1}})");
   EXPECT_FALSE(likeness.compare(real, answered(R"({"x1":{"n":1}})"), bindings));
   EXPECT_TRUE(likeness.compare(real, answered(R"({"x1":{"n":2}})"), bindings));
+}
+
+TEST(Likeness, TakesArgumentsThatAreNoObjects) {
+  const CallOp push{"push", 1};
+  const Likeness likeness({}, {{invocation(kApiCall, push.value()), push}});
+  EXPECT_TRUE(Likeness::have_like_arguments(push, push, {}));
+  EXPECT_FALSE(Likeness::have_like_arguments(push, {"push", 2}, {}));
+}
+
+TEST(Likeness, SeesAGeneratedValueThatIsSentWithoutAReference) {
+  Likeness likeness({}, {});
+  const CallOp real = answered(R"({"id":"real-one","ModifyIndex":7})");
+  ASSERT_TRUE(likeness.learn(real, answered(R"({"id":"twin-one","ModifyIndex":8})")));
+  const auto passes = [&](const Json& arguments) {
+    return likeness.passes_literally(real, invocation(kApiCall, CallOp{"use", arguments}.value()));
+  };
+  EXPECT_TRUE(passes({{"key", "items/real-one"}}));
+  EXPECT_TRUE(passes({{"key", "cmVhbC1vbmU="}}));
+  EXPECT_TRUE(passes({{"index", 7}}));
+  EXPECT_FALSE(passes({{"size", 7}, {"key", "${c1/id}"}}));
 }
 
 TEST(Likeness, BindsIdsOneToOne) {
