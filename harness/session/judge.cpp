@@ -24,6 +24,7 @@
 #include "harness/report/content/run_points.hpp"
 #include "harness/report/results.hpp"
 #include "harness/session/run_check.hpp"
+#include "harness/session/twin_file.hpp"
 #include "harness/store/evidence_file.hpp"
 
 namespace faultline {
@@ -71,6 +72,13 @@ std::string save(const Judgement& judgement, const TestPlan& plan, const RunDire
 bool has_schedule(const RunDirectory& run) {
   std::error_code error;
   return std::filesystem::exists(run.file(kScheduleFile), error);
+}
+
+// Whoever wrote a scenario or a schedule has decided whether it has a twin.
+bool lacks_promised_twin(const TestPlan& plan, const RunDirectory& run, const History& history) {
+  const bool is_drawn = plan.walk > 0 || (plan.scenario.empty() && !has_schedule(run));
+  return is_drawn && tests_api(plan) && !asks_for_twin(history) &&
+         find_target(plan.target)->promises.contains(kApiWorkload);
 }
 
 Json to_json(const std::vector<RequirementResult>& requirements) {
@@ -141,6 +149,11 @@ Result<Judgement> judge_unsaved(const TestPlan& plan, const RunDirectory& run,
   judgement.events = history.ops.size();
   judgement.notes = history.notes;
   std::ranges::move(checked->notes, std::back_inserter(judgement.notes));
+  if (lacks_promised_twin(plan, run, history.ops)) {
+    judgement.notes.emplace_back(
+        "this run had no twin, so it does not show that the API is linearizable; for that, test "
+        "the scenario api-races or run a campaign, with --env virtual");
+  }
   judgement.report = std::move(checked->report);
   judgement.last_strikes = last_strikes(history.ops, judgement.report);
   add_to_evidence("faults at points", judgement.last_strikes, judgement.report);

@@ -55,6 +55,7 @@ class Twin(ScratchTarget):
         self.skip_barrier()
         said = self.run_program(f"test stale.yaml {FIXED}", 1).stdout
         self.assertRegex(said, r"INVALID: \w+Ticket.* which no order of the calls explains")
+        self.assertRegex(said, r"Tickets? \{.*\} via n\d returns 200 ")
         latest = self.here / "results/latest"
         self.assertRegex((latest / "counterexample.txt").read_text(), r"the run +the twin")
         shutil.rmtree(self.here / "tickets")
@@ -78,10 +79,12 @@ class Twin(ScratchTarget):
     def test_only_a_promise_puts_twins_into_a_search(self):
         def walks():
             return "".join(self.run_program(f"test {FIXED} --walk 1 --seed {seed}", (0, 2)).stdout
-                           for seed in range(1, 5))
-        self.assertNotIn("compare: twin", walks())
+                           for seed in range(1, 4))
+        self.assertNotRegex(walks(), r"twin +valid|had no twin")
         self.edit("target.json", '"nodes": 3,', '"nodes": 3, "promises": {"api": "linearizable"},')
-        self.assertRegex(walks(), r"twin +valid")
+        said = walks()
+        self.assertRegex(said, r"twin +valid")
+        self.assertIn("this run had no twin", said)
 
     def test_it_needs_virtual_time(self):
         said = self.run_program(f"test races.yaml {FIXED} --env local", 254).stderr

@@ -82,14 +82,19 @@ void describe_finding(const std::vector<RecordedCall>& calls, std::size_t first,
     outcome.text += fmt::format("  {:>8.3f} - {:.3f} s  {}  {} -> {}\n", to_seconds(begin),
                                 to_seconds(begin + call.took), node_of(call), request_of(call.done),
                                 call.is_open ? "unknown" : printable(call.done.status));
+    if (call.is_ok && index != wrong.call)
+      outcome.text +=
+          fmt::format("{:28}{}\n", "", shortened(json_text(call.done.answer), kMaxValue));
     outcome.events.push_back(call.begin);
   }
   std::ranges::sort(outcome.events);
   outcome.text +=
-      "\n" + side_by_side(last.done, *wrong.place->answer_to(wrong.call), difference.path) +
-      "\nIf the call is not meant to be linearizable, list it in 'not_linearizable' in "
-      "the target's 'api'.\nIf the field is not data, list it in 'varies'. If the status "
-      "says that a node cannot serve, list it in 'fail'.\n";
+      "\nThe last call got these answers. Other fields than those with '>' may differ.\n";
+  outcome.text += side_by_side(last.done, *wrong.place->answer_to(wrong.call), difference.path);
+  outcome.text +=
+      "\nThis is a bug, unless the target's 'api' lacks an entry: in 'not_linearizable' for the "
+      "call,\nin 'varies' for the field, or in 'fail' for a status that says that a node cannot "
+      "serve.\n";
 }
 
 }  // namespace faultline::api

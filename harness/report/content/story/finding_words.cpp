@@ -83,6 +83,14 @@ std::size_t wrong_among(const std::vector<std::size_t>& witnesses, const StorySo
 std::string operation_words(const OpText& words, const Op& invoked, const Op* done,
                             const std::string& via) {
   constexpr std::size_t kMaxValue = 70;
+  // A call of an API ends with its name, arguments, label, status and answer.
+  if (const Value::List parts = done == nullptr ? Value::List() : done->value.items();
+      parts.size() == 5 && std::ranges::all_of(parts, &Value::is_text) &&
+      invoked.value.items().size() == 3) {
+    return fmt::format("{} {}{} returns {} {}", printable(parts[0].text()),
+                       abridged(parts[1].text(), kMaxValue), via, printable(parts[3].text()),
+                       abridged(parts[4].text(), kMaxValue));
+  }
   const std::string argument = words.argument(invoked);
   std::string call = printable(invoked.f.name());
   if (argument.size() > kMaxValue / 3) {
