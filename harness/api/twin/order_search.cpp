@@ -99,7 +99,7 @@ class OrderSearch {
     if (calls_[call].is_open) return std::nullopt;
     std::optional<FieldDifference> difference = likeness_.compare(real, twins, progress.bindings);
     if (!difference) return std::nullopt;
-    // Unless it is a refusal, the call may happen at any later time.
+    // It is no refusal. Mostly it is lost, which another step tries, but it may also happen later.
     if (calls_[call].has_error)
       result_.doubt = real.name + " ended with " + real.status + " although there was no fault";
     return WrongAnswer{&place, call, std::move(*difference)};

@@ -81,8 +81,10 @@ std::vector<std::size_t> OrderTree::steps_from(const Place& place) const {
     steps.push_back(i);
     first_end = std::min(first_end, calls_[i].end);
   }
-  const auto is_open = [this](std::size_t step) { return calls_[step].is_open; };
-  if (!steps.empty() && std::ranges::all_of(steps, is_open)) steps.push_back(kLoseOpenWrites);
+  const auto may_be_lost = [this](std::size_t step) {
+    return calls_[step].is_open || calls_[step].has_error;
+  };
+  if (!steps.empty() && std::ranges::all_of(steps, may_be_lost)) steps.push_back(kLoseOpenWrites);
   std::ranges::sort(steps, {}, [this](std::size_t step) {
     return step == kLoseOpenWrites ? std::pair(SIZE_MAX - 1, step)
                                    : std::pair(calls_[step].rank, step);

@@ -93,6 +93,24 @@ TEST(Twin, NeedsNoTwinForAWriteThatWasLost) {
   EXPECT_EQ(outcome.checked, 1);
 }
 
+TEST(Twin, TakesAnErrorThatTheTwinLacksForALostWrite) {
+  const Op push = invocation(kApiCall, CallOp{"push", {{"value", 1}}}.value());
+  const Op pop = invocation(kApiCall, CallOp{"pop"}.value());
+  Op mark = invocation(kCompareAnswers, kTwinOccasion);
+  mark.process = kNemesis;
+  const History history{push, toy::ended(push, {"push", {{"value", 1}}, "", "500"}), pop,
+                        toy::ended(pop, {"pop", Json::object(), "", "404"}), mark};
+  const Twin twin = [](const TwinRun& run) {
+    toy::Store store;
+    History its;
+    for (const Op& op : run.calls) its.push_back(toy::ended(op, store.apply(*CallOp::of(op))));
+    return its;
+  };
+  const TwinOutcome outcome = check_with_twin(history, {toy::described(), twin});
+  EXPECT_EQ(outcome.checked, 2);
+  EXPECT_EQ(outcome.doubt, "");
+}
+
 TEST(Twin, StopsAtAWriteThatIsNotLinearizable) {
   const toy::Run run = invalid_run();
   TestedApi api = toy::described();

@@ -138,9 +138,11 @@ class SweptCatalogue {
     // The first start is swept with the first scenario, which must show what a kill has left.
     std::map<std::string, double> costs;
     for (const NamedTest& one : tests) {
-      // The few scenarios of the API follow, since they reach code that no other one does.
+      // The few scenarios of the API follow, since they reach code that no other one does. Those
+      // with a twin lead them, since they are there only if the user has asked for them.
       const bool is_early = one.name.starts_with("api-");
       costs[one.name] = one.name == "first-start" ? 0 : is_early ? 1 : cost_of(one.test.plan);
+      if (is_early && has_twin(one.test.plan)) costs[one.name] = 0.5;
     }
     std::ranges::stable_sort(tests, {}, [&costs](const auto& one) { return costs.at(one.name); });
     for (NamedTest& test : tests) {
