@@ -228,7 +228,7 @@ set_tests_properties(tutorial PROPERTIES LABELS integration TIMEOUT 2400 COST 90
 set_tests_properties(containers container_upgrades tutorial
   PROPERTIES SKIP_REGULAR_EXPRESSION "OK \\(skipped=")
 
-# These take longest, and quicker tests cover the same parts less deeply. CI runs them if it has time.
+# These take longest, and quicker tests touch the same parts. CI runs them if it has the time.
 set_property(TEST compose compose_applications default_faults effects_containers effects_ssh
   effects_virtual faults holds lean nightly programs sdk search shards shrink_programs sim_points
   spinning sweep_omissions threads APPEND PROPERTY LABELS slow)

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/api/call_op.hpp"
 #include "harness/api/names.hpp"
 #include "harness/api/twin/twin_check.hpp"
 #include "harness/core/api_driver.hpp"
