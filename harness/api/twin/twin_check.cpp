@@ -7,6 +7,7 @@
 #include <map>
 #include <optional>
 #include <span>
+#include <tuple>
 
 #include "harness/api/compare/outcome.hpp"
 #include "harness/api/twin/order_search.hpp"
@@ -111,8 +112,17 @@ class TwinCheck {
       return is_new;
     };
     if (!is_sample) is_in_sample = nullptr;
-    for (const auto& [plain, varied] : line_->vary(place, 1, kVariations.front(), is_in_sample)) {
-      if (!likeness_->learn(plain, varied)) break;  // From here on, their data may differ, too.
+    // After a call that two twins have answered differently, their data may differ, too.
+    const auto learn = [this](const auto& pair) {
+      return likeness_->learn(pair.first, pair.second);
+    };
+    auto pairs = line_->vary(place, 1, kVariations.front(), is_in_sample);
+    if (!std::ranges::all_of(pairs, learn)) {
+      // A cluster may refuse some calls just after its start. Two late twins then agree for longer.
+      seen.clear();
+      const auto late = line_->vary(place, 2, {.delay = 3 * kSecond}, is_in_sample);
+      for (std::size_t i = 0; i < pairs.size(); ++i) pairs[i].first = late.at(i).second;
+      std::ignore = std::ranges::all_of(pairs, learn);
     }
     return likeness_->lessons() > lessons;
   }
