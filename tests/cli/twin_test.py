@@ -69,9 +69,10 @@ class Twin(ScratchTarget):
         self.run_program(f"test stale.yaml {FIXED}")
         self.run_program(f"test stale.yaml {FIXED} --serializable", 1)
 
-    def test_an_answer_by_chance_raises_no_alarm(self):
+    def test_an_answer_that_depends_on_time_raises_no_alarm(self):
+        self.edit("service.py", "import uuid\n", "import time\nimport uuid\n")
         self.edit("service.py", '        if method == "POST":\n',
-                  '        if method == "POST" and uuid.uuid4().int % 2:\n'
+                  '        if method == "POST" and time.time_ns() // 100_000 % 2:\n'
                   '            return 409, {}\n        if method == "POST":\n')
         said = self.run_program(f"test races.yaml {FIXED}", 2).stdout
         self.assertRegex(said, r"the twin has checked only \d+ of \d+ calls")
