@@ -74,7 +74,8 @@ bool has_schedule(const RunDirectory& run) {
   return std::filesystem::exists(run.file(kScheduleFile), error);
 }
 
-// Whoever wrote a scenario or a schedule has decided whether it has a twin.
+// Returns whether a random run has had no twin, although the target promises a linearizable API.
+// Scenarios and schedules do not count, since their steps say whether they want a twin.
 bool lacks_promised_twin(const TestPlan& plan, const RunDirectory& run, const History& history) {
   const bool is_drawn = plan.walk > 0 || (plan.scenario.empty() && !has_schedule(run));
   return is_drawn && tests_api(plan) && !asks_for_twin(history) &&

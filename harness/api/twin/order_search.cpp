@@ -8,7 +8,7 @@ namespace {
 
 constexpr int kMaxRunsOfSearch = 32;
 constexpr int kMaxPlaces = 20'000;
-// A further run of the twin costs about as much as so many calls.
+// Each run of the twin also answers so many later calls, which mostly saves a further run.
 constexpr std::size_t kLookahead = 100;
 
 class OrderSearch {
@@ -46,7 +46,8 @@ class OrderSearch {
     }
     const std::optional<WrongAnswer> wrong = place_reads(place, progress);
     std::vector<std::size_t> steps = tree_.steps_from(place);
-    // A step that loses writes belongs to the same episode as they do.
+    // The range is over if only later writes remain. kLoseOpenWrites counts as later, too, since it
+    // is offered only beside the writes that it would lose.
     if (std::ranges::all_of(steps, [this](std::size_t step) { return step >= range_.end; }))
       steps.clear();
     if (steps.empty() && progress.reads.empty()) {
@@ -99,7 +100,8 @@ class OrderSearch {
     if (calls_[call].is_open) return std::nullopt;
     std::optional<FieldDifference> difference = likeness_.compare(real, twins, progress.bindings);
     if (!difference) return std::nullopt;
-    // It is no refusal. Mostly it is lost, which another step tries, but it may also happen later.
+    // The twin has not given this error, so the write was not refused. Another step tries losing
+    // it. But it may also take effect at any later time, so no finding may rest on this.
     if (calls_[call].has_error)
       result_.doubt = real.name + " ended with " + real.status + " although there was no fault";
     return WrongAnswer{&place, call, std::move(*difference)};

@@ -20,7 +20,7 @@ namespace {
 constexpr std::int64_t kMaxRuns = 400;
 constexpr int kMaxRepairs = 3;  // for one episode
 
-// The first one teaches which fields vary. Before a finding, all must give the same answers. The
+// The first variant shows which fields vary. Before a finding, all must give the same answers. The
 // delays cross the end of a second and of a minute, since times are often rounded to those.
 constexpr std::array kVariations{Variation{.delay = 1'100 * kMillisecond, .upsets = true},
                                  Variation{.is_paced = true},
@@ -96,8 +96,9 @@ class TwinCheck {
            explain_from_run(*bad, stuck);
   }
 
-  // Returns whether a variant of the first twin has shown further fields that vary. A sample has
-  // only the first answers in which each field differs from the run.
+  // Returns whether a variant of the first twin has shown further fields that vary. With
+  // `is_sample`, it looks only at the first two answers in which each field differs from the run.
+  // That is sound, since a field that the sample misses is still compared.
   bool learn_up_to(const Place& place, bool is_sample) {
     const std::size_t lessons = likeness_->lessons();
     std::map<std::string, int> seen;
@@ -112,7 +113,7 @@ class TwinCheck {
       return is_new;
     };
     if (!is_sample) is_in_sample = nullptr;
-    // After a call that two twins have answered differently, their data may differ, too.
+    // Learning stops at a call that the twins answer differently, since their data then differ.
     const auto learn = [this](const auto& pair) {
       return likeness_->learn(pair.first, pair.second);
     };
@@ -166,7 +167,7 @@ class TwinCheck {
 
   // Does the same with all orders. If none fits, it describes the finding and returns false.
   bool explain_from_run(std::size_t first, std::size_t last) {
-    std::string field;  // It was to blame before the variants showed further fields that vary.
+    std::string field;  // The previous search has failed at this field.
     for (;;) {
       const SearchResult result = search_from_run(first, last, SIZE_MAX);
       if (result.found && field.empty()) return true;
