@@ -2,6 +2,7 @@
 # begins with it waits for half of the build only: it may need no more than these libraries.
 faultline_library(faultline_first COLD SOURCES
   checkpoint_options.cpp
+  code_coverage.cpp
   command.cpp
   command_line.cpp
   commands/test_command.cpp
@@ -36,6 +37,7 @@ faultline_library(faultline_cli COLD SOURCES
   campaign/campaign_merge.cpp
   campaign/campaign_options.cpp
   campaign/campaign_report.cpp
+  campaign/campaign_screen.cpp
   campaign/campaign_session.cpp
   campaign/machine_rights.cpp
   catalogue.cpp

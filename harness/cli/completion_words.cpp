@@ -7,7 +7,7 @@
 #include <string_view>
 
 #include "harness/cli/catalogue.hpp"
-#include "harness/registry/maelstrom_nodes.hpp"
+#include "harness/planning/maelstrom_plans.hpp"
 
 namespace faultline::cli {
 namespace {

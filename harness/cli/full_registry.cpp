@@ -1,9 +1,9 @@
 #include "harness/cli/full_registry.hpp"
 
 #include "harness/api/answer_check.hpp"
+#include "harness/planning/command_plans.hpp"
+#include "harness/planning/maelstrom_plans.hpp"
 #include "harness/registry/built_in_targets.hpp"
-#include "harness/registry/command_plans.hpp"
-#include "harness/registry/maelstrom_nodes.hpp"
 #include "harness/registry/real_environments.hpp"
 #include "harness/registry/simulated_raft.hpp"
 #include "harness/registry/target_folders.hpp"
@@ -16,7 +16,7 @@ namespace {
 Result<TargetEntry> find_unlisted_target(const std::string& name) {
   if (name == kCommandTarget) return {boost::system::in_place_value, command_target()};
   if (name != kMaelstrom) return read_target_folder(name);
-  return {boost::system::in_place_value, maelstrom_nodes()};
+  return {boost::system::in_place_value, maelstrom_target()};
 }
 
 }  // namespace

@@ -90,8 +90,7 @@ void print_judgement(const Judgement& judgement, const TestPlan& plan, const Run
   const Report& report = judgement.report;
   const std::string story = report.verdict == Verdict::invalid ? stored_story(run.path()) : "";
   // The steps of a walk matter only if one of them has not happened.
-  if (!plan.scenario.empty() && (plan.walk == 0 || report.verdict == Verdict::unknown))
-    print_steps(run);
+  if (plan.has_steps() && (!plan.is_walk() || report.verdict == Verdict::unknown)) print_steps(run);
   const std::string text = evidence_beside(story, report);
   if (!text.empty()) fmt::print("\n{}\n", text);
   for (const std::string& note : judgement.notes) fmt::print("note: {}\n", note);

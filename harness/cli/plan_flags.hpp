@@ -4,7 +4,7 @@
 #include <string>
 
 #include "harness/cli/command.hpp"
-#include "harness/registry/plan_options.hpp"
+#include "harness/planning/plan_options.hpp"
 
 namespace faultline::cli {
 

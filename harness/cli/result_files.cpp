@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 
 #include <filesystem>
+#include <fstream>
+#include <iterator>
 #include <utility>
 
 #include "harness/core/errors.hpp"
@@ -78,6 +80,13 @@ void ResultFiles::write(Results results) const {
 
 void ResultFiles::write_texts(const std::string& junit, const std::string& summary) const {
   require(write_both(options_, junit, summary));
+}
+
+void ResultFiles::add_to_summary(const std::string& markdown) const {
+  if (!options_.summary) return;
+  std::ifstream file(*options_.summary);
+  require(replace_file(*options_.summary,
+                       std::string(std::istreambuf_iterator<char>(file), {}) + markdown));
 }
 
 void ResultFiles::give_up(const char* why) const {

@@ -31,6 +31,7 @@ class ResultFiles {
   // Throws SystemError.
   void write(Results results) const;
   void write_texts(const std::string& junit, const std::string& summary) const;
+  void add_to_summary(const std::string& markdown) const;
 
   // Does the work; if that throws, the files say so, and it is thrown on.
   template <class Work>

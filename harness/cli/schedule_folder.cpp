@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "harness/cli/code_coverage.hpp"
 #include "harness/cli/judgement_output.hpp"
 #include "harness/cli/run_line.hpp"
 #include "harness/core/errors.hpp"
@@ -19,11 +20,12 @@
 #include "harness/core/tools/utf8.hpp"
 #include "harness/failures/accepted_failures.hpp"
 #include "harness/plan/flag_values.hpp"
+#include "harness/planning/assembly.hpp"
 #include "harness/recordings/schedule_file.hpp"
 #include "harness/recordings/test_files.hpp"
 #include "harness/registry/registry.hpp"
 #include "harness/report/content/report_json.hpp"
-#include "harness/search/seeds/series.hpp"
+#include "harness/search/sources/series.hpp"
 #include "harness/session/judge.hpp"
 #include "harness/verdict/protocol.hpp"
 #include "harness/verdict/steps.hpp"
@@ -97,6 +99,7 @@ class ScheduleFolder {
         series_(runner_, options.results, options.keep_all || options.json) {}
 
   Results run() {
+    for (const NamedTest& test : tests_) require_measurable(test.test.plan);
     if (is_catalogue_ && !options_.json) {
       const TestPlan& plan = tests_.front().test.plan;
       fmt::print("{} ({}), workload {}, {} for each scenario\n\n", plan.target, plan.environment,

@@ -11,7 +11,7 @@
 #include "harness/cli/result_files.hpp"
 #include "harness/cli/series_options.hpp"
 #include "harness/recordings/scenario_tests.hpp"
-#include "harness/search/runner.hpp"
+#include "harness/search/engine/runner.hpp"
 
 namespace faultline::cli {
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "harness/plan/flag_values.hpp"
+#include "harness/plan/swarm.hpp"
 
 namespace faultline::cli {
 namespace {
@@ -63,6 +64,12 @@ std::string SearchOptions::description(const std::vector<TestPlan>& tests) const
 
 bool may_steer(const Fields& given) {
   return !given.contains("--avoid") && !given.contains("--prefer");
+}
+
+void print_why_no_walks(const TestPlan& plan, const Fields& given) {
+  const std::string_view flag = flag_of_timed_runs(given);
+  if (flag.empty() || given.contains("--walk") || !varies_dimensions(plan, given)) return;
+  fmt::print("note: because of {}, the seeds make timed runs instead of walks\n", flag);
 }
 
 void print_notes(Runner& runner, SeedSearch& search, const std::function<void()>& clear) {

@@ -9,8 +9,8 @@
 
 #include "harness/cli/checkpoint_options.hpp"
 #include "harness/cli/command.hpp"
-#include "harness/search/runner.hpp"
-#include "harness/search/seeds/seed_search.hpp"
+#include "harness/search/engine/runner.hpp"
+#include "harness/search/sources/seed_search.hpp"
 
 namespace faultline::cli {
 
@@ -40,6 +40,9 @@ struct SearchOptions {
 // Returns whether a search may steer away from failures. It does not if the user has given these
 // fields of the plan, which it would change.
 bool may_steer(const Fields& given);
+
+// Says so if a given flag keeps the seeds from taking walks.
+void print_why_no_walks(const TestPlan& plan, const Fields& given);
 
 // Prints what is new about checkpoints and steering to standard error. It calls `clear` before each
 // line about steering.

@@ -46,9 +46,9 @@ void print_heading(const TestPlan& plan, bool drawn, bool alone, bool random_fau
              plan.bugs.empty() ? "" : fmt::format(" with {}", fmt::join(plan.bugs, ", ")),
              plan.environment, plan.workload_and_level());
   const std::string limit = seconds_text(plan.time_limit);
-  if (plan.walk > 0) {
+  if (plan.is_walk()) {
     fmt::print("{}, {}\n", nodes_and_processes(plan), walk_of(plan));
-  } else if (!plan.scenario.empty()) {
+  } else if (plan.has_steps()) {
     fmt::print("{}, scenario {}\n", nodes_and_processes(plan), printable(plan.scenario_name));
   } else if (drawn && !alone) {
     fmt::print("{} s; options that are not given are random, by the seed\n", limit);
@@ -60,7 +60,7 @@ void print_heading(const TestPlan& plan, bool drawn, bool alone, bool random_fau
 }
 
 void print_varied_run(const TestPlan& plan) {
-  if (plan.walk > 0)
+  if (plan.is_walk())
     return fmt::print("{}, {}, {}\n", plan.workload, nodes_and_processes(plan), walk_of(plan));
   fmt::print("{}, {}, faults {}{}, {} ops/s{}, {} s\n", plan.workload, nodes_and_processes(plan),
              faults(plan), plan.sequences > 0 ? " in sequences" : "", plan.rate,

@@ -2,7 +2,7 @@
 // says that the seed draws every option, and `alone` that there is only one run.
 #pragma once
 
-#include "harness/search/seeds/series.hpp"
+#include "harness/search/sources/series.hpp"
 
 namespace faultline::cli {
 

@@ -22,8 +22,8 @@
 #include "harness/plan/environment_traits.hpp"
 #include "harness/registry/registry.hpp"
 #include "harness/report/content/report_json.hpp"
-#include "harness/search/seeds/seed_search.hpp"
-#include "harness/search/seeds/series.hpp"
+#include "harness/search/sources/seed_search.hpp"
+#include "harness/search/sources/series.hpp"
 #include "harness/session/judge.hpp"
 #include "harness/session/single_run.hpp"
 #include "harness/verdict/protocol.hpp"
@@ -98,6 +98,8 @@ class TestRuns {
                     !options_.schedule && draws_nemeses(wanted_.plan, options_.plan.given()));
       if (count_ == 1) print_drawn_settings(wanted_.plan, options_);
     }
+    if (!options_.json && is_varied_series())
+      print_why_no_walks(wanted_.plan, options_.plan.given());
     flush_output();  // before what is told meanwhile
     if (runner_.jobs() > 0) watch_signals();
     const bool keep_all = options_.keep_all || options_.json;  // each line of JSON names its run
@@ -118,7 +120,7 @@ class TestRuns {
  private:
   bool is_varied_series() const {
     return count_ > 1 && !options_.schedule &&
-           (wanted_.plan.walk > 0 || varies_dimensions(wanted_.plan, options_.plan.given()));
+           (wanted_.plan.is_walk() || varies_dimensions(wanted_.plan, options_.plan.given()));
   }
 
   RunnerOptions runner_with_progress() {

@@ -6,12 +6,13 @@
 #include <string>
 #include <vector>
 
+#include "harness/cli/code_coverage.hpp"
 #include "harness/cli/outcome.hpp"
 #include "harness/cli/result_files.hpp"
 #include "harness/cli/search_options.hpp"
 #include "harness/cli/series_options.hpp"
+#include "harness/planning/plan_options.hpp"
 #include "harness/recordings/recorded_run.hpp"
-#include "harness/registry/plan_options.hpp"
 
 namespace faultline::cli {
 
@@ -28,6 +29,7 @@ struct TestOptions {
   bool json = false;
   std::string results = kResultsRoot;
   ResultFileOptions files;
+  CoverageOptions coverage;
   std::optional<std::string> known_failures;
 };
 

@@ -18,6 +18,7 @@
 #include "harness/doctor/fault_trial.hpp"
 #include "harness/doctor/protocol_trial.hpp"
 #include "harness/doctor/stated_trial.hpp"
+#include "harness/planning/assembly.hpp"
 #include "harness/recordings/stored_target.hpp"
 #include "harness/registry/service_stacks.hpp"
 #include "harness/registry/target_folders.hpp"

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <fstream>
 #include <system_error>
@@ -13,6 +14,7 @@
 #include "harness/doctor/target_trial.hpp"
 #include "harness/environments/virtual/virtual_run.hpp"
 #include "harness/json/json_value.hpp"
+#include "harness/planning/assembly.hpp"
 #include "harness/registry/service_stacks.hpp"
 #include "harness/registry/target_access.hpp"
 #include "harness/report/content/report_json.hpp"
@@ -35,6 +37,18 @@ messages::Mapping guessed_mapping(const TestPlan& plan) {
   const Json name = name_of(Protocol::raft);
   return folder::read_protocol(folder::Place(name, ignored), given_target(plan.target).folder)
       .mapping;
+}
+
+// The times are sampled, so a short trial says little.
+void warn_of_costly_clients(const virtual_time::VirtualEnd& end) {
+  constexpr Duration kMinTime = 500 * kMillisecond;
+  if (end.busy_clients < std::max(end.busy_nodes, kMinTime)) return;
+  fmt::print(
+      stderr,
+      "faultline: warning: the clients' programs took {:.1f} s, and the nodes only {:.1f} s. "
+      "A search makes more runs with a client that starts faster, with \"keep_clients\", or "
+      "with requests that target.json describes\n",
+      to_seconds(end.busy_clients), to_seconds(end.busy_nodes));
 }
 
 }  // namespace
@@ -69,6 +83,7 @@ std::vector<local::Finding> try_in_virtual_time(const TestPlan& plan,
     return failed_world(
         fmt::format("the controller ended with {}: {}", ended->status, trimmed(ended->said)));
   }
+  warn_of_costly_clients(*ended);
   std::vector<local::Finding> steps;
   for (const Json& step : told) {
     steps.push_back({step.at("name"), step.at("works"), step.at("detail"), step.at("remedy"),

@@ -133,6 +133,10 @@ faultline_library(faultline_virtual SOURCES
   virtual/command/command_variables.cpp
   virtual/command/running_command.cpp
   virtual/command/work_meter.cpp
+  virtual/coverage/dwarf_lines.cpp
+  virtual/coverage/go_lines.cpp
+  virtual/coverage/line_readers.cpp
+  virtual/coverage/probes.cpp
   virtual/debugging/core_file.cpp
   virtual/debugging/log_times.cpp
   virtual/debugging/document_text.cpp
@@ -211,6 +215,7 @@ faultline_library(faultline_virtual SOURCES
   virtual/processes/process.cpp
   virtual/processes/scheduler.cpp
   virtual/processes/shared_processor.cpp
+  virtual/processes/signal_stops.cpp
   virtual/processes/signals.cpp
   virtual/processes/skipped_stops.cpp
   virtual/processes/spinning.cpp
@@ -232,7 +237,8 @@ faultline_library(faultline_virtual SOURCES
   virtual/world.cpp
   virtual/world_folders.cpp
   virtual/world_process.cpp
-  LINK faultline_environments faultline_messages faultline_stack ${FAULTLINE_DW} ${FAULTLINE_ELF})
+  LINK faultline_coverage faultline_environments faultline_messages faultline_stack ${FAULTLINE_DW}
+       ${FAULTLINE_ELF})
 # It runs inside other programs: without data, calls, and registers that it would have to keep.
 set(alone -O2 -U_GLIBCXX_ASSERTIONS -mno-sse -mno-mmx -fno-stack-protector -fno-jump-tables
   -fcf-protection=none -fno-sanitize=all -fno-profile-arcs -fno-test-coverage)

@@ -13,4 +13,4 @@ faultline_library(faultline_failures LIGHT COLD SOURCES
 faultline_library(faultline_known_bugs COLD SOURCES
   bug_matches.cpp
   checked_known_bugs.cpp
-  LINK faultline_registry faultline_verdict)
+  LINK faultline_planning faultline_verdict)

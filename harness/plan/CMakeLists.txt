@@ -4,8 +4,10 @@ faultline_library(faultline_plan COLD SOURCES
   environment_traits.cpp
   fault_mix.cpp
   flag_values.cpp
+  odds.cpp
   options.cpp
   plan.cpp
   requirement.cpp
+  steps.cpp
   swarm.cpp
   LINK faultline_core)

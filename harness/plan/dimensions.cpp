@@ -2,13 +2,13 @@
 
 #include <algorithm>
 #include <numeric>
-#include <variant>
 
 #include "harness/core/api_driver.hpp"
 #include "harness/core/avoided.hpp"
 #include "harness/core/hold.hpp"
 #include "harness/core/rng.hpp"
 #include "harness/plan/environment_traits.hpp"
+#include "harness/plan/odds.hpp"
 
 namespace faultline {
 namespace {
@@ -19,87 +19,10 @@ constexpr std::uint32_t kGoldenRatio = 0x9e3779b9;
 constexpr std::uint32_t kRootOfTwo = 0x6a09e667;
 constexpr std::uint32_t kRootOfThree = 0xbb67ae85;
 
-using Numbers = std::vector<std::int64_t>;  // A number that is repeated is drawn more often.
-
-struct Dimension {
-  std::string name;  // It is the flag without its dashes.
-  std::variant<int TestPlan::*, Duration TestPlan::*> field;
-  Numbers swarm;
-  Numbers usual = {};    // This and the next two are for virtual time.
-  Numbers extreme = {};  // One run in five has one of these.
-  Numbers heavy = {};  // A run under heavy load has one of these, if there are any.
-
-  void set(TestPlan& plan, std::int64_t value) const {
-    if (const auto* const count = std::get_if<int TestPlan::*>(&field)) {
-      plan.** count = static_cast<int>(value);
-    } else {
-      plan.*std::get<Duration TestPlan::*>(field) = value;
-    }
-  }
-  std::string text(const TestPlan& plan) const {
-    const auto* const count = std::get_if<int TestPlan::*>(&field);
-    return count != nullptr ? std::to_string(plan.**count)
-                            : seconds_text(plan.*std::get<Duration TestPlan::*>(field));
-  }
-};
-
-// Returns each value as often as its weight says.
-Numbers weighted(std::int64_t unit, const std::map<std::int64_t, std::size_t>& weights) {
-  Numbers all;
-  for (const auto& [value, weight] : weights) all.insert(all.end(), weight, value * unit);
-  return all;
-}
-
-// The seed draws no option whose column is empty. With 0, the last three are left to the workload.
-const std::vector<Dimension>& dimension_table() {
-  constexpr Duration kS = kSecond;
-  constexpr Duration kUs = kMicrosecond;
-  static const std::vector<Dimension> kTable{
-      // Virtual time has draw_nodes(), since the nodes decide which faults there are.
-      {"nodes", &TestPlan::nodes, weighted(1, {{3, 5}, {4, 1}, {5, 5}, {7, 1}})},
-      // Each operation costs time, and more than a few hundred a second show no more.
-      {"rate",
-       &TestPlan::rate,
-       weighted(100, {{1, 2}, {2, 4}, {4, 3}, {8, 1}}),
-       {100, 100, 200, 200, 400},
-       {20, 1000},
-       {1000}},
-      {"burst", &TestPlan::burst, {}, {5, 10}, {0, 30}, {100}},
-      {"time-limit", &TestPlan::time_limit, {}, {30 * kS, 60 * kS, 60 * kS}, {20 * kS}, {12 * kS}},
-      // Most rules are broken when several faults fall into one election.
-      {"nemesis-interval",
-       &TestPlan::nemesis_interval,
-       weighted(kMillisecond, {{50, 5}, {150, 7}, {400, 3}, {1000, 1}, {2000, 1}}),
-       {kS},
-       {kS / 2, 2 * kS}},
-      // With slow messages more happens at the same time. With slower ones, elections hardly
-      // succeed.
-      {"latency",
-       &TestPlan::latency,
-       weighted(kUs, {{1500, 3}, {5000, 1}, {12'000, 1}, {25'000, 1}}),
-       {1500 * kUs},
-       {100 * kUs, 10'000 * kUs}},
-      // While TCP backs off, a healed node stays cut off, and the next fault misses its catch-up.
-      {"resend-interval", &TestPlan::resend_interval, {}, {kS / 5}, {0}},
-      // A register forgets a lost write with the next one, so most keys have a short life.
-      {"ops-per-key",
-       &TestPlan::ops_per_key,
-       {10, 20, 20, 100, 100, 400},
-       {50, 400},
-       {10},
-       {50, 400}},
-      {"values", &TestPlan::values, {3, 5, 5, 10, 100}, {5}, {3, 100}},
-      {"key-count", &TestPlan::key_count, {}, {0}, {2, 30}},
-      {"max-txn-length", &TestPlan::max_txn_length, {}, {0}, {2, 8}},
-      {"max-writes-per-key", &TestPlan::max_writes_per_key, {}, {0}, {4, 128}, {2, 4, 8}},
-  };
-  return kTable;
-}
-
 // A single node has no elections and no catching up, so more of its bugs are races among clients.
 bool has_heavy_load(const TestPlan& plan) {
-  const std::uint32_t eighths = plan.nodes == 1 ? 3 : 1;
-  return take_turns(plan, kRootOfThree, {eighths, 8 - eighths}) == 0;
+  const Odds heavy = plan.nodes == 1 ? odds::kHeavyLoadAlone : odds::kHeavyLoad;
+  return take_turns(plan, kRootOfThree, {heavy.hits, heavy.of - heavy.hits}) == 0;
 }
 
 // Bursts save the time between the faults of a cluster. But a single node reaches its rare points
@@ -134,18 +57,21 @@ void draw_table(Fields fixed, const Pool& pool, TestPlan& plan) {
   for (const Dimension& dimension : dimension_table()) {
     if (fixed.contains("--" + dimension.name) || dimension.usual.empty()) continue;
     Rng rng = stream_of(plan, dimension.name);
-    const Numbers& drawn = rng.chance(1, 5) ? dimension.extreme : dimension.usual;
+    const Dimension::Numbers& drawn =
+        odds::kExtremeValue.hit(rng) ? dimension.extreme : dimension.usual;
     dimension.set(plan, rng.pick(is_heavy && !dimension.heavy.empty() ? dimension.heavy : drawn));
   }
-  if (plan.walk == 0) fit_load(fixed, plan);
+  if (!plan.is_walk()) fit_load(fixed, plan);
   if (!fixed.contains("--concurrency") && !fixed.contains("--threads-per-key")) {
     // A node that is cut off takes at most one operation from each of its clients.
-    const bool has_crowd =
-        plan.burst > 0 && !pool.needs_time && stream_of(plan, "concurrency").chance(1, 2);
+    const bool has_crowd = plan.burst > 0 && !pool.needs_time &&
+                           odds::kCrowdInBursts.hit(stream_of(plan, "concurrency"));
     plan.concurrency *= has_crowd ? 4 : is_heavy ? 2 : 1;
-    if (is_heavy && stream_of(plan, "threads-per-key").chance(1, 2)) plan.threads_per_key *= 2;
+    if (is_heavy && odds::kLargerGroups.hit(stream_of(plan, "threads-per-key")))
+      plan.threads_per_key *= 2;
   }
-  if (!fixed.contains("--power-failure") && stream_of(plan, "power-failure").chance(1, 3)) {
+  if (!fixed.contains("--power-failure") &&
+      odds::kNoLostWrites.hit(stream_of(plan, "power-failure"))) {
     plan.power_failure = "none";
   }
 }
@@ -202,20 +128,20 @@ void draw_swarm(const Fields& given, const Pool& pool, TestPlan& plan) {
 void draw_dimensions(const Fields& given, const Pool& pool, TestPlan& plan) {
   Fields fixed = given;
   // The steps of a walk decide on these.
-  if (plan.walk > 0) {
+  if (plan.is_walk()) {
     fixed.insert({"--burst", "--time-limit", "--nemesis-interval", "--resend-interval",
                   "--ops-per-key", "--values", "--concurrency"});
   }
   draw_table(fixed, pool, plan);
   // Each operation of a cluster costs several messages, and a walk has its load in short bursts.
-  if (plan.walk > 0 && plan.nodes > 1 && !given.contains("--rate"))
+  if (plan.is_walk() && plan.nodes > 1 && !given.contains("--rate"))
     plan.rate = std::min(plan.rate, 2 * kSteadyRate);
   const bool has_holds = std::ranges::count(plan.nemeses, kHoldNemesis) > 0;
   // Runs with switches share no start with the others, which a slow system cannot afford.
   if (has_holds && !pool.needs_time && !given.contains("--switches") &&
-      Rng(plan.seed).split("--switches").chance(1, 3))
+      odds::kSwitches.hit(Rng(plan.seed).split("--switches")))
     plan.switches = 100;
-  if (!has_holds || plan.walk > 0 || given.contains("--rate") || given.contains("--burst")) return;
+  if (!has_holds || plan.is_walk() || given.contains("--rate") || given.contains("--burst")) return;
   // Other threads must have work while one is held, so the load is steady, and the run short.
   if (!given.contains("--time-limit") && !pool.needs_time)
     plan.time_limit = std::min(plan.time_limit, 20 * kSecond);
@@ -226,7 +152,7 @@ void draw_dimensions(const Fields& given, const Pool& pool, TestPlan& plan) {
 
 // Each further node costs CPU time, and few bugs need more than three.
 int draw_nodes(const TestPlan& plan, int min_nodes) {
-  std::vector<std::uint32_t> weights{0, 3, 1, 14, 2, 2};  // by the number of nodes
+  std::vector<std::uint32_t> weights(odds::kNodes.begin(), odds::kNodes.end());
   for (int nodes = 0; nodes < std::ssize(weights); ++nodes) {
     if (nodes < min_nodes || std::ranges::count(plan.avoided, avoided_nodes(nodes)) > 0) {
       weights[static_cast<std::size_t>(nodes)] = 0;
@@ -242,7 +168,7 @@ std::string draw_workload(const TestPlan& plan, std::vector<std::string> workloa
     return std::ranges::count(plan.avoided, avoided_workload(name)) > 0;
   });
   if (workloads.empty()) return first;
-  std::vector<std::uint32_t> weights{12, 8, 3};
+  std::vector<std::uint32_t> weights(odds::kWorkloads.begin(), odds::kWorkloads.end());
   has_api = has_api && std::erase(workloads, kApiWorkload) > 0;
   weights.resize(workloads.size(), 1);
   // It reaches more code than all others, so it gets half of the runs.

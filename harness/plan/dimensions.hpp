@@ -1,4 +1,4 @@
-// Dimensions: the one table of the options that the seed draws, for a swarm and for virtual time. A
+// Draws the options of odds.hpp, for a swarm and for virtual time. A
 // user does not know which options a bug needs, so each one sometimes has an extreme value while
 // most others are usual. Some runs have all of their load at its heaviest. swarm.hpp says when
 // which column applies. Pure functions.

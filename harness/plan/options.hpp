@@ -44,11 +44,12 @@ struct PlanOption {
     output
   };
   // A flag without a field only changes what another flag means.
-  using Field = std::variant<std::monostate, bool TestPlan::*, int TestPlan::*,
-                             Duration TestPlan::*, std::uint64_t TestPlan::*,
-                             std::optional<std::uint64_t> TestPlan::*, std::string TestPlan::*,
-                             std::vector<std::string> TestPlan::*, std::vector<Branch> TestPlan::*,
-                             std::vector<Reseed> TestPlan::*, std::vector<LostMessage> TestPlan::*>;
+  using Field =
+      std::variant<std::monostate, bool TestPlan::*, int TestPlan::*, Duration TestPlan::*,
+                   std::uint64_t TestPlan::*, std::optional<std::uint64_t> TestPlan::*,
+                   std::string TestPlan::*, std::vector<std::string> TestPlan::*,
+                   std::vector<Branch> TestPlan::*, std::vector<Reseed> TestPlan::*,
+                   std::vector<LostMessage> TestPlan::*, Steps TestPlan::*>;
   using Texts = std::vector<std::string>;  // It has one for each time that the flag was given.
 
   const char* flag;
@@ -59,7 +60,7 @@ struct PlanOption {
   const char* value = nullptr;  // This stands for its value in --help. A switch has none.
   const char* doc = nullptr;    // Without it, the table does not add the flag to a command.
   // Puts the texts into the field, or throws UsageError. It is null if reading needs the target or
-  // other options; see harness/registry/plan_options.hpp.
+  // other options; see harness/planning/plan_options.hpp.
   void (*read)(const PlanOption& option, const Texts& texts, TestPlan& plan) = nullptr;
 
   bool has(int trait) const { return (traits & trait) != 0; }

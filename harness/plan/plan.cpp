@@ -31,6 +31,9 @@ void for_each_field(Visit visit) {
 std::string argument(const std::string& text) {
   return text;
 }
+std::string argument(const Steps& steps) {
+  return steps.text();
+}
 std::string argument(const std::vector<std::string>& list) {
   return list.empty() ? "none" : fmt::format("{}", fmt::join(list, ","));
 }
@@ -74,6 +77,13 @@ std::string read(const nlohmann::ordered_json& json, std::string& text) {
   if (!json.is_string()) return "must be a string";
   text = json.get<std::string>();
   return {};
+}
+
+std::string read(const nlohmann::ordered_json& json, Steps& steps) {
+  std::string text;
+  std::string expected = read(json, text);
+  steps = std::move(text);
+  return expected;
 }
 
 std::string read(const nlohmann::ordered_json& json, std::vector<std::string>& list) {
@@ -145,6 +155,9 @@ template <class Field>
 const Field& stored_form(const Field& field) {
   return field;
 }
+const std::string& stored_form(const Steps& steps) {
+  return steps.text();
+}
 std::uint64_t stored_form(const std::optional<std::uint64_t>& number) {
   return number.value_or(0);  // Without a value the field is left out.
 }
@@ -166,6 +179,10 @@ TestPlan plan_of_start(TestPlan plan) {
   plan.seed = plan.start_seed.value_or(plan.seed);
   plan.start_seed.reset();
   return plan;
+}
+
+int TestPlan::clients_at_start(int nodes_with_clients) const {
+  return lean ? std::min(concurrency, (warm_start ? 4 : 2) * nodes_with_clients) : 0;
 }
 
 std::string TestPlan::workload_and_level() const {

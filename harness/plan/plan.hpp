@@ -14,8 +14,16 @@
 #include "harness/core/result.hpp"
 #include "harness/core/time.hpp"
 #include "harness/plan/branch.hpp"
+#include "harness/plan/steps.hpp"
 
 namespace faultline {
+
+// Says what decides the faults and the load of a run that has no schedule.
+enum class RunKind : std::uint8_t {
+  timed,    // The nemeses draw faults until the time limit.
+  walk,     // The seed draws the steps.
+  scenario  // A file has the steps.
+};
 
 struct TestPlan {
   std::string target = "raft";
@@ -74,9 +82,9 @@ struct TestPlan {
   int sequences = 0;
   // Virtual TCP resends a lost packet so often. With 0 it waits twice as long each time.
   Duration resend_interval = 0;
-  // The main phase plays these steps, as YAML, unless this is empty. `time_limit` is then the
-  // longest wait of a step.
-  std::string scenario = {};
+  // The main phase plays these steps, if there are any. `time_limit` is then the longest wait of a
+  // step.
+  Steps scenario = {};
   std::string scenario_name = {};  // as --scenario was given
   // A built-in client asks only its own node, and the leader to which that one redirects it.
   bool pins_clients = false;
@@ -94,7 +102,17 @@ struct TestPlan {
   bool lean = false;
   // The seed draws `scenario` with so many rounds (scenario/random/walk.hpp). With 0 it does not.
   int walk = 0;
+  // A lean start also includes more clients, and the programs that answer questions about nodes.
+  bool warm_start = false;
 
+  RunKind kind() const {
+    return walk > 0 ? RunKind::walk : has_steps() ? RunKind::scenario : RunKind::timed;
+  }
+  bool is_walk() const { return kind() == RunKind::walk; }
+  // A walk has none until its plan is complete, and none in a schedule that was made of it.
+  bool has_steps() const { return !scenario.empty(); }
+  // Returns how many clients have their programs started with the cluster.
+  int clients_at_start(int nodes_with_clients) const;
   bool is_in_virtual_time() const;                              // see environment_traits.hpp
   std::string name() const { return target + "-" + workload; }  // of the folder under results/
   // The workload and what it holds the target to, if that is not the usual: "rw-register (session)"

@@ -10,13 +10,10 @@
 #include "harness/plan/dimensions.hpp"
 #include "harness/plan/environment_traits.hpp"
 #include "harness/plan/fault_mix.hpp"
+#include "harness/plan/odds.hpp"
 
 namespace faultline {
 namespace {
-
-// Each run pays for starting the cluster and for checking it in the end, so a walk has many rounds.
-constexpr int kRoundsOfWalk = 30;
-constexpr int kUsualSequences = 50;
 
 // Real programs draw settings only in virtual time, where a failure can be repeated. The first run
 // that somebody makes has the defaults, and so have runs with --no-swarm or --set none.
@@ -70,28 +67,11 @@ void set_plain_load(const Fields& given, const Pool& pool, TestPlan& plan) {
   }
 }
 
-bool has_own_steps(const TestPlan& plan) {
-  return !plan.scenario.empty() && plan.walk == 0;
-}
-
 // A walk decides by itself when clients work and when faults come, and each node needs clients.
 bool may_walk(const TestPlan& plan, const Fields& given, const Pool& pool) {
-  const auto is_given = [&given](const char* flag) { return given.contains(flag); };
-  const auto of_timed_runs = {"--walk",
-                              "--rate",
-                              "--burst",
-                              "--sequences",
-                              "--require",
-                              "--branches",
-                              "--nemesis-interval",
-                              "--time-limit",
-                              "--threads-per-key",
-                              "--data",
-                              "--keep-data",
-                              "--prefer"};
   const int nodes = std::max(pool.nodes_with_clients, 1);
-  return !pool.has_own_load && std::ranges::none_of(of_timed_runs, is_given) &&
-         (!is_given("--concurrency") || plan.concurrency % nodes == 0);
+  return !pool.has_own_load && !given.contains("--walk") && flag_of_timed_runs(given).empty() &&
+         (!given.contains("--concurrency") || plan.concurrency % nodes == 0);
 }
 
 }  // namespace
@@ -99,8 +79,7 @@ bool may_walk(const TestPlan& plan, const Fields& given, const Pool& pool) {
 TestPlan default_plan(const TestPlan& plan, const Fields& given, const Pool& whole_pool) {
   TestPlan result = with_only(plan, given);
   const bool is_simulated = !traits_of(result.environment).runs_programs;
-  if (!given.contains("--swarm"))
-    result.swarm = is_simulated && result.scenario.empty() && result.walk == 0;
+  if (!given.contains("--swarm")) result.swarm = is_simulated && result.kind() == RunKind::timed;
   const Pool pool = without_avoided(whole_pool, result, given);
   const bool may_lose_writes =
       traits_of(result.environment).emulates_kernel && !given.contains("--power-failure");
@@ -112,15 +91,16 @@ TestPlan default_plan(const TestPlan& plan, const Fields& given, const Pool& who
   if (!given.contains("--point-kinds"))
     result.point_kinds = traits_of(result.environment).emulates_kernel;
   if (!given.contains("--lean")) result.lean = traits_of(result.environment).emulates_kernel;
+  if (!given.contains("--warm-start")) result.warm_start = result.lean;
   const bool is_varied =
       whole_pool.has_points && varies_dimensions(result, given) && !is_first_run(result);
   // A round that compares answers costs as much as several others.
   if (is_varied && may_walk(result, given, pool))
     result.walk = pool.has_api ? kRoundsOfWalk / 3 : kRoundsOfWalk;
-  if (is_varied && result.walk == 0 && !given.contains("--sequences"))
+  if (is_varied && !result.is_walk() && !given.contains("--sequences"))
     result.sequences = kUsualSequences;
   if (!given.contains("--nemesis"))
-    result.nemeses = draw_fault_mix(result, given, pool, is_varied || result.walk > 0);
+    result.nemeses = draw_fault_mix(result, given, pool, is_varied || result.is_walk());
   if (result.swarm) {
     draw_swarm(given, pool, result);
   } else {
@@ -132,7 +112,7 @@ TestPlan default_plan(const TestPlan& plan, const Fields& given, const Pool& who
     result.nemeses.emplace_back(kUpgradeNemesis);
   }
   // A timed run without faults shows nothing, so a short one has shorter intervals.
-  if (!given.contains("--nemesis-interval") && result.walk == 0) {
+  if (!given.contains("--nemesis-interval") && !result.is_walk()) {
     constexpr int kFaultsOfShortRun = 6;        // on average
     result.nemesis_interval =
         std::clamp(result.time_limit / kFaultsOfShortRun, kMillisecond, result.nemesis_interval);
@@ -140,15 +120,24 @@ TestPlan default_plan(const TestPlan& plan, const Fields& given, const Pool& who
   return result;
 }
 
+std::string_view flag_of_timed_runs(const Fields& given) {
+  for (const std::string_view flag :
+       {"--rate", "--burst", "--sequences", "--require", "--branches", "--nemesis-interval",
+        "--time-limit", "--threads-per-key", "--data", "--keep-data", "--prefer"}) {
+    if (given.contains(flag)) return flag;
+  }
+  return {};
+}
+
 bool draws_nemeses(const TestPlan& plan, const Fields& given) {
-  if (given.contains("--nemesis") || has_own_steps(plan)) return false;
-  if (plan.walk > 0) return true;
+  if (given.contains("--nemesis") || plan.kind() == RunKind::scenario) return false;
+  if (plan.is_walk()) return true;
   return plan.swarm || (traits_of(plan.environment).runs_programs && !given.contains("--swarm"));
 }
 
 bool varies_dimensions(const TestPlan& plan, const Fields& given) {
   return traits_of(plan.environment).emulates_kernel && !given.contains("--nemesis") &&
-         !given.contains("--swarm") && !has_own_steps(plan);
+         !given.contains("--swarm") && plan.kind() != RunKind::scenario;
 }
 
 bool is_first_run(const TestPlan& plan) {

@@ -49,6 +49,10 @@ struct Pool {
 // is not drawn, as long as something else is left.
 TestPlan default_plan(const TestPlan& plan, const Fields& given, const Pool& whole_pool);
 
+// Returns one of the given flags that only a timed run can obey, so that the seeds take no walks.
+// It is empty if there is none.
+std::string_view flag_of_timed_runs(const Fields& given);
+
 // Whether default_plan() draws the nemeses, so that each seed may have others.
 bool draws_nemeses(const TestPlan& plan, const Fields& given);
 // Returns whether the seeds after the first draw the options of dimensions.hpp. They do in virtual

@@ -10,7 +10,7 @@ faultline_library(faultline_test_files COLD SOURCES
   stored_target.cpp
   test_files.cpp
   version.cpp
-  LINK faultline_registry faultline_store faultline_verdict)
+  LINK faultline_planning faultline_store faultline_verdict)
 target_compile_definitions(faultline_test_files PUBLIC FAULTLINE_VERSION="${PROJECT_VERSION}")
 
 faultline_library(faultline_recordings COLD SOURCES
@@ -19,5 +19,5 @@ faultline_library(faultline_recordings COLD SOURCES
   restored_run.cpp
   run_changes.cpp
   virtual_end.cpp
-  LINK faultline_test_files faultline_full_registry faultline_import faultline_environments
+  LINK faultline_test_files faultline_full_planning faultline_import faultline_environments
     $<TARGET_NAME_IF_EXISTS:faultline_virtual>)

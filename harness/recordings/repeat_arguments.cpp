@@ -5,7 +5,7 @@
 
 #include "harness/core/tested_command.hpp"
 #include "harness/plan/options.hpp"
-#include "harness/registry/plan_defaults.hpp"
+#include "harness/planning/plan_defaults.hpp"
 
 namespace faultline {
 

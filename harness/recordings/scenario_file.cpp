@@ -3,14 +3,14 @@
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/own_command.hpp"
 #include "harness/plan/options.hpp"
-#include "harness/registry/plan_defaults.hpp"
+#include "harness/planning/plan_defaults.hpp"
 #include "harness/scenario/scenario_reader.hpp"
 
 namespace faultline {
 
 std::string scenario_text(TestPlan plan, int runs) {
   plan.walk = 0;  // The file has the steps, so the seed need not draw them.
-  scenario::Scenario file = require<UsageError>(scenario::read_scenario(plan.scenario));
+  scenario::Scenario file = require<UsageError>(scenario::steps_of(plan));
   file.runs = runs;
   Fields fields = unusual_fields(plan);
   fields.erase("--scenario");
@@ -29,8 +29,8 @@ std::string scenario_text(TestPlan plan, int runs) {
 }
 
 bool plays_walk(const TestPlan& plan) {
-  if (plan.scenario.empty()) return false;
-  const auto read = scenario::read_scenario(plan.scenario);
+  if (!plan.has_steps()) return false;
+  const auto& read = scenario::steps_of(plan);
   return read && read->is_lenient;
 }
 

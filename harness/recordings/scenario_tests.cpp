@@ -6,7 +6,8 @@
 
 #include "harness/core/tools/utf8.hpp"
 #include "harness/plan/options.hpp"
-#include "harness/registry/scenario_plans.hpp"
+#include "harness/planning/assembly.hpp"
+#include "harness/planning/scenario_plans.hpp"
 #include "harness/scenario/language.hpp"
 #include "harness/scenario/scenario_reader.hpp"
 #include "harness/scenario/shipped_files.hpp"

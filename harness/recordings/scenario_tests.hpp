@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/registry/plan_options.hpp"
+#include "harness/planning/plan_options.hpp"
 #include "harness/run/schedule.hpp"
 
 namespace faultline {

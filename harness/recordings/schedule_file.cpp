@@ -16,6 +16,7 @@
 #include "harness/core/nemesis_op.hpp"
 #include "harness/core/scenario_op.hpp"
 #include "harness/core/tools/utf8.hpp"
+#include "harness/planning/assembly.hpp"
 #include "harness/recordings/version.hpp"
 #include "harness/registry/registry.hpp"
 #include "harness/store/json_value.hpp"

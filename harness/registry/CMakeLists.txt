@@ -1,18 +1,8 @@
 # What a test of Raft in the simulator needs, which is built first: see harness/cli/CMakeLists.txt.
 faultline_library(faultline_registry COLD SOURCES
-  machine_options.cpp
   nemesis_registry.cpp
-  plan_defaults.cpp
-  plan_options.cpp
-  pool.cpp
   registry.cpp
-  scenario_obstacles.cpp
-  scenario_plans.cpp
   simulated_raft.cpp
-  survival_pool.cpp
-  upgrade_plans.cpp
-  virtual_options.cpp
-  walk_plans.cpp
   workloads/collection_workloads.cpp
   workloads/read_write_workloads.cpp
   workloads/session_workloads.cpp
@@ -25,7 +15,6 @@ faultline_library(faultline_registry COLD SOURCES
 faultline_library(faultline_full_registry COLD SOURCES
   api_targets.cpp
   built_in_targets.cpp
-  command_plans.cpp
   folder_programs.cpp
   folder_versions.cpp
   image_versions.cpp
@@ -36,6 +25,7 @@ faultline_library(faultline_full_registry COLD SOURCES
   stated_workloads.cpp
   target_access.cpp
   target_folders.cpp
+  target_lookup.cpp
   template_target.cpp
   LINK faultline_registry faultline_dynamo faultline_environments faultline_etcd faultline_folder
        faultline_maelstrom faultline_paxos faultline_ssh faultline_stack faultline_verdict

@@ -4,7 +4,7 @@
 
 #include "harness/api/api_workload.hpp"
 #include "harness/core/faults/functions.hpp"
-#include "harness/registry/scenario_plans.hpp"
+#include "harness/scenario/scenario_reader.hpp"
 #include "targets/engine/api/transports.hpp"
 
 namespace faultline {
@@ -19,7 +19,7 @@ TargetEntry with_api(
   };
   const auto make = [describe](const TestPlan& plan) -> Result<std::unique_ptr<Workload>> {
     return api::make_api_workload(describe(), rng_for(plan, "api-calls"), plan.avoided,
-                                  has_twin(plan));
+                                  scenario::has_twin(plan));
   };
   entry.own_workloads.push_back({kApiWorkload, make});
   if (std::ranges::count(entry.workloads, kApiWorkload) == 0) {

@@ -162,6 +162,7 @@ std::vector<TargetEntry> built_in_targets() {
   TargetEntry& etcd = *std::ranges::find(all, "etcd", &TargetEntry::name);
   etcd = with_api(etcd, api_of_etcd);
   etcd.promises[kApiWorkload] = TestPlan().consistency;
+  etcd.covered_paths = {"etcd", "raft", "bolt", "!.pb.", "!/vendor/"};
   return all;
 }
 

@@ -125,6 +125,7 @@ struct TargetEntry {
   std::function<std::shared_ptr<const folder::ApiDescription>()> api = nullptr;
   std::unique_ptr<ApiDriver> (*make_api_driver)(const TargetEntry& target, const TestPlan& plan,
                                                 const Parts& parts) = nullptr;
+  std::vector<std::string> covered_paths = {};  // --coverage measures only these; see PathFilter.
 };
 
 // Returns the consistency level that the target promises for the workload, or kNoPromise.
@@ -176,13 +177,6 @@ struct NemesisEntry {
   // run with it cannot share its start with a run without it.
   bool changes_start = false;
 };
-
-// Returns whether it is upkeep, such as a compaction, that an operator has done while clients work.
-bool is_upkeep(const NemesisEntry& nemesis);
-// Returns whether the kinds of the messages between the nodes are known.
-bool has_readable_protocol(const TargetEntry& target, const TestPlan& plan);
-// Returns whether a command of the target carries out the nemesis of this name.
-bool is_own_fault(const TargetEntry& target, std::string_view name);
 
 // The targets and environments of a program. The one that is built first has one of each; workloads
 // and nemeses are the same in all programs.
@@ -241,24 +235,10 @@ inline bool has_foreign_nodes(const TestPlan& plan) {
 }
 const std::vector<NemesisEntry>& nemeses();
 
-// Makes everything a plan names. Error: a name that does not exist (and which do), or parts that
-// do not fit together.
-Result<Parts> assemble(const TestPlan& plan);
-// Makes the workload and the nemesis again, for a plan whose cluster starts like the one in
-// `parts`.
-Result<void> reassemble(const TestPlan& plan, Parts& parts);
-// Returns whether the plan may have a seed of its start, and so can share checkpoints.
-bool can_reseed(const TestPlan& plan);
-
-// Returns what a swarm may draw from: the nemeses for which the plan's target and environment have
-// the powers and enough nodes, and the settings that do not change what is promised. Returns an
-// empty pool if the plan names something unknown.
-Pool pool_for(const TestPlan& plan);
-
 // Returns what makes the check `protocol` for the plan, or null if the plan has none.
 std::function<std::unique_ptr<ProtocolCheck>()> protocol_check_of(const TestPlan& plan);
 
-// Returns the checker of the plan's workload.
-Result<std::unique_ptr<Checker>> checker_of(const TestPlan& plan);
+// Calls the registry's function of that name. Returns null if it has none.
+std::unique_ptr<Checker> make_api_checker();
 
 }  // namespace faultline

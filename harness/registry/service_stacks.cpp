@@ -332,9 +332,9 @@ Result<nlohmann::ordered_json> describe_services(const TestPlan& plan) {
   if (!*stack) return {boost::system::in_place_value, nullptr};
   Bundle bundle = (*stack)->bundle;
   if (const Result<void> found = find_roots(bundle, image_sources()); !found) return found.error();
-  const Result<Parts> parts = assemble(plan);
-  if (!parts) return parts.error();
-  Json facts{{"nodes-with-clients", parts->target->layout(plan.nodes).nodes_with_clients}};
+  const auto target = find_target(plan.target)->make(plan);
+  if (!target) return target.error();
+  Json facts{{"nodes-with-clients", (*target)->layout(plan.nodes).nodes_with_clients}};
   for (const stack::ServiceHost& host : (*stack)->hosts) {
     const bool restarts = host.service.restart != compose_spec::Restart::never;
     const auto is_awaited = [&](const stack::ServiceHost& other) {

@@ -20,6 +20,7 @@
 #include "harness/registry/folder_versions.hpp"
 #include "harness/registry/service_stacks.hpp"
 #include "harness/registry/stated_workloads.hpp"
+#include "harness/registry/target_lookup.hpp"
 #include "harness/registry/template_target.hpp"
 #include "harness/registry/workloads/read_write_workloads.hpp"
 #include "harness/run/own_ops/event_wait.hpp"
@@ -33,38 +34,6 @@ namespace {
 namespace fs = std::filesystem;
 using folder::kTargetFile;
 using folder::TargetDescription;
-
-// Where the folders are that came with the program: where it was installed, and where it was built.
-fs::path supplied() {
-  std::error_code ignored;
-  const fs::path program = fs::read_symlink("/proc/self/exe", ignored);
-  return program.parent_path().parent_path() / "share/faultline/targets";
-}
-
-bool has_file(const fs::path& folder) {
-  std::error_code ignored;
-  return fs::is_regular_file(folder / kTargetFile, ignored);
-}
-
-constexpr const char* kShelf = "targets";  // of the user's own
-
-// Whether a name alone, without a slash, could mean the folder here or that in ./targets.
-bool is_ambiguous(const fs::path& name) {
-  std::error_code ignored;
-  return !name.has_parent_path() && has_file(name) && has_file(kShelf / name) &&
-         !fs::equivalent(name, kShelf / name, ignored);
-}
-
-// Empty: there is none.
-fs::path folder_named(const std::string& name) {
-  if (name.empty()) return {};
-  if (has_file(name)) return name;
-  if (name.find('/') != std::string::npos) return {};
-  for (const fs::path& shelf : {fs::path(kShelf), supplied()}) {
-    if (has_file(shelf / name)) return shelf / name;
-  }
-  return {};
-}
 
 std::vector<folder::KnownWorkload> known_workloads() {
   std::vector<folder::KnownWorkload> known;
@@ -125,7 +94,9 @@ Result<std::unique_ptr<Target>> make_target(const ReadFolder& read, const TestPl
   options.is_lean = plan.lean;
   options.has_first_strike = !plan.first_strike.empty();
   options.reads_protocol = plan.lean && plan.is_in_virtual_time() && read->description.protocol;
-  options.concurrency = plan.concurrency;
+  options.starts_question_clients = plan.warm_start;
+  options.clients_at_start = plan.clients_at_start(
+      folder::layout_of(options.description, *settings, plan.nodes).nodes_with_clients);
   options.time_limit = plan.time_limit;
   for (const folder::KnownWorkload& workload : known_workloads()) {
     if (workload.name == plan.workload) options.needs = workload.needs;
@@ -219,6 +190,7 @@ TargetEntry entry_of(const ReadFolder& read) {
   };
   entry.workloads = promised_workloads(read, entry);
   entry.snapshot = description.snapshot;
+  entry.covered_paths = description.covered_paths;
   entry.protocol = folder::mapping_of(description, read->path, cache_of(read->path));
   entry.min_nodes = description.min_nodes;
   entry.has_one_key = description.has_one_key;
@@ -276,8 +248,11 @@ Result<TargetEntry> parse_folder(const fs::path& path, const fs::path& full, std
   for (const folder::Choice& choice : read->description.settings) {
     std::string_view about = choice.about;
     if (about.empty()) about = "see its target.json";
-    read->settings.push_back(
-        {choice.name, about, {choice.values.begin(), choice.values.end()}, choice.drawn});
+    read->settings.push_back({choice.name,
+                              about,
+                              {choice.values.begin(), choice.values.end()},
+                              choice.drawn,
+                              choice.range});
   }
   TargetEntry entry = entry_of(read);
   entry.file = text.str();
@@ -312,30 +287,30 @@ std::string target_folder_name(const std::string& given) {
   if (given.empty() || is_built_in(given)) return given;
   fs::path path(given);
   if (path.filename() == kTargetFile) path = path.has_parent_path() ? path.parent_path() : ".";
-  if (!has_file(path)) return given;
+  if (!has_target_file(path)) return given;
   path = path.lexically_normal();
   if (path.filename().empty()) path = path.parent_path();  // it ended with a slash
   const bool has_name = !path.empty() && path.filename() != "." && path.filename() != "..";
   if (!has_name) return fs::weakly_canonical(path.empty() ? "." : path).string();
   // A name alone would mean another one, or none.
-  const bool needs_path = is_built_in(path.string()) || (path != given && is_ambiguous(path));
+  const bool needs_path = is_built_in(path.string()) || (path != given && is_ambiguous_target(path));
   return needs_path ? "./" + path.string() : path.string();
 }
 
 fs::path supplied_folder(const std::string& name) {
-  const fs::path path = supplied() / name;
-  return fs::path(name).is_relative() && has_file(path) ? path : fs::path();
+  const fs::path path = supplied_targets() / name;
+  return fs::path(name).is_relative() && has_target_file(path) ? path : fs::path();
 }
 
 Result<TargetEntry> read_target_folder(const std::string& name) {
   const std::optional<fs::path> stored = stored_target_folder(name);
-  if (stored && has_file(*stored)) return read_folder(*stored, name);
-  if (is_compose_file_name(name) && !has_file(name)) return read_templates(name);
+  if (stored && has_target_file(*stored)) return read_folder(*stored, name);
+  if (is_compose_file_name(name) && !has_target_file(name)) return read_templates(name);
   const std::string wanted = target_folder_name(name);
-  if (is_ambiguous(wanted)) {
+  if (is_ambiguous_target(wanted)) {
     return Error{
         fmt::format("the name is ambiguous: ./{0} and {1}; give the path of the one that you mean",
-                    wanted, (fs::path(kShelf) / wanted).string())};
+                    wanted, (fs::path(kOwnTargets) / wanted).string())};
   }
   const fs::path path = folder_named(wanted);
   std::error_code ignored;
@@ -374,13 +349,13 @@ Result<TargetDescription> description_of(const TargetEntry& target) {
 std::vector<TargetEntry> targets_in_folders() {
   std::vector<TargetEntry> entries;
   std::set<std::string> seen;
-  for (const fs::path& shelf : {fs::path(kShelf), supplied()}) {
+  for (const fs::path& shelf : {fs::path(kOwnTargets), supplied_targets()}) {
     std::error_code none;
     std::vector<fs::path> folders;
     for (const auto& found : fs::directory_iterator(shelf, none)) folders.push_back(found.path());
     std::ranges::sort(folders);
     for (const fs::path& path : folders) {
-      if (!has_file(path) || !seen.insert(path.filename().string()).second) continue;
+      if (!has_target_file(path) || !seen.insert(path.filename().string()).second) continue;
       auto entry = read_folder(path);
       if (!entry) {
         const std::string wrong = entry.error().message;

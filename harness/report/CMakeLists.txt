@@ -37,7 +37,7 @@ foreach(module d3-selection d3-axis)
   list(APPEND FAULTLINE_PAGE_D3 ${FAULTLINE_${module}})
 endforeach()
 # Those of the page of a campaign.
-set(FAULTLINE_CAMPAIGN_SCRIPTS text.js summary.js points.js sweep.js bugs.js campaign.js)
+set(FAULTLINE_CAMPAIGN_SCRIPTS text.js summary.js points.js sweep.js bugs.js code.js campaign.js)
 list(TRANSFORM FAULTLINE_CAMPAIGN_SCRIPTS PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/page/)
 set(FAULTLINE_PAGE_SOURCES ${CMAKE_CURRENT_BINARY_DIR}/page_sources.cpp)
 list(JOIN FAULTLINE_PAGE_SCRIPTS "+" scripts)

@@ -270,7 +270,7 @@ class RunningTest {
   bool is_watched() const { return traits_of(plan_.environment).runs_programs && has_cluster(); }
   bool has_cluster() const { return plan_.target != kCommandTarget; }
   Task<> watch() {
-    if (!is_watched() && plan_.scenario.empty()) co_return;
+    if (!is_watched() && !plan_.has_steps()) co_return;
     const auto executor = co_await asio::this_coro::executor;
     const auto ended = [this](std::exception_ptr thrown) {
       if (thrown) watch_failure_ = std::move(thrown);

@@ -305,11 +305,25 @@ Result<Scenario> read_scenario(std::string_view text, Dialect dialect) {
   }
 }
 
-// Most runs are walks, whose long texts need not be read for this.
-std::vector<std::string> situations_in(std::string_view text) {
-  if (text.find("situation") == std::string_view::npos) return {};
-  const Result<Scenario> scenario = read_scenario(text);
+struct ReadSteps {
+  Result<Scenario> scenario;
+};
+
+const Result<Scenario>& steps_of(const TestPlan& plan) {
+  const auto read = [](std::string_view yaml) {
+    return std::make_shared<const ReadSteps>(ReadSteps{read_scenario(yaml)});
+  };
+  return plan.scenario.read(read).scenario;
+}
+
+std::vector<std::string> situations_of(const TestPlan& plan) {
+  const Result<Scenario>& scenario = steps_of(plan);
   return scenario ? scenario->situations : std::vector<std::string>();
+}
+
+bool has_twin(const TestPlan& plan) {
+  const Result<Scenario>& scenario = steps_of(plan);
+  return scenario && has_twin(*scenario);
 }
 
 }  // namespace faultline::scenario

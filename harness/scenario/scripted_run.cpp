@@ -71,9 +71,9 @@ class ScriptedRun final : public Director {
 
   // At a checkpoint the run may become one whose later steps are different.
   const Scenario& scenario() {
-    if (text_ != setup_.plan.scenario) {
-      text_ = setup_.plan.scenario;
-      scenarios_.push_back(require<UsageError>(read_scenario(text_)));
+    if (steps_ != setup_.plan.scenario) {
+      steps_ = setup_.plan.scenario;
+      scenarios_.push_back(require<UsageError>(steps_of(setup_.plan)));
     }
     return scenarios_.back();
   }
@@ -113,7 +113,7 @@ class ScriptedRun final : public Director {
   }
 
   const DirectorSetup setup_;
-  std::string text_;
+  Steps steps_;
   std::list<Scenario> scenarios_;  // A step of an earlier one may still be under way.
   Stage stage_{setup_, setup_.parts.environment->clock()};
   Stage sequel_stage_{setup_, setup_.parts.environment->clock()};

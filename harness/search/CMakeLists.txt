@@ -1,18 +1,19 @@
 # `faultline test` needs this part, which is built first: see harness/cli/CMakeLists.txt.
 faultline_library(faultline_search COLD SOURCES
-  campaign/seed_set.cpp
-  disk_reserve.cpp
-  runner.cpp
-  seeds/failure_memory.cpp
-  seeds/ingredients.cpp
-  seeds/reached.cpp
-  seeds/seed_search.cpp
-  seeds/series.cpp
-  trial.cpp
-  trial_bytes.cpp
-  trial_run.cpp
-  worker_pool.cpp
-  LINK faultline_session)
+  engine/disk_reserve.cpp
+  engine/runner.cpp
+  engine/search.cpp
+  engine/trial.cpp
+  engine/trial_bytes.cpp
+  engine/trial_run.cpp
+  engine/worker_pool.cpp
+  sources/failure_memory.cpp
+  sources/ingredients.cpp
+  sources/reached.cpp
+  sources/seed_search.cpp
+  sources/seed_set.cpp
+  sources/series.cpp
+  LINK faultline_coverage faultline_session)
 
 faultline_library(faultline_searches COLD SOURCES
   campaign/campaign.cpp
@@ -21,23 +22,24 @@ faultline_library(faultline_searches COLD SOURCES
   campaign/campaign_summary.cpp
   campaign/campaign_sweeps.cpp
   campaign/failure_causes.cpp
-  campaign/fair_shares.cpp
   campaign/fresh_seeds.cpp
   campaign/pages/campaign_failures.cpp
   campaign/pages/campaign_files.cpp
+  campaign/pages/campaign_overview.cpp
   campaign/pages/campaign_page.cpp
+  campaign/pages/code_page.cpp
   campaign/pages/sweep_report.cpp
   campaign/pages/tried_values.cpp
   campaign/plans/campaign_cells.cpp
+  campaign/plans/setting_pairs.cpp
   campaign/plans/swept_scenarios.cpp
+  campaign/run_record.cpp
   campaign/shared_folder.cpp
   campaign/shared_traits.cpp
+  engine/shared_budget.cpp
   regression/regression.cpp
   regression/regression_search.cpp
   regression/retelling.cpp
-  seeds/corpus.cpp
-  seeds/guide.cpp
-  seeds/guided_runs.cpp
   shrink/other_failures.cpp
   shrink/shrink.cpp
   shrink/shrink_beginnings.cpp
@@ -46,6 +48,12 @@ faultline_library(faultline_searches COLD SOURCES
   shrink/shrink_list.cpp
   shrink/shrink_oracle.cpp
   shrink/shrink_search.cpp
+  sources/command_seeds.cpp
+  sources/corpus.cpp
+  sources/drawn_runs.cpp
+  sources/guide.cpp
+  sources/guided_runs.cpp
+  sources/swept_runs.cpp
   sweep/cases.cpp
   sweep/coverage.cpp
   sweep/hold_cases.cpp

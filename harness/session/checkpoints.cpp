@@ -12,6 +12,7 @@
 #include "harness/environments/linux/memory_limit.hpp"
 #include "harness/environments/virtual/checkpoints/shelf.hpp"
 #include "harness/plan/options.hpp"
+#include "harness/planning/assembly.hpp"
 #include "harness/registry/registry.hpp"
 
 namespace faultline {
@@ -27,7 +28,7 @@ TestPlan deciding_the_start(const TestPlan& whole) {
     return entry == nemeses().end() || !entry->changes_start;
   });
   std::ranges::sort(plan.nemeses);
-  if (plan.lean) plan.concurrency = std::min(whole.concurrency, 2 * plan.nodes);  // Those start.
+  if (plan.lean) plan.concurrency = whole.clients_at_start(plan.nodes);
   // Only the target's own commands are told when the main phase ends.
   if (!has_stated_workload(plan)) plan.time_limit = TestPlan().time_limit;
   return plan;

@@ -11,6 +11,7 @@
 #include "harness/core/tools/run_command.hpp"
 #include "harness/plan/environment_traits.hpp"
 #include "harness/plan/options.hpp"
+#include "harness/planning/assembly.hpp"
 #include "harness/recordings/scratch_folder.hpp"
 #include "harness/registry/registry.hpp"
 

@@ -48,15 +48,6 @@ Result<void> save_evidence(const Judgement& judgement, const RunDirectory& run) 
   return remove_file(run.file(kEvidenceFile));
 }
 
-// Returns the version that was noted during the run, since another one may be installed by now.
-// Empty: the program is ours, or nobody noted its version.
-std::string target_version(const RunDirectory& run) {
-  const auto stored = run.read_json(kTestFile);
-  if (!stored || !stored->is_object()) return "";
-  const Json version = stored->value(kTargetVersion, Json());
-  return version.is_string() ? version.get<std::string>() : "";
-}
-
 // Empty, or why it could not be done.
 std::string save(const Judgement& judgement, const TestPlan& plan, const RunDirectory& run) {
   const auto written = run.write_json(kResultsFile, results_json(judgement, plan, run));
@@ -77,7 +68,7 @@ bool has_schedule(const RunDirectory& run) {
 // Returns whether a random run has had no twin, although the target promises a linearizable API.
 // Scenarios and schedules do not count, since their steps say whether they want a twin.
 bool lacks_promised_twin(const TestPlan& plan, const RunDirectory& run, const History& history) {
-  const bool is_drawn = plan.walk > 0 || (plan.scenario.empty() && !has_schedule(run));
+  const bool is_drawn = plan.is_walk() || (!plan.has_steps() && !has_schedule(run));
   return is_drawn && tests_api(plan) && !asks_for_twin(history) &&
          find_target(plan.target)->promises.contains(kApiWorkload);
 }
@@ -92,6 +83,13 @@ Json to_json(const std::vector<RequirementResult>& requirements) {
 }
 
 }  // namespace
+
+std::string target_version(const RunDirectory& run) {
+  const auto stored = run.read_json(kTestFile);
+  if (!stored || !stored->is_object()) return "";
+  const Json version = stored->value(kTargetVersion, Json());
+  return version.is_string() ? version.get<std::string>() : "";
+}
 
 bool Judgement::meets_requirements() const {
   return std::ranges::all_of(requirements, &RequirementResult::is_met);
@@ -119,7 +117,7 @@ std::string repeat_command(const TestPlan& plan, const RunDirectory& run) {
   if (has_schedule(run)) {
     return test_command("--schedule " + shell_word(run.file(kScheduleFile).string()), run);
   }
-  if (!plan.scenario.empty())
+  if (plan.has_steps())
     return test_command("--scenario " + shell_word(run.file(kScenarioFile).string()), run);
   const auto target = find_target(plan.target);
   const bool has_own = target && target->arguments != nullptr;
@@ -206,7 +204,7 @@ Json results_json(const Judgement& judgement, const TestPlan& plan, const RunDir
   json["environment"] = plan.environment;
   json["workload"] = plan.workload;
   if (plan.consistency != TestPlan().consistency) json["consistency"] = plan.consistency;
-  if (!plan.scenario.empty()) json["scenario"] = plan.scenario_name;
+  if (plan.has_steps()) json["scenario"] = plan.scenario_name;
   json["nemeses"] = plan.nemeses;
   json["bugs"] = plan.bugs;
   json["options"] = unusual_options(plan);

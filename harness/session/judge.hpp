@@ -57,4 +57,8 @@ std::string repeat_command(const TestPlan& plan, const RunDirectory& run);
 // `test` with these arguments, as a user types it, and with runs kept where `run` is.
 std::string test_command(const std::string& arguments, const RunDirectory& run);
 
+// Returns the version that was noted during the run, since another one may be installed by now.
+// Empty: the program is ours, or nobody noted its version.
+std::string target_version(const RunDirectory& run);
+
 }  // namespace faultline

@@ -4,11 +4,13 @@
 #include <system_error>
 
 #include "harness/plan/node_naming.hpp"
+#include "harness/planning/assembly.hpp"
+#include "harness/planning/scenario_plans.hpp"
 #include "harness/recordings/schedule_file.hpp"
 #include "harness/recordings/stored_target.hpp"
 #include "harness/registry/registry.hpp"
-#include "harness/registry/scenario_plans.hpp"
 #include "harness/report/content/events/log_lines.hpp"
+#include "harness/scenario/scenario_reader.hpp"
 #include "harness/session/halt.hpp"
 #include "harness/session/kept_data.hpp"
 #include "harness/session/twin_file.hpp"
@@ -55,7 +57,7 @@ Result<RunVerdict> check_run(const TestPlan& plan, const History& history, const
   CheckedRun checked{.plan = plan, .history = history, .workload = workload->get(), .watch = watch};
   const WorkloadEntry* const entry = find_workload(plan.workload);
   checked.shares_data = entry != nullptr && entry->min_threads_per_key > 0;
-  checked.situations = situations_of(plan);
+  checked.situations = scenario::situations_of(plan);
   if (run != nullptr) add_stored_run(*run, checked);
   RunVerdict verdict = decide(checked);
   if (notes == Notes::all) verdict.notes = notes_on(checked, verdict);

@@ -20,6 +20,8 @@
 #include "harness/core/tools/run_loop.hpp"
 #include "harness/plan/environment_traits.hpp"
 #include "harness/plan/node_naming.hpp"
+#include "harness/planning/assembly.hpp"
+#include "harness/planning/upgrade_plans.hpp"
 #include "harness/recordings/full_paths.hpp"
 #include "harness/recordings/recorded_run.hpp"
 #include "harness/recordings/scenario_file.hpp"
@@ -27,7 +29,6 @@
 #include "harness/recordings/stored_target.hpp"
 #include "harness/recordings/version.hpp"
 #include "harness/registry/registry.hpp"
-#include "harness/registry/upgrade_plans.hpp"
 #include "harness/session/checkpoints.hpp"
 #include "harness/session/halt.hpp"
 #include "harness/session/installed_before.hpp"
@@ -278,7 +279,7 @@ RunDirectory begin_run(const TestPlan& plan, const std::string& results, const S
   require(run.write_json(kTestFile, stored));
   if (schedule != nullptr) {
     require(run.write_text(kScheduleFile, schedule_text({plan, *schedule})));
-  } else if (!plan.scenario.empty()) {
+  } else if (plan.has_steps()) {
     require(run.write_text(kScenarioFile, scenario_text(plan)));
   }
   return run;

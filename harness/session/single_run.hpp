@@ -1,7 +1,7 @@
 // SingleRun: one test from beginning to end: run, recorded, judged. It goes into a directory of its
 // own under `results`, as a user keeps it, or in the simulator into memory, which leaves nothing
-// behind. Searches do not call these functions, but give trials to harness/search/runner.hpp. One
-// thread at a time.
+// behind. Searches do not call these functions, but give trials to
+// harness/search/engine/runner.hpp. One thread at a time.
 //
 // With a schedule that is run, instead of what workload and nemesis would come up with; a directory
 // then keeps it, as schedule.jsonl. All throw UsageError if the plan's parts do not fit together,

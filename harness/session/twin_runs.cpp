@@ -17,7 +17,7 @@ namespace {
 
 // The twin has the start of the run, and the same past up to the cut.
 ScheduledTest test_of_twin(TestPlan plan, const History& history, const api::TwinRun& twin) {
-  plan.scenario.clear();
+  plan.scenario = {};
   plan.scenario_name.clear();
   plan.keep_data = plan.trace = false;
   const History past(history.begin(), history.begin() + static_cast<std::ptrdiff_t>(twin.cut));

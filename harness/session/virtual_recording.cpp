@@ -23,6 +23,7 @@
 #include "harness/core/tools/interruption.hpp"
 #include "harness/environments/virtual/virtual_environment.hpp"
 #include "harness/environments/virtual/virtual_run.hpp"
+#include "harness/planning/assembly.hpp"
 #include "harness/recordings/run_changes.hpp"
 #include "harness/recordings/schedule_file.hpp"
 #include "harness/recordings/scratch_folder.hpp"
@@ -111,6 +112,14 @@ virtual_time::VirtualRun::Messages messages_of(const TestPlan& plan) {
           .make_check = protocol_check_of(plan)};
 }
 
+coverage::PathFilter covered_paths_of(const TestPlan& plan) {
+  const coverage::SharedProbes* const probes = coverage::SharedProbes::current();
+  if (probes == nullptr) return {};
+  const auto target = find_target(plan.target);
+  return probes->paths().parts.empty() && target ? coverage::PathFilter{target->covered_paths}
+                                                 : probes->paths();
+}
+
 virtual_time::Sharing sharing_of(const TestPlan& plan, const std::string& directory) {
   const Checkpoints::Use* const use = Checkpoints::Use::current();
   if (use == nullptr || use->shelf() == nullptr) return {};
@@ -125,6 +134,17 @@ virtual_time::Sharing sharing_of(const TestPlan& plan, const std::string& direct
     return key_of_past(plan, schedule ? &*schedule : nullptr, moment);
   };
   return {use->shelf(), key, use->saves(), plan.name()};
+}
+
+Result<void> result_of_end(const virtual_time::VirtualEnd& end, const std::string& directory) {
+  print_note(virtual_time::explain_slowness(end));
+  if (end.status == 0) return {};
+  std::string why =
+      end.said.empty() ? fmt::format("the controller ended with {}", end.status) : end.said;
+  // The controller knows the run's directory by a path that exists only in its namespace.
+  boost::algorithm::replace_all(why, std::string_view(virtual_time::kRunDirectory), directory);
+  if (end.status == kExitUsage) throw UsageError(why);
+  return Error{why};
 }
 
 Result<void> record_virtually(const TestPlan& plan, const std::string& directory,
@@ -168,7 +188,9 @@ Result<void> record_virtually(const TestPlan& plan, const std::string& directory
       .resend_interval = plan.resend_interval,
       .switches = plan.switches,
       .has_idle_controller = plan.target == kCommandTarget,
-      .messages = messages_of(plan)};
+      .messages = messages_of(plan),
+      .probes = coverage::SharedProbes::current(),
+      .covered_paths = covered_paths_of(plan)};
   const Duration counted = cpu_time_of_children();
   const auto ended = run_in_virtual_time(run, [&] {
     look();
@@ -183,15 +205,7 @@ Result<void> record_virtually(const TestPlan& plan, const std::string& directory
   const RunDirectory stored = require(RunDirectory::open("", directory));
   if (!stack && plan.target != kCommandTarget) store_search_path(stored);
   note_missed_timer(*ended, directory);
-  if (keep_end(*ended, stored)) return {};
-  print_note(virtual_time::explain_slowness(*ended));
-  if (ended->status == 0) return {};
-  std::string why = ended->said.empty() ? fmt::format("the controller ended with {}", ended->status)
-                                        : ended->said;
-  // The controller knows the run's directory by a path that exists only in its namespace.
-  boost::algorithm::replace_all(why, std::string_view(virtual_time::kRunDirectory), directory);
-  if (ended->status == kExitUsage) throw UsageError(why);
-  return Error{why};
+  return keep_end(*ended, stored) ? Result<void>() : result_of_end(*ended, directory);
 }
 
 // FAULTLINE_SAVE_AT="2.5 11" saves and restores the world at those seconds, and when the target is

@@ -54,7 +54,7 @@ struct CheckedRun {
   std::string why_halted = {};  // why the history breaks off, if that is known
   std::vector<std::string> situations = {};  // Its scenario is meant to reach these.
 
-  bool is_scripted() const { return has_schedule || !plan.scenario.empty(); }
+  bool is_scripted() const { return has_schedule || plan.has_steps(); }
   bool has_programs() const { return traits_of(plan.environment).runs_programs; }
   std::string log_of(const std::string& node) const {
     return (directory / (node + ".log")).string();

@@ -31,7 +31,7 @@ FaultCounts count_faults(const CheckedRun& run) {
     const std::string name(name_of_fault(op.f));
     if (!name.empty()) ++(is_fault_or_cure(op) ? counts.injected : counts.idle)[name];
   }
-  const bool are_drawn = !run.is_scripted() || (run.plan.walk > 0 && !run.has_schedule);
+  const bool are_drawn = !run.is_scripted() || (run.plan.is_walk() && !run.has_schedule);
   for (const std::string& kind : run.plan.nemeses) {
     if (are_drawn && kind != "none") counts.injected.emplace(kind, 0);
   }
@@ -70,7 +70,7 @@ std::optional<Report> check_injected_faults(const CheckedRun& run) {
   const std::string reason = fmt::format(
       "none of the faults that were asked for was injected ({}): give the run a longer "
       "{}, or test without faults (--nemesis none)",
-      fmt::join(run.plan.nemeses, ", "), run.plan.walk > 0 ? "--walk" : "--time-limit");
+      fmt::join(run.plan.nemeses, ", "), run.plan.is_walk() ? "--walk" : "--time-limit");
   return conclude("faults", {}, {{DoubtKind::too_little_tested, reason}});
 }
 

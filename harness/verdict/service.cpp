@@ -243,7 +243,7 @@ std::optional<Report> check_writes(const CheckedRun& run, const Excuses& excuses
 
 std::optional<Report> check_answers(const CheckedRun& run, const Excuses& excuses) {
   // The clients of a scenario rest between its steps, and ask nodes that are meant to refuse.
-  if (!run.plan.scenario.empty()) return {};
+  if (run.plan.has_steps()) return {};
   const Service service = service_in(run.history);
   if (service.succeeded == 0 || service.standstills.empty()) return {};  // "stats" says that
   const Starvation starvation(run.history);

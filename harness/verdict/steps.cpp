@@ -142,7 +142,7 @@ std::optional<Report> check_steps(const CheckedRun& run) {
   const auto restarts = [](const Op& op) { return op.f == kRecover && is_of_trap(op); };
   if (!run.plan.first_strike.empty() && std::ranges::none_of(run.history, restarts))
     return conclude("steps", {}, {{DoubtKind::incomplete, "the first strike did not happen"}});
-  if (run.plan.scenario.empty()) {
+  if (!run.plan.has_steps()) {
     const auto doubt = run.plan.requires_waits ? wait_in_vain(run.history) : std::nullopt;
     return doubt ? std::optional(conclude("steps", {}, {*doubt})) : std::nullopt;
   }

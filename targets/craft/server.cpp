@@ -98,6 +98,7 @@ int take_snapshot(raft_fsm* /*machine*/, raft_buffer** buffers, unsigned* count)
   if (size > 0) std::memcpy(static_cast<char*>((*buffers)->base) + 8, all.data(), size);
   std::memcpy(static_cast<char*>((*buffers)->base) + 8 + size, &node.history, 8);
   *count = 1;
+  std::fprintf(stderr, "taking a snapshot of %zu registers\n", all.size());
   return 0;
 }
 

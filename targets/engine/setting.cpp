@@ -5,8 +5,16 @@
 
 #include <algorithm>
 #include <cassert>
+#include <charconv>
 
 namespace faultline {
+
+bool Setting::allows(std::string_view value) const {
+  if (!range) return std::ranges::count(values, value) > 0;
+  std::int64_t number = 0;
+  std::from_chars(value.data(), value.data() + value.size(), number);
+  return std::to_string(number) == value && range->first <= number && number <= range->second;
+}
 
 Result<Settings> Settings::parse(std::string_view target, std::span<const Setting> known,
                                  std::span<const std::string> given) {
@@ -25,9 +33,12 @@ Result<Settings> Settings::parse(std::string_view target, std::span<const Settin
                                names.empty() ? "none" : fmt::format("{}", fmt::join(names, ", ")))};
     }
     const std::string value = split == std::string::npos ? "" : text.substr(split + 1);
-    if (std::ranges::find(found->values, value) == found->values.end()) {
-      return Error{fmt::format("setting {} of {} cannot be '{}': it is one of {}", name, target,
-                               value, fmt::join(found->values, ", "))};
+    if (!found->allows(value)) {
+      const auto& range = found->range;
+      return Error{fmt::format(
+          "setting {} of {} cannot be '{}': it is {}", name, target, value,
+          range ? fmt::format("a whole number from {} to {}", range->first, range->second)
+                : fmt::format("one of {}", fmt::join(found->values, ", ")))};
     }
     settings.values_.insert_or_assign(std::string(name), value);
   }

@@ -2,10 +2,13 @@
 // and the few values it may have. Plain values.
 #pragma once
 
+#include <cstdint>
 #include <map>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "harness/core/result.hpp"
@@ -18,6 +21,10 @@ struct Setting {
   std::vector<std::string_view> values;  // the first is the default
   // No choice changes what the target promises, so that a swarm may draw one.
   bool drawn = false;
+  // Any whole number from the first to the second may be given, too. `values` has some of them.
+  std::optional<std::pair<std::int64_t, std::int64_t>> range = {};
+
+  bool allows(std::string_view value) const;
 };
 
 // The settings of a target: what was given, and defaults for the rest.

@@ -3,9 +3,9 @@
 usage: admin.py contents            answers Faultline's questions about what its own server holds
        admin.py step-down ADDRESS   makes the leader of each stream hand over
 """
-import http.client
 import json
 import os
+import socket
 import sys
 
 from client import PATIENCE, Connection, Message  # type: ignore[import]
@@ -18,9 +18,11 @@ def contents(address: str) -> Message:
     # A stream has at most five replicas, so the servers of a larger cluster rightly differ.
     if len(os.environ["FAULTLINE_ADDRESSES"].split(",")) > 5:
         return {"last": 0, "held": [0, 0]}
-    monitor = http.client.HTTPConnection(address, 8222, timeout=PATIENCE)
-    monitor.request("GET", "/jsz?accounts=true&streams=true")
-    for account in json.load(monitor.getresponse()).get("account_details") or []:
+    # Loading http.client would take longer than all questions of a run.
+    with socket.create_connection((address, 8222), PATIENCE) as monitor:
+        monitor.sendall(b"GET /jsz?accounts=true&streams=true HTTP/1.0\r\n\r\n")
+        body = monitor.makefile("rb").read().partition(b"\r\n\r\n")[2]
+    for account in json.loads(body).get("account_details") or []:
         for stream in account.get("stream_detail") or []:
             if stream["name"] in GROWING_STREAMS:
                 state = stream["state"]
@@ -32,7 +34,7 @@ def answer_questions() -> None:
     for _ in sys.stdin:
         try:
             answer = {"type": "ok", "value": contents(os.environ["FAULTLINE_ADDRESS"])}
-        except (OSError, ValueError, http.client.HTTPException) as error:
+        except (OSError, ValueError) as error:
             answer = {"type": "fail", "error": type(error).__name__}
         print(json.dumps(answer), flush=True)
 

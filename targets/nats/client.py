@@ -1,12 +1,18 @@
-"""A client of NATS JetStream: one op a line on stdin, its outcome on stdout."""
-import base64
+"""A client of NATS JetStream: one op a line on stdin, its outcome on stdout.
+
+A search starts this program many times, so it loads as few modules as it can.
+"""
+from __future__ import annotations
+
+import binascii
 import json
 import os
-import random
 import socket
 import sys
-from contextlib import suppress
-from typing import Any, Optional
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from typing import Any, Optional
 
 PATIENCE = 2  # seconds to wait for an answer
 MOST_POLLED = 20  # messages that one poll returns
@@ -16,7 +22,7 @@ NO_STREAM = 10059
 WRONG_SEQUENCE = (10071, 10164)
 RETURNING = ("read", "send", "poll")  # the functions that have a result
 READING = ("read", "assign", "poll")  # the functions that have changed nothing if no answer comes
-Message = dict[str, Any]
+Message = dict[str, "Any"]
 
 
 class Refused(Exception):
@@ -29,7 +35,10 @@ class Connection:
     def __init__(self, address: str, message_size: int = 0) -> None:
         self.address = address
         # This follows each stored message. NATS would compress blanks in its Raft log.
-        self.padding = b" " + random.Random(0).randbytes(message_size) if message_size else b""
+        self.padding = b""
+        if message_size:
+            import random
+            self.padding = b" " + random.Random(0).randbytes(message_size)
         self.socket: Optional[socket.socket] = None
         self.number = 0
 
@@ -132,7 +141,7 @@ class Stream:
         told = self.request("MSG.GET", which)
         if "error" not in told:
             message = told["message"]
-            return message["seq"], int(base64.b64decode(message["data"]).partition(b" ")[0])
+            return message["seq"], int(binascii.a2b_base64(message["data"]).partition(b" ")[0])
         if told["error"].get("err_code") != NO_MESSAGE:
             raise Refused("error")
         return 0, None
@@ -195,9 +204,11 @@ class Client:
                     break
                 polled.setdefault(log, []).append([offset, message])
         self.places |= {log: entries[-1][0] for log, entries in polled.items()}
-        with suppress(Refused, OSError):  # then another client gets these messages again
+        try:
             for log in polled:
                 self.committed.publish(str(log), str(self.places[log]))
+        except (Refused, OSError):
+            pass  # Another client then gets these messages again.
         return list(polled.items())
 
     def carry_out(self, op: Message) -> Message:

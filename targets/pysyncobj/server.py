@@ -1,15 +1,18 @@
 """Registers, sets, counters, queues, ids and locks, replicated by PySyncObj, a Raft library.
 
-POST / takes an op, {"f": "write", "key": 0, "value": 3, "object": "register"}, and answers what the
-client is to say of it. GET / says whether this node leads, and how far it is.
+POST /register/0/write takes the op's value as JSON, and answers with its result. The status is 409
+if the object has refused it, 503 if it is in no log, and 504 if its outcome is not known.
+GET / says whether this node leads, and how far it is. The leader lists the members at GET /members,
+and changes them at POST /members/ADDRESS/add or /remove.
 """
 import argparse
 import json
 import logging
 import os
+import socketserver
 import threading
 import zlib
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from contextlib import suppress
 from queue import Empty, Queue
 from typing import Any, Callable
 
@@ -20,7 +23,8 @@ Message = dict[str, Any]
 STATES = ("follower", "candidate", "leader")
 PATIENCE = 1.5  # seconds to wait until the library says what became of an op
 # Said before an op is in any log. After all other reasons it may have happened, or happen yet.
-NEVER_LOGGED = {FAIL_REASON.QUEUE_FULL: "queue-full", FAIL_REASON.MISSING_LEADER: "no-leader"}
+NEVER_LOGGED = (FAIL_REASON.QUEUE_FULL, FAIL_REASON.MISSING_LEADER)
+Answer = tuple[int, Any]  # the status, and the body
 
 
 class Objects(SyncObjConsumer):  # type: ignore[misc]
@@ -33,16 +37,16 @@ class Objects(SyncObjConsumer):  # type: ignore[misc]
         self.digest = (0, 0)  # Other threads read the count and the checksum of the ops as one.
 
     @replicated  # type: ignore[misc]
-    def apply(self, op: Message) -> Message:
+    def apply(self, op: Message) -> Answer:
         self.applied += 1
         self.digest = (self.applied, zlib.crc32(repr(op).encode(), self.digest[1]))
         return self.carry_out(op)
 
-    def carry_out(self, op: Message) -> Message:
-        carry_out: Callable[[str, str, Any], Message] = getattr(self, op["object"])
+    def carry_out(self, op: Message) -> Answer:
+        carry_out: Callable[[str, str, Any], Answer] = getattr(self, op["object"])
         return carry_out(f"{op['object']} {op.get('key')}", op["f"], op.get("value"))
 
-    def register(self, name: str, f: str, value: Any) -> Message:
+    def register(self, name: str, f: str, value: Any) -> Answer:
         found = self.objects.get(name)
         if f == "read":
             return ok(found)
@@ -51,29 +55,29 @@ class Objects(SyncObjConsumer):  # type: ignore[misc]
         self.objects[name] = value[1] if f == "cas" else value
         return ok()
 
-    def set(self, name: str, f: str, value: Any) -> Message:
+    def set(self, name: str, f: str, value: Any) -> Answer:
         if f == "read":
             return ok(list(self.objects.get(name, [])))
         self.objects.setdefault(name, []).append(value)
         return ok()
 
-    def counter(self, name: str, f: str, value: Any) -> Message:
+    def counter(self, name: str, f: str, value: Any) -> Answer:
         if f == "read":
             return ok(self.objects.get(name, 0))
         self.objects[name] = self.objects.get(name, 0) + value
         return ok()
 
-    def queue(self, name: str, f: str, value: Any) -> Message:
+    def queue(self, name: str, f: str, value: Any) -> Answer:
         elements = self.objects.setdefault(name, [])
         if f == "enqueue":
             elements.append(value)
             return ok()
         return ok(elements.pop(0)) if elements else fail("empty")
 
-    def ids(self, _: str, __: str, ___: Any) -> Message:
+    def ids(self, _: str, __: str, ___: Any) -> Answer:
         return ok(self.applied)
 
-    def lock(self, name: str, f: str, value: Any) -> Message:
+    def lock(self, name: str, f: str, value: Any) -> Answer:
         """Held by a process; the fencing token is the number of the op that took it."""
         if f == "acquire" and name not in self.objects:
             self.objects[name] = value
@@ -84,26 +88,32 @@ class Objects(SyncObjConsumer):  # type: ignore[misc]
         return fail("taken" if f == "acquire" else "not-held")
 
 
-def ok(value: Any = None) -> Message:
-    return {"type": "ok"} if value is None else {"type": "ok", "value": value}
+def ok(value: Any = None) -> Answer:
+    return 200, value
 
 
-def fail(error: str) -> Message:
-    return {"type": "fail", "error": error}
+def fail(error: str) -> Answer:
+    return 409, error
 
 
-def outcome(result: Message, reason: int) -> Message:
+def await_outcome(start: Callable[..., None]) -> Answer:
+    """Calls a function of the library, and waits for its callback."""
+    results: Queue[tuple[Any, int]] = Queue()
+    start(callback=lambda *result: results.put(result))
+    try:
+        result, reason = results.get(timeout=PATIENCE)
+    except Empty:
+        return 504, "timeout"
     if reason == FAIL_REASON.SUCCESS:
-        return result
-    if reason in NEVER_LOGGED:
-        return fail(NEVER_LOGGED[reason])
-    return {"type": "info", "error": f"reason-{reason}"}
+        return result or ok()
+    return 503 if reason in NEVER_LOGGED else 504, f"reason-{reason}"
 
 
 class Node:
     def __init__(self, name: str, address: str, peers: list[str], reads: str,
                  snapshots: int) -> None:
-        self.name, self.reads = name, reads
+        self.name, self.address, self.reads = name, address, reads
+        self.log_size = 0
         self.objects = Objects()
         self.raft: Any = None  # while it is made, its thread may call log_state already
         self.raft = SyncObj(address, peers, consumers=[self.objects], conf=SyncObjConf(
@@ -113,45 +123,63 @@ class Node:
             commandsWaitLeader=False,  # refused when nobody leads, not kept for later
             connectionRetryTime=0.5, leaderFallbackTimeout=3,  # not 5 and 30 s
             logCompactionMinEntries=snapshots,
-            onStateChanged=self.log_state))
+            dynamicMembershipChange=True, onStateChanged=self.log_state))
+        self.raft.addOnTickCallback(self.log_snapshot)
 
     def log_state(self, _: int, state: int) -> None:
         logging.info("%s in term %s", STATES[state], self.raft and self.raft.raftCurrentTerm)
 
-    def status(self) -> Message:
+    def log_snapshot(self) -> None:
+        """The library has no callback for a snapshot, but trims its log after it has stored one."""
+        size, self.log_size = self.log_size, self.raft._getRaftLogSize()
+        if self.log_size < size and os.path.exists("dump"):
+            logging.info("the log was trimmed after a snapshot")
+
+    def status(self) -> Answer:
         leader = self.name if self.raft._isLeader() else None
-        return {"leader": leader, "term": self.raft.raftCurrentTerm, "digest": self.objects.digest}
+        return 200 if self.raft.isReady() else 503, {
+            "leader": leader, "term": self.raft.raftCurrentTerm, "digest": self.objects.digest}
 
-    def carry_out(self, op: Message) -> Message:
-        """By way of the log, reads too, unless they are to be local."""
-        if op["f"] == "read" and self.reads == "local":
+    def answer(self, words: list[str], value: Any) -> Answer:
+        """Every op goes through the log. So do reads, unless they are to be local."""
+        if not words:
+            return self.status()
+        if words == ["members"]:
+            members = [self.address, *sorted(node.id for node in self.raft.otherNodes)]
+            return ok(members) if self.raft._isLeader() else (503, "not the leader")
+        kind, key, f = words
+        if kind == "members":
+            change = self.raft.addNodeToCluster if f == "add" else self.raft.removeNodeFromCluster
+            return await_outcome(lambda callback: change(key, callback))
+        op = {"object": kind, "key": key, "f": f, "value": value}
+        if f == "read" and self.reads == "local":
             return self.objects.carry_out(op)
-        answers: Queue[Message] = Queue()
-        self.objects.apply(op, callback=lambda *result: answers.put(outcome(*result)))
-        try:
-            return answers.get(timeout=PATIENCE)
-        except Empty:
-            return {"type": "info", "error": "timeout"}
+        return await_outcome(lambda callback: self.objects.apply(op, callback=callback))
 
 
-class Handler(BaseHTTPRequestHandler):
+class Handler(socketserver.StreamRequestHandler):
+    """Speaks as much HTTP as Faultline and curl need. Loading http.server would take most of the
+    time of a node's start."""
     node: Node
-    protocol_version = "HTTP/1.1"  # connections are kept
     disable_nagle_algorithm = True
 
-    def do_GET(self) -> None:
-        self.answer(self.node.status(), 200 if self.node.raft.isReady() else 503)
+    def handle(self) -> None:
+        with suppress(ConnectionError):
+            while request := self.rfile.readline().split():
+                length = 0
+                while header := self.rfile.readline().strip().lower():
+                    if header.startswith(b"content-length:"):
+                        length = int(header.partition(b":")[2])
+                words = [word for word in request[1].decode().split("/") if word]
+                sent = json.loads(self.rfile.read(length) or "null")
+                status, value = self.node.answer(words, sent)
+                body = json.dumps(value).encode()
+                self.wfile.write(b"HTTP/1.1 %d \r\nContent-Length: %d\r\n\r\n%s"
+                                 % (status, len(body), body))
 
-    def do_POST(self) -> None:
-        op = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
-        self.answer(self.node.carry_out(op))
 
-    def answer(self, value: Message, status: int = 200) -> None:
-        body = json.dumps(value).encode()
-        self.send_response_only(status)
-        self.send_header("Content-Length", str(len(body)))
-        self.end_headers()
-        self.wfile.write(body)
+class Server(socketserver.ThreadingTCPServer):
+    allow_reuse_address = daemon_threads = True
 
 
 def crash(error: threading.ExceptHookArgs) -> None:
@@ -174,7 +202,7 @@ def main() -> None:
     threading.excepthook = crash
     Handler.node = Node(options.name, options.address, peers, options.reads, options.snapshots)
     host = options.address.split(":")[0]
-    ThreadingHTTPServer((host, options.port), Handler).serve_forever()
+    Server((host, options.port), Handler).serve_forever()
 
 
 if __name__ == "__main__":

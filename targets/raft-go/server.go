@@ -74,7 +74,7 @@ func configure(address, snapshots string, preVote bool) (*raft.Config, error) {
 	return config, nil
 }
 
-func start(config *raft.Config, members, reads, kind string) (*Node, error) {
+func start(config *raft.Config, members, reads, kind string, hasExtras bool) (*Node, error) {
 	address := string(config.LocalID)
 	entries, snapshots, err := openStore(kind)
 	if err != nil {
@@ -97,7 +97,16 @@ func start(config *raft.Config, members, reads, kind string) (*Node, error) {
 		return nil, err
 	}
 	n := &Node{objects: newObjects(), address: address, reads: reads}
-	n.raft, err = raft.NewRaft(config, n.objects, entries, entries, snapshots, transport)
+	logs, machine := raft.LogStore(entries), raft.FSM(n.objects)
+	if hasExtras {
+		if logs, machine, err = withExtras(config, entries, n.objects); err != nil {
+			return nil, err
+		}
+	}
+	n.raft, err = raft.NewRaft(config, machine, logs, entries, snapshots, transport)
+	if err == nil && hasExtras {
+		go n.observe()
+	}
 	return n, err
 }
 
@@ -277,12 +286,13 @@ func main() {
 	snapshots := flag.String("snapshots", "500,100", "entries between two, and entries that stay in the log")
 	preVote := flag.String("pre-vote", "on", "on or off")
 	padding := flag.Uint("padding", 0, "bytes that are added to each entry")
+	extras := flag.String("extras", "off", "on or off: a cache of the log, batches and observers")
 	flag.Parse()
 	config, err := configure(*address, *snapshots, *preVote == "on")
 	if err != nil {
 		log.Fatal(err)
 	}
-	n, err := start(config, *members, *reads, *kind)
+	n, err := start(config, *members, *reads, *kind, *extras == "on")
 	if err != nil {
 		log.Fatal(err)
 	}
@@ -292,6 +302,8 @@ func main() {
 	http.HandleFunc("/contents", n.contents)
 	http.HandleFunc("/members", n.members)
 	http.HandleFunc("/members/", n.members)
+	http.HandleFunc("/operator/", n.operate)
+	go n.shutDownAtSignal()
 	host, _, _ := net.SplitHostPort(*address)
 	log.Fatal(http.ListenAndServe(net.JoinHostPort(host, clients), nil))
 }

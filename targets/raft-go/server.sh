@@ -20,6 +20,6 @@ flock 9
 stamp=$(cat "$sources"/*.go | cksum)
 if [ -x "$server" ] && [ -x "$cache/client" ] && grep -qsxF "$stamp" "$server.stamp"; then exit; fi
 cd "$module"
-go build -o "$server" "$sources/server.go" "$sources/objects.go"
+go build -o "$server" "$sources/server.go" "$sources/objects.go" "$sources/operator.go"
 go build -o "$cache/client" "$sources/client.go"
 echo "$stamp" >"$server.stamp"

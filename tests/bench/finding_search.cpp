@@ -9,7 +9,7 @@
 
 #include "harness/cli/plan_flags.hpp"
 #include "harness/recordings/repeat_arguments.hpp"
-#include "harness/search/runner.hpp"
+#include "harness/search/engine/runner.hpp"
 
 namespace faultline::bench {
 namespace {

@@ -203,6 +203,8 @@ set_tests_properties(protocol PROPERTIES LABELS integration TIMEOUT 1800 COST 60
 python_test(api api_test.py -v $<TARGET_FILE:faultline>)
 python_test(twin twin_test.py -v $<TARGET_FILE:faultline>)
 set_tests_properties(api twin PROPERTIES LABELS integration TIMEOUT 1800 COST 100)
+python_test(code_coverage code_coverage_test.py -v $<TARGET_FILE:faultline>)
+set_tests_properties(code_coverage PROPERTIES LABELS integration TIMEOUT 600 COST 20)
 python_test(lean lean_test.py -v $<TARGET_FILE:faultline>)
 set_tests_properties(lean PROPERTIES LABELS integration TIMEOUT 600 COST 60)
 # The field `programs` and its installers, and the trial of `doctor --target`.

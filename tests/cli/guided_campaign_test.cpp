@@ -8,7 +8,7 @@
 
 #include "harness/cli/plan_flags.hpp"
 #include "harness/recordings/repeat_arguments.hpp"
-#include "harness/search/seeds/corpus.hpp"
+#include "harness/search/sources/corpus.hpp"
 #include "tests/cli/program.hpp"
 
 namespace faultline {

@@ -1,5 +1,6 @@
 add_subdirectory(api)
 add_subdirectory(core)
+add_subdirectory(coverage)
 add_subdirectory(json)
 add_subdirectory(store)
 add_subdirectory(import)

@@ -10,11 +10,11 @@
 #include <utility>
 
 #include "harness/cli/campaign/campaign_report.hpp"
+#include "harness/cli/campaign/campaign_screen.hpp"
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/counted.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/failures/accepted_failures.hpp"
-#include "harness/search/campaign/campaign_points.hpp"
 #include "harness/search/campaign/campaign_runner.hpp"
 #include "harness/search/campaign/campaign_sweeps.hpp"
 #include "harness/search/campaign/pages/campaign_page.hpp"
@@ -102,18 +102,21 @@ void print_gaps(const Merged& merged, std::size_t places) {
   }
 }
 
-void print_merged(const Merged& merged, const CampaignSummary& summary) {
-  print_failures(merged.campaign, merged.records);
-  print_table(summary);
-  print_tried_values(merged.records);
-  summary.swept ? print_sweep(*summary.swept) : print_points(merged.points);
-  print_causes(summary);
-  print_conclusion(summary);
+coverage::SourceCoverage coverage_of_shards(const std::vector<std::string>& shards,
+                                            bool is_wanted) {
+  coverage::SourceCoverage all;
+  for (const std::string& shard : shards) {
+    const coverage::SourceCoverage its = require<UsageError>(coverage::read_coverage(shard));
+    if (its.empty() && is_wanted) all.unmeasured.insert(shard + " has no coverage");
+    all.add(its);
+  }
+  return all;
 }
 
 }  // namespace
 
-Outcome merge_shards(const MergeOptions& options, const ResultFiles& files) {
+Outcome merge_shards(const MergeOptions& options, const CodeCoverage& code,
+                     const ResultFiles& files) {
   const std::vector<std::string> shards = shards_among(options.directories);
   std::vector<ShardJournal> journals;
   journals.reserve(shards.size());
@@ -132,14 +135,15 @@ Outcome merge_shards(const MergeOptions& options, const ResultFiles& files) {
   mark_known(accepted.known(), merged.records);
   const CampaignSummary summary = summarise(merged.campaign, merged.records);
   write_campaign_files(files, merged.campaign, merged.records);
+  const CampaignState state{merged.campaign, merged.records, "", merged.points,
+                            code.publish(coverage_of_shards(shards, code.is_wanted()), files)};
   const std::vector<std::string> untried = untried_cases(shards, merged);
   if (options.untried) {
     const char* const end = untried.empty() ? "" : "\n";
     require(replace_file(*options.untried, fmt::format("{}{}", fmt::join(untried, "\n"), end)));
   }
   if (options.html) {
-    const std::string why =
-        write_campaign_page({merged.campaign, merged.records, "", merged.points}, *options.html);
+    const std::string why = write_campaign_page(state, *options.html);
     if (!why.empty()) throw SystemError(why);
   }
   if (options.json) {
@@ -153,9 +157,13 @@ Outcome merge_shards(const MergeOptions& options, const ResultFiles& files) {
   } else {
     print_gaps(merged, shards.size());
     print_untried(untried, options.untried);
-    print_merged(merged, summary);
+    FailurePrinter(options.verbose).print(merged.campaign, merged.records);
+    (options.verbose || merged.campaign.is_only_sweep ? print_details : print_screen)(state,
+                                                                                      summary);
+    print_conclusion(summary);
     if (options.html) fmt::print("  report   {}\n", *options.html);
     files.print_places();
+    code.print_place(stdout);
   }
   print_accepted(accepted, merged.campaign, merged.records, options.json ? stderr : stdout);
   return {summary.total.verdict(), summary.broken.empty()};

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/cli/code_coverage.hpp"
 #include "harness/cli/outcome.hpp"
 #include "harness/cli/result_files.hpp"
 
@@ -17,9 +18,11 @@ struct MergeOptions {
   bool any_build = false;
   bool json = false;
   std::optional<std::string> known_failures;
+  bool verbose = false;
 };
 
 // Throws UsageError or SystemError.
-Outcome merge_shards(const MergeOptions& options, const ResultFiles& files);
+Outcome merge_shards(const MergeOptions& options, const CodeCoverage& code,
+                     const ResultFiles& files);
 
 }  // namespace faultline::cli

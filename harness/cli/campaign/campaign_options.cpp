@@ -30,6 +30,7 @@ void CampaignOptions::add_to(Command& command) {
                     "without --dir, the search is stored in a new directory in DIR/campaigns");
   search.add_to(command);
   files.add_to(command);
+  coverage.add_to(command);
   add_known_failures_option(known_failures, command);
   command.add_value(
       "--run-limit", run_limit, "SECONDS",
@@ -40,6 +41,10 @@ void CampaignOptions::add_to(Command& command) {
   command.add_flag("--keep-all", keep_all, "store valid runs, too");
   command.add_flag("--json", json, "print one line of JSON per run, then a summary").group =
       kOutputOptions;
+  command
+      .add_flag("--verbose", verbose,
+                "print every run that fails; a campaign also ends with all of its tables")
+      .group = kOutputOptions;
   add_plan_options(plan, command);
 }
 

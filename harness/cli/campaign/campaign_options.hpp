@@ -4,6 +4,7 @@
 #include <optional>
 #include <string>
 
+#include "harness/cli/code_coverage.hpp"
 #include "harness/cli/command.hpp"
 #include "harness/cli/jobs/job_file.hpp"
 #include "harness/cli/result_files.hpp"
@@ -28,12 +29,14 @@ struct CampaignOptions {
   std::optional<std::string> directory;
   std::string results = kResultsRoot;
   ResultFileOptions files;
+  CoverageOptions coverage;
   std::optional<std::string> run_limit;
   bool guided = false;
   std::optional<std::string> corpus;
   bool keep_going = false;
   bool keep_all = false;
   bool json = false;
+  bool verbose = false;
   std::optional<std::string> known_failures;
   bool no_sweep = false;
   std::optional<std::string> scenario;  // Only `sweep` has one.

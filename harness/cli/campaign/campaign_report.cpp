@@ -200,6 +200,9 @@ void print_table(const CampaignSummary& summary) {
     print_seeds("missing", cell.missing);
   }
   if (summary.cells.size() > 1) row("all", summary.total);
+}
+
+void print_totals(const CampaignSummary& summary) {
   if (const std::string faults = faults_text(summary.total); !faults.empty()) {
     fmt::print("\nfaults: {}\n", faults);
   }
@@ -254,9 +257,21 @@ void print_left_out(const Campaign& campaign) {
   }
 }
 
-void print_failures(const Campaign& campaign, const std::vector<RunRecord>& records) {
+bool FailurePrinter::is_wanted(const RunRecord& record) {
+  if (record.verdict == Verdict::valid && record.passes()) return false;
+  std::vector<std::string> kinds;
+  for (const FailureSign& sign : signs_of(record.failures)) kinds.push_back(sign.key);
+  for (const BrokenRequirement& broken : record.broken) kinds.push_back(broken.requirement);
+  if (kinds.empty())
+    kinds = {record.failures.doubt.empty() ? record.reason : record.failures.doubt};
+  bool is_new = false;
+  for (const std::string& kind : kinds) is_new |= seen_.emplace(record.cell, kind).second;
+  return is_new || prints_all_;
+}
+
+void FailurePrinter::print(const Campaign& campaign, const std::vector<RunRecord>& records) {
   for (const RunRecord& record : records) {
-    if (record.verdict != Verdict::valid || !record.passes()) print_failure(campaign, record);
+    if (is_wanted(record)) print_failure(campaign, record);
   }
 }
 

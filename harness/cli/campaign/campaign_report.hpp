@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdio>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -12,7 +13,7 @@
 #include "harness/failures/accepted_failures.hpp"
 #include "harness/search/campaign/campaign.hpp"
 #include "harness/search/campaign/campaign_summary.hpp"
-#include "harness/search/runner.hpp"
+#include "harness/search/engine/runner.hpp"
 #include "harness/session/progress.hpp"
 #include "harness/store/json_value.hpp"
 
@@ -55,10 +56,26 @@ class CampaignProgress {
 // `record.kept` is a path that leads there from here.
 void print_failure(const Campaign& campaign, const RunRecord& record);
 
+// Chooses the runs to print among those that are not valid, or did not meet a requirement. A
+// failure that comes again only adds to a count, unless all are to be printed.
+class FailurePrinter {
+ public:
+  explicit FailurePrinter(bool prints_all) : prints_all_(prints_all) {}
+
+  bool is_wanted(const RunRecord& record);  // It remembers the run's failures.
+  void print(const Campaign& campaign, const std::vector<RunRecord>& records);
+
+ private:
+  const bool prints_all_;
+  std::set<std::pair<std::size_t, std::string>> seen_;  // by cell
+};
+
 // Prints the run as a line of JSON, with the name of its cell.
 void print_json(const Campaign& campaign, const RunRecord& record);
 
 void print_table(const CampaignSummary& summary);
+// Prints the faults, calls, situations, rules and goals of all runs together.
+void print_totals(const CampaignSummary& summary);
 void print_sweep(const sweep::Coverage& coverage);
 // Why runs failed, with an example of each cause.
 void print_causes(const CampaignSummary& summary);
@@ -71,8 +88,6 @@ void print_heading(const Campaign& campaign, const RunnerOptions& runner,
                    std::size_t done_before);
 
 void print_left_out(const Campaign& campaign);
-// Those that are not valid, or did not meet a requirement.
-void print_failures(const Campaign& campaign, const std::vector<RunRecord>& records);
 // The last line of --json, with what is `extra`.
 void print_summary_json(const Campaign& campaign, const CampaignSummary& summary, Json extra);
 

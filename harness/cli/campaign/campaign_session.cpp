@@ -9,6 +9,7 @@
 
 #include "harness/cli/campaign/campaign_merge.hpp"
 #include "harness/cli/campaign/campaign_report.hpp"
+#include "harness/cli/campaign/campaign_screen.hpp"
 #include "harness/cli/campaign/machine_rights.hpp"
 #include "harness/cli/plan_flags.hpp"
 #include "harness/core/errors.hpp"
@@ -22,12 +23,11 @@
 #include "harness/recordings/version.hpp"
 #include "harness/registry/registry.hpp"
 #include "harness/report/content/report_json.hpp"
-#include "harness/search/campaign/campaign_points.hpp"
 #include "harness/search/campaign/campaign_runner.hpp"
 #include "harness/search/campaign/pages/campaign_page.hpp"
 #include "harness/search/campaign/pages/sweep_report.hpp"
 #include "harness/search/campaign/plans/swept_scenarios.hpp"
-#include "harness/search/seeds/guided_runs.hpp"
+#include "harness/search/sources/guided_runs.hpp"
 #include "harness/store/run_directory.hpp"
 #include "harness/store/source.hpp"
 
@@ -61,13 +61,17 @@ std::vector<TestPlan> plans_of(const Cells& cells, std::uint64_t seed) {
 }
 
 // The first seed of a test shows the usual faults for a whole minute, which costs as much as
-// several walks. So in a campaign it is a walk, if the next seed is one. But a guided run branches
-// off from an earlier one, whereas all steps of a walk are drawn at once.
+// several walks. So in a campaign it is a walk, if the next seed is one.
 TestPlan searching_plan(PlanOptions options, std::uint64_t seed,
-                        const std::vector<std::string>& avoided, bool is_guided) {
-  const int rounds = !is_guided && seed == TestPlan().seed ? options.plan(seed + 1).walk : 0;
-  if (is_guided || rounds > 0)
-    require<UsageError>(options.give_default("--walk", std::to_string(rounds)));
+                        const std::vector<std::string>& avoided) {
+  const int rounds = seed == TestPlan().seed ? options.plan(seed + 1).walk : 0;
+  if (rounds > 0) require<UsageError>(options.give_default("--walk", std::to_string(rounds)));
+  return options.plan(seed, avoided);
+}
+
+TestPlan timed_plan(PlanOptions options, std::uint64_t seed,
+                    const std::vector<std::string>& avoided) {
+  options.give("--walk", "0");
   return options.plan(seed, avoided);
 }
 
@@ -75,11 +79,11 @@ CampaignSetup setup_of(const CampaignOptions& options, const Cells& cells, std::
   CampaignSetup setup;
   setup.directory = options.directory.value_or(fmt::format(
       "{}/campaigns/{}", options.results, format_time(std::chrono::system_clock::now())));
+  const bool may_walk = options.time || options.cpu || options.plan.is_typed("--walk");
   for (const Cells::Cell& cell : cells.cells) {
-    setup.cells.emplace_back([&cell, is_guided = options.guided](
-                                 std::uint64_t seed, const std::vector<std::string>& avoided) {
-      return searching_plan(cell.options, seed, avoided, is_guided);
-    });
+    setup.cells.emplace_back(std::bind_front(searching_plan, cell.options));
+    setup.walks_beside_guide |=
+        options.guided && may_walk && setup.cells.back()(seed, {}).is_walk();
   }
   if (!options.no_sweep) setup.swept = swept_cells(cells, seed, options.known_failures.has_value());
   setup.search.runs_per_start = options.search.block_size();
@@ -119,9 +123,6 @@ class CampaignSession {
     runner_options_.run_limit = setup_.run_limit;
     runner_options_.installs_apart = time_ || setup_.cpu_limit || setup_.run_limit;
     setup_.plans = plans_;
-    const auto is_walk = [](const TestPlan& plan) { return plan.walk > 0; };
-    if (options.guided && options.plan.is_typed("--walk") && std::ranges::any_of(plans_, is_walk))
-      throw UsageError("--guided: it cannot be given with --walk");
     if (options.corpus && !options.guided) throw UsageError("--corpus: it needs --guided");
   }
 
@@ -136,6 +137,8 @@ class CampaignSession {
   }
 
   int run(const ResultFiles& files) {
+    const CodeCoverage& code = code_.emplace(options_.coverage);
+    std::ranges::for_each(plans_, require_measurable);
     require_rights(plans_);
     if (!options_.shared) return search(files).exit_code();
     const SharedFolder shared(*options_.shared, described(), limits());
@@ -151,9 +154,10 @@ class CampaignSession {
     MergeOptions merge{.html = shared.path() / kCampaignPageFile,
                        .untried = shared.path() / "untried.txt",
                        .json = options_.json,
-                       .known_failures = options_.known_failures};
+                       .known_failures = options_.known_failures,
+                       .verbose = options_.verbose};
     for (int i = 0; i < shard_.count; ++i) merge.directories.push_back(shared.directory_of(i));
-    return merge_shards(merge, files).exit_code();
+    return merge_shards(merge, code, files).exit_code();
   }
 
  private:
@@ -184,6 +188,7 @@ class CampaignSession {
           guided_cells(), Corpus(options_.corpus.value_or(setup_.directory / "corpus"), plan_of));
     }
     CampaignRunner runs(described(), setup_);
+    earlier_code_ = require<UsageError>(coverage::read_coverage(setup_.directory));
     if (time_ && options_.shared) deduct_time_of(runs.records());
     const Campaign& campaign = runs.campaign();
     const std::size_t before = runs.records().size();
@@ -194,7 +199,8 @@ class CampaignSession {
         fmt::print("  guided    {} to learn from in {}\n", counted(guide_->corpus().size(), "run"),
                    guide_->corpus().folder().string());
       }
-      print_failures(campaign, located_records(runs));
+      print_why_no_walks(plans_.front(), options_.plan.given());
+      failures_.print(campaign, located_records(runs));
       flush_output();
     }
     complain();
@@ -205,16 +211,21 @@ class CampaignSession {
     if (!setup_.swept.empty())
       progress.show_sweep(
           [&] { return sweep_progress(campaign, runs.records(), runner_options_.jobs); });
-    PageRhythm page;
+    PageRhythm rhythm;
     const auto write = [&] {
       runs.save_points();
-      write_page(campaign, located_records(runs), runs.points());
+      write_campaign_page({campaign,
+                           located_records(runs),
+                           setup_.directory.string(),
+                           runs.points(),
+                           {stored_code()}},
+                          page());
     };
-    page.tick(write);
+    rhythm.tick(write);
     std::optional<Runner> runner;
     runner_options_.tick = [&] {
       progress.tick(std::chrono::duration<double>(runner->time_of_installing()).count());
-      page.tick(write);
+      rhythm.tick(write);
     };
     if (time_)
       runner_options_.end = std::chrono::steady_clock::now() + std::chrono::nanoseconds(*time_);
@@ -246,7 +257,9 @@ class CampaignSession {
   std::vector<GuidedRuns::Cell> guided_cells() const {
     std::vector<GuidedRuns::Cell> cells;
     for (std::size_t i = 0; i < plans_.size(); ++i) {
-      cells.push_back({cells_.cells[i].description.options, plans_[i], setup_.cells[i]});
+      const Cells::Cell& cell = cells_.cells[i];
+      cells.push_back(
+          {cell.description.options, plans_[i], std::bind_front(timed_plan, cell.options)});
     }
     return cells;
   }
@@ -266,9 +279,12 @@ class CampaignSession {
 
   std::filesystem::path page() const { return setup_.directory / kCampaignPageFile; }
 
-  std::string write_page(const Campaign& campaign, const std::vector<RunRecord>& records,
-                         const std::vector<PointCoverage>& points) const {
-    return write_campaign_page({campaign, records, setup_.directory.string(), points}, page());
+  // Returns what this and earlier runs of the campaign have reached, and stores it.
+  coverage::SourceCoverage stored_code() const {
+    coverage::SourceCoverage all = earlier_code_;
+    all.add(code_->collect());
+    if (!all.empty()) require(write_coverage(all, setup_.directory));
+    return all;
   }
 
   std::vector<RunRecord> located_records(const CampaignRunner& runner) const {
@@ -279,12 +295,12 @@ class CampaignSession {
     return records;
   }
 
-  void see(const Campaign& campaign, const RunRecord& record, CampaignProgress& progress) const {
+  void see(const Campaign& campaign, const RunRecord& record, CampaignProgress& progress) {
     progress.see(record);
     const RunRecord here = located(record, setup_.directory);
     if (options_.json) {
       print_json(campaign, here);
-    } else if (record.verdict != Verdict::valid || !record.passes()) {
+    } else if (failures_.is_wanted(record)) {
       progress.clear();
       print_failure(campaign, here);
     }
@@ -294,43 +310,31 @@ class CampaignSession {
   Outcome conclude(const Campaign& campaign, CampaignRunner& runs, Runner& runner,
                    const CampaignProgress& progress, const ResultFiles& files) {
     const std::vector<RunRecord> records = located_records(runs);
-    const std::vector<PointCoverage> points = runs.points();
     const CampaignSummary summary = summarise(campaign, records);
     const Outcome outcome{summary.total.verdict(), summary.broken.empty()};
     const double spent = progress.seconds();
-    const double a_second = static_cast<double>(progress.done()) / spent;
     write_campaign_files(files, campaign, records);
-    const std::string no_page = write_page(campaign, records, points);
+    // The shards of a shared folder leave the file for lcov to their merge.
+    const CampaignState state{campaign, records, setup_.directory.string(), runs.points(),
+                              options_.shared ? coverage::CoverageReport{stored_code()}
+                                              : code_->publish(stored_code(), files)};
+    const std::string no_page = write_campaign_page(state, page());
     if (!no_page.empty()) fmt::print(stderr, "faultline: warning: no report: {}\n", no_page);
     if (options_.json) {
       print_summary_json(campaign, summary,
                          {{"directory", setup_.directory.string()},
                           {"jobs", runner_options_.jobs},
                           {"wall-seconds", spent}});
+      print_change(state.code, stderr);
       print_accepted(accepted_, campaign, records, stderr);
       return outcome;
     }
-    print_table(summary);
-    print_tried_values(records);
-    summary.swept ? print_sweep(*summary.swept) : print_points(points);
-    print_causes(summary);
-    std::vector<std::string> steerings;
-    for (std::size_t i = 0; i < campaign.cells.size(); ++i) {
-      const std::string cell = campaign.cells.size() > 1 ? campaign.cells[i].name + ": " : "";
-      for (const std::string& line : runs.searches()[i].steerings())
-        steerings.push_back(cell + line);
+    if (options_.verbose || campaign.is_only_sweep) {
+      print_details(state, summary);
+      print_effort(runs, setup_, summary, runner, progress);
+    } else {
+      print_screen(state, summary);
     }
-    print_steerings(steerings);
-    print_costs(runner);
-    fmt::print("\n{} in {:.1f} s, {:.1f} a second, {} at a time\n", counted(progress.done(), "run"),
-               spent, a_second, runner_options_.jobs);
-    if (setup_.cpu_limit) {
-      fmt::print("the {} has used {:.1f} s of CPU in all, and --cpu allows {} s\n", campaign.name(),
-                 summary.total.cpu_seconds, seconds_text(*setup_.cpu_limit));
-    }
-    if (summary.swept && !setup_.keep_going &&
-        std::ranges::any_of(records, &RunRecord::is_new_failure))
-      fmt::print("it has stopped at the first failure; pass --keep-going to try the other cases\n");
     print_conclusion(summary);
     if (guide_) {
       fmt::print("  guided   {} distinct outcomes reached, {} kept in {}\n", guide_->known(),
@@ -341,6 +345,7 @@ class CampaignSession {
     if (no_page.empty()) fmt::print("  report   {}\n", page().string());
     fmt::print("  journal  {}\n", (setup_.directory / kCampaignFile).string());
     files.print_places();
+    if (!options_.shared) code_->print_place(stdout);
     if (summary.total.missing() > 0) {
       fmt::print("  continue {}\n", options_.shared ? own_command(typed({"--only-surveys"}))
                                                     : resume_command(campaign, summary.total,
@@ -362,6 +367,9 @@ class CampaignSession {
   std::optional<GuidedRuns> guide_;
   std::optional<Duration> time_;  // for all runs together
   bool has_failed_run_ = false;
+  FailurePrinter failures_{options_.verbose};
+  std::optional<CodeCoverage> code_;
+  coverage::SourceCoverage earlier_code_;
 };
 
 }  // namespace

@@ -31,7 +31,7 @@ void choose_seeds(CampaignOptions& options, Command& command) {
   if (given == 0 && is_timed) options.seeds = fmt::format("1-{}", SeedSet::kMost);
   if (options.seeds == "random")
     options.draw_seeds(command, is_timed ? SeedSet::kMost : kSeedsWithoutTime);
-  options.no_sweep |= options.guided || (given > 0 && !is_timed);
+  options.no_sweep |= (options.guided || given > 0) && !is_timed;
 }
 
 }  // namespace

@@ -27,6 +27,7 @@
 #include "harness/environments/ssh/library_version.hpp"
 #include "harness/failures/checked_known_bugs.hpp"
 #include "harness/plan/flag_values.hpp"
+#include "harness/planning/assembly.hpp"
 #include "harness/recordings/recorded_run.hpp"
 #include "harness/recordings/version.hpp"
 #include "harness/registry/registry.hpp"

@@ -30,10 +30,11 @@
 #include "harness/core/tools/standard_output.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/plan/flag_values.hpp"
+#include "harness/planning/assembly.hpp"
+#include "harness/planning/maelstrom_plans.hpp"
+#include "harness/planning/plan_options.hpp"
 #include "harness/recordings/recorded_run.hpp"
-#include "harness/registry/maelstrom_nodes.hpp"
-#include "harness/registry/plan_options.hpp"
-#include "harness/search/runner.hpp"
+#include "harness/search/sources/series.hpp"
 #include "harness/session/virtual_recording.hpp"
 #include "targets/engine/folder/checked_json.hpp"
 #include "targets/maelstrom/options.hpp"
@@ -225,21 +226,22 @@ class MaelstromRuns {
     print_heading();
     Verdict verdict = Verdict::valid;
     Runner runner({});
-    Trial trial{.test = {plan_, {}, true},
-                .keep = Trial::Keep::all,
-                .results = given_.results,
-                .is_confirmed = true};
-    for (std::uint64_t i = 0; i < count && verdict != Verdict::invalid && !runner.is_stopped();
-         ++i) {
-      if (i > 0) trial.test.plan.seed = ++plan_.seed;
-      const StoredRun done = runner.run_one(trial).stored();
+    const auto test_at = [this](std::size_t position) {
+      ScheduledTest test{plan_, {}, true};
+      test.plan.seed += position;
+      return std::optional(test);
+    };
+    const auto print = [&](const ScheduleRuns& test) {
+      const StoredRun& done = test.decisive;
       print_messages(done.run, given_.log);
-      fmt::print("seed {}: {}\n", plan_.seed, run_line(done));
-      print_judgement(done.judgement, plan_, done.run);
+      fmt::print("seed {}: {}\n", test.plan.seed, run_line(done));
+      print_judgement(done.judgement, test.plan, done.run);
       flush_output();
       if (!done.judgement.unsaved.empty()) throw SystemError(done.judgement.unsaved);
       verdict = worst(verdict, done.judgement.report.verdict);
-    }
+      return verdict != Verdict::invalid;
+    };
+    SeriesRunner(runner, given_.results, true).run({count, test_at, nullptr, print});
     return verdict;
   }
 

@@ -203,7 +203,7 @@ Attempts attempt(const RecordedRun& recorded, const ReplayOptions& options,
                  const Schedule& schedule, int planned, Teller& teller) {
   Attempts attempts{.planned = planned, .shown = {}};
   // Another node may lead this time, which only the steps of a scenario can follow.
-  const bool plays_steps = !recorded.schedule && !recorded.plan.scenario.empty();
+  const bool plays_steps = !recorded.schedule && recorded.plan.has_steps();
   while (attempts.done < planned && !interrupted()) {
     StoredRun now = run_stored(recorded.plan, options.results, plays_steps ? nullptr : &schedule);
     teller.say(attempt_line(attempts.done + 1, planned, now));

@@ -7,6 +7,7 @@
 #include <memory>
 #include <optional>
 
+#include "harness/cli/code_coverage.hpp"
 #include "harness/cli/commands.hpp"
 #include "harness/cli/result_files.hpp"
 #include "harness/cli/run/seed_groups.hpp"
@@ -18,12 +19,11 @@
 #include "harness/environments/virtual/command/command_streams.hpp"
 #include "harness/environments/virtual/loading/image.hpp"
 #include "harness/plan/flag_values.hpp"
+#include "harness/planning/plan_options.hpp"
 #include "harness/recordings/recorded_run.hpp"
 #include "harness/recordings/scratch_folder.hpp"
 #include "harness/recordings/version.hpp"
-#include "harness/registry/command_plans.hpp"
-#include "harness/registry/plan_options.hpp"
-#include "harness/search/runner.hpp"
+#include "harness/search/sources/command_seeds.hpp"
 #include "targets/engine/version_source.hpp"
 
 namespace faultline::cli {
@@ -39,6 +39,7 @@ struct CommandOptions {
   std::optional<std::string> time_limit;
   std::optional<std::string> results;
   ResultFileOptions files;
+  CoverageOptions coverage;
   bool has_no_holds = false;
   bool fails_fast = false;
   bool json = false;
@@ -98,21 +99,23 @@ class CommandRuns {
       : options_(options),
         seeds_(options.series.read(options.seed.has_value(), kMaxSeeds)),
         first_seed_(parse_seed(options.seed.value_or("1"))),
-        time_limit_(options.time_limit ? parse_seconds("--time-limit", *options.time_limit)
-                                       : kUsualCommandLimit),
+        time_limit_(options.time_limit
+                        ? std::optional(parse_seconds("--time-limit", *options.time_limit))
+                        : std::nullopt),
         command_(with_results(options)) {}
 
   // A list is no test, so nothing is stored. Catch2 2 exits with the number of its tests.
   int list_tests(const ResultFiles& files) {
     files.write({"", Verdict::unknown, "the command only lists its tests", {}});
-    FinishedTrial run = run_with_our_streams();
-    return is_result(run.outcome) ? end_of_command(run.outcome).status : 128 + SIGINT;
+    const std::optional<FinishedTrial> run = run_with_our_streams();
+    return run ? end_of_command(run->outcome).status : 128 + SIGINT;
   }
 
   // Our own lines go to standard error, and only if the command has failed.
   int run_once(const ResultFiles& files) {
-    FinishedTrial run = run_with_our_streams();
-    if (!is_result(run.outcome)) return 128 + SIGINT;
+    std::optional<FinishedTrial> ended = run_with_our_streams();
+    if (!ended) return 128 + SIGINT;
+    FinishedTrial& run = *ended;
     const CommandEnd end = end_of_command(run.outcome);
     if (!run.outcome.passes()) {
       command_.keep(run);
@@ -138,20 +141,13 @@ class CommandRuns {
     };
     prepare_for_workers();
     Runner runner(wanted);
-    std::size_t begun = 0;
     std::string no_tests;  // The command's warning that it has none is passed on.
-    const auto propose = [&] {
-      return begun < seeds_.count ? std::optional(trial(begun++)) : std::nullopt;
-    };
-    const auto read = [&](FinishedTrial run) {
-      if (run.outcome.passes()) {
-        fit_time_limit(run.outcome.history.back().time);
-        no_tests = end_of_command(run.outcome).text;
-      }
-      if (is_result(run.outcome)) groups.add(std::move(run));
-      return groups.failed() == 0;
-    };
-    options_.fails_fast ? runner.run_in_order(propose, read) : runner.run(propose, read);
+    CommandSeeds source(source_options(seeds_), [&](FinishedTrial run) {
+      if (run.outcome.passes()) no_tests = end_of_command(run.outcome).text;
+      groups.add(std::move(run));
+      return groups.failed() == 0 || !options_.fails_fast;
+    });
+    search(runner, source, options_.fails_fast ? Outcomes::in_order : Outcomes::as_they_end);
     progress.clear();
     if (has_seen_signal()) {
       fmt::print(stderr, "faultline: the search was interrupted\n");
@@ -167,31 +163,23 @@ class CommandRuns {
   }
 
  private:
-  FinishedTrial run_with_our_streams() const {
+  // Returns nullopt if a signal has ended the run.
+  std::optional<FinishedTrial> run_with_our_streams() const {
     virtual_time::pass_streams_through();
     hide_progress();
-    return {trial(0), Runner({}).run_one(trial(0))};
+    std::optional<FinishedTrial> ended;
+    CommandSeeds source(source_options({seeds_.listed}), [&ended](FinishedTrial run) {
+      ended = std::move(run);
+      return false;
+    });
+    Runner runner({});
+    search(runner, source, Outcomes::as_they_end);
+    return ended;
   }
 
-  Trial trial(std::size_t number) const {
-    return {.test = {plan_of_command(command_.command(), seeds_.at(number, first_seed_),
-                                     time_limit_, !options_.has_no_holds),
-                     {},
-                     true},
-            .id = number,
-            .keep = Trial::Keep::failures,
-            .results = scratch_.path(),
-            .wants_history = true};
-  }
-
-  // A test that hangs while its servers keep ticking would cost minutes until the usual limit. The
-  // least limit lets the time-out of `go test` come first, which names the test.
-  void fit_time_limit(Duration passed_after) {
-    constexpr Duration kMinLimit = kSecond * 11 * 60;
-    longest_pass_ = std::max(longest_pass_, passed_after);
-    if (!options_.time_limit)
-      time_limit_ =
-          std::clamp(longest_pass_ / kSecond * kSecond * 20, kMinLimit, kUsualCommandLimit);
+  CommandSeeds::Options source_options(const SeedsToTry& seeds) const {
+    return {command_.command(),     seeds,          first_seed_, time_limit_,
+            !options_.has_no_holds, scratch_.path()};
   }
 
   RunnerOptions runner_options() const {
@@ -203,20 +191,10 @@ class CommandRuns {
     return wanted;
   }
 
-  // Removes a run that was cut short or could not be done, and throws the error of the latter.
-  static bool is_result(TrialOutcome& outcome) {
-    const bool is_cut_short =
-        (outcome.was_cut_short || interrupted()) && outcome.verdict() == Verdict::unknown;
-    if (is_cut_short || outcome.trouble != TrialOutcome::Trouble::none) outcome.discard();
-    if (!is_cut_short) outcome.rethrow();
-    return !is_cut_short;
-  }
-
   const CommandOptions& options_;
   const SeedsToTry seeds_;
   const std::uint64_t first_seed_;
-  Duration time_limit_;
-  Duration longest_pass_ = 0;
+  const std::optional<Duration> time_limit_;
   const UsersCommand command_;
   const ScratchFolder scratch_{"seeds"};  // Only the runs that are kept touch the user's folder.
 };
@@ -229,8 +207,11 @@ int run_users_command(const CommandOptions& options) {
     CommandRuns runs(options);
     watch_signals();
     if (only_lists_tests(options.given.argv)) return runs.list_tests(files);
+    const CodeCoverage coverage(options.coverage);
     const bool has_seeds = options.series.is_given() || options.json;
-    return has_seeds ? runs.run_seeds(files) : runs.run_once(files);
+    const int status = has_seeds ? runs.run_seeds(files) : runs.run_once(files);
+    coverage.conclude(files, has_seeds && !options.json ? stdout : stderr);
+    return status;
   });
 }
 
@@ -273,6 +254,7 @@ void add_run_command(Command& program) {
   command.add_flag("--no-holds", options->has_no_holds,
                    "hold and switch no threads, so that the code gets no breakpoints");
   options->files.add_to(command);
+  options->coverage.add_to(command);
   command.run = [options] { return run_users_command(*options); };
 }
 

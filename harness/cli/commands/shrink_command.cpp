@@ -22,6 +22,7 @@
 #include "harness/core/tools/utf8.hpp"
 #include "harness/plan/environment_traits.hpp"
 #include "harness/plan/flag_values.hpp"
+#include "harness/planning/assembly.hpp"
 #include "harness/recordings/recorded_run.hpp"
 #include "harness/recordings/scenario_file.hpp"
 #include "harness/recordings/scenario_tests.hpp"
@@ -81,9 +82,9 @@ FailedRun open_failed(RecordedRun recorded, const ShrinkTime& time) {
                     recorded.run.path().string(), to_string(report.verdict)));
   }
   SameFailure failure = SameFailure::of(report);
-  std::string steps = recorded.plan.scenario;
+  std::string steps = recorded.plan.scenario.text();
   if (failure.name.kind != run_kind::kUnmetExpectation) {
-    recorded.plan.scenario.clear();
+    recorded.plan.scenario = {};
     recorded.plan.scenario_name.clear();
   }
   return {std::move(recorded), std::move(history), std::move(report), std::move(failure),
@@ -143,7 +144,7 @@ ShrinkEnd::Test write_regression_test(const ShrinkOptions& options, const Shrink
     if (!copy.empty()) write_file(copy, text);
     return copy.empty() ? last.run.file(name).string() : copy;
   };
-  const bool is_scenario = found.test.random && !found.test.plan.scenario.empty();
+  const bool is_scenario = found.test.random && found.test.plan.has_steps();
   std::filesystem::path copy = options.test.value_or("");
   if (!is_scenario && has_yaml_name(copy)) copy.replace_extension(".jsonl");
   const bool wants_yaml = has_yaml_name(copy);
@@ -322,7 +323,7 @@ std::optional<ShrinkResult> search_calls(FailedRun& failed, const ShrinkOptions&
   if (!calls) return std::nullopt;
   end.seconds = to_seconds(time.spent());
   end.runs = calls->runs;
-  failed.scenario = std::exchange(calls->plan.scenario, "");
+  failed.scenario = std::exchange(calls->plan.scenario, {}).text();
   failed.recorded.plan = calls->plan;
   calls->plan.scenario_name.clear();
   const ScheduledTest test{calls->plan, schedule_of(calls->history, Aims::as_given)};

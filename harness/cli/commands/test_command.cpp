@@ -18,6 +18,7 @@
 #include "harness/core/tools/utf8.hpp"
 #include "harness/failures/checked_known_bugs.hpp"
 #include "harness/plan/flag_values.hpp"
+#include "harness/planning/assembly.hpp"
 #include "harness/recordings/schedule_file.hpp"
 #include "harness/recordings/test_files.hpp"
 #include "harness/registry/registry.hpp"
@@ -112,20 +113,28 @@ Outcome test_several(const TestOptions& options, const SeedsToTry& seeds,
                         files);
 }
 
+Outcome run_wanted(TestOptions& options, const ResultFiles& files) {
+  sort_tests(options);
+  const SeedsToTry seeds = options.series.read(options.plan.is_typed("--seed"), kMostRuns);
+  if (names_several_tests(options)) return test_several(options, seeds, files);
+  if (seeds.listed && !options.schedule)
+    options.plan.give("--seed", std::to_string(seeds.listed->at(0)));
+  ScheduledTest test = wanted(options);
+  if (seeds.listed) test.runs = 1;
+  require<UsageError>(checked_known_bugs(test.plan.target));
+  require_measurable(test.plan);
+  check_room_for_seeds(seeds, test);
+  return run_test(test, options, seeds, files);
+}
+
 Outcome test(TestOptions options) {
   const ResultFiles files("faultline test", options.files);
   try {
     return files.watch([&] {
-      sort_tests(options);
-      const SeedsToTry seeds = options.series.read(options.plan.is_typed("--seed"), kMostRuns);
-      if (names_several_tests(options)) return test_several(options, seeds, files);
-      if (seeds.listed && !options.schedule)
-        options.plan.give("--seed", std::to_string(seeds.listed->at(0)));
-      ScheduledTest test = wanted(options);
-      if (seeds.listed) test.runs = 1;
-      require<UsageError>(checked_known_bugs(test.plan.target));
-      check_room_for_seeds(seeds, test);
-      return run_test(test, options, seeds, files);
+      const CodeCoverage coverage(options.coverage);
+      const Outcome outcome = run_wanted(options, files);
+      coverage.conclude(files, options.json ? stderr : stdout);
+      return outcome;
     });
   } catch (const EnvironmentLost& lost) {
     throw SystemError(lost.what());
@@ -159,6 +168,7 @@ void add_test_command(Command& program) {
   command.add_flag("--json", options->json, "print one line of JSON per run").group =
       kOutputOptions;
   options->files.add_to(command);
+  options->coverage.add_to(command);
   add_known_failures_option(options->known_failures, command);
   command.run = [options] { return test(*options).exit_code(); };
 }

@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "harness/report/results.hpp"
-#include "harness/search/trial.hpp"
+#include "harness/search/engine/trial.hpp"
 
 namespace faultline::cli {
 

@@ -7,7 +7,7 @@
 
 #include "harness/core/tested_command.hpp"
 #include "harness/core/tools/file_descriptor.hpp"
-#include "harness/search/trial.hpp"
+#include "harness/search/engine/trial.hpp"
 
 namespace faultline::cli {
 

@@ -244,6 +244,7 @@ bool Supervisor::finish_call(Thread& thread) {
   if (debugging.calls.is_open()) note_call(thread, reply);
   spinning.note_reply(thread, reply);
   note_transfer(thread, reply);
+  if (probes && thread.tracee.call() == SYS_listen) probes->note_server(*thread.process);
   if (reply.kind() == Reply::Kind::waits) {
     wake_monitor_for(*this, thread);
     if (std::exchange(thread.signalled, false)) processes.scheduler.wake(thread, Woken::by_signal);

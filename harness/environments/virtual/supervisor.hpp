@@ -15,6 +15,7 @@
 #include "harness/core/result.hpp"
 #include "harness/environments/virtual/command/running_command.hpp"
 #include "harness/environments/virtual/command/work_meter.hpp"
+#include "harness/environments/virtual/coverage/probes.hpp"
 #include "harness/environments/virtual/holds/holds.hpp"
 #include "harness/environments/virtual/points/points.hpp"
 #include "harness/environments/virtual/processes/shared_processor.hpp"
@@ -109,6 +110,7 @@ class Supervisor {
   Tally tally;
   CodeFiles code;
   std::optional<Holds> holds;             // It is made when the controller first asks for one.
+  std::optional<Probes> probes;           // Only a run with --coverage has them.
   std::optional<RunningCommand> command;  // of `faultline run`
   std::optional<WorkMeter> work;          // Only such a command has one.
   Spinning spinning{*this};

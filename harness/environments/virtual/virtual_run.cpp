@@ -51,6 +51,7 @@ class Attempt {
     auto channels = local::Channel::make_pair();
     if (!channels) return channels.error();
     Order order{std::filesystem::absolute(run_.directory), std::move(given), run_.has_points};
+    if (run_.probes != nullptr) order.trial = run_.probes->trial;
     if (auto begun = begin(std::move(order), std::move(channels->second)); !begun) {
       return begun.error();
     }
@@ -76,7 +77,8 @@ class Attempt {
                       told["run time"],    told["busy"],
                       told["why forced"],  told["halted"],
                       told["stall"],       machine_files_in(*end),
-                      told["cpu"],         told["missed timer"]};
+                      told["cpu"],         told["missed timer"],
+                      told["nodes"],       told["clients"]};
   }
 
   // Returns why the run has to be done again without checkpoints, or an empty text.

@@ -16,6 +16,7 @@
 #include "harness/core/protocol/protocol_check.hpp"
 #include "harness/core/result.hpp"
 #include "harness/core/time.hpp"
+#include "harness/coverage/shared_probes.hpp"
 #include "harness/environments/linux/host_folders.hpp"
 #include "harness/environments/stack/stack.hpp"
 #include "harness/environments/virtual/checkpoints/shelf.hpp"
@@ -85,6 +86,8 @@ struct VirtualRun {
   // traced while it loads.
   bool has_idle_controller = false;
   Messages messages = {};
+  coverage::SharedProbes* probes = nullptr;  // If there are any, they measure these source files.
+  coverage::PathFilter covered_paths = {};
 };
 
 // How it went.
@@ -104,6 +107,8 @@ struct VirtualEnd {
   Duration cpu = 0;  // All processes of the world used so much CPU time for this run.
   // A sentence, if the tested command has failed and has computed while a timer was due.
   std::string missed_timer = {};
+  Duration busy_nodes = 0;  // These are the sums of `busy`, without the controller.
+  Duration busy_clients = 0;
 };
 
 // Returns a sentence that names the programs which kept the processor busy, if the run took at

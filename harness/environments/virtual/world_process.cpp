@@ -130,6 +130,12 @@ json result_of(const Supervisor& supervisor, const Process& controller) {
   const Tally& tally = supervisor.tally;
   json refusals = json::array();
   for (const Refusal& one : tally.refusals) refusals.push_back(one.program + ": " + one.what);
+  Duration nodes = 0;
+  Duration clients = 0;
+  for (const auto& process : supervisor.processes.all) {
+    if (process.get() != &controller)
+      (process->host->node == kClients ? clients : nodes) += process->load.real_time;
+  }
   const int status = controller.status;
   const bool has_failed = supervisor.command && supervisor.command->end().status != 0;
   return {{"status", WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status)},
@@ -139,6 +145,8 @@ json result_of(const Supervisor& supervisor, const Process& controller) {
           {"refusals", refusals},
           {"run time", supervisor.run_time()},
           {"busy", tally.busy},
+          {"nodes", nodes},
+          {"clients", clients},
           {"cpu", supervisor.cpu_time()},
           {"why forced", tally.why_forced},
           {"missed timer", has_failed && supervisor.work ? supervisor.work->missed_timer() : ""},
@@ -174,6 +182,8 @@ json supervise(const VirtualRun& run, OrderedRun& ordered, const FileDescriptor&
   supervisor.network.exchange.resend_interval = run.resend_interval;
   supervisor.loading.has_idle_controller = run.has_idle_controller;
   supervisor.processes.switches = run.switches;
+  if (run.probes != nullptr)
+    supervisor.probes.emplace(*run.probes, run.covered_paths, ordered.order.trial);
   supervisor.spinning.counting_loops = run.counting_loops;
   connect_supervisor(supervisor, ordered);
   tap_messages(run, supervisor, ordered);

@@ -43,22 +43,20 @@ function factsOf({summary, seconds, seeds}) {
   return facts;
 }
 
-function triedAnswer({summary, sweep, coverage, left_out: leftOut}) {
-  const gaps = [];
-  let headline = plural(summary.runs, 'run');
-  if (sweep) {
-    const unit = sweep.shares.cases[1] ? 'case' : 'scenario';
-    const [done, all] = sweep.shares[unit + 's'];
-    headline += `, ${count(done)} of ${plural(all, unit)}`;
-    if (done < all) gaps.push(plural(all - done, unit));
-    if (sweep.skipped) gaps.push(plural(sweep.skipped, 'skipped scenario'));
-    gaps.push(...sweep.omissions);
-  } else if (summary.missing) {
-    gaps.push(plural(summary.missing, 'planned run'));
-  }
-  if (leftOut.length) gaps.push(plural(leftOut.length, 'combination'));
-  const faults = coverage.runs ? `The runs had ${plural(coverage.faults.length, 'kind')} of fault. ` : '';
-  return [headline, faults + (gaps.length ? `Not tried: ${gaps.join(', ')}.` : '')];
+function testedAnswer({summary, tested, untested, code, left_out: leftOut}) {
+  const lines = code?.files.length ? `, ${percentOf(partOf(code.files))} of the lines` : '';
+  const gaps = untested.length + leftOut.length + (summary.missing ? 1 : 0);
+  return [plural(summary.runs, 'run') + lines,
+    tested[0][1] + '.' + (gaps ? ' Some things were not tested.' : '')];
+}
+
+function showTested({summary, tested, untested, left_out: leftOut}) {
+  const gaps = [...untested];
+  if (summary.missing && !summary.sweep) gaps.push(['runs', plural(summary.missing, 'planned run')]);
+  if (leftOut.length) gaps.push(['combinations', `${count(leftOut.length)} were left out`]);
+  byId('tested-list').append(...terms(tested));
+  byId('untested-list').append(...terms(gaps));
+  byId('untested-title').hidden = !gaps.length;
 }
 
 function showAnswers(campaign) {
@@ -69,7 +67,8 @@ function showAnswers(campaign) {
   byId('facts').before(element('div', {id: 'answers'},
     answer('Which bugs are there?', bugs, bugsAnswer(campaign)),
     answer('What do the failing runs share?', bugs, sharedAnswer(campaign)),
-    answer('What was tried?', campaign.sweep ? '#sweep' : '#cells', triedAnswer(campaign))));
+    answer('What was tested?', '#tested', testedAnswer(campaign)),
+    answer('What would test the most more?', null, ['The next step', campaign.next])));
 }
 
 function showValues({values}) {
@@ -131,6 +130,22 @@ function showFaults({summary, coverage}) {
   }
 }
 
+// Draws a line from the origin through the points, in a frame that ends at these two values.
+function lineChart(points, right, top, label) {
+  const svg = (tag, attributes) => {
+    const made = document.createElementNS('http://www.w3.org/2000/svg', tag);
+    for (const [name, value] of Object.entries(attributes)) made.setAttribute(name, value);
+    return made;
+  };
+  const [width, height] = [480, 80];
+  const corners = [[0, 0], ...points].map(([x, y]) =>
+    (width * x / right).toFixed(1) + ',' + (height * (1 - y / top)).toFixed(1));
+  const chart = svg('svg', {viewBox: `-1 -1 ${width + 2} ${height + 2}`, class: 'growth',
+    role: 'img', 'aria-label': label});
+  chart.append(svg('rect', {width, height}), svg('polyline', {points: corners.join(' ')}));
+  return chart;
+}
+
 // Of a guided campaign: how many different outcomes of assertions it had reached after each run.
 function showGrowth({growth}) {
   const [runs, most] = growth.at(-1) ?? [0, 0];
@@ -139,18 +154,7 @@ function showGrowth({growth}) {
   const half = growth.find(([, sum]) => 2 * sum >= most)[0];
   byId('growth-note').append('By the assertions of their nodes, the runs reached ' + count(most) +
     ' different things, half of them within ' + plural(half, 'run') + '.');
-  const svg = (tag, attributes) => {
-    const made = document.createElementNS('http://www.w3.org/2000/svg', tag);
-    for (const [name, value] of Object.entries(attributes)) made.setAttribute(name, value);
-    return made;
-  };
-  const [width, height] = [480, 80];
-  const points = [[0, 0], ...growth].map(([x, y]) =>
-    (width * x / runs).toFixed(1) + ',' + (height * (1 - y / Math.max(most, 1))).toFixed(1));
-  const chart = svg('svg', {viewBox: `-1 -1 ${width + 2} ${height + 2}`, class: 'growth',
-    role: 'img', 'aria-label': 'different things reached, by runs done'});
-  chart.append(svg('polyline', {points: points.join(' ')}));
-  byId('growth-chart').append(chart);
+  byId('growth-chart').append(lineChart(growth, runs, most, 'different things reached, by runs done'));
 }
 
 function showSlowest({slowest}) {
@@ -171,6 +175,7 @@ function showCampaign() {
   const campaign = JSON.parse(byId('run').textContent);
   campaign.caution = campaign.caution || cautionOf(campaign);
   showVerdict(campaign);
+  if (campaign.system) byId('verdict').querySelector('h1').prepend(fromRun(campaign.system), ': ');
   // A full bar would make a sweep look complete, and its own section has bars for its progress.
   if (!campaign.sweep) byId('verdict').after(share(campaign.summary));
   showFacts({...campaign, facts: factsOf(campaign)});
@@ -178,6 +183,8 @@ function showCampaign() {
   showAnswers(campaign);
   showCauses(campaign);
   showFailures(campaign);
+  showTested(campaign);
+  showCode(campaign);
   showCells(campaign);
   showSweep(campaign);
   showValues(campaign);

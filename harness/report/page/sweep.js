@@ -28,7 +28,7 @@ function showCoverage({shares, facts, undecided}) {
       element('strong', {}, `${count(done)} of ${count(all)}`),
       share({valid: done, missing: Math.max(0, all - done)}), element('div', {class: 'note'}, words)));
   }
-  const gaps = facts.filter(([name]) => !Object.hasOwn(kMeters, name));
+  const gaps = facts.filter(([name]) => !Object.hasOwn(kMeters, name) && name !== 'faults');
   if (undecided) gaps.push(['unknown', `${plural(undecided, 'case')} ended without a verdict`]);
   if (!gaps.length) return;
   byId('sweep-facts').append(element('h3', {}, 'Not covered'),

@@ -188,7 +188,7 @@ Task<> follow_final_phase(const TestPlan& plan, const ScheduledPhase& phase, Par
                           Interpreter& interpreter) {
   ScheduledPhase part;
   bool has_asked = false;
-  bool has_checks = !parts.own_ops.before_last_checks || plan.scenario.empty();
+  bool has_checks = !parts.own_ops.before_last_checks || !plan.has_steps();
   for (const Op& op : phase.ops) {
     if ((op.f == kHandOver || op.f == kCompareAnswers) && !std::exchange(has_checks, true)) {
       co_await interpreter.run(scheduled(part));

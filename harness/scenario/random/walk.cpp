@@ -13,9 +13,9 @@
 #include <utility>
 
 #include "harness/core/errors.hpp"
+#include "harness/core/faults/fault_kinds.hpp"
 #include "harness/core/tools/trimmed.hpp"
 #include "harness/scenario/language.hpp"
-#include "harness/scenario/random/walk_rules.hpp"
 #include "harness/scenario/scenario_reader.hpp"
 
 namespace faultline::scenario {
@@ -24,6 +24,27 @@ namespace {
 // Each of these faults takes several seconds or thousands of writes, so a walk has it only once.
 constexpr std::string_view kLongFaults = "lag stall";
 
+constexpr std::array<std::pair<std::string_view, int>, 16> kAbilities{{
+    {"peers", WalkSetup::peers},
+    {"leader", WalkSetup::leader},
+    {"raft", WalkSetup::raft},
+    {"paxos", WalkSetup::paxos},
+    {"protocol", WalkSetup::raft | WalkSetup::paxos},
+    {"clients", WalkSetup::clients},
+    {"crowd", WalkSetup::crowd},
+    {"snapshots", WalkSetup::snapshots},
+    {"power", WalkSetup::power},
+    {"hand-over", WalkSetup::hand_over},
+    {"removal", WalkSetup::removal},
+    {"preferences", WalkSetup::preferences},
+    {"api", WalkSetup::api},
+    {"demotion", WalkSetup::demotion},
+    {"one-voter", WalkSetup::one_voter},
+    {"twin", WalkSetup::twin},
+}};
+// Walker::holds() works these needs out.
+constexpr std::string_view kDerivedNeeds = "first away events";
+
 std::vector<std::string> parts_of(const std::string& text, const char* separator) {
   std::vector<std::string> parts;
   return boost::algorithm::split(parts, text, boost::algorithm::is_any_of(separator));
@@ -31,7 +52,10 @@ std::vector<std::string> parts_of(const std::string& text, const char* separator
 
 class Walker {
  public:
-  Walker(const WalkSetup& setup, Rng rng) : setup_(setup), rng_(rng) {}
+  Walker(const WalkSetup& setup, Rng rng) : setup_(setup), rng_(rng) {
+    static const std::string kUnknown = unknown_name_in(walk_rules());
+    if (!kUnknown.empty()) throw std::logic_error("the grammar of walks lacks " + kUnknown);
+  }
 
   Scenario walk() {
     std::vector<std::string> untried = setup_.nemeses;
@@ -46,7 +70,9 @@ class Walker {
     const bool has_unfit_faults = !untried.empty() && meanings_of("EPISODES").size() == 1;
     if (holds("twin") && !has_unfit_faults) return walk_with_twin();
     add("<BEGIN>");
+    if (setup_.has_many_keys) add("<BULK>");
     for (int round = 0; round < setup_.rounds; ++round) {
+      if (setup_.has_idle_minutes && round == setup_.rounds / 2) add("<IDLE>");
       if (holds("api") && round % 2 == 0) {
         add("<ANSWERS>");
         continue;
@@ -86,25 +112,6 @@ class Walker {
   }
 
   bool holds(const std::string& need) const {
-    using enum WalkSetup::Ability;
-    constexpr std::array<std::pair<std::string_view, int>, 16> kAbilities{{
-        {"peers", peers},
-        {"leader", leader},
-        {"raft", raft},
-        {"paxos", paxos},
-        {"protocol", raft | paxos},
-        {"clients", clients},
-        {"crowd", crowd},
-        {"snapshots", snapshots},
-        {"power", power},
-        {"hand-over", hand_over},
-        {"removal", removal},
-        {"preferences", preferences},
-        {"api", api},
-        {"demotion", demotion},
-        {"one-voter", one_voter},
-        {"twin", twin},
-    }};
     if (need.starts_with('!')) return !holds(need.substr(1));
     if (need == "first") return is_first_round_;
     if (need == "away") return !meanings_of("AWAY").empty();
@@ -169,6 +176,26 @@ class Walker {
 };
 
 }  // namespace
+
+std::string unknown_name_in(std::span<const WalkRule> rules) {
+  for (const WalkRule& rule : rules) {
+    for (std::size_t at = rule.text.find('<'); at != std::string_view::npos;
+         at = rule.text.find('<', at + 1)) {
+      const std::string_view inner = rule.text.substr(at + 1, rule.text.find('>', at) - at - 1);
+      const bool is_symbol = inner.find_first_of("<|0123456789") == std::string_view::npos;
+      if (is_symbol && std::ranges::count(rules, inner, &WalkRule::symbol) == 0)
+        return std::string(inner);
+    }
+    for (const std::string& word : words_of(rule.needs)) {
+      const std::string need = word.substr(word.starts_with('!') ? 1 : 0);
+      const auto names_it = [&need](const auto& ability) { return ability.first == need; };
+      if (!is_among(need, kDerivedNeeds) && std::ranges::none_of(kAbilities, names_it) &&
+          std::ranges::count(fault_kinds(), need, &FaultKind::name) == 0)
+        return need;
+    }
+  }
+  return "";
+}
 
 Scenario draw_walk(const WalkSetup& setup, Rng rng) {
   return Walker(setup, rng).walk();

@@ -7,6 +7,7 @@
 
 #include "harness/core/rng.hpp"
 #include "harness/core/time.hpp"
+#include "harness/scenario/random/walk_rules.hpp"
 #include "harness/scenario/scenario.hpp"
 
 namespace faultline::scenario {
@@ -36,7 +37,13 @@ struct WalkSetup {
   int abilities = none;
   Duration election = kSecond;  // All waits are multiples of this time.
   int rounds = 1;
+  bool has_idle_minutes = false;  // Nothing happens for minutes, so that slow timers fire.
+  bool has_many_keys = false;     // Hundreds of writes come before the first fault.
 };
+
+// Returns the first symbol or need that the rules use but do not define, or an empty text. The
+// first walk of a process checks the grammar with this.
+std::string unknown_name_in(std::span<const WalkRule> rules);
 
 // Returns a lenient scenario. Its first rounds use each of the nemeses once.
 Scenario draw_walk(const WalkSetup& setup, Rng rng);

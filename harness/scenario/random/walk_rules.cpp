@@ -8,6 +8,11 @@ constexpr WalkRule kWalkRules[] = {
     {"BEGIN", "nemesis: start-holds; writes: 2;", "clients hold"},
     {"BEGIN", "strike: {aim: rare}; heal; strike: {aim: rare};", "!clients point preferences"},
 
+    // Some code runs only after minutes without work, or only with many keys.
+    {"IDLE", "heal; await: 125s..200s; writes: {count: 1, within: <3e>}; <CHECK>", "clients"},
+    {"BULK", "writes: {count: 300..1000, within: <100e>};", "clients !api"},
+    {"BULK", "writes: {count: 100..300, within: <100e>};", "clients api"},
+
     // A round has its fault between these two. A fault lasts at least until the cluster has dealt
     // with it, unless a majority needs its node. Faults add up, since few rounds heal all of them.
     {"BEFORE", "<HEAL> <LOAD>"},

@@ -262,6 +262,7 @@ Json to_json(const RunRecord& record) {
             {"repeat", record.repeat}};
   if (record.swept) json["sweep"] = to_json(*record.swept);
   if (record.is_adopted) json["adopted"] = true;
+  if (!record.system.empty()) json["system"] = record.system;
   if (record.cpu_seconds > 0) json["cpu-seconds"] = record.cpu_seconds;
   if (!record.ingredients.empty()) json["ingredients"] = record.ingredients;
   if (!record.dimensions.empty()) json["dimensions"] = record.dimensions;
@@ -291,6 +292,7 @@ Result<RunRecord> record_from_json(const Json& json, const Campaign& campaign) {
   fields.read("seconds", record.seconds);
   fields.read("kept", record.kept);
   fields.read("repeat", record.repeat);
+  if (fields.has("system")) fields.read("system", record.system);
   if (fields.has("adopted")) fields.read("adopted", record.is_adopted);
   if (fields.has("cpu-seconds")) fields.read("cpu-seconds", record.cpu_seconds);
   if (fields.has("ingredients")) fields.read("ingredients", record.ingredients);

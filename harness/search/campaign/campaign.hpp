@@ -18,7 +18,7 @@
 #include "harness/failures/known_failures.hpp"
 #include "harness/run/point_coverage.hpp"
 #include "harness/run/run_coverage.hpp"
-#include "harness/search/campaign/seed_set.hpp"
+#include "harness/search/sources/seed_set.hpp"
 #include "harness/search/sweep/scope.hpp"
 
 namespace faultline {
@@ -134,6 +134,7 @@ struct RunRecord {
   // lowers the coverage. This is not stored.
   bool is_optional = false;
   bool is_adopted = false;  // Another shard has played this survey, and has its stored run.
+  std::string system = {};  // See TrialOutcome.
 
   std::string name() const { return swept ? swept->text() : "seed " + std::to_string(seed); }
   bool passes_as_survey() const { return verdict == Verdict::valid && broken.empty(); }

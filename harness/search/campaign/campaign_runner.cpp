@@ -3,24 +3,18 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <chrono>
 #include <fstream>
 #include <nlohmann/json.hpp>
 #include <system_error>
-#include <thread>
+#include <unordered_set>
 #include <utility>
 
-#include "harness/core/api_driver.hpp"
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/own_command.hpp"
 #include "harness/failures/run_failures.hpp"
-#include "harness/plan/dimensions.hpp"
-#include "harness/plan/environment_traits.hpp"
-#include "harness/recordings/repeat_arguments.hpp"
 #include "harness/recordings/scenario_file.hpp"
 #include "harness/search/campaign/campaign_points.hpp"
 #include "harness/store/atomic_file.hpp"
-#include "harness/verdict/protocol.hpp"
 
 namespace faultline {
 namespace {
@@ -99,58 +93,18 @@ std::string other_campaign(const Campaign& now, const Campaign& begun) {
   return now.build == begun.build ? "" : "it was started by another build of the program";
 }
 
-void add_api_calls(const Report& check, RunCoverage& coverage) {
-  for (const auto& [fact, calls] : check.facts) {
-    if (check.checker != kApiWorkload || fact != kCallCounts) continue;
-    for (const Value& call : calls.items())
-      coverage.calls[call.items().at(0).text()] = call.items().at(1).integer();
-  }
-}
-
-// Sets what the run itself has shown.
-void add_outcome(const TestPlan& plan, const TrialOutcome& outcome, RunRecord& record) {
-  const Report& report = outcome.report();
-  record.verdict = report.verdict;
-  record.reason = report.reason;
-  record.seconds = outcome.wall_seconds;
-  record.cpu_seconds = outcome.cpu_seconds;
-  if (outcome.trouble != TrialOutcome::Trouble::none) return;
-  if (const std::string& why = outcome.judgement.unsaved; !why.empty()) {
-    record.verdict = worst(record.verdict, Verdict::unknown);
-    record.reason = record.reason.empty()
-                        ? why
-                        : fmt::format("{} (it could not be stored: {})", record.reason, why);
-  }
-  record.ops = outcome.tally.total();
-  record.coverage = outcome.tally.coverage(plan.nodes);
-  // These include the kinds that were asked for in vain.
-  for (const auto& [kind, count] : report.facts) record.coverage.faults[kind] = count.integer();
-  for (const Report& part : report.parts) {
-    const bool fails = report.verdict == Verdict::invalid && part.verdict == Verdict::invalid;
-    if (fails && part.reason != report.reason) record.other_reasons.push_back(part.reason);
-    add_api_calls(part, record.coverage);
-  }
-  record.coverage.situations = situations_of(report);
-  record.coverage.rules = rule_coverage_of(report);
-  record.last_strikes = outcome.judgement.last_strikes;
-  record.failures = failures_of(plan, report);
-  for (RunFailure& failure : record.failures.all) {
-    for (const BugMatch& bug : outcome.judgement.known_bugs.named) {
-      if (std::ranges::count(bug.reasons, failure.reason) > 0)
-        failure.known_bugs.push_back(bug.name);
-    }
-  }
-  for (const RequirementResult& each : outcome.judgement.requirements) {
-    if (!each.is_met) record.broken.push_back({each.requirement, each.measured});
-  }
-}
-
 }  // namespace
 
 CampaignRunner::CampaignRunner(Campaign campaign, CampaignSetup setup)
     : campaign_(std::move(campaign)),
       setup_(std::move(setup)),
       journal_(open_journal(setup_.directory)) {
+  budget_.add(scenarios_);
+  if (!setup_.plays_only_surveys) {
+    if (setup_.guide != nullptr) budget_.add(guided_);
+    if (setup_.guide == nullptr || setup_.walks_beside_guide) budget_.add(drawn_);
+    budget_.add(cases_);
+  }
   read_journal();
   remove_unfinished();
   if (campaign_.shard.count > 1 && !campaign_.is_only_sweep)
@@ -161,23 +115,24 @@ CampaignRunner::CampaignRunner(Campaign campaign, CampaignSetup setup)
                                            ? std::vector<PointCoverage>(cells)
                                            : read_campaign_points(setup_.directory, cells);
   for (std::size_t i = 0; i < cells; ++i) {
-    searches_.emplace_back(setup_.cells[i], setup_.search, std::move(earlier[i]));
+    seeds_.searches.emplace_back(setup_.cells[i], setup_.search, std::move(earlier[i]));
   }
   for (const RunRecord& record : records_) {
-    if (!record.swept) searches_[record.cell].remember(record.failures, record.ingredients);
-    finished_.insert(record.number);
+    if (!record.swept) seeds_.searches[record.cell].remember(record.failures, record.ingredients);
+    seeds_.finished.insert(record.number);
+    if (!record.is_adopted) budget_.charge(source_of(record), record.cpu_seconds);
     count(record);
   }
   sweeps_.save();
 }
 
+const RunSource& CampaignRunner::source_of(const RunRecord& record) const {
+  if (record.swept) return record.swept->number > 0 ? cases_ : scenarios_;
+  return record.first_reached ? guided_ : drawn_;
+}
+
 void CampaignRunner::count(const RunRecord& record) {
   cpu_seconds_ += record.cpu_seconds;
-  const FairShares::Kind kind = !record.swept              ? FairShares::seeds
-                                : record.swept->number > 0 ? FairShares::cases
-                                                           : FairShares::scenarios;
-  // Without a limit of time, the budget is a number of runs.
-  if (!record.is_adopted) shares_.end(kind, campaign_.timed ? record.cpu_seconds : 1);
   failed_ = failed_ || record.is_new_failure();
   sweeps_.note(record);
 }
@@ -197,8 +152,8 @@ void CampaignRunner::read_journal() {
 
 std::vector<PointCoverage> CampaignRunner::points() const {
   std::vector<PointCoverage> all;
-  all.reserve(searches_.size());
-  for (const SeedSearch& search : searches_) all.push_back(search.points());
+  all.reserve(seeds_.searches.size());
+  for (const SeedSearch& search : seeds_.searches) all.push_back(search.points());
   return all;
 }
 
@@ -230,45 +185,12 @@ fs::path CampaignRunner::root_of(std::size_t number) const {
   return setup_.directory / kRunsFolder / folder_of(number);
 }
 
-void CampaignRunner::run(Runner& runner, const std::function<void(const RunRecord&)>& done) {
-  const auto read = [&](const FinishedTrial& finished) {
-    const TrialOutcome& outcome = finished.outcome;
-    const fs::path root = root_of(finished.trial.id);
-    // A scheduler such as Slurm signals all processes of a shard, so a node may seem to crash.
-    const bool is_shard = setup_.shared != nullptr || campaign_.shard.count > 1;
-    if (is_shard && has_seen_signal()) return remove_directory(root);
-    // A run that was cut short without a new failure is done again when the campaign is resumed.
-    const RunFailures failures = failures_of(finished.trial.test.plan, outcome.report());
-    if (outcome.was_cut_short && setup_.known.unknown_among(failures).all.empty()) {
-      return remove_directory(root);
-    }
-    RunRecord record = record_of(finished);
-    if (record.kept.empty()) remove_directory(root);
-    write_record(std::move(record), runner, done);
-    sweeps_.publish(records_.back());
-  };
-  const auto next = [&] {
-    while (auto record = sweeps_.adopt()) write_record(std::move(*record), runner, done);
-    return propose(runner.jobs() <= kMaxJobsInStep);
-  };
-  runner.run(next, read);
-  // The cases depend on the surveys that other shards are still playing.
-  while (sweeps_.has_open_surveys() && may_sweep() && !is_over() && !runner.is_stopped()) {
-    std::this_thread::sleep_for(std::chrono::milliseconds(200));
-    runner.run(next, read);
-  }
+void CampaignRunner::run(Runner& runner, std::function<void(const RunRecord&)> done) {
+  runner_ = &runner;
+  done_ = std::move(done);
+  seeds_.are_in_step = runner.jobs() <= kMaxJobsInStep;
+  search(runner, *this, Outcomes::as_they_end);
   save_points();
-}
-
-void CampaignRunner::write_record(RunRecord record, Runner& runner,
-                                  const std::function<void(const RunRecord&)>& done) {
-  record.is_known_failure = setup_.known.excuse(record.failures);
-  const RunRecord& kept = records_.emplace_back(std::move(record));
-  const Result<void> written = runner.with_reserve([&] { return journal_.append(to_json(kept)); });
-  done(kept);
-  require(written);
-  count(kept);
-  sweeps_.save();
 }
 
 bool CampaignRunner::is_over() const {
@@ -276,95 +198,73 @@ bool CampaignRunner::is_over() const {
          (setup_.cpu_limit && cpu_seconds_ >= to_seconds(*setup_.cpu_limit));
 }
 
-// Beside random runs, the sweep gets at most one of its short runs for each seed.
-bool CampaignRunner::may_sweep() const {
-  const auto shards = static_cast<std::size_t>(campaign_.shard.count);
-  return campaign_.is_only_sweep || setup_.plays_only_surveys ||
-         sweeps_.runs() * shards < campaign_.size();
+std::optional<Trial> CampaignRunner::propose() {
+  while (auto record = sweeps_.adopt()) write_record(std::move(*record));
+  std::optional<Trial> trial = is_over() ? std::nullopt : budget_.propose();
+  if (!trial) return trial;
+  trial->keep = setup_.keep_all ? Trial::Keep::all : Trial::Keep::failures;
+  trial->results = root_of(trial->id).string();
+  trial->is_confirmed = true;
+  return trial;
 }
 
-std::optional<Trial> CampaignRunner::propose(bool is_in_step) {
-  if (is_over()) return std::nullopt;
-  for (const FairShares::Kind kind : shares_.order()) {
-    if (kind != FairShares::seeds && !may_sweep()) continue;
-    if (kind != FairShares::scenarios && setup_.plays_only_surveys) continue;
-    std::optional<Trial> trial = kind == FairShares::seeds
-                                     ? propose_seed(is_in_step)
-                                     : sweeps_.propose(kind == FairShares::cases);
-    if (!trial) continue;
-    shares_.begin(kind);
-    trial->keep = setup_.keep_all ? Trial::Keep::all : Trial::Keep::failures;
-    trial->results = root_of(trial->id).string();
-    trial->is_confirmed = true;
-    return trial;
-  }
-  return std::nullopt;
+bool CampaignRunner::see(FinishedTrial finished) {
+  // A scheduler such as Slurm signals all processes of a shard, so a node may seem to crash.
+  const bool is_shard = setup_.shared != nullptr || campaign_.shard.count > 1;
+  // A run that was cut short without a new failure is done again when the campaign is resumed.
+  const RunFailures failures = failures_of(finished.trial.test.plan, finished.outcome.report());
+  const bool is_undone =
+      finished.outcome.was_cut_short && setup_.known.unknown_among(failures).all.empty();
+  if (!is_undone && !(is_shard && has_seen_signal())) return budget_.see(std::move(finished));
+  remove_directory(root_of(finished.trial.id));
+  return true;
 }
 
-std::optional<Trial> CampaignRunner::propose_seed(bool is_in_step) {
-  while (next_ < campaign_.size() && (!campaign_.has(next_) || finished_.contains(next_))) ++next_;
-  if (next_ == campaign_.size()) return std::nullopt;
-  const CampaignRun run = campaign_.run(next_);
-  SeedSearch& search = searches_[run.cell];
-  if (is_in_step && !search.is_ready()) return std::nullopt;
-  ++next_;
-  const auto guidance = [&](const TestPlan& fresh) {
-    return setup_.guide != nullptr ? setup_.guide->choose(run.cell, fresh) : fresh;
-  };
-  return Trial{.test = {search.begin(run.position, guidance), {}, true}, .id = run.number};
-}
-
-void CampaignRunner::add_case(const FinishedTrial& finished, RunRecord& record) {
-  const TrialOutcome& outcome = finished.outcome;
-  searches_[record.cell].add_points(outcome.points);
-  record.swept = sweeps_.take(finished);
-  record.is_optional = !campaign_.is_only_sweep;
+// Returns the command that repeats the run.
+std::string CampaignRunner::store_scenario(const TestPlan& plan, const RunRecord& record) const {
   const char* const folder = record.verdict == Verdict::invalid ? "failures" : "scenarios";
   const fs::path file = setup_.directory / folder / (folder_of(record.number) + ".yaml");
   std::error_code ignored;  // On a full disk, a stored run still has its own copy.
   fs::create_directories(file.parent_path(), ignored);
-  std::ofstream(file) << scenario_text(finished.trial.test.plan);
-  record.repeat = repeat_of_scenario(file);
-  if (record.swept->number == 0 || record.swept->has_struck || record.verdict != Verdict::valid)
-    return;
-  record.verdict = Verdict::unknown;
-  record.reason = "the strike hit another point, so the scenario does not repeat exactly";
+  std::ofstream(file) << scenario_text(plan);
+  return repeat_of_scenario(file);
 }
 
-RunRecord CampaignRunner::record_of(const FinishedTrial& finished) {
-  const TestPlan& plan = finished.trial.test.plan;
+void CampaignRunner::keep(const FinishedTrial& finished, RunRecord record) {
   const TrialOutcome& outcome = finished.outcome;
-  const CampaignRun run = campaign_.run(finished.trial.id);
-  RunRecord record{.number = run.number, .cell = run.cell, .seed = run.seed};
-  record.ended = std::chrono::system_clock::now().time_since_epoch() / std::chrono::milliseconds(1);
-  add_outcome(plan, outcome, record);
-  if (run.number >= kFirstSweptRun) {
-    add_case(finished, record);
-  } else {
-    record.repeat = repeat_arguments(plan);
-    if (programs_) programs_->add(outcome.machine_files);
-    if (traits_of(plan.environment).emulates_kernel) record.dimensions = dimensions_of(plan);
-    record.ingredients = searches_[run.cell].end(run.position, plan, outcome);
+  if (record.swept) {
+    seeds_.searches[record.cell].add_points(outcome.points);
+    record.repeat = store_scenario(finished.trial.test.plan, record);
+  } else if (programs_) {
+    programs_->add(outcome.machine_files);
   }
   fs::path kept = outcome.directory;
   if (outcome.trouble != TrialOutcome::Trouble::none) {
-    kept = root_of(run.number);
+    kept = root_of(record.number);
     std::error_code ignored;  // On a full disk the reason says all that is known.
     fs::create_directories(kept, ignored);
     (void)replace_file(kept / kOutputFile, outcome.output);
-  } else if (setup_.guide != nullptr) {
-    // A failure that was found need not be found again.
-    const bool is_found = record.verdict == Verdict::invalid;
-    record.first_reached = static_cast<std::int64_t>(
-        setup_.guide->learn(run.cell, plan, is_found ? std::vector<Reached>() : outcome.reached));
   }
   if (!kept.empty()) record.kept = kept.lexically_relative(setup_.directory).string();
+  if (kept.empty()) remove_directory(root_of(record.number));
   if (outcome.is_overdue && record.verdict == Verdict::unknown) {
     record.reason = fmt::format("not done within the --run-limit of {} s{}{}",
                                 seconds_text(setup_.run_limit.value_or(0)),
                                 record.reason.empty() ? "" : ": ", record.reason);
   }
-  return record;
+  write_record(std::move(record));
+  sweeps_.publish(records_.back());
+}
+
+void CampaignRunner::write_record(RunRecord record) {
+  record.is_known_failure = setup_.known.excuse(record.failures);
+  const RunRecord& kept = records_.emplace_back(std::move(record));
+  const Result<void> written =
+      runner_->with_reserve([&] { return journal_.append(to_json(kept)); });
+  done_(kept);
+  require(written);
+  count(kept);
+  sweeps_.save();
 }
 
 ShardJournal read_campaign(const fs::path& directory) {

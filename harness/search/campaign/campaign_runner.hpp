@@ -1,8 +1,9 @@
-// CampaignRunner: proposes the runs of a campaign to a Runner, and writes what came of each to the
-// campaign's journal. Whatever the journal already has is not done again.
+// CampaignRunner: shares the budget of a campaign between its sources, and writes what came of each
+// run to the campaign's journal. Whatever the journal already has is not done again.
 //
 //   DIR/campaign.jsonl        the journal
 //   DIR/campaign-points.json  the points that the runs have reached
+//   DIR/coverage.json         the lines that they have reached, with --coverage
 //   DIR/runs/seed-7/          the runs that are kept; of several combinations also which: seed-7-2
 //   DIR/runs/case-40/         the same for a sweep, whose other files campaign_sweeps.hpp lists
 //   DIR/programs/             the files that the random runs of a shard have used
@@ -17,15 +18,13 @@
 #include <functional>
 #include <optional>
 #include <string>
-#include <unordered_set>
 #include <vector>
 
 #include "harness/search/campaign/campaign.hpp"
 #include "harness/search/campaign/campaign_sweeps.hpp"
-#include "harness/search/campaign/fair_shares.hpp"
-#include "harness/search/runner.hpp"
-#include "harness/search/seeds/guided_runs.hpp"
-#include "harness/search/seeds/seed_search.hpp"
+#include "harness/search/engine/shared_budget.hpp"
+#include "harness/search/sources/drawn_runs.hpp"
+#include "harness/search/sources/swept_runs.hpp"
 #include "harness/store/campaign_journal.hpp"
 
 namespace faultline {
@@ -48,9 +47,10 @@ struct CampaignSetup {
   std::vector<TestPlan> plans = {};          // A shard remembers the programs that these run.
   const SharedFolder* shared = nullptr;      // If there is one, it must outlive the campaign.
   bool plays_only_surveys = false;
+  bool walks_beside_guide = false;  // Otherwise a guide chooses the runs of all seeds.
 };
 
-class CampaignRunner {
+class CampaignRunner final : private RunSource {
  public:
   // With more jobs than these, no run waits for those from which it should learn.
   static constexpr std::size_t kMaxJobsInStep = 8;
@@ -63,7 +63,7 @@ class CampaignRunner {
 
   const Campaign& campaign() const { return campaign_; }  // Its scopes change while it runs.
   const std::vector<RunRecord>& records() const { return records_; }  // of earlier times and now
-  std::vector<SeedSearch>& searches() { return searches_; }           // by cell
+  std::vector<SeedSearch>& searches() { return seeds_.searches; }     // by cell
   std::vector<PointCoverage> points() const;                          // of those runs, by cell
   // Stores them, for a campaign that is resumed or merged. Throws SystemError if it cannot.
   void save_points() const;
@@ -72,20 +72,21 @@ class CampaignRunner {
   // done to their end, so that the first seed that fails is the same with up to kMaxJobsInStep
   // jobs. If the runner is stopped, the runs that it cuts short count only if they have found a
   // new failure. In a shard, no run counts that ends after a signal.
-  void run(Runner& runner, const std::function<void(const RunRecord&)>& done);
+  void run(Runner& runner, std::function<void(const RunRecord&)> done);
 
  private:
+  std::optional<Trial> propose() override;
+  bool see(FinishedTrial finished) override;
+  bool awaits_others() const override { return !is_over() && budget_.awaits_others(); }
+
   void read_journal();
   void remove_unfinished() const;
-  void write_record(RunRecord record, Runner& runner,
-                    const std::function<void(const RunRecord&)>& done);
+  void keep(const FinishedTrial& finished, RunRecord record);
+  std::string store_scenario(const TestPlan& plan, const RunRecord& record) const;
+  void write_record(RunRecord record);
   bool is_over() const;
-  bool may_sweep() const;
-  std::optional<Trial> propose(bool is_in_step);
-  std::optional<Trial> propose_seed(bool is_in_step);
+  const RunSource& source_of(const RunRecord& record) const;
   void count(const RunRecord& record);
-  void add_case(const FinishedTrial& finished, RunRecord& record);
-  RunRecord record_of(const FinishedTrial& finished);
   std::string folder_of(std::size_t number) const;  // in DIR/runs
   std::filesystem::path root_of(std::size_t number) const;
 
@@ -93,14 +94,23 @@ class CampaignRunner {
   CampaignSetup setup_;
   CampaignJournal journal_;
   CampaignSweeps sweeps_{campaign_, setup_.swept, setup_.directory, setup_.shared};
+  CampaignSeeds seeds_{campaign_};
   std::optional<sweep::SweptPrograms> programs_;  // Only a shard has it, for its random runs.
   std::vector<RunRecord> records_;
-  std::vector<SeedSearch> searches_;
-  std::unordered_set<std::size_t> finished_;  // numbers of runs that earlier times have done
-  std::size_t next_ = 0;                      // the number from which on none was begun
-  bool failed_ = false;                       // a run was invalid
-  double cpu_seconds_ = 0;                    // of all records
-  FairShares shares_;
+  bool failed_ = false;     // a run was invalid
+  double cpu_seconds_ = 0;  // of all records
+  Runner* runner_ = nullptr;
+  std::function<void(const RunRecord&)> done_;
+
+  const KeepRecord keep_ = std::bind_front(&CampaignRunner::keep, this);
+  const bool has_seeds_ = !campaign_.is_only_sweep && !setup_.plays_only_surveys;
+  SweptRuns scenarios_{campaign_, sweeps_, SweptRuns::Part::scenarios, has_seeds_, keep_};
+  SweptRuns cases_{campaign_, sweeps_, SweptRuns::Part::cases, has_seeds_, keep_};
+  DrawnRuns drawn_{seeds_, nullptr, keep_};
+  DrawnRuns guided_{seeds_, setup_.guide, keep_};
+  // Without a limit of time, the budget is a number of runs.
+  SharedBudget budget_{campaign_.timed ? SharedBudget::Unit::cpu_seconds
+                                       : SharedBudget::Unit::runs};
 };
 
 // Reads a campaign's directory without touching it; what is kept is named with the directory.

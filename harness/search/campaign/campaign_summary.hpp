@@ -12,7 +12,7 @@
 #include "harness/core/verdict.hpp"
 #include "harness/search/campaign/campaign.hpp"
 #include "harness/search/campaign/failure_causes.hpp"
-#include "harness/search/campaign/seed_set.hpp"
+#include "harness/search/sources/seed_set.hpp"
 #include "harness/search/sweep/coverage.hpp"
 
 namespace faultline {

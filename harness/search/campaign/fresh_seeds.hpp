@@ -6,7 +6,7 @@
 #include <filesystem>
 #include <optional>
 
-#include "harness/search/campaign/seed_set.hpp"
+#include "harness/search/sources/seed_set.hpp"
 
 namespace faultline {
 

@@ -8,9 +8,9 @@
 #include "harness/core/faults/fault_periods.hpp"
 #include "harness/plan/environment_traits.hpp"
 #include "harness/plan/options.hpp"
-#include "harness/registry/plan_defaults.hpp"
+#include "harness/planning/plan_defaults.hpp"
+#include "harness/planning/scenario_plans.hpp"
 #include "harness/registry/registry.hpp"
-#include "harness/registry/scenario_plans.hpp"
 #include "harness/scenario/scenario_reader.hpp"
 #include "harness/scenario/shipped_files.hpp"
 #include "harness/search/regression/regression.hpp"
@@ -245,7 +245,7 @@ class RegressionSearch {
       // There are many scenarios to try, so one that shows nothing is given up early.
       const bool is_hopeless =
           tries.undecided > 0 || (tries.failed == 0 && 4 * tries.tried >= most);
-      if (!test.plan.scenario.empty() && enough > 1 && is_hopeless) return false;
+      if (test.plan.has_steps() && enough > 1 && is_hopeless) return false;
       return tries.failed < enough && (tries.ops <= kMostOps || enough == 1);
     });
     return tries;

@@ -7,7 +7,7 @@
 
 #include "harness/failures/same_failure.hpp"
 #include "harness/run/schedule.hpp"
-#include "harness/search/runner.hpp"
+#include "harness/search/engine/runner.hpp"
 
 namespace faultline {
 

@@ -7,9 +7,10 @@
 #include "harness/api/draw/arguments.hpp"
 #include "harness/api/names.hpp"
 #include "harness/plan/options.hpp"
+#include "harness/planning/assembly.hpp"
+#include "harness/planning/plan_defaults.hpp"
+#include "harness/planning/scenario_plans.hpp"
 #include "harness/registry/api_targets.hpp"
-#include "harness/registry/plan_defaults.hpp"
-#include "harness/registry/scenario_plans.hpp"
 #include "harness/scenario/language.hpp"
 #include "harness/search/regression/retelling.hpp"
 #include "harness/search/shrink/shrink_list.hpp"
@@ -152,7 +153,7 @@ class CallShrinker {
     const scenario::Scenario scenario{.steps = steps, .is_lenient = true};
     TestPlan plan = recorded;
     plan.scenario = to_yaml(scenario);
-    if (runner_.is_stopped() || !tried_.emplace(seed_, plan.scenario).second) return false;
+    if (runner_.is_stopped() || !tried_.emplace(seed_, plan.scenario.text()).second) return false;
     plan.scenario_name = "regression";
     plan.start_seed = recorded.start_seed.value_or(recorded.seed);
     plan.seed = seed_;

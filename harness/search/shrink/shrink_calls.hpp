@@ -5,7 +5,7 @@
 #include <functional>
 #include <optional>
 
-#include "harness/search/runner.hpp"
+#include "harness/search/engine/runner.hpp"
 #include "harness/search/shrink/shrink_search.hpp"
 
 namespace faultline {

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/search/runner.hpp"
+#include "harness/search/engine/runner.hpp"
 #include "harness/search/shrink/shrink.hpp"
 
 namespace faultline {

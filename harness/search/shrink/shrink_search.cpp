@@ -11,6 +11,7 @@
 #include "harness/core/node_marks.hpp"
 #include "harness/core/scenario_op.hpp"
 #include "harness/plan/environment_traits.hpp"
+#include "harness/planning/assembly.hpp"
 #include "harness/registry/registry.hpp"
 #include "harness/search/shrink/shrink_beginnings.hpp"
 #include "harness/search/shrink/shrink_candidates.hpp"

@@ -149,21 +149,27 @@ int novelty_of(const Candidate& one, std::size_t aspect, const SeenValues& seen)
   return 1 + 2 * is_new(kPoint) + (aspect == kRole ? 0 : is_new(kTreatment));
 }
 
-// The aspects take turns, and each brings a case forward that is new in it. Returns how many cases
-// were brought forward. The first case keeps its place.
+// The aspects take turns, and each brings a case forward that is new in it. A fault that the class
+// has not had yet has every other turn. Returns how many cases were brought forward. The first case
+// keeps its place.
 std::size_t bring_new_forward(std::vector<Candidate>& cases) {
   if (cases.empty()) return 0;
   SeenValues seen;
   for (std::size_t i = 0; i < kAspects; ++i) seen.at(i).insert(cases.front().values.at(i));
   auto next = cases.begin() + 1;
-  for (std::size_t aspect = kTreatment, idle = 0; idle < kAspects && next != cases.end();
-       aspect = (aspect + 1) % kAspects) {
+  const auto bring_forward = [&](std::size_t aspect) {
     const auto novelty = [&](const Candidate& one) { return novelty_of(one, aspect, seen); };
     const auto found = std::ranges::max_element(next, cases.end(), {}, novelty);
-    idle = novelty(*found) == 0 ? idle + 1 : 0;
-    if (idle > 0) continue;
+    if (found == cases.end() || novelty(*found) == 0) return false;
     for (std::size_t i = 0; i < kAspects; ++i) seen.at(i).insert(found->values.at(i));
     std::rotate(next++, found, found + 1);
+    return true;
+  };
+  bool has_new_faults = true;
+  for (std::size_t aspect = kTreatment, idle = 0; idle < kAspects;
+       aspect = (aspect + 1) % kAspects) {
+    has_new_faults = has_new_faults && bring_forward(kFault);
+    idle = bring_forward(aspect) ? 0 : idle + 1;
   }
   return static_cast<std::size_t>(next - cases.begin());
 }

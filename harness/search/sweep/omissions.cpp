@@ -34,7 +34,7 @@ std::string change_of(const std::string& point) {
 }
 
 std::size_t other_choices_of(const TestPlan& plan) {
-  const Result<scenario::Scenario> read = scenario::read_scenario(plan.scenario);
+  const auto& read = scenario::steps_of(plan);
   if (!read) return 0;
   std::size_t others = 0;
   for (const scenario::Step* step : all_steps(read->steps))

@@ -13,7 +13,7 @@ namespace faultline::sweep {
 
 class Opening {
  public:
-  // Returns a few cases of the next survey, with the faults and in the classes that have had the
+  // Returns a few cases of the next survey, with the pairs of a fault and a class that have had the
   // fewest. They point into the opening.
   std::vector<Case> take(const Survey& survey);
   std::size_t size() const { return kept_.size(); }  // It has given so many cases.
@@ -22,6 +22,7 @@ class Opening {
   std::deque<Survey> kept_;  // Each has the one site and the one treatment of a case.
   std::map<std::string, int> of_fault_;
   std::map<std::string, int> of_class_;
+  std::map<std::pair<std::string, std::string>, int> of_pair_;  // of a fault and a class
 };
 
 }  // namespace faultline::sweep

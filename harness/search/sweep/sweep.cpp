@@ -55,7 +55,7 @@ void Sweep::add_retries() {
   const std::size_t first_retry = plans_.size();
   std::vector<std::size_t> latest;
   for (std::size_t position = 0; position < first_retry; position += 2) {
-    if (!scenario::situations_in(plans_[position]->scenario).empty()) latest.push_back(position);
+    if (!scenario::situations_of(*plans_[position]).empty()) latest.push_back(position);
   }
   for (std::size_t i = 0; i < kRetries * latest.size(); ++i) {
     TestPlan plan = *plans_[latest[i % latest.size()]];
@@ -172,12 +172,23 @@ std::filesystem::path Sweep::file_of(std::size_t position) const {
   return folder_ / fmt::format("{}.jsonl", position);
 }
 
+// The strike alone mostly makes a case fail, so its other sequels would fail in the same way.
+void Sweep::put_off_sequels(std::size_t index) {
+  if (index >= cases_.size()) return;
+  const Case& failed = cases_[index];
+  std::stable_partition(own_cases_.begin(), own_cases_.end(), [&](std::size_t other) {
+    const Case& one = cases_[other];
+    return one.site != failed.site || one.treatment->fault != failed.treatment->fault;
+  });
+}
+
 void Sweep::note(std::size_t position, bool has_passed,
                  const std::map<std::string, bool>& situations) {
   have_passed_[position] = has_passed;
+  if (!has_passed && position >= plans_.size()) put_off_sequels(position - plans_.size());
   if (!is_surveying()) return;
   if (has_passed && position < plans_.size() && plans_[position]) {
-    for (const std::string& name : scenario::situations_in(plans_[position]->scenario)) {
+    for (const std::string& name : scenario::situations_of(*plans_[position])) {
       if (situations.contains(name) && !situations.at(name)) missed_.insert(position);
     }
   }

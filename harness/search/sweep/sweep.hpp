@@ -16,11 +16,11 @@
 #include <vector>
 
 #include "harness/search/campaign/campaign.hpp"
+#include "harness/search/engine/trial.hpp"
 #include "harness/search/sweep/cases.hpp"
 #include "harness/search/sweep/omissions.hpp"
 #include "harness/search/sweep/opening.hpp"
 #include "harness/search/sweep/swept_programs.hpp"
-#include "harness/search/trial.hpp"
 
 namespace faultline::sweep {
 
@@ -70,6 +70,7 @@ class Sweep {
   bool is_wanted(std::size_t position) const;
   std::filesystem::path file_of(std::size_t position) const;
   void store_survey(std::size_t position, std::string_view sites) const;
+  void put_off_sequels(std::size_t index);
   void list_cases();
   void store_names_of_cases() const;
   Label label_of(std::size_t index) const;

@@ -9,8 +9,8 @@
 #include "harness/core/errors.hpp"
 #include "harness/core/faults/functions.hpp"
 #include "harness/plan/environment_traits.hpp"
+#include "harness/planning/survival_pool.hpp"
 #include "harness/registry/registry.hpp"
-#include "harness/registry/survival_pool.hpp"
 #include "harness/scenario/language.hpp"
 #include "harness/scenario/scenario_reader.hpp"
 #include "harness/scenario/shipped_files.hpp"
@@ -107,7 +107,7 @@ class Promises {
 };
 
 Scenario steps_of(const TestPlan& plan) {
-  return require<UsageError>(scenario::read_scenario(plan.scenario));
+  return require<UsageError>(scenario::steps_of(plan));
 }
 
 void replace_kills(std::vector<Step>& steps) {
@@ -180,7 +180,7 @@ std::optional<TestPlan> gentler_form(TestPlan survey) {
   if (!std::exchange(survey.kills_gently, true)) return survey;
   Scenario gentle = steps_of(survey);
   if (Promises(survey).allow("shutdowns")) replace_kills(gentle.steps);
-  const std::string before = std::exchange(survey.scenario, to_yaml(gentle));
+  const Steps before = std::exchange(survey.scenario, to_yaml(gentle));
   return before == survey.scenario ? std::nullopt : std::optional(survey);
 }
 

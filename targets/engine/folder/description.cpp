@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <cmath>
 
 #include "harness/core/faults/fault_kinds.hpp"
 #include "harness/core/tools/utf8.hpp"
@@ -31,6 +32,24 @@ void read_choices(const Place& place, Choice& setting) {
   if (place.value().empty()) place.refuse("expected at least one choice");
 }
 
+// The choices of a range are its default, its two ends, and two numbers between them. Those are
+// spaced by ratio, since 10 and 100 differ as much as 100 and 1000 do.
+void read_range(const Place& place, const std::optional<Place>& standard, Choice& setting) {
+  constexpr std::int64_t kMax = std::int64_t{1} << 53;
+  if (!place.value().is_array() || place.value().size() != 2)
+    return place.refuse("expected the least and the greatest value, such as [1, 1000]");
+  const std::int64_t least = place.at(0).whole(-kMax, kMax).value_or(0);
+  const std::int64_t most = place.at(1).whole(least, kMax).value_or(least);
+  setting.range = {least, most};
+  const double ratio = std::cbrt(static_cast<double>(most - least + 1));
+  for (const std::int64_t number : {standard ? standard->whole(least, most).value_or(least) : least,
+                                    least, most, least - 1 + std::int64_t{std::llround(ratio)},
+                                    least - 1 + std::int64_t{std::llround(ratio * ratio)}}) {
+    if (std::ranges::count(setting.values, std::to_string(number)) == 0)
+      setting.values.push_back(std::to_string(number));
+  }
+}
+
 std::vector<Choice> read_settings(Fields& fields) {
   std::vector<Choice> settings;
   const auto place = fields.find("settings");
@@ -42,7 +61,11 @@ std::vector<Choice> read_settings(Fields& fields) {
     setting.name = name;
     Fields field(value, R"({"choices": [...]})");
     if (const auto about = field.find("about")) setting.about = about->text("a line").value_or("");
-    if (const auto choices = field.need("choices", "the values it may have, the default first")) {
+    if (const auto range = field.find("range")) {
+      read_range(*range, field.find("default"), setting);
+      if (const auto choices = field.find("choices")) choices->refuse("it cannot go with 'range'");
+    } else if (const auto choices =
+                   field.need("choices", "the values it may have, the default first")) {
       read_choices(*choices, setting);
     }
     for (const std::string& choice : setting.values) {
@@ -256,6 +279,8 @@ TargetDescription read_target(const Place& all, const std::filesystem::path& fol
       read.decoder->refuse("the decoder is the same for all settings, so {set:...} has no value");
   }
   if (const auto api = fields.find("api")) read_api(*api, parts, target);
+  if (const auto paths = fields.find("coverage"))
+    target.covered_paths = paths->texts(R"(parts of paths, such as ["src/", "!_generated"])");
   check_images(all, target);
   fields.refuse_unknown();
   return target;
@@ -270,7 +295,9 @@ std::vector<std::string> read_chosen_settings(const Place& place,
     const std::size_t equals = text.find('=');
     const auto setting = std::ranges::find(settings, text.substr(0, equals), &Choice::name);
     if (setting == settings.end() ||
-        std::ranges::count(setting->values, text.substr(equals + 1)) == 0)
+        !Setting{.values = {setting->values.begin(), setting->values.end()},
+                 .range = setting->range}
+             .allows(text.substr(equals + 1)))
       place.refuse(fmt::format("'{}' is not a choice of one of the 'settings'", printable(text)));
   }
   return chosen;

@@ -85,6 +85,7 @@ struct Choice {
   std::vector<std::string> values;  // the first is the default
   bool drawn = false;
   std::map<std::string, std::string> texts;  // {set:NAME} becomes these in place of the values.
+  std::optional<std::pair<std::int64_t, std::int64_t>> range = {};
 
   const std::string& text_of(const std::string& value) const {
     return texts.contains(value) ? texts.at(value) : value;
@@ -253,6 +254,7 @@ struct TargetDescription : NodeDescription {
   Survival survival;
   int min_nodes = 0;           // See TargetEntry.
   SnapshotSign snapshot;
+  std::vector<std::string> covered_paths;     // See coverage::PathFilter.
   std::optional<messages::Mapping> protocol;  // Its decoder is empty,
   Command decoder;                            // since this is not filled in yet.
   std::string compose;         // the path of the Compose file of a run that names none

@@ -164,6 +164,7 @@ Settable<T> DescriptionParts::settable(const Place& place, std::optional<T> (*re
     place.refuse(fmt::format(R"(expected {}, or "{{set:NAME}}" of a setting)", expected));
     return {};
   }
+  if (setting->range) place.refuse("a setting with a range cannot stand here; give it choices");
   place.mark_placeholders_filled();
   Settable<T> result{{}, setting->name};
   for (const std::string& choice : setting->values) {

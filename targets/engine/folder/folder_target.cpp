@@ -215,7 +215,7 @@ class FolderTarget final : public Target, private VersionPower {
   }
 
   // Runs share their start through a checkpoint. So it includes what each of them would do first:
-  // the first election, and the start of up to two client programs for each node.
+  // the first election, and the start of the programs of clients and of questions.
   Task<> warm_up(Environment& environment) {
     constexpr Duration kTimeToLoad = 100 * kMillisecond;
     Clock& clock = environment.clock();
@@ -223,16 +223,29 @@ class FolderTarget final : public Target, private VersionPower {
     if (has_leader()) co_await leadership_->await_leader(begin + 2 * kSecond);
     // A strike may have restarted a node meanwhile. If a node is dead instead, the run says so.
     if (options_.has_first_strike) co_await readiness_->wait_until(Readiness::Stage::up, begin);
+    if (options_.starts_question_clients) co_await start_question_clients(environment);
     if (commands_ || client_.program.empty()) co_return;
     const ClusterLayout nodes = layout(environment.size());
-    const int count = std::min(options_.concurrency, 2 * nodes.nodes_with_clients);
-    for (Process process = 0; process < count; ++process) {
+    for (Process process = 0; process < options_.clients_at_start; ++process) {
       const NodeId node = nodes.node_of(process);
       auto start = start_line_client(environment, node, process, line_options(node));
       std::unique_ptr<Client> client = co_await std::move(start);
       started_clients_[process] = std::move(client);
     }
     co_await sleep_until(clock, clock.now() + kTimeToLoad);
+  }
+
+  // A program starts with its first question. The answers are dropped.
+  Task<> start_question_clients(Environment& environment) {
+    const Asked nodes = asked(environment, options_.status_timeout);
+    const std::vector<const Role*> roles = roles_of_nodes(description_, environment.size());
+    for (NodeId node = 0; node < environment.size(); ++node) {
+      std::vector questions{&roles[static_cast<std::size_t>(node)]->contents};
+      if (description_.members) questions.push_back(&description_.members->list);
+      for (const Question* const question : questions) {
+        if (!question->client.empty()) (void)co_await ask_node(nodes, *question, node);
+      }
+    }
   }
 
   Task<Result<void>> start_nodes(Environment& environment) {

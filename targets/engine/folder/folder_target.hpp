@@ -30,10 +30,11 @@ struct FolderOptions {
   // the time limit.
   std::uint64_t seed = 0;
   Duration time_limit = 0;
-  // These three are as in the plan, and shape the start.
+  // These four come from the plan, and shape the start.
   bool is_lean = false;
   bool has_first_strike = false;
-  int concurrency = 0;
+  bool starts_question_clients = false;
+  int clients_at_start = 0;
   bool reads_protocol = false;            // The environment can tell the leader from the messages.
   Duration answer_timeout = 2 * kSecond;  // The description's 'timeouts' replace these defaults.
   Duration install_timeout = 300 * kSecond;

@@ -5,6 +5,7 @@
 
 #include "harness/core/faults/fault_kinds.hpp"
 #include "harness/core/nemesis_op.hpp"
+#include "harness/planning/assembly.hpp"
 #include "harness/registry/registry.hpp"
 
 namespace faultline::stored_target_test {

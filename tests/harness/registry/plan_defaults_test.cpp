@@ -1,5 +1,5 @@
 // The faults that a seed draws fit the cluster, and a folder is read once.
-#include "harness/registry/plan_defaults.hpp"
+#include "harness/planning/plan_defaults.hpp"
 #include "harness/cli/plan_flags.hpp"
 
 #include <fmt/format.h>
@@ -11,9 +11,10 @@
 #include <set>
 
 #include "harness/core/nemesis_op.hpp"
+#include "harness/planning/assembly.hpp"
+#include "harness/planning/survival_pool.hpp"
 #include "harness/recordings/repeat_arguments.hpp"
 #include "harness/recordings/schedule_file.hpp"
-#include "harness/registry/survival_pool.hpp"
 #include "harness/report/content/facts/run_facts.hpp"
 #include "harness/session/single_run.hpp"
 #include "tests/harness/registry/folders.hpp"
@@ -211,7 +212,7 @@ TEST(TargetFolder, SaysHowManyNodesItHasUnlessTheUserDoes) {
 // `shrink` leaves such a plan if its time is up early.
 TEST(WalkPlan, CanBePrintedWithoutItsSteps) {
   TestPlan plan = plan_of("test --walk 3");
-  plan.scenario.clear();
+  plan.scenario = {};
   plan.scenario_name.clear();
   EXPECT_TRUE(unusual_fields(plan).contains("--walk"));
 }

@@ -12,9 +12,9 @@
 #include "harness/cli/plan_flags.hpp"
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/own_command.hpp"
+#include "harness/planning/maelstrom_plans.hpp"
+#include "harness/planning/plan_defaults.hpp"
 #include "harness/recordings/repeat_arguments.hpp"
-#include "harness/registry/maelstrom_nodes.hpp"
-#include "harness/registry/plan_defaults.hpp"
 #include "tests/harness/registry/folders.hpp"
 
 namespace faultline::repeat_test {
@@ -110,6 +110,7 @@ const std::vector<RandomOption>& common_options() {
       {"--no-protocol"},
       {"--no-point-kinds"},
       {"--no-lean"},
+      {"--no-warm-start"},
       {"--keep-data"},
       {"--data", {"/"}, 5},
       {"--trace"},
@@ -251,7 +252,7 @@ TEST(Repeat, OfMaelstromGivesTheSamePlan) {
     std::string typed = "maelstrom test --bin /bin/sh" + draw_options(rng, options);
     typed += rng.pick(rests);
     const TestPlan plan = cli::plan_of_maelstrom(typed);
-    const std::string repeat = maelstrom_nodes().arguments(plan);
+    const std::string repeat = maelstrom_target().arguments(plan);
     SCOPED_TRACE(fmt::format("seed {}: {}\nrepeat: {}", seed, typed, repeat));
     ASSERT_EQ(first_difference(cli::plan_of_maelstrom(repeat), plan), "");
   }
@@ -259,7 +260,7 @@ TEST(Repeat, OfMaelstromGivesTheSamePlan) {
 
 TEST(Repeat, OfMaelstromNodesThatTestHasRunIsACommandOfTest) {
   const TestPlan plan = cli::plan_of("test --target maelstrom --set bin=/bin/sh --ops-per-key 7");
-  EXPECT_EQ(cli::plan_of(maelstrom_nodes().arguments(plan)), plan);
+  EXPECT_EQ(cli::plan_of(maelstrom_target().arguments(plan)), plan);
 }
 
 }  // namespace

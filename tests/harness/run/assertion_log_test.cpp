@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "harness/core/rng.hpp"
-#include "harness/search/seeds/guide.hpp"
+#include "harness/search/sources/guide.hpp"
 
 namespace faultline::assertion_log_test {
 namespace {

@@ -9,6 +9,7 @@
 #include <set>
 
 #include "harness/core/nemesis_op.hpp"
+#include "harness/planning/assembly.hpp"
 #include "harness/registry/registry.hpp"
 #include "tests/noop.hpp"
 

@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
+#include "harness/planning/assembly.hpp"
 #include "harness/registry/registry.hpp"
 #include "harness/store/jsonl/jsonl.hpp"
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "harness/core/nemesis_op.hpp"
+#include "harness/planning/assembly.hpp"
 #include "harness/registry/registry.hpp"
 #include "harness/run/controller.hpp"
 #include "harness/verdict/recovery.hpp"

@@ -4,7 +4,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "harness/registry/virtual_options.hpp"
+#include "harness/planning/virtual_options.hpp"
 
 namespace faultline::options_test {
 namespace {

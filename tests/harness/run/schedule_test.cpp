@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "harness/core/faults/op_nodes.hpp"
+#include "harness/planning/assembly.hpp"
 #include "harness/registry/registry.hpp"
 
 namespace faultline {

@@ -10,6 +10,7 @@
 #include <map>
 
 #include "harness/core/faults/fault_kinds.hpp"
+#include "harness/planning/assembly.hpp"
 #include "harness/registry/registry.hpp"
 #include "harness/run/own_ops/ready_wait.hpp"
 #include "harness/run/schedule.hpp"

@@ -6,7 +6,7 @@
 #include "harness/core/faults/fault_op.hpp"
 #include "harness/core/faults/fault_periods.hpp"
 #include "harness/core/nemesis_op.hpp"
-#include "harness/registry/scenario_plans.hpp"
+#include "harness/planning/scenario_plans.hpp"
 #include "harness/scenario/scenario_reader.hpp"
 #include "tests/harness/scenario/playing.hpp"
 
@@ -103,7 +103,7 @@ TEST(ForbiddenLines, CountFromTheirStepOn) {
 TEST(MessageSteps, AreCheckedBeforeTheRun) {
   const auto obstacle = [](const std::string& steps, int nodes) {
     const TestPlan plan = plan_for(steps, {.nodes = nodes});
-    const auto found = find_obstacle(require(read_scenario(plan.scenario)), plan);
+    const auto found = find_obstacle(require(steps_of(plan)), plan);
     return found ? found->what : "";
   };
   EXPECT_EQ(obstacle("hold: vote, await: message, elect: follower, allow", 3), "");

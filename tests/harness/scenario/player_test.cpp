@@ -2,8 +2,8 @@
 #include <gmock/gmock.h>
 
 #include "harness/core/nemesis_op.hpp"
-#include "harness/registry/plan_defaults.hpp"
-#include "harness/registry/scenario_plans.hpp"
+#include "harness/planning/plan_defaults.hpp"
+#include "harness/planning/scenario_plans.hpp"
 #include "harness/scenario/scenario_reader.hpp"
 #include "harness/scenario/shipped_files.hpp"
 #include "harness/session/single_run.hpp"

@@ -6,13 +6,13 @@
 #include <string>
 
 #include "harness/core/errors.hpp"
-#include "harness/registry/plan_defaults.hpp"
+#include "harness/planning/plan_defaults.hpp"
 #include "harness/session/single_run.hpp"
 
 namespace faultline::scenario::playing {
 
 inline TestPlan plan_for(const std::string& steps, TestPlan plan = {.nodes = 3}) {
-  plan.scenario += "steps: [write: 1, " + steps + "]";
+  plan.scenario = plan.scenario.text() + "steps: [write: 1, " + steps + "]";
   return require(complete_plan(plan, {"--scenario", "--seed", "--nodes", "--target"}));
 }
 

@@ -4,6 +4,7 @@
 #include "harness/cli/plan_flags.hpp"
 #include "harness/core/nemesis_op.hpp"
 #include "harness/core/point.hpp"
+#include "harness/planning/assembly.hpp"
 #include "harness/registry/registry.hpp"
 #include "harness/session/single_run.hpp"
 

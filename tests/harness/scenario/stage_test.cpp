@@ -7,6 +7,7 @@
 
 #include "harness/core/faults/functions.hpp"
 #include "harness/core/tools/all_of.hpp"
+#include "harness/planning/assembly.hpp"
 #include "harness/registry/registry.hpp"
 #include "harness/run/interpreter.hpp"
 #include "tests/noop.hpp"

@@ -1,6 +1,6 @@
 // Tests which walks the seeds draw, and plays them in the simulator.
 #include "harness/scenario/random/walk.hpp"
-#include "harness/registry/scenario_plans.hpp"
+#include "harness/planning/scenario_plans.hpp"
 
 #include <gmock/gmock.h>
 
@@ -9,10 +9,10 @@
 #include "harness/cli/plan_flags.hpp"
 #include "harness/core/nemesis_op.hpp"
 #include "harness/plan/fault_mix.hpp"
+#include "harness/planning/plan_defaults.hpp"
 #include "harness/recordings/repeat_arguments.hpp"
 #include "harness/recordings/scenario_file.hpp"
 #include "harness/recordings/scenario_tests.hpp"
-#include "harness/registry/plan_defaults.hpp"
 #include "harness/scenario/language.hpp"
 #include "harness/scenario/scenario_reader.hpp"
 #include "harness/session/single_run.hpp"
@@ -176,6 +176,21 @@ TEST(Roles, MayStillBeUsedAsNames) {
   const RunInMemory run =
       play("steps: [writes: 1, name: {needed: n2, up: n3}, pause: [needed, up]]");
   EXPECT_THAT(faults_of(run), testing::ElementsAre("pause n2 n3", "resume n2 n3"));
+}
+
+TEST(Walk, ItsGrammarDefinesAllNamesThatItUses) {
+  EXPECT_EQ(unknown_name_in(walk_rules()), "");
+  EXPECT_EQ(unknown_name_in(std::array{WalkRule{"NODE", "<|kill: <NODES>;> await: <2e>;"}}),
+            "NODES");
+  EXPECT_EQ(unknown_name_in(std::array{WalkRule{"NODE", "any", "kill !peer"}}), "peer");
+}
+
+TEST(Walk, MayBeIdleForMinutesOrHaveManyKeys) {
+  WalkSetup setup{{"kill"}, WalkSetup::clients, kSecond, 4};
+  EXPECT_THAT(to_yaml(draw_walk(setup, Rng(1))), Not(HasSubstr("125s..200s")));
+  setup.has_idle_minutes = setup.has_many_keys = true;
+  EXPECT_THAT(to_yaml(draw_walk(setup, Rng(1))),
+              testing::AllOf(HasSubstr("125s..200s"), HasSubstr("300..1000")));
 }
 
 }  // namespace

@@ -11,6 +11,7 @@ faultline_test(search_test LABEL unit SOURCES
   shrink_steps_test.cpp
   shrink_test.cpp
   shrink_trials_test.cpp
+  sources_test.cpp
   steering_test.cpp
   sweep_test.cpp
   LINK faultline_cli)

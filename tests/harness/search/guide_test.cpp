@@ -1,5 +1,5 @@
 // Which run a guided campaign does next.
-#include "harness/search/seeds/guide.hpp"
+#include "harness/search/sources/guide.hpp"
 #include "harness/cli/plan_flags.hpp"
 
 #include <gmock/gmock.h>

@@ -1,5 +1,5 @@
 // Tests the runner with functions that stand in for the runs.
-#include "harness/search/runner.hpp"
+#include "harness/search/engine/runner.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

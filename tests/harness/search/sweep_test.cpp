@@ -12,7 +12,6 @@
 
 #include "harness/core/point_table.hpp"
 #include "harness/run/point_coverage.hpp"
-#include "harness/search/campaign/fair_shares.hpp"
 #include "harness/search/campaign/plans/swept_scenarios.hpp"
 #include "harness/search/sweep/cases.hpp"
 #include "harness/search/sweep/omissions.hpp"
@@ -129,29 +128,6 @@ TEST(Sweep, TheOpeningTriesEachFaultBeforeAnyTwice) {
   for (const Case& one : cases) EXPECT_EQ(one.site->step, 1U);
 }
 
-TEST(FairShares, GiveEachKindTheSameTimeFromTheStart) {
-  constexpr std::array<double, FairShares::kinds> kCosts{1, 7, 0.3};
-  FairShares shares;
-  std::array<double, FairShares::kinds> used{};
-  for (int i = 0; i < 200; ++i) {
-    const FairShares::Kind kind = shares.order().front();
-    shares.begin(kind);
-    shares.end(kind, kCosts.at(kind));
-    used.at(kind) += kCosts.at(kind);
-    EXPECT_LE(std::ranges::max(used) - std::ranges::min(used), 7.001);
-  }
-}
-
-TEST(FairShares, SpreadTheRunsThatBeginTogether) {
-  FairShares shares;
-  std::array<int, FairShares::kinds> begun{};
-  for (int i = 0; i < 6; ++i) {
-    ++begun.at(shares.order().front());
-    shares.begin(shares.order().front());
-  }
-  EXPECT_THAT(begun, ElementsAre(2, 2, 2));
-}
-
 TEST(Sweep, AClassBeginsWithItsRarestPoint) {
   std::vector<Survey> surveys{{plan_of_etcd(3), {}, treatments_for(plan_of_etcd(3))}};
   for (const char* point : {"write a @1", "write a @2", "write a @1"})
@@ -189,9 +165,9 @@ TEST(Sweep, HoldsVisitEachFunctionFirst) {
 TEST(Sweep, AGentlerFormFirstKeepsThePowerAndThenKillsNoNode) {
   const TestPlan first = gentler_form(plan_of_etcd(3)).value();
   EXPECT_TRUE(first.kills_gently);
-  EXPECT_THAT(first.scenario, HasSubstr("restart"));
+  EXPECT_THAT(first.scenario.text(), HasSubstr("restart"));
   const TestPlan second = gentler_form(first).value();
-  EXPECT_THAT(second.scenario, HasSubstr("stop: all"));
+  EXPECT_THAT(second.scenario.text(), HasSubstr("stop: all"));
   EXPECT_FALSE(gentler_form(second));
 }
 

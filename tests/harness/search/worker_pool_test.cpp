@@ -1,4 +1,4 @@
-#include "harness/search/worker_pool.hpp"
+#include "harness/search/engine/worker_pool.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

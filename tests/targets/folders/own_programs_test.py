@@ -19,6 +19,7 @@ from unittest.mock import Mock
 FAIL_REASON, SyncObjConf, SyncObjConsumer, replicated = Mock(), dict, object, Mock()
 def SyncObj(*_, **__):
     threading.Thread(target=[].pop).start()
+    return Mock()
 """
 
 

@@ -30,8 +30,10 @@ Reply map_memory(Supervisor& supervisor, Thread& thread) {
                                      {offset, offset + static_cast<off_t>(tracee.argument(1))});
   }
   if ((tracee.argument(2) & PROT_EXEC) != 0) {
+    const std::size_t known = thread.process->image.code.size();
     trap_mapped(thread.tracee, static_cast<std::uint64_t>(address), thread.process->image,
                 supervisor.loading.known_code(*thread.process));
+    if (supervisor.probes) supervisor.probes->arm(thread, known);
   }
   return address;
 }
@@ -40,6 +42,8 @@ Reply map_memory(Supervisor& supervisor, Thread& thread) {
 Reply handle_signal(Supervisor& /*supervisor*/, Thread& thread) {
   const std::uint64_t signal = thread.tracee.argument(0);
   const std::uint64_t action = thread.tracee.argument(1);
+  if (action != 0 && signal == SIGILL)
+    thread.process->illegal_action = thread.tracee.value<SignalAction>(action);
   if (action != 0 && signal < 64) {
     const auto flags = thread.tracee.value<std::uint64_t>(action + sizeof(void*));
     const std::uint64_t bit = std::uint64_t{1} << signal;

@@ -51,18 +51,15 @@ void read_code_of_nodes(Supervisor& supervisor) {
 }
 
 Order order_from(const nlohmann::json& json) {
-  return {json.at("directory"), json.at("given"), json.at("points"), json.at("saves"),
-          json.at("room")};
+  return {json.at("directory"), json.at("given"), json.at("points"),
+          json.at("saves"),     json.at("room"),  json.at("trial")};
 }
 
 }  // namespace
 
 void to_json(nlohmann::json& json, const Order& order) {
-  json = {{"directory", order.directory},
-          {"given", order.given},
-          {"points", order.has_points},
-          {"saves", order.saves},
-          {"room", order.room}};
+  json = {{"directory", order.directory}, {"given", order.given}, {"points", order.has_points},
+          {"saves", order.saves},         {"room", order.room},   {"trial", order.trial}};
 }
 
 CheckpointPower::Crossing Keeper::offer() {

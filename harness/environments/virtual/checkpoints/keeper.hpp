@@ -21,6 +21,7 @@ struct Order {
   bool has_points = false;
   std::vector<Time> saves;  // in ascending order
   std::uint64_t room = 0;   // bytes for further checkpoints
+  std::uint64_t trial = 0;  // Lines that are reached for the first time get this id.
 };
 void to_json(nlohmann::json& json, const Order& order);
 

@@ -32,11 +32,33 @@ class GoTable {
   // code.
   Line line(std::uint64_t function, std::uint64_t offset) const;
 
+  // From this offset on, the instructions of a function belong to one line.
+  struct Row {
+    std::uint64_t offset = 0;
+    Line line;
+    std::int64_t inlined =
+        -1;  // This is the number of the innermost inlined call, if there is one.
+  };
+  std::vector<Row> rows(std::uint64_t function) const;
+
+  struct Declaration {
+    std::string_view name;
+    std::int64_t line = 0;  // Go 1.18 and 1.19 do not say this.
+  };
+  Declaration declaration(std::uint64_t function) const;
+  // Returns the offset in the file at which the lists of inlined calls begin, or 0 if they are not
+  // found. It searches, so keep the result.
+  std::uint64_t find_inlined_calls() const;
+  // `calls` is that offset. The name is empty if the table is damaged.
+  Declaration inlined(std::uint64_t calls, std::uint64_t function, std::int64_t call) const;
+
  private:
   struct Stretch {
     std::uint64_t end = 0;
     std::int64_t value = 0;
   };
+  std::uint64_t size_of_record() const;
+  std::string_view file_name(std::uint64_t function, std::int64_t file) const;
   std::uint64_t word(std::uint64_t index) const;
   std::uint32_t field(std::uint64_t function, std::uint64_t at) const;
   std::vector<Stretch> stretches(std::uint32_t start, std::uint64_t offset) const;
@@ -45,6 +67,7 @@ class GoTable {
   std::uint64_t table_ = 0;
   std::uint64_t size_ = 0;
   std::uint64_t text_ = 0;
+  bool has_start_lines_ = false;  // It is the format of Go 1.20 and later.
 };
 
 }  // namespace faultline::virtual_time

@@ -8,6 +8,7 @@
 #include <csignal>
 
 #include "harness/core/tools/file_descriptor.hpp"
+#include "harness/environments/virtual/coverage/probes.hpp"
 
 namespace faultline::virtual_time {
 namespace {
@@ -18,7 +19,7 @@ constexpr std::uint64_t kComparedBytes = 8;
 // The supervisor makes calls of its own through a program's `syscall`, which must stay as it is.
 bool may_break(std::span<const std::uint8_t> in_memory, std::span<const std::uint8_t> in_file) {
   const auto is_same = [](std::uint8_t has, std::uint8_t had) {
-    return has == had || has == kBreakpoint;
+    return has == had || has == kBreakpoint || has == kProbeByte;
   };
   return std::ranges::equal(in_memory, in_file, is_same) && in_file[0] != kBreakpoint &&
          (in_file[0] != 0x0f || in_file[1] != 0x05);

@@ -131,7 +131,9 @@ extern "C" [[gnu::section("faultline_inside"), gnu::used]] Outcome faultline_ski
   const KnownAnswers::Registers& its = known.registers;
   if (known.shortcuts.until != 0 && (its.rax == SYS_setsockopt || its.rax == SYS_epoll_ctl))
     show_argument(known);
-  if (!may_skip(known)) return faultline_answer();
+  // The supervisor must know the handler of SIGILL; see coverage/probes.cpp.
+  if (!may_skip(known) || (its.rax == SYS_rt_sigaction && its.rdi == SIGILL))
+    return faultline_answer();
   if (its.rax == SYS_rt_sigaction) note_action(known);
   if (its.rax == SYS_rt_sigaction || is_only_for_kernel(known))
     return skip(known, faultline_call_kernel(its.rdi, its.rsi, its.rdx, its.r10, its.rax));

@@ -55,6 +55,7 @@ std::uint64_t Supervisor::draw_steps(Thread& thread) {
 // False: it has come to a stop before, which run_to_stop() finds.
 bool Supervisor::go_steps(Thread& thread, std::uint64_t count) {
   for (std::uint64_t i = 0; i < count || is_our_code(thread.tracee.instruction()); ++i) {
+    if (probes) probes->pass(thread);
     if (!thread.tracee.take_step()) return false;
   }
   carry_out_requests(thread);
@@ -64,6 +65,7 @@ bool Supervisor::go_steps(Thread& thread, std::uint64_t count) {
 void Supervisor::resume(Thread& thread) {
   const bool is_counted = work && !thread.process->is_timeless && !is_leaving(thread.tracee);
   for (; is_counted && work->wants_step() && !would_notice_step(thread.tracee); work->note_step()) {
+    if (probes) probes->pass(thread);
     if (!thread.tracee.take_step()) return;
   }
   thread.tracee.resume();

@@ -93,6 +93,9 @@ struct Progress {
   Time until = kNever;  // the time limit of recvmmsg(), by the host's clock
 };
 
+// As the kernel takes it: the handler, the flags, the restorer and the mask.
+using SignalAction = std::array<std::uint64_t, 4>;
+
 using Breakpoints = std::array<std::uint64_t, 4>;  // addresses, and then zeros
 
 // The work of a program and of all that it has started. See Watchdog.
@@ -184,6 +187,7 @@ struct Process {
   std::vector<Thread*> threads;
   Thread* monitor = nullptr;            // of Go's runtime; null: it has not slept yet
   std::uint64_t restarting = 0;         // signals after whose handlers calls go on
+  SignalAction illegal_action{};        // for SIGILL; see Probes
   std::uint8_t pauses = 0;              // why it does not run: of Pause
   std::vector<Thread*> held;            // threads that could run, were it not paused
   std::unique_ptr<ProgramAlarm> alarm;  // SIGALRM; null: it never set one

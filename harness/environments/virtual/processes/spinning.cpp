@@ -29,7 +29,8 @@ constexpr int kMaxSlowReadings = 120;
 // Takes single steps that leave no trace in the program.
 class Stepper {
  public:
-  explicit Stepper(Tracee& tracee) : tracee_(tracee) {
+  Stepper(Supervisor& supervisor, Thread& thread)
+      : probes_(supervisor.probes), thread_(thread), tracee_(thread.tracee) {
     ::ptrace(PTRACE_GETSIGMASK, tracee_.tid(), sizeof blocked_, &blocked_);
     if ((blocked_ & kTrap) != 0) block(blocked_ & ~kTrap);  // or the kernel resets its handler
   }
@@ -45,6 +46,7 @@ class Stepper {
     constexpr std::uint64_t kTrapFlag = 1 << 8;
     std::vector<Step> sample;
     while (sample.size() < count) {
+      if (probes_) probes_->pass(thread_);
       const std::optional<Step> step = observe(tracee_);
       if (!step || std::ranges::count(breakpoints, step->at) > 0) break;
       has_stopped_ = !tracee_.take_step();
@@ -66,6 +68,8 @@ class Stepper {
     ::ptrace(PTRACE_SETSIGMASK, tracee_.tid(), sizeof signals, &signals);
   }
 
+  std::optional<Probes>& probes_;
+  const Thread& thread_;
   Tracee& tracee_;
   std::uint64_t blocked_ = 0;
   bool has_stopped_ = false;
@@ -257,7 +261,7 @@ Spinning::Outcome Spinning::inspect(Thread& thread, Stretch& stretch) {
   const auto affordable = static_cast<std::size_t>(stretch.length / (kFullInspection / kMaxSample));
   const std::size_t count = std::min(kMaxSample, std::max(affordable, 2 * code.longest_loop));
   {
-    Stepper stepper(thread.tracee);
+    Stepper stepper(supervisor_, thread);
     const std::vector<Step> sample = stepper.take(count, thread.breakpoints);
     if (stepper.has_stopped()) return Outcome::has_stopped;
     const auto loop = sample.size() == count ? find_waiting_loop(sample) : std::nullopt;
@@ -376,7 +380,7 @@ std::optional<Spinning::Outcome> Spinning::take_breakpoint(Thread& thread) {
 
   const Breakpoints breakpoints = thread.breakpoints;
   set_breakpoints(thread, {});
-  Stepper stepper(thread.tracee);
+  Stepper stepper(supervisor_, thread);
   const std::vector<Step> sample = stepper.take(2 * loop->length, {});
   set_breakpoints(thread, breakpoints);
   if (stepper.has_stopped()) return Outcome::has_stopped;

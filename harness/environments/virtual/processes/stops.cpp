@@ -17,10 +17,8 @@
 #include <stdexcept>
 #include <utility>
 
-#include "harness/environments/linux/start_process.hpp"
 #include "harness/environments/virtual/calls/calls.hpp"
 #include "harness/environments/virtual/checkpoints/process_numbers.hpp"
-#include "harness/environments/virtual/loading/answer_code.hpp"
 #include "harness/environments/virtual/loading/layout.hpp"
 #include "harness/environments/virtual/processes/outside_signals.hpp"
 #include "harness/environments/virtual/supervisor.hpp"
@@ -48,12 +46,6 @@ Standing look_at(pid_t tid) {
   words >> found.own_ticks >> in_kernel;
   found.ticks = found.own_ticks + in_kernel;
   return found;
-}
-
-// Where the thread stands in the code that answers; beyond its end: elsewhere.
-std::uint64_t place_in_answer(Tracee& tracee) {
-  tracee.load();
-  return tracee.regs.rip - ClockPages::kCodeAddress;
 }
 
 // The stop is left for waitpid() to report.
@@ -180,6 +172,8 @@ bool Supervisor::run_to_stop(Thread& thread) {
       if (!watch_long_run(thread, run)) return false;
       continue;
     }
+    const bool is_illegal = WIFSTOPPED(status) && status >> 8 == SIGILL;
+    if (is_illegal && probes && probes->take_breakpoint(thread)) continue;
     if (note_skipped_stops(thread)) run.silent_calls = 0;
     loading.pages.answers().shortcuts.until = 0;  // This stop may leave work for the next one.
     if (status >> 16 == PTRACE_EVENT_SECCOMP) {
@@ -190,8 +184,7 @@ bool Supervisor::run_to_stop(Thread& thread) {
       if (ends_turn(thread, spinning.inspect(thread, run.stretch))) return true;
       continue;
     }
-    if (holds && WIFSTOPPED(status) && WSTOPSIG(status) == SIGILL &&
-        holds->take_breakpoint(thread)) {
+    if (is_illegal && holds && holds->take_breakpoint(thread)) {
       if (!thread.is_held) continue;
       carry_out_requests(thread);
       return true;
@@ -257,6 +250,7 @@ void Supervisor::add_child(Thread& parent, int event) {
     process->user = parent.process->user;
     process->is_timeless = parent.process->is_timeless;
     process->restarting = parent.process->restarting;
+    process->illegal_action = parent.process->illegal_action;
     process->may_ask = parent.process->may_ask;
     process->pauses = parent.process->pauses;
     for (const auto& [number, file] : parent.process->files) process->open(number, file);
@@ -317,6 +311,7 @@ void Supervisor::after_exec(Thread& thread) {
   process.loaded = ++loading.count;
   process.memory = ++loading.memories;
   process.restarting = 0;
+  if (process.illegal_action[0] != 1) process.illegal_action = {};  // It stays ignored.
   process.user.user.saved = process.user.user.effective;
   process.timers.clear();
   process.monitor = nullptr;
@@ -324,6 +319,7 @@ void Supervisor::after_exec(Thread& thread) {
   try {
     process.image = prepare_image(thread.tracee, loading.pages, process.host->index,
                                   process.chance(), loading.known_code(process));
+    if (probes) probes->arm(thread, 0);
     if (!process.root && &process != processes.all.front().get()) {
       const std::uint64_t path = auxiliary_values(thread.tracee)[AT_EXECFN];
       files.used.note_program(process.number, thread.tracee.text(path));
@@ -335,52 +331,6 @@ void Supervisor::after_exec(Thread& thread) {
       watchdog.give_up(fmt::format("virtual time cannot run {}: {}", name_of(process), e.what()));
     ::kill(process.number, SIGKILL);
   }
-}
-
-// Has a thread that a signal finds in the code of KnownAnswers come out of it first, so that the
-// program's handler sees a call that is over. If it is there because memory is not, the kernel has
-// to say so, which is asked after all.
-bool Supervisor::leave_answer(Tracee& tracee, int signal) const {
-  const AnswerCode code = answer_code();
-  const std::uint64_t at = place_in_answer(tracee);
-  if (at >= code.bytes.size()) return false;
-  const KnownAnswers& answers = loading.pages.answers();
-  if (at < code.asked || at >= code.given) {
-    constexpr std::uint64_t kSyscall = 2;  // its length
-    answers.registers.copy_to(tracee.regs);
-    tracee.regs.rip -= kSyscall;
-  } else {
-    const KnownAnswers::Answer& answer = answers.answer;
-    const std::size_t size = answer.word_count * sizeof answer.words[0];
-    const bool is_written = tracee.write(tracee.regs.rsi, answer.words.data(), size);
-    tracee.regs.rip = answer.back;
-    tracee.regs.rax = is_written ? answer.result : static_cast<std::uint64_t>(-EFAULT);
-  }
-  tracee.store();
-  tracee.resume(at == code.asked ? signal : 0);  // elsewhere it is about that memory
-  return true;
-}
-
-bool Supervisor::handle_signal(Thread& thread, int signal) {
-  if (is_signal_from_outside(thread, signal)) return ends_turn(thread, Spinning::Outcome::goes_on);
-  if (signal == SIGTRAP) {
-    if (const auto outcome = spinning.take_breakpoint(thread)) return ends_turn(thread, *outcome);
-  }
-  if (signal != SIGILL && signal != SIGSEGV) processes.kinship.correct_sender(thread);
-  if (leave_answer(thread.tracee, signal)) return false;
-  if ((signal == SIGILL || signal == SIGSEGV) && emulate(thread)) {
-    if (thread.yields) return true;
-    thread.tracee.resume();
-    return false;
-  }
-  note_running(*thread.process, kMicrosecond);  // later than its last call, which may be just now
-  if (local::is_crash(W_EXITCODE(0, signal)) &&
-      (signals_of(thread, "SigCgt:") >> (signal - 1) & 1) == 0) {
-    thread.tracee.load();
-    thread.process->crash_stack = code.crash_stack(thread);
-  }
-  thread.tracee.resume(signal == SIGSYS && refuse_foreign_call(*this, thread) ? 0 : signal);
-  return false;
 }
 
 // The end of the first thread of a process is reported only after that of the others, which wait to

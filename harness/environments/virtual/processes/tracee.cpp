@@ -18,6 +18,13 @@ constexpr int kSyscallLength = 2;  // of the instruction
 
 }  // namespace
 
+Tracee Tracee::between_calls(pid_t tid) {
+  Tracee tracee(tid);
+  tracee.carried_out_ = true;
+  tracee.load();
+  return tracee;
+}
+
 int Tracee::wait() const {
   constexpr int kPatience = 3000;  // rings of the watchdog's alarm: a minute
   int status = 0;

@@ -26,6 +26,8 @@ class Tracee {
                                    PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK | PTRACE_O_TRACEEXEC;
 
   explicit Tracee(pid_t tid) : tid_(tid) {}
+  // For a thread that has stopped for a signal. It has its registers, and can carry out calls.
+  static Tracee between_calls(pid_t tid);
 
   pid_t tid() const { return tid_; }
   void become(pid_t tid) { tid_ = tid; }  // by exec, another thread's number

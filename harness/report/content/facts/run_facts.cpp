@@ -74,7 +74,7 @@ void add_facts(const JudgedRun& judged, RunPage& page) {
                 {"seed", std::to_string(plan.seed)},
                 {"operations", grouped(page.operations.rows.size())},
                 {"duration", seconds(page.operations.end)}};
-  if (!plan.scenario.empty()) page.facts.emplace_back("scenario", plan.scenario_name);
+  if (plan.has_steps()) page.facts.emplace_back("scenario", plan.scenario_name);
   if (std::string errors = errors_text(judged.results.value("checks", Json::array()));
       !errors.empty()) {
     page.facts.emplace_back("errors of operations", std::move(errors));

@@ -17,6 +17,9 @@
 #include "harness/report/operation_table.hpp"
 #include "harness/search/campaign/campaign_runner.hpp"
 #include "harness/search/campaign/pages/campaign_failures.hpp"
+#include "harness/search/campaign/pages/campaign_overview.hpp"
+#include "harness/search/campaign/pages/code_page.hpp"
+#include "harness/search/campaign/pages/fault_totals.hpp"
 #include "harness/search/campaign/pages/sweep_report.hpp"
 #include "harness/search/campaign/pages/tried_values.hpp"
 #include "harness/store/atomic_file.hpp"
@@ -155,74 +158,6 @@ double busy_seconds(const std::vector<RunRecord>& records) {
   return busy;
 }
 
-// Sums up what all runs together covered.
-class Coverage {
- public:
-  explicit Coverage(const std::vector<RunRecord>& records) {
-    for (const RunRecord& record : records) {
-      if (record.coverage.nodes > 0) add(record);
-    }
-  }
-
-  Json json() const {
-    Json faults = Json::array();
-    for (const auto& [name, fault] : faults_) {
-      faults.push_back({{"name", name},
-                        {"times", fault.times},
-                        {"runs", fault.runs},
-                        {"invalid", fault.invalid}});
-    }
-    return {{"runs", runs_},
-            {"faults", faults},
-            {"without_faults", without_},
-            {"nodes", clusters_},
-            {"unjudged", rules_.lines()}};
-  }
-  Json outcomes() const {
-    Json all = Json::array();
-    for (const auto& [f, sum] : operations_) {
-      all.push_back({{"f", f}, {"ok", sum.ok}, {"fail", sum.fail}, {"info", sum.info}});
-    }
-    return all;
-  }
-
- private:
-  struct FaultCounts {
-    std::int64_t times = 0;
-    std::size_t runs = 0;
-    std::size_t invalid = 0;
-  };
-
-  void add(const RunRecord& record) {
-    ++runs_;
-    rules_.add(record.coverage.rules);
-    ++clusters_[record.coverage.nodes];
-    bool has_faults = false;
-    for (const auto& [name, times] : record.coverage.faults) {
-      if (times == 0) continue;  // it was asked for in vain
-      has_faults = true;
-      FaultCounts& fault = faults_[name];
-      fault.times += times;
-      ++fault.runs;
-      if (record.verdict == Verdict::invalid) ++fault.invalid;
-    }
-    if (!has_faults) ++without_;
-    for (const auto& [f, outcomes] : record.coverage.operations) {
-      RunCoverage::Outcomes& sum = operations_[f];
-      sum.ok += outcomes.ok;
-      sum.fail += outcomes.fail;
-      sum.info += outcomes.info;
-    }
-  }
-
-  std::size_t runs_ = 0;
-  std::size_t without_ = 0;
-  std::map<int, std::size_t> clusters_;  // by their number of nodes
-  std::map<std::string, FaultCounts> faults_;
-  std::map<std::string, RunCoverage::Outcomes> operations_;
-  RuleCoverage rules_;
-};
-
 // Returns how much a guided campaign had reached after each of its runs, in the order in which they
 // ended.
 Json growth(const std::vector<RunRecord>& records) {
@@ -285,8 +220,6 @@ Json sweep_json(const sweep::Coverage& coverage, const fs::path& folder) {
     shares[name] = {share.done, share.all};
   }
   return {{"facts", sweep_facts(coverage)},
-          {"skipped", coverage.skipped.size() + coverage.left_out.size() + coverage.gentler.size()},
-          {"omissions", sweep_omissions(coverage)},
           {"undecided", coverage.undecided},
           {"shares", std::move(shares)},
           {"grid", std::move(grid)}};
@@ -302,11 +235,6 @@ Json about(const CampaignState& state) {
   Json pairs = Json::array();
   for (const auto& [name, value] : about.items()) pairs.push_back({name, value});
   return pairs;
-}
-
-// At its first invalid run a campaign ends, unless it was told not to.
-bool would_stop(const Campaign& campaign, const RunCounts& total) {
-  return total.invalid > 0 && campaign.command.find(" --keep-going") == std::string::npos;
 }
 
 std::string caution(const CampaignState& state, const RunCounts& total) {
@@ -345,7 +273,7 @@ std::string resume_command(const Campaign& campaign, const RunCounts& total,
 std::string campaign_page(const CampaignState& state, const fs::path& folder) {
   const CampaignSummary summary = summarise(state.campaign, state.records);
   const Verdict verdict = summary.total.verdict();
-  const Coverage coverage(state.records);
+  const FaultTotals coverage(state.records);
   Json json{{"name", state.campaign.name()},
             {"file", state.campaign.name()},
             {"verdict", to_string(verdict)},
@@ -366,6 +294,13 @@ std::string campaign_page(const CampaignState& state, const fs::path& folder) {
             {"points", points_by_cell(state)},
             {"growth", growth(state.records)},
             {"ops_by_outcome", coverage.outcomes()}};
+  const CampaignOverview overview =
+      overview_of(state.campaign, state.records, summary, state.code.measured);
+  json.update({{"system", overview.system},
+               {"tested", overview.tested},
+               {"untested", overview.untested},
+               {"next", overview.next}});
+  if (!state.code.measured.empty()) json["code"] = code_json(state.code, state.records);
   if (summary.swept) json["sweep"] = sweep_json(*summary.swept, folder);
   json["summary"].erase("causes");  // the page has its own
   const auto failed = static_cast<std::size_t>(

@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/coverage/coverage_report.hpp"
 #include "harness/search/campaign/campaign.hpp"
 #include "harness/search/campaign/campaign_summary.hpp"
 
@@ -22,6 +23,7 @@ struct CampaignState {
   const std::vector<RunRecord>& records;  // `kept` as for print_failure()
   std::string directory = {};             // of the campaign; empty: its parts are in several
   std::vector<PointCoverage> points = {};  // by cell, or empty
+  coverage::CoverageReport code = {};
 };
 
 // The command that does the runs that are left; empty if it is not known.

@@ -12,12 +12,6 @@
 namespace faultline {
 namespace {
 
-std::string rough_time(double seconds) {
-  if (seconds < 120) return fmt::format("{:.0f} s", std::max(seconds, 1.0));
-  return seconds < 7200 ? fmt::format("{:.0f} min", seconds / 60)
-                        : fmt::format("{:.1f} h", seconds / 3600);
-}
-
 std::string share_text(sweep::Share share) {
   return fmt::format("{} of {}", share.done, share.all);
 }
@@ -41,7 +35,8 @@ constexpr std::array<OmissionWords, 7> kOmissionWords{{
     {kNoPoint, "call", "without a point"},
     {scenario::kBeforeSteps, "call", "between the cluster's start and the first step"},
     {sweep::kUnswept, "kind", "of file change that no step reaches without a strike"},
-    {sweep::kOtherChoices, "item", "of one-of that the seed may not have chosen"},
+    {sweep::kOtherChoices, "alternative",
+     "among the steps of scenarios, of which each run plays one"},
 }};
 
 // Returns "12 visits of frequent points".
@@ -78,10 +73,10 @@ std::string tried_faults_of(const sweep::Coverage& coverage) {
 
 }  // namespace
 
-std::vector<std::string> sweep_omissions(const sweep::Coverage& coverage) {
-  std::vector<std::string> all;
-  for (const auto& [reason, calls] : coverage.omissions) all.push_back(amount_of(reason, calls));
-  return all;
+std::string rough_time(double seconds) {
+  if (seconds < 120) return fmt::format("{:.0f} s", std::max(seconds, 1.0));
+  return seconds < 7200 ? fmt::format("{:.0f} min", seconds / 60)
+                        : fmt::format("{:.1f} h", seconds / 3600);
 }
 
 std::string sweep_progress(const Campaign& campaign, const std::vector<RunRecord>& records,
@@ -115,7 +110,9 @@ std::string sweep_conclusion(const sweep::Coverage& coverage) {
     text += fmt::format(", {} of them without a verdict", coverage.undecided);
   // While cases are left, these are the main gap, and sweep_facts() has the others.
   std::vector<std::string> gaps;
-  if (coverage.cases.done == coverage.cases.all) gaps = sweep_omissions(coverage);
+  for (const auto& [reason, calls] : coverage.omissions) {
+    if (coverage.cases.done == coverage.cases.all) gaps.push_back(amount_of(reason, calls));
+  }
   if (const std::size_t failed = coverage.left_out.size() + coverage.gentler.size(); failed > 0)
     gaps.insert(gaps.begin(), counted(failed, "scenario"));
   if (!gaps.empty()) text += fmt::format(", and has left out {}", fmt::join(gaps, ", and "));

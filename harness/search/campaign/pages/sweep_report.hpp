@@ -16,10 +16,10 @@ std::string sweep_progress(const Campaign& campaign, const std::vector<RunRecord
 // Returns "the sweep is complete: ..." or "the sweep is not complete: ...", for the verdict.
 std::string sweep_conclusion(const sweep::Coverage& coverage);
 
-// Returns a phrase for each reason why calls were left out, such as "12 visits of frequent points".
-std::vector<std::string> sweep_omissions(const sweep::Coverage& coverage);
-
 // Returns headings with a sentence for each.
 std::vector<std::pair<std::string, std::string>> sweep_facts(const sweep::Coverage& coverage);
+
+// Returns "40 s", "25 min" or "7.5 h".
+std::string rough_time(double seconds);
 
 }  // namespace faultline

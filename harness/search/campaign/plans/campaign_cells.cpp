@@ -12,8 +12,9 @@
 #include "harness/plan/environment_traits.hpp"
 #include "harness/plan/fault_mix.hpp"
 #include "harness/plan/flag_values.hpp"
+#include "harness/planning/assembly.hpp"
+#include "harness/planning/plan_defaults.hpp"
 #include "harness/recordings/scenario_tests.hpp"
-#include "harness/registry/plan_defaults.hpp"
 #include "harness/registry/registry.hpp"
 #include "harness/search/campaign/plans/swept_scenarios.hpp"
 
@@ -130,7 +131,7 @@ CampaignCell describe(const TestPlan& plan, const Fields& given) {
   }
   // A campaign cannot be continued with other steps, either.
   if (given.contains(kScenarioFlag))
-    cell.target_file = fmt::format("{:016x}", stable_hash(cell.target_file + plan.scenario));
+    cell.target_file = fmt::format("{:016x}", stable_hash(cell.target_file + plan.scenario.text()));
   if (varies_dimensions(plan, given)) {
     if (const Pool pool = pool_for(plan); pool.has_points)
       cell.faults = survived_faults(plan, pool);

@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
-#include "harness/registry/plan_options.hpp"
+#include "harness/planning/plan_options.hpp"
 #include "harness/search/campaign/campaign.hpp"
-#include "harness/search/campaign/seed_set.hpp"
+#include "harness/search/sources/seed_set.hpp"
 #include "harness/search/sweep/sweep.hpp"
 
 namespace faultline {

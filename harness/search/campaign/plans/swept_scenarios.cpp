@@ -12,16 +12,18 @@
 #include "harness/core/tools/utf8.hpp"
 #include "harness/plan/environment_traits.hpp"
 #include "harness/plan/options.hpp"
+#include "harness/planning/assembly.hpp"
+#include "harness/planning/plan_defaults.hpp"
+#include "harness/planning/scenario_plans.hpp"
 #include "harness/recordings/scenario_tests.hpp"
 #include "harness/recordings/test_files.hpp"
-#include "harness/registry/plan_defaults.hpp"
 #include "harness/registry/registry.hpp"
-#include "harness/registry/scenario_plans.hpp"
 #include "harness/registry/workloads/transaction_workloads.hpp"
 #include "harness/report/content/report_json.hpp"
 #include "harness/scenario/language.hpp"
 #include "harness/scenario/scenario_reader.hpp"
-#include "harness/search/seeds/ingredients.hpp"
+#include "harness/search/campaign/plans/setting_pairs.hpp"
+#include "harness/search/sources/ingredients.hpp"
 
 namespace faultline {
 namespace {
@@ -33,8 +35,29 @@ PlanOptions with_default(PlanOptions options, const std::string& flag, const std
   return options;
 }
 
+// Returns what the settings say about the setting of that choice, or an empty text.
+std::string choice_among(const std::vector<std::string>& settings, const std::string& choice) {
+  const std::string name = choice.substr(0, choice.find('=') + 1);
+  const auto found =
+      std::ranges::find_if(settings, [&name](const auto& one) { return one.starts_with(name); });
+  return found == settings.end() ? "" : *found;
+}
+
+// A scenario that waits for a snapshot keeps the settings that make one come. The first seed shows
+// which those are, since it draws none.
+PlanOptions with_row(const PlanOptions& options, const std::string& name, SettingChoices row) {
+  if (row.empty()) return options;
+  PlanOptions first = options;
+  first.give("--seed", std::to_string(TestPlan().seed));
+  const std::vector<std::string> needed = plan_of_options(name, first).settings;
+  for (std::string& choice : row) {
+    if (std::string its = choice_among(needed, choice); !its.empty()) choice = std::move(its);
+  }
+  return with_default(options, "--set", fmt::format("{}", fmt::join(row, ",")));
+}
+
 bool has_step(const TestPlan& plan, std::string_view verbs) {
-  const scenario::Scenario read = require<UsageError>(scenario::read_scenario(plan.scenario));
+  const scenario::Scenario read = require<UsageError>(scenario::steps_of(plan));
   return std::ranges::any_of(all_steps(read.steps), [verbs](const scenario::Step* step) {
     return scenario::is_among(step->verb, verbs);
   });
@@ -61,7 +84,7 @@ double cost_of(const std::vector<scenario::Step>& steps, int rate) {
 
 // Estimates the CPU time of a scenario from its steps, so that all shards agree on it.
 double cost_of(const TestPlan& plan) {
-  const Result<scenario::Scenario> read = scenario::read_scenario(plan.scenario);
+  const auto& read = scenario::steps_of(plan);
   return read ? plan.nodes * cost_of(read->steps, plan.rate) : 0;
 }
 
@@ -85,22 +108,13 @@ PlanOptions in_virtual_time(const PlanOptions& typed, TestPlan plan) {
 
 class SweptCatalogue {
  public:
-  // The first choice of a setting is its default, which random runs have often. The last one mostly
-  // makes rare work frequent, such as snapshots.
   explicit SweptCatalogue(const PlanOptions& typed)
-      : defaults_(in_virtual_time(typed, typed.plan())),
-        options_(defaults_),
-        usual_(options_.plan(TestPlan().seed)) {
-    if (!traits_of(usual_.environment).emulates_kernel) return;
-    for (std::vector<std::string> choices : pool_for(usual_).settings) {
-      std::erase_if(choices, [this](const std::string& choice) { return avoids(choice); });
-      if (!choices.empty()) options_ = with_default(options_, "--set", choices.back());
-    }
-  }
+      : options_(in_virtual_time(typed, typed.plan())), usual_(options_.plan(TestPlan().seed)) {}
 
   // The cluster comes first, since it reaches the most code. A single node follows, because there
   // no peer can repair the damage. The effect of an operator's action depends on the data, so the
-  // scenarios with such actions are played with the other main workloads, too.
+  // scenarios with such actions are played with the other main workloads, too. Those variants have
+  // the last choice of each setting, which mostly makes rare work frequent, such as snapshots.
   sweep::Scenarios scenarios() && {
     constexpr std::size_t kMaxWorkloads = 4;
     const TargetEntry target = require<UsageError>(find_target(usual_.target));
@@ -108,14 +122,19 @@ class SweptCatalogue {
                               !options_.is_typed("--nodes") && !avoids(avoided_nodes(1));
     const PlanOptions smallest = may_be_alone ? with_default(options_, "--nodes", "1") : options_;
     const std::string size = may_be_alone ? " on one node" : "";
-    add(options_, "");
-    if (may_be_alone) add(smallest, size);
+    const std::vector<SettingChoices> settings = open_settings();
+    const std::vector<SettingChoices> rows = rows_with_all_pairs(settings);
+    SettingChoices last;
+    for (const SettingChoices& choices : settings) last.push_back(choices.back());
+    add(options_, rows.front(), "");
+    add_other_rows(std::span(rows).subspan(1));
+    if (may_be_alone) add(smallest, last, size);
     for (std::size_t i = 1; i < std::min(target.workloads.size(), kMaxWorkloads); ++i) {
       if (!draws_workload(usual_, options_.given(), target)) break;
       const std::string& workload = target.workloads[i];
       if (avoids(avoided_workload(workload))) continue;
-      add(with_default(smallest, "--workload", workload), fmt::format("{} with {}", size, workload),
-          "maintain");
+      add(with_default(smallest, "--workload", workload), last,
+          fmt::format("{} with {}", size, workload), "maintain");
     }
     return std::move(result_);
   }
@@ -132,8 +151,39 @@ class SweptCatalogue {
     return "";
   }
 
+  // Returns the choices of each drawn setting that the user has neither given nor ruled out.
+  std::vector<SettingChoices> open_settings() const {
+    if (!traits_of(usual_.environment).emulates_kernel) return {};
+    const std::vector<std::string> given = options_.with_given_settings(usual_).settings;
+    if (options_.is_typed("--set") && given.empty()) return {};
+    std::vector<SettingChoices> all = pool_for(usual_).settings;
+    for (SettingChoices& choices : all) {
+      std::erase_if(choices, [&](const std::string& choice) {
+        return !choice_among(given, choice).empty() || avoids(choice);
+      });
+    }
+    std::erase(all, SettingChoices());
+    return all;
+  }
+
+  // Adds each scenario once more. They take turns with the rows, and each row gets at least one.
+  void add_other_rows(std::span<const SettingChoices> rows) {
+    std::vector<TestPlan> played = result_.plans;
+    std::erase_if(played, [](const auto& plan) { return plan.scenario_name.starts_with(kCrowd); });
+    if (rows.empty() || played.empty()) return;
+    for (std::size_t i = 0; i < std::max(played.size(), rows.size()); ++i) {
+      const TestPlan& first = played[i % played.size()];
+      const std::string& name = first.scenario_name;
+      add_survey(name, with_row(options_, name, rows[i % rows.size()]), "");
+      TestPlan& again = result_.plans.back();
+      again.scenario_name += fmt::format(" with {}", fmt::join(again.settings, ","));
+      if (again.settings == first.settings) result_.plans.pop_back();
+    }
+  }
+
   // With `verb`, it adds only the scenarios that have such a step.
-  void add(const PlanOptions& options, const std::string& suffix, std::string_view verb = {}) {
+  void add(const PlanOptions& options, const SettingChoices& row, const std::string& suffix,
+           std::string_view verb = {}) {
     std::vector<NamedTest> tests = catalogue_tests(options, true);
     // The first start is swept with the first scenario, which must show what a kill has left.
     std::map<std::string, double> costs;
@@ -142,7 +192,7 @@ class SweptCatalogue {
       // with a twin lead them, since they are there only if the user has asked for them.
       const bool is_early = one.name.starts_with("api-");
       costs[one.name] = one.name == "first-start" ? 0 : is_early ? 1 : cost_of(one.test.plan);
-      if (is_early && has_twin(one.test.plan)) costs[one.name] = 0.5;
+      if (is_early && scenario::has_twin(one.test.plan)) costs[one.name] = 0.5;
     }
     std::ranges::stable_sort(tests, {}, [&costs](const auto& one) { return costs.at(one.name); });
     for (NamedTest& test : tests) {
@@ -151,7 +201,7 @@ class SweptCatalogue {
         result_.skipped[test.name] = test.why_skipped;
       if (!test.why_skipped.empty() || (!verb.empty() && !has_step(test.test.plan, verb))) continue;
       if (test.name != kCrowd) {
-        add_survey(test.name, options, suffix);
+        add_survey(test.name, with_row(options, test.name, row), suffix);
       } else if (suffix.empty()) {
         add_crowds();
       }
@@ -162,7 +212,7 @@ class SweptCatalogue {
   // race between transactions may need thousands of them, and settings choose how they are locked.
   // So with transactions, each further choice of a setting gets a crowd of its own.
   void add_crowds() {
-    add_survey(kCrowd, defaults_, "");
+    add_survey(kCrowd, options_, "");
     if (!is_of_transactions(usual_.workload) || !traits_of(usual_.environment).emulates_kernel)
       return;
     const std::vector<std::string> defaults = result_.plans.back().settings;
@@ -170,7 +220,7 @@ class SweptCatalogue {
     for (const std::vector<std::string>& choices : pool_for(usual_).settings) {
       for (const std::string& choice : std::span(choices).subspan(1)) {
         if (avoids(choice)) continue;
-        add_survey(kCrowd, with_default(defaults_, "--set", choice), " with " + choice);
+        add_survey(kCrowd, with_default(options_, "--set", choice), " with " + choice);
         result_.plans.back().seed = ++seed;
         if (result_.plans.back().settings == defaults) result_.plans.pop_back();  // --set fixes it.
       }
@@ -187,8 +237,7 @@ class SweptCatalogue {
     plan.seed += api_surveys_++;
   }
 
-  const PlanOptions defaults_;
-  PlanOptions options_;
+  const PlanOptions options_;
   const TestPlan usual_;
   sweep::Scenarios result_;
   std::uint64_t api_surveys_ = 0;
@@ -199,7 +248,7 @@ TestPlan survey_of_file(const std::string& name, const PlanOptions& typed) {
   const TestPlan plan = survey_of(name, options);
   if (has_step(plan, "strike trap") || !plan.first_strike.empty())
     throw UsageError(printable(name) + ": a sweep adds the strike, so the scenario must have none");
-  scenario::Scenario with_sequel = require<UsageError>(scenario::read_scenario(plan.scenario));
+  scenario::Scenario with_sequel = require<UsageError>(scenario::steps_of(plan));
   with_sequel.steps.push_back({"writes"});
   if (const auto obstacle = find_obstacle(with_sequel, plan))
     throw UsageError(printable(name) + ": a sweep adds writes, but " + obstacle->what);

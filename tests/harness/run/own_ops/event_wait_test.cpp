@@ -6,6 +6,7 @@
 
 #include <algorithm>
 
+#include "harness/planning/assembly.hpp"
 #include "nemeses/node_fault.hpp"
 #include "tests/harness/run/own_ops/nemesis_process.hpp"
 #include "tests/nemeses/recording.hpp"

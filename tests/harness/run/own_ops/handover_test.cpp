@@ -5,6 +5,7 @@
 
 #include <set>
 
+#include "harness/planning/assembly.hpp"
 #include "harness/registry/registry.hpp"
 #include "tests/harness/run/own_ops/nemesis_process.hpp"
 #include "tests/nemeses/recording.hpp"

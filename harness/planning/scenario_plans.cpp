@@ -1,0 +1,186 @@
+#include "harness/planning/scenario_plans.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <numeric>
+
+#include "harness/core/faults/fault_kinds.hpp"
+#include "harness/core/hold.hpp"
+#include "harness/core/own_fault_power.hpp"
+#include "harness/planning/assembly.hpp"
+#include "harness/registry/simulated_raft.hpp"
+#include "harness/scenario/language.hpp"
+#include "harness/scenario/player/fault_steps.hpp"
+#include "harness/scenario/player/message_rules.hpp"
+#include "harness/scenario/player/player.hpp"
+#include "harness/scenario/scenario_reader.hpp"
+
+namespace faultline {
+namespace scenario {
+
+std::vector<std::string> nemeses_of(const Step& step, const TargetEntry& target, const Pool& pool) {
+  if (step.verb == "fault") return {plain_text(step.get("name"))};
+  std::vector<std::string> names = words_of(verb_of(step).nemesis);
+  if (!place_of(plain_text(step.get("at"))).empty()) names.emplace_back(kHoldNemesis);
+  if (step.verb == "await" && is_about_messages(step)) names.emplace_back(kMessageNemesis);
+  if (step.verb == "nemesis") {
+    const FaultKind* const kind = fault_kind_of(Symbol::of(plain_text(step.get("function"))));
+    if (kind != nullptr) names.emplace_back(kind->name);
+    if (step.has("any")) names.push_back(plain_text(step.get("any")));
+  }
+  for (const Pool::Nemesis& one : pool.nemeses) {
+    const bool is_of_operator =
+        one.is_upkeep || std::ranges::count(target.own_faults, one.name) > 0;
+    if (step.verb == "maintain" && is_of_operator) names.push_back(one.name);
+  }
+  return names;
+}
+
+namespace {
+
+bool has_load_before_strike(const std::vector<Step>& steps) {
+  return std::ranges::any_of(steps, [](const Step& step) {
+    return step.verb == "load" || (step.verb != "trap" && has_load_before_strike(step.steps));
+  });
+}
+
+// A survey and all its trials have the same plan, whatever their faults and sequels, so that they
+// can share checkpoints.
+void fit_to_trap(const Scenario& scenario, const Fields& given, TestPlan& plan,
+                 std::set<std::string>& nemeses) {
+  nemeses.insert({kPointNemesis, kKillNemesis});
+  if (plan.nodes > 1) nemeses.emplace("partition");
+  if (!traits_of(plan.environment).emulates_kernel) return;
+  nemeses.emplace("stop");
+  // A hold shows a race only if other threads have work meanwhile.
+  if (has_load_before_strike(scenario.steps) && std::ranges::count(plan.avoided, kHoldNemesis) == 0)
+    nemeses.emplace(kHoldNemesis);
+  const bool loses_writes = std::ranges::count(scenario.needs, kPowerFailures) > 0 ||
+                            (given.contains("--power-failure") && plan.power_failure != "none");
+  if (!given.contains("--gentle-kills")) plan.kills_gently = !loses_writes;
+}
+
+// Returns how many operations the steps may have open at one node. A client has one at a time.
+std::int64_t open_ops_of(const std::vector<Step>& steps, std::int64_t& left_open) {
+  constexpr std::int64_t kMaxClients = 50;
+  std::int64_t most = left_open;
+  for (const Step& step : steps) {
+    const bool is_call = is_among(step.verb, "writes read");
+    const std::int64_t count =
+        is_call ? count_in(step.get("count", step.verb == "writes" ? 3 : 1))->max : 0;
+    if (step.has("expect")) most = std::max(most, left_open + count);
+    if (!waits_for_outcome(step)) left_open += count;
+    const std::int64_t before = left_open;
+    if (step.verb != "trap") most = std::max(most, open_ops_of(step.steps, left_open));
+    if (step.verb == "repeat")
+      left_open += (left_open - before) * (count_in(step.get("times"))->max - 1);
+    left_open = std::min(left_open, kMaxClients);
+  }
+  return std::min(std::max(most, left_open), kMaxClients);
+}
+
+// Every node needs clients. Some workloads let only the first client of a key write. So the groups
+// begin at different nodes, or the loss of one node would end all writes.
+void fit_clients(const Scenario& scenario, const Pool& pool, bool has_load, TestPlan& plan) {
+  const int nodes = pool.nodes_with_clients > 0 ? pool.nodes_with_clients : plan.nodes;
+  plan.threads_per_key = std::max(pool.min_threads_per_key, has_load ? 3 : 2);
+  while (std::gcd(plan.threads_per_key, nodes) > 1) ++plan.threads_per_key;
+  // A walk leaves many operations open, and does not mind if some cannot be sent.
+  std::int64_t left_open = 0;
+  auto needed = static_cast<int>(plan.is_walk() ? 1 : open_ops_of(scenario.steps, left_open));
+  if (has_twin(scenario)) needed = std::max(needed, static_cast<int>(kMaxReadsOfWrites));
+  const int groups = std::max(1, (needed + plan.threads_per_key - 1) / plan.threads_per_key);
+  plan.concurrency = nodes * plan.threads_per_key * groups;
+}
+
+}  // namespace
+}  // namespace scenario
+
+bool needs_power_failures(const scenario::Scenario& scenario) {
+  for (const scenario::Step* step : all_steps(scenario.steps)) {
+    for (const Value& fault : step->get("fault").items()) {
+      if (scenario::is_among(scenario::plain_text(fault), "power-before power-after")) return true;
+    }
+  }
+  return std::ranges::count(scenario.needs, kPowerFailures) > 0;
+}
+
+Result<void> fit_to_scenario(const TargetEntry& target, const Pool& pool, TestPlan& plan,
+                             Fields& given) {
+  const auto& read = scenario::steps_of(plan);
+  if (!read) return Error{"the scenario of the plan:" + read.error().message};
+  std::set<std::string> names;
+  bool has_load = false;
+  bool has_snapshots = false;
+  bool cuts_power = needs_power_failures(*read);
+  for (const scenario::Step* step : all_steps(read->steps)) {
+    for (std::string& name : scenario::nemeses_of(*step, target, pool))
+      names.insert(std::move(name));
+    has_load |= step->verb == "load";
+    has_snapshots |= step->verb == "await" && step->has("snapshot");
+  }
+  if (plan.survey || std::ranges::count(read->steps, "trap", &scenario::Step::verb) > 0) {
+    scenario::fit_to_trap(*read, given, plan, names);
+    given.emplace("--gentle-kills");
+    cuts_power |= pool.loses_writes;
+  }
+  if (names.empty()) names.emplace("none");
+  const auto is_open = [&given](const char* flag) { return given.emplace(flag).second; };
+  if (is_open("--nemesis")) plan.nemeses.assign(names.begin(), names.end());
+  for (const std::string& setting : target.snapshot.settings) {
+    const std::string name = setting.substr(0, setting.find('=') + 1);
+    const auto names_it = [&name](const std::string& one) { return one.starts_with(name); };
+    if (!has_snapshots || std::ranges::any_of(plan.settings, names_it)) continue;
+    plan.settings.push_back(setting);
+    given.emplace("--set");
+  }
+  if (!given.contains("--threads-per-key") && is_open("--concurrency")) {
+    given.emplace("--threads-per-key");
+    scenario::fit_clients(*read, pool, has_load, plan);
+  }
+  if (is_open("--pin-clients")) plan.pins_clients = true;
+  // A register forgets a lost write with the next one, and hides it if both have the same value.
+  if (is_open("--ops-per-key"))
+    plan.ops_per_key = !has_load && object_of(plan) == "register" ? 3 : 20;
+  if (is_open("--values")) plan.values = 20;
+  // Otherwise one file that is not synced would fail every scenario that kills a node.
+  if (traits_of(plan.environment).emulates_kernel && is_open("--power-failure") && !cuts_power)
+    plan.power_failure = "none";
+  // While TCP backs off, a heal would come later than the scenario says.
+  if (traits_of(plan.environment).emulates_kernel && is_open("--resend-interval"))
+    plan.resend_interval = kSecond / 5;
+  const bool is_stated = target.recovery_bound && !given.contains("--recovery-bound");
+  const Duration recovery = is_stated ? target.recovery_bound(plan) : plan.recovery_bound;
+  if (is_open("--time-limit")) plan.time_limit = std::max(plan.time_limit, 3 * recovery);
+  return {};
+}
+
+std::string missing_promise(const scenario::Scenario& scenario, const TestPlan& plan) {
+  const Survival survival =
+      require<UsageError>(find_target(plan.target)).survival.with(plan.settings);
+  const Pool pool = pool_for(plan);
+  const auto is_drawn = [&](const std::string& name) {
+    // A slow disk needs no promise, although random runs draw it only for several nodes.
+    if (name == kSlowDiskNemesis && traits_of(plan.environment).emulates_kernel)
+      return pool.has_points;
+    // The list of a pool lacks `message`, but a system that survives partitions survives that, too.
+    const std::string drawn = name == kMessageNemesis ? "partition" : name;
+    const auto found = std::ranges::find(pool.nemeses, drawn, &Pool::Nemesis::name);
+    return name == "none" || (found != pool.nemeses.end() && found->share > 0);
+  };
+  for (const Hardship& hardship : hardships()) {
+    const std::string& ingredient = hardship.ingredients.front();
+    const bool is_needed = std::ranges::count(scenario.needs, hardship.name) > 0;
+    if (is_needed && hardship.name == kMinorityDown && plan.nodes < 3)
+      return "it needs three nodes";
+    if ((is_needed && survival.excludes(ingredient)) ||
+        (std::ranges::count(plan.nemeses, ingredient) > 0 && !is_drawn(ingredient)))
+      return fmt::format("'survives' of the target lacks '{}'", hardship.name);
+  }
+  const auto other = std::ranges::find_if_not(plan.nemeses, is_drawn);
+  if (other == plan.nemeses.end()) return "";
+  return fmt::format("these nodes get the fault {} only if you name the scenario", *other);
+}
+
+}  // namespace faultline

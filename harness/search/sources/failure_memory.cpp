@@ -1,0 +1,96 @@
+#include "harness/search/sources/failure_memory.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <set>
+#include <utility>
+
+#include "harness/core/rng.hpp"
+
+namespace faultline {
+namespace {
+
+using RememberedRuns = std::vector<const FailureMemory::Run*>;
+
+bool has_sign(const FailureMemory::Run& run, const std::string& sign) {
+  return std::ranges::count(run.signs, sign, &FailureSign::key) > 0;
+}
+
+// Returns the ingredient that was closest to the most failures, and that the fewest other runs had.
+// Returns an empty text if no run that failed had any.
+std::string best_suspect(const RememberedRuns& runs, const std::string& sign) {
+  struct Record {
+    double weight = 0;  // in the runs that failed
+    double failed = 0;
+    double runs = 0;
+
+    // Among few runs a rare ingredient often fits by chance, so the share counts less than the
+    // weight.
+    double score() const { return weight * std::sqrt(failed / (runs + 1)); }
+  };
+  std::map<std::string, Record> records;
+  for (const FailureMemory::Run* run : runs) {
+    const bool has_failed = has_sign(*run, sign);
+    for (const auto& [name, weight] : run->ingredients) {
+      Record& record = records[name];
+      record.weight += has_failed ? weight : 0;
+      record.failed += has_failed ? 1 : 0;
+      ++record.runs;
+    }
+  }
+  const auto best =
+      std::ranges::max_element(records, {}, [](const auto& each) { return each.second.score(); });
+  return best == records.end() || best->second.failed == 0 ? "" : best->first;
+}
+
+}  // namespace
+
+void FailureMemory::add(Run run) {
+  constexpr std::size_t kMaxRuns = 256;
+  if (runs_.size() == kMaxRuns) runs_.pop_front();
+  runs_.push_back(std::move(run));
+}
+
+// A failure may have several triggers, such as a kill by the clock and a kill at a point. So each
+// further ingredient is chosen among the runs that had none of the earlier ones.
+std::vector<std::string> FailureMemory::needs_of(const std::string& sign) const {
+  constexpr std::size_t kMaxNeeds = 6;
+  RememberedRuns left;
+  for (const Run& run : runs_) left.push_back(&run);
+  std::vector<std::string> needs;
+  while (needs.size() < kMaxNeeds) {
+    std::string name = best_suspect(left, sign);
+    if (name.empty()) break;
+    std::erase_if(left, [&name](const Run* run) { return run->ingredients.contains(name); });
+    needs.push_back(std::move(name));
+  }
+  return needs;
+}
+
+std::vector<std::string> FailureMemory::choose(std::uint64_t seed) {
+  std::map<std::string, std::vector<const RunFailure*>> failures;
+  for (const Run& run : runs_) {
+    for (const FailureSign& sign : run.signs) failures[sign.key].push_back(&sign.failure);
+  }
+  std::set<std::string> avoided;
+  for (const auto& [sign, its] : failures) {
+    if (its.size() < 2 || 10 * its.size() <= runs_.size()) continue;
+    const auto known = steerings_.find(sign);
+    if (known != steerings_.end()) {
+      constexpr std::size_t kMinRunsToGiveUp = 24;
+      known->second.is_in_vain =
+          runs_.size() >= kMinRunsToGiveUp && 10 * its.size() > 9 * runs_.size();
+      if (known->second.is_in_vain) continue;
+    }
+    if (Rng(seed).split("steering").split(sign).chance(1, 16)) continue;
+    std::vector<std::string> needs = needs_of(sign);
+    if (needs.empty()) continue;
+    avoided.insert(needs.begin(), needs.end());
+    Steering& steering = steerings_.try_emplace(sign, Steering{*its.front(), {}}).first->second;
+    steering.avoided = std::move(needs);
+    ++steering.runs;
+  }
+  return {avoided.begin(), avoided.end()};
+}
+
+}  // namespace faultline

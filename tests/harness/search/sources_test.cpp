@@ -1,0 +1,123 @@
+// Tests the loop of a search, how its sources share a budget, and the settings that a sweep tries.
+#include <gmock/gmock.h>
+
+#include <array>
+#include <set>
+
+#include "harness/core/rng.hpp"
+#include "harness/search/campaign/plans/setting_pairs.hpp"
+#include "harness/search/campaign/plans/swept_scenarios.hpp"
+#include "harness/search/engine/shared_budget.hpp"
+#include "targets/engine/setting.hpp"
+#include "tests/harness/registry/folders.hpp"
+
+namespace faultline::sources_test {
+namespace {
+
+using testing::ElementsAre;
+using testing::IsSupersetOf;
+
+// The id of a trial says what it costs, in tenths of a second.
+struct CountingSource final : RunSource {
+  CountingSource(std::size_t its_cost, std::size_t its_limit) : cost(its_cost), limit(its_limit) {}
+
+  std::optional<Trial> propose() override { return Trial{.id = cost + 100 * begun++}; }
+  bool see(FinishedTrial finished) override {
+    used += finished.outcome.cpu_seconds;
+    return ++seen < limit;
+  }
+
+  std::size_t cost;
+  std::size_t limit;
+  std::size_t begun = 0;
+  std::size_t seen = 0;
+  double used = 0;
+};
+
+TrialOutcome with_cost(const Trial& trial, const TrialSetting& /*setting*/) {
+  return {.cpu_seconds = static_cast<double>(trial.id % 100) / 10};
+}
+
+TEST(SharedBudget, GivesEachSourceTheSameTimeUntilOneEndsTheSearch) {
+  std::array sources{CountingSource(10, 1000), CountingSource(70, 20), CountingSource(3, 1000)};
+  SharedBudget budget(SharedBudget::Unit::cpu_seconds);
+  for (CountingSource& source : sources) budget.add(source);
+  Runner runner({.run = with_cost});
+  search(runner, budget, Outcomes::as_they_end);
+  EXPECT_EQ(sources[1].seen, 20U);
+  for (const CountingSource& source : sources) EXPECT_NEAR(source.used, 140, 7.001);
+}
+
+TEST(SharedBudget, SpreadsTheRunsThatBeginTogetherAndCountsEarlierOnes) {
+  std::array sources{CountingSource(1, 9), CountingSource(2, 9), CountingSource(3, 9)};
+  SharedBudget budget(SharedBudget::Unit::runs);
+  for (CountingSource& source : sources) budget.add(source);
+  budget.charge(sources[0], 60);
+  for (int i = 0; i < 5; ++i) ASSERT_TRUE(budget.propose());
+  EXPECT_THAT((std::array{sources[0].begun, sources[1].begun, sources[2].begun}),
+              ElementsAre(1, 2, 2));
+}
+
+std::set<std::pair<std::string, std::string>> pairs_in(const std::vector<SettingChoices>& rows) {
+  std::set<std::pair<std::string, std::string>> pairs;
+  for (const SettingChoices& row : rows) {
+    for (const std::string& one : row) {
+      for (const std::string& other : row) pairs.emplace(one, other);
+    }
+  }
+  return pairs;
+}
+
+TEST(SettingPairs, AreAllInAFewRowsThatBeginWithTheDefaults) {
+  for (std::uint64_t seed = 0; seed < 300; ++seed) {
+    Rng rng(seed);
+    std::vector<SettingChoices> settings(rng.below(7));
+    SettingChoices defaults;
+    std::size_t choices = 0;
+    std::size_t within = 0;  // So many pairs are of two choices of the same setting.
+    for (SettingChoices& setting : settings) {
+      for (std::size_t left = 1 + rng.below(4); left > 0; --left)
+        setting.push_back(std::to_string(choices++));
+      defaults.push_back(setting.front());
+      within += setting.size() * (setting.size() - 1);
+    }
+    const std::vector<SettingChoices> rows = rows_with_all_pairs(settings);
+    ASSERT_EQ(rows.front(), defaults);
+    ASSERT_EQ(pairs_in(rows).size(), choices * choices - within) << seed;
+    ASSERT_LE(rows.size(), 32U) << seed;  // All combinations may be 4,096.
+  }
+}
+
+constexpr const char* kSettings = R"("nodes": 3, "env": "virtual", "settings": {
+    "pre-vote": {"choices": ["on", "off"], "drawn": true},
+    "every": {"range": [1, 1000], "default": 500, "drawn": true}})";
+
+TEST(SweptSettings, AreTheDefaultsFirstWithAnySeedAndThenAllPairs) {
+  const ScratchDirectory scratch;
+  PlanOptions options;
+  options.give("--target", write_folder(scratch / "kv", kSettings));
+  options.give("--seed", "7");
+  std::vector<SettingChoices> rows;
+  for (const TestPlan& plan : swept_scenarios("all", options).plans) {
+    if (plan.scenario_name == "crowd" || (!rows.empty() && rows.back() == plan.settings)) continue;
+    rows.push_back(plan.settings);
+  }
+  ASSERT_GT(rows.size(), 2U);
+  EXPECT_THAT(rows[0], ElementsAre("pre-vote=on", "every=500"));
+  EXPECT_THAT(rows[1], ElementsAre("pre-vote=off", "every=1"));
+  for (const char* every : {"every=1", "every=10", "every=100", "every=500", "every=1000"}) {
+    using Pair = std::pair<std::string, std::string>;
+    EXPECT_THAT(pairs_in(rows),
+                IsSupersetOf({Pair("pre-vote=on", every), Pair("pre-vote=off", every)}));
+  }
+}
+
+TEST(SettingRange, TakesOnlyItsOwnNumbers) {
+  const Setting setting{.name = "every", .values = {"500"}, .range = std::pair(1, 1000)};
+  for (const char* value : {"1", "37", "1000"}) EXPECT_TRUE(setting.allows(value)) << value;
+  for (const char* value : {"0", "1001", "037", "", "3x", "99999999999999999999"})
+    EXPECT_FALSE(setting.allows(value)) << value;
+}
+
+}  // namespace
+}  // namespace faultline::sources_test
