@@ -31,9 +31,8 @@ std::string markdown_of_coverage(const coverage::CoverageReport& report) {
 
 void CoverageOptions::add_reports_to(Command& command) {
   command
-      .add_value(
-          "--coverage", file, "FILE",
-          "write which lines of the nodes' programs ran, in the format of lcov (virtual only)")
+      .add_value("--coverage", file, "FILE",
+                 "write which lines of the programs ran, as lcov (virtual only)")
       .group = kOutputOptions;
   command
       .add_value("--changed-since", changed_since, "REF",

@@ -293,7 +293,8 @@ std::string target_folder_name(const std::string& given) {
   const bool has_name = !path.empty() && path.filename() != "." && path.filename() != "..";
   if (!has_name) return fs::weakly_canonical(path.empty() ? "." : path).string();
   // A name alone would mean another one, or none.
-  const bool needs_path = is_built_in(path.string()) || (path != given && is_ambiguous_target(path));
+  const bool needs_path =
+      is_built_in(path.string()) || (path != given && is_ambiguous_target(path));
   return needs_path ? "./" + path.string() : path.string();
 }
 

@@ -79,7 +79,7 @@ class Pages(ReportTest):
         self.open_page(links[0])
         self.assertEqual(self.text("#verdict .badge").lower(), "\u2717invalid")
 
-    def test_the_first_screen_answers_three_questions_and_has_a_short_command(self):
+    def test_the_first_screen_answers_four_questions_and_has_a_short_command(self):
         made = Campaign("slow", "--bugs", "none,follower-read", "--seeds", "1-8", "--keep-going",
                         code=1)
         file = made.path / "campaign.jsonl"
@@ -91,9 +91,10 @@ class Pages(ReportTest):
         file.write_text("\n".join(lines) + "\n", encoding="utf-8")
         runs.program("report", str(made.path))
         self.open_page(made.url)
-        bugs, shared, tried = (each.text for each in self.browser.find_all("#answers strong"))
+        bugs, shared, tried, step = (each.text for each in self.browser.find_all("#answers strong"))
         self.assertRegex(bugs, r"^\d distinct failure")
         self.assertEqual((shared, tried), ("--set sync=off", "16 runs"))
+        self.assertEqual(step, "The next step")
         self.assertRegex(self.pairs("#facts")["speed"], r"^\d\d runs/h")
         self.assertIn(f"off ({len(made.failed)})", self.text("#values"))
         self.assert_in_window(self.js("return box(document.querySelector('.bug'))"), "a bug")

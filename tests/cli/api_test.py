@@ -80,7 +80,7 @@ class Api(ScratchTarget):
     def test_a_campaign_names_the_calls_that_never_succeeded(self):
         options = f"{FIXED} --nemesis none --time-limit 4 --rate 25 --avoid call:"
         said = self.run_program(f"campaign --seeds 1-2 {options}closeTicket").stdout
-        self.assertRegex(said, r"API: . of 5 succeeded\s+never succeeded: closeTicket")
+        self.assertRegex(said, r"(?s) . of 5 calls of the API.*never succeeded: closeTicket")
         self.assertIn("no such call", self.run_program(f"test {options}close", 254).stderr)
 
     def test_only_the_named_comparison_shows_the_bug(self):

@@ -113,7 +113,8 @@ TEST(CampaignCommand, StopsAtTheSameFirstFailureWithAnyNumberOfJobs) {
 
 TEST(CampaignCommand, EveryFailingRunIsKeptAndRepeats) {
   const Program program;
-  const Ended ended = program.run("campaign --dir c --keep-going --junit c.xml" + kFailing);
+  const Ended ended =
+      program.run("campaign --dir c --keep-going --verbose --junit c.xml" + kFailing);
   EXPECT_EQ(ended.code, 1) << ended.out << ended.err;
   const std::vector<json> runs = journal(program.path("c"));
   EXPECT_EQ(runs.size(), 12U);
@@ -240,7 +241,7 @@ TEST(CampaignCommand, MergeSaysWhatIsMissingOrDoubled) {
     EXPECT_EQ(program.run(command + " --dir s" + index + " --shard " + index + "/3").code, 0);
   }
   fs::copy(program.path("s0"), program.path("copy"), fs::copy_options::recursive);
-  const Ended merged = program.run("campaign merge s0 s2 copy --junit m.xml");
+  const Ended merged = program.run("campaign merge s0 s2 copy --verbose --junit m.xml");
   EXPECT_EQ(merged.code, 2) << merged.err;
   EXPECT_THAT(merged.out, HasSubstr("  missing  shards 1/3\n"));
   EXPECT_THAT(merged.out, HasSubstr("  doubled  seed 1, raft register partition: valid\n"));

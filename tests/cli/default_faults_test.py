@@ -105,7 +105,7 @@ class Variety(Series):
     def test_a_campaign_shows_what_it_tried(self):
         self.describe(nodes=3, min_nodes=1, start=WRITER)
         said = subprocess.run([self.program, *"campaign --target ./kv --env virtual --seeds 1-12 "
-                               "--rate 5 --time-limit 4".split()], cwd=self.here,
+                               "--rate 5 --time-limit 4 --verbose".split()], cwd=self.here,
                               env=self.variables, capture_output=True, text=True).stdout
         self.assertRegex(said, r"\n  nodes +\d \(\d+\), \d \(\d+\)")
         self.assertRegex(said, r"\n  rate +5 \(12\)\n")

@@ -50,7 +50,7 @@ TEST(OwnProperties, WhatANodeAssertsIsKeptOverKillsAndJudged) {
   EXPECT_THAT(ended.out, HasSubstr("note: this run did not reach sometimes \"it flies\"\n"));
   const Ended campaign =
       program.run("campaign --target . --nemesis none --time-limit 2 --seeds 1-2 --jobs 1");
-  EXPECT_THAT(campaign.out, HasSubstr("goals: 1 of 2 reached\n"));
+  EXPECT_THAT(campaign.out, HasSubstr("reached  1 of 2 goals of the programs\n"));
   EXPECT_THAT(campaign.out, HasSubstr("never reached: sometimes \"it flies\"\n"));
 }
 

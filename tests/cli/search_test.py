@@ -168,7 +168,8 @@ class Jobs(Searches):
 
     def test_a_budget_of_cpu_time_covers_all_sittings_of_a_campaign(self):
         for budget in (1, 1, 2):
-            ended = self.run_program(f"campaign --cpu {budget} --jobs 1 --time-limit 10 --dir c")
+            ended = self.run_program(
+                f"campaign --cpu {budget} --jobs 1 --time-limit 10 --dir c --verbose")
             self.assertIn(f"s of CPU in all, and --cpu allows {budget} s", ended.stdout)
             used = [run.get("cpu-seconds", 0) for run in self.records("c")]
             self.assertGreaterEqual(sum(used), budget)
@@ -188,7 +189,8 @@ class Groups(Searches):
         for flag in ("-s", "-g"):
             subprocess.run(["cc", flag, "-o", "server", "server.c"], cwd=self.here / "kv",
                            check=True)
-            ended = self.run_program(f"campaign {test} --keep-going --seeds 1-8 --dir c{flag}", 1)
+            ended = self.run_program(
+                f"campaign {test} --keep-going --seeds 1-8 --dir c{flag} --verbose", 1)
             self.assertEqual(ended.stdout.count("such as seed"), 2, ended.stdout)
         self.assertRegex(ended.stdout, r"bug +(\d) of \1 runs may be the bad log")
         merged = self.run_program("campaign merge c-g --json", 1).stdout.splitlines()[-1]
@@ -213,7 +215,8 @@ class Steering(Searches):
     def test_a_frequent_failure_becomes_rare(self):
         self.need_virtual_time()
         self.describe(start=["sh", "-c", CARELESS], timeouts={"start": 2, "recovery": 2})
-        ended = self.run_program(f"campaign {PROGRAMS} --keep-going --seeds 1-20 --dir c", 1)
+        ended = self.run_program(
+            f"campaign {PROGRAMS} --keep-going --seeds 1-20 --dir c --verbose", 1)
         self.assertRegex(ended.stderr, "ends many runs, so most of the next ones avoid lost-writes")
         self.assertIn("steered away from frequent failures", ended.stdout)
         runs = self.records("c")

@@ -239,7 +239,8 @@ class Programs(Sweep):
             _, summary = self.search(f"sweep --target ./kv --cpu 1 {options}", 2)
             return summary["sweep"]["scenarios"]
 
-        self.assertEqual(scenarios("") - scenarios("--set locks=row"), 2)
+        others = scenarios("--set locks=row") - 1  # They are played once more, with another choice.
+        self.assertEqual(scenarios(""), 2 * others + 3)
 
     def test_an_operator_maintains_one_node_after_the_other(self):
         self.need_virtual_time()

@@ -61,8 +61,11 @@ std::vector<Choice> read_settings(Fields& fields) {
     setting.name = name;
     Fields field(value, R"({"choices": [...]})");
     if (const auto about = field.find("about")) setting.about = about->text("a line").value_or("");
-    if (const auto range = field.find("range")) {
-      read_range(*range, field.find("default"), setting);
+    const auto range = field.find("range");
+    const auto standard = field.find("default");
+    if (standard && !range) standard->refuse("it needs 'range'; the first choice is the default");
+    if (range) {
+      read_range(*range, standard, setting);
       if (const auto choices = field.find("choices")) choices->refuse("it cannot go with 'range'");
     } else if (const auto choices =
                    field.need("choices", "the values it may have, the default first")) {

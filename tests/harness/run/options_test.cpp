@@ -20,7 +20,7 @@ TestPlan with_other_value(const PlanOption& option) {
         field = !field;
       } else if constexpr (std::is_arithmetic_v<Field>) {
         ++field;
-      } else if constexpr (std::is_same_v<Field, std::string>) {
+      } else if constexpr (std::is_assignable_v<Field&, std::string>) {
         field = "last";
       } else if constexpr (std::is_same_v<Field, std::optional<std::uint64_t>>) {
         field = 1;
