@@ -166,7 +166,7 @@ class Results(Shards):
         self.describe()
         self.write("never.yaml", "steps: [writes: 1, await: {log: never, within: 1s}]")
         said = self.run_program("campaign never.yaml --target ./kv --env virtual --cpu 1 --dir c "
-                                "--summary c.md", 2).stdout
+                                "--summary c.md --verbose", 2).stdout
         runs = self.runs_in("c")
         self.assertTrue(any("sweep" in run for run in runs))
         self.assertRegex(said, rf"never.yaml.* {len(runs)} +0 +0 +{len(runs)} ")

@@ -62,7 +62,7 @@ class Counts(PointSearch):
         self.assertFalse((self.here / "results/latest/points.json").exists())
 
     def test_the_same_seeds_give_the_same_runs(self) -> None:
-        ended = self.run_program(f"campaign {POINTS} --seeds 1-10 --jobs 1 --dir one")
+        ended = self.run_program(f"campaign {POINTS} --seeds 1-10 --jobs 1 --dir one --verbose")
         self.run_program(f"campaign {POINTS} --seeds 1-10 --jobs 8 --dir many --keep-all")
         repeats = self.repeats("one")
         self.assertEqual(repeats, self.repeats("many"))
@@ -97,7 +97,7 @@ class Counts(PointSearch):
     def test_merge_adds_up_the_shards(self) -> None:
         for shard in (0, 1):
             self.run_program(f"campaign {POINTS} --seeds 1-4 --shard {shard}/2 --dir s{shard}")
-        ended = self.run_program("campaign merge s0 s1 s1 --html all.html")
+        ended = self.run_program("campaign merge s0 s1 s1 --html all.html --verbose")
         self.assertIn("\npoints: ", ended.stdout)
         self.assertEqual(self.page("all.html")["points"][0]["runs"], 4)
         self.write("s0/campaign-points.json", '[{"runs": 2, "points": [{"id": 7}]}]')

@@ -58,7 +58,7 @@ class Starts(Search):
 
     def test_shards_and_jobs_do_not_change_the_blocks(self) -> None:
         campaign = f"campaign {TEST} --seeds 3,7-10 --runs-per-start 3"
-        ended = self.run_program(f"{campaign} --jobs 1 --dir c")
+        ended = self.run_program(f"{campaign} --jobs 1 --dir c --verbose")
         self.assertIn("checkpoints: 3 of 5 runs", ended.stdout)
         self.assertEqual(self.starts("c"), [[], ["3"], ["3"], [], ["9"]])
         self.run_program(f"{campaign} --jobs 2 --shard 0/2 --dir s")

@@ -22,7 +22,7 @@ std::string failure_text(const RunRecord& record) {
 std::string faults_text(const RunCounts& counts) {
   std::string text;
   for (const auto& [kind, times] : counts.faults) {
-    text += fmt::format("{}{} {}", text.empty() ? "" : ", ", kind, times);
+    if (times > 0) text += fmt::format("{}{} {}", text.empty() ? "" : ", ", kind, times);
   }
   return text;
 }

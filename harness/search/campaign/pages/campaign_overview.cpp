@@ -48,7 +48,8 @@ std::string kinds_of_runs(const std::vector<RunRecord>& records, const CampaignS
     const sweep::Coverage& swept = *summary.swept;
     kinds.push_back(
         fmt::format("{} of {}", swept.scenarios.done, counted(swept.scenarios.all, "scenario")));
-    kinds.push_back(fmt::format("{} with a fault at one system call or message", swept.cases.done));
+    if (const std::size_t cases = swept.cases.done; cases > 0)
+      kinds.push_back(fmt::format("{} with a fault at one system call or message", cases));
   }
   const auto drawn = std::ranges::count_if(records, [](const auto& one) { return !one.swept; });
   if (drawn > 0) kinds.push_back(fmt::format("{} with random faults", drawn));
@@ -132,10 +133,11 @@ CampaignOverview overview_of(const Campaign& campaign, const std::vector<RunReco
   add("protocol", total.situations, "situations of the protocol", "never reached: ");
   add("goals", total.goals, "goals of the programs", "never reached: ");
   if (!reached.empty()) overview.tested.emplace_back("reached", some_of(reached));
-  if (const Names rules = total.rules.lines(); !rules.empty()) {
-    overview.untested.emplace_back("rules",
-                                   rules.front() + (rules.size() > 1 ? "; the page has more" : ""));
-  }
+  constexpr std::size_t kMaxRules = 2;
+  Names rules = total.rules.lines();
+  if (rules.size() > kMaxRules) rules[kMaxRules - 1] += "; the page has more";
+  rules.resize(std::min(rules.size(), kMaxRules));
+  for (const std::string& line : rules) overview.untested.emplace_back("rules", line);
   if (summary.swept) add_gaps_of_sweep(*summary.swept, overview.untested);
   return overview;
 }
