@@ -53,8 +53,9 @@ void CoverageOptions::add_to(Command& command) {
 void require_measurable(const TestPlan& plan) {
   if (coverage::SharedProbes::current() == nullptr || traits_of(plan.environment).emulates_kernel)
     return;
-  throw UsageError(fmt::format("--coverage: lines are measured only in --env virtual, not in {}",
-                               printable(plan.environment)));
+  throw UsageError(
+      fmt::format("--coverage and --changed-since work only in --env virtual, not in {}",
+                  printable(plan.environment)));
 }
 
 CodeCoverage::CodeCoverage(const CoverageOptions& options) : options_(options) {

@@ -73,7 +73,7 @@ std::vector<std::string> words_of(const TestedChange& change, std::size_t max_fi
   const std::string ref = printable(change.ref);
   std::vector<std::string> lines{
       change.lines.all == 0
-          ? fmt::format("no measured line has changed since {}", ref)
+          ? fmt::format("no line that changed since {} has code in a measured program", ref)
           : fmt::format("{} of the {} with code that changed since {} ran", change.lines.reached,
                         counted(change.lines.all, "line"), ref)};
   for (const auto& [name, unreached] : change.unreached)

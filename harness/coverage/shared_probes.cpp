@@ -40,7 +40,7 @@ const char* words_for(Obstacle obstacle) {
     case Obstacle::python: return "runs Python, whose lines cannot be measured";
     case Obstacle::jvm: return "runs on the JVM, whose lines cannot be measured";
     case Obstacle::interpreter: return "is an interpreter, whose programs cannot be measured";
-    default: return "has no line table; build it with -g, and do not strip it";
+    default: return "has no line table; build it with -g, and neither strip nor split that";
   }
 }
 

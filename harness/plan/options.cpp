@@ -135,11 +135,11 @@ void read_requirements(const PlanOption& option, const Texts& texts, TestPlan& p
 
 constexpr int kMaxRoundsOfWalk = 1000;
 
-// A default that depends on another one, or on the seed, is said in words.
 constexpr PlanOption off_switch(const char* flag, PlanOption::Group group, const char* doc) {
   return {flag, "", {}, none, group, nullptr, doc};
 }
 
+// A default that depends on another one, or on the seed, is said in words.
 constexpr PlanOption kPlanOptions[] = {
     {"--target", "target", &TestPlan::target, of_cluster | shows_default, usual, "NAME",
      "system to test: a name, or the folder of your own system"},

@@ -17,8 +17,12 @@ class Steps {
   using Reader = std::shared_ptr<const scenario::ReadSteps> (*)(std::string_view yaml);
 
   Steps() = default;
-  Steps(std::string yaml);                               // NOLINT(google-explicit-constructor)
-  Steps(const char* yaml) : Steps(std::string(yaml)) {}  // NOLINT(google-explicit-constructor)
+  // NOLINTBEGIN(google-explicit-constructor): steps may stand wherever their text does.
+  Steps(std::string yaml);
+  Steps(std::string_view yaml) : Steps(std::string(yaml)) {}
+  Steps(const char* yaml) : Steps(std::string(yaml)) {}
+  operator const std::string&() const { return text(); }
+  // NOLINTEND(google-explicit-constructor)
 
   const std::string& text() const;
   bool empty() const { return shared_ == nullptr; }

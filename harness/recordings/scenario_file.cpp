@@ -18,6 +18,7 @@ std::string scenario_text(TestPlan plan, int runs) {
   for (const std::string& flag : flags_with(PlanOption::random_faults)) fields.erase(flag);
   fields.insert({"--target", "--nodes"});
   if (!plan.settings.empty()) fields.insert("--set");
+  if (plan.warm_start) fields.insert("--warm-start");
   for (const std::string& word : shell_words(arguments(plan, fields))) {
     if (word.starts_with("--")) {
       file.options.push_back({word.substr(2), "true"});

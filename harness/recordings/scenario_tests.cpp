@@ -68,6 +68,12 @@ PlanOptions with_options_of(const Scenario& file, const std::string& name, PlanO
     const Result<void> taken = options.give_default("--" + option.name, text);
     if (!taken) refuse_at(name, option.position, taken.error().message);
   }
+  // The file of a run names its seed. Those of older runs do not say how the clients were started.
+  if (std::ranges::count(file.options, "seed", &scenario::Field::name) > 0 &&
+      std::ranges::any_of(file.options, [](const scenario::Field& option) {
+        return option.name == "env" && scenario::plain_text(option.value) == "virtual";
+      }))
+    require(options.give_default("--warm-start", "false"));
   options.give_scenario(name, to_yaml(file.without_options()));
   return options;
 }

@@ -149,6 +149,13 @@ class CodeCoverage(ScratchTarget):
         self.assertIn(f"SF:{self.here.resolve()}/app.c\n", (self.here / "out.info").read_text())
         self.assertIn("largest functions that never ran: never", ended.stderr)
 
+    def test_a_lambda_is_a_function(self):
+        self.write("app.cpp", "int main(int argc, char**) {\n  auto once = [] { return 0; };\n"
+                   "  auto never = [] { return 1; };\n  return argc > 1 ? never() : once();\n}\n")
+        self.shell("g++ -g -o app app.cpp")
+        self.run_program("run --coverage out.info -- ./app")
+        self.assertEqual(self.counts("FNDA"), {"main": 1, "lambda@2": 1, "lambda@3": 0})
+
     def test_a_stripped_go_program_has_its_inlined_functions_and_no_runtime(self):
         self.write("main.go", GO_PROGRAM)
         self.write("go.mod", "module example.com/app\n")
@@ -213,6 +220,21 @@ class CodeCoverage(ScratchTarget):
         code = json.loads(re.search('id="run">(.*?)</script>', page, re.S)[1])["code"]
         self.assertEqual(code["files"][0]["source"], NODE)
         self.assertRegex(code["runs"][1][0], r"^seed \d$")
+
+    def test_a_command_beside_a_node_runs_unharmed_and_does_not_count(self):
+        self.build(NODE.replace("repair();", "{ repair(); return 0; }"))
+        self.describe(start=[f"{self.here}/app"], env="virtual",
+                      faults={"repair": {"inject": [f"{self.here}/app", "now"]}})
+        self.write("repair.yaml", "steps: [writes: 1, fault: {name: repair}, writes: 1]")
+        self.run_program("test repair.yaml --target ./kv --coverage out.info")
+        self.assertEqual(self.counts("FNDA"), {"recover": 0, "repair": 0, "main": 1})
+
+    def test_a_campaign_says_that_it_was_begun_without_coverage(self):
+        self.describe_node()
+        search = "campaign restart.yaml --target ./kv --seeds 1-2 --dir c"
+        self.run_program(search)
+        self.assertIn("from before the campaign was resumed do not count",
+                      self.run_program(search + " --coverage out.info").stdout)
 
     def test_a_change_lists_its_lines_that_never_ran(self):
         self.write("app.c", NODE.replace('ing")', '")'))

@@ -40,6 +40,17 @@ class Search(ScratchTarget):
 
 
 class Starts(Search):
+    def test_the_file_of_an_older_run_starts_its_clients_as_that_did(self) -> None:
+        def is_warm(fields: str) -> bool:
+            self.write("run.yaml", f"target: ./kv\nenv: virtual\n{fields}steps: [writes: 1]\n")
+            self.run_program("test --scenario run.yaml")
+            return bool(self.read("results/latest/test.json").get("warm-start"))
+
+        self.assertFalse(is_warm("seed: 1\n"))
+        self.assertTrue(is_warm(""))
+        self.assertIn("warm-start: true", (self.here / "results/latest/scenario.yaml").read_text())
+        self.assertTrue(is_warm("seed: 1\nwarm-start: true\n"))
+
     def test_a_block_of_runs_starts_once(self) -> None:
         series = f"test {TEST} --seed 5 --test-count 5 --runs-per-start 3 --jobs 1"
         ended = self.run_program(f"{series} --keep-all --results all")

@@ -188,7 +188,7 @@ class CampaignSession {
           guided_cells(), Corpus(options_.corpus.value_or(setup_.directory / "corpus"), plan_of));
     }
     CampaignRunner runs(described(), setup_);
-    earlier_code_ = require<UsageError>(coverage::read_coverage(setup_.directory));
+    take_earlier_code(runs.records().size());
     if (time_ && options_.shared) deduct_time_of(runs.records());
     const Campaign& campaign = runs.campaign();
     const std::size_t before = runs.records().size();
@@ -278,6 +278,14 @@ class CampaignSession {
   }
 
   std::filesystem::path page() const { return setup_.directory / kCampaignPageFile; }
+
+  // What earlier runs have reached says nothing about a change, which may have come after them.
+  void take_earlier_code(std::size_t runs) {
+    earlier_code_ = require<UsageError>(coverage::read_coverage(setup_.directory));
+    if (runs == 0 || !options_.coverage.is_wanted()) return;
+    if (!earlier_code_.empty() && !options_.coverage.changed_since) return;
+    earlier_code_ = {.unmeasured = {"the runs from before the campaign was resumed do not count"}};
+  }
 
   // Returns what this and earlier runs of the campaign have reached, and stores it.
   coverage::SourceCoverage stored_code() const {

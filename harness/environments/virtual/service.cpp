@@ -377,10 +377,10 @@ json Service::start(const json& request) {
   program.files = {controller_->file(request.at("input")), controller_->file(request.at("output")),
                    errors};
   if (request.at("logs output")) program.files[1] = std::move(errors);
+  program.is_command = true;
   const auto started = supervisor_.start(program);
   if (!started) return failure(started.error().message);
   helper.process = *started;
-  helper.process->is_command = true;
   const int number = next_helper_++;
   helpers_[number] = std::move(helper);
   return {{"program", number}};

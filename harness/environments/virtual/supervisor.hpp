@@ -40,6 +40,7 @@ struct ProgramToStart {
   bool is_tested_command = false;
   // It is not traced until it calls install_filter() itself, which makes its start cheaper.
   bool filters_itself = false;
+  bool is_command = false;  // It runs beside the node's own program.
 };
 
 class Supervisor {

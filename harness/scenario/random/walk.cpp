@@ -187,7 +187,7 @@ std::string unknown_name_in(std::span<const WalkRule> rules) {
         return std::string(inner);
     }
     for (const std::string& word : words_of(rule.needs)) {
-      const std::string need = word.substr(word.starts_with('!') ? 1 : 0);
+      std::string need = word.substr(word.starts_with('!') ? 1 : 0);
       const auto names_it = [&need](const auto& ability) { return ability.first == need; };
       if (!is_among(need, kDerivedNeeds) && std::ranges::none_of(kAbilities, names_it) &&
           std::ranges::count(fault_kinds(), need, &FaultKind::name) == 0)

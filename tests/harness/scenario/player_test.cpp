@@ -15,7 +15,7 @@ using testing::ElementsAre;
 using testing::HasSubstr;
 
 TestPlan plan_with(std::string_view text, TestPlan plan = {.nodes = 3}) {
-  plan.scenario = std::string(text);
+  plan.scenario = text;
   return require(
       complete_plan(plan, {"--scenario", "--seed", "--nodes", "--target", "--workload", "--bug"}));
 }

@@ -94,6 +94,17 @@ class UnitLines {
     return coverage::SourceFunction{plain_name(name), *file, static_cast<std::uint32_t>(line)};
   }
 
+  // GCC does not say where a lambda is declared, so its first row stands for that.
+  std::optional<coverage::SourceFunction> lambda_at(Dwarf_Die& entry, Dwarf_Addr address) const {
+    const char* const name = text_of_attribute(entry, DW_AT_name);
+    const auto row = std::ranges::lower_bound(rows_, address, {}, address_of);
+    if (name == nullptr || std::string_view(name) != "operator()" || row == rows_.end() ||
+        row->probe.at != address)
+      return std::nullopt;
+    return coverage::SourceFunction{"lambda@" + std::to_string(row->probe.line), row->probe.file,
+                                    row->probe.line};
+  }
+
   // Returns whether the function has code. The linker gives dropped code an address near 0.
   bool add_function(Dwarf_Die& entry) {
     constexpr Dwarf_Addr kMinAddress = 0x100;
@@ -105,10 +116,11 @@ class UnitLines {
       if (begin >= kMinAddress && begin < end) ranges.emplace_back(begin, end);
     }
     if (ranges.empty()) return false;
-    const std::optional<coverage::SourceFunction> declared = declaration_of(entry);
+    const bool is_whole = dwarf_tag(&entry) == DW_TAG_subprogram;
+    std::optional<coverage::SourceFunction> declared = declaration_of(entry);
+    if (!declared && is_whole) declared = lambda_at(entry, ranges[0].first);
     const std::uint32_t function =
         declared ? lines_.function(*declared) : coverage::Probe::kNoFunction;
-    const bool is_whole = dwarf_tag(&entry) == DW_TAG_subprogram;
     for (const auto& [from, until] : ranges) {
       auto row = std::ranges::lower_bound(rows_, from, {}, address_of);
       for (; row != rows_.end() && row->probe.at < until; ++row) {

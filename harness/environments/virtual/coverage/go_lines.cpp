@@ -14,7 +14,7 @@ namespace {
 bool is_go_wrapper(std::string_view name) {
   constexpr std::array kParts{".gowrap", ".deferwrap", "dwrap\u00b7"};
   return name.ends_with("-fm") || std::ranges::any_of(kParts, [name](const char* one) {
-           return name.find(one) != name.npos;
+           return name.find(one) != std::string_view::npos;
          });
 }
 

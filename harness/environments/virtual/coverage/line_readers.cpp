@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <array>
 #include <tuple>
+#include <utility>
 
 #include "harness/environments/virtual/loading/instructions.hpp"
 
@@ -90,7 +91,8 @@ std::vector<Probe> placed_probes(const ProgramFile& file, const std::vector<Func
     return std::tie(one.at, one.file, one.line, one.function);
   };
   std::ranges::sort(probes, {}, key);
-  probes.erase(std::ranges::unique(probes, {}, key).begin(), probes.end());
+  const auto is_same = [&key](const Probe& a, const Probe& b) { return key(a) == key(b); };
+  probes.erase(std::unique(probes.begin(), probes.end(), is_same), probes.end());
   std::vector<Probe> placed;
   const Function* decoded = nullptr;
   std::vector<std::uint64_t> breakable;

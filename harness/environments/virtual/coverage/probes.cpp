@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <csignal>
 #include <cstddef>
 
@@ -140,7 +141,9 @@ bool Probes::reach_instruction(const Thread& thread) {
   std::optional<ProgramProbes>& its = probes_of(process, *mapping);
   if (!its) return false;
   const std::span<const Probe> all = its->probes();
-  const auto here = std::ranges::equal_range(all, address - shift_of(*mapping), {}, &Probe::at);
+  const std::uint64_t at = address - shift_of(*mapping);
+  const std::span here(std::ranges::lower_bound(all, at, {}, &Probe::at),
+                       std::ranges::upper_bound(all, at, {}, &Probe::at));
   for (const Probe& probe : here) its->reach(static_cast<std::size_t>(&probe - all.data()), trial_);
   if (here.empty() || thread.tracee.value<std::uint8_t>(address) != kProbeByte) return false;
   std::vector reached{&here.front()};
@@ -164,8 +167,14 @@ bool Probes::take_breakpoint(const Thread& thread) {
   return true;
 }
 
+// A thread that was interrupted just as it hit a breakpoint has yet to get its signal. The
+// breakpoint stays until then, since it shows that the signal is ours.
 void Probes::pass(const Thread& thread) {
-  reach_instruction(thread);
+  constexpr int kMaxPending = 4;
+  __ptrace_peeksiginfo_args first{.off = 0, .flags = 0, .nr = kMaxPending};
+  std::array<siginfo_t, kMaxPending> pending{};
+  ::ptrace(PTRACE_PEEKSIGINFO, thread.tracee.tid(), &first, pending.data());
+  if (std::ranges::count(pending, SIGILL, &siginfo_t::si_signo) == 0) reach_instruction(thread);
 }
 
 void Probes::note_server(const Process& process) {

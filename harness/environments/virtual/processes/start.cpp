@@ -240,6 +240,7 @@ Result<Process*> Supervisor::start(const ProgramToStart& program) {
     status = tracee.wait();
   }
   Process& process = add_process(host(program.host), nullptr, pid);
+  process.is_command = program.is_command;
   process.temporary = temporary;
   process.root = program.root;
   if (program.root) process.user = program.root->user;
