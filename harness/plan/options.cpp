@@ -337,7 +337,10 @@ constexpr PlanOption kPlanOptions[] = {
     off_switch(
         "--no-lean", experiments,
         "open a connection for each question to a node, and start clients late, as older runs do"),
-    {"--warm-start", "warm-start", &TestPlan::warm_start, optional},
+    {"--warm-start", "warm-start", &TestPlan::warm_start, optional, experiments, nullptr,
+     "start four programs of clients for each node with the cluster (default in virtual, except "
+     "for a scenario file that names a seed)",
+     read_switch},
     off_switch(
         "--no-warm-start", experiments,
         "start at most two programs of clients for each node with the cluster, as older runs do"),

@@ -284,11 +284,9 @@ void PlanOptions::count_nodes(TestPlan& plan) const {
 
 // All but the number of processes, which may depend on that of nodes.
 TestPlan PlanOptions::given_values(std::uint64_t seed) const {
-  if (switches_.at("--swarm") && switches_.at("--no-swarm")) {
-    throw UsageError("--swarm: it cannot be given with --no-swarm");
-  }
-  if (switches_.at("--all-lead") && switches_.at("--no-all-lead")) {
-    throw UsageError("--all-lead: it cannot be given with --no-all-lead");
+  for (const std::string name : {"swarm", "all-lead", "warm-start"}) {
+    if (switches_.at("--" + name) && switches_.at("--no-" + name))
+      throw UsageError(fmt::format("--{0}: it cannot be given with --no-{0}", name));
   }
   TestPlan plan;
   // In virtual time a Compose file is a target by itself, if its images have test templates.

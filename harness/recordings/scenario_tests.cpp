@@ -73,7 +73,7 @@ PlanOptions with_options_of(const Scenario& file, const std::string& name, PlanO
       std::ranges::any_of(file.options, [](const scenario::Field& option) {
         return option.name == "env" && scenario::plain_text(option.value) == "virtual";
       }))
-    require(options.give_default("--warm-start", "false"));
+    require(options.give_default("--no-warm-start", "true"));
   options.give_scenario(name, to_yaml(file.without_options()));
   return options;
 }

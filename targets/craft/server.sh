@@ -36,5 +36,5 @@ if [ -n "$root" ]; then
   done
 fi
 mkdir -p "$cache$root"
-g++ -std=c++20 -O1 -o "$server" server.cpp "$@" -luv
+g++ -std=c++20 -O1 -g1 -o "$server" server.cpp "$@" -luv
 echo "$stamp" >"$server.stamp"

@@ -110,6 +110,7 @@ const std::vector<RandomOption>& common_options() {
       {"--no-protocol"},
       {"--no-point-kinds"},
       {"--no-lean"},
+      {"--warm-start"},
       {"--no-warm-start"},
       {"--keep-data"},
       {"--data", {"/"}, 5},

@@ -101,8 +101,8 @@ class UnitLines {
     if (name == nullptr || std::string_view(name) != "operator()" || row == rows_.end() ||
         row->probe.at != address)
       return std::nullopt;
-    return coverage::SourceFunction{"lambda@" + std::to_string(row->probe.line), row->probe.file,
-                                    row->probe.line};
+    const coverage::Probe& first = row->probe;
+    return coverage::SourceFunction{"lambda@" + std::to_string(first.line), first.file, first.line};
   }
 
   // Returns whether the function has code. The linker gives dropped code an address near 0.
