@@ -225,7 +225,7 @@ class CodeCoverage(ScratchTarget):
         self.build(NODE.replace("repair();", "{ repair(); return 0; }"))
         self.describe(start=[f"{self.here}/app"], env="virtual",
                       faults={"repair": {"inject": [f"{self.here}/app", "now"]}})
-        self.write("repair.yaml", "steps: [writes: 1, fault: {name: repair}, writes: 1]")
+        self.write("repair.yaml", "steps: [writes: 1, fault: {name: repair, nodes: n1}, writes: 1]")
         self.run_program("test repair.yaml --target ./kv --coverage out.info")
         self.assertEqual(self.counts("FNDA"), {"recover": 0, "repair": 0, "main": 1})
 

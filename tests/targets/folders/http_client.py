@@ -5,7 +5,7 @@ import re
 from urllib.parse import urlsplit
 
 PATIENCE = 2  # seconds
-PLACEHOLDER = re.compile(r'"\{(key|value|old|new)\}"|\{(key|value|old|new)\}')
+PLACEHOLDER = re.compile(r'"\{(key|value|old|new|process)\}"|\{(key|value|old|new|process)\}')
 
 
 def statuses(said, default):
@@ -19,7 +19,7 @@ class HttpClient:
 
     def ask(self, f, argument=None, key=0):
         call = self.calls[f]
-        given = {"key": key, "value": argument}
+        given = {"key": key, "value": argument, "process": 7}
         if isinstance(argument, list):
             given["old"], given["new"] = argument
 
