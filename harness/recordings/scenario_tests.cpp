@@ -5,6 +5,7 @@
 #include <filesystem>
 
 #include "harness/core/tools/utf8.hpp"
+#include "harness/plan/environment_traits.hpp"
 #include "harness/plan/options.hpp"
 #include "harness/planning/assembly.hpp"
 #include "harness/planning/scenario_plans.hpp"
@@ -71,7 +72,8 @@ PlanOptions with_options_of(const Scenario& file, const std::string& name, PlanO
   // The file of a run names its seed. Those of older runs do not say how the clients were started.
   if (std::ranges::count(file.options, "seed", &scenario::Field::name) > 0 &&
       std::ranges::any_of(file.options, [](const scenario::Field& option) {
-        return option.name == "env" && scenario::plain_text(option.value) == "virtual";
+        return option.name == "env" &&
+               traits_of(scenario::plain_text(option.value)).emulates_kernel;
       }))
     require(options.give_default("--no-warm-start", "true"));
   options.give_scenario(name, to_yaml(file.without_options()));

@@ -113,8 +113,7 @@ TEST(CampaignCommand, StopsAtTheSameFirstFailureWithAnyNumberOfJobs) {
 
 TEST(CampaignCommand, EveryFailingRunIsKeptAndRepeats) {
   const Program program;
-  const Ended ended =
-      program.run("campaign --dir c --keep-going --verbose --junit c.xml" + kFailing);
+  const Ended ended = program.run("campaign --dir c --keep-going --verbose --junit x" + kFailing);
   EXPECT_EQ(ended.code, 1) << ended.out << ended.err;
   const std::vector<json> runs = journal(program.path("c"));
   EXPECT_EQ(runs.size(), 12U);
@@ -131,10 +130,10 @@ TEST(CampaignCommand, EveryFailingRunIsKeptAndRepeats) {
     EXPECT_EQ(slurp(kept / "history.jsonl"), slurp(program.latest("history.jsonl")));
   }
   ptree xml;
-  read_xml(program.path("c.xml").string(), xml);
+  read_xml(program.path("x").string(), xml);
   EXPECT_EQ(xml.get<std::size_t>("testsuites.<xmlattr>.failures"), failed.size());
   EXPECT_EQ(xml.get<int>("testsuites.<xmlattr>.errors"), 0);
-  EXPECT_THAT(slurp(program.path("c.xml")), HasSubstr("./faultline test "));
+  EXPECT_THAT(slurp(program.path("x")), HasSubstr("./faultline test "));
 }
 
 // Its workers die with it, and what it had done is not done again.
