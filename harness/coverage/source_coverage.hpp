@@ -55,7 +55,7 @@ struct SourceCoverage {
   std::set<std::string> unmeasured;           // Each is a sentence about a program without probes.
 
   bool empty() const { return files.empty() && unmeasured.empty(); }
-  // What has been reached already keeps its run.
+  // A line or function that was already reached keeps the run that reached it first.
   void add(const SourceCoverage& more);
   Part part_of_lines() const;
   Part part_of_functions() const;

@@ -279,7 +279,7 @@ class CampaignSession {
 
   std::filesystem::path page() const { return setup_.directory / kCampaignPageFile; }
 
-  // What earlier runs have reached says nothing about a change, which may have come after them.
+  // With --changed-since, earlier runs do not count, since the change may have come after them.
   void take_earlier_code(std::size_t runs) {
     earlier_code_ = require<UsageError>(coverage::read_coverage(setup_.directory));
     if (runs == 0 || !options_.coverage.is_wanted()) return;

@@ -1,4 +1,4 @@
-// What the supervisor does when a thread has stopped for a signal.
+// The supervisor handles threads that have stopped for a signal here.
 #include <sys/wait.h>
 
 #include <cerrno>
